@@ -191,6 +191,7 @@ export class KernelMode {
       }),
     )
     if (this.#pollTimer === undefined) this.#start(specs[0]?.interface ?? '')
+    this.drains?.paths.configure(specs)
     yield
     this.#kernel.fence.expect([...this.#byAddress.keys()].filter((address) => !this.#guard.isOccupied(address)))
     return ''

@@ -16,6 +16,7 @@ import { SyscallError } from './kernel/syscalls.ts'
 import type {
   DrainPlan,
   GatewayState,
+  MissingRelay,
   VipLease,
   VipManager,
   VipSpec,
@@ -126,12 +127,20 @@ class Manager implements VipManager {
     const kernel = this.#kernel
     if (timeoutMs === 0 || kernel?.drains?.isSupportedBy(peers) !== true) return
     const specs = kernel.held(only)
-    this.#handle(specs.map(({ name }) => ({ type: 'drain', name, timeoutMs })))
+    const { paths } = kernel.drains
+    // Without a relay, the drain only resets the connections.
+    const timeoutOf = (spec: VipSpec): number =>
+      peers.every((id) => paths.isMissing(id, spec.interface)) ? 0 : timeoutMs
+    this.#handle(specs.map((spec) => ({ type: 'drain', name: spec.name, timeoutMs: timeoutOf(spec) })))
     await kernel.drains.begin(specs, peers, limitMs)
   }
 
   drainMessage(from: string, data: Uint8Array): void {
     this.#kernel?.drains?.received(from, data)
+  }
+
+  missingRelays(): MissingRelay[] {
+    return this.#kernel?.drains?.paths.missing() ?? []
   }
 
   endDrains(): void {

@@ -64,6 +64,8 @@ export const findingsMessages = defineMessages('findings', {
   notAnnouncing: 'Node {{object}} does not announce all VIPs',
   pairBlocked: 'Node {{object}} would not serve alone',
   anchorNode: 'There is no failover from the anchor node {{object}}',
+  clientsMissing: 'Clients have not reached node {{object}} since it took over',
+  drainUnavailable: 'A hand-over to node {{object}} would reset open connections',
   controlStalled: 'The control process of node {{object}} has stalled',
   noWitness: 'Two nodes cannot fail over without a witness',
   singleNode: 'There is only one node',

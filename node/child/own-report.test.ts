@@ -44,7 +44,7 @@ function received({ vips = [], listeners = [], health = [], problems = [], troub
       certificates: { problems: [] },
       services: { call: (hook) => [{ problems, troubles }[hook] ?? []] },
     },
-    readiness: { proxyFailure: '', unreachable: new Map() },
+    readiness: { proxyFailure: '', unreachable: new Map(), troubles: [] },
     reconciler: { failure: '', appliedRevision: 1 },
     monitoring: {
       alarms: { troubles: [] },

@@ -32,7 +32,7 @@ export interface ReportSources extends Pick<Parts, 'identity' | 'replica'> {
     ClusterPlane,
     'proxy' | 'forwarding' | 'direct' | 'health' | 'activeActive' | 'certificates' | 'services'
   >
-  readonly readiness: Pick<Readiness, 'proxyFailure' | 'unreachable'>
+  readonly readiness: Pick<Readiness, 'proxyFailure' | 'unreachable' | 'troubles'>
   readonly reconciler: Pick<Reconciler, 'failure' | 'appliedRevision'>
   readonly monitoring: Pick<Monitoring, 'alarms' | 'disk' | 'probeResults' | 'services'>
   readonly api: { readonly failure: Reason }
@@ -145,7 +145,7 @@ export function buildSummary(sources: ReportSources): ReportSummary {
     startedEpochMs: sources.startedEpochMs,
     revisionInForce: reconciler.appliedRevision,
     ...coded('degraded', joined(problems)),
-    troubles: [...troublesOf(sources, workers, unalarmed, secondary), ...serviceTroubles],
+    troubles: [...troublesOf(sources, workers, unalarmed, secondary), ...readiness.troubles, ...serviceTroubles],
     ...earlySignsOf(plane),
     ...(shared === undefined ? {} : { alarms: shared }),
     alarmHistory: monitoring.alarms.sharedHistory,
@@ -167,6 +167,7 @@ export function buildSummary(sources: ReportSources): ReportSummary {
       .map(withErrorKind),
     ...(activeActive.bgp === undefined ? {} : { bgp: activeActive.bgp }),
     ...(heart?.pairForecast === undefined ? {} : { asSurvivor: coded('obstacle', heart.pairForecast) }),
+    ...(heart?.missingRelays?.length ? { missingRelays: heart.missingRelays } : {}),
     listeners,
     circuits: proxy.circuits(),
     concurrencyLimits: proxy.concurrencyLimits(),

@@ -1,13 +1,14 @@
 /** Decides whether this node can serve and what its data plane lacks, for the heart and for BGP. */
 import { allOf } from '../../messages/en/common.ts'
 import { nodeMessages } from '../../messages/en/node.ts'
-import { messageAt, textOf, type Parameter } from '../../messages/message.ts'
+import { coded, messageAt, textOf, type Parameter } from '../../messages/message.ts'
 import type { Reason } from '../../messages/reason.ts'
 import type { ClusterOverview, NodeReport } from '../api/contract/types.ts'
 import type { ConfigurationDocument } from '../config/schema/document.ts'
 import type { Fitness } from '../cluster/failover/active-active.ts'
 import { effectiveDocument } from '../config/schema/effective.ts'
 import { same } from '../config/values/same.ts'
+import type { NodeTrouble } from '../observe/report.ts'
 import { Reach } from '../traffic/health/reach.ts'
 import { UnsteadyPools } from '../traffic/health/unsteady.ts'
 import type { ClusterPlane } from './cluster-plane.ts'
@@ -41,6 +42,8 @@ export class Readiness {
   proxyFailure: Reason = ''
   /** By name: VIPs whose members only this node cannot reach, each with its message. */
   unreachable: ReadonlyMap<string, Reason> = new Map()
+  /** Has an entry while the clients of a failed holder do not arrive. */
+  troubles: readonly NodeTrouble[] = []
   readonly #options: Options
   readonly #reach = new Reach()
   readonly #unsteady = new UnsteadyPools()
@@ -142,7 +145,7 @@ export class Readiness {
   }
 
   #checkMoves(services: Services, { nodes }: ClusterOverview): void {
-    const { heart, replica, plane } = this.#options
+    const { identity, log, heart, replica, plane } = this.#options
     const nowMs = performance.now()
     this.#handOvers.update(replica.state, nowMs)
     const hasChanged = this.#moves.update({
@@ -153,8 +156,17 @@ export class Readiness {
       isForced: (scope, atMs) => this.#handOvers.isForced(scope, atMs),
       retransmitsTotal: retransmitsTotal(),
       isSaturated: plane.proxy.workerLoads().some(({ saturatedSeconds }) => saturatedSeconds > 1),
+      announce: (addresses) => {
+        log('warn', 'clients have not arrived since the failover: announcing the VIPs again')
+        heart.send({ type: 'announce-again', addresses })
+      },
     })
     if (hasChanged) this.reportFaults()
+    const detail = this.#moves.missingClients()
+    this.troubles =
+      detail === undefined
+        ? []
+        : [{ condition: 'clients-missing', object: identity.id, severity: 'critical', ...coded('detail', detail) }]
   }
 
   #sendWeights(weights: readonly number[]): void {

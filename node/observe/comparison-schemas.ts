@@ -28,7 +28,16 @@ export const NotChecked = Type.Optional(
   }),
 )
 
-const Standby = Type.Object({ id: Type.String(), wouldBreak: List(Breakage), notChecked: NotChecked })
+const Standby = Type.Object({
+  id: Type.String(),
+  wouldBreak: List(Breakage),
+  notChecked: NotChecked,
+  noDrain: Type.Optional(
+    Type.Object(text, {
+      description: 'Why a hand-over to this node would reset open connections instead of draining them.',
+    }),
+  ),
+})
 
 /** Why a node is no full announcer of an active-active VIP. */
 export const AnnouncerProblem = Type.Object({ node: Type.String(), ...text })

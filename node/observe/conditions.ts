@@ -26,6 +26,9 @@ export const level8Conditions = [
   'chain-incomplete',
 ] as const
 
+/** The same for command level 9. */
+export const level9Conditions = ['clients-missing'] as const
+
 /** The findings that raise an alarm when they last. */
 export const conditions = [
   'no-quorum',
@@ -68,6 +71,7 @@ export const conditions = [
   'clock-unsynchronized',
   'node-overloaded',
   ...level8Conditions,
+  ...level9Conditions,
 ] as const
 export type Condition = (typeof conditions)[number]
 
@@ -82,6 +86,7 @@ export const advisories = [
   'control-stalled',
   'node-not-ready',
   'takeover-impaired',
+  'drain-unavailable',
   'not-announcing',
   'pair-blocked',
   'anchor-node',

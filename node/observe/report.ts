@@ -193,6 +193,8 @@ export const NodeReport = Type.Object({
   silentPaths: Type.Optional(
     List(Type.Object({ interface: Type.String(), silent: List(Type.String()), heard: List(Type.String()) })),
   ),
+  /** The nodes that cannot relay draining connections to these interfaces of this node. Absent: none is known. */
+  missingRelays: Type.Optional(List(Type.Object({ node: Type.String(), interfaces: List(Type.String()) }))),
   /** The peers that are silent on all paths. */
   silentPeers: Type.Optional(List(Type.String())),
   /** Filled, like `members`, only in `GET /nodes`; the overview has the sums instead. */

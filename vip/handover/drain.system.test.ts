@@ -202,3 +202,13 @@ onHosts('nothing drains when a peer cannot relay', async (t) => {
   t.deepEqual(await draining(a), [undefined, undefined])
   t.deepEqual(await client({ type: 'ask', set: 'old' }), both('ECONNRESET'))
 })
+
+onHosts('a drain ends with resets when the frames of the new holder stop arriving', async (t) => {
+  const { hosts, a, client, handOver } = await setUp(t)
+  await handOver(a, 600_000)
+  t.deepEqual(await client({ type: 'ask', set: 'old' }), both('a'))
+  const chain = `type filter hook ingress device eth0 priority 0; ether saddr ${await hosts.mac('b')} drop`
+  t.is((await hosts.in('a', 'nft', `table netdev isolation { chain frames { ${chain}; }; }`)).code, 0)
+  await until('the drain ends', async () => !(await hasRelay(hosts, 'b')))
+  t.deepEqual(await client({ type: 'ask', set: 'old' }), both('ECONNRESET'))
+})

@@ -13,6 +13,7 @@ import { listConnections, resetConnections, type Connection } from './connection
 import { LocalAddresses } from './local-address.ts'
 import { decodeMessage, maxDrainedConnections, type DrainMessage } from './messages.ts'
 import { QuicDrainers, type QuicConnections } from './quic-drains.ts'
+import { RelayPaths } from './relay-paths.ts'
 import { Relays, silenceMs, type RelaysOptions } from './relays.ts'
 import { expectPermit, flowsPerMessage, forgetFlows, permit, permitFlows, permitQuic } from '../fence/drain-rules.ts'
 
@@ -68,6 +69,7 @@ async function inTurns(drains: readonly Drain[], visit: (drain: Drain) => Promis
 }
 
 export class Drains {
+  readonly paths: RelayPaths
   readonly #options: DrainsOptions
   readonly #relays: Relays
   readonly #local: LocalAddresses
@@ -95,6 +97,7 @@ export class Drains {
 
   constructor(options: DrainsOptions) {
     this.#options = options
+    this.paths = new RelayPaths(options.linkOf)
     this.#local = new LocalAddresses(options.addresses)
     this.#relays = new Relays({ ...options, warn: (message) => this.#log('warn', message) })
     const code = this.#relays.probe()
@@ -164,6 +167,8 @@ export class Drains {
     }
     if (message.type === 'status') {
       this.#peers.set(from, performance.now())
+      if (message.paths !== undefined) this.paths.heard(from, message.paths)
+      this.#abandonUnrelayed(from, message.taken ?? [])
       return this.#relays.renew(message.drains)
     }
     const drain = this.#byId.get(message.id)
@@ -193,6 +198,14 @@ export class Drains {
     this.#timer = undefined
     await this.#watching
     this.#relays.dispose()
+    this.paths.close()
+  }
+
+  /** Ends the drains whose packets the new holder cannot relay, so that their connections are reset and do not hang. */
+  #abandonUnrelayed(holder: string, addresses: readonly string[]): void {
+    const specs = addresses.flatMap((address) => this.#drains.get(address)?.spec ?? [])
+    const unrelayed = specs.filter((spec) => !this.#isHeld(spec) && this.paths.isMissing(holder, spec.interface))
+    this.#options.drained(unrelayed.map(({ name }) => name))
   }
 
   #send(message: DrainMessage): void {
@@ -207,7 +220,7 @@ export class Drains {
     return this.#addressesIn(this.#options.desired().drains).has(address)
   }
 
-  #isHeld({ address }: VipSpec): boolean {
+  #isHeld({ address }: Pick<VipSpec, 'address'>): boolean {
     return this.#addressesIn(this.#options.desired().open).has(address)
   }
 
@@ -349,7 +362,12 @@ export class Drains {
     this.#relays.expire()
     this.#quicDrainers.expire(performance.now())
     const drains = [...this.#drains.values()]
-    this.#send({ type: 'status', drains: drains.map(({ id, next }) => ({ id, parts: next.offer })) })
+    this.#send({
+      type: 'status',
+      drains: drains.map(({ id, next }) => ({ id, parts: next.offer })),
+      paths: this.paths.nextRound(),
+      taken: [...new Set(this.#relays.list().flatMap((relay) => (this.#isHeld(relay) ? relay.address : [])))],
+    })
     void forEachInSlices(drains, (drain) => {
       if (!this.#isActive(drain)) return
       this.#announceQuic(drain)

@@ -20,10 +20,27 @@ export interface Progress {
   readonly parts: number
 }
 
+/** See `relay-paths.ts`. */
+export interface PathProbes {
+  /** A UUID that marks the sender's probes. */
+  readonly sender: string
+  /** Asks for a probe to each `mac`, out of the interface of the VIP `address`. */
+  readonly links: readonly { readonly id: string; readonly address: string; readonly mac: string }[]
+  /** The ids of the links that the sender has probed since its last status. */
+  readonly probed: readonly string[]
+}
+
 export type DrainMessage =
   | Offer
   /** Sent periodically: the sender can forward draining connections, and lists its own active drains. */
-  | { readonly type: 'status'; readonly drains: readonly Progress[] }
+  | {
+      readonly type: 'status'
+      readonly drains: readonly Progress[]
+      /** Absent from older releases, as is the next. */
+      readonly paths?: PathProbes
+      /** The VIPs that the sender holds while another node drains them. */
+      readonly taken?: readonly string[]
+    }
   /** Confirms that the sender forwards the connections in the first `parts` batches of a drain. */
   | ({ readonly type: 'relaying' } & Progress)
   /** Sent periodically while the sender drains the QUIC connections of the VIP `address`. */
@@ -53,9 +70,26 @@ function isProgress(value: Readonly<Record<string, unknown>> | null): boolean {
   return typeof value?.id === 'string' && Number.isInteger(value.parts)
 }
 
+const isText = (value: unknown): boolean => typeof value === 'string'
+const isTexts = (value: unknown): boolean => Array.isArray(value) && value.every(isText)
+const isMac = (value: unknown): boolean => typeof value === 'string' && /^[\da-f]{12}$/.test(value)
+
+function isPathProbes(value: unknown): boolean {
+  const { sender, links, probed } = (value ?? {}) as Readonly<Record<string, unknown>>
+  const isLink = (link: Readonly<Record<string, unknown>> | null): boolean =>
+    isText(link?.id) && isText(link?.address) && isMac(link?.mac)
+  return isText(sender) && isTexts(probed) && Array.isArray(links) && links.every(isLink)
+}
+
 function isMessage(message: Readonly<Record<string, unknown>>): boolean {
-  const { type, id, drains, address, mac, part, last, flows } = message
-  if (type === 'status') return Array.isArray(drains) && drains.every(isProgress)
+  const { type, id, drains, address, mac, part, last, flows, paths, taken = [] } = message
+  if (type === 'status')
+    return (
+      Array.isArray(drains) &&
+      drains.every(isProgress) &&
+      isTexts(taken) &&
+      (paths === undefined || isPathProbes(paths))
+    )
   if (type === 'relaying') return isProgress(message)
   if (typeof id !== 'string') return false
   if (type === 'quic') return typeof address === 'string' && isIP(address) !== 0
@@ -63,8 +97,7 @@ function isMessage(message: Readonly<Record<string, unknown>>): boolean {
   if (typeof address !== 'string' || isIP(address) === 0 || typeof flows !== 'string') return false
   const count = Buffer.byteLength(flows, 'base64') / flowKeyBytes(address)
   return (
-    typeof mac === 'string' &&
-    /^[\da-f]{12}$/.test(mac) &&
+    isMac(mac) &&
     typeof last === 'boolean' &&
     Number.isInteger(part) &&
     Number.isInteger(count) &&

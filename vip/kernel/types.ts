@@ -37,6 +37,12 @@ export interface DrainStatus {
   readonly remainingMs: number
 }
 
+/** The frames of `node` do not reach these interfaces of this node, so it cannot relay draining connections. */
+export interface MissingRelay {
+  readonly node: string
+  readonly interfaces: readonly string[]
+}
+
 export interface DrainPlan {
   /** How long connections may go on after the hand-over. */
   readonly timeoutMs: number
@@ -124,6 +130,8 @@ export interface VipManager {
   prepareDrain(plan: DrainPlan): Promise<void>
   /** Delivers a message that another node has passed to its `sendDrainMessage`. */
   drainMessage(from: string, data: Uint8Array): void
+  /** The nodes to which a hand-over would reset the open connections. */
+  missingRelays(): MissingRelay[]
   /** Ends all drains now: their connections are reset. */
   endDrains(): void
   /** Stops serving all VIPs until a lease of a higher term arrives. Resolves when the kernel or data plane confirms. */

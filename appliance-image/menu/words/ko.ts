@@ -385,6 +385,10 @@ export const koreanAlarms: Readonly<Record<Condition, readonly [title: (object: 
     (object) => `다른 장비가 VIP ${object}의 주소를 사용하고 있습니다`,
     'MAC 주소로 장비를 찾아 주소를 회수하십시오.',
   ],
+  'clients-missing': [
+    (object) => `절체 이후 노드 ${object}에 클라이언트가 도달하지 않습니다`,
+    '라우터의 ARP 또는 이웃 캐시를 지우고, 재발을 막으려면 VIP에 virtualMac을 설정하십시오. 그래도 안 되면 방화벽을 확인하십시오.',
+  ],
   'pool-empty': [
     (object) => `풀 ${object}에 정상 멤버가 없습니다`,
     '느린 멤버도 없으면 503으로 응답합니다. 서버와 헬스 체크를 확인하십시오.',

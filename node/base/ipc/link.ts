@@ -16,7 +16,7 @@ import type {
   ProposeResult,
   ReadIndexResult,
 } from '../../../consensus/contract/consensus.ts'
-import type { VipSpec, VipStatus } from '../../../vip/kernel/types.ts'
+import type { MissingRelay, VipSpec, VipStatus } from '../../../vip/kernel/types.ts'
 import type { GatewayMeasurement } from '../../../vip/gateways/monitor.ts'
 import { isFault, type Comparison, type Fault, type ProbedVip } from './measurements.ts'
 import type { ServiceList } from './services.ts'
@@ -62,6 +62,7 @@ export interface StorageFault {
 export interface HeartStatus {
   readonly consensus: ConsensusStatus
   readonly vips: readonly VipStatus[]
+  readonly missingRelays?: readonly MissingRelay[] | undefined
   readonly comparison?: Comparison | undefined
   /** This node's probes of gateways and tracked addresses. */
   readonly gateways?: readonly GatewayMeasurement[] | undefined
@@ -166,6 +167,8 @@ export type ToHeart =
   | { readonly type: 'routed-vips'; readonly vips: readonly ProbedVip[] }
   /** The VIPs with a virtual MAC address that other nodes report as held. Sent when they change. */
   | { readonly type: 'held-elsewhere'; readonly addresses: readonly string[] }
+  /** The clients of these VIPs have not arrived since a failover. */
+  | { readonly type: 'announce-again'; readonly addresses: readonly string[] }
   /** The machine is about to restart: it serves until then, but hands over what it can and takes nothing back. */
   | { readonly type: 'leaving'; readonly leaving: boolean }
   /** Sent every `aliveEveryMs` to show that the child's event loop is running. */
@@ -261,6 +264,7 @@ const shapes: { readonly [Type in ToHeart['type']]: (message: Fields) => boolean
   'routed-vips': ({ vips }) =>
     Array.isArray(vips) && vips.every((vip) => isObject(vip) && [vip.name, vip.address, vip.interface].every(isText)),
   'held-elsewhere': hasAddresses,
+  'announce-again': hasAddresses,
   leaving: ({ leaving }) => typeof leaving === 'boolean',
   alive: () => true,
   up: () => true,

@@ -1,11 +1,14 @@
 /**
  * Checks each move of a VIP group to this node. If services that had steady traffic get none here, or fail, the node has
- * a `move` fault: the comparison of the nodes returns the group, and keeps it away while the fault lasts. Pure.
+ * a `move` fault: the comparison of the nodes returns the group, and keeps it away while the fault lasts.
+ * A takeover from a node that has fallen silent goes to `arrivals.ts` instead. Pure.
  */
 import { faultsMessages } from '../../../messages/en/faults.ts'
+import type { Message } from '../../../messages/message.ts'
 import type { Comparison, Fault } from '../../base/ipc/measurements.ts'
 import { hasService, serviceSetOf } from '../../base/ipc/services.ts'
 import type { NodeReport } from '../../observe/report.ts'
+import { ArrivalCheck } from './arrivals.ts'
 import { Layout, type Subject } from './layout.ts'
 import type { Services } from './services.ts'
 import { isServed, sum, symptomOf, type Symptom } from './symptoms.ts'
@@ -23,6 +26,8 @@ const forcedRunMs = 10_000
 const returnMs = 10_000
 /** A fault lasts for `min`, and twice as long after each repetition. */
 const holdDownMs = { min: 300_000, max: 3_600_000 }
+/** A node whose reports are this far apart was silent in between. */
+const silentMs = 2000
 const recentSamples = 4
 const maxNames = 3
 
@@ -40,6 +45,8 @@ export interface MoveInput {
   readonly retransmitsTotal: number
   /** Clients saturate a worker here, as when all reconnect at once. Another move would repeat that. */
   readonly isSaturated: boolean
+  /** Announces these VIPs again. */
+  announce(addresses: readonly string[]): void
 }
 
 type Failure = Subject & { readonly symptom: Symptom }
@@ -85,6 +92,7 @@ export class MoveCheck {
   readonly #holds = new Map<string, Hold>()
   readonly #badMoves = new Map<string, BadMove>()
   readonly #undone = new Map<string, { readonly count: number; readonly atMs: number }>()
+  readonly #arrivals = new ArrivalCheck()
   #layout: Layout | undefined
 
   constructor(self: string) {
@@ -95,8 +103,15 @@ export class MoveCheck {
   update(input: MoveInput): boolean {
     const hadFaults = this.#badMoves.size > 0
     this.#follow(input.services)
-    for (const id of this.#nodes.keys())
-      if (id !== this.#self && !input.reports.some((report) => report.id === id)) this.#nodes.delete(id)
+    for (const [id, node] of this.#nodes) {
+      if (id === this.#self) continue
+      const report = input.reports.find((one) => one.id === id)
+      if (report?.startedEpochMs !== node.report.startedEpochMs) {
+        this.#expectClients(node, node.scopes, input.nowMs)
+        this.#nodes.delete(id)
+      } else if (report.atEpochMs === node.report.atEpochMs)
+        this.#expectClients(node, node.scopes.intersection(this.#holds), input.nowMs)
+    }
     for (const report of input.reports) this.#take(report, input)
     const own = this.#nodes.get(this.#self)?.traffic
     if (own === undefined) return false
@@ -104,6 +119,7 @@ export class MoveCheck {
       if (own.number - hold.sample <= recentSamples) hold.isForced ||= this.#isForced(scope, hold, input)
     for (const [scope, release] of this.#releases) this.#check(scope, release, input)
     for (const [scope, badMove] of this.#badMoves) this.#review(scope, badMove, input.nowMs)
+    this.#checkArrivals(input)
     return hadFaults || this.#badMoves.size > 0
   }
 
@@ -117,9 +133,7 @@ export class MoveCheck {
     const alike = Map.groupBy(rows, ({ kind, symptom, from, advisory }) => `${kind} ${symptom} ${from} ${advisory}`)
     return [...alike.values()].map((list): Fault => {
       const { kind, symptom, from, advisory } = list[0]!
-      const names = [...new Set(list.map(({ name }) => name))]
-      const name = names.length > maxNames ? [...names.slice(0, maxNames), `+${names.length - maxNames}`] : names
-      const params = { name, count: names.length }
+      const params = namesOf(list)
       const what = kind === 'pool' ? faultsMessages.movedPools(params) : faultsMessages.movedListeners(params)
       const byScope = [...Map.groupBy(list, ({ scope }) => scope)]
       return {
@@ -130,6 +144,31 @@ export class MoveCheck {
         advisory,
       }
     })
+  }
+
+  /** Names the listeners whose clients have not arrived since their holder failed, if there are any. */
+  missingClients(): Message | undefined {
+    const missing = this.#arrivals.missing()
+    if (missing.length === 0) return undefined
+    return faultsMessages.takeoverSilent({
+      name: faultsMessages.movedListeners(namesOf(missing)),
+      from: missing[0]!.from,
+    })
+  }
+
+  #expectClients({ report, traffic }: WatchedNode, scopes: Iterable<string>, nowMs: number): void {
+    if (report.vips.every(isLoopback)) return
+    for (const scope of scopes)
+      this.#arrivals.expect(scope, report.id, nowMs, () => this.#layout!.subjectsOf(scope, traffic, report.atEpochMs))
+  }
+
+  #checkArrivals({ nowMs, announce }: MoveInput): void {
+    const { traffic: own, report } = this.#nodes.get(this.#self)!
+    const layout = this.#layout!
+    const isConfigured = (scope: string, key: string): boolean => layout.numbersOf(scope, key).length > 0
+    const due = new Set(this.#arrivals.update({ nowMs, own, holds: this.#holds, isConfigured }))
+    if (due.size > 0)
+      announce(report.vips.flatMap(({ name, address }) => (due.has(layout.scopeOfVip.get(name) ?? '') ? address : [])))
   }
 
   #follow(services: Services): Layout {
@@ -164,9 +203,13 @@ export class MoveCheck {
       } else if (!this.#holds.has(scope) || input.nowMs - this.#holds.get(scope)!.sinceMs <= skewMs) {
         const subjects = layout.subjectsOf(scope, node.traffic, changedEpochMs(scope))
         this.#releases.set(scope, { from: id, atMs: input.nowMs, sample: node.traffic.number, subjects })
+        if (subjects.length > 0 || report.atEpochMs - before.report.atEpochMs < silentMs) this.#arrivals.cancel(scope)
       }
     }
-    if (id !== this.#self) return
+    if (id !== this.#self) {
+      for (const scope of node.scopes.difference(this.#holds)) this.#arrivals.cancel(scope)
+      return
+    }
     for (const scope of node.scopes) {
       if (before.scopes.has(scope)) continue
       const sinceMs = input.nowMs - (report.atEpochMs - changedEpochMs(scope))
@@ -269,6 +312,15 @@ export class MoveCheck {
     }
     if (badMove.failures.length === 0 || nowMs >= badMove.untilMs) this.#badMoves.delete(scope)
   }
+}
+
+/** No router lies between such a VIP and its clients. */
+const isLoopback = ({ address }: Report['vips'][number]): boolean => address.startsWith('127.') || address === '::1'
+
+function namesOf(list: readonly { readonly name: string }[]): { name: string[]; count: number } {
+  const names = [...new Set(list.map(({ name }) => name))]
+  const name = names.length > maxNames ? [...names.slice(0, maxNames), `+${names.length - maxNames}`] : names
+  return { name, count: names.length }
 }
 
 const reasons = {

@@ -74,12 +74,15 @@ function lifetimeSeconds(samples: readonly Sample[]): number {
   return samples.reduce((total, { open, seconds }) => total + open * seconds, 0) / sum(samples, 'connections')
 }
 
+/** The requests per second that still count as silence. */
+export const remainingRate = ({ rate, runMs }: Baseline): number => (runMs >= establishedMs ? remainder * rate : 0)
+
 /** @param samples those of the new holder, which cover `seconds` of holding the VIPs */
 export function symptomOf(baseline: Baseline, samples: readonly Sample[], seconds: number): Symptom | undefined {
-  const { rate, neededSeconds, runMs, wasServed } = baseline
+  const { rate, neededSeconds, wasServed } = baseline
   if (seconds < neededSeconds) return undefined
   const expected = rate * seconds
-  const allowed = runMs >= establishedMs ? remainder * rate : 0
+  const allowed = remainingRate(baseline)
   if (samples.every((sample) => sample.requests <= allowed * Math.min(1, sample.seconds))) return 'silent'
   if (!wasServed) return undefined
   const requests = sum(samples, 'requests')

@@ -75,6 +75,8 @@ export function routeMessage(to: Recipients, link: ChildLink, message: ToHeart):
       return
     case 'held-elsewhere':
       return to.node.vips?.setHeldElsewhere(message.addresses)
+    case 'announce-again':
+      return to.node.vips?.announceAgain(message.addresses)
     case 'groups':
       return to.control.setGroups(message)
     case 'vips':

@@ -56,6 +56,7 @@ export class StatusReporter {
     const status: HeartStatus = {
       consensus: node.consensus.status(),
       vips: hasSameVips ? [] : (node.vips?.status() ?? []),
+      missingRelays: node.vips?.missingRelays(),
       loopGapMs: this.#loopDelay.recentMs,
       loopGapMaxMs: this.#loopDelay.longestMs,
       residentBytes: residentBytes(),

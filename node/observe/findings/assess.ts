@@ -9,7 +9,7 @@ import type { Evidence, Incident } from './finding.ts'
 import { checkListeners, checkVips } from './listeners.ts'
 import { checkNodes } from './nodes.ts'
 import { checkPools, memberCounts } from './pools.ts'
-import { checkRedundancy } from './redundancy.ts'
+import { checkDrains, checkRedundancy } from './redundancy.ts'
 import { stateOf } from './state.ts'
 import { findingsView, withSeverities } from './views.ts'
 import { checkSecrets } from './secrets.ts'
@@ -43,6 +43,7 @@ export function* assessSteps(input: Evidence): Steps<Assessment> {
     ...(evidence.advisories ?? []),
     ...pools.findings,
     ...redundancy.findings,
+    ...checkDrains(evidence),
   ]
   if (findings.every(({ traffic = [] }) => traffic.length === 0)) findings.push(...checkEarlySigns(evidence))
   yield

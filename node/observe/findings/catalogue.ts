@@ -44,6 +44,7 @@ export const catalogue: Readonly<Record<Condition, AlarmEntry> & Record<Advisory
   'node-fault': alarm('node', 2, 30),
   'shared-fault': alarm('node', 10, 30),
   'network-down': alarm('node', 4, 30),
+  'clients-missing': alarm('node', 2, 10),
   'node-overloaded': alarm('node', 30, 60),
   'vip-unheld': alarm('vip', 10, 30),
   'vip-error': alarm('vip', 30, 30),
@@ -90,6 +91,7 @@ export const catalogue: Readonly<Record<Condition, AlarmEntry> & Record<Advisory
   // The next failover.
   'node-not-ready': advisory('node'),
   'takeover-impaired': advisory('node'),
+  'drain-unavailable': advisory('node'),
   'not-announcing': advisory('node'),
   'pair-blocked': advisory('node'),
   'anchor-node': advisory('node'),

@@ -100,7 +100,12 @@ function* checkReport(id: string, report: NodeReport, { document }: Evidence): G
     if (condition === 'syslog-failing')
       for (const topics of [dueTo, explains]) topics.push(`collector/${object.slice(id.length + 1)}`)
     const detail = messageAt(trouble, 'detail')
-    yield finding(severity, condition, object, { detail, stage: severity, sites, dueTo, explains })
+    const more = { detail, stage: severity, sites, dueTo, explains }
+    if (condition !== 'clients-missing') yield finding(severity, condition, object, more)
+    else {
+      const traffic = [{ code: 'holder-fault', object, ...coded('detail', detail) }] as const
+      yield finding(severity, condition, object, { ...more, traffic, dueTo: [`gateway-down/${id}`] })
+    }
   }
   if (appliance?.failure) yield finding('warning', 'release-given-up', id, { detail: messageAt(appliance, 'failure') })
   const vip = report.vips.find(({ errorKind }) => errorKind === 'fence-missing')

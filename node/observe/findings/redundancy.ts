@@ -45,6 +45,17 @@ export function checkRedundancy(evidence: Evidence): { findings: Finding[]; surv
   return { findings, survivesFailure: canElect && hasStandbys(overview, ready) }
 }
 
+/** A missing relay path costs no redundancy: a failover resets the open connections anyway. */
+export function* checkDrains({ overview }: Evidence): Generator<Finding> {
+  for (const { holder, standbys } of overview.takeovers ?? []) {
+    for (const { id, noDrain } of standbys) {
+      if (noDrain === undefined) continue
+      const dueTo = [id, holder].flatMap((node) => [`network-fault/${node}`, `network-down/${node}`])
+      yield finding('warning', 'drain-unavailable', id, { detail: messageAt(noDrain, 'text'), dueTo })
+    }
+  }
+}
+
 /** Whether a reachable node can vote and, unless it is a witness, take over the traffic. */
 function isReady({ id, role, report, storage }: NodeView, { overview, measured }: Evidence): boolean {
   if (storage !== undefined || report === null) return storage === undefined && role === 'witness'

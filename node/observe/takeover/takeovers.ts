@@ -4,6 +4,7 @@ import { nodeMessages } from '../../../messages/en/node.ts'
 import { coded, type Message } from '../../../messages/message.ts'
 import type { Reason } from '../../../messages/reason.ts'
 import type { ConfigurationDocument } from '../../config/schema/document.ts'
+import { durationMs } from '../../config/values/duration.ts'
 import type { HeartStatus } from '../../base/ipc/link.ts'
 import type { Breakage, Takeover } from '../comparison-schemas.ts'
 import type { ClusterOverview, ListenerView, NodeView } from '../schemas.ts'
@@ -67,9 +68,29 @@ function takeoversOf(overview: ClusterOverview, document: ConfigurationDocument,
           ...(nodes.find((one) => one.id === id)?.unchecked ?? []),
           ...(isPair && node.report?.asSurvivor === undefined ? [faultsMessages.pairUnchecked()] : []),
         ].map((reason) => coded('text', reason))
-        return [{ id, wouldBreak, ...(notChecked.length > 0 && { notChecked }) }]
+        const noDrain = drainObstacle(overview, document, holder, id)
+        return [
+          {
+            id,
+            wouldBreak,
+            ...(notChecked.length > 0 && { notChecked }),
+            ...(noDrain && { noDrain: coded('text', noDrain) }),
+          },
+        ]
       }),
     }))
+}
+
+function drainObstacle(
+  { nodes }: ClusterOverview,
+  { failover }: ConfigurationDocument,
+  holder: string,
+  name: string,
+): Message | undefined {
+  const missing = nodes.find(({ id }) => id === holder)?.report?.missingRelays?.find(({ node }) => node === name)
+  if (missing === undefined || (failover?.drainTimeout !== undefined && durationMs(failover.drainTimeout) === 0))
+    return undefined
+  return faultsMessages.noRelay({ name, holder, device: missing.interfaces })
 }
 
 /** A listener that fails on the standby but not on the holder. The comparison has only the failures that move VIPs. */

@@ -1,7 +1,7 @@
 /** Planned switchover: the choice of the target node, a confirmation, then live progress. */
 import { useEffect, useState } from 'react'
 import { useTranslation } from 'react-i18next'
-import { Button, Group, Radio, Select, Stack, Text } from '@mantine/core'
+import { Button, Checkbox, Group, Radio, Select, Stack, Text } from '@mantine/core'
 import type { ClusterOverview } from '../../../node/api/contract/types.ts'
 import { call } from '../api/client.ts'
 import { Dialog, DialogActions } from '../display/Dialog.tsx'
@@ -42,13 +42,16 @@ export function HandOver({
 const vipsOf = (overview: ClusterOverview, group: string) =>
   movable(overview).filter((vip) => group === '' || vip.group === group)
 
-/** What the target lacks that the holder has. The quorum is no concern, because the holder still votes. */
-function warningsOf({ takeovers = [] }: ClusterOverview, target: string, group: string): string[] {
-  const texts = takeovers
+/** What the target lacks, and why connections would not drain. The quorum is no concern: the holder still votes. */
+function previewOf({ takeovers = [] }: ClusterOverview, target: string, group: string) {
+  const standbys = takeovers
     .flatMap((one) => (group === '' || one.group === group ? one.standbys : []))
-    .flatMap(({ id, wouldBreak }) => (id === target ? wouldBreak : []))
+    .filter(({ id }) => id === target)
+  const warnings = standbys
+    .flatMap(({ wouldBreak }) => wouldBreak)
     .flatMap(({ kind, text, textCoded }) => (kind === 'quorum' ? [] : [localize(text, textCoded)]))
-  return [...new Set(texts)]
+  const resets = standbys.flatMap(({ noDrain }) => (noDrain ? localize(noDrain.text, noDrain.textCoded) : []))
+  return { warnings: [...new Set(warnings)], resets: [...new Set(resets)] }
 }
 
 function Body({ overview, close }: { readonly overview: ClusterOverview; readonly close: () => void }) {
@@ -60,7 +63,8 @@ function Body({ overview, close }: { readonly overview: ClusterOverview; readonl
   const [run, setRun] = useState<Run>()
   const [accepted, setAccepted] = useState(false)
   const [failure, setFailure] = useState<unknown>()
-  const warnings = warningsOf(overview, target, group)
+  const [ifSafe, setIfSafe] = useState(true)
+  const { warnings, resets } = previewOf(overview, target, group)
   const start = async () => {
     setFailure(undefined)
     setAccepted(false)
@@ -71,7 +75,7 @@ function Body({ overview, close }: { readonly overview: ClusterOverview; readonl
       startedEpochMs: Date.now(),
     })
     try {
-      await call('POST', '/hand-over', { body: { to: target, ...(group === '' ? {} : { group }) } })
+      await call('POST', '/hand-over', { body: { to: target, ifSafe, ...(group === '' ? {} : { group }) } })
       setAccepted(true)
     } catch (error) {
       setFailure(error)
@@ -125,9 +129,27 @@ function Body({ overview, close }: { readonly overview: ClusterOverview; readonl
             ))}
           </Callout>
         )}
+        {resets.length > 0 && (
+          <Callout kind="warn" title={t('handOver.resets')}>
+            {resets.map((reason) => (
+              <div key={reason}>{reason}</div>
+            ))}
+          </Callout>
+        )}
+        <Checkbox
+          label={t('handOver.ifSafe')}
+          description={t('handOver.ifSafeHint')}
+          checked={ifSafe}
+          onChange={(event) => setIfSafe(event.currentTarget.checked)}
+          data-testid="hand-over-if-safe"
+        />
         <DialogActions close={close} failure={failure}>
-          <Button disabled={target === ''} onClick={() => void start()} data-testid="hand-over-confirm">
-            {t(warnings.length === 0 ? 'handOver.action' : 'handOver.anyway', { node: target })}
+          <Button
+            disabled={target === '' || (ifSafe && warnings.length > 0)}
+            onClick={() => void start()}
+            data-testid="hand-over-confirm"
+          >
+            {t(ifSafe || warnings.length === 0 ? 'handOver.action' : 'handOver.anyway', { node: target })}
           </Button>
         </DialogActions>
       </Stack>

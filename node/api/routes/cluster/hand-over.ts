@@ -9,7 +9,7 @@ import { auditMessages } from '../../../../messages/en/audit.ts'
 import { apiMessages } from '../../../../messages/en/api.ts'
 import { clauses } from '../../../../messages/en/common.ts'
 import { CodedMessages } from '../../../observe/schema-kit.ts'
-import { handOverWarnings } from '../../../observe/takeover/hand-over-warnings.ts'
+import { drainWarnings, handOverWarnings } from '../../../observe/takeover/hand-over-warnings.ts'
 import { messageAt, coded, textOf, type Message } from '../../../../messages/message.ts'
 import type { Actor, Outcome } from '../../../state/types.ts'
 import { refused } from '../../contract/refusal.ts'
@@ -118,7 +118,8 @@ export function handOverRoutes(app: FastifyInstance, { context, log }: RouteOpti
           ok: Type.Literal(true),
           warnings: Type.Optional(
             Type.Array(Type.String(), {
-              description: 'What the new holder lacks that the old one had. Absent: nothing.',
+              description:
+                'What the new holder lacks that the old one had, and why connections did not drain. Absent: nothing.',
             }),
           ),
           warningsCoded: CodedMessages,
@@ -146,6 +147,7 @@ export function handOverRoutes(app: FastifyInstance, { context, log }: RouteOpti
       const isBegun = commandId !== null && context.state().commandResults(`begun.${commandId}`).length > 0
       if (ifSafe && !isBegun && warnings.length > 0)
         return problem(reply, 'hand-over-refused', apiMessages.handOverRefused({ cause: clauses(warnings) }))
+      warnings.push(...drainWarnings(takeovers, to, group ?? ''))
       const what = { to, group, ifSafe, actor: actorOf(request, context) }
       const result = await (commandId === null
         ? move(what, null)

@@ -41,6 +41,11 @@ class SimulatedNode {
   members: Pick<MemberCounters, 'pool' | 'health'>[] = []
   retransmitsTotal = 0
   isSaturated = false
+  isSilent = false
+  startedMs = 0
+  publishedMs = 0
+  /** The addresses that the check has announced again. */
+  readonly announced: string[] = []
   sinceMs = 0
   report: MoveInput['reports'][number] | undefined
 
@@ -94,6 +99,12 @@ export class SimulatedSite {
     }
   }
 
+  /** The holder stops without a last report. */
+  crash(successor: SimulatedNode): void {
+    Object.assign(this.holder, { isSilent: true, ready: false })
+    this.handOver(successor)
+  }
+
   run(ms: number): void {
     for (const endMs = this.nowMs + ms; this.nowMs < endMs;) {
       this.nowMs += stepMs
@@ -121,6 +132,8 @@ export class SimulatedSite {
   }
 
   #publish(node: SimulatedNode): void {
+    if (node.isSilent) return
+    node.publishedMs = this.nowMs
     const rows = Object.entries(node.counts)
     const listeners = rows.map(([name, { requests, bytesOut, open }]): ListenerCounters => ({
       name,
@@ -145,7 +158,7 @@ export class SimulatedSite {
     node.report = {
       id: node.id,
       atEpochMs: epochMs + this.nowMs,
-      startedEpochMs: epochMs,
+      startedEpochMs: epochMs + node.startedMs,
       listeners,
       services,
       members: node.members as MemberCounters[],
@@ -156,10 +169,12 @@ export class SimulatedSite {
   #tick(node: SimulatedNode): void {
     this.#publish(node)
     const { nowMs, services, comparison } = this
-    const reports = this.nodes.flatMap(({ report }) => report ?? [])
+    const reports = this.nodes.flatMap(({ report, publishedMs }) => (nowMs - publishedMs > 3500 ? [] : (report ?? [])))
     const isForced = (_scope: string, atMs: number): boolean => atMs <= this.#forcedMs + 10_000
     const { retransmitsTotal, isSaturated } = node
-    if (!node.check.update({ nowMs, services, reports, comparison, isForced, retransmitsTotal, isSaturated })) return
+    const announce = (addresses: readonly string[]): void => void node.announced.push(...addresses)
+    if (!node.check.update({ nowMs, services, reports, comparison, isForced, retransmitsTotal, isSaturated, announce }))
+      return
     node.found = node.check.faults(services)
     for (const { reason } of node.found) this.reasons.add(textOf(reason))
   }

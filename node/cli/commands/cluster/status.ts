@@ -9,7 +9,7 @@ import type {
   VipView,
 } from '../../../api/contract/types.ts'
 import { drainText } from '../../../observe/takeover/draining.ts'
-import { handOverWarnings } from '../../../observe/takeover/hand-over-warnings.ts'
+import { drainWarnings, handOverWarnings } from '../../../observe/takeover/hand-over-warnings.ts'
 import type { CommandContext } from '../../core/context.ts'
 import {
   countStandbys,
@@ -57,8 +57,9 @@ export function addStatusCommands(program: Command, context: CommandContext): vo
       const { to, group, ifSafe, yes = false } = options
       const api = await context.connect(command)
       const before = await api.call<ClusterOverview>('GET', '/status')
-      const warnings = handOverWarnings(before.takeovers, to, group).map(({ text }) => text)
-      if (!ifSafe) await confirmWarnings(terminal, warnings, yes)
+      const resets = drainWarnings(before.takeovers, to, group).map(({ text }) => text)
+      const warnings = [...handOverWarnings(before.takeovers, to, group).map(({ text }) => text), ...resets]
+      await confirmWarnings(terminal, ifSafe ? resets : warnings, yes)
       const started = performance.now()
       await api.change('POST', '/hand-over', {
         body: { ...(to === '' ? {} : { to }), ...(group === '' ? {} : { group }), ...(ifSafe && { ifSafe }) },

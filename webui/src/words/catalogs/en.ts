@@ -380,10 +380,14 @@ export const en = {
   vipMode: { 'active-passive': 'Active-passive', 'active-active': 'Active-active' },
   handOver: {
     worse: '{{node}} may serve worse than the current holder',
+    resets: 'Open connections will be reset',
+    ifSafe: 'Only if safe',
+    ifSafeHint:
+      'Refuses a target that may serve worse, and moves the VIPs back if clients fail there. Clear it to force the hand-over.',
     anyway: 'Hand over to {{node}} anyway',
     open: 'Hand over',
     title: 'Hand over to another node',
-    text: 'A planned failover: the active node stops serving, then the target takes the leadership and all VIPs. Clients see a pause of tens of milliseconds; connections through the old node end.',
+    text: 'A planned failover: the target takes the leadership and all VIPs. Clients see a pause of tens of milliseconds. Open connections drain on the old node where possible.',
     to: 'Target node',
     action: 'Hand over to {{node}}',
     degraded: 'Degraded: {{detail}}',

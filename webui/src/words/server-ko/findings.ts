@@ -65,6 +65,8 @@ export const findings: Translation<typeof findingsMessages> = {
   notAnnouncing: '노드 {{object}}이(가) 일부 VIP를 광고하지 않습니다.',
   pairBlocked: '노드 {{object}}은(는) 단독으로 서비스할 수 없습니다.',
   anchorNode: '앵커 노드 {{object}}에 장애가 나면 페일오버되지 않습니다.',
+  clientsMissing: '절체 이후 노드 {{object}}에 클라이언트가 도달하지 않습니다.',
+  drainUnavailable: '노드 {{object}}(으)로 절체하면 열려 있는 연결이 리셋됩니다.',
   controlStalled: '노드 {{object}}의 제어 프로세스가 잠시 멈췄습니다.',
   noWitness: '위트니스가 없으면 두 노드는 페일오버할 수 없습니다.',
   singleNode: '노드가 1대뿐입니다.',
