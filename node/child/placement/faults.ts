@@ -2,12 +2,30 @@
 import { faultsMessages } from '../../../messages/en/faults.ts'
 import { nodeMessages } from '../../../messages/en/node.ts'
 import type { Reason } from '../../../messages/reason.ts'
-import type { ConfigurationDocument } from '../../config/schema/document.ts'
+import type { ConfigurationDocument, Listener } from '../../config/schema/document.ts'
 import { scopeOf, type Fault } from '../../base/ipc/measurements.ts'
 import { foldedPools, numbersOf, serviceSetOf, servicesWhere } from '../../base/ipc/services.ts'
-import type { Service, Services } from './services.ts'
+import { foldedListeners, type Service, type Services } from './services.ts'
 import { allPoolsOfListener } from '../../observe/usage/serving-pools.ts'
 import type { FailedPools } from '../../services/context.ts'
+import { vipListeners } from '../../config/schema/vip-listeners.ts'
+
+/** Returns whether a service of `foldedListeners` is broken. `failures`: for each part of a listener, whether it fails. */
+function foldedTest(
+  document: ConfigurationDocument,
+  failures: (listener: Listener) => boolean[],
+): (service: Service) => boolean {
+  const known = new Map<readonly Listener[], readonly string[]>()
+  return ({ vip, listener, pool }) => {
+    if (listener !== foldedListeners) return false
+    const listeners = vipListeners(document).wildcardsOf(vip)
+    if (!known.has(listeners)) known.set(listeners, brokenFolds(listeners.flatMap(failures)))
+    return known.get(listeners)!.includes(pool)
+  }
+}
+
+const brokenFolds = (failures: readonly boolean[]): string[] =>
+  !failures.includes(true) ? [] : failures.includes(false) ? [foldedPools.some] : Object.values(foldedPools)
 
 /** What a node cannot serve without these pools. Undefined if no VIP has one of them. */
 function withoutPools(
@@ -15,15 +33,12 @@ function withoutPools(
   { all, list }: Services,
   pools: ReadonlySet<string>,
 ): Pick<Fault, 'scopes' | 'services'> | undefined {
-  const folded = new Set(
-    document.listeners.flatMap((listener) => {
-      const own = allPoolsOfListener(listener, document.maps)
-      if (!own.some((pool) => pools.has(pool))) return []
-      const lost = own.every((pool) => pools.has(pool)) ? Object.values(foldedPools) : [foldedPools.some]
-      return lost.map((pool) => listener.name + pool)
-    }),
-  )
-  const isLost = ({ listener, pool }: Service): boolean => pools.has(pool) || folded.has(listener + pool)
+  const failures = (listener: Listener): boolean[] =>
+    allPoolsOfListener(listener, document.maps).map((pool) => pools.has(pool))
+  const folded = new Set(document.listeners.flatMap((one) => brokenFolds(failures(one)).map((pool) => one.name + pool)))
+  const isFoldedLost = foldedTest(document, failures)
+  const isLost = (one: Service): boolean =>
+    pools.has(one.pool) || folded.has(one.listener + one.pool) || isFoldedLost(one)
   const lost = [...Map.groupBy(list.listeners, ({ scope }) => scope)]
     .map(([scope, listeners]) => ({ scope, numbers: numbersOf(listeners).filter((number) => isLost(all[number]!)) }))
     .filter(({ numbers }) => numbers.length > 0)
@@ -65,18 +80,20 @@ export function failedPoolFaults(
 /** `errors`: by name, the listeners that do not work on this node. */
 export function listenerFaults(
   document: ConfigurationDocument,
-  { list }: Services,
+  { all, list }: Services,
   errors: ReadonlyMap<string, Reason>,
 ): Fault[] {
   if (errors.size === 0) return []
-  const failed = list.listeners.filter(({ name }) => errors.has(name))
+  const isFoldedLost = foldedTest(document, ({ name }) => [errors.has(name)])
+  const isLost = (number: number): boolean => errors.has(all[number]!.listener) || isFoldedLost(all[number]!)
+  const failed = list.listeners.filter((listener) => numbersOf([listener]).some(isLost))
   if (failed.length === 0) return []
   const byScope = [...Map.groupBy(failed, ({ scope }) => scope)]
-  const scopes = Object.fromEntries(byScope.map(([scope, all]) => [scope, new Set(all.map(({ name }) => name)).size]))
-  const names = new Set(failed.map(({ name }) => name))
-  const { name } = document.listeners.find((listener) => names.has(listener.name))!
+  const scopes = Object.fromEntries(byScope.map(([scope, own]) => [scope, new Set(own.map(({ name }) => name)).size]))
+  const onVips = vipListeners(document).ofAny(failed.map(({ vip }) => vip))
+  const { name } = document.listeners.find((listener) => errors.has(listener.name) && onVips.has(listener))!
   const reason = nodeMessages.listenerProblem({ name, reason: errors.get(name)! })
-  return [{ kind: 'listener', reason, scopes, services: servicesWhere(list, (listener) => errors.has(listener.name)) }]
+  return [{ kind: 'listener', reason, scopes, services: serviceSetOf(numbersOf(failed).filter(isLost)) }]
 }
 
 /**

@@ -23,6 +23,10 @@ export interface Services {
   readonly list: ServiceList
 }
 
+/** With more pairs of zone and wildcard listener, one entry of this name stands for all of a zone's. */
+const maxWildcardEntries = 4096
+export const foldedListeners = '*'
+
 const known = new WeakMap<ConfigurationDocument, Services>()
 
 export function servicesOf(document: ConfigurationDocument): Services {
@@ -36,7 +40,7 @@ function numberServices(document: ConfigurationDocument): Services {
   const all: Service[] = []
   const numbered: ListenerServices[] = []
   const add = (vip: Vip, listener?: Listener, pools: readonly string[] = [], zone?: { zone: number }): void => {
-    const name = listener?.name ?? ''
+    const name = listener?.name ?? (zone === undefined ? '' : foldedListeners)
     const port = listener && portOf(listener, index.portOn(vip.name, listener)!)
     numbered.push({
       name,
@@ -56,7 +60,12 @@ function numberServices(document: ConfigurationDocument): Services {
     if (index.wildcardsOf(vip.name).length > 0 ? !alone.has(vip) : index.boundTo(vip.name).length === 0) add(vip)
   }
   const folded = Object.values(foldedPools)
+  const entries = zones.reduce((sum, [vip]) => sum + index.wildcardsOf(vip!.name).length, 0)
   for (const [zone, [vip]] of zones.entries()) {
+    if (entries > maxWildcardEntries) {
+      add(vip!, undefined, folded, { zone })
+      continue
+    }
     for (const listener of index.wildcardsOf(vip!.name)) {
       const pools = poolsOf(listener)
       add(vip!, listener, isFolded && pools.length > folded.length ? folded : pools, { zone })

@@ -2,7 +2,7 @@
 import { weightOf, type Comparison } from '../../base/ipc/measurements.ts'
 import { foldedPools, hasService } from '../../base/ipc/services.ts'
 import type { ClusterOverview, PoolView, ServiceView } from '../../observe/schemas.ts'
-import { clientsKey, keyOf, type Services } from './services.ts'
+import { clientsKey, foldedListeners, keyOf, type Services } from './services.ts'
 import { WildcardRates } from './wildcard-rates.ts'
 
 /** Requests per second are averaged over about this time. */
@@ -16,6 +16,8 @@ const weights = { rare: 1e-3, unknown: 1e-9 }
 /** Weights are powers of this number, so that the control process is told only of real changes. */
 const step = 1.25
 const halfStep = Math.sqrt(step)
+
+const alwaysInUse = { requestsPerSecond: 0, connections: 1 }
 
 interface Use {
   average: number
@@ -60,7 +62,7 @@ export class ServiceUse {
       const ids = zone === undefined ? holders.get(vip) : zoneHolders[zone]
       let view = name === '' ? shareOf.get(vip) : listeners.get(name)
       if (zone !== undefined) {
-        view = this.#wildcards.of(clientsKey(name, vip), ids!) ?? view
+        view = name === foldedListeners ? alwaysInUse : (this.#wildcards.of(clientsKey(name, vip), ids!) ?? view)
         shares[zone]!.requestsPerSecond += rateOf(view) / zones[zone]!.length
         shares[zone]!.connections += view?.connections ?? 0
       }

@@ -112,3 +112,30 @@ for (const [mode, scope, count] of [
     t.deepEqual([moves(one, []), moves(all, one), moves(one, all)], [true, true, false])
   })
 }
+
+test('500 wildcard listeners on 1,000 active-active VIPs have 3,000 services, which faults still break', (t) => {
+  const large = {
+    vips: Array.from({ length: 1000 }, (_, at) => ({
+      name: `v${at}`,
+      address: `10.0.${at >> 8}.${at & 255}`,
+      mode: 'active-active',
+    })),
+    listeners: Array.from({ length: 500 }, (_, at) => ({
+      name: `l${at}`,
+      address: '::',
+      port: 80 + at,
+      pool: `p${at}`,
+      routes: [],
+    })),
+  }
+  const numbered = servicesOf(large)
+  t.is(numbered.list.count, 3000)
+  const faults = [
+    ...poolFaults(large, numbered, new Map([['v0', ['p7']]])),
+    ...listenerFaults(large, numbered, new Map([['l7', 'in use']])),
+  ]
+  t.deepEqual(
+    faults.map(({ scopes }) => Object.keys(scopes).length),
+    [1000, 1000],
+  )
+})
