@@ -167,7 +167,7 @@ test('bug: an IPv6 VIP is not held while only IPv4 sessions are up', (t) => {
 })
 
 test('bug: a closed port does not leave a VIP to a node that the comparison finds worse', (t) => {
-  const document = { listeners: [{ name: 'test', vip: 'a' }] }
+  const document = { vips: [], listeners: [{ name: 'test', vip: 'a' }] }
   const others = [{ id: 'node2', vips: [{ name: 'a', state: 'held' }], listeners: [] }]
   const reasonWith = (withdrawals) =>
     closedHere(
