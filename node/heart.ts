@@ -8,6 +8,7 @@ import { CredentialStore } from '../consensus/identity/credential-store.ts'
 import { loadIdentity } from '../consensus/identity/identity.ts'
 import { openConsensus } from '../consensus/open.ts'
 import { compareEveryMs, Comparer } from './cluster/failover/comparer.ts'
+import { GatewayTraffic } from './cluster/failover/gateway-traffic.ts'
 import { gossipTag, tagged, tickMs } from './cluster/failover/gossip.ts'
 import { HandOverPolicy } from './cluster/failover/hand-over-policy.ts'
 import type { LocalNode } from './cluster/failover/local-node.ts'
@@ -144,6 +145,7 @@ export async function runHeart(options: HeartOptions): Promise<void> {
     })
     comparer.gateways = new (await import('../vip/gateways/monitor.ts')).GatewayMonitor(log)
     comparer.gateways.onChange = (gateways) => node.vips?.setGateways(gateways)
+    own.measurement.traffic = new GatewayTraffic(new (await import('./cluster/probes/traffic-table.ts')).TrafficTable())
     comparer.prober = new (await import('./cluster/probes/prober.ts')).PathProber({
       gateways: comparer.gateways,
       hasPeers: () => peers.otherNodes().length > 0,

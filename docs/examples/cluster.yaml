@@ -27,6 +27,8 @@ failover:
   timing: balanced
   # If the holder cannot reach the servers but the other node can, the other node takes over.
   membersOutOfReach: hand-over
+  # Set this to false if the gateway logs the nodes' probes as a LAND attack.
+  forwardingProbes: true
   # With the witness down, the holder also survives the loss of the other node. docs/availability/failover.md describes the trade-off.
   dynamicQuorum: true
   # After a planned hand-over, established connections stay with the old node for up to this long.

@@ -30,6 +30,8 @@ export const faultsMessages = defineMessages('faults', {
 
   // What the probes could not verify.
   forwardingUnchecked: 'whether gateway {{address}} forwards the packets of this node',
+  gatewayUnchecked: 'whether this node reaches gateway {{address}} on {{device}}, which it cannot probe',
+  unusedRoute: 'the unused route through gateway {{address}} on {{device}}, which does not respond',
   mtuUnchecked: 'whether full-size packets pass between this node and gateway {{address}}',
   portsUnchecked: 'whether the firewall of this node lets clients reach {{ports}}',
   reachUnchecked: 'whether clients reach this node',

@@ -35,6 +35,7 @@ export class FailoverSettings {
     const { failover } = document
     const { preferredNode = '', preempt = false, preemptDelay = '0ms' } = failover ?? {}
     this.#send(groupsOf(document))
+    this.#send({ type: 'forwarding-probes', wanted: failover?.forwardingProbes !== false })
     this.#send({ type: 'track', addresses: (failover?.track ?? []).map((one) => ipaddr.process(one).toString()) })
     this.#homes.resolve([...document.vips.filter(({ mode }) => mode !== 'active-active'), ...this.#routers(document)])
     this.#sendVips(document)

@@ -148,6 +148,7 @@ export class Readiness {
     const { identity, log, heart, replica, plane } = this.#options
     const nowMs = performance.now()
     this.#handOvers.update(replica.state, nowMs)
+    const forcedBefore = this.#moves.forced
     const hasChanged = this.#moves.update({
       nowMs,
       services,
@@ -167,6 +168,7 @@ export class Readiness {
       detail === undefined
         ? []
         : [{ condition: 'clients-missing', object: identity.id, severity: 'critical', ...coded('detail', detail) }]
+    if (!same(this.#moves.forced, forcedBefore)) heart.send({ type: 'forced', scopes: this.#moves.forced })
   }
 
   #sendWeights(weights: readonly number[]): void {

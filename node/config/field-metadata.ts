@@ -982,6 +982,7 @@ export const fieldMetadata: Readonly<Record<string, FieldMetadata>> = {
   '/failover/membersOutOfReach': {"type":"choice","optional":true,"choices":["hand-over","stay"],"implied":"hand-over"},
   '/failover/track': {"type":"list","optional":true},
   '/failover/track/[]': {"type":"text"},
+  '/failover/forwardingProbes': {"type":"boolean","optional":true,"implied":true},
   '/failover/dynamicQuorum': {"type":"boolean","optional":true,"implied":true},
   '/failover/pair': {"type":"choice","optional":true,"choices":["availability-first"]},
   '/failover/gateway': {"type":"text","optional":true},

@@ -95,7 +95,7 @@ const constant = (register: number, value: Buffer): Buffer =>
   expression('immediate', attribute(1, u32(register)), nest(2, attribute(1, value)))
 
 /** Loads the key of the packet's connection into consecutive registers. */
-function loadFlow(version: Version, from: 'client' | 'vip'): Buffer[] {
+export function loadFlow(version: Version, from: 'client' | 'vip'): Buffer[] {
   const { bytes, source, destination } = layout[version]
   const sender = [
     [1, source, bytes],

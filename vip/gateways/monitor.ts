@@ -1,10 +1,11 @@
 /** Keeps measuring whether this host reaches the gateways of its VIPs' networks, and how many probes are lost. */
 import { libc } from '../../libc/libc.ts'
+import { parsedAddress, sharePrefix } from '../kernel/parsed-addresses.ts'
 import { interfaceIndex, SyscallError } from '../kernel/syscalls.ts'
 import { Probe } from './probe.ts'
 import { Reachability, type Reach } from './reachability.ts'
 import { RouteDump, type Route } from './routes.ts'
-import { chooseTargets, type Target } from './targets.ts'
+import { chooseTargets, isOffSubnet, type Target } from './targets.ts'
 
 const readRoutesEveryMs: number = 5000
 const dumpStepEveryMs: number = 10
@@ -16,13 +17,24 @@ export interface GatewayMeasurement extends Reach {
   readonly interface: string
   readonly address: string
   readonly isTracked: boolean
+  /** False for a gateway that only has routes to particular networks. */
+  readonly isDefault?: boolean | undefined
+  /** This host has no address in the gateway's subnet, except perhaps a VIP. */
+  readonly isOffSubnet?: boolean
+  /** Only a VIP is in the gateway's subnet. */
+  readonly needsVip?: boolean | undefined
+  /** The latest probes got no reply, although the state may still be `up`. */
+  readonly isSilent?: boolean
 }
 
+type Vip = { readonly address: string; readonly interface: string; readonly prefixLength?: number }
+
 interface Watched {
-  readonly target: Target
+  target: Target
   readonly interface: string
   readonly probe: Probe
   readonly reachability: Reachability
+  needsVip?: boolean
   timer?: NodeJS.Timeout
 }
 
@@ -41,6 +53,7 @@ export class GatewayMonitor {
   readonly #watched = new Map<string, Watched>()
   #networks: readonly { readonly name: string; readonly isV6: boolean }[] = []
   #vips: ReadonlySet<string> = new Set()
+  #subnets: readonly Vip[] = []
   #tracked: readonly string[] = []
   #dump: RouteDump | undefined
   #timer: NodeJS.Timeout | undefined
@@ -51,28 +64,32 @@ export class GatewayMonitor {
   }
 
   /** The gateways come from the kernel's routes, and follow their changes. `tracked`: further addresses to probe. */
-  configure(
-    vips: readonly { readonly address: string; readonly interface: string }[],
-    tracked: readonly string[],
-  ): void {
+  configure(vips: readonly Vip[], tracked: readonly string[]): void {
     this.#networks = [false, true].flatMap((isV6) => {
       const names = new Set(vips.filter(({ address }) => address.includes(':') === isV6).map((vip) => vip.interface))
       return [...names].map((name) => ({ name, isV6 }))
     })
-    this.#vips = new Set(vips.map(({ address }) => address))
+    this.#vips = new Set(vips.map(({ address }) => parsedAddress(address).canonical))
     this.#tracked = tracked
+    this.#subnets = vips
     if (vips.length + tracked.length === 0) this.dispose()
     else this.#readRoutes()
   }
 
   /** Empty without CAP_NET_RAW. */
   measurements(): GatewayMeasurement[] {
-    return [...this.#watched.values()].map(({ target: { address, isTracked }, interface: name, reachability }) => ({
-      interface: name,
-      address,
-      isTracked,
-      ...reachability.reach,
-    }))
+    return [...this.#watched.values()].map(
+      ({ target: { address, isTracked, isDefault }, interface: name, probe, needsVip, reachability }) => ({
+        interface: name,
+        address,
+        isTracked,
+        isDefault,
+        isOffSubnet: probe.isOffSubnet,
+        needsVip,
+        isSilent: reachability.wantsBroadcast,
+        ...reachability.reach,
+      }),
+    )
   }
 
   dispose(): void {
@@ -128,7 +145,11 @@ export class GatewayMonitor {
         reachability: new Reachability(),
       }
       this.#watched.set(key, watched)
-      watched.probe.chooseSender(this.#vips)
+      watched.target = target
+      watched.probe.isOffSubnet = isOffSubnet(target, watched.probe.chooseSender(this.#vips), this.routes ?? [])
+      const covers = ({ address, prefixLength = 128 }: Vip): boolean =>
+        sharePrefix(address, target.address, prefixLength)
+      watched.needsVip = watched.probe.isOffSubnet && this.#subnets.some(covers)
       if (watched.timer === undefined) this.#probe(watched)
     }
     this.onChange?.(this.measurements())

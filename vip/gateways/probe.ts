@@ -21,6 +21,7 @@ const packetType = 0xffff_f004
 const icmp = { echo: 8, echoReply: 0 } as const
 const icmpv6 = { echo: 128, echoReply: 129, solicitation: 135, advertisement: 136, solicitedFlag: 0x40 } as const
 const ipv4HeaderBytes = 20
+const noAddress: Buffer = Buffer.alloc(4)
 const broadcast: Buffer = Buffer.alloc(6, 0xff)
 const solicitedNodePrefix: Buffer = Buffer.from('ff0200000000000000000001ff', 'hex')
 /** Packets read per socket and probe. Replies to the VIPs' requests arrive too, and must not count for later probes. */
@@ -61,6 +62,8 @@ function drain(fd: number, onPacket: (packet: Buffer) => void): void {
 }
 
 export class Probe {
+  /** The host has no address in the target's subnet. Some routers then reply only to ARP requests without a sender. */
+  isOffSubnet: boolean = false
   readonly #target: Buffer
   readonly #index: number
   readonly #isV6: boolean
@@ -72,7 +75,9 @@ export class Probe {
   readonly #descriptors: number[] = []
   readonly #icmp: number
   readonly #arp: number | undefined
-  #arpSender: Buffer = Buffer.alloc(4)
+  #arpSender: Buffer = noAddress
+  /** The last sender that has got a reply. */
+  #acceptedSender: Buffer = noAddress
   #sequence: number = 0
 
   /**
@@ -94,16 +99,23 @@ export class Probe {
     }
   }
 
-  /** Looks up the host's address for ARP requests. It is never a VIP: that request would draw the VIP's traffic here. */
-  chooseSender(vips: ReadonlySet<string>): void {
-    if (this.#arp === undefined) return
-    const fd = libc.socket(AF.INET, SOCK.DGRAM | SOCK.NONBLOCK | SOCK.CLOEXEC, 0)
-    if (fd < 0) return
+  /**
+   * Looks up the host's address for requests, and returns it. In ARP it is never a VIP: that request would draw the
+   * VIP's traffic here. While the kernel prefers a VIP, the earlier address stays, so a holder asks as a standby does.
+   */
+  chooseSender(vips: ReadonlySet<string>): string | undefined {
+    if (this.#index === 0) return undefined
+    const fd = libc.socket(this.#isV6 ? AF.INET6 : AF.INET, SOCK.DGRAM | SOCK.NONBLOCK | SOCK.CLOEXEC, 0)
+    if (fd < 0) return undefined
     try {
       setOption(fd, SOL.SOCKET, SO.BINDTOIFINDEX, this.#index)
       libc.connect(fd, this.#destination, this.#destination.length)
-      const source = localAddressOf(fd).subarray(4, 8)
-      this.#arpSender = vips.has(source.join('.')) ? Buffer.alloc(4) : source
+      const source = this.#isV6 ? localAddressOf(fd).subarray(8, 24) : localAddressOf(fd).subarray(4, 8)
+      const address = ipaddr.fromByteArray([...source]).toString()
+      if (vips.has(this.#arpSender.join('.'))) this.#arpSender = noAddress
+      if (vips.has(address)) return undefined
+      if (!this.#isV6) this.#arpSender = source
+      return address
     } finally {
       libc.close(fd)
     }
@@ -115,7 +127,12 @@ export class Probe {
       // RFC 826: Ethernet, IPv4, the two address lengths, a request.
       const head = Buffer.of(0, 1, 8, 0, 6, 4, 0, 1)
       const mac = this.#mac()
-      send(this.#arp, Buffer.concat([head, mac, this.#arpSender, Buffer.alloc(6), this.#target]), this.#linkDestination)
+      const senders =
+        this.isOffSubnet && !this.#arpSender.equals(this.#acceptedSender) && !this.#arpSender.equals(noAddress)
+          ? [this.#arpSender, noAddress]
+          : [this.#arpSender]
+      for (const sender of senders)
+        send(this.#arp, Buffer.concat([head, mac, sender, Buffer.alloc(6), this.#target]), this.#linkDestination)
     } else if (this.#index !== 0) {
       // RFC 4861 §4.3, with the option for the source's link-layer address.
       const head = Buffer.of(icmpv6.solicitation, 0, 0, 0, 0, 0, 0, 0)
@@ -143,6 +160,7 @@ export class Probe {
     if (this.#arp !== undefined) {
       drain(this.#arp, (packet) => {
         replies.neighbour = true
+        if (this.#arpSender.equals(packet.subarray(24, 28))) this.#acceptedSender = this.#arpSender
         packet.copy(this.#linkDestination, 12, 8, 14)
       })
     }

@@ -1,5 +1,6 @@
 /** Chooses the addresses to probe: the gateways on the VIPs' networks, and the addresses that the operator tracks. */
 import ipaddr from 'ipaddr.js'
+import { sharePrefix } from '../kernel/parsed-addresses.ts'
 import type { Route } from './routes.ts'
 
 /** Per interface and address family. Those with the widest routes are chosen. */
@@ -15,6 +16,20 @@ export interface Target {
   /** The interface on whose link the address is; 0 if it is on none. */
   readonly index: number
   readonly isTracked: boolean
+  /** Whether a default route leads through this gateway. Two routes with a prefix of one bit make one too. */
+  readonly isDefault?: boolean
+}
+
+/** Whether `source`, the host's own address towards a target on its link, is missing or in another subnet. */
+export function isOffSubnet({ address, index }: Target, source: string | undefined, routes: readonly Route[]): boolean {
+  if (index === 0 || address.startsWith('fe80:')) return false
+  const connected = routes.filter((route) => route.index === index && route.gateway === '' && route.network !== '')
+  return (
+    source === undefined ||
+    !connected.some(({ network, prefixLength }) =>
+      [address, source].every((one) => sharePrefix(one, network, prefixLength)),
+    )
+  )
 }
 
 /** `failed`: gateways that do not reply. They stay if their routes are gone, as happens when a link dies. */
@@ -25,8 +40,8 @@ export function chooseTargets(
   failed: readonly Target[],
 ): Target[] {
   const widestFirst = routes.toSorted((a, b) => a.prefixLength - b.prefixLength)
-  const routed = widestFirst.flatMap(({ gateway, index }) =>
-    gateway === '' ? [] : { address: gateway, index, isTracked: false },
+  const routed = widestFirst.flatMap(({ gateway, index, prefixLength }) =>
+    gateway === '' ? [] : { address: gateway, index, isTracked: false, isDefault: prefixLength <= 1 },
   )
   const gateways = networks.flatMap(({ index, isV6 }) => {
     const isHere = (one: Target): boolean => one.index === index && one.address.includes(':') === isV6

@@ -161,6 +161,9 @@ export type ToHeart =
   | { readonly type: 'service-weights'; readonly digest: string; readonly weights: readonly number[] }
   /** The positions in that list of the listeners that have accepted clients here in the last second. */
   | { readonly type: 'accepted'; readonly digest: string; readonly listeners: readonly number[] }
+  /** The scopes that an operator has forced on this node. Sent when they change. */
+  | { readonly type: 'forced'; readonly scopes: readonly string[] }
+  | { readonly type: 'forwarding-probes'; readonly wanted: boolean }
   /** `failover.track`. Sent before the VIPs. */
   | { readonly type: 'track'; readonly addresses: readonly string[] }
   /** The active-active VIPs whose path can be probed. Sent before the VIPs. */
@@ -261,6 +264,8 @@ const shapes: { readonly [Type in ToHeart['type']]: (message: Fields) => boolean
     isText(digest) && Array.isArray(weights) && weights.every(Number.isFinite),
   accepted: ({ digest, listeners }) => isText(digest) && Array.isArray(listeners) && listeners.every(isCount),
   track: hasAddresses,
+  forced: ({ scopes }) => Array.isArray(scopes) && scopes.every(isText),
+  'forwarding-probes': ({ wanted }) => typeof wanted === 'boolean',
   'routed-vips': ({ vips }) =>
     Array.isArray(vips) && vips.every((vip) => isObject(vip) && [vip.name, vip.address, vip.interface].every(isText)),
   'held-elsewhere': hasAddresses,

@@ -42,9 +42,13 @@ export interface Fault {
   readonly services?: ServiceSet
   /** The entry of `Measurement.probes` that the fault comes from. */
   readonly probe?: string
-  /** The fault is reported but moves nothing (`membersOutOfReach: stay`). */
+  /** The fault is reported but moves nothing (`membersOutOfReach: stay`, or `awaitsClients`). */
   readonly advisory?: boolean
 }
+
+/** Whether a gateway's probe fails on a new holder, and no client has yet shown whether that matters. */
+export const awaitsClients = ({ kind, advisory }: Fault): boolean =>
+  advisory === true && (kind === 'gateway' || kind === 'tracked')
 
 /** How many objects of a scope a fault affects. */
 export function weightOf({ scopes }: Fault, scope: string): number {

@@ -68,6 +68,7 @@ interface Hold {
   /** Its last sample before that. */
   readonly sample: number
   isForced: boolean
+  isByOperator?: boolean
 }
 
 interface BadMove {
@@ -115,12 +116,20 @@ export class MoveCheck {
     for (const report of input.reports) this.#take(report, input)
     const own = this.#nodes.get(this.#self)?.traffic
     if (own === undefined) return false
-    for (const [scope, hold] of this.#holds)
-      if (own.number - hold.sample <= recentSamples) hold.isForced ||= this.#isForced(scope, hold, input)
+    for (const [scope, hold] of this.#holds) {
+      if (own.number - hold.sample > recentSamples) continue
+      hold.isForced ||= this.#isForced(scope, hold, input)
+      hold.isByOperator ||= input.isForced(scope, hold.sinceMs)
+    }
     for (const [scope, release] of this.#releases) this.#check(scope, release, input)
     for (const [scope, badMove] of this.#badMoves) this.#review(scope, badMove, input.nowMs)
     this.#checkArrivals(input)
     return hadFaults || this.#badMoves.size > 0
+  }
+
+  /** The scopes that this node holds because an operator has forced them on it. */
+  get forced(): string[] {
+    return [...this.#holds].flatMap(([scope, { isByOperator }]) => (isByOperator ? scope : []))
   }
 
   faults(services: Services): Fault[] {

@@ -17,7 +17,7 @@ interface Recipients {
   readonly channel: Pick<ChildChannel, 'resolve'>
   readonly own: Pick<LocalReadiness, 'liveness' | 'measurement' | 'catchUp'>
   readonly policy: Pick<HandOverPolicy, 'prefer' | 'byOperator'>
-  readonly comparer: Pick<Comparer, 'tracked' | 'routed' | 'preemptDelayMs' | 'useServices' | 'useWeights'>
+  readonly comparer: Pick<Comparer, 'prober' | 'tracked' | 'routed' | 'preemptDelayMs' | 'useServices' | 'useWeights'>
   readonly compareNodes: () => void
   readonly peers: Pick<Peers, 'updateTiming' | 'updateDynamicQuorum'>
   readonly credentials: Pick<CredentialExchange, 'deliver'>
@@ -67,6 +67,12 @@ export function routeMessage(to: Recipients, link: ChildLink, message: ToHeart):
     case 'leaving':
       to.own.measurement.leaving = message.leaving
       return to.compareNodes()
+    case 'forced':
+      to.own.measurement.forced = message.scopes
+      return
+    case 'forwarding-probes':
+      if (to.comparer.prober !== undefined) to.comparer.prober.probesForwarding = message.wanted
+      return
     case 'track':
       to.comparer.tracked = message.addresses
       return

@@ -149,6 +149,7 @@ export class ChildSupervisor {
     setReady(false, reason)
     if (own.measurement.dataPlane.some(({ kind }) => kind === 'workers')) this.#workerFailedMs = performance.now()
     own.measurement.dataPlane = []
+    own.measurement.forced = []
     own.measurement.leaving = false
     channel.link = undefined
     this.#child = undefined

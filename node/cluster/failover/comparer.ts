@@ -102,6 +102,7 @@ export class Comparer {
     if (vips === undefined || consensus === undefined) return false
     const nowMs = performance.now()
     const measurement = this.#own.measurement.measure(this.gateways?.measurements() ?? [], nowMs, this.#probed(nowMs))
+    if (this.prober !== undefined) this.prober.awaited = this.#own.measurement.awaited
     if (this.#record(id, JSON.stringify(measurement), measurement)) {
       this.announce()
       this.#own.announce()

@@ -9,12 +9,14 @@ import type { VipSpec, VipStatus } from '../../../vip/kernel/types.ts'
 import { isDown, pathKey, type CheckResults, type NetworkPorts } from '../probes/results.ts'
 import {
   activeActiveScope,
+  awaitsClients,
   type Fault,
   type Measurement,
   type ProbedVip,
   type ProbeState,
 } from '../../base/ipc/measurements.ts'
 import { noServices, servicesOn, type Port, type ServiceList, type ServiceSet } from '../../base/ipc/services.ts'
+import { gatewayKey, type GatewayTraffic, type Judgement } from './gateway-traffic.ts'
 import { PathFindings, type Probed } from './path-faults.ts'
 import { defaultGroup } from './placement.ts'
 import { PortFaults } from './port-faults.ts'
@@ -25,6 +27,8 @@ const vipsFailMs = 300_000
 const lostProbes = { lossy: 2, fault: 6 }
 /** Bounds the gossip of a node with many networks. */
 const maxUnchecked = 16
+/** A route that returns with a VIP has been read and checked after this time. */
+const routeReturnMs = 8000
 
 interface Affected {
   readonly scopes: Record<string, number>
@@ -38,10 +42,16 @@ interface Network {
   readonly vips: readonly string[]
   /** All its VIPs are active-active. Their responses may take a default route on any interface. */
   readonly isRouted: boolean
+  readonly hasRouted: boolean
   /** Its placeable VIPs by group, and their services; undefined if it has none. */
   affected?: Affected | undefined
   /** The gateway that was last found, to notice when its route goes. */
   gateway: string | undefined
+  /** Only a VIP is in that gateway's subnet, so the route may come and go with the VIP. */
+  needsVip: boolean
+  /** Since when this node has held one of its VIPs. */
+  heldSinceMs: number | undefined
+  hasDirectReturn?: boolean
 }
 
 export const isOnNetwork = (vip: VipSpec): boolean => vip.announcer === 'kernel' && vip.interface !== ''
@@ -60,6 +70,11 @@ export class OwnMeasurement {
   /** Whether this node's machine is about to restart. */
   leaving = false
   dataPlane: readonly Fault[] = []
+  /** The scopes that an operator has forced on this node. */
+  forced: readonly string[] = []
+  /** Without it, gateways are judged by their probes alone. */
+  traffic: GatewayTraffic | undefined
+  #addresses: readonly string[] = []
   #services: ServiceList = noServices
   #configured = ''
   #vipCount = 0
@@ -81,6 +96,11 @@ export class OwnMeasurement {
     return this.#ports.networks
   }
 
+  /** See `PathProber.awaited`. */
+  get awaited(): ReadonlySet<string> {
+    return this.#paths?.awaited ?? new Set()
+  }
+
   /** `routed`: the active-active VIPs. */
   configure(vips: readonly VipSpec[], groupOf: ReadonlyMap<string, string>, routed: readonly ProbedVip[] = []): void {
     const configured = JSON.stringify(vips)
@@ -97,11 +117,15 @@ export class OwnMeasurement {
         isV6: list[0]!.address.includes(':'),
         vips: list.map(({ name }) => name),
         isRouted: !names.has(list[0]!.name),
+        hasRouted: !names.has(list.at(-1)!.name),
         gateway: this.#networks.get(key)?.gateway,
+        needsVip: this.#networks.get(key)?.needsVip ?? false,
+        heldSinceMs: this.#networks.get(key)?.heldSinceMs,
       },
     ])
     this.#networks = new Map(networks)
     this.#onNetwork = [...vips.filter(isOnNetwork), ...routed]
+    this.#addresses = this.#onNetwork.map(({ address }) => address)
     this.#ports.configure(this.#onNetwork, this.#services)
     this.#countVips()
   }
@@ -125,6 +149,9 @@ export class OwnMeasurement {
   /** Records the current state of the VIPs. */
   vips(status: readonly VipStatus[], nowMs: number): void {
     this.#obstructed = status.filter((vip) => vip.obstructed)
+    const held = new Set(status.filter(({ state }) => state === 'held').map(({ name }) => name))
+    for (const network of this.#networks.values())
+      network.heldSinceMs = network.vips.some((name) => held.has(name)) ? (network.heldSinceMs ?? nowMs) : undefined
     for (const vip of status) {
       if (vip.state === 'held' || vip.obstructed) this.#failed.delete(vip.name)
       else if (vip.state === 'failed') {
@@ -156,7 +183,11 @@ export class OwnMeasurement {
     if (this.leaving) faults.push({ kind: 'leaving', reason: faultsMessages.leaving() })
     const probes: Record<string, ProbeState> = {}
     const paths = (this.#paths = probed && new PathFindings(probed, this.#paths))
-    const byNetwork = Map.groupBy(gateways, (one) => (one.isTracked ? 'tracked' : networkOf(one)))
+    const { exempt, checks, unchecked } = this.#judge(gateways, nowMs, probed)
+    const counted = gateways.map((one): GatewayMeasurement =>
+      exempt.get(gatewayKey(one)) === 'unprobed' ? { ...one, state: 'unknown' } : one,
+    )
+    const byNetwork = Map.groupBy(counted, (one) => (one.isTracked ? 'tracked' : networkOf(one)))
     for (const one of byNetwork.get('tracked') ?? []) {
       const { address, state } = one
       faults.push(...this.#lossOf(one, address, probes))
@@ -164,13 +195,24 @@ export class OwnMeasurement {
         faults.push({ kind: 'tracked', probe: address, reason: faultsMessages.trackedDown({ address }) })
       // As the gateway of all VIPs, it gets its fault below.
       const isGateway = this.#networks.size === 1 && gateways.some((it) => !it.isTracked && it.address === address)
-      const dropping = state === 'up' && !isGateway ? paths?.tracked(one, probes[address] === 'up') : undefined
+      const clients = { record: this.traffic?.recordOf(one), isForced: this.forced.length > 0 }
+      const dropping = state === 'up' && !isGateway ? paths?.tracked(one, probes[address] === 'up', clients) : undefined
       if (dropping !== undefined) faults.push(dropping)
     }
     const suspected: Fault[] = []
     for (const [key, network] of this.#networks) {
-      const own = byNetwork.get(key) ?? []
-      const found = this.#withPathFaults(network, own, probes, this.#gatewayFaults(network, own, probes))
+      const { own = [], unused = [] } = Object.groupBy(byNetwork.get(key) ?? [], (one) =>
+        exempt.get(gatewayKey(one)) === 'unused' ? 'unused' : 'own',
+      )
+      for (const one of unused) this.#lossOf(one, probeOf(one.address, network), probes)
+      if (unused.some(({ address }) => address === network.gateway)) network.gateway = undefined
+      const awaitsRoute = network.needsVip && nowMs - (network.heldSinceMs ?? nowMs) < routeReturnMs
+      if (awaitsRoute && own.length === 0) {
+        if (network.gateway !== undefined)
+          unchecked.push(faultsMessages.gatewayUnchecked({ address: network.gateway, device: network.device }))
+        continue
+      }
+      const found = this.#withPathFaults(network, own, probes, this.#gatewayFaults(network, own, probes), awaitsRoute)
       const { affected } = network
       if (affected === undefined) continue
       faults.push(...found.map((fault) => ({ ...fault, ...affected })))
@@ -183,12 +225,31 @@ export class OwnMeasurement {
       probes,
       vips: this.#vipCount,
       digest: this.#services.digest,
-      checks: paths?.checks ?? {},
+      checks: { ...paths?.checks, ...checks },
       openPorts: ports?.open ?? '',
-      unchecked: [...(ports?.unchecked ?? []), ...(paths?.unchecked ?? [])].slice(0, maxUnchecked),
+      unchecked: [...(ports?.unchecked ?? []), ...(paths?.unchecked ?? []), ...unchecked].slice(0, maxUnchecked),
       suspected: [...suspected, ...(ports?.suspected ?? [])],
       ...(probed && this.#evidence(probed.results, nowMs)),
+      ...(faults.some(awaitsClients) && { isUnreached: true }),
     }
+  }
+
+  #judge(measured: readonly GatewayMeasurement[], nowMs: number, probed: Probed | undefined): Judgement {
+    const withDefault = new Set(measured.filter(({ isDefault }) => isDefault).map(networkOf))
+    const gateways = measured.flatMap((gateway) => {
+      const network = this.#networks.get(networkOf(gateway))
+      if (network === undefined || gateway.isTracked) return []
+      return {
+        gateway,
+        probe: probeOf(gateway.address, network),
+        holds: network.hasRouted || network.heldSinceMs !== undefined,
+        hasDefaultRoute: withDefault.has(networkOf(gateway)),
+        hasDirectReturn: network.hasDirectReturn === true,
+      }
+    })
+    return (
+      this.traffic?.judge(gateways, this.#addresses, nowMs, probed) ?? { exempt: new Map(), checks: {}, unchecked: [] }
+    )
   }
 
   #evidence(results: CheckResults, nowMs: number): Pick<Measurement, 'lacksEvidence' | 'isUnreached'> {
@@ -210,15 +271,21 @@ export class OwnMeasurement {
     gateways: GatewayMeasurement[],
     probes: Measurement['probes'],
     known: Fault[],
+    awaitsRoute: boolean,
   ): Fault[] {
     const paths = this.#paths
     if (paths === undefined) return known
     const name = network.vips[0]!
-    const route = paths.route({ interface: network.device, isV6: network.isV6 }, name, !network.isRouted)
+    const route = awaitsRoute
+      ? undefined
+      : paths.route({ interface: network.device, isV6: network.isV6 }, name, !network.isRouted)
+    const isForced = this.forced.some((scope) => Object.hasOwn(network.affected?.scopes ?? {}, scope))
     const replying = gateways.filter(({ state }) => state === 'up')
     const faults = replying.flatMap((one) => {
       const probe = probeOf(one.address, network)
-      return paths.gateway(one, probe, probes[probe] === 'up', name) ?? []
+      return (
+        paths.gateway(one, probe, probes[probe] === 'up', name, { record: this.traffic?.recordOf(one), isForced }) ?? []
+      )
     })
     // Another node has a default route, so one that has gone here needs no confirmation by the gateway's probes.
     if (route !== undefined && gateways.length === 0) return [{ ...route, reason: (known[0] ?? route).reason }]
@@ -236,6 +303,7 @@ export class OwnMeasurement {
       return [{ kind: 'gateway', probe: probeOf(gateway, network), reason }]
     }
     network.gateway = gateways[0]?.address
+    network.needsVip = gateways[0]?.needsVip === true
     // While another gateway of the network replies, some clients are still served.
     const kind = gateways.some(({ state }) => state === 'up') ? 'tracked' : 'gateway'
     return gateways.flatMap((one): Fault[] => {
@@ -270,7 +338,11 @@ export class OwnMeasurement {
       return { kind: 'vip', reason, ...this.#affected(list.map(({ name }) => name)) }
     })
     const names = new Set(unplaceable.map(({ name }) => name))
+    const direct = new Set(
+      this.#services.listeners.filter(({ name, port }) => name !== '' && !port).map(({ vip }) => vip),
+    )
     for (const network of this.#networks.values()) {
+      network.hasDirectReturn = network.vips.some((name) => direct.has(name))
       const placeable = network.vips.filter((name) => !names.has(name))
       network.affected = placeable.length === 0 ? undefined : this.#affected(placeable)
     }

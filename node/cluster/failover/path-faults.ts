@@ -1,18 +1,25 @@
 /**
  * Turns the checks of routes and gateways (`node/cluster/probes`) into faults. A check that fails here is a fault only while it
  * works on another node. Otherwise the network may forbid the probe, and the result is "not checked". If it has worked
- * before and no client has arrived since, an outage is suspected. Pure.
+ * before and no client has arrived since, an outage is suspected. Clients that connect through a gateway overrule its checks. Pure.
  */
 import { faultsMessages } from '../../../messages/en/faults.ts'
 import type { Reason } from '../../../messages/reason.ts'
 import type { GatewayMeasurement } from '../../../vip/gateways/monitor.ts'
 import { isDown, pathKey, routeKey, type CheckResults, type CheckState, type PathCheck } from '../probes/results.ts'
 import type { Fault, Measurement } from '../../base/ipc/measurements.ts'
+import type { GatewayRecord } from './gateway-record.ts'
 
 export interface Probed {
   readonly results: CheckResults
   /** The current measurements of the other nodes. */
   readonly peers: readonly Measurement[]
+}
+
+/** What is known about the clients of a gateway. `isForced`: an operator has forced VIPs of its network on this node. */
+interface Clients {
+  readonly record: GatewayRecord | undefined
+  readonly isForced: boolean
 }
 
 const isPassing = (state: string | undefined): boolean => state === 'up' || state === 'lossy' || state === 'poor'
@@ -26,6 +33,8 @@ export class PathFindings {
   readonly unchecked: Reason[] = []
   /** The checks that fail through a fault of this node. */
   readonly confirmed = new Set<string>()
+  /** The forwarding checks that pass on another node, and so must keep running here; by `pathKey`. */
+  readonly awaited = new Set<string>()
   /** By the first VIP of a network. */
   readonly suspected = new Map<string, Fault>()
   /** The checks that have passed on any node, each with the first VIP of its network. */
@@ -33,6 +42,7 @@ export class PathFindings {
   /** The networks, by their first VIP, on which a gateway has forwarded a probe or a client has connected. */
   readonly verified: Set<string>
   readonly #probed: Probed
+  readonly #paused = new Set<string>()
   readonly #confirmedBefore: ReadonlySet<string>
 
   constructor(probed: Probed, before: PathFindings | undefined) {
@@ -71,22 +81,37 @@ export class PathFindings {
    * @param isLossless whether those replies are complete
    * @param vip the first one of its network
    */
-  gateway(target: GatewayMeasurement, probe: string, isLossless: boolean, vip: string): Fault | undefined {
+  gateway(
+    target: GatewayMeasurement,
+    probe: string,
+    isLossless: boolean,
+    vip: string,
+    clients: Clients,
+  ): Fault | undefined {
     const { address: name, interface: device } = target
     const state = (check: PathCheck): CheckState | undefined => this.#enter(`${probe} ${check}`, pathKey(target, check))
     const fails = (check: PathCheck): boolean => this.#isConfirmed(`${probe} ${check}`, probe, isLossless)
     const [echo, transit] = [state('echo'), state('transit')]
     const large = [state('large-echo'), state('large-transit')]
-    if (isPassing(transit)) this.verified.add(vip)
-    const stopped = ['echo', 'transit'].filter((check) => this.#hasStopped(`${probe} ${check}`, vip))
+    const isOverruled = (check: 'echo' | 'transit'): boolean => clients.record?.overrules(check) === true
+    if (!isOverruled('transit') && this.#passesElsewhere(`${probe} transit`))
+      this.awaited.add(pathKey(target, 'transit'))
+    if (isPassing(transit) || isOverruled('transit')) this.verified.add(vip)
+    const stopped = (['echo', 'transit'] as const).filter(
+      (check) => !isOverruled(check) && this.#hasStopped(`${probe} ${check}`, vip),
+    )
     if (stopped.length > 0 && !hasWorked(transit))
       this.suspected.set(vip, { kind: 'gateway', reason: faultsMessages.forwardingStopped({ name, device }) })
     // The small packets show that the network allows this probe.
     else if (hasWorked(transit) && large.every(isDown) && (transit === 'up' || !isLossless))
       this.suspected.set(vip, { kind: 'tracked', reason: faultsMessages.largePackets({ name, device }) })
     // A gateway that forwards this node's packets need not reply to its echo requests.
-    if (fails('transit') || (!hasWorked(transit) && fails('echo')))
-      return { kind: 'gateway', reason: faultsMessages.gatewayDrops({ name, device }) }
+    for (const check of hasWorked(transit) ? [] : (['transit', 'echo'] as const)) {
+      const drops = this.#drops(check, probe, isLossless, clients)
+      if (drops !== undefined && check === 'transit') this.awaited.add(pathKey(target, check))
+      if (drops !== undefined)
+        return { kind: 'gateway', reason: faultsMessages.gatewayDrops({ name, device }), ...drops }
+    }
     const isTooLarge =
       (hasWorked(transit) && fails('large-transit')) || (hasWorked(echo) && !hasWorked(large[1]) && fails('large-echo'))
     if (!hasWorked(transit)) this.unchecked.push(faultsMessages.forwardingUnchecked({ address: name }))
@@ -96,16 +121,36 @@ export class PathFindings {
   }
 
   /** The fault of a tracked address that replies to ARP or neighbour discovery. */
-  tracked(target: GatewayMeasurement, isLossless: boolean): Fault | undefined {
+  tracked(target: GatewayMeasurement, isLossless: boolean, clients: Clients): Fault | undefined {
     const { address: name } = target
     this.#enter(`${name} echo`, pathKey(target, 'echo'))
-    if (!this.#isConfirmed(`${name} echo`, name, isLossless)) return undefined
-    return { kind: 'tracked', reason: faultsMessages.trackedDrops({ name }) }
+    const drops = this.#drops('echo', name, isLossless, clients)
+    return drops && { kind: 'tracked', reason: faultsMessages.trackedDrops({ name }), ...drops }
+  }
+
+  /** Undefined unless a check of small packets is a fault. */
+  #drops(
+    check: 'echo' | 'transit',
+    probe: string,
+    isLossless: boolean,
+    { record, isForced }: Clients,
+  ): Pick<Fault, 'advisory'> | undefined {
+    const name = `${probe} ${check}`
+    if (record !== undefined && isDown(this.checks[name]) && this.#passesElsewhere(name)) record.isContested = true
+    if (record?.overrules(check) || this.#paused.has(name) || !this.#isConfirmed(name, probe, isLossless))
+      return undefined
+    return record?.awaitsClients(check, isForced) ? { advisory: true } : {}
+  }
+
+  #passesElsewhere(check: string): boolean {
+    return this.#probed.peers.some(({ checks }) => isPassing(checks?.[check]) || checks?.[check] === 'missed')
   }
 
   #enter(check: string, key: string): CheckState | undefined {
     const state = this.#probed.results.get(key)
-    if (state !== undefined) this.checks[check] = state
+    if (state === 'paused') this.#paused.add(check)
+    // Older releases do not know `paused`.
+    if (state !== undefined) this.checks[check] = state === 'paused' ? 'dead' : state
     return state
   }
 

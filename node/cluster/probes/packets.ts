@@ -8,7 +8,7 @@ export const probeHooks = { none: 0, input: 1, forward: 2 } as const
 export const labelFields = { token: [20, 8], id: [28, 4], hook: [32, 1] } as const
 const segmentBytes: number = 36
 /** The port of BFD echo (RFC 5881 §4), whose packets also return to their sender. */
-const echoPort: number = 3785
+export const echoPort: number = 3785
 
 export interface Label {
   /** The random bytes of the node that evaluates the probe. */

@@ -105,3 +105,22 @@ onHosts('neither a stall of the process nor a silent peer counts as a failure', 
     await expect(/^$/, 10)`,
   ),
 )
+
+onHosts('forwarding probes can be turned off, pause where they never return, and resume when they are awaited', (t) =>
+  scenario(
+    t,
+    `
+    prober.probesForwarding = false
+    await expect(/^$/, 12)
+    onGateway(chain('inet', 'prerouting', 'udp dport 3785 counter drop'))
+    await sleep(200)
+    if (/packets [1-9]/.test(onGateway('nft list ruleset'))) throw new Error('a probe was sent')
+    prober.probesForwarding = true
+    const paused = () => [...prober.results.keys()].filter((key) => prober.results.get(key) === 'paused')
+    while (paused().length < 2) await sleep(10)
+    prober.awaited = new Set(paused())
+    await expect(/transit/, 14)
+    onGateway('nft flush ruleset')
+    await expect()`,
+  ),
+)

@@ -8,6 +8,7 @@ import type { Route } from '../../../vip/gateways/routes.ts'
 import { bytesOf, parsedAddress, sharePrefix } from '../../../vip/kernel/parsed-addresses.ts'
 import { interfaceIndex, SyscallError } from '../../../vip/kernel/syscalls.ts'
 import type { Port } from '../../base/ipc/services.ts'
+import { BackOff } from './back-off.ts'
 import { probeHooks, probePacket, type ProbePacket } from './packets.ts'
 import { maxPortsPerRound, parseRequest, type PortProbe, type ProbeRequest } from './requests.ts'
 import {
@@ -66,7 +67,13 @@ const linkOf = (one: Vip): string => linkKey(one.interface, one.address.includes
 
 export class PathProber {
   results: CheckResults = new Map()
+  /** `failover.forwardingProbes`. */
+  probesForwarding: boolean = true
+  /** The forwarding checks that must not back off, by `pathKey`. */
+  awaited: ReadonlySet<string> = new Set()
   readonly #options: Options
+  /** By `pathKey`. Unlike the checks, they outlast an outage of their gateway. */
+  #backOffs = new Map<string, BackOff>()
   #vips: readonly Vip[] = []
   #networks: readonly NetworkPorts[] = []
   #paths = new Map<string, Check>()
@@ -156,12 +163,13 @@ export class PathProber {
     const results = new Map(this.#hostStates)
     for (const checks of [this.#paths, this.#ports])
       for (const [key, { history }] of checks) if (history.state !== undefined) results.set(key, history.state)
+    for (const [key, { isPaused }] of this.#backOffs) if (isPaused && results.has(key)) results.set(key, 'paused')
     if (results.size !== this.results.size || [...results].some(([key, state]) => this.results.get(key) !== state))
       this.results = results
   }
 
   #stop(): void {
-    this.#table?.remove()
+    this.#table?.kernel.remove()
     this.#installed = undefined
     this.#closeSenders()
     this.#forget()
@@ -188,7 +196,10 @@ export class PathProber {
     const [arrived, passed] = [this.#table!.read('arrived'), this.#table!.read('passed')]
     // After a long stall, the kernel has forgotten the probes.
     const isValid = arrived !== undefined && passed !== undefined && performance.now() - this.#sentMs < 0.9 * recordMs
-    for (const check of this.#paths.values()) {
+    for (const [key, check] of this.#paths) {
+      const backOff = this.#backOffs.get(key)
+      if (backOff !== undefined && check.pending !== undefined)
+        backOff.hasReturned ||= arrived?.has(check.pending) === true
       if (isValid && check.pending !== undefined) check.history.record(arrived.has(check.pending))
       check.pending = undefined
     }
@@ -222,11 +233,11 @@ export class PathProber {
       this.#hostStates.set(routeKey(network), now !== before ? 'missed' : now === true ? 'up' : 'dead')
     }
     // That firewall admits what has a listening socket, which the host's own address has not.
-    if (table.isBeside('haechi-firewall'))
+    if (table.kernel.isBeside('haechi-firewall'))
       for (const [key, { port }] of this.#ports) if (!port.isForwarded) this.#hostStates.set(key, 'skipped')
     this.#openSenders(routes, gateways)
     // The NAT table has loaded the kernel's NAT modules, for which this thread must not wait.
-    this.#install([...this.#ports.values()].some(({ port }) => port.isForwarded) && table.isBeside('haechi-nat'))
+    this.#install([...this.#ports.values()].some(({ port }) => port.isForwarded) && table.kernel.isBeside('haechi-nat'))
   }
 
   #openSenders(routes: readonly Route[], gateways: readonly GatewayMeasurement[]): void {
@@ -259,28 +270,30 @@ export class PathProber {
   #probePaths(gateways: readonly GatewayMeasurement[]): void {
     const before = this.#paths
     this.#paths = new Map()
+    const keys = this.probesForwarding ? gateways.flatMap((one) => (one.isTracked ? [] : pathKey(one, 'transit'))) : []
+    this.#backOffs = new Map(keys.map((key) => [key, this.#backOffs.get(key) ?? new BackOff()]))
     for (const target of gateways.toSorted((a, b) => Number(a.isTracked) - Number(b.isTracked))) {
       const sender = this.#senders.get(linkOf(target))
       if (sender === undefined || target.state !== 'up' || this.#paths.has(pathKey(target, 'echo'))) continue
       const [source, nextHop] = [sender.source, bytesOf(target.address)]
-      const send = (name: PathCheck, packet: ProbePacket): Check => {
+      const send = (name: PathCheck, packet: ProbePacket, isDue = true): Check => {
         const key = pathKey(target, name)
         const check: Check = before.get(key) ?? { history: new CheckHistory() }
         this.#paths.set(key, check)
+        if (!isDue) return check
         const label = { token: this.#table!.token, id: this.#nextId(), hook: probeHooks.none }
         // If a small packet cannot be sent, the host's firewall forbids this kind of probe.
         if (sender.send(nextHop, probePacket(packet, label)) || packet.bytes !== undefined) check.pending = label.id
         return check
       }
       const bytes = target.isTracked || disabled.has('mtu') ? 0 : Math.min(sender.mtu(), largeProbeBytes)
-      for (const name of target.isTracked ? (['echo'] as const) : (['echo', 'transit'] as const)) {
-        const packet: ProbePacket =
-          name === 'echo'
-            ? { source, destination: nextHop, protocol: 'icmp' }
-            : { source, destination: source, protocol: 'udp' }
-        const { pending } = send(name, packet)
-        if (pending !== undefined && bytes > 0) send(`large-${name}`, { ...packet, bytes })
-      }
+      const echo: ProbePacket = { source, destination: nextHop, protocol: 'icmp' }
+      if (send('echo', echo).pending !== undefined && bytes > 0) send('large-echo', { ...echo, bytes })
+      const backOff = this.#backOffs.get(pathKey(target, 'transit'))
+      if (backOff === undefined) continue
+      const transit: ProbePacket = { source, destination: source, protocol: 'udp' }
+      const { pending } = send('transit', transit, backOff.isDue(this.awaited.has(pathKey(target, 'transit'))))
+      if (pending !== undefined && bytes > 0 && backOff.hasReturned) send('large-transit', { ...transit, bytes })
     }
   }
 

@@ -15,11 +15,12 @@ type Network = Omit<NetworkPorts, 'ports'>
 
 /**
  * `lossy`, `poor`: probes are lost now and then, or most of the time. `missed`, `failing`, `down`, `dead`: the latest
- * probes have failed, for longer and longer. `skipped`: the check does not apply to this host.
+ * probes have failed, for longer and longer. `skipped`: the check does not apply to this host. `paused`: the probe has
+ * never passed, and is now sent rarely.
  */
-export type CheckState = 'up' | 'lossy' | 'poor' | 'missed' | 'failing' | 'down' | 'dead' | 'skipped'
+export type CheckState = 'up' | 'lossy' | 'poor' | 'missed' | 'failing' | 'down' | 'dead' | 'skipped' | 'paused'
 
-export const isDown = (state: string | undefined): boolean => state === 'down' || state === 'dead'
+export const isDown = (state: string | undefined): boolean => state === 'down' || state === 'dead' || state === 'paused'
 
 /** The checks that have a state, by the keys below. The map is replaced when a state changes. */
 export type CheckResults = ReadonlyMap<string, CheckState>
@@ -66,4 +67,25 @@ export class CheckHistory {
     if (failures > 0) return failures >= streaks.failing ? 'failing' : 'missed'
     return passed >= streaks.up ? 'up' : undefined
   }
+}
+
+/** What passes a gateway: any packet, the SYN-ACK of a VIP, and the client's ACK of it. */
+export const trafficEvents = ['sent', 'offered', 'completed'] as const
+export type TrafficEvent = (typeof trafficEvents)[number]
+/** When each event last happened. */
+export type TrafficTimes = { readonly [Event in TrafficEvent]?: number | undefined }
+
+/** A request to observe a gateway's traffic. */
+export interface Watch {
+  readonly interface: string
+  readonly address: string
+  readonly subject: 'use' | 'handshakes'
+  /** Handshakes that began earlier are ignored. */
+  readonly sinceMs: number
+}
+
+export interface TrafficSource {
+  /** Starts again if the arguments have changed. Returns whether this host can observe traffic. */
+  watch(watches: readonly Watch[], vips: readonly string[]): boolean
+  read(nowMs: number): [Watch, TrafficTimes][]
 }

@@ -7,18 +7,11 @@
  *     chain translate { with `forward: nat`                  probe for the forward hook: ct mark set, dnat to its sender }
  *     chain input, chain forward { after the firewall        probe: add @passed { id } if this is its hook; drop }
  *   }
- *
- * The table belongs to its netlink socket (Linux ≥ 5.12), so `nft flush ruleset` skips it and it ends with the process.
  */
 import { randomBytes } from 'node:crypto'
 import { AF } from '../../../libc/sockets.ts'
 import {
-  batch,
-  deleteTable,
   expression,
-  forOwnedCopy,
-  getElements,
-  getTable,
   ifEqual,
   ipv4Only,
   ipv6Only,
@@ -29,26 +22,14 @@ import {
   newFieldSet,
   newRegularChain,
   newRule,
-  newTable,
-  parseElements,
   rawField,
   text,
-  typeOf,
   u32,
   type NftMessage,
 } from '../../../vip/fence/nftables.ts'
 import { connectionMark } from '../../../vip/fence/ruleset.ts'
-import {
-  acknowledged,
-  attribute,
-  Netlink,
-  NETLINK_NETFILTER,
-  netlinkMessage,
-  NLM_F_DUMP,
-  NLM_F_REQUEST,
-  NLMSG_DONE,
-  refusalIn,
-} from '../../../vip/kernel/syscalls.ts'
+import { attribute } from '../../../vip/kernel/syscalls.ts'
+import { OwnedTable } from './owned-table.ts'
 import { labelFields, probeHooks } from './packets.ts'
 
 const table = 'haechi-probes'
@@ -105,7 +86,6 @@ function ruleset(token: Buffer, translates: boolean): NftMessage[] {
   ]
   const translations = [false, true].map((isV6) => [...ifHook(probeHooks.forward), ...translation(isV6)])
   return [
-    forOwnedCopy(newTable('inet', table, false), table),
     ...['arrived', 'passed'].map((set, at) => newFieldSet('inet', table, set, at + 1, { key, isDynamic: true })),
     ...chain('prerouting', addIdTo('arrived'), [...ifHook(probeHooks.none), drop]),
     ...chain('input', [...ifHook(probeHooks.input), ...addIdTo('passed')], [drop]),
@@ -116,47 +96,19 @@ function ruleset(token: Buffer, translates: boolean): NftMessage[] {
 
 export class ProbeTable {
   readonly token: Buffer = randomBytes(labelFields.token[1])
-  readonly #netlink: Netlink = new Netlink(NETLINK_NETFILTER)
-  #exists: boolean = false
+  readonly kernel: OwnedTable = new OwnedTable(table)
 
   /**
    * Creates or replaces the table, and returns whether the kernel accepted it.
    * @param translates adds the NAT chain, which turns connection tracking on
    */
   install(translates: boolean): boolean {
-    const isDone = this.#commit([
-      ...(this.#exists ? [deleteTable('inet', table)] : []),
-      ...ruleset(this.token, translates),
-    ])
-    this.#exists ||= isDone
-    return isDone
-  }
-
-  remove(): void {
-    if (this.#exists) this.#exists = !this.#commit([deleteTable('inet', table)])
-  }
-
-  /** Whether the host has this other `inet` table. Unlike `tableExists`, it closes no socket, which can block. */
-  isBeside(other: string): boolean {
-    const { kind, body } = getTable('inet', other)
-    this.#netlink.send(netlinkMessage(typeOf(kind), NLM_F_REQUEST, 0, body))
-    return this.#netlink.receive().some(({ type }) => type === typeOf('newTable'))
+    return this.kernel.replace(ruleset(this.token, translates))
   }
 
   /** The ids of the probes of the last `recordMs`; undefined if they cannot be read. */
   read(set: RecordSet): Set<number> | undefined {
-    const { kind, body } = getElements('inet', table, set)
-    this.#netlink.send(netlinkMessage(typeOf(kind), NLM_F_REQUEST | NLM_F_DUMP, 0, body))
-    const replies = this.#netlink.receive()
-    if (replies.at(-1)?.type !== NLMSG_DONE) return undefined
-    const elements = replies.slice(0, -1).flatMap((reply) => parseElements(reply.body))
-    return new Set(elements.map(({ key }) => key.readUInt32BE(0)))
-  }
-
-  #commit(messages: readonly NftMessage[]): boolean {
-    const { bytes, last } = batch(messages, 1)
-    this.#netlink.send(bytes)
-    const replies = this.#netlink.receive()
-    return refusalIn(replies) === undefined && acknowledged(replies, last)
+    const elements = this.kernel.read(set)
+    return elements && new Set(elements.map(({ key }) => key.readUInt32BE(0)))
   }
 }

@@ -48,6 +48,11 @@ export const failoverFields = {
     }),
     { level: 7 },
   ),
+  forwardingProbes: Switch(
+    true,
+    'Each node checks that its gateways forward packets, with UDP probes whose source and destination are its own address. A firewall may log them as a LAND attack. Where none has ever returned, they slow down to one an hour. false: none is sent, forwarding is shown as not checked, and a gateway that replies to ping but forwards nothing for one node moves no VIP.',
+    { level: 9 },
+  ),
   dynamicQuorum: Switch(
     true,
     'Dynamic quorum: when one more failure would leave no majority, the leader becomes the anchor node, which keeps serving even after that failure. If the anchor node itself fails, no other node takes over until you run `haechi quorum override`.',

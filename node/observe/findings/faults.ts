@@ -3,7 +3,7 @@ import { clauses } from '../../../messages/en/common.ts'
 import { faultsMessages } from '../../../messages/en/faults.ts'
 import { coded } from '../../../messages/message.ts'
 import type { Reason } from '../../../messages/reason.ts'
-import { type ComparedFault, type Fault, scopeOf, weightOf } from '../../base/ipc/measurements.ts'
+import { awaitsClients, type ComparedFault, type Fault, scopeOf, weightOf } from '../../base/ipc/measurements.ts'
 import { foldedPools, hasService } from '../../base/ipc/services.ts'
 import type { Condition } from '../conditions.ts'
 import { poolsInMaintenance } from '../usage/maintenance.ts'
@@ -71,7 +71,9 @@ function noticedFaults(id: string, faults: readonly Fault[], evidence: Evidence)
   const harmless = ['leaving', 'unspecified', ...(hasClosedPort ? ['listener'] : [])]
   const hitsClients = (fault: Fault): boolean =>
     vips.some((vip) => weightOf(fault, scopeOf(vip)) > 0 && (fault.kind !== 'vip' || failed.has(vip.name)))
-  return new Set(faults.filter((fault) => !harmless.includes(fault.kind) && hitsClients(fault)))
+  return new Set(
+    faults.filter((fault) => !harmless.includes(fault.kind) && !awaitsClients(fault) && hitsClients(fault)),
+  )
 }
 
 /** The services that these faults name. There are none while the node numbers them by another revision. */

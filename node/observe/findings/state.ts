@@ -53,7 +53,7 @@ function servesAnything(id: string, evidence: Evidence, pools: Pools): boolean {
   const names = new Set(held.map(({ name }) => name))
   for (const one of failed.size === 0 ? [] : services!.all())
     if (names.has(one.vip) && !failed.has(one)) broken.delete(`${one.listener}/${one.pool}`)
-  const gateways = faults.filter(({ kind }) => kind === 'gateway')
+  const gateways = faults.filter(({ kind, advisory }) => kind === 'gateway' && !advisory)
   const cutOff = [...Map.groupBy(held, scopeOf)]
     .filter(([scope, vips]) => gateways.reduce((sum, fault) => sum + weightOf(fault, scope), 0) >= vips.length)
     .flatMap(([, vips]) => vips.map(({ name }) => name))

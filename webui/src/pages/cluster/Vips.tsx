@@ -283,6 +283,11 @@ function FailoverCard({ document }: { readonly document: ConfigurationDocument }
             onChange={(value) => set('membersOutOfReach', value ? 'hand-over' : 'stay')}
           />
           <ListField {...bind.list('track')} textKey="quorum:track" placeholder="192.0.2.1" testId="failover-track" />
+          <SchemaField
+            {...bind.field('forwardingProbes')}
+            textKey="quorum:forwardingProbes"
+            testId="failover-forwarding-probes"
+          />
           <SchemaField {...bind.field('dynamicQuorum')} textKey="quorum:setting" testId="failover-dynamic-quorum" />
           <DurationField {...bind.trimmed('drainTimeout')} textKey="taking.drain" testId="failover-drain-timeout" />
           <SchemaField {...bind.field('resetClients')} textKey="taking.resetClients" testId="failover-reset-clients" />

@@ -32,6 +32,9 @@ export const quorumEn = {
   track: 'Tracked addresses',
   trackHint:
     'The VIPs leave a node that does not reach an address that another node reaches. Gateways are always tracked.',
+  forwardingProbes: 'Gateway forwarding probes',
+  forwardingProbesHint:
+    'Each node sends packets to itself through its gateways. Turn this off if a firewall logs them as a LAND attack. Forwarding is then not checked.',
   setting: 'Dynamic quorum',
   settingHint:
     'With one voter down, the leader keeps serving if another fails. If the leader itself then fails, a manual override is required.',

@@ -35,6 +35,9 @@ export const quorumKo: Widen<typeof quorumEn> = {
   overrideAction: '전원 꺼짐 확인, 강제 해제',
   track: '추적 주소',
   trackHint: '다른 노드에서는 연결되는 주소에 연결할 수 없으면 VIP를 넘겨줍니다. 게이트웨이는 항상 추적합니다.',
+  forwardingProbes: '게이트웨이 포워딩 프로브',
+  forwardingProbesHint:
+    '각 노드가 게이트웨이를 거쳐 자신에게 패킷을 보냅니다. 방화벽이 LAND 공격으로 기록하면 끄세요. 끄면 포워딩 여부를 확인하지 않습니다.',
   setting: '동적 쿼럼',
   settingHint:
     '투표 노드가 멈춘 동안 장애가 하나 더 나도 리더가 서비스를 계속합니다. 이때 리더에 장애가 나면 강제 해제가 필요합니다.',

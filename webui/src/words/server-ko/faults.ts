@@ -21,6 +21,8 @@ export const faults: Translation<typeof faultsMessages> = {
     '이 노드가 리스너 {{name}}의 포트 {{port}}을(를) 포워딩하지 않습니다. 방화벽의 forward 체인을 확인하세요',
   moreListeners: '{{reason}}(리스너 {{name}} 외 {{more}}개가 영향을 받습니다)',
   forwardingUnchecked: '게이트웨이 {{address}}의 이 노드 패킷 포워딩 여부',
+  gatewayUnchecked: '프로브할 수 없는 {{device}}의 게이트웨이 {{address}} 연결 여부',
+  unusedRoute: '응답하지 않는 {{device}}의 게이트웨이 {{address}} 경유 미사용 경로',
   mtuUnchecked: '이 노드와 게이트웨이 {{address}} 사이의 최대 크기 패킷 통과 여부',
   portsUnchecked: '이 노드 방화벽의 {{ports}} 허용 여부',
   reachUnchecked: '클라이언트가 이 노드에 도달하는지 여부',
