@@ -4,10 +4,11 @@ import { Simulation } from './simulation.ts'
 import { verdictOf } from './verdict.ts'
 
 const seed = Number(process.env['HAECHI_SEED'] ?? 1)
-const draws = Array.from({ length: 2000 }, (_, at) => drawOf(seed, at + 1))
+/** The odd numbers, whose network is open. The others need a lab. */
+const draws = Array.from({ length: 2000 }, (_, at) => drawOf(seed, 2 * at + 1))
 
 test('a seed and a number always give the same draw, and another seed gives other draws', (t) => {
-  t.deepEqual(drawOf(seed, 7), draws[6])
+  t.deepEqual(drawOf(seed, 7), draws[3])
   const described = (one: number) => [1, 2, 3].map((number) => describeDraw(drawOf(one, number)))
   t.notDeepEqual(described(seed + 1), described(seed))
 })
@@ -43,8 +44,7 @@ for (const [title, drawSeed, number] of [
 
 test('in thousands of draws, the decision code serves clients best and says what would break', (t) => {
   let moves = 0
-  const failures = draws.flatMap(({ number }) => {
-    const draw = plainDrawOf(seed, number)
+  const failures = draws.flatMap((draw) => {
     const observation = new Simulation(draw).run()
     moves += observation.moves.length
     const { violations } = verdictOf(draw, observation)

@@ -19,6 +19,7 @@ import { pathKey, portKey, routeKey, type CheckResults, type CheckState } from '
 import { documentOf, gatewayAddresses } from './document.ts'
 import {
   laterFaults,
+  listenersOf,
   nodeNames,
   otherNode,
   pools,
@@ -28,6 +29,7 @@ import {
   usedServices,
   type Draw,
   type DrawnFault,
+  type DrawnListener,
   type DrawnService,
   type FaultKind,
   type Layout,
@@ -39,11 +41,11 @@ import type { Move, Observation, ScopeObservation } from './verdict.ts'
 /** The times after each step at which the nodes are compared. */
 const ticksMs = [0, 1000, 5000, 6000, 21_000, 27_000]
 
-/** By mode and VIPs: the document with every possible listener. Validation costs as much as the rest of a draw. */
+/** By mode, binding and VIPs: the document with every possible listener. Validation costs as much as the rest of a draw. */
 const fullDocuments = new Map<string, ConfigurationDocument>()
 
 function validDocument(layout: Layout): ConfigurationDocument {
-  const key = [layout.mode, ...layout.vips.map(({ name }) => name)].join()
+  const key = [layout.mode, layout.binding, layout.isImported, ...layout.vips.map(({ name }) => name)].join()
   if (!fullDocuments.has(key)) {
     const services = layout.vips.flatMap((vip) =>
       poolsFor(layout.mode, vip).map((pool) => ({ name: `${vip.name}-${pool}`, vip, pool, isUsed: true })),
@@ -53,7 +55,8 @@ function validDocument(layout: Layout): ConfigurationDocument {
     fullDocuments.set(key, validated.document)
   }
   const full = fullDocuments.get(key)!
-  return { ...full, listeners: full.listeners.filter(({ name }) => layout.services.some((one) => one.name === name)) }
+  const drawn = listenersOf(layout)
+  return { ...full, listeners: full.listeners.filter(({ name }) => drawn.some((one) => one.name === name)) }
 }
 
 export class Simulation {
@@ -67,6 +70,8 @@ export class Simulation {
   readonly #holders = new Map<string, readonly NodeName[]>()
   readonly #moves: Move[] = []
   readonly #reached = new Set<string>()
+  /** By service. */
+  readonly #requests = new Map<string, number>()
   #comparison: Comparison | undefined
   #memory: Memory | undefined
   #nowMs = 0
@@ -181,27 +186,59 @@ export class Simulation {
     return results
   }
 
-  /** What the nodes count of the clients. */
-  #overview(): Pick<ClusterOverview, 'listeners' | 'pools' | 'vips'> {
+  #reachedServices(): DrawnService[] {
     const { layout } = this.#draw
     const isReached = (service: DrawnService): boolean =>
       this.#holders.get(service.vip.scope)!.some((node) => acceptsClients(this.#faults, node, service))
     const reached = usedServices(layout).filter(isReached)
     for (const { name } of reached) this.#reached.add(name)
+    return reached
+  }
+
+  /** Adds a second of clients to the counters of wildcard listeners. Only the sum matters, so node1 reports them all. */
+  #reports(listeners: readonly DrawnListener[], reached: readonly DrawnService[]): ClusterOverview['nodes'] {
+    const rows = listeners.flatMap(({ name: listener, services }) =>
+      services.map((service) => {
+        const { name, vip } = service
+        const requestsTotal = (this.#requests.get(name) ?? 0) + (reached.includes(service) ? 5 : 0)
+        this.#requests.set(name, requestsTotal)
+        return { listener, vip: vip.name, requestsTotal, connections: 0 }
+      }),
+    )
+    return nodeNames.map((id) => ({
+      report: { id, atEpochMs: this.#nowMs, wildcardClients: id === 'node1' ? rows : [] },
+    })) as unknown as ClusterOverview['nodes']
+  }
+
+  /** What the nodes count of the clients. */
+  #overview(reached: readonly DrawnService[]): Pick<ClusterOverview, 'listeners' | 'pools' | 'vips'> {
+    const { layout } = this.#draw
     const byPool = [...Map.groupBy(reached, ({ pool }) => pool)]
     return {
-      listeners: reached.map(({ name }) => ({ name, connections: 0, requestsPerSecond: 5 })),
+      listeners: listenersOf({ ...layout, services: reached }).map(({ name, services }) => ({
+        name,
+        connections: 0,
+        requestsPerSecond: 5 * services.length,
+      })),
       pools: byPool.map(([name, list]) => ({ name, active: 0, requestsPerSecond: 5 * list.length })),
       vips: layout.vips.map(({ name, scope }) => ({ name, holders: this.#holders.get(scope) })),
     } as unknown as ClusterOverview
   }
 
   #tick(measurements: readonly Measurement[], nowMs: number): void {
-    const { mode, vips } = this.#draw.layout
-    const overview = this.#overview()
+    const { mode, vips, binding } = this.#draw.layout
+    const reached = this.#reachedServices()
+    const overview = this.#overview(reached)
+    const wildcards = binding === 'wildcard' ? listenersOf(this.#draw.layout) : undefined
     const isDead = ({ pool }: DrawnService): boolean => nodeNames.every((id) => !reachesMember(this.#faults, id, pool))
     const dead = new Set(this.#draw.layout.services.filter(isDead).map(({ pool }) => pool))
-    for (; this.#nowMs < nowMs; this.#nowMs += 1000) this.#use.update(this.#services, overview, this.#comparison, dead)
+    for (; this.#nowMs < nowMs; this.#nowMs += 1000)
+      this.#use.update(
+        this.#services,
+        wildcards ? { ...overview, nodes: this.#reports(wildcards, reached) } : overview,
+        this.#comparison,
+        dead,
+      )
     const state = { ready: true, measured: true, stale: false, cutOff: false }
     const nodes = nodeNames.map((id, at) => ({ id, ...state, ...measurements[at]! }))
     const groups = (mode === 'active-active' ? [] : [...this.#holders]).map(([name, [holder]]) => ({
