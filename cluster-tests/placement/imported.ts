@@ -2,8 +2,9 @@
 import { noFiles } from '../../node/changes/import/draft/files.ts'
 import { convert } from '../../node/changes/import/import.ts'
 import type { ConfigurationDocument } from '../../node/config/schema/document.ts'
+import { servicePrefixLength } from '../lab/datacenter-hosts.ts'
 import { ports } from '../lab/plan.ts'
-import { listenersOf, pools, scopesOf, type Layout } from './draw.ts'
+import { hasOnlyVipInSubnet, listenersOf, pools, scopesOf, type Layout } from './draw.ts'
 
 /** That of a74f7e2a, so that a baseline gets the same document. */
 const level = 8
@@ -24,14 +25,15 @@ function haproxyFile(layout: Layout): string {
   return ['defaults', '  mode http', ...timeouts, ...frontends, ...backends, ''].join('\n')
 }
 
-/** The addresses have no prefix length, as is usual with keepalived. */
+/** The addresses have no prefix length, as is usual with keepalived, unless only they are in the gateway's subnet. */
 function keepalivedFile(layout: Layout): string {
+  const prefixes = hasOnlyVipInSubnet(layout) ? { 4: `/${servicePrefixLength}`, 6: '/64' } : { 4: '', 6: '' }
   const instances = layout.vips.map(
-    ({ name, address }, at) => `vrrp_instance ${name} {
+    ({ name, address, family }, at) => `vrrp_instance ${name} {
   interface eth0
   virtual_router_id ${at + 1}
   virtual_ipaddress {
-    ${address}
+    ${address}${prefixes[family]}
   }
 }`,
   )
