@@ -16,6 +16,7 @@ const ofCluster: readonly FindingCode[] = [
   'vip-error',
 ]
 const ofServers: readonly FindingCode[] = [
+  'shared-fault',
   'server-network-down',
   'server-down',
   'discovery-failing',
