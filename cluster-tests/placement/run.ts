@@ -267,7 +267,7 @@ export class DrawRun {
    * powered off instead. If both nodes have a scope that came back, only one of them can be measured.
    */
   async #forceMove(settled: Measured, status: ClusterOverview): Promise<[string, NodeName, Served][]> {
-    const { clients, lab } = this.#site
+    const { clients } = this.#site
     const { faults, layout, move } = this.#draw
     const found: [string, NodeName, Served][] = []
     // A holder without a link claims nothing on the wire.
@@ -300,18 +300,34 @@ export class DrawRun {
       this.#silencesMs = clients.silencesMs
       await clients.download([])
       this.#bounced.push(...left.keys())
-      if (faults.length + left.size === 0) await this.#handBack(moving.map(([scope, node]) => [scope, otherNode(node)]))
+      if (faults.length + left.size === 0) {
+        await this.#handBack(moving.map(([scope, node]) => [scope, otherNode(node)]))
+        await this.#crash(moving[0]![1])
+      }
     }
     const [holder] = left.values()
     if (holder === undefined) return found
-    this.#note(`power-off of ${holder}`)
-    await lab.node(holder).linkDown()
-    lab.node(holder).kill9Tree()
+    await this.#powerOff(holder)
     await measureMoved(
       [...left].filter(([, node]) => node === holder),
       'power-off',
     )
     return found
+  }
+
+  async #powerOff(name: NodeName): Promise<void> {
+    this.#note(`power-off of ${name}`)
+    const node = this.#site.lab.node(name)
+    await node.linkDown()
+    node.kill9Tree()
+  }
+
+  /** Most other power-offs leave the VIPs to a node with a fault, which hides whether the gateway learns of the move. */
+  async #crash(holder: NodeName): Promise<void> {
+    await this.#powerOff(holder)
+    const crashMs = monotonicMs()
+    await this.#awaitArrival(this.#scopes.map((scope) => [scope, holder]))
+    await this.#awaitRecovery('power-off', (scope) => Math.max(crashMs, this.#lastMoveMs(scope)))
   }
 
   async #handOver(moving: Leaving): Promise<void> {
