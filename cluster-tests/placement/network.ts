@@ -32,6 +32,9 @@ export async function buildNetwork(lab: Lab, layout: Layout): Promise<void> {
     // Unlike an IPv4 route, this one outlives the addresses of its interface.
     await runScript(lab.host(name), ['ip -6 route flush fd99::/64', ...nodeCommands(layout, 11 + at)].join('\n'))
   }
+  // Like most routers, the gateway then ignores ARP requests from outside its subnet.
+  const isStrict = hasOnlyVipInSubnet(layout)
+  await runScript(lab.host('gateway'), `echo ${Number(isStrict)} > /proc/sys/net/ipv4/conf/eth0/rp_filter`)
   const refused = nodeWithoutPing(layout)
   if (refused === undefined) return
   const pings = ['icmp', 'icmpv6'].map((icmp) => `ether saddr ${lab.host(refused).mac} ${icmp} type echo-request drop`)
