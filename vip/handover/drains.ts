@@ -97,7 +97,7 @@ export class Drains {
 
   constructor(options: DrainsOptions) {
     this.#options = options
-    this.paths = new RelayPaths(options.linkOf)
+    this.paths = new RelayPaths(options.linkOf, options.addresses)
     this.#local = new LocalAddresses(options.addresses)
     this.#relays = new Relays({ ...options, warn: (message) => this.#log('warn', message) })
     const code = this.#relays.probe()

@@ -25,7 +25,13 @@ export interface PathProbes {
   /** A UUID that marks the sender's probes. */
   readonly sender: string
   /** Asks for a probe to each `mac`, out of the interface of the VIP `address`. */
-  readonly links: readonly { readonly id: string; readonly address: string; readonly mac: string }[]
+  readonly links: readonly {
+    readonly id: string
+    readonly address: string
+    readonly mac: string
+    /** Asks also for an ARP or neighbour discovery packet to this address of the sender. */
+    readonly host?: string | undefined
+  }[]
   /** The ids of the links that the sender has probed since its last status. */
   readonly probed: readonly string[]
 }
@@ -73,11 +79,12 @@ function isProgress(value: Readonly<Record<string, unknown>> | null): boolean {
 const isText = (value: unknown): boolean => typeof value === 'string'
 const isTexts = (value: unknown): boolean => Array.isArray(value) && value.every(isText)
 const isMac = (value: unknown): boolean => typeof value === 'string' && /^[\da-f]{12}$/.test(value)
+const isHost = (value: unknown): boolean => value === undefined || (typeof value === 'string' && isIP(value) !== 0)
 
 function isPathProbes(value: unknown): boolean {
   const { sender, links, probed } = (value ?? {}) as Readonly<Record<string, unknown>>
   const isLink = (link: Readonly<Record<string, unknown>> | null): boolean =>
-    isText(link?.id) && isText(link?.address) && isMac(link?.mac)
+    isText(link?.id) && isText(link?.address) && isMac(link?.mac) && isHost(link?.host)
   return isText(sender) && isTexts(probed) && Array.isArray(links) && links.every(isLink)
 }
 

@@ -79,6 +79,24 @@ export function neighbourRequest(address: string, mac: Buffer, neighbour: string
   return icmpv6(mac, bytesOf(address), solicitedNode(target), message)
 }
 
+type Host = { readonly address: string; readonly mac: Buffer }
+
+/**
+ * A unicast ARP reply or neighbour solicitation that ends with `payload`, whose length is a multiple of 8: as padding,
+ * or in a nonce option (RFC 3971 §5.3.2). A virtual switch may respond to an ARP request itself, but forwards a reply.
+ */
+export function neighbourUnicast(from: Host, to: Host, payload: Buffer): Buffer {
+  const [source, target] = [bytesOf(from.address), bytesOf(to.address)]
+  const nonce = [Buffer.of(14, 1 + payload.length / 8), zeros(6), payload]
+  const frame =
+    target.length === 4
+      ? Buffer.concat([arp(from.mac, 2, source, target), payload])
+      : icmpv6(from.mac, source, target, Buffer.concat([Buffer.of(135), zeros(7), target, ...nonce]))
+  to.mac.copy(frame, 0)
+  if (target.length === 4) to.mac.copy(frame, 32)
+  return frame
+}
+
 function solicitedNode(target: Buffer): Buffer {
   const group = Buffer.from(bytesOf('ff02::1:ff00:0'))
   target.copy(group, 13, 13)
