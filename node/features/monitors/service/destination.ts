@@ -29,6 +29,7 @@ export async function destinationOf(
   monitor: Monitor,
   document: ConfigurationDocument,
   clusterHosts: readonly string[],
+  isVipUnheld: boolean = false,
 ): Promise<Destination> {
   const { listeners, vips, sites } = document
   const addressOf = ({ vip, address = '' }: Listener): string =>
@@ -59,8 +60,9 @@ export async function destinationOf(
     routes.some(({ hosts }) => hosts.some((pattern) => routeHostCovers(pattern.toLowerCase(), host)))
   const serving = onPort.filter((listener) => addressOf(listener) === address && servesHost(listener))
   if (serving.length === 0) throw new MessageError(monitorMessages.notServed({ origin: url.origin.slice(0, 200) }))
-  // Through loopback, a wildcard listener would pass while no client can reach it.
-  const vip = monitoredVip(document, own, new URL(monitor.url))
+  // Access lists and routes may expect the monitor of a wildcard listener from loopback. But while no node holds the
+  // VIP, it would pass there although no client can connect.
+  const vip = isVipUnheld ? monitoredVip(document, own, new URL(monitor.url)) : undefined
   const isOnVip = vip !== undefined && collectorRule(vip.address) && serving.some((one) => serves(one, vip.name))
   return { hostname: isOnVip ? vip.address : address, allowed: 'any' }
 }

@@ -13,6 +13,7 @@ import { createShop } from '../testing/shop.ts'
 import { destinationOf } from './destination.ts'
 import { privateAnchors } from './private-trust.ts'
 import { runMonitor } from './run.ts'
+import { wildcardRunnerOf } from './runner.ts'
 
 const passed = 'All steps passed'
 
@@ -193,12 +194,22 @@ test('a redirect may lead to a name that only a site of the listener has', async
   await t.throwsAsync(destination(['other']), { message: /not served/ })
 })
 
-test('a monitor reaches a wildcard listener through the VIP in its URL, or the first that is no source address', async (t) => {
+test('a monitor reaches a wildcard listener from loopback, and through its VIP while no node holds that', async (t) => {
   const document = {
     vips: [1, 2, 3].map((at) => ({ name: `v${at}`, address: `10.0.0.${at}` })),
     pools: [{ sourceAddresses: ['10.0.0.1'] }],
     listeners: [{ name: 'any', address: '0.0.0.0', port: 80, protocol: 'http', routes: [] }],
   }
-  const hostFor = async (url) => (await destinationOf(new URL(url), { url, listener: 'any' }, document, [])).hostname
+  const hostFor = async (url, isUnheld = true) =>
+    (await destinationOf(new URL(url), { url, listener: 'any' }, document, [], isUnheld)).hostname
+  t.is(await hostFor('http://shop.test/', false), '127.0.0.1')
   t.deepEqual([await hostFor('http://shop.test/'), await hostFor('http://10.0.0.3/')], ['10.0.0.2', '10.0.0.3'])
+})
+
+test('the holder runs the monitor of a wildcard listener, except beside an older release', (t) => {
+  const standby = { id: 'a', vips: [], wildcardClients: [] }
+  const older = { id: 'b', vips: [{ name: 'front', state: 'held' }] }
+  t.is(wildcardRunnerOf([standby, { ...older, wildcardClients: [] }], 'front'), 'b')
+  t.is(wildcardRunnerOf([standby, older], 'front'), 'a')
+  t.is(wildcardRunnerOf([standby], 'front'), 'a')
 })

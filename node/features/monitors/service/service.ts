@@ -19,8 +19,9 @@ import { Ledger } from './ledger.ts'
 import { monitorMetrics } from './metrics.ts'
 import { privateAnchors } from './private-trust.ts'
 import { runMonitor } from './run.ts'
-import { holds, runnerOf } from './runner.ts'
+import { holds, runnerOf, wildcardRunnerOf } from './runner.ts'
 import { targetsMaintenance } from './maintenance.ts'
+import { isWildcard } from '../../../config/values/address.ts'
 import { monitoredVip } from '../../../config/schema/monitored-vip.ts'
 
 const maxConcurrentRuns = 32
@@ -198,7 +199,9 @@ export class MonitorService implements Service {
   }
 
   #runnerOf(monitor: Monitor): string {
-    return runnerOf(this.#context.reports(), this.#vipOf(monitor)) ?? this.#context.nodeId
+    const own = this.#context.cluster.state().document.listeners.find(({ name }) => name === monitor.listener)
+    const choose = isWildcard(own?.address) ? wildcardRunnerOf : runnerOf
+    return choose(this.#context.reports(), this.#vipOf(monitor)) ?? this.#context.nodeId
   }
 
   /** Joins a run in progress. Undefined: too many others are running. */
@@ -217,10 +220,12 @@ export class MonitorService implements Service {
     const hosts = [...membership.voters, ...membership.learners].flatMap(
       ({ address }) => parseHostPort(address)?.host ?? [],
     )
-    const onHolder = this.#context.reports().some((report) => report.id === node && holds(report, this.#vipOf(monitor)))
+    const vip = this.#vipOf(monitor)
+    const holders = this.#context.reports().filter((report) => holds(report, vip))
+    const onHolder = holders.some(({ id }) => id === node)
     const atEpochMs = Date.now()
     const outcome = await runMonitor(monitor, {
-      destination: (url) => destinationOf(url, monitor, document, hosts),
+      destination: (url) => destinationOf(url, monitor, document, hosts, holders.length === 0),
       anchors: (url) => privateAnchors(url, monitor, cluster.state()),
       authority(name) {
         const stored = cluster.state().certificate(name)
