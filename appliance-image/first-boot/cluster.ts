@@ -204,7 +204,7 @@ class Attempt {
 /** An interface's address. Prefers IPv4, and skips link-local addresses. */
 function addressOf(card: string): string | undefined {
   const usable = (networkInterfaces()[card] ?? []).filter(
-    ({ address, internal }) => !internal && !/^(?:fe80:|169\.254\.)/i.test(address),
+    ({ address, internal }) => !internal && !/^(?:fe80:|169\.254\.|127\.)/i.test(address),
   )
   return (usable.find(({ family }) => family === 'IPv4') ?? usable[0])?.address
 }
