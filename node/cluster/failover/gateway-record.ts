@@ -36,6 +36,8 @@ export class GatewayRecord {
   isContested = false
   /** Whether the gateway has replied while this node held no VIP on its network. */
   hasRepliedToStandby = false
+  /** Whether the gateway has ever replied to this node's ping. */
+  hasEchoed = false
   #hasRepliedToHolder = false
   #holds = false
   #movedMs = -Infinity
@@ -53,6 +55,12 @@ export class GatewayRecord {
     if (!this.#completed.add(completed, steady.gapMs)) return
     this.#offered.lengthMs = 0
     for (const failure of this.#failures.values()) failure.isDisproved = true
+  }
+
+  /** Takes a new client of `forward: direct`. Its route is unknown, so it overrules only a ping that has never worked. */
+  observeDirectClient(): void {
+    const failure = this.#failures.get('echo')
+    if (failure !== undefined && !this.hasEchoed) failure.isDisproved = true
   }
 
   /** `holds`: clients are sent to this node on the gateway's network. */
@@ -73,8 +81,9 @@ export class GatewayRecord {
       if (!this.#failures.has(check)) this.#failures.set(check, { sinceMs: nowMs, isDisproved: false })
     if (!this.#needsHandshakes) [this.#completed, this.#offered] = [new Run(), new Run()]
     const hasStopped = this.#completed.lengthMs >= steady.runMs && nowMs - this.#completed.lastMs >= steady.silenceMs
-    if (this.failsClients || (hasStopped && this.isContested))
-      for (const failure of this.#failures.values()) failure.isDisproved = false
+    // Steady clients beside a failed ping show a firewall's rule. That ping says nothing about their pause.
+    for (const [check, failure] of this.#failures)
+      if (this.failsClients || (hasStopped && this.isContested && check !== 'echo')) failure.isDisproved = false
   }
 
   get isUsed(): boolean {

@@ -74,8 +74,27 @@ test('a new client overrules a failed ping, also of a tracked gateway, and the s
   t.is(site.run(60), '')
 })
 
-test('an overruled ping counts again when steady clients stop, or when handshakes fail', (t) => {
+test('an overruled ping stays so while steady clients pause, and counts again when handshakes fail', (t) => {
   const site = withPingRule()
+  t.deepEqual([site.run(15, clients), site.run(60)], ['', ''])
+  t.is(site.run(9, { [main.address]: ['offered'] }), 'gatewayDrops')
+})
+
+test('a client of forward: direct overrules only a ping that has never worked on this node', (t) => {
+  const faults = [new Site(), withPingRule()].map((site) => {
+    site.checks.echo = 'dead'
+    const listeners = [{ name: 'web', vip: 'front', scope: 'default', first: 0, count: 1 }]
+    site.own.useServices({ digest: 'd', count: 1, listeners })
+    t.is(site.run(5), 'gatewayDrops')
+    site.own.accepted('d', [0], site.nowMs)
+    return site.run(60)
+  })
+  t.deepEqual(faults, ['', 'gatewayDrops'])
+})
+
+test('an overruled forwarding check counts again when steady clients stop, or when handshakes fail', (t) => {
+  const site = withPingRule()
+  site.peer.checks['10.0.0.1 transit'] = 'up'
   t.deepEqual([site.run(15, clients), site.run(4), site.run(1)], ['', '', 'gatewayDrops'])
   t.deepEqual([site.run(1, clients), site.run(9, { [main.address]: ['offered'] })], ['', 'gatewayDrops'])
 })

@@ -19,6 +19,8 @@ export interface NetworkGateway {
   readonly hasDefaultRoute: boolean
   /** With `forward: direct`, the members respond, so this node cannot see which routes the clients use. */
   readonly hasDirectReturn: boolean
+  /** Such a client has arrived since the last measurement. */
+  readonly hasDirectClient: boolean
 }
 
 export interface Judgement {
@@ -59,8 +61,10 @@ export class GatewayTraffic {
     this.#records = new Map(
       gateways.map(({ gateway }) => [gatewayKey(gateway), this.recordOf(gateway) ?? new GatewayRecord()]),
     )
-    const wanted = gateways.flatMap(({ gateway, holds }) => {
+    const wanted = gateways.flatMap(({ gateway, holds, hasDirectClient }) => {
       const record = this.recordOf(gateway)!
+      record.hasEchoed ||= probed?.results.get(pathKey(gateway, 'echo')) === 'up'
+      if (hasDirectClient) record.observeDirectClient()
       record.update(gateway, failingChecks(gateway, probed), holds, nowMs)
       return record.watches(gateway)
     })

@@ -52,12 +52,16 @@ interface Network {
   /** Since when this node has held one of its VIPs. */
   heldSinceMs: number | undefined
   hasDirectReturn?: boolean
+  hasDirectClient?: boolean
 }
 
 export const isOnNetwork = (vip: VipSpec): boolean => vip.announcer === 'kernel' && vip.interface !== ''
 
 /** Only a completed TCP handshake shows that the node's packets reach a client. */
 const showsReplies = (port: Port | undefined): boolean => port?.protocol === 'tcp' && !port.isForwarded
+
+const isDirect = ({ name, port, zone }: ServiceList['listeners'][number]): boolean =>
+  name !== '' && port === undefined && zone === undefined
 
 const networkOf = (one: Pick<VipSpec, 'interface' | 'address'>): string =>
   `${one.interface} ${one.address.includes(':')}`
@@ -142,8 +146,11 @@ export class OwnMeasurement {
     this.#ports.accepted(listeners, nowMs)
     const accepting = listeners.flatMap((at) => this.#services.listeners[at] ?? [])
     const vips = new Set(accepting.flatMap(({ vip, port }) => (showsReplies(port) ? vip : [])))
-    for (const network of this.#networks.values())
+    const direct = new Set(accepting.filter(isDirect).map(({ vip }) => vip))
+    for (const network of this.#networks.values()) {
       if (network.vips.some((name) => vips.has(name))) this.#paths?.reached(network.vips[0]!)
+      network.hasDirectClient ||= network.vips.some((name) => direct.has(name))
+    }
   }
 
   /** Records the current state of the VIPs. */
@@ -245,8 +252,10 @@ export class OwnMeasurement {
         holds: network.hasRouted || network.heldSinceMs !== undefined,
         hasDefaultRoute: withDefault.has(networkOf(gateway)),
         hasDirectReturn: network.hasDirectReturn === true,
+        hasDirectClient: network.hasDirectClient === true,
       }
     })
+    for (const network of this.#networks.values()) network.hasDirectClient = false
     return (
       this.traffic?.judge(gateways, this.#addresses, nowMs, probed) ?? { exempt: new Map(), checks: {}, unchecked: [] }
     )
@@ -338,9 +347,7 @@ export class OwnMeasurement {
       return { kind: 'vip', reason, ...this.#affected(list.map(({ name }) => name)) }
     })
     const names = new Set(unplaceable.map(({ name }) => name))
-    const direct = new Set(
-      this.#services.listeners.filter(({ name, port }) => name !== '' && !port).map(({ vip }) => vip),
-    )
+    const direct = new Set(this.#services.listeners.filter(isDirect).map(({ vip }) => vip))
     for (const network of this.#networks.values()) {
       network.hasDirectReturn = network.vips.some((name) => direct.has(name))
       const placeable = network.vips.filter((name) => !names.has(name))

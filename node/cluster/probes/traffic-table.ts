@@ -9,6 +9,7 @@
  *     chain prerouting { after the fence, before destination NAT
  *       ACK of a remembered connection: note "completed", and forget the connection } }
  *
+ * For QUIC, the server's first packet stands for the SYN-ACK, and a short header from the client for the ACK.
  * A note is an element of the set `events`, whose remaining time tells when it was made.
  */
 import { loadFlow } from '../../../vip/fence/drain-rules.ts'
@@ -75,6 +76,17 @@ const ifFlags = (flags: number): Buffer[] => [
   keepBits(SYN | RST | ACK),
   ifEqual(Buffer.of(flags)),
 ]
+const ifQuicByte = (mask: number, value: number): Buffer[] => [
+  ...ifMeta('transportProtocol', Buffer.of(17)),
+  load('transport', 8, 1),
+  keepBits(mask),
+  ifEqual(Buffer.of(value)),
+]
+/** RFC 9000 §17: an Initial packet of version 1, and a short header, whose keys come from the server's handshake. */
+const quic = {
+  initial: [...ifQuicByte(0xb0, 0x80), load('transport', 9, 4), ifEqual(u32(1))],
+  short: ifQuicByte(0x80, 0),
+} as const
 
 /** Puts the loaded key into a set for `timeoutMs`. Without a timeout, removes it. */
 function change(set: string, timeoutMs?: number): Buffer {
@@ -113,7 +125,9 @@ function handshakeChains(version: Version, vips: readonly string[]): NftMessage[
     newRegularChain('inet', table, `complete${version}`),
     rule('postrouting', ...ifFlags(SYN | ACK), ...only, ...isFromVip, jump(`offer${version}`)),
     rule('prerouting', ...ifFlags(ACK), ...only, ...isPending, jump(`complete${version}`)),
-    rule(`complete${version}`, ...only, ...tcp, ...loadFlow(version, 'client'), change(`pending${version}`)),
+    rule('postrouting', ...quic.initial, ...only, ...isFromVip, jump(`offer${version}`)),
+    rule('prerouting', ...quic.short, ...only, ...isPending, jump(`complete${version}`)),
+    rule(`complete${version}`, ...only, ...loadFlow(version, 'client'), change(`pending${version}`)),
   ]
 }
 
@@ -136,8 +150,8 @@ function gatewayRules({ address, interface: device, subject }: Watch, at: number
   const take = [ifInSet(own, true), change(own)].flatMap((step) => [...loadFlow(version, 'client'), step])
   return [
     flowSet(own, version, 20 + at),
-    rule(`offer${version}`, ...via, ...tcp, ...remember(`pending${version}`), ...remember(own), ...note(at, 'offered')),
-    rule(`complete${version}`, ...only, ...tcp, ...take, ...note(at, 'completed')),
+    rule(`offer${version}`, ...via, ...remember(`pending${version}`), ...remember(own), ...note(at, 'offered')),
+    rule(`complete${version}`, ...only, ...take, ...note(at, 'completed')),
   ]
 }
 
