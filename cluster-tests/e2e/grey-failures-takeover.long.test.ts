@@ -65,7 +65,7 @@ rootTest('with port isolation, a hand-over warns and resets open connections; wi
   const { status, body } = await standby.api('POST', '/hand-over', { to: standby.name, ifSafe: true })
   const movedMs = monotonicMs()
   t.is(status, 200, JSON.stringify(body))
-  t.regex(JSON.stringify(body), new RegExp(`resets open connections: frames from ${standby.name} do not reach`))
+  t.regex(JSON.stringify(body), new RegExp(`resets open connections: ${standby.name} has no relay path`))
   const failures = await waitFor(
     'the resets',
     async () => {

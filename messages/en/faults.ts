@@ -44,7 +44,7 @@ export const faultsMessages = defineMessages('faults', {
     "clients stopped reaching {{name}} when the VIPs moved here from {{from}}; check this node's routes and firewall, and the router's ARP cache",
   takeoverSilent:
     'the steady traffic of {{name}} stopped when {{from}} failed, and announcing the VIPs again did not bring it back',
-  noRelay: 'frames from {{name}} do not reach {{holder}} on {{device}}, so connections there cannot drain',
+  noRelay: '{{name}} has no relay path to an address of {{holder}} on {{device}}, so connections there cannot drain',
   resetsConnections: 'the hand-over resets open connections: {{reason}}',
   moveFailing:
     "requests to {{name}} failed when the VIPs moved here from {{from}}; check this node's access to the members",

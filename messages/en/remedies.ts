@@ -88,7 +88,8 @@ export const remediesMessages = defineMessages('remedies', {
   anchorNode: 'Bring back the missing node or witness.',
   clientsMissing:
     'The router may still send to the failed node. Clear its ARP or neighbor cache, and set virtualMac on the VIP to prevent this. Otherwise check the firewalls.',
-  drainUnavailable: 'Turn off port isolation between the nodes. To accept the resets, set failover.drainTimeout to 0s.',
+  drainUnavailable:
+    'Turn off port isolation between the nodes, and give each an address in the subnet of the VIPs. To accept the resets, set failover.drainTimeout to 0s.',
   controlStalled: 'Lease renewals were late. Check for CPU steal, swapping or a stalled disk.',
   noWitness: 'Add a witness.',
   singleNode: 'There is no failover. Add a second node and a witness.',

@@ -10,7 +10,7 @@ import { bytesOf } from '../kernel/parsed-addresses.ts'
 import { forEachInSlices, Slices } from '../kernel/slices.ts'
 import type { VipSpec, VipStatus, Desired } from '../kernel/types.ts'
 import { listConnections, resetConnections, type Connection } from './connections.ts'
-import { LocalAddresses } from './local-address.ts'
+import { hasOwnAddress, LocalAddresses } from './local-address.ts'
 import { decodeMessage, maxDrainedConnections, type DrainMessage } from './messages.ts'
 import { QuicDrainers, type QuicConnections } from './quic-drains.ts'
 import { RelayPaths } from './relay-paths.ts'
@@ -275,7 +275,7 @@ export class Drains {
     const quicPorts = this.#options.quic?.portsOf(spec.address) ?? []
     if (all.length === 0 && quicPorts.length === 0) return undefined
     if (link === undefined || this.#timer === undefined || !this.#allowed(spec)) return undefined
-    const error = this.#local.hasOwnAddress(spec, link.index)
+    const error = hasOwnAddress(this.#options.addresses, spec, link.index)
       ? this.#local.keep(spec, permitMs)
       : `${spec.interface} has no address of its own in the VIP's network`
     if (error !== '') {

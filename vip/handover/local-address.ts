@@ -15,6 +15,19 @@ const loopbackIndex = 1
 const hostPrefix = (address: string): number => (address.includes(':') ? 128 : 32)
 const arpAnnounceFile = (device: string): string => `/proc/sys/net/ipv4/conf/${device}/arp_announce`
 
+/** Whether the interface keeps an address from which it can reach the clients when the VIP leaves it. A drain needs one. */
+export function hasOwnAddress(
+  addresses: Pick<Addresses, 'foreign'>,
+  { address, prefixLength }: VipSpec,
+  index: number,
+): boolean {
+  const isHost = prefixLength === hostPrefix(address)
+  return addresses
+    .foreign()
+    .filter((own) => own.address !== routeAnchor)
+    .some((own) => own.index === index && sharePrefix(own.address, address, isHost ? 0 : own.prefixLength))
+}
+
 export class LocalAddresses {
   readonly #addresses: Addresses
   /** `arp_announce` before the drain, by interface. */
@@ -24,15 +37,6 @@ export class LocalAddresses {
 
   constructor(addresses: Addresses) {
     this.#addresses = addresses
-  }
-
-  /** Whether the interface keeps an address, and so its routes to the clients, when the VIP leaves it. */
-  hasOwnAddress({ address, prefixLength }: VipSpec, index: number): boolean {
-    const isHost = prefixLength === hostPrefix(address)
-    return this.#addresses
-      .foreign()
-      .filter((own) => own.address !== routeAnchor)
-      .some((own) => own.index === index && sharePrefix(own.address, address, isHost ? 0 : own.prefixLength))
   }
 
   /** Adds the address, or renews it for at least `forMs`. Returns an error, or empty. */

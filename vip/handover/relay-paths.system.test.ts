@@ -10,10 +10,12 @@ for (const [prefix, admitted] of [
   ['10.9.0.', 'arp saddr ip 10.9.0.2 arp daddr ip 10.9.0.1'],
   ['fd09::', 'ip6 saddr fd09::2 ip6 daddr fd09::1 icmpv6 type nd-neighbor-solicit'],
 ])
-  onHosts(`${prefix}0: port security and late messages are no missing relay path, but isolation is`, async (t) => {
-    const hosts = await Hosts.make()
-    t.teardown(() => hosts.remove())
-    const script = `
+  onHosts(
+    `${prefix}0: port security and late messages are no missing relay path, but isolation and a lack of addresses are`,
+    async (t) => {
+      const hosts = await Hosts.make()
+      t.teardown(() => hosts.remove())
+      const script = `
       import { equal } from 'node:assert'
       import { execSync as sh } from 'node:child_process'
       import { setTimeout as delay } from 'node:timers/promises'
@@ -25,7 +27,7 @@ for (const [prefix, admitted] of [
       while (![1, 2].every((end) => addresses.link('end' + end).running)) await delay(10)
       const [a, b] = [1, 2].map((end) => {
         const link = addresses.link('end' + end)
-        const foreign = () => [100, end].map((host) => ({ index: link.index, address: '${prefix}' + host }))
+        const foreign = () => [100, end].map((host) => ({ index: link.index, address: '${prefix}' + host, prefixLength: 24 }))
         const paths = new RelayPaths(() => link, { foreign })
         paths.configure([{ address: '${prefix}100', interface: 'end' + end }])
         return paths
@@ -48,6 +50,11 @@ for (const [prefix, admitted] of [
       sh('nft flush chain netdev t c')
       equal(await isMissing(), true, 'isolation')
       equal(a.isMissing('older', 'end1'), false)
+      equal(b.missing().length, 0)
+      b.configure([{ address: '203.0.113.5', prefixLength: 24, interface: 'end2' }])
+      await round()
+      equal(b.missing()[0].interfaces.join(), 'end2', 'no own address in the subnet')
       process.exit()`
-    t.deepEqual(await hosts.in('a', process.execPath, '--input-type=module', '-e', script), { code: 0, output: '' })
-  })
+      t.deepEqual(await hosts.in('a', process.execPath, '--input-type=module', '-e', script), { code: 0, output: '' })
+    },
+  )

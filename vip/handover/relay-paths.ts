@@ -12,6 +12,7 @@ import { ethernet, jumpIfEqual, loadByte, loadWord, oneOf, ret } from '../kernel
 import { neighbourUnicast } from '../kernel/frames.ts'
 import { FilteredSocket, PacketSocket, SyscallError, type BpfInstruction } from '../kernel/syscalls.ts'
 import type { MissingRelay, VipSpec } from '../kernel/types.ts'
+import { hasOwnAddress } from './local-address.ts'
 import type { PathProbes } from './messages.ts'
 import { silenceMs, type RelaysOptions } from './relays.ts'
 
@@ -66,6 +67,10 @@ export class RelayPaths {
   readonly #peers = new Map<string, Peer>()
   /** One VIP of each interface, by a random id. Other nodes may name the interface differently. */
   #links = new Map<string, VipSpec>()
+  /** One VIP of each interface and prefix length. */
+  #samples: readonly VipSpec[] = []
+  /** The interfaces on which this node has no address to drain from. */
+  readonly #unaddressed = new Set<string>()
   #nextLink = 0
   readonly #probed = new Set<string>()
 
@@ -77,6 +82,8 @@ export class RelayPaths {
   configure(specs: readonly VipSpec[]): void {
     const byDevice = new Map(specs.map((spec) => [spec.interface, spec]))
     this.#links = new Map([...byDevice.values()].map((spec) => [randomUUID(), spec]))
+    this.#samples = [...new Map(specs.map((spec) => [`${spec.interface} ${spec.prefixLength}`, spec])).values()]
+    for (const device of this.#unaddressed) if (!byDevice.has(device)) this.#unaddressed.delete(device)
     this.#vips = new Set(specs.map(({ address }) => address))
     this.#doubted = this.#doubted.intersection(byDevice)
     for (const { arrived, lost } of this.#peers.values()) {
@@ -94,6 +101,9 @@ export class RelayPaths {
     const links = due.flatMap(([id, { address, interface: device }]): PathProbes['links'] => {
       const link = this.#linkOf(address)
       if (link?.running !== true || !this.#listen(kinds.plain)) return []
+      const samples = this.#samples.filter((spec) => spec.interface === device)
+      if (samples.every((spec) => hasOwnAddress(this.#addresses, spec, link.index))) this.#unaddressed.delete(device)
+      else this.#unaddressed.add(device)
       const mac = link.mac.toString('hex')
       if (!this.#doubted.has(device)) return [{ id, address, mac }]
       const [host] = this.#ownAddresses(link.index)
@@ -136,7 +146,8 @@ export class RelayPaths {
 
   missing(): MissingRelay[] {
     return [...this.#peers].flatMap(([node, { lost }]) => {
-      const interfaces = [...lost.keys()].filter((device) => this.isMissing(node, device))
+      const isolated = [...lost.keys()].filter((device) => this.isMissing(node, device))
+      const interfaces = [...new Set([...isolated, ...this.#unaddressed])]
       return interfaces.length === 0 ? [] : { node, interfaces }
     })
   }

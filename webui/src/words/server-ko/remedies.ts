@@ -73,7 +73,8 @@ export const remedies: Translation<typeof remediesMessages> = {
   anchorNode: '빠진 노드나 위트니스를 복구하십시오.',
   clientsMissing:
     '라우터의 ARP 또는 이웃 캐시를 지우고, 재발을 막으려면 VIP에 virtualMac을 설정하십시오. 그래도 안 되면 방화벽을 확인하십시오.',
-  drainUnavailable: '노드 사이의 포트 격리를 끄십시오. 리셋을 감수하려면 failover.drainTimeout을 0s로 설정하십시오.',
+  drainUnavailable:
+    '노드 사이의 포트 격리를 끄고, 각 노드에 VIP 서브넷의 주소를 할당하십시오. 리셋을 감수하려면 failover.drainTimeout을 0s로 설정하십시오.',
   controlStalled: '리스 갱신이 늦어졌습니다. CPU 스틸, 스왑, 디스크 지연을 확인하십시오.',
   noWitness: '위트니스를 추가하십시오.',
   singleNode: '장애가 나면 대신할 노드가 없습니다. 두 번째 노드와 위트니스를 추가하십시오.',
