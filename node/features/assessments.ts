@@ -11,7 +11,7 @@ import { maintenanceAssessment } from './sites/assessment.ts'
 import { spiffeAssessment } from './spiffe/assessment.ts'
 import { wafAssessment } from './waf/assessment.ts'
 
-export { endsInspection, inspectedPart } from './waf/inspection.ts'
+export { endsInspection, inspectedPart, weakenedSettings } from './waf/inspection.ts'
 
 export const beforeRateLimits: readonly AnyAssessment[] = [geoAssessment, accessAssessment, spiffeAssessment]
 export const afterRedirects: readonly AnyAssessment[] = [

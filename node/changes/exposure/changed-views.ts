@@ -66,6 +66,7 @@ const routingOf = (one: Listener): unknown => [one.protocol, one.normalizePath, 
 
 const settingsOf = (one: Listener): unknown => [
   routingOf(one),
+  [one.proxyProtocol, one.trustedSources],
   [one.allow, one.deny, one.tls?.clientAuth, one.maintenance, one.defaultPoolWafExclusions],
   guardNames.map((name) => one[name]),
 ]

@@ -14,7 +14,7 @@ import { isOtherLimit, isWidened, lossesOf, sharesServers, type Loss } from './l
 import { Model } from './model.ts'
 import { addLoss, guardKeyOf, type Opening } from './openings.ts'
 import { describeGuard, exampleOf, ownerOf, shortList } from './texts.ts'
-import { hidesRequests, trustsEveryClient } from './unchecked.ts'
+import { checksAddress, hidesRequests, unlimitedTrustIn } from './unchecked.ts'
 import { clientConditionsOf, hasGuards, type Trace, type View } from './view.ts'
 import { samplesFor, WaysAround } from './ways-around.ts'
 
@@ -120,6 +120,7 @@ const skipsMaintenance = ({ guarded, open }: Loss): boolean =>
   open.view.routes.some(({ name, maintenance }) => name === guarded.route?.name && isEnabled(maintenance))
 
 class Assessment {
+  readonly #before: Model
   readonly #after: Model
   readonly #ways: WaysAround
   readonly #remainingWays: WaysAround
@@ -138,6 +139,7 @@ class Assessment {
   #isStopped = false
 
   constructor(before: Model, after: Model, reported: readonly Hazard[]) {
+    this.#before = before
     this.#after = after
     this.#ways = new WaysAround(before)
     this.#remainingWays = new WaysAround(after)
@@ -166,17 +168,24 @@ class Assessment {
       if (count === maxNamesPerList) return this.#noteLimit(view)
       this.#namesByLists.set(key, count + 1)
     }
-    if (trustsEveryClient(view) && !(former && trustsEveryClient(former))) {
-      // A new guard opens nothing, even if it is weak.
-      const isHard = former === undefined ? view.sites.length > 0 : former.prefixes.some((list) => list.length > 0)
-      const message = exposureMessages.anyClientAddress({ listener: view.listener.name })
-      this.#note('guard-bypassed', view, message, isHard || this.#notes.get(message.text)?.isHard)
-    }
+    yield* this.#noteTrust(former, view)
     if (former?.hasGuards) yield* this.#compare(former, view, focus)
     if (isRerouted)
       for (const loss of yield* this.#ways.added(view, former, focus)) yield this.#add('guard-bypassed', loss)
     if (this.#ways.incomplete.delete(view)) this.#noteLimit(view)
     if (view.host === unknownHost) yield* this.#noteDerived(former, view)
+  }
+
+  *#noteTrust(former: View | undefined, view: View): Steps {
+    for (const field of unlimitedTrustIn(view)) {
+      if (former && former.isListed === view.isListed && unlimitedTrustIn(former).includes(field)) continue
+      // A new guard opens nothing, even if it is weak.
+      const isProtected = (one: View): boolean => checksAddress(one) && !unlimitedTrustIn(one).includes(field)
+      const earlier = view.host === unknownHost ? [] : yield* this.#before.viewsOf(view.host)
+      const isHard = (former ? isProtected(former) : view.sites.length > 0) || earlier.some(isProtected)
+      const message = exposureMessages.anyClientAddress({ listener: view.listener.name, field })
+      this.#note('guard-bypassed', view, message, isHard || this.#notes.get(message.text)?.isHard)
+    }
   }
 
   *#compare(former: View, view: View, focus: ViewChange['focus']): Steps {

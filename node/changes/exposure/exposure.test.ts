@@ -75,6 +75,30 @@ test('removing any guard from a listener, route or site is hard, and moving it b
   }
 })
 
+test('bug: old servers behind a default pool lose no guard of a moved site without a hard effect', (t) => {
+  const moved = web([{ ...shop, pool: 'next' }], { pool: 'shop' })
+  for (const guard of [...guards, { access: { denySources: ['192.0.2.7'] } }]) {
+    t.regex(effects(policy(guard, withDefault), policy(guard, moved)), /^guard-bypassed!/, JSON.stringify(guard))
+    t.is(effects(policy(guard, withDefault), policy({ ...guard, formerPools: ['shop'] }, moved)), '')
+  }
+})
+
+test('bug: weaker WAF settings are a hard effect, and stricter ones are none', (t) => {
+  for (const [strict, weak] of [
+    [{}, { anomalyThreshold: 10_000 }],
+    [{ paranoiaLevel: 2 }, {}],
+    [{}, { failurePolicy: 'open' }],
+    [{}, { oversizedBody: 'partial' }],
+    [{ oversizedBody: 'partial' }, { oversizedBody: 'partial', maxInspectedBytes: 1024 }],
+  ]) {
+    const before = policy({ waf: strict })
+    for (const after of [policy({ waf: weak }), policy({ waf: strict }, route({ waf: weak }))]) {
+      t.is(effects(before, after), 'guard-removed! http://shop.test/', JSON.stringify(weak))
+      t.is(effects(after, before), '')
+    }
+  }
+})
+
 const removed = (path = '/') => `guard-removed! http://shop.test${path}`
 const widened = (path = '/') => `access-widened http://shop.test${path} [192.0.2.7]`
 const paths = [{ path: '/admin', ...office }]
@@ -86,6 +110,7 @@ const excluding = (...exclusions: object[]) => ({ waf: { exclusions } })
 const allRules = { tag: 'OWASP_CRS', path: '/api' }
 const uploads = { files: true, pathPattern: '/*/files' }
 const trusting = (prefix: string) => route({}, { clientAddress: { trusted: [prefix] } })
+const proxied = { proxyProtocol: 'accept' }
 const aliased = { hosts: ['shop.test', 'www.shop.test'] }
 
 const cases: Record<string, [before: object, after: object, expected: string]> = {
@@ -129,6 +154,28 @@ const cases: Record<string, [before: object, after: object, expected: string]> =
     policy(office, trusting('0.0.0.0/0')),
     'guard-bypassed!',
   ],
+  'bug: every source may send a PROXY header': [policy(office), policy(office, route({}, proxied)), 'guard-bypassed!'],
+  'bug: the senders of PROXY headers become everybody': [
+    route(from('10.0.0.0/8'), { ...proxied, trustedSources: ['192.0.2.9'] }),
+    route(from('10.0.0.0/8'), { ...proxied, trustedSources: ['0.0.0.0/0'] }),
+    'guard-bypassed!',
+  ],
+  'bug: a PROXY header gets past the list of a tcp listener': [
+    listed(web([], { protocol: 'tcp', pool: 'shop', allow: ['list'] }), ['10.0.0.1']),
+    listed(web([], { protocol: 'tcp', pool: 'shop', allow: ['list'], ...proxied }), ['10.0.0.1']),
+    'guard-bypassed!',
+  ],
+  'bug: a second listener has the same list, and accepts any PROXY header': [
+    route(office),
+    beside(route(office), { routes: [{ ...shop, ...office }], ...proxied }),
+    'guard-bypassed!',
+  ],
+  'one proxy may send a PROXY header': [
+    route(office),
+    route(office, { ...proxied, trustedSources: ['192.0.2.9'] }),
+    '',
+  ],
+  'PROXY headers are accepted where no guard goes by address': [route(auth), route(auth, proxied), ''],
   'one proxy becomes trusted': [policy(office), policy(office, trusting('192.0.2.9')), ''],
   'the WAF only detects': [route({ waf: {} }), route({ waf: { mode: 'detect' } }), removed()],
   'everybody is allowed': [route(office), route(allow('0.0.0.0/0')), removed()],

@@ -19,6 +19,7 @@ type GuardKind =
   | 'concurrency'
   | 'condition'
   | 'wafBody'
+  | 'wafSetting'
 
 interface Rule {
   readonly kind: GuardKind
@@ -30,6 +31,8 @@ interface Rule {
   readonly limit?: number
   /** A WAF that does not inspect the body. */
   readonly skipsBody?: boolean
+  /** The settings with which a WAF runs, wherever they are set. */
+  readonly waf?: NonNullable<PolicySettings['waf']>
   /** Set where the client's address decides: it is refused, or the guard lets it through unchecked. */
   readonly verdict?: 'refuses' | 'admits' | undefined
 }
@@ -157,10 +160,10 @@ export function requestGuards(
   }
   if (!guards.some(({ kind }) => kind === 'waf')) return guards
   const own = (route === undefined ? listener.defaultPoolWafExclusions : route.wafExclusions) ?? []
-  const { exclusions } = wafOf(listener, route, layers)!.settings
-  const inspected = inspectedPart([...exclusions, ...own], context.host, context.path)
-  if (inspected === 'all') return guards
-  return guards.flatMap((one) => (one.kind !== 'waf' ? one : inspected === 'head' ? { ...one, skipsBody: true } : []))
+  const waf = wafOf(listener, route, layers)!.settings
+  const inspected = inspectedPart([...waf.exclusions, ...own], context.host, context.path)
+  if (inspected === 'nothing') return guards.filter(({ kind }) => kind !== 'waf')
+  return guards.map((one) => (one.kind === 'waf' ? { ...one, waf, skipsBody: inspected === 'head' } : one))
 }
 
 /** The address lists that the guards of a listener, route, site or path read. */

@@ -1,19 +1,19 @@
-/** Finds the restrictions that servers lose because their site has moved or is removed. Pure. */
+/** Finds the guards that servers lose because their site has moved or is removed. Pure. */
 import type { Listener } from '../../config/schema/document.ts'
 import type { SitePolicy } from '../../config/schema/site.ts'
 import { listenersOf, reachedRoutes } from '../../config/sites/reach.ts'
 import { namesOf } from '../../config/sites/route-hosts.ts'
 import { RouteServers } from '../../config/sites/route-servers.ts'
 import { siteIndexOf } from '../../config/sites/site-index.ts'
-import { restricts } from './guards.ts'
-import type { Loss } from './losses.ts'
+import { isWidened, type Loss } from './losses.ts'
 import { ownerOf } from './texts.ts'
 import type { View } from './view.ts'
 
 /** The old servers may still run the application, and unknown hosts still reach them. */
-export function isLeftBehind({ guard, guarded, open }: Loss): boolean {
+export function isLeftBehind(loss: Loss): boolean {
+  const { guard, guarded, open } = loss
   const { isSite, name } = ownerOf(guard)
-  if (!isSite || !guard.isDerived || !restricts(guard)) return false
+  if (!isSite || !guard.isDerived || guard.kind === 'maintenance' || isWidened(loss)) return false
   const site = siteIndexOf(guarded.view.model.document.sites).byName.get(name)
   const { document } = open.view.model
   const hosts = site ? namesOf(site) : []

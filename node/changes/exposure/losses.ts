@@ -1,4 +1,5 @@
 /** Compares the guards of two requests of one client. Pure. */
+import { weakenedSettings } from '../../features/assessments.ts'
 import { isAsStrict, type Guard } from './guards.ts'
 import { clientConditionsOf, isServed, type Trace } from './view.ts'
 
@@ -13,6 +14,12 @@ export const sharesServers = (a: Trace, b: Trace): boolean => !a.servers.isDisjo
 
 const inspectsBody = ({ kind, skipsBody }: Guard): boolean => kind === 'waf' && skipsBody !== true
 
+function lostWafSettings(guarded: Trace, open: Trace): Guard[] {
+  const [old, next] = [guarded, open].map(({ guards }) => guards.find(({ kind }) => kind === 'waf'))
+  if (old === undefined || next === undefined) return []
+  return weakenedSettings(old.waf!, next.waf!).map((key) => ({ ...old, kind: 'wafSetting', key, skipsBody: false }))
+}
+
 export function lossesOf(guarded: Trace, open: Trace): Loss[] {
   if (!isServed(open) || guarded.action === 'none' || guarded.action === 'redirect') return []
   const isKept = (guard: Guard): boolean => {
@@ -26,6 +33,7 @@ export function lossesOf(guarded: Trace, open: Trace): Loss[] {
   const lost = guarded.guards.filter((guard) => !isKept(guard))
   const waf = guarded.guards.find(inspectsBody)
   if (waf !== undefined && isKept(waf) && !open.guards.some(inspectsBody)) lost.push({ ...waf, kind: 'wafBody' })
+  lost.push(...lostWafSettings(guarded, open))
   return lost.map((guard) => ({ guard, guarded, open }))
 }
 

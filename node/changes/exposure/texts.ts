@@ -32,6 +32,7 @@ const labels: Record<Guard['kind'], (params: { key: string; values: string }) =>
   maxRequestBodyBytes: () => exposureMessages.bodyLimit(),
   scripts: ({ key }) => exposureMessages.script({ key }),
   waf: () => exposureMessages.waf(),
+  wafSetting: ({ key }) => exposureMessages.wafSetting({ key }),
   wafBody: () => exposureMessages.wafBody(),
 }
 

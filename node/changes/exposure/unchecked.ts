@@ -6,6 +6,7 @@ import { partsOf } from '../../config/sites/policy.ts'
 import { matchesAllPaths } from '../../config/sites/route-hosts.ts'
 import { hasPattern } from '../../config/sites/route-paths.ts'
 import { isExtension } from '../../config/stored-copies/format/extensions.ts'
+import { isEnabled } from '../../config/values/guards.ts'
 import { prefixesOf } from './guards.ts'
 import type { View } from './view.ts'
 
@@ -22,20 +23,39 @@ export function hidesRequests(route: Route): boolean {
   )
 }
 
-/** Whether guards go by the client's address, while every peer may state that address in a header. */
-export function trustsEveryClient({ listener, routes, sites, model: { lists } }: View): boolean {
-  const { trusted = [], trustedLists = [] } = listener.clientAddress ?? {}
+const coversEveryone = (list: readonly string[] | undefined): boolean =>
+  list?.some((prefix) => /\/[01]$/.test(prefix)) === true
+
+/** Whether the client's address decides about requests. A listener's `allow` and `deny` act before any header is read. */
+function checksRequestAddress({ listener, routes, sites, model }: View): boolean {
   return (
-    [trusted, ...trustedLists.map((name) => lists.get(name))].some((list) => list?.some((one) => one.endsWith('/0'))) &&
-    [listener, ...routes, ...sites.flatMap(partsOf)].some((owner) => prefixesOf(owner, lists).length > 0)
+    routes.some(({ match }) => match !== undefined && match.sources.length > 0) ||
+    [listener, ...routes, ...sites.flatMap(partsOf)].some(
+      (owner) => isEnabled(owner.geo) || prefixesOf(owner, model.lists).length > 0,
+    )
   )
+}
+
+export const checksAddress = (view: View): boolean =>
+  checksRequestAddress(view) || view.prefixes.some((list) => list.length > 0)
+
+/** The settings by which every peer may state the address that guards go by. */
+export function unlimitedTrustIn(view: View): string[] {
+  const { clientAddress, proxyProtocol, trustedSources = [] } = view.listener
+  const { trusted, trustedLists = [] } = clientAddress ?? {}
+  const byHeader = [trusted, ...trustedLists.map((name) => view.model.lists.get(name))].some(coversEveryone)
+  const byProtocol = proxyProtocol === 'accept' && (trustedSources.length === 0 || coversEveryone(trustedSources))
+  return [
+    ...(byHeader && checksRequestAddress(view) ? ['clientAddress'] : []),
+    ...(byProtocol && checksAddress(view) ? ['trustedSources'] : []),
+  ]
 }
 
 export function uncheckedIn(view: View): Message[] {
   const { listener, routes, sites, model } = view
   const scripts = new Set([listener, ...routes, ...sites.flatMap(partsOf)].flatMap((owner) => owner.scripts ?? []))
   return [
-    ...(trustsEveryClient(view) ? [exposureMessages.anyClientAddress({ listener: listener.name })] : []),
+    ...unlimitedTrustIn(view).map((field) => exposureMessages.anyClientAddress({ listener: listener.name, field })),
     ...[...scripts].map((name) => exposureMessages.uncheckedScript({ name })),
     ...routes
       .filter((route) => hidesRequests(route) || model.servers.hidesHosts(route))
