@@ -88,7 +88,8 @@ export function inside(namespace: string, argv: readonly string[]): string[] {
  */
 const systemPath = { PATH: '/usr/sbin:/usr/bin:/sbin:/bin' }
 
-async function must(what: string, argv: readonly string[], input?: string): Promise<string> {
+/** Runs a system program and returns its output. @throws Error that begins with `what` if the program fails */
+export async function must(what: string, argv: readonly string[], input?: string): Promise<string> {
   const result = await runCommand(argv, { env: systemPath, ...(input === undefined ? {} : { input }) })
   if (result.code !== 0)
     throw new Error(`${what}: ${argv.slice(0, 6).join(' ')}: ${(result.stderr || result.stdout).trim()}`)

@@ -6,6 +6,7 @@ import { connect } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { ExecutionContext } from 'ava'
+import { inside } from './network.ts'
 import { Hopeless, waitFor } from './wait.ts'
 import { findProgram } from '../../testing/find-program.ts'
 
@@ -33,6 +34,8 @@ export interface Program {
 interface ProgramOptions extends SpawnOptions {
   /** For benchmarks: the only core that it may use. */
   readonly core?: number | undefined
+  /** The network namespace to run in. Default: that of this process. */
+  readonly namespace?: string | undefined
 }
 
 /** Starts a program and stops it after the test. */
@@ -43,7 +46,8 @@ export function startProgram(
   options: ProgramOptions = {},
 ): Program {
   const pinning = options.core === undefined ? [] : ['taskset', '-c', String(options.core)]
-  const [file, ...words] = [...pinning, findProgram(command) ?? command, ...args]
+  const argv = [...pinning, findProgram(command) ?? command, ...args]
+  const [file, ...words] = options.namespace === undefined ? argv : inside(options.namespace, argv)
   const child = spawn(file!, words, { ...options, stdio: ['ignore', 'pipe', 'pipe'] })
   let output = ''
   let ended = false

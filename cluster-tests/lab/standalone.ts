@@ -12,6 +12,8 @@ export interface StandaloneOptions {
   readonly workers?: number
   /** For benchmarks: the only core that it may use. */
   readonly core?: number
+  /** The network namespace to run in. Default: that of this process. */
+  readonly namespace?: string
   /** Further arguments of `haechi run`. */
   readonly arguments?: readonly string[]
   /** The source tree of a release. Default: this one. */
@@ -33,7 +35,7 @@ export async function startHaechi(
   configuration: object | string,
   options: StandaloneOptions = {},
 ): Promise<Standalone> {
-  const { checkout, core, cwd = process.cwd(), workers = core === undefined ? defaultWorkers : 1 } = options
+  const { checkout, core, namespace, cwd = process.cwd(), workers = core === undefined ? defaultWorkers : 1 } = options
   const directory = options.directory ?? scratchDirectory(owner)
   const isText = typeof configuration === 'string'
   const file = join(directory, isText ? 'haechi.yaml' : 'haechi.json')
@@ -41,7 +43,7 @@ export async function startHaechi(
   const main = checkout === undefined ? cli : join(checkout.directory, 'node/cli/main.ts')
   const args = [main, 'run', '--config', file, '--workers', String(workers), ...(options.arguments ?? [])]
   const env = { ...process.env, CACHE_DIRECTORY: join(directory, 'cache') }
-  const program = startProgram(owner, checkout?.node ?? process.execPath, args, { core, cwd, env })
+  const program = startProgram(owner, checkout?.node ?? process.execPath, args, { core, cwd, env, namespace })
   // A clean stop would wait for the connections that a test has left open.
   owner.teardown(() => program.stop('SIGKILL'))
   const { listeners = [] } = (isText ? parse(configuration) : configuration) as { listeners?: { name: string }[] }
