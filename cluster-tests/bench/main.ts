@@ -13,6 +13,7 @@ names.push(
   'adaptive',
   'capacity',
   'direct-packets',
+  'distant',
   'dns',
   'exposure',
   'forecast',
