@@ -47,6 +47,8 @@ export interface Endpoint extends Port {
   readonly fallback?: string | undefined
   /** A route sends `/admin` of all hosts to this server. */
   adminServer?: number
+  /** A route sends a name of no site to the pool of this site. */
+  routedName?: { readonly host: string; readonly site: string }
 }
 
 export interface Intent {
@@ -126,7 +128,10 @@ export function violationsOf(intent: Intent, visit: Visit): Violation[] {
   const endpoint = intent.endpoints.find((one) => isSamePort(one, to))
   const isPublished = named !== undefined && endpoint?.sites.includes(named.name) === true
   if (reached !== undefined) {
-    const open = sitesFor(intent, named, reached.server).flatMap((site) =>
+    // Like an alias, that name follows the guards of the site that it was given to.
+    const routed = intent.endpoints.find(({ routedName }) => routedName?.host === host)?.routedName
+    const owner = named ?? intent.sites.find(({ name }) => name === routed?.site)
+    const open = sitesFor(intent, owner, reached.server).flatMap((site) =>
       guardsAgainst(intent, site, client, [path, reached.path])
         // A guard on a route protects that route's server, and not the name at another site's server.
         .filter(({ isInitial }) => !isInitial || site.server === reached.server)
@@ -146,7 +151,8 @@ export function violationsOf(intent: Intent, visit: Visit): Violation[] {
   const isLeftGuarded = intent.sites.some(
     (one) =>
       !isPublished &&
-      one.formerServers?.includes(server) &&
+      // Unknown hosts may stay with a server that the default site has left.
+      (one.formerServers?.includes(server) || site.formerServers?.includes(one.server)) &&
       guardsAgainst(intent, one, client, paths).some(({ kind }) => kind !== 'maintenance'),
   )
   return isForbidden || isLeftGuarded ? [] : [{ kind: 'refused', visit, site }]

@@ -159,6 +159,7 @@ const addRoute: Draw = (situation) => {
   const endpoint = pick(intent.endpoints.filter(({ sites }) => sites.includes(site.name)))
   const listener = listenerAt(situation, endpoint)
   if (match.hosts.length === 0) endpoint.adminServer = site.server
+  if (match.hosts[0] === strayHost) endpoint.routedName = { host: strayHost, site: site.name }
   listener.routes.unshift({ name: `front-${history.length}`, pool: poolOf(situation), ...match } as never)
   const [isTrial, isYaml] = [match.hosts !== hosts, pick([true, false, false])]
   const isShadowing = listener.routes

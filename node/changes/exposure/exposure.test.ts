@@ -2,7 +2,7 @@
 import { mock } from 'node:test'
 import test from 'ava'
 import { atOnce } from '../../base/slices/steps.ts'
-import { maxDerivedSites } from '../../config/sites/derived-guards.ts'
+import { derivedGuardsOf, maxDerivedSites } from '../../config/sites/derived-guards.ts'
 import { validateDocument } from '../../config/validate.ts'
 import { hazardsOf } from '../effects/hazards.ts'
 import { compareGuards } from './compare.ts'
@@ -97,6 +97,27 @@ test('bug: weaker WAF settings are a hard effect, and stricter ones are none', (
       t.is(effects(after, before), '')
     }
   }
+})
+
+test('bug: a route for all hosts does not make them owners of the default pool of another listener', (t) => {
+  for (const [pool, isOnBoth] of [
+    ['shop', false],
+    ['next', true],
+    ['blog', true],
+  ]) {
+    const common = { name: 'common', paths: ['/api'], pool }
+    const listeners = beside(web([common, shop, blog]), { routes: isOnBoth ? [common] : [], pool: 'shop' })
+    const guard = atOnce(derivedGuardsOf(documentOf(policy(auth, listeners))))
+      .byListener.get('l1')!
+      .get('')!
+    t.deepEqual([guard.sites, [...guard.owners]], [['shop'], ['shop.test']])
+  }
+})
+
+test('bug: a new name for a guarded pool is hard, also if another site reaches that pool by default', (t) => {
+  const withRoutes = (...routes: object[]) =>
+    policy({ paths }, beside(web([...routes, shop, { ...blog, pool: 'copy' }]), { pool: 'shop' }))
+  t.regex(effects(withRoutes(), withRoutes({ name: 'new', hosts: ['new.test'], pool: 'shop' })), /^guard-bypassed!/)
 })
 
 const removed = (path = '/') => `guard-removed! http://shop.test${path}`

@@ -128,8 +128,11 @@ export class WaysAround {
     }
     const losses: Loss[] = []
     for (const pool of [...view.servers].filter((server) => server.startsWith('pool '))) {
-      const users = neighbors.filter(({ host, servers }) => host !== unknownHost && servers.has(pool))
-      if (users.length >= maxNeighbors || users.some(({ host }) => host === view.host)) continue
+      const reaching = neighbors.filter(({ host, servers }) => host !== unknownHost && servers.has(pool))
+      if (reaching.length >= maxNeighbors || reaching.some(({ host }) => host === view.host)) continue
+      // Other sites of the same servers may reach the pool as a listener's default. It is not theirs.
+      const listed = reaching.filter(({ isListed }) => isListed)
+      const users = listed.length > 0 ? listed : reaching
       const isNewWay = (loss: Loss): boolean =>
         keepsClientsOut(loss) && loss.open.servers.has(pool) && loss.guarded.servers.has(pool) && !wasOpen(loss)
       let found: Loss[] = []

@@ -13,7 +13,7 @@ import { routeHostsCovering } from '../values/host-patterns.ts'
 import { entriesWith, incremental, perPart } from '../values/per-part.ts'
 import { keptRoutes } from './kept-routes.ts'
 import { partsOf, siteGuardsOf } from './policy.ts'
-import { isHttp, listenersOf, reachedRoutes, routesWithDefault, siteNames } from './reach.ts'
+import { isHttp, listenersByRoutes, reachedRoutes, routesWithDefault, siteNames } from './reach.ts'
 import { coveredHosts, isCatchAll, isUnconditional } from './route-hosts.ts'
 import { RouteServers } from './route-servers.ts'
 import { holdsOn, siteIndexOf, type SiteIndex } from './site-index.ts'
@@ -159,9 +159,11 @@ class Derivation {
     const listed = new Set(siteNames(document))
     yield
     const withPatterns = listeners.filter(({ routes }) => routes.some(({ match }) => match?.hostRegex !== undefined))
+    // Sharing only a common service with another listener does not make a name an owner of its default pool.
+    const isOwn = (route: Route): boolean => !isCommonService(route)
     const routesOf = (name: string): Route[] | null => {
       const homes = routeHostsCovering(name).flatMap((pattern) => [
-        ...(listed.has(pattern) ? listenersOf(document, pattern) : []),
+        ...(listed.has(pattern) ? listenersByRoutes(document, pattern, isOwn) : []),
         ...(this.#mapped.get(pattern) ?? []),
       ])
       if (homes.length === 0) homes.push(...withPatterns.filter((listener) => hasPatternFor(listener, name)))

@@ -97,8 +97,15 @@ export function listenersOf(document: Listeners, host: string): HttpListener[] {
   )
 }
 
-/** The listeners that name a host, and those on the same address that send it to one of the same pools. */
-function listenersByRoutes({ listeners }: Listeners, host: string): HttpListener[] {
+/**
+ * The listeners that name a host, and those on the same address that send it to one of the same pools.
+ * @param isOwn whether the pools of a route count
+ */
+export function listenersByRoutes(
+  { listeners }: Listeners,
+  host: string,
+  isOwn: (route: Route) => boolean = () => true,
+): HttpListener[] {
   const { byName, unmanaged, byPlace } = listenerIndexOf(listeners)
   const named = byName.get(host) ?? unmanaged.filter((listener) => hasDefaultServer(listener, host))
   const places = new Set(named.map(placeOf))
@@ -106,12 +113,13 @@ function listenersByRoutes({ listeners }: Listeners, host: string): HttpListener
     ? unmanaged
     : [...places, everywhere].flatMap((place) => byPlace.get(place) ?? [])
   const routes = named.flatMap((listener) => reachedRoutes(listener, host))
-  const pools = new Set(routes.flatMap(poolsOf))
+  const pools = new Set(routes.filter(isOwn).flatMap(poolsOf))
   const targets = routes.flatMap(({ redirect }) =>
     redirect?.scheme === 'https' && redirect.host === undefined ? (redirect.port ?? 443) : [],
   )
   const serves = (listener: Listener): boolean =>
     reachedRoutes(listener, host)
+      .filter(isOwn)
       .flatMap(poolsOf)
       .some((pool) => pools.has(pool) || targets.includes(listener.port))
   return [...named, ...beside.filter((listener) => !named.includes(listener) && serves(listener))]
