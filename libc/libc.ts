@@ -8,6 +8,7 @@ import type Koffi from 'koffi'
 
 /** koffi has no ssize_t; intptr_t has the same size and sign. A uintptr_t is an address passed as a number. */
 const prototypes = {
+  accept4: 'int accept4(int fd, void *address, void *length, int flags)',
   bind: 'int bind(int fd, void *address, uint32_t length)',
   clockGettime: 'int clock_gettime(int clock, void *time)',
   close: 'int close(int fd)',
@@ -21,6 +22,7 @@ const prototypes = {
   flock: 'int flock(int fd, int operation)',
   getpagesize: 'int getpagesize()',
   getsockname: 'int getsockname(int fd, void *address, void *length)',
+  getsockopt: 'int getsockopt(int fd, int level, int name, void *value, void *length)',
   iconvOpen: 'intptr_t iconv_open(const char *to, const char *from)',
   ifIndextoname: 'uintptr_t if_indextoname(uint32_t index, void *name)',
   ifNametoindex: 'uint32_t if_nametoindex(const char *name)',

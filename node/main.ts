@@ -207,8 +207,8 @@ function receive(message: ToChild): void {
     case 'hold':
       return void reconciler.hold(message.id, message.addresses)
     case 'finish': {
-      const { id, limitMs, addresses } = message
-      return void plane.proxy.finish(limitMs, addresses).then(() => send({ type: 'finished', id }))
+      const { id, limitMs, addresses, relay } = message
+      return void plane.proxy.finish(limitMs, addresses, relay).then(() => send({ type: 'finished', id }))
     }
     case 'count-quic': {
       const connections = plane.services.get(QuicService).connections(message.address)

@@ -135,6 +135,12 @@ class Manager implements VipManager {
     await kernel.drains.begin(specs, peers, limitMs)
   }
 
+  relayable({ timeoutMs, peers, only }: DrainPlan): string[] {
+    const drains = this.#kernel?.drains
+    if (timeoutMs === 0 || drains?.isSupportedBy(peers) !== true) return []
+    return this.#kernel!.held(only).flatMap((spec) => (drains.canRelay(spec, peers) ? spec.address : []))
+  }
+
   drainMessage(from: string, data: Uint8Array): void {
     this.#kernel?.drains?.received(from, data)
   }

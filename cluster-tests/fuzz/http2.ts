@@ -123,7 +123,7 @@ class Target {
         proxy.passes(ms)
       } else if (kind === 2 && peer.connection.owner instanceof Http2Client) {
         trace?.('the listener drains a client')
-        peer.connection.owner.drain()
+        peer.connection.owner.drain(0)
       } else peer.act()
       if (kind % 2 === 0) await nextTurn()
     }

@@ -84,6 +84,8 @@ export class Drains {
   #permitted: readonly Buffer[] = []
   /** The batches of connection keys that are in the nftables sets, each with its VIP address. */
   readonly #installed = new Map<readonly Buffer[], string>()
+  /** The VIPs whose latest drain could not begin. */
+  readonly #refused = new WeakSet<VipSpec>()
   readonly #byId = new Map<string, Drain>()
   /** The drains that may have batches left for each task. */
   readonly #pending: Record<Task, Set<Drain>> = { offer: new Set(), permit: new Set() }
@@ -115,6 +117,12 @@ export class Drains {
   isSupportedBy(peers: readonly string[]): boolean {
     const canRelay = (peer: string): boolean => performance.now() - (this.#peers.get(peer) ?? -Infinity) < silenceMs
     return this.#timer !== undefined && peers.length > 0 && peers.every(canRelay)
+  }
+
+  /** Whether each of `peers` can relay all connections of the VIP, as far as is known. */
+  canRelay(spec: VipSpec, peers: readonly string[]): boolean {
+    const count = this.#drains.get(spec.address)?.connections.length ?? (this.#refused.has(spec) ? Infinity : 0)
+    return count < maxDrainedConnections && !peers.some((id) => this.paths.isMissing(id, spec.interface))
   }
 
   /** Whether neither this node nor another one drains anything. */
@@ -278,7 +286,9 @@ export class Drains {
     const error = hasOwnAddress(this.#options.addresses, spec, link.index)
       ? this.#local.keep(spec, permitMs)
       : `${spec.interface} has no address of its own in the VIP's network`
+    this.#refused.delete(spec)
     if (error !== '') {
+      this.#refused.add(spec)
       this.#log('warn', `VIP ${spec.name} is not drained: ${error}`)
       return undefined
     }

@@ -128,6 +128,8 @@ export interface VipManager {
    * `blockNewConnections`. An additional earlier call does most of the work while clients can still connect.
    */
   prepareDrain(plan: DrainPlan): Promise<void>
+  /** The addresses of the held VIPs whose connections are expected to outlive this hand-over. */
+  relayable(plan: DrainPlan): string[]
   /** Delivers a message that another node has passed to its `sendDrainMessage`. */
   drainMessage(from: string, data: Uint8Array): void
   /** The nodes to which a hand-over would reset the open connections. */

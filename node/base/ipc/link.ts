@@ -124,7 +124,13 @@ export type ToChild =
   /** Bind mode: listen on, or stop listening on, these VIP addresses; answer with `listening`. */
   | { readonly type: 'hold'; readonly id: number; readonly addresses: readonly string[] }
   /** The VIPs are about to move: reply `finished` when the requests in flight are done, or after this time. */
-  | { readonly type: 'finish'; readonly id: number; readonly limitMs: number; readonly addresses?: readonly string[] }
+  | {
+      readonly type: 'finish'
+      readonly id: number
+      readonly limitMs: number
+      readonly addresses?: readonly string[]
+      readonly relay: { readonly addresses: readonly string[]; readonly timeoutMs: number }
+    }
   /** Count, or close, the QUIC connections to a draining VIP; respond with `quic-connections`. */
   | { readonly type: 'count-quic' | 'close-quic'; readonly id: number; readonly address: string }
   | { readonly type: 'stop' }

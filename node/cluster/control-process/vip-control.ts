@@ -115,19 +115,27 @@ export class VipControl {
     // The relay is set up while clients can still connect, unless they are waiting for a node that serves better.
     if (faults.length === 0) await node.vips.prepareDrain(drain)
     if (!own.ready || !node.vips.blockNewConnections(2 * finishMs, addresses)) return
-    await Promise.all([this.#closeKeepAlives(addresses), node.vips.prepareDrain(drain)])
+    await Promise.all([
+      this.#announceClose(finishMs, addresses, node.vips.relayable(drain)),
+      node.vips.prepareDrain(drain),
+    ])
   }
 
   /** Catches clients that were still in their handshake at the hand-over. */
   tick(): void {
     const draining = this.#deps.node.vips?.draining() ?? []
-    if (draining.length > 0) void this.#closeKeepAlives(draining)
+    if (draining.length > 0) void this.#announceClose(0, draining, draining)
   }
 
-  /** Idle HTTP connections are closed now, the others after their current response. */
-  async #closeKeepAlives(addresses?: readonly string[]): Promise<void> {
+  /** See `Proxy.finish`. */
+  async #announceClose(
+    limitMs: number,
+    addresses: readonly string[] | undefined,
+    relayed: readonly string[],
+  ): Promise<void> {
+    const relay = { addresses: relayed, timeoutMs: this.drainTimeoutMs }
     const only = addresses === undefined ? {} : { addresses }
-    await this.#deps.channel.request((id) => ({ type: 'finish', id, limitMs: finishMs, ...only }), 1.5 * finishMs)
+    await this.#deps.channel.request((id) => ({ type: 'finish', id, limitMs, relay, ...only }), 1.5 * finishMs)
   }
 
   async #configure(vips: readonly VipSpec[], groups: GroupsMessage): Promise<void> {

@@ -65,7 +65,8 @@ import type { TransportName } from '../transport/names.ts'
 import { maxCrowd } from '../transport/uring/ring.ts'
 import type { TlsMaterial } from '../tls/material.ts'
 import { SharedMaterial, type TlsUpdate } from '../tls/shared-material.ts'
-import type { FromWorker, ToWorker, WorkerData } from '../worker/worker.ts'
+import { awaitOrphanedSockets } from './orphaned-sockets.ts'
+import type { FromWorker, Relay, ToWorker, WorkerData } from '../worker/worker.ts'
 import { WorkerLoad } from './worker-load.ts'
 import { WorkerWatchdog } from './worker-watchdog.ts'
 import { sixteenths } from '../pool/balance/weights.ts'
@@ -596,8 +597,8 @@ class Manager implements Proxy {
     return [this.#descriptorAlarm.problem, this.absence()].filter((problem) => problem !== undefined)
   }
 
-  finish(limitMs: number, addresses?: readonly string[]): Promise<void> {
-    return this.#askAll((id) => ({ type: 'finish', id, limitMs, addresses }))
+  finish(limitMs: number, addresses?: readonly string[], relay?: Relay): Promise<void> {
+    return this.#askAll((id) => ({ type: 'finish', id, limitMs, addresses, relay }))
   }
 
   closeHttp3(address: string): Promise<void> {
@@ -617,7 +618,9 @@ class Manager implements Proxy {
     await this.#working
     this.#authorityExpiry.stop()
     this.#concurrencyLimits.stop()
+    const untilMs = performance.now() + drainMs
     await Promise.all(this.#threads.map(({ handle }) => handle.finish({ type: 'stop', drainMs }, drainMs + 1000)))
+    await awaitOrphanedSockets(this.#table.listeners, untilMs)
     await Promise.all([this.#accessLog.stop(), this.#options.interception?.disable()])
   }
 }

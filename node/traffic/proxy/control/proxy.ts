@@ -23,6 +23,7 @@ import type { SessionKeeper, SessionUpdate } from '../../../state/sessions/keepe
 import type { Steps } from '../../../base/slices/steps.ts'
 import type { WorkerLoad } from './worker-load.ts'
 import type { PortUse } from '../../../config/values/port-use.ts'
+import type { Relay } from '../worker/worker.ts'
 
 /** Makes the kernel deliver members' responses to transparent sockets (`node/traffic/forward/transparent`). */
 export interface Interception {
@@ -144,11 +145,12 @@ export interface Proxy {
   /** The adaptive concurrency limits of the pools that have one. */
   concurrencyLimits(): readonly ConcurrencyCounters[]
   /**
-   * Before VIPs move to another node: closes their idle connections, and busy ones after the pending response. Resolves
-   * when that is done, or after `limitMs`. Later clients are served as usual. `addresses`: the VIPs that move, if not
-   * all do.
+   * Before VIPs move to another node: drains their connections. Resolves when the active requests are done, or after
+   * `limitMs`. Later clients are served as usual.
+   * @param addresses the VIPs that move, if not all do
+   * @param relay the idle connections of other VIPs are closed now
    */
-  finish(limitMs: number, addresses?: readonly string[]): Promise<void>
+  finish(limitMs: number, addresses?: readonly string[], relay?: Relay): Promise<void>
   /** Closes the HTTP/3 connections to a local address. Resolves when their clients have been notified. */
   closeHttp3(address: string): Promise<void>
   /** Stops accepting, lets exchanges finish until the deadline, then ends the workers. */

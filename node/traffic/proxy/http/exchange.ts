@@ -968,7 +968,8 @@ export class Exchange implements FilterExchange, UpstreamOwner, QueueOwner, Fini
     this.#collected?.want(0, undefined)
     const hooks = this.filters.onFinish
     for (let i = 0; i < hooks.length; i++) hooks[i]!(this, code)
-    this.#observer.finished(this, counted, this.client.connection, this.client.address, performance.now())
+    if (counted === '' && this.client.holdRecord?.(this.#observer) === true) this.note = undefined
+    else this.#observer.finished(this, counted, this.client.connection, this.client.address, performance.now())
     if (this.note !== undefined) releaseNote(this.note)
     this.#retained?.release()
     this.trail.end()

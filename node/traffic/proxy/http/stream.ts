@@ -5,6 +5,7 @@
 import type { Attempts } from '../pool/attempts.ts'
 import type { PoolRuntime } from '../pool/pool.ts'
 import type { ErrorCode } from '../shared/error-codes.ts'
+import type { Observer } from '../telemetry/observer.ts'
 import type { Connection, ConnectionFacts } from '../transport/transport.ts'
 import type { LocalReply } from './message/errors.ts'
 import type { Head } from './message/head.ts'
@@ -96,6 +97,8 @@ export interface Downstream extends Stream, Peer {
   resumeRequest(): void
   /** The exchange is over, and the next one may begin. */
   done(): void
+  /** @returns true: the connection is closing, and will record the finished exchange when its outcome is known */
+  holdRecord?(observer: Observer): boolean
   /** Turns both connections into a tunnel. @param slot of the member. @param over called when the tunnel ends */
   tunnel(member: Connection, slot: number, over: (code: ErrorCode | '') => void): void
 }

@@ -9,12 +9,15 @@ import { codeOfFault, type LocalReply } from '../http/message/errors.ts'
 import { Fault, HeadScanner, Method, type Head } from '../http/message/head.ts'
 import type { Router } from '../http/router.ts'
 import type { Downstream } from '../http/stream.ts'
+import { Closing, longRequestMs, type Closable } from '../runtime/closing.ts'
 import type { ListenerRuntime, Runtime, Timed } from '../runtime/runtime.ts'
 import { noEntry } from '../shared/linked-list.ts'
 import type { ErrorCode } from '../shared/error-codes.ts'
 import { ListenerField } from '../shared/memory.ts'
 import { Tunnel } from '../tcp/tunnel.ts'
+import type { Observer } from '../telemetry/observer.ts'
 import { certificateFields } from '../tls/client-certificate.ts'
+import { deliveryOf } from '../transport/delivery.ts'
 import { SlowPeer } from '../transport/slow-peer.ts'
 import type { Connection, ConnectionOwner } from '../transport/transport.ts'
 import { Body, Framing, responseFraming } from './body.ts'
@@ -27,13 +30,8 @@ const Request = { idle: 0, head: 1, body: 2, complete: 3, discard: 4 } as const
 
 /** Pipelined bytes kept while an exchange continues; more waits in the kernel. */
 const maxPendingBytes = 64 * 1024
-/** Before a close: how long the client's bytes are read and discarded, so that the response is not lost to a reset. */
-const lingerMs = 2000
-
-/** Grace period for a request already in flight. */
+/** How long an idle connection delays the move of a VIP that cannot drain. */
 const betweenRequestsMs = 10
-/** A handover does not wait for a request that has been silent this long. */
-const longRequestMs = 1000
 /** A half-close follows its request at once. A client that ends after so many sweeps of silence has given up. */
 const giveUpSweeps = 5
 
@@ -44,7 +42,7 @@ const prefaceHead = ascii('PRI * HTTP/2.0\r\n\r\n')
 /** Takes over a connection that began with that preface, with all its bytes so far in `[start, end)`. */
 export type PrefaceHandler = (buffer: Buffer, start: number, end: number) => void
 
-export class HttpClient implements ConnectionOwner, Downstream, Timed {
+export class HttpClient implements ConnectionOwner, Downstream, Timed, Closable {
   /** Set on a wildcard listener. */
   destination: Destination | undefined
   #timed = noEntry
@@ -91,6 +89,9 @@ export class HttpClient implements ConnectionOwner, Downstream, Timed {
 
   #headSinceMs: number
   #slow: SlowPeer | undefined
+  /** The time between the previous response and the latest request. */
+  #pauseMs = 0
+  #closing: Closing | undefined
   #lingering = false
   /** `finish` has closed the connection between two requests. */
   #dismissed = false
@@ -120,34 +121,55 @@ export class HttpClient implements ConnectionOwner, Downstream, Timed {
     this.#timed = runtime.timed.add(this)
   }
 
-  /** The listener is being removed: close now if idle, otherwise after the current exchange. */
-  drain(): void {
-    if (this.#exchange.phase === Phase.none && this.#request === Request.idle) this.#end()
+  get #isIdle(): boolean {
+    return this.#exchange.phase === Phase.none && this.#request === Request.idle && !this.#lingering
+  }
+
+  #beginClosing(): Closing {
+    return (this.#closing ??= new Closing(this.#runtime, this.#listener, this.connection))
+  }
+
+  /** The next response head announces the close. One that is already sent has promised another request. */
+  drain(limitMs: number): void {
+    if (this.#tunnel !== undefined || this.#finished) return
+    this.#beginClosing().drain(limitMs)
+    if (limitMs > 0) return
+    if (this.#isIdle) this.#end()
     else this.lastExchange = true
   }
 
-  /**
-   * The VIP is about to move; the first call was `sinceMs` ago. A client that has just connected or received a response
-   * may have a request in flight. @returns whether to wait for this client
-   */
-  finish(sinceMs: number): boolean {
+  finish(sinceMs: number, limitMs: number): boolean {
     if (this.#tunnel !== undefined || this.#finished || this.#dismissed) return false
-    this.lastExchange = true
-    const isIdle = this.#exchange.phase === Phase.none && this.#request === Request.idle && !this.#lingering
-    if (isIdle && sinceMs > betweenRequestsMs) {
-      this.#dismissed = true
-      this.#end()
-      return false
+    const isActive = this.#runtime.nowMs - this.activeMs < longRequestMs
+    if (limitMs > 0) {
+      this.drain(limitMs)
+      return isActive && this.#exchange.phase !== Phase.none
     }
+    this.lastExchange = true
     // A client in a lingering close may still be reading its response.
-    return isIdle || this.#runtime.nowMs - this.activeMs < longRequestMs
+    if (!this.#isIdle) return isActive
+    this.#dismissed = sinceMs > betweenRequestsMs
+    if (this.#dismissed) this.#end()
+    return !this.#dismissed
   }
 
-  /** Closes at once, when the drain timeout has passed. */
-  close(): void {
-    this.#tunnel?.close()
+  close(code: ErrorCode): void {
+    if (this.#tunnel !== undefined) return this.#tunnel.close(code)
+    const aborted = this.#abortExchange(code)
+    this.#lingering = true
     this.#writer.close()
-    this.connection.close()
+    this.#beginClosing().cut(code, aborted)
+  }
+
+  /** @returns how many exchanges were in progress */
+  #abortExchange(code: ErrorCode): number {
+    if (this.#exchange.phase === Phase.none) return 0
+    this.#exchange.abort(code)
+    return 1
+  }
+
+  holdRecord(observer: Observer): boolean {
+    return this.#tunnel === undefined && this.#closing?.hold(observer, this.#exchange, this.address) === true
   }
 
   // — bytes of the client —
@@ -324,7 +346,8 @@ export class HttpClient implements ConnectionOwner, Downstream, Timed {
     this.#minor = head.minor
     this.#awaitsContinue = head.expectContinue
     const last = head.close || (head.minor === 0 && !head.keepAlive)
-    this.lastExchange = this.lastExchange || this.#listener.closing || last
+    this.lastExchange ||= last
+    this.#pauseMs = this.#runtime.nowMs - this.#headSinceMs
     this.#emptyLine = false
     this.#body.begin(
       head.chunked ? Framing.chunked : head.contentLength > 0 ? Framing.length : Framing.none,
@@ -429,6 +452,7 @@ export class HttpClient implements ConnectionOwner, Downstream, Timed {
     } else {
       if (this.#request !== Request.complete && !this.#survivesEarlyResponse)
         this.lastExchange ||= this.#awaitsContinue || !this.#exchange.forwardsWholeBody
+      if (this.#closing?.isDraining === true) this.lastExchange = true
       const framing = responseFraming(head, this.#method)
       // Without a length that the client can read, the end of the connection ends the body.
       if (framing === Framing.close && last) head.addLines(emptyBody)
@@ -476,6 +500,7 @@ export class HttpClient implements ConnectionOwner, Downstream, Timed {
   reply(reply: LocalReply, head: Head): void {
     if ((this.#request !== Request.complete && !this.#survivesEarlyResponse) || this.#minor === 0)
       this.lastExchange = true
+    if (this.#closing?.isDraining === true) this.lastExchange = true
     this.#writer.reply(reply, head, this.lastExchange, this.#method !== Method.head)
   }
 
@@ -485,6 +510,7 @@ export class HttpClient implements ConnectionOwner, Downstream, Timed {
   }
 
   tunnel(member: Connection, slot: number, over: (code: ErrorCode | '') => void): void {
+    this.#closing?.closed('', 0)
     this.#timed.remove()
     const { length } = this.#pending
     const pending = this.#pending.take()
@@ -559,7 +585,8 @@ export class HttpClient implements ConnectionOwner, Downstream, Timed {
       return
     }
     // With no more input, no reset can overtake the response (RFC 9112 §9.6), so the kernel can finish alone.
-    if (this.#silent && this.connection.flushed && this.connection.tls === undefined) this.connection.close()
+    if (this.#silent && this.#closing === undefined && this.connection.flushed && this.connection.tls === undefined)
+      this.connection.close()
     else this.#linger()
   }
 
@@ -608,8 +635,9 @@ export class HttpClient implements ConnectionOwner, Downstream, Timed {
     this.connection.close()
   }
 
-  closed(): void {
-    if (this.#exchange.phase !== Phase.none) this.#exchange.abort('client-closed')
+  closed(_connection: Connection, error: string): void {
+    const aborted = this.#abortExchange(this.#closing?.isDeadline(error) === true ? 'drain-timeout' : 'client-closed')
+    this.#closing?.closed(error, aborted)
     this.#finish()
   }
 
@@ -629,23 +657,16 @@ export class HttpClient implements ConnectionOwner, Downstream, Timed {
   sweep(nowMs: number): void {
     const { plan } = this.#listener
     const exchange = this.#exchange
-    if (this.#lingering) {
-      if (
-        nowMs - this.#headSinceMs >= lingerMs &&
-        (this.connection.flushed || this.#isSilent(this.#headSinceMs, nowMs))
-      )
-        this.connection.close()
-      return
-    }
+    this.#closing?.sweep()
+    if (this.#lingering) return this.#beginClosing().linger(this.#headSinceMs)
     if (exchange.phase === Phase.none) {
       if (this.#discard?.isExhausted(nowMs) === true) this.#stopDiscarding()
       else if (this.#writer.congested || !this.connection.flushed) {
         if (!this.#isSilent(this.activeMs, nowMs)) return
-        this.#runtime.error(this.#listener, 'client-timeout')
-        this.reset()
-      } else if (this.#request === Request.idle) {
-        if (nowMs - this.#headSinceMs >= this.#runtime.memory.keepAliveMs(plan.keepAliveMs)) this.connection.close()
-      } else if (this.#request === Request.head && nowMs - this.#headSinceMs >= plan.requestHeadMs)
+        this.#lingering = true
+        this.#beginClosing().cut('client-timeout', 0, true)
+      } else if (this.#request === Request.idle) this.#sweepIdle(nowMs)
+      else if (this.#request === Request.head && nowMs - this.#headSinceMs >= plan.requestHeadMs)
         this.#refuse('request-timeout')
       return
     }
@@ -658,6 +679,20 @@ export class HttpClient implements ConnectionOwner, Downstream, Timed {
     if (!this.#isSilent(this.activeMs, nowMs)) return
     this.lastExchange = true
     exchange.fail('client-timeout')
+  }
+
+  #sweepIdle(nowMs: number): void {
+    const { plan } = this.#listener
+    const keepAliveMs = this.#runtime.memory.keepAliveMs(plan.keepAliveMs)
+    if (nowMs - this.#headSinceMs >= keepAliveMs) {
+      if (this.#closing === undefined && deliveryOf(this.connection).unsent === 0) return this.connection.close()
+      // For a client that is still receiving its response, the idle time has not begun.
+      this.drain(2 * keepAliveMs)
+    }
+    if (this.#closing === undefined) return
+    const isProxy = this.isTrustedProxy === true || plan.layer4.proxyProtocol
+    const activeMs = Math.max(this.#headSinceMs, this.activeMs)
+    if (this.#closing.isQuiet(activeMs, this.#exchange.bytesOut, this.#pauseMs, isProxy)) this.#end()
   }
 
   /** Whether the client has been silent for its idle timeout since then. One that still reads is only slow. */

@@ -10,10 +10,12 @@ import { Fault, Method, type Head } from '../http/message/head.ts'
 import { addRequestFraming, grpcReplyFields, offersConnectionAuth } from '../http/multiplexed.ts'
 import type { Router } from '../http/router.ts'
 import type { Downstream, Peer } from '../http/stream.ts'
+import type { Closing } from '../runtime/closing.ts'
 import type { ListenerRuntime, Runtime } from '../runtime/runtime.ts'
 import type { ErrorCode } from '../shared/error-codes.ts'
 import { ListenerField } from '../shared/memory.ts'
 import { Tunnel } from '../tcp/tunnel.ts'
+import type { Observer } from '../telemetry/observer.ts'
 import type { Coalescing } from '../tls/coalescing.ts'
 import type { Connection, ConnectionFacts } from '../transport/transport.ts'
 import { malformed, type FieldBlock } from '../http/message/field-block.ts'
@@ -30,6 +32,7 @@ export interface ClientConnection extends Omit<Peer, 'replaceForwarded'> {
   /** A request on it has had credentials that authenticate a connection. */
   triedSignIn: boolean
   readonly destination: Destination | undefined
+  readonly closing: Closing | undefined
   recycle(stream: ClientStream): void
 }
 
@@ -204,6 +207,16 @@ export class ClientStream implements Downstream, StreamHandler {
     this.#client.recycle(this)
   }
 
+  cut(code: ErrorCode): void {
+    this.#exchange.abort(code)
+    this.#stream.abort(Code.CANCEL)
+    this.#client.recycle(this)
+  }
+
+  holdRecord(observer: Observer): boolean {
+    return this.#client.closing?.hold(observer, this.#exchange, this.address, this.#stream) === true
+  }
+
   // — the response, from the exchange —
 
   /**
@@ -292,6 +305,7 @@ export class ClientStream implements Downstream, StreamHandler {
       this.#client.recycle(this)
     }
     const tunnel = new Tunnel(this.#runtime, this.#listener, own, member, slot, ended, exchange.tunnelMs)
+    own.cut = (code) => tunnel.close(code)
   }
 
   // — deadlines —

@@ -1,12 +1,13 @@
 /** The client side of HTTP/2: one connection, its streams' exchanges, and its graceful end (RFC 9113 §6.8). */
 import { unpooledAscii } from '../http/message/bytes.ts'
 import type { Router } from '../http/router.ts'
+import { Closing, longRequestMs, reactionMs, type Closable } from '../runtime/closing.ts'
 import type { ListenerRuntime, Runtime, Timed } from '../runtime/runtime.ts'
+import type { ErrorCode } from '../shared/error-codes.ts'
 import { noEntry } from '../shared/linked-list.ts'
 import { ListenerField } from '../shared/memory.ts'
 import { Coalescing } from '../tls/coalescing.ts'
 import { certificateFields } from '../tls/client-certificate.ts'
-import { SlowPeer } from '../transport/slow-peer.ts'
 import type { Connection, ConnectionOwner } from '../transport/transport.ts'
 import { ClientStream, type ClientConnection } from './client-stream.ts'
 import { Code, maxStreamId } from '../../../base/http2/frames.ts'
@@ -17,16 +18,10 @@ import type { Destination } from '../runtime/destinations.ts'
 /** `announced`: the first GOAWAY is sent, and requests that were on their way are still accepted. */
 const State = { open: 0, announced: 1, draining: 2, lingering: 3, closed: 4 } as const
 
-/** The longest wait for the PING that tells that the client has seen the first GOAWAY. */
-const announceMs = 2000
-/** How long the client has to read the last frames, before a close could overtake them with a reset. */
-const lingerMs = 2000
 /** An idle connection lets go of all but one of its exchanges after this time. */
 const spareMs = 1000
-/** A handover does not wait for a connection that has been silent this long. */
-const longRequestMs = 1000
 
-export class Http2Client implements ConnectionOwner, SessionOwner, ClientConnection, Timed {
+export class Http2Client implements ConnectionOwner, SessionOwner, ClientConnection, Timed, Closable {
   readonly connection: Connection
   readonly address: Uint8Array
   readonly port: number
@@ -34,6 +29,7 @@ export class Http2Client implements ConnectionOwner, SessionOwner, ClientConnect
   readonly certificateFields: Uint8Array | undefined
   readonly coalescing: Coalescing | undefined
   triedSignIn = false
+  closing: Closing | undefined
   /** Set on a wildcard listener. */
   destination: Destination | undefined
   readonly #router: Router
@@ -47,7 +43,8 @@ export class Http2Client implements ConnectionOwner, SessionOwner, ClientConnect
   #stateSinceMs: number
   /** When a stream last began or ended. */
   #activeMs: number
-  #slow: SlowPeer | undefined
+  /** The client has broken the protocol, so its responses are not waited for. */
+  #hasFailed = false
 
   constructor(router: Router, connection: Connection, port: number, gone: () => void) {
     const { runtime, listener } = router
@@ -78,6 +75,7 @@ export class Http2Client implements ConnectionOwner, SessionOwner, ClientConnect
 
   accept(stream: Http2Stream): StreamHandler {
     this.#activeMs = this.#runtime.nowMs
+    if (this.closing !== undefined) this.#announce()
     return (this.#spares.pop() ?? new ClientStream(this.#router, this)).attach(stream)
   }
 
@@ -109,11 +107,13 @@ export class Http2Client implements ConnectionOwner, SessionOwner, ClientConnect
   /** A client that can send no window updates can receive no responses. */
   ended(): void {
     if (this.#state !== State.lingering) this.#session.stop()
-    if (this.#state !== State.lingering || this.connection.flushed) this.close()
+    if (this.#state !== State.lingering || this.connection.flushed) this.connection.close()
   }
 
-  closed(): void {
+  closed(_connection: Connection, error: string): void {
     this.#state = State.closed
+    if (this.closing?.isDeadline(error) === true) this.#session.over = true
+    this.closing?.closed(error, this.closing.isDeadline(error) ? this.#abortStreams('drain-timeout') : 0)
     this.#session.closed()
     for (const spare of this.#spares.splice(0)) spare.close()
     this.#timed.remove()
@@ -124,14 +124,25 @@ export class Http2Client implements ConnectionOwner, SessionOwner, ClientConnect
   onFailure(code: number): void {
     const isLimit = code === Code.ENHANCE_YOUR_CALM
     this.#runtime.error(this.#listener, isLimit ? 'http2-limit' : 'http2-protocol-error')
+    this.#hasFailed = true
     this.#linger()
     if (isLimit) this.connection.pause()
   }
 
   // — closing —
 
-  /** The listener is being removed: send GOAWAY, and complete the requests in flight. */
-  drain(): void {
+  #beginClosing(): Closing {
+    return (this.closing ??= new Closing(this.#runtime, this.#listener, this.connection))
+  }
+
+  /** Some clients fail a request whose new connection begins with GOAWAY, so the first request is waited for. */
+  drain(limitMs: number): void {
+    this.#beginClosing().drain(limitMs)
+    if (limitMs === 0 || this.#session.lastId > 0) this.#announce()
+  }
+
+  /** The response to the PING shows that the client has seen the GOAWAY, however far away it is. */
+  #announce(): void {
     if (this.#state !== State.open) return
     this.#enter(State.announced)
     this.#session.goaway(maxStreamId)
@@ -148,11 +159,10 @@ export class Http2Client implements ConnectionOwner, SessionOwner, ClientConnect
     if (this.#session.streams.size === 0) this.#linger()
   }
 
-  /** The VIP goes to another node in a moment. @returns whether it is worth waiting for this client */
-  finish(): boolean {
-    this.drain()
+  finish(_sinceMs: number, limitMs: number): boolean {
+    this.drain(limitMs)
     const { nowMs } = this.#runtime
-    if (this.#state === State.announced) return nowMs - this.#stateSinceMs < longRequestMs
+    if (limitMs === 0 && this.#state === State.announced) return nowMs - this.#stateSinceMs < longRequestMs
     if (this.#state === State.lingering) return !this.connection.flushed && nowMs - this.#activeMs < longRequestMs
     return this.#session.streams.list.some(
       ({ handler, flushed }) =>
@@ -161,10 +171,19 @@ export class Http2Client implements ConnectionOwner, SessionOwner, ClientConnect
     )
   }
 
-  /** Closes at once. */
-  close(): void {
+  close(code: ErrorCode): void {
+    if (this.#state === State.closed) return
+    const hasOutput = this.#session.streams.list.some(({ flushed }) => !flushed)
+    this.#enter(State.lingering)
     this.#session.stop()
-    this.connection.close()
+    this.#beginClosing().cut(code, this.#abortStreams(code), hasOutput)
+  }
+
+  /** @returns how many exchanges were in progress */
+  #abortStreams(code: ErrorCode): number {
+    const open = this.#session.streams.list.filter(({ handler }) => handler !== noHandler)
+    for (const stream of open) stream.handler.cut?.(code)
+    return open.length
   }
 
   #linger(): void {
@@ -184,18 +203,24 @@ export class Http2Client implements ConnectionOwner, SessionOwner, ClientConnect
     const { plan } = this.#listener
     const { streams, peer } = this.#session
     const inStateMs = nowMs - this.#stateSinceMs
-    if (this.#state === State.lingering) {
-      this.#slow ??= new SlowPeer()
-      const isStuck = this.#slow.isIdle(this.connection, this.#stateSinceMs, nowMs, plan.clientIdleMs)
-      if (inStateMs >= lingerMs && (this.connection.flushed || isStuck)) this.close()
-    } else if (this.#state === State.announced && inStateMs >= announceMs) this.#stopAccepting()
+    const { closing } = this
+    closing?.sweep()
+    if (this.#state === State.lingering)
+      this.#beginClosing().linger(this.#stateSinceMs, this.#hasFailed ? undefined : this.#activeMs)
+    else if (this.#state === State.open && closing?.isQuiet(this.#activeMs) === true) this.#announce()
+    else if (
+      this.#state === State.announced &&
+      inStateMs >= reactionMs &&
+      (closing!.isLate || (streams.size === 0 && closing!.isQuiet(this.#activeMs)))
+    )
+      this.#stopAccepting()
     else if (streams.size > 0) {
       for (let i = streams.size - 1; i >= 0; i = Math.min(i, streams.size) - 1)
         this.#sweepStream(streams.list[i]!, nowMs)
     } else if (!peer.known && inStateMs >= plan.requestHeadMs) {
       this.#runtime.error(this.#listener, 'request-timeout')
       this.#stopAccepting()
-    } else if (nowMs - this.#activeMs >= this.#runtime.memory.keepAliveMs(plan.keepAliveMs)) this.drain()
+    } else if (nowMs - this.#activeMs >= this.#runtime.memory.keepAliveMs(plan.keepAliveMs)) this.drain(0)
     else if (this.#spares.length > 1 && nowMs - this.#activeMs >= spareMs)
       for (const spare of this.#spares.splice(1)) spare.close()
   }

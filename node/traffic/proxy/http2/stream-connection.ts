@@ -7,6 +7,7 @@ import type { Http2Stream, StreamHandler } from './stream.ts'
 const nothing = Buffer.alloc(0)
 
 export class StreamConnection implements Connection, StreamHandler {
+  cut?: NonNullable<StreamHandler['cut']>
   readonly maxHeadBytes = 0
   owner: ConnectionOwner = noOwner
   readonly #stream: Http2Stream

@@ -2,6 +2,7 @@
 import { writeLines } from '../../../base/hpack/encoder.ts'
 import { SlowPeer } from '../transport/slow-peer.ts'
 import { ByteQueue } from '../shared/byte-queue.ts'
+import type { ErrorCode } from '../shared/error-codes.ts'
 import { DiscardBudget, maxDiscardBytes } from '../http/discard-budget.ts'
 import type { FieldBlock } from '../http/message/field-block.ts'
 import { Code, defaultWindow, maxFrameBytes, maxWindow } from '../../../base/http2/frames.ts'
@@ -28,6 +29,8 @@ export interface StreamHandler {
   onReset(code: number, source: ResetSource): void
   /** Looks at the handler's deadlines. Without it, the client's idle timeout applies. */
   sweep?(nowMs: number): void
+  /** The proxy closes the client's connection: the handler records why, and leaves. */
+  cut?(code: ErrorCode): void
 }
 
 const ignore = (): void => undefined

@@ -33,6 +33,8 @@ export interface ClientConnection {
   /** A request on it has had credentials that authenticate a connection. */
   triedSignIn: boolean
   readonly destination: Destination | undefined
+  /** What is recorded for a request that ends early. */
+  readonly abortCode: ErrorCode
   /** Charges a useless request to the connection's budget. */
   countReset(): void
   /** Takes back the charge for a request that the client has cancelled after a long wait. */
@@ -215,7 +217,8 @@ export class ClientStream implements Downstream, QuicStreamHandler {
 
   onReset(_code: number, source: QuicResetSource): void {
     if (source === 'peer' && this.#exchange.queued?.hasWaitedLong === true) this.#client.refundReset()
-    if (this.#discard === undefined) this.#exchange.abort(source === 'local' ? 'http3-protocol-error' : 'client-closed')
+    if (this.#discard === undefined)
+      this.#exchange.abort(source === 'local' ? 'http3-protocol-error' : this.#client.abortCode)
     this.#client.recycle(this)
   }
 

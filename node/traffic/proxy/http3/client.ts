@@ -1,7 +1,9 @@
 /** The client side of an HTTP/3 connection: its exchanges, address changes and graceful shutdown (RFC 9114 §5.2). */
 import type { Router } from '../http/router.ts'
+import { longRequestMs, reactionMs, recordCut, type Closable } from '../runtime/closing.ts'
 import type { OpenConnection } from '../runtime/open-connections.ts'
 import type { ListenerRuntime, Runtime, Timed } from '../runtime/runtime.ts'
+import type { ErrorCode } from '../shared/error-codes.ts'
 import type { Entry } from '../shared/linked-list.ts'
 import { ListenerField } from '../shared/memory.ts'
 import { Coalescing } from '../tls/coalescing.ts'
@@ -29,12 +31,11 @@ export interface Http3ClientOwner {
 
 /** An idle connection lets go of all but one of its exchanges after this time. */
 const spareMs = 1000
-/** A handover does not wait for a connection that has been silent this long. */
-const longRequestMs = 1000
 
-export class Http3Client implements QuicConnectionHandler, ClientConnection, Timed {
+export class Http3Client implements QuicConnectionHandler, ClientConnection, Timed, Closable {
   readonly coalescing: Coalescing | undefined
   triedSignIn = false
+  abortCode: ErrorCode = 'client-closed'
   /** Set on a wildcard listener. */
   destination: Destination | undefined
   readonly #router: Router
@@ -49,6 +50,7 @@ export class Http3Client implements QuicConnectionHandler, ClientConnection, Tim
   #peer: QuicPeer
   #state: 'open' | 'draining' | 'closed' = 'open'
   #hadRequest = false
+  #drainSinceMs = 0
   /** When a stream last ended, or the connection began or sent its GOAWAY. */
   #activeMs: number
 
@@ -108,7 +110,7 @@ export class Http3Client implements QuicConnectionHandler, ClientConnection, Tim
     this.#closeSpares(0)
     this.#tracked?.update()
     const { remoteAddress } = this.#peer.connection
-    if (remoteAddress !== before.remoteAddress && !this.#owner.readmit(remoteAddress)) this.close()
+    if (remoteAddress !== before.remoteAddress && !this.#owner.readmit(remoteAddress)) this.close('client-closed')
   }
 
   onIdChanged(): void {
@@ -144,16 +146,15 @@ export class Http3Client implements QuicConnectionHandler, ClientConnection, Tim
   drain(): void {
     if (this.#state !== 'open') return
     this.#state = 'draining'
-    this.#activeMs = this.#runtime.nowMs
+    this.#activeMs = this.#drainSinceMs = this.#runtime.nowMs
     this.#connection.shutdown()
   }
 
-  /** The VIP goes to another node in a moment. @returns whether it is worth waiting for this client */
-  finish(): boolean {
+  finish(_sinceMs: number, limitMs: number): boolean {
     this.drain()
     const sinceMs = this.#runtime.nowMs - longRequestMs
     // The connection closes by itself when the client has acknowledged everything.
-    if (this.#open.length === 0) return this.#activeMs > sinceMs
+    if (this.#open.length === 0) return limitMs === 0 && this.#activeMs > sinceMs
     return this.#open.some(({ activeMs }) => activeMs > sinceMs)
   }
 
@@ -161,9 +162,12 @@ export class Http3Client implements QuicConnectionHandler, ClientConnection, Tim
     return this.#peer.connection.tls
   }
 
-  /** Closes at once. */
-  close(): void {
+  close(code: ErrorCode): void {
     if (this.#state === 'closed') return
+    // After its two GOAWAY frames, only an unacknowledged response keeps a connection open.
+    const isOverdue = this.#state === 'draining' && this.#runtime.nowMs - this.#drainSinceMs > 2 * reactionMs
+    if (isOverdue && this.#open.length === 0) recordCut(this.#runtime, this.#listener, this.#peer.connection, code)
+    this.abortCode = code
     this.#state = 'closed'
     this.#connection.close(this.#open.length === 0 ? H3Code.NO_ERROR : H3Code.REQUEST_CANCELLED)
   }

@@ -1,5 +1,6 @@
 /** Keeps checking the certificate of a client for as long as its connection is open. */
 import type { ListenerTlsPlan } from '../route/tls-plan.ts'
+import type { Closable } from '../runtime/closing.ts'
 import type { ListenerRuntime, Runtime } from '../runtime/runtime.ts'
 import { noEntry, type Entry } from '../shared/linked-list.ts'
 import { hostAuthorities } from '../tls/client-certificate.ts'
@@ -22,7 +23,7 @@ export function trustSettingsOf(worker: Runtime, listener: ListenerRuntime): Tru
 export function watchClient(
   worker: Runtime,
   listener: ListenerRuntime,
-  client: { drain?(): void; close(): void },
+  client: Closable,
   tls: TlsFacts | undefined,
   atHandshake?: TrustSettings,
 ): Entry {
@@ -41,9 +42,9 @@ export function watchClient(
     },
     drain() {
       worker.error(listener, 'tls-certificate-refused')
-      client.drain?.()
+      client.drain?.(0)
     },
-    close: () => client.close(),
+    close: () => client.close('tls-certificate-refused'),
   })
   return worker.timed.add(watch)
 }

@@ -100,8 +100,8 @@ export class TlsHandshake implements Timed, QueuedWork, HelloOutcome {
   }
 
   /** Called when the listener's drain timeout has passed. */
-  close(): void {
-    this.#cancel('client-closed')
+  close(code: ErrorCode): void {
+    this.#cancel(code)
   }
 
   #cancel(code: ErrorCode): void {

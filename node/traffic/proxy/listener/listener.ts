@@ -16,6 +16,7 @@ import { HttpClient, type PrefaceHandler } from '../http1/client.ts'
 import { Http2Client } from '../http2/client.ts'
 import type { PoolSet } from '../pool/pool-set.ts'
 import { noEntry, LinkedList, type Entry } from '../shared/linked-list.ts'
+import type { Closable } from '../runtime/closing.ts'
 import type { OpenConnection } from '../runtime/open-connections.ts'
 import { ListenerRuntime, type Runtime } from '../runtime/runtime.ts'
 import type { ListenerPlan } from '../route/table.ts'
@@ -37,8 +38,6 @@ import type { Destination } from '../runtime/destinations.ts'
 const backlog = 4096
 /** Other work runs after this many ports of a range have been bound. */
 const portsPerSlice = 128
-/** After a rename, the time for a handshake or request that is already in flight. */
-const renameGraceMs = 1000
 /** The result of `admit` for a client that is refused. */
 export const refused = -3
 
@@ -63,12 +62,8 @@ class TrackedOnWildcard implements Tracked {
   }
 }
 
-interface Client {
+interface Client extends Closable {
   destination?: Destination | undefined
-  drain?(): void
-  /** Ends after the work in progress. @returns whether that work will end soon */
-  finish?(sinceMs: number): boolean
-  close(): void
 }
 
 /** A listening socket. For TCP, `target` holds the listener that gets its connections. */
@@ -85,10 +80,8 @@ export class Listening {
   readonly #clients = new LinkedList<Client>()
   /** After `remove`: when the remaining clients are closed. */
   #deadlineMs = Infinity
-  /** Whether a successor has taken its sockets. */
-  #isSucceeded = false
-  /** After `remove` with a successor: when the clients are drained. */
-  #drainAtMs = Infinity
+  /** After `remove`: the time that its clients were given. */
+  #drainMs: number | undefined
   readonly #words = new Uint32Array(4)
 
   constructor(plan: ListenerPlan, pools: PoolSet, worker: Runtime, members: MemberPool, datagrams: DatagramTransport) {
@@ -119,7 +112,7 @@ export class Listening {
     this.runtime.update(plan, pools)
     // Open connections may now belong to another listener, or come from a proxy that skipped the access lists.
     const endsTrust = before.filters.clientAddress !== undefined && plan.filters.clientAddress === undefined
-    if (endsTrust || !same(before.reserved, plan.reserved)) for (const client of this.#clients) client.drain?.()
+    if (endsTrust || !same(before.reserved, plan.reserved)) for (const client of this.#clients) client.drain?.(0)
   }
 
   // — sockets —
@@ -189,7 +182,6 @@ export class Listening {
     for (const [number, port] of predecessor.#ports) {
       if (port.target === undefined || !overlaps(plan, plan.address, number)) continue
       predecessor.#ports.delete(number)
-      predecessor.#isSucceeded = true
       this.#ports.set(number, port)
       port.target.listening = this
       port.setKeepalive?.(plan.tcpKeepalive)
@@ -387,7 +379,7 @@ export class Listening {
       entry = this.#add(client, tracked)
       watch.remove()
       if (trust !== undefined) watch = watchClient(this.#worker, runtime, client, connection.tls, trust)
-      if (runtime.closing) client.drain?.()
+      if (this.#drainMs !== undefined) client.drain?.(this.#drainMs)
     }
     const { protocol, http2 } = runtime.plan
     if (isPassedThrough || protocol !== 'http') tracked?.destination?.countRequest()
@@ -420,25 +412,18 @@ export class Listening {
   /**
    * Stops listening; clients finish what they are doing.
    * @param lost the node has lost the address, so UDP sessions can no longer respond
+   * @param limitMs the time until the process stops
    */
-  remove(nowMs: number, lost: boolean): void {
-    const { runtime } = this
-    runtime.closing = !this.#isSucceeded
-    this.#deadlineMs = nowMs + runtime.plan.layer4.drainMs
+  remove(nowMs: number, lost: boolean, limitMs = Infinity): void {
+    const { plan } = this.runtime
+    this.runtime.closing = true
+    this.#deadlineMs = nowMs + plan.layer4.drainMs
+    this.#drainMs = lost ? 0 : Math.min(limitMs, plan.layer4.drainMs)
     for (const acceptor of this.#ports.values()) acceptor.close()
     this.#ports.clear()
     this.quicPort?.drain()
-    if (this.#isSucceeded) {
-      this.finish(0)
-      this.#drainAtMs = nowMs + renameGraceMs
-    } else this.#drain()
-    if (lost && runtime.plan.protocol === 'udp') this.closeAll()
-  }
-
-  #drain(): void {
-    this.runtime.closing = true
-    this.#drainAtMs = Infinity
-    for (const client of this.#clients) client.drain?.()
+    for (const client of this.#clients) client.drain?.(this.#drainMs)
+    if (lost) for (const client of this.#clients) if (client instanceof UdpPort) client.close()
   }
 
   /** Call when the VIPs have changed, so that idle clients stay counted. */
@@ -448,31 +433,33 @@ export class Listening {
 
   /**
    * Ends clients after their current work. The first call was `sinceMs` ago.
-   * @param isLeaving selects the clients of a wildcard listener by their VIP's address
+   * @param drainMsOf how long the connections of a VIP continue after it has moved. Undefined: it stays
    * @returns whether some will end soon
    */
-  finish(sinceMs: number, isLeaving?: (address: string) => boolean): boolean {
+  finish(sinceMs: number, drainMsOf: (address: string) => number | undefined): boolean {
+    const { plan } = this.runtime
+    const ofListener = plan.vip ? drainMsOf(plan.address) : undefined
+    if (ofListener === undefined && !isWildcard(plan.address)) return false
     let busy = false
     for (const client of this.#clients) {
-      if (isLeaving !== undefined && !(client.destination?.isVip && isLeaving(client.destination.address))) continue
-      if (client instanceof TlsHandshake || client.finish?.(sinceMs) === true) busy = true
+      const drainMs = ofListener ?? (client.destination?.isVip ? drainMsOf(client.destination.address) : undefined)
+      if (drainMs === undefined) continue
+      // In transparent mode, members respond through the new holder, so no request can begin after the move.
+      const limitMs = plan.layer4.transparent ? 0 : drainMs
+      if (client instanceof TlsHandshake ? limitMs === 0 : client.finish?.(sinceMs, limitMs)) busy = true
     }
     return busy
   }
 
   /** After `remove`: closes what has not finished in time. */
   sweep(nowMs: number): void {
-    if (nowMs >= this.#drainAtMs) this.#drain()
     if (nowMs < this.#deadlineMs) return
     this.#deadlineMs = Infinity
-    for (const client of this.#clients) {
-      this.#worker.error(this.runtime, 'drain-timeout')
-      client.close()
-    }
+    this.closeAll()
   }
 
   closeAll(): void {
-    for (const client of this.#clients) client.close()
+    for (const client of this.#clients) client.close('drain-timeout')
   }
 }
 

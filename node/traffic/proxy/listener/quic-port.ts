@@ -85,7 +85,7 @@ export class QuicPort implements QuicEndpointHandler, Timed {
 
   /** @param address the local address of the connections */
   closeClientsOf(address: string): void {
-    for (const client of this.#clients) if (client.endpoints.destination === address) client.close()
+    for (const client of this.#clients) if (client.endpoints.destination === address) client.close('drain-timeout')
   }
 
   /** The address may be forged, so nothing stays counted for it. */

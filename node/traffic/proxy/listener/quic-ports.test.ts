@@ -174,12 +174,13 @@ test('the draining socket of a removed listener goes to its successor, or gives 
 
 test('a handover sends GOAWAY, and waits for a request only while it makes progress', (t) => {
   const site = new Site()
+  site.apply({ vip: true })
   const client = site.endpoint.connects()!
   client.request()
-  t.true(site.listening.finish(0))
+  t.true(site.listening.finish(0, () => 0))
   t.true(client.hasGoaway)
   site.proxy.passes(1000)
-  t.false(site.listening.finish(1000))
+  t.false(site.listening.finish(1000, () => 0))
   site.listening.closeAll()
   t.is(client.closeCode, H3Code.REQUEST_CANCELLED)
 })

@@ -41,9 +41,9 @@ export class Passthrough implements ConnectionOwner, Timed {
     this.#timed = runtime.timed.add(this)
   }
 
-  close(): void {
-    if (this.#session !== undefined) this.#session.close()
-    else this.#fail('client-closed')
+  close(code: ErrorCode): void {
+    if (this.#session !== undefined) this.#session.close(code)
+    else this.#fail(code)
   }
 
   connected(): void {

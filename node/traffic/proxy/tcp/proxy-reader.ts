@@ -95,8 +95,8 @@ export class ProxyHeaderReader implements ConnectionOwner, Timed {
   }
 
   /** Called when the listener's drain timeout has passed. */
-  close(): void {
-    this.#fail('')
+  close(code: ErrorCode): void {
+    this.#fail(code)
   }
 
   #fail(code: ErrorCode | ''): void {

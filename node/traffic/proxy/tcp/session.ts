@@ -135,9 +135,9 @@ export class TcpSession implements ConnectionOwner, Timed, QueueOwner {
   }
 
   /** Closes at once, when the drain timeout has passed. */
-  close(): void {
-    this.#tunnel?.close()
-    if (this.#tunnel === undefined) this.#fail('client-closed')
+  close(code: ErrorCode): void {
+    if (this.#tunnel === undefined) this.#fail(code)
+    else this.#tunnel.close(code)
   }
 
   #connect(): void {

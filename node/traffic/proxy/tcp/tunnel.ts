@@ -4,21 +4,15 @@
  */
 import { isLocalError } from '../../health/probe/local-errors.ts'
 import { ListenerField } from '../shared/memory.ts'
+import type { ErrorCode } from '../shared/error-codes.ts'
+import { destroyedError } from '../runtime/closing.ts'
 import { noEntry } from '../shared/linked-list.ts'
 import type { ListenerRuntime, Runtime, Timed } from '../runtime/runtime.ts'
 import { SlowPeer } from '../transport/slow-peer.ts'
 import type { Connection, ConnectionOwner } from '../transport/transport.ts'
 
 /** Why the tunnel was aborted; empty after a normal close. */
-type TunnelError =
-  | 'tunnel-timeout'
-  | 'member-timeout'
-  | 'resource-limit'
-  | 'member-drained'
-  | 'member-down'
-  | 'client-reset'
-  | 'member-reset'
-  | ''
+type TunnelError = ErrorCode | ''
 
 export class Tunnel implements ConnectionOwner, Timed {
   #timed = noEntry
@@ -141,10 +135,10 @@ export class Tunnel implements ConnectionOwner, Timed {
   closed(connection: Connection, error: string): void {
     let other = this.#client
     this.first ??= connection === this.#client ? 'client' : 'member'
+    const clientCode = error === destroyedError ? 'drain-timeout' : 'client-reset'
     // Record only the first failure, not its effect on the other side.
     if (error !== '' && this.#reason === '' && !this.#clientClosed && !this.#memberClosed)
-      this.#reason =
-        connection === this.#client ? 'client-reset' : isLocalError(error) ? 'resource-limit' : 'member-reset'
+      this.#reason = connection === this.#client ? clientCode : isLocalError(error) ? 'resource-limit' : 'member-reset'
     if (connection === this.#client) {
       this.#clientClosed = true
       other = this.#member
@@ -172,9 +166,12 @@ export class Tunnel implements ConnectionOwner, Timed {
     return (this.#slow ??= new SlowPeer()).isIdle(this.#client, this.#activeMs, nowMs, this.#idleMs, this.#member)
   }
 
-  close(): void {
+  /** Closes at once. A client that loses bytes is reset, so that its stream does not look complete. */
+  close(code: ErrorCode): void {
     this.first ??= 'client'
-    this.#client.close()
+    this.#finish(code)
+    if (this.#client.flushed) this.#client.close()
+    else this.#client.abort()
     this.#member.close()
   }
 

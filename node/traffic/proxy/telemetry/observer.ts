@@ -247,6 +247,13 @@ export class Observer {
     this.#log(accessLog, what, code, connection, client, firstByteMs, totalMs, endMs)
   }
 
+  /** Logs a failure of a connection, without counting a request. */
+  logConnection(code: ErrorCode, connection: ConnectionFacts, client: Uint8Array): void {
+    const { accessLog } = this.#plan.filters
+    if (accessLog !== undefined)
+      this.#log(accessLog, new SessionFacts(undefined, this), code, connection, client, -1, 0, performance.now())
+  }
+
   #log(
     accessLog: NonNullable<ListenerPlan['filters']['accessLog']>,
     what: Finished,

@@ -44,6 +44,7 @@ export class FakeConnection implements Connection {
   stuck = false
   /** Bytes that the peer has taken; tests say how many. */
   acknowledged = 0
+  delivery: Connection['delivery']
   paused = false
   isEnded = false
   isClosed = false

@@ -111,6 +111,9 @@ export class AcceptedConnection implements Connection, HandleOwner {
     this.#announced = endpoints
   }
 
+  get descriptor(): number {
+    return this.#over ? -1 : this.#handle.fd
+  }
   get flushed(): boolean {
     return this.#waiting === 0
   }

@@ -14,6 +14,7 @@ export interface End {
 export interface Handle {
   /** Added by Haechi: the owner of a handle that has no socket. */
   connection: HandleOwner | undefined
+  readonly fd: number
   onread: (this: Handle) => void
   useUserBuffer(buffer: Buffer): void
   readStart(): number

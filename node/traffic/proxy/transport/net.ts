@@ -2,6 +2,7 @@
 import { createServer, Socket, type Server } from 'node:net'
 import { getSystemErrorName } from 'node:util'
 import { wordBuffer } from '../../../base/bytes/words.ts'
+import { acceptQueued } from './accept-queue.ts'
 import { AcceptedConnection, acceptFrom, noOwner } from './accepted.ts'
 import { announce, descriptorOf, endpointsOf, remoteAddressOf } from './endpoints.ts'
 import { native, writeTo, type Handle, type Writer } from './handle.ts'
@@ -216,7 +217,10 @@ export function createNetTransport(descriptors?: DescriptorCount, reads: 'direct
             resolve({
               setKeepalive: (keepalive) => setKeepalive(server, keepalive),
               close: () => {
-                if (server.listening) gone()
+                if (!server.listening) return
+                const { _handle: handle } = server as unknown as { readonly _handle: Handle }
+                acceptQueued(handle.fd, (fd) => server.emit('connection', new Socket({ fd, allowHalfOpen: true })))
+                gone()
                 server.close()
               },
             })

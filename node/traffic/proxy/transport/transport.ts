@@ -39,7 +39,9 @@ export interface Connection {
   readonly flushed: boolean
   /** Total bytes that the peer has taken, from the kernel, to detect a stall. Absent: unknown until `drained`. */
   readonly acknowledged?: number
-  /** Of an established outgoing connection, for socket options; -1 once it is closed. */
+  /** Replaces the kernel's figures for a connection without a socket. Read it with `deliveryOf`. */
+  readonly delivery?: Delivery | undefined
+  /** Of an established connection, for socket options; -1 once it is closed. */
   readonly descriptor?: number
   /** Pauses and resumes the `received` events. */
   pause(): void
@@ -68,6 +70,17 @@ export interface Connection {
   readonly copies?: boolean
   /** The handshake result of a TLS connection. */
   readonly tls?: TlsFacts | undefined
+}
+
+/** The state of the bytes that the kernel has taken. */
+export interface Delivery {
+  readonly acknowledged: number
+  /** Includes `unsent`. */
+  readonly unacknowledged: number
+  readonly unsent: number
+  readonly isRetransmitting: boolean
+  readonly roundTripMs: number
+  readonly minRoundTripMs: number
 }
 
 /** What logs, filters and PROXY headers need to know of a client's connection, which may also be one of QUIC. */
@@ -161,7 +174,7 @@ export interface DescriptorCount {
 export interface Acceptor {
   /** For the connections that arrive from now on; undefined: off, as it is at first. Absent: it is not TCP. */
   setKeepalive?(keepalive: Keepalive | undefined): void
-  /** Stops accepting; connections live on. */
+  /** Accepts the connections that are queued, and no later ones. Connections live on. */
   close(): void
 }
 

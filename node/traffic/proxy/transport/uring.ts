@@ -12,6 +12,7 @@ import { wordBuffer } from '../../../base/bytes/words.ts'
 import { sendConstant } from './constant-buffers.ts'
 import { noEntry } from '../shared/linked-list.ts'
 import { hasExpired } from './certificate-expiry.ts'
+import { acceptQueued } from './accept-queue.ts'
 import { noOwner } from './accepted.ts'
 import { DeferredKeepalive, type Keepalive } from './keepalive.ts'
 import { sendFile } from './send-file.ts'
@@ -916,10 +917,7 @@ class RingAcceptor implements Acceptor, RingUser {
   completed(op: number, result: number, flags: number): void {
     const isLast = !hasMore(flags)
     if (isLast) this.#operations--
-    if (op === Op.accept && result >= 0) {
-      if (this.#closed) this.#ring.native.close(result)
-      else this.#accepted(result)
-    }
+    if (op === Op.accept && result >= 0) this.#accepted(result)
     if (this.#closed) {
       if (this.#operations > 0) return
       this.#ring.release(this.#slot)
@@ -936,6 +934,7 @@ class RingAcceptor implements Acceptor, RingUser {
     if (this.#closed) return
     this.#closed = true
     clearTimeout(this.#pause)
+    acceptQueued(this.#descriptor, this.#accepted)
     this.#command(Op.cancel, Op.accept)
     this.#command(Op.close)
     // Submit now, or the kernel would keep giving this socket new clients that its successor on the port should get.

@@ -4,6 +4,7 @@
  *
  * At its session limit a listener refuses new sessions, so that a flood cannot displace existing ones.
  */
+import type { ErrorCode } from '../shared/error-codes.ts'
 import { uncounted } from '../runtime/admission.ts'
 import { ListenerField } from '../shared/memory.ts'
 import type { PoolPlan } from '../route/table.ts'
@@ -163,7 +164,7 @@ export class UdpPort implements DatagramOwner, Timed {
       return
     }
     this.#followMembers()
-    if (nowMs >= this.#deadlineMs) return this.#endLate()
+    if (nowMs >= this.#deadlineMs) return this.close('drain-timeout')
     if (nowMs < this.#lookMs) return
     const { shared } = this.runtime
     const { udpTimeoutMs } = this.listener.plan.layer4
@@ -218,13 +219,9 @@ export class UdpPort implements DatagramOwner, Timed {
     if (this.#sessions.size === 0) this.#close()
   }
 
-  #endLate(): void {
-    for (let i = 0; i < this.#sessions.size; i++) this.runtime.error(this.listener, 'drain-timeout')
-    this.close()
-  }
-
-  /** Ends all sessions, and closes. */
-  close(): void {
+  /** Ends all sessions, and closes. Each session counts as an error with `code`. */
+  close(code?: ErrorCode): void {
+    if (code !== undefined) for (let i = 0; i < this.#sessions.size; i++) this.runtime.error(this.listener, code)
     this.#draining = true
     for (const session of this.#sessions.values()) session.end()
     this.#close()

@@ -1,6 +1,7 @@
 /** One proxy thread. It accepts its own connections, keeps them for life, and applies tables from the main thread. */
 import { performance } from 'node:perf_hooks'
 import { flushCompileCache } from 'node:module'
+import { setTimeout as delay } from 'node:timers/promises'
 import { parentPort, workerData } from 'node:worker_threads'
 import { coded, type Coded, type Message } from '../../../../messages/message.ts'
 import { preloads } from '../../../features/filters.ts'
@@ -32,7 +33,6 @@ import { chooseTransport } from '../transport/choose.ts'
 import type { TransportName } from '../transport/names.ts'
 import { lowerThisThread, raiseThisThread } from './thread-priority.ts'
 import type { PortUse } from '../../../config/values/port-use.ts'
-import { isWildcard } from '../../../config/values/address.ts'
 
 export interface WorkerData {
   readonly buffers: SharedBuffers
@@ -75,6 +75,7 @@ export type ToWorker =
       readonly id: number
       readonly limitMs: number
       readonly addresses: readonly string[] | undefined
+      readonly relay: Relay | undefined
     }
   /** See `Proxy.closeHttp3`; confirmed with `finished`. */
   | { readonly type: 'close-http3'; readonly id: number; readonly address: string }
@@ -83,6 +84,11 @@ export type ToWorker =
   /** The response to `idle`. */
   | { readonly type: 'keep-warm'; readonly table: RouteTable; readonly traits: Traits }
   | { readonly type: 'stop'; readonly drainMs: number }
+/** The VIPs whose connections continue after a hand-over, and for how long. */
+export interface Relay {
+  readonly addresses: readonly string[]
+  readonly timeoutMs: number
+}
 /** Why a listener does not listen. */
 export type ListenerFailure = { readonly listener: string } & Coded<'error'>
 /** From the worker. */
@@ -316,10 +322,11 @@ class ProxyWorker {
     post({ type: 'http3', statuses: this.#quicPorts.update(listeners, [...this.#listeners.values()]) })
   }
 
-  #remove(key: string, listening: Listening, lost: boolean): void {
+  #remove(key: string, listening: Listening, lost: boolean, limitMs?: number): void {
     this.#listeners.delete(key)
-    listening.remove(performance.now(), lost)
-    if (!listening.over) this.#leaving.add(listening)
+    listening.remove(performance.now(), lost, limitMs)
+    // Also without clients: the kernel may have accepted one that the transport has not reported yet.
+    this.#leaving.add(listening)
   }
 
   /** A draining UDP socket would take datagrams from its successor on the port. */
@@ -356,20 +363,18 @@ class ProxyWorker {
   }
 
   /** See `Proxy.finish`. */
-  async finish(id: number, limitMs: number, addresses: readonly string[] | undefined): Promise<void> {
+  async finish(id: number, limitMs: number, addresses: readonly string[] | undefined, relay?: Relay): Promise<void> {
     const leaving = addresses && new Set(addresses)
-    const isLeaving = (address: string): boolean => leaving?.has(address) ?? true
+    const relayed = new Set(relay?.addresses)
+    const drainMsOf = (address: string): number | undefined =>
+      leaving?.has(address) === false ? undefined : relayed.has(address) ? relay!.timeoutMs : 0
     const beganMs = performance.now()
     // A client may be accepted only after the first check.
-    for (let quiet = 0, sinceMs = 0; quiet < 2 && sinceMs < limitMs; sinceMs = performance.now() - beganMs) {
+    for (let quiet = 0, sinceMs = 0; quiet < 2 && sinceMs <= limitMs; sinceMs = performance.now() - beganMs) {
       let busy = false
-      for (const listening of this.#listeners.values()) {
-        const { vip, address } = listening.runtime.plan
-        if (isWildcard(address)) busy = listening.finish(sinceMs, isLeaving) || busy
-        else if (vip && isLeaving(address)) busy = listening.finish(sinceMs) || busy
-      }
+      for (const listening of this.#listeners.values()) busy = listening.finish(sinceMs, drainMsOf) || busy
       quiet = busy ? 0 : quiet + 1
-      await new Promise((resolve) => setTimeout(resolve, 1))
+      await delay(1)
     }
     post({ type: 'finished', id })
   }
@@ -379,13 +384,15 @@ class ProxyWorker {
     await this.#applying
     for (const [key, listening] of this.#listeners) {
       listening.acceptDatagramsUntilClosed()
-      this.#remove(key, listening, false)
+      this.#remove(key, listening, false, drainMs)
     }
     const deadline = performance.now() + drainMs
-    while ([...this.#leaving].some((listening) => !listening.over) && performance.now() < deadline)
-      await new Promise((resolve) => setTimeout(resolve, 20))
+    await delay(1)
+    while ([...this.#leaving].some((listening) => !listening.over) && performance.now() < deadline) await delay(20)
     for (const listening of this.#leaving) listening.closeAll()
     this.#quicPorts?.closeAll()
+    // HTTP/3 reports its aborted requests at the end of the turn.
+    await delay(1)
     this.#members.closeAll()
     this.#persistence.stop()
     clearInterval(this.#timer)
@@ -434,6 +441,6 @@ parentPort?.on('message', (message: ToWorker) => {
   else if (message.type === 'warm-up') worker.warmUp(message.table)
   else if (message.type === 'keep-warm') worker.keepWarm(message.table, message.traits)
   else if (message.type === 'close-http3') worker.closeHttp3(message.id, message.address)
-  else if (message.type === 'finish') void worker.finish(message.id, message.limitMs, message.addresses)
+  else if (message.type === 'finish') void worker.finish(message.id, message.limitMs, message.addresses, message.relay)
   else void worker.stop(message.drainMs)
 })

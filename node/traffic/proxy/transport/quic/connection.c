@@ -16,7 +16,7 @@ enum {
 	MAX_VECTORS = 16,
 };
 static const ngtcp2_duration MAX_CLOSING_PERIOD = 3 * NGTCP2_SECONDS;
-static const ngtcp2_duration MAX_GOAWAY_NOTICE = 1 * NGTCP2_SECONDS;
+static const ngtcp2_duration MAX_GOAWAY_NOTICE = 2 * NGTCP2_SECONDS;
 /* Other deadlines than pacing may be this late. An ACK then usually leaves together with the response. */
 static const ngtcp2_duration TIMER_SLACK = 1 * NGTCP2_MILLISECONDS;
 
@@ -310,7 +310,8 @@ static void schedule(struct connection *connection, enum burst burst) {
 	ngtcp2_tstamp due = ngtcp2_conn_get_expiry(quic);
 	if (burst == BURST_COMPLETE) ngtcp2_conn_update_pkt_tx_time(quic, worker->now);
 	if (stall_deadline(connection) < due) due = stall_deadline(connection);
-	if (connection->goaway == GOAWAY_ANNOUNCED && connection->goaway_at < due) due = connection->goaway_at;
+	bool awaits_goaway = connection->goaway == GOAWAY_ANNOUNCED || (connection->goaway == GOAWAY_FINAL && connection->goaway_at > worker->now);
+	if (awaits_goaway && connection->goaway_at < due) due = connection->goaway_at;
 	bool paced = burst != BURST_COMPLETE && connection->http != NULL && ngtcp2_conn_get_cwnd_left(quic) > 0;
 	if (due < worker->now + TIMER_SLACK) {
 		if (!paced) due = worker->now + TIMER_SLACK;
@@ -319,13 +320,27 @@ static void schedule(struct connection *connection, enum burst burst) {
 	timer_set(connection, due);
 }
 
+/* Allows for the loss of a GOAWAY, and of a request that crosses it. */
+static ngtcp2_duration goaway_notice(struct connection *connection) {
+	ngtcp2_duration notice = 3 * ngtcp2_conn_get_pto(connection->quic);
+	return notice < MAX_GOAWAY_NOTICE ? notice : MAX_GOAWAY_NOTICE;
+}
+
+/* Only the final GOAWAY tells the client which requests it may send again, so the close waits for its acknowledgment. */
+static bool is_drained(struct connection *connection) {
+	if (connection->goaway != GOAWAY_FINAL || connection->stream_count > 0) return false;
+	ngtcp2_conn_info info;
+	ngtcp2_conn_get_conn_info(connection->quic, &info);
+	return info.bytes_in_flight == 0 || connection->goaway_at <= connection->worker->now;
+}
+
 void connection_write(struct connection *connection) {
 	connection->worker->now = uv_hrtime();
 	/* What JavaScript has sent before it closed the connection still leaves, as far as one burst goes. */
 	bool writes = !connection->failing || (connection->reason == CLOSED_LOCAL && connection->error.type == NGTCP2_CCERR_TYPE_APPLICATION);
 	enum burst burst = writes ? write_burst(connection) : BURST_COMPLETE;
 	check_state_size(connection);
-	if (connection->goaway == GOAWAY_FINAL && connection->stream_count == 0 && burst == BURST_COMPLETE) connection_fail(connection, CLOSED_LOCAL, NGHTTP3_H3_NO_ERROR);
+	if (burst == BURST_COMPLETE && is_drained(connection)) connection_fail(connection, CLOSED_LOCAL, NGHTTP3_H3_NO_ERROR);
 	if (connection->failing) return close_now(connection);
 	unmark_dirty(connection);
 	schedule(connection, burst);
@@ -336,9 +351,8 @@ void connection_write(struct connection *connection) {
 void connection_shutdown(struct connection *connection) {
 	if (connection->failing || connection->goaway != GOAWAY_NONE) return;
 	if (nghttp3_conn_submit_shutdown_notice(connection->http) != 0) return connection_fail(connection, CLOSED_LOCAL, NGHTTP3_H3_INTERNAL_ERROR);
-	ngtcp2_duration notice = 2 * ngtcp2_conn_get_pto(connection->quic);
 	connection->goaway = GOAWAY_ANNOUNCED;
-	connection->goaway_at = uv_hrtime() + (notice < MAX_GOAWAY_NOTICE ? notice : MAX_GOAWAY_NOTICE);
+	connection->goaway_at = uv_hrtime() + goaway_notice(connection);
 	mark_dirty(connection);
 }
 
@@ -364,6 +378,7 @@ void connection_expire(struct connection *connection) {
 	if (stall_deadline(connection) <= now) end_stalled_streams(connection);
 	if (connection->goaway == GOAWAY_ANNOUNCED && connection->goaway_at <= now) {
 		connection->goaway = GOAWAY_FINAL;
+		connection->goaway_at = now + goaway_notice(connection);
 		if (connection->stream_count == 0) connection->progress_at = now;
 		if (nghttp3_conn_shutdown(connection->http) != 0) connection_fail(connection, CLOSED_LOCAL, NGHTTP3_H3_INTERNAL_ERROR);
 	}
