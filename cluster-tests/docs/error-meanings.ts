@@ -94,7 +94,11 @@ export const errorMeanings: Readonly<Record<ErrorCode, Meaning>> = {
   'udp-session-limit': ['policy', 'The udp listener is at `maxConnections`.', 'dropped'],
   maintenance: ['policy', 'The site or pool is in maintenance.', 'the maintenance page, by default 503'],
   'tunnel-timeout': ['policy', 'There was no traffic in either direction for `tunnelTimeout`.', 'closed'],
-  'drain-timeout': ['policy', 'The listener was removed, and its drain timeout expired.', 'closed'],
+  'drain-timeout': [
+    'policy',
+    'The deadline of a stop, hand-over or removed listener cut a response or session.',
+    'closed',
+  ],
   'reroute-limit': ['policy', 'Rewrites or scripts selected the route again more than 10 times.'],
   'file-not-found': ['policy', 'No static file matches the path.', 'or `static.status`'],
   'file-forbidden': [

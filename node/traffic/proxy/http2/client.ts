@@ -1,7 +1,7 @@
 /** The client side of HTTP/2: one connection, its streams' exchanges, and its graceful end (RFC 9113 §6.8). */
 import { unpooledAscii } from '../http/message/bytes.ts'
 import type { Router } from '../http/router.ts'
-import { Closing, longRequestMs, reactionMs, type Closable } from '../runtime/closing.ts'
+import { Closing, longRequestMs, reactionMs, recordCut, type Closable } from '../runtime/closing.ts'
 import type { ListenerRuntime, Runtime, Timed } from '../runtime/runtime.ts'
 import type { ErrorCode } from '../shared/error-codes.ts'
 import { noEntry } from '../shared/linked-list.ts'
@@ -230,7 +230,7 @@ export class Http2Client implements ConnectionOwner, SessionOwner, ClientConnect
     if (stream.handler.sweep !== undefined) return stream.handler.sweep(nowMs)
     stream.expireDiscard(nowMs)
     if (stream.flushed || !stream.isIdle(0, nowMs, this.#listener.plan.clientIdleMs)) return
-    this.#runtime.error(this.#listener, 'client-timeout')
+    recordCut(this.#runtime, this.#listener, this.connection, 'client-timeout')
     stream.abort(Code.CANCEL)
   }
 }

@@ -8,6 +8,7 @@ import test from 'ava'
 import koffi from 'koffi'
 import { isOpen, until } from './proxy.ts'
 import type { Acceptor, ClientTls, Connection, ConnectionOwner, Transport } from '../transport/transport.ts'
+import { deliveryOf } from '../transport/delivery.ts'
 import { freePort } from '../../../../testing/ports.ts'
 
 /** Records the events of a connection. */
@@ -214,6 +215,27 @@ export function contract(name: string, create: () => Transport, variant: Variant
     connection.end()
     await until('closed', () => recorder.closedWith !== undefined)
     server.close()
+  })
+
+  test(`${name}: a connection in the accept queue survives the close of its listener`, async (t) => {
+    const port = await freePort()
+    const recorder = new Recorder(true)
+    let connection: Connection | undefined
+    const acceptor = await variant.listen(create(), port, (fresh) => ((connection = fresh).owner = recorder))
+    const peer = variant.connect(port, connectNarrow(port)).on('error', () => undefined)
+    t.teardown(() => void (peer.destroy(), connection?.close()))
+    acceptor.close()
+    peer.write('hello')
+    await until('the request', () => recorder.text === 'hello')
+    t.is(connection!.remoteAddress, '127.0.0.1')
+  })
+
+  test(`${name}: the kernel reports what the peer has acknowledged`, async (t) => {
+    await accepted(async (_recorder, connection) => {
+      connection.write(Buffer.alloc(10_000))
+      await until('the acknowledgment', () => deliveryOf(connection).acknowledged >= 10_000)
+      t.true(deliveryOf(connection).roundTripMs > 0)
+    })
   })
 
   test(`${name}: writing more than the kernel takes returns false, then drains, and nothing is lost`, async (t) => {

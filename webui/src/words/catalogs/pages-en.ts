@@ -1331,7 +1331,7 @@ export const pagesEn = {
     'client-closed': 'Client closed the connection',
     'client-reset': 'Connection reset by client',
     'tunnel-timeout': 'Tunnel idle timeout',
-    'drain-timeout': 'Drain timeout of a removed listener expired',
+    'drain-timeout': 'Cut at the drain timeout',
     'connection-limit': 'Too many connections',
     'source-connection-limit': 'Too many connections from one client',
     'file-not-found': 'File not found',

@@ -1325,7 +1325,7 @@ export const pagesKo: WithoutSingular<typeof pagesEn> = {
     'client-closed': '클라이언트가 연결을 닫음',
     'client-reset': '클라이언트가 연결을 끊음',
     'tunnel-timeout': '양방향 무통신',
-    'drain-timeout': '리스너 제거 후 유지 시간이 지남',
+    'drain-timeout': '드레인 제한 시간이 지나 끊김',
     'connection-limit': '연결 수 초과',
     'source-connection-limit': '한 클라이언트의 연결 수 초과',
     'file-not-found': '파일 없음',
