@@ -150,7 +150,7 @@ export const errorMeanings: Readonly<Record<ErrorCode, Meaning>> = {
   ],
   'resource-limit': [
     'node',
-    'The node is near its memory limit, the buffers for request bodies or scripts are full, or their disk has failed. Or a member connection found no source port (`EADDRNOTAVAIL`, `EADDRINUSE`, `EAGAIN`) or kernel memory (`ENOMEM`, `ENOBUFS`, `EAI_MEMORY`).',
+    'The node is near its memory limit, the buffers for request bodies, scripts or receive windows are full, or their disk has failed. Or a member connection found no source port (`EADDRNOTAVAIL`, `EADDRINUSE`, `EAGAIN`) or kernel memory (`ENOMEM`, `ENOBUFS`, `EAI_MEMORY`).',
     'or, for tcp, a reset',
   ],
   'tls-handshake-limit': ['node', 'The handshake gave way to others in a burst.', 'closed'],

@@ -2,6 +2,8 @@
 import { createCipheriv, createHmac, randomBytes } from 'node:crypto'
 import { createSocket } from 'node:dgram'
 import { createSecureContext } from 'node:tls'
+import { ReceiveWindow, type WindowPath } from '../../../node/traffic/proxy/shared/receive-window.ts'
+import { WindowBudget } from '../../../node/traffic/proxy/shared/window-budget.ts'
 import { openEndpoint } from '../../../node/traffic/proxy/transport/quic/endpoint.ts'
 import type {
   CloseReason,
@@ -57,6 +59,10 @@ export class Request implements QuicStreamHandler {
     this.chunks.push(Buffer.from(bytes.subarray(start, end)))
     if (last) this.onEnd()
   }
+  openWindow(path: WindowPath): ReceiveWindow {
+    return new ReceiveWindow(new WindowBudget(), path, Buffer.from('127.0.0.1'))
+  }
+
   onTrailers(): void {
     this.onEnd()
   }

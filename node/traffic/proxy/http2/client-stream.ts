@@ -84,6 +84,7 @@ export class ClientStream implements Downstream, StreamHandler {
 
   attach(stream: Http2Stream): this {
     this.#stream = stream
+    stream.clientAddress = this.#client.address
     return this
   }
 
@@ -165,6 +166,7 @@ export class ClientStream implements Downstream, StreamHandler {
   onData(bytes: Buffer, start: number, end: number, last: boolean): void {
     const exchange = this.#exchange
     const stream = this.#stream
+    stream.clientAddress = this.address
     if (this.#deferred?.isWaiting === true) return this.#deferred.data(bytes, start, end, last)
     this.#received(end - start)
     if (!exchange.admitBody(end - start)) return
@@ -203,7 +205,8 @@ export class ClientStream implements Downstream, StreamHandler {
   onReset(_code: number, source: ResetSource): void {
     // The worker's delay has caused this cancellation, so it must not use up the connection's reset budget.
     if (source === 'peer' && this.#exchange.queued?.hasWaitedLong === true) this.#stream.session.countResponse()
-    this.#exchange.abort(source === 'local' ? 'http2-protocol-error' : 'client-closed')
+    if (source === 'budget') this.#exchange.abort('resource-limit')
+    else this.#exchange.abort(source === 'local' ? 'http2-protocol-error' : 'client-closed')
     this.#client.recycle(this)
   }
 
@@ -297,6 +300,7 @@ export class ClientStream implements Downstream, StreamHandler {
 
   tunnel(member: Connection, slot: number, over: (code: ErrorCode | '') => void): void {
     const exchange = this.#exchange
+    this.#stream.clientAddress = this.address
     const own = new StreamConnection(this.#stream, this.#endedByHead)
     const ended = (error: ErrorCode | ''): void => {
       exchange.bytesIn += tunnel.bytesIn

@@ -3,10 +3,8 @@
 /** CONTINUATION frames of one field block. */
 export const maxContinuations = 32
 
-/** The receive window of a stream doubles up to this while its data is passed on. */
-export const maxStreamWindow = 1024 * 1024
-/** The total window that all streams of a connection may have beyond their first 64 KiB. */
-export const maxExtraWindow = 4 * 1024 * 1024
+/** The smallest receive window of a member's stream. `shared/receive-window.ts` sizes the windows. */
+export const minMemberWindow = 16 * 1024
 /** Stream windows bound the memory, so the connection's window is renewed as data arrives. */
 export const connectionWindow = 16 * 1024 * 1024
 

@@ -201,6 +201,7 @@ export class Http2MemberStream implements Upstream, StreamHandler, SessionWaiter
   start(): void {
     const member = this.#member!
     this.#stream = member.session!.open(this)
+    this.#stream.clientAddress = this.#client.address
     this.#readsBefore = member.reads
     this.#interims = 0
     this.#stream.sendHead(this.#block, this.#blockLength, !this.#hasBody)
@@ -293,6 +294,7 @@ export class Http2MemberStream implements Upstream, StreamHandler, SessionWaiter
     const member = this.#member!
     const { id, inBody } = this.#stream!
     if (source === 'local') return this.#fail('bad-member-response', `HTTP/2 ${codeName(code)}`)
+    if (source === 'budget') return this.#fail('resource-limit', 'too much data waits for slow clients')
     if (source === 'connection') {
       if (isLocalError(member.cause)) return this.#fail('resource-limit', member.cause)
       const stale = id > 1 && member.reads === this.#readsBefore && ++this.#losses <= maxLosses

@@ -5,6 +5,8 @@
 import { HpackDecoder, maxBlockBytes } from '../../../base/hpack/decoder.ts'
 import type { Connection } from '../transport/transport.ts'
 import { ByteQueue } from '../shared/byte-queue.ts'
+import type { WindowPath } from '../shared/receive-window.ts'
+import type { Runtime } from '../runtime/runtime.ts'
 import { FieldBlock, maxDecodedBytes } from '../http/message/field-block.ts'
 import { FrameReader, type FrameSink } from '../../../base/http2/frame-reader.ts'
 import { FrameWriter } from './frame-writer.ts'
@@ -23,6 +25,8 @@ import * as limits from './limits.ts'
 import { PeerSettings, settingsPayload } from './settings.ts'
 import { Http2Stream, type ResetSource, type StreamHandler } from './stream.ts'
 import { StreamTable } from './stream-table.ts'
+
+type SessionRuntime = Pick<Runtime, 'nowMs' | 'windows'>
 
 export interface SessionOwner {
   /** The size limit of a request head. */
@@ -46,21 +50,20 @@ class PartialBlock extends ByteQueue {
   frames = 0
 }
 
-export class Session implements FrameSink {
+export class Session implements FrameSink, WindowPath {
   readonly connection: Connection
+  readonly runtime: SessionRuntime
   readonly isServer: boolean
   readonly streams = new StreamTable()
   readonly peer = new PeerSettings()
   /** Nothing more is read or written. */
   over = false
   sendWindow = defaultWindow
-  /** The bytes by which the streams' receive windows may still grow. */
-  spareWindow = limits.maxExtraWindow
+  shortestRoundTripMs = Infinity
   /** The highest stream id so far. */
   lastId = 0
 
   readonly #owner: SessionOwner
-  readonly #clock: { readonly nowMs: number }
   readonly #reader = new FrameReader(this)
   readonly #writer: FrameWriter
   readonly #decoder = new HpackDecoder(fields)
@@ -87,11 +90,11 @@ export class Session implements FrameSink {
   #afterHead: Http2Stream | undefined
 
   /** Sends this side's preface. @param maxStreams that a client may open; 0: this side is the client */
-  constructor(connection: Connection, owner: SessionOwner, clock: { readonly nowMs: number }, maxStreams: number) {
+  constructor(connection: Connection, owner: SessionOwner, runtime: SessionRuntime, maxStreams: number) {
     this.connection = connection
     this.isServer = maxStreams > 0
     this.#owner = owner
-    this.#clock = clock
+    this.runtime = runtime
     this.#maxStreams = maxStreams
     this.#writer = new FrameWriter(connection)
     this.#prefaceLeft = this.isServer ? preface.length : 0
@@ -103,7 +106,10 @@ export class Session implements FrameSink {
   }
 
   get nowMs(): number {
-    return this.#clock.nowMs
+    return this.runtime.nowMs
+  }
+  get minWindow(): number {
+    return this.isServer ? defaultWindow : limits.minMemberWindow
   }
   get congested(): boolean {
     return this.#writer.congested
@@ -166,7 +172,7 @@ export class Session implements FrameSink {
     const from = isPadded ? start + 1 : start
     const to = isPadded ? end - bytes[start]! : end
     const last = (flags & Flag.endStream) !== 0
-    if ((this.#receivedBytes += end - start) >= limits.connectionWindow / 2) this.renewWindow()
+    if ((this.#receivedBytes += end - start) >= limits.connectionWindow / 4) this.renewWindow()
     const stream = this.streams.get(id)
     if (to === from && !(last && stream !== undefined) && !this.#countControl()) return
     if (stream !== undefined) {

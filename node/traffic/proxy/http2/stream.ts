@@ -3,15 +3,20 @@ import { writeLines } from '../../../base/hpack/encoder.ts'
 import { SlowPeer } from '../transport/slow-peer.ts'
 import { ByteQueue } from '../shared/byte-queue.ts'
 import type { ErrorCode } from '../shared/error-codes.ts'
+import { BlockQueue, recycleBlock } from '../shared/block-queue.ts'
+import { ReceiveWindow } from '../shared/receive-window.ts'
 import { DiscardBudget, maxDiscardBytes } from '../http/discard-budget.ts'
 import type { FieldBlock } from '../http/message/field-block.ts'
 import { Code, defaultWindow, maxFrameBytes, maxWindow } from '../../../base/http2/frames.ts'
-import { discardIdleMs, maxStreamWindow } from './limits.ts'
+import { discardIdleMs } from './limits.ts'
 import type { Session } from './session.ts'
 import { blockFor } from './write-head.ts'
 
-/** Who ended a stream early. `local`: the peer broke the protocol. `goaway`: the peer will not process it. */
-export type ResetSource = 'peer' | 'local' | 'goaway' | 'connection'
+/**
+ * Who ended a stream early. `local`: the peer broke the protocol. `goaway`: the peer will not process it. `budget`: the
+ * worker cannot buffer its data.
+ */
+export type ResetSource = 'peer' | 'local' | 'goaway' | 'connection' | 'budget'
 
 /** The user of a stream. It gets no events after `onReset`, or after it has called `finish` or `abort`. */
 export interface StreamHandler {
@@ -52,10 +57,19 @@ class Backlog extends ByteQueue {
   trailers: Buffer | undefined = undefined
 }
 
+/** Received data that waits for a paused handler. */
+class Input extends BlockQueue {
+  ends = false
+  trailers: Buffer | undefined = undefined
+  isDelivering = false
+}
+
 export class Http2Stream {
   readonly id: number
   readonly session: Session
   handler: StreamHandler = noHandler
+  /** The client that is charged for the receive window, as `Peer.address`. */
+  clientAddress: Uint8Array = nothing
   /** The session has removed the stream. Received data may still wait for the handler. */
   closed = false
   headSent = false
@@ -77,11 +91,11 @@ export class Http2Stream {
   #movedMs = 0
   #slow: SlowPeer | undefined
 
-  #windowSize = defaultWindow
+  #window: ReceiveWindow | undefined
   #receiveWindow = defaultWindow
   /** Bytes that Content-Length still promises; -1: there is none. */
   #remaining = -1
-  #input: Backlog | undefined
+  #input: Input | undefined
 
   constructor(session: Session, id: number, sendWindow: number) {
     this.session = session
@@ -210,7 +224,7 @@ export class Http2Stream {
     if (last) this.#received()
     if (trailers === undefined) this.handler.onHead(fields, last)
     else if (this.paused || this.#input !== undefined) {
-      this.#input ??= new Backlog()
+      this.#input ??= new Input()
       this.#input.trailers = Buffer.from(trailers)
     } else this.handler.onTrailers(trailers)
   }
@@ -227,10 +241,12 @@ export class Http2Stream {
       if (this.#discard?.spend(frameBytes, this.session.nowMs) === false) this.#stopDiscarding()
       return
     }
+    this.#window?.received(this.#receiveWindow)
     if (this.paused || this.#input !== undefined) {
-      this.#input ??= new Backlog()
+      this.#input ??= new Input()
       this.#input.add(bytes, start, end)
       this.#input.ends = last
+      if (this.#window?.buffer(this.#input.length) === false) this.#shed()
       return
     }
     if (end > start || last) this.handler.onData(bytes, start, end, last)
@@ -244,27 +260,45 @@ export class Http2Stream {
     if (this.#localEnded) this.session.remove(this)
   }
 
-  /** Delivers what has arrived while `paused` was set. */
+  /** Delivers what has arrived while `paused` was set, until the handler pauses again. */
   resume(): void {
     this.paused = false
     const input = this.#input
-    this.#input = undefined
-    if (input !== undefined) {
-      if (input.length > 0 || input.ends) this.handler.onData(input.bytes, input.start, input.end, input.ends)
-      if (input.trailers !== undefined) this.handler.onTrailers(input.trailers)
-    }
+    if (input?.isDelivering === true) return
+    if (input !== undefined) this.#deliver(input)
     this.#renewWindow()
   }
 
-  /** The peer may send more only when everything before it has been passed on. */
+  #deliver(input: Input): void {
+    input.isDelivering = true
+    while (this.#input === input && !this.paused) {
+      const length = input.firstLength
+      const block = input.shift()
+      const isRest = input.length === 0
+      if (isRest) this.#input = undefined
+      if (length > 0 || input.ends) this.handler.onData(block, 0, length, isRest && input.ends)
+      recycleBlock(block)
+      if (isRest && input.trailers !== undefined) this.handler.onTrailers(input.trailers)
+    }
+    input.isDelivering = false
+  }
+
+  /** The peer gets credit only for data that has been passed on. */
   #renewWindow(): void {
-    if (this.#receiveWindow > this.#windowSize >> 1 || this.paused || this.#remoteEnded) return
-    if (this.closed || this.#finishing) return
-    const extra = Math.min(this.#windowSize, maxStreamWindow - this.#windowSize, this.session.spareWindow)
-    this.session.spareWindow -= extra
-    this.#windowSize += extra
-    this.session.writeWindowUpdate(this.id, this.#windowSize - this.#receiveWindow)
-    this.#receiveWindow = this.#windowSize
+    const { session } = this
+    const buffered = this.#input?.length ?? 0
+    if (this.#remoteEnded || this.closed || this.#finishing) return this.#window?.drain(buffered)
+    if (this.#window === undefined && this.#receiveWindow > defaultWindow >> 1) return
+    this.#window ??= new ReceiveWindow(session.runtime.windows, session, this.clientAddress)
+    const increment = this.#window.renew(this.#receiveWindow, buffered, this.paused)
+    if (increment > 0) session.writeWindowUpdate(this.id, increment)
+    this.#receiveWindow += increment
+  }
+
+  #shed(): void {
+    const { handler } = this
+    this.abort(Code.ENHANCE_YOUR_CALM)
+    handler.onReset(Code.ENHANCE_YOUR_CALM, 'budget')
   }
 
   // — closing —
@@ -334,7 +368,6 @@ export class Http2Stream {
   #release(): void {
     this.handler = noHandler
     this.#input = undefined
-    this.session.spareWindow += this.#windowSize - defaultWindow
-    this.#windowSize = defaultWindow
+    this.#window?.release()
   }
 }

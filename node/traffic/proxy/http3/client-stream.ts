@@ -12,6 +12,7 @@ import type { Router } from '../http/router.ts'
 import type { Downstream } from '../http/stream.ts'
 import type { ListenerRuntime, Runtime } from '../runtime/runtime.ts'
 import type { ErrorCode } from '../shared/error-codes.ts'
+import { ReceiveWindow, type WindowPath } from '../shared/receive-window.ts'
 import { ListenerField } from '../shared/memory.ts'
 import type { Coalescing } from '../tls/coalescing.ts'
 import {
@@ -201,6 +202,10 @@ export class ClientStream implements Downstream, QuicStreamHandler {
     this.#exchange.bytesIn += bytes
   }
 
+  openWindow(path: WindowPath): ReceiveWindow {
+    return new ReceiveWindow(this.#runtime.windows, path, this.address)
+  }
+
   pauseRequest(): void {
     this.#stream.paused = true
   }
@@ -217,8 +222,8 @@ export class ClientStream implements Downstream, QuicStreamHandler {
 
   onReset(_code: number, source: QuicResetSource): void {
     if (source === 'peer' && this.#exchange.queued?.hasWaitedLong === true) this.#client.refundReset()
-    if (this.#discard === undefined)
-      this.#exchange.abort(source === 'local' ? 'http3-protocol-error' : this.#client.abortCode)
+    const code = source === 'budget' ? 'resource-limit' : this.#client.abortCode
+    if (this.#discard === undefined) this.#exchange.abort(source === 'local' ? 'http3-protocol-error' : code)
     this.#client.recycle(this)
   }
 

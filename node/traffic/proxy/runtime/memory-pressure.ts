@@ -45,8 +45,12 @@ export class MemoryPressure {
     }
   }
 
+  get isCritical(): boolean {
+    return this.#pressure === Pressure.critical
+  }
+
   get shedsClients(): boolean {
-    return this.#pressure === Pressure.critical && this.#connections.size >= minConnections
+    return this.isCritical && this.#connections.size >= minConnections
   }
 
   /** How long a client connection may stay idle now. */

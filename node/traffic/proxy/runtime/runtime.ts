@@ -14,6 +14,7 @@ import { WorkerChannels } from './channels.ts'
 import { ClusterRates } from './cluster-rates.ts'
 import { WorkQueue, WorkScheduler } from './work-queue.ts'
 import { mapSourceOf } from '../maps/source.ts'
+import { WindowBudget } from '../shared/window-budget.ts'
 import { LoopLag } from './loop-lag.ts'
 import { mapsOf } from './maps.ts'
 import { MemoryPressure } from './memory-pressure.ts'
@@ -190,6 +191,7 @@ export class Runtime {
   readonly #via10: Buffer
   /** Coarse: milliseconds, moved on by every sweep. */
   nowMs: number
+  readonly windows = new WindowBudget()
   readonly lag = new LoopLag()
   /** The revision of the newest table. */
   revision = 0
@@ -302,6 +304,7 @@ export class Runtime {
     this.replay.sweep(nowMs)
     this.idle.makeRoom()
     this.memory.sweep()
+    this.windows.sweep(nowMs, this.memory.isCritical)
     this.refusals.sweep()
     this.openConnections.sweep()
     this.#unswept ??= this.timed[Symbol.iterator]()

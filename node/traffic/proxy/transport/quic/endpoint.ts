@@ -11,6 +11,7 @@ import {
   eventWords,
   Flag,
   resetSources,
+  streamWindow,
   Word,
   type CoreExports,
   type Native,
@@ -48,7 +49,9 @@ class Connection implements QuicConnection, StreamOwner {
   readonly native: Native
   readonly streams: (Stream | undefined)[]
   openStreams = 0
-  extraWindow = 0
+  shortestRoundTripMs = Infinity
+  /** ngtcp2 announces credit only in steps of half the initial window, so a smaller window would stall. */
+  readonly minWindow = streamWindow
   /** Requests that are still in the batch of events are not served. */
   isClosing = false
   /** Undefined: the connection was refused. */

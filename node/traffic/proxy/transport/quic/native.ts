@@ -61,8 +61,8 @@ export interface Native {
   sendHead(stream: number, status: number, lines: Buffer, length: number, last: 0 | 1): void
   send(stream: number, bytes: Buffer, start: number, end: number, last: 0 | 1): boolean
   sendTrailers(stream: number, lines: Buffer, length: number): void
-  /** Gives the client credit for request bytes that were passed on, and for `widening` more. */
-  consume(stream: number, bytes: number, widening: number): void
+  /** Reports request bytes that were passed on, and lets the client send `credit` more. */
+  consume(stream: number, bytes: number, credit: number): void
   acknowledged(stream: number): number
   /** Frees the slot. @param code 0: the response is still delivered; otherwise the stream is reset with it */
   release(stream: number, code: number): void

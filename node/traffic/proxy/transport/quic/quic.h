@@ -28,10 +28,10 @@ enum {
 	/* Of stateless resets, and separately of refusals and Version Negotiation packets. */
 	STATELESS_PER_SECOND = 10000,
 
-	/* stream.ts widens the window of a stream whose data is passed on. */
+	/* stream.ts sizes the window of a stream whose data is passed on. */
 	STREAM_WINDOW = 64 * KIB,
 	/* Renewed as data arrives, so it bounds only what waits for a lost packet. */
-	CONNECTION_WINDOW = 6 * MIB,
+	CONNECTION_WINDOW = 10 * MIB,
 	/* What ngtcp2, nghttp3 and incomplete heads may allocate for one connection. */
 	MAX_CONNECTION_STATE = 16 * MIB,
 	/* Above these amounts of response data, a stream gets more only when nearly all of its own is acknowledged. */
@@ -396,7 +396,7 @@ void stream_reset(struct stream *stream, uint64_t code, enum reset_source source
 /* The client has sent STOP_SENDING. */
 void stream_stopped(struct connection *connection, int64_t id);
 void reset_stopped_streams(struct connection *connection);
-void stream_consume(struct stream *stream, int64_t bytes, int64_t widening);
+void stream_consume(struct stream *stream, int64_t bytes, int64_t credit);
 /* JavaScript lets go: with code 0 the response is still delivered, with any other the stream is reset. */
 void stream_release(struct stream *stream, uint64_t code);
 void stream_free(struct stream *stream);

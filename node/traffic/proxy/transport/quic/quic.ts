@@ -2,6 +2,7 @@
  * HTTP/3 over QUIC as the codec sees it; `endpoint.ts` implements it. No method calls a handler synchronously, except
  * `QuicStream.resume`. Bytes given to a handler are valid during that call; bytes given to a method are copied.
  */
+import type { ReceiveWindow, WindowPath } from '../../shared/receive-window.ts'
 import type { ServerTls } from '../transport.ts'
 import type { SessionFacts } from './tls-facts.ts'
 
@@ -106,8 +107,11 @@ export interface QuicFields {
   feed(sink: QuicFieldSink): void
 }
 
-/** `peer`: RESET_STREAM or STOP_SENDING. `local`: the request broke the protocol. `connection`: it has closed. */
-export type QuicResetSource = 'peer' | 'local' | 'connection'
+/**
+ * `peer`: RESET_STREAM or STOP_SENDING. `local`: the request broke the protocol. `connection`: it has closed.
+ * `budget`: the worker cannot buffer the request's data.
+ */
+export type QuicResetSource = 'peer' | 'local' | 'connection' | 'budget'
 
 /**
  * nghttp3 checks the body against `content-length` before `last` is reported. After the response has ended, `onData`
@@ -116,6 +120,8 @@ export type QuicResetSource = 'peer' | 'local' | 'connection'
 export interface QuicStreamHandler {
   onHead(fields: QuicFields, last: boolean): void
   onData(bytes: Buffer, start: number, end: number, last: boolean): void
+  /** Called once, when the request has used half of its initial window. */
+  openWindow(path: WindowPath): ReceiveWindow
   /** Ends the request. */
   onTrailers(fields: QuicFields): void
   /** `send` returned false, and there is room again. */

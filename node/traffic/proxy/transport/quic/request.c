@@ -92,13 +92,13 @@ void reset_stopped_streams(struct connection *connection) {
 		if (stream->stopped) stream_reset(stream, NGHTTP3_H3_REQUEST_CANCELLED, RESET_PEER);
 }
 
-void stream_consume(struct stream *stream, int64_t bytes, int64_t widening) {
+void stream_consume(struct stream *stream, int64_t bytes, int64_t credit) {
 	struct connection *connection = stream->connection;
-	if (bytes < 0 || bytes > stream->held || widening < 0) return;
+	if (bytes < 0 || bytes > stream->held || credit < 0) return;
 	stream->held -= bytes;
 	account(connection, -bytes);
 	if (stream->request_ended) return;
-	if (ngtcp2_conn_extend_max_stream_offset(connection->quic, stream->id, (uint64_t)(bytes + widening)) != 0) overloaded(connection);
+	if (ngtcp2_conn_extend_max_stream_offset(connection->quic, stream->id, (uint64_t)credit) != 0) overloaded(connection);
 	mark_dirty(connection);
 }
 

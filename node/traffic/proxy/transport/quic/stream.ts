@@ -1,12 +1,15 @@
 /** A request stream of the addon. It holds data while its handler is paused, and credits the client on delivery. */
-import { ByteQueue } from '../../shared/byte-queue.ts'
+import { BlockQueue, recycleBlock } from '../../shared/block-queue.ts'
+import type { ReceiveWindow, WindowPath } from '../../shared/receive-window.ts'
 import { streamWindow, type Native } from './native.ts'
-import type { QuicFields, QuicFieldSink, QuicResetSource, QuicStream, QuicStreamHandler } from './quic.ts'
-
-/** The receive window of a stream doubles up to this while its data is passed on. */
-const maxStreamWindow = 1024 * 1024
-/** The total window that all streams of a connection may have beyond their initial one. */
-const maxExtraWindow = 4 * 1024 * 1024
+import {
+  H3Code,
+  type QuicFields,
+  type QuicFieldSink,
+  type QuicResetSource,
+  type QuicStream,
+  type QuicStreamHandler,
+} from './quic.ts'
 
 /** A field section as `request.c` writes it: the name and field lengths (16 bits each), then `name: value`. */
 export class Fields implements QuicFields {
@@ -43,16 +46,15 @@ export class Fields implements QuicFields {
 }
 
 /** What the streams of a connection share. */
-export interface StreamOwner {
+export interface StreamOwner extends WindowPath {
   readonly native: Native
   /** The worker's streams, by slot. */
   readonly streams: (Stream | undefined)[]
   openStreams: number
-  extraWindow: number
 }
 
 /** The rest of a request that cannot be passed on yet. */
-class Backlog extends ByteQueue {
+class Backlog extends BlockQueue {
   ends = false
   trailers: Fields | undefined = undefined
 }
@@ -66,9 +68,9 @@ export class Stream implements QuicStream {
   /** -1 once released, which the addon ignores. */
   #slot: number
   #backlog: Backlog | undefined = undefined
-  #window = streamWindow
-  /** Bytes passed on since the window last grew. */
-  #passed = 0
+  #window: ReceiveWindow | undefined = undefined
+  /** Body bytes that the client may still send. */
+  #credit = streamWindow
 
   constructor(owner: StreamOwner, slot: number, id: number) {
     this.id = id
@@ -83,10 +85,13 @@ export class Stream implements QuicStream {
   }
 
   receiveData(bytes: Buffer, start: number, end: number, last: boolean): void {
+    this.#credit -= end - start
+    this.#window?.received(this.#credit)
     if (!this.paused && this.#backlog === undefined) return this.#pass(bytes, start, end, last)
     const backlog = (this.#backlog ??= new Backlog())
     backlog.add(bytes, start, end)
     backlog.ends = last
+    if (this.#window?.buffer(backlog.length) === false) this.receiveReset(H3Code.EXCESSIVE_LOAD, 'budget')
   }
 
   receiveTrailers(fields: Fields): void {
@@ -102,31 +107,31 @@ export class Stream implements QuicStream {
 
   #pass(bytes: Buffer, start: number, end: number, last: boolean): void {
     this.handler!.onData(bytes, start, end, last)
-    if (end > start) this.#owner.native.consume(this.#slot, end - start, last ? 0 : this.#widen(end - start))
+    if (last) this.#window?.release()
+    if (end > start && this.isOpen) this.#owner.native.consume(this.#slot, end - start, last ? 0 : this.#renew())
   }
 
-  /** @returns by how much the window grows */
-  #widen(passed: number): number {
-    const window = this.#window
-    if ((this.#passed += passed) < window || this.paused || !this.isOpen) return 0
-    if (window === maxStreamWindow || this.#owner.extraWindow + window > maxExtraWindow) return 0
-    this.#passed = 0
-    this.#window += window
-    this.#owner.extraWindow += window
-    return window
+  /** @returns the credit to add */
+  #renew(): number {
+    if (this.#window === undefined && this.#credit > streamWindow >> 1) return 0
+    this.#window ??= this.handler!.openWindow(this.#owner)
+    // Credit is granted only here, so a pause must not withhold it.
+    const increment = this.#window.renew(this.#credit, this.#backlog?.length ?? 0, false)
+    this.#credit += increment
+    return increment
   }
 
   resume(): void {
     this.paused = false
     // Deliver in parts, because the handler may pause again.
     for (let backlog = this.#backlog; backlog !== undefined && !this.paused; backlog = this.#backlog) {
-      const { bytes, start, trailers } = backlog
-      const end = Math.min(backlog.end, start + streamWindow)
-      const isRest = end === backlog.end
-      backlog.dropTo(end)
-      if (isRest && (trailers === undefined || end === start)) this.#backlog = undefined
-      if (trailers !== undefined && end === start) this.handler!.onTrailers(trailers)
-      else this.#pass(bytes, start, end, isRest && backlog.ends)
+      const { firstLength, trailers } = backlog
+      const block = backlog.shift()
+      const isRest = backlog.length === 0
+      if (isRest && (trailers === undefined || firstLength === 0)) this.#backlog = undefined
+      if (trailers !== undefined && firstLength === 0) this.handler!.onTrailers(trailers)
+      else this.#pass(block, 0, firstLength, isRest && backlog.ends)
+      recycleBlock(block)
     }
   }
 
@@ -157,7 +162,7 @@ export class Stream implements QuicStream {
     owner.native.release(this.#slot, code)
     owner.streams[this.#slot] = this.#backlog = undefined
     owner.openStreams--
-    owner.extraWindow -= this.#window - streamWindow
+    this.#window?.release()
     this.#slot = -1
   }
 }
