@@ -4,7 +4,9 @@ import { writeFileSync } from 'node:fs'
 import { parseArgs } from 'node:util'
 import { canStartLink } from '../lab/internet/link.ts'
 import { must } from '../lab/network.ts'
+import { behindDownload } from './distant/behind-download.ts'
 import { idleStreams } from './distant/idle-streams.ts'
+import { slowReaders } from './distant/slow-readers.ts'
 import { Bench, type Figure } from './distant/testbed.ts'
 import { download, firstByte, upload } from './distant/transfers.ts'
 import { verdict } from './proxy/figures.ts'
@@ -14,6 +16,8 @@ const cases: Record<string, (bench: Bench) => Promise<Figure[]>> = {
   download,
   upload,
   'idle-streams': idleStreams,
+  'behind-download': behindDownload,
+  'slow-readers': slowReaders,
 }
 
 const { values: options } = parseArgs({

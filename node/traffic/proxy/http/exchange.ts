@@ -52,6 +52,7 @@ import { Trail } from './trail.ts'
 import { UpstreamSet } from './upstream-set.ts'
 import { ClientIdentity } from './client-identity.ts'
 import { hashValueOf, RequestVariables } from './variables.ts'
+import { liftMs } from '../transport/unsent-limit.ts'
 import type { Policy } from '../route/policy.ts'
 
 /**
@@ -124,6 +125,8 @@ export class Exchange implements FilterExchange, UpstreamOwner, QueueOwner, Fini
   #open = false
   /** The end of the route's request timeout; Infinity: it has none. */
   #deadlineMs = Infinity
+  /** The timeout that `timeOut` has put off until `#deadlineMs`. */
+  #overdue: { readonly id: number; readonly code: ErrorCode } | undefined
   /** Set if the current or last request is a gRPC call. */
   #grpc: GrpcCall | undefined
   #reusedGrpc: GrpcCall | undefined
@@ -993,15 +996,27 @@ export class Exchange implements FilterExchange, UpstreamOwner, QueueOwner, Fini
 
   // — deadlines —
 
+  /** Fails the exchange, unless only the limit on unsent bytes keeps the rest of its response from the kernel. */
+  timeOut(code: ErrorCode): void {
+    const { nowMs } = this.#runtime
+    if (this.#overdue?.id === this.id) {
+      if (nowMs >= this.#deadlineMs) this.fail(this.#overdue.code)
+    } else if (this.status !== 0 && this.client.liftLimit?.() === true) {
+      this.#overdue = { id: this.id, code }
+      this.#deadlineMs = nowMs + liftMs
+    } else this.fail(code)
+  }
+
   /** Ends the exchange if the route's time is over, or its member is drained or down. @returns whether it has */
   expire(nowMs: number): boolean {
     const { shared } = this.#runtime
     const { attempts } = this
+    if (this.responsePaused) this.#runtime.slowReaders.count()
     if (this.phase === Phase.awaited) this.#permit?.setUploading(!this.#isRequestSent)
     if (attempts.index >= 0 && shared.isCut(attempts.member.slot)) {
       this.client.lastExchange = true
       this.fail(shared.cutReason(attempts.member.slot))
-    } else if (nowMs >= this.#deadlineMs) this.fail('route-timeout')
+    } else if (nowMs >= this.#deadlineMs) this.timeOut('route-timeout')
     else if (this.#grpc !== undefined && nowMs >= this.#grpc.deadlineMs) this.fail('grpc-timeout')
     else return false
     return true

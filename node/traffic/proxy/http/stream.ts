@@ -83,6 +83,8 @@ export interface Downstream extends Stream, Peer {
   flush(): boolean
   /** As `flush`, but the head may wait for body bytes until the end of this turn. Absent: the codec does so anyway. */
   flushSoon?(): void
+  /** As `UnsentLimit.lift`. */
+  liftLimit?(): boolean
   /** The body of the current response may be passed to `sendFile`. */
   readonly acceptsFiles?: boolean
   /** As `Connection.writeFile`. The next `data`, which may be empty, reports backpressure. */

@@ -486,6 +486,10 @@ export class HttpClient implements ConnectionOwner, Downstream, Timed, Closable 
     return this.#writer.flush()
   }
 
+  liftLimit(): boolean {
+    return this.#writer.liftLimit()
+  }
+
   flushSoon(): void {
     this.#writer.flushSoon()
   }
@@ -655,6 +659,8 @@ export class HttpClient implements ConnectionOwner, Downstream, Timed, Closable 
   // — deadlines —
 
   sweep(nowMs: number): void {
+    // The end of a response takes no more memory in the kernel than here.
+    if (this.#exchange.phase === Phase.none && !this.connection.flushed) this.liftLimit()
     const { plan } = this.#listener
     const exchange = this.#exchange
     this.#closing?.sweep()
@@ -677,8 +683,8 @@ export class HttpClient implements ConnectionOwner, Downstream, Timed, Closable 
       exchange.phase >= Phase.awaited && ((this.#request === Request.body && !this.#paused) || exchange.responsePaused)
     if (!waitsForClient) return exchange.sweep(nowMs)
     if (!this.#isSilent(this.activeMs, nowMs)) return
-    this.lastExchange = true
-    exchange.fail('client-timeout')
+    this.lastExchange ||= this.#request !== Request.complete || exchange.status === 0
+    exchange.timeOut('client-timeout')
   }
 
   #sweepIdle(nowMs: number): void {

@@ -5,6 +5,7 @@ import type { LocalReply } from '../http/message/errors.ts'
 import type { Head } from '../http/message/head.ts'
 import type { Runtime } from '../runtime/runtime.ts'
 import type { Connection } from '../transport/transport.ts'
+import { largeBodyBytes, UnsentLimit } from '../transport/unsent-limit.ts'
 import { chunkFramingBytes, chunkOf, lastChunkOf, writeChunk } from './chunked.ts'
 import { writeReplyHead, writeResponseHead, type ConnectionOption } from './write-head.ts'
 
@@ -19,6 +20,8 @@ export class ResponseWriter {
   /** Bytes in the scratch buffer that are not written yet; 0 whenever the event loop runs. */
   #held = 0
   #addsChunks = false
+  #bodyBytes = 0
+  #unsent: UnsentLimit | undefined
   /** A head that waits outside the scratch buffer, until the end of this turn at the latest. */
   #deferred: { readonly head: Buffer; readonly timer: NodeJS.Immediate } | undefined
 
@@ -31,6 +34,8 @@ export class ResponseWriter {
   /** @param chunked the body is sent in chunks */
   head(head: Head, option: ConnectionOption, chunked: boolean): void {
     this.#addsChunks = chunked && !head.framed
+    this.#bodyBytes = 0
+    if (head.status === 101) this.#removeLimit()
     this.#held = writeResponseHead(this.#runtime.scratchFor(head.size + headRoomBytes), head, option, chunked)
   }
 
@@ -51,6 +56,9 @@ export class ResponseWriter {
 
   data(bytes: Buffer, start: number, end: number, last: boolean): boolean {
     if (this.#deferred !== undefined) this.#takeDeferred()
+    if (this.#unsent === undefined && (this.#bodyBytes += end - start) > largeBodyBytes && !last)
+      this.#unsent = new UnsentLimit(this.#connection)
+    this.#unsent?.count(end - start, this.#runtime.nowMs)
     const { scratch } = this.#runtime
     if (this.#addsChunks && (end > start || last)) {
       if (this.#held + end - start + chunkFramingBytes > scratch.length)
@@ -67,12 +75,23 @@ export class ResponseWriter {
     return this.#taken(this.#runtime.forward(this.#connection, bytes, start, end))
   }
 
+  liftLimit(): boolean {
+    return this.#unsent?.lift(this.#runtime.nowMs) === true
+  }
+
+  /** The bytes of tunnels and files are not counted, so a limit would not follow their rate. */
+  #removeLimit(): void {
+    this.liftLimit()
+    this.#unsent = undefined
+  }
+
   get acceptsFiles(): boolean {
     return !this.#addsChunks && this.#connection.tls === undefined && this.#connection.writeFile !== undefined
   }
 
   sendFile(file: number, position: number, length: number): number {
     this.flush()
+    this.#removeLimit()
     const sent = this.#connection.writeFile!(file, position, length)
     this.#counter.written(sent)
     this.#taken(sent === length)

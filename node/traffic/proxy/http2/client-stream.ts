@@ -275,6 +275,10 @@ export class ClientStream implements Downstream, StreamHandler {
     return true
   }
 
+  liftLimit(): boolean {
+    return this.#stream.session.liftLimit()
+  }
+
   onWritable(): void {
     this.activeMs = this.#runtime.nowMs
     this.#exchange.resumeResponse()
@@ -322,6 +326,6 @@ export class ClientStream implements Downstream, StreamHandler {
     // A streaming call leaves its request open while it waits for the member.
     const awaitsBody = !this.requestComplete && !stream.paused && !exchange.isGrpc
     if (exchange.phase < Phase.awaited || !(awaitsBody || exchange.responsePaused)) exchange.sweep(nowMs)
-    else if (stream.isIdle(this.activeMs, nowMs, this.#listener.plan.clientIdleMs)) exchange.fail('client-timeout')
+    else if (stream.isIdle(this.activeMs, nowMs, this.#listener.plan.clientIdleMs)) exchange.timeOut('client-timeout')
   }
 }

@@ -200,6 +200,7 @@ export class Http2Client implements ConnectionOwner, SessionOwner, ClientConnect
   // — deadlines —
 
   sweep(nowMs: number): void {
+    if (this.#session.streams.size === 0) this.#session.liftLimit()
     const { plan } = this.#listener
     const { streams, peer } = this.#session
     const inStateMs = nowMs - this.#stateSinceMs
@@ -230,6 +231,7 @@ export class Http2Client implements ConnectionOwner, SessionOwner, ClientConnect
     if (stream.handler.sweep !== undefined) return stream.handler.sweep(nowMs)
     stream.expireDiscard(nowMs)
     if (stream.flushed || !stream.isIdle(0, nowMs, this.#listener.plan.clientIdleMs)) return
+    if (this.#session.liftLimit()) return
     recordCut(this.#runtime, this.#listener, this.connection, 'client-timeout')
     stream.abort(Code.CANCEL)
   }

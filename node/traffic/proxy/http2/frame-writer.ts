@@ -40,6 +40,11 @@ export class FrameWriter {
     this.#connection = connection
   }
 
+  /** Bytes that wait for the next `flush`. */
+  get gathered(): number {
+    return this.#length
+  }
+
   /** Writes a frame header. @returns the position of the payload in `#buffer` */
   #begin(type: number, flags: number, id: number, length: number): number {
     if (this.#length + frameHeaderBytes + length > this.#buffer.length) this.#makeRoom(frameHeaderBytes + length)

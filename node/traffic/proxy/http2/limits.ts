@@ -11,6 +11,9 @@ export const connectionWindow = 16 * 1024 * 1024
 /** After an early response, a stream is reset once its client is silent this long. Some clients wait for that. */
 export const discardIdleMs = 1000
 
+/** The bytes of short responses that may pass the waiting streams, each time that a connection is congested. */
+export const maxOvertakingBytes = 32 * 1024
+
 /** Reading from a client pauses while this many bytes of heads and control frames wait to be sent to it. */
 export const maxBacklogBytes = 1024 * 1024
 /** Streams that this side has reset, and whose late frames are ignored. */

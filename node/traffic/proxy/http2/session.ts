@@ -4,6 +4,7 @@
  */
 import { HpackDecoder, maxBlockBytes } from '../../../base/hpack/decoder.ts'
 import type { Connection } from '../transport/transport.ts'
+import { UnsentLimit } from '../transport/unsent-limit.ts'
 import { ByteQueue } from '../shared/byte-queue.ts'
 import type { WindowPath } from '../shared/receive-window.ts'
 import type { Runtime } from '../runtime/runtime.ts'
@@ -16,6 +17,7 @@ import {
   Flag,
   Frame,
   frameFault,
+  maxFrameBytes,
   maxStreamId,
   maxWindow,
   preface,
@@ -80,6 +82,7 @@ export class Session implements FrameSink, WindowPath {
   /** Streams that wait to send, in the order of their turns. */
   readonly #blocked: Http2Stream[] = []
   #readingPaused = false
+  #unsent: UnsentLimit | undefined
 
   // The HEADERS frame of the current field block.
   #blockId = 0
@@ -353,6 +356,26 @@ export class Session implements FrameSink, WindowPath {
     this.sendWindow -= end - start
     this.#writer.frame(Frame.data, last ? Flag.endStream : 0, id, bytes, start, end)
     this.#control?.earn(limits.controlPerFrame)
+    const unsent = this.#unsent
+    if (unsent === undefined) return
+    unsent.count(end - start, this.nowMs)
+    // Gathered frames cannot be overtaken, so a slow connection must report congestion after each one.
+    if (unsent.isSlow && this.#writer.gathered >= maxFrameBytes) this.#writer.flush()
+  }
+
+  /** A stream has a large body. From now on, a client's queues are kept short for the other streams. */
+  limitUnsent(): void {
+    if (this.isServer) this.#unsent ??= new UnsentLimit(this.connection)
+  }
+
+  liftLimit(): boolean {
+    return this.congested && this.#unsent?.lift(this.nowMs) === true
+  }
+
+  /** Whether a congested connection takes these bytes of a short response ahead of the streams that wait. */
+  mayOvertake(bytes: number): boolean {
+    const { backlog, gathered } = this.#writer
+    return this.#unsent !== undefined && backlog + gathered + bytes <= limits.maxOvertakingBytes
   }
 
   writeWindowUpdate(id: number, increment: number): void {

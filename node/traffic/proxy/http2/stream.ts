@@ -1,6 +1,7 @@
 /** One stream on the wire, on either side: its state (RFC 9113 §5.1), and flow control in both directions (§5.2). */
 import { writeLines } from '../../../base/hpack/encoder.ts'
 import { SlowPeer } from '../transport/slow-peer.ts'
+import { largeBodyBytes } from '../transport/unsent-limit.ts'
 import { ByteQueue } from '../shared/byte-queue.ts'
 import type { ErrorCode } from '../shared/error-codes.ts'
 import { BlockQueue, recycleBlock } from '../shared/block-queue.ts'
@@ -86,6 +87,8 @@ export class Http2Stream {
   #discard: DiscardBudget | undefined
 
   #sendWindow: number
+  /** The bytes given to `send`, counted until the body is known to be large. */
+  #bodyBytes = 0
   #output: Backlog | undefined
   /** When queued output last made progress. */
   #movedMs = 0
@@ -125,12 +128,14 @@ export class Http2Stream {
   /** @returns false: the bytes were taken, but the sender must wait for `onWritable` */
   send(bytes: Buffer, start: number, end: number, last: boolean): boolean {
     if (this.closed || this.ending) return true
+    if (this.#bodyBytes <= largeBodyBytes && (this.#bodyBytes += end - start) > largeBodyBytes)
+      this.session.limitUnsent()
     let at = start
     if (this.#output === undefined) {
       at = this.#write(bytes, start, end, last)
       if (at === end) {
         if (last) this.#sent()
-        else if (this.session.congested) this.#block()
+        else if (this.#mustWait(0)) this.#block()
         return !this.blocked
       }
     }
@@ -159,7 +164,7 @@ export class Http2Stream {
     const { session } = this
     if (start === end && last) session.writeData(this.id, bytes, start, end, true)
     let at = start
-    while (at < end && !session.congested) {
+    while (at < end && !this.#mustWait(end - at)) {
       const length = Math.min(end - at, maxFrameBytes, this.#sendWindow, session.sendWindow)
       if (length <= 0) break
       this.#sendWindow -= length
@@ -167,6 +172,10 @@ export class Http2Stream {
       at += length
     }
     return at
+  }
+
+  #mustWait(bytes: number): boolean {
+    return this.session.congested && !(this.#bodyBytes <= maxFrameBytes && this.session.mayOvertake(bytes))
   }
 
   #block(): void {

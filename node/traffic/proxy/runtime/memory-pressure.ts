@@ -1,4 +1,6 @@
 /** What a worker does near the memory limit. `node/services/memory` measures the pressure. */
+import { trimHeap } from '../../../../libc/free-memory.ts'
+import type { Transport } from '../transport/transport.ts'
 import type { IdleConnections } from '../pool/idle-connections.ts'
 import type { WorkerChannels } from './channels.ts'
 
@@ -56,6 +58,15 @@ export class MemoryPressure {
   /** How long a client connection may stay idle now. */
   keepAliveMs(configuredMs: number): number {
     return this.#pressure === Pressure.none ? configuredMs : Math.min(configuredMs, shortKeepAliveMs)
+  }
+
+  /** Returns unused memory to the system. A worker with many connections collects its garbage soon enough by itself. */
+  release(transport: Transport): void {
+    transport.releaseMemory?.()
+    if (this.#connections.size > manyConnections) return
+    collectGarbage()
+    // Only glibc can trim.
+    trimHeap().catch(() => undefined)
   }
 
   /** Closes the idle member connections once for each collection, so that pooling works in between. */

@@ -18,6 +18,7 @@ import { WindowBudget } from '../shared/window-budget.ts'
 import { LoopLag } from './loop-lag.ts'
 import { mapsOf } from './maps.ts'
 import { MemoryPressure } from './memory-pressure.ts'
+import { SlowReaders } from './slow-readers.ts'
 import { OpenConnections } from './open-connections.ts'
 import { Refusals } from './refusals.ts'
 import { sharedClockMs } from '../shared/clock.ts'
@@ -225,6 +226,7 @@ export class Runtime {
   readonly backlog = new Backlog(threadCpuMs)
   readonly idle: IdleConnections
   readonly memory: MemoryPressure
+  readonly slowReaders: SlowReaders = new SlowReaders()
   readonly #filtering: AdmissionContext
   /** The entries that the current sweep has not checked yet. */
   #unswept: Iterator<Timed> | undefined
@@ -307,6 +309,7 @@ export class Runtime {
     this.windows.sweep(nowMs, this.memory.isCritical)
     this.refusals.sweep()
     this.openConnections.sweep()
+    if (this.#unswept === undefined && this.slowReaders.haveLeft(nowMs)) this.memory.release(this.transport)
     this.#unswept ??= this.timed[Symbol.iterator]()
     return this.sweepOn(turnMs)
   }

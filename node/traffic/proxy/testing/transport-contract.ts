@@ -149,6 +149,18 @@ export function contract(name: string, create: () => Transport, variant: Variant
     }
   })
 
+  test(`${name}: with a limit on unsent bytes a write to a stalled peer waits, and then arrives whole`, async (t) => {
+    await accepted(async (recorder, connection, peer) => {
+      peer.pause()
+      connection.limitUnsent!(16_384)
+      t.false(connection.write(Buffer.alloc(800_000)))
+      connection.limitUnsent!(Infinity)
+      let bytes = 0
+      peer.on('data', (data) => (bytes += data.length)).resume()
+      await until('all has arrived', () => bytes === 800_000 && recorder.drains === 1)
+    })
+  })
+
   test(`${name}: bytes arrive at an accepted connection and go back`, async (t) => {
     await accepted(async (recorder, connection, peer) => {
       let back = ''

@@ -8,6 +8,7 @@ import { getSystemErrorName } from 'node:util'
 import { announce, unmapped } from './endpoints.ts'
 import { native, onClosed, onRead, shutdown, writeTo, type End, type Handle, type HandleOwner } from './handle.ts'
 import type { Connection, ConnectionOwner, Endpoints } from './transport.ts'
+import { setUnsentLimit } from './unsent-limit.ts'
 
 interface ListeningHandle {
   onconnection: (error: number, handle: Handle | undefined) => void
@@ -146,6 +147,9 @@ export class AcceptedConnection implements Connection, HandleOwner {
     this.#peerEnded = true
     this.owner.ended(this)
     if (this.#ended) this.close()
+  }
+  limitUnsent(bytes: number): void {
+    setUnsentLimit(this.descriptor, bytes)
   }
   pause(): void {
     this.#paused = true

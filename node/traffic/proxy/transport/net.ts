@@ -23,6 +23,7 @@ import type {
   Transport,
 } from './transport.ts'
 import { isUnixAddress } from '../../../config/values/unix-address.ts'
+import { setUnsentLimit } from './unsent-limit.ts'
 import { codeOf } from './error-code.ts'
 
 const readBufferBytes = 64 * 1024
@@ -127,6 +128,9 @@ class NetConnection implements Connection, Writer {
     this.#broken = true
     this.#error = error
     if (!this.#readsOn) this.socket.destroy()
+  }
+  limitUnsent(bytes: number): void {
+    setUnsentLimit(this.descriptor, bytes)
   }
   pause(): void {
     this.socket.pause()

@@ -187,3 +187,17 @@ for (const [mistake, code, condition] of [
     t.regex(stderr, condition)
   })
 }
+
+onRing('releasing memory leaves the blocks that wait to be sent', async (t) => {
+  const connect = await listen(t)
+  const peers = [await connect(), await connect()]
+  const pieces = Array.from({ length: 12 }, () => randomBytes(60_000))
+  for (const { connection } of peers) connection.limitUnsent!(16_384)
+  // The two connections' blocks alternate.
+  for (const piece of pieces) for (const { connection } of peers) connection.write(piece)
+  for (const { connection, client } of peers) {
+    connection.end()
+    t.true((await buffer(client)).equals(Buffer.concat(pieces)))
+    threadRing().releaseMemory()
+  }
+})

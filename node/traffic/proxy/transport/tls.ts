@@ -10,6 +10,7 @@ import { limitKeyUpdates } from './key-updates.ts'
 import { readInto } from './reading.ts'
 import { connectFrom } from './transparent-socket.ts'
 import type { ClientTls, Connection, ConnectionOwner, Endpoints, Handshake, ServerTls, TlsFacts } from './transport.ts'
+import { setUnsentLimit } from './unsent-limit.ts'
 import { codeOf } from './error-code.ts'
 import { noOwner } from './accepted.ts'
 
@@ -215,6 +216,9 @@ export class TlsConnection implements Connection {
     this.#broken = true
     this.#error = codeOf(error)
     if (!this.#readsOn) this.#socket.destroy()
+  }
+  limitUnsent(bytes: number): void {
+    setUnsentLimit(this.descriptor, bytes)
   }
   pause(): void {
     const socket = this.#socket

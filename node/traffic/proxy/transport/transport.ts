@@ -43,6 +43,8 @@ export interface Connection {
   readonly delivery?: Delivery | undefined
   /** Of an established connection, for socket options; -1 once it is closed. */
   readonly descriptor?: number
+  /** Makes `write` return false once about this many bytes wait to be sent. Infinity, as at first: no limit. */
+  limitUnsent?(bytes: number): void
   /** Pauses and resumes the `received` events. */
   pause(): void
   resume(): void
@@ -188,6 +190,8 @@ export interface ListenOptions {
 export interface Transport {
   /** Refuse new clients: the thread's few remaining connections are needed for members. Absent: no such limit. */
   readonly isCrowded?: boolean
+  /** Returns the memory of unused buffers to the system. */
+  releaseMemory?(): void
   /** Resolves when it listens; rejects with the system's error. `accept` gives each new connection its owner. */
   listen(options: ListenOptions, accept: (connection: Connection) => void): Promise<Acceptor>
   /**

@@ -572,6 +572,7 @@ here('bug: an addon built from other sources is not loaded', async (t) => {
     'messages',
     'node/base/bytes',
     'node/base/native',
+    'libc',
     'node/cli/bootstrap.cjs',
     'node/traffic/proxy/transport/uring',
   ])

@@ -30,6 +30,7 @@ import type {
   TlsFacts,
   Transport,
 } from './transport.ts'
+import { setUnsentLimit } from './unsent-limit.ts'
 import { hasMore, Op, threadRing, TlsFlag, type HandshakeFacts, type Ring, type RingUser } from './uring/ring.ts'
 import { isUnixAddress } from '../../../config/values/unix-address.ts'
 import { connectDescriptor, createUnixSocket } from '../../health/probe/unix-socket.ts'
@@ -154,6 +155,7 @@ class RingConnection implements Connection, RingUser {
   #written = 0
   /** Bytes since the last send through the ring. */
   #encryptedAtOnce = 0
+  /** The most queued bytes before `write` returns false. */
   #limit = maxWaitingBytes
   /** Output for which no block was free. It is set only while other blocks are being sent. */
   #overflow: Buffer = nothing
@@ -611,10 +613,14 @@ class RingConnection implements Connection, RingUser {
     this.#append(data, rest, end)
     this.#waiting += end - rest
     if (!this.#sends && !this.#connecting && this.#first >= 0) this.#send(Op.send)
-    if (this.#ring.isStuck(this.slot)) this.#limit = maxWaitingOfSlowBytes
+    if (this.#ring.isStuck(this.slot)) this.#limit = Math.min(this.#limit, maxWaitingOfSlowBytes)
     else if (!isFull && this.#waiting <= this.#limit && this.#overflow.length === 0) return true
     this.#awaited = true
     return false
+  }
+  limitUnsent(bytes: number): void {
+    this.#limit = Math.min(bytes, maxWaitingBytes)
+    setUnsentLimit(this.descriptor, bytes)
   }
   writeFile(file: number, position: number, length: number): number {
     if (this.#over || this.#broken || this.#ending) return length
@@ -666,7 +672,7 @@ class RingConnection implements Connection, RingUser {
       return true
     }
     this.#waiting = end - start
-    this.#limit = maxWaitingOfSlowBytes
+    this.#limit = Math.min(this.#limit, maxWaitingOfSlowBytes)
     this.#awaited = true
     this.#send(Op.send)
     return false
@@ -952,6 +958,8 @@ export function createRingTransport(descriptors?: DescriptorCount): Transport {
     get isCrowded(): boolean {
       return ring.isCrowded
     },
+
+    releaseMemory: () => ring.releaseMemory(),
 
     async listen({ host, port, backlog }: ListenOptions, accept: (connection: Connection) => void): Promise<Acceptor> {
       const descriptor = ring.native.listen(isIP(host) === 0 ? (await lookupFirst(host)).address : host, port, backlog)

@@ -7,6 +7,7 @@ import { createRequire } from 'node:module'
 import type { SecureContext } from 'node:tls'
 import { fileURLToPath } from 'node:url'
 import { getSystemErrorName } from 'node:util'
+import { discardPages } from '../../../../../libc/free-memory.ts'
 import { withWords } from '../../../../base/bytes/words.ts'
 import { proxyMessages } from '../../../../../messages/en/proxy.ts'
 import { MessageError } from '../../../../../messages/message.ts'
@@ -23,6 +24,8 @@ export const largeBlocks: number = constants.sizes.largeBlocks
 /** The length of a block that was freed. `ring.c` ends the process rather than send it. */
 const freed = -1
 const largeFrom = smallBlocks * smallBytes
+const startOf = (id: number): number =>
+  id < smallBlocks ? id * smallBytes : largeFrom + (id - smallBlocks) * largeBytes
 /** While fewer large blocks than this are free, a connection gets one at a time. */
 const scarceFrom = largeBlocks / 4
 /** Connections per thread before new clients are refused. The rest is reserved for member connections. */
@@ -250,6 +253,16 @@ export class Ring {
     if (id < smallBlocks) this.#small[this.#smallCount++] = id
     else this.#large[this.#largeCount++] = id
   }
+  /** Returns the pages of the free blocks to the system, with one call for each run of them. */
+  releaseMemory(): void {
+    const { filled } = this
+    for (let first = filled.indexOf(freed); first >= 0;) {
+      let end = first + 1
+      while (filled[end] === freed) end++
+      discardPages(this.#blocks.subarray(startOf(first), startOf(end)))
+      first = filled.indexOf(freed, end)
+    }
+  }
   /** Appends as much data as fits to the block. @returns the number of bytes copied */
   fill(id: number, data: Buffer, from: number, to: number): number {
     const filled = this.filled[id]!
@@ -257,7 +270,7 @@ export class Ring {
     const room = (id < smallBlocks ? smallBytes : largeBytes) - filled
     const length = Math.min(room, to - from)
     if (length <= 0) return 0
-    const start = (id < smallBlocks ? id * smallBytes : largeFrom + (id - smallBlocks) * largeBytes) + filled
+    const start = startOf(id) + filled
     data.copy(this.#blocks, start, from, from + length)
     this.filled[id] = filled + length
     return length
