@@ -16,12 +16,14 @@
  * On every other node, one table per draining node, interface and IP version. It ends with the control process:
  *
  *   table netdev haechi_relay_N { chain relay { hook ingress, after the chain for virtual MAC addresses
+ *     SYN, FLOW @handshakes drop        a retransmission; the draining node retransmits its SYN-ACK by itself
  *     SYN: delete @flows { FLOW }       a client that reuses its port has a new connection, with this node
  *     ether saddr MEMBER accept         a frame is relayed once, so there are no loops
  *     FLOW @flows: ether daddr set DRAINING_NODE, ether saddr set THIS_NODE, fwd to the same device } }
  */
 import {
   changeKeys,
+  countAndDrop,
   declareSet,
   expression,
   type Family,
@@ -38,6 +40,7 @@ import {
   newChain,
   newRule,
   newSet,
+  NFT_SET_TIMEOUT,
   type NftMessage,
   text,
   u32,
@@ -61,6 +64,8 @@ const NFT_META_PKTTYPE = 19
 const NF_NETDEV_INGRESS = 0
 const relayPriority = -480
 const SYN = 0x02
+/** Covers the SYN-ACK's retransmissions after 1 and 3 s. A client that reuses such a port sooner has to wait. */
+const handshakeMs = 5000
 
 /** The most connections written in one nftables transaction, so that it takes only a few milliseconds. */
 export const flowsPerMessage = 500
@@ -141,7 +146,7 @@ function newFlowSet(
     flags,
     keyType,
     keyBytes: ends * (bytes + 4),
-    id: (ends === 2 ? 300 : 320) + version,
+    id: (ends === 1 ? 320 : flags === NFT_SET_TIMEOUT ? 330 : 300) + version,
   })
 }
 
@@ -262,8 +267,11 @@ export function relayTable(table: string, { address, device, index, from, to, me
   return [
     make('newTable', NLM_F_CREATE, 'netdev', attribute(1, text(table)), attribute(2, u32(NFT_TABLE_F_OWNER))),
     newFlowSet('netdev', table, 'flows', version, NFT_SET_EVAL),
+    newFlowSet('netdev', table, 'handshakes', version, NFT_SET_TIMEOUT),
     newChain('netdev', table, 'relay', { number: NF_NETDEV_INGRESS, priority: relayPriority, device }),
-    // A SYN starts a new connection. Check it first: the VIP's previous holder forwards buffered SYNs (`SynRelay`).
+    // If both nodes responded, the client could acknowledge the other node's SYN-ACK here, and would get a reset.
+    rule(...match, ...ifSyn(true), ...loadFlow(version, 'client'), ifInSet('handshakes', true), ...countAndDrop()),
+    // Any other SYN starts a new connection. It may come from the previous holder (`SynRelay`), so check it first.
     rule(...match, ...ifSyn(true), ...loadFlow(version, 'client'), forget, accept),
     // One rule per address: nft lists this field as raw bytes, and could not reload a lookup in an address set.
     ...members.map((mac) => rule(load('link', 6, 6), ifEqual(mac), accept)),
@@ -284,6 +292,11 @@ export function relayTable(table: string, { address, device, index, from, to, me
 /** Adds at most `flowsPerMessage` connections to a relay table. */
 export function relayFlows(table: string, keys: readonly Buffer[]): NftMessage[] {
   return changeKeys('newElements', 'netdev', table, 'flows', keys)
+}
+
+/** Marks relayed connections as half-open, so that a retransmitted SYN does not take them from the draining node. */
+export function relayHandshakes(table: string, keys: readonly Buffer[]): NftMessage[] {
+  return changeKeys('newElements', 'netdev', table, 'handshakes', keys, handshakeMs)
 }
 
 /** Undoes `relayFlows`. The keys are added first, because a SYN may have deleted some. */

@@ -49,7 +49,7 @@ const NFT_TABLE_F_OWNER = 2
 /** Keeps an owned table after its socket has closed (Linux ≥ 6.9). */
 const NFT_TABLE_F_PERSIST = 4
 const NFT_SET_MAP = 0x8
-const NFT_SET_TIMEOUT = 0x10
+export const NFT_SET_TIMEOUT = 0x10
 const NFT_SET_EVAL = 0x20
 /** nft's numbers for the key types, so that `nft list` shows addresses. */
 const keyTypes = { 4: 7, 6: 9, 16: 8 } as const

@@ -9,10 +9,11 @@ export const NETLINK_SOCK_DIAG = 4
 export const SOCK_DIAG_BY_FAMILY = 20
 const SOCK_DESTROY = 21
 const TCP = 6
+const SYN_RECV = 3
 const FIN_WAIT2 = 5
 const TIME_WAIT = 6
 /** ESTABLISHED, SYN_RECV, FIN_WAIT1, FIN_WAIT2, CLOSE_WAIT, LAST_ACK and CLOSING, as a bit mask. */
-const openStates = [1, 3, 4, FIN_WAIT2, 8, 9, 11].reduce((mask, state) => mask | (1 << state), 0)
+const openStates = [1, SYN_RECV, 4, FIN_WAIT2, 8, 9, 11].reduce((mask, state) => mask | (1 << state), 0)
 const ipv4Mapped = Buffer.from('00000000000000000000ffff', 'hex')
 /** The number of connections to reset before yielding to the event loop. */
 const resetBatch = 100
@@ -25,6 +26,9 @@ export interface Connection {
   /** The kernel's struct inet_diag_msg. */
   readonly socket: Buffer
 }
+
+/** Whether the client has yet to acknowledge the SYN-ACK. */
+export const isHalfOpen = ({ socket }: Connection): boolean => socket[1] === SYN_RECV
 
 /** Encodes a sock_diag request for TCP sockets (struct inet_diag_req_v2). */
 export function diagRequest(family: number, states: number, socket?: Buffer): Buffer {

@@ -168,6 +168,26 @@ onHosts('connections that are opened after the relay was set up are added to it'
   t.is((await relays()).length, addresses.length)
 })
 
+onHosts('a handshake whose SYN-ACK is lost at the hand-over completes on the draining node', async (t) => {
+  const { hosts, client, handOver, a } = await setUp(t)
+  // The client misses the SYN-ACKs of `a` until it has sent its SYNs to `b`. One from `b` would get through.
+  const rules = `table inet loss {
+    chain in { type filter hook input priority 0; ether saddr ${await hosts.mac('a')} tcp flags syn drop; }
+  }`
+  t.is((await hosts.in('client', 'nft', rules)).code, 0)
+  const opened = client({ type: 'open', set: 'half-open', addresses })
+  const halfOpen = async () => (await hosts.in('a', 'ss', '-Htn', 'state', 'syn-recv')).output.match(/:7000/g)?.length
+  await until('both SYNs arrive', async () => (await halfOpen()) === 2)
+  await handOver(a, 600_000)
+  const dropped = async () =>
+    (await hosts.in('b', 'nft', 'list', 'ruleset')).output.match(/@handshakes counter packets [1-9]/g)?.length
+  await until('both SYNs are retransmitted', async () => (await dropped()) === 2)
+  // On a busy machine, a further SYN could arrive after `b` has stopped dropping them.
+  const noMoreSyns = 'table inet loss { chain out { type filter hook output priority 0; tcp flags syn drop; }; }'
+  t.is((await hosts.in('client', 'nft', `flush table inet loss; ${noMoreSyns}`)).code, 0)
+  t.deepEqual(await opened, both('a'))
+})
+
 onHosts('on older kernels a drain causes no repair of the fence, and outlives one', async (t) => {
   const { hosts, a, b, client, handOver } = await setUp(t, undefined, true)
   // Their relay causes more nftables notifications than a socket holds.

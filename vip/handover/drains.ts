@@ -9,7 +9,7 @@ import type { NftMessage } from '../fence/nftables.ts'
 import { bytesOf } from '../kernel/parsed-addresses.ts'
 import { forEachInSlices, Slices } from '../kernel/slices.ts'
 import type { VipSpec, VipStatus, Desired } from '../kernel/types.ts'
-import { listConnections, resetConnections, type Connection } from './connections.ts'
+import { isHalfOpen, listConnections, resetConnections, type Connection } from './connections.ts'
 import { hasOwnAddress, LocalAddresses } from './local-address.ts'
 import { decodeMessage, maxDrainedConnections, type DrainMessage } from './messages.ts'
 import { QuicDrainers, type QuicConnections } from './quic-drains.ts'
@@ -44,6 +44,8 @@ interface Drain {
   connections: readonly Connection[]
   /** The set keys of all connections listed before the hand-over, in batches. Batches are only ever appended. */
   readonly parts: (readonly Buffer[])[]
+  /** The keys in `parts` of the connections that were half-open when they were listed. */
+  readonly halfOpen: Set<Buffer>
   /** The keys in `parts` as strings, to skip duplicates. Undefined once the VIP is released. */
   listed: Set<string> | undefined
   /** The index of the next batch of connections to send to the other nodes (`offer`) and to nftables (`permit`). */
@@ -302,6 +304,7 @@ export class Drains {
       spec,
       connections: [],
       parts: [],
+      halfOpen: new Set(),
       listed: new Set(),
       next: { offer: 0, permit: 0 },
       relayedBy: new Map(),
@@ -319,11 +322,13 @@ export class Drains {
     const { listed = new Set(), parts } = drain
     drain.connections = open.slice(0, maxDrainedConnections)
     const keys: Buffer[] = []
-    for (const { key, name } of open) {
+    for (const connection of open) {
+      const { key, name } = connection
       if (listed.size === maxDrainedConnections) break
       if (listed.has(name)) continue
       listed.add(name)
       keys.push(key)
+      if (isHalfOpen(connection)) drain.halfOpen.add(key)
     }
     for (let at = 0; at < keys.length; at += flowsPerMessage) parts.push(keys.slice(at, at + flowsPerMessage))
   }
@@ -347,10 +352,12 @@ export class Drains {
     this.#options.drained([name])
   }
 
-  #offer({ id, spec: { address }, parts }: Drain, part: number): void {
+  #offer({ id, spec: { address }, parts, halfOpen }: Drain, part: number): void {
     const mac = this.#options.linkOf(address)?.mac.toString('hex')
     const flows = Buffer.concat(parts[part]!).toString('base64')
-    if (mac !== undefined) this.#send({ type: 'offer', id, address, mac, part, last: part === parts.length - 1, flows })
+    const handshakes = parts[part]!.flatMap((key, at) => (halfOpen.has(key) ? at : []))
+    const last = part === parts.length - 1
+    if (mac !== undefined) this.#send({ type: 'offer', id, address, mac, part, last, flows, handshakes })
   }
 
   #announceQuic({ id, spec, quicPorts }: Drain): void {

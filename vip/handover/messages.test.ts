@@ -31,6 +31,8 @@ test('malformed and unknown messages are ignored', (t) => {
     { address: '2001:db8::1' },
     { mac: '02' },
     { flows: '' },
+    { handshakes: [2] },
+    { handshakes: 'x' },
     { flows: flows(16_016) },
   ]
   const texts = [

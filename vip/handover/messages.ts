@@ -12,6 +12,8 @@ export interface Offer {
   /** Whether this is the last batch of connections so far. The receiver confirms it with a `relaying` message. */
   readonly last: boolean
   readonly flows: string
+  /** The positions in `flows` of the connections whose TCP handshake is incomplete. Absent from older releases. */
+  readonly handshakes?: readonly number[]
 }
 
 /** A drain's id, and how many batches of its connections have been sent or confirmed. */
@@ -89,7 +91,7 @@ function isPathProbes(value: unknown): boolean {
 }
 
 function isMessage(message: Readonly<Record<string, unknown>>): boolean {
-  const { type, id, drains, address, mac, part, last, flows, paths, taken = [] } = message
+  const { type, id, drains, address, mac, part, last, flows, paths, taken = [], handshakes = [] } = message
   if (type === 'status')
     return (
       Array.isArray(drains) &&
@@ -108,6 +110,8 @@ function isMessage(message: Readonly<Record<string, unknown>>): boolean {
     typeof last === 'boolean' &&
     Number.isInteger(part) &&
     Number.isInteger(count) &&
+    Array.isArray(handshakes) &&
+    handshakes.every((at) => Number.isInteger(at) && at >= 0 && at < count) &&
     count > 0 &&
     count <= flowsPerMessage
   )

@@ -7,7 +7,7 @@ import { Slices } from '../kernel/slices.ts'
 import type { Fence } from '../fence/fence.ts'
 import { deleteTable, type NftMessage } from '../fence/nftables.ts'
 import type { DrainMessage, Offer, Progress } from './messages.ts'
-import { flowKeyBytes, relayFlows, relayTable, stopRelayingFlows } from '../fence/drain-rules.ts'
+import { flowKeyBytes, relayFlows, relayHandshakes, relayTable, stopRelayingFlows } from '../fence/drain-rules.ts'
 
 /** A relay ends when its draining node has been silent for this long; the clients then get resets from the holder. */
 export const silenceMs = 3000
@@ -141,7 +141,10 @@ export class Relays {
     if (offer === undefined) return false
     const relay = this.#relays.get(offer.id) ?? this.#create(offer)
     if (relay === undefined || offer.part !== relay.parts.length) return true
-    if (!this.#apply(offer, relayFlows(relay.table.name, keysOf(offer.address, offer.flows)))) return true
+    const { name } = relay.table
+    const keys = keysOf(offer.address, offer.flows)
+    const halfOpen = offer.handshakes?.map((at) => keys[at]!) ?? []
+    if (!this.#apply(offer, [...relayFlows(name, keys), ...relayHandshakes(name, halfOpen)])) return true
     relay.parts.push(offer.flows)
     if (offer.last) this.#options.send({ type: 'relaying', id: offer.id, parts: relay.parts.length })
     return true
