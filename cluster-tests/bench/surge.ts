@@ -4,10 +4,13 @@
  */
 import { parseArgs } from 'node:util'
 import { until } from '../../testing/until.ts'
+import { scoreSummary, scoreTable } from '../lab/internet/score.ts'
+import { startSite } from '../lab/internet/site.ts'
 import { processStat, processTree } from '../lab/processes.ts'
 import { percentile } from './balancing/workload.ts'
 import { establish, repeat, type Client, type Outcome } from './connections/client.ts'
 import { positive, select, writeReport } from './connections/command.ts'
+import { enterOwnNetwork, visitProxy } from './connections/internet.ts'
 import { offer, poll, type Attempt } from './connections/open-loop.ts'
 import { surgeCases, type SurgeCase } from './connections/surge-cases.ts'
 import { openTestbed } from './connections/testbed.ts'
@@ -16,6 +19,7 @@ import { watchWorkers } from './connections/workers.ts'
 import { verdict } from './proxy/figures.ts'
 import { closedLoop } from './proxy/latencies.ts'
 import { residentBytes } from './proxy/loads.ts'
+import { benchmark } from './proxy/processes.ts'
 import { ports } from './proxy/systems.ts'
 import { cpuTimeUs } from './traffic/cpu-time.ts'
 import { productsOf } from './traffic/options.ts'
@@ -32,9 +36,11 @@ const { values } = parseArgs({
     load: { type: 'string', default: '3' },
     timeout: { type: 'string', default: '2' },
     'warm-up': { type: 'string', default: '3' },
+    internet: { type: 'boolean', default: false },
     json: { type: 'string' },
   },
 })
+if (values.internet) enterOwnNetwork()
 const seconds = positive(values, 'seconds')
 const load = positive(values, 'load')
 const timeoutMs = 1000 * positive(values, 'timeout')
@@ -75,6 +81,7 @@ async function measure(what: SurgeCase, instance: Instance) {
   const peak = await measurePeak({ ...instance, pids }, call, clients)
   const before = { ...(await measureNormalLoad(call, peak.perSecond / 2)), memoryMiB: residentMiB() }
 
+  const distant = site && (await visitProxy(product, site))
   const polling = poll(clients, seconds)
   const pending: Promise<Attempt>[][] = []
   const spans: { fromMs: number; toMs: number; memoryMiB: number }[] = []
@@ -99,8 +106,9 @@ async function measure(what: SurgeCase, instance: Instance) {
   for (const { outcome } of attempts) outcomes[outcome] = (outcomes[outcome] ?? 0) + 1
   const offeredPerSecond = (1000 * attempts.length) / (spans[2]!.toMs - spans[0]!.fromMs)
   const established = await polling
+  const internet = await distant?.stop()
   const ended = countEnded() + pids.length - pids.filter(processStat).length
-  return { peak, offeredPerSecond, outcomes, thirds, before, after, established, ended }
+  return { peak, offeredPerSecond, outcomes, thirds, before, after, established, internet, ended }
 }
 
 type Result = Awaited<ReturnType<typeof measure>>
@@ -123,18 +131,23 @@ function print(name: string, result: Result): void {
     after ${recoverySeconds} s    ${after.failed} failed, p99 ${after.p99Ms.toFixed(1)} ms (before: ${before.p99Ms.toFixed(1)})${goal(`0 and at most ${normalMs.toFixed(0)} ms`, after.failed === 0 && after.p99Ms <= normalMs)}
     ended        ${ended} workers or engines${goal('0', ended === 0)}
     established  p99 ${established.p99Ms.toFixed(1)} ms, ${established.failed} of ${establishedClients} clients failed`)
+  if (result.internet !== undefined)
+    console.log(
+      `    internet     ${scoreSummary(result.internet)}\n${scoreTable(result.internet).replaceAll(/^/gm, '      ')}`,
+    )
   if (offeredPerSecond < 0.95 * load * peak.perSecond) console.log('    The clients could not offer the whole load.')
   if (peak.cpu < 0.9) console.log('    The proxy did not have its whole core, so the peak is too low to judge by.')
 }
 
 const startProxy = await openTestbed()
+const site = values.internet ? await startSite(benchmark, '127.0.0.1') : undefined
 console.log(`${load} times the peak for ${seconds} s; clients give up after ${timeoutMs} ms`)
 const results: Record<string, Record<string, Result>> = {}
 for (const what of cases) {
   console.log(`${what.name}: ${what.text}`)
   const figures: Record<string, Result> = (results[what.name] = {})
   for (const product of products.filter(({ kind }) => kind === 'haechi' || what.hasPeer)) {
-    const instance = await startProxy(product, what.setup)
+    const instance = await startProxy(product, { ...what.setup, site })
     const result = (figures[product.name] = await measure(what, instance))
     await instance.stop()
     print(product.name, result)

@@ -157,12 +157,21 @@ class KeepalivedNode implements DrillNode {
     }
   }
 
-  async stop(): Promise<void> {
-    const record = this.#process('keepalived')
+  stop(): Promise<void> {
+    return this.#stop('keepalived', 'SIGTERM')
+  }
+
+  /** HAProxy's graceful stop. */
+  stopHaproxy(): Promise<void> {
+    return this.#stop('proxy', 'SIGUSR1')
+  }
+
+  async #stop(service: Service, name: NodeJS.Signals): Promise<void> {
+    const record = this.#process(service)
     if (record === undefined) return
-    signal(record.pid, 'SIGTERM')
-    await waitFor(`end of keepalived on ${this.name}`, () => (isAlive(record) ? 'still running' : true), {
-      timeoutMs: 20_000,
+    signal(record.pid, name)
+    await waitFor(`end of ${service} on ${this.name}`, () => (isAlive(record) ? 'still running' : true), {
+      timeoutMs: 40_000,
       everyMs: 5,
     })
   }
@@ -249,7 +258,7 @@ export class KeepalivedPair implements DrillSystem<DrillNode> {
     for (const node of this.#nodes) if (node.end()) await node.host.reset()
   }
 
-  node(name: string): DrillNode {
+  node(name: string): KeepalivedNode {
     const node = this.#nodes.find((node) => node.name === name)
     if (node === undefined) throw new Error(`no keepalived on ${name}`)
     return node

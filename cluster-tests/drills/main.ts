@@ -10,9 +10,12 @@ import { parseArgs } from 'node:util'
 import { signatureOf, signed } from '../../node/operations/drills/signature.ts'
 import { datacenterDocument, defaultVipCount } from '../lab/datacenter.ts'
 import { limitDisks, makeHardware } from '../lab/hardware.ts'
+import { visitCluster } from '../lab/internet/in-lab.ts'
+import { scoreTable } from '../lab/internet/score.ts'
 import { connectManagement } from '../lab/management.ts'
 import { createLab, labExists, openLab, type Lab } from '../lab/lab.ts'
 import type { LabKind } from '../lab/plan.ts'
+import { Teardowns } from '../lab/program.ts'
 import { bundlePrograms } from '../runner/bundled-programs.ts'
 import { applyLatency } from './apply-latency.ts'
 import { applyUnderKill } from './apply-under-kill.ts'
@@ -43,7 +46,7 @@ import {
 import type { RunResult } from './measure/figures.ts'
 import { clusterInWords, repair, runDrill } from './run.ts'
 import { scenarioDrill } from './scenario-drill.ts'
-import { judgeScenario, readScenario, verdictsInWords, type Scenario } from './scenario.ts'
+import { judgeInternet, judgeScenario, readScenario, verdictsInWords, type Scenario } from './scenario.ts'
 import { pairDrill } from './pair.ts'
 import { vipGroups } from './vip-groups.ts'
 import { waitingDocument } from './waiting.ts'
@@ -67,6 +70,7 @@ ${scenarioNames.map((name) => `  ${name.padEnd(17)} the same as run ${scenarioFi
   grey              half-working nodes in the reference datacenter: recovery time, moves, alarms and redundancy
   placement         drawn layouts and faults: do VIPs move when clients gain, and is the status true? (placement --help)
   routers           a late uplink, and a crash behind a router that ignores gratuitous ARP, beside keepalived (routers --help)
+  distant           hand-overs and a rolling upgrade with clients up to 300 ms away, beside keepalived (distant --help)
   vip-groups        two groups of VIPs, one on each node: a node loses power, a group is handed over
   keep-clients      100,000 sessions and TLS clients over a killed holder: who stays on his member, who resumes
   pair              two nodes without a witness, availability-first: one dies, the links between them are cut, all its links are
@@ -111,6 +115,9 @@ const ownReports = Object.keys(ownDrills)
 const labKinds: Readonly<Record<string, LabKind>> = { ecmp: 'routed', pair: 'unwitnessed', grey: 'datacenter' }
 
 const log = (line: string): void => void process.stderr.write(`${line}\n`)
+
+/** Owns the internet clients. */
+const owner = new Teardowns()
 
 /** The longest random delay before a fault. It exceeds every cluster timer, so faults hit all their phases. */
 const maxPhaseMs = 1000
@@ -202,20 +209,24 @@ async function play(lab: Lab, scenario: Scenario, runs: number, seed: number, ip
   const clients = scenario.load && new Clients(lab, scenario.load, ipv6 ? lab.plan.vip6 : lab.plan.vip)
   try {
     await clients?.ready()
+    const distant = scenario.internet && (await visitCluster(owner, lab, { seed }))
     const sessions = scenario.load?.sessions ?? false
     const reports = await runAll(lab, [scenarioDrill(scenario)], runs, seed, { ipv6, sessions })
     const load = await clients?.stop()
+    const internet = await distant?.stop()
     const checks = judgeScenario(
       scenario.checks,
       reports[0]!,
       load && scenario.load!.clients - load.served,
       load?.failed,
-    )
+    ).concat(internet === undefined ? [] : judgeInternet(internet))
     const pass = reports[0]!.measured === runs && checks.every((check) => check.ok)
-    const report = { pass, scenario, load, checks, drills: reports }
-    return { text: `${table(reports)}\n\n${verdictsInWords(checks)}`, report }
+    const report = { pass, scenario, load, internet, checks, drills: reports }
+    const parts = [table(reports), ...(internet === undefined ? [] : [scoreTable(internet)]), verdictsInWords(checks)]
+    return { text: parts.join('\n\n'), report }
   } finally {
     clients?.abandon()
+    await owner.end()
   }
 }
 
@@ -408,6 +419,7 @@ async function main(): Promise<number> {
   const lab = await createLab({ name: values.name, ...(kind === undefined ? {} : { kind }), log })
   const mend = async (): Promise<void> => {
     endWriting()
+    await owner.end()
     if (!keep) return await lab.destroy()
     if (name === 'compare') await new KeepalivedPair(lab).end()
     await repair(lab)
@@ -477,7 +489,7 @@ async function main(): Promise<number> {
 }
 
 /** These drills are programs of their own, because their folders import this one. */
-const ownProgram = ['placement', 'routers'].find((name) => name === process.argv[2])
+const ownProgram = ['distant', 'placement', 'routers'].find((name) => name === process.argv[2])
 
 function startProgram(name: string): never {
   const program = fileURLToPath(new URL(`../${name}/main.ts`, import.meta.url))

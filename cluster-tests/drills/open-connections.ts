@@ -1,6 +1,7 @@
 /** Proxied TCP connections to both VIPs that stay open during a drill (`connections` in a scenario file). */
 import { createInterface } from 'node:readline'
 import { fileURLToPath } from 'node:url'
+import type { ConfigView } from '../../node/api/contract/types.ts'
 import { seedDocument } from '../lab/cluster.ts'
 import type { Lab } from '../lab/lab.ts'
 import { waitFor } from '../lab/wait.ts'
@@ -8,9 +9,8 @@ import type { Drill } from './drills.ts'
 
 const port = 9001
 
-/** The lab's document with a `tcp` listener on each VIP. */
-export function tcpDocument(lab: Lab): Record<string, unknown> {
-  const document = seedDocument(lab)
+/** A document of the lab with a `tcp` listener on each VIP. */
+export function tcpDocument(lab: Lab, document = seedDocument(lab)): Record<string, unknown> {
   const added = ['front', 'front6'].map((vip) => ({ name: `tcp-${vip}`, vip, port, protocol: 'tcp', pool: 'web' }))
   return { ...document, listeners: [...(document.listeners as object[]), ...added] }
 }
@@ -48,14 +48,14 @@ export function openConnections(lab: Lab, count: number, busy: number): Promise<
 
 /** The drill with `count` open connections to each VIP, half of them idle. A run fails when one of them breaks. */
 export function withOpenConnections(drill: Drill, count: number): Drill {
-  let configured = false
   let open: OpenConnections | undefined
   return {
     ...drill,
     what: `${drill.what}, with ${count} open TCP connections each over IPv4 and IPv6, none of which may break`,
     async prepare({ lab, holder }) {
-      if (!configured) await lab.cluster.apply(tcpDocument(lab), holder, 'drill: open connections')
-      configured = true
+      const { document } = await holder.get<ConfigView>('/config')
+      if (!document.listeners.some((listener) => listener.port === port))
+        await lab.cluster.apply(tcpDocument(lab, { ...document }), holder, 'drill: open connections')
       open?.close()
       open = await openConnections(lab, count, Math.floor(count / 2))
     },

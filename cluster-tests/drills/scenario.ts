@@ -9,6 +9,7 @@ import { readYaml } from '../../node/config/yaml/yaml.ts'
 import { parseDuration } from '../../node/config/values/duration.ts'
 import { closed, Name } from '../../node/config/schema/base/parts.ts'
 import { labPaths, type LabPath } from '../lab/links.ts'
+import { isFlawless, type Score } from '../lab/internet/score.ts'
 import { datacenterFaults, siteFaults } from './datacenter-faults.ts'
 import { faults, type FaultWords } from './faults.ts'
 import type { DrillReport } from './report.ts'
@@ -39,6 +40,7 @@ const ScenarioFile = Type.Object(
         closed,
       ),
     ),
+    internet: Type.Optional(Type.Boolean()),
     connections: Type.Optional(Type.Integer({ minimum: 1, maximum: 1000 })),
     faults: Type.Array(
       Type.Object(
@@ -108,6 +110,8 @@ export interface Scenario {
   readonly checks: Checks
   /** Proxied TCP connections to each VIP that have to outlive the faults. */
   readonly connections?: number
+  /** Internet clients run during all runs, and none of their requests may fail. */
+  readonly internet?: true
 }
 
 export type ScenarioResult =
@@ -185,6 +189,7 @@ function build(file: Static<typeof ScenarioFile>, out: ProblemList): Scenario {
       ...(file.load.sessions === true ? { sessions: true } : {}),
     },
     faults: list,
+    ...(file.internet === true && { internet: true }),
     ...(file.connections === undefined ? {} : { connections: file.connections }),
     checks: {
       blackoutP50Ms: optional(checks.blackoutP50, '/checks/blackoutP50'),
@@ -286,6 +291,11 @@ export function judgeScenario(
     ),
     ...verdict('clients not served at the end', unserved, unserved === undefined ? undefined : 0),
   ]
+}
+
+export function judgeInternet(scores: readonly Score[]): Verdict {
+  const found = scores.flatMap(({ failures }) => failures).length
+  return { check: 'failed or cut requests of internet clients', found, atMost: 0, ok: isFlawless(scores) }
 }
 
 /** One line for each check. */

@@ -62,11 +62,14 @@ export class LabNode {
   readonly #lab: Lab
   /** Start from the test runner's compiled code even with simulated hardware, which is much faster. */
   usesRunnerCache = false
+  /** Undefined: the product's default. */
+  workers: number | undefined
 
   constructor(lab: Lab, host: LabHost) {
     this.#lab = lab
     this.host = host
     this.directory = join(lab.directory, 'data', host.name)
+    if (isTest() || lab.plan.kind === 'datacenter') this.workers = defaultWorkers
   }
 
   get name(): string {
@@ -91,7 +94,7 @@ export class LabNode {
     // With simulated storage faults the compile cache stays in the data directory, where they reach it as in
     // production.
     const cache = this.usesRunnerCache || Object.keys(hardware).length === 0 ? runnerEnvironment() : {}
-    const workers = isTest() || this.#lab.plan.kind === 'datacenter' ? ['--workers', String(defaultWorkers)] : []
+    const workers = this.workers === undefined ? [] : ['--workers', String(this.workers)]
     this.host.spawn(this.command('start', '--dir', this.directory, ...workers), {
       sharesSession: !hasRealTiming(),
       daemon: this.name,

@@ -13,6 +13,20 @@ import { findProgram } from '../../testing/find-program.ts'
 /** A test, or an object that collects the teardowns of programs that several tests share. */
 export type Owner = Pick<ExecutionContext, 'teardown'>
 
+/** An owner outside a test. */
+export class Teardowns implements Owner {
+  readonly #pending: (() => unknown)[] = []
+
+  teardown(step: () => unknown): void {
+    this.#pending.push(step)
+  }
+
+  /** Runs the teardowns, the newest first. The owner can then be used again. */
+  async end(): Promise<void> {
+    while (this.#pending.length > 0) await this.#pending.pop()!()
+  }
+}
+
 /** A directory that is removed after the test. Other users can read it, because servers drop their privileges. */
 export function scratchDirectory(t: Owner): string {
   const directory = mkdtempSync(join(tmpdir(), 'haechi-test-'))

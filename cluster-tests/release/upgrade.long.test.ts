@@ -6,9 +6,14 @@ import { join } from 'node:path'
 import test, { type ExecutionContext } from 'ava'
 import type { UpgradeView } from '../../node/api/contract/types.ts'
 import { commandLevel } from '../../node/state/level.ts'
-import { skipIf, whyNoPrograms, whyNoRoot } from '../../vip/testing/prerequisites.ts'
+import { skipIf, whyNoPrograms } from '../../vip/testing/prerequisites.ts'
+import { handOver } from '../drills/faults.ts'
+import { monotonicMs } from '../drills/measure/clock.ts'
 import { runDrill } from '../drills/run.ts'
 import { describe, seedDocument } from '../lab/cluster.ts'
+import { whyNoInternetClients } from '../lab/internet/clients.ts'
+import { visitCluster } from '../lab/internet/in-lab.ts'
+import { scoreSummary } from '../lab/internet/score.ts'
 import { createLab } from '../lab/lab.ts'
 import { waitFor } from '../lab/wait.ts'
 import { checkOut, currentCheckout, releases, unavailableReason } from './checkout.ts'
@@ -17,7 +22,10 @@ import { demand } from '../../testing/demands.ts'
 demand('real-timing', 'whole-core', 'host-network')
 
 for (const commit of releases) {
-  const onLab = skipIf(test.serial, whyNoRoot() || whyNoPrograms('ip', 'nft') || (unavailableReason(commit) ?? ''))
+  const onLab = skipIf(
+    test.serial,
+    whyNoInternetClients() || whyNoPrograms('ip', 'nft') || (unavailableReason(commit) ?? ''),
+  )
   onLab(`a rolling upgrade from ${commit} loses no request and never has two holders`, (t) => upgrade(t, commit))
 }
 
@@ -32,6 +40,10 @@ async function upgrade(t: ExecutionContext, commit: string): Promise<void> {
   const document = seedDocument(lab) as { listeners: { via?: boolean }[] }
   for (const listener of document.listeners) delete listener.via
   await lab.startCluster({ document })
+  // A checkout of a release has no QUIC addon.
+  const protocols = ['HTTP/1.1', 'HTTP/2', 'gRPC'] as const
+  const distant = commit === releases.at(-1) ? await visitCluster(t, lab, { protocols }) : undefined
+  const lastStop = { fromMs: 0, toMs: 0 }
 
   const result = await runDrill({
     lab,
@@ -46,7 +58,9 @@ async function upgrade(t: ExecutionContext, commit: string): Promise<void> {
       async inject({ holder }) {
         const standby = lab.cluster.serving().find((node) => node !== holder)!
         for (const node of [lab.node('witness'), standby, holder]) {
+          lastStop.fromMs = monotonicMs()
           await node.stop()
+          lastStop.toMs = monotonicMs()
           node.checkout = currentCheckout
           node.start()
           // For a moment, its peers still count it as reachable because of its earlier process.
@@ -76,4 +90,16 @@ async function upgrade(t: ExecutionContext, commit: string): Promise<void> {
   })
   t.log(result.ok ? result.figures : result.error)
   t.like(result, { ok: true, figures: { failed_requests: 0, dual_holder_ms: 0 } })
+  if (distant === undefined) return
+
+  await handOver.begin(lab.node((await lab.waitHealthy()).holder), { lab, system: lab, random: Math.random }, {})
+  const scores = await distant.stop()
+  t.log(scoreSummary(scores))
+  t.true(scores.every(({ complete }) => complete > 0))
+  // The released holder closes its connections too early for distant clients. No other step may lose a request.
+  const failures = scores.flatMap((score) => score.failures)
+  t.deepEqual(
+    failures.filter(({ previousMs, doneMs }) => doneMs < lastStop.fromMs || previousMs > lastStop.toMs),
+    [],
+  )
 }

@@ -85,6 +85,7 @@ export const shards: readonly Shard[] = [
       ),
     ],
   },
+  { name: 'distant', files: ['cluster-tests/distant/**'] },
   { name: 'incidents', files: named('incidents') },
   { name: 'membership', files: named('addresses,cluster,restore,serve-alone') },
   { name: 'kubernetes', files: named('kubernetes,gateway-api,ingress') },

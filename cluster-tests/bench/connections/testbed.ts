@@ -2,10 +2,11 @@
  * Proxies and members on loopback, for `capacity` and `surge`. Every proxy has an HTTPS port for requests and one for
  * WebSockets, with its default TLS settings and buffer sizes.
  */
-import { existsSync, mkdtempSync, rmSync } from 'node:fs'
+import { copyFileSync, existsSync, mkdtempSync, rmSync } from 'node:fs'
 import { cpus, tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { findProgram } from '../../../testing/find-program.ts'
+import { haproxySite, withSite, type Site } from '../../lab/internet/site.ts'
 import { killAll, pin, ready, start } from '../proxy/processes.ts'
 import { backendPort, makeCertificate, ports } from '../proxy/systems.ts'
 import { memberHosts, startMembers, subnet } from '../traffic/members.ts'
@@ -18,6 +19,9 @@ export const maxConnections = 9000
 const member = memberHosts[0]!
 const echoPort = backendPort - 1
 
+/** On loopback, in the benchmark's own network namespace. */
+export const internetAddress = '198.19.0.1'
+
 export interface Setup extends Pick<Placement, 'cores' | 'workers'> {
   /** Default: a P-256 key. */
   readonly rsaBits?: number
@@ -25,9 +29,11 @@ export interface Setup extends Pick<Placement, 'cores' | 'workers'> {
   readonly plainListener?: object
   /** For Haechi: further top-level fields. */
   readonly document?: object
+  /** For Haechi and HAProxy: the site of the internet clients, to be served at `internetAddress`. */
+  readonly site?: Site | undefined
 }
 
-function haproxy({ host, certificates, workers = 1 }: Placement): string {
+function haproxy({ host, certificates, workers = 1, site }: Placement & Setup, { path }: Product): string {
   const section = (name: string, port: number, memberPort: number): string => `listen ${name}
   bind ${host}:${port} ssl crt ${certificates}/site.pem alpn h2,http/1.1
   option forwardfor
@@ -40,7 +46,7 @@ ${haproxyDefaults}
   timeout tunnel 1h
 ${section('echo', ports.socket, echoPort)}
 ${section('web', ports.tls, backendPort)}
-`
+${site === undefined ? '' : haproxySite(path, site, internetAddress).sections}`
 }
 
 /** nginx closes idle connections when 15/16 of `worker_connections` are in use. */
@@ -72,7 +78,7 @@ http {
 `
 }
 
-function haechi({ host: address, plainListener, document }: Placement & Setup): string {
+function haechi({ host: address, plainListener, document, site }: Placement & Setup): string {
   const pools = Object.entries({ web: backendPort, echo: echoPort }).map(([name, port]) => ({
     name,
     members: [{ name: 'a', address: member, port }],
@@ -84,7 +90,8 @@ function haechi({ host: address, plainListener, document }: Placement & Setup): 
     { name: 'echo', port: ports.socket, pool: 'echo', ...https },
     { name: 'web', port: ports.tls, pool: 'web', ...https },
   ]
-  return JSON.stringify({ haechi: 1, pools, listeners, ...document })
+  const whole = { haechi: 1, pools, listeners, ...document }
+  return JSON.stringify(site === undefined ? whole : withSite(whole, site, { address: internetAddress }))
 }
 
 /** Starts the members, and moves this process to their core. @returns a function that starts a proxy */
@@ -106,9 +113,14 @@ export async function openTestbed(): Promise<(product: Product, setup?: Setup) =
   return async (product, setup = {}) => {
     const certificates = join(root, `certificates-${setup.rsaBits ?? 'ecdsa'}`)
     if (!existsSync(certificates)) makeCertificate(certificates, setup.rsaBits)
+    if (setup.site !== undefined) copyFileSync(setup.site.pemFile, join(certificates, 'internet.pem'))
     const host = `${subnet}.${10 + startCount++}`
     const placement = { ...setup, host, certificates, folder: mkdtempSync(join(root, product.kind)) }
-    const instance = await startProcess(product, placement, { haechi, haproxy, nginx }[product.kind](placement))
+    const instance = await startProcess(
+      product,
+      placement,
+      { haechi, haproxy, nginx }[product.kind](placement, product),
+    )
     await ready(host, ports.socket, product.name)
     return instance
   }

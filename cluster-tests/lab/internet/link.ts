@@ -44,12 +44,19 @@ export async function createNamespace(owner: Owner): Promise<string> {
   return name
 }
 
+let relayProgram: Promise<string> | undefined
+
+async function compileRelay(): Promise<string> {
+  const file = join(scratchDirectory({ teardown: (remove) => void process.on('exit', () => void remove()) }), 'link')
+  await must('link', ['cc', '-O1', '-o', file, join(import.meta.dirname, 'link.c'), '-lm'])
+  return file
+}
+
 /** Starts a link that lasts until `owner` ends. */
 export async function startLink(owner: Owner, options: LinkOptions): Promise<Link> {
   const { near, index = 0, roundTripMs, megabits = 1000, loss = 0, seed = 1 } = options
   const { queueMs = Math.max(20, roundTripMs) } = options
-  const file = join(scratchDirectory(owner), 'link')
-  await must('link', ['cc', '-O1', '-o', file, join(import.meta.dirname, 'link.c'), '-lm'])
+  const file = await (relayProgram ??= compileRelay())
   const far = await createNamespace(owner)
   const device = `wan${index}`
   // A fast line relays a millisecond of TCP segments as one packet, which saves most of the CPU time. Random loss must

@@ -1,5 +1,6 @@
 /** Turns the observations of the datacenter soak into its report. */
 import { monotonicMs } from '../../drills/measure/clock.ts'
+import { scoreSummary, type Score } from '../../lab/internet/score.ts'
 import type { Observers } from './observers.ts'
 import { failuresOf, greenTimeOf, isExcused, isFlat, outageOf, quartersOf, type Episode } from './verdict.ts'
 import type { Writers } from './writers.ts'
@@ -9,6 +10,7 @@ interface Observations {
   readonly episodes: readonly Episode[]
   readonly observers: Observers
   readonly writers: Writers
+  readonly internet: readonly Score[]
   readonly violations: readonly string[]
   readonly certificates: number
 }
@@ -19,7 +21,7 @@ export type DatacenterReport = ReturnType<typeof reportOf>
 const memoryFromMinutes = 30
 const maxPrinted = 40
 
-export function reportOf({ startMs, episodes, observers, writers, certificates, ...found }: Observations) {
+export function reportOf({ startMs, episodes, observers, writers, internet, certificates, ...found }: Observations) {
   const { anomalies, greenMs } = observers
   const minutes = Math.round((monotonicMs() - startMs) / 60_000)
   const when = (atMs: number): string => {
@@ -50,12 +52,20 @@ export function reportOf({ startMs, episodes, observers, writers, certificates, 
     ...anomalies
       .filter((anomaly) => !isExcused(anomaly, episodes))
       .map(({ sentMs, kind, detail }) => `${when(sentMs)}: ${kind}: ${detail}`),
+    ...internet
+      .flatMap(({ failures }) => failures)
+      .filter(
+        ({ previousMs, doneMs, detail }) =>
+          !isExcused({ kind: 'failed', sentMs: previousMs, doneMs, detail }, episodes),
+      )
+      .map(({ doneMs, detail }) => `${when(doneMs)}: internet clients, ${detail}`),
   ]
   return {
     verdict: violations.length === 0 ? ('pass' as const) : ('fail' as const),
     minutes,
     requests: observers.requests,
     failed_requests: anomalies.filter(({ kind }) => kind === 'failed').length,
+    internet_clients: internet.length === 0 ? 'not measured' : scoreSummary(internet),
     processor_busy: observers.cpuUse(),
     longest_visitor_stall_ms: Math.round(observers.longestStallMs),
     visitor_stalls: observers.stalls.map(({ atMs, lengthMs }) => `${when(atMs)}: ${Math.round(lengthMs)} ms`),
@@ -70,6 +80,7 @@ export function reportOf({ startMs, episodes, observers, writers, certificates, 
       violations,
       episodes,
       anomalies,
+      internet,
       writeFailures: writers.failures,
       memory: Object.fromEntries(observers.memory),
     },

@@ -8,8 +8,10 @@ import { Prober } from '../../drills/measure/prober.ts'
 import { seededRandom } from '../../drills/measure/random.ts'
 import { describe, type LabNode } from '../../lab/cluster.ts'
 import { makeHardware } from '../../lab/hardware.ts'
+import { visitCluster } from '../../lab/internet/in-lab.ts'
+import type { Score } from '../../lab/internet/score.ts'
 import type { Lab } from '../../lab/lab.ts'
-import type { Owner } from '../../lab/program.ts'
+import { Teardowns, type Owner } from '../../lab/program.ts'
 import { waitFor } from '../../lab/wait.ts'
 import { buildPackage, packageProgram } from '../../load/large-site/package.ts'
 import { calmHolder, equalHashes } from '../../lab/agreement.ts'
@@ -114,6 +116,8 @@ async function inject(lab: Lab, planned: PlannedFault, role: Role, random: () =>
 async function soak(owner: Owner, options: DatacenterOptions): Promise<DatacenterReport> {
   const { lab, minutes, roundSeconds, log } = options
   const { authority, kube } = await setUp(owner, options)
+  const distant = await visitCluster(owner, lab, { seed: options.seed })
+  let internet: readonly Score[] = []
   const writers = new Writers()
   await writers.start(owner, lab, kube)
   owner.teardown(() => writers.stop())
@@ -145,20 +149,29 @@ async function soak(owner: Owner, options: DatacenterOptions): Promise<Datacente
       const dualMs = Math.max(overlapOfClaims(arp).dualMs, overlapOfClaims(neighbour).dualMs)
       if (dualMs > 0) violations.push(`${episode.name}: two holders for ${dualMs.toFixed(1)} ms`)
     }
+    internet = await distant.stop()
     observers.stop()
     await writers.stop()
     await equalHashes(lab, 60_000)
   } catch (error) {
     violations.push(`the run ended early: ${(error as Error).message}`)
   }
-  return reportOf({ startMs, episodes, observers, writers, violations, certificates: authority.issuedCount() })
+  return reportOf({
+    startMs,
+    episodes,
+    observers,
+    writers,
+    internet,
+    violations,
+    certificates: authority.issuedCount(),
+  })
 }
 
 export async function datacenter(options: DatacenterOptions): Promise<DatacenterReport> {
-  const teardowns: (() => unknown)[] = []
+  const owner = new Teardowns()
   try {
-    return await soak({ teardown: (teardown) => void teardowns.push(teardown) }, options)
+    return await soak(owner, options)
   } finally {
-    for (const teardown of teardowns.toReversed()) await teardown()
+    await owner.end()
   }
 }
