@@ -3,7 +3,7 @@ import { bufferDefaults } from '../../../config/values/request-buffering.ts'
 import { BodyBudget, type BodyHolder } from '../../../traffic/proxy/filters/core/body-budget.ts'
 import type { WorkerChannel } from '../../../traffic/proxy/runtime/channels.ts'
 import type { Runtime } from '../../../traffic/proxy/runtime/runtime.ts'
-import { ClientShares } from '../../../traffic/proxy/shared/client-shares.ts'
+import { ClientShares } from '../../../base/fair-queue/client-shares.ts'
 import type { BufferingChannel } from './channel.ts'
 import { WorkerDisk } from './worker-disk.ts'
 

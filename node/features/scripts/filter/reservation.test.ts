@@ -1,7 +1,7 @@
 /** The memory for scripts' bodies, shared between clients. */
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import test from 'ava'
-import { ClientShares } from '../../../traffic/proxy/shared/client-shares.ts'
+import { ClientShares } from '../../../base/fair-queue/client-shares.ts'
 import { scriptLimits } from '../limits.ts'
 import { Reservation } from './reservation.ts'
 

@@ -1,6 +1,6 @@
 /** A body's part of the memory that a worker holds for scripts. When that is full, its largest user loses first. */
 import { clientNameOf } from '../../../traffic/proxy/shared/client-name.ts'
-import type { ClientShares } from '../../../traffic/proxy/shared/client-shares.ts'
+import type { ClientShares } from '../../../base/fair-queue/client-shares.ts'
 import { scriptLimits } from '../limits.ts'
 
 export class Reservation {

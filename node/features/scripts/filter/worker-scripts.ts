@@ -2,7 +2,7 @@
 import type { FilterExchange } from '../../../traffic/proxy/http/filter.ts'
 import type { WorkerChannel } from '../../../traffic/proxy/runtime/channels.ts'
 import type { Runtime } from '../../../traffic/proxy/runtime/runtime.ts'
-import { ClientShares } from '../../../traffic/proxy/shared/client-shares.ts'
+import { ClientShares } from '../../../base/fair-queue/client-shares.ts'
 import { Script } from '../engine/script.ts'
 import type { ScriptChannel, ScriptReport } from './channel.ts'
 import { CpuShares } from './cpu-shares.ts'

@@ -2,7 +2,7 @@
  * The requests that wait for an engine. Clients take turns, and requests that have waited long yield to newer ones: in
  * arrival order, overloaded engines would only get requests that time out during their inspection. Pure.
  */
-import { ClientShares, type Holder } from '../../../traffic/proxy/shared/client-shares.ts'
+import { ClientShares, type Holder } from '../../../base/fair-queue/client-shares.ts'
 
 /** A request is late once less than this part of its time limit is left. */
 const lateBelow = 0.8

@@ -2,7 +2,7 @@
  * The bounded queue of requests that wait for a connection slot. Within a class, clients take turns, and each client's
  * requests keep their order. Removal costs the same at any position. Pure: time is an argument.
  */
-import { ClientShares, type Holder } from '../shared/client-shares.ts'
+import { ClientShares, type Holder } from '../../../base/fair-queue/client-shares.ts'
 import { LinkedList, type Entry } from '../shared/linked-list.ts'
 
 export interface Ticket<T> extends Holder {

@@ -1,5 +1,5 @@
 /** Limits the total size of the unfinished request bodies that a filter holds in one worker. */
-import { ClientShares, type Holder } from '../../shared/client-shares.ts'
+import { ClientShares, type Holder } from '../../../../base/fair-queue/client-shares.ts'
 
 export interface BodyHolder extends Holder {
   /** The body no longer counts, and its holder has to give it up. Called while a codec delivers another body. */

@@ -2,7 +2,6 @@
 import assert from 'node:assert/strict'
 import test from 'ava'
 import fc from 'fast-check'
-import { clientNameOf } from './client-name.ts'
 import { ClientShares, type Holder } from './client-shares.ts'
 
 test('the largest user and its holders are known after any series of changes', (t) => {
@@ -30,8 +29,4 @@ test('the largest user and its holders are known after any series of changes', (
     }
   })
   t.notThrows(() => fc.assert(property, { numRuns: 20 }))
-})
-
-test('a client is an IPv4 address or an IPv6 /64', (t) => {
-  t.deepEqual(['192.0.2.1', '2001:db8::1:2'].map(clientNameOf), ['192.0.2.1', '2001:db8::/64'])
 })
