@@ -2,7 +2,7 @@
 import { performance } from 'node:perf_hooks'
 import { healthMessages } from '../../../messages/en/health.ts'
 import { coded, messageAt } from '../../../messages/message.ts'
-import { FairQueue } from './fair-queue.ts'
+import { FairQueue } from '../../base/fair-queue/fair-queue.ts'
 import type { Order, Scheduler, SchedulerOwner } from './orders.ts'
 import { ProbeSlots, type Slot } from './probe-slots.ts'
 import { splitDuration } from './probe/detail.ts'
@@ -82,7 +82,7 @@ export class ProbeScheduler implements Scheduler {
   /** By id. A cancelled job stays in the wheel or the queue, and is dropped when its turn comes. */
   readonly #jobs = new Map<number, Job>()
   readonly #wheel = new TimerWheel<Job>(performance.now())
-  readonly #queue = new FairQueue<Job>()
+  readonly #queue = new FairQueue<{ client: string; job: Job }>()
   readonly #clock = new ProbeClock()
   readonly #now = (): number => this.#clock.read(performance.now())
   #timer: NodeJS.Timeout | undefined
@@ -171,8 +171,8 @@ export class ProbeScheduler implements Scheduler {
     this.#slots.tick(this.#idleMs())
     this.#startQueued()
     this.#wheel.takeDue(nowMs, (job) => {
-      if (!needsSlot(job) || (this.#queue.isEmpty && this.#slots.hasRoom)) this.#start(job)
-      else this.#queue.add(job.order.pool, job)
+      if (!needsSlot(job) || (this.#queue.size === 0 && this.#slots.hasRoom)) this.#start(job)
+      else this.#queue.add({ client: job.order.pool, job })
     })
     this.#setTimer()
   }
@@ -181,7 +181,7 @@ export class ProbeScheduler implements Scheduler {
     // A plain probe can finish within `#start`, which leads here again.
     if (this.#isStarting) return
     this.#isStarting = true
-    while (!this.#queue.isEmpty && this.#slots.hasRoom) this.#start(this.#queue.take())
+    while (this.#queue.size > 0 && this.#slots.hasRoom) this.#start(this.#queue.take()!.job)
     this.#isStarting = false
   }
 

@@ -1,5 +1,5 @@
 /** Limits the share of a worker's time that invalid tokens can take. Beyond it, new tokens wait for their turn. */
-import { FairQueue, type Waiting } from './waiting.ts'
+import { CheckQueue, type Waiting } from './waiting.ts'
 
 const share = 0.25
 /** The most that can be saved up, and the longest turn of waiting requests. */
@@ -8,7 +8,7 @@ const burstMs = 2
 const maxChargeMs = 50
 
 export class FailureBudget {
-  readonly #queue = new FairQueue<Waiting>()
+  readonly #queue = new CheckQueue<Waiting>()
   #creditMs = burstMs
   #atMs = performance.now()
   #isScheduled = false

@@ -1,12 +1,12 @@
 /** Holds requests whose token names an unknown key while the main thread fetches the key set again. */
 import type { WorkerChannel } from '../../../traffic/proxy/runtime/channels.ts'
 import type { AuthChannel } from './channel.ts'
-import { FairQueue, type Waiting } from './waiting.ts'
+import { CheckQueue, type Waiting } from './waiting.ts'
 
 export class KeyRefetches {
   readonly #channel: WorkerChannel<AuthChannel>
   /** By provider, while a refetch is under way. */
-  readonly #waiting = new Map<string, FairQueue<Waiting>>()
+  readonly #waiting = new Map<string, CheckQueue<Waiting>>()
   /** By provider: the main thread would refuse a refetch before this `performance.now()`. */
   readonly #notBeforeMs = new Map<string, number>()
 
@@ -22,7 +22,7 @@ export class KeyRefetches {
   enqueue(provider: string, request: Waiting): boolean {
     let queue = this.#waiting.get(provider)
     if (queue === undefined) {
-      this.#waiting.set(provider, (queue = new FairQueue()))
+      this.#waiting.set(provider, (queue = new CheckQueue()))
       this.#channel.post({ type: 'refetch', provider })
     }
     return queue.add(request)

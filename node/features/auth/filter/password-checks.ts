@@ -1,12 +1,12 @@
 /** Sends a worker's password checks to the main thread, one at a time. The others wait in a bounded queue. */
 import type { WorkerChannel } from '../../../traffic/proxy/runtime/channels.ts'
 import type { AuthChannel, PasswordResult } from './channel.ts'
-import { FairQueue, type Waiting } from './waiting.ts'
+import { CheckQueue, type Waiting } from './waiting.ts'
 
 export class PasswordChecks {
   readonly #channel: WorkerChannel<AuthChannel>
   readonly #name: string
-  readonly #queue = new FairQueue<Waiting>()
+  readonly #queue = new CheckQueue<Waiting>()
   #onResult: ((result: PasswordResult) => void) | undefined
 
   constructor(channel: WorkerChannel<AuthChannel>, name: string) {

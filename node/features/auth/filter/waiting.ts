@@ -1,4 +1,5 @@
 /** Requests that are paused until their credentials can be checked. */
+import { FairQueue } from '../../../base/fair-queue/fair-queue.ts'
 import { Verdict, type FilterExchange } from '../../../traffic/proxy/http/filter.ts'
 import type { Head } from '../../../traffic/proxy/http/message/head.ts'
 import { clientNameOf } from '../../../traffic/proxy/shared/client-name.ts'
@@ -9,8 +10,7 @@ export const maxWaiting = 1024
 const maxWaitMs = 10_000
 
 export class Waiting {
-  /** Requests of one lane take turns with those of other lanes. */
-  readonly lane: string
+  readonly client: string
   readonly #exchange: FilterExchange
   readonly #id: number
   readonly #gate: Gate
@@ -19,7 +19,7 @@ export class Waiting {
 
   /** @param check runs when it is the request's turn, and returns one of `Verdict` */
   constructor(exchange: FilterExchange, gate: Gate, check: (exchange: FilterExchange, head: Head) => number) {
-    this.lane = `${gate.provider} ${clientNameOf(exchange.client.addressText)}`
+    this.client = `${gate.provider} ${clientNameOf(exchange.client.addressText)}`
     this.#exchange = exchange
     this.#id = exchange.id
     this.#gate = gate
@@ -41,38 +41,29 @@ export class Waiting {
   }
 }
 
-/** A bounded queue that serves its lanes in turn, so that a client with many requests delays only itself. */
-export class FairQueue<Item extends Pick<Waiting, 'lane' | 'isOverdue' | 'refuse'>> {
-  readonly #lanes = new Map<string, Item[]>()
-  size = 0
+export class CheckQueue<Item extends Pick<Waiting, 'client' | 'isOverdue' | 'refuse'>> {
+  readonly #queue = new FairQueue<Item>()
 
-  /** A full queue refuses the newest item of its longest lane. @returns false: that is this item, and it is not told */
+  get size(): number {
+    return this.#queue.size
+  }
+
+  /** A full queue refuses the newest item of its largest user. @returns false: that is this item, and it is not told */
   add(item: Item): boolean {
-    const own = this.#lanes.get(item.lane) ?? []
-    let displaced: Item | undefined
     if (this.size >= maxWaiting) {
-      let longest = own
-      for (const lane of this.#lanes.values()) if (lane.length > longest.length) longest = lane
-      if (longest.length <= own.length + 1) return false
-      displaced = longest.pop()!
-    } else this.size++
-    own.push(item)
-    this.#lanes.set(item.lane, own)
-    // Deferred: a reply may begin its connection's next request, which would overwrite the head being filtered.
-    if (displaced !== undefined) queueMicrotask(() => displaced.refuse())
+      const displaced = this.#queue.shares.newestAbove(this.#queue.shares.totalOf(item.client) + 1)
+      if (displaced === undefined) return false
+      this.#queue.delete(displaced)
+      // Deferred: a reply may begin its connection's next request, which would overwrite the head being filtered.
+      queueMicrotask(() => displaced.refuse())
+    }
+    this.#queue.add(item)
     return true
   }
 
   /** Refuses the overdue items that it passes. */
   next(): Item | undefined {
-    for (const [name, lane] of this.#lanes) {
-      const item = lane.shift()!
-      this.size--
-      this.#lanes.delete(name)
-      if (lane.length > 0) this.#lanes.set(name, lane)
-      if (!item.isOverdue) return item
-      item.refuse()
-    }
-    return undefined
+    while (this.#queue.first?.isOverdue) this.#queue.take()!.refuse()
+    return this.#queue.take()
   }
 }

@@ -13,7 +13,7 @@ import { claimLines, satisfies } from '../filter/core/claims.ts'
 import { verifyToken } from '../filter/token.ts'
 import { urlSignature } from '../filter/url-signature.ts'
 import { VerdictCache } from '../filter/core/verdict-cache.ts'
-import { FairQueue, maxWaiting } from '../filter/waiting.ts'
+import { CheckQueue, maxWaiting } from '../filter/waiting.ts'
 import { grpcStatusOf } from '../../../traffic/proxy/http/grpc.ts'
 import { Frame } from '../../../base/http2/frames.ts'
 import { FakeProxy, type FakeConnection } from '../../../traffic/proxy/testing/fake-transport.ts'
@@ -207,13 +207,13 @@ test('the verdict cache compares all bytes, expires entries and is bounded', (t)
 
 test('a full queue makes room for another client, whose turn comes soon', async (t) => {
   const refused: string[] = []
-  const item = (lane: string, isOverdue = false) => ({ lane, isOverdue, refuse: () => void refused.push(lane) })
-  const queue = new FairQueue<ReturnType<typeof item>>()
+  const item = (client: string, isOverdue = false) => ({ client, isOverdue, refuse: () => void refused.push(client) })
+  const queue = new CheckQueue<ReturnType<typeof item>>()
   queue.add(item('late', true))
   for (let i = 1; i < maxWaiting; i++) queue.add(item('flood'))
   t.deepEqual([queue.add(item('flood')), queue.add(item('user')), queue.size], [false, true, maxWaiting])
   await Promise.resolve()
-  t.deepEqual([queue.next()?.lane, queue.next()?.lane, refused], ['flood', 'user', ['flood', 'late']])
+  t.deepEqual([queue.next()?.client, queue.next()?.client, refused], ['flood', 'user', ['flood', 'late']])
 })
 
 test('JWT: challenges, required claims, counters, and verdicts that end with the settings', async (t) => {

@@ -42,3 +42,39 @@ test('a client that overloads the engine does not delay another', (t) => {
   )
   t.is(other.filter(({ addedMs, sentMs }) => addedMs < overloadMs && sentMs === addedMs).length, overloadMs / batchMs)
 })
+
+test('bug: 60 clients that each wait for their verdict all get one, although the wait makes them late', (t) => {
+  for (const clientOf of [String, (number) => (number < 40 ? 'office' : String(number))]) {
+    const backlog = new Backlog<Queued>()
+    const send = (client, nowMs) =>
+      backlog.add({ client, bytes: 1, weight: 1, timeoutMs, deadlineMs: nowMs + timeoutMs })
+    for (let number = 0; number < 60; number++) send(clientOf(number), 0)
+    for (let nowMs = 0; nowMs < overloadMs; nowMs += batchMs / 8) {
+      const entry = backlog.next(nowMs)!
+      backlog.take(entry)
+      send(entry.client, nowMs)
+    }
+    t.is([...backlog.entries].filter(({ deadlineMs }) => deadlineMs <= overloadMs).length, 0)
+  }
+})
+
+test('at three times the capacity, no inspection begins just before its client gives up', (t) => {
+  for (const patienceMs of [2000, 3000]) {
+    const backlog = new Backlog<Queued & { leavesMs: number }>()
+    let wasted = 0
+    for (let nowMs = 0; nowMs < overloadMs; nowMs += 10) {
+      const times = { timeoutMs, deadlineMs: nowMs + timeoutMs, leavesMs: nowMs + patienceMs }
+      backlog.add({ client: String(nowMs), bytes: 1, weight: 1, ...times })
+      const [oldest] = backlog.entries
+      if (oldest.leavesMs <= nowMs) {
+        backlog.recordGiveUp(oldest, nowMs)
+        backlog.delete(oldest)
+      }
+      if (nowMs % 30 !== 0) continue
+      const entry = backlog.next(nowMs)!
+      backlog.take(entry)
+      if (nowMs > timeoutMs && entry.leavesMs < nowMs + batchMs) wasted++
+    }
+    t.is(wasted, 0)
+  }
+})

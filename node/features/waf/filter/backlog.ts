@@ -1,11 +1,17 @@
 /**
- * The requests that wait for an engine. Clients take turns, and requests that have waited long yield to newer ones: in
- * arrival order, overloaded engines would only get requests that time out during their inspection. Pure.
+ * The requests that wait for an engine. Clients take turns, and requests that have waited long get at most half of
+ * them: in arrival order, overloaded engines would only get requests that time out during their inspection. Pure.
  */
 import { ClientShares, type Holder } from '../../../base/fair-queue/client-shares.ts'
+import { FairQueue, maxUsers } from '../../../base/fair-queue/fair-queue.ts'
 
-/** A request is late once less than this part of its time limit is left. */
-const lateBelow = 0.8
+/** After these parts of its time limit, a request is late, and gets only engines that would otherwise be idle. */
+const waitedPart = { late: 0.2, expiring: 0.8 } as const
+/** While late requests expire anyway, more turns for them would only make others late. */
+const freshPerLate = { usual: 1, overloaded: 15 } as const
+/** For this long after a client has given up, a late request needs a longer wait than that client's to get a turn. */
+const giveUpHoldMs = 2000
+const patientFactor = 1.25
 
 export interface QueueLimits {
   readonly maxQueuedRequests: number
@@ -28,8 +34,11 @@ export function weightOf(bytes: number, { maxQueuedRequests, maxQueuedBytes }: Q
 export class Backlog<T extends Queued> {
   readonly #entries = new Set<T>()
   readonly #shares = new ClientShares<T>()
-  /** The requests not yet found late, by client, in the order of the clients' turns. */
-  readonly #turns = new Map<string, Set<T>>()
+  readonly #fresh = new FairQueue<T>()
+  readonly #late = new FairQueue<T>()
+  #freshTaken = 0
+  #freshWanted: number = freshPerLate.usual
+  #giveUp = { atMs: -Infinity, waitedMs: 0 }
   #bytes = 0
 
   /** Oldest first. */
@@ -52,38 +61,64 @@ export class Backlog<T extends Queued> {
   add(entry: T): void {
     this.#entries.add(entry)
     this.#shares.set(entry, entry.weight)
-    this.#turns.set(entry.client, (this.#turns.get(entry.client) ?? new Set<T>()).add(entry))
+    this.#fresh.add(entry)
     this.#bytes += entry.bytes
   }
 
   delete(entry: T): void {
     if (!this.#entries.delete(entry)) return
     this.#shares.delete(entry)
-    this.#leaveTurns(entry)
+    if (!this.#fresh.delete(entry)) this.#late.delete(entry)
     this.#bytes -= entry.bytes
+  }
+
+  /** Call it before `delete` if the client has left. */
+  recordGiveUp(entry: T, nowMs: number): void {
+    if (
+      this.#isFlood(entry) ||
+      !hasWaited(entry, nowMs, waitedPart.late) ||
+      hasWaited(entry, nowMs, waitedPart.expiring)
+    )
+      return
+    this.#giveUp = { atMs: nowMs, waitedMs: waitedMsOf(entry, nowMs) }
   }
 
   /** The request to inspect next. It is never one whose time is up. */
   next(nowMs: number): T | undefined {
-    for (const ofClient of this.#turns.values()) {
-      for (const entry of ofClient) {
-        if (entry.deadlineMs - nowMs >= lateBelow * entry.timeoutMs) return entry
-        this.#leaveTurns(entry)
-      }
+    let fresh: T | undefined
+    let late: T | undefined
+    while ((fresh = this.#fresh.first) && hasWaited(fresh, nowMs, waitedPart.late)) {
+      this.#fresh.delete(fresh)
+      if (!this.#isFlood(fresh)) this.#late.add(fresh)
     }
-    for (const entry of this.#entries) if (entry.deadlineMs > nowMs) return entry
-    return undefined
+    while ((late = this.#late.first) && hasWaited(late, nowMs, waitedPart.expiring)) {
+      this.#late.delete(late)
+      this.#freshWanted = freshPerLate.overloaded
+    }
+    const patientMs = nowMs - this.#giveUp.atMs < giveUpHoldMs ? patientFactor * this.#giveUp.waitedMs : 0
+    if (late && this.#freshTaken >= this.#freshWanted && waitedMsOf(late, nowMs) > patientMs) return late
+    return fresh ?? late ?? this.#entries.values().find((entry) => entry.deadlineMs > nowMs)
   }
 
-  /** Removes the result of `next`, and ends its client's turn. */
+  /** Removes the result of `next`, which uses its client's turn. */
   take(entry: T): void {
+    if (entry === this.#fresh.first) {
+      this.#fresh.take()
+      this.#freshTaken++
+    } else {
+      this.#late.take()
+      this.#freshTaken = 0
+      this.#freshWanted = freshPerLate.usual
+    }
     this.delete(entry)
-    const ofClient = this.#turns.get(entry.client)
-    if (this.#turns.delete(entry.client)) this.#turns.set(entry.client, ofClient!)
   }
 
-  #leaveTurns(entry: T): void {
-    const ofClient = this.#turns.get(entry.client)
-    if (ofClient?.delete(entry) === true && ofClient.size === 0) this.#turns.delete(entry.client)
+  /** Its late requests get no turns, so that they neither take those of others nor count as an overload. */
+  #isFlood({ client, weight }: T): boolean {
+    return this.#shares.totalOf(client) > 2 * maxUsers * weight
   }
 }
+
+const waitedMsOf = ({ deadlineMs, timeoutMs }: Queued, nowMs: number): number => nowMs - (deadlineMs - timeoutMs)
+const hasWaited = (entry: Queued, nowMs: number, part: number): boolean =>
+  waitedMsOf(entry, nowMs) > part * entry.timeoutMs

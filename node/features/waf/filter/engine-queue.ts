@@ -105,6 +105,7 @@ export class EngineQueue {
     const entry = this.#open.get(inspection)
     if (entry === undefined) return
     this.#open.delete(inspection)
+    this.#backlogOf(inspection).recordGiveUp(entry, performance.now())
     this.#backlogOf(inspection).delete(entry)
   }
 
@@ -139,9 +140,10 @@ export class EngineQueue {
     this.#dispatch()
   }
 
-  #finish({ inspection }: Entry, outcome: Finding | Failure | undefined): void {
-    if (!this.#open.has(inspection)) return
-    this.remove(inspection)
+  #finish(entry: Entry, outcome: Finding | Failure | undefined): void {
+    const { inspection } = entry
+    if (!this.#open.delete(inspection)) return
+    this.#backlogOf(inspection).delete(entry)
     inspection.finish(outcome)
   }
 

@@ -61,3 +61,17 @@ test('the queue orders by class and then by arrival, under random additions and 
   )
   t.pass()
 })
+
+test('bug: 60 users behind one address get slots at about the rate of 100 others, and not as one user', (t) => {
+  const queue = new WaitQueue<number>(1)
+  const join = (user: number) => queue.add(user, user < 60 ? 'office' : String(user), 0, Infinity, Infinity)
+  for (let user = 0; user < 160; user++) join(user)
+  const served = new Set<number>()
+  for (let slot = 0; slot < 2 * 160; slot++) {
+    const ticket = queue.first()!
+    queue.remove(ticket, true)
+    served.add(ticket.item)
+    join(ticket.item)
+  }
+  t.is(served.size, 160)
+})

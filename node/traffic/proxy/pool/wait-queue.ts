@@ -1,9 +1,6 @@
-/**
- * The bounded queue of requests that wait for a connection slot. Within a class, clients take turns, and each client's
- * requests keep their order. Removal costs the same at any position. Pure: time is an argument.
- */
-import { ClientShares, type Holder } from '../../../base/fair-queue/client-shares.ts'
-import { LinkedList, type Entry } from '../shared/linked-list.ts'
+/** The requests that wait for a connection slot: a fair queue for each priority class. Pure: time is an argument. */
+import type { Holder } from '../../../base/fair-queue/client-shares.ts'
+import { FairQueue } from '../../../base/fair-queue/fair-queue.ts'
 
 export interface Ticket<T> extends Holder {
   readonly item: T
@@ -13,16 +10,9 @@ export interface Ticket<T> extends Holder {
   waits: boolean
 }
 
-class PriorityClass<T> {
-  readonly shares = new ClientShares<Ticket<T>>()
-  /** The clients that have tickets, in the order of their turns. */
-  readonly turns = new LinkedList<Holder>()
-  readonly entries = new Map<string, Entry>()
-}
-
 export class WaitQueue<T> {
   /** Each is made at its first use. */
-  readonly #classes: (PriorityClass<T> | undefined)[]
+  readonly #classes: (FairQueue<Ticket<T>> | undefined)[]
   #length = 0
 
   /** @param classes priorities are 0 (goes first) to `classes` − 1 */
@@ -38,9 +28,8 @@ export class WaitQueue<T> {
   add(item: T, client: string, priority: number, deadlineMs: number, maxLength: number): Ticket<T> | undefined {
     if (this.#length >= maxLength) return undefined
     const ticket: Ticket<T> = { item, client, priority, deadlineMs, waits: true }
-    const { shares, turns, entries } = (this.#classes[priority] ??= new PriorityClass())
-    if (!entries.has(client)) entries.set(client, turns.add({ client }))
-    shares.set(ticket, 1)
+    const queue = (this.#classes[priority] ??= new FairQueue())
+    queue.add(ticket)
     this.#length++
     return ticket
   }
@@ -57,24 +46,18 @@ export class WaitQueue<T> {
 
   /** The next ticket to serve. */
   first(): Ticket<T> | undefined {
-    for (const one of this.#classes)
-      if (one?.turns.first !== undefined) return one.shares.oldestOf(one.turns.first.client)
+    for (const one of this.#classes) if (one !== undefined && one.size > 0) return one.first
     return undefined
   }
 
-  /** Leaves the queue; does nothing for one that has left it already. @param isServed its client's turn ends */
+  /** Leaves the queue; does nothing for one that has left it already. @param isServed it uses its client's turn */
   remove(ticket: Ticket<T>, isServed = false): void {
     if (!ticket.waits) return
     ticket.waits = false
-    const { client, priority } = ticket
-    const { shares, turns, entries } = this.#classes[priority]!
-    shares.delete(ticket)
     this.#length--
-    const hasMore = shares.totalOf(client) > 0
-    if (hasMore && !isServed) return
-    entries.get(client)!.remove()
-    if (hasMore) entries.set(client, turns.add({ client }))
-    else entries.delete(client)
+    const queue = this.#classes[ticket.priority]!
+    if (isServed && queue.first === ticket) queue.take()
+    else queue.delete(ticket)
   }
 
   /** Removes the items whose deadline has passed. @returns them, by class and arrival */
