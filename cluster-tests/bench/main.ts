@@ -16,6 +16,7 @@ names.push(
   'distant',
   'dns',
   'exposure',
+  'fairness',
   'forecast',
   'maps',
   'overload',
