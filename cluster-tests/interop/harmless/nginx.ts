@@ -75,7 +75,7 @@ export const nginx: Subject = {
           secure_link $arg_sum | !large_client_header_buffers 2 1k | !charset utf-8 | source_charset utf-8 | override_charset on
           !sub_filter x y | !ssi on | !add_<before,after>_body /files/a.html | addition_types text/css | add_trailer A b | userid on
           mirror_request_body on | <limit_rate,proxy_limit_rate> 100m | http2_<chunk_size 4k,push_preload on>
-          ssl_<stapling on,ecdh_curve auto,early_data on,password_file DIR/empty> | proxy_<force_ranges,ignore_client_abort> on
+          ssl_<stapling on,ecdh_curve auto,early_data on,password_file DIR/empty> | proxy_force_ranges on
           <proxy,grpc>_<next_upstream_timeout 30s,ssl_verify_depth 1>
           <proxy,grpc>_ssl_password_file DIR/empty | limit_conn_status 429 | ancient_browser Links | modern_browser unlisted`,
         files: '!stub_status',

@@ -165,7 +165,7 @@ export const poolHttpFields = {
   abortOnClose: OptionalField(
     Type.Boolean({
       description:
-        'http: true aborts a request at its member when an HTTP/1.x client closes or half-closes before the response begins. Queued requests are dropped in any case. Left out: false.',
+        'http: true aborts a request when its HTTP/1.x client closes or half-closes: in the queue, at the member, or during the response. false serves clients that half-close, and notices a close only when a write fails or a timeout passes. Left out: false.',
     }),
     { implied: false, level: 8 },
   ),

@@ -9,6 +9,11 @@ export const webCheckTiming = { interval: '5s', timeout: '5s', downInterval: '2s
  */
 export function poolAtLevel<Settings extends object>(pool: Settings, level: number | undefined): Settings {
   if (level === undefined || level >= 8) return pool
-  const { serveWhenSlow: _serveWhenSlow, retryDelay: _retryDelay, ...older } = pool as Record<string, unknown>
+  const {
+    serveWhenSlow: _serveWhenSlow,
+    retryDelay: _retryDelay,
+    abortOnClose: _abortOnClose,
+    ...older
+  } = pool as Record<string, unknown>
   return older as Settings
 }

@@ -13,7 +13,8 @@ const listenerFields = names(`name vip address port portEnd protocol routes pool
 const routeFields = names('name description hosts paths match pool pools split timeouts rewriteRedirects')
 const matchFields = names('pathsExact ignoreCase headers')
 const poolFields = names(`name members discover healthCheck connectTimeout protocol panicThreshold maintenance
-  additionalChecks minimumChecks trackPool minimumMembers forecast alarms managedBy xds description serveWhenSlow`)
+  additionalChecks minimumChecks trackPool minimumMembers forecast alarms managedBy xds description serveWhenSlow
+  abortOnClose`)
 /** gRPC hides these from its route matching. */
 const hiddenHeader = /^(grpc-.*|.*-bin|host|te|user-agent|content-type)$/i
 

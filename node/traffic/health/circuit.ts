@@ -43,7 +43,7 @@ export class Circuit {
     this.#limits = limits
   }
 
-  /** Whether a request may go to the pool. If so, `succeeded` or `failed` follows, unless its client leaves. */
+  /** Whether a request may go to the pool. If so, `succeeded`, `failed` or `returnTrial` normally follows. */
   admits(): boolean {
     switch (Atomics.load(this.#cells, this.#at + cell.state)) {
       case state.closed:
@@ -56,6 +56,16 @@ export class Circuit {
       default:
         return false
     }
+  }
+
+  get isHalfOpen(): boolean {
+    return Atomics.load(this.#cells, this.#at + cell.state) === state.halfOpen
+  }
+
+  /** A trial has ended without a verdict, so another request may take its place. */
+  returnTrial(): void {
+    if (this.isHalfOpen && Atomics.load(this.#cells, this.#at + cell.trialsLeft) < this.#limits.trials)
+      Atomics.add(this.#cells, this.#at + cell.trialsLeft, 1)
   }
 
   /** Costs one or two reads on a healthy pool. Late results from before the circuit opened also count as trials. */
@@ -106,7 +116,7 @@ export function watchCircuit(
   // A circuit that reopened since the last poll was recorded as half-open, so its open period starts now.
   const sinceMs = before?.state === now ? before.sinceMs : nowMs
   if (now === 'closed' || nowMs - sinceMs < limits.openMs) return { state: now, sinceMs }
-  // The open period is over, or half-open for as long without a verdict (clients left or none came): restart trials.
+  // The open period is over, or half-open for as long without a verdict (too few requests came): restart trials.
   Atomics.store(cells, at + cell.trialsSucceeded, 0)
   Atomics.store(cells, at + cell.trialsLeft, limits.trials)
   Atomics.compareExchange(cells, at + cell.state, state.open, state.halfOpen)

@@ -144,7 +144,7 @@ function proxyAction(
     draft.note('differs', pass, nginxMessages.upstreamAsDnsName({ name: place }))
   }
   const pool = upstreams.use(target, pass, {
-    ...poolSettings(scope, isTls ? (isSocket ? 'localhost' : place) : undefined, draft),
+    ...httpPoolSettings(scope, isTls ? (isSocket ? 'localhost' : place) : undefined, draft),
     ...(isGrpc ? { protocol: 'http2' } : {}),
   })
   if (pool === undefined) return undefined
@@ -210,6 +210,12 @@ export function poolSettings(scope: Scope, tlsTarget: string | undefined, draft:
     passiveHealth: statuses.length === 0 ? undefined : { statuses: statuses.join(',') },
     tls: tlsTarget === undefined ? undefined : memberTls(scope, tlsTarget, draft),
   })
+}
+
+/** As `poolSettings`, in the `http` block. */
+export function httpPoolSettings(scope: Scope, tlsTarget: string | undefined, draft: Draft): Part {
+  const settings = poolSettings(scope, tlsTarget, draft)
+  return scope.value('proxy_ignore_client_abort') === 'on' ? settings : { ...settings, abortOnClose: true }
 }
 
 function memberTls(scope: Scope, target: string, draft: Draft): Part {

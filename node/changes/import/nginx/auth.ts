@@ -8,7 +8,7 @@ import { duration, given, type Part } from '../draft/draft.ts'
 import { notTranslated } from '../draft/counterparts.ts'
 import { cannotRead, type IncludedFile } from '../draft/files.ts'
 import { basicProvider, usersOf, type User } from '../draft/filters.ts'
-import { poolSettings } from './actions.ts'
+import { httpPoolSettings } from './actions.ts'
 import type { Context } from './context.ts'
 import { hostOf } from './headers.ts'
 import { identityHeaders, serviceHeaderIn } from './identity.ts'
@@ -160,7 +160,7 @@ function forward(guard: Directive, outer: Scope, context: Context): Result {
   if (lost !== undefined) return importsMessages.subrequestHeader({ name: lost.args[0] ?? '' })
   const isTls = scheme === 'https'
   const target = upstreams.has(place) || /:\d+$/.test(place) ? place : `${place}:${isTls ? 443 : 80}`
-  const pool = upstreams.use(target, pass, poolSettings(scope, isTls ? place : undefined, draft))
+  const pool = upstreams.use(target, pass, httpPoolSettings(scope, isTls ? place : undefined, draft))
   if (pool === undefined) return importsMessages.subrequestNotProxied()
   // The service would see other credentials than in nginx.
   const guarded = scope.guards.find(({ name }) => name === 'proxy_pass_request_headers')

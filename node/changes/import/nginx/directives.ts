@@ -52,7 +52,7 @@ export const harmlessLoss = anyOf(
   'stub_status|status_zone|vhost_traffic_status\\w*|mirror\\w*|limit_rate\\w*|proxy_(limit|upload|download)_rate',
   'http[23]_\\w+|quic_\\w+|geoip\\w*|health_check\\w*|match|otel_\\w+|more_(set|clear)_headers',
   'ssl_(stapling\\w*|ecdh_curve|early_data|password_file|handshake_timeout|alpn)',
-  'proxy_(pass_trailers|force_ranges|ignore_client_abort|next_upstream_timeout|half_close|requests|session_drop)',
+  'proxy_(pass_trailers|force_ranges|next_upstream_timeout|half_close|requests|session_drop)',
   'grpc_next_upstream_timeout|(proxy|grpc)_ssl_(verify_depth|password_file)|limit_conn_status',
   '(content|log|init|init_worker|exit_worker)_by_lua\\w*|lua_\\w+',
   'js_(import|path|content|set|var|engine|shared_dict_zone|fetch_\\w+)|keyval(_zone)?|(ancient|modern)_browser\\w*',

@@ -72,6 +72,7 @@ const translated = new Set([
   'alias',
   'index',
   'try_files',
+  'proxy_ignore_client_abort',
   'expires',
   'error_page',
   'types',

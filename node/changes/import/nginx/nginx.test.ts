@@ -277,6 +277,17 @@ test('notes and syntax errors carry a code with its parameters', (t) => {
   })
 })
 
+test('HTTP pools get abortOnClose, unless their location has proxy_ignore_client_abort', (t) => {
+  const { pools } = imported(`http { ${upstreams}
+      server { listen 81; location / { ${pass} } }
+      server { listen 82; proxy_ignore_client_abort on; location / { ${pass} } } }
+    stream { server { listen 83; proxy_pass 10.0.0.3:80; } }`)
+  t.deepEqual(
+    pools.map(({ abortOnClose }) => abortOnClose),
+    [true, undefined, undefined],
+  )
+})
+
 test('so_keepalive and proxy_socket_keepalive become tcpKeepalive', (t) => {
   const { listeners, pools } = imported(`http { ${upstreams}
       server { listen 81 so_keepalive=30m::10; location / { ${pass} proxy_socket_keepalive off; } }

@@ -233,8 +233,12 @@ test('a site gets a monitor on request, for its first host without a wildcard', 
 test('a site outlasts slow and restarting servers, with settings that are left out below level 8', (t) => {
   const body = { hosts: ['shop.example.test'], servers: ['192.0.2.21'], certificate: 'wild' }
   const at = (level: number) => valid(atOnce(publish(valid({}), store, body, new Findings(), level))!.input)
+  t.deepEqual(
+    [...at(7).pools, ...at(8).pools].map((pool) => pool.abortOnClose),
+    [undefined, undefined, undefined, true],
+  )
   t.like(at(8).pools[1], { serveWhenSlow: true, retryDelay: '1s', healthCheck: { timeout: '5s' } })
-  t.deepEqual([newerFields(at(8), 7).length, newerFields(at(7), 7).length], [3, 0])
+  t.deepEqual([newerFields(at(8), 7).length, newerFields(at(7), 7).length], [4, 0])
 })
 
 test("a site rewrites its servers' redirects, and still inherits the listener's response rewrites", (t) => {

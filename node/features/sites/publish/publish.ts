@@ -159,6 +159,7 @@ export function poolOf(
     members: servers.map(({ address, port }, at) => ({ name: `server-${at + 1}`, address, port })),
     healthCheck: { type: scheme, path, host, expectStatus: statuses, ...webCheckTiming },
     serveWhenSlow: true,
+    abortOnClose: true,
     retries: 3,
     retryDelay: '1s',
     ...(scheme === 'https' ? { tls: { ...serverTls } } : {}),

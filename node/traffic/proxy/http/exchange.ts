@@ -19,7 +19,7 @@ import { refusedPath } from '../route/matcher.ts'
 import { MemberProtocol } from '../route/member-protocol.ts'
 import type { SourceKey } from '../runtime/admission.ts'
 import type { ListenerRuntime, Runtime } from '../runtime/runtime.ts'
-import type { ErrorCode } from '../shared/error-codes.ts'
+import { isDeparture, type ErrorCode } from '../shared/error-codes.ts'
 import { ListenerField } from '../shared/memory.ts'
 import type { Finished, Observer } from '../telemetry/observer.ts'
 import { noteRequest, noteRequestLine, releaseNote } from '../telemetry/request-note.ts'
@@ -69,6 +69,8 @@ const discard: BodyStream = { data: () => true, trailers: () => undefined }
 
 /** Size of the replay buffer for an HTTP/2 member, which may refuse a stream. */
 const refusableBytes = 65_536
+/** An upload that pauses this long can run into a timeout of its member. */
+const stalledUploadMs = 1000
 
 export class Exchange implements FilterExchange, UpstreamOwner, QueueOwner, Finished {
   readonly client: Downstream
@@ -149,8 +151,12 @@ export class Exchange implements FilterExchange, UpstreamOwner, QueueOwner, Fini
   /** The body filters have passed the end of the response on. */
   #delivered = false
   #readsAhead = false
-  /** The client has given up while the member had its request. */
+  /** The client has given up before the response began. Its request is not sent again. */
   #isAbandoned = false
+  /** The client has kept the member waiting, so a member that gives up is not at fault. */
+  #hasStalled = false
+  /** The response has no announced length. It may be a stream that is quiet while its member is healthy. */
+  #isOpenEnded = false
 
   constructor(router: Router, client: Downstream) {
     this.#router = router
@@ -392,7 +398,6 @@ export class Exchange implements FilterExchange, UpstreamOwner, QueueOwner, Fini
     attempts.preferred = this.chosenMember < 0 ? upstream : preferMember(this.chosenMember, this.chosenPool!.plan)
     const acquired = attempts.acquire()
     if (!acquired && !attempts.mayQueue) return this.fail('no-member-available')
-    if (!acquired && client.hasEnded === true) return this.#drop('client-closed')
     this.#upgrade = head.upgrade
     this.#namesMember = head.question >= 0 && asksForMember(head, this.#runtime.memberQuestion)
     // A request that is queued has no member yet, and gets the first one's address.
@@ -574,7 +579,7 @@ export class Exchange implements FilterExchange, UpstreamOwner, QueueOwner, Fini
 
   #tryAnother(unhealthy: boolean, outcome: ErrorCode | number): boolean {
     const { member } = this.attempts
-    if (!this.attempts.retry(unhealthy)) return false
+    if (this.#isAbandoned || !this.attempts.retry(unhealthy)) return false
     this.trail.addFailure(member, this.chosenMs, outcome)
     this.#upstream.reset('member-closed')
     this.chosenMs = performance.now()
@@ -586,9 +591,9 @@ export class Exchange implements FilterExchange, UpstreamOwner, QueueOwner, Fini
     this.trace?.onFailure(code)
     this.#upstream.reset(code)
     this.trail.addFailure(this.attempts.member, this.chosenMs, code, cause)
-    if (this.attempts.delayRetry(code)) return
+    if (!this.#isAbandoned && this.attempts.delayRetry(code)) return
     this.attempts.connectFailed(code)
-    if (!this.attempts.reconnect()) {
+    if (this.#isAbandoned || !this.attempts.reconnect()) {
       logFailure(this, this.#router, code, cause)
       return this.fail(code)
     }
@@ -597,7 +602,6 @@ export class Exchange implements FilterExchange, UpstreamOwner, QueueOwner, Fini
   }
 
   #resumeRetry(): void {
-    if (this.#isAbandoned) return this.#drop('client-closed')
     if (!this.attempts.resumeRetry()) return this.fail('no-member-available')
     this.chosenMs = performance.now()
     this.#attempt()
@@ -627,9 +631,12 @@ export class Exchange implements FilterExchange, UpstreamOwner, QueueOwner, Fini
     const unprocessed = upstream.refused && this.#replayable
     if (unprocessed && !stale) return this.#connectFailed(code, cause)
     if (stale && (unprocessed || proxyRetriesOnClose(this))) {
+      if (this.#isAbandoned) return this.#drop('client-closed')
       this.#awaitConnection()
       return upstream.reopen()
     }
+    if (!stale && this.#hasStalled && (this.phase === Phase.body || !this.client.requestComplete))
+      return this.#failWithoutBlame(code, cause)
     if (this.phase === Phase.awaited && this.action.retries?.onReset === true && this.#retry(!rejected, code)) return
     // A stale connection or an unfinished request says nothing about the member's health.
     if (!stale || !clientRetriesOnClose(this, this.pool!))
@@ -651,6 +658,15 @@ export class Exchange implements FilterExchange, UpstreamOwner, QueueOwner, Fini
     this.fail(code)
   }
 
+  /** As `#memberFailed`, but neither passive health nor balancing learns of it. */
+  #failWithoutBlame(code: ErrorCode, cause: string): void {
+    this.attempts.countError()
+    this.attempts.returnTrial()
+    this.#permit?.ended('')
+    logFailure(this, this.#router, code, cause)
+    this.fail(code)
+  }
+
   // — the response, from the member's codec —
 
   head(head: Head, last: boolean): void {
@@ -662,18 +678,23 @@ export class Exchange implements FilterExchange, UpstreamOwner, QueueOwner, Fini
     const grpc = this.#grpc
     const outcome = grpc?.onHead(head, last) ?? status
     this.trace?.onResponse(head, grpc?.headStatus ?? -1)
-    // Otherwise the outcome comes in the trailers.
-    if (grpc === undefined || status !== 200 || last) attempts.responded(outcome)
+    const isClientsFault = outcome >= 400 && this.#hasStalled && !client.requestComplete
+    if (isClientsFault) attempts.returnTrial()
+    // A call that continues has its outcome in the trailers.
+    else if (grpc === undefined || status !== 200 || last) attempts.responded(outcome)
     if (status === 101 && !(this.#upgrade && head.upgrade))
       return this.#memberFailed('bad-member-response', 'status 101 without an agreed upgrade', true)
-    if (action.retriesStatus(status) && this.#retry(false, status)) return
-    const retriesCall = grpc?.wantsRetry(action.retries) === true && this.#canReplay(refusableBytes)
-    if (retriesCall && this.#tryAnother(false, outcome)) return
-    attempts.accepted(outcome)
+    if (!isClientsFault) {
+      if (action.retriesStatus(status) && this.#retry(false, status)) return
+      const retriesCall = grpc?.wantsRetry(action.retries) === true && this.#canReplay(refusableBytes)
+      if (retriesCall && this.#tryAnother(false, outcome)) return
+      attempts.accepted(outcome)
+    } else this.#permit?.ended('')
     this.#permit?.responded(outcome)
     if (status === 401 && client.needsHttp1?.(head) === true) return this.fail('http1-required')
     if (this.filters.replaceResponse.length > 0 && status !== 101 && this.#replaceResponse(head, last)) return
     grpc?.acceptHead()
+    this.#isOpenEnded = head.contentLength < 0
     this.phase = Phase.body
     this.answeredMs = performance.now()
     attempts.countFirstByte(this.answeredMs)
@@ -911,10 +932,15 @@ export class Exchange implements FilterExchange, UpstreamOwner, QueueOwner, Fini
    * @param hasGivenUp the FIN came long after the request
    */
   onClientEnd(hasGivenUp: boolean): void {
-    if (!this.isInProgress || this.status !== 0) return
+    if (!this.isInProgress) return
+    const aborts = this.pool?.plan.abortOnClose === true
+    if (this.status !== 0) {
+      // A response that the member has completed is still delivered.
+      if (aborts && this.attempts.index >= 0 && !this.awaitsRequest) this.resetClient('client-closed')
+      return
+    }
     const isWaiting = this.phase === Phase.paused || this.attempts.retryAtMs > 0
-    if (this.attempts.queued || this.pool?.plan.abortOnClose === true || (hasGivenUp && isWaiting))
-      this.#drop('client-closed')
+    if (aborts || (hasGivenUp && isWaiting)) this.#drop('client-closed')
     else this.#isAbandoned = hasGivenUp
   }
 
@@ -941,6 +967,7 @@ export class Exchange implements FilterExchange, UpstreamOwner, QueueOwner, Fini
     if (code !== '') this.#runtime.error(this.#listener, code)
     if (this.attempts.queued) this.chosenMs = performance.now()
     this.#recordWait()
+    if (isDeparture(code)) this.attempts.returnTrial()
     if (this.adoptResponse?.(code, this.#upstream) === true) this.#upstream = this.#upstreams.replace(this.#upstream)
     this.#upstream.reset(code === '' ? 'client-closed' : code)
     this.attempts.release()
@@ -977,7 +1004,7 @@ export class Exchange implements FilterExchange, UpstreamOwner, QueueOwner, Fini
     this.#retained?.release()
     this.trail.end()
     this.note = this.reference = this.#retained = this.#requestChain = this.#responseChain = this.#collected = undefined
-    this.served = this.#readsAhead = this.#isAbandoned = false
+    this.served = this.#readsAhead = this.#isAbandoned = this.#hasStalled = false
     if (this.slots !== undefined) for (let i = 0; i < this.slots.length; i++) this.slots[i] = undefined
     this.action = this.#router.actionOf(-1)
     this.filters = this.action.filters
@@ -1013,6 +1040,7 @@ export class Exchange implements FilterExchange, UpstreamOwner, QueueOwner, Fini
     const { attempts } = this
     if (this.responsePaused) this.#runtime.slowReaders.count()
     if (this.phase === Phase.awaited) this.#permit?.setUploading(!this.#isRequestSent)
+    this.#hasStalled ||= this.responsePaused || this.#isUploadStalled(nowMs)
     if (attempts.index >= 0 && shared.isCut(attempts.member.slot)) {
       this.client.lastExchange = true
       this.fail(shared.cutReason(attempts.member.slot))
@@ -1020,6 +1048,11 @@ export class Exchange implements FilterExchange, UpstreamOwner, QueueOwner, Fini
     else if (this.#grpc !== undefined && nowMs >= this.#grpc.deadlineMs) this.fail('grpc-timeout')
     else return false
     return true
+  }
+
+  #isUploadStalled(nowMs: number): boolean {
+    if (this.isGrpc || (this.phase !== Phase.awaited && this.phase !== Phase.body)) return false
+    return !this.client.requestComplete && nowMs - this.client.activeMs >= stalledUploadMs
   }
 
   /** The idle timeouts while the exchange waits for a member or a filter. */
@@ -1038,13 +1071,22 @@ export class Exchange implements FilterExchange, UpstreamOwner, QueueOwner, Fini
     } else if (this.phase === Phase.connecting) {
       if (nowMs - activeMs >= connectMs + lagMs)
         this.#connectFailed('member-connect-timeout', `no connection within ${connectMs} ms`)
-    } else if (this.#upstream.isIdle(activeMs, nowMs, (this.action.serverIdleMs || serverIdleMs) + lagMs)) {
-      this.trace?.onFailure('member-timeout')
-      // A streaming gRPC call may be silent while its member is healthy.
-      const unhealthy = !this.isGrpc || (this.status === 0 && this.client.requestComplete)
-      const mayRetry = this.phase === Phase.awaited && this.action.retries?.onTimeout === true
-      if (mayRetry && this.#retry(unhealthy, 'member-timeout')) return
-      this.#memberFailed('member-timeout', this.status === 0 ? 'no response' : 'silent during the response', unhealthy)
-    }
+    } else if (this.#upstream.isIdle(activeMs, nowMs, (this.action.serverIdleMs || serverIdleMs) + lagMs))
+      this.#memberTimedOut()
+  }
+
+  #memberTimedOut(): void {
+    const { hasEnded = false, requestComplete } = this.client
+    const hasBegun = this.status !== 0
+    if (hasEnded && hasBegun) return this.resetClient('client-closed')
+    this.trace?.onFailure('member-timeout')
+    const cause = hasBegun ? 'silent during the response' : 'no response'
+    if (this.#isAbandoned) return this.#drop('client-closed')
+    const isStream = hasBegun ? this.#isOpenEnded : this.isGrpc && !requestComplete
+    // A client that ended right after its request may have left a long poll, or may still await a response.
+    const mayRetry = !hasEnded && this.phase === Phase.awaited && this.action.retries?.onTimeout === true
+    if (mayRetry && this.#retry(!isStream, 'member-timeout')) return
+    if (hasEnded || isStream) this.#failWithoutBlame('member-timeout', cause)
+    else this.#memberFailed('member-timeout', cause, true)
   }
 }

@@ -52,12 +52,16 @@ export class Subrequest implements UpstreamOwner, Timed {
   #connected = false
   /** A discarded body ends with the connection, so a reset is no failure. */
   #untilClose = false
+  /** The response has begun and may be a stream, whose silence says nothing about the member. */
+  #isOpenEnded = false
   #activeMs = 0
   #sentMs = 0
   #deadlineMs = Infinity
   /** In place of the pool's `serverIdleTimeout`; 0: none. */
   #idleMs = 0
   #isPaused = false
+  /** A slow client has kept the member waiting, so a member that gives up is not at fault. */
+  #wasPaused = false
 
   /** @param client whom X-Forwarded-For names: `Exchange.client` */
   constructor(
@@ -115,7 +119,7 @@ export class Subrequest implements UpstreamOwner, Timed {
     attempts.index = -1
     this.#upstream = upstream
     this.#idleMs = idleMs
-    this.#open = this.#connected = true
+    this.#open = this.#connected = this.#isOpenEnded = true
     this.#timed = this.#runtime.timed.add(this)
     this.onProgress()
     return true
@@ -139,6 +143,7 @@ export class Subrequest implements UpstreamOwner, Timed {
   cancel(): void {
     if (!this.#open) return
     this.#upstream.reset('client-closed')
+    this.#attempts.returnTrial()
     this.#close()
   }
 
@@ -171,6 +176,7 @@ export class Subrequest implements UpstreamOwner, Timed {
     if (this.#attempts.pool!.isAdaptive) takeReportFromHead(this.#runtime.shared, this.#attempts.member.slot, head)
     this.#attempts.responded(head.status)
     this.#attempts.accepted(head.status)
+    this.#isOpenEnded = head.contentLength < 0
     const discards = this.#handler.onData === undefined
     // A body that is discarded need not be decoded.
     head.framed = discards && head.chunked
@@ -207,7 +213,9 @@ export class Subrequest implements UpstreamOwner, Timed {
     this.#upstream.reset(code)
     if (this.#untilClose && code === 'member-closed') return this.#end('')
     if (this.#connected) {
-      if (!isShortage(code)) attempts.failed(true)
+      if (code === 'member-timeout' ? this.#isOpenEnded : code === 'member-closed' && this.#wasPaused)
+        attempts.countError()
+      else if (!isShortage(code)) attempts.failed(true)
     } else if (code !== 'descriptor-limit' && attempts.retryAtMs === 0) {
       if (this.#mayRetry && attempts.delayRetry(code)) return
       attempts.connectFailed(isShortage(code) ? code : undefined)
@@ -219,6 +227,7 @@ export class Subrequest implements UpstreamOwner, Timed {
   sweep(nowMs: number): void {
     const { connectMs, serverIdleMs } = this.#attempts.pool!.plan
     const { lag } = this.#runtime
+    this.#wasPaused ||= this.#isPaused
     if (nowMs >= this.#deadlineMs + lag.since(this.#sentMs)) {
       this.#mayRetry = false
       this.#fail('member-timeout')

@@ -28,8 +28,8 @@ function pausingProxy(pool = {}) {
   return { proxy: FakeProxy.with(1, {}, pool, [() => ({ onRequestHead })]), resume: () => resumes.shift()!() }
 }
 
-test('bug: a client that closes in the queue is dropped and counted, also with a body or pipelining', async (t) => {
-  const proxy = FakeProxy.with(1, {}, queued)
+test('with abortOnClose, a client that closes in the queue is dropped and counted, also with a body or pipelining', async (t) => {
+  const proxy = FakeProxy.with(1, {}, { ...queued, abortOnClose: true })
   send(proxy)
   proxy.last.connects()
   const { sent } = proxy.last
@@ -58,18 +58,31 @@ test('a queued body is read ahead only up to a limit, and reaches the member who
   t.regex(proxy.last.sent, /\r\nab{70000}c$/)
 })
 
-test('a half-closed client passes a slow filter, but does not join the queue', (t) => {
+test('bug: a half-closed client passes a slow filter and the queue', (t) => {
   const { proxy, resume } = pausingProxy(queued)
   const clients = [send(proxy), send(proxy)]
-  for (const client of clients) {
-    client.peerEnds()
-    waitOneSecond(proxy)
-    resume()
-  }
+  for (const client of clients) client.peerEnds()
+  waitOneSecond(proxy)
+  resume()
+  resume()
   proxy.last.connects()
   proxy.last.receives(ok)
-  t.like(clients, [{ sent: ok }, { sent: '', isClosed: true }])
-  t.deepEqual(proxy.errors(), { 'client-closed': 1 })
+  proxy.passes(100)
+  proxy.last.receives(ok)
+  t.like(clients, [{ sent: ok }, { sent: ok }])
+  t.deepEqual(proxy.errors(), {})
+})
+
+test('bug: without abortOnClose, 20 of 20 clients that half-close in the queue are served', (t) => {
+  const proxy = FakeProxy.with(1, {}, queued)
+  const clients = Array.from({ length: 20 }, (_, i) => send(proxy, i % 2 === 0 ? get : `${post(2)}ab`))
+  for (const client of clients) client.peerEnds()
+  proxy.last.connects()
+  for (const client of clients) {
+    proxy.last.receives(ok)
+    proxy.passes(100)
+    t.is(client.sent, ok)
+  }
 })
 
 test('a client that gives up during a filter reaches no member', (t) => {
@@ -132,8 +145,8 @@ test('a worker that is behind serves queued requests whole, and drops those whos
   t.deepEqual(proxy.errors(), { 'client-closed': 2 })
 })
 
-test('abortOnClose does not truncate a response that began before the half-close', (t) => {
-  const proxy = FakeProxy.with(1, {}, { abortOnClose: true })
+test('without abortOnClose, a half-close does not truncate a response that has begun', (t) => {
+  const proxy = FakeProxy.with(1)
   const client = send(proxy)
   proxy.last.connects()
   proxy.last.receives('HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\na')

@@ -2,6 +2,7 @@
  * The attempts of one request, connection or UDP session to get a member: circuit breaker, persistence, queue, pick,
  * connect, retry and passive health. The owner speaks the protocol and reports the outcome. Reusable.
  */
+import type { Circuit } from '../../health/circuit.ts'
 import { isLocalError } from '../../health/probe/local-errors.ts'
 import type { Head } from '../http/message/head.ts'
 import type { RetriesPlan } from '../route/plan.ts'
@@ -119,6 +120,8 @@ export class Attempts implements Waiter {
   /** `IdleConnections.closed` at the last `connect`. */
   #closedBefore = 0
   #shortageRetries = 0
+  /** The half-open circuit that awaits the verdict of this request. */
+  #trialOf: Circuit | undefined = undefined
 
   constructor(host: AttemptsHost) {
     this.#host = host
@@ -156,7 +159,16 @@ export class Attempts implements Waiter {
   /** Checks maintenance and the circuit breaker, which counts the call if half-open. @returns why not, or empty */
   admit(): ErrorCode | '' {
     const { health } = this.pool!
-    return health.gated ? health.refuses() : ''
+    if (!health.gated) return ''
+    const refusal = health.refuses()
+    if (refusal === '') this.#trialOf = health.halfOpenCircuit
+    return refusal
+  }
+
+  /** The request ends without a verdict on its member. A half-open circuit admits another one in its place. */
+  returnTrial(): void {
+    this.#trialOf?.returnTrial()
+    this.#trialOf = undefined
   }
 
   /** Notes the client for the choice of a SNAT address. `identifyRequest` and `identifyAddress` include this. */
@@ -470,6 +482,7 @@ export class Attempts implements Waiter {
   /** Passive health: the member works. */
   succeeded(): void {
     const { health } = this.pool!
+    this.#trialOf = undefined
     if (health.counts) health.succeeded(this.member.slot)
   }
 
@@ -477,6 +490,7 @@ export class Attempts implements Waiter {
   responded(status: number): void {
     this.confirmMember()
     const { health } = this.pool!
+    this.#trialOf = undefined
     if (health.counts) health.answered(this.member.slot, status)
   }
 
@@ -489,6 +503,11 @@ export class Attempts implements Waiter {
   /** The member has failed after it was connected. @param unhealthy it counts for passive health, too */
   failed(unhealthy: boolean): void {
     this.#countFailure(this.member.slot, MemberField.errors, unhealthy)
+  }
+
+  /** Counts an error in the member's statistics only, because the client may have caused it. */
+  countError(): void {
+    this.#host.shared.addMember(this.member.slot, MemberField.errors, 1)
   }
 
   #countFailure(slot: number, field: number, unhealthy: boolean): void {
@@ -621,7 +640,7 @@ export class Attempts implements Waiter {
   /** Between requests: drops all references to the table. */
   rest(): void {
     this.pool = undefined
-    this.#policy = undefined
+    this.#policy = this.#trialOf = undefined
     this.#skipped = 0
     // Setting the length would free the array's memory, and the next request would allocate it again.
     while (this.#tried.length > 0) this.#tried.pop()

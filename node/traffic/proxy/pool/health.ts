@@ -62,6 +62,11 @@ export class PoolHealth {
     return this.#circuit === undefined || this.#circuit.admits() ? '' : 'circuit-open'
   }
 
+  /** The circuit, if the requests that it admits now are trials. */
+  get halfOpenCircuit(): Circuit | undefined {
+    return this.#circuit?.isHalfOpen === true ? this.#circuit : undefined
+  }
+
   /** The response of a member has begun. `slot`: the member's. */
   answered(slot: number, sent: number): void {
     // A status above 599 counts as a server error (RFC 9110 §15).

@@ -92,3 +92,8 @@ const kinds = {
 export type ErrorCode = keyof typeof kinds
 export const errorKinds: Readonly<Record<ErrorCode, ErrorKind>> = kinds
 export const errorCodes = Object.keys(kinds) as readonly ErrorCode[]
+
+/** Whether an exchange has ended because its client left, fell silent or reached its own deadline. */
+export function isDeparture(code: ErrorCode | ''): boolean {
+  return code === 'client-closed' || code === 'client-reset' || code === 'client-timeout' || code === 'grpc-timeout'
+}

@@ -210,6 +210,7 @@ export class TcpSession implements ConnectionOwner, Timed, QueueOwner {
     if (connection === this.#client) {
       this.#runtime.error(this.#listener, 'client-closed')
       this.#facts.code = 'client-closed'
+      this.#attempts.returnTrial()
       this.#member?.close()
       return this.#finish()
     }
@@ -270,10 +271,12 @@ export class TcpSession implements ConnectionOwner, Timed, QueueOwner {
     const owes = this.#responseMs > 0
     const failed =
       bytesOut === 0 &&
+      first !== 'client' &&
       (error === 'member-timeout' || (first === 'member' && (owes || this.#runtime.nowMs < this.#deadlineMs)))
     if (!failed) {
       // A TLS client that left before the response says nothing about the member.
       if (!owes || bytesOut > 0) this.#prove()
+      else this.#attempts.returnTrial()
       return error
     }
     this.#attempts.failed(true)
