@@ -68,11 +68,11 @@ for (const [version, open] of Object.entries(versions)) {
     t.is(proxy.connections.length, 1)
   })
 
-  test(`${version}: a GET that stays open is forwarded after 500 ms, and a cancelled one never`, (t) => {
+  test(`${version}: a GET that stays open is forwarded after 1.2 s, and a cancelled one never`, (t) => {
     const proxy = FakeProxy.with(1)
     const stream = open(proxy, 'GET')
     open(proxy, 'GET').reset()
-    proxy.passes(400)
+    proxy.passes(1100)
     t.is(proxy.connections.length, 0)
     proxy.passes(101)
     proxy.last.connects()

@@ -6,8 +6,11 @@ import type { Exchange } from './exchange.ts'
 import { Method, type Head } from './message/head.ts'
 import { addRequestFraming } from './multiplexed.ts'
 
-/** Allows for one lost packet. Then the request is forwarded with a body, as its client may await the response. */
-const maxDeferMs = 500
+/**
+ * Allows for one lost packet of a client 300 ms away, whose first retransmission takes three round trips. Then the
+ * request is forwarded with a body, as its client may await the response.
+ */
+const maxDeferMs = 1200
 
 /** The client codec of the request. */
 interface DeferringCodec {
