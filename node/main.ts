@@ -204,6 +204,9 @@ function receive(message: ToChild): void {
       return void admit(message.request, admission).then((result) =>
         send({ type: 'join-reply', id: message.id, result }),
       )
+    case 'leaving':
+      plane.services.call('vipsLeaving', message.addresses)
+      return send({ type: 'finished', id: message.id })
     case 'hold':
       return void reconciler.hold(message.id, message.addresses)
     case 'finish': {

@@ -104,6 +104,8 @@ export interface CertificateAnnouncement extends MemberCertificates {
 
 /** Heart → child. */
 export type ToChild =
+  /** See `Service.vipsLeaving`. The response is `finished`. */
+  | { readonly type: 'leaving'; readonly id: number; readonly addresses: readonly string[] | undefined }
   | { readonly type: 'restore-begin'; readonly meta: SnapshotMeta }
   | { readonly type: 'restore-chunk'; readonly data: Uint8Array }
   | { readonly type: 'restore-end' }

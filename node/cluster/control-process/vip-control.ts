@@ -112,8 +112,11 @@ export class VipControl {
     if (faults.some(({ kind }) => kind === 'gateway') && peers.vipInterfaces.size === 1) return
     const ready = peers.otherNodes().filter((id) => peers.reports.best([id], performance.now()) !== undefined)
     const drain = { timeoutMs: this.drainTimeoutMs, peers: ready, limitMs: 1.5 * finishMs, only: addresses }
+    // The last list of connections must have all that go to members from these VIPs.
+    const leaving = this.#deps.channel.request((id) => ({ type: 'leaving', id, addresses }), finishMs)
     // The relay is set up while clients can still connect, unless they are waiting for a node that serves better.
     if (faults.length === 0) await node.vips.prepareDrain(drain)
+    await leaving
     if (!own.ready || !node.vips.blockNewConnections(2 * finishMs, addresses)) return
     await Promise.all([
       this.#announceClose(finishMs, addresses, node.vips.relayable(drain)),

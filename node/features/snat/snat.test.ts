@@ -2,8 +2,10 @@
 import test from 'ava'
 import type { VipStatus } from '../../../vip/kernel/types.ts'
 import { validateDocument } from '../../config/validate.ts'
-import { isLost, SourceAddresses } from '../../traffic/proxy/pool/source-addresses.ts'
+import { isLost, nodeAddress, SourceAddresses } from '../../traffic/proxy/pool/source-addresses.ts'
 import { SourceState } from '../../traffic/proxy/route/source-plan.ts'
+import { FakeProxy } from '../../traffic/proxy/testing/fake-transport.ts'
+import { turn } from '../../traffic/proxy/testing/http2-peer.ts'
 import { SnatService } from './service/service.ts'
 
 const [first, second] = ['192.0.2.50', '192.0.2.51']
@@ -67,6 +69,62 @@ test('each member gets every held VIP in turn, and a draining VIP only keeps its
   t.true(isLost(plan.sources![0]))
   t.is(planOf(), plan)
 })
+
+test("bug: the node's own address replaces a VIP from the start of its hand-over to the end of the drain", (t) => {
+  const { service, sources } = serve([first])
+  const takenWith = (own: object, front = {}) => {
+    service.useVips([
+      { address: first, ...own },
+      { address: '192.0.2.100', ...front },
+    ] as VipStatus[])
+    return sources.take(0, undefined)?.address
+  }
+  const [held, standby, draining] = [{ state: 'held' }, { state: 'standby' }, { state: 'standby', drain: {} }]
+  t.is(takenWith(standby, draining), first)
+  t.is(takenWith(held), first)
+  service.vipsLeaving([second])
+  t.is(takenWith(held), first)
+  for (const end of [held, standby]) {
+    service.vipsLeaving(undefined)
+    t.deepEqual([takenWith(held), takenWith(draining), takenWith(standby, draining)], ['', '', ''])
+    t.true(sources.allows(nodeAddress))
+    t.is(takenWith(end), first)
+    t.false(sources.allows(nodeAddress))
+  }
+})
+
+/** A request whose connection from the VIP `first` has begun. */
+function connecting(protocol: string, status = {}) {
+  const { service, sources } = serve([first])
+  service.useVips([{ address: first, state: 'held', ...status }] as VipStatus[])
+  const proxy = FakeProxy.with(1, {}, { protocol, retries: 0, connectTimeout: '5s' })
+  Object.assign(proxy.listener.pools.get(0)!, { sources })
+  proxy.client().receives('GET / HTTP/1.1\r\nHost: a\r\n\r\n')
+  return { service, proxy }
+}
+
+for (const protocol of ['http1', 'http2']) {
+  test(`bug: an ${protocol} handshake that a hand-over interrupts starts again`, async (t) => {
+    for (const completes of [false, true]) {
+      const { service, proxy } = connecting(protocol)
+      service.vipsLeaving(undefined)
+      if (completes) proxy.last.connects()
+      else proxy.passes(100)
+      await turn()
+      t.like(proxy.connections, [{ isClosed: true, sent: '' }, { isClosed: false }])
+      t.deepEqual(proxy.errors(), {})
+    }
+  })
+
+  test(`bug: while another node drains the VIP, a stuck ${protocol} handshake tries two more ports`, async (t) => {
+    const { proxy } = connecting(protocol, { drainers: ['node2'] })
+    for (let i = 0; i < 80; i++) {
+      proxy.passes(100)
+      await turn()
+    }
+    t.deepEqual([proxy.connections.length, proxy.errors()], [3, { 'member-connect-timeout': 1 }])
+  })
+}
 
 test('a node without any of the addresses uses none, and reports the pool', (t) => {
   const { service, sources } = serve(['192.0.2.60'])

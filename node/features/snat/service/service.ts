@@ -4,10 +4,13 @@ import type { VipStatus } from '../../../../vip/kernel/types.ts'
 import type { ConfigurationDocument, Pool } from '../../../config/schema/document.ts'
 import type { Page, Sample } from '../../../observe/metrics/metrics.ts'
 import { isHostAddress } from '../../../traffic/proxy/pool/host-addresses.ts'
-import { SourceState, type SourceAddress } from '../../../traffic/proxy/route/source-plan.ts'
+import { isHandedOver, SourceState, type SourceAddress } from '../../../traffic/proxy/route/source-plan.ts'
 import type { PoolPlan, RouteTable } from '../../../traffic/proxy/route/table.ts'
 import type { FailedPools, Service, ServiceContext } from '../../../services/context.ts'
 import { snatMessages } from '../messages/en.ts'
+
+/** A VIP that is still held this long after its hand-over began stays here. */
+const leavingMs = 3000
 
 export class SnatService implements Service {
   readonly #context: Pick<ServiceContext, 'log' | 'cluster'>
@@ -17,6 +20,8 @@ export class SnatService implements Service {
   readonly #plans = new WeakMap<PoolPlan, PoolPlan>()
   #vips: ReadonlySet<string> = new Set()
   #statuses: readonly VipStatus[] = []
+  /** The VIPs that are about to be handed over, and until when. */
+  readonly #leaving = new WeakMap<SourceAddress, number>()
   #failed = { pools: [] as readonly string[], sinceMs: 0 }
   #problem: Message | undefined
 
@@ -30,7 +35,7 @@ export class SnatService implements Service {
     this.#pools = new Map()
     const sourceOf = (address: string): SourceAddress => {
       const source = this.#addresses.get(address) ??
-        before.get(address) ?? { address, state: new Uint8Array(new SharedArrayBuffer(1)) }
+        before.get(address) ?? { address, state: new Uint8Array(new SharedArrayBuffer(2)) }
       this.#addresses.set(address, source)
       return source
     }
@@ -65,7 +70,28 @@ export class SnatService implements Service {
     this.#statuses = statuses
     if (this.#addresses.size === 0) return
     const byAddress = new Map(statuses.map((status) => [status.address, status]))
-    for (const address of this.#vips) this.#addresses.get(address)?.state.fill(stateOfVip(byAddress.get(address)))
+    const isDraining = statuses.some(({ drain }) => drain !== undefined)
+    for (const [address, source] of this.#addresses) {
+      if (!this.#vips.has(address)) continue
+      const status = byAddress.get(address)
+      if (status?.state !== 'held') this.#leaving.delete(source)
+      source.state.set([this.#stateOf(source, status, isDraining), Number(status?.drainers !== undefined)])
+    }
+  }
+
+  #stateOf(source: SourceAddress, status: VipStatus | undefined, isDraining: boolean): number {
+    if (status?.state === 'held')
+      return performance.now() < (this.#leaving.get(source) ?? 0) ? SourceState.draining : SourceState.owned
+    if (status?.drain !== undefined) return SourceState.draining
+    return isDraining && isHandedOver(source) ? SourceState.released : SourceState.standby
+  }
+
+  vipsLeaving(addresses: readonly string[] | undefined): void {
+    for (const address of addresses ?? this.#vips) {
+      const source = this.#addresses.get(address)
+      if (source !== undefined) this.#leaving.set(source, performance.now() + leavingMs)
+    }
+    this.useVips(this.#statuses)
   }
 
   everySecond(): void {
@@ -106,9 +132,4 @@ export class SnatService implements Service {
 function selectsByClient({ sourceAddressSelection = 'auto', persistence, balance, hash }: Pool): boolean {
   if (sourceAddressSelection !== 'auto') return sourceAddressSelection === 'client'
   return (persistence?.type ?? 'none') !== 'none' || (balance === 'hash' && (hash?.on ?? 'source') === 'source')
-}
-
-function stateOfVip(status: VipStatus | undefined): number {
-  if (status?.state === 'held') return SourceState.owned
-  return status?.drain === undefined ? SourceState.standby : SourceState.draining
 }

@@ -7,7 +7,7 @@ import { isLocalError } from '../../health/probe/local-errors.ts'
 import type { Head } from '../http/message/head.ts'
 import type { RetriesPlan } from '../route/plan.ts'
 import type { RetryBudget } from '../route/retry-budget.ts'
-import type { SourceAddress } from '../route/source-plan.ts'
+import { isHandedOver, sharesPorts, type SourceAddress } from '../route/source-plan.ts'
 import type { MemberPlan } from '../route/table.ts'
 import { clientNameOf } from '../shared/client-name.ts'
 import type { ErrorCode } from '../shared/error-codes.ts'
@@ -22,7 +22,8 @@ import { Stick } from './stick.ts'
 import type { PoolRuntime } from './pool.ts'
 import type { PoolQueue, Queues, Waiter } from './queue.ts'
 import { rebaseIndex, rebaseStick } from './rebase.ts'
-import { isLost } from './source-addresses.ts'
+import { isLost, nodeAddress } from './source-addresses.ts'
+import { SourceWatch } from './source-watch.ts'
 import type { Ticket } from './wait-queue.ts'
 import { GatedConnection, type GateHost } from './gated-connection.ts'
 
@@ -66,6 +67,9 @@ export function isShortage(code: ErrorCode | undefined): boolean {
 
 /** How often one request connects again because idle connections have made room. */
 const maxShortageRetries = 3
+/** While a draining node shares the source address, a connection that takes this long starts again from another port. */
+const portConflictMs = 1000
+const maxPortChanges = 2
 /** How often one pick starts over because another request of the same client has chosen first. */
 const maxConflicts = 4
 
@@ -120,6 +124,7 @@ export class Attempts implements Waiter {
   /** `IdleConnections.closed` at the last `connect`. */
   #closedBefore = 0
   #shortageRetries = 0
+  #portChanges = 0
   /** The half-open circuit that awaits the verdict of this request. */
   #trialOf: Circuit | undefined = undefined
 
@@ -145,7 +150,7 @@ export class Attempts implements Waiter {
     this.#policy = policy
     this.#persistent = false
     this.#isReplacement = false
-    this.#shortageRetries = 0
+    this.#shortageRetries = this.#portChanges = 0
     this.source = ''
     this.snat = undefined
   }
@@ -385,14 +390,24 @@ export class Attempts implements Waiter {
       tcpKeepalive,
     )
     const { gate } = this.pool!.plan
-    return gate === undefined ? connection : new GatedConnection(connection, gate, this.index, this.#host)
+    const gated = gate === undefined ? connection : new GatedConnection(connection, gate, this.index, this.#host)
+    if (this.snat !== undefined) this.#watchSource(connection, this.snat)
+    return gated
+  }
+
+  #watchSource(connection: Connection, source: SourceAddress): void {
+    const mayConflict = sharesPorts(source) && this.#portChanges < maxPortChanges
+    const limitMs = mayConflict ? Math.min(portConflictMs, this.pool!.plan.connectMs / 2) : Infinity
+    void new SourceWatch(connection, source, this.#host, limitMs)
   }
 
   /** The source of a new connection, as `Transport.connect` takes it. */
   nextSource(): string {
     const { sources } = this.pool!
     this.snat = sources?.take(this.index, this.#failedSnat, this.#snatKey)
-    return sources === undefined || this.source !== '' ? this.source : ownSource(this.snat?.address)
+    return sources === undefined || this.source !== '' || this.snat === nodeAddress
+      ? this.source
+      : ownSource(this.snat?.address)
   }
 
   /** The SNAT address that a shared connection must have. undefined: any. */
@@ -407,12 +422,15 @@ export class Attempts implements Waiter {
     return sources === undefined ? snat === undefined : sources.allows(snat)
   }
 
-  /** After a failed connection: whether its source address is missing or out of ports, and another can be tried. */
+  /** After a failed connection: whether its source address is missing, handed over or out of ports, and another address or port can be tried. */
   switchSource(code: ErrorCode): boolean {
     if (this.snat === undefined || (code !== 'resource-limit' && !isLost(this.snat))) return false
+    if (isHandedOver(this.snat)) return true
     const failed = [...(this.#failedSnat ?? []), this.snat.address]
     this.#failedSnat = this.pool!.sources?.hasAnother(this.index, failed) === true ? failed : undefined
-    return this.#failedSnat !== undefined
+    // `sharesPorts` may have ended since the connection began.
+    const changesPort = code === 'resource-limit' && this.#portChanges++ < maxPortChanges
+    return changesPort || this.#failedSnat !== undefined
   }
 
   /** The member has got the request, connection or session. */

@@ -1,9 +1,12 @@
 /** Chooses the address of a SNAT pool that a connection to a member comes from. */
-import { SourceState, type SourceAddress } from '../route/source-plan.ts'
+import { isHandedOver, SourceState, type SourceAddress } from '../route/source-plan.ts'
 import type { MemberPlan } from '../route/table.ts'
 import { mix32, xxHash32 } from './balance/hash.ts'
 import { canReach } from './client-source.ts'
 import { isHostAddress } from './host-addresses.ts'
+
+/** The kernel chooses the address, as for health checks. A member that refuses it is not at fault, so it counts as lost. */
+export const nodeAddress: SourceAddress = { address: '', state: Uint8Array.of(SourceState.missing, 0) }
 
 export class SourceAddresses {
   readonly #all: readonly SourceAddress[]
@@ -37,10 +40,16 @@ export class SourceAddresses {
   /** The next address for the member with this index. undefined: the node has none. */
   take(member: number, failed: readonly string[] | undefined, client = 0): SourceAddress | undefined {
     let at = this.#find(member, SourceState.owned, failed, client)
+    if (at < 0 && this.#replacesVips) return nodeAddress
     if (at < 0) at = this.#find(member, SourceState.standby, failed, client)
     if (at < 0) return undefined
     this.#cursors[member] = at + 1
     return this.#all[at]
+  }
+
+  /** A node that has handed its VIPs over may not connect from them, but must still serve the clients that it drains. */
+  get #replacesVips(): boolean {
+    return this.#all.some(isHandedOver)
   }
 
   hasAnother(member: number, failed: readonly string[]): boolean {
@@ -49,6 +58,7 @@ export class SourceAddresses {
 
   /** Whether a pooled connection from this address may carry another request. */
   allows(source: SourceAddress | undefined): boolean {
+    if (source === nodeAddress) return this.#replacesVips
     for (const { address, state } of this.#all)
       if (address === source?.address) return state[0] === SourceState.owned || state[0] === SourceState.draining
     return false

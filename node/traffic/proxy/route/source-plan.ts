@@ -5,12 +5,20 @@ export const SourceState = {
   owned: 1,
   /** A VIP that was not held at the last status. Clients can arrive before the status that reports a takeover. */
   standby: 2,
-  /** A VIP that has moved, and passes only the connections that were open then. */
+  /** A VIP that is being handed over or has moved, and passes only the connections that were open before. */
   draining: 3,
+  /** A VIP that was handed over and passes nothing, while the node still drains clients of other VIPs. */
+  released: 4,
 } as const
 
 export interface SourceAddress {
   readonly address: string
-  /** One `SourceState`, in shared memory. */
+  /** In shared memory: a `SourceState`, and then 1 while another node drains connections of this address. */
   readonly state: Uint8Array
 }
+
+export const isHandedOver = ({ state }: SourceAddress): boolean =>
+  state[0] === SourceState.draining || state[0] === SourceState.released
+
+/** Whether the kernel may choose a source port that a draining node still uses. The member then accepts no SYN from it. */
+export const sharesPorts = ({ state }: SourceAddress): boolean => state[1] === 1
