@@ -4,9 +4,10 @@ import { Code, Frame } from '../../../base/http2/frames.ts'
 import { circuitState, watchCircuit } from '../../health/circuit.ts'
 import { ListenerField } from '../shared/memory.ts'
 import { TcpSession } from '../tcp/session.ts'
+import { deliveryOf } from '../transport/delivery.ts'
 import { FakeQuicConnection } from '../testing/fake-quic.ts'
 import { FakeConnection, FakeProxy } from '../testing/fake-transport.ts'
-import { clientPreface, frame, headers, requestFields, turn, u32 } from '../testing/http2-peer.ts'
+import { clientPreface, codesOf, frame, headers, requestFields, turn, u32 } from '../testing/http2-peer.ts'
 
 const ok = 'HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n'
 const events = 'HTTP/1.1 200 OK\r\nContent-Type: text/event-stream\r\nTransfer-Encoding: chunked\r\n\r\n1\r\na\r\n'
@@ -239,4 +240,20 @@ test('bug: 64 open event streams do not stop the mirroring', (t) => {
   wait(proxy, 3)
   http1(proxy)
   t.is(proxy.shared.listenerTotal(0, ListenerField.copies), 65)
+})
+
+test('bug: a client 300 ms away whose packet is retransmitted is not taken to have left', async (t) => {
+  for (const roundTripMs of [0, 300]) {
+    const proxy = start()
+    const [halfClosing, uploading] = [http1(proxy), http2(proxy, true)]
+    for (const client of [halfClosing, uploading]) client.delivery = { ...deliveryOf(client), roundTripMs }
+    respond([proxy.last], ok)
+    await turn()
+    wait(proxy, 1.2)
+    halfClosing.peerEnds()
+    respond(proxy.connections.slice(0, 1), ok)
+    await turn()
+    t.deepEqual(proxy.errors(), roundTripMs === 0 ? { 'client-closed': 1 } : {})
+    t.deepEqual(codesOf(uploading, Frame.reset), roundTripMs === 0 ? [Code.NO_ERROR] : [])
+  }
 })

@@ -10,14 +10,14 @@ import { Fault, HeadScanner, Method, type Head } from '../http/message/head.ts'
 import type { Router } from '../http/router.ts'
 import type { Downstream } from '../http/stream.ts'
 import { Closing, longRequestMs, type Closable } from '../runtime/closing.ts'
-import type { ListenerRuntime, Runtime, Timed } from '../runtime/runtime.ts'
+import { sweepEveryMs, type ListenerRuntime, type Runtime, type Timed } from '../runtime/runtime.ts'
 import { noEntry } from '../shared/linked-list.ts'
 import type { ErrorCode } from '../shared/error-codes.ts'
 import { ListenerField } from '../shared/memory.ts'
 import { Tunnel } from '../tcp/tunnel.ts'
 import type { Observer } from '../telemetry/observer.ts'
 import { certificateFields } from '../tls/client-certificate.ts'
-import { deliveryOf } from '../transport/delivery.ts'
+import { deliveryOf, lossDelayMs } from '../transport/delivery.ts'
 import { SlowPeer } from '../transport/slow-peer.ts'
 import type { Connection, ConnectionOwner } from '../transport/transport.ts'
 import { Body, Framing, responseFraming } from './body.ts'
@@ -621,7 +621,13 @@ export class HttpClient implements ConnectionOwner, Downstream, Timed, Closable 
     }
     if (this.#request === Request.discard) this.#end()
     else this.#bodyCutShort()
-    this.#exchange.onClientEnd(this.#silentSweeps >= giveUpSweeps)
+    this.#exchange.onClientEnd(this.#hasGivenUp)
+  }
+
+  /** The FIN of a half-close is late if it had to be retransmitted. */
+  get #hasGivenUp(): boolean {
+    const lateMs = (this.#silentSweeps - giveUpSweeps) * sweepEveryMs
+    return lateMs >= 0 && lateMs + sweepEveryMs > lossDelayMs(this.connection)
   }
 
   /** The client has ended. A half-close after a whole request is allowed; an incomplete body will never finish. */

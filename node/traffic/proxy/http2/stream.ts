@@ -6,6 +6,7 @@ import { ByteQueue } from '../shared/byte-queue.ts'
 import type { ErrorCode } from '../shared/error-codes.ts'
 import { BlockQueue, recycleBlock } from '../shared/block-queue.ts'
 import { ReceiveWindow } from '../shared/receive-window.ts'
+import { lossDelayMs } from '../transport/delivery.ts'
 import { DiscardBudget, maxDiscardBytes } from '../http/discard-budget.ts'
 import type { FieldBlock } from '../http/message/field-block.ts'
 import { Code, defaultWindow, maxFrameBytes, maxWindow } from '../../../base/http2/frames.ts'
@@ -332,7 +333,10 @@ export class Http2Stream {
     }
     // curl ends its stream short of Content-Length when it has seen an error status.
     this.#remaining = -1
-    this.#discard = new DiscardBudget(this.session.nowMs, discardIdleMs)
+    this.#discard = new DiscardBudget(
+      this.session.nowMs,
+      discardIdleMs + Math.floor(lossDelayMs(this.session.connection)),
+    )
     this.#finishing = true
     this.#release()
   }

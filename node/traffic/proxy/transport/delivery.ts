@@ -33,3 +33,6 @@ export function deliveryOf(connection: Connection): Delivery {
     minRoundTripMs: minRtt === noSample ? 0 : minRtt / 1000,
   }
 }
+
+/** The time that the path adds when a packet is lost: a retransmission timeout is at first three round trips (RFC 6298). */
+export const lossDelayMs = (connection: Connection): number => 3 * deliveryOf(connection).roundTripMs
