@@ -197,6 +197,7 @@ skipIf(test.serial, impossible)('bug: a draining node whose source addresses wer
   for (const stops of [false, true]) {
     const { holder } = await lab.waitHealthy(120_000)
     const [own, next] = holder === 'node1' ? [node, 'node2'] : ['10.77.0.12', 'node1']
+    expected.add(own)
     await until('the source VIP', async () => (await get(lab, vip)) === a)
     const clients = lab.host('client').spawn([...peer, 'load', vip, ...listeners.map(({ port }) => String(port))])
     await once(clients.stdout!, 'data')

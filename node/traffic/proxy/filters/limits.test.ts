@@ -278,11 +278,13 @@ test('queue: requests leave it on overflow, timeout and disconnect; without a qu
   await again.ends()
 })
 
-test('bug: queue: a client that closes leaves it, also behind a body', async (t) => {
+test('bug: queue: with abortOnClose, a client that closes leaves it, also behind a body', async (t) => {
   const { backend, waiting, answer } = await slowBackend()
   const proxy = await TestProxy.start()
   t.teardown(() => Promise.all([proxy.stop(), backend.close()]))
-  await proxy.apply(proxy.document([backend.port], { pool: { maxConnections: 1, queue: { timeout: '1m' } } }))
+  await proxy.apply(
+    proxy.document([backend.port], { pool: { maxConnections: 1, abortOnClose: true, queue: { timeout: '1m' } } }),
+  )
   const first = ask(proxy, '/first')
   await until('the member is busy', () => waiting.length === 1)
   const [get, post] = [ask(proxy, '/get'), ask(proxy, '/post', 'Content-Length: 5\r\n')]
