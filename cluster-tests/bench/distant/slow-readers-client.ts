@@ -14,7 +14,8 @@ let reading = 0
 function read(): void {
   let hasResponse = false
   const callback = (length: number): boolean => {
-    if (!hasResponse && buffer.toString('latin1', 9, 12) !== '200') throw new Error(buffer.toString('latin1', 0, length))
+    if (!hasResponse && buffer.toString('latin1', 9, 12) !== '200')
+      throw new Error(buffer.toString('latin1', 0, length))
     if (!hasResponse && ++reading === count) console.log('reading')
     if (!hasResponse) responses.emit('response')
     hasResponse = true

@@ -56,8 +56,10 @@ export class ResponseWriter {
 
   data(bytes: Buffer, start: number, end: number, last: boolean): boolean {
     if (this.#deferred !== undefined) this.#takeDeferred()
-    if (this.#unsent === undefined && (this.#bodyBytes += end - start) > largeBodyBytes && !last)
-      this.#unsent = new UnsentLimit(this.#connection)
+    if (this.#bodyBytes <= largeBodyBytes && (this.#bodyBytes += end - start) > largeBodyBytes && !last) {
+      this.#unsent ??= new UnsentLimit(this.#connection)
+      this.#unsent.beginBody(this.#runtime.nowMs)
+    }
     this.#unsent?.count(end - start, this.#runtime.nowMs)
     const { scratch } = this.#runtime
     if (this.#addsChunks && (end > start || last)) {

@@ -365,7 +365,9 @@ export class Session implements FrameSink, WindowPath {
 
   /** A stream has a large body. From now on, a client's queues are kept short for the other streams. */
   limitUnsent(): void {
-    if (this.isServer) this.#unsent ??= new UnsentLimit(this.connection)
+    if (!this.isServer || (this.congested && this.#unsent !== undefined)) return
+    this.#unsent ??= new UnsentLimit(this.connection)
+    this.#unsent.beginBody(this.nowMs)
   }
 
   liftLimit(): boolean {

@@ -4,6 +4,7 @@
  * worker too often for a fast client. Bytes in flight do not count, so a long path stays full.
  */
 import { libc } from '../../../../libc/libc.ts'
+import { deliveryOf } from './delivery.ts'
 import type { Connection } from './transport.ts'
 
 const [IPPROTO_TCP, TCP_NOTSENT_LOWAT] = [6, 25]
@@ -13,7 +14,10 @@ const option = new Int32Array(1)
 export const largeBodyBytes = 64 * 1024
 const minBytes = 16 * 1024
 /** From here on, the system's setting applies. */
-const maxBytes = 1024 * 1024
+const maxBytes = 2 * 1024 * 1024
+/** A client within this round trip has no slow start to wait for, so each body begins with `nearBytes` as its limit. */
+const nearMs = 2
+const nearBytes = 1024 * 1024
 /** The time over which the rate is averaged. */
 const averageMs = 400
 /** The limit is within a factor of two of what the connection sends in this time. */
@@ -28,7 +32,8 @@ export function setUnsentLimit(descriptor: number, bytes: number): void {
 }
 
 export class UnsentLimit {
-  readonly #connection: Pick<Connection, 'limitUnsent'>
+  readonly #connection: Connection
+  readonly #isNear: boolean
   /** 0: not set yet. */
   #bytes = 0
   /** Bytes written, each weighted by its age. */
@@ -36,8 +41,21 @@ export class UnsentLimit {
   #countedMs = 0
   #liftedUntilMs = 0
 
-  constructor(connection: Pick<Connection, 'limitUnsent'>) {
+  constructor(connection: Connection) {
     this.#connection = connection
+    const { minRoundTripMs } = deliveryOf(connection)
+    this.#isNear = minRoundTripMs > 0 && minRoundTripMs < nearMs
+  }
+
+  /** Call when a body turns out to be large. */
+  beginBody(nowMs: number): void {
+    if (!this.#isNear) return
+    this.#recentBytes = Math.max(this.#recentAt(nowMs), (nearBytes * averageMs) / queueMs)
+    this.#countedMs = nowMs
+  }
+
+  #recentAt(nowMs: number): number {
+    return this.#recentBytes * Math.exp((this.#countedMs - nowMs) / averageMs)
   }
 
   /** The rate is so low that a few more frames in a queue are a noticeable delay. */
@@ -57,7 +75,7 @@ export class UnsentLimit {
 
   /** Call before each write. */
   count(bytes: number, nowMs: number): void {
-    if (nowMs > this.#countedMs) this.#recentBytes *= Math.exp((this.#countedMs - nowMs) / averageMs)
+    if (nowMs > this.#countedMs) this.#recentBytes = this.#recentAt(nowMs)
     this.#countedMs = nowMs
     this.#recentBytes += bytes
     if (nowMs < this.#liftedUntilMs) return
