@@ -19,6 +19,8 @@ export interface ClientsOptions extends Target {
   readonly near?: string
   /** Default: all. */
   readonly protocols?: readonly Protocol[]
+  /** The names of the groups. Default: all. */
+  readonly only?: readonly string[]
   /** Default: 1 % in each direction. */
   readonly loss?: number
   readonly seed?: number
@@ -37,8 +39,9 @@ export function whyNoInternetClients(): string {
 
 export async function startClients(owner: Owner, options: ClientsOptions): Promise<InternetClients> {
   const { near, address, authority, protocols = allProtocols, loss = 0.01, seed = 1 } = options
+  const chosen = groups.filter(({ group }) => options.only?.includes(group) ?? true)
   const running = await Promise.all(
-    groups.map(async ({ group, habits, ...path }, index) => {
+    chosen.map(async ({ group, habits, ...path }, index) => {
       const { far } = await startLink(owner, { ...path, near, index, loss, seed: seed + index })
       const settings: UsersOptions = { group, habits, protocols, address, authority, seed }
       const program = await startRemote(owner, 'users.ts', JSON.stringify(settings), far)

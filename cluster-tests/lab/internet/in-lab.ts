@@ -8,7 +8,7 @@ import { waitFor } from '../wait.ts'
 import { startClients, type ClientsOptions, type InternetClients } from './clients.ts'
 import { startSite, withSite, type Site } from './site.ts'
 
-type Options = Pick<ClientsOptions, 'protocols' | 'loss' | 'seed'>
+type Options = Pick<ClientsOptions, 'protocols' | 'only' | 'loss' | 'seed'>
 
 export function startLabSite(owner: Owner, lab: Lab): Promise<Site> {
   const { address, namespace } = lab.host('backend2')

@@ -78,6 +78,7 @@ const same = (bytes: Buffer): Buffer => bytes
 export function grpcClient({ address, authority }: Target): Client {
   const credentials = grpc.credentials.createSsl(Buffer.from(authority))
   let client: grpc.Client | undefined
+  const close = (): void => (client = void client?.close())
   const sendOne: SendOne = (method, path, done) => {
     client ??= new grpc.Client(`ipv4:${address}:${sitePorts.https}`, credentials, {
       'grpc.enable_retries': 0,
@@ -91,9 +92,11 @@ export function grpcClient({ address, authority }: Target): Client {
     metadata.set('x-path', path)
     const [message, deadline] = [bodyOf(method) ?? Buffer.alloc(0), Date.now() + timeoutMs]
     client.makeUnaryRequest(grpcMethod, same, same, message, metadata, { deadline }, (error, response) => {
+      // The channel would fail the next calls too, without a new attempt, until its back-off ends.
+      if (error?.details.startsWith('No connection established')) close()
       const isUnprocessed = /Stream refused by server|NGHTTP2_REFUSED_STREAM/.test(error?.details ?? '')
       done({ bytes: response?.length ?? 0, error: error?.message, isUnprocessed })
     })
   }
-  return clientOf(sendOne, () => (client = void client?.close()))
+  return clientOf(sendOne, close)
 }

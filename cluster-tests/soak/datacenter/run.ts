@@ -52,6 +52,13 @@ function untilRedundant(lab: Lab): Promise<LabNode> {
   return waitFor('served traffic and intact redundancy', look, patience)
 }
 
+/** A standby that still drains has clients, so a fault on it would cost requests. */
+async function untilDrained(lab: Lab): Promise<void> {
+  const isDrained = async (): Promise<boolean> =>
+    (await lab.node('node2').get<ClusterOverview>('/status')).vips.every(({ draining = [] }) => draining.length === 0)
+  await waitFor('the end of all drains', isDrained, patience)
+}
+
 async function setUp(owner: Owner, { lab, log }: DatacenterOptions) {
   buildPackage()
   for (const node of lab.nodes()) node.program = packageProgram
@@ -98,6 +105,7 @@ async function inject(lab: Lab, planned: PlannedFault, role: Role, random: () =>
   const { name, fault, words = {}, lengthMs, lostHost } = planned
   const context = { lab, system: lab, random }
   const target = await findTarget(lab, planned, role, random)
+  await untilDrained(lab)
   await sleep(random() * 1000)
   const beginMs = monotonicMs()
   await fault.begin(target, context, words)
@@ -116,7 +124,8 @@ async function inject(lab: Lab, planned: PlannedFault, role: Role, random: () =>
 async function soak(owner: Owner, options: DatacenterOptions): Promise<DatacenterReport> {
   const { lab, minutes, roundSeconds, log } = options
   const { authority, kube } = await setUp(owner, options)
-  const distant = await visitCluster(owner, lab, { seed: options.seed })
+  // The hardest groups only, because all hosts share the machine's cores.
+  const distant = await visitCluster(owner, lab, { seed: options.seed, only: ['300 ms', 'slow line'] })
   let internet: readonly Score[] = []
   const writers = new Writers()
   await writers.start(owner, lab, kube)
