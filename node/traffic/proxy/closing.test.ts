@@ -125,11 +125,13 @@ for (const version of [1, 2] as const) {
   }
 
   test(`the deadline resets an HTTP/${version} response in progress, and does not blame the client`, async (t) => {
-    const { proxy, client, member } = start(version)
-    member.receives(head)
+    const { proxy, client, member, records, deliver } = start(version)
+    member.receives(head + body.slice(100))
+    deliver(300, 700)
     client.owner.close('drain-timeout')
     await turn()
     t.true(client.isAborted)
+    t.true(records[0].bytesOut < 300)
     t.deepEqual(proxy.errors(), { 'drain-timeout': 1 })
     t.is(proxy.active(), 0)
   })

@@ -9,7 +9,7 @@ import { codeOfFault, type LocalReply } from '../http/message/errors.ts'
 import { Fault, HeadScanner, Method, type Head } from '../http/message/head.ts'
 import type { Router } from '../http/router.ts'
 import type { Downstream } from '../http/stream.ts'
-import { Closing, longRequestMs, type Closable } from '../runtime/closing.ts'
+import { Closing, deliveredBytes, longRequestMs, type Closable } from '../runtime/closing.ts'
 import { sweepEveryMs, type ListenerRuntime, type Runtime, type Timed } from '../runtime/runtime.ts'
 import { noEntry } from '../shared/linked-list.ts'
 import type { ErrorCode } from '../shared/error-codes.ts'
@@ -155,6 +155,7 @@ export class HttpClient implements ConnectionOwner, Downstream, Timed, Closable 
 
   close(code: ErrorCode): void {
     if (this.#tunnel !== undefined) return this.#tunnel.close(code)
+    this.#exchange.bytesOut = deliveredBytes(this.connection, this.#exchange.bytesOut)
     const aborted = this.#abortExchange(code)
     this.#lingering = true
     this.#writer.close()

@@ -10,7 +10,7 @@ import { Fault, Method, type Head } from '../http/message/head.ts'
 import { addRequestFraming, grpcReplyFields, offersConnectionAuth } from '../http/multiplexed.ts'
 import type { Router } from '../http/router.ts'
 import type { Downstream, Peer } from '../http/stream.ts'
-import type { Closing } from '../runtime/closing.ts'
+import { deliveredBytes, type Closing } from '../runtime/closing.ts'
 import type { ListenerRuntime, Runtime } from '../runtime/runtime.ts'
 import type { ErrorCode } from '../shared/error-codes.ts'
 import { ListenerField } from '../shared/memory.ts'
@@ -211,6 +211,7 @@ export class ClientStream implements Downstream, StreamHandler {
   }
 
   cut(code: ErrorCode): void {
+    this.#exchange.bytesOut = deliveredBytes(this.#stream.session.connection, this.#exchange.bytesOut)
     this.#exchange.abort(code)
     this.#stream.abort(Code.CANCEL)
     this.#client.recycle(this)

@@ -200,6 +200,11 @@ export class Closing {
   }
 }
 
+/** The size to record for a response that is cut after `written` bytes. */
+export function deliveredBytes(connection: Connection, written: number): number {
+  return Math.max(0, written - deliveryOf(connection).unacknowledged)
+}
+
 /** Counts and logs a connection that has lost the end of a response whose own record is already written. */
 export function recordCut(
   runtime: Runtime,
