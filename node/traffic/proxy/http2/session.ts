@@ -3,6 +3,7 @@
  * limits on what a client may send.
  */
 import { HpackDecoder, maxBlockBytes } from '../../../base/hpack/decoder.ts'
+import { deliveryOf } from '../transport/delivery.ts'
 import type { Connection } from '../transport/transport.ts'
 import { UnsentLimit } from '../transport/unsent-limit.ts'
 import { ByteQueue } from '../shared/byte-queue.ts'
@@ -82,6 +83,7 @@ export class Session implements FrameSink, WindowPath {
   /** Streams that wait to send, in the order of their turns. */
   readonly #blocked: Http2Stream[] = []
   #readingPaused = false
+  #hopRoundTripMs: number | undefined
   #unsent: UnsentLimit | undefined
 
   // The HEADERS frame of the current field block.
@@ -110,6 +112,9 @@ export class Session implements FrameSink, WindowPath {
 
   get nowMs(): number {
     return this.runtime.nowMs
+  }
+  get hopRoundTripMs(): number {
+    return (this.#hopRoundTripMs ??= deliveryOf(this.connection).minRoundTripMs)
   }
   get minWindow(): number {
     return this.isServer ? defaultWindow : limits.minMemberWindow

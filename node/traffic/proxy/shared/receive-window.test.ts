@@ -10,8 +10,9 @@ let nowMs = 0
 test.before(() => void (performance.now = () => nowMs))
 test.after.always(() => void delete performance.now)
 
-function open(budget, roundTripMs, address = '192.0.2.1') {
-  const window = new ReceiveWindow(budget, { shortestRoundTripMs: Infinity, minWindow: 16_384 }, Buffer.from(address))
+function open(budget, roundTripMs, address = '192.0.2.1', hopRoundTripMs = 0) {
+  const path = { shortestRoundTripMs: Infinity, hopRoundTripMs, minWindow: 16_384 }
+  const window = new ReceiveWindow(budget, path, Buffer.from(address))
   const updates = Array.from({ length: roundTripMs }, () => 0)
   let usable = 65_535
   return {
@@ -75,6 +76,16 @@ test.serial('among many slow readers, a near member gets the smallest window', (
   const stream = open(budget, 1)
   t.is(stream.run(10_000, 20), 20)
   t.true(stream.credit + stream.buffered <= 16_384)
+})
+
+test.serial('among many slow readers, a stream with a near hop and long samples starts small, and then grows', (t) => {
+  const budget = new WindowBudget()
+  for (let i = 0; i < 100; i++) open(budget, 1).run(2, 0)
+  const stream = open(budget, 50, '192.0.2.2', 0.2)
+  stream.run(150)
+  t.true(stream.credit <= 16_384)
+  stream.run(1000)
+  t.is(stream.run(500), line)
 })
 
 test.serial('stalled streams from one IPv6 network take a quarter of the budget, and slow nobody else', (t) => {

@@ -13,8 +13,11 @@ import type { WindowBudget } from './window-budget.ts'
 const initialBytes = 65_535
 /** Below this round-trip time, the window follows only the sustained rate. */
 const nearMs = 2
-/** The same among many slow readers, whose data delays the samples. */
-const crowdedNearMs = 10
+/**
+ * A rush of slow readers delays the samples, and socket buffers make each reader look fast at first. So for this many
+ * bytes of a stream among them, the kernel's round-trip time counts.
+ */
+const startBytes = 256 * 1024
 const maxRoundTripMs = 500
 /** On any path, a window may be an eighth of what was consumed in about this time, up to `maxSustainedBytes`. */
 const sustainedMs = 2000
@@ -26,6 +29,8 @@ const idleMs = 1000
 export interface WindowPath {
   /** Infinity before the first sample. */
   shortestRoundTripMs: number
+  /** To the next TCP hop, by the kernel; 0 or absent: unknown. */
+  readonly hopRoundTripMs?: number
   /** The smallest window while many streams of the worker wait for their consumers. */
   readonly minWindow: number
 }
@@ -40,6 +45,7 @@ export class ReceiveWindow {
   #outstanding = initialBytes
   #buffered = 0
   #charged = 0
+  #totalBytes = 0
   #renewedMs = performance.now()
   /** By the coarse clock; Infinity from a renewal until the next sweep. */
   #idleSinceMs = Infinity
@@ -101,16 +107,15 @@ export class ReceiveWindow {
 
   /** At a steady rate, this is four times the bandwidth-delay product, which leaves room for the sender to speed up. */
   #wantedSize(consumed: number, nowMs: number): number {
-    const { shortestRoundTripMs, minWindow } = this.#path
     const { isCrowded } = this.#budget
-    const roundTripMs = Math.min(shortestRoundTripMs, maxRoundTripMs)
+    this.#totalBytes += consumed
+    const hopMs = isCrowded && this.#totalBytes < startBytes ? this.#path.hopRoundTripMs : 0
+    const roundTripMs = Math.min(hopMs || this.#path.shortestRoundTripMs, maxRoundTripMs)
     const elapsedMs = nowMs - this.#renewedMs
     this.#renewedMs = nowMs
     this.#sustainedBytes = decayed(this.#sustainedBytes, consumed, elapsedMs / sustainedMs)
     const sustained = Math.min(this.#sustainedBytes / 8, maxSustainedBytes)
-    if (isCrowded && (roundTripMs < crowdedNearMs || shortestRoundTripMs === Infinity))
-      return Math.max(sustained, minWindow)
-    if (roundTripMs < nearMs) return Math.max(sustained, initialBytes)
+    if (roundTripMs < nearMs) return Math.max(sustained, isCrowded ? this.#path.minWindow : initialBytes)
     this.#recentBytes = decayed(this.#recentBytes, consumed, elapsedMs / roundTripMs)
     return Math.max(sustained, initialBytes, 4 * this.#recentBytes)
   }
