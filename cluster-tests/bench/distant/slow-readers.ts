@@ -43,7 +43,7 @@ export async function slowReaders(bench: Bench): Promise<Figure[]> {
     const args = [join(import.meta.dirname, 'slow-readers-client.ts'), clientLink.nearAddress, `${port}`, `${readers}`]
     const client = startProgram(bench, process.execPath, args, { namespace: clientLink.far })
     await client.until('all clients read', () => client.output().includes('reading'))
-    await sleep(10_000)
+    await sleep(15_000)
     const usage = {
       resident: growth(),
       clients: await socketMemory(clientLink),
