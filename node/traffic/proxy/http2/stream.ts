@@ -300,6 +300,7 @@ export class Http2Stream {
     if (this.#remoteEnded || this.closed || this.#finishing) return this.#window?.drain(buffered)
     if (this.#window === undefined && this.#receiveWindow > defaultWindow >> 1) return
     this.#window ??= new ReceiveWindow(session.runtime.windows, session, this.clientAddress)
+    this.#window.onEvicted ??= this.#shed.bind(this)
     const increment = this.#window.renew(this.#receiveWindow, buffered, this.paused)
     if (increment > 0) session.writeWindowUpdate(this.id, increment)
     this.#receiveWindow += increment
@@ -307,6 +308,7 @@ export class Http2Stream {
 
   #shed(): void {
     const { handler } = this
+    if (handler === noHandler) return
     this.abort(Code.ENHANCE_YOUR_CALM)
     handler.onReset(Code.ENHANCE_YOUR_CALM, 'budget')
   }

@@ -64,11 +64,25 @@ test.serial('a stream that buffers beyond the budget fails as a local shortage',
   roundTrips(3)
   proxy.passes(100)
   proxy.passes(1000)
-  proxy.runtime.windows.charge('192.0.2.7', 128 * 2 ** 20)
+  proxy.runtime.windows.charge({ client: '192.0.2.7', evict: () => undefined }, 128 * 2 ** 20)
   client.stuck = true
   roundTrips(1)
   t.deepEqual(proxy.errors(), { 'resource-limit': 1 })
   t.false(member.isClosed)
+})
+
+test.serial('an overdrawn worker resets the stalled stream of a larger user', async (t) => {
+  const proxy = start()
+  const { windows } = proxy.runtime
+  const { client, member, roundTrips } = download(proxy, 1, '192.0.2.7')
+  roundTrips(3)
+  client.stuck = true
+  roundTrips(1)
+  const bytes = windows.usedBytes - 1
+  for (let i = 0; windows.usedBytes <= 512 * 2 ** 20; i++) windows.charge({ client: `${i}`, evict: t.fail }, bytes)
+  t.true(windows.makeRoom('0'))
+  await Promise.resolve()
+  t.deepEqual([proxy.errors(), windows.buffering, member.isClosed], [{ 'resource-limit': 1 }, 0, false])
 })
 
 test.serial('buffered frames of any size reach the client in order', (t) => {

@@ -123,3 +123,20 @@ test.serial('no window grows while memory is short', (t) => {
   t.true(grown(budget).run(500) > 0)
   t.is(budget.usedBytes, 0)
 })
+
+test.serial(
+  'bug: an overdrawn worker resets a stream of its largest user, not the one that buffers next',
+  async (t) => {
+    const budget = new WindowBudget()
+    const evicted: number[] = []
+    for (const [i, size] of [100, 112, 100, 100, 100, 2].entries()) {
+      const { window } = open(budget, 1, `192.0.2.${i}`)
+      window.onEvicted = () => void evicted.push(size)
+      t.true(window.buffer(size * mib))
+      t.true(budget.usedBytes <= 512 * mib)
+    }
+    t.false(open(budget, 1, '192.0.2.9').window.buffer(120 * mib))
+    await Promise.resolve()
+    t.deepEqual(evicted, [112])
+  },
+)

@@ -36,9 +36,11 @@ export interface WindowPath {
 }
 
 export class ReceiveWindow {
+  readonly client: string
+  /** Resets the stream, which may have ended by then. */
+  onEvicted: (() => void) | undefined
   readonly #budget: WindowBudget
   readonly #path: WindowPath
-  readonly #client: string
   #entry = noEntry
   #size = initialBytes
   /** The peer's credit plus the buffered bytes, after the last renewal. Above `#size` while the window shrinks. */
@@ -60,7 +62,7 @@ export class ReceiveWindow {
   constructor(budget: WindowBudget, path: WindowPath, address: Uint8Array) {
     this.#budget = budget
     this.#path = path
-    this.#client = clientNameOf(String.fromCharCode(...address))
+    this.client = clientNameOf(String.fromCharCode(...address))
   }
 
   /** Call when data has arrived. @param credit what the peer may still send */
@@ -75,7 +77,7 @@ export class ReceiveWindow {
     this.#setBuffered(bytes)
     if (bytes - initialBytes <= this.#charged) return true
     this.#charge(bytes)
-    return !this.#budget.isOverdrawn(this.#client)
+    return this.#budget.makeRoom(this.client)
   }
 
   /** Call when the consumer has taken data. @returns the credit to add; 0: none yet */
@@ -88,7 +90,7 @@ export class ReceiveWindow {
     if (paused && this.#size <= initialBytes) return 0
     const nowMs = performance.now()
     const wanted = this.#wantedSize(consumed, nowMs)
-    const allowed = initialBytes + this.#budget.allowance(this.#client, this.#charged)
+    const allowed = initialBytes + this.#budget.allowance(this.client, this.#charged)
     const keepsUp = buffered <= this.#size >> 2
     this.#size = Math.floor(Math.min(wanted, allowed, keepsUp ? Infinity : this.#size))
     this.#outstanding = Math.max(this.#size, outstanding)
@@ -131,13 +133,19 @@ export class ReceiveWindow {
     if (charged === this.#charged) return
     if (this.#charged === 0) this.#entry = this.#budget.active.add(this)
     else if (charged === 0) this.#entry.remove()
-    this.#budget.charge(this.#client, charged - this.#charged)
+    this.#budget.charge(this, charged)
     this.#charged = charged
   }
 
   sweep(nowMs: number): void {
     this.#idleSinceMs = Math.min(this.#idleSinceMs, nowMs)
     if (this.#buffered === 0 && nowMs - this.#idleSinceMs >= idleMs) this.release()
+  }
+
+  evict(): void {
+    this.release()
+    // Deferred, because another stream's data is being delivered.
+    queueMicrotask(() => this.onEvicted?.())
   }
 
   /** Refunds the stream's charge. */

@@ -1,4 +1,5 @@
 /** A worker's budget for the part of HTTP/2 and HTTP/3 receive windows that exceeds their initial size. */
+import { ClientShares, type Holder } from '../../../base/fair-queue/client-shares.ts'
 import { LinkedList } from './linked-list.ts'
 
 const streamBytes = 16 * 2 ** 20
@@ -9,14 +10,22 @@ const overdraft = 2
 /** With more streams that buffer data, memory matters more than the number of window updates. */
 const manyBuffering = 64
 
+interface Charged extends Holder {
+  /** Refunds the charge at once, and resets the stream. */
+  evict(): void
+}
+
 export class WindowBudget {
   /** The windows that are not idle. */
   readonly active = new LinkedList<{ sweep(nowMs: number): void }>()
   /** Streams with data that waits for its consumer. */
   buffering = 0
-  usedBytes = 0
-  readonly #usedByClient = new Map<string, number>()
+  readonly #shares = new ClientShares<Charged>()
   #isMemoryShort = false
+
+  get usedBytes(): number {
+    return this.#shares.total
+  }
 
   get isCrowded(): boolean {
     return this.buffering > manyBuffering
@@ -32,20 +41,25 @@ export class WindowBudget {
     return used >= 1 || this.#isMemoryShort ? 0 : streamBytes * (1 - used) ** 2
   }
 
-  isOverdrawn(client: string): boolean {
-    return this.#usedBy(client) > overdraft * clientBytes || this.usedBytes > overdraft * workerBytes
+  /** An overdrawn worker resets the streams of its largest user. @returns false: this client must lose a stream */
+  makeRoom(client: string): boolean {
+    if (this.#usedBy(client) > overdraft * clientBytes) return false
+    while (this.usedBytes > overdraft * workerBytes) {
+      const largest = this.#shares.newestAbove(this.#usedBy(client))
+      if (largest === undefined) return false
+      largest.evict()
+    }
+    return true
   }
 
-  /** @param bytes negative for a refund */
-  charge(client: string, bytes: number): void {
-    const used = this.#usedBy(client) + bytes
-    if (used === 0) this.#usedByClient.delete(client)
-    else this.#usedByClient.set(client, used)
-    this.usedBytes += bytes
+  /** @param bytes the window's whole charge */
+  charge(window: Charged, bytes: number): void {
+    if (bytes === 0) this.#shares.delete(window)
+    else this.#shares.set(window, bytes)
   }
 
   #usedBy(client: string): number {
-    return this.#usedByClient.get(client) ?? 0
+    return this.#shares.totalOf(client)
   }
 
   sweep(nowMs: number, isMemoryShort: boolean): void {

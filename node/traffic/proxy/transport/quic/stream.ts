@@ -91,7 +91,11 @@ export class Stream implements QuicStream {
     const backlog = (this.#backlog ??= new Backlog())
     backlog.add(bytes, start, end)
     backlog.ends = last
-    if (this.#window?.buffer(backlog.length) === false) this.receiveReset(H3Code.EXCESSIVE_LOAD, 'budget')
+    if (this.#window?.buffer(backlog.length) === false) this.#shed()
+  }
+
+  #shed(): void {
+    if (this.isOpen) this.receiveReset(H3Code.EXCESSIVE_LOAD, 'budget')
   }
 
   receiveTrailers(fields: Fields): void {
@@ -115,6 +119,7 @@ export class Stream implements QuicStream {
   #renew(): number {
     if (this.#window === undefined && this.#credit > streamWindow >> 1) return 0
     this.#window ??= this.handler!.openWindow(this.#owner)
+    this.#window.onEvicted ??= this.#shed.bind(this)
     // Credit is granted only here, so a pause must not withhold it.
     const increment = this.#window.renew(this.#credit, this.#backlog?.length ?? 0, false)
     this.#credit += increment
