@@ -266,7 +266,7 @@ export const PassiveHealth = Type.Object(
       maximum: 1000,
       default: 5,
       description:
-        'Number of consecutive failures, across all workers of a node, that eject a member. Failures are connection errors, timeouts, invalid responses and the codes in `statuses`. With a route’s `retries`, each attempt counts.',
+        'Number of consecutive failures, across all workers of a node, that eject a member. Failures are connection errors, timeouts, invalid responses and the codes in `statuses`. With a route’s `retries`, each attempt counts. A timeout does not count after the client has closed, or within a response without Content-Length.',
     }),
     statuses: Type.String({
       default: defaultFailures,

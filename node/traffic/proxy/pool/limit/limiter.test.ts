@@ -108,3 +108,15 @@ test('bounds in the wrong order, and a pool without HTTP listeners, are rejected
     '/pools/0/concurrencyLimit/minimum',
   ])
 })
+
+test('bug: leaving a long poll is no failure, unlike giving up on a pool that is slow or hangs', (t) => {
+  const failuresAfter = (latenciesMs: number[], everyMs = 0): number => {
+    const limiter = new Limiter(allocateLimiter(1), 0)
+    limiter.publish(10, 10, 100)
+    for (const [i, latencyMs] of latenciesMs.entries()) limiter.recordSuccess(latencyMs, i * everyMs)
+    limiter.recordDeparture(5000)
+    return limiter.totals().failures
+  }
+  t.is(failuresAfter([30_000, 10]), 0)
+  t.deepEqual([failuresAfter([10]), failuresAfter([30_000, 4000]), failuresAfter([30_000, 10], 200_000)], [1, 1, 1])
+})

@@ -18,6 +18,9 @@ const Cell = { successes: 0, failures: 1, sumMs: 2, sumSquaresMs2: 3, held: 4, s
 const rowBytes = 128
 const rowCells = rowBytes / 8
 
+/** How long a worker remembers its slowest successful response. */
+const longestForMs = 120_000
+
 export function allocateLimiter(workers: number): SharedArrayBuffer {
   return new SharedArrayBuffer(rowBytes * (1 + workers))
 }
@@ -26,6 +29,10 @@ export class Limiter {
   readonly #words: Int32Array
   readonly #cells: Float64Array
   readonly #row: number
+  /** The latencies of this worker's latest and slowest successes. */
+  #latestMs = 0
+  #longestMs = 0
+  #longestUntilMs = 0
 
   /** @param worker whose row this view writes */
   constructor(memory: SharedArrayBuffer, worker: number) {
@@ -72,6 +79,18 @@ export class Limiter {
     cells[this.#row + (failed ? Cell.failures : Cell.successes)]!++
     cells[this.#row + Cell.sumMs]! += latencyMs
     cells[this.#row + Cell.sumSquaresMs2]! += latencyMs * latencyMs
+  }
+
+  recordSuccess(latencyMs: number, nowMs: number): void {
+    this.record((this.#latestMs = latencyMs), false)
+    if (latencyMs < this.#longestMs && nowMs < this.#longestUntilMs) return
+    this.#longestMs = latencyMs
+    this.#longestUntilMs = nowMs + longestForMs
+  }
+
+  /** A long wait is no failure if it looks like a long poll: longer ones succeed, and the pool still responds fast. */
+  recordDeparture(waitedMs: number): void {
+    if (waitedMs > this.slowMs) this.record(waitedMs, waitedMs > this.#longestMs || this.#latestMs > this.slowMs)
   }
 
   /** A client that gives up after this time has waited longer than is tolerated. */

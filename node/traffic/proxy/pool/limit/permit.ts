@@ -43,7 +43,11 @@ export class Permit {
 
   /** The final response has begun. Other errors than 503 and 504 cost the member its usual work. */
   responded(status: number): void {
-    this.#release()?.record(performance.now() - this.#startedMs, status === 503 || status === 504)
+    const limiter = this.#release()
+    if (limiter === undefined) return
+    const nowMs = performance.now()
+    if (status === 503 || status === 504) limiter.record(nowMs - this.#startedMs, true)
+    else limiter.recordSuccess(nowMs - this.#startedMs, nowMs)
   }
 
   /** The exchange has ended. It does nothing after `responded`. */
@@ -51,8 +55,8 @@ export class Permit {
     const limiter = this.#release()
     if (limiter === undefined) return
     const waitedMs = performance.now() - this.#startedMs
-    if (overloadCodes.has(code) || (abandonedCodes.has(code) && waitedMs > limiter.slowMs))
-      limiter.record(waitedMs, true)
+    if (overloadCodes.has(code)) limiter.record(waitedMs, true)
+    else if (abandonedCodes.has(code)) limiter.recordDeparture(waitedMs)
   }
 
   /** @returns the limiter, if the request was counted in */
