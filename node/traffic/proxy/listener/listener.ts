@@ -38,6 +38,8 @@ import type { Destination } from '../runtime/destinations.ts'
 const backlog = 4096
 /** Other work runs after this many ports of a range have been bound. */
 const portsPerSlice = 128
+/** A removed listener keeps its old guards, so it waits for further requests for only half of this time. */
+const removedMs = 4000
 /** The result of `admit` for a client that is refused. */
 export const refused = -3
 
@@ -82,6 +84,7 @@ export class Listening {
   #deadlineMs = Infinity
   /** After `remove`: the time that its clients were given. */
   #drainMs: number | undefined
+  #hadProxyHeader = false
   readonly #words = new Uint32Array(4)
 
   constructor(plan: ListenerPlan, pools: PoolSet, worker: Runtime, members: MemberPool, datagrams: DatagramTransport) {
@@ -112,7 +115,9 @@ export class Listening {
     this.runtime.update(plan, pools)
     // Open connections may now belong to another listener, or come from a proxy that skipped the access lists.
     const endsTrust = before.filters.clientAddress !== undefined && plan.filters.clientAddress === undefined
-    if (endsTrust || !same(before.reserved, plan.reserved)) for (const client of this.#clients) client.drain?.(0)
+    if (!endsTrust && same(before.reserved, plan.reserved)) return
+    for (const client of this.#clients)
+      if (endsTrust || mayBeReserved(plan, client, this.#hadProxyHeader)) client.drain?.(0)
   }
 
   // — sockets —
@@ -269,6 +274,7 @@ export class Listening {
   #readHeader(port: number, connection: Connection, tracked: Tracked | undefined): void {
     const { slot } = this.runtime.plan
     const proxyAddress = connection.remoteAddress
+    this.#hadProxyHeader = true
     let entry = noEntry
     const gone = (): void => {
       entry.remove()
@@ -414,7 +420,7 @@ export class Listening {
    * @param lost the node has lost the address, so UDP sessions can no longer respond
    * @param limitMs the time until the process stops
    */
-  remove(nowMs: number, lost: boolean, limitMs = Infinity): void {
+  remove(nowMs: number, lost: boolean, limitMs = removedMs): void {
     const { plan } = this.runtime
     this.runtime.closing = true
     this.#deadlineMs = nowMs + plan.layer4.drainMs
@@ -464,6 +470,13 @@ export class Listening {
 }
 
 /** The kernel gives the wildcard such a connection while the specific listener is not bound, as without its certificate. */
+/** @param hasHeaders a PROXY header may hide the address that the connection came to */
+function mayBeReserved(plan: ListenerPlan, client: Client, hasHeaders: boolean): boolean {
+  if (plan.reserved.length === 0) return false
+  if (hasHeaders || !(client instanceof HttpClient || client instanceof Http2Client)) return true
+  return isReserved(plan, client.connection.endpoints.destination, client.port)
+}
+
 function isReserved({ reserved }: ListenerPlan, address: string, port: number): boolean {
   const wildcard = address.includes(':') ? '::' : '0.0.0.0'
   return (
