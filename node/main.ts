@@ -210,7 +210,10 @@ function receive(message: ToChild): void {
     case 'hold':
       return void reconciler.hold(message.id, message.addresses)
     case 'finish': {
-      const { id, limitMs, addresses, relay } = message
+      const { id, limitMs, addresses } = message
+      const relayed = new Set(message.relay.addresses)
+      plane.services.call('limitIdleClients', relayed)
+      const relay = { ...message.relay, addresses: [...relayed] }
       return void plane.proxy.finish(limitMs, addresses, relay).then(() => send({ type: 'finished', id }))
     }
     case 'count-quic': {

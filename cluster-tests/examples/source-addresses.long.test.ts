@@ -182,7 +182,7 @@ skipIf(test.serial, impossible)('bug: a draining node whose source addresses wer
     { ...pool(8002, [b]), connectionReuse: 'never' },
     pool(8003, [c]),
     { ...pool(8004, [c]), protocol: 'http2' },
-  ].map((settings, index) => ({ name: `p${index}`, ...settings }))
+  ].map((settings, index) => ({ name: `p${index}`, ...settings, healthCheck: { type: 'http' } }))
   const listeners = pools.map(({ name }, index) => ({
     name,
     vip: 'v0',

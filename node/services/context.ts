@@ -149,6 +149,8 @@ export interface Service {
   stateChanged?(): void
   /** Each status of the heart. */
   useVips?(vips: readonly VipStatus[], hasLeader: boolean): void
+  /** Idle clients of these VIPs stay during a drain. Removes the VIPs whose later requests could fail here. */
+  limitIdleClients?(addresses: Set<string>): void
   /** A hand-over of these VIPs begins; undefined: of all. Connections that start from them later are not drained. */
   vipsLeaving?(addresses: readonly string[] | undefined): void
   /** BFD has lost the node. That also happens when only its BIRD has ended. */

@@ -153,3 +153,22 @@ test('a selection without source addresses is refused', (t) => {
   const result = validateDocument({ pools: [{ name: 'web', members, sourceAddressSelection: 'client' }] })
   t.like(result, { problems: [{ field: '/pools/0/sourceAddressSelection' }] })
 })
+
+test("bug: idle clients stay on a draining node only if members are known to serve the node's address", (t) => {
+  const stays = (sources: string[], healthCheck: object): boolean => {
+    const input = documentOf(sources, { protocol: 'http' })
+    const checked = validateDocument({ ...input, pools: [{ ...input.pools[0], healthCheck }] })
+    if (!checked.ok) throw new Error(JSON.stringify(checked.problems))
+    const { service } = serve(sources)
+    const addresses = new Set(['192.0.2.100', second])
+    service.extendTable(checked.document, { pools: [] } as never)
+    service.limitIdleClients(addresses)
+    t.true(addresses.has(second))
+    return addresses.size === 2
+  }
+  for (const check of [{ type: 'none' }, { type: 'tcp' }, { port: 81 }, { expectStatus: '200-499' }])
+    t.false(stays([first], { type: 'http', ...check }))
+  t.true(stays([first], { type: 'http' }))
+  t.true(stays([first, '192.0.2.60'], { type: 'none' }))
+  t.true(stays([], { type: 'none' }))
+})

@@ -8,6 +8,7 @@ import { isHandedOver, SourceState, type SourceAddress } from '../../../traffic/
 import type { PoolPlan, RouteTable } from '../../../traffic/proxy/route/table.ts'
 import type { FailedPools, Service, ServiceContext } from '../../../services/context.ts'
 import { snatMessages } from '../messages/en.ts'
+import { vipsWithoutFallback } from './fallback.ts'
 
 /** A VIP that is still held this long after its hand-over began stays here. */
 const leavingMs = 3000
@@ -19,6 +20,9 @@ export class SnatService implements Service {
   /** An unchanged pool keeps its plan, so that it is not sent to the workers again. */
   readonly #plans = new WeakMap<PoolPlan, PoolPlan>()
   #vips: ReadonlySet<string> = new Set()
+  /** Set while a pool has source addresses. */
+  #document: ConfigurationDocument | undefined
+  #withoutFallback: readonly string[] | undefined
   #statuses: readonly VipStatus[] = []
   /** The VIPs that are about to be handed over, and until when. */
   readonly #leaving = new WeakMap<SourceAddress, number>()
@@ -48,6 +52,8 @@ export class SnatService implements Service {
 
   extendTable(document: ConfigurationDocument, table: RouteTable): RouteTable {
     this.#readDocument(document)
+    this.#document = this.#pools.size === 0 ? undefined : document
+    this.#withoutFallback = undefined
     if (this.#pools.size === 0) return table
     const byClient = new Set(document.pools.filter(selectsByClient).map(({ name }) => name))
     const pools = table.pools.map((plan) => {
@@ -92,6 +98,12 @@ export class SnatService implements Service {
       if (source !== undefined) this.#leaving.set(source, performance.now() + leavingMs)
     }
     this.useVips(this.#statuses)
+  }
+
+  limitIdleClients(addresses: Set<string>): void {
+    if (this.#document === undefined) return
+    this.#withoutFallback ??= vipsWithoutFallback(this.#document)
+    for (const address of this.#withoutFallback) addresses.delete(address)
   }
 
   everySecond(): void {

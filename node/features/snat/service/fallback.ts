@@ -1,0 +1,29 @@
+/** Which VIPs a node may be unable to serve once it has handed its source VIPs over. Pure. */
+import { poolsOfRoutes } from '../../../config/rules/pool-maps.ts'
+import type { ConfigurationDocument, Listener, Pool } from '../../../config/schema/document.ts'
+import { isWildcard } from '../../../config/values/address.ts'
+
+/** @returns the addresses of the VIPs with an HTTP listener whose members may refuse the node's own address */
+export function vipsWithoutFallback(document: ConfigurationDocument): string[] {
+  const addresses = new Set(document.vips.map(({ address }) => address))
+  const hasOnlyVips = ({ sourceAddresses = [] }: Pool): boolean =>
+    sourceAddresses.length > 0 && sourceAddresses.every((address) => addresses.has(address))
+  const pools = new Set<string | undefined>(
+    document.pools.filter((pool) => hasOnlyVips(pool) && !checksNodeAddress(pool)).map(({ name }) => name),
+  )
+  if (pools.size === 0) return []
+  const poolsOf = ({ pool, routes }: Listener): (string | undefined)[] => [pool, ...poolsOfRoutes(routes, document)]
+  // A site or a script may use such a pool on any listener.
+  if (!pools.isSubsetOf(new Set(document.listeners.flatMap(poolsOf)))) return [...addresses]
+  const listeners = document.listeners.filter(
+    (listener) => listener.protocol.startsWith('http') && poolsOf(listener).some((name) => pools.has(name)),
+  )
+  if (listeners.some(({ address }) => isWildcard(address))) return [...addresses]
+  const names = new Set(listeners.map(({ vip }) => vip))
+  return document.vips.filter(({ name }) => names.has(name)).map(({ address }) => address)
+}
+
+/** Health checks come from the node's own address. Only an HTTP check that rejects 403 shows that members serve it. */
+function checksNodeAddress({ healthCheck: { type, address, port, expectStatus } }: Pool): boolean {
+  return type.startsWith('http') && (address ?? port) === undefined && !/[45]\d\d/.test(expectStatus)
+}
