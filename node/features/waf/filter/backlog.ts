@@ -97,7 +97,9 @@ export class Backlog<T extends Queued> {
     }
     const patientMs = nowMs - this.#giveUp.atMs < giveUpHoldMs ? patientFactor * this.#giveUp.waitedMs : 0
     if (late && this.#freshTaken >= this.#freshWanted && waitedMsOf(late, nowMs) > patientMs) return late
-    return fresh ?? late ?? this.#entries.values().find((entry) => entry.deadlineMs > nowMs)
+    if (fresh ?? late) return fresh ?? late
+    for (const entry of this.#entries) if (entry.deadlineMs > nowMs) return entry
+    return undefined
   }
 
   /** Removes the result of `next`, which uses its client's turn. */
