@@ -1,4 +1,5 @@
 /** Rules for a pool's `sourceAddresses`. Pure. */
+import { coded } from '../../../messages/message.ts'
 import type { FeatureRules } from '../../config/rules/feature.ts'
 import { poolsOfRoutes } from '../../config/rules/pool-maps.ts'
 import type { ProblemList } from '../../config/schema/complete.ts'
@@ -6,6 +7,7 @@ import type { ConfigurationDocument, Listener, Pool } from '../../config/schema/
 import { familyOf, kindOf } from '../../config/values/address.ts'
 import { isHostName } from '../../config/values/host-name.ts'
 import { isUnixAddress } from '../../config/values/unix-address.ts'
+import { poolsWithoutFallback } from './fallback.ts'
 import { snatMessages } from './messages/en.ts'
 import { entriesWith } from '../../config/values/per-part.ts'
 
@@ -45,6 +47,17 @@ export const snatRules: FeatureRules = {
       for (const name of new Set([listener.pool, ...poolsOfRoutes(listener.routes, document)]))
         if (pools.has(name)) checkListener(pools.get(name)!, listener, vip, vips, out)
     }
+  },
+  warnings(document) {
+    if (entriesWith(document.pools, 'sourceAddresses').length === 0) return []
+    const http = document.listeners.filter(({ protocol }) => protocol.startsWith('http'))
+    const used = new Set(http.flatMap(({ pool, routes }) => [pool, ...poolsOfRoutes(routes, document)]))
+    const affected = new Set(poolsWithoutFallback(document).filter(({ name }) => used.has(name)))
+    return document.pools.flatMap((pool, index) =>
+      affected.has(pool)
+        ? { field: `/pools/${index}/sourceAddresses`, ...coded('message', snatMessages.noFallback()) }
+        : [],
+    )
   },
 }
 

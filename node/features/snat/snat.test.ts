@@ -6,6 +6,7 @@ import { isLost, nodeAddress, SourceAddresses } from '../../traffic/proxy/pool/s
 import { SourceState } from '../../traffic/proxy/route/source-plan.ts'
 import { FakeProxy } from '../../traffic/proxy/testing/fake-transport.ts'
 import { turn } from '../../traffic/proxy/testing/http2-peer.ts'
+import { snatRules } from './rules.ts'
 import { SnatService } from './service/service.ts'
 
 const [first, second] = ['192.0.2.50', '192.0.2.51']
@@ -164,6 +165,8 @@ test("bug: idle clients stay on a draining node only if members are known to ser
     service.extendTable(checked.document, { pools: [] } as never)
     service.limitIdleClients(addresses)
     t.true(addresses.has(second))
+    const warned = snatRules.warnings!(checked.document).map(({ field }) => field)
+    t.deepEqual(warned, addresses.size === 2 ? [] : ['/pools/0/sourceAddresses'])
     return addresses.size === 2
   }
   for (const check of [{ type: 'none' }, { type: 'tcp' }, { port: 81 }, { expectStatus: '200-499' }])

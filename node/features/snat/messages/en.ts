@@ -12,6 +12,8 @@ export const snatMessages = defineMessages('snat', {
   conflict: 'cannot be used with `{{setting}}` of listener {{name}}; give that listener a pool of its own',
   otherNode:
     'has only VIPs that can be on another node than listener {{name}}; add a VIP of the listener’s group, or an address of each node',
+  noFallback:
+    'has only VIPs, so a hand-over closes idle clients at once, and distant ones can lose a request; add an address of each node, or an HTTP health check of the same port that accepts only 2xx or 3xx',
   missing:
     'this node has none of the source addresses of pool {{name}} (affected pools: {{total}}); add one to an interface, or make them VIPs',
 })

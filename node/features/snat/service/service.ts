@@ -8,7 +8,7 @@ import { isHandedOver, SourceState, type SourceAddress } from '../../../traffic/
 import type { PoolPlan, RouteTable } from '../../../traffic/proxy/route/table.ts'
 import type { FailedPools, Service, ServiceContext } from '../../../services/context.ts'
 import { snatMessages } from '../messages/en.ts'
-import { vipsWithoutFallback } from './fallback.ts'
+import { vipsWithoutFallback } from '../fallback.ts'
 
 /** A VIP that is still held this long after its hand-over began stays here. */
 const leavingMs = 3000

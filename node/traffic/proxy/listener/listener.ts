@@ -469,7 +469,6 @@ export class Listening {
   }
 }
 
-/** The kernel gives the wildcard such a connection while the specific listener is not bound, as without its certificate. */
 /** @param hasHeaders a PROXY header may hide the address that the connection came to */
 function mayBeReserved(plan: ListenerPlan, client: Client, hasHeaders: boolean): boolean {
   if (plan.reserved.length === 0) return false
@@ -477,6 +476,7 @@ function mayBeReserved(plan: ListenerPlan, client: Client, hasHeaders: boolean):
   return isReserved(plan, client.connection.endpoints.destination, client.port)
 }
 
+/** The kernel gives the wildcard such a connection while the specific listener is not bound, as without its certificate. */
 function isReserved({ reserved }: ListenerPlan, address: string, port: number): boolean {
   const wildcard = address.includes(':') ? '::' : '0.0.0.0'
   return (

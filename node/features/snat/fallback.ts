@@ -1,24 +1,28 @@
 /** Which VIPs a node may be unable to serve once it has handed its source VIPs over. Pure. */
-import { poolsOfRoutes } from '../../../config/rules/pool-maps.ts'
-import type { ConfigurationDocument, Listener, Pool } from '../../../config/schema/document.ts'
-import { isWildcard } from '../../../config/values/address.ts'
+import { poolsOfRoutes } from '../../config/rules/pool-maps.ts'
+import type { ConfigurationDocument, Listener, Pool } from '../../config/schema/document.ts'
+import { isWildcard } from '../../config/values/address.ts'
 
-/** @returns the addresses of the VIPs with an HTTP listener whose members may refuse the node's own address */
-export function vipsWithoutFallback(document: ConfigurationDocument): string[] {
-  const addresses = new Set(document.vips.map(({ address }) => address))
+/** The pools whose sources are all VIPs, and whose members may refuse the node's own address. */
+export function poolsWithoutFallback({ vips, pools }: ConfigurationDocument): Pool[] {
+  const addresses = new Set(vips.map(({ address }) => address))
   const hasOnlyVips = ({ sourceAddresses = [] }: Pool): boolean =>
     sourceAddresses.length > 0 && sourceAddresses.every((address) => addresses.has(address))
-  const pools = new Set<string | undefined>(
-    document.pools.filter((pool) => hasOnlyVips(pool) && !checksNodeAddress(pool)).map(({ name }) => name),
-  )
+  return pools.filter((pool) => hasOnlyVips(pool) && !checksNodeAddress(pool))
+}
+
+/** @returns the addresses of the VIPs with an HTTP listener that may use such a pool */
+export function vipsWithoutFallback(document: ConfigurationDocument): string[] {
+  const addresses = document.vips.map(({ address }) => address)
+  const pools = new Set<string | undefined>(poolsWithoutFallback(document).map(({ name }) => name))
   if (pools.size === 0) return []
   const poolsOf = ({ pool, routes }: Listener): (string | undefined)[] => [pool, ...poolsOfRoutes(routes, document)]
   // A site or a script may use such a pool on any listener.
-  if (!pools.isSubsetOf(new Set(document.listeners.flatMap(poolsOf)))) return [...addresses]
+  if (!pools.isSubsetOf(new Set(document.listeners.flatMap(poolsOf)))) return addresses
   const listeners = document.listeners.filter(
     (listener) => listener.protocol.startsWith('http') && poolsOf(listener).some((name) => pools.has(name)),
   )
-  if (listeners.some(({ address }) => isWildcard(address))) return [...addresses]
+  if (listeners.some(({ address }) => isWildcard(address))) return addresses
   const names = new Set(listeners.map(({ vip }) => vip))
   return document.vips.filter(({ name }) => names.has(name)).map(({ address }) => address)
 }
