@@ -6,7 +6,7 @@ import { join } from 'node:path'
 import test, { type ExecutionContext } from 'ava'
 import type { UpgradeView } from '../../node/api/contract/types.ts'
 import { commandLevel } from '../../node/state/level.ts'
-import { skipIf, whyNoPrograms } from '../../vip/testing/prerequisites.ts'
+import { skipIf, whyNoPrograms, whyNoRoot } from '../../vip/testing/prerequisites.ts'
 import { handOver } from '../drills/faults.ts'
 import { monotonicMs } from '../drills/measure/clock.ts'
 import { runDrill } from '../drills/run.ts'
@@ -22,14 +22,17 @@ import { demand } from '../../testing/demands.ts'
 demand('real-timing', 'whole-core', 'host-network')
 
 for (const commit of releases) {
-  const onLab = skipIf(
-    test.serial,
-    whyNoInternetClients() || whyNoPrograms('ip', 'nft') || (unavailableReason(commit) ?? ''),
-  )
+  const onLab = skipIf(test.serial, whyNoRoot() || whyNoPrograms('ip', 'nft') || (unavailableReason(commit) ?? ''))
   onLab(`a rolling upgrade from ${commit} loses no request and never has two holders`, (t) => upgrade(t, commit))
 }
 
-async function upgrade(t: ExecutionContext, commit: string): Promise<void> {
+const newest = releases.at(-1)!
+skipIf(test.serial, whyNoInternetClients() || (unavailableReason(newest) ?? ''))(
+  `an upgrade from ${newest} loses requests of distant clients only while that release hands over`,
+  (t) => upgrade(t, newest, true),
+)
+
+async function upgrade(t: ExecutionContext, commit: string, hasDistantClients = false): Promise<void> {
   const scratch = mkdtempSync(join(tmpdir(), 'haechi-upgrade-'))
   t.teardown(() => rmSync(scratch, { recursive: true, force: true }))
   const release = checkOut(commit, join(scratch, 'release'), 'released')
@@ -42,7 +45,8 @@ async function upgrade(t: ExecutionContext, commit: string): Promise<void> {
   await lab.startCluster({ document })
   // A checkout of a release has no QUIC addon.
   const protocols = ['HTTP/1.1', 'HTTP/2', 'gRPC'] as const
-  const distant = commit === releases.at(-1) ? await visitCluster(t, lab, { protocols }) : undefined
+  // With all groups beside the drill's probes, two cores are saturated.
+  const distant = hasDistantClients ? await visitCluster(t, lab, { protocols, only: ['300 ms'] }) : undefined
   const lastStop = { fromMs: 0, toMs: 0 }
 
   const result = await runDrill({

@@ -6,7 +6,9 @@ import { Hosts, run, until, vip, whyNoHosts, type Holder, type HostName } from '
 import { skipIf } from '../testing/prerequisites.ts'
 import type { PeerCommand } from '../testing/tcp-peer.ts'
 
-const onHosts = skipIf(test, await whyNoHosts('nft', 'bridge', 'unshare'))
+const impossible = await whyNoHosts('nft', 'bridge', 'unshare')
+const onHosts = skipIf(test, impossible)
+const alone = skipIf(test.serial, impossible)
 const addresses = ['10.77.0.100', 'fd77::100']
 const both = (result: string): string[] => [result, result]
 
@@ -168,7 +170,8 @@ onHosts('connections that are opened after the relay was set up are added to it'
   t.is((await relays()).length, addresses.length)
 })
 
-onHosts('a handshake whose SYN-ACK is lost at the hand-over completes on the draining node', async (t) => {
+// The new holder drops these SYNs for only 5 s. Beside the other tests, the steps can take longer.
+alone('a handshake whose SYN-ACK is lost at the hand-over completes on the draining node', async (t) => {
   const { hosts, client, handOver, a } = await setUp(t)
   // The client misses the SYN-ACKs of `a` until it has sent its SYNs to `b`. One from `b` would get through.
   const rules = `table inet loss {
