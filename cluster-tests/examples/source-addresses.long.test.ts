@@ -2,37 +2,20 @@
 import { once } from 'node:events'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { text as readText } from 'node:stream/consumers'
-import test, { type ExecutionContext } from 'ava'
+import test from 'ava'
 import { chooseTransport } from '../../node/traffic/proxy/transport/choose.ts'
-import { untilWith } from '../../testing/until.ts'
-import { whyNoHosts } from '../../vip/testing/hosts.ts'
 import { skipIf } from '../../vip/testing/prerequisites.ts'
-import { handOver } from '../drills/faults.ts'
 import { ip } from '../interop/transparent/hosts.ts'
-import { createLab, openLab, repository, type Lab } from '../lab/lab.ts'
+import { repository, type Lab } from '../lab/lab.ts'
 import { startExample } from './example.ts'
+import { a, b, c, get, impossible, member6, node, peer, pool, six, startLab, until } from './source-address-lab.ts'
 
-const impossible = await whyNoHosts('nft', 'curl', 'setpriv')
-const until = untilWith({ timeoutMs: 60_000, everyMs: 100, retriesErrors: true })
-const peer = [process.execPath, join(import.meta.dirname, 'source-address-peer.ts')]
-const [node, member, member6] = ['10.77.0.11', '10.77.0.21', 'fd77::21']
-const [a, b, c, six] = ['10.77.0.51', '10.77.0.52', '10.77.0.53', 'fd77::51'] as const
 const ports = 10
 
 test.serial('source-addresses: the example serves requests', async (t) => {
   const example = await startExample(t, 'source-addresses')
   t.is((await example.request()).status, 200)
 })
-
-async function startLab(t: ExecutionContext): Promise<Lab> {
-  const name = `snat${process.pid}`
-  t.timeout(240_000)
-  t.teardown(() => openLab({ name }).destroy())
-  const lab = await createLab({ name })
-  await once(lab.host('backend1').spawn([...peer, 'member']).stdout!, 'data')
-  return lab
-}
 
 /** Keeps one connection or session open for each entry. @returns how many the member saw from each address */
 async function hold(lab: Lab, protocol: 'tcp' | 'udp', listenerPorts: readonly number[]): Promise<unknown> {
@@ -43,17 +26,6 @@ async function hold(lab: Lab, protocol: 'tcp' | 'udp', listenerPorts: readonly n
 }
 
 const times = (count: number, port: number): number[] => Array.from({ length: count }, () => port)
-const get = async (lab: Lab, place: string): Promise<string> =>
-  (await lab.host('client').exec(['curl', '-s', '--noproxy', '*', '-m', '8', `http://${place}`])).stdout
-
-const pool = (port: number, sourceAddresses: readonly string[], address = member): object => ({
-  members: [{ name: 'm', address, port }],
-  healthCheck: { type: 'none' },
-  circuitBreaker: { failures: 1, openTime: '10m' },
-  connectTimeout: '2s',
-  sourceAddresses,
-})
-
 /** Each listener has its own pool, and the port 80 plus its index. */
 function documentOf(changing: string): string {
   const services = [
@@ -172,49 +144,4 @@ skipIf(test.serial, impossible)('source addresses that are VIPs move at a failov
   t.deepEqual(await seen(), [a, b])
   await lab.host(holder).linkDown()
   t.deepEqual(await seen(), [a, b])
-})
-
-skipIf(test.serial, impossible)('bug: a draining node whose source addresses were VIPs fails no request', async (t) => {
-  const lab = await startLab(t)
-  const { vip } = lab.plan
-  const pools = [
-    { ...pool(8001, [a]), connectionReuse: 'never' },
-    { ...pool(8002, [b]), connectionReuse: 'never' },
-    pool(8003, [c]),
-    { ...pool(8004, [c]), protocol: 'http2' },
-  ].map((settings, index) => ({ name: `p${index}`, ...settings, healthCheck: { type: 'http' } }))
-  const listeners = pools.map(({ name }, index) => ({
-    name,
-    vip: 'v0',
-    port: 80 + index,
-    pool: name,
-    requestHeadTimeout: '1m',
-  }))
-  const vips = [vip, a, b, c].map((address, index) => ({ name: `v${index}`, address, prefixLength: 24 }))
-  await lab.cluster.start({ document: { haechi: 1, vips, pools, listeners, failover: { drainTimeout: '1m' } } })
-  // The first holder may still be draining when the VIPs return to it.
-  const expected = new Set<string>([a, b, c])
-  for (const stops of [false, true]) {
-    const { holder } = await lab.waitHealthy(120_000)
-    const [own, next] = holder === 'node1' ? [node, 'node2'] : ['10.77.0.12', 'node1']
-    expected.add(own)
-    await until('the source VIP', async () => (await get(lab, vip)) === a)
-    const clients = lab.host('client').spawn([...peer, 'load', vip, ...listeners.map(({ port }) => String(port))])
-    await once(clients.stdout!, 'data')
-    const output = readText(clients.stdout!)
-    const leaving = stops ? lab.node(holder).stop() : handOver.begin(lab.node(holder))
-    const addressesOf = async (name: string, device: string): Promise<string> =>
-      (await lab.host(name).exec(['ip', 'address', 'show', device])).stdout
-    await until('the new holder', async () => (await addressesOf(next, 'eth0')).includes(vip))
-    await until('the end of the drain of one source VIP', async () => !(await addressesOf(holder, 'lo')).includes(b))
-    clients.kill('SIGTERM')
-    const { seen, late, upload } = JSON.parse(await output)
-    t.log(seen, late)
-    t.deepEqual(
-      [...Object.keys(seen), ...late].filter((result) => !expected.has(result)),
-      [],
-    )
-    t.deepEqual([upload, late[0], late[1]], [a, own, own])
-    await leaving
-  }
 })
