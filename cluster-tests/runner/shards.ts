@@ -75,6 +75,7 @@ export const shards: readonly Shard[] = [
   { name: 'console-features', files: ['webui/**', ...named('browser,overview,pages,together')] },
   { name: 'large-site', files: ['cluster-tests/load/**', 'cluster-tests/**/*-{large-site,scale}.*'] },
   { name: 'forwarding', files: ['node/traffic/{forward,health/vip}/**', ...named('direct-,transparent')] },
+  { name: 'recovery', files: ['{consensus,cluster-tests,cluster-tests/e2e}/recovery/**'] },
   {
     name: 'failover',
     files: [
