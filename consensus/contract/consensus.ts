@@ -68,6 +68,15 @@ export interface QuorumStatus {
   readonly anchor: NodeId
 }
 
+/**
+ * Members whose committed history differs from this member's (safety rule 12). They stay connected, but exchange no
+ * votes, leases or entries with it. A member that goes offline stays listed.
+ */
+export interface ForkStatus {
+  /** Never empty. The histories differ at `index` or before it. `commitIndex` is the last one that the peer reported. */
+  readonly peers: readonly { readonly id: NodeId; readonly index: number; readonly commitIndex: number }[]
+}
+
 export type Outcome = { readonly ok: true } | ({ readonly ok: false } & Coded<'detail'>)
 
 /** The operator's override that gives a node a lease without a quorum. The operator guarantees that no other serves. */
@@ -102,6 +111,8 @@ export interface ConsensusStatus {
   readonly anchorsOnStop?: true
   /** The dynamic quorum state; absent unless a voter (the anchor) may keep its lease without a majority. */
   readonly quorum?: QuorumStatus
+  /** Set on both sides of a fork. */
+  readonly fork?: ForkStatus
   readonly peers: readonly PeerStatus[]
   readonly membership: Membership
   /** The active timing profile, which the leader chooses. */
