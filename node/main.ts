@@ -48,6 +48,7 @@ import { QuicService } from './services/quic-steering/service.ts'
 import { setStorageStalled } from './base/threads/storage-flag.ts'
 import { lockCode } from './state/disk-stalls/locked-code.ts'
 import { NodeUpdates } from './operations/updates/node.ts'
+import { runningDocument } from './state/passive.ts'
 
 configureHeap()
 
@@ -162,7 +163,7 @@ const gossipReceivers: Record<GossipType, { hear(from: string, data: Uint8Array)
   report: {
     hear: (from, data) => {
       const { alarms, alarmHistory } = reports.receive(from, data) ?? {}
-      settings.sendHolders(replica.state.document, reports.others())
+      settings.sendHolders(runningDocument(replica.state), reports.others())
       if (alarmHistory !== undefined) monitoring.alarms.heardHistory(alarmHistory)
       if (alarms !== undefined) monitoring.alarms.heard(from, alarms)
     },
@@ -237,8 +238,8 @@ async function everySecond(): Promise<void> {
   await sleep(1)
   const others = reports.others()
   readiness.checkReports(reconciler.expansion.document, own, others)
-  settings.retryInterfaces(replica.state.document)
-  settings.sendHolders(replica.state.document, others)
+  settings.retryInterfaces(runningDocument(replica.state))
+  settings.sendHolders(runningDocument(replica.state), others)
   const heard = new Set([own, ...others].flatMap(({ heard = [] }) => heard.map((peer) => peer.id)))
   incompleteJoins.look(replica.state.membership.learners, heard, performance.now())
   access.tick()

@@ -453,7 +453,7 @@ export const metricTopics: readonly MetricTopic[] = [
     title: 'Status and alarms',
     introduction: 'Cluster only. [Findings](findings.md) lists the values of `code` and `condition`.',
     metrics: {
-      haechi_traffic_state: ['state=served,impaired,down,unknown,idle'],
+      haechi_traffic_state: ['state=served,impaired,down,unknown,idle,passive'],
       haechi_redundancy_state: ['state=redundant,reduced,lost,none'],
       haechi_findings: ['severity'],
       haechi_finding: ['code object severity'],

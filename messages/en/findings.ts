@@ -68,6 +68,7 @@ export const findingsMessages = defineMessages('findings', {
   drainUnavailable: 'A hand-over to node {{object}} would reset open connections',
   controlStalled: 'The control process of node {{object}} has stalled',
   noWitness: 'Two nodes cannot fail over without a witness',
+  clusterPassive: 'The cluster is passive: it stores a restored configuration, but does not run it',
   singleNode: 'There is only one node',
   fenceLimited: 'The kernel of node {{object}} limits the fence',
   ioUringUnavailable: 'Node {{object}} cannot use io_uring, so requests take more CPU time',

@@ -92,6 +92,8 @@ export const remediesMessages = defineMessages('remedies', {
     'Turn off port isolation between the nodes, and give each an address in the subnet of the VIPs. To accept the resets, set failover.drainTimeout to 0s.',
   controlStalled: 'Lease renewals were late. Check for CPU steal, swapping or a stalled disk.',
   noWitness: 'Add a witness.',
+  clusterPassive:
+    'A test of a backup needs no action. To replace the original cluster, shut it down and run `haechi activate`.',
   singleNode: 'There is no failover. Add a second node and a witness.',
   fenceLimited: 'The kernel still enforces the lease. Do not flush nftables on this host, or use Linux 6.9 or later.',
   ioUringUnavailable: 'All features work. Fix the cause and restart the node, or accept it with HAECHI_TRANSPORT=net.',

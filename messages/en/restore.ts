@@ -5,6 +5,25 @@ export const restoreMessages = defineMessages('restore', {
   auditSchedules: 'scheduled changes: {{names}}',
   auditSecondFactors: 'second factors: {{names}}',
   auditRecords: 'records: {{names}}',
+  auditPassive: 'the cluster is passive',
+  auditActive: 'the cluster is active',
+  passiveRequested: 'A passive restore was requested.',
+  inUse: 'Another machine responds on {{names}}.',
+  becomesPassive:
+    '{{cause}} This cluster becomes passive: it takes no VIPs, serves no traffic and sends no alarms or backups until it is activated.',
+  staysPassive: 'This cluster stays passive until it is activated.',
+  becomesActive:
+    'This node did not find the original cluster, so this cluster takes over its VIPs, alarms and backups at once. If the original still runs, use a passive restore (--passive).',
+  notTheOriginal:
+    'This cluster made the backup, and a passive restore would stop its traffic. Test the backup in a new cluster.',
+  passiveNeedsUpgrade:
+    '{{cause}} A cluster cannot become passive during an upgrade. Run `haechi upgrade finish`, then restore again.',
+  stillInUse:
+    'Another machine responds on {{names}}. Shut down the original cluster first. If that machine is not part of it, force the activation (--force).',
+  needsActive:
+    'This cluster is passive, and does not use the VIPs or services of the original. To replace the original, run `haechi activate`.',
+  passiveSettings:
+    'This cluster is passive, and the original machine may still use these addresses. To replace the original, run `haechi activate` first.',
   firstUser: 'Password and second factor of {{name}} from the backup, in place of the one-time password',
   firstUserFactor:
     'Second factor of {{name}} from the backup. The next sign-in needs its code and the current password. If the device is lost, remove the second factor before you sign out',

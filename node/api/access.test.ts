@@ -344,6 +344,7 @@ test('the routes and their required roles match the expected list', async (t) =>
     'PATCH /api/v1/sites/:host operator',
     'PATCH /api/v1/system/:machine administrator',
     'POST /api/v1/acme/certificates/:name/renew operator',
+    'POST /api/v1/activate administrator',
     'POST /api/v1/alarms/acknowledge operator',
     'POST /api/v1/alarms/silences operator',
     'POST /api/v1/alarms/test administrator',

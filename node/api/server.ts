@@ -33,6 +33,7 @@ import { apiTokenRoutes } from './routes/users/api-tokens.ts'
 import * as features from '../features/api.ts'
 import { alarmRoutes } from './routes/cluster/alarms.ts'
 import { auditRoutes } from './routes/cluster/audit.ts'
+import { activationRoutes } from './routes/config/activation.ts'
 import { backupRoutes } from './routes/config/backup.ts'
 import { memberSetupRoutes } from './routes/config/member-setup.ts'
 import { signingRequestRoutes } from './routes/config/signing-requests.ts'
@@ -303,6 +304,7 @@ export async function build(
       tryRoutes,
       auditRoutes,
       backupRoutes,
+      activationRoutes,
       logRoutes,
       accessLogRoutes,
       requestRoutes,

@@ -38,7 +38,7 @@ export class Scheduler {
   /** Call it every second. A change that cannot be committed now is retried. */
   async tick(nowEpochMs: number): Promise<void> {
     const context = this.#context
-    if (this.#isBusy || context.heart()?.consensus.role !== 'leader') return
+    if (this.#isBusy || context.heart()?.consensus.role !== 'leader' || context.state().isPassive) return
     const due = context.state().schedules.find(({ refusal, dueEpochMs }) => refusal === '' && dueEpochMs <= nowEpochMs)
     if (due === undefined) return
     this.#isBusy = true

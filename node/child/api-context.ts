@@ -26,6 +26,8 @@ import type { Monitoring } from './monitoring.ts'
 import { eachMember, type ReportSummary } from './own-report.ts'
 import type { Parts } from './parts.ts'
 import { poolsInMaintenance } from '../observe/usage/maintenance.ts'
+import { runningDocument } from '../state/passive.ts'
+import { vipsInUse } from '../operations/backup/vips-in-use.ts'
 
 /** How much of the access log a new viewer gets. */
 const accessTailBytes = 256 * 1024
@@ -124,6 +126,7 @@ export function createContext(options: Options): NodeContext {
     memoryWarnings: (document) => plane.services.get(MemoryService).warningsOf(document),
     tryMember: (pool, member, limitMs) =>
       tryResolved(dns, replica.state.document, pool, member, (one) => health.tryMember(pool, one, limitMs)),
+    vipsInUse,
     memberQuestion: plane.memberQuestion,
     scrapes: new Scrapes(),
     *metrics() {
@@ -141,7 +144,7 @@ export function createContext(options: Options): NodeContext {
         sessions: replica.state.sessionCount,
         sessionTable: plane.sessions.counters,
         traffic: proxy.traffic(),
-        discovery: plane.members.view(replica.state.document, replica.state.discovery).sources,
+        discovery: plane.members.view(runningDocument(replica.state), replica.state.discovery).sources,
         droppedLogLines: droppedLogLines(),
         loopDelayMs: loopDelayMs(),
         alarms: replica.caughtUp ? monitoring.alarms.view() : undefined,

@@ -94,7 +94,8 @@ export function createClusterPlane(options: Options) {
     cluster: {
       state: () => replica.state,
       isCurrent: () => replica.isCurrent,
-      isLeader: () => heart.isLeader && replica.isCurrent,
+      isLeader: (when) =>
+        heart.isLeader && replica.isCurrent && (when === 'even-if-passive' || !replica.state.isPassive),
       isStopping: options.isStopping,
       readBarrier: (orAlone) => proposals.readBarrier(orAlone),
       accessState: () => options.access.state,

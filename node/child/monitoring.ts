@@ -135,6 +135,7 @@ export class Monitoring {
       overview: { ...buildOverview(input, this.#views, ranked), events: this.#events.live(input.atEpochMs) },
       document: input.document,
       measured: input.heart,
+      isPassive: this.#options.replica.state.isPassive,
       services: { all: () => this.#servicesOf(input.document), failedShare },
       clocks: this.#clocks,
       certificates: plane.certificates.served,

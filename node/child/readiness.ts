@@ -21,6 +21,7 @@ import { servicesOf, type Services } from './placement/services.ts'
 import { ServiceUse } from './placement/use.ts'
 import { startupGraceMs } from './reports.ts'
 import { retransmitsTotal } from './retransmits.ts'
+import { runningDocument } from '../state/passive.ts'
 
 /** When another program has had a listener's port for this long, another node should serve. */
 const portTakenMs = 3000
@@ -99,7 +100,7 @@ export class Readiness {
   /** Tells the heart what the data plane lacks, for the comparison with the other nodes. */
   reportFaults(): void {
     const { heart, replica, plane, reports } = this.#options
-    const document = effectiveDocument(replica.state.document)
+    const document = effectiveDocument(runningDocument(replica.state))
     const before = this.#services
     const services = (this.#services = before?.document === document ? before : { ...servicesOf(document), document })
     const isNewList = services !== before && !same(services.list, before?.list)

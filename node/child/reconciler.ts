@@ -13,6 +13,7 @@ import type { ClusterPlane } from './cluster-plane.ts'
 import type { FailoverSettings } from './failover-settings.ts'
 import type { Parts } from './parts.ts'
 import type { Readiness } from './readiness.ts'
+import { runningDocument } from '../state/passive.ts'
 
 interface Options extends Pick<Parts, 'log' | 'heart' | 'replica'> {
   readonly plane: Omit<ClusterPlane, 'sessions' | 'dns' | 'memberQuestion' | 'keyPair'>
@@ -49,14 +50,15 @@ export class Reconciler {
 
   /** The document with its discovered members. */
   get expansion(): Expansion {
-    const { document, discovery } = this.#options.replica.state
-    return this.#options.plane.members.view(document, discovery)
+    const { state } = this.#options.replica
+    return this.#options.plane.members.view(runningDocument(state), state.discovery)
   }
 
   /** Queues the current revision. */
   reconcile(): void {
     const { replica, settings, log } = this.#options
-    const { revision, document } = replica.state
+    const { revision } = replica.state
+    const document = runningDocument(replica.state)
     this.watchNames()
     settings.sendDynamicQuorum(replica.state)
     this.#enqueue(
@@ -96,7 +98,7 @@ export class Reconciler {
   /** The leader resolves the members' DNS names and runs the discovery sources for all nodes. */
   watchNames(): void {
     const { heart, replica, plane, isStopping } = this.#options
-    plane.discover(heart.isLeader && replica.isCurrent && !isStopping() ? replica.state.document : undefined)
+    plane.discover(heart.isLeader && replica.isCurrent && !isStopping() ? runningDocument(replica.state) : undefined)
   }
 
   /** Listens on exactly these bind-mode VIPs, and replies to the heart's request `id`. */
@@ -104,8 +106,8 @@ export class Reconciler {
     const { heart, replica, plane } = this.#options
     this.#boundVips = addresses
     try {
-      const report = await plane.proxy.setHeld(this.#heldAddresses(replica.state.document))
-      await plane.services.wait('setHeld', this.#heldAddresses(replica.state.document))
+      const report = await plane.proxy.setHeld(this.#heldAddresses(runningDocument(replica.state)))
+      await plane.services.wait('setHeld', this.#heldAddresses(runningDocument(replica.state)))
       this.#logFailures(report.failures, report.revision)
       // One unavailable port degrades this node; it does not take the VIP from the other listeners.
       heart.send({ type: 'listening', id, error: '' })
@@ -156,7 +158,8 @@ export class Reconciler {
   async #applyMembers(): Promise<void> {
     const { replica, plane, isStopping } = this.#options
     this.#isMemberRefreshQueued = false
-    const { revision, document, discovery } = replica.state
+    const { revision, discovery } = replica.state
+    const document = runningDocument(replica.state)
     // A newer revision is queued behind, and expands the names itself.
     if (revision !== this.appliedRevision || isStopping()) return
     const expanded = plane.members.update(document, discovery)

@@ -10,7 +10,7 @@ const groups: Readonly<Record<string, string>> = {
   'Monitoring and troubleshooting:':
     'findings top alarms requests explain route-test logs monitor forecast support-bundle',
   'Cluster and failover:': 'node witness vip drill quorum authority network system',
-  'Releases, backup and recovery:': 'update upgrade backup backups restore recover',
+  'Releases, backup and recovery:': 'update upgrade backup backups restore activate recover',
   'Users and access:': 'user token grant directory audit logout',
   'Integrations:': 'kubernetes terraform consul xds snmp syslog outbound-proxy',
 }

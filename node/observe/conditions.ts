@@ -97,6 +97,7 @@ export const advisories = [
   'software-missing',
   'secret-unreadable',
   'guard-bypassable',
+  'cluster-passive',
 ] as const
 export type Advisory = (typeof advisories)[number]
 export type FindingCode = Condition | Advisory

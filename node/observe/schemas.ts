@@ -355,9 +355,9 @@ const reasons = <const Code extends string>(codes: readonly Code[]) =>
 export const OverviewState = Type.Object(
   {
     traffic: Type.Object({
-      state: OneOf(['served', 'impaired', 'down', 'unknown', 'idle'], {
+      state: OneOf(['served', 'impaired', 'down', 'unknown', 'idle', 'passive'], {
         description:
-          'impaired: some traffic fails, or a pool has only slow members. down: no listener can serve. unknown: this node is cut off from the others, or neither probes nor clients show that a holder is reachable. idle: there are no listeners.',
+          'impaired: some traffic fails, or a pool has only slow members. down: no listener can serve. unknown: this node is cut off from the others, or neither probes nor clients show that a holder is reachable. idle: there are no listeners. passive: the cluster was restored, and serves nothing until `POST /activate`.',
       }),
       reasons: reasons(trafficReasons),
       notChecked: NotChecked,

@@ -30,8 +30,8 @@ export interface ServiceCluster {
   state(): ClusterState
   /** Whether this node has applied the whole log. */
   isCurrent(): boolean
-  /** Whether this node leads and is current. */
-  isLeader(): boolean
+  /** Whether this node leads and is current. A passive cluster has a leader only for work that stays inside it. */
+  isLeader(when?: 'even-if-passive'): boolean
   isStopping(): boolean
   /**
    * `ok`: this node has applied everything that the cluster had committed at the time of the call.

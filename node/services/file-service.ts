@@ -64,7 +64,8 @@ export class FileService implements Service {
     if (cluster === undefined) return
     const { uploads } = cluster.state().files
     const progress = [...uploads].map(([upload, chunks]) => `${upload} ${chunks.length}`).join()
-    this.#idleSeconds = progress === this.#uploadProgress && cluster.isLeader() ? this.#idleSeconds + 1 : 0
+    this.#idleSeconds =
+      progress === this.#uploadProgress && cluster.isLeader('even-if-passive') ? this.#idleSeconds + 1 : 0
     this.#uploadProgress = progress
     if (this.#idleSeconds < abandonedAfterSeconds) return
     this.#idleSeconds = 0

@@ -55,6 +55,7 @@ export const recordTables = [
   'bans',
   'machines',
   'exposure',
+  'activation',
 ] as const
 export type RecordTable = (typeof recordTables)[number]
 
@@ -138,6 +139,7 @@ export function emptyRecords(): Readonly<Record<RecordTable, RecordStore>> {
     bans: new RecordStore(),
     machines: new RecordStore(),
     exposure: new RecordStore(),
+    activation: new RecordStore(),
   }
 }
 

@@ -229,6 +229,8 @@ export type Command = Base &
         readonly textCoded?: Message
       }
     | { readonly kind: 'update-cancel'; readonly updateId: string }
+    /** Makes a passive cluster active. Needs command level 9. */
+    | { readonly kind: 'activate' }
     /**
      * Restores a backup atomically; only `firstUser` replaces a user. `expect` is as in `certificate-put`. `summary`
      * names the backup's origin in the audit log. Needs command level 2.
@@ -262,6 +264,8 @@ export type Command = Base &
         readonly schedules?: readonly Schedule[]
         /** Existing records stay as they are. Needs command level 8. */
         readonly records?: TableWrites
+        /** Makes the cluster passive. Needs command level 9. */
+        readonly passive?: true
         /** `null` keeps the current provider, if any. */
         readonly provider: StoredProvider | null
         readonly summary: string

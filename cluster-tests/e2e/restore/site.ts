@@ -36,8 +36,9 @@ export class Site {
     const [node] = machines
     await failUpdate(machines)
     await writeSettings(machines)
-    // Only a restore writes the cookie secrets of an earlier cluster.
-    await node.call('POST', '/restore', { backup: earlierBackup, passphrase }, true)
+    // Only a restore writes the cookie secrets of an earlier cluster, and the record of an activation.
+    await node.call('POST', '/restore', { backup: earlierBackup, passphrase, passive: true }, true)
+    await node.call('POST', '/activate')
     await node.call('PUT', '/config', await this.#document(t, node), true)
     await this.edge.settle(node)
     await this.#writeAccess(node)

@@ -26,6 +26,7 @@ import type { SignInLimit } from './sign-in-limit.ts'
 import type { Session, SignedSessions } from './signed-session.ts'
 import { hasRole, type UserPrincipal } from '../../changes/authorization/principal.ts'
 import { grantsOf } from '../../state/accounts/grants.ts'
+import { restoreMessages } from '../../../messages/en/restore.ts'
 
 /** `public`: no sign-in. `session`: anyone signed in, even before the first password change. A role: at least that.
  *  `member`: only another machine of the cluster, in its own name (`../../operations/updates/member.ts`).
@@ -61,6 +62,8 @@ declare module 'fastify' {
     stateless?: true
     /** The route writes in the system's name, so it is refused unless a leader has confirmed the credentials. */
     needsLeader?: true
+    /** The route uses the VIPs or the services of the configuration, so a passive cluster refuses it. */
+    needsActive?: true
   }
   interface FastifyInstance {
     /** The API token topics of all guarded routes. */
@@ -153,8 +156,17 @@ export function addGuard(app: FastifyInstance, options: GuardOptions): void {
     // Limit each topic separately: creating tokens, which needs only a session, must not block a password change.
     if (!options.local && isSelfService(access, request))
       request.takeTurn = () => pace.take(`${identity.name} ${topicOf(request)}`, options.now())
-    return mayUse(identity, access, request, reply, options.sessions)
+    return mayUse(identity, access, request, reply, options.sessions) ?? refuseIfPassive(request, reply, options)
   })
+}
+
+function refuseIfPassive(
+  request: FastifyRequest,
+  reply: FastifyReply,
+  { context }: GuardOptions,
+): FastifyReply | undefined {
+  if (request.routeOptions.config.needsActive !== true || !context.state().isPassive) return undefined
+  return problem(reply, 'cluster-passive', restoreMessages.needsActive())
 }
 
 /** Topics that the unix socket serves at any time: the node's status and logs, and the emergency commands. */

@@ -94,6 +94,8 @@ export interface NodeContext extends Pick<AuthContext, 'accessState' | 'confirmA
   memoryWarnings(document: ConfigurationDocument): Problem[]
   /** Probes the member of a pool once as its check would, applied or not. `limitMs`: longest time, milliseconds. */
   tryMember(pool: Pool, member: Member, limitMs: number): Promise<ProbeResult>
+  /** The addresses of the document's VIPs on which another machine responds. It takes up to three seconds. */
+  vipsInUse(document: ConfigurationDocument): Promise<readonly string[]>
   /** Value of `X-Haechi-Who-Answers` for requests through the cluster's own listeners. */
   readonly memberQuestion: string
   /** Prometheus text, made piece by piece as it is iterated. Read it through `scrapes`. */

@@ -35,7 +35,16 @@ interface Route<Params, Query, Body>
   extends
     Pick<
       FastifyContextConfig,
-      'access' | 'grant' | 'byToken' | 'changes' | 'takesLong' | 'routine' | 'answerAgain' | 'stateless' | 'needsLeader'
+      | 'access'
+      | 'grant'
+      | 'byToken'
+      | 'changes'
+      | 'takesLong'
+      | 'routine'
+      | 'answerAgain'
+      | 'stateless'
+      | 'needsLeader'
+      | 'needsActive'
     >,
     FastifySchema {
   /** Overrides the topic of `routesOf`. */
@@ -78,8 +87,19 @@ export function byMethod<Extra extends unknown[]>(
 /** The routes of one topic, which is their OpenAPI tag and the scope that an API token needs. */
 export function routesOf(app: FastifyInstance, defaultTopic: string): Routes {
   return byMethod<[]>((method, path, { topic = defaultTopic, bodyLimit, ...route }, handler) => {
-    const { access, grant, byToken, changes, takesLong, routine, answerAgain, stateless, needsLeader, ...schema } =
-      route
+    const {
+      access,
+      grant,
+      byToken,
+      changes,
+      takesLong,
+      routine,
+      answerAgain,
+      stateless,
+      needsLeader,
+      needsActive,
+      ...schema
+    } = route
     const config = {
       access,
       grant,
@@ -90,6 +110,7 @@ export function routesOf(app: FastifyInstance, defaultTopic: string): Routes {
       answerAgain,
       stateless,
       needsLeader,
+      needsActive,
     } as FastifyContextConfig
     const limit = bodyLimit === undefined ? {} : { bodyLimit }
     app[method](path, { config, schema: { tags: [topic], ...schema }, ...limit }, handler)

@@ -45,6 +45,7 @@ import { SignInAudit } from '../auth/sign-in-audit.ts'
 import { SignInLimit } from '../auth/sign-in-limit.ts'
 import { SignedSessions } from '../auth/signed-session.ts'
 import type { DynamicQuorumView, NodeReport } from '../contract/types.ts'
+import { runningDocument } from '../../state/passive.ts'
 
 export const clusterId = '6f2c1b34-5a0e-4c1d-9d35-0a4b9c1d2e3f'
 export const passwords: Readonly<Record<UserRole, string>> = {
@@ -307,7 +308,7 @@ export class TestNode implements NodeContext {
       clusterId,
       atEpochMs: Date.now(),
       revision: this.#state.revision,
-      document: effectiveDocument(this.#state.document),
+      document: effectiveDocument(runningDocument(this.#state)),
       heart: this.heart(),
       reports: new Map([['n1', this.report()]]),
       rates: this.#rates,
@@ -321,7 +322,12 @@ export class TestNode implements NodeContext {
   }
 
   #assess(overview: ReturnType<typeof buildOverview>) {
-    return assess({ overview, document: effectiveDocument(this.#state.document), measured: this.heart() })
+    return assess({
+      overview,
+      document: effectiveDocument(runningDocument(this.#state)),
+      isPassive: this.#state.isPassive,
+      measured: this.heart(),
+    })
   }
 
   /** Created on first use, so that tests can set up keys and receivers before. */
@@ -455,6 +461,13 @@ export class TestNode implements NodeContext {
       watch: watch(this.logWatchers),
       watchAccess: watch(this.accessWatchers),
     }
+  }
+
+  /** The addresses on which another machine responds. */
+  foreignAddresses: readonly string[] = []
+
+  async vipsInUse() {
+    return this.foreignAddresses
   }
 
   async tryMember({ name, healthCheck: { type } }: Pool, member: Member) {

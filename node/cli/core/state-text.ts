@@ -11,6 +11,7 @@ const states: Readonly<Record<Part['state'], readonly [text: string, colour: Par
   down: ['not served', 'red'],
   unknown: ['unknown', 'yellow'],
   idle: ['no listeners', 'dim'],
+  passive: ['passive', 'yellow'],
   redundant: ['intact', 'green'],
   reduced: ['reduced', 'yellow'],
   lost: ['lost', 'yellow'],
@@ -49,6 +50,12 @@ export function stateText(terminal: Terminal, part: Part): string {
   if (part.reasons.length > reasonsShown) causes.push('and more')
   return paint(terminal, colour, text) + (causes.length === 0 ? '' : ` (${causes.join(', ')})`)
 }
+
+/** In place of an empty list. A passive cluster has objects that its status lacks. */
+export const noneText = (nouns: string, state: OverviewState | undefined): string =>
+  state?.traffic.state === 'passive'
+    ? `The cluster is passive, and runs no ${nouns}. To see the stored ones: haechi config get\n`
+    : `There are no ${nouns}.\n`
 
 /** Server errors per second. A node of an older version reports only the errors that it detected itself. */
 export function errorsOf(row: { readonly errorsPerSecond: number; readonly serverErrorsPerSecond?: number }): number {

@@ -50,7 +50,7 @@ export class AuthorityService implements Service {
       const authority = this.#authority()
       if (authority === undefined) return undefined
       this.#announcements.add(announcement, authority.certificate)
-      if (!cluster.isLeader() || cluster.state().level < authorityRecordsLevel) return undefined
+      if (!cluster.isLeader('even-if-passive') || cluster.state().level < authorityRecordsLevel) return undefined
       const peer = this.#members().find(({ id }) => id === announcement.from)
       const announced = peer && this.#announcements.of(peer)
       if (peer === undefined || announced === undefined) return undefined
@@ -65,7 +65,7 @@ export class AuthorityService implements Service {
 
   everySecond(): void {
     const { cluster, log } = this.#context
-    if (!cluster.isLeader() || performance.now() < this.#nextAttemptMs) return
+    if (!cluster.isLeader('even-if-passive') || performance.now() < this.#nextAttemptMs) return
     if (Date.now() < (this.view()?.renewsEpochMs ?? Infinity) || this.#obstacle() !== undefined) return
     this.#nextAttemptMs = Infinity
     void this.renew(cluster.systemActor)

@@ -28,6 +28,7 @@ export function backupScheduleRoutes(app: FastifyInstance, { context }: RouteOpt
     '/backups/:name/run',
     {
       access: 'administrator',
+      needsActive: true,
       summary: 'Start a scheduled backup now',
       description: 'If a run is pending or in progress, no other is started. `GET /backups` has the result.',
       params: Type.Object({ name: Name }),

@@ -38,6 +38,7 @@ export function monitorRoutes(app: FastifyInstance, { context, now }: RouteOptio
     '/monitors/:name/run',
     {
       access: 'operator',
+      needsActive: true,
       summary: 'Run a monitor now, on the node that normally runs it',
       description: 'If a run is in progress, the response is its result. A failed run also has status 200.',
       params: Type.Object({ name: Name }),

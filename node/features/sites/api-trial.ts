@@ -31,6 +31,7 @@ export function siteTestRoutes(app: FastifyInstance, { context, now }: RouteOpti
     '/sites/:host/test',
     {
       access: 'operator',
+      needsActive: true,
       summary: 'Request `/` of a site through its VIP, and check the certificate, the response and the redirect',
       params: HostParameter,
       querystring: SiteTestQuery,

@@ -5,7 +5,7 @@ import { withTakeovers } from '../takeover/takeovers.ts'
 import { incidentsOf } from './causes.ts'
 import { checkCertificates } from './certificates.ts'
 import { checkEarlySigns, checkFaults } from './faults.ts'
-import type { Evidence, Incident } from './finding.ts'
+import { type Evidence, finding, type Incident } from './finding.ts'
 import { checkListeners, checkVips } from './listeners.ts'
 import { checkNodes } from './nodes.ts'
 import { checkPools, memberCounts } from './pools.ts'
@@ -34,6 +34,7 @@ export function* assessSteps(input: Evidence): Steps<Assessment> {
   const redundancy = checkRedundancy(evidence)
   const findings = [
     ...exceeded,
+    ...(input.isPassive === true ? [finding('warning', 'cluster-passive', '')] : []),
     ...checkNodes(evidence),
     ...checkFaults(evidence),
     ...checkVips(evidence),

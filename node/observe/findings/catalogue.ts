@@ -73,6 +73,7 @@ export const catalogue: Readonly<Record<Condition, AlarmEntry> & Record<Advisory
   'certificate-expiring': alarm('certificate', 0, 0),
   'monitor-failing': alarm('monitor', 5, 10),
   // Operation.
+  'cluster-passive': advisory('cluster'),
   'outage-suspected': advisory('node'),
   'node-lagging': alarm('node', 60, 60),
   'node-degraded': alarm('node', 30, 60),

@@ -40,6 +40,8 @@ export interface Evidence {
   readonly overview: ClusterOverview
   /** The configuration without disabled objects, and with discovered members. */
   readonly document: ConfigurationDocument
+  /** The cluster was restored, and does not run its configuration yet. */
+  readonly isPassive?: boolean
   readonly measured?: Measured | undefined
   /** The terms in which placement compares the nodes. */
   readonly services?: {

@@ -26,6 +26,7 @@ export function stateOf(findings: Finding[], evidence: Evidence, pools: Pools, s
 
 function trafficOf(findings: readonly Finding[], evidence: Evidence, pools: Pools): OverviewState['traffic'] {
   const { overview, document } = evidence
+  if (evidence.isPassive === true) return { state: 'passive', reasons: [] }
   const all: OverviewState['traffic']['reasons'][number][] = []
   for (const { traffic } of findings) if (traffic !== undefined) all.push(...traffic)
   if (all.length === 0) return { state: document.listeners.length === 0 ? 'idle' : 'served', reasons: [] }

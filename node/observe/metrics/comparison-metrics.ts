@@ -45,7 +45,10 @@ export function stateMetrics(page: Page, { traffic, redundancy }: OverviewState)
   page.gauge(
     'haechi_traffic_state',
     '1 for the traffic state of the cluster as this node sees it, else 0.',
-    ['served', 'impaired', 'down', 'unknown', 'idle'].map((state) => [{ state }, Number(state === traffic.state)]),
+    ['served', 'impaired', 'down', 'unknown', 'idle', 'passive'].map((state) => [
+      { state },
+      Number(state === traffic.state),
+    ]),
   )
   page.gauge(
     'haechi_redundancy_state',

@@ -25,6 +25,7 @@ import { HistoryFile } from './history-file.ts'
 import type { Notice } from './notices.ts'
 import { AlarmRecord } from './record.ts'
 import { type Alarm, AlarmTracker, keyOf } from './tracker.ts'
+import { runningDocument } from '../../state/passive.ts'
 
 export interface AlarmsOptions {
   readonly nodeId: string
@@ -34,7 +35,7 @@ export interface AlarmsOptions {
   readonly sealer: Sealer | undefined
   readonly state: () => Pick<
     ClusterState,
-    'document' | 'certificates' | 'membership' | 'clusterId' | 'level' | 'auditTotal' | 'auditSince'
+    'document' | 'isPassive' | 'certificates' | 'membership' | 'clusterId' | 'level' | 'auditTotal' | 'auditSince'
   >
   readonly assessment: () => Assessment
   /** Called after each delivery attempt, so that the other nodes learn of it soon. */
@@ -128,7 +129,7 @@ export class Alarms {
   }
 
   #configure(): void {
-    const { document } = this.#options.state()
+    const document = runningDocument(this.#options.state())
     if (document.alarms === this.#settings) return
     this.#settings = document.alarms
     // Every revision creates new objects. Unchanged settings must not reset the retry backoff.

@@ -83,4 +83,5 @@ export const tableCoverage: Readonly<Record<RecordTable, Coverage | CopiedTable>
   consul: 'rebuilt',
   backups: 'rebuilt',
   syslog: 'rebuilt',
+  activation: 'rebuilt',
 }

@@ -44,6 +44,7 @@ import { readWatchCommand, readWatchFields, watchLevel } from '../watches.ts'
 import type { Actor, ClusterSecrets, Command, SessionUpdate, StoredProvider, StoredUser } from '../types.ts'
 import { managersLevel, readManager, readManagerRecords, readManagersCommand } from '../managers.ts'
 import { grantsLevel, readGrant, readGrants, readNames } from '../accounts/grants.ts'
+import { passiveLevel } from '../passive.ts'
 
 /** Bounds of what a command may carry; lengths in UTF-16 code units. */
 export const commandLimits = {
@@ -212,6 +213,9 @@ function readCommand(fields: Fields, level: number): ReadCommand {
       return readRecordsCommand(kind, fields, base)
     case 'restore':
       return readRestoreCommand(kind, fields, base)
+    case 'activate':
+      requireLevel(level, passiveLevel)
+      return { ...base, kind }
     case 'managers-put':
       requireLevel(level, managersLevel)
       return { ...base, ...readManagersCommand(fields) }
@@ -487,6 +491,7 @@ function readRecordsCommand(kind: 'records', fields: Fields, base: CommonFields)
   if (fields.any('table') === 'signing-requests') requireLevel(level, signingRequestsLevel)
   if (fields.any('table') === 'bans' || fields.any('table') === 'machines') requireLevel(level, fullRestoreLevel)
   if (fields.any('table') === 'exposure') requireLevel(level, exposureRecordsLevel)
+  if (fields.any('table') === 'activation') requireLevel(level, passiveLevel)
   requireLevel(level, recordsLevel)
   return {
     ...base,
@@ -529,6 +534,7 @@ function readRestoreCommand(kind: 'restore', fields: Fields, base: CommonFields)
     ...(level < managersLevel || fields.any('managers') === undefined ? {} : { managers: readManagerRecords(fields) }),
     ...(level < grantsLevel || fields.any('grants') === undefined ? {} : { grants: readGrants(fields) }),
     ...(level >= fullRestoreLevel && readFullRestore(fields)),
+    ...(level >= passiveLevel && fields.any('passive') === true && { passive: true }),
     summary: fields.prose('summary'),
     ...fields.message('summaryCoded'),
   }

@@ -1,4 +1,4 @@
-/** The command that restores a backup: its document, and everything else in it that the cluster lacks. */
+/** Restores a backup (its document, and everything else that the cluster lacks), and activates a passive restore. */
 import { auditMessages, lines } from '../../../messages/en/audit.ts'
 import { certificatesMessages } from '../../../messages/en/certificates.ts'
 import { clusterMessages } from '../../../messages/en/cluster.ts'
@@ -17,6 +17,7 @@ import { isUnusedFirstUser, lowestGenerationOfNewUser } from './users.ts'
 import { restoreManagers } from '../managers.ts'
 import { grantMessages } from '../../../messages/en/grants.ts'
 import { dropRemovedHolders, dropRemovedPools, grantsOverflow, withGrants } from '../accounts/grants.ts'
+import { isPassiveIn, setMode } from '../passive.ts'
 
 type RestoredParts = Pick<
   Parts,
@@ -81,8 +82,11 @@ export function restoreBackup(
     tables.flatMap(({ name, writes }) => parts.records[name].refusal(writes) ?? [])[0]
   if (noRoom !== undefined) return noRoom
   const changes = changesOf(configuration.document, candidate.document)
+  const becomesPassive = command.passive === true && !isPassiveIn(parts.records.activation)
+  const hasRevision = changes.length > 0 || becomesPassive
   if (
-    changes.length + files.length + managers.length + users.length + command.certificates.length === 0 &&
+    !hasRevision &&
+    files.length + managers.length + users.length + command.certificates.length === 0 &&
     signingRequests.length + activeMembers.length + factorUsers.length === 0 &&
     newGrants.length + schedules.length + tables.length === 0 &&
     command.provider === null &&
@@ -111,13 +115,15 @@ export function restoreBackup(
   parts.grants = grants
   dropRemovedHolders(parts)
   dropRemovedPools(parts, candidate.document)
-  if (changes.length > 0) configuration.addRevision(candidate.document, command)
+  if (becomesPassive) setMode(parts.records.activation, 'passive', index)
+  if (hasRevision) configuration.addRevision(candidate.document, command)
   for (const { name, writes } of tables) parts.records[name].write(writes, index)
   for (const schedule of schedules) parts.schedules.put({ ...schedule, baseRevision: configuration.revision })
   if (schedules.length > 0) configuration.keepActive()
   const detail = [
     storedAt(command, 'summary'),
     quotedComment(command.comment),
+    ...(becomesPassive ? [restoreMessages.auditPassive()] : []),
     ...namesLine(auditMessages.certificates, command.certificates),
     ...namesLine(
       filesMessages.restored,
@@ -138,7 +144,19 @@ export function restoreBackup(
     command.provider === null ? '' : auditMessages.provider(),
     ...changes,
   ]
-  return done('cluster.restore', lines(detail), changes.length === 0 ? {} : { revision: configuration.revision })
+  return done('cluster.restore', lines(detail), hasRevision ? { revision: configuration.revision } : {})
+}
+
+export function activate(
+  { records }: RestoredParts,
+  configuration: Configuration,
+  { actor, atEpochMs }: CommandOf<'activate'>,
+  index: number,
+): Applied {
+  if (!isPassiveIn(records.activation)) return verdict('ok', restoreMessages.auditActive())
+  setMode(records.activation, 'active', index)
+  configuration.addRevision(configuration.document, { actor, atEpochMs, comment: 'cluster activated' })
+  return done('cluster.activate', restoreMessages.auditActive(), { revision: configuration.revision })
 }
 
 function missingRecords(

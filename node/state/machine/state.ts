@@ -52,12 +52,13 @@ import type {
 import { Configuration, invalidDocument } from './configuration.ts'
 import { consumeJoinToken, createJoinToken, joinProblem, type JoinClaim } from './join-tokens.ts'
 import { checkRaise, raiseLevel } from './raise-level.ts'
-import { restoreBackup } from './restore-backup.ts'
+import { activate, restoreBackup } from './restore-backup.ts'
 import { applySchedule, endSchedule, putSchedule } from './scheduled-changes.ts'
 import { stateHash } from './state-hash.ts'
 import { deleteUser, putUser } from './users.ts'
 import { putManagers } from '../managers.ts'
 import { deleteGrant, putGrant } from '../accounts/grants.ts'
+import { isPassiveIn } from '../passive.ts'
 
 const maxPage = 1000
 const system: Actor = { name: 'system', from: '', node: '' }
@@ -195,6 +196,11 @@ export class ClusterState {
   /** The active document. Frozen. */
   get document(): ConfigurationDocument {
     return this.#configuration.document
+  }
+
+  /** Whether the cluster only stores its document (`../passive.ts`). */
+  get isPassive(): boolean {
+    return isPassiveIn(this.#parts.records.activation)
   }
 
   /** The newest revision; undefined when there is none yet. */
@@ -496,6 +502,8 @@ export class ClusterState {
         this.#hash = undefined
         return applied
       }
+      case 'activate':
+        return activate(parts, configuration, command, index)
       case 'restore':
         return restoreBackup(parts, configuration, command, index)
       default:

@@ -29,6 +29,7 @@ export interface CertificateState {
   readonly ticketKeys: StoredTicketKeys | undefined
   readonly document: ConfigurationDocument
   readonly membership: Membership
+  readonly isPassive?: boolean
   replacedCertificate?(name: string): StoredCertificate | undefined
 }
 
@@ -148,7 +149,7 @@ export class CertificateFeed {
     if (this.#described === state.certificates) this.#updateServed(state)
     if (!leader || state.level < certificateLevel || this.#fed === undefined) return
     void this.#rotate(state)
-    if (this.#nowMs() - this.#asked >= ocspEveryMs) this.#askForOcsp(state)
+    if (state.isPassive !== true && this.#nowMs() - this.#asked >= ocspEveryMs) this.#askForOcsp(state)
   }
 
   #updateServed(state: CertificateState): void {

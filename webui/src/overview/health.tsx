@@ -47,6 +47,7 @@ const overallKinds: Partial<Record<Overall, StatusKind>> = {
   impaired: 'bad',
   down: 'bad',
   idle: 'off',
+  passive: 'warn',
 }
 
 /** The traffic state or the redundancy state. */

@@ -6,7 +6,7 @@ import { useHotkeys } from '@mantine/hooks'
 import { Route, Switch, useLocation } from 'wouter'
 import { connectLive } from '../api/live.ts'
 import { carriedWork, leftNode, rememberConsoles, rememberPass } from '../api/move.ts'
-import { invalidate, rememberOverview } from '../api/queries.ts'
+import { invalidate, rememberOverview, useOverviewPart } from '../api/queries.ts'
 import { currentUserName, sessionEnded } from '../api/session.ts'
 import { isOpenWatch, useWatches } from '../api/watches.ts'
 import { ErrorBoundary } from '../display/ErrorBoundary.tsx'
@@ -47,6 +47,7 @@ const Manual = lazyPage<object>(async () => (await import('../manual/Manual.tsx'
 const DraftBar = lazyPart(async () => (await import('../draft/DraftBar.tsx')).DraftBar)
 const Review = lazyPart(async () => (await import('../draft/Review.tsx')).Review)
 const WatchBanners = lazyPart(async () => (await import('../draft/WatchBanners.tsx')).WatchBanners)
+const PassiveBanner = lazyPart(async () => (await import('./PassiveBanner.tsx')).PassiveBanner)
 const SignOutDialog = lazyPart(async () => (await import('./SignOutDialog.tsx')).SignOutDialog)
 const CommandPalette = lazy(async () => ({ default: (await import('./CommandPalette.tsx')).CommandPalette }))
 
@@ -184,6 +185,7 @@ function Frame() {
       </AppShell.Navbar>
       <AppShell.Main id="page" tabIndex={-1}>
         <ConnectionBanner />
+        <PassiveNotice />
         <Watches />
         <ErrorBoundary key={location}>
           <Suspense fallback={<Waiting />}>
@@ -219,6 +221,17 @@ function Frame() {
         <CommandPalette />
       </Later>
     </AppShell>
+  )
+}
+
+function PassiveNotice() {
+  const isPassive = useOverviewPart(({ state }) => state?.traffic.state === 'passive')
+  return (
+    isPassive === true && (
+      <Later wanted>
+        <PassiveBanner />
+      </Later>
+    )
   )
 }
 

@@ -24,8 +24,22 @@ export const RestoreBody = ClosedObject({
     }),
   ),
   users: Type.Optional(Type.Boolean({ description: 'Add the users and grants that do not exist yet. Default: true.' })),
+  passive: Type.Optional(
+    Type.Boolean({
+      description:
+        'Store the configuration without running it, until `POST /activate`. Otherwise that happens only if another machine responds on a VIP of the backup.',
+    }),
+  ),
   comment: Type.Optional(Type.String({ maxLength: 500, default: '' })),
 })
+export const ActivationQuery = ClosedObject({
+  force: Type.Optional(Type.Boolean({ description: 'Activate even if another machine responds on a VIP.' })),
+})
+export const ActivationView = Type.Object({
+  revision: Type.Integer({ description: 'The active revision.' }),
+  applied: Type.Boolean({ description: 'False if the cluster was already active.' }),
+})
+export type ActivationView = Shape<typeof ActivationView>
 const restoreAction = OneOf(['added', 'replaced', 'kept', 'same'])
 const Notes = (description: string) =>
   Type.Optional(Type.Array(Type.Object({ text: Type.String(), textCoded: CodedMessage }), { description }))
@@ -62,6 +76,15 @@ export const RestoreView = Type.Object({
   grants: Type.Optional(List(Type.Object({ name: Type.String(), action: restoreAction }))),
   /** How users sign in through an identity provider; null: the backup has none. */
   provider: Nullable(OneOf(['added', 'kept', 'same'])),
+  mode: Type.Optional(
+    Type.Object(
+      { passive: Type.Boolean(), changes: Type.Boolean(), text: Type.String(), textCoded: CodedMessage },
+      {
+        description:
+          'Whether the cluster is passive after the restore, and whether that is a change. Absent if it stays active because it made the backup or holds one of its VIPs.',
+      },
+    ),
+  ),
   additions: Notes('What else is restored, such as scheduled changes and manual bans.'),
   leftOut: Notes('What is not restored, and what to do about it.'),
   revision: Type.Integer({ description: 'The active revision.' }),

@@ -133,6 +133,7 @@ export function alarmRoutes(app: FastifyInstance, { context, log }: RouteOptions
     '/alarms/test',
     {
       access: 'administrator',
+      needsActive: true,
       summary: 'Send a test message to a destination',
       description: 'This node sends it with the active configuration, and returns the response of the destination.',
       body: AlarmTestBody,

@@ -31,6 +31,7 @@ import type { RestoreView as RestoreViewType } from '../../contract/types.ts'
 import { fullRestoreLevel } from '../../../state/records.ts'
 import { planAdditions } from './restore-additions.ts'
 import { checkChange, planChange, type ChangePlan } from '../../../changes/plan.ts'
+import { planMode } from './activation.ts'
 
 /** Room for the largest document, all compressed certificates and all uploaded files, in base64. */
 const maxRestoreBytes = 96 * 1024 * 1024
@@ -124,7 +125,7 @@ function fileName(clusterId: string, atEpochMs: number): string {
 type RestoreRequest = FastifyRequest<{ Body: Static<typeof RestoreBody>; Querystring: Static<typeof RestoreQuery> }>
 
 async function restore(request: RestoreRequest, reply: FastifyReply, { context }: RouteOptions): Promise<FastifyReply> {
-  const { passphrase, replaceCertificates = false, users = true, comment = '' } = request.body
+  const { passphrase, replaceCertificates = false, users = true, passive = false, comment = '' } = request.body
   const { dryRun = false } = request.query
   const state = context.state()
   const expected = dryRun ? state.revision : await precondition(request, reply, context)
@@ -157,6 +158,11 @@ async function restore(request: RestoreRequest, reply: FastifyReply, { context }
   const change = await planChange(context, { ...caller, source: 'backup', document: stored.document, stores })
   if (!('document' in change)) return refuseChange(reply, context, expected, change)
   const { document } = change
+  const { refusal, ...planned } = await planMode(
+    { clusterId: header.clusterId, document, wantsPassive: passive },
+    context,
+  )
+  if (refusal !== undefined) return problem(reply, ...refusal)
   const files = content.files.map(({ name, sha256 }) => {
     const known = state.files.get(name)
     return { name, action: known === undefined ? 'added' : known.sha256 === sha256 ? 'same' : 'kept' } as const
@@ -169,6 +175,7 @@ async function restore(request: RestoreRequest, reply: FastifyReply, { context }
     state,
     sealer,
     directory: context.directory,
+    ...planned,
   })
   const view = {
     ...(await viewOf(header, change, plan)),
@@ -202,6 +209,8 @@ async function restore(request: RestoreRequest, reply: FastifyReply, { context }
       secondFactors: [],
       provider: null,
       ...additions.fields,
+      // The cluster may have been activated since the plan was made.
+      ...(planned.mode?.passive === true && { passive: true }),
       ...(firstUser !== undefined && { firstUser }),
     }),
   )

@@ -24,7 +24,7 @@ import { withSealedPasswords } from '../../../traffic/certificates/passwords.ts'
 import type { Sealer } from '../../../traffic/certificates/seal.ts'
 import type { RestoreView } from '../../contract/types.ts'
 
-interface Restoration {
+interface Restoration extends Pick<RestoreView, 'mode'> {
   readonly header: BackupHeader
   readonly content: BackupContent
   readonly plan: RestorePlan
@@ -47,7 +47,7 @@ interface Part extends Partial<Additions> {
 }
 
 export async function planAdditions(restoration: Restoration): Promise<Additions> {
-  const parts = [accessPart(restoration), requestsPart(restoration), trafficPart(restoration)]
+  const parts = [accessPart(restoration), requestsPart(restoration), trafficPart(restoration), modePart(restoration)]
   parts.push(await fullRestorePart(restoration, parts), omittedPart(restoration))
   const notes = (key: 'added' | 'leftOut') =>
     parts.flatMap((part) => part[key] ?? []).map((note) => coded('text', note))
@@ -83,6 +83,10 @@ function accessPart({ header, content, plan, state, sealer }: Restoration): Part
       state,
     ),
   }
+}
+
+function modePart({ mode }: Restoration): Part {
+  return mode === undefined ? {} : { view: { mode }, fields: mode.changes ? { passive: true } : {} }
 }
 
 function requestsPart({ content, state }: Restoration): Part {

@@ -186,6 +186,7 @@ function addRequestTest(routes: Routes, context: NodeContext, runLimited: TestLi
     '/try/request',
     {
       access: 'operator',
+      needsActive: true,
       summary: 'Send one request through an active listener, as a client would',
       description:
         'It goes through the VIP to whichever node holds it. tcp: a connection, which has to stay open for half a second. udp: not possible.',

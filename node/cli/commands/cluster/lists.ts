@@ -12,6 +12,7 @@ import {
   problemOf,
   standbyText,
   urgencyOf,
+  noneText,
 } from '../../core/state-text.ts'
 import { paint, printable, rate, table, type Terminal } from '../../core/terminal.ts'
 
@@ -29,7 +30,7 @@ export function addListCommands(program: Command, context: CommandContext): void
         const disabled = noun === 'listener' ? disabledListenerLine(overview) : ''
         context.print(command, rows, () =>
           rows.length === 0
-            ? disabled || `There are no ${noun}s.\n`
+            ? disabled || noneText(`${noun}s`, overview.state)
             : text(overview, pager) + disabled + pager.footer(),
         )
       })

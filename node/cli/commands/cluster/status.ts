@@ -20,6 +20,7 @@ import {
   isFailing,
   latencyText,
   standbyText,
+  noneText,
   stateText,
   urgencyOf,
 } from '../../core/state-text.ts'
@@ -79,9 +80,9 @@ export function addStatusCommands(program: Command, context: CommandContext): vo
 }
 
 async function listVips(command: Command, context: CommandContext): Promise<void> {
-  const { vips } = await context.call<ClusterOverview>(command, 'GET', '/status')
+  const { vips, state } = await context.call<ClusterOverview>(command, 'GET', '/status')
   context.print(command, vips, () =>
-    vips.length === 0 ? 'There are no VIPs.\n' : vipTable(context.terminal, vips, Date.now()) + drainLines(vips),
+    vips.length === 0 ? noneText('VIPs', state) : vipTable(context.terminal, vips, Date.now()) + drainLines(vips),
   )
 }
 

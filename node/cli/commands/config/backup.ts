@@ -1,12 +1,22 @@
-/** `haechi backup` and `haechi restore`: the whole cluster as one encrypted file, and back. */
+/** `haechi backup`, `restore` and `activate`: the whole cluster as one encrypted file, and back. */
 import { existsSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
 import type { Command } from 'commander'
 import type { Change, RestoreView } from '../../../api/contract/types.ts'
+import type { ActivationView } from '../../../api/contract/schemas/backup.ts'
 import { expiredFiles, incompleteNameOf } from '../../../operations/backup/retention.ts'
 import { changeLines } from './config.ts'
 import type { CommandContext, GlobalOptions } from '../../core/context.ts'
-import { bytes, confirmationRequired, exit, Failure, localTime, printable, type Terminal } from '../../core/terminal.ts'
+import {
+  bytes,
+  confirm,
+  confirmationRequired,
+  exit,
+  Failure,
+  localTime,
+  printable,
+  type Terminal,
+} from '../../core/terminal.ts'
 import { positiveInteger } from '../../core/arguments.ts'
 import { basedOn } from '../../core/base-revision.ts'
 import { effectLines } from './effects.ts'
@@ -23,6 +33,7 @@ interface RestoreOptions extends PassphraseOptions {
   readonly yes?: boolean
   readonly replaceCertificates?: boolean
   readonly users: boolean
+  readonly passive?: boolean
   readonly comment: string
 }
 
@@ -84,11 +95,29 @@ export function addBackupCommands(program: Command, context: CommandContext): vo
       '--replace-certificates',
       'also replace existing certificates (default: keep them, since they may have been renewed)',
     )
+    .option('--passive', 'for a test: take no VIPs and send nothing, until "haechi activate"')
     .option('--no-users', 'do not restore users, grants or the identity provider')
     .option('-m, --comment <text>', 'comment stored with the revision', '')
     .option('--dry-run', 'show what would change, and change nothing')
     .option('-y, --yes', 'do not ask for confirmation')
     .action((file: string, options: RestoreOptions, command: Command) => restore(file, options, command, context))
+
+  program
+    .command('activate')
+    .description('make a passive cluster run its restored configuration')
+    .option('--force', 'even if another machine responds on a VIP')
+    .option('-y, --yes', 'do not ask for confirmation')
+    .action(async ({ force = false, yes = false }: { force?: boolean; yes?: boolean }, command: Command) => {
+      if (!yes)
+        await confirm(
+          terminal,
+          'This cluster will take the VIPs and send alarms and backups. Is the original cluster off?',
+        )
+      const done = await context.call<ActivationView>(command, 'POST', `/activate?force=${force}`)
+      context.print(command, done, () =>
+        done.applied ? `Activated as revision ${done.revision}.\n` : 'The cluster is already active.\n',
+      )
+    })
 }
 
 async function restore(
@@ -111,12 +140,15 @@ async function restore(
     users: options.users,
     replaceCertificates: options.replaceCertificates === true,
     comment: options.comment,
+    // Older nodes refuse the field.
+    ...(options.passive === true && { passive: true }),
   }
   const plan = await api.call<RestoreView>('POST', '/restore?dryRun=true', { body })
   const isJson = command.optsWithGlobals<GlobalOptions>().json === true
   const isNothing =
     plan.changes.length === 0 &&
     plan.provider !== 'added' &&
+    plan.mode?.changes !== true &&
     (plan.additions ?? []).length === 0 &&
     [
       ...plan.certificates,
@@ -127,6 +159,7 @@ async function restore(
       ...(plan.grants ?? []),
     ].every(({ action }) => action === 'same' || action === 'kept')
   if (!isJson) terminal.out(planText(terminal, plan) + effectLines(terminal, plan.effects))
+  if (!isJson && plan.mode !== undefined) terminal.out(`${printable(plan.mode.text)}\n`)
   if (options.dryRun === true || isNothing) {
     if (isJson) print(command, plan, () => '')
     else if (isNothing) terminal.out(`Nothing to change: revision ${plan.revision} already matches the backup.\n`)
@@ -137,11 +170,15 @@ async function restore(
       throw confirmationRequired('Add --yes to restore without a prompt, or --dry-run to preview.')
     if (!(await terminal.askConfirm('Restore this?'))) throw new Failure('nothing was changed')
   }
-  const done = await api.call<RestoreView>('POST', '/restore', { body, headers: basedOn(plan.revision) })
+  // The preview holds, even if the original is just restarting now.
+  const confirmed = { ...body, ...(plan.mode?.passive === true && { passive: true }) }
+  const done = await api.call<RestoreView>('POST', '/restore', { body: confirmed, headers: basedOn(plan.revision) })
   print(command, done, () =>
-    done.revision === plan.revision
-      ? 'Restored.\n'
-      : `Restored as revision ${done.revision}. To go back: haechi config rollback ${plan.revision}\n`,
+    done.mode?.passive === true
+      ? `Restored as revision ${done.revision}. The cluster is passive. To put it into service: haechi activate\n`
+      : done.revision === plan.revision
+        ? 'Restored.\n'
+        : `Restored as revision ${done.revision}. To go back: haechi config rollback ${plan.revision}\n`,
   )
 }
 

@@ -40,7 +40,7 @@ export class AcmeService implements Service {
   }
 
   troubles(): NodeTrouble[] {
-    return this.#cluster.isCurrent() ? this.#troubles.check(Date.now()) : []
+    return this.#cluster.isCurrent() && !this.#cluster.state().isPassive ? this.#troubles.check(Date.now()) : []
   }
 
   report(): Partial<NodeReport> {

@@ -239,7 +239,7 @@ export class CacheService implements Service {
 
   everySecond(): void {
     this.#disk.everySecond()
-    if (!this.#isTrimming && this.#context.cluster?.isLeader() === true) void this.#trim()
+    if (!this.#isTrimming && this.#context.cluster?.isLeader('even-if-passive') === true) void this.#trim()
   }
 
   async #trim(): Promise<void> {

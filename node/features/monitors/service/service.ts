@@ -23,6 +23,7 @@ import { holds, runnerOf, wildcardRunnerOf } from './runner.ts'
 import { targetsMaintenance } from './maintenance.ts'
 import { isWildcard } from '../../../config/values/address.ts'
 import { monitoredVip } from '../../../config/schema/monitored-vip.ts'
+import { runningDocument } from '../../../state/passive.ts'
 
 const maxConcurrentRuns = 32
 const maxStartsPerSecond = 20
@@ -174,10 +175,12 @@ export class MonitorService implements Service {
 
   /** The entries of the current document. A changed monitor runs again soon, and keeps its alarm until then. */
   #current(): ReadonlyMap<string, Entry> {
-    const { document } = this.#context.cluster.state()
-    if (document === this.#document) return this.#entries
-    this.#document = document
-    const entries = effectiveMonitors(document).map((monitor): [string, Entry] => {
+    const state = this.#context.cluster.state()
+    if (runningDocument(state) === this.#document) return this.#entries
+    this.#document = runningDocument(state)
+    const entries = effectiveMonitors(state.document).map((configured): [string, Entry] => {
+      // A paused monitor keeps its availability records.
+      const monitor = state.isPassive ? { ...configured, enabled: false } : configured
       const digest = hash('sha256', JSON.stringify(monitor), 'base64')
       const old = monitor.enabled ? this.#entries.get(monitor.name) : undefined
       const dueMs = old?.digest === digest ? old.dueMs : this.#now() + settleMs

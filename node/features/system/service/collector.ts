@@ -43,7 +43,7 @@ export class SettingsCollector {
 
   everySecond(): void {
     const { cluster } = this.#context
-    if (!cluster.isLeader() || cluster.state().level < fullRestoreLevel) return
+    if (!cluster.isLeader('even-if-passive') || cluster.state().level < fullRestoreLevel) return
     for (const machine of this.#members)
       if ((this.#dueMs.get(machine) ?? 0) <= performance.now()) void this.#collect(machine, [])
   }

@@ -12,6 +12,7 @@ import type { ClusterState } from '../../../state/machine/state.ts'
 import { hostOf } from './collector.ts'
 import { addressesOf } from './interfaces.ts'
 import { planReplacement } from './replacement.ts'
+import { restoreMessages } from '../../../../messages/en/restore.ts'
 
 /** All saved settings but the machine's own, newest first. */
 export function offersFor(name: string, state: ClusterState): SavedView[] {
@@ -44,6 +45,7 @@ export function planOffer(
   for (const { machine, settings } of all.filter(isOfOther))
     for (const address of addressesOf(settings.network)) others.set(address, machine)
   const { notes, obstacles, ...plan } = planReplacement(saved, { ...report, address: hostOf(target), others }, cards)
+  if (state.isPassive) obstacles.push(restoreMessages.passiveSettings())
   if (report.isOnTrial) obstacles.push(applianceMessages.networkOnTrial())
   return {
     ...plan,

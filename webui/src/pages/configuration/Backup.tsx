@@ -11,7 +11,7 @@ import { RoleButton } from '../../display/Allowed.tsx'
 import { ChangeList } from '../../display/Changes.tsx'
 import { useFormat } from '../../display/format.ts'
 import { EmptyState, FailureNote, PageHead, Panel } from '../../display/Panel.tsx'
-import { Status } from '../../display/Status.tsx'
+import { Callout, Status } from '../../display/Status.tsx'
 import { Instant } from '../../display/Values.tsx'
 import { useAction } from '../../display/use-action.ts'
 import { FileChooser } from '../../display/FileChooser.tsx'
@@ -164,11 +164,13 @@ function Restore() {
   const [passphrase, setPassphrase] = useState('')
   const [replaceCertificates, setReplace] = useState(false)
   const [users, setUsers] = useState(true)
+  const [passive, setPassive] = useState(false)
   const [plan, setPlan] = useState<RestoreView>()
   const ask = async (dryRun: boolean): Promise<void> => {
     const body = { backup: file === undefined ? '' : await base64Of(file), passphrase, replaceCertificates, users }
     const answer = await call<RestoreView>('POST', dryRun ? '/restore?dryRun=true' : '/restore', {
-      body,
+      // The preview holds, even if the original is just restarting now.
+      body: { ...body, passive: passive || plan?.mode?.passive === true },
       patienceMs,
       ...(dryRun || plan === undefined ? {} : { baseRevision: plan.revision }),
     })
@@ -206,6 +208,12 @@ function Restore() {
             value={passphrase}
             onChange={setPassphrase}
             testId="restore-passphrase"
+          />
+          <Checkbox
+            label={t('backup.passive')}
+            description={t('backup.passiveHint')}
+            checked={passive}
+            onChange={(event) => setPassive(event.currentTarget.checked)}
           />
           <Checkbox
             label={t('backup.users')}
@@ -266,7 +274,7 @@ function Plan({
   const brought = items.filter(({ action }) => action === 'added' || action === 'replaced')
   const kept = items.filter(({ action }) => action === 'kept')
   const additions = textsOf(plan.additions)
-  const nothing = changes.length + brought.length + additions.length === 0
+  const nothing = changes.length + brought.length + additions.length === 0 && plan.mode?.changes !== true
   return (
     <Panel
       title={t(applied ? 'backup.restored' : 'backup.plan')}
@@ -281,6 +289,9 @@ function Plan({
       <Stack gap="sm" align="stretch">
         {applied && <Status kind="ok">{t('backup.inForce', { revision })}</Status>}
         {nothing && !applied && <Status kind="info">{t('backup.nothing')}</Status>}
+        {!applied && plan.mode !== undefined && (
+          <Callout kind="warn">{localize(plan.mode.text, plan.mode.textCoded)}</Callout>
+        )}
         {changes.length > 0 && (
           <div className="h-scroll">
             <ChangeList changes={changes} />

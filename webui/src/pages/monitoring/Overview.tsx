@@ -41,7 +41,8 @@ function Loaded({ overview }: { readonly overview: ClusterOverview }) {
   const search = useSearch()
   const [, navigate] = useLocation()
   const handingOver = new URLSearchParams(search).has('hand-over')
-  const isEmpty = overview.listeners.length === 0
+  const isPassive = overview.state?.traffic.state === 'passive'
+  const isEmpty = overview.listeners.length === 0 && !isPassive
   const mayEdit = useMay('operator')
   // A new cluster opens the setup, once per browser.
   if (
@@ -54,6 +55,15 @@ function Loaded({ overview }: { readonly overview: ClusterOverview }) {
     !wasSeen()
   )
     return <Redirect to="/setup" replace />
+  if (isPassive)
+    return (
+      <>
+        <PageHead title={t('nav.overview')} note={t('overview.cluster', { id: overview.clusterId })} />
+        <AnchorNotice view={overview} />
+        <AttentionList overview={overview} />
+        <NodeTable overview={overview} />
+      </>
+    )
   return (
     <>
       <PageHead title={t('nav.overview')} note={t('overview.cluster', { id: overview.clusterId })}>

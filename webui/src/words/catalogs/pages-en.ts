@@ -730,6 +730,8 @@ export const pagesEn = {
     itsPassphrase: 'Backup passphrase',
     users: 'Add missing users',
     grant: 'Grant {{name}}',
+    passive: 'Passive restore, to test the backup',
+    passiveHint: 'The cluster takes no VIPs and sends no alarms or backups until you activate it.',
     usersHint: 'Existing users keep their password and role, unless admin still has its one-time password.',
     replace: 'Replace existing certificates',
     replaceHint: 'They may be newer than those in the backup.',

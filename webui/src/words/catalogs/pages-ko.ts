@@ -728,6 +728,8 @@ export const pagesKo: WithoutSingular<typeof pagesEn> = {
     itsPassphrase: '백업 암호',
     users: '없는 사용자 추가',
     grant: '팀 권한 {{name}}',
+    passive: '백업 테스트용 패시브 복원',
+    passiveHint: '활성화하기 전에는 VIP를 가져오지 않으며 알람과 백업도 보내지 않습니다.',
     usersHint:
       '이미 있는 사용자의 비밀번호와 권한은 바뀌지 않습니다. 일회용 비밀번호를 아직 바꾸지 않은 admin은 예외입니다.',
     replace: '이미 있는 인증서도 교체',

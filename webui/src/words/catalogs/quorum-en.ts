@@ -3,6 +3,14 @@ export const quorumEn = {
   anchored: 'Node {{anchor}} is the anchor node: it keeps serving if another voter fails.',
   anchoredText:
     'If {{anchor}} fails, there is no automatic failover: the others need it back, or an override by an administrator. The normal quorum returns as soon as the missing voter is back.',
+  passive: 'This cluster is passive',
+  passiveText:
+    'It stores a restored configuration, but takes no VIPs, serves no traffic and sends no alarms or backups.',
+  activate: 'Activate',
+  activateTitle: 'Activate this cluster?',
+  activateText:
+    'It takes over the VIPs, alarms, backups and certificate renewals of the original cluster. Shut down the original first.',
+  activateAnyway: 'Force the activation',
   alone: 'The anchor node {{anchor}} serves without a majority. The configuration is frozen.',
   aloneText:
     'Bring another voter back. Do not restart {{anchor}}: it would not serve until a majority is back. If it is lost, the others need an override by an administrator.',

@@ -77,6 +77,8 @@ export const remedies: Translation<typeof remediesMessages> = {
     '노드 사이의 포트 격리를 끄고, 각 노드에 VIP 서브넷의 주소를 할당하십시오. 리셋을 감수하려면 failover.drainTimeout을 0s로 설정하십시오.',
   controlStalled: '리스 갱신이 늦어졌습니다. CPU 스틸, 스왑, 디스크 지연을 확인하십시오.',
   noWitness: '위트니스를 추가하십시오.',
+  clusterPassive:
+    '백업 테스트라면 조치할 필요가 없습니다. 원본 클러스터를 대체하려면 원본을 종료하고 `haechi activate`를 실행하십시오.',
   singleNode: '장애가 나면 대신할 노드가 없습니다. 두 번째 노드와 위트니스를 추가하십시오.',
   fenceLimited:
     '리스는 여전히 커널이 강제합니다. 이 호스트에서 nftables를 비우지 않거나 Linux 6.9 이상을 사용하십시오.',

@@ -6,6 +6,25 @@ export const restore: Translation<typeof restoreMessages> = {
   auditSchedules: '예약된 변경: {{names}}',
   auditSecondFactors: '2단계 인증: {{names}}',
   auditRecords: '레코드: {{names}}',
+  auditPassive: '클러스터가 패시브 상태입니다',
+  auditActive: '클러스터가 활성 상태입니다',
+  passiveRequested: '패시브 복원을 요청했습니다.',
+  inUse: '{{names}}에서 다른 장비가 응답합니다.',
+  becomesPassive:
+    '{{cause}} 이 클러스터는 패시브 상태가 됩니다. 활성화하기 전에는 VIP를 가져오거나 트래픽을 처리하지 않으며 알람과 백업도 보내지 않습니다.',
+  staysPassive: '이 클러스터는 활성화하기 전까지 패시브 상태로 유지됩니다.',
+  becomesActive:
+    '이 노드에서 원본 클러스터를 찾지 못했으므로 이 클러스터가 VIP, 알람, 백업을 즉시 넘겨받습니다. 원본이 아직 동작 중이면 패시브 복원(--passive)을 사용하십시오.',
+  notTheOriginal:
+    '이 클러스터에서 만든 백업이며, 패시브로 복원하면 트래픽이 중단됩니다. 새 클러스터에서 백업을 테스트하십시오.',
+  passiveNeedsUpgrade:
+    '{{cause}} 업그레이드 중에는 패시브 상태로 전환할 수 없습니다. `haechi upgrade finish`를 실행한 뒤 다시 복원하십시오.',
+  stillInUse:
+    '{{names}}에서 다른 장비가 응답합니다. 먼저 원본 클러스터를 종료하십시오. 원본 클러스터의 장비가 아니면 강제로 활성화(--force)하십시오.',
+  needsActive:
+    '이 클러스터는 패시브 상태이므로 원본의 VIP와 서비스를 사용하지 않습니다. 원본을 대체하려면 `haechi activate`를 실행하십시오.',
+  passiveSettings:
+    '이 클러스터는 패시브 상태이며 원본 장비가 이 주소를 아직 사용 중일 수 있습니다. 원본을 대체하려면 먼저 `haechi activate`를 실행하십시오.',
   firstUser: '백업에 있는 {{name}}의 비밀번호와 2단계 인증(일회용 비밀번호를 대체)',
   firstUserFactor:
     '백업에 있는 {{name}}의 2단계 인증. 다음 로그인부터 인증 코드와 현재 비밀번호가 필요합니다. 기기를 분실했다면 로그아웃하기 전에 2단계 인증을 해제하십시오',

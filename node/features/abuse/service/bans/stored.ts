@@ -90,7 +90,7 @@ export class StoredBans {
 
   /** On the leader, removes the records of expired bans. Never rejects. */
   async sweep(): Promise<void> {
-    if (this.#isSweeping || this.#seen.size === 0 || !this.#cluster.isLeader()) return
+    if (this.#isSweeping || this.#seen.size === 0 || !this.#cluster.isLeader('even-if-passive')) return
     const endEpochMs = Date.now() - graceMs
     const expired = [...this.#seen].filter(([, { untilEpochMs }]) => untilEpochMs < endEpochMs)
     this.#isSweeping = true

@@ -82,11 +82,11 @@ export class KubernetesControllers implements Service {
   }
 
   troubles(): NodeTrouble[] {
-    return kubernetesTroubles(this.#host.state())
+    return this.#context.cluster.state().isPassive ? [] : kubernetesTroubles(this.#host.state())
   }
 
   metrics(page: Page): void {
-    kubernetesMetrics(page, this.#host.state())
+    if (!this.#context.cluster.state().isPassive) kubernetesMetrics(page, this.#host.state())
   }
 
   readonly #schedule = (): void => {
