@@ -3,7 +3,15 @@ import { join as joinPath } from 'node:path'
 import { isRunnable, threadPool } from '../libc/scheduler.ts'
 import type { ConsensusOptions, LiveCredentials } from './contract/consensus.ts'
 import type { Membership } from './core/types.ts'
-import { resetLog, demandRepair, MembersFile, readRepairMarker, readMembersFile, setAside } from './recovery/damage.ts'
+import {
+  resetLog,
+  demandRepair,
+  hasRepairConsent,
+  MembersFile,
+  readRepairMarker,
+  readMembersFile,
+  setAside,
+} from './recovery/damage.ts'
 import { AddressAnnouncer } from './driver/address-announcer.ts'
 import { Driver, type AbortableConsensus } from './driver/driver.ts'
 import { realClock, realWorld, type NetworkParts, type World } from './contract/environment.ts'
@@ -17,6 +25,7 @@ import {
 import { KnownNetworks } from './transport/known-networks.ts'
 import { inGeneration } from './recovery/recovery.ts'
 import { warmUp } from './driver/warm-up.ts'
+import { ProgressFile } from './recovery/progress-file.ts'
 import { askForRepair } from './recovery/repair.ts'
 import { openLog } from './storage/level.ts'
 import { StorageError, type LogStorage } from './storage/storage.ts'
@@ -27,7 +36,7 @@ const thisHost: World = { ...realWorld, diskWaitsForCpu: () => isRunnable(thread
 
 /**
  * Opens the log in `options.directory`, listens, and joins in consensus. A damaged log is first repaired from the
- * leader, and the call then waits for as long as there is no leader. Only tests pass `world`.
+ * other members, and the call waits until that is possible. Only tests pass `world`.
  */
 export async function openConsensus(options: ConsensusOptions, world: World = thisHost): Promise<AbortableConsensus> {
   const { directory, hooks, log } = options
@@ -62,6 +71,7 @@ export async function openConsensus(options: ConsensusOptions, world: World = th
     const identity = loadIdentity(directory)
     const { clusterId, id } = identity
     const members = readMembersFile(directory) ?? identity.membership
+    await using progressFile = new ProgressFile(directory)
     const start = await askForRepair({
       id,
       fingerprint,
@@ -70,13 +80,15 @@ export async function openConsensus(options: ConsensusOptions, world: World = th
       log,
       connect: connect(identity),
       signal: options.signal,
+      hasConsent: () => hasRepairConsent(directory),
+      report: (progress) => progressFile.report(progress),
     })
     await resetLog(
       directory,
       { clusterId, nodeId: id, ...(identity.generation === undefined ? {} : { generation: identity.generation }) },
       start,
     )
-    log('warn', 'the log was begun anew: this node gets it from the leader, and its vote back once it has caught up', {
+    log('warn', 'this member starts with an empty log, and fetches the entries from the leader', {
       index: start.index,
       term: start.term,
     })
@@ -94,7 +106,8 @@ export async function openConsensus(options: ConsensusOptions, world: World = th
       hooks: {
         ...hooks,
         changed: (status) => {
-          membersFile.remember(status.membership)
+          // A log that is being restored passes through old memberships, such as the bootstrap node alone.
+          if (driver.core.isLogRestored) membersFile.remember(status.membership)
           hooks.changed(status)
           announcer.follow(status, () => driver.setAddress(identity))
         },
@@ -102,7 +115,7 @@ export async function openConsensus(options: ConsensusOptions, world: World = th
       ended: async () => void (await Promise.all([membersFile.settled(), known.settled()])),
       demandRepair: async (reason) => void (await demandRepair(directory, reason, Date.now())),
     })
-    membersFile.remember(driver.core.membership)
+    membersFile.remember(driver.core.isLogRestored ? driver.core.membership : identity.membership)
     await driver.start(connect(identity))
     return driver
   } catch (error) {

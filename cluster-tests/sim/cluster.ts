@@ -55,6 +55,7 @@ export interface Host {
   /** The membership that it received when it joined. */
   membership: Membership
   demotedAtIndex: number | undefined
+  restoreTerm?: number | undefined
   /** Local milliseconds for each true one. */
   rate: number
   offsetMs: number
@@ -243,6 +244,7 @@ export class SimulatedCluster {
         clusterId,
         membership: host.membership,
         ...(host.demotedAtIndex === undefined ? {} : { demotedAtIndex: host.demotedAtIndex }),
+        restoreTerm: host.restoreTerm,
       },
       storage,
       world: { clock: life, random: this.random, crash: (error) => this.guard(() => this.#ended(host, life, error)) },
@@ -337,10 +339,11 @@ export class SimulatedCluster {
     this.checks.wiped(host.id)
     host.membership = start.membership
     host.demotedAtIndex = start.index
+    host.restoreTerm = start.restoreTerm
     await LogStorage.create(
       host.disk.prepare() as Store,
       { clusterId, nodeId: host.id },
-      { term: start.term, vote: '' },
+      { term: start.term, vote: start.vote },
       [],
     )
     host.damaged = ''
@@ -412,6 +415,7 @@ export class SimulatedCluster {
           this.checks.wiped(id)
           host.membership = via.core.membership
           host.demotedAtIndex = result.index
+          host.restoreTerm = undefined
           host.damaged = ''
           host.gone = false
           this.note(id, `has a new disk, and joined at ${result.index}`)

@@ -3,7 +3,7 @@
 # Consensus and the lease. The simulator catches these.
 - name: a voter votes twice in a term
   file: consensus/core/raft.ts
-  find: "      (this.#isLogRestored &&\n        this.#vote === '' &&\n        this.#leader === '' &&\n"
+  find: "      (this.#mayVoteFor(message) &&\n        this.#vote === '' &&\n        this.#leader === '' &&\n"
   replace: "      (this.#leader === '' &&\n"
 - name: a vote goes to a candidate with an older log
   file: consensus/core/raft.ts

@@ -46,6 +46,8 @@ export interface PeerStatus {
   readonly voter: boolean
   /** Whether the log stream to this peer is connected. */
   readonly connected: boolean
+  /** The peer has lost its log and waits for a repair. It is connected, but neither votes nor serves. */
+  readonly repairing?: true
   /** Milliseconds since the peer's last authenticated datagram or stream message; null if there was none. */
   readonly lastHeardAgoMs: number | null
   /** The networks shared with this peer; heartbeats use all of them. Empty if the peer announces no addresses. */

@@ -73,10 +73,32 @@ export type Request =
    */
   | { readonly type: 'anchor'; readonly override?: NodeId; readonly stopping?: true }
 
+/** What a member with an intact log tells one that has lost its own. */
+export interface LogReport {
+  readonly term: number
+  /** The last entry that is durable or committed. */
+  readonly lastIndex: number
+  readonly lastTerm: number
+  /** The newest membership, and the newest one that is known to be committed. */
+  readonly membership: Membership
+  readonly committed: Membership
+  /** The sender leads as the anchor without a majority, so it has every committed entry. */
+  readonly isAnchor: boolean
+  /** The sender no longer counts anything that the requester acknowledged before its loss. */
+  readonly isSettled: boolean
+  /** Another member has a different committed history. */
+  readonly isForked: boolean
+}
+
 export type RepairReply =
   /** `index`: the entry that made the requester a learner. `term`: the Raft term to store in its new, empty log. */
   | { readonly ok: true; readonly index: number; readonly term: number; readonly membership: Membership }
-  | { readonly ok: false; readonly code: 'not-leader' | 'not-a-member' | 'invalid'; readonly detail: string }
+  | {
+      readonly ok: false
+      readonly code: 'not-leader' | 'not-a-member' | 'invalid'
+      readonly detail: string
+      readonly log?: LogReport | 'damaged'
+    }
 
 export type SnapshotMessage = Extract<Message, { type: 'snapshot' }>
 

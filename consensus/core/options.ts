@@ -34,6 +34,11 @@ export interface RaftOptions {
    * acknowledged entries that it no longer has. Pass it at every start; it has no effect once the log has caught up.
    */
   readonly demotedAtIndex?: number
+  /**
+   * Set if no leader could demote the node, so that it returns as a voter. `demotedAtIndex` and this term are then the
+   * end of a log with every committed entry. Until its own log is as new, the node votes only for a log that is.
+   */
+  readonly restoreTerm?: number | undefined
 }
 
 /** Which node should lead when it can. Every node gets the same value from the configuration. */

@@ -118,6 +118,7 @@ export class Raft {
 
   /** This node neither votes nor campaigns until its log reaches this index (see `RaftOptions.demotedAtIndex`). */
   readonly #demotedAtIndex: number
+  readonly #restoreTerm: number | undefined
   #lastReadId = 0
   #invalidMessages = 0
   #violations = 0
@@ -130,6 +131,7 @@ export class Raft {
     this.#term = options.hardState.term
     this.#vote = options.hardState.vote
     this.#demotedAtIndex = options.demotedAtIndex ?? 0
+    this.#restoreTerm = options.restoreTerm
     this.#snapshot = options.snapshot
     const base = options.snapshot?.index ?? 0
     this.#log = new Log(base, options.snapshot?.term ?? 0)
@@ -207,6 +209,10 @@ export class Raft {
   }
   get committedMembership(): Membership {
     return this.#memberships.committed(this.#commitIndex)
+  }
+  /** Like `committedMembership`, but also uses that only the newest membership can be uncommitted (safety rule 8). */
+  get certainMembership(): Membership {
+    return this.#memberships.committed(Math.max(this.#commitIndex, this.membershipIndex - 1))
   }
   get nodeRole(): NodeRole | undefined {
     return find(this.membership, this.id)?.role
@@ -376,13 +382,21 @@ export class Raft {
   }
 
   /** Whether a node that lost its log has regained every entry that it may have acknowledged. True for other nodes. */
-  get #isLogRestored(): boolean {
-    return this.#log.lastIndex >= this.#demotedAtIndex
+  get isLogRestored(): boolean {
+    return this.#coversLostLog(this.#log)
+  }
+
+  #coversLostLog({ lastIndex, lastTerm }: Pick<Log, 'lastIndex' | 'lastTerm'>): boolean {
+    const term = this.#restoreTerm ?? lastTerm
+    return lastTerm > term || (lastTerm === term && lastIndex >= this.#demotedAtIndex)
+  }
+
+  #mayVoteFor(candidate: Pick<Log, 'lastIndex' | 'lastTerm'>): boolean {
+    return this.isLogRestored || (this.#restoreTerm !== undefined && this.#coversLostLog(candidate))
   }
 
   #mayCampaign(): boolean {
-    if (this.#installing !== undefined || this.#now < this.#election.stalledUntilMs || !this.#isLogRestored)
-      return false
+    if (this.#installing !== undefined || this.#now < this.#election.stalledUntilMs || !this.isLogRestored) return false
     // A voter whose removal is not known to be committed still campaigns: it may be the only electable one (§4.2.2).
     return this.#memberships.mayVote(this.id, this.#commitIndex)
   }
@@ -540,7 +554,7 @@ export class Raft {
       case 'vote':
         // Leader stickiness also protects the term: a partitioned or removed node must not depose the leader by
         // requesting votes (safety rule 3, §4.2.3). A transfer is exempt, because the leader itself started it.
-        if ((!message.transfer && this.#isSticky()) || !this.#isLogRestored) return false
+        if ((!message.transfer && this.#isSticky()) || !this.#mayVoteFor(message)) return false
         this.#becomeFollower(message.term, '')
         return true
       case 'timeout-now':
@@ -610,7 +624,7 @@ export class Raft {
 
   #onPreVote(message: Message & { type: 'pre-vote' }): void {
     const granted =
-      this.#isLogRestored &&
+      this.#mayVoteFor(message) &&
       message.term > this.#term &&
       this.#role !== 'leader' &&
       !this.#isSticky() &&
@@ -640,7 +654,7 @@ export class Raft {
   #onVote(message: Message & { type: 'vote' }): void {
     const granted =
       this.#vote === message.from ||
-      (this.#isLogRestored &&
+      (this.#mayVoteFor(message) &&
         this.#vote === '' &&
         this.#leader === '' &&
         this.#leading === undefined &&
@@ -683,7 +697,7 @@ export class Raft {
 
   #onHeartbeat(message: Message & { type: 'heartbeat' }): void {
     if (!this.#acceptLeader(message.from, timingOf(message.profile))) return
-    if (message.commit > this.#log.lastIndex && this.#isLogRestored) return this.#onLostEntries()
+    if (message.commit > this.#log.lastIndex && this.isLogRestored) return this.#onLostEntries()
     this.#commitTo(Math.min(message.commit, this.#log.lastIndex))
     this.#outbox.send({
       type: 'heartbeat-ack',
@@ -727,6 +741,7 @@ export class Raft {
   propose(
     entries: readonly { readonly type: 'command' | 'membership'; readonly data: Uint8Array }[],
     now: number,
+    commitsAlone = false,
   ): CoreProposeResult {
     this.#advance(now)
     const leading = this.#leading
@@ -738,7 +753,7 @@ export class Raft {
         ...coded('detail', clusterMessages.handingOver({ node: leading.transfer.to })),
       }
     }
-    if (leading.isAnchor && this.#now >= leading.quorumDueMs(this.membership, this.#now)) {
+    if (!commitsAlone && leading.isAnchor && this.#now >= leading.quorumDueMs(this.membership, this.#now)) {
       return { ok: false, code: 'no-majority', ...coded('detail', clusterMessages.frozen()) }
     }
     if (entries[0]?.type !== 'membership' && this.#isOverloaded(entries.length)) {
@@ -817,12 +832,19 @@ export class Raft {
     if (change.type === 'remove' && isPair(this.membership) && this.membership.leaving !== change.id) {
       return this.#markLeaving(change.id, now)
     }
-    const result = this.propose([{ type: 'membership', data: encodeMembership(next.membership) }], now)
+    const commitsAlone = change.type === 'demote' && next.membership.voters.length === 1
+    const result = this.propose([{ type: 'membership', data: encodeMembership(next.membership) }], now, commitsAlone)
     // Forget what the demoted peer acknowledged. Earlier commits stay valid; docs/internals/raft.md has the proof.
     if (result.ok && change.type === 'demote') {
       this.#leading?.replication.resetPeer(change.peer.id, result.firstIndex, this.#now)
     }
     return result
+  }
+
+  /** Stops counting what `id` acknowledged before it lost its log. Every lease that it supported must have expired. */
+  forgetAcknowledgements(id: NodeId, now: number): void {
+    this.#advance(now)
+    this.#leading?.replication.resetPeer(id, this.#log.lastIndex, this.#now)
   }
 
   /**
@@ -1093,8 +1115,7 @@ export class Raft {
       membership.leaving !== this.id &&
       (membership.anchor ?? this.id) === this.id
     // If the newest membership is uncommitted, a leader may still exist under the previous one (safety rule 8).
-    const certain = this.#memberships.committed(Math.max(this.#commitIndex, this.membershipIndex - 1))
-    return isNeeded(this.membership) && isNeeded(certain)
+    return isNeeded(this.membership) && isNeeded(this.certainMembership)
   }
 
   /**
@@ -1104,7 +1125,7 @@ export class Raft {
    */
   standAlone(untilMs: number, now: number, isOverride = false): boolean {
     this.#advance(now)
-    if (!(isOverride || this.isNeededByPeer) || this.#lostEntries || !this.#isLogRestored) return false
+    if (!(isOverride || this.isNeededByPeer) || this.#lostEntries || !this.isLogRestored) return false
     // The requested lease has already expired, for example during a pause of this process.
     if (untilMs <= this.#now) return false
     if (!this.#standsAlone || this.#now >= this.#aloneUntilMs) {

@@ -46,7 +46,6 @@ import {
   type Network,
   type NetworkParts,
   pause,
-  type RepairReply,
   type Request,
   type Timer,
   type World,
@@ -56,6 +55,7 @@ import { leavingMs, Members } from './members.ts'
 import { PayloadCache } from './payloads.ts'
 import { Proposals, refusal, type ProposalRequest } from './proposals.ts'
 import { Reads } from './reads.ts'
+import { Repairs } from './repairs.ts'
 import { ServeAloneOverride } from './serve-alone.ts'
 import { Snapshots } from './snapshots.ts'
 import { StorageError, type LogStorage } from '../storage/storage.ts'
@@ -107,7 +107,7 @@ export interface AbortableConsensus extends Consensus {
 }
 
 export interface DriverOptions {
-  readonly identity: Pick<Identity, 'id' | 'role' | 'clusterId' | 'membership' | 'demotedAtIndex'>
+  readonly identity: Pick<Identity, 'id' | 'role' | 'clusterId' | 'membership' | 'demotedAtIndex' | 'restoreTerm'>
   /** SHA-256 (hex) of this node's certificate, to compare with the fingerprint in the membership. */
   readonly fingerprint?: string
   /** Durably marks the log as damaged, so that the next start repairs it (`../recovery/damage.ts`). */
@@ -133,6 +133,7 @@ export class Driver implements AbortableConsensus {
   readonly #cache = new PayloadCache(maxCacheBytes)
   readonly #proposals: Proposals
   readonly #reads: Reads
+  readonly #repairs: Repairs
   readonly #feed: Feed
   readonly #snapshots: Snapshots
   readonly #members: Members
@@ -202,6 +203,7 @@ export class Driver implements AbortableConsensus {
       snapshot: storage.snapshot,
       entries: storage.takeLoaded(),
       ...(identity.demotedAtIndex === undefined ? {} : { demotedAtIndex: identity.demotedAtIndex }),
+      restoreTerm: identity.restoreTerm,
     })
     const { voters } = this.#raft.membership
     this.#claims = new Claims({
@@ -220,6 +222,16 @@ export class Driver implements AbortableConsensus {
       network: () => this.#network,
       until: (condition, timeoutMs) => this.#until(condition, timeoutMs),
       overridden: () => this.serveAlone.end(clusterMessages.aloneQuorumBack()),
+      isRepairing: (id) => this.#repairs.has(id),
+    })
+    this.#repairs = new Repairs({
+      raft: this.#raft,
+      storage,
+      clock: this.#clock,
+      log: this.#log,
+      isForked: () => this.status().fork !== undefined,
+      demote: (peer) => this.#proposals.submit({ type: 'demote', peer }, false),
+      settled: (id) => this.#quorum.logLost(id),
     })
     this.serveAlone = new ServeAloneOverride({
       raft: this.#raft,
@@ -283,7 +295,7 @@ export class Driver implements AbortableConsensus {
           this.#membershipRejectedBy.delete(id)
           if (this.#members.certificateAccepted(id)) this.#changed()
         },
-        disconnected: () => undefined,
+        disconnected: (id) => this.#repairs.ended(id),
         certificateRejected: (id) => this.#certificateRejected(id),
         membershipRejected: (id) => void this.#membershipRejectedBy.add(id),
         certificateMismatch: () => void this.#askForMembers(),
@@ -311,8 +323,10 @@ export class Driver implements AbortableConsensus {
     const now = this.#clock.now()
     this.#checkLease(now)
     this.serveAlone.heard(message)
+    this.#repairs.ended(message.from)
     if (message.type === 'claim' || message.type === 'claim-reply') {
-      const isIgnored = message.type === 'claim' && this.#raft.inSoloPeriod(now)
+      // A log that is being restored may not name the anchor yet, so a grant could conflict with the anchor's lease.
+      const isIgnored = message.type === 'claim' && (this.#raft.inSoloPeriod(now) || !this.#raft.isLogRestored)
       if (!isIgnored && isValidClaim(message, this.#identity.id)) this.#claims.step(message, now)
     } else {
       if (message.type === 'vote-reply' && message.granted)
@@ -739,7 +753,7 @@ export class Driver implements AbortableConsensus {
     if (request.type === 'anchor')
       return { ...this.#quorum.serve(from, request.override), activity: this.serveAlone.activity }
     if (request.type === 'read-index') return this.#reads.serve()
-    if (request.type === 'repair') return this.#repair(from, request.fingerprint)
+    if (request.type === 'repair') return this.#repairs.serve(from, request.fingerprint)
     if (request.type === 'members') {
       const index = Math.min(this.#raft.commitIndex, this.#storage.lastIndex)
       return { index, membership: this.#storage.membershipAt(index) }
@@ -749,23 +763,6 @@ export class Driver implements AbortableConsensus {
       return refusal('not-leader', true, clusterMessages.handedOver())
     }
     return this.#proposals.submit(request.type === 'set-address' ? { ...request, id: from } : request, false)
-  }
-
-  /** Demotes a member that has lost its log to a learner. It may restart with an empty log once that has committed. */
-  async #repair(from: NodeId, fingerprint: string): Promise<RepairReply> {
-    const peer = find(this.#raft.membership, from)
-    if (this.#raft.role !== 'leader')
-      return { ok: false, code: 'not-leader', detail: clusterMessages.leaderJustChanged().text }
-    if (peer === undefined || (peer.fingerprint ?? fingerprint) !== fingerprint)
-      return { ok: false, code: 'not-a-member', detail: clusterMessages.noLongerMember({ node: from }).text }
-    this.#log('warn', `${from} has lost its log and is to be repaired: it loses its vote until it has caught up`, {
-      peer: from,
-    })
-    const result = await this.#proposals.submit({ type: 'demote', peer }, false)
-    if (!result.ok)
-      return { ok: false, code: result.code === 'invalid' ? 'invalid' : 'not-leader', detail: result.detail }
-    const { index, term } = result
-    return { ok: true, index, term: Math.max(term, this.#raft.term), membership: this.#storage.membershipAt(index) }
   }
 
   // — leadership transfer —
@@ -1006,6 +1003,7 @@ export class Driver implements AbortableConsensus {
           peer,
           voter: membership.voters.includes(peer),
           connected: this.#network.connected(peer.id),
+          ...(this.#repairs.has(peer.id) && { repairing: true }),
           lastHeardAgoMs: heardMs === undefined ? null : Math.max(now - heardMs, 0),
           paths: this.#network.paths?.(peer.id) ?? [],
           matchIndex: raft.progress(peer.id)?.matchIndex ?? null,

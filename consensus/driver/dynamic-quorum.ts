@@ -25,8 +25,10 @@ export interface DynamicQuorumOptions {
   readonly clock: Clock
   readonly log: ConsensusOptions['log']
   readonly network: () => Network
-  /** Called when an operator lets the voters elect a leader without the anchor. */
+  /** Called when the voters may elect a leader without the anchor. */
   readonly overridden: () => void
+  /** Whether a connected peer has lost its log, and so neither votes nor serves. */
+  readonly isRepairing: (id: NodeId) => boolean
   /** Resolves with true as soon as the condition holds after an input to the core, with false after the timeout. */
   readonly until: (condition: () => boolean, timeoutMs: number) => Promise<boolean>
 }
@@ -45,6 +47,7 @@ export class DynamicQuorum {
   /** The most up-to-date log end that another voter has reported since this node last knew a leader. */
   #reported: LogEnd | undefined
   #askMs = Infinity
+  #waivedMs = -Infinity
 
   constructor(options: DynamicQuorumOptions) {
     this.#options = options
@@ -90,11 +93,16 @@ export class DynamicQuorum {
     return { anchor: membership.anchor, lastIndex, lastTerm: this.#raft.termAt(lastIndex) ?? 0 }
   }
 
+  #takesPart(id: NodeId): boolean {
+    return this.#options.network().connected(id) && !this.#options.isRepairing(id)
+  }
+
   #reachableVoters(): NodeId[] {
-    const network = this.#options.network()
-    return this.#raft.membership.voters
-      .map(({ id }) => id)
-      .filter((id) => id !== this.#raft.id && network.connected(id))
+    return this.#raft.membership.voters.map(({ id }) => id).filter((id) => id !== this.#raft.id && this.#takesPart(id))
+  }
+
+  get #missingVoters(): number {
+    return majority(this.#raft.membership.voters.length) - 1 - this.#reachableVoters().length
   }
 
   async #ask(id: NodeId, override?: NodeId): Promise<void> {
@@ -110,10 +118,10 @@ export class DynamicQuorum {
     if (this.#reported === undefined || isNewer(end, this.#reported)) this.#reported = end
   }
 
-  /** Returns this log's end. Also lets elections skip the vote of `override`, unless that node is still connected. */
+  /** Returns this log's end. Also lets elections skip the vote of `override`, unless that node still takes part. */
   serve(from: NodeId, override: NodeId | undefined): LogEnd {
-    if (override !== undefined && !this.#options.network().connected(override)) {
-      this.#options.log('warn', `${from} reports that an operator has confirmed that the anchor ${override} is off`)
+    if (override !== undefined && !this.#takesPart(override)) {
+      this.#options.log('warn', `${from} reports that the anchor ${override} is off or has lost its log`)
       this.#options.overridden()
       this.#raft.overrideAnchor(override, this.#options.clock.now())
     }
@@ -127,19 +135,32 @@ export class DynamicQuorum {
     if (status === undefined) return refuse(clusterMessages.noAnchor())
     if (status.anchor !== anchor) return refuse(clusterMessages.otherAnchor({ anchor: status.anchor, node: anchor }))
     if (raft.leader !== '') return refuse(clusterMessages.anchorRunning({ node: anchor }))
-    // An anchor with a damaged log or a full disk cannot vote, but it is running and must not be overridden.
-    if (status.state !== 'blocked') return refuse(clusterMessages.anchorReachable({ node: anchor }))
-    const others = this.#reachableVoters()
-    const missing = majority(raft.membership.voters.length) - 1 - others.length
-    if (missing > 0) return refuse(clusterMessages.votersMissing({ count: missing }))
-    this.#options.log('warn', `an operator has confirmed that the anchor ${anchor} is off`)
-    this.#options.overridden()
-    raft.overrideAnchor(anchor, this.#options.clock.now())
-    // Send the override to every voter: the one with the newest log must win, and that may be the witness.
-    for (const id of others) void this.#ask(id, anchor)
+    // An anchor with a full disk cannot vote, but it is running and must not be overridden.
+    if (status.state !== 'blocked' && !this.#options.isRepairing(anchor))
+      return refuse(clusterMessages.anchorReachable({ node: anchor }))
+    const count = this.#missingVoters
+    if (count > 0) return refuse(clusterMessages.votersMissing({ count }))
+    this.#waive(anchor, `an operator has confirmed that the anchor ${anchor} is off`)
     const isOver = (): boolean =>
       raft.leader !== '' && raft.committedMembership.anchor !== anchor && raft.termAt(raft.commitIndex) === raft.term
     return (await this.#options.until(isOver, electionMs)) ? { ok: true } : refuse(clusterMessages.electionTimeout())
+  }
+
+  /** `id` has lost its log and its leases have expired. If it is the anchor, that proves what an override asserts. */
+  logLost(id: NodeId): void {
+    const { leader, membership } = this.#raft
+    if (leader !== '' || membership.anchor !== id || this.#missingVoters > 0) return
+    if (this.#options.clock.now() - this.#waivedMs < askEveryMs) return
+    this.#waive(id, `the anchor ${id} has lost its log and serves nothing: a leader is elected without it`)
+  }
+
+  #waive(anchor: NodeId, reason: string): void {
+    this.#waivedMs = this.#options.clock.now()
+    this.#options.log('warn', reason)
+    this.#options.overridden()
+    this.#raft.overrideAnchor(anchor, this.#waivedMs)
+    // Send the override to every voter: the one with the newest log must win, and that may be the witness.
+    for (const id of this.#reachableVoters()) void this.#ask(id, anchor)
   }
 
   /**

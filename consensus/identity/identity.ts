@@ -42,6 +42,8 @@ export interface Identity {
    * earlier vote under this name.
    */
   readonly demotedAtIndex?: number
+  /** Set after a repair without a leader; see `RaftOptions.restoreTerm`. */
+  readonly restoreTerm?: number | undefined
   /** How often `haechi recover` was run on this cluster. Members with different counts reject each other. */
   readonly generation?: number
   /** New addresses of members that moved together with this one, by name (`addresses.ts`). */
@@ -181,8 +183,18 @@ export function loadIdentity(directory: string): Identity {
   } catch (error) {
     throw new Error(`${file} cannot be read: ${(error as Error).message}`, { cause: error })
   }
-  const { clusterId, id, role, address, apiAddress, membership, demotedAtIndex, generation, peerAddresses } = (value ??
-    {}) as Partial<Identity>
+  const {
+    clusterId,
+    id,
+    role,
+    address,
+    apiAddress,
+    membership,
+    demotedAtIndex,
+    restoreTerm,
+    generation,
+    peerAddresses,
+  } = (value ?? {}) as Partial<Identity>
   const peer = { id, role, address, apiAddress } as Peer
   const isNone = membership?.voters.length === 0 && membership.learners.length === 0
   if (
@@ -190,6 +202,7 @@ export function loadIdentity(directory: string): Identity {
     (!isNone && !isMembership(membership)) ||
     problemOf(peer) !== '' ||
     !isCountOrAbsent(demotedAtIndex) ||
+    !isCountOrAbsent(restoreTerm) ||
     !isCountOrAbsent(generation) ||
     Object.values(peerAddresses ?? {}).some((text) => typeof text !== 'string')
   ) {
@@ -201,6 +214,7 @@ export function loadIdentity(directory: string): Identity {
     membership: membership!,
     ...(peerAddresses === undefined ? {} : { peerAddresses: { ...peerAddresses } }),
     ...(demotedAtIndex === undefined ? {} : { demotedAtIndex }),
+    ...(restoreTerm === undefined ? {} : { restoreTerm }),
     ...(generation === undefined ? {} : { generation }),
   }
 }

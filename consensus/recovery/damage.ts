@@ -3,6 +3,7 @@
  * safely be interrupted and repeated.
  *
  *     repair.json           while this marker exists, the log must not be used and is repaired from the leader
+ *     repair.consent        an operator agrees that this repair may use a log that lacks committed entries
  *     log.damaged-<time>    the damaged log, for diagnosis; the newest two are kept
  *     members.json          the last known members, used only to find the peers to ask for a repair
  */
@@ -15,6 +16,7 @@ import { readPlainFile, replaceFile, syncDirectory } from '../storage/durable-fi
 import { loadIdentity, rewriteIdentity } from '../identity/identity.ts'
 import { createLog } from '../storage/level.ts'
 import type { OwnerRecord } from '../storage/records.ts'
+import type { RepairStart } from './survey.ts'
 
 export interface RepairMarker {
   /** A description of the damage, for the operator. */
@@ -26,6 +28,7 @@ export interface RepairMarker {
 }
 
 const markerFile = 'repair.json'
+const consentFile = 'repair.consent'
 const membersFile = 'members.json'
 const asidePrefix = 'log.damaged-'
 const keptAside = 2
@@ -58,6 +61,22 @@ export async function demandRepair(directory: string, reason: string, nowEpochMs
   return marker
 }
 
+/** Lets the pending repair use the newest intact log, even if that may lack committed entries. The member may run. */
+export async function consentToRepair(directory: string): Promise<void> {
+  const marker = readRepairMarker(directory)
+  if (marker === undefined) throw new Error(`no repair is pending in ${directory}`)
+  await replaceFile(directory, consentFile, marker.since)
+}
+
+/** Whether `consentToRepair` was called for this repair, and not just for an earlier one. */
+export function hasRepairConsent(directory: string): boolean {
+  try {
+    return readPlainFile(join(directory, consentFile)) === readRepairMarker(directory)?.since
+  } catch {
+    return false
+  }
+}
+
 /** Moves the damaged log aside. If that was already done, removes the new log left by an interrupted repair. */
 export async function setAside(directory: string, marker: RepairMarker): Promise<void> {
   const log = join(directory, 'log')
@@ -71,23 +90,21 @@ export async function setAside(directory: string, marker: RepairMarker): Promise
   for (const name of old.slice(0, -keptAside)) await rm(join(directory, name), { recursive: true, force: true })
 }
 
-/** Creates an empty log for a node that the cluster has demoted to learner, and removes the repair marker. */
-export async function resetLog(
-  directory: string,
-  owner: OwnerRecord,
-  start: { readonly index: number; readonly term: number; readonly membership: Membership },
-): Promise<void> {
+/** Creates an empty log for a member that may take part again, and removes the repair marker. */
+export async function resetLog(directory: string, owner: OwnerRecord, start: RepairStart): Promise<void> {
   await rewriteIdentity(directory, {
     ...loadIdentity(directory),
     membership: start.membership,
     demotedAtIndex: start.index,
+    restoreTerm: start.restoreTerm,
   })
   const fresh = join(directory, 'log.new')
   await rm(fresh, { recursive: true, force: true })
-  await createLog(fresh, owner, { term: start.term, vote: '' }, [])
+  await createLog(fresh, owner, { term: start.term, vote: start.vote }, [])
   await rename(fresh, join(directory, 'log'))
   await syncDirectory(directory)
   await rm(join(directory, markerFile))
+  await rm(join(directory, consentFile), { force: true })
   await syncDirectory(directory)
 }
 

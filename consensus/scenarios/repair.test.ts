@@ -311,3 +311,15 @@ test('messages sent to a node before its repair are not taken for log loss', (t)
   anew.hear('b', { type: 'heartbeat', term: 2, sequence: 3, commit: 4 })
   t.true(anew.raft.lostEntries)
 })
+
+test('a node that returns as a voter votes only for a log that covers its lost one, and does not campaign', (t) => {
+  const grants = (term: number, lastIndex: number, lastTerm: number): boolean => {
+    const solo = new Solo('a', abc, { demotedAtIndex: 7, restoreTerm: 2, hardState: { term: 3, vote: 'a' } })
+    solo.pass(timing.maxElectionMs * 4)
+    t.is(solo.raft.role, 'follower')
+    solo.hear('b', { type: 'vote', term, lastIndex, lastTerm, transfer: false })
+    return only(solo.flush(), 'vote-reply').some(({ granted }) => granted)
+  }
+  t.deepEqual([grants(4, 6, 2), grants(4, 9, 1), grants(3, 7, 2)], [false, false, false])
+  t.deepEqual([grants(4, 7, 2), grants(4, 5, 3)], [true, true])
+})

@@ -9,6 +9,8 @@ export const alarmsMessages = defineMessages('alarms', {
   isolated: 'it reaches no other node, so check its own network links',
   anchorMissing:
     'no leader is elected without the anchor node {{anchor}}: start it, or power it off and run haechi quorum override',
+  logLost: 'its log is damaged, and it waits for a repair: run haechi recover if this lasts',
+  votersDamaged: 'the log of {{nodes}} is damaged: run haechi recover if this lasts',
   entriesBehind: '{{count}} log entries behind',
   atEntry: 'at log entry {{index}}',
   onlyStandbys: 'the remaining servers are healthy, but have another role',

@@ -8,7 +8,7 @@ export const remediesMessages = defineMessages('remedies', {
   witnessGone:
     'If a node fails now, the cluster loses its quorum. Check its power, its network and the haechi service.',
   noQuorum:
-    'Changes are refused, and VIPs may have no holder. Bring back enough nodes for a majority, or check the network between them. If a node of a pair serves alone while the other still runs, both may hold the VIPs.',
+    'Changes are refused, and VIPs may have no holder. Bring back enough nodes for a majority, or check the network between them. If all are running, run haechi recover. If a node of a pair serves alone while the other still runs, both may hold the VIPs.',
   diskFull: 'Without space the node cannot take part in changes. Free some in the file system of its data directory.',
   storageFailing:
     'Traffic goes on, but changes and session replication may be frozen. Check its disk and the free space.',

@@ -40,6 +40,9 @@ export const NodeView = Type.Object({
       }),
     ),
   ),
+  repairing: Type.Optional(
+    Type.Boolean({ description: 'It has lost its log and waits for a repair, so it neither votes nor serves.' }),
+  ),
   storage: Type.Optional(
     Type.Object(
       { state: OneOf(['stalled', 'failing']), forMs: Type.Number() },

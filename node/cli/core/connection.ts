@@ -10,6 +10,8 @@ import { randomUUID } from 'node:crypto'
 import { readdirSync, readFileSync, existsSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { readRepairProgress } from '../../../consensus/recovery/progress-file.ts'
+import { describeRepair } from '../../../consensus/recovery/survey.ts'
 import type { ApiProblem } from '../../api/contract/types.ts'
 import { type ApiAnswer, type ApiRequest, ConnectionFailed, request, type Target } from './client.ts'
 import { readCredentials, serverUrl } from './credentials.ts'
@@ -98,12 +100,21 @@ export async function connection(options: ConnectionOptions, terminal: Terminal)
       exit.error,
       `Sign in again: haechi login --server ${stored.current}`,
     )
+  const repair = inRepair(systemDirectory) ?? inRepair(applianceDirectory)
+  if (repair !== undefined) throw repair
   if ([systemDirectory, applianceDirectory].some(isWitnessDirectory)) throw onWitness()
   throw new Failure(
     'no node found on this machine',
     exit.error,
     'Name one with --server https://HOST:PORT (after haechi login) or --dir DIRECTORY, or start a cluster to try: npm start',
   )
+}
+
+/** A member has no API until its log is repaired. */
+function inRepair(directory: string): Failure | undefined {
+  const progress = readRepairProgress(directory)
+  const hint = `See the next step: haechi recover --dir ${directory}`
+  return progress && new Failure(printable(describeRepair(progress)), exit.error, hint)
 }
 
 function isWitnessDirectory(directory: string): boolean {
@@ -204,6 +215,8 @@ function unreachable({ name, target }: Connection, error: ConnectionFailed): Fai
       'The socket belongs to the user that runs the node: become that user, or use --server URL.',
     )
   }
+  const repair = inRepair(name)
+  if (repair !== undefined) return repair
   if (isWitnessDirectory(name)) return onWitness()
   return new Failure(`no node runs in ${name} (${error.code})`, exit.error, `Start it with: haechi start --dir ${name}`)
 }

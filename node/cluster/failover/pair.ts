@@ -129,7 +129,8 @@ type Seen = Pick<PairView, 'wanted' | 'led' | 'answering' | 'leaseMs'>
 
 /** Extracts the inputs of `Pair.step` from the consensus status. VLANs share a cable, so they count as one network. */
 export function seen({ id, leader, alone, leaseRemainingMs, membership, peers, timing }: ConsensusStatus): Seen {
-  const paths = peers.find(({ voter }) => voter)?.paths ?? []
+  // A peer that waits for a repair responds, but cannot take the VIPs back.
+  const paths = peers.find(({ voter, repairing }) => voter && !repairing)?.paths ?? []
   return {
     wanted: isPair(membership),
     led: leader !== '' && (leader !== id || (alone !== true && leaseRemainingMs > 0)),

@@ -24,7 +24,7 @@ export function* checkNodes(evidence: Evidence): Generator<Finding> {
   yield* checkClocks([...clocks, [overview.self, 0]])
 }
 
-function checkQuorum({ self, quorum, pair, serveAlone, dynamicQuorum }: ClusterOverview): Finding[] {
+function checkQuorum({ self, quorum, pair, serveAlone, dynamicQuorum, nodes }: ClusterOverview): Finding[] {
   const redundancy = quorum ? [] : ([{ code: 'no-quorum', object: '' }] as const)
   const lost = (detail: Reason | undefined, stage = ''): Finding[] => [
     finding('critical', 'no-quorum', self, { detail, stage, redundancy, explains: ['voters'] }),
@@ -32,6 +32,8 @@ function checkQuorum({ self, quorum, pair, serveAlone, dynamicQuorum }: ClusterO
   if (pair?.state === 'alone') return lost(alarmsMessages.servingAlone())
   if (serveAlone?.state === 'serving') return lost(alarmsMessages.servingByOverride(), 'serve-alone')
   if (dynamicQuorum?.state === 'alone') return lost(alarmsMessages.servingAsAnchor(), 'alone')
+  const damaged = nodes.filter(({ repairing }) => repairing).map(({ id }) => id)
+  if (!quorum && damaged.length > 0) return lost(alarmsMessages.votersDamaged({ nodes: damaged.join(', ') }))
   if (dynamicQuorum?.state === 'blocked')
     return lost(alarmsMessages.anchorMissing({ anchor: dynamicQuorum.anchor }), 'blocked')
   return quorum ? [] : lost(pair && messageAt(pair, 'obstacle'))
@@ -72,6 +74,7 @@ function* checkHost(id: string, { transport, hostLimits }: NodeReport): Generato
 }
 
 function lagOf(node: NodeView, { self, leader, nodes, revision: newest }: ClusterOverview): Reason | undefined {
+  if (node.repairing) return alarmsMessages.logLost()
   const lastIndex = nodes.find(({ id }) => id === leader)?.matchIndex ?? 0
   const count = lastIndex - (node.matchIndex ?? lastIndex)
   // Only the leader knows the followers' match indexes.

@@ -27,7 +27,8 @@ export function checkRedundancy(evidence: Evidence): { findings: Finding[]; surv
   const findings = running.filter((one) => !ready.includes(one)).map(({ id }) => risk('warning', 'node-not-ready', id))
   if (!overview.quorum) return fragile(...findings)
   const isPair = isActivePair(overview.nodes, document)
-  const keepsQuorum = isPair || running.filter(({ storage }) => storage === undefined).length - 1 > voters.length / 2
+  const keepsQuorum =
+    isPair || running.filter(({ storage, repairing }) => !storage && !repairing).length - 1 > voters.length / 2
   if (ready.length === voters.length && !keepsQuorum) return fragile(risk('info', 'no-witness', ''))
   const anchor = overview.dynamicQuorum?.anchor
   if (anchor !== undefined) findings.push(risk('warning', 'anchor-node', anchor))
@@ -57,7 +58,8 @@ export function* checkDrains({ overview }: Evidence): Generator<Finding> {
 }
 
 /** Whether a reachable node can vote and, unless it is a witness, take over the traffic. */
-function isReady({ id, role, report, storage }: NodeView, { overview, measured }: Evidence): boolean {
+function isReady({ id, role, report, storage, repairing }: NodeView, { overview, measured }: Evidence): boolean {
+  if (repairing) return false
   if (storage !== undefined || report === null) return storage === undefined && role === 'witness'
   const compared = measured?.comparison?.nodes.find((node) => node.id === id)
   const failed = new Set(report.vips.filter(({ state }) => state === 'failed').map(({ name }) => name))

@@ -154,6 +154,7 @@ function nodeViews(input: OverviewInput): NodeView[] {
         lastHeardAgoMs: ago,
         ...(own || status?.paths === undefined ? {} : { paths: status.paths }),
         ...(storage === undefined ? {} : { storage }),
+        ...(status?.repairing && { repairing: true }),
         matchIndex: own ? heart.consensus.lastIndex : (status?.matchIndex ?? null),
         report: reports.get(peer.id) ?? null,
       })

@@ -25,11 +25,13 @@ export function QuorumBanners(overview: ClusterOverview) {
   )
 }
 
-function ServeAloneBanner({ self: node, revision, serveAlone }: ClusterOverview) {
+function ServeAloneBanner({ self: node, revision, serveAlone, nodes }: ClusterOverview) {
   const { t } = useTranslation('quorum')
   const [asking, setAsking] = useState<'start' | 'end'>()
   const isServing = serveAlone?.state === 'serving'
   const state = isServing ? 'serving' : 'waiting'
+  const needsRecovery =
+    nodes.some(({ repairing }) => repairing) || nodes.every(({ voter, reachable }) => reachable || !voter)
   const run = async (): Promise<void> => {
     if (asking === 'end') await call('DELETE', '/quorum/serve-alone')
     else await call('POST', '/quorum/serve-alone', { body: { poweredOff: true } })
@@ -46,7 +48,7 @@ function ServeAloneBanner({ self: node, revision, serveAlone }: ClusterOverview)
         data-testid="serve-alone-banner"
       >
         <Stack gap="xs" align="flex-start">
-          {isServing ? `${t('serveRisk')} ${t('serveEnds')}` : t('waitingText')}
+          {isServing ? `${t('serveRisk')} ${t('serveEnds')}` : t(needsRecovery ? 'recoverText' : 'waitingText')}
           {serveAlone?.state === 'ended' && (
             <span>{t('lastEnded', { reason: localize(serveAlone.reason, serveAlone.reasonCoded) })}</span>
           )}

@@ -65,6 +65,7 @@ export function NodeState({
 }) {
   const { t } = useTranslation()
   if (!node.reachable && !node.self) return <Status kind="bad">{t('node.unreachable')}</Status>
+  if (node.repairing) return <Status kind="bad">{t('node.repairing')}</Status>
   if (node.storage !== undefined) return <Status kind="bad">{t(`node.storage.${node.storage.state}`)}</Status>
   const report = node.report
   if (node.role === 'node' && report !== null) {

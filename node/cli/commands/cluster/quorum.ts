@@ -99,8 +99,16 @@ export function quorumLines(terminal: Terminal, overview: ClusterOverview): stri
     ...lines,
     paint(terminal, 'red', `${printable(self)} has no quorum and holds no active-passive VIP.`),
     ...(serveAlone?.state === 'ended' ? [`The last override ended: ${printable(serveAlone.reason)}.`] : []),
-    'Start the other voters. If they are powered off and cannot start yet, run haechi quorum serve-alone.',
+    remedy(overview),
   ]
+}
+
+function remedy({ nodes }: ClusterOverview): string {
+  const damaged = nodes.filter(({ repairing }) => repairing).map(({ id }) => printable(id))
+  if (damaged.length > 0) return `The log of ${damaged.join(', ')} is damaged. If this lasts, run haechi recover.`
+  if (nodes.every(({ voter, reachable }) => reachable || !voter))
+    return 'All voters are running. If this lasts, run haechi recover.'
+  return 'Start the other voters. If they are powered off and cannot start yet, run haechi quorum serve-alone.'
 }
 
 function anchorLines(terminal: Terminal, view: DynamicQuorumView, { leader, nodes }: ClusterOverview): string[] {
@@ -108,6 +116,7 @@ function anchorLines(terminal: Terminal, view: DynamicQuorumView, { leader, node
   // One of two voters is no majority, so it cannot elect a leader even without the anchor node.
   const isPair = nodes.filter(({ voter }) => voter).length === 2
   const override = isPair ? 'haechi quorum serve-alone' : `haechi quorum override ${anchor}`
+  if (leader === '' && nodes.some(({ repairing }) => repairing)) return [`${anchor} is the anchor node.`]
   if (view.state === 'anchored' && leader === '')
     return [`${anchor} is the anchor node, but it serves only after a majority has elected a leader.`]
   switch (view.state) {

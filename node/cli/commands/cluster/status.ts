@@ -382,6 +382,7 @@ function nodeState(terminal: Terminal, node: NodeView): string {
     const ago = node.lastHeardAgoMs === null ? '' : ` for ${duration(node.lastHeardAgoMs)}`
     return paint(terminal, 'red', `unreachable${ago}`)
   }
+  if (node.repairing) return paint(terminal, 'red', 'log damaged, in repair')
   if (node.storage !== undefined) {
     const state = node.storage.state === 'stalled' ? 'stalled' : 'full or failing'
     return paint(terminal, 'red', `storage ${state} for ${duration(node.storage.forMs)}`)

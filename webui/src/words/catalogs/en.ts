@@ -419,6 +419,7 @@ export const en = {
     unreachable: 'Unreachable',
     degraded: 'Degraded',
     behind: 'Catching up',
+    repairing: 'Log damaged',
     fit: 'Healthy',
     revision: 'Revision',
     raft: 'Raft',

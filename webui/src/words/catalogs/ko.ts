@@ -413,6 +413,7 @@ export const ko: Translation = {
     unreachable: '연결 불가',
     degraded: '기능 저하',
     behind: '동기화 중',
+    repairing: '로그 손상',
     fit: '정상',
     revision: '적용 리비전',
     raft: 'Raft',

@@ -19,6 +19,7 @@ export const quorumEn = {
     'It may still be serving. Start or reconnect {{anchor}}. If that is not possible, power it off and override it.',
   waiting: 'Node {{node}} has no quorum and holds no active-passive VIP.',
   waitingText: 'Start the other voters. If they are powered off and cannot start yet, this node can serve alone.',
+  recoverText: 'The running voters have not elected a leader. If this lasts, run haechi recover on any node.',
   serving: 'Node {{node}} serves alone by an override: revision {{revision}}, read-only.',
   lastEnded: 'The last override ended: {{reason}}',
   serve: 'Serve alone',

@@ -21,6 +21,8 @@ export const quorumKo: Widen<typeof quorumEn> = {
   waiting: '{{node}} 노드에 쿼럼이 없어 액티브-패시브 VIP를 보유하지 않습니다.',
   waitingText:
     '다른 투표 노드를 시작하십시오. 전원이 꺼져 있고 아직 시작할 수 없다면 이 노드가 단독으로 서비스할 수 있습니다.',
+  recoverText:
+    '실행 중인 투표 노드가 리더를 선출하지 못했습니다. 이 상태가 계속되면 아무 노드에서나 haechi recover를 실행하십시오.',
   serving: '{{node}} 노드가 관리자의 지시로 단독 서비스 중입니다(리비전 {{revision}}, 읽기 전용).',
   lastEnded: '마지막 단독 서비스가 종료된 이유: {{reason}}',
   serve: '단독 서비스',

@@ -9,6 +9,8 @@ export const alarms: Translation<typeof alarmsMessages> = {
   isolated: '다른 어떤 노드에도 연결되지 않으므로 이 노드의 네트워크 링크를 확인하십시오',
   anchorMissing:
     '앵커 노드 {{anchor}} 없이는 리더를 선출하지 않습니다. 이 노드를 시작하거나, 전원을 끈 뒤 haechi quorum override를 실행하십시오.',
+  logLost: '로그가 손상되어 복구를 기다리고 있습니다. 이 상태가 계속되면 haechi recover를 실행하십시오.',
+  votersDamaged: '{{nodes}}의 로그가 손상되었습니다. 이 상태가 계속되면 haechi recover를 실행하십시오.',
   memberReturns: '멤버 {{member}}: {{requests}}에 {{status}} 응답을 반환합니다.',
   memberFails: '멤버 {{member}}: {{requests}}에서 오류가 발생합니다.',
   memberFailsWith: '멤버 {{member}}: {{requests}}에서 오류({{cause}})가 발생합니다.',

@@ -1,0 +1,110 @@
+/**
+ * Decides whether a member that has lost its log may return as a voter, when no leader can demote it. It then gets a
+ * term in which it cannot vote again, and votes only for a log that is as new as the newest one that it was told of.
+ * docs/internals/raft.md has the safety argument. Pure.
+ */
+import type { LogReport } from '../contract/environment.ts'
+import { isVoter } from '../core/membership.ts'
+import { majority } from '../core/quorum.ts'
+import type { Membership, NodeId, NodeRole, Peer } from '../core/types.ts'
+
+/** What a peer said about its own log. An older release says nothing. */
+export type PeerLog = LogReport | 'damaged' | 'older-release'
+
+/** The initial state of the new, empty log. */
+export interface RepairStart {
+  /** See `RaftOptions.demotedAtIndex`. */
+  readonly index: number
+  /** See `RaftOptions.restoreTerm`. */
+  readonly restoreTerm?: number
+  readonly term: number
+  readonly vote: NodeId
+  readonly membership: Membership
+}
+
+export interface RepairProgress {
+  /**
+   * `repairing`: no action is needed. `waiting`: members must be started, or a fork resolved. `needs-consent`: the log
+   * of `source` may lack committed entries, so an operator must agree. `no-copy`: every member has lost its log.
+   */
+  readonly state: 'repairing' | 'waiting' | 'needs-consent' | 'no-copy'
+  /** The member with the newest intact log. */
+  readonly source?: NodeId
+  readonly members: readonly {
+    readonly id: NodeId
+    readonly role: NodeRole
+    readonly state: 'whole' | 'damaged' | 'unreachable' | 'older-release'
+    readonly lastIndex?: number
+    readonly lastTerm?: number
+  }[]
+}
+
+export interface Survey {
+  readonly self: NodeId
+  /** The members that this one knew before the loss. */
+  readonly known: readonly Peer[]
+  readonly logs: ReadonlyMap<NodeId, PeerLog>
+  /** An index that was committed in the lost log, or 0. */
+  readonly committedIndex: number
+  readonly hasConsent: boolean
+}
+
+export interface Verdict {
+  readonly progress: RepairProgress
+  /** The other members, including those that only the newest log lists. */
+  readonly peers: readonly Peer[]
+  /** Set if this member may return as a voter. */
+  readonly start?: RepairStart
+}
+
+export function judgeSurvey({ self, known, logs, committedIndex, hasConsent }: Survey): Verdict {
+  const reports = [...logs]
+    .flatMap(([id, log]) => (typeof log === 'string' ? [] : { ...log, id }))
+    .sort((a, b) => b.lastTerm - a.lastTerm || b.lastIndex - a.lastIndex || Number(b.isAnchor) - Number(a.isAnchor))
+  const [newest] = reports
+  const memberships = newest === undefined ? [] : [newest.committed, newest.membership]
+  const listed = [...known, ...memberships.flatMap(({ voters, learners }) => [...voters, ...learners])]
+  const peers = [...new Map(listed.map((peer) => [peer.id, peer])).values()].filter(({ id }) => id !== self)
+  const members: RepairProgress['members'] = peers.map(({ id, role }) => {
+    const log = logs.get(id) ?? 'unreachable'
+    if (typeof log === 'string') return { id, role, state: log }
+    return { id, role, state: 'whole', lastIndex: log.lastIndex, lastTerm: log.lastTerm }
+  })
+  const verdict = (state: RepairProgress['state']): Verdict => ({
+    progress: { state, ...(newest && { source: newest.id }), members },
+    peers,
+  })
+  const allRespond = members.length > 0 && members.every(({ state }) => state === 'whole' || state === 'damaged')
+  if (newest === undefined) return verdict(allRespond ? 'no-copy' : 'waiting')
+  if (reports.some(({ isForked }) => isForked)) return verdict('waiting')
+
+  const { membership, lastIndex: index, lastTerm: restoreTerm } = newest
+  const intact = ({ voters }: Membership): number => voters.filter(({ id }) => typeof logs.get(id) === 'object').length
+  const { anchor = self } = membership
+  // The others can elect a leader, which demotes this member.
+  if (intact(membership) >= majority(membership.voters.length))
+    return verdict(anchor === self || logs.has(anchor) ? 'repairing' : 'waiting')
+  if (!allRespond && !newest.isAnchor) return verdict('waiting')
+  // The removal of a `leaving` node commits without it.
+  const isInEveryMajority = (one: Membership): boolean =>
+    one.voters.length - intact(one) < majority(one.voters.length) && (one.leaving ?? self) === self
+  const isComplete = index >= committedIndex && (newest.isAnchor || memberships.every(isInEveryMajority))
+  // A learner cannot help to elect a leader, so a damaged voter has to return first.
+  if (!isVoter(membership, self)) return verdict(isComplete && allRespond ? 'repairing' : 'waiting')
+  if (!isComplete && !hasConsent) return verdict('needs-consent')
+  if (!reports.every(({ isSettled }) => isSettled)) return verdict('repairing')
+  const term = Math.max(...reports.map((report) => report.term))
+  return { ...verdict('repairing'), start: { index, restoreTerm, term, vote: self, membership } }
+}
+
+/** Says what a member in repair waits for, and what the operator can do. */
+export function describeRepair({ state, source, members }: RepairProgress): string {
+  const others = members.map((member) => `${member.id}: ${member.state}`).join(', ') || 'no other machine is known'
+  const remedy = {
+    repairing: 'it is fetching a new one. If this lasts, run haechi recover',
+    waiting: 'it waits for the other machines. Start those that are unreachable; otherwise run haechi recover',
+    'needs-consent': `the newest intact log, that of ${source}, may lack the last changes. Run haechi recover`,
+    'no-copy': 'no machine has an intact one. Run haechi recover',
+  }[state]
+  return `this machine's log is damaged, and ${remedy} (${others})`
+}
