@@ -71,6 +71,7 @@ export async function openConsensus(options: ConsensusOptions, world: World = th
     const identity = loadIdentity(directory)
     const { clusterId, id } = identity
     const members = readMembersFile(directory) ?? identity.membership
+    const { aside } = readRepairMarker(directory)!
     await using progressFile = new ProgressFile(directory)
     const start = await askForRepair({
       id,
@@ -83,12 +84,13 @@ export async function openConsensus(options: ConsensusOptions, world: World = th
       hasConsent: () => hasRepairConsent(directory),
       report: (progress) => progressFile.report(progress),
     })
+    await options.onRepair?.({ source: start.source, aside })
     await resetLog(
       directory,
       { clusterId, nodeId: id, ...(identity.generation === undefined ? {} : { generation: identity.generation }) },
       start,
     )
-    log('warn', 'this member starts with an empty log, and fetches the entries from the leader', {
+    log('warn', `this machine fetches the log of ${start.source}; any changes that it lacks are lost`, {
       index: start.index,
       term: start.term,
     })

@@ -21,6 +21,7 @@ import { consensusHooks } from './cluster/control-process/consensus-hooks.ts'
 import { CredentialExchange } from './cluster/control-process/credentials.ts'
 import { endLeftoverChildren } from './cluster/control-process/leftover.ts'
 import { raisePriority } from './cluster/control-process/priority.ts'
+import { auditRepair } from './cluster/control-process/repair-audit.ts'
 import type { HeartOptions } from './cluster/control-process/settings.ts'
 import { Shutdown } from './cluster/control-process/shutdown.ts'
 import { Snapshots } from './cluster/control-process/snapshots.ts'
@@ -160,6 +161,7 @@ export async function runHeart(options: HeartOptions): Promise<void> {
     ...(options.listen === undefined ? {} : { listen: options.listen }),
     versions: { protocol: spokenProtocols, commandLevel, product: version.slice(0, maxProductLength) },
     credentials: credentials.store,
+    ...(!witness && { onRepair: (record) => auditRepair(options.directory, node.id, record) }),
     hooks,
     log,
   })

@@ -244,6 +244,13 @@ export interface LiveCredentials {
   onChange?: (() => void) | undefined
 }
 
+export interface RepairRecord {
+  /** The member whose log replaces this one's. */
+  readonly source: NodeId
+  /** The folder in the data directory that keeps the old log. */
+  readonly aside: string
+}
+
 export interface ConsensusOptions {
   /** Data directory, created by `initCluster` or `joinCluster` in `../identity/identity.ts`. */
   readonly directory: string
@@ -256,6 +263,8 @@ export interface ConsensusOptions {
   readonly hooks: ConsensusHooks
   /** Aborts a log repair that runs while the node is being opened. Has no effect afterwards. */
   readonly signal?: AbortSignal
+  /** Awaited while the node is being opened, just before a repair creates its empty log. */
+  readonly onRepair?: (record: RepairRecord) => Promise<void>
   /** Structured log sink; must not block. */
   readonly log: (level: 'debug' | 'info' | 'warn' | 'error', message: string, fields?: Record<string, unknown>) => void
 }

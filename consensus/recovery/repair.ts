@@ -78,10 +78,7 @@ export async function askForRepair(options: RepairOptions): Promise<RepairStart>
       const hasConsent = options.hasConsent?.() === true
       const { progress, peers, start } = judgeSurvey({ self, known, logs, committedIndex, hasConsent })
       // During the first round, a leader could still commit an entry with an acknowledgement from before the loss.
-      if (start !== undefined && passedBefore) {
-        log('warn', `the cluster continues with the log of ${progress.source}`, { index: start.index, hasConsent })
-        return start
-      }
+      if (start !== undefined && passedBefore) return start
       passedBefore = start !== undefined
       network.setPeers(peers)
       const waitingMs = Math.round(clock.now() - sinceMs)
@@ -113,7 +110,7 @@ async function ask(
   const { ok, index, term, membership, code, detail, log } = (value ?? {}) as Record<string, unknown>
   if (ok === true && isCount(index) && isCount(term) && isMembership(membership)) {
     const isLearner = find(membership, id) !== undefined && !isVoter(membership, id)
-    return isLearner ? { index, term, vote: '', membership } : undefined
+    return isLearner ? { source: peer, index, term, vote: '', membership } : undefined
   }
   if (ok !== false || typeof detail !== 'string') return undefined
   if (code === 'not-a-member') {

@@ -19,7 +19,14 @@ function judge(logs: Record<string, PeerLog>, more: Partial<Survey> = {}) {
 }
 
 test("a member of a pair returns with its peer's term and log end, and has no vote left in that term", (t) => {
-  t.deepEqual(judge({ a: whole(pair) }), { index: 20, restoreTerm: 4, term: 5, vote: 'x', membership: pair })
+  t.deepEqual(judge({ a: whole(pair) }), {
+    source: 'a',
+    index: 20,
+    restoreTerm: 4,
+    term: 5,
+    vote: 'x',
+    membership: pair,
+  })
   t.is(judge({ a: whole(pair, { isSettled: false }) }), 'repairing')
 })
 

@@ -13,6 +13,8 @@ export type PeerLog = LogReport | 'damaged' | 'older-release'
 
 /** The initial state of the new, empty log. */
 export interface RepairStart {
+  /** The leader, or the member with the newest log. */
+  readonly source: NodeId
   /** See `RaftOptions.demotedAtIndex`. */
   readonly index: number
   /** See `RaftOptions.restoreTerm`. */
@@ -94,7 +96,7 @@ export function judgeSurvey({ self, known, logs, committedIndex, hasConsent }: S
   if (!isComplete && !hasConsent) return verdict('needs-consent')
   if (!reports.every(({ isSettled }) => isSettled)) return verdict('repairing')
   const term = Math.max(...reports.map((report) => report.term))
-  return { ...verdict('repairing'), start: { index, restoreTerm, term, vote: self, membership } }
+  return { ...verdict('repairing'), start: { source: newest.id, index, restoreTerm, term, vote: self, membership } }
 }
 
 /** Says what a member in repair waits for, and what the operator can do. */

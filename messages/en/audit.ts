@@ -15,6 +15,8 @@ export const auditMessages = defineMessages('audit', {
   learnerAdded: '{{node}} ({{role}}) at {{address}} added as learner',
   voterAdded: '{{node}} ({{role}}) at {{address}} added',
   promoted: '{{node}} ({{role}}) votes now',
+  logRepaired:
+    '{{node}} set its log aside in {{aside}} and continues with that of {{source}}; any changes that {{source}} lacked are lost',
   demoted: '{{node}} ({{role}}) votes no more',
   changed: '{{before}} → {{after}}',
   addressRequested: 'address change requested: {{before}} → {{after}}',

@@ -85,6 +85,8 @@ export const remediesMessages = defineMessages('remedies', {
   takeoverImpaired: 'Fix the cause before you hand VIPs over to it.',
   notAnnouncing: 'The routers send it no clients of those VIPs. Unless it is drained, check its BGP sessions.',
   pairBlocked: 'Until this is fixed, a failure of the other node stops all traffic.',
+  nodeOutdated:
+    'The upgrade is finished, so upgrade it again. Do not revert further machines one at a time: no node would serve. To return to hypervisor snapshots, power off all machines and revert all before you start any.',
   anchorNode: 'Bring back the missing node or witness.',
   clientsMissing:
     'The router may still send to the failed node. Clear its ARP or neighbor cache, and set virtualMac on the VIP to prevent this. Otherwise check the firewalls.',

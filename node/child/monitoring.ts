@@ -130,13 +130,16 @@ export class Monitoring {
 
   /** The overview is built at once, so that the steps read nothing that changes. */
   #build(input: OverviewInput, ranked?: readonly NodeReport[]): Steps<Assessment> {
-    const { plane } = this.#options
+    const { plane, replica } = this.#options
     return this.#assess({
       overview: { ...buildOverview(input, this.#views, ranked), events: this.#events.live(input.atEpochMs) },
       document: input.document,
       measured: input.heart,
       isPassive: this.#options.replica.state.isPassive,
       services: { all: () => this.#servicesOf(input.document), failedShare },
+      outdated: input.heart?.consensus.peers
+        .filter(({ versions }) => versions && versions.commandLevel < replica.state.level)
+        .map(({ peer }) => peer.id),
       clocks: this.#clocks,
       certificates: plane.certificates.served,
       exceeded: this.#thresholds.exceeded,

@@ -10,10 +10,10 @@ import { coded, messageAt, type Message } from '../../messages/message.ts'
 import type { Reason } from '../../messages/reason.ts'
 import type { Outcome } from '../../consensus/contract/consensus.ts'
 import { readPlainFile, replaceFile } from '../../consensus/storage/durable-file.ts'
+import { pendingAuditFile as fileName } from '../cluster/control-process/repair-audit.ts'
 import type { Actor } from '../state/types.ts'
 import type { Parts } from './parts.ts'
 
-const fileName = 'pending-audit.json'
 /** Beyond this many waiting entries, the oldest are only in the node's log. */
 const maxEntries = 1000
 /** A stalled disk delays the override by at most this time. */

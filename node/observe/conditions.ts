@@ -90,6 +90,7 @@ export const advisories = [
   'not-announcing',
   'pair-blocked',
   'anchor-node',
+  'node-outdated',
   'no-witness',
   'single-node',
   'fence-limited',

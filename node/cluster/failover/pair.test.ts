@@ -170,6 +170,7 @@ test('the pair, its leader and its networks are derived from the consensus statu
   t.false(status({ membership: { voters: [a, b], learners: [peer('w', 'witness')] } }).wanted)
   t.false(status({ membership: { voters: [a, b, peer('w', 'witness')], learners: [] } }).wanted)
   t.false(status({ membership: { voters: [a, peer('w', 'witness')], learners: [] } }).wanted)
+  t.deepEqual(status({ peers: [{ peer: b, voter: true, repairing: true, paths: [path('eth0')] }] }).answering, [])
   t.false(status({ alone: true }).led)
   t.false(status({ leaseRemainingMs: 0 }).led)
   t.true(status({ leader: 'b', leaseRemainingMs: 0 }).led)

@@ -96,6 +96,7 @@ export const catalogue: Readonly<Record<Condition, AlarmEntry> & Record<Advisory
   'not-announcing': advisory('node'),
   'pair-blocked': advisory('node'),
   'anchor-node': advisory('node'),
+  'node-outdated': advisory('node'),
   'control-stalled': advisory('node'),
   'no-witness': advisory('cluster'),
   'single-node': advisory('cluster'),

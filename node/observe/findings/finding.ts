@@ -50,6 +50,8 @@ export interface Evidence {
     /** The share of a service's clients that a fault fails. */
     readonly failedShare: Readonly<Record<FaultKind, number>>
   }
+  /** The machines whose release does not support the cluster's command level. */
+  readonly outdated?: readonly string[] | undefined
   /** How far each other node's clock is ahead, in milliseconds. */
   readonly clocks?: ReadonlyMap<string, number>
   /** The certificates of listeners. `missingIssuers` has those with an incomplete chain. */

@@ -175,3 +175,16 @@ test('bug: an alarm condition of a newer version does not crash the node', (t) =
   const troubles = [{ condition: 'moon-phase', object: 'n2', severity: 'warning', detail: '' }] as never
   t.deepEqual(found({ nodes: [nodeOf('n1'), nodeOf('n2', { report: reportOf('n2', { troubles }) })] }), [])
 })
+
+test('a witness that waits for a repair is no redundancy, and the finding names haechi recover', (t) => {
+  const witness = nodeOf('w', { role: 'witness', report: null, repairing: true })
+  const { overview } = assessed({ nodes: [nodeOf('n1'), nodeOf('n2'), witness] })
+  t.not(overview.state.redundancy.state, 'redundant')
+  t.regex(overview.findings.find(({ object }) => object === 'w').detail, /log is damaged.*haechi recover/)
+})
+
+test('a machine that was reverted to before the finished upgrade warns against reverting the next', (t) => {
+  const { findings } = assessed({}, { outdated: ['n2'] }).overview
+  t.like(findings, [{ code: 'node-outdated', object: 'n2' }])
+  t.regex(findings[0].remedy, /Do not revert/)
+})

@@ -49,6 +49,7 @@ function* checkNode(node: NodeView, evidence: Evidence): Generator<Finding> {
     return
   }
   const explains = [`node/${id}`]
+  if (evidence.outdated?.includes(id)) yield finding('critical', 'node-outdated', id, { explains })
   if (storage) yield finding('critical', 'storage-failing', id, { detail: storageDetails[storage.state], explains })
   const lag = lagOf(node, evidence.overview)
   if (lag) yield finding('warning', 'node-lagging', id, { detail: lag, explains, dueTo: [`storage-failing/${id}`] })

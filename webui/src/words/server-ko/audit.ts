@@ -15,6 +15,8 @@ export const audit: Translation<typeof auditMessages> = {
   learnerAdded: '{{node}}({{role}}, {{address}}) 추가됨(투표 전)',
   voterAdded: '{{node}}({{role}}, {{address}}) 추가됨',
   promoted: '{{node}}({{role}}) 투표 시작',
+  logRepaired:
+    '{{node}} 노드가 로그를 {{aside}}에 보관하고 {{source}}의 로그로 계속합니다. {{source}}에 없던 변경은 유실됩니다.',
   demoted: '{{node}}({{role}}) 투표 중지',
   changed: '{{before}} → {{after}}',
   addressRequested: '주소 변경 요청: {{before}} → {{after}}',

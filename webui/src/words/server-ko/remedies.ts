@@ -70,6 +70,8 @@ export const remedies: Translation<typeof remediesMessages> = {
   takeoverImpaired: '이 노드로 VIP를 넘기기 전에 원인을 해결하십시오.',
   notAnnouncing: '드레인한 노드가 아니라면 BGP 세션을 확인하십시오.',
   pairBlocked: '해결하기 전에는 상대 노드에 장애가 발생하면 모든 트래픽이 중단됩니다.',
+  nodeOutdated:
+    '업그레이드가 완료되었으므로 이 머신을 다시 업그레이드하십시오. 다른 머신을 하나씩 되돌리면 어떤 노드도 서비스하지 않습니다. 하이퍼바이저 스냅샷으로 돌아가려면 모든 머신의 전원을 끄고 모두 되돌린 뒤에 시작하십시오.',
   anchorNode: '빠진 노드나 위트니스를 복구하십시오.',
   clientsMissing:
     '라우터의 ARP 또는 이웃 캐시를 지우고, 재발을 막으려면 VIP에 virtualMac을 설정하십시오. 그래도 안 되면 방화벽을 확인하십시오.',
