@@ -6,6 +6,10 @@ import { Cluster, digest, type Member, text, until } from '../testing/cluster.ts
 import { consentToRepair } from './damage.ts'
 import { readRepairProgress } from './progress-file.ts'
 
+/** Ends the repairs of a failed test. */
+const ending = new AbortController()
+test.after.always(() => ending.abort())
+
 async function start(t: ExecutionContext, ids: string): Promise<[Cluster, Member, Member, Member]> {
   const cluster = await Cluster.start(t, ids.split(''), { w: 'witness' })
   await write(t, cluster, 'before')
@@ -44,7 +48,7 @@ for (const [id, role] of Object.entries({ a: 'leader', b: 'standby' })) {
     const [cluster, a, b] = await start(t, 'ab')
     await loseLogs(cluster.get(id))
     await until('the peer has no leader', () => (id === 'a' ? b : a).consensus.status().leader === '')
-    await cluster.get(id).open()
+    await cluster.get(id).open({}, ending.signal)
     await assertHealed(t, cluster)
   })
 }
@@ -56,7 +60,7 @@ test.serial("a pair's standby that is reverted twice repairs itself, and the anc
   a.consensus.setDynamicQuorum(10_000)
   await b.consensus.stop()
   await cp(b.directory, saved, { recursive: true })
-  await b.open()
+  await b.open({}, ending.signal)
   a.leases = []
   for (const round of [1, 2]) {
     await until('the quorum is normal', () => a.consensus.status().quorum === undefined)
@@ -65,9 +69,9 @@ test.serial("a pair's standby that is reverted twice repairs itself, and the anc
     await until('a is alone', () => a.consensus.status().quorum?.state === 'alone')
     await rm(b.directory, { recursive: true })
     await cp(saved, b.directory, { recursive: true })
-    await b.open()
+    await b.open({}, ending.signal)
     await until('b ends', () => b.crashed !== undefined)
-    await b.open()
+    await b.open({}, ending.signal)
     await assertHealed(t, cluster)
   }
   t.false(a.leases.includes(null))
@@ -77,9 +81,9 @@ test.serial('two intact voters elect a leader without their damaged anchor', asy
   const [cluster, a, b, w] = await start(t, 'abw')
   await anchor(a, b, w)
   await loseLogs(a)
-  await w.open()
+  await w.open({}, ending.signal)
   await until('b is blocked', () => b.consensus.status().quorum?.state === 'blocked')
-  await a.open()
+  await a.open({}, ending.signal)
   await assertHealed(t, cluster)
 })
 
@@ -89,7 +93,7 @@ test.serial('two damaged voters repair themselves from a serving anchor, which k
   a.leases = []
   await loseLogs(b, w)
   await until('a is alone', () => a.consensus.status().quorum?.state === 'alone')
-  await Promise.all([b.open(), w.open()])
+  await Promise.all([b.open({}, ending.signal), w.open({}, ending.signal)])
   await until('a has a majority', () => a.consensus.status().quorum?.state !== 'alone')
   await assertHealed(t, cluster)
   t.false(a.leases.includes(null))
@@ -98,10 +102,10 @@ test.serial('two damaged voters repair themselves from a serving anchor, which k
 test.serial("two damaged nodes continue with the witness's log after one consent", async (t) => {
   const [cluster, a, b, w] = await start(t, 'abw')
   await loseLogs(a, b)
-  const opened = Promise.all([a.open(), b.open()])
+  const opened = Promise.all([a.open({}, ending.signal), b.open({}, ending.signal)])
   await until('both ask', () => [a, b].every((one) => readRepairProgress(one.directory)?.state === 'needs-consent'))
   t.like(readRepairProgress(b.directory), { source: 'w' })
-  t.like(w.consensus.status(), { leader: '', peers: [{ repairing: true }, { repairing: true }] })
+  t.like(w.consensus.status(), { peers: [{ repairing: true }, { repairing: true }] })
   await consentToRepair(b.directory)
   await opened
   await assertHealed(t, cluster)

@@ -180,7 +180,7 @@ test('a witness that waits for a repair is no redundancy, and the finding names 
   const witness = nodeOf('w', { role: 'witness', report: null, repairing: true })
   const { overview } = assessed({ nodes: [nodeOf('n1'), nodeOf('n2'), witness] })
   t.not(overview.state.redundancy.state, 'redundant')
-  t.regex(overview.findings.find(({ object }) => object === 'w').detail, /log is damaged.*haechi recover/)
+  t.regex(overview.findings.find(({ object }) => object === 'w').cause, /log is damaged.*haechi recover/)
 })
 
 test('a machine that was reverted to before the finished upgrade warns against reverting the next', (t) => {
