@@ -24,6 +24,8 @@ import {
 } from './identity/identity.ts'
 import { KnownNetworks } from './transport/known-networks.ts'
 import { inGeneration } from './recovery/recovery.ts'
+import { StorageKeeper } from './recovery/keeper.ts'
+import { MemberFiles } from './recovery/member-files.ts'
 import { warmUp } from './driver/warm-up.ts'
 import { ProgressFile } from './recovery/progress-file.ts'
 import { askForRepair } from './recovery/repair.ts'
@@ -99,6 +101,8 @@ export async function openConsensus(options: ConsensusOptions, world: World = th
   try {
     const identity = await withGenerationOf(directory, storage)
     const membersFile = new MembersFile(directory)
+    const files = new MemberFiles(directory, identity, credentials)
+    const keeper = new StorageKeeper({ ...options, storage, files, world, status: () => driver.status() })
     const driver: Driver = new Driver({
       identity,
       fingerprint,
@@ -114,11 +118,12 @@ export async function openConsensus(options: ConsensusOptions, world: World = th
           announcer.follow(status, () => driver.setAddress(identity))
         },
       },
-      ended: async () => void (await Promise.all([membersFile.settled(), known.settled()])),
+      ended: async () => void (await Promise.all([membersFile.settled(), known.settled(), keeper.stop()])),
       demandRepair: async (reason) => void (await demandRepair(directory, reason, Date.now())),
     })
     membersFile.remember(driver.core.isLogRestored ? driver.core.membership : identity.membership)
     await driver.start(connect(identity))
+    keeper.start()
     return driver
   } catch (error) {
     await storage.close()

@@ -114,6 +114,7 @@ export async function runHeart(options: HeartOptions): Promise<void> {
   const tick = (): void => {
     if (!witness) own.catchUp.update()
     storage.tick()
+    if (storage.isDamaged && channel.link !== undefined) snapshots.requestIfDue(channel.link, false)
     credentials.tick()
     peers.updateTiming()
     peers.updateDynamicQuorum()
@@ -162,6 +163,7 @@ export async function runHeart(options: HeartOptions): Promise<void> {
     versions: { protocol: spokenProtocols, commandLevel, product: version.slice(0, maxProductLength) },
     credentials: credentials.store,
     ...(!witness && { onRepair: (record) => auditRepair(options.directory, node.id, record) }),
+    onFiles: (files) => storage.setFiles(files),
     hooks,
     log,
   })

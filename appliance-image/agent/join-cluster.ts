@@ -7,7 +7,7 @@ import { existsSync } from 'node:fs'
 import { rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { ClusterOverview } from '../../node/api/contract/types.ts'
-import { orderOf, writeOrder } from '../first-boot/order.ts'
+import { hasLostIdentity, orderOf, writeOrder } from '../first-boot/order.ts'
 import { findCards } from '../settings/cards.ts'
 import { problemText, readSettings } from '../settings/read.ts'
 import type { ClusterSettings, Settings } from '../settings/schema.ts'
@@ -23,6 +23,8 @@ export async function joinAnew(
   run: Run,
 ): Promise<void> {
   const cluster = clusterOf(value)
+  if (hasLostIdentity(directory))
+    throw new Refusal('busy', 'This machine has data of a cluster. Recover it, or reset it to factory settings first.')
   if (existsSync(join(directory, 'identity.json'))) await demandNew(join(directory, 'api.sock'))
   await run('/usr/bin/systemctl', ['stop', 'haechi-join.service', 'haechi.service'], { limitMs: 60_000 })
   // Interfaces were renamed to `cardN` at boot.

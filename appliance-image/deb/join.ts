@@ -6,7 +6,7 @@ import { existsSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
 import { hostname, networkInterfaces } from 'node:os'
 import { foundOrJoin } from '../first-boot/cluster.ts'
-import { readOrder, writeOrder } from '../first-boot/order.ts'
+import { hasLostIdentity, readOrder, writeOrder } from '../first-boot/order.ts'
 import { parseSettings, problemText } from '../settings/read.ts'
 import { dataDirectory, settingsPath } from './contents.ts'
 
@@ -14,6 +14,7 @@ if (process.argv[2] === 'order') await order()
 else await foundOrJoin({ directory: dataDirectory })
 
 async function order(): Promise<void> {
+  if (hasLostIdentity(dataDirectory)) return
   if (!existsSync(settingsPath)) {
     if (readOrder(dataDirectory) !== undefined) return
     console.error(`${settingsPath} is missing. It names the cluster to create or join.`)

@@ -15,7 +15,7 @@ import { normalMac } from '../settings/rules.ts'
 import type { Settings } from '../settings/schema.ts'
 import { loadSettings, saveSettings, settingsFile } from '../settings/store.ts'
 import { growData } from './grow.ts'
-import { nodeDirectory, orderOf, readOrder, removeOrder, writeOrder } from './order.ts'
+import { hasLostIdentity, nodeDirectory, orderOf, readOrder, removeOrder, writeOrder } from './order.ts'
 import { findSeed, type FoundSeed } from './volumes.ts'
 
 export interface BootOptions {
@@ -60,7 +60,7 @@ export async function boot(options: BootOptions = {}): Promise<void> {
   // The disk is usually larger than the image.
   const grown = await grow().catch((error: Error) => `The data partition could not be grown: ${error.message}`)
   if (grown !== undefined) say(grown)
-  const isMember = existsSync(join(directory, 'identity.json'))
+  const isMember = existsSync(join(directory, 'identity.json')) || hasLostIdentity(directory)
   let kept = await loadSettings(settingsPath).catch(async (error: Error) => {
     say(`The settings of this machine cannot be used: ${error.message}`)
     say('Using DHCP on the first network card. Configure the network again in the menu.')
@@ -106,8 +106,6 @@ export async function boot(options: BootOptions = {}): Promise<void> {
   if (kept !== undefined && numbered !== settings) await saveSettings(numbered, settingsPath)
   if (isMember) return removeOrder(directory)
   const before = readOrder(directory)
-  // A Raft log without a join order belongs to a node that has lost its identity.
-  if (before === undefined && existsSync(join(directory, 'log'))) return
   const order = orderOf(settings, before?.cluster ?? settings.cluster ?? {}, cards)
   await writeOrder({ ...order, ...(fault === undefined ? {} : { fault }) }, directory)
 }

@@ -9,6 +9,7 @@ import { connect } from 'node:net'
 import { networkInterfaces } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { clusterTraces } from '../../consensus/identity/traces.ts'
 import { replaceFile } from '../../consensus/storage/durable-file.ts'
 import { joinCluster } from '../../consensus/identity/identity.ts'
 import { formatHostPort } from '../../consensus/transport/address.ts'
@@ -90,7 +91,7 @@ class Attempt {
     // Read each time: an operator may have changed it.
     const order = readOrder(this.#directory)
     if (order === undefined)
-      return 'The data of this node is damaged (identity.json is missing). Remove the node from the cluster, reset this machine to factory settings, and let it join again.'
+      return 'The data of this node is damaged (identity.json is missing). Run haechi recover, or choose the recovery in the menu.'
     if (order.fault !== undefined) return order.fault
     const host = order.ownAddress ?? addressOf(order.card)
     if (host === undefined)
@@ -117,11 +118,9 @@ class Attempt {
 
   /** Removes what an interrupted attempt left. While the order exists, this machine has never joined a cluster. */
   async #clean(): Promise<void> {
+    const leftovers = [...clusterTraces(this.#directory), 'join-secret.json']
     for (const name of await readdir(this.#directory)) {
-      if (
-        name.startsWith('.new-') ||
-        ['log', 'ca.pem', 'ca.key', 'node.pem', 'node.key', 'members.json', 'join-secret.json'].includes(name)
-      ) {
+      if (name.startsWith('.new-') || leftovers.includes(name)) {
         await rm(join(this.#directory, name), { recursive: true, force: true })
       }
     }

@@ -3,9 +3,10 @@
  * It exists exactly until the machine has bootstrapped or joined a cluster, so the next boot can resume after a power
  * cut at any moment, and no join secret stays behind.
  */
-import { lstatSync } from 'node:fs'
+import { existsSync, lstatSync } from 'node:fs'
 import { mkdir, rm, stat } from 'node:fs/promises'
 import { join } from 'node:path'
+import { clusterTraces } from '../../consensus/identity/traces.ts'
 import { readPlainFile, replaceFile } from '../../consensus/storage/durable-file.ts'
 import { managementInterfaces } from '../../node/config/values/appliance-network.ts'
 import type { NumberedCard } from '../settings/cards.ts'
@@ -66,6 +67,12 @@ export function readOrder(directory = nodeDirectory): Order | undefined {
   // Ignore a symlink or a pipe in place of the file.
   if (lstatSync(path, { throwIfNoEntry: false })?.isFile() !== true) return undefined
   return JSON.parse(readPlainFile(path)) as Order
+}
+
+/** Whether this is a member without its identity.json. It must get no order, which would delete its log and keys. */
+export function hasLostIdentity(directory: string): boolean {
+  if (existsSync(join(directory, 'identity.json'))) return false
+  return readOrder(directory) === undefined && clusterTraces(directory).length > 0
 }
 
 export async function removeOrder(directory = nodeDirectory): Promise<void> {

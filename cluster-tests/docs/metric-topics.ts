@@ -465,7 +465,8 @@ export const metricTopics: readonly MetricTopic[] = [
       haechi_node_fault: [`kind=${faultKinds.join()}`],
       haechi_gateway_up: ['interface address'],
       haechi_gateway_loss_ratio: ['interface address'],
-      haechi_storage_fault: ['node state=stalled,failing'],
+      haechi_storage_fault: ['node state=stalled,failing,damaged'],
+      haechi_storage_rewrites_total: ['node'],
       haechi_config_watches: [
         'state=watching,rolled-back,blocked',
         'Dismiss one with `haechi config dismiss REVISION`.',

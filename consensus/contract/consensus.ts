@@ -251,6 +251,16 @@ export interface RepairRecord {
   readonly aside: string
 }
 
+/** The state of a running member's data directory (`../recovery/keeper.ts`). */
+export interface FilesStatus {
+  /** Files are missing or damaged, and not yet rewritten. */
+  readonly isDamaged: boolean
+  /** The disk is full, and the log uses its reserve. */
+  readonly isFull: boolean
+  /** How often this process has rewritten damaged files. */
+  readonly rewrites: number
+}
+
 export interface ConsensusOptions {
   /** Data directory, created by `initCluster` or `joinCluster` in `../identity/identity.ts`. */
   readonly directory: string
@@ -265,6 +275,8 @@ export interface ConsensusOptions {
   readonly signal?: AbortSignal
   /** Awaited while the node is being opened, just before a repair creates its empty log. */
   readonly onRepair?: (record: RepairRecord) => Promise<void>
+  /** Called when the state of the data directory changes. */
+  readonly onFiles?: (status: FilesStatus) => void
   /** Structured log sink; must not block. */
   readonly log: (level: 'debug' | 'info' | 'warn' | 'error', message: string, fields?: Record<string, unknown>) => void
 }

@@ -93,7 +93,7 @@ export class Snapshots {
     const { to } = message
     // The core timed out and asked again, but the snapshot is still being sent, and its result will be reported.
     if (this.#outgoing.get(to)?.untilMs === Infinity) return
-    const reading = this.#storage.readSnapshot()
+    const reading = this.#storage.needsSnapshot ? undefined : this.#storage.readSnapshot()
     if (reading === undefined) return this.#sent(to, false, undefined)
     const { meta, sha256 } = reading
     this.#outgoing.set(to, { index: meta.index, untilMs: Infinity })
@@ -233,9 +233,9 @@ export class Snapshots {
 
   /** Makes `draft` the current snapshot and compacts the log, which must already contain the snapshot's entries. */
   async #adopt(meta: SnapshotMeta, draft: SnapshotDraft): Promise<void> {
-    if (meta.index <= (this.#storage.snapshot?.index ?? 0)) return draft.abort()
+    if (!this.#storage.acceptsSnapshot(meta.index)) return draft.abort()
     await this.#storage.adoptSnapshot(draft, meta, { replaceLog: false })
-    const through = this.#removable(meta.index)
+    const through = this.#storage.needsSnapshot ? meta.index : this.#removable(meta.index)
     this.#raft.compacted(meta, through)
     if (through > 0) await this.#storage.compact(through)
     this.#options.log('debug', `snapshot at ${meta.index} stored`, { index: meta.index, bytes: meta.bytes })
@@ -269,9 +269,10 @@ export class Snapshots {
   wanted(reached: number): boolean {
     const { snapshot } = this.#storage
     const covered = snapshot?.index ?? 0
-    if (this.#storing || reached <= covered) return false
+    if (this.#storing || !this.#storage.acceptsSnapshot(reached)) return false
     const cost = this.#storage.bytesSinceSnapshot + entryCost * (reached - covered)
     if (cost <= maxLogCost && this.#options.clock.now() - this.#storedMs < minIntervalMs) return false
+    if (this.#storage.needsSnapshot) return true
     return cost > Math.min(Math.max(minLogCost, (snapshot?.bytes ?? 0) / 2), maxLogCost)
   }
 
@@ -280,7 +281,7 @@ export class Snapshots {
     if (this.#stopped) throw new Error('consensus is stopped')
     if (this.#storing) throw new Error('another snapshot is being stored')
     const term = this.#raft.termAt(index)
-    if (term === undefined || index <= (this.#storage.snapshot?.index ?? 0))
+    if (term === undefined || !this.#storage.acceptsSnapshot(index))
       throw new Error(`there is a newer snapshot than ${index} already`)
     this.#storing = true
     const draft = this.#storage.beginSnapshot()
@@ -298,8 +299,8 @@ export class Snapshots {
       await draft.finish()
       await this.#adopt({ index, term, membership, bytes: draft.bytes }, draft)
     } catch (error) {
-      // Keep the new file if it has become the current snapshot and only the log compaction failed.
-      if (this.#storage.snapshot?.index !== index) await draft.abort().catch(() => undefined)
+      // The file stays if it has become the current snapshot and only the log compaction failed.
+      await draft.abort().catch(() => undefined)
       throw error
     } finally {
       this.#storing = false

@@ -19,6 +19,7 @@ import type { Credentials, JoinResponse } from '../contract/consensus.ts'
 import { readPlainFile, replaceFile, syncDirectory } from '../storage/durable-file.ts'
 import { createLog } from '../storage/level.ts'
 import { decodeJoinToken, isClusterId } from './token.ts'
+import { clusterTraces } from './traces.ts'
 import { pinnedFingerprint } from '../transport/trust.ts'
 import { parseHostPort } from '../transport/address.ts'
 import { requestJoin } from '../transport/join.ts'
@@ -96,6 +97,8 @@ export async function initCluster(options: InitOptions): Promise<Identity> {
   }
   const commands = options.firstEntries.map((data, at): Entry => ({ index: at + 2, term: 1, type: 'command', data }))
   await using draft = await DirectoryDraft.begin(options.directory)
+  const traces = clusterTraces(options.directory)
+  if (traces.length > 0) throw holdsRemains(options.directory, `files of a cluster (${traces.join(', ')})`)
   await createLog(draft.path('log'), { clusterId, nodeId: peer.id }, { term: 1, vote: '' }, [initial, ...commands])
   await draft.write('ca.pem', authority.certificatePem, 0o644)
   await draft.write('ca.key', authority.keyPem, 0o600)
@@ -183,6 +186,15 @@ export function loadIdentity(directory: string): Identity {
   } catch (error) {
     throw new Error(`${file} cannot be read: ${(error as Error).message}`, { cause: error })
   }
+  return identityOf(value, file)
+}
+
+/** Throws if `text` is not the content of an identity.json. */
+export function parseIdentity(text: string): Identity {
+  return identityOf(JSON.parse(text), 'identity.json')
+}
+
+function identityOf(value: unknown, file: string): Identity {
   const {
     clusterId,
     id,
@@ -319,6 +331,10 @@ function checkResponse(
   }
 }
 
+function holdsRemains(directory: string, what: string): Error {
+  return new Error(`${directory} holds ${what} but no identity.json; run haechi recover, or move it away first`)
+}
+
 /** Stages the files of a new data directory. They take effect only when `finish` moves identity.json into place. */
 class DirectoryDraft implements AsyncDisposable {
   readonly #directory: string
@@ -338,8 +354,7 @@ class DirectoryDraft implements AsyncDisposable {
     }
     // A log without identity.json is left by an interrupted init or join, or by a member that lost the file. Only the
     // operator can tell which, so do not overwrite it.
-    if (existsSync(join(target, 'log')))
-      throw new Error(`${directory} holds a log but no identity.json; move it away first`)
+    if (existsSync(join(target, 'log'))) throw holdsRemains(directory, 'a log')
     return new DirectoryDraft(target, await mkdtemp(join(target, '.new-')))
   }
 

@@ -1,6 +1,6 @@
 /** Atomic replacement of small files: after a crash, a file has either its old or its new content. */
 import { closeSync, constants, fstatSync, openSync, readFileSync } from 'node:fs'
-import { open, rename, rm } from 'node:fs/promises'
+import { open, rename, rm, stat } from 'node:fs/promises'
 import { join } from 'node:path'
 
 interface Owner {
@@ -60,4 +60,18 @@ export async function syncDirectory(directory: string): Promise<void> {
   } finally {
     await handle.close()
   }
+}
+
+/** Resolves with undefined if a file operation fails because the file does not exist. */
+export function ifPresent<T>(operation: Promise<T>): Promise<T | undefined> {
+  return operation.catch((error: NodeJS.ErrnoException) => {
+    if (error.code === 'ENOENT' || error.code === 'ENOTDIR') return undefined
+    throw error
+  })
+}
+
+/** A text that changes when the file is written or replaced; undefined if it does not exist. */
+export async function fileVersion(path: string): Promise<string | undefined> {
+  const found = await ifPresent(stat(path))
+  return found && `${found.ino} ${found.size} ${found.ctimeMs}`
 }

@@ -100,6 +100,8 @@ export function entryKey(index: number): Buffer {
   return key
 }
 
+export const isEntryKey = (key: Uint8Array): boolean => key[0] === 0x65
+
 export function indexOfKey(key: Uint8Array): number {
   const view = Buffer.from(key.buffer, key.byteOffset, key.byteLength)
   return view.readUInt32BE(1) * 2 ** 32 + view.readUInt32BE(5)
@@ -259,9 +261,15 @@ function seal(key: Uint8Array, value: Buffer): Buffer {
   return value
 }
 
+/** Whether a row's checksum is right. */
+export function isSealed(key: Uint8Array, value: Uint8Array): boolean {
+  const view = Buffer.from(value.buffer, value.byteOffset, value.byteLength)
+  return view.length >= checksumBytes && view.readUInt32BE(0) === crc32(view.subarray(4), crc32(key))
+}
+
 function open(key: Uint8Array, value: Uint8Array, minBytes: number, what: string): Buffer {
   const view = Buffer.from(value.buffer, value.byteOffset, value.byteLength)
-  if (view.length < minBytes || view.readUInt32BE(0) !== crc32(view.subarray(4), crc32(key))) {
+  if (view.length < minBytes || !isSealed(key, view)) {
     throw new StorageError(`${what} is damaged (checksum mismatch)`)
   }
   return view

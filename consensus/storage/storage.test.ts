@@ -183,7 +183,7 @@ const damages: readonly [string, RegExp, (db: ClassicLevel<Uint8Array, Uint8Arra
         await db.put(
           stateKey,
           encodeState({
-            sequence: 9,
+            sequence: 99,
             hardState: { term: 0, vote: '' },
             baseIndex: 0,
             baseTerm: 0,

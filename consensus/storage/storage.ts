@@ -32,7 +32,7 @@ import {
   StorageError,
 } from './records.ts'
 import { Draft, readChunks, type SnapshotDraft } from './snapshot-file.ts'
-import type { OpenStore, Operation, Store } from './store.ts'
+import type { OpenStore, Operation, Store, StoreCheck } from './store.ts'
 import type { StoredEntry } from '../core/options.ts'
 
 export { StorageError, type SnapshotIdentity } from './records.ts'
@@ -49,6 +49,7 @@ export interface LogWrite {
 
 /** A handle on a snapshot. It stays readable until `close`, even if a newer snapshot replaces it. */
 export interface SnapshotReading {
+  readonly file: number
   readonly meta: SnapshotMeta
   /** SHA-256 of the whole payload, in hex. */
   readonly sha256: string
@@ -62,6 +63,8 @@ const maxRunEntries = 256
 const maxRunBytes = 256 * 1024
 
 export class LogStorage {
+  /** Set while entries or the snapshot are lost (`../recovery/keeper.ts`). A new snapshot then replaces both. */
+  needsSnapshot = false
   readonly #open: OpenStore
   readonly #owner: OwnerRecord
   #generation = 0
@@ -82,6 +85,8 @@ export class LogStorage {
   readonly #readers = new Map<number, number>()
   /** The last write failed. LevelDB refuses further writes until it is reopened. */
   #broken = false
+  /** A failed write has reached the disk, and the index of the entries lacks it. */
+  #needsLoad = false
   #closed = false
   #queue: Promise<unknown> = Promise.resolve()
 
@@ -94,7 +99,7 @@ export class LogStorage {
 
   /** Fills an empty store with a new log that starts with `entries` (index 1, 2, …). */
   static async create(
-    store: Store,
+    store: Pick<Store, 'write'>,
     owner: OwnerRecord,
     hardState: HardState,
     entries: readonly Entry[],
@@ -112,6 +117,7 @@ export class LogStorage {
     try {
       const storage = new LogStorage(open, owner, store, await readState(store))
       await storage.#load()
+      await storage.#removeUnusedFiles()
       return storage
     } catch (error) {
       await store.close()
@@ -249,7 +255,12 @@ export class LogStorage {
   async read(from: number, to: number, maxBytes: number): Promise<Entry[]> {
     const entries: Entry[] = []
     if (from > to || from < this.firstIndex) return entries
-    if (this.#broken) await this.#exclusive(() => Promise.resolve())
+    if (this.#broken) {
+      await this.#exclusive(() => Promise.resolve()).catch((error: unknown) => {
+        // A store that could not rewrite its files still has the old ones open.
+        if (error instanceof StorageError || this.#store.reopen === undefined) throw error
+      })
+    }
     let bytes = 0
     const begin = this.#runs[this.#runAt(from)]
     if (begin === undefined) return entries
@@ -297,6 +308,12 @@ export class LogStorage {
   }
 
   // — snapshots —
+
+  /** Whether a snapshot at `index` is newer than the current one, or replaces one that is lost. */
+  acceptsSnapshot(index: number): boolean {
+    const covered = this.#snapshot?.meta.index ?? 0
+    return index > covered || (this.needsSnapshot && index === covered && index > 0)
+  }
 
   /** Starts writing a snapshot of the local state machine to a new file. */
   beginSnapshot(): SnapshotDraft {
@@ -376,7 +393,7 @@ export class LogStorage {
           commitIndex: Math.max(meta.index, 0),
         }
       } else {
-        if (meta.index <= (this.#snapshot?.meta.index ?? 0))
+        if (!this.acceptsSnapshot(meta.index))
           throw new StorageError(`there is a newer snapshot than ${meta.index} already`)
         if (meta.index > state.lastIndex)
           throw new StorageError(`a snapshot at ${meta.index} beyond the log's end ${state.lastIndex}`)
@@ -411,7 +428,9 @@ export class LogStorage {
         throw new StorageError(`compaction to ${through} with a snapshot at ${covered}`)
       const at = this.#runAt(through)
       const begin = this.#runs[at]
-      const base = begin === undefined || begin > through ? undefined : (await this.#readRun(begin))[through - begin]
+      let base: { readonly term: number } | undefined
+      if (through === covered) base = this.#snapshot?.meta
+      else if (begin !== undefined && begin <= through) base = (await this.#readRun(begin))[through - begin]
       if (base === undefined) throw new StorageError(`log entry ${through} is missing`)
       const baseTerm = base.term
       const state: StateRecord = { ...this.#state, sequence: this.#state.sequence + 1, baseIndex: through, baseTerm }
@@ -433,6 +452,7 @@ export class LogStorage {
     this.#readers.set(file, (this.#readers.get(file) ?? 0) + 1)
     let open = true
     return {
+      file,
       meta,
       sha256,
       open: (from) => readChunks(() => this.#store.files, record, from),
@@ -451,6 +471,18 @@ export class LogStorage {
       this.#readers.delete(file)
       if (this.#snapshot?.file !== file && !this.#closed) void this.#remove(file)
     }
+  }
+
+  /** Undefined if the log is closed, or its store has no files. */
+  async checkFiles(): Promise<StoreCheck | undefined> {
+    return this.#closed ? undefined : this.#store.check?.()
+  }
+
+  /** Reopens the store between two writes. */
+  async reopen(): Promise<void> {
+    if (this.#closed) return
+    this.#broken = true
+    await this.#exclusive(() => Promise.resolve())
   }
 
   /** Waits for pending writes, then closes the store. */
@@ -484,16 +516,22 @@ export class LogStorage {
 
   /** Reopens the store and reloads its state, because a failed write may or may not have reached the disk. */
   async #reopen(): Promise<void> {
-    await this.#store.close()
     try {
-      this.#store = await this.#open()
+      if (this.#store.reopen !== undefined) await this.#store.reopen()
+      else {
+        await this.#store.close()
+        this.#store = await this.#open()
+      }
     } catch (error) {
       if (error instanceof StorageError && error.kind === 'damaged') throw error
       // Throw a plain `Error`, so that the caller retries: a full or missing disk can come back with the log intact.
       throw new Error((error as Error).message, { cause: error })
     }
-    this.#state = await readState(this.#store)
-    await this.#load()
+    const state = await readState(this.#store)
+    if (state.sequence !== this.#state.sequence) this.#needsLoad = true
+    this.#state = state
+    await (this.#needsLoad ? this.#load() : this.#loadSnapshot())
+    this.#needsLoad = false
     this.#loaded = []
     this.#broken = false
   }
@@ -578,7 +616,10 @@ export class LogStorage {
     if (this.#snapshot !== undefined && this.#snapshot.file !== before?.file) {
       for await (const _ of readChunks(() => this.#store.files, this.#snapshot, 0)) continue
     }
-    if (this.#broken) return
+  }
+
+  /** Runs only after the whole log is verified, because a recovery may need any snapshot of a damaged log. */
+  async #removeUnusedFiles(): Promise<void> {
     for (const file of await this.#store.files.list()) {
       this.#nextFile = Math.max(this.#nextFile, file + 1)
       // Delete the files of unfinished snapshots that cannot resume, and of replaced snapshots.
@@ -622,7 +663,8 @@ export class LogStorage {
     try {
       await this.#store.clear({ from, to })
     } catch {
-      // Ignore the failure: the next start deletes the unreferenced rows.
+      // The next start deletes the rows. LevelDB would lose later writes behind the record that it has half written.
+      this.#broken = true
     }
   }
 }

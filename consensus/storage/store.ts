@@ -13,7 +13,7 @@ export interface KeyRange {
   readonly to: Uint8Array
 }
 
-export interface Store {
+export interface Database {
   get(key: Uint8Array): Promise<Uint8Array | undefined>
   /** Applies the operations atomically and durably. After a failure the outcome is unknown: reopen the store. */
   write(operations: readonly Operation[]): Promise<void>
@@ -21,8 +21,27 @@ export interface Store {
   rows(range: KeyRange): Rows
   /** Deletes a range. Neither atomic nor durable, so use it only for unreferenced rows. */
   clear(range: KeyRange): Promise<void>
-  readonly files: Files
   close(): Promise<void>
+}
+
+export interface Store extends Database {
+  readonly files: Files
+  /** Replaces closing and opening, for a store that can rewrite its files. No write may run beside it. */
+  reopen?(): Promise<void>
+  /** Compares the files with what was written. It may run beside writes. */
+  check?(): Promise<StoreCheck>
+}
+
+export interface StoreCheck {
+  /** Why a restart would not find what was written. */
+  readonly damage: string | undefined
+  /** The disk is full, and writes go to the reserve. */
+  readonly isFull: boolean
+  /** `reopen` would rewrite the files, or leave the reserve. */
+  readonly wantsReopen: boolean
+  /** How often the files were rewritten since the start. Log entries may have been lost in that. */
+  readonly rewrites: number
+  readonly bytesRead: number
 }
 
 /** Files identified by number. A failed call may be retried. */

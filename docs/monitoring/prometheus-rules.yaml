@@ -173,7 +173,7 @@ groups:
       - alert: HaechiStorageFault
         expr: |
           max by (job, node, state) (haechi_storage_fault) == 1
-          unless on (job, node) label_join(haechi_alarm{condition="storage-failing",silenced="true"}, "node", "", "object")
+          unless on (job, node) label_join(haechi_alarm{condition=~"storage-failing|storage-damaged",silenced="true"}, "node", "", "object")
         for: 1m
         labels: { severity: ticket }
         annotations: { summary: 'The storage of {{ $labels.node }} is {{ $labels.state }}: changes may be frozen.' }

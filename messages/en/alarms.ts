@@ -20,6 +20,7 @@ export const alarmsMessages = defineMessages('alarms', {
   clockAhead: '{{seconds}} s ahead',
   clockBehind: '{{seconds}} s behind',
   storageStalled: 'writes do not complete',
+  storageDamaged: 'its data files are missing or damaged',
   storageFailing: 'the disk is full or reports errors',
   diskSpace: '{{count}} MiB are free',
   overloaded: 'not enough CPU time for {{busy}} of {{total}} proxy workers',

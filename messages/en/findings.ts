@@ -7,6 +7,8 @@ export const findingsMessages = defineMessages('findings', {
   witnessGone: 'Witness {{object}} is unreachable',
   noQuorum: 'Node {{object}} has no quorum',
   diskFull: 'The disk of node {{object}} is nearly full',
+  storageDamaged: 'Data files of {{object}} are missing or damaged',
+  storageRewritten: 'Data files of {{object}} were damaged and have been rewritten',
   storageFailing: 'Node {{object}} cannot write to its storage',
   memoryLow: 'Node {{object}} is low on memory',
   workersMissing: 'Proxy workers are missing on node {{object}}',

@@ -10,6 +10,10 @@ export const remediesMessages = defineMessages('remedies', {
   noQuorum:
     'Changes are refused, and VIPs may have no holder. Bring back enough nodes for a majority, or check the network between them. If all are running, run haechi recover. If a node of a pair serves alone while the other still runs, both may hold the VIPs.',
   diskFull: 'Without space the node cannot take part in changes. Free some in the file system of its data directory.',
+  storageDamaged:
+    'Keep it running: it rewrites them from memory. If this lasts, take a backup, and check its log, disk and free space. If it has stopped, run haechi recover on it.',
+  storageRewritten:
+    'Nothing was lost. Find what deleted or changed them. The *.log files in its folder log are the database, so exclude that folder from log cleanup.',
   storageFailing:
     'Traffic goes on, but changes and session replication may be frozen. Check its disk and the free space.',
   memoryLow: 'Give it more memory, or reduce its workers, cache size or connection limits.',

@@ -5,6 +5,7 @@
 import { X509Certificate } from 'node:crypto'
 import { chmodSync, lstatSync, mkdirSync, unlinkSync } from 'node:fs'
 import { connect } from 'node:net'
+import { lstat } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import { createSecureContext, type SecureContext, Server as TlsServer } from 'node:tls'
 import fastifyCookie from '@fastify/cookie'
@@ -159,11 +160,12 @@ export async function createApi(
     now,
   }
   const remote = await build({ ...shared, local: false, tls: listen.tls !== undefined }, listen, limits)
+  const socketMode = listen.isSocketForGroup === true ? 0o660 : 0o600
   let local: FastifyInstance | undefined
   try {
     if (listen.socketPath !== undefined) {
       local = await build({ ...shared, local: true, tls: false }, listen, limits)
-      await listenOnSocket(local, listen.socketPath, listen.isSocketForGroup === true ? 0o660 : 0o600)
+      await listenOnSocket(local, listen.socketPath, socketMode)
     }
     await listenOnPort(remote, listen)
     markConsoleSocket(remote.server)
@@ -175,6 +177,7 @@ export async function createApi(
   const port = typeof address === 'object' && address !== null ? address.port : listen.port
   const host = listen.host.includes(':') ? `[${listen.host}]` : listen.host
   let presented = listen.tls?.certificate
+  const endWatch = local && keepSocket(local, listen.socketPath!, socketMode, log)
   return {
     url: `${listen.tls === undefined ? 'http' : 'https'}://${host}:${port}`,
     useCertificate: (chain) => {
@@ -183,6 +186,7 @@ export async function createApi(
       presented = chain
     },
     close: async () => {
+      await endWatch?.()
       await Promise.all([remote.close(), local && closeLocal(local)])
     },
   }
@@ -578,6 +582,33 @@ async function listenOnSocket(app: FastifyInstance, socketPath: string, mode: nu
   })
   chmodSync(path, mode)
 }
+
+/** Listens again if the socket's file is deleted, which would lock the CLI out. Returns a function that ends this. */
+function keepSocket(app: FastifyInstance, path: string, mode: number, log: Log): () => Promise<void> {
+  let isEnded = false
+  let listening: Promise<void> | undefined
+  const check = async (): Promise<void> => {
+    const canRestore = (await isMissing(path)) && !(await isMissing(dirname(path)))
+    if (canRestore && !isEnded) {
+      app.server.close()
+      listening = listenOnSocket(app, path, mode).catch((error: Error) => log('warn', error.message))
+      await listening
+    }
+    if (!isEnded) timer.refresh()
+  }
+  const timer = setTimeout(() => void check(), 3000).unref()
+  return async () => {
+    isEnded = true
+    clearTimeout(timer)
+    await listening
+  }
+}
+
+const isMissing = (path: string): Promise<boolean> =>
+  lstat(path).then(
+    () => false,
+    ({ code }: NodeJS.ErrnoException) => code === 'ENOENT',
+  )
 
 /** Removes a stale socket. Throws if a process still listens on it, or if the file is not a socket. */
 async function removeStaleSocket(path: string): Promise<void> {

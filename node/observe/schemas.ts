@@ -45,8 +45,19 @@ export const NodeView = Type.Object({
   ),
   storage: Type.Optional(
     Type.Object(
-      { state: OneOf(['stalled', 'failing']), forMs: Type.Number() },
-      { description: 'Absent while its storage works. failing: writes end with an error, as on a full disk.' },
+      { state: OneOf(['stalled', 'failing', 'damaged']), forMs: Type.Number() },
+      {
+        description:
+          'Absent while its storage works. failing: writes end with an error, as on a full disk. damaged: files are missing or corrupt.',
+      },
+    ),
+  ),
+  storageRewrites: Type.Optional(
+    Type.Object(
+      { count: Type.Integer(), agoMs: Type.Number() },
+      {
+        description: 'How often it has rewritten damaged files since its start, and when it last did. Absent if never.',
+      },
     ),
   ),
   faults: Type.Optional(

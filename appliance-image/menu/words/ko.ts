@@ -364,6 +364,10 @@ export const koreanAlarms: Readonly<Record<Condition, readonly [title: (object: 
     (object) => `노드 ${object}의 메모리가 부족합니다`,
     '메모리 한도를 늘리거나 워커 수, 캐시 크기, 연결 한도를 줄이십시오.',
   ],
+  'storage-damaged': [
+    (object) => `${object}의 데이터 파일이 없거나 손상되었습니다`,
+    '재시작하지 말고 백업을 받은 뒤 디스크를 확인하십시오.',
+  ],
   'storage-failing': [
     (object) => `노드 ${object}이(가) 스토리지에 쓸 수 없습니다`,
     '디스크 상태와 남은 공간을 확인하십시오.',

@@ -53,9 +53,15 @@ export interface DesiredPlacement {
   readonly preemptDelayMs: number
 }
 
-/** `stalled`: writes do not complete. `failing`: they end with an error, as on a full disk. */
+/** How often a member has rewritten damaged files since its start, and when it last did. */
+export interface StorageRewrites {
+  readonly count: number
+  readonly agoMs: number
+}
+
+/** `stalled`: writes do not complete. `failing`: they end with an error, as on a full disk. `damaged`: files are lost. */
 export interface StorageFault {
-  readonly state: 'stalled' | 'failing'
+  readonly state: 'stalled' | 'failing' | 'damaged'
   readonly forMs: number
 }
 
@@ -86,6 +92,7 @@ export interface HeartStatus {
   readonly serveAlone?: ServeAloneStatus
   /** The members whose storage is stalled or failing, this one included. */
   readonly storage?: Readonly<Record<string, StorageFault>>
+  readonly storageRewrites?: Readonly<Record<string, StorageRewrites>>
   /** Log lines that the heart has dropped. */
   readonly droppedLogLines?: number
 }

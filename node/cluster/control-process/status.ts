@@ -63,6 +63,7 @@ export class StatusReporter {
       ...this.#deps.measured(),
       heartPid: process.pid,
       storage: node.storage.faults(node.id),
+      storageRewrites: node.storage.rewrites(node.id),
       droppedLogLines: droppedLogLines(),
       ...(pair === undefined ? {} : { pair }),
       ...(serveAlone === undefined ? {} : { serveAlone }),

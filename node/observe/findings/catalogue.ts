@@ -32,6 +32,7 @@ export const catalogue: Readonly<Record<Condition, AlarmEntry> & Record<Advisory
   'no-quorum': alarm('node', 15, 30),
   'disk-full': alarm('node', 30, 300),
   'storage-failing': alarm('node', 3, 60),
+  'storage-damaged': alarm('node', 15, 60),
   'memory-low': alarm('node', 0, 300),
   'workers-missing': alarm('node', 0, 60),
   'fence-missing': alarm('node', 10, 60),
@@ -101,6 +102,7 @@ export const catalogue: Readonly<Record<Condition, AlarmEntry> & Record<Advisory
   'no-witness': advisory('cluster'),
   'single-node': advisory('cluster'),
   // Limits of a host.
+  'storage-rewritten': advisory('node'),
   'fence-limited': advisory('node'),
   'io-uring-unavailable': advisory('node'),
   'software-missing': advisory('node'),

@@ -14,6 +14,7 @@ const maxEntriesBehind = 10_000
 const maxClockOffsetMs = 2000
 /** A control process that stalled for this long came close to losing its lease. */
 const maxStallMs = 100
+const rewriteShownMs: number = 24 * 3600_000
 const storageDetails = { stalled: alarmsMessages.storageStalled(), failing: alarmsMessages.storageFailing() }
 
 export function* checkNodes(evidence: Evidence): Generator<Finding> {
@@ -50,7 +51,12 @@ function* checkNode(node: NodeView, evidence: Evidence): Generator<Finding> {
   }
   const explains = [`node/${id}`]
   if (evidence.outdated?.includes(id)) yield finding('critical', 'node-outdated', id, { explains })
-  if (storage) yield finding('critical', 'storage-failing', id, { detail: storageDetails[storage.state], explains })
+  if (storage?.state === 'damaged') {
+    const reason = { code: 'node-fault', object: id, ...coded('detail', alarmsMessages.storageDamaged()) } as const
+    yield finding('critical', 'storage-damaged', id, { explains, redundancy: voter ? [reason] : [] })
+  } else if (storage)
+    yield finding('critical', 'storage-failing', id, { detail: storageDetails[storage.state], explains })
+  else if ((node.storageRewrites?.agoMs ?? Infinity) < rewriteShownMs) yield finding('info', 'storage-rewritten', id)
   const lag = lagOf(node, evidence.overview)
   if (lag) yield finding('warning', 'node-lagging', id, { detail: lag, explains, dueTo: [`storage-failing/${id}`] })
   const detail = deadNetworks(node, evidence.overview.nodes)

@@ -174,12 +174,22 @@ export function metricsPage(input: MetricsInput): Page {
   return page
 }
 
-function storageMetrics(page: Page, self: string, { consensus, storage = {} }: HeartStatus): void {
+function storageMetrics(page: Page, self: string, heart: HeartStatus): void {
+  const { consensus, storage = {}, storageRewrites = {} } = heart
+  const members = [self, ...consensus.peers.map(({ peer }) => peer.id)]
+  page.counter(
+    'haechi_storage_rewrites_total',
+    'Times that a running node or witness rewrote data files that were deleted or damaged.',
+    members.map((id): Sample => [{ node: id }, storageRewrites[id]?.count ?? 0]),
+  )
   page.gauge(
     'haechi_storage_fault',
-    '1 when the storage of a cluster member is in this state (stalled; failing: full or in error), else 0.',
-    [{ id: self }, ...consensus.peers.map(({ peer }) => peer)].flatMap(({ id }) =>
-      ['stalled', 'failing'].map((state): Sample => [{ node: id, state }, Number(storage[id]?.state === state)]),
+    '1 when the storage of a cluster member is in this state (stalled; failing: full or in error; damaged: files are lost), else 0.',
+    members.flatMap((id) =>
+      ['stalled', 'failing', 'damaged'].map((state): Sample => [
+        { node: id, state },
+        Number(storage[id]?.state === state),
+      ]),
     ),
   )
 }

@@ -142,6 +142,7 @@ function nodeViews(input: OverviewInput): NodeView[] {
       const status = peers.find((candidate) => candidate.peer.id === peer.id)
       const ago = own ? 0 : heardAgo(peer.id, status?.lastHeardAgoMs ?? null, reports)
       const storage = new Map(Object.entries(heart.storage ?? {})).get(peer.id)
+      const storageRewrites = new Map(Object.entries(heart.storageRewrites ?? {})).get(peer.id)
       views.push({
         id: peer.id,
         role: peer.role,
@@ -155,6 +156,7 @@ function nodeViews(input: OverviewInput): NodeView[] {
         ...(own || status?.paths === undefined ? {} : { paths: status.paths }),
         ...(storage === undefined ? {} : { storage }),
         ...(status?.repairing && { repairing: true }),
+        ...(storageRewrites === undefined ? {} : { storageRewrites }),
         matchIndex: own ? heart.consensus.lastIndex : (status?.matchIndex ?? null),
         report: reports.get(peer.id) ?? null,
       })

@@ -7,18 +7,23 @@ import { constants } from 'node:fs'
 import { open, unlink } from 'node:fs/promises'
 import { join } from 'node:path'
 import { isRunnable, threadPool } from '../../../libc/scheduler.ts'
+import type { FilesStatus } from '../../../consensus/contract/consensus.ts'
 import type { NodeId } from '../../../consensus/core/types.ts'
-import type { StorageFault } from '../../base/ipc/link.ts'
+import type { StorageFault, StorageRewrites } from '../../base/ipc/link.ts'
 
 const probeEveryMs = 3000
 /** A step of a probe that takes longer is a stall. */
 const stalledAfterMs = 1000
 /** A member repeats its fault twice a second; one that has fallen silent is reported by other alarms. */
 const reportValidMs = 2000
+/** Longer, so that a short network fault does not reset the metric. */
+const rewritesValidMs: number = 60_000
 /** Other errors, such as a lack of descriptors, say nothing about the disk. */
 const diskErrors: ReadonlySet<string> = new Set(['ENOSPC', 'EDQUOT', 'EIO', 'EROFS'])
 /** By their number on the wire. */
-const states = [undefined, 'stalled', 'failing'] as const
+const states = [undefined, 'stalled', 'failing', 'damaged'] as const
+/** State u8, its duration u32 (ms), rewrites u32, time since the last u32 (s). Older releases have only the first two. */
+const reportBytes: number = 13
 
 /** Writes one block to a new file in `directory` and forces it to disk. Leaves nothing behind. */
 export async function probeWrite(directory: string, onProgress?: () => void): Promise<void> {
@@ -58,9 +63,34 @@ export class StorageWatch {
   #isStalled = false
   #failingSinceMs: number | undefined
   #hasReportedFault = false
+  #files: FilesStatus = { isDamaged: false, isFull: false, rewrites: 0 }
+  #filesSinceMs = 0
+  #rewrittenMs = 0
+  readonly #peerRewrites = new Map<NodeId, StorageRewrites & { readonly atMs: number }>()
 
   constructor(options: StorageWatchOptions) {
     this.#options = options
+  }
+
+  /** Takes what consensus has found when checking its files. */
+  setFiles(files: FilesStatus): void {
+    this.#filesSinceMs = this.#options.now()
+    if (files.rewrites > this.#files.rewrites) this.#rewrittenMs = this.#filesSinceMs
+    this.#files = files
+  }
+
+  get isDamaged(): boolean {
+    return this.#files.isDamaged
+  }
+
+  /** The members that have rewritten damaged files. */
+  rewrites(self: NodeId): Record<NodeId, StorageRewrites> {
+    const all = [...this.#peerRewrites, [self, this.#ownRewrites] as const]
+    return Object.fromEntries(all.flatMap(([id, { count, agoMs }]) => (count > 0 ? [[id, { count, agoMs }]] : [])))
+  }
+
+  get #ownRewrites(): StorageRewrites {
+    return { count: this.#files.rewrites, agoMs: Math.round(this.#options.now() - this.#rewrittenMs) }
   }
 
   /** Undefined while this member's storage works. */
@@ -69,7 +99,9 @@ export class StorageWatch {
     const isLate = this.#isProbing && now - this.#progressMs > stalledAfterMs
     this.#isStalled ||= isLate && !(this.#options.diskWaitsForCpu?.() ?? isRunnable(threadPool))
     if (this.#isStalled) return { state: 'stalled', forMs: now - this.#probeStartedMs }
+    if (this.isDamaged) return { state: 'damaged', forMs: now - this.#filesSinceMs }
     if (this.#failingSinceMs !== undefined) return { state: 'failing', forMs: now - this.#failingSinceMs }
+    if (this.#files.isFull) return { state: 'failing', forMs: now - this.#filesSinceMs }
     const fault = this.#options.logFault()
     // A single slow write of the Raft log is not a fault.
     return fault?.state === 'stalled' && fault.forMs <= stalledAfterMs ? undefined : fault
@@ -95,12 +127,17 @@ export class StorageWatch {
   tick(): void {
     if (this.#options.now() - this.#probeStartedMs >= probeEveryMs) this.probe()
     for (const id of this.#peers.keys()) if (this.of(id) === undefined) this.#peers.delete(id)
+    for (const [id, { atMs }] of this.#peerRewrites)
+      if (this.#options.now() - atMs > rewritesValidMs) this.#peerRewrites.delete(id)
     const { own } = this
-    if (own === undefined && !this.#hasReportedFault) return
+    const { count, agoMs } = this.#ownRewrites
+    if (own === undefined && !this.#hasReportedFault && count === 0) return
     this.#hasReportedFault = own !== undefined
-    const data = Buffer.alloc(5)
+    const data = Buffer.alloc(reportBytes)
     data[0] = states.indexOf(own?.state)
     data.writeUInt32BE(Math.min(Math.round(own?.forMs ?? 0), 0xffff_ffff), 1)
+    data.writeUInt32BE(count, 5)
+    data.writeUInt32BE(Math.round(agoMs / 1000), 9)
     this.#options.gossip(data)
   }
 
@@ -128,7 +165,14 @@ export class StorageWatch {
   heard(from: NodeId, data: Uint8Array): void {
     if (data.length < 5) return
     const state = states[data[0]!]
-    const forMs = new DataView(data.buffer, data.byteOffset).getUint32(1)
+    const view = new DataView(data.buffer, data.byteOffset)
+    const forMs = view.getUint32(1)
+    if (data.length >= reportBytes)
+      this.#peerRewrites.set(from, {
+        count: view.getUint32(5),
+        agoMs: view.getUint32(9) * 1000,
+        atMs: this.#options.now(),
+      })
     if (state === undefined) this.#peers.delete(from)
     else this.#peers.set(from, { fault: { state, forMs }, atMs: this.#options.now() })
   }

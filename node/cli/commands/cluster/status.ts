@@ -384,7 +384,7 @@ function nodeState(terminal: Terminal, node: NodeView): string {
   }
   if (node.repairing) return paint(terminal, 'red', 'log damaged, in repair')
   if (node.storage !== undefined) {
-    const state = node.storage.state === 'stalled' ? 'stalled' : 'full or failing'
+    const state = node.storage.state === 'failing' ? 'full or failing' : node.storage.state
     return paint(terminal, 'red', `storage ${state} for ${duration(node.storage.forMs)}`)
   }
   const degraded = node.faults?.find(({ shared }) => !shared)?.text || node.report?.degraded || node.faults?.[0]?.text

@@ -415,7 +415,7 @@ export const en = {
     learner: 'Non-voting',
     witness: 'Witness',
     self: 'this node',
-    storage: { stalled: 'Storage stalled', failing: 'Storage failing' },
+    storage: { stalled: 'Storage stalled', failing: 'Storage failing', damaged: 'Storage damaged' },
     unreachable: 'Unreachable',
     degraded: 'Degraded',
     behind: 'Catching up',

@@ -409,7 +409,7 @@ export const ko: Translation = {
     learner: '투표 전',
     witness: '위트니스',
     self: '현재 노드',
-    storage: { stalled: '스토리지 멈춤', failing: '스토리지 오류' },
+    storage: { stalled: '스토리지 멈춤', failing: '스토리지 오류', damaged: '스토리지 손상' },
     unreachable: '연결 불가',
     degraded: '기능 저하',
     behind: '동기화 중',

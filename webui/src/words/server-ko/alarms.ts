@@ -27,6 +27,7 @@ export const alarms: Translation<typeof alarmsMessages> = {
   clockAhead: '{{seconds}}초 빠름',
   clockBehind: '{{seconds}}초 느림',
   storageStalled: '쓰기가 끝나지 않습니다.',
+  storageDamaged: '데이터 파일이 없거나 손상되었습니다.',
   storageFailing: '디스크가 가득 찼거나 오류를 보고합니다.',
   diskSpace: '남은 공간 {{count}} MiB',
   overloaded: '프록시 워커 {{total}}개 중 {{busy}}개의 CPU 시간이 부족합니다',

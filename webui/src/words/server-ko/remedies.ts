@@ -9,6 +9,10 @@ export const remedies: Translation<typeof remediesMessages> = {
   noQuorum:
     '과반의 노드를 복구하거나 노드 간 네트워크를 확인하십시오. 모두 실행 중이면 haechi recover를 실행하십시오. 페어의 한 노드가 단독으로 서비스하는 동안 상대 노드가 살아 있으면 두 노드가 모두 VIP를 보유할 수 있습니다.',
   diskFull: '데이터 디렉터리가 있는 파일 시스템의 공간을 확보하십시오.',
+  storageDamaged:
+    '메모리에서 파일을 다시 기록하므로 중지하지 마십시오. 이 상태가 계속되면 백업을 받고 로그, 디스크, 남은 공간을 확인하십시오. 이미 중지되었다면 해당 장비에서 haechi recover를 실행하십시오.',
+  storageRewritten:
+    '손실된 데이터는 없습니다. 파일이 삭제되거나 변경된 원인을 찾으십시오. log 폴더의 *.log 파일은 데이터베이스이므로 로그 정리 대상에서 제외하십시오.',
   storageFailing: '디스크 상태와 남은 공간을 확인하십시오.',
   memoryLow: '메모리를 늘리거나 워커 수, 캐시 크기, 연결 한도를 줄이십시오.',
   workersMissing: '로그에서 원인을 확인한 뒤 노드를 다시 시작하십시오.',
