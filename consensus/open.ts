@@ -6,6 +6,7 @@ import type { Membership } from './core/types.ts'
 import {
   resetLog,
   demandRepair,
+  forkedPrefix,
   hasRepairConsent,
   MembersFile,
   readRepairMarker,
@@ -157,11 +158,13 @@ async function openOrSetAside({ directory, log }: ConsensusOptions): Promise<Log
       marker = await demandRepair(directory, error.message, Date.now())
     }
   }
-  log(
-    'error',
-    `the log is damaged and must be repaired from the leader: ${marker.reason}; what is left of it is in ${marker.aside}`,
-    { since: marker.since },
-  )
+  if (marker.aside.startsWith(forkedPrefix)) log('warn', `${marker.reason}; the old log is kept in ${marker.aside}`)
+  else
+    log(
+      'error',
+      `the log is damaged and must be repaired from the leader: ${marker.reason}; what is left of it is in ${marker.aside}`,
+      { since: marker.since },
+    )
   await setAside(directory, marker)
   return undefined
 }

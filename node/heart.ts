@@ -14,6 +14,7 @@ import { HandOverPolicy } from './cluster/failover/hand-over-policy.ts'
 import type { LocalNode } from './cluster/failover/local-node.ts'
 import { LocalReadiness } from './cluster/failover/local-readiness.ts'
 import { Peers } from './cluster/failover/peers.ts'
+import { createForks, type Forks } from './cluster/forks/forks.ts'
 import { ChildChannel, type ChildLink } from './cluster/control-process/child-channel.ts'
 import { routeMessage } from './cluster/control-process/child-messages.ts'
 import { ChildSupervisor } from './cluster/control-process/child-supervisor.ts'
@@ -71,6 +72,7 @@ export async function runHeart(options: HeartOptions): Promise<void> {
     pairForecast: control.survivor?.forecast,
     restartedForWorker: child.restartedForWorker,
     behindIndex: own.catchUp.behindIndex,
+    fork: forks.survey.view(),
   })
   const snapshots = new Snapshots(node)
   const control: VipControl = new VipControl({ node, peers, own, comparer, channel, pairChanged: () => status.queue() })
@@ -93,7 +95,9 @@ export async function runHeart(options: HeartOptions): Promise<void> {
     setReady,
   })
   const shutdown = new Shutdown({ node, options, pair, systemd, child, peers, own, control })
+  const forks: Forks = createForks(node, options.directory, shutdown)
   const recipients = {
+    forks,
     node,
     channel,
     own,
@@ -116,6 +120,7 @@ export async function runHeart(options: HeartOptions): Promise<void> {
     storage.tick()
     if (storage.isDamaged && channel.link !== undefined) snapshots.requestIfDue(channel.link, false)
     credentials.tick()
+    forks.survey.tick()
     peers.updateTiming()
     peers.updateDynamicQuorum()
     peers.checkNetworks()

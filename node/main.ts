@@ -34,6 +34,7 @@ import { Replica } from './child/replica.ts'
 import { reportEveryMs, Reports } from './child/reports.ts'
 import { ServeAloneRequests } from './child/serve-alone.ts'
 import { DrillRunner } from './operations/drills/runner.ts'
+import { noteOf, shownRevisions } from './base/ipc/fork.ts'
 import { aliveEveryMs, Link, type ToChild, type ToHeart } from './base/ipc/link.ts'
 import { admit, type AdmissionOptions } from './cluster/membership/admission.ts'
 import { IncompleteJoins } from './cluster/membership/incomplete-joins.ts'
@@ -90,7 +91,10 @@ const replica: Replica = new Replica({
   onOutcomesLost: (reason) => proposals.abandon(reason),
   onMembership: () => reports.notify(),
   onLevel: () => settings.sendDynamicQuorum(replica.state),
-  onRevision: () => reconciler.reconcile(),
+  onRevision: () => {
+    send({ type: 'revisions', revisions: replica.state.revisions(undefined, shownRevisions).map(noteOf) })
+    reconciler.reconcile()
+  },
   onDiscovery: () => reconciler.refreshMembers(),
   onApplied: (live) => {
     plane.useRestoredSecrets()

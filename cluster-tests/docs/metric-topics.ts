@@ -514,6 +514,7 @@ export const metricTopics: readonly MetricTopic[] = [
       haechi_consensus_leader: [],
       haechi_consensus_quorum: [],
       haechi_dynamic_quorum: ['state=normal,anchored,alone,blocked'],
+      haechi_consensus_forked: [],
       haechi_serve_alone: [],
       haechi_pair_alone: [],
       haechi_consensus_lease_seconds: ['profile'],

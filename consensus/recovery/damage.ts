@@ -5,6 +5,7 @@
  *     repair.json           while this marker exists, the log must not be used and is repaired from the leader
  *     repair.consent        an operator agrees that this repair may use a log that lacks committed entries
  *     log.damaged-<time>    the damaged log, for diagnosis; the newest two are kept
+ *     log.forked-<time>     a history that an operator did not keep; never deleted
  *     members.json          the last known members, used only to find the peers to ask for a repair
  */
 import { existsSync, readFileSync } from 'node:fs'
@@ -31,6 +32,7 @@ const markerFile = 'repair.json'
 const consentFile = 'repair.consent'
 const membersFile = 'members.json'
 const asidePrefix = 'log.damaged-'
+export const forkedPrefix = 'log.forked-'
 const keptAside = 2
 
 /** Reads repair.json, which marks the log as damaged. An unreadable file still counts as such a mark. */
@@ -49,14 +51,19 @@ export function readRepairMarker(directory: string): RepairMarker | undefined {
   return {
     reason: text(reason, 'not known any more'),
     since: text(since, ''),
-    aside: name.startsWith(asidePrefix) && !name.includes('/') ? name : `${asidePrefix}unknown`,
+    aside: /^log\.(damaged|forked)-[^/]*$/.test(name) ? name : `${asidePrefix}unknown`,
   }
 }
 
 /** Durably marks the log as unusable, so that the next start repairs it. Rejects if the write fails. */
-export async function demandRepair(directory: string, reason: string, nowEpochMs: number): Promise<RepairMarker> {
+export async function demandRepair(
+  directory: string,
+  reason: string,
+  nowEpochMs: number,
+  prefix: string = asidePrefix,
+): Promise<RepairMarker> {
   const since = new Date(nowEpochMs).toISOString()
-  const marker = { reason, since, aside: `${asidePrefix}${since.replaceAll(/[-:]|\.\d+/g, '')}` }
+  const marker = { reason, since, aside: `${prefix}${since.replaceAll(/[-:]|\.\d+/g, '')}` }
   await replaceFile(directory, markerFile, `${JSON.stringify(marker, undefined, 2)}\n`)
   return marker
 }

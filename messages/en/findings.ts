@@ -2,6 +2,7 @@
 import { defineMessages } from '../message.ts'
 
 export const findingsMessages = defineMessages('findings', {
+  historyForked: 'The history has forked among {{object}}',
   stateDiffers: 'The replicated state differs on {{object}}',
   nodeGone: 'Node {{object}} is unreachable',
   witnessGone: 'Witness {{object}} is unreachable',

@@ -2,6 +2,8 @@
 import { defineMessages } from '../message.ts'
 
 export const remediesMessages = defineMessages('remedies', {
+  historyForked:
+    'A disk was probably reverted to a snapshot. Run haechi recover on a node to compare the histories and keep one.',
   stateDiffers:
     'This indicates a bug. Save a support bundle of each node, then remove a differing node and join it again.',
   nodeGone: 'Check its power, its network and the haechi service.',

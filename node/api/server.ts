@@ -85,6 +85,7 @@ import { supportRoutes } from './routes/cluster/support.ts'
 import { networkRoutes } from './routes/cluster/network.ts'
 import { updateRoutes } from './routes/cluster/updates.ts'
 import { nodeAddressRoutes } from './routes/cluster/node-address.ts'
+import { forkRoutes } from './routes/cluster/fork.ts'
 import { quorumRoutes } from './routes/cluster/quorum.ts'
 import { upgradeRoutes } from './routes/cluster/upgrade.ts'
 import { grantRoutes } from './routes/users/grants.ts'
@@ -270,6 +271,7 @@ export async function build(
       authorityRoutes,
       handOverRoutes,
       quorumRoutes,
+      forkRoutes,
       nodeAddressRoutes,
       features.kubernetesRoutes,
       joinSecretRoutes,

@@ -2,7 +2,8 @@
 import { randomUUID } from 'node:crypto'
 import { join } from 'node:path'
 import { atLevel, encodeCommand } from '../state/encoding/command.ts'
-import { coded, messageAt } from '../../messages/message.ts'
+import type { Actor } from '../state/types.ts'
+import { coded, type Message, messageAt } from '../../messages/message.ts'
 import type { ProposeResult } from '../../consensus/contract/consensus.ts'
 import { caFingerprint } from '../../consensus/identity/identity.ts'
 import { provisionalRefusal } from '../api/auth/provisional.ts'
@@ -68,6 +69,10 @@ export function createContext(options: Options): NodeContext {
     const result = await heart.request(make)
     return result.ok ? { ok: true } : { ok: false, ...coded('detail', messageAt(result, 'detail')) }
   }
+  const auditCommand = (actor: Actor, action: string, detail: Message): Uint8Array => {
+    const entry = { id: randomUUID(), actor, atEpochMs: Date.now(), action, ...coded('detail', detail) }
+    return encodeCommand(atLevel({ kind: 'audit', ...entry }, replica.state.level))
+  }
   const confirmAccess: NodeContext['confirmAccess'] = () => access.confirm()
   return {
     selfId: options.identity.id,
@@ -93,16 +98,15 @@ export function createContext(options: Options): NodeContext {
     alarmHistory: () => monitoring.alarms.history(),
     testAlarms: (destination, by) => monitoring.alarms.test(destination, by),
     handOver: (to, group) => command((id) => ({ type: 'transfer', id, to, ...(group === undefined ? {} : { group }) })),
-    goOnAlone: async (actor, detail) => {
-      const [id, atEpochMs] = [randomUUID(), Date.now()]
-      const audit = encodeCommand(
-        atLevel(
-          { kind: 'audit', id, actor, atEpochMs, action: 'node.remove', ...coded('detail', detail) },
-          replica.state.level,
-        ),
-      )
-      return command((id) => ({ type: 'go-on-alone', id, command: audit }))
-    },
+    goOnAlone: (actor, detail) =>
+      command((id) => ({ type: 'go-on-alone', id, command: auditCommand(actor, 'node.remove', detail) })),
+    keepHistory: (node, actor, detail) =>
+      command((id) => ({
+        type: 'keep-history',
+        id,
+        node,
+        command: auditCommand(actor, 'cluster.keep-history', detail),
+      })),
     serveAlone: options.serveAlone,
     overrideAnchor: (anchor) => command((id) => ({ type: 'override-anchor', id, anchor })),
     removeNode: (peerId) => heart.request((id) => ({ type: 'remove-peer', id, peerId })) as Promise<ProposeResult>,

@@ -27,7 +27,7 @@ export const level8Conditions = [
 ] as const
 
 /** The same for command level 9. */
-export const level9Conditions = ['clients-missing', 'storage-damaged'] as const
+export const level9Conditions = ['clients-missing', 'storage-damaged', 'history-forked'] as const
 
 /** The findings that raise an alarm when they last. */
 export const conditions = [

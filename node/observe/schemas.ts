@@ -344,6 +344,7 @@ export const trafficReasons = [
   'pool-slow',
 ] as const
 export const redundancyReasons = [
+  'history-forked',
   'node-unreachable',
   'node-not-ready',
   'no-quorum',

@@ -1,4 +1,5 @@
 /** The console in a browser: plots, topology, drills, updates, alarms, backups and logs. */
+import { sampleFork } from '../../node/api/testing/fork.ts'
 import { readFile } from 'node:fs/promises'
 import { openUrl } from '../../node/traffic/certificates/passwords.ts'
 import { sealerOf } from '../../node/traffic/certificates/seal.ts'
@@ -425,6 +426,24 @@ withBrowser(
     })
   },
 )
+
+withBrowser('a fork shows both histories, and one is kept after its name is typed', async (t) => {
+  await opened({}, async ({ page, fixture, errors }) => {
+    const banner = page.getByTestId('fork-banner')
+    fixture.fork = sampleFork('haechi-1', 'haechi-2')
+    await openOverview(page)
+    await banner.getByText('Revision 17 by kim').waitFor()
+    t.deepEqual(await seriousFaults(page), [])
+    await screenshot(page, 'fork-en-light')
+    await page.getByTestId('keep-haechi-2').click()
+    await page.getByRole('dialog').getByText('are down for some seconds').waitFor()
+    t.true(await page.getByTestId('confirm').isDisabled())
+    await page.getByRole('dialog').getByRole('textbox').fill('haechi-2')
+    await page.getByTestId('confirm').click()
+    await banner.waitFor({ state: 'detached' })
+    t.deepEqual(errors, [])
+  })
+})
 
 withBrowser('a node without a quorum serves alone after its name is typed, and stops on request', async (t) => {
   await opened({}, async ({ page, fixture, errors }) => {

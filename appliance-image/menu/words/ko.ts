@@ -454,6 +454,10 @@ export const koreanAlarms: Readonly<Record<Condition, readonly [title: (object: 
     (object) => `예약된 변경 ${object}이(가) 적용되지 않았습니다`,
     '웹 콘솔에서 변경을 다시 만든 뒤 이 예약을 삭제하십시오.',
   ],
+  'history-forked': [
+    (object) => `${object}의 이력이 갈라졌습니다`,
+    '디스크가 스냅샷으로 되돌려진 것으로 보입니다. 노드에서 haechi recover를 실행하여 이력을 비교하고 하나를 선택하십시오.',
+  ],
   'state-differs': [
     (object) => `${object}의 복제 상태가 다릅니다`,
     '버그입니다. 각 노드의 지원 번들을 보관한 뒤 상태가 다른 노드를 삭제하고 다시 참여시키십시오.',

@@ -39,6 +39,7 @@ export const problemCodes = {
   'membership-refused': [409, 'The membership change was refused'],
   'joining-closed': [409, 'Joining with a secret is disabled'],
   'hand-over-refused': [409, 'The hand-over is not possible'],
+  'keep-refused': [409, 'The history cannot be kept'],
   'serve-alone-refused': [409, 'The node cannot serve alone'],
   'override-refused': [409, 'The anchor node cannot be overridden'],
   'registration-limit': [409, 'The maximum number of registrations is reached'],

@@ -42,6 +42,7 @@ export type { ApiProblem } from './schemas/common.ts'
 
 // These types belong to modules without schemas. schemas/checks.ts compares them with the API's schemas.
 export type { Change, ChangeKind } from '../../config/change/diff.ts'
+export type { ForkHistory, ForkView } from '../../base/ipc/fork.ts'
 export type { Plan } from '../../config/change/plan.ts'
 export type {
   ConfigurationDocument,

@@ -69,6 +69,12 @@ export interface NodeContext extends Pick<AuthContext, 'accessState' | 'confirmA
     /** Keeps an audit entry until the cluster has a quorum. */
     record(actor: Actor, action: string, detail: Message): Promise<void>
   }
+  /** Ends a fork with the history of `node`, whose audit log gets `detail`. */
+  keepHistory(
+    node: NodeId,
+    actor: Actor,
+    detail: Message,
+  ): Promise<{ readonly ok: true } | { readonly ok: false; readonly detail: string }>
   /** Elects a leader without the anchor node, which an operator has confirmed to be off. */
   overrideAnchor(anchor: NodeId): Promise<{ readonly ok: true } | { readonly ok: false; readonly detail: string }>
   /** SHA-256 fingerprint of the cluster CA, hex, and the consensus addresses: what a join token pins. */

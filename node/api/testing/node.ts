@@ -197,6 +197,7 @@ export class TestNode implements NodeContext {
   heart(): HeartStatus {
     return {
       comparison: this.comparison,
+      fork: this.fork,
       consensus: {
         id: this.selfId,
         nodeRole: 'node',
@@ -377,6 +378,13 @@ export class TestNode implements NodeContext {
     end: async () => {
       this.serveAloneStatus = undefined
     },
+  }
+
+  fork: HeartStatus['fork']
+  keepHistory: NodeContext['keepHistory'] = async (_node, actor, { text: detail }) => {
+    this.fork = undefined
+    await this.submit({ kind: 'audit', actor, action: 'cluster.keep-history', detail })
+    return { ok: true }
   }
 
   async overrideAnchor() {

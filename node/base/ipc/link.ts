@@ -18,6 +18,7 @@ import type {
 } from '../../../consensus/contract/consensus.ts'
 import type { MissingRelay, VipSpec, VipStatus } from '../../../vip/kernel/types.ts'
 import type { GatewayMeasurement } from '../../../vip/gateways/monitor.ts'
+import { type ForkView, isRevisionNote, type RevisionNote } from './fork.ts'
 import { isFault, type Comparison, type Fault, type ProbedVip } from './measurements.ts'
 import type { ServiceList } from './services.ts'
 
@@ -88,6 +89,8 @@ export interface HeartStatus {
   readonly pair?: PairStatus
   /** With `failover.pair`: why this node would not serve alone if its peer failed now, or empty. */
   readonly pairForecast?: Reason | undefined
+  /** Set while any two members have different histories. */
+  readonly fork?: ForkView | undefined
   /** Present once the serve-alone override has been used. */
   readonly serveAlone?: ServeAloneStatus
   /** The members whose storage is stalled or failing, this one included. */
@@ -221,6 +224,10 @@ export type ToHeart =
   /** Makes the surviving node of a pair the only voter. `command` is the audit entry. */
   | { readonly type: 'go-on-alone'; readonly id: number; readonly command: Uint8Array }
   | { readonly type: 'serve-alone'; readonly id: number; readonly wanted: boolean }
+  /** The last revisions, newest first, which describe this node's history during a fork. */
+  | { readonly type: 'revisions'; readonly revisions: readonly RevisionNote[] }
+  /** Ends a fork with the history of `node`. `command` is the audit entry. */
+  | { readonly type: 'keep-history'; readonly id: number; readonly node: string; readonly command: Uint8Array }
   /** An operator has confirmed that the anchor node is off. */
   | { readonly type: 'override-anchor'; readonly id: number; readonly anchor: string }
   | { readonly type: 'listening'; readonly id: number; readonly error: string }
@@ -311,6 +318,8 @@ const shapes: { readonly [Type in ToHeart['type']]: (message: Fields) => boolean
   'remove-peer': ({ id, peerId }) => isCount(id) && isText(peerId),
   'go-on-alone': ({ id, command }) => isCount(id) && isBytes(command),
   'serve-alone': ({ id, wanted }) => isCount(id) && typeof wanted === 'boolean',
+  revisions: ({ revisions }) => Array.isArray(revisions) && revisions.every(isRevisionNote),
+  'keep-history': ({ id, node, command }) => isCount(id) && isText(node) && isBytes(command),
   'override-anchor': ({ id, anchor }) => isCount(id) && isText(anchor),
   listening: ({ id, error }) => isCount(id) && isText(error),
   finished: ({ id }) => isCount(id),

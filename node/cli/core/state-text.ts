@@ -32,6 +32,7 @@ const reasons: Readonly<Record<Part['reasons'][number]['code'], string>> = {
   'pair-blocked': '% would not serve alone',
   'single-node': 'the cluster has only one node',
   'no-witness': 'two nodes need a witness to fail over',
+  'history-forked': 'the history has forked',
   'no-quorum': 'no quorum',
   'anchor-node': 'no failover from the anchor node %',
   'node-unreachable': '% is unreachable',

@@ -6,6 +6,7 @@ import type { HandOverPolicy } from '../failover/hand-over-policy.ts'
 import type { LocalNode } from '../failover/local-node.ts'
 import type { LocalReadiness } from '../failover/local-readiness.ts'
 import type { Peers } from '../failover/peers.ts'
+import type { Forks } from '../forks/forks.ts'
 import type { LinkResult, ToHeart } from '../../base/ipc/link.ts'
 import type { ChildChannel, ChildLink } from './child-channel.ts'
 import type { CredentialExchange } from './credentials.ts'
@@ -23,6 +24,7 @@ interface Recipients {
   readonly credentials: Pick<CredentialExchange, 'deliver'>
   readonly snapshots: Snapshots
   readonly control: VipControl
+  readonly forks: Forks
   readonly setReady: (ready: boolean, reason: string) => void
   readonly shutdown: { continueAlone(command: Uint8Array): Promise<LinkResult>; restart(): Promise<LinkResult> }
 }
@@ -119,6 +121,11 @@ export function routeMessage(to: Recipients, link: ChildLink, message: ToHeart):
       return reply(link, message.id, to.shutdown.continueAlone(message.command))
     case 'serve-alone':
       return reply(link, message.id, to.control.serveAlone(message.wanted))
+    case 'revisions':
+      to.forks.survey.revisions = message.revisions
+      return
+    case 'keep-history':
+      return reply(link, message.id, to.forks.choice.keep(message.node, message.command))
     case 'override-anchor':
       return reply(link, message.id, consensus.overrideAnchor(message.anchor))
     case 'listening':

@@ -7,6 +7,7 @@ import type { HandOverPolicy } from '../failover/hand-over-policy.ts'
 import type { LocalNode } from '../failover/local-node.ts'
 import type { LocalReadiness } from '../failover/local-readiness.ts'
 import type { Peers } from '../failover/peers.ts'
+import type { Forks } from '../forks/forks.ts'
 import type { ChildChannel } from './child-channel.ts'
 import type { CredentialExchange } from './credentials.ts'
 import type { StatusReporter } from './status.ts'
@@ -20,6 +21,7 @@ interface Recipients {
   readonly comparer: Comparer
   readonly peers: Peers
   readonly control: VipControl
+  readonly forks: Forks
   readonly credentials: CredentialExchange
   readonly storage: StorageWatch
   readonly status: StatusReporter
@@ -44,6 +46,7 @@ export function consensusHooks(recipients: Recipients, isWitness: boolean): Cons
     },
     changed: (consensus) => {
       const { role, term, leader } = consensus
+      recipients.peers.forked = consensus.fork?.peers.map(({ id }) => id) ?? []
       // Not deferred: a node that is behind must stop being ready before it gets a lease.
       if (!isWitness && node.consensus !== undefined) own.catchUp.update(consensus)
       node.groups?.follow(leader, term)
@@ -58,15 +61,17 @@ export function consensusHooks(recipients: Recipients, isWitness: boolean): Cons
 }
 
 function routeGossip(recipients: Recipients, from: string, message: Uint8Array): void {
-  const { node, channel, comparer, peers, credentials, storage, compareNodes } = recipients
+  const { node, channel, comparer, peers, credentials, storage, compareNodes, forks } = recipients
   const [tag, data] = [message[0], message.subarray(1)]
   if (tag === gossipTag.readiness) peers.heard(from, data)
   else if (tag === gossipTag.measurement) {
     if (comparer.heard(from, data)) compareNodes()
   } else if (tag === gossipTag.portProbes) comparer.prober?.heard(Buffer.from(data).toString())
-  else if (tag === gossipTag.groups) node.groups?.heard(data)
+  else if (tag === gossipTag.groups && !peers.forked.includes(from)) node.groups?.heard(data)
   else if (tag === gossipTag.drains) node.vips?.drainMessage(from, data)
   else if (tag === gossipTag.storage) storage.heard(from, data)
   else if (tag === gossipTag.certificates) credentials.heard(from, data)
+  else if (tag === gossipTag.forkReport) forks.survey.heard(from, data)
+  else if (tag === gossipTag.forkChoice && node.consensus !== undefined) forks.choice.heard(from, data)
   else if (tag === gossipTag.child) channel.offer({ type: 'gossip', from, data })
 }

@@ -139,11 +139,16 @@ export class Shutdown {
     return { ok: true }
   }
 
+  /** Stops without a hand-over, runs `work` on the closed data directory, and starts again. */
+  restartAfter(why: string, work: () => Promise<void>): void {
+    if (!this.#requested) void this.stop(why, () => work().then(() => this.#replaceProcess()), false)
+  }
+
   async #replaceProcess(): Promise<void> {
     const { becomeHeart } = await import('./become-heart.ts')
     // The new heart raises its own priority. Threads that V8 starts before that must not inherit this one.
     if (getPriority() < 0) setPriority(0)
     await stderrSink().drain(1000)
-    if (!this.#mustExit) becomeHeart(this.#deps.options)
+    if (!this.#mustExit) becomeHeart(this.#deps.options, this.#deps.node.vips === undefined ? 'witness' : 'node')
   }
 }

@@ -14,7 +14,7 @@ interface Dependencies {
   readonly channel: Pick<ChildChannel, 'link'>
   readonly measured: () => Pick<
     HeartStatus,
-    'comparison' | 'gateways' | 'cutOff' | 'pairForecast' | 'restartedForWorker' | 'behindIndex'
+    'comparison' | 'gateways' | 'cutOff' | 'pairForecast' | 'restartedForWorker' | 'behindIndex' | 'fork'
   >
   readonly pair: () => PairStatus | undefined
   readonly serveAlone: () => ServeAloneStatus | undefined

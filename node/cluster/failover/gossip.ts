@@ -13,6 +13,8 @@ export const gossipTag = {
   measurement: 12,
   certificates: 17,
   portProbes: 21,
+  forkReport: 24,
+  forkChoice: 25,
 } as const
 
 export function tagged(tag: number, data: Uint8Array): Uint8Array {

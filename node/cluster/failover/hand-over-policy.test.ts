@@ -113,3 +113,11 @@ test('a node that is not ready, is stopping or has a silent data plane reports t
   }
   t.is(reportAfter(silence), readiness.notReady)
 })
+
+test('a node with another history gets no hand-over, although it reports that it is ready', async (t) => {
+  const { peers, policy, transfers } = start({ ready: [] })
+  peers.forked = ['b']
+  peers.heard('b', Uint8Array.of(readiness.ready, 0))
+  for (const to of ['', 'b']) t.false((await policy.byOperator(to, '')).ok)
+  t.deepEqual(transfers, [])
+})

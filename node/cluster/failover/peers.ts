@@ -6,7 +6,7 @@ import { tickMs } from './gossip.ts'
 import type { LocalNode } from './local-node.ts'
 import { safeTiming, cutOff, IsolationTracker, reached } from './networks.ts'
 import { defaultGroup } from './placement.ts'
-import { StatusReports } from './readiness.ts'
+import { readiness, StatusReports } from './readiness.ts'
 
 type Node = LocalNode<'id' | 'log' | 'storage' | 'consensus' | 'vips' | 'groups' | 'stopping'>
 
@@ -21,6 +21,8 @@ export class Peers {
   cutOff = ''
   /** The number of VIP interfaces on which this node reaches a peer. */
   reached = 0
+  /** The members with another history. Whatever they report, they cannot take over from this node. */
+  forked: readonly NodeId[] = []
   #timing: TimingProfile = 'balanced'
   /** The configured Raft timing and dynamic quorum. Undefined until the data plane has read the configuration. */
   #configuredTiming: TimingProfile | undefined
@@ -33,7 +35,8 @@ export class Peers {
   /** Records a status report in the format of `LocalReadiness.announce`, without the tag. */
   heard(from: NodeId, report: Uint8Array): void {
     const flags = report[1] ?? 0
-    this.reports.heard(from, report[0], performance.now(), (flags & 1) !== 0)
+    const state = this.forked.includes(from) ? readiness.notReady : report[0]
+    this.reports.heard(from, state, performance.now(), (flags & 1) !== 0)
     this.isolation.heard(from, flags >> 1, performance.now())
     this.#node.vips?.introduce(from, report.subarray(2))
     this.#node.groups?.look()

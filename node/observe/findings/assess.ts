@@ -6,6 +6,7 @@ import { incidentsOf } from './causes.ts'
 import { checkCertificates } from './certificates.ts'
 import { checkEarlySigns, checkFaults } from './faults.ts'
 import { type Evidence, finding, type Incident } from './finding.ts'
+import { checkFork } from './fork.ts'
 import { checkListeners, checkVips } from './listeners.ts'
 import { checkNodes } from './nodes.ts'
 import { checkPools, memberCounts } from './pools.ts'
@@ -35,6 +36,7 @@ export function* assessSteps(input: Evidence): Steps<Assessment> {
   const findings = [
     ...exceeded,
     ...(input.isPassive === true ? [finding('warning', 'cluster-passive', '')] : []),
+    ...checkFork(evidence),
     ...checkNodes(evidence),
     ...checkFaults(evidence),
     ...checkVips(evidence),

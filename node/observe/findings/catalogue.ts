@@ -26,6 +26,7 @@ function alarm(kind: ObjectKind, raiseS: number, clearS: number): AlarmEntry {
 /** The order matters: causes come before their consequences. */
 export const catalogue: Readonly<Record<Condition, AlarmEntry> & Record<Advisory, Entry>> = {
   // Nodes.
+  'history-forked': alarm('node', 3, 30),
   'state-differs': alarm('node', 5, 300),
   'node-gone': alarm('node', 10, 60),
   'witness-gone': alarm('node', 30, 60),

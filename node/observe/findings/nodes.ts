@@ -131,7 +131,10 @@ function* checkReplicas(reports: readonly NodeReport[]): Generator<Finding> {
     const states = [...Map.groupBy(peers, ({ stateHash }) => stateHash).values()]
     const ids = states.flatMap((same) => (same.length > peers.length / 2 ? [] : same.map(({ id }) => id)))
     if (ids.length > 0)
-      yield finding('critical', 'state-differs', ids.sort().join(' '), { detail: alarmsMessages.atEntry({ index }) })
+      yield finding('critical', 'state-differs', ids.sort().join(' '), {
+        detail: alarmsMessages.atEntry({ index }),
+        dueTo: ['fork'],
+      })
   }
 }
 

@@ -531,6 +531,11 @@ function heartMetrics(page: Page, heart: HeartStatus, reported: NodeReport['vips
     ]),
   )
   page.gauge(
+    'haechi_consensus_forked',
+    '1 while nodes or witnesses have different committed histories, else 0.',
+    heart.fork === undefined ? 0 : 1,
+  )
+  page.gauge(
     'haechi_serve_alone',
     '1 while this node serves without a quorum by an override, else 0.',
     heart.serveAlone?.state === 'serving' ? 1 : 0,

@@ -1,5 +1,6 @@
 /** What would break if the holder of a VIP group failed now: the comparison of the nodes, and the election. Pure. */
 import { faultsMessages } from '../../../messages/en/faults.ts'
+import { forkMessages } from '../../../messages/en/fork.ts'
 import { nodeMessages } from '../../../messages/en/node.ts'
 import { coded, type Message } from '../../../messages/message.ts'
 import type { Reason } from '../../../messages/reason.ts'
@@ -14,7 +15,7 @@ import { isActivePair, survivorObstacle } from './pair.ts'
 import { vipListeners } from '../../config/schema/vip-listeners.ts'
 
 /** The part of the control process's status that tells what the nodes could serve. */
-export type Measured = Pick<HeartStatus, 'comparison' | 'gateways' | 'cutOff'>
+export type Measured = Pick<HeartStatus, 'comparison' | 'gateways' | 'cutOff' | 'fork'>
 
 const breakage = (kind: Breakage['kind'], reason: Reason | undefined): Breakage[] =>
   reason === undefined ? [] : [{ kind, ...coded('text', reason) }]
@@ -62,7 +63,7 @@ function takeoversOf(overview: ClusterOverview, document: ConfigurationDocument,
             ? []
             : breakage('listener', listenerProblem(failingIn(name), id, holder))),
           ...breakage('unchecked', unchecked(id)),
-          ...breakage('quorum', electionObstacle(node, holder, overview, isPair)),
+          ...breakage('quorum', forkObstacle(measured) ?? electionObstacle(node, holder, overview, isPair)),
         ]
         const notChecked = [
           ...(nodes.find((one) => one.id === id)?.unchecked ?? []),
@@ -110,6 +111,8 @@ function undecidedNetwork({ comparison, gateways = [], cutOff = '' }: Measured):
   const isLocated = faults.some(({ kind, shared }) => !shared && (kind === 'network' || kind === 'vip'))
   return isLocated ? undefined : faultsMessages.undecided({ device: cutOff })
 }
+
+const forkObstacle = ({ fork }: Measured): Message | undefined => fork && forkMessages.noFailover()
 
 function electionObstacle(
   standby: NodeView,

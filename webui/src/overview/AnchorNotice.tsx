@@ -1,11 +1,18 @@
-/** Loads the quorum's banners only when the cluster has an anchor node or no leader. */
+/** Loads the quorum's banners only when the cluster has a fork, an anchor node or no leader. */
 import type { ClusterOverview } from '../../../node/api/contract/types.ts'
 import { Later } from '../display/Later.tsx'
 import { lazyPart } from '../display/lazy-part.ts'
 
 const QuorumBanners = lazyPart(async () => (await import('./QuorumBanners.tsx')).QuorumBanners)
+const ForkBanner = lazyPart(async () => (await import('./ForkBanner.tsx')).ForkBanner)
 
 export function AnchorNotice({ view }: { readonly view: ClusterOverview | undefined }) {
+  if (view?.state?.redundancy.reasons.some(({ code }) => code === 'history-forked') === true)
+    return (
+      <Later wanted>
+        <ForkBanner />
+      </Later>
+    )
   return (
     (view?.dynamicQuorum !== undefined || view?.leader === '') && (
       <Later wanted>

@@ -6,6 +6,7 @@ import { Type } from 'typebox'
 import { auditMessages } from '../../../../messages/en/audit.ts'
 import { apiMessages } from '../../../../messages/en/api.ts'
 import { clusterMessages } from '../../../../messages/en/cluster.ts'
+import { forkMessages } from '../../../../messages/en/fork.ts'
 import { type Message, messageAt, coded } from '../../../../messages/message.ts'
 import { ClusterOverview } from '../../../observe/schemas.ts'
 import type { Actor } from '../../../state/types.ts'
@@ -76,6 +77,8 @@ export function quorumRoutes(app: FastifyInstance, { context, log }: RouteOption
         problem(reply, 'serve-alone-refused', apiMessages.unchanged({ cause }))
       if (serveAlone?.state === 'serving') return view()
       if (leader !== '') return refuse(clusterMessages.aloneHasLeader())
+      const served = context.heart()?.fork?.histories.find(({ serving }) => serving)
+      if (served !== undefined) return refuse(forkMessages.otherServes({ nodes: served.members }))
       const outcome = await context.serveAlone.start(actorOf(request, context))
       return outcome.ok ? view() : refuse(messageAt(outcome, 'detail'))
     },

@@ -92,6 +92,8 @@ function servingAloneLines(terminal: Terminal, { self, revision }: QuorumView): 
 /** Whatever differs from a normal quorum and what to do about it, for `haechi status` and `haechi quorum`. */
 export function quorumLines(terminal: Terminal, overview: ClusterOverview): string[] {
   const { dynamicQuorum, serveAlone, leader, pair, self } = overview
+  if (overview.state?.redundancy.reasons.some(({ code }) => code === 'history-forked') === true)
+    return [paint(terminal, 'red', 'The history has FORKED. Run haechi recover to compare the histories and keep one.')]
   if (serveAlone?.state === 'serving') return servingAloneLines(terminal, overview)
   const lines = dynamicQuorum === undefined ? [] : anchorLines(terminal, dynamicQuorum, overview)
   if (leader !== '' || pair?.state === 'alone') return lines

@@ -1562,6 +1562,7 @@ export const pagesEn = {
     'cluster_serve-alone-refused': 'Serving alone refused',
     'cluster_serve-alone-end': 'Serving alone ended',
     authority_renew: 'CA renewed',
+    'cluster_keep-history': 'History chosen after a fork',
     'cluster_quorum-override': 'Anchor node overridden',
     network_try: 'Network change on trial',
     network_confirm: 'Network change kept',

@@ -1546,6 +1546,7 @@ export const pagesKo: WithoutSingular<typeof pagesEn> = {
     'cluster_serve-alone-refused': '단독 서비스 거부',
     'cluster_serve-alone-end': '단독 서비스 종료',
     authority_renew: '인증 기관 갱신',
+    'cluster_keep-history': '갈라진 이력 중 하나 선택',
     'cluster_quorum-override': '앵커 노드 강제 해제',
     cluster_recover: '클러스터 복구',
     network_try: '네트워크 시험',

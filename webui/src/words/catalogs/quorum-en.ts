@@ -1,5 +1,18 @@
 /** Dynamic quorum. Loaded with the components that show it, not with the first load. */
 export const quorumEn = {
+  forked: 'The history of the cluster has forked. Choose the one to keep.',
+  forkedText:
+    'The machines have committed different changes, probably because some were reverted to a snapshot. There is no redundancy until you choose.',
+  history: 'History of {{nodes}}',
+  historyServing: 'History of {{nodes}} (serving now)',
+  historyUnknown: 'History unknown: {{nodes}}',
+  revisionsUnknown: 'Its revisions are unknown.',
+  revisionBy: 'Revision {{revision}} by {{author}}',
+  keep: 'Keep this history',
+  keepTitle: 'Keep the history of {{node}}?',
+  keepRisk: 'Every change that is only on {{nodes}} is lost, including users, tokens and certificates.',
+  keepText: 'These machines restart and rejoin. Their old log stays in the data directory as log.forked-TIME.',
+  keepOutage: 'The VIPs move, and are down for some seconds.',
   anchored: 'Node {{anchor}} is the anchor node: it keeps serving if another voter fails.',
   anchoredText:
     'If {{anchor}} fails, there is no automatic failover: the others need it back, or an override by an administrator. The normal quorum returns as soon as the missing voter is back.',

@@ -3,6 +3,19 @@ import type { Widen } from './en.ts'
 import type { quorumEn } from './quorum-en.ts'
 
 export const quorumKo: Widen<typeof quorumEn> = {
+  forked: '클러스터의 이력이 갈라졌습니다. 유지할 이력을 선택하십시오.',
+  forkedText:
+    '장비마다 서로 다른 변경이 커밋되었습니다. 일부 장비가 스냅샷으로 되돌려진 것으로 보입니다. 선택하기 전까지는 이중화되지 않습니다.',
+  history: '{{nodes}}의 이력',
+  historyServing: '{{nodes}}의 이력(현재 서비스 중)',
+  historyUnknown: '이력을 알 수 없는 장비: {{nodes}}',
+  revisionsUnknown: '리비전을 알 수 없습니다.',
+  revisionBy: '리비전 {{revision}}, 작성자 {{author}}',
+  keep: '이 이력 유지',
+  keepTitle: '{{node}}의 이력을 유지하시겠습니까?',
+  keepRisk: '사용자, 토큰, 인증서를 포함하여 {{nodes}}에만 있는 변경은 모두 사라집니다.',
+  keepText: '해당 장비는 재시작한 뒤 다시 참여합니다. 기존 로그는 데이터 디렉터리에 log.forked-TIME으로 보관됩니다.',
+  keepOutage: 'VIP가 이동하며 몇 초 동안 중단됩니다.',
   anchored: '{{anchor}} 노드가 앵커 노드입니다. 투표 노드가 하나 더 멈춰도 서비스를 계속합니다.',
   anchoredText:
     '{{anchor}} 노드에 장애가 나면 자동으로 페일오버되지 않습니다. 이 노드를 복구하거나 관리자가 강제 해제해야 합니다. 멈춘 투표 노드가 돌아오면 곧바로 일반 쿼럼으로 복귀합니다.',

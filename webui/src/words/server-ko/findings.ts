@@ -3,6 +3,7 @@ import type { findingsMessages } from '../../../../messages/en/findings.ts'
 import type { Translation } from '../../../../messages/message.ts'
 
 export const findings: Translation<typeof findingsMessages> = {
+  historyForked: '{{object}}의 이력이 갈라졌습니다.',
   stateDiffers: '{{object}}의 복제 상태가 다릅니다.',
   nodeGone: '노드 {{object}}에 연결할 수 없습니다.',
   witnessGone: '위트니스 {{object}}에 연결할 수 없습니다.',

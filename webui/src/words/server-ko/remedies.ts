@@ -3,6 +3,8 @@ import type { remediesMessages } from '../../../../messages/en/remedies.ts'
 import type { Translation } from '../../../../messages/message.ts'
 
 export const remedies: Translation<typeof remediesMessages> = {
+  historyForked:
+    '디스크가 스냅샷으로 되돌려진 것으로 보입니다. 노드에서 haechi recover를 실행하여 이력을 비교하고 하나를 선택하십시오.',
   stateDiffers: '버그입니다. 각 노드의 지원 번들을 보관한 뒤 상태가 다른 노드를 삭제하고 다시 참여시키십시오.',
   nodeGone: '전원, 네트워크, haechi 서비스를 확인하십시오.',
   witnessGone: '노드가 하나 더 멈추면 쿼럼을 잃습니다. 전원, 네트워크, haechi 서비스를 확인하십시오.',
