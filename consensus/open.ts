@@ -30,6 +30,7 @@ import { MemberFiles } from './recovery/member-files.ts'
 import { warmUp } from './driver/warm-up.ts'
 import { ProgressFile } from './recovery/progress-file.ts'
 import { askForRepair } from './recovery/repair.ts'
+import { readLastWrite } from './storage/last-write.ts'
 import { openLog } from './storage/level.ts'
 import { StorageError, type LogStorage } from './storage/storage.ts'
 import { parseHostPort } from './transport/address.ts'
@@ -75,6 +76,7 @@ export async function openConsensus(options: ConsensusOptions, world: World = th
     const { clusterId, id } = identity
     const members = readMembersFile(directory) ?? identity.membership
     const { aside } = readRepairMarker(directory)!
+    const lastWrite = aside.startsWith(forkedPrefix) ? undefined : await readLastWrite(joinPath(directory, aside))
     await using progressFile = new ProgressFile(directory)
     const start = await askForRepair({
       id,
@@ -84,6 +86,7 @@ export async function openConsensus(options: ConsensusOptions, world: World = th
       log,
       connect: connect(identity),
       signal: options.signal,
+      committedIndex: lastWrite?.commitIndex ?? 0,
       hasConsent: () => hasRepairConsent(directory),
       report: (progress) => progressFile.report(progress),
     })

@@ -146,7 +146,7 @@ export class SimulatedCluster {
   fenceFails = 0
   /** Dynamic quorum: how long a voter must be silent; undefined: off. */
   anchorAfterMs: number | undefined
-  /** Anchors that an operator has declared to be off. */
+  /** Anchors that an operator has declared to be off, and machines that have asked for a repair. */
   readonly overridden = new Set<NodeId>()
   /** The node that an operator has told to serve alone. `availabilityFirst` then leaves the cluster to it. */
   servesAlone: NodeId | undefined
@@ -325,6 +325,7 @@ export class SimulatedCluster {
   /** Repairs a log as `open.ts` does, but without files. */
   async #repair(host: Host, life: Life): Promise<void> {
     const { voters, learners } = host.membership
+    this.overridden.add(host.id)
     const start = await askForRepair({
       id: host.id,
       fingerprint: '',

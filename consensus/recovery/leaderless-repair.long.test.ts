@@ -110,3 +110,22 @@ test.serial("two damaged nodes continue with the witness's log after one consent
   await opened
   await assertHealed(t, cluster)
 })
+
+test.serial('a damaged member of a pair takes the log of its reverted peer only with consent', async (t) => {
+  const [cluster, a, b] = await start(t, 'ab')
+  const saved = join(cluster.directory, 'saved')
+  await a.consensus.abort()
+  await cp(a.directory, saved, { recursive: true })
+  await a.open()
+  for (const value of ['one', 'two', 'three']) await write(t, cluster, value)
+  await Promise.all([a.consensus.abort(), b.consensus.abort()])
+  await rm(a.directory, { recursive: true })
+  await cp(saved, a.directory, { recursive: true })
+  await rm(join(b.directory, 'log', 'CURRENT'))
+  await a.open()
+  const opened = b.open({}, ending.signal)
+  await until('b asks', () => readRepairProgress(b.directory)?.state === 'needs-consent')
+  await consentToRepair(b.directory)
+  await opened
+  await assertHealed(t, cluster)
+})
