@@ -83,12 +83,12 @@
       replace: "        this.#withheldTerm = term\n        this.#lease = undefined\n"
 - name: appends are taken without looking at the entry before
   file: consensus/core/raft.ts
-  find: "    if (prevIndex >= log.baseIndex && log.termAt(prevIndex) !== prevTerm) {"
+  find: "    if (prevIndex >= log.baseIndex && !this.history.has(prevIndex, prevTerm, prevDigest)) {"
   replace: "    if (prevIndex > log.lastIndex) {"
 - name: a late append cuts off what came after it
   file: consensus/core/raft.ts
-  find: "      if (known === entry.term) continue\n"
-  replace: "      if (known === entry.term && entry.index === log.lastIndex) continue\n"
+  find: "        if (this.history.has(entry.index, entry.term, digest)) continue\n"
+  replace: "        if (this.history.has(entry.index, entry.term, digest) && (entry.index === log.lastIndex || entry.index <= this.knownCommitIndex)) continue\n"
 - name: heartbeats carry the leader's commit index, whatever the follower has
   file: consensus/core/leadership.ts
   find: "      const commit = Math.min(commitIndex, progress.matchIndex)"

@@ -67,6 +67,8 @@ export type Request =
   | { readonly type: 'repair'; readonly fingerprint: string }
   /** Asks for the receiver's committed membership, because the sender's log may be out of date. */
   | { readonly type: 'members' }
+  /** Describes the sender's committed history, and asks for the receiver's (`../driver/forks.ts`). */
+  | { readonly type: 'history'; readonly report: unknown }
   /**
    * Asks whose vote elections need (the anchor). `override`: an operator confirmed that this anchor is off.
    * `stopping`: the sender, one of two voters, is about to stop and asks the leader to become the anchor.
@@ -131,6 +133,8 @@ export interface NetworkHandlers {
   /** Returns the sink for an incoming snapshot with this SHA-256 (hex), or undefined to refuse the snapshot. */
   snapshot(from: NodeId, message: SnapshotMessage, sha256: string): SnapshotSink | undefined
   connected(id: NodeId): void
+  /** A new stream has replaced the one to `id`, which stays connected. */
+  reconnected?(id: NodeId): void
   disconnected(id: NodeId): void
   /** Peer `id` rejected this node, because it has another certificate on record for this node's name. */
   certificateRejected?(id: NodeId): void

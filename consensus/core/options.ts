@@ -8,6 +8,8 @@ export interface StoredEntry {
   readonly term: number
   readonly type: EntryType
   readonly bytes: number
+  /** `RaftOptions.checksum` of the payload. */
+  readonly checksum?: number
   /** The payload; required only for membership entries. */
   readonly data?: Uint8Array
 }
@@ -27,6 +29,10 @@ export interface RaftOptions {
   readonly snapshot: SnapshotMeta | undefined
   /** The stored log in order. Entries that the snapshot covers are skipped. */
   readonly entries: readonly StoredEntry[]
+  /** The stored commit index. Entries up to it are never replaced (safety rule 12). */
+  readonly commitIndex?: number
+  /** A 32-bit checksum of a payload, the same on all members. Without it, histories are compared by their terms only. */
+  readonly checksum?: (data: Uint8Array) => number
   /**
    * For a node that started with an empty log under a name that the cluster may already know (it lost its disk, or was
    * removed and rejoined): the index of the committed entry that made it a learner. The stored term must be at least

@@ -11,6 +11,7 @@ import { clusterMessages } from '../../messages/en/cluster.ts'
 import { coded, messageAt, type Message as UserMessage } from '../../messages/message.ts'
 import type { DynamicQuorum } from './anchor.ts'
 import { Election } from './election.ts'
+import { checkpointsOf, History } from './history.ts'
 import { LeaderPolicy } from './leader-policy.ts'
 import { Leadership, type TransferResult } from './leadership.ts'
 import { checkTiming } from './lease.ts'
@@ -45,6 +46,7 @@ import { Stable } from './stable.ts'
 import { couldWin, type Probe } from './succession.ts'
 import { atLeastBalanced, longestPromiseMs, timingOf } from './timing.ts'
 import type {
+  Checkpoint,
   Entry,
   EntryType,
   Membership,
@@ -90,11 +92,18 @@ export class Raft {
   #leader: NodeId = ''
 
   readonly #log: Log
+  readonly history: History
+  readonly #checksum: RaftOptions['checksum']
   readonly #stable: Stable
   readonly #memberships: MembershipHistory
   readonly #outbox: Outbox
   #snapshot: SnapshotMeta | undefined
   #commitIndex: number
+  /** Entries up to here are never replaced, although no leader has told this process that they are committed. */
+  #protectedIndex: number
+  /** This node does not campaign until then, because a member with another history serves. */
+  defersUntilMs = -Infinity
+  #contradiction: { readonly from: NodeId; readonly index: number } | undefined
   /** The last index reported in `Ready.committed`. */
   #deliveredIndex: number
   /** A received snapshot that is being written to disk. Appends are ignored until it is durable. */
@@ -135,6 +144,9 @@ export class Raft {
     this.#snapshot = options.snapshot
     const base = options.snapshot?.index ?? 0
     this.#log = new Log(base, options.snapshot?.term ?? 0)
+    this.history = new History(this.#log, options.snapshot)
+    this.#checksum = options.checksum
+    this.#protectedIndex = options.commitIndex ?? 0
     this.#memberships = new MembershipHistory(base, options.snapshot?.membership ?? options.membership)
     for (const entry of options.entries) {
       if (entry.index <= base) continue
@@ -142,6 +154,7 @@ export class Raft {
         throw new Error(`raft: stored log has ${entry.index} after ${this.#log.lastIndex}`)
       }
       this.#log.append(entry.term, entry.bytes)
+      this.history.appended(entry.type, entry.checksum)
       if (entry.type !== 'membership') continue
       const membership = entry.data && decodeMembership(entry.data)
       if (membership === undefined) throw new Error(`raft: stored membership entry ${entry.index} is not readable`)
@@ -186,6 +199,10 @@ export class Raft {
   get commitIndex(): number {
     return this.#commitIndex
   }
+  /** Like `commitIndex`, but includes what this node knew before its restart. */
+  get knownCommitIndex(): number {
+    return Math.max(this.#commitIndex, this.#protectedIndex)
+  }
   get lastIndex(): number {
     return this.#log.lastIndex
   }
@@ -213,6 +230,10 @@ export class Raft {
   /** Like `committedMembership`, but also uses that only the newest membership can be uncommitted (safety rule 8). */
   get certainMembership(): Membership {
     return this.#memberships.committed(Math.max(this.#commitIndex, this.membershipIndex - 1))
+  }
+  /** Whether the log shows that the cluster has never had another member. */
+  get hasAlwaysBeenAlone(): boolean {
+    return this.membershipIndex === 1 && this.#isSoleVoter() && this.#demotedAtIndex === 0
   }
   get nodeRole(): NodeRole | undefined {
     return find(this.membership, this.id)?.role
@@ -397,6 +418,7 @@ export class Raft {
 
   #mayCampaign(): boolean {
     if (this.#installing !== undefined || this.#now < this.#election.stalledUntilMs || !this.isLogRestored) return false
+    if (this.#now < this.defersUntilMs) return false
     // A voter whose removal is not known to be committed still campaigns: it may be the only electable one (§4.2.2).
     return this.#memberships.mayVote(this.id, this.#commitIndex)
   }
@@ -867,6 +889,7 @@ export class Raft {
 
   #appendEntry(entry: Entry): void {
     this.#log.append(entry.term, entry.data.length)
+    this.history.appended(entry.type, this.#checksum?.(entry.data))
     this.#outbox.append(entry)
     if (entry.type !== 'membership') return
     const membership = decodeMembership(entry.data)
@@ -882,11 +905,13 @@ export class Raft {
 
   #onAppend(message: Message & { type: 'append' }): void {
     if (!this.#acceptLeader(message.from) || this.#installing !== undefined) return
-    const { prevIndex, prevTerm, entries } = message
+    const { prevIndex, prevTerm, prevDigest = 0, entries } = message
     const log = this.#log
-    if (prevIndex >= log.baseIndex && log.termAt(prevIndex) !== prevTerm) {
-      if (prevIndex <= this.#commitIndex) this.#violations += 1
-      const hintIndex = log.lastAtMost(Math.min(prevIndex, log.lastIndex), prevTerm)
+    if (this.#contradicts(message.from, [[prevIndex, prevTerm, prevDigest]])) return
+    if (prevIndex >= log.baseIndex && !this.history.has(prevIndex, prevTerm, prevDigest)) {
+      // If only the digests differ, the terms do not show where the logs part.
+      const upTo = log.termAt(prevIndex) === prevTerm ? this.knownCommitIndex : Math.min(prevIndex, log.lastIndex)
+      const hintIndex = log.lastAtMost(upTo, prevTerm)
       this.#outbox.send({
         type: 'append-reply',
         from: this.id,
@@ -902,13 +927,10 @@ export class Raft {
     }
     for (const entry of entries) {
       if (entry.index < log.baseIndex) continue
-      const known = log.termAt(entry.index)
-      if (known === entry.term) continue
-      if (known !== undefined) {
-        if (entry.index <= this.#commitIndex) {
-          this.#violations += 1
-          return
-        }
+      if (entry.index <= log.lastIndex) {
+        const digest = this.history.digestFor(entry.index, entry.type, this.#checksum?.(entry.data))
+        if (this.history.has(entry.index, entry.term, digest)) continue
+        if (this.#contradicts(message.from, [[entry.index, entry.term, digest]])) return
         log.truncateFrom(entry.index)
         this.#stable.truncateFrom(entry.index)
         this.#memberships.truncateFrom(entry.index)
@@ -999,6 +1021,42 @@ export class Raft {
     this.#election.stalledUntilMs = -Infinity
   }
 
+  // ---- forks (safety rule 12) ---------------------------------------------------------------------------------------
+
+  /** Whether entries of the leader `from` contradict a committed entry. The message must then be dropped. */
+  #contradicts(from: NodeId, theirs: readonly Checkpoint[]): boolean {
+    const index = this.history.conflict(theirs, this.knownCommitIndex)
+    if (index === undefined) return false
+    this.#violations += 1
+    this.#contradiction = { from, index }
+    return true
+  }
+
+  /** Takes the sender of the last message that contradicted a committed entry, and the index of that entry. */
+  takeContradiction(): { readonly from: NodeId; readonly index: number } | undefined {
+    const contradiction = this.#contradiction
+    this.#contradiction = undefined
+    return contradiction
+  }
+
+  /** Protects and compares the whole log as if it were committed. Nothing more is applied. */
+  protectLog(): void {
+    this.#protectedIndex = this.#log.lastIndex
+  }
+
+  /** Stops leading or serving alone, in favour of another node. */
+  resign(now: number): void {
+    this.#advance(now)
+    this.letGo()
+    if (this.#leading !== undefined) this.#stepDownForOthers()
+  }
+
+  /** Ends this leader's term, and asks for the next one at once, as after a transfer to itself. */
+  campaignAgain(now: number): void {
+    this.resign(now)
+    this.#startElection(true)
+  }
+
   // ---- snapshots ----------------------------------------------------------------------------------------------------
 
   /**
@@ -1010,7 +1068,9 @@ export class Raft {
     if (this.#leading !== undefined || this.#installing !== undefined || this.#lostEntries) return 'ignore'
     const reply = (index: number) =>
       this.#outbox.sendDurable({ type: 'snapshot-reply', from: this.id, to: from, term: this.#term, ok: true, index })
-    if (this.#log.termAt(meta.index) === meta.term) {
+    const checkpoints = checkpointsOf(meta)
+    if (this.#contradicts(from, checkpoints)) return 'ignore'
+    if (this.history.has(...checkpoints.at(-1)!)) {
       // Keep the log: this node may have acknowledged entries that follow the snapshot.
       this.#commitTo(meta.index)
       reply(Math.min(this.#commitIndex, this.#stable.index))
@@ -1025,6 +1085,7 @@ export class Raft {
     this.#snapshotWanted = false
     this.#installing = meta
     this.#log.reset(meta.index, meta.term)
+    this.history.reset(meta)
     this.#stable.replaced()
     this.#memberships.reset(meta.index, meta.membership)
     this.#commitIndex = meta.index
@@ -1054,6 +1115,7 @@ export class Raft {
       throw new Error(`raft: compaction to ${through} with a snapshot at ${meta.index}`)
     }
     if (meta.index > this.snapshotIndex) this.#snapshot = meta
+    this.history.compact(through)
     this.#log.compact(through)
     this.#memberships.compact(through)
   }
@@ -1302,7 +1364,7 @@ export class Raft {
 
   #sendPending(leading: Leadership): void {
     if (!leading.maySend(this.#stable.index)) return
-    const state = { term: this.#term, commit: this.#commitIndex, snapshot: this.#snapshot }
+    const state = { term: this.#term, commit: this.#commitIndex, snapshot: this.#snapshot, history: this.history }
     leading.replication.sendPending(this.#outbox, state, this.#now)
     const { transfer } = leading
     if (transfer === undefined || transfer.asked || this.#now < leading.anchor.namesPromisedUntilMs) return

@@ -2,6 +2,7 @@
  * Log replication for one leadership: a `Progress` per peer, and the messages to send to each. Messages are built when
  * a `Ready` is taken, so that all proposals since the previous `Ready` share a message. Pure.
  */
+import type { History } from './history.ts'
 import type { Log } from './log.ts'
 import { find } from './membership.ts'
 import type { Outbox } from './outbox.ts'
@@ -19,6 +20,7 @@ export interface LeaderState {
   readonly term: number
   readonly commit: number
   readonly snapshot: SnapshotMeta | undefined
+  readonly history: History
 }
 
 export class Replication {
@@ -135,6 +137,7 @@ export class Replication {
         term: leader.term,
         prevIndex,
         prevTerm,
+        prevDigest: leader.history.digestAt(prevIndex),
         count: end - prevIndex,
         entries: noEntries,
         commit: leader.commit,

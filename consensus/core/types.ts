@@ -54,12 +54,17 @@ export interface HardState {
   readonly vote: NodeId
 }
 
+/** Identifies an entry and the earlier ones of its term (`history.ts`). A digest of 0 is unknown. */
+export type Checkpoint = readonly [index: number, term: number, digest: number]
+
 export interface SnapshotMeta {
   readonly index: number
   readonly term: number
   readonly membership: Membership
   /** Size of the snapshot's payload. */
   readonly bytes: number
+  /** A sample of the covered entries, ending at `index`. Absent in snapshots of earlier versions. */
+  readonly history?: readonly Checkpoint[]
 }
 
 interface Envelope {
@@ -107,6 +112,8 @@ export type Message =
       readonly type: 'append'
       readonly prevIndex: number
       readonly prevTerm: number
+      /** The digest at `prevIndex` (`history.ts`). Older versions omit it. */
+      readonly prevDigest?: number
       readonly count: number
       readonly entries: readonly Entry[]
       readonly commit: number

@@ -3,7 +3,7 @@
  * the control process, so a message that fails a check is dropped. Pure.
  */
 import { decodeMembership, isMembership } from './membership.ts'
-import type { ClaimMessage, Entry, Message, NodeId } from './types.ts'
+import type { Checkpoint, ClaimMessage, Entry, Message, NodeId } from './types.ts'
 
 /** Upper bound for terms and indexes in messages: above any real value, and still exact as a double. */
 const maxNumber = 2 ** 52
@@ -13,6 +13,9 @@ export const maxNames = 4096
 
 /** Limit on the entries in a received append message. A leader sends at most 256. */
 const maxEntries = 4096
+
+/** Limit on received checkpoints. A member sends fewer than 1,000. */
+const maxCheckpoints = 2048
 
 export function isValidMessage(message: Message, self: NodeId): boolean {
   if (typeof message !== 'object' || message === null) return false
@@ -42,6 +45,7 @@ export function isValidMessage(message: Message, self: NodeId): boolean {
         message.term > 0 &&
         isCount(message.prevIndex) &&
         isCount(message.prevTerm) &&
+        (message.prevDigest === undefined || isCount(message.prevDigest)) &&
         isCount(message.commit) &&
         message.prevTerm <= message.term &&
         Array.isArray(message.entries) &&
@@ -67,6 +71,7 @@ export function isValidMessage(message: Message, self: NodeId): boolean {
         isCount(meta.term) &&
         meta.term <= message.term &&
         isCount(meta.bytes) &&
+        (meta.history === undefined || areCheckpoints(meta.history)) &&
         isMembership(meta.membership)
       )
     }
@@ -97,6 +102,14 @@ export function isValidClaim(message: ClaimMessage, self: NodeId): boolean {
     isCount(message.leaseMs) &&
     areNames(message.refused) &&
     isName(message.anchor)
+  )
+}
+
+/** Whether `value` is a list of checkpoints with ascending indexes. */
+export function areCheckpoints(value: unknown): value is readonly Checkpoint[] {
+  if (!Array.isArray(value) || value.length > maxCheckpoints) return false
+  return value.every(
+    (one, at) => Array.isArray(one) && one.length === 3 && one.every(isCount) && one[0]! > (value[at - 1]?.[0] ?? 0),
   )
 }
 

@@ -5,6 +5,7 @@
  * that depend on a write are sent when it completes. All others are sent at once, so that a slow disk does not delay
  * heartbeats. `../README.md` lists the numbered safety rules.
  */
+import { crc32 } from 'node:zlib'
 import { clusterMessages } from '../../messages/en/cluster.ts'
 import { causeOf as messageOf, coded, type Message as UserMessage } from '../../messages/message.ts'
 import { received } from '../../messages/received.ts'
@@ -41,6 +42,7 @@ import {
 import { isValidClaim } from '../core/validate.ts'
 import { DynamicQuorum } from './dynamic-quorum.ts'
 import { Feed } from './feed.ts'
+import { Forks } from './forks.ts'
 import {
   type Clock,
   type Network,
@@ -77,7 +79,7 @@ const stopTransferMs = 1000
 const probeMs = 800
 const askForMembersEveryMs = 1000
 /** The commit index is stored with the next write, or by itself after this time. */
-const storeCommitMs = 1000
+const storeCommitMs = 100
 const maxWriteBackoffMs = 1000
 /** A lasting disk fault is logged only this often, because the log messages may go to the same disk. */
 const storageFaultLogEveryMs = 10_000
@@ -137,6 +139,7 @@ export class Driver implements AbortableConsensus {
   readonly #feed: Feed
   readonly #snapshots: Snapshots
   readonly #members: Members
+  readonly #forks: Forks
   readonly #quorum: DynamicQuorum
   readonly serveAlone: ServeAloneOverride
   #network!: Network
@@ -202,17 +205,18 @@ export class Driver implements AbortableConsensus {
       membership: identity.membership,
       snapshot: storage.snapshot,
       entries: storage.takeLoaded(),
+      commitIndex: storage.commitIndex,
+      checksum: crc32,
       ...(identity.demotedAtIndex === undefined ? {} : { demotedAtIndex: identity.demotedAtIndex }),
       restoreTerm: identity.restoreTerm,
     })
-    const { voters } = this.#raft.membership
     this.#claims = new Claims({
       self: identity.id,
       mayHold: identity.role === 'node',
       now: this.#clock.now(),
       life: 1 + Math.floor(world.random() * 2 ** 40),
       timing: () => this.#raft.timing,
-      bootstrapNode: this.#raft.membershipIndex === 1 && voters.length === 1 && voters[0]!.id === identity.id,
+      bootstrapNode: this.#raft.hasAlwaysBeenAlone,
       renewNamesAsAnchor: (supportedMs, now) => this.#raft.renewNamesAsAnchor(supportedMs, now),
     })
     this.#quorum = new DynamicQuorum({
@@ -244,6 +248,14 @@ export class Driver implements AbortableConsensus {
       letGo: () => this.letGo(),
     })
     this.#members = new Members(this.#raft, options.fingerprint, identity)
+    this.#forks = new Forks({
+      raft: this.#raft,
+      clock: this.#clock,
+      log: this.#log,
+      network: () => this.#network,
+      pump: () => this.#pump(),
+      changed: () => this.#changed(),
+    })
     this.#snapshots = new Snapshots({
       role: identity.role,
       raft: this.#raft,
@@ -286,16 +298,22 @@ export class Driver implements AbortableConsensus {
         gossip: (from, data) => this.#hooks.gossip(from, data),
         request: (from, request) => this.#serve(from, request),
         snapshot: (from, message, sha256) => {
+          if (this.#forks.isApart(from)) return undefined
           this.#step(message)
           return this.#snapshots.receive(from, message, sha256)
         },
         connected: (id) => {
+          this.#forks.connected(id)
           this.#proposals.changed()
           this.#reads.changed()
           this.#membershipRejectedBy.delete(id)
           if (this.#members.certificateAccepted(id)) this.#changed()
         },
-        disconnected: (id) => this.#repairs.ended(id),
+        reconnected: (id) => this.#forks.connected(id),
+        disconnected: (id) => {
+          this.#repairs.ended(id)
+          this.#forks.disconnected(id)
+        },
         certificateRejected: (id) => this.#certificateRejected(id),
         membershipRejected: (id) => void this.#membershipRejectedBy.add(id),
         certificateMismatch: () => void this.#askForMembers(),
@@ -322,6 +340,7 @@ export class Driver implements AbortableConsensus {
     if (this.#stopped || this.#retired) return
     const now = this.#clock.now()
     this.#checkLease(now)
+    if (!this.#forks.admits(message, now)) return
     this.serveAlone.heard(message)
     this.#repairs.ended(message.from)
     if (message.type === 'claim' || message.type === 'claim-reply') {
@@ -356,6 +375,7 @@ export class Driver implements AbortableConsensus {
     this.#updateClaims(this.#clock.now())
     if (this.#followMembership()) changed = true
     this.#pumping = false
+    this.#forks.follow()
     this.#scheduleTick()
     if (this.#quorum.follow() || changed) this.#changed()
     else for (const watcher of this.#watchers) watcher()
@@ -372,6 +392,10 @@ export class Driver implements AbortableConsensus {
     if (ready.hardState !== undefined) pending.hardState = ready.hardState
     const first = append[0]
     if (first !== undefined) {
+      if (first.index <= this.#storage.lastIndex && pending.append.length === 0)
+        this.#log('warn', 'the leader replaces entries that this node did not know to be committed', {
+          from: first.index,
+        })
       while (pending.append.length > 0 && pending.append.at(-1)!.index >= first.index) pending.append.pop()
       for (const entry of append) pending.append.push(entry)
     }
@@ -413,10 +437,10 @@ export class Driver implements AbortableConsensus {
     if (held.length > maxHeldMessages) held.splice(0, held.length - maxHeldMessages)
   }
 
-  /** A node that restarts without a quorum applies entries only up to its stored commit index. */
+  /** A node that restarts without a quorum applies entries only up to its stored commit index, and protects no others. */
   #storeCommitLater(): void {
     const index = this.#feed.commitIndex
-    if (this.#commitTimer !== undefined || this.#identity.role === 'witness') return
+    if (this.#commitTimer !== undefined) return
     const store = (): void => {
       this.#commitTimer = undefined
       this.#commitToStore = index
@@ -522,7 +546,7 @@ export class Driver implements AbortableConsensus {
   // — sending —
 
   #send(message: Message): void {
-    if (this.#retired) return
+    if (this.#retired || this.#forks.isApart(message.to)) return
     if (message.type === 'vote-reply' && message.granted && this.#claims.hasPromised(message.to, this.#clock.now())) {
       this.#network.send({ ...message, hasPromised: true })
     } else if (message.type === 'snapshot') this.#snapshots.send(message)
@@ -655,6 +679,7 @@ export class Driver implements AbortableConsensus {
 
   /** The lease to report: the leader's lease on all resources, else that of `standAlone`, else per-resource ones. */
   #leaseNow(now: number): Lease | undefined {
+    if (now < this.#raft.defersUntilMs) return undefined
     const lease = this.#leaseOfMajority(now)
     if (lease !== undefined && lease.names === undefined) return lease
     const alone = this.#raft.alone(now)
@@ -677,7 +702,7 @@ export class Driver implements AbortableConsensus {
     this.#claims.follow({ term, leader, membership, committed }, now)
     this.#claims.tick(now)
     this.#publishLease(now)
-    for (const message of this.#claims.take()) this.#network.send(message)
+    for (const message of this.#claims.take()) if (!this.#forks.isApart(message.to)) this.#network.send(message)
     if (this.#claims.closing.size > 0 && !this.#closing) void this.#releaseNames([...this.#claims.closing])
     if (this.#hooks.promised === undefined) return
     const promised = this.#claims.promised()
@@ -734,6 +759,9 @@ export class Driver implements AbortableConsensus {
   }
 
   async #serve(from: NodeId, request: Request): Promise<unknown> {
+    if (request.type === 'history') return this.#forks.serve(from, request.report)
+    if (request.type === 'repair') this.#forks.forget(from)
+    if (this.#forks.refuses(from, request)) return refusal('not-leader', true, clusterMessages.noLeader())
     // A non-member can still be connected: just after its removal, or if it connected while no leader was known.
     if (this.#raft.role === 'leader' && request.type !== 'repair' && find(this.#raft.membership, from) === undefined) {
       return refusal('invalid', true, clusterMessages.noLongerMember({ node: from }))
@@ -853,6 +881,7 @@ export class Driver implements AbortableConsensus {
     if (this.#stopped || this.#retired || this.#stopping !== undefined) return false
     const now = this.#clock.now()
     this.#checkLease(now)
+    if (now < this.#raft.defersUntilMs) return false
     // Refuse while the peer may still hold per-resource leases that this node granted.
     if (this.#lease?.alone !== true && this.#claims.hasPromised(this.#identity.id, now)) return false
     const isGranted = this.#membershipRejectedBy.size === 0 && this.#raft.standAlone(untilMs, now, isOverride)
@@ -995,6 +1024,7 @@ export class Driver implements AbortableConsensus {
     const { membership } = raft
     const identityError = this.#identityError
     const quorum = this.#quorum.status
+    const fork = this.#forks.status
     const peers = [...membership.voters, ...membership.learners]
       .filter((peer) => peer.id !== id)
       .map((peer): PeerStatus => {
@@ -1029,6 +1059,7 @@ export class Driver implements AbortableConsensus {
       ...(this.#lease?.alone === true ? { alone: true } : {}),
       ...(raft.anchorsOnStop ? { anchorsOnStop: true } : {}),
       ...(quorum === undefined ? {} : { quorum }),
+      ...(fork === undefined ? {} : { fork }),
       ...(this.#network.versions === undefined ? {} : { versions: this.#network.versions }),
       ...(this.#network.unknownFrames === undefined ? {} : { unknownFrames: this.#network.unknownFrames }),
       ...(this.#storageError === undefined
@@ -1098,6 +1129,7 @@ export class Driver implements AbortableConsensus {
     if (this.#lease !== undefined) this.#hooks.lease(null)
     this.#lease = undefined
     this.#feed.stop()
+    this.#forks.stop()
     this.#snapshots.stop()
     await this.#network.close(abruptly)
     await this.#storage.close()

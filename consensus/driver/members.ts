@@ -140,7 +140,8 @@ export class Members {
     )
       return true
     if (left !== undefined) return now - left.atMs < leavingMs
-    return leader === ''
+    // If this node has never admitted another, that one's certificate shows that this disk was reverted (`forks.ts`).
+    return leader === '' || this.#raft.hasAlwaysBeenAlone
   }
 
   /**

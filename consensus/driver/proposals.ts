@@ -13,7 +13,7 @@ import type { Clock, Timer, Request } from '../contract/environment.ts'
 
 /** `demote` is never sent between nodes: the leader proposes it for a member that has lost its log. */
 export type ProposalRequest =
-  | Exclude<Request, { type: 'transfer' | 'repair' | 'members' | 'anchor' | 'read-index' }>
+  | Exclude<Request, { type: 'transfer' | 'repair' | 'members' | 'history' | 'anchor' | 'read-index' }>
   | { readonly type: 'demote'; readonly peer: Peer }
 
 export interface ProposalsOptions {

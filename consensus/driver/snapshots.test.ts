@@ -74,6 +74,7 @@ class Bench {
       this.sent.push(`${to} ${ok}`)
     },
     termAt: () => 3,
+    history: { checkpoints: () => [] },
     compacted(_meta: SnapshotMeta, through: number) {
       this.compactedTo = through
     },

@@ -287,6 +287,7 @@ export class Snapshots {
     const draft = this.#storage.beginSnapshot()
     try {
       const membership = this.#storage.membershipAt(index)
+      const history = this.#raft.history.checkpoints(index)
       let sincePause = 0
       for await (const chunk of chunks) {
         if (this.#stopped) throw new Error('consensus is stopped')
@@ -297,7 +298,7 @@ export class Snapshots {
         await pause(this.#options.clock, storePauseMs)
       }
       await draft.finish()
-      await this.#adopt({ index, term, membership, bytes: draft.bytes }, draft)
+      await this.#adopt({ index, term, membership, bytes: draft.bytes, history }, draft)
     } catch (error) {
       // The file stays if it has become the current snapshot and only the log compaction failed.
       await draft.abort().catch(() => undefined)

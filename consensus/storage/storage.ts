@@ -5,6 +5,7 @@
  * Any inconsistency in the stored data makes `open` fail with a `StorageError`, because a voter with a wrong term, vote
  * or log can break Raft's safety, while an absent voter cannot.
  */
+import { crc32 } from 'node:zlib'
 import { decodeMembership, emptyMembership } from '../core/membership.ts'
 import type { Entry, HardState, Membership, SnapshotMeta } from '../core/types.ts'
 import {
@@ -575,7 +576,13 @@ export class LogStorage {
         if (entry.index > covered) bytesAfterSnapshot += entry.data.length
         const isMembership = entry.type === 'membership'
         if (isMembership) this.#rememberMembership(entry)
-        const info = { index: entry.index, term: entry.term, type: entry.type, bytes: entry.data.length }
+        const info = {
+          index: entry.index,
+          term: entry.term,
+          type: entry.type,
+          bytes: entry.data.length,
+          checksum: crc32(entry.data),
+        }
         this.#loaded.push(isMembership ? { ...info, data: entry.data } : info)
       }
     }

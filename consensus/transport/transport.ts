@@ -647,7 +647,8 @@ export class Transport implements Network {
     const before = link.active
     link.active = this.#preferred(link)
     for (const other of link.streams) if (other !== link.active && other.ready) other.close('another stream is used')
-    if (before !== undefined) return
+    if (before === link.active) return
+    if (before !== undefined) return this.#handlers.reconnected?.(link.id)
     this.#options.log('debug', `stream to ${link.id} is up`, { dialler: stream.dialler })
     this.#handlers.connected(link.id)
   }

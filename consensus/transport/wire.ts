@@ -248,6 +248,7 @@ const requestTypes: { readonly [Type in Request['type']]: true } = {
   'read-index': true,
   repair: true,
   members: true,
+  history: true,
   anchor: true,
 }
 
@@ -282,6 +283,7 @@ function isRequest(value: unknown): value is Request {
     case 'repair':
       return typeof request['fingerprint'] === 'string'
     case 'members':
+    case 'history':
       return true
     case 'anchor':
       return request['override'] === undefined || typeof request['override'] === 'string'
