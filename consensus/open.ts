@@ -29,6 +29,8 @@ import { StorageKeeper } from './recovery/keeper.ts'
 import { MemberFiles } from './recovery/member-files.ts'
 import { warmUp } from './driver/warm-up.ts'
 import { ProgressFile } from './recovery/progress-file.ts'
+import { enterGeneration, recoveredElsewhere, watchGenerations, type LaterGeneration } from './recovery/follow.ts'
+import { RescueServer, type RescueStatus } from './recovery/rescue-server.ts'
 import { askForRepair } from './recovery/repair.ts'
 import { readLastWrite } from './storage/last-write.ts'
 import { openLog } from './storage/level.ts'
@@ -53,43 +55,59 @@ export async function openConsensus(options: ConsensusOptions, world: World = th
   const known = new KnownNetworks(directory)
   const announcer = new AddressAnnouncer({ identity: loadIdentity(directory), fingerprint, clock: world.clock, log })
   const connect =
-    ({ id, clusterId, generation }: Identity) =>
-    (parts: NetworkParts) =>
-      Transport.open({
+    (identity: Identity, status: () => RescueStatus | undefined, follow: (later: LaterGeneration) => void) =>
+    (parts: NetworkParts) => {
+      const { id, clusterId, generation = 0 } = identity
+      const rescue = new RescueServer(directory, identity, credentials.current.ca, status)
+      return Transport.open({
         self: id,
-        clusterId: generationName(clusterId, generation ?? 0),
+        clusterId: generationName(clusterId, generation),
         listen,
         ...credentials.current,
         log,
         known,
         movedTo: (peer) => announcer.movedTo(peer),
         ...(options.versions === undefined ? {} : { versions: options.versions }),
+        serve: (request, response) => rescue.handle(request, response),
+        onOtherGeneration: watchGenerations(credentials, generation, () => rescue.membership, follow),
         ...parts,
       }).then((transport) => {
         credentials.onChange = () => transport.useCredentials(credentials.current)
         return transport
       })
+    }
 
   let storage = await openOrSetAside(options)
-  if (storage === undefined) {
+  while (storage === undefined) {
     const identity = loadIdentity(directory)
     const { clusterId, id } = identity
     const members = readMembersFile(directory) ?? identity.membership
     const { aside } = readRepairMarker(directory)!
     const lastWrite = aside.startsWith(forkedPrefix) ? undefined : await readLastWrite(joinPath(directory, aside))
     await using progressFile = new ProgressFile(directory)
+    const recovered = new AbortController()
     const start = await askForRepair({
       id,
       fingerprint,
       members: everyPeer(members),
       clock: realClock,
       log,
-      connect: connect(identity),
-      signal: options.signal,
       committedIndex: lastWrite?.commitIndex ?? 0,
+      connect: connect(
+        identity,
+        () => undefined,
+        (later) => recovered.abort(later),
+      ),
+      signal: AbortSignal.any([recovered.signal, options.signal ?? recovered.signal]),
       hasConsent: () => hasRepairConsent(directory),
       report: (progress) => progressFile.report(progress),
+    }).catch((error: unknown) => {
+      if (!recovered.signal.aborted) throw error
     })
+    if (start === undefined) {
+      await enterGeneration(directory, recovered.signal.reason as LaterGeneration)
+      continue
+    }
     await options.onRepair?.({ source: start.source, aside })
     await resetLog(
       directory,
@@ -107,6 +125,7 @@ export async function openConsensus(options: ConsensusOptions, world: World = th
     const membersFile = new MembersFile(directory)
     const files = new MemberFiles(directory, identity, credentials)
     const keeper = new StorageKeeper({ ...options, storage, files, world, status: () => driver.status() })
+    let isRunning = false
     const driver: Driver = new Driver({
       identity,
       fingerprint,
@@ -122,11 +141,24 @@ export async function openConsensus(options: ConsensusOptions, world: World = th
           announcer.follow(status, () => driver.setAddress(identity))
         },
       },
-      ended: async () => void (await Promise.all([membersFile.settled(), known.settled(), keeper.stop()])),
+      ended: async () => {
+        isRunning = false
+        await Promise.all([membersFile.settled(), known.settled(), keeper.stop()])
+      },
       demandRepair: async (reason) => void (await demandRepair(directory, reason, Date.now())),
     })
     membersFile.remember(driver.core.isLogRestored ? driver.core.membership : identity.membership)
-    await driver.start(connect(identity))
+    const status = (): RescueStatus | undefined =>
+      isRunning ? { ...driver.status(), isLogRestored: driver.core.isLogRestored } : undefined
+    const follow = async (later: LaterGeneration): Promise<void> => {
+      if (!isRunning) return
+      log('warn', `${recoveredElsewhere}: this member sets its log aside, and restarts to rejoin`)
+      await driver.abort()
+      await enterGeneration(directory, later)
+      world.crash(new Error(recoveredElsewhere))
+    }
+    await driver.start(connect(identity, status, (later) => void follow(later).catch(world.crash)))
+    isRunning = true
     keeper.start()
     return driver
   } catch (error) {
@@ -178,8 +210,7 @@ function refuseIfAlone(directory: string, reason: string): void {
   const members = readMembersFile(directory)
   if (members === undefined || members.voters.some((voter) => voter.id !== id)) return
   throw new Error(
-    `the log is damaged (${reason}) and this node is the only voter: there is nobody to repair it from, and haechi recover needs a log ` +
-      `that is whole. Restore ${directory} from a backup; or move it away and found a new cluster with haechi init and the configuration that you keep`,
+    `the log is damaged (${reason}) and this node is the only voter: there is nobody to repair it from. Run haechi recover --dir ${directory}`,
   )
 }
 

@@ -5,6 +5,7 @@
  *     identity.json      cluster id, node id, role, addresses, initial members; written last, so it marks completion
  *     ca.pem ca.key      the cluster's CA; every node has the key so that it can admit members, but a witness does not
  *     node.pem node.key  this member's certificate and key
+ *     spare/             a second copy of the files above (spare.ts)
  *     log/               the durable log
  *     members.json       the last known members; see ../recovery/damage.ts for this file and repair.json
  */
@@ -26,6 +27,8 @@ import { requestJoin } from '../transport/join.ts'
 
 export { decodeJoinToken, encodeJoinToken } from './token.ts'
 export type { JoinTokenContent } from './token.ts'
+
+export const spareFolder = 'spare'
 
 export interface Identity {
   readonly clusterId: string
@@ -235,9 +238,11 @@ function isCountOrAbsent(value: unknown): boolean {
   return value === undefined || (typeof value === 'number' && Number.isSafeInteger(value) && value >= 0)
 }
 
-/** Replaces identity.json atomically. */
+/** Replaces identity.json atomically, and its spare copy: an outdated `demotedAtIndex` could allow a second vote. */
 export async function rewriteIdentity(directory: string, identity: Identity): Promise<void> {
   await replaceFile(directory, 'identity.json', textOf(identity))
+  const spare = join(directory, spareFolder)
+  if (existsSync(spare)) await replaceFile(spare, 'identity.json', textOf(identity))
 }
 
 function textOf(identity: Identity): string {
@@ -374,6 +379,7 @@ class DirectoryDraft implements AsyncDisposable {
 
   async finish(identity: Identity): Promise<void> {
     await this.write('identity.json', textOf(identity), 0o644)
+    await rm(join(this.#directory, spareFolder), { recursive: true, force: true })
     const names = (await readdir(this.#draft)).filter((name) => name !== 'identity.json' && name !== 'log')
     for (const name of names) await rename(this.path(name), join(this.#directory, name))
     await rename(this.path('log'), join(this.#directory, 'log'))

@@ -110,6 +110,11 @@ export async function resetLog(directory: string, owner: OwnerRecord, start: Rep
   await createLog(fresh, owner, { term: start.term, vote: start.vote }, [])
   await rename(fresh, join(directory, 'log'))
   await syncDirectory(directory)
+  await endRepair(directory)
+}
+
+/** Marks the log as usable again. */
+export async function endRepair(directory: string): Promise<void> {
   await rm(join(directory, markerFile))
   await rm(join(directory, consentFile), { force: true })
   await syncDirectory(directory)

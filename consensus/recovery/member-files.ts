@@ -1,11 +1,12 @@
 /** Keeps a running member's identity, certificates, keys and member list in memory, and restores their files. */
-import { createPrivateKey, X509Certificate } from 'node:crypto'
+import { X509Certificate } from 'node:crypto'
 import { statSync } from 'node:fs'
 import { mkdir, readFile, rename, stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { LiveCredentials } from '../contract/consensus.ts'
 import { isMembership } from '../core/membership.ts'
 import { certificateFingerprint, type Identity, parseIdentity } from '../identity/identity.ts'
+import { isKeyOf } from '../identity/spare.ts'
 import { fileVersion, ifPresent, readPlainFile, replaceFile } from '../storage/durable-file.ts'
 
 /** Whether `text` may replace `kept`. It may throw instead of returning false. */
@@ -32,7 +33,7 @@ export class MemberFiles {
     this.#checks = {
       'ca.pem': renews(ca),
       // Secrets are derived from the text of this key, so another encoding is no replacement.
-      'ca.key': (text, kept) => kept === undefined && new X509Certificate(ca).checkPrivateKey(createPrivateKey(text)),
+      'ca.key': (text, kept) => kept === undefined && isKeyOf(ca, text),
       'node.pem': renews(certificate),
       'node.key': (text) => text === key,
       'members.json': (text) => isMembership(JSON.parse(text)),

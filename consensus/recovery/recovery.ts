@@ -9,7 +9,7 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { encodeMembership, find, isVoter } from '../core/membership.ts'
-import type { Entry, Membership } from '../core/types.ts'
+import type { Entry, Membership, Peer } from '../core/types.ts'
 import { readRepairMarker } from './damage.ts'
 import {
   certificateFingerprint,
@@ -44,6 +44,14 @@ export interface Recovered {
   readonly generation: number
 }
 
+/** The cluster that a recovery begins. */
+export interface Successor {
+  /** The members that may rejoin with their certificates (`follow.ts`). */
+  readonly learners: readonly Peer[]
+  /** Above that of every member that could be asked. */
+  readonly generation: number
+}
+
 /** Inspects the data directory without changing it. Rejects if it is in use or unsuitable for a recovery. */
 export async function inspectForRecovery(directory: string): Promise<RecoveryView> {
   return withLog(directory, async (identity, storage) => viewOf(directory, identity, storage))
@@ -56,28 +64,40 @@ export async function inspectForRecovery(directory: string): Promise<RecoveryVie
 export async function recoverAlone(
   directory: string,
   commands: (view: RecoveryView) => readonly Uint8Array[],
+  successor?: Successor,
 ): Promise<Recovered> {
   return withLog(directory, async (identity, storage) => {
     const view = viewOf(directory, identity, storage)
-    const { certificate } = loadCredentials(directory)
-    const { address, apiAddress } = identity
-    const self = {
-      ...find(view.membership, view.id)!,
-      address,
-      apiAddress,
-      fingerprint: certificateFingerprint(certificate),
-    }
-    const term = Math.max(storage.hardState.term, view.lastTerm) + 1
-    const index = view.lastIndex + 1
-    const generation = view.generation + 1
-    const entries: Entry[] = [
-      { index, term, type: 'membership', data: encodeMembership({ voters: [self], learners: [] }) },
-      ...commands(view).map((data, at): Entry => ({ index: index + 1 + at, term, type: 'command', data })),
-    ]
-    await storage.recover(entries, { term, vote: view.id }, generation)
+    const membership = soleVoter(directory, identity, successor?.learners ?? [])
+    const generation = Math.max(view.generation + 1, successor?.generation ?? 0)
+    const recovered = await appendRecovery(storage, membership, commands(view), generation)
     await rewriteIdentity(directory, inGeneration(identity, generation))
-    return { index, term, generation }
+    return recovered
   })
+}
+
+/** The membership after a recovery on this node. */
+export function soleVoter(directory: string, identity: Identity, learners: readonly Peer[]): Membership {
+  const { id, role, address, apiAddress } = identity
+  const fingerprint = certificateFingerprint(loadCredentials(directory).certificate)
+  return { voters: [{ id, role, address, apiAddress, fingerprint }], learners }
+}
+
+/** The one write that begins a generation. */
+export async function appendRecovery(
+  storage: LogStorage,
+  membership: Membership,
+  commands: readonly Uint8Array[],
+  generation: number,
+): Promise<Recovered> {
+  const term = storage.hardState.term + 1
+  const index = storage.lastIndex + 1
+  const entries: Entry[] = [
+    { index, term, type: 'membership', data: encodeMembership(membership) },
+    ...commands.map((data, at): Entry => ({ index: index + 1 + at, term, type: 'command', data })),
+  ]
+  await storage.recover(entries, { term, vote: membership.voters[0]!.id }, generation)
+  return { index, term, generation }
 }
 
 /** The identity after `haechi recover`. Omits `demotedAtIndex`, because this node's log is now authoritative. */

@@ -295,8 +295,7 @@ test.serial('a damaged sole voter refuses to start, names the remedy, and leaves
   await a.consensus.abort()
   await flip(entryKey(2))(a.directory)
   await t.throwsAsync(a.open(), {
-    message:
-      /log entry 2 is damaged .* this node is the only voter: .* haechi recover needs a log that is whole\. Restore .* haechi init/,
+    message: /log entry 2 is damaged .* this node is the only voter: .* Run haechi recover --dir /,
   })
   t.true(existsSync(join(a.directory, 'log')))
   t.deepEqual(await asides(a.directory), [])

@@ -48,6 +48,7 @@ export class Stream {
   readonly #options: StreamOptions
   readonly #socket: WebSocket
   readonly #raw: Socket
+  readonly remoteAddress: string | undefined
   readonly #handlers: StreamHandlers
   /** The peer's versions and the negotiated protocol version; undefined until its `hello` frame arrives. */
   #agreed: { readonly versions: Versions; readonly protocol: number } | undefined
@@ -64,6 +65,7 @@ export class Stream {
     this.#options = options
     this.#socket = socket
     this.#raw = raw
+    this.remoteAddress = raw.remoteAddress
     this.#handlers = handlers
     raw.setNoDelay(true)
     socket.binaryType = 'nodebuffer'
@@ -95,9 +97,6 @@ export class Stream {
     return this.#ended.promise
   }
   /** The peer's IP address; undefined once the connection has closed. */
-  get remoteAddress(): string | undefined {
-    return this.#raw.remoteAddress
-  }
   get bufferedBytes(): number {
     return this.#socket.bufferedAmount
   }

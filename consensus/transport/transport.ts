@@ -6,6 +6,7 @@
  * kept. Datagram messages are also sent over the stream until the peer confirms that UDP gets through.
  */
 import { X509Certificate } from 'node:crypto'
+import type { IncomingMessage, ServerResponse } from 'node:http'
 import { createServer, type Server } from 'node:https'
 import type { AddressInfo, Socket } from 'node:net'
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -70,6 +71,10 @@ export interface TransportOptions extends NetworkParts, Credentials {
   readonly versions?: Versions
   /** An address to dial in turn with the recorded one, for a member that may have moved there. */
   readonly movedTo?: (id: NodeId) => string | undefined
+  /** Gets each HTTP request first, and returns whether it responds. */
+  readonly serve?: (request: IncomingMessage, response: ServerResponse) => boolean
+  /** A stream to the peer at `host` was closed, because one side has been through `haechi recover`. */
+  readonly onOtherGeneration?: (id: NodeId, host: string) => void
   /** The members' additional addresses, persisted across restarts. */
   readonly known?: Pick<KnownNetworks, 'of' | 'remember'>
   readonly log: (level: 'debug' | 'info' | 'warn' | 'error', message: string, fields?: Record<string, unknown>) => void
@@ -332,7 +337,7 @@ export class Transport implements Network {
         connectionsCheckingInterval: 2000,
         maxHeaderSize: 8192,
       },
-      (request, response) => join.handle(request, response),
+      (request, response) => void (this.#options.serve?.(request, response) || join.handle(request, response)),
     )
     this.#server.maxConnections = maxConnections
     this.#upgrades = new WebSocketServer({
@@ -677,7 +682,10 @@ export class Transport implements Network {
       link.incoming.abort()
       link.incoming = undefined
     }
-    if (why === otherGeneration) this.#warn(link, `the stream to ${link.id} was given up: ${why}`, {})
+    if (why === otherGeneration) {
+      this.#warn(link, `the stream to ${link.id} was given up: ${why}`, {})
+      this.#options.onOtherGeneration?.(link.id, stream.remoteAddress ?? '')
+    }
     const wasActive = link.active === stream
     if (wasActive) link.active = this.#preferred(link)
     if (link.streams.length === 0) {

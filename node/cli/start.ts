@@ -1,5 +1,5 @@
 /** `haechi init`, `start`, `witness` and `run`: create and run a node on this machine. */
-import { existsSync } from 'node:fs'
+import { existsSync, writeSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { type Command, Option } from 'commander'
 import type { HostPort } from '../../consensus/transport/address.ts'
@@ -157,7 +157,7 @@ async function startNode(command: Command, options: StartOptions, cwd: string): 
     cwd,
     checkDirectory(command.optsWithGlobals<GlobalOptions>().dir ?? process.env['HAECHI_DIR']),
   )
-  if (!isNode(directory)) {
+  if (!isNode(directory) && !existsSync(join(directory, 'log')) && !isNode(join(directory, 'spare'))) {
     throw new Failure(
       `${directory} does not contain a node`,
       exit.error,
@@ -165,11 +165,15 @@ async function startNode(command: Command, options: StartOptions, cwd: string): 
     )
   }
   useTransport(options.transport)
-  const [{ becomeHeart }, { loadIdentity }] = await Promise.all([
+  const [{ becomeHeart }, { restoreKeys }] = await Promise.all([
     import('../cluster/control-process/become-heart.ts'),
-    import('../../consensus/identity/identity.ts'),
+    import('../cluster/control-process/key-repair.ts'),
   ])
-  becomeHeart({ directory, ...options }, loadIdentity(directory).role)
+  const warn = (text: string): void => void writeSync(2, `warning: ${text}\n`)
+  const { role } = await restoreKeys(directory, warn).catch((error: Error) => {
+    throw new Failure(`the node cannot start: ${error.message}`, exit.error, `Run: haechi recover --dir ${directory}`)
+  })
+  becomeHeart({ directory, ...options }, role)
 }
 
 function isNode(directory: string): boolean {

@@ -25,7 +25,7 @@ export interface ConnectionOptions {
 }
 
 export const systemDirectory = '/var/lib/haechi'
-const applianceDirectory = '/data/haechi'
+export const applianceDirectory = '/data/haechi'
 
 /** A node's API, with failures turned into `Failure`. */
 export class Connection {

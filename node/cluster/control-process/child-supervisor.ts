@@ -11,6 +11,7 @@ import type { LocalReadiness } from '../failover/local-readiness.ts'
 import { isToHeart, Link, type ToHeart } from '../../base/ipc/link.ts'
 import { dies, sentinelDescriptor } from '../../traffic/proxy/worker/parent-death.ts'
 import type { ChildChannel, ChildLink } from './child-channel.ts'
+import { AuthorityKey, keyRetryMs } from './key-repair.ts'
 import { lowerChild } from './priority.ts'
 import { childFlags, environmentOfChild, type HeartOptions } from './settings.ts'
 
@@ -39,6 +40,7 @@ export class ChildSupervisor {
   /** Inherited by every child. Undefined where bpf(2) is refused. */
   leaseMap: LeaseMap | undefined
   readonly #deps: Dependencies
+  readonly #authorityKey: AuthorityKey
   #child: ChildProcess | undefined
   #startedMs = 0
   #restarts = 0
@@ -47,6 +49,7 @@ export class ChildSupervisor {
 
   constructor(deps: Dependencies) {
     this.#deps = deps
+    this.#authorityKey = new AuthorityKey(deps.options.directory, deps.node)
   }
 
   get restartedForWorker(): boolean {
@@ -58,6 +61,7 @@ export class ChildSupervisor {
     if (node.stopping) return
     // Starting a program from a stalled disk would block this process, and the others need its acknowledgements.
     if (node.storage.own?.state === 'stalled') return this.#startAfter(tickMs)
+    if (!this.#authorityKey.ensure()) return this.#startAfter(keyRetryMs)
     const main = fileURLToPath(new URL('../../main.ts', import.meta.url))
     const args = [main, '--dir', options.directory, '--sentinel', String(sentinelDescriptor)]
     if (options.api !== undefined) args.push('--api', options.api)

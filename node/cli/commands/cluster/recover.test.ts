@@ -18,7 +18,7 @@ import { skipIf, whyNoRoot } from '../../../../vip/testing/prerequisites.ts'
 const other = (id: string, role: NodeRole): Peer => ({
   id,
   role,
-  address: `192.0.2.${id.length}:7000`,
+  address: `127.0.0.1:${id.length}`,
   apiAddress: role === 'node' ? '192.0.2.9:8443' : '',
   fingerprint: createHash('sha256').update(id).digest('hex'),
 })
@@ -29,7 +29,7 @@ const other = (id: string, role: NodeRole): Peer => ({
 async function placeOfA(t: ExecutionContext): Promise<string> {
   const directory = await mkdtemp(join(tmpdir(), 'haechi-recover-'))
   t.teardown(() => rm(directory, { recursive: true, force: true }))
-  await initNode({ directory, id: 'a', address: '127.0.0.1:7000', apiAddress: '127.0.0.1:8443' })
+  await initNode({ directory, id: 'a', address: '127.0.0.1:1', apiAddress: '127.0.0.1:8443' })
   const { clusterId, address, apiAddress } = loadIdentity(directory)
   const fingerprint = certificateFingerprint(loadCredentials(directory).certificate)
   const self: Peer = { id: 'a', role: 'node', address, apiAddress, fingerprint }
@@ -103,12 +103,13 @@ test('recover shows the voters, log position and data loss warning, and asks for
   t.is(done.code, 0, done.err)
   t.is(questions[0], 'Type the name of this node (a) to continue')
   for (const said of [
-    /^a +voter +node +127\.0\.0\.1:7000 +this node$/m,
+    /^a +voter +node +127\.0\.0\.1:1 +stopped +whole +this node$/m,
     /^bb +voter +node /m,
     /^www +voter +witness /m,
     /ends at index 4, term 7; up to 3 it is known to be acknowledged by a majority/,
     /What may be lost\n +Every change that only bb and www had/,
-    /bb, www: never start them again with the old data directory/,
+    /bb, www: start them only while they can reach a/,
+    /POWER THE OTHER NODES OFF FIRST/,
     /start them instead: then nothing is lost/,
   ])
     t.regex(done.err, said)
@@ -145,6 +146,8 @@ test('recover without a terminal requires both confirmation flags, and supports 
   t.is((await stateOf(directory)).appliedIndex, 4)
   const done = await haechi(directory, ['--yes', '--i-understand-what-may-be-lost', '--json'])
   t.is(done.code, 0, done.err)
+  t.regex(done.err, /bb, www: never start them again with the old data directory/)
+  t.deepEqual((await stateOf(directory)).membership.learners, [])
   t.deepEqual(JSON.parse(done.out), {
     node: 'a',
     clusterId: loadIdentity(directory).clusterId,

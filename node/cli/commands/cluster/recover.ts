@@ -1,129 +1,117 @@
-/** `haechi recover`: recovery after most voters are lost for good. Runs offline, on a surviving node. */
-import { randomUUID } from 'node:crypto'
-import { userInfo } from 'node:os'
+/** `haechi recover`: inspects what is left of a cluster, and names or runs the one next command. */
+import { existsSync } from 'node:fs'
 import { resolve } from 'node:path'
-import type { Command } from 'commander'
-import type { RecoveryView } from '../../../../consensus/recovery/recovery.ts'
-import { encodeCommand } from '../../../state/encoding/command.ts'
-import { checkDirectory } from './init.ts'
+import { Option, type Command } from 'commander'
+import type { Survey } from '../../../../consensus/recovery/inventory.ts'
+import type { Advice } from '../../../cluster/recovery/advice.ts'
+import { applianceDirectory, systemDirectory } from '../../core/connection.ts'
 import type { CommandContext, GlobalOptions } from '../../core/context.ts'
-import { confirmationRequired, exit, Failure, paint, table, type Terminal } from '../../core/terminal.ts'
+import { exit, Failure, paint, printable, table, type Terminal } from '../../core/terminal.ts'
+import { checkDirectory } from './init.ts'
+import { inspectFork, keepHistory } from './recover-fork.ts'
+import type { RecoveryOptions } from './recover-force.ts'
 
-interface RecoverOptions {
-  readonly yes?: boolean
-  readonly iUnderstandWhatMayBeLost?: boolean
+interface RecoverOptions extends RecoveryOptions {
+  readonly inspect?: boolean
+  readonly keep?: string
 }
 
 export function addRecoverCommand(program: Command, context: CommandContext): void {
-  const { terminal } = context
   program
     .command('recover')
-    .description('force a single-node cluster after a majority of voters is permanently lost (stop the node first)')
+    .description('inspect a damaged cluster, show what can be saved, and name or run the next step')
+    .addOption(new Option('--inspect', 'only inspect, and exit with 0').conflicts(['from', 'readmit', 'keep']))
+    .addOption(
+      new Option('--keep <node>', 'after a fork: keep the history of this machine').conflicts(['from', 'readmit']),
+    )
+    .option('--from <source>', 'continue from the data of this member, or from a copy of its data directory')
+    .option('--readmit', 'let the other members rejoin by themselves; without it, a forced recovery removes them')
     .option('-y, --yes', 'do not ask for confirmation; requires --i-understand-what-may-be-lost')
     .option(
       '--i-understand-what-may-be-lost',
       'with --yes, for scripts: confirm that you have read the data loss warning',
     )
-    .action(async (options: RecoverOptions, command: Command) => {
-      const directory = resolve(terminal.cwd, checkDirectory(command.optsWithGlobals<GlobalOptions>().dir))
-      // Loaded when needed: the database is large, and most commands are only requests.
-      const { inspectForRecovery, recoverAlone } = await import('../../../../consensus/recovery/recovery.ts')
-      const view = await inspectForRecovery(directory).catch(refused)
-      // On standard error, so that --json stays JSON.
-      terminal.err(explain(terminal, view, directory))
-      await confirm(terminal, view, options)
-      const recovered = await recoverAlone(directory, (found) => [auditEntry(terminal, found)]).catch(refused)
-      context.print(command, { node: view.id, clusterId: view.clusterId, ...recovered }, () =>
-        [
-          `${view.id} is the only voter of its cluster now (from index ${recovered.index}, term ${recovered.term}).`,
-          `If this machine has a new address: haechi node set-address --offline --dir ${directory} --address HOST`,
-          `Start it with: haechi start --dir ${directory}`,
-          'Then let other machines join, each with a new data directory: haechi node token',
-          '',
-        ].join('\n'),
-      )
-    })
+    .action((options: RecoverOptions, command: Command) => recover(context, command, options))
 }
 
-/** The description of the recovery, with the data loss warning. */
-function explain(terminal: Terminal, view: RecoveryView, directory: string): string {
-  const { id, membership, lastIndex, lastTerm, commitIndex, voter } = view
-  const rows = [
-    ...membership.voters.map((peer) => ({ peer, right: 'voter' })),
-    ...membership.learners.map((peer) => ({ peer, right: 'learner' })),
-  ].map(({ peer, right }) => [peer.id, right, peer.role, peer.address, peer.id === id ? 'this node' : ''])
-  const others = [...membership.voters, ...membership.learners].filter((peer) => peer.id !== id).map((peer) => peer.id)
-  const { anchor } = membership
-  const known =
-    commitIndex >= lastIndex
-      ? 'all of it was acknowledged by a majority'
-      : `up to ${commitIndex} it is known to be acknowledged by a majority`
-  return [
-    paint(terminal, 'bold', `Recovery of cluster ${view.clusterId} from ${id} alone (${directory})`),
-    '',
-    table(terminal, ['MEMBER', 'VOTES', 'ROLE', 'ADDRESS', ''], rows).trimEnd(),
-    '',
-    `The log of ${id} ends at index ${lastIndex}, term ${lastTerm}; ${known}.`,
-    '',
-    paint(terminal, 'bold', 'What may be lost'),
-    `  Every change that only ${others.join(' and ')} had: it may already have been confirmed to a client. Their number`,
-    '  is unknown. If the disk of another node is still readable, run this command there first, without confirming.',
-    '  Recover the node whose log has the highest term and, among equal ones, the highest index.',
-    ...(voter
-      ? []
-      : [
-          paint(
-            terminal,
-            'red',
-            `  ${id} is not a voter: it was still catching up, and may lack any number of changes. Prefer a voter.`,
-          ),
-        ]),
-    '',
-    paint(terminal, 'bold', 'What it means'),
-    `  ${id} will be the only voter. ${others.join(', ')}: never start ${others.length === 1 ? 'it' : 'them'} again with the old data directory.`,
-    '  Old machines that still have a majority among themselves would be a second cluster that holds the same VIPs.',
-    paint(
-      terminal,
-      'red',
-      `  Power the other nodes off first: ${anchor === undefined || anchor === id ? 'an anchor node' : `${anchor} is the anchor node and`} keeps its VIPs without a majority, even when it is cut off.`,
-    ),
-    '  Delete their data directories; the machines can then join again.',
-    '  If the others may come back by themselves, start them instead: then nothing is lost and nothing has to be recovered.',
-    '',
-    '',
-  ].join('\n')
-}
-
-async function confirm(terminal: Terminal, view: RecoveryView, options: RecoverOptions): Promise<void> {
-  if (options.yes === true || options.iUnderstandWhatMayBeLost === true) {
-    if (options.yes === true && options.iUnderstandWhatMayBeLost === true) return
-    throw new Failure(
-      'nothing was changed',
-      exit.usage,
-      'To run without a prompt, add both: --yes --i-understand-what-may-be-lost',
-    )
+async function recover(context: CommandContext, command: Command, options: RecoverOptions): Promise<void> {
+  const { terminal } = context
+  if (options.keep !== undefined) return keepHistory(context, command, options.keep, options)
+  const given = command.optsWithGlobals<GlobalOptions>().dir ?? terminal.env['HAECHI_DIR']
+  const found = given ?? [applianceDirectory, systemDirectory].find((path) => existsSync(path))
+  // Root may inspect the service's directory, because that writes nothing.
+  const directory = resolve(terminal.cwd, found || checkDirectory(found))
+  // Loaded when needed: the database is large, and most commands are only requests.
+  const { Inspection } = await import('../../../cluster/recovery/inspection.ts')
+  const { forceRecovery } = await import('./recover-force.ts')
+  const inspection = await Inspection.of(directory).catch(refused)
+  const { inspect, ...flags } = options
+  const survey = inspection instanceof Inspection ? inspection.survey : undefined
+  const force = async (how: RecoveryOptions): Promise<void> => {
+    if (!(inspection instanceof Inspection)) throw new Failure(inspection.summary)
+    await forceRecovery(context, command, inspection, how).catch(refused)
   }
-  if (!terminal.interactive) {
-    throw confirmationRequired('Add --yes --i-understand-what-may-be-lost.')
+  if (inspect !== true && Object.keys(flags).length > 0) {
+    terminal.err(membersText(terminal, survey))
+    return force(options)
   }
-  const answer = await terminal.askText(`Type the name of this node (${view.id}) to continue`, '')
-  if (answer?.trim() !== view.id) throw new Failure('nothing was changed')
+  const surveyed = inspection instanceof Inspection ? await inspection.advice().catch(refused) : inspection
+  // Only a running node can compare the histories.
+  const fork = surveyed.situation === 'forked' ? await inspectFork(context, command).catch(() => undefined) : undefined
+  const { text: histories, ...advice } = fork ?? { ...surveyed, text: '' }
+  const { situation, next } = advice
+  const node = survey?.self.peer.id ?? ''
+  const canRunHere = next?.on === node && (survey?.self.state === 'stopped' || !next.stop.includes(node))
+  if (inspect !== true && situation === 'quorum-lost' && canRunHere) {
+    // On standard error, so that --json stays JSON.
+    terminal.err(`${membersText(terminal, survey)}${advice.summary}\n${nextText(advice, node, directory)}\n`)
+    return force({ from: next.argv[2]!, readmit: next.argv.includes('--readmit') })
+  }
+  context.print(command, { node, ...advice, members: membersOf(survey) }, () => {
+    const outcome = advice.lost === '' ? [] : [`Saved: ${printable(advice.saved)}`, `Lost:  ${printable(advice.lost)}`]
+    const lines = [paint(terminal, 'bold', printable(advice.summary)), ...outcome, nextText(advice, node, directory)]
+    return membersText(terminal, survey) + histories + lines.join('\n')
+  })
+  if (inspect === true || situation === 'healthy') return
+  const isAlone = situation === 'stopped' && survey?.membership.voters.every(({ id }) => id === node) === true
+  throw new Failure(isAlone ? `nothing was changed: ${node} is the only voter already` : 'nothing was changed')
 }
 
-function auditEntry(terminal: Terminal, view: RecoveryView): Uint8Array {
-  const user = terminal.env['SUDO_USER'] ?? userInfo().username
-  const lost = view.membership.voters.filter((peer) => peer.id !== view.id).map((peer) => peer.id)
-  return encodeCommand({
-    kind: 'audit',
-    id: randomUUID(),
-    actor: { name: user, from: '', node: view.id },
-    atEpochMs: Date.now(),
-    action: 'cluster.recover',
-    detail: `${view.id} goes on alone from index ${view.lastIndex}, term ${view.lastTerm}, without the voters ${lost.join(', ')}; changes that only they had are lost`,
+function membersOf(survey: Survey | undefined) {
+  return (survey?.members ?? []).map(({ peer: { id, role, address }, voter, state, report }) => {
+    const log = report === undefined ? 'not checked' : report.damage === '' ? 'whole' : 'damaged'
+    return { id, role, address, voter, state, log, damage: report?.damage ?? '' }
   })
 }
 
+function membersText(terminal: Terminal, survey: Survey | undefined): string {
+  if (survey === undefined) return ''
+  const members = membersOf(survey)
+  const rows = members.map(({ id, voter, role, address, state, log }) => {
+    return [
+      id,
+      voter ? 'voter' : 'learner',
+      role,
+      address,
+      state,
+      log,
+      id === survey.self.peer.id ? `this ${role}` : '',
+    ]
+  })
+  const reasons = members.filter(({ damage }) => damage !== '').map(({ id, damage }) => `${id}: ${printable(damage)}\n`)
+  return `${table(terminal, ['MEMBER', 'VOTES', 'ROLE', 'ADDRESS', 'STATE', 'LOG', ''], rows)}${reasons.join('')}\n`
+}
+
+function nextText({ next }: Advice, node: string, directory: string): string {
+  if (next === null) return ''
+  const stop = next.stop.length === 0 ? '' : `make sure that Haechi is stopped on ${next.stop.join(' and ')}. Then, `
+  const line = ['haechi', ...next.argv, ...(next.on === node && node !== '' ? ['--dir', directory] : [])].join(' ')
+  const service = next.argv[0] === 'start' ? '    # as a service: systemctl start haechi' : ''
+  return `\nNext, ${stop}on ${next.on || 'another node'}:\n    ${line}${service}\n`
+}
+
 function refused(error: Error): never {
+  if (error instanceof Failure) throw error
   const running = error.message.includes('in use by another process')
   throw new Failure(
     error.message,

@@ -1,0 +1,237 @@
+/** `haechi recover` on members with real logs, keys and TLS. They run in this process, without proxies. */
+import { randomUUID } from 'node:crypto'
+import { cp, mkdtemp, readdir, rm, stat, truncate } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import test, { type ExecutionContext } from 'ava'
+import { loadIdentity } from '../../../consensus/identity/identity.ts'
+import { Cluster, until, type Member } from '../../../consensus/testing/cluster.ts'
+import { initNode } from '../../../node/cli/commands/cluster/init.ts'
+import { runCli } from '../../../node/cli/program.ts'
+import { AuthorityKey } from '../../../node/cluster/control-process/key-repair.ts'
+import type { Advice } from '../../../node/cluster/recovery/advice.ts'
+import { encodeCommand } from '../../../node/state/encoding/command.ts'
+import { ClusterState } from '../../../node/state/machine/state.ts'
+import { freePort } from '../../../testing/ports.ts'
+import { useSteadyClock } from '../../../testing/steady-clock.ts'
+
+const confirmed = ['--yes', '--i-understand-what-may-be-lost']
+
+async function haechi({ directory }: Member, ...argv: readonly string[]) {
+  const result = { out: '', err: '' }
+  const unasked = () => Promise.reject(new Error('unexpected prompt'))
+  const prompts = { readInput: unasked, askPassword: unasked, askText: unasked, askConfirm: unasked }
+  const output = { out: (text: string) => (result.out += text), err: (text: string) => (result.err += text) }
+  const terminal = { ...prompts, ...output, env: {}, interactive: false, colour: false, cwd: directory }
+  return { code: await runCli(['--dir', directory, ...argv], terminal), ...result }
+}
+
+async function inspect(member: Member): Promise<Advice> {
+  const { code, out, err } = await haechi(member, 'recover', '--inspect', '--json')
+  if (code !== 0) throw new Error(err)
+  return JSON.parse(out) as Advice
+}
+
+async function untilAdvice(member: Member, holds: (advice: Advice) => boolean): Promise<Advice> {
+  let advice: Advice | undefined
+  await until('the expected advice', async () => holds((advice = await inspect(member)))).catch((cause: Error) => {
+    throw new Error(`${JSON.stringify(advice)}\n${member.logText}`, { cause })
+  })
+  return advice!
+}
+
+const untilHealthy = (member: Member) => untilAdvice(member, ({ situation }) => situation === 'healthy')
+
+function stateOf({ restored, entries }: Member): ClusterState {
+  const state = restored.length === 0 ? ClusterState.empty() : ClusterState.restore([restored.at(-1)!.data])
+  for (const entry of entries) state.apply(entry)
+  return state
+}
+
+async function change(revision: number, ...members: Member[]): Promise<void> {
+  const vips = [{ name: 'main', address: `192.0.2.${revision}`, prefixLength: 24 }]
+  const document = { haechi: 1, vips, pools: [], listeners: [] } as never
+  const actor = { name: 'kim', from: '', node: 'a' }
+  const command = { id: randomUUID(), actor, atEpochMs: 1, expectRevision: revision - 1, document, comment: '' }
+  const data = encodeCommand({ kind: 'config-apply', ...command })
+  await until('a commit', async () => (await members[0]!.consensus.propose(data, 'normal')).ok)
+  await untilRevision(revision, ...members)
+}
+
+const untilRevision = (revision: number, ...members: Member[]) =>
+  until(`revision ${revision}`, () => members.every((member) => stateOf(member).revision === revision))
+
+function takeSnapshot(member: Member): Promise<void> {
+  const state = stateOf(member)
+  return member.consensus.storeSnapshot(state.appliedIndex, ReadableStream.from(state.snapshot()))
+}
+
+async function remove({ directory }: Member, pattern: RegExp): Promise<void> {
+  for (const name of await readdir(join(directory, 'log')))
+    if (pattern.test(name)) await rm(join(directory, 'log', name), { recursive: true })
+}
+
+const powerOff = (...members: Member[]) => Promise.all(members.map(({ consensus }) => consensus.abort()))
+
+/** Starts a member that waits for a repair. The result stops that wait. */
+function startDamaged(t: ExecutionContext, member: Member): () => Promise<void> {
+  const stop = new AbortController()
+  const opened = member.open({}, stop.signal).catch(() => undefined)
+  const end = (): Promise<void> => (stop.abort(), opened)
+  t.teardown(end)
+  return end
+}
+
+async function restartOnExit(member: Member): Promise<void> {
+  await until(`the exit of ${member.id}`, () => member.crashed !== undefined)
+  await member.open()
+}
+
+/** The node `a` and the `others`, at revision 2. `w` is a witness. */
+async function start(t: ExecutionContext, ...others: string[]): Promise<[Member, Member, Member]> {
+  useSteadyClock(t)
+  const cluster = new Cluster(await mkdtemp(join(tmpdir(), 'haechi-advice-')))
+  t.teardown(() => cluster.end())
+  const a = cluster.member('a', 'node')
+  await initNode({
+    directory: a.directory,
+    id: 'a',
+    address: `127.0.0.1:${await freePort()}`,
+    apiAddress: '127.0.0.1:1',
+  })
+  await a.open()
+  for (const id of others) await cluster.join(id, id === 'w' ? 'witness' : 'node')
+  const members = [...cluster.members.values()]
+  await change(2, ...members)
+  return members as [Member, Member, Member]
+}
+
+for (const [lost, pattern, revision] of [
+  ['the manifest', /^MANIFEST|^CURRENT/, 3],
+  ['all but its snapshot', /^(?!snapshots)/, 2],
+] as const) {
+  test.serial(`a single node that lost ${lost} continues at revision ${revision}`, async (t) => {
+    const [a] = await start(t)
+    await takeSnapshot(a)
+    await change(3, a)
+    await powerOff(a)
+    await remove(a, pattern)
+    await t.throwsAsync(a.open(), { message: /Run haechi recover/ })
+    const times = async () => {
+      const names = await readdir(a.directory, { recursive: true })
+      return Promise.all(names.map(async (name) => [name, (await stat(join(a.directory, name))).mtimeMs]))
+    }
+    const before = await times()
+    const advice = await inspect(a)
+    t.like(advice, { situation: 'quorum-lost', revision, next: { on: 'a', stop: ['a'] } })
+    t.deepEqual(await times(), before, 'an inspection changes nothing')
+    t.like(await haechi(a, ...advice.next!.argv), { code: 2 })
+    t.like(await haechi(a, ...advice.next!.argv, ...advice.next!.confirm), { code: 0 })
+    await a.open()
+    await change(revision + 1, a)
+    t.true((await readdir(a.directory)).some((name) => name.startsWith('log.damaged-')))
+  })
+}
+
+test.serial('a truncated snapshot is not used', async (t) => {
+  const [a] = await start(t)
+  await takeSnapshot(a)
+  await powerOff(a)
+  await remove(a, /^(?!snapshots)/)
+  await truncate(join(a.directory, 'log/snapshots/1'), 200)
+  t.like(await inspect(a), { situation: 'nothing-left', next: null })
+  t.like(await haechi(a, 'recover', ...confirmed), { code: 1 })
+})
+
+test.serial('two damaged nodes continue from the log of the witness while all run', async (t) => {
+  const [a, b, w] = await start(t, 'b', 'w')
+  await powerOff(a, b)
+  for (const node of [a, b]) await remove(node, /\.log$/)
+  for (const node of [a, b]) startDamaged(t, node)
+  const { next } = await untilAdvice(
+    w,
+    (advice) => advice.situation === 'quorum-lost' && advice.next!.stop.length === 0,
+  )
+  t.like(await haechi(next!.on === 'a' ? a : b, ...next!.argv, ...next!.confirm), { code: 0 })
+  await untilHealthy(w)
+  await change(3, a, b, w)
+})
+
+test.serial('a damaged node recovers from the witness; the others rejoin, also after a revert', async (t) => {
+  const [a, b, w] = await start(t, 'b', 'w')
+  await powerOff(a, b)
+  await cp(b.directory, `${b.directory}-old`, { recursive: true })
+  await remove(a, /./)
+  const stop = startDamaged(t, a)
+  const { next, lost } = await untilAdvice(w, ({ situation }) => situation === 'quorum-lost')
+  t.like(next, { on: 'a', argv: ['recover', '--from', 'w', '--readmit'], stop: ['a', 'b'] })
+  t.regex(lost, /Not examined, and possibly newer: b/)
+  t.regex((await haechi(a, ...next!.argv, ...confirmed)).err, /Stop the node first/)
+  await stop()
+  t.like(await haechi(a, ...next!.argv, ...confirmed), { code: 0 })
+  await a.open()
+  await restartOnExit(w)
+  await untilAdvice(a, ({ situation }) => situation === 'member-down')
+  for (const revision of [3, 4]) {
+    await rm(b.directory, { recursive: true })
+    await cp(`${b.directory}-old`, b.directory, { recursive: true })
+    await b.open()
+    await restartOnExit(b)
+    await untilHealthy(b)
+    await change(revision, a, b)
+    t.is(loadIdentity(b.directory).generation, 1)
+    t.true((await readdir(b.directory)).some((name) => name.startsWith('log.forked-')))
+    await powerOff(b)
+  }
+})
+
+test.serial('with every log damaged, all members advise the newest snapshot, and rejoin its node', async (t) => {
+  const [a, b] = await start(t, 'b')
+  await takeSnapshot(a)
+  await change(3, a, b)
+  await takeSnapshot(b)
+  await powerOff(a, b)
+  for (const node of [a, b]) await remove(node, /\.log$/)
+  const [, stop] = [a, b].map((node) => startDamaged(t, node))
+  const { next } = await untilAdvice(a, ({ revision }) => revision === 3)
+  t.like(await inspect(b), { next: { on: 'b', argv: next!.argv } })
+  await stop!()
+  t.like(await haechi(b, ...next!.argv, ...confirmed), { code: 0 })
+  await b.open()
+  await untilHealthy(a)
+  await change(4, a, b)
+})
+
+test.serial('--from reads a copied directory, and a second recovery removes the learners of a snapshot', async (t) => {
+  const [a, b, w] = await start(t, 'b', 'w')
+  await powerOff(a, b, w)
+  await remove(a, /./)
+  t.like(await haechi(a, 'recover', '--from', 'nowhere', ...confirmed), { code: 2 })
+  t.like(await haechi(a, 'recover', '--from', w.directory, '--readmit', ...confirmed), { code: 0 })
+  await a.open()
+  await change(3, a)
+  t.is(a.consensus.status().membership.learners.length, 2)
+  await takeSnapshot(a)
+  await powerOff(a)
+  await remove(a, /\.log$/)
+  t.like(await haechi(a, 'recover', ...confirmed), { code: 0 })
+  await a.open()
+  await change(4, a)
+  t.deepEqual([a.consensus.status().membership.learners, stateOf(a).membership.learners], [[], []])
+  await b.open()
+  t.like(await inspect(b), { situation: 'must-join' })
+})
+
+test.serial('a recovery is refused beside a node that serves, and a lost ca.key comes from that node', async (t) => {
+  const [a, b] = await start(t, 'b', 'w')
+  await powerOff(b)
+  await until('the lease', () => a.consensus.status().leaseRemainingMs > 0)
+  t.like(await inspect(b), { situation: 'stopped' })
+  t.regex((await haechi(b, 'recover', '--from', 'b')).err, /a is serving/)
+  await truncate(join(b.directory, 'ca.key'), 50)
+  await b.open()
+  const key = new AuthorityKey(b.directory, { consensus: b.consensus, log: () => undefined })
+  t.false(key.ensure())
+  await until('the key', () => key.ensure())
+  await untilHealthy(b)
+})
