@@ -69,6 +69,7 @@ ${scenarioNames.map((name) => `  ${name.padEnd(17)} the same as run ${scenarioFi
   apply-under-kill  the holder is killed while changes are applied through both nodes and 200 clients poll
   grey              half-working nodes in the reference datacenter: recovery time, moves, alarms and redundancy
   placement         drawn layouts and faults: do VIPs move when clients gain, and is the status true? (placement --help)
+  recovery          reverted and damaged disks: does the advice of haechi recover lead out? (recovery --help)
   routers           a late uplink, and a crash behind a router that ignores gratuitous ARP, beside keepalived (routers --help)
   distant           hand-overs and a rolling upgrade with clients up to 300 ms away, beside keepalived (distant --help)
   vip-groups        two groups of VIPs, one on each node: a node loses power, a group is handed over
@@ -489,7 +490,7 @@ async function main(): Promise<number> {
 }
 
 /** These drills are programs of their own, because their folders import this one. */
-const ownProgram = ['distant', 'placement', 'routers'].find((name) => name === process.argv[2])
+const ownProgram = ['distant', 'placement', 'recovery', 'routers'].find((name) => name === process.argv[2])
 
 function startProgram(name: string): never {
   const program = fileURLToPath(new URL(`../${name}/main.ts`, import.meta.url))

@@ -60,6 +60,7 @@ const pure = [
   'appliance-image/menu/{addressing,links}.ts',
   'appliance-image/menu/words/*.ts',
   'cluster-tests/placement/{document,draw,imported,verdict}.ts',
+  'cluster-tests/recovery/{draw,verdict}.ts',
   'appliance-image/deb/contents.ts',
   'appliance-image/packaging/{format,scripts}.ts',
   'appliance-image/first-boot/{seed,cloud-*}.ts',
