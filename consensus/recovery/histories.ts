@@ -53,6 +53,7 @@ export function keepObstacle(
   historyCount: number,
   missing: readonly NodeId[],
 ): Message | undefined {
-  if (historyCount < 2) return forkMessages.otherSideMissing({ nodes: missing })
-  return leads(kept[0]!) || missing.length === 0 ? undefined : forkMessages.needsAll({ nodes: missing })
+  const [first] = kept
+  if (!leads(first!) && missing.length > 0) return forkMessages.needsAll({ nodes: missing, source: first!.peer.id })
+  return historyCount < 2 ? forkMessages.otherSideMissing({ nodes: missing }) : undefined
 }

@@ -10,7 +10,7 @@ export const forkMessages = defineMessages('fork', {
   otherSideMissing:
     'the other history is not reachable. Start or upgrade {{nodes}}. If a machine is lost for good, remove it with haechi node remove',
   needsAll:
-    'this history has no leader, so keeping it needs every machine. Start or upgrade {{nodes}}. If a machine is lost for good, stop the others and run haechi recover on the node to keep',
+    'this history has no leader, so keeping it needs every machine. Start or upgrade {{nodes}}. If a machine is lost for good, stop all nodes and force a recovery with haechi recover --from {{source}} --readmit',
   notListed: 'the machine {{node}} does not know {{sender}} as part of its cluster. Make the choice on {{node}}',
   busy: 'the machine {{node}} is already carrying out a choice, or is stopping',
   cannotWrite: 'the machine {{node}} cannot write to its disk',

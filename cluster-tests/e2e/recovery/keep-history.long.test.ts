@@ -93,6 +93,10 @@ for (const { title, intact, kept, on, served, setAside } of [
 ]) {
   test.serial(`the history of ${title} is kept, and the others set theirs aside and rejoin`, async (t) => {
     const cluster = await forked(t, intact)
+    const { situation, next } = JSON.parse((await cluster.haechi(on, 'recover', '--inspect', '--json')).output)
+    t.is(situation, 'forked')
+    t.like(next, { on, argv: ['recover', '--keep'], confirm: confirmed })
+    t.not(next.argv[2], intact, 'the reverted machines have made the latest change')
     const unconfirmed = await cluster.haechi(on, 'recover', '--keep', kept)
     t.is(unconfirmed.code, 2)
     t.regex(unconfirmed.output, /History of .*\(serving now\)[^]*Lost: Every change that is only on/)

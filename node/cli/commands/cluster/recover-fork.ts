@@ -49,7 +49,7 @@ export async function inspectFork(context: CommandContext, command: Command): Pr
   const { self } = await context.call<Pick<ClusterOverview, 'self'>>(command, 'GET', '/quorum')
   const choice =
     best.obstacle === ''
-      ? `No other has a later revision than that of ${namesOf(best)}. To keep another, name one of its machines after --keep.`
+      ? `That of ${namesOf(best)} has the latest known revision. To keep another, name one of its machines after --keep.`
       : `That of ${namesOf(best)} cannot be kept yet: ${printable(best.obstacle)}.`
   return {
     situation: 'forked',
@@ -59,7 +59,9 @@ export async function inspectFork(context: CommandContext, command: Command): Pr
     next:
       best.obstacle === ''
         ? { on: view.chooseOn ?? self, argv: ['recover', '--keep', best.members[0]!], confirm: lossFlags, stop: [] }
-        : null,
+        : view.complete
+          ? { on: view.unreachable[0]!, argv: ['start'], confirm: [], stop: [] }
+          : null,
     histories,
     text: historiesText(context.terminal, view),
   }
@@ -87,16 +89,22 @@ export async function keepHistory(
     if (typed?.trim() !== node) throw new Failure('nothing was changed')
   }
   const result = await context.call<{ setAside: string[] }>(command, 'POST', '/fork/keep', { body: { node } })
+  // So that the next inspection does not ask for the choice again. This node may restart meanwhile.
+  await readFork(context, command, ({ histories }) => histories.length < 2).catch(() => undefined)
   const others = printable(result.setAside.join(', '))
   const text = `The history of ${node} is kept. ${others} will restart and rejoin: follow it with haechi status.\n`
   context.print(command, result, () => text)
 }
 
-async function readFork(context: CommandContext, command: Command): Promise<ForkView> {
+async function readFork(
+  context: CommandContext,
+  command: Command,
+  isFinal: (view: ForkView) => boolean = ({ complete }) => complete,
+): Promise<ForkView> {
   const deadlineMs = performance.now() + waitMs
   for (;;) {
     const view = await context.call<ForkView>(command, 'GET', '/fork')
-    if (view.complete || performance.now() >= deadlineMs) return view
+    if (isFinal(view) || performance.now() >= deadlineMs) return view
     await sleep(pollMs)
   }
 }

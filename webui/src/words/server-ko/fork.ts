@@ -11,7 +11,7 @@ export const fork: Translation<typeof forkMessages> = {
   otherSideMissing:
     '다른 이력에 연결할 수 없습니다. {{nodes}}을(를) 시작하거나 업그레이드하십시오. 복구할 수 없는 장비는 haechi node remove로 삭제하십시오.',
   needsAll:
-    '이 이력에는 리더가 없으므로 유지하려면 모든 장비가 필요합니다. {{nodes}}을(를) 시작하거나 업그레이드하십시오. 복구할 수 없는 장비가 있으면 나머지를 중지하고 유지할 노드에서 haechi recover를 실행하십시오.',
+    '이 이력에는 리더가 없으므로 유지하려면 모든 장비가 필요합니다. {{nodes}}을(를) 시작하거나 업그레이드하십시오. 복구할 수 없는 장비가 있으면 모든 노드를 중지하고 haechi recover --from {{source}} --readmit으로 강제 복구하십시오.',
   notListed: '{{node}}의 클러스터에는 {{sender}}이(가) 없습니다. {{node}}에서 선택하십시오.',
   busy: '{{node}}이(가) 이미 다른 선택을 처리하고 있거나 중지하는 중입니다.',
   cannotWrite: '{{node}}이(가) 디스크에 쓸 수 없습니다.',
