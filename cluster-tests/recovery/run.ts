@@ -102,7 +102,7 @@ export class DrawRun {
       this.#log('power is back')
       // The others take a moment to notice that a member was away.
       await this.#watcher.until((sample) => !isWhole(sample), 3000)
-      if (round !== rounds.at(-1)) await this.#watcher.until(isWhole, patienceMs)
+      if (round !== rounds.at(-1)) await this.#expect('no-self-repair', 'one member repairs itself', isWhole)
     }
     if (late === undefined) return
     const hasMajority = faults.every(({ role, kind }) => role === late.role || kind === 'reverted')

@@ -34,14 +34,15 @@ export interface Violation {
 /** The most commands after which the cluster must serve again. */
 const maxCommandsToServe = 3
 
-/** A running member has time to rewrite its files, so only the other faults destroy a copy. */
-const lastingFaults = ({ faults }: Draw): Fault[] => faults.filter(({ isLive }) => !isLive)
+/** The faults that coincide. A running member has time to rewrite its files, and faults in turn are each repaired. */
+const lastingFaults = ({ faults, restart }: Draw): Fault[] =>
+  faults.slice(restart === 'in-turn' ? -1 : 0).filter(({ isLive }) => !isLive)
 
 const keysSurvive = (draw: Draw): boolean =>
   lastingFaults(draw).filter((fault) => isKeyDamage(fault) && fault.role !== 'witness').length < 2
 
 const logFaults = (draw: Draw): Fault[] => lastingFaults(draw).filter((fault) => !isKeyDamage(fault))
-const revertCount = ({ faults }: Draw): number => faults.filter(({ kind }) => kind === 'reverted').length
+const revertCount = (draw: Draw): number => lastingFaults(draw).filter(({ kind }) => kind === 'reverted').length
 const hasCurrentCopy = (draw: Draw): boolean => logFaults(draw).length < rolesOf(draw.layout).length
 
 /** Whether one whole copy, of any age, and the keys survive. */
@@ -49,14 +50,6 @@ const isRecoverable = (draw: Draw): boolean => keysSurvive(draw) && (hasCurrentC
 
 /** A reverted majority, with no whole later copy beside it, looks like a cluster that was only off. */
 const isLossUndetectable = (draw: Draw): boolean => !hasCurrentCopy(draw) && revertCount(draw) >= 2
-
-/** One member is only behind, or has lost its log beside a majority that does not need it. */
-function mustRepairItself(draw: Draw): boolean {
-  const [fault, ...others] = lastingFaults(draw)
-  if (fault === undefined) return true
-  if (others.length > 0 || isKeyDamage(fault)) return false
-  return fault.kind === 'reverted' || (draw.layout === 'three' && draw.event !== 'anchor')
-}
 
 export function verdictOf(draw: Draw, { acknowledged, served, steps, outcome, detail }: Observation): Violation[] {
   const violations: Violation[] = []
@@ -67,7 +60,7 @@ export function verdictOf(draw: Draw, { acknowledged, served, steps, outcome, de
   else if (outcome === 'stuck') report(steps.length === 0 ? 'no-advice' : 'advice-useless', detail)
   if (outcome === 'hopeless' && isRecoverable(draw)) report('gave-up', detail)
   if (steps.findLastIndex(({ wasServing }) => !wasServing) >= maxCommandsToServe) report('too-many-commands', commands)
-  if (steps.length > 0 && mustRepairItself(draw)) report('no-self-repair', commands)
+  if (steps.length > 0 && lastingFaults(draw).length < 2) report('no-self-repair', commands)
 
   const chosen = steps.at(-1)?.chosen?.join(' ')
   if (outcome === 'whole' && chosen !== undefined && chosen !== served?.join(' '))
