@@ -11,8 +11,6 @@ import { decodeRun, decodeState, type StateRecord } from '../../consensus/storag
 import type { Operation } from '../../consensus/storage/store.ts'
 import type { Host, SimulatedCluster } from './cluster.ts'
 
-export class Violation extends Error {}
-
 interface Committed {
   readonly term: number
   readonly type: Entry['type']

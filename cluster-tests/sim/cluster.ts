@@ -6,28 +6,20 @@
 import { encodeMembership, find } from '../../consensus/core/membership.ts'
 import type { Raft } from '../../consensus/core/raft.ts'
 import { atLeastBalanced } from '../../consensus/core/timing.ts'
-import type {
-  Entry,
-  Membership,
-  NodeId,
-  Peer,
-  PeerMessage,
-  SnapshotMeta,
-  TimingProfile,
-} from '../../consensus/core/types.ts'
+import type { Entry, Membership, NodeId, Peer, SnapshotMeta, TimingProfile } from '../../consensus/core/types.ts'
 import { Driver } from '../../consensus/driver/driver.ts'
 import { askForRepair } from '../../consensus/recovery/repair.ts'
-import { randomFrom } from '../../consensus/scenarios/events.ts'
 import { peer } from '../../consensus/scenarios/harness.ts'
 import { StorageError } from '../../consensus/storage/records.ts'
 import { LogStorage } from '../../consensus/storage/storage.ts'
 import type { Store } from '../../consensus/storage/store.ts'
-import { Checks, Violation } from './checks.ts'
+import { Checks } from './checks.ts'
 import { Disk, type DiskFaults } from './disk.ts'
 import { Drains } from './drains.ts'
 import { Names } from './names.ts'
-import { Wires, type NetworkFaults } from './network.ts'
-import { Life, VirtualTime } from './time.ts'
+import type { NetworkFaults } from './network.ts'
+import { Simulation } from './simulation.ts'
+import { Life } from './time.ts'
 
 const clusterId = 'simulated'
 const decoder = new TextDecoder()
@@ -39,8 +31,6 @@ const encoder = new TextEncoder()
 const pairStepMs = 50
 const pairSilenceMs = 700
 const pairReunionMs = 1500
-/** Lines of the transcript that are kept. */
-const transcriptLines = 600
 
 /** The state machine of one machine: registers, and how far it has applied. */
 interface Registers {
@@ -79,7 +69,7 @@ export interface Host {
   gone: boolean
 }
 
-export interface Counts {
+interface Counts {
   elections: number
   leases: number
   /** Leases of single names (VIP groups). */
@@ -114,10 +104,7 @@ export interface ClusterOptions {
   readonly trace?: boolean
 }
 
-export class SimulatedCluster {
-  readonly time = new VirtualTime()
-  readonly random: () => number
-  readonly wires: Wires
+export class SimulatedCluster extends Simulation {
   readonly hosts = new Map<NodeId, Host>()
   readonly checks: Checks
   readonly names: Names
@@ -159,20 +146,15 @@ export class SimulatedCluster {
   onLeader: ((id: NodeId) => void) | undefined
   readonly #drains: Drains
   readonly #disk: DiskFaults
-  readonly #trace: boolean
-  readonly #lines: string[] = []
-  #failure: Error | undefined
 
   constructor(options: ClusterOptions) {
-    this.random = randomFrom(options.seed)
+    super(options.seed, options.network, options.trace === true)
     this.#disk = options.disk
-    this.#trace = options.trace === true
-    this.wires = new Wires(this.time, this.random, options.network)
     this.checks = new Checks(this)
     this.names = new Names(this, options.seed)
     this.#drains = new Drains(this, options.seed)
     this.wires.onMessage = (message) => {
-      if (this.#trace) this.note(message.from, `→ ${message.to} ${describe(message)}`)
+      this.noteMessage(message)
       this.checks.sent(message)
     }
     for (const { id, role } of options.membership.voters) this.add(id, role, options.membership, true)
@@ -249,10 +231,10 @@ export class SimulatedCluster {
       storage,
       world: { clock: life, random: this.random, crash: (error) => this.guard(() => this.#ended(host, life, error)) },
       log: (level, message, fields) => {
-        if (this.#trace || level !== 'debug')
+        if (this.trace || level !== 'debug')
           this.note(
             host.id,
-            `${level === 'info' ? '' : `${level}: `}${message}${this.#trace && fields !== undefined ? ` ${JSON.stringify(fields)}` : ''}`,
+            `${level === 'info' ? '' : `${level}: `}${message}${this.trace && fields !== undefined ? ` ${JSON.stringify(fields)}` : ''}`,
           )
       },
       hooks: {
@@ -289,8 +271,9 @@ export class SimulatedCluster {
         },
         settled: () => this.names.settled(host, () => this.#reach(life, this.random() * 10)),
         transferRequested: (to) => driver.transfer(to === '' ? undefined : to),
-        changed: ({ role, term }) =>
+        changed: ({ role, term, fork }) =>
           this.guard(() => {
+            if (fork !== undefined) this.fail(`${host.id} reports a fork, but no disk was reverted`)
             if (role !== 'leader' || !this.checks.leads(host, term)) return
             life.soon(() => this.guard(() => this.onLeader?.(host.id)))
           }),
@@ -588,66 +571,9 @@ export class SimulatedCluster {
     driver.storeSnapshot(applied, pieces()).catch(() => undefined)
   }
 
-  // ---- running ------------------------------------------------------------------------------------------------------
-
-  /** Runs for this many true milliseconds. */
-  run(ms: number): void {
-    const end = this.time.now + ms
-    this.time.settle()
-    while (this.time.step(end)) if (this.#failure !== undefined) throw this.#failure
-    if (this.#failure !== undefined) throw this.#failure
-  }
-
-  /** Runs until the condition holds; fails after `withinMs`. */
-  until(condition: () => boolean, withinMs: number, what: string): void {
-    const end = this.time.now + withinMs
-    this.time.settle()
-    while (!condition()) {
-      if (!this.time.step(end)) this.fail(`not within ${withinMs} ms: ${what}`)
-      if (this.#failure !== undefined) throw this.#failure
-    }
-  }
-
-  /** Records exceptions that a promise would otherwise swallow. */
-  guard(run: () => void): void {
-    try {
-      run()
-    } catch (error) {
-      this.#failure ??= error as Error
-    }
-  }
-
-  /** Records a failure, including unhandled errors in the driver. */
-  failed(error: Error): void {
-    this.#failure ??= error
-  }
-
-  fail(message: string): never {
-    const error = new Violation(`${message}\n${this.transcript()}`)
-    this.#failure ??= error
-    throw this.#failure
-  }
-
-  note(who: string, text: string): void {
-    this.#lines.push(`${this.time.now.toFixed(2).padStart(9)} ${who.padEnd(3)} ${text}`)
-    if (!this.#trace && this.#lines.length > transcriptLines * 2) this.#lines.splice(0, transcriptLines)
-  }
-
-  transcript(): string {
-    return this.#lines.join('\n')
-  }
-
   /** Every machine that is a member by the leader's log. */
   isMember(id: NodeId): boolean {
     const { leader } = this
     return leader !== undefined && find(this.core(leader)!.membership, id) !== undefined
   }
-}
-
-function describe(message: PeerMessage): string {
-  const { type, term, from: _from, to: _to, ...rest } = message
-  const fields = Object.entries(rest)
-    .filter(([key]) => key !== 'entries' && key !== 'meta')
-    .map(([key, value]) => `${key} ${String(value)}`)
-  return `${type} t${term} ${fields.join(' ')}`
 }

@@ -52,6 +52,11 @@ export class Disk {
     return this.#durable.size === 0
   }
 
+  /** The value that a start would read. */
+  stored(key: Uint8Array): Uint8Array | undefined {
+    return this.#durable.get(name(key))?.[1]
+  }
+
   /** A machine's disk is replaced by a new one. */
   wipe(): void {
     this.#durable.clear()

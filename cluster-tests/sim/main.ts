@@ -6,10 +6,14 @@
 import { availableParallelism } from 'node:os'
 import { parseArgs } from 'node:util'
 import { isMainThread, parentPort, Worker, workerData } from 'node:worker_threads'
-import type { Counts } from './cluster.ts'
+import { runDisaster } from './disasters/seed.ts'
 import { runSeed } from './seed.ts'
 
-interface Totals extends Counts {
+/** A seed runs once in each world. Only in `disasters` do disks go back in time, or several fail. */
+const worlds = { faults: runSeed, disasters: runDisaster }
+type WorldName = keyof typeof worlds
+
+interface Totals extends Record<string, number> {
   seeds: number
   simulatedMs: number
   events: number
@@ -17,9 +21,10 @@ interface Totals extends Counts {
 
 type FromWorker =
   | { readonly type: 'progress'; readonly totals: Totals }
-  | { readonly type: 'failed'; readonly seed: number; readonly error: string }
+  | { readonly type: 'failed'; readonly seed: number; readonly world: WorldName; readonly error: string }
 
 interface Share {
+  readonly names: readonly WorldName[]
   readonly from: number
   readonly to: number
   readonly step: number
@@ -27,50 +32,28 @@ interface Share {
   readonly untilMs: number
 }
 
-const usage = `usage: npm run sim -- --seeds A..B | --seed N [--trace] | --minutes M | --mutants [NAME|PATH]   [--jobs N] [--json]`
+const usage = `usage: npm run sim -- --seeds A..B | --seed N [--trace] | --minutes M | --mutants [NAME|PATH]   [--world faults|disasters] [--jobs N] [--json]`
 
-function empty(): Totals {
-  return {
-    seeds: 0,
-    simulatedMs: 0,
-    events: 0,
-    elections: 0,
-    leases: 0,
-    names: 0,
-    committed: 0,
-    installs: 0,
-    transfers: 0,
-    crashes: 0,
-    membershipChanges: 0,
-    writes: 0,
-    reads: 0,
-    replays: 0,
-    timings: 0,
-    alone: 0,
-    anchored: 0,
-    overrides: 0,
-    pairStops: 0,
-    servedAlone: 0,
-    damaged: 0,
-    repairs: 0,
-  }
-}
+const empty = (): Totals => ({ seeds: 0, simulatedMs: 0, events: 0 })
 
 function add(totals: Totals, more: Totals): void {
-  for (const key of Object.keys(more) as (keyof Totals)[]) totals[key] += more[key]
+  for (const [key, count] of Object.entries(more)) totals[key] = (totals[key] ?? 0) + count
 }
 
 /** Runs its share of the seeds and reports now and then. */
-function work({ from, to, step, untilMs }: Share, report: (message: FromWorker) => void): void {
+function work({ names, from, to, step, untilMs }: Share, report: (message: FromWorker) => void): void {
   let totals = empty()
   let reported = performance.now()
   for (let seed = from; seed <= to && Date.now() < untilMs; seed += step) {
-    try {
-      const { counts, simulatedMs, events } = runSeed(seed)
-      add(totals, { ...counts, seeds: 1, simulatedMs, events })
-    } catch (error) {
-      report({ type: 'failed', seed, error: String((error as Error).stack ?? error) })
-      return
+    totals.seeds += 1
+    for (const world of names) {
+      try {
+        const { counts, simulatedMs, events } = worlds[world](seed, false)
+        add(totals, { ...counts, seeds: 0, simulatedMs, events })
+      } catch (error) {
+        report({ type: 'failed', seed, world, error: String((error as Error).stack ?? error) })
+        return
+      }
     }
     if (performance.now() - reported < 1000) continue
     report({ type: 'progress', totals })
@@ -85,6 +68,7 @@ async function main(): Promise<number> {
     options: {
       seeds: { type: 'string' },
       seed: { type: 'string' },
+      world: { type: 'string' },
       trace: { type: 'boolean' },
       minutes: { type: 'string' },
       jobs: { type: 'string' },
@@ -94,7 +78,13 @@ async function main(): Promise<number> {
     allowPositionals: true,
   })
   if (values.mutants === true) return mutants(positionals[0] ?? '', Number(values.jobs ?? availableParallelism()))
-  if (values.seed !== undefined) return one(Number(values.seed), values.trace === true)
+  const names = (Object.keys(worlds) as WorldName[]).filter((name) => name === (values.world ?? name))
+  if (names.length === 0) {
+    console.error(usage)
+    return 2
+  }
+  if (values.seed !== undefined)
+    return Math.max(...names.map((name) => one(Number(values.seed), name, values.trace === true)))
   let from: number
   let to: number
   let untilMs = Infinity
@@ -119,10 +109,10 @@ async function main(): Promise<number> {
     const seconds = (performance.now() - started) / 1000
     return `${totals.seeds} seeds in ${seconds.toFixed(0)} s (${(totals.seeds / seconds).toFixed(1)}/s), ${(totals.simulatedMs / 3_600_000).toFixed(2)} simulated hours`
   }
-  const failure = await new Promise<{ seed: number; error: string } | undefined>((resolve) => {
+  const failure = await new Promise<{ seed: number; world: WorldName; error: string } | undefined>((resolve) => {
     let running = jobs
     const workers = Array.from({ length: jobs }, (_, at) => {
-      const share: Share = { from: from + at, to, step: jobs, untilMs }
+      const share: Share = { names, from: from + at, to, step: jobs, untilMs }
       const worker = new Worker(new URL(import.meta.url), { workerData: share })
       worker.on('message', (message: FromWorker) => {
         if (message.type === 'failed') {
@@ -136,7 +126,7 @@ async function main(): Promise<number> {
           console.log(show())
         }
       })
-      worker.on('error', (error) => resolve({ seed: -1, error: String(error.stack) }))
+      worker.on('error', (error) => resolve({ seed: -1, world: names[0]!, error: String(error.stack) }))
       worker.on('exit', () => {
         running -= 1
         if (running === 0) resolve(undefined)
@@ -149,7 +139,7 @@ async function main(): Promise<number> {
       console.log(JSON.stringify({ failed: failure.seed, error: failure.error.split('\n')[0], seeds: totals.seeds }))
     else
       console.error(
-        `${failure.error}\n\nseed ${failure.seed} failed. Replay: npm run sim -- --seed ${failure.seed} --trace`,
+        `${failure.error}\n\nseed ${failure.seed} failed. Replay: npm run sim -- --seed ${failure.seed} --world ${failure.world} --trace`,
       )
     return 1
   }
@@ -191,17 +181,17 @@ async function mutants(pattern: string, jobs: number): Promise<number> {
   return missed === 0 ? 0 : 1
 }
 
-function one(seed: number, trace: boolean): number {
+function one(seed: number, world: WorldName, trace: boolean): number {
   try {
-    const { transcript, counts, simulatedMs } = runSeed(seed, trace)
+    const { transcript, counts, simulatedMs } = worlds[world](seed, trace)
     if (trace) console.log(transcript())
     console.log(
-      `seed ${seed} is green: ${(simulatedMs / 1000).toFixed(1)} simulated seconds, ${JSON.stringify(counts)}`,
+      `seed ${seed} is green in ${world}: ${(simulatedMs / 1000).toFixed(1)} simulated seconds, ${JSON.stringify(counts)}`,
     )
     return 0
   } catch (error) {
     console.log(String((error as Error).stack ?? error))
-    console.error(`seed ${seed} failed`)
+    console.error(`seed ${seed} failed in ${world}`)
     return 1
   }
 }

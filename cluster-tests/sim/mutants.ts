@@ -27,6 +27,8 @@ export interface Mutant extends Edit {
   readonly name: string
   /** The test files that catch it. Absent: the simulator does. */
   readonly tests?: readonly string[]
+  /** The simulator's world that catches it. Absent: `faults`. */
+  readonly world?: 'disasters'
   /** Runs only the tests whose titles match this pattern. */
   readonly match?: string
   /** More places, where one is not enough. */
@@ -102,8 +104,8 @@ async function tryTests(mutant: Mutant, tests: readonly string[]): Promise<Verdi
 }
 
 async function trySimulator(mutant: Mutant): Promise<Verdict> {
-  const { name } = mutant
-  const args = ['--seeds', `1..${seedLimit}`, '--jobs', '1', '--json']
+  const { name, world = 'faults' } = mutant
+  const args = ['--seeds', `1..${seedLimit}`, '--world', world, '--jobs', '1', '--json']
   const output = await outputWith(mutant, 'cluster-tests/sim/main.ts', args)
   const line = output.split('\n').findLast((text) => text.startsWith('{'))
   if (line === undefined) return { name, isCaught: false, how: output }

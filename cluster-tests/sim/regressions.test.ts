@@ -12,7 +12,7 @@ for (const [seed, title] of [
   [1867268047, 'a pair returns to normal after an interrupted removal'],
 ]) {
   test(title, (t) => {
-    const argv = [join(import.meta.dirname, 'main.ts'), '--seed', String(seed)]
+    const argv = [join(import.meta.dirname, 'main.ts'), '--seed', String(seed), '--world', 'faults']
     const { status, stdout } = spawnSync(process.execPath, argv, { encoding: 'utf8' })
     t.is(status, 0, stdout)
     t.true(stdout.startsWith(`seed ${seed} is green`))

@@ -7,7 +7,7 @@ import { randomFrom } from '../../consensus/scenarios/events.ts'
 import { members, peer } from '../../consensus/scenarios/harness.ts'
 import { Clients } from './clients.ts'
 import { anchors, earlierTerm, forgottenPromises, lateAnswers, rivalChanges, unwrittenAdmission } from './plots.ts'
-import { SimulatedCluster, type Counts } from './cluster.ts'
+import { SimulatedCluster } from './cluster.ts'
 import { trial } from './trials.ts'
 
 /** Clock rates of machines lie within 1 ± this. */
@@ -51,7 +51,7 @@ const moods = [
 ] as const
 
 export interface Outcome {
-  readonly counts: Counts
+  readonly counts: Readonly<Record<string, number>>
   /** Simulated milliseconds, and events. */
   readonly simulatedMs: number
   readonly events: number
@@ -410,7 +410,12 @@ export function runSeed(seed: number, trace = false): Outcome {
   well = true
   cluster.onLeader = undefined
   heal(cluster, clients, fastDisk, divides)
-  return { counts: cluster.counts, simulatedMs: time.now, events: time.events, transcript: () => cluster.transcript() }
+  return {
+    counts: { ...cluster.counts },
+    simulatedMs: time.now,
+    events: time.events,
+    transcript: () => cluster.transcript(),
+  }
 }
 
 /** Everything works again: there must be a leader, a lease, progress, and equal states. */

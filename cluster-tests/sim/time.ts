@@ -12,11 +12,12 @@ const settlePromises = new Function('%PerformMicrotaskCheckpoint()') as () => vo
 setFlagsFromString('--no-allow-natives-syntax')
 
 export class VirtualTime {
-  /** True time, milliseconds. */
-  now = 0
   /** Events run so far. */
   events = 0
   readonly #queue = new EventQueue()
+  #now = 0
+  /** The time that runs this one's events since `resumeIn`, and how far it is ahead. */
+  #outer: { readonly time: VirtualTime; readonly aheadMs: number } | undefined
 
   constructor() {
     let settled = false
@@ -27,8 +28,23 @@ export class VirtualTime {
     if (!settled) throw new Error('promises cannot be settled from within a promise: run this from a timer or an event')
   }
 
+  /** True time, milliseconds. */
+  get now(): number {
+    return this.#outer === undefined ? this.#now : this.#outer.time.now - this.#outer.aheadMs
+  }
+
   at(instant: number, run: () => void): void {
-    this.#queue.add(Math.max(instant, this.now), run)
+    if (this.#outer === undefined) this.#queue.add(Math.max(instant, this.#now), run)
+    else this.#outer.time.at(instant + this.#outer.aheadMs, run)
+  }
+
+  /** Continues within a later `time`, like a resumed virtual machine: its clock has stood still, or else it jumps. */
+  resumeIn(time: VirtualTime, hasStoodStill: boolean): void {
+    this.#outer = { time, aheadMs: hasStoodStill ? time.now - this.#now : 0 }
+    while (this.#queue.nextAt < Infinity) {
+      const { at, run } = this.#queue.take()
+      this.at(at, run)
+    }
   }
 
   after(ms: number, run: () => void): void {
@@ -38,11 +54,11 @@ export class VirtualTime {
   /** Runs the next event, if it is due by `until`. */
   step(until: number): boolean {
     if (this.#queue.nextAt > until) {
-      this.now = Math.max(this.now, until)
+      this.#now = Math.max(this.#now, until)
       return false
     }
     const event = this.#queue.take()
-    this.now = event.at
+    this.#now = event.at
     this.events += 1
     event.run()
     settlePromises()
