@@ -2,6 +2,7 @@
  * The invariants that hold although disks go back in time, checked at each event that could break them. The two cases
  * in which it accepts two holders are those of docs/reference/failover.md.
  */
+import { find } from '../../../consensus/core/membership.ts'
 import type { Membership, NodeId } from '../../../consensus/core/types.ts'
 import type { Driver } from '../../../consensus/driver/driver.ts'
 import { contains, diverge, type Commit } from './history.ts'
@@ -51,10 +52,9 @@ export class Judge {
     for (const command of pending) this.#repeatable.add(command)
   }
 
-  changed({ id }: Machine, driver: Driver): void {
+  changed({ id, forkedPeers }: Machine, driver: Driver): void {
     this.#membershipIndexes.set(id, Math.max(this.#membershipIndexes.get(id) ?? 0, driver.core.membershipIndex))
-    if (!this.#hasReverted && driver.status().fork !== undefined)
-      this.#site.fail(`${id} reports a fork, but no disk was reverted`)
+    if (!this.#hasReverted && forkedPeers.length > 0) this.#site.fail(`${id} reports a fork, but no disk was reverted`)
   }
 
   /** Safety rule 12: no member mixes two histories, or replaces a command that it knows to be committed. */
@@ -92,7 +92,8 @@ export class Judge {
     for (const [other, lease] of this.#leases) {
       if (other === id || lease.untilMs <= time.now) continue
       const quorums = [quorumOf(membership), quorumOf(lease.membership)]
-      const areApart = this.isPartitioned || time.now < this.#disturbedMs + reunionMs
+      const areStrangers = find(membership, other) === undefined || find(lease.membership, id) === undefined
+      const areApart = areStrangers || this.isPartitioned || time.now < this.#disturbedMs + reunionMs
       if (time.now < this.#resumedMs + resumedMs) counts.resumedHolders = 1
       else if (this.#isMembershipForgotten && quorums[0] !== quorums[1] && areApart) counts.splitHolders = 1
       else this.#site.fail(`${id} and ${other} both hold the lease, with the quorums ${quorums.join(' and ')}`)

@@ -4,9 +4,11 @@
  */
 import type { ConsensusHooks } from '../../../consensus/contract/consensus.ts'
 import type { Network, NetworkParts } from '../../../consensus/contract/environment.ts'
-import type { Entry, Membership, NodeId, Peer } from '../../../consensus/core/types.ts'
+import type { Entry, HardState, Membership, NodeId, Peer } from '../../../consensus/core/types.ts'
 import { Driver } from '../../../consensus/driver/driver.ts'
+import type { Identity } from '../../../consensus/identity/identity.ts'
 import { askForRepair } from '../../../consensus/recovery/repair.ts'
+import type { RepairProgress } from '../../../consensus/recovery/survey.ts'
 import { decodeState, stateKey, StorageError } from '../../../consensus/storage/records.ts'
 import { LogStorage } from '../../../consensus/storage/storage.ts'
 import type { Store } from '../../../consensus/storage/store.ts'
@@ -19,7 +21,7 @@ const clusterId = 'simulated'
 /** How long the service manager takes to restart a process that has exited. */
 const restartMs = 200
 /** After this time, a member must have stored that an entry is committed. */
-const commitStoredMs = 2500
+const commitStoredMs = 300
 
 export class Machine {
   readonly id: NodeId
@@ -29,9 +31,11 @@ export class Machine {
   life: Life | undefined
   driver: Driver | undefined
   /** The contents of identity.json, members.json and repair.json. */
-  identity: { readonly membership: Membership; readonly demotedAtIndex?: number }
+  identity: Pick<Identity, 'membership' | 'demotedAtIndex' | 'restoreTerm'>
   members: Membership
-  repairReason: string | undefined
+  repair: { hasConsent?: boolean; state?: RepairProgress['state'] } | undefined
+  /** The members with another history, by its own report. */
+  forkedPeers: readonly NodeId[] = []
   /** Whether the simulation has damaged the present log. */
   isDamaged = false
   /** What its state machine has applied. */
@@ -55,13 +59,30 @@ export class Machine {
     this.#time = site.time
     this.#rate = site.between(0.95, 1.05)
     this.disk = new Disk(site.time, () => this.site.random(), { writeMs: [0.1, site.pick([1, 10])], full: false })
-    this.#createLog(entries.length, entries)
+    this.#createLog({ term: entries.length, vote: '' }, entries)
   }
 
-  #createLog(term: number, entries: readonly Entry[]): void {
+  get peers(): Peer[] {
+    return [...this.members.voters, ...this.members.learners]
+  }
+
+  lists(id: NodeId): boolean {
+    return this.peers.some((peer) => peer.id === id)
+  }
+
+  describe(): string {
+    if (this.driver === undefined) return `repair ${JSON.stringify(this.repair)}`
+    const { core } = this.driver
+    const { role, term, leader, lastIndex, membership } = core
+    const quorum = `voters ${membership.voters.map(({ id }) => id).join()}, anchor ${membership.anchor}`
+    const log = `${core.isLogRestored ? 'log' : 'incomplete log'} to ${core.termAt(lastIndex)}.${lastIndex}`
+    return `${role} of "${leader}" in ${term}, ${quorum}, ${log}, forked from [${this.forkedPeers.join()}], knows ${this.known.text.slice(0, 20)}`
+  }
+
+  #createLog({ term, vote }: HardState, entries: readonly Entry[]): void {
     this.disk.wipe()
     this.isDamaged = false
-    void LogStorage.create(this.disk.prepare() as Store, { clusterId, nodeId: this.id }, { term, vote: '' }, entries)
+    void LogStorage.create(this.disk.prepare() as Store, { clusterId, nodeId: this.id }, { term, vote }, entries)
   }
 
   start(): void {
@@ -78,7 +99,7 @@ export class Machine {
     if (this.life === undefined) return
     this.site.note(this.id, 'is off')
     this.#end()
-    if (this.isDamaged || this.repairReason !== undefined) return
+    if (this.isDamaged || this.repair !== undefined) return
     const { commitIndex } = decodeState(this.disk.stored(stateKey)!)
     this.known = upTo(this.known, Math.max(commitIndex, this.#settledIndex))
   }
@@ -86,6 +107,7 @@ export class Machine {
   #end(): void {
     this.life?.end()
     this.life = this.driver = this.#reattach = undefined
+    this.forkedPeers = []
     this.site.wires.down(this.id)
     this.disk.crash()
   }
@@ -97,6 +119,15 @@ export class Machine {
     this.site.note(this.id, `is damaged: ${this.disk.rot() ?? 'the log is deleted'}`)
     this.isDamaged = true
     this.forget()
+  }
+
+  /** Does what `consensus/recovery/leave-history.ts` does, and restarts. */
+  leaveHistory(kept: Membership): void {
+    this.powerOff()
+    this.members = kept
+    this.repair = { hasConsent: true }
+    this.forget()
+    this.start()
   }
 
   /** Releases the machine from its duty to keep what it has applied. */
@@ -131,12 +162,26 @@ export class Machine {
       if (level !== 'debug') this.site.note(id, message)
     }
     const connect = (parts: NetworkParts): Network => this.#connect(life, parts)
-    if (this.repairReason !== undefined) {
-      const members = [...this.members.voters, ...this.members.learners]
-      const start = await askForRepair({ id, fingerprint: '', members, clock: life, log, connect })
-      this.identity = { membership: start.membership, demotedAtIndex: start.index }
-      this.#createLog(start.term, [])
-      this.repairReason = undefined
+    if (this.repair !== undefined) {
+      const start = await askForRepair({
+        id,
+        fingerprint: '',
+        members: this.peers,
+        clock: life,
+        log,
+        connect,
+        hasConsent: () => this.repair!.hasConsent === true,
+        report: ({ state }) => (this.repair!.state = state),
+      })
+      const { source, membership, index, restoreTerm } = start
+      this.site.note(
+        id,
+        `fetches the log of ${source} up to ${index}, as a ${restoreTerm === undefined ? 'learner' : 'voter'}`,
+      )
+      this.identity = { membership, demotedAtIndex: index, ...(restoreTerm !== undefined && { restoreTerm }) }
+      this.members = membership
+      this.#createLog(start, [])
+      this.repair = undefined
       this.site.counts.repairs += 1
     }
     const driver: Driver = new Driver({
@@ -145,7 +190,7 @@ export class Machine {
       world: { clock: life, random: () => this.site.random(), crash: (error) => this.#exited(life, error) },
       log,
       hooks: this.#hooks(life, () => driver),
-      demandRepair: async (reason) => void (this.repairReason = reason),
+      demandRepair: async () => void (this.repair = {}),
     })
     await driver.start(connect)
     this.driver = driver
@@ -191,9 +236,10 @@ export class Machine {
         if (driver().status().leaseRemainingMs === 0) this.site.judge.fenced(this)
       },
       transferRequested: (to) => driver().transfer(to === '' ? undefined : to),
-      changed: ({ membership, role }) => {
+      changed: ({ membership, role, fork }) => {
         if (life.over) return
-        if (membership.voters.length > 0) this.members = membership
+        if (driver().core.isLogRestored) this.members = membership
+        this.forkedPeers = fork?.peers.map(({ id }) => id) ?? []
         this.site.guard(() => this.site.judge.changed(this, driver()))
         if (this.site.isDivided) life.soon(() => driver().hold(true, role === 'leader' ? ['vip'] : []))
       },
@@ -205,8 +251,8 @@ export class Machine {
     if (life.over) return
     this.site.note(this.id, `exits: ${error.message}`)
     this.#end()
-    if (error instanceof StorageError && this.isDamaged) this.repairReason ??= error.message
-    if (this.repairReason === undefined)
+    if (error instanceof StorageError && this.isDamaged) this.repair ??= {}
+    if (this.repair === undefined)
       return this.site.guard(() => this.site.fail(`${this.id} exits although its log is whole: ${error.stack}`))
     const waiting = new Life(this.#time, 1, 0)
     this.life = waiting

@@ -1,37 +1,163 @@
-/** After a disaster: what the cluster must report and do by itself, and that an operator's commands bring it back. */
+/**
+ * After a disaster: what the cluster must report and do by itself, and that the commands which it asks for bring it
+ * back. The operator sees only what the members report. The checks also know what each has applied.
+ */
 import { isVoter } from '../../../consensus/core/membership.ts'
+import { groupByHistory } from '../../../consensus/recovery/histories.ts'
+import { peer } from '../../../consensus/scenarios/harness.ts'
 import { contains, diverge } from './history.ts'
 import type { Machine } from './machine.ts'
 import type { Site } from './site.ts'
 
-const settleMs = 15_000
+/** Covers a repair request that times out, and the wait for a member with a newer log. */
+const settleMs = 30_000
+/** A request for a command must last this long, because nobody acts faster. */
+const readingMs = 1500
+const maxCommands = 3
+
+type Situation = 'healthy' | 'fork' | 'needs-consent' | 'no-copy' | 'unclear'
 
 export function recover(site: Site): void {
-  site.reaches(() => isHealthy(site) || isForkNamed(site), settleMs)
-  if (site.all.some((machine) => rivalsOf(site, machine).length > 0)) {
-    if (!isForkNamed(site)) site.fail('histories differ, but no fork is reported')
-  } else if (site.all.every(({ isDamaged }) => isDamaged)) return
-  else if (!isHealthy(site)) site.fail('the cluster does not heal')
+  const { counts } = site
+  for (let commands = 0; commands <= maxCommands; commands += 1) {
+    const situation = settle(site)
+    site.note('', `— ${situation} —`)
+    if (situation === 'healthy') {
+      if (commands === 0) counts.selfHealed += 1
+      return checkFailover(site)
+    }
+    if (situation === 'no-copy') return void (counts.noCopy += 1)
+    // These need a forced recovery or a new join, which work on files.
+    if (situation !== 'needs-consent' && haveDifferentMembers(site)) return void (counts.differentMembers += 1)
+    if (situation === 'unclear') fail(site, 'the cluster neither heals nor asks for a command')
+    if (situation === 'fork') resolveFork(site)
+    else giveConsent(site)
+  }
+  fail(site, `${maxCommands} commands do not bring the cluster back`)
 }
 
-function rivalsOf(site: Site, machine: Machine): Machine[] {
-  return site.all.filter((other) => diverge(other.known, machine.known))
+function settle(site: Site): Situation {
+  let situation: Situation = 'unclear'
+  let sinceMs = 0
+  const isSettled = (): boolean => {
+    const before = situation
+    situation = situationOf(site)
+    if (situation !== before) sinceMs = site.time.now
+    return situation === 'healthy' || (situation !== 'unclear' && site.time.now >= sinceMs + readingMs)
+  }
+  return site.reaches(isSettled, settleMs) ? situation : 'unclear'
 }
 
-function isForkNamed(site: Site): boolean {
-  return site.all.some(({ driver }) => driver?.status().fork !== undefined)
-}
-
-function isHealthy(site: Site): boolean {
-  const [holder] = site.judge.holders
-  return (
-    holder !== undefined &&
-    site.all.every(
-      ({ id, applied, known, driver }) =>
-        driver?.core.leader === holder.id &&
-        isVoter(holder.driver!.core.membership, id) &&
-        applied === holder.applied &&
-        contains(applied, known.lastCommand),
-    )
+function situationOf(site: Site): Situation {
+  const { all } = site
+  if (all.some(({ forkedPeers }) => forkedPeers.length > 0)) return 'fork'
+  if (all.some(({ repair }) => repair?.state === 'needs-consent')) return 'needs-consent'
+  if (
+    all.every(({ driver }) => driver?.core.isLogRestored !== true) &&
+    all.every(({ isDamaged, driver }) => isDamaged || driver !== undefined)
   )
+    return 'no-copy'
+  const [holder] = site.judge.holders
+  if (holder === undefined) return 'unclear'
+  const { membership, lastIndex } = holder.driver!.core
+  const isCurrent = ({ id, driver, applied, known }: Machine): boolean =>
+    driver?.core.leader === holder.id &&
+    isVoter(membership, id) &&
+    applied === holder.applied &&
+    contains(applied, known.lastCommand)
+  const isComplete = membership.voters.length === all.length && membership.anchor === undefined
+  return isComplete && holder.applied.index === lastIndex && all.every(isCurrent) ? 'healthy' : 'unclear'
+}
+
+/** Whether a machine has forgotten a join or a removal. */
+function haveDifferentMembers({ all }: Site): boolean {
+  return all.some((machine) => machine.peers.length !== all.length || all.some(({ id }) => !machine.lists(id)))
+}
+
+/** `haechi recover` on a damaged member, when the newest intact log may lack changes. */
+function giveConsent(site: Site): void {
+  const machine = site.pick(site.all.filter(({ repair }) => repair?.state === 'needs-consent'))
+  site.note(machine.id, 'gets consent to its repair')
+  site.counts.consents += 1
+  machine.repair!.hasConsent = true
+  for (const other of site.all) if (other.repair !== undefined) other.forget()
+}
+
+/** A fork is named on both sides while one node serves, also after restarts. Then `haechi recover --keep` ends it. */
+function resolveFork(site: Site): void {
+  const { all, judge } = site
+  site.counts.forks += 1
+  const isNamed = (): boolean =>
+    all.every((a) =>
+      all.every((b) => !a.driver || !b.driver || !diverge(a.known, b.known) || a.forkedPeers.includes(b.id)),
+    )
+  if (site.random() < 0.3) {
+    for (const machine of all.filter(() => site.random() < 0.6)) {
+      machine.compact()
+      site.run(30)
+      machine.powerOff()
+      machine.start()
+    }
+    site.run(readingMs)
+  }
+  if (!site.reaches(isNamed, 3000)) fail(site, 'a member does not name a peer with another history')
+  if (!site.reaches(() => judge.holders.length === 1 || !canServe(site), 8000))
+    fail(site, 'no node serves during the fork')
+  if (situationOf(site) !== 'fork') return
+  if (!all.some((a) => all.some((b) => diverge(a.known, b.known)))) site.counts.uncommittedForks += 1
+  const reports = all.flatMap((machine) => {
+    const { id, role, driver, forkedPeers } = machine
+    return driver === undefined ? [] : { ...driver.status(), peer: peer(id, role), differs: forkedPeers, machine }
+  })
+  const groups = groupByHistory(reports)
+  const kept = site.pick(groups)
+  site.note(kept[0]!.id, 'has the history that the operator keeps')
+  for (const { machine } of groups.filter((group) => group !== kept).flat()) {
+    machine.leaveHistory(kept[0]!.membership)
+    site.run(site.between(0, 100))
+  }
+  for (const other of all) if (other.repair !== undefined) other.forget()
+}
+
+/** Whether one history has a node and a majority of its voters, with its anchor. */
+function canServe({ all }: Site): boolean {
+  return all.some(({ id, role, driver, forkedPeers }) => {
+    if (driver === undefined || role !== 'node') return false
+    const { membership } = driver.core
+    const side = all.filter(
+      (other) =>
+        other.driver?.core.isLogRestored &&
+        isVoter(membership, other.id) &&
+        !forkedPeers.includes(other.id) &&
+        forkedPeers.every((rival) => other.forkedPeers.includes(rival)),
+    )
+    const has = (wanted: string): boolean => side.some((other) => other.id === wanted)
+    return (
+      side.length * 2 > membership.voters.length &&
+      has(id) &&
+      side.every((other) => has(other.driver!.core.membership.anchor ?? id))
+    )
+  })
+}
+
+/** A healthy cluster accepts a change, and keeps it when the holder fails. */
+function checkFailover(site: Site): void {
+  const commits = (): boolean => {
+    let isAcknowledged = false
+    return site.reaches(() => {
+      if (!isAcknowledged) for (const holder of site.judge.holders) site.write(holder, () => (isAcknowledged = true))
+      return isAcknowledged
+    }, 6000)
+  }
+  if (!commits()) fail(site, 'the recovered cluster accepts no change')
+  const [holder] = site.judge.holders
+  if (holder === undefined || site.machines.size < 3 || site.all.some(({ isDamaged }) => isDamaged)) return
+  holder.powerOff()
+  if (!commits()) fail(site, 'the recovered cluster does not fail over')
+  if (site.all.some(({ known }) => diverge(known, holder.known))) fail(site, 'the failover loses a change')
+}
+
+function fail(site: Site, message: string): never {
+  for (const machine of site.all) site.note(machine.id, `state: ${machine.describe()}`)
+  return site.fail(message)
 }

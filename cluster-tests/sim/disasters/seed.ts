@@ -15,8 +15,10 @@ const burstEntries = 1100
 
 type Fate = 'intact' | 'disk' | 'memory' | 'damage'
 const mixes: readonly (readonly Fate[])[] = [
-  ['intact', 'disk', 'disk'],
-  ['intact', 'memory', 'memory'],
+  ['disk'],
+  ['memory'],
+  ['intact', 'disk', 'memory'],
+  ['disk', 'memory', 'damage'],
   ['intact', 'damage'],
   ['intact', 'disk', 'memory', 'damage'],
 ]
@@ -86,12 +88,13 @@ function strike(site: Site, snapshot: (periods: number) => Site): void {
   const mix = site.pick(mixes)
   const times = site.pick([[1], [2], [1, 2]])
   const fates = new Map(site.all.map(({ id }) => [id, site.pick(mix)]))
-  if (!fates.values().some((fate) => fate !== 'intact')) fates.set(site.pick(site.all).id, mix[1]!)
+  if (site.random() < 0.8) fates.set(site.pick(site.all).id, 'intact')
+  if (!fates.values().some((fate) => fate !== 'intact')) fates.set(site.pick(site.all).id, mix.at(-1)!)
   const victims = [...fates.keys()].filter((id) => fates.get(id) !== 'intact').toSorted(() => site.random() - 0.5)
   const intact = site.all.filter(({ id }) => !victims.includes(id))
   const others = site.pick(['running', 'running', 'off', 'cut off'])
   // Long enough for every member to store its commit index.
-  if (site.random() < 0.3) site.run(2700)
+  if (site.random() < 0.6) site.run(350)
   site.note('', `— ${[...fates].map((pair) => pair.join(': ')).join(', ')}; the intact ones are ${others} —`)
   if (others === 'off') for (const machine of intact) machine.powerOff()
   const groups = site.random() < 0.6 ? [victims] : victims.map((id) => [id])

@@ -13,7 +13,19 @@ export class Site extends Simulation {
   readonly machines = new Map<NodeId, Machine>()
   readonly histories: Histories
   readonly judge: Judge = new Judge(this)
-  readonly counts = { reverts: 0, resumes: 0, repairs: 0, forks: 0, selfHealed: 0, resumedHolders: 0, splitHolders: 0 }
+  readonly counts = {
+    reverts: 0,
+    resumes: 0,
+    repairs: 0,
+    forks: 0,
+    uncommittedForks: 0,
+    consents: 0,
+    noCopy: 0,
+    differentMembers: 0,
+    selfHealed: 0,
+    resumedHolders: 0,
+    splitHolders: 0,
+  }
   /** Production's delay, or one that lets anchors come and go within a run. */
   readonly anchorAfterMs: number = this.pick([10_000, 1300])
   readonly profile: TimingProfile = this.pick<TimingProfile>(['balanced', 'balanced', 'wan'])
