@@ -50,7 +50,7 @@ function work(site: Site, events: number): void {
   for (let left = events; left > 0; left -= 1) {
     const machine = site.pick(site.all)
     const choice = site.random()
-    if (choice < 0.01) {
+    if (choice < 0.004) {
       for (const leader of site.leaders) for (let count = 0; count < burstEntries; count += 1) site.write(leader)
       site.run(200)
       for (const one of site.all) one.compact()
@@ -92,12 +92,13 @@ function strike(site: Site, snapshot: (periods: number) => Site): void {
   if (!fates.values().some((fate) => fate !== 'intact')) fates.set(site.pick(site.all).id, mix.at(-1)!)
   const victims = [...fates.keys()].filter((id) => fates.get(id) !== 'intact').toSorted(() => site.random() - 0.5)
   const intact = site.all.filter(({ id }) => !victims.includes(id))
-  const others = site.pick(['running', 'running', 'off', 'cut off'])
+  const others = site.pick(['running', 'off', 'off', 'cut off', 'cut off'])
+  for (const leader of site.leaders) site.write(leader)
   // Long enough for every member to store its commit index.
-  if (site.random() < 0.6) site.run(350)
+  if (site.random() < 0.7) site.run(350)
   site.note('', `— ${[...fates].map((pair) => pair.join(': ')).join(', ')}; the intact ones are ${others} —`)
   if (others === 'off') for (const machine of intact) machine.powerOff()
-  const groups = site.random() < 0.6 ? [victims] : victims.map((id) => [id])
+  const groups = site.random() < 0.75 ? [victims] : victims.map((id) => [id])
   for (const group of groups) {
     for (const id of group) {
       machines.get(id)!.powerOff()
@@ -112,9 +113,9 @@ function strike(site: Site, snapshot: (periods: number) => Site): void {
       if (fates.get(id) === 'damage') machines.get(id)!.damage()
       else site.revert(id, snapshot(site.pick(times)), fates.get(id) === 'memory')
       machines.get(id)!.start()
-      site.run(site.between(0, site.pick([10, 10, 500])))
+      site.run(site.between(0, site.pick([10, 10, 10, 500])))
     }
-    site.run(site.pick([200, 1200]))
+    site.run(site.pick([200, 1200, 1200]))
     work(site, site.pick([0, 3, 8]))
   }
   site.note('', '— all machines run and are connected —')
