@@ -719,7 +719,9 @@ export class Raft {
 
   #onHeartbeat(message: Message & { type: 'heartbeat' }): void {
     if (!this.#acceptLeader(message.from, timingOf(message.profile))) return
-    if (message.commit > this.#log.lastIndex && this.isLogRestored) return this.#onLostEntries()
+    // While a lost log is being restored, a lower commit index may rest on acknowledgements from before the loss.
+    const isOwn = this.isLogRestored || message.commit >= this.#demotedAtIndex
+    if (message.commit > this.#log.lastIndex && isOwn) return this.#onLostEntries()
     this.#commitTo(Math.min(message.commit, this.#log.lastIndex))
     this.#outbox.send({
       type: 'heartbeat-ack',
