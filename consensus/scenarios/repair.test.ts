@@ -312,6 +312,12 @@ test('messages sent to a node before its repair are not taken for log loss', (t)
   t.true(anew.raft.lostEntries)
 })
 
+test('a node that is reverted to the time of its join notices the loss', (t) => {
+  const joined = new Solo('a', emptyMembership, { demotedAtIndex: 3 })
+  joined.hear('b', { type: 'heartbeat', term: 2, sequence: 1, commit: 3 })
+  t.true(joined.raft.lostEntries)
+})
+
 test('a node that returns as a voter votes only for a log that covers its lost one, and does not campaign', (t) => {
   const grants = (term: number, lastIndex: number, lastTerm: number): boolean => {
     const solo = new Solo('a', abc, { demotedAtIndex: 7, restoreTerm: 2, hardState: { term: 3, vote: 'a' } })

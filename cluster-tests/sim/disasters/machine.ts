@@ -66,9 +66,6 @@ export class Machine {
     return [...this.members.voters, ...this.members.learners]
   }
 
-  lists(id: NodeId): boolean {
-    return this.peers.some((peer) => peer.id === id)
-  }
 
   describe(): string {
     if (this.driver === undefined) return `repair ${JSON.stringify(this.repair)}`

@@ -2,7 +2,8 @@
  * After a disaster: what the cluster must report and do by itself, and that the commands which it asks for bring it
  * back. The operator sees only what the members report. The checks also know what each has applied.
  */
-import { isVoter } from '../../../consensus/core/membership.ts'
+import { find, isVoter } from '../../../consensus/core/membership.ts'
+import type { Membership } from '../../../consensus/core/types.ts'
 import { groupByHistory } from '../../../consensus/recovery/histories.ts'
 import { peer } from '../../../consensus/scenarios/harness.ts'
 import { contains, diverge } from './history.ts'
@@ -72,9 +73,17 @@ function situationOf(site: Site): Situation {
   return isComplete && holder.applied.index === lastIndex && all.every(isCurrent) ? 'healthy' : 'unclear'
 }
 
-/** Whether a machine has forgotten a join or a removal. */
+/** Whether a machine has forgotten a join or a removal, or that it was committed. */
 function haveDifferentMembers({ all }: Site): boolean {
-  return all.some((machine) => machine.peers.length !== all.length || all.some(({ id }) => !machine.lists(id)))
+  const differs = (membership: Membership): boolean =>
+    membership.voters.length + membership.learners.length !== all.length || all.some(({ id }) => !find(membership, id))
+  return all.some(({ members, driver }) => {
+    if (driver === undefined) return differs(members)
+    const { membership, membershipIndex, knownCommitIndex, certainMembership, leader } = driver.core
+    // A member that follows a leader must catch up.
+    if (leader !== '' && leader !== driver.core.id) return false
+    return differs(membership) || (membershipIndex > knownCommitIndex && differs(certainMembership))
+  })
 }
 
 /** `haechi recover` on a damaged member, when the newest intact log may lack changes. */
