@@ -21,7 +21,7 @@ import type {
   ProposeResult,
   ReadIndexResult,
 } from '../contract/consensus.ts'
-import { find, isMembership } from '../core/membership.ts'
+import { find, isMembership, isVoter } from '../core/membership.ts'
 import { Claims } from '../core/claims.ts'
 import type { Preference } from '../core/options.ts'
 import { Raft } from '../core/raft.ts'
@@ -40,6 +40,7 @@ import {
   type TimingProfile,
 } from '../core/types.ts'
 import { isValidClaim } from '../core/validate.ts'
+import { watchCatchUp } from './catch-up-watch.ts'
 import { DynamicQuorum } from './dynamic-quorum.ts'
 import { Feed } from './feed.ts'
 import { Forks } from './forks.ts'
@@ -324,6 +325,17 @@ export class Driver implements AbortableConsensus {
     if (this.#members.replaced) return this.#retire()
     this.#network.setPeers(this.#members.peersToConnect(this.#clock.now()))
     this.#pump()
+    if (this.#raft.isLogRestored || this.#identity.restoreTerm !== undefined) return
+    watchCatchUp({
+      raft: this.#raft,
+      admittedAtIndex: this.#identity.demotedAtIndex!,
+      clock: this.#clock,
+      network: this.#network,
+      readIndex: () => this.readIndex(),
+      isStopped: () => this.#stopping !== undefined || this.#retired,
+      isForked: () => this.#forks.status !== undefined,
+      repair: () => void this.#lostEntries(),
+    })
   }
 
   get port(): number {
@@ -783,8 +795,12 @@ export class Driver implements AbortableConsensus {
     if (request.type === 'read-index') return this.#reads.serve()
     if (request.type === 'repair') return this.#repairs.serve(from, request.fingerprint)
     if (request.type === 'members') {
-      const index = Math.min(this.#raft.commitIndex, this.#storage.lastIndex)
-      return { index, membership: this.#storage.membershipAt(index) }
+      const index = Math.min(Math.max(this.#raft.commitIndex, this.#storage.commitIndex), this.#storage.lastIndex)
+      return {
+        index,
+        membership: this.#storage.membershipAt(index),
+        isSenderVoter: isVoter(this.#raft.membership, from),
+      }
     }
     if (request.type === 'remove-peer' && request.id === this.#identity.id && this.#raft.role === 'leader') {
       await this.transfer()

@@ -69,3 +69,7 @@ test('the newest log end and the highest term may come from different members', 
 test('the report of a serving anchor is enough', (t) => {
   t.like(judge({ a: whole({ ...three, anchor: 'a' }, { isAnchor: true }) }), { index: 20, term: 5 })
 })
+
+test('a log that only a learner has is no source, because a learner cannot be elected', (t) => {
+  t.is(judge({ a: whole({ ...members('x'), learners: [peer('a')] }) }, { hasConsent: true }), 'waiting')
+})

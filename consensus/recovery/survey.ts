@@ -87,6 +87,9 @@ export function judgeSurvey({ self, known, logs, committedIndex, hasConsent }: S
   if (intact(membership) >= majority(membership.voters.length))
     return verdict(anchor === self || logs.has(anchor) ? 'repairing' : 'waiting')
   if (!allRespond && !newest.isAnchor) return verdict('waiting')
+  // This member would vote only for that log, and a learner does not campaign. That needs a forced recovery.
+  const candidates = reports.filter(({ id }) => memberships.some((one) => isVoter(one, id)))
+  if (candidates[0]?.lastIndex !== index || candidates[0].lastTerm !== restoreTerm) return verdict('waiting')
   // The removal of a `leaving` node commits without it.
   const isInEveryMajority = (one: Membership): boolean =>
     one.voters.length - intact(one) < majority(one.voters.length) && (one.leaving ?? self) === self

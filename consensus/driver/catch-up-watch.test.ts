@@ -1,0 +1,43 @@
+import { setImmediate } from 'node:timers/promises'
+import test from 'ava'
+import { members } from '../scenarios/harness.ts'
+import { watchCatchUp } from './catch-up-watch.ts'
+
+/** How often a member that was admitted at index 10 asks for a repair in three checks. */
+async function repairs({ reply = undefined as unknown, readIndex = 10, isForked = false, catchesUp = false }) {
+  const raft = { id: 'x', leader: 'a', membership: members('a', 'b'), isLogRestored: false }
+  const timers: (() => void)[] = []
+  let count = 0
+  watchCatchUp({
+    raft,
+    admittedAtIndex: 10,
+    clock: { after: (_ms, run) => timers.push(run) },
+    network: { request: async () => reply },
+    readIndex: async () => ({ ok: true, index: readIndex }),
+    isStopped: () => false,
+    isForked: () => isForked,
+    repair: () => (count += 1),
+  })
+  for (let check = 0; check < 3; check += 1) {
+    timers.shift()?.()
+    raft.isLogRestored = catchesUp
+    await setImmediate()
+  }
+  return count
+}
+
+test('a member that was reverted to before its promotion is repaired', async (t) => {
+  t.is(await repairs({ reply: { index: 10, isSenderVoter: true } }), 1)
+})
+
+test('a member whose admission the cluster has forgotten is repaired, unless it has another history', async (t) => {
+  t.is(await repairs({ readIndex: 9 }), 1)
+  t.is(await repairs({ readIndex: 9, isForked: true }), 0)
+})
+
+test('slow progress, a peer that is behind and a late reply cause no repair', async (t) => {
+  t.is(await repairs({}), 0)
+  t.is(await repairs({ reply: { index: 50, isSenderVoter: false } }), 0)
+  t.is(await repairs({ reply: { index: 9, isSenderVoter: true } }), 0)
+  t.is(await repairs({ reply: { index: 11, isSenderVoter: true }, catchesUp: true }), 0)
+})
