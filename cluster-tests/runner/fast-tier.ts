@@ -52,7 +52,7 @@ export function inBatches(files: readonly string[], bundled: NodeJS.ProcessEnv):
 
 export function fastTier(bundled: NodeJS.ProcessEnv): Group {
   const commands: Group = {
-    steps: [...fastChecks, sim('seeds 1 to 100', '--seeds', '1..100', '--jobs', '1')],
+    steps: [...fastChecks, sim('seeds 1 to 100', '--seeds', '1..100', '--world', 'faults', '--jobs', '1')],
     concurrency: 2,
   }
   return { ...inParallel(inBatches(filesOfTier('fast'), bundled), commands), name: 'fast tier' }

@@ -743,3 +743,40 @@
   replace: "int is_named = X509_check_ip_asc(peer, wanted, 0) == -2 ? -2 : 1;"
   tests: [node/traffic/proxy/tls/members.test.ts]
   match: "*unverifiable*"
+
+# Reverted disks (safety rule 12).
+- name: after a revert, an entry is identified by its term and index alone
+  file: consensus/core/history.ts
+  find: "a !== b && a !== unknown && b !== unknown"
+  replace: "false"
+  world: disasters
+- name: after a revert, a restarted member does not protect its committed entries
+  file: consensus/core/raft.ts
+  find: "this.#protectedIndex = options.commitIndex ?? 0"
+  replace: "this.#protectedIndex = 0"
+  world: disasters
+- name: after a revert, a leader may replace committed entries
+  file: consensus/core/raft.ts
+  find: "const index = this.history.conflict(theirs, this.knownCommitIndex)"
+  replace: "const index = undefined"
+  world: disasters
+- name: after a revert, a fork is not reported
+  file: consensus/driver/forks.ts
+  find: "if (this.#forked.size === 0) return undefined"
+  replace: "if (this.#forked.size >= 0) return undefined"
+  world: disasters
+- name: after a revert, both sides of a fork keep their leases
+  file: consensus/driver/forks.ts
+  find: "if (advantage > 0) return"
+  replace: "if (advantage !== 0) return"
+  world: disasters
+- name: after a revert, a witness does not store its commit index
+  file: consensus/driver/driver.ts
+  find: "if (this.#commitTimer !== undefined) return"
+  replace: "if (this.#commitTimer !== undefined || this.#identity.role === 'witness') return"
+  world: disasters
+- name: after a revert, a forked member gives up its log as if it were only behind
+  file: consensus/driver/forks.ts
+  find: "if (type === 'heartbeat' && message.commit > raft.lastIndex && message.term >= raft.term) {"
+  replace: "if (false) {"
+  world: disasters

@@ -94,8 +94,8 @@ export class Judge {
       const quorums = [quorumOf(membership), quorumOf(lease.membership)]
       const areStrangers = find(membership, other) === undefined || find(lease.membership, id) === undefined
       const areApart = areStrangers || this.isPartitioned || time.now < this.#disturbedMs + reunionMs
-      if (time.now < this.#resumedMs + resumedMs) counts.resumedHolders = 1
-      else if (this.#isMembershipForgotten && quorums[0] !== quorums[1] && areApart) counts.splitHolders = 1
+      const haveOwnQuorums = this.#isMembershipForgotten && quorums[0] !== quorums[1] && areApart
+      if (haveOwnQuorums || time.now < this.#resumedMs + resumedMs) counts.twoHolders = 1
       else this.#site.fail(`${id} and ${other} both hold the lease, with the quorums ${quorums.join(' and ')}`)
     }
   }

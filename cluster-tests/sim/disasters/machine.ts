@@ -33,7 +33,7 @@ export class Machine {
   /** The contents of identity.json, members.json and repair.json. */
   identity: Pick<Identity, 'membership' | 'demotedAtIndex' | 'restoreTerm'>
   members: Membership
-  repair: { hasConsent?: boolean; state?: RepairProgress['state'] } | undefined
+  repair: { committedIndex?: number; hasConsent?: boolean; state?: RepairProgress['state'] } | undefined
   /** The members with another history, by its own report. */
   forkedPeers: readonly NodeId[] = []
   /** Whether the simulation has damaged the present log. */
@@ -44,6 +44,8 @@ export class Machine {
   known: Commit
   /** The index of `known` that a crash may not undo. */
   #settledIndex = 0
+  /** The commit index in the file beside the log, which survives a flipped bit. */
+  #lastWriteIndex = 0
   readonly #time: VirtualTime
   readonly #rate: number
   /** Connects the running process to the network of `site`. */
@@ -65,7 +67,6 @@ export class Machine {
   get peers(): Peer[] {
     return [...this.members.voters, ...this.members.learners]
   }
-
 
   describe(): string {
     if (this.driver === undefined) return `repair ${JSON.stringify(this.repair)}`
@@ -113,6 +114,7 @@ export class Machine {
   damage(): void {
     this.powerOff()
     if (this.site.random() < 0.5) this.disk.wipe()
+    this.#lastWriteIndex = this.disk.empty ? 0 : this.known.index
     this.site.note(this.id, `is damaged: ${this.disk.rot() ?? 'the log is deleted'}`)
     this.isDamaged = true
     this.forget()
@@ -167,6 +169,7 @@ export class Machine {
         clock: life,
         log,
         connect,
+        committedIndex: this.repair.committedIndex ?? 0,
         hasConsent: () => this.repair!.hasConsent === true,
         report: ({ state }) => (this.repair!.state = state),
       })
@@ -179,7 +182,7 @@ export class Machine {
       this.members = membership
       this.#createLog(start, [])
       this.repair = undefined
-      this.site.counts.repairs += 1
+      this.site.counts.refetches += 1
     }
     const driver: Driver = new Driver({
       identity: { id, role, clusterId, ...this.identity },
@@ -248,7 +251,7 @@ export class Machine {
     if (life.over) return
     this.site.note(this.id, `exits: ${error.message}`)
     this.#end()
-    if (error instanceof StorageError && this.isDamaged) this.repair ??= {}
+    if (error instanceof StorageError && this.isDamaged) this.repair ??= { committedIndex: this.#lastWriteIndex }
     if (this.repair === undefined)
       return this.site.guard(() => this.site.fail(`${this.id} exits although its log is whole: ${error.stack}`))
     const waiting = new Life(this.#time, 1, 0)

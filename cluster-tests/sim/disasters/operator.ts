@@ -66,6 +66,7 @@ function situationOf(site: Site): Situation {
   const { membership, lastIndex } = holder.driver!.core
   const isCurrent = ({ id, driver, applied, known }: Machine): boolean =>
     driver?.core.leader === holder.id &&
+    driver.core.isLogRestored &&
     isVoter(membership, id) &&
     applied === holder.applied &&
     contains(applied, known.lastCommand)
@@ -73,16 +74,18 @@ function situationOf(site: Site): Situation {
   return isComplete && holder.applied.index === lastIndex && all.every(isCurrent) ? 'healthy' : 'unclear'
 }
 
-/** Whether a machine has forgotten a join or a removal, or that it was committed. */
+/** Whether a machine has forgotten a join or a removal, or stopped before such a change was complete. */
 function haveDifferentMembers({ all }: Site): boolean {
   const differs = (membership: Membership): boolean =>
     membership.voters.length + membership.learners.length !== all.length || all.some(({ id }) => !find(membership, id))
   return all.some(({ members, driver }) => {
     if (driver === undefined) return differs(members)
-    const { membership, membershipIndex, knownCommitIndex, certainMembership, leader } = driver.core
+    const { id, isLogRestored, membership, membershipIndex, knownCommitIndex, certainMembership, leader } = driver.core
     // A member that follows a leader must catch up.
-    if (leader !== '' && leader !== driver.core.id) return false
-    return differs(membership) || (membershipIndex > knownCommitIndex && differs(certainMembership))
+    if (leader !== '' && leader !== id) return false
+    if (isLogRestored && !isVoter(membership, id)) return true
+    if (differs(membership)) return true
+    return membershipIndex > knownCommitIndex && differs(certainMembership)
   })
 }
 
@@ -118,7 +121,8 @@ function resolveFork(site: Site): void {
   if (!site.reaches(() => judge.holders.length === 1 || !canServe(site), 8000))
     fail(site, 'no node serves during the fork')
   if (situationOf(site) !== 'fork') return
-  if (!all.some((a) => all.some((b) => diverge(a.known, b.known)))) site.counts.uncommittedForks += 1
+  if (new Set(all.flatMap(({ driver, known }) => (driver ? known : []))).size < 2)
+    fail(site, 'a fork is reported between equal histories')
   const reports = all.flatMap((machine) => {
     const { id, role, driver, forkedPeers } = machine
     return driver === undefined ? [] : { ...driver.status(), peer: peer(id, role), differs: forkedPeers, machine }

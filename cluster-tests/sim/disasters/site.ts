@@ -16,15 +16,13 @@ export class Site extends Simulation {
   readonly counts = {
     reverts: 0,
     resumes: 0,
-    repairs: 0,
+    refetches: 0,
     forks: 0,
-    uncommittedForks: 0,
     consents: 0,
     noCopy: 0,
     differentMembers: 0,
     selfHealed: 0,
-    resumedHolders: 0,
-    splitHolders: 0,
+    twoHolders: 0,
   }
   /** Production's delay, or one that lets anchors come and go within a run. */
   readonly anchorAfterMs: number = this.pick([10_000, 1300])
