@@ -780,3 +780,10 @@
   find: "if (type === 'heartbeat' && message.commit > raft.lastIndex && message.term >= raft.term) {"
   replace: "if (false) {"
   world: disasters
+
+# The repair of a lost log.
+- name: a voter that has lost its log votes for any candidate
+  file: consensus/core/raft.ts
+  find: " && this.#coversLostLog(candidate))"
+  replace: ")"
+  tests: [consensus/scenarios/repair.test.ts]

@@ -129,3 +129,28 @@ test.serial('a damaged member of a pair takes the log of its reverted peer only 
   await opened
   await assertHealed(t, cluster)
 })
+
+for (const change of ['removed', 'replaced']) {
+  test.serial(`a node that is reverted to before the witness was ${change} catches up`, async (t) => {
+    const [cluster, a, b, w] = await start(t, 'abw')
+    const saved = join(cluster.directory, 'saved')
+    await b.consensus.abort()
+    await cp(b.directory, saved, { recursive: true })
+    await b.open()
+    t.true((await a.consensus.removePeer('w')).ok)
+    await w.consensus.abort()
+    cluster.members.delete('w')
+    if (change === 'replaced') await cluster.join('w', 'witness', join(cluster.directory, 'new'))
+    await write(t, cluster, 'later')
+    await b.consensus.abort()
+    await rm(b.directory, { recursive: true })
+    await cp(saved, b.directory, { recursive: true })
+    await b.open()
+    await until('b ends or catches up', () => b.crashed !== undefined || digest(b) === digest(a))
+    if (b.crashed !== undefined) {
+      if (change === 'removed') await until('a has stepped down', () => a.consensus.status().leader === '')
+      await b.open({}, ending.signal)
+    }
+    await assertHealed(t, cluster)
+  })
+}

@@ -73,3 +73,8 @@ test('the report of a serving anchor is enough', (t) => {
 test('a log that only a learner has is no source, because a learner cannot be elected', (t) => {
   t.is(judge({ a: whole({ ...members('x'), learners: [peer('a')] }) }, { hasConsent: true }), 'waiting')
 })
+
+test('a member that is reverted to before a removal does not wait for the removed machine', (t) => {
+  t.like(judge({ a: whole(pair) }, { known: three.voters, committedIndex: 10 }), { index: 20 })
+  t.is(judge({ a: whole(pair) }, { known: three.voters, committedIndex: 30 }), 'waiting')
+})

@@ -65,7 +65,18 @@ export function judgeSurvey({ self, known, logs, committedIndex, hasConsent }: S
     .sort((a, b) => b.lastTerm - a.lastTerm || b.lastIndex - a.lastIndex || Number(b.isAnchor) - Number(a.isAnchor))
   const [newest] = reports
   const memberships = newest === undefined ? [] : [newest.committed, newest.membership]
-  const listed = [...known, ...memberships.flatMap(({ voters, learners }) => [...voters, ...learners])]
+  const intact = ({ voters }: Membership): number => voters.filter(({ id }) => typeof logs.get(id) === 'object').length
+  // The removal of a `leaving` node commits without it.
+  const isInEveryMajority = memberships.every(
+    (one) => one.voters.length - intact(one) < majority(one.voters.length) && (one.leaving ?? self) === self,
+  )
+  // A reverted member may still list machines that have been removed since, and must not wait for them.
+  const isBehind = committedIndex > 0 && committedIndex < (newest?.lastIndex ?? 0)
+  const isKnownOutdated = isBehind && isInEveryMajority && known.some(({ id }) => id === newest?.id)
+  const listed = [
+    ...(isKnownOutdated ? [] : known),
+    ...memberships.flatMap(({ voters, learners }) => [...voters, ...learners]),
+  ]
   const peers = [...new Map(listed.map((peer) => [peer.id, peer])).values()].filter(({ id }) => id !== self)
   const members: RepairProgress['members'] = peers.map(({ id, role }) => {
     const log = logs.get(id) ?? 'unreachable'
@@ -81,7 +92,6 @@ export function judgeSurvey({ self, known, logs, committedIndex, hasConsent }: S
   if (reports.some(({ isForked }) => isForked)) return verdict('waiting')
 
   const { membership, lastIndex: index, lastTerm: restoreTerm } = newest
-  const intact = ({ voters }: Membership): number => voters.filter(({ id }) => typeof logs.get(id) === 'object').length
   const { anchor = self } = membership
   // The others can elect a leader, which demotes this member.
   if (intact(membership) >= majority(membership.voters.length))
@@ -90,10 +100,7 @@ export function judgeSurvey({ self, known, logs, committedIndex, hasConsent }: S
   // This member would vote only for that log, and a learner does not campaign. That needs a forced recovery.
   const candidates = reports.filter(({ id }) => memberships.some((one) => isVoter(one, id)))
   if (candidates[0]?.lastIndex !== index || candidates[0].lastTerm !== restoreTerm) return verdict('waiting')
-  // The removal of a `leaving` node commits without it.
-  const isInEveryMajority = (one: Membership): boolean =>
-    one.voters.length - intact(one) < majority(one.voters.length) && (one.leaving ?? self) === self
-  const isComplete = index >= committedIndex && (newest.isAnchor || memberships.every(isInEveryMajority))
+  const isComplete = index >= committedIndex && (newest.isAnchor || isInEveryMajority)
   // A learner cannot help to elect a leader, so a damaged voter has to return first.
   if (!isVoter(membership, self)) return verdict(isComplete && allRespond ? 'repairing' : 'waiting')
   if (!isComplete && !hasConsent) return verdict('needs-consent')
