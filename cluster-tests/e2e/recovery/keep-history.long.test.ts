@@ -1,5 +1,5 @@
 /** `haechi recover --keep` with real processes, after some data directories were reverted to earlier copies. */
-import { cpSync, readdirSync, rmSync } from 'node:fs'
+import { cpSync, readdirSync, renameSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import test, { type ExecutionContext } from 'ava'
 import type { AuditView, ForkView } from '../../../node/api/contract/types.ts'
@@ -114,4 +114,37 @@ for (const { title, intact, kept, on, served, setAside } of [
     await cluster.kill(leader)
     await serves(served)
   })
+}
+
+for (const [kept, served] of Object.entries({ node1: 'reverted', node2: 'newer' })) {
+  test.serial(
+    `a pair whose first node was reverted to before the join continues with the history of ${kept}`,
+    async (t) => {
+      t.timeout(400_000)
+      const cluster = new LoopbackCluster('127.13.101.21', nodes)
+      t.teardown(() => (t.passed || t.log(cluster.log), cluster.destroy()))
+      const [live, saved] = [join(cluster.directory, 'node1'), join(cluster.directory, 'saved')]
+      await cluster.create(() => cpSync(live, saved, { recursive: true }))
+      await publish(cluster, 'newer')
+      await Promise.all(nodes.map((id) => cluster.kill(id)))
+      rmSync(live, { recursive: true })
+      renameSync(saved, live)
+      cluster.start('node1')
+      await publish(cluster, 'reverted')
+      cluster.start('node2')
+      await until(
+        'node2 refers to node1',
+        async () => (await cluster.api<ForkView>('node2', 'GET', '/fork')).body.chooseOn === 'node1',
+      )
+      const { code, output } = await cluster.haechi('node1', 'recover', '--keep', kept, ...confirmed)
+      t.is(code, 0, output)
+      for (const id of nodes)
+        await cluster.until(
+          id,
+          'both vote',
+          (status) => status.quorum && status.nodes.filter(({ voter }) => voter).length === 2,
+        )
+      await serves(served)
+    },
+  )
 }
