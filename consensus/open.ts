@@ -83,7 +83,9 @@ export async function openConsensus(options: ConsensusOptions, world: World = th
     const { clusterId, id } = identity
     const members = readMembersFile(directory) ?? identity.membership
     const { aside } = readRepairMarker(directory)!
-    const lastWrite = aside.startsWith(forkedPrefix) ? undefined : await readLastWrite(joinPath(directory, aside))
+    const lastWrite = aside.startsWith(forkedPrefix)
+      ? undefined
+      : ((await readLastWrite(joinPath(directory, aside))) ?? (await readLastWrite(directory)))
     await using progressFile = new ProgressFile(directory)
     const recovered = new AbortController()
     const start = await askForRepair({

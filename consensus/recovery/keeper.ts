@@ -9,6 +9,7 @@ import type { ConsensusOptions, ConsensusStatus, FilesStatus } from '../contract
 import type { Timer, World } from '../contract/environment.ts'
 import { find } from '../core/membership.ts'
 import { fileVersion } from '../storage/durable-file.ts'
+import { linkLastWrite } from '../storage/last-write.ts'
 import { type LogStorage, StorageError } from '../storage/storage.ts'
 import type { MemberFiles } from './member-files.ts'
 
@@ -108,6 +109,8 @@ export class StorageKeeper {
     }
     storage.needsSnapshot = false
     this.#checksWithLoss = 0
+    // A start does not need the link, and not every file system has hard links.
+    await linkLastWrite(this.#options.directory).catch(() => undefined)
     return true
   }
 

@@ -1,4 +1,5 @@
 /** Repairs for which the intact members alone cannot elect a leader or commit. */
+import { existsSync } from 'node:fs'
 import { cp, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import test, { type ExecutionContext } from 'ava'
@@ -111,24 +112,27 @@ test.serial("two damaged nodes continue with the witness's log after one consent
   await assertHealed(t, cluster)
 })
 
-test.serial('a damaged member of a pair takes the log of its reverted peer only with consent', async (t) => {
-  const [cluster, a, b] = await start(t, 'ab')
-  const saved = join(cluster.directory, 'saved')
-  await a.consensus.abort()
-  await cp(a.directory, saved, { recursive: true })
-  await a.open()
-  for (const value of ['one', 'two', 'three']) await write(t, cluster, value)
-  await Promise.all([a.consensus.abort(), b.consensus.abort()])
-  await rm(a.directory, { recursive: true })
-  await cp(saved, a.directory, { recursive: true })
-  await rm(join(b.directory, 'log', 'CURRENT'))
-  await a.open()
-  const opened = b.open({}, ending.signal)
-  await until('b asks', () => readRepairProgress(b.directory)?.state === 'needs-consent')
-  await consentToRepair(b.directory)
-  await opened
-  await assertHealed(t, cluster)
-})
+for (const path of ['log/CURRENT', 'log']) {
+  test.serial(`a member of a pair without ${path} takes the log of its reverted peer only with consent`, async (t) => {
+    const [cluster, a, b] = await start(t, 'ab')
+    const saved = join(cluster.directory, 'saved')
+    await a.consensus.abort()
+    await cp(a.directory, saved, { recursive: true })
+    await a.open()
+    for (const value of ['one', 'two', 'three']) await write(t, cluster, value)
+    await until('b has linked its last write', () => existsSync(join(b.directory, '0-written')))
+    await Promise.all([a.consensus.abort(), b.consensus.abort()])
+    await rm(a.directory, { recursive: true })
+    await cp(saved, a.directory, { recursive: true })
+    await rm(join(b.directory, path), { recursive: true })
+    await a.open()
+    const opened = b.open({}, ending.signal)
+    await until('b asks', () => readRepairProgress(b.directory)?.state === 'needs-consent')
+    await consentToRepair(b.directory)
+    await opened
+    await assertHealed(t, cluster)
+  })
+}
 
 for (const change of ['removed', 'replaced']) {
   test.serial(`a node that is reverted to before the witness was ${change} catches up`, async (t) => {

@@ -4,7 +4,7 @@
  * for it, so it can be behind the database but never ahead.
  */
 import { constants } from 'node:fs'
-import { open, readFile } from 'node:fs/promises'
+import { link, lstat, open, readFile, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { decodeState, type StateRecord } from './records.ts'
 
@@ -21,6 +21,18 @@ export async function readLastWrite(directory: string): Promise<StateRecord | un
   } catch {
     return undefined
   }
+}
+
+/**
+ * Gives the file of a data directory's log a second name in that directory, where `readLastWrite` finds it after the
+ * whole log is deleted. A hard link stays current without any further write.
+ */
+export async function linkLastWrite(dataDirectory: string): Promise<void> {
+  const [inside, outside] = [join(dataDirectory, 'log', fileName), join(dataDirectory, fileName)]
+  const { ino } = await lstat(inside)
+  if (ino === (await lstat(outside).catch(() => undefined))?.ino) return
+  await rm(outside, { force: true })
+  await link(inside, outside)
 }
 
 export class LastWrite {
