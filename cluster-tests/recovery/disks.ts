@@ -36,6 +36,7 @@ const damages: Readonly<Record<Damage, readonly [pattern: string, (path: string)
   'current-deleted': ['log/CURRENT', remove],
   'snapshot-overwritten': ['log/snapshots/*', overwrite],
   'database-deleted': ['log', remove],
+  'all-deleted': ['*', remove],
   'ca-key-damaged': ['ca.key', overwrite],
   'node-key-damaged': ['node.key', halve],
   'identity-emptied': ['identity.json', empty],

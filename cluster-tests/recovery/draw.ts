@@ -16,7 +16,7 @@ const logDamage = [
 ] as const
 const identityDamage = ['node-key-damaged', 'identity-emptied'] as const
 const keyDamage = ['ca-key-damaged', ...identityDamage] as const
-export type Damage = (typeof logDamage)[number] | (typeof keyDamage)[number]
+export type Damage = (typeof logDamage)[number] | (typeof keyDamage)[number] | 'all-deleted'
 
 export interface Fault {
   readonly role: Role
@@ -88,7 +88,13 @@ const scenarios: readonly (readonly [name: string, Scenario])[] = [
       return { layout: 'three', faults: faultsOn(reverted, 'reverted'), late }
     },
   ],
-  ['log-cleanup', (choose) => ({ faults: faultsOn(nodes, 'logs-deleted', choose([true, false])) })],
+  [
+    'log-cleanup',
+    (choose) => {
+      const isLive = choose([true, true, false])
+      return { faults: faultsOn(nodes, isLive ? choose(['logs-deleted', 'all-deleted']) : 'logs-deleted', isLive) }
+    },
+  ],
   [
     'damaged-anchor',
     (choose) => ({
@@ -123,7 +129,15 @@ const scenarios: readonly (readonly [name: string, Scenario])[] = [
       restart: 'in-turn',
     }),
   ],
-  ['mixed', mixed],
+  [
+    'reverted-beside-holder',
+    (choose) => ({
+      layout: 'three',
+      event: choose(['anchor', 'anchor', 'none']),
+      faults: faultsOn(['standby', 'witness'], 'reverted'),
+      restart: 'together',
+    }),
+  ],
   ['mixed', mixed],
   ['mixed', mixed],
 ]
@@ -140,9 +154,10 @@ export function drawOf(seed: number, number: number): Draw {
   return { ...drawn, quietMs: choose([0, 2500]), asked, kept: choose([undefined, drawn.late?.role, choose(asked)]) }
 }
 
-export function describeDraw({ scenario, layout, changes, faults, restart, late }: Draw): string {
+export function describeDraw({ scenario, layout, event, changes, faults, restart, late }: Draw): string {
   return [
     `${scenario}, ${layout === 'pair' ? 'a pair' : 'three voters'}, changes: ${changes}`,
+    ...(event === 'none' ? [] : [`event: ${event}`]),
     faults.map(({ role, kind, isLive }) => `${role} ${kind}${isLive ? ' while running' : ''}`).join(', '),
     `restart: ${restart}`,
     ...(late === undefined ? [] : [`${late.role} starts last, changes without it: ${late.changes}`]),
