@@ -770,16 +770,16 @@
   find: "if (advantage > 0) return"
   replace: "if (advantage !== 0) return"
   world: disasters
-- name: after a revert, a witness does not store its commit index
+- name: after a revert, the commit index was stored only with later entries
   file: consensus/driver/driver.ts
   find: "if (this.#commitTimer !== undefined) return"
-  replace: "if (this.#commitTimer !== undefined || this.#identity.role === 'witness') return"
+  replace: "return"
   world: disasters
 - name: after a revert, a forked member gives up its log as if it were only behind
   file: consensus/driver/forks.ts
   find: "if (type === 'heartbeat' && message.commit > raft.lastIndex && message.term >= raft.term) {"
   replace: "if (false) {"
-  world: disasters
+  tests: [consensus/driver/forks.test.ts]
 
 # The repair of a lost log.
 - name: a voter that has lost its log votes for any candidate

@@ -4,13 +4,19 @@ import { members } from '../scenarios/harness.ts'
 import { watchCatchUp } from './catch-up-watch.ts'
 
 /** How often a member that was admitted at index 10 asks for a repair in three checks. */
-async function repairs({ reply = undefined as unknown, readIndex = 10, isForked = false, catchesUp = false }) {
-  const raft = { id: 'x', leader: 'a', membership: members('a', 'b'), isLogRestored: false }
+async function repairs({
+  reply = undefined as unknown,
+  readIndex = 10,
+  isForked = false,
+  catchesUp = false,
+  restoreTerm = undefined as number | undefined,
+}) {
+  const raft = { id: 'x', leader: 'a', isLogRestored: false }
   const timers: (() => void)[] = []
   let count = 0
   watchCatchUp({
     raft,
-    admittedAtIndex: 10,
+    identity: { membership: members('a', 'b'), demotedAtIndex: 10, restoreTerm },
     clock: { after: (_ms, run) => timers.push(run) },
     network: { request: async () => reply },
     readIndex: async () => ({ ok: true, index: readIndex }),
@@ -33,6 +39,13 @@ test('a member that was reverted to before its promotion is repaired', async (t)
 test('a member whose admission the cluster has forgotten is repaired, unless it has another history', async (t) => {
   t.is(await repairs({ readIndex: 9 }), 1)
   t.is(await repairs({ readIndex: 9, isForked: true }), 0)
+})
+
+test('a repair without a leader starts again if no voter has the awaited log any more', async (t) => {
+  t.is(await repairs({ restoreTerm: 2, reply: { lastTerm: 2, lastIndex: 9 } }), 1)
+  t.is(await repairs({ restoreTerm: 2, reply: { log: 'damaged' } }), 1)
+  t.is(await repairs({ restoreTerm: 2, reply: { lastTerm: 2, lastIndex: 10 } }), 0)
+  t.is(await repairs({ restoreTerm: 2, reply: 'not-sent', readIndex: 9 }), 0)
 })
 
 test('slow progress, a peer that is behind and a late reply cause no repair', async (t) => {

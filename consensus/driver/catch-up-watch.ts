@@ -6,13 +6,14 @@ import type { ReadIndexResult } from '../contract/consensus.ts'
 import type { Clock, Network } from '../contract/environment.ts'
 import type { Raft } from '../core/raft.ts'
 import type { NodeId } from '../core/types.ts'
+import type { Identity } from '../identity/identity.ts'
+import { isNewer } from './dynamic-quorum.ts'
 
 const checkEveryMs = 2000
 
 interface Options {
-  readonly raft: Pick<Raft, 'id' | 'leader' | 'membership' | 'isLogRestored'>
-  /** The index of the committed entry that made this member a learner. */
-  readonly admittedAtIndex: number
+  readonly raft: Pick<Raft, 'id' | 'leader' | 'isLogRestored'>
+  readonly identity: Pick<Identity, 'membership' | 'demotedAtIndex' | 'restoreTerm'>
   readonly clock: Clock
   readonly network: Pick<Network, 'request'>
   readonly readIndex: () => Promise<ReadIndexResult>
@@ -23,7 +24,9 @@ interface Options {
 
 /** Calls `repair` once if there is proof that the member cannot catch up. Slowness is no proof. */
 export function watchCatchUp(options: Options): void {
-  const { raft, admittedAtIndex, clock, network } = options
+  const { raft, clock, network } = options
+  const { membership, demotedAtIndex: admittedAtIndex = 0, restoreTerm } = options.identity
+  const voters = membership.voters.map(({ id }) => id).filter((id) => id !== raft.id)
   let hasFired = false
   const isOver = (): boolean => hasFired || raft.isLogRestored || options.isStopped()
   const conclude = (isStuck: boolean): void => {
@@ -39,10 +42,23 @@ export function watchCatchUp(options: Options): void {
     >
     return Number(index) >= admittedAtIndex && isSenderVoter === true
   }
+  /** After a repair without a leader: whether `peer` lacks the log that this member waits for. */
+  const isBehind = async (peer: NodeId): Promise<boolean> => {
+    const { lastTerm, lastIndex, log } = ((await network.request(peer, { type: 'anchor' })) ?? {}) as Record<
+      string,
+      unknown
+    >
+    if (typeof lastTerm !== 'number' || typeof lastIndex !== 'number') return log === 'damaged'
+    return isNewer({ lastTerm: restoreTerm!, lastIndex: admittedAtIndex }, { lastTerm, lastIndex })
+  }
   const check = (): void => {
     if (isOver()) return
     clock.after(checkEveryMs, check, true)
-    for (const { id } of raft.membership.voters) if (id !== raft.id) void wasPromoted(id).then(conclude)
+    if (restoreTerm !== undefined)
+      return void Promise.all(voters.map(isBehind)).then((behind) =>
+        conclude(behind.length > 0 && behind.every(Boolean)),
+      )
+    for (const id of voters) void wasPromoted(id).then(conclude)
     // A linearizable read covers every committed entry, unless the cluster has lost it.
     if (raft.leader !== '') void options.readIndex().then((read) => conclude(read.ok && read.index < admittedAtIndex))
   }

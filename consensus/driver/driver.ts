@@ -325,10 +325,10 @@ export class Driver implements AbortableConsensus {
     if (this.#members.replaced) return this.#retire()
     this.#network.setPeers(this.#members.peersToConnect(this.#clock.now()))
     this.#pump()
-    if (this.#raft.isLogRestored || this.#identity.restoreTerm !== undefined) return
+    if (this.#raft.isLogRestored) return
     watchCatchUp({
       raft: this.#raft,
-      admittedAtIndex: this.#identity.demotedAtIndex!,
+      identity: this.#identity,
       clock: this.#clock,
       network: this.#network,
       readIndex: () => this.readIndex(),

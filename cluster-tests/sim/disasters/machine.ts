@@ -223,7 +223,9 @@ export class Machine {
       committed: async (entries) =>
         reached(entries.reduce((parent, entry) => this.site.histories.extend(parent, entry), this.applied)),
       restore: async (_meta, chunks) => {
-        const id = Number(Buffer.concat(await Array.fromAsync(chunks)).toString())
+        const parts: Uint8Array[] = []
+        for await (const chunk of chunks) parts.push(chunk)
+        const id = Number(Buffer.concat(parts).toString())
         reached(this.site.histories.all[id]!)
       },
       lease: (lease) => {
