@@ -8,7 +8,7 @@ import { randomFrom } from '../../consensus/scenarios/events.ts'
 import type { Desired } from '../../vip/kernel/types.ts'
 import { handOverWithinMs, VipMachine, type VipEvent } from '../../vip/machine.ts'
 import type { SimulatedCluster } from './cluster.ts'
-import type { Life } from './time.ts'
+import type { Life } from './environment/time.ts'
 
 /** One of the names of `names.ts`, so that it also moves as a group does. */
 const name = 'x'

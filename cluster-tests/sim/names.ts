@@ -6,7 +6,7 @@ import type { Lease } from '../../consensus/contract/consensus.ts'
 import type { NodeId } from '../../consensus/core/types.ts'
 import { randomFrom } from '../../consensus/scenarios/events.ts'
 import type { Host, SimulatedCluster } from './cluster.ts'
-import type { Life } from './time.ts'
+import type { Life } from './environment/time.ts'
 
 const names = ['x', 'y', 'z'] as const
 /** Stands for a lease on all names. */

@@ -8,6 +8,7 @@ import { members, peer } from '../../consensus/scenarios/harness.ts'
 import { Clients } from './clients.ts'
 import { anchors, earlierTerm, forgottenPromises, lateAnswers, rivalChanges, unwrittenAdmission } from './plots.ts'
 import { SimulatedCluster } from './cluster.ts'
+import type { Outcome } from './environment/simulation.ts'
 import { trial } from './trials.ts'
 
 /** Clock rates of machines lie within 1 ± this. */
@@ -49,14 +50,6 @@ const moods = [
   'promises',
   'anchors',
 ] as const
-
-export interface Outcome {
-  readonly counts: Readonly<Record<string, number>>
-  /** Simulated milliseconds, and events. */
-  readonly simulatedMs: number
-  readonly events: number
-  readonly transcript: () => string
-}
 
 /** Runs `seed`; throws with a transcript when an invariant breaks. */
 export function runSeed(seed: number, trace = false): Outcome {

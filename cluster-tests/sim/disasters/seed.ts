@@ -3,7 +3,7 @@
  * of its machines is reverted or damaged, and an operator has to get the cluster back.
  */
 import { peer } from '../../../consensus/scenarios/harness.ts'
-import type { Outcome } from '../seed.ts'
+import type { Outcome } from '../environment/simulation.ts'
 import { Histories } from './history.ts'
 import { recover } from './operator.ts'
 import { Site } from './site.ts'

@@ -2,7 +2,7 @@
 import { encodeMembership } from '../../../consensus/core/membership.ts'
 import type { NodeId, Peer, TimingProfile } from '../../../consensus/core/types.ts'
 import { members } from '../../../consensus/scenarios/harness.ts'
-import { Simulation } from '../simulation.ts'
+import { Simulation } from '../environment/simulation.ts'
 import type { Histories } from './history.ts'
 import { Judge } from './judge.ts'
 import { Machine } from './machine.ts'

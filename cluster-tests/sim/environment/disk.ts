@@ -3,8 +3,8 @@
  * confirmed; a crash loses what was under way (or not, if it had just reached the platter), a bit may rot, the disk may
  * be slow or full, and after a failed write the store has to be opened again.
  */
-import { StorageError } from '../../consensus/storage/records.ts'
-import type { Files, KeyRange, Operation, Rows, Store } from '../../consensus/storage/store.ts'
+import { StorageError } from '../../../consensus/storage/records.ts'
+import type { Files, KeyRange, Operation, Rows, Store } from '../../../consensus/storage/store.ts'
 import type { Life, VirtualTime } from './time.ts'
 
 type Row = readonly [key: Uint8Array, value: Uint8Array]

@@ -3,7 +3,7 @@
  * of order; wires are cut in one direction or both. In a wild network streams behave as badly as datagrams, which TCP
  * would not do but the core must bear.
  */
-import { datagramTypes, type NodeId, type Peer, type PeerMessage } from '../../consensus/core/types.ts'
+import { datagramTypes, type NodeId, type Peer, type PeerMessage } from '../../../consensus/core/types.ts'
 import type {
   Network,
   NetworkHandlers,
@@ -11,7 +11,7 @@ import type {
   Request,
   SnapshotMessage,
   SnapshotPayload,
-} from '../../consensus/contract/environment.ts'
+} from '../../../consensus/contract/environment.ts'
 import type { Life, VirtualTime } from './time.ts'
 
 export interface NetworkFaults {

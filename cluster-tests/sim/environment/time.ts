@@ -3,8 +3,8 @@
  * loop, all microtasks run between two events.
  */
 import { setFlagsFromString } from 'node:v8'
-import type { Clock, Timer } from '../../consensus/contract/environment.ts'
-import { EventQueue } from '../../consensus/scenarios/events.ts'
+import type { Clock, Timer } from '../../../consensus/contract/environment.ts'
+import { EventQueue } from '../../../consensus/scenarios/events.ts'
 
 setFlagsFromString('--allow-natives-syntax')
 /** Runs all microtasks now. (An event loop turn for each event would cost seven times as much.) */

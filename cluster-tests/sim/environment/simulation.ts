@@ -1,11 +1,19 @@
 /** What every simulated cluster has: virtual time, seeded randomness, a network, a transcript and its first failure. */
-import type { PeerMessage } from '../../consensus/core/types.ts'
-import { randomFrom } from '../../consensus/scenarios/events.ts'
+import type { PeerMessage } from '../../../consensus/core/types.ts'
+import { randomFrom } from '../../../consensus/scenarios/events.ts'
 import { Wires, type NetworkFaults } from './network.ts'
 import { VirtualTime } from './time.ts'
 
 /** Lines of the transcript that are kept. */
 const transcriptLines = 600
+
+export interface Outcome {
+  readonly counts: Readonly<Record<string, number>>
+  /** Simulated milliseconds, and events. */
+  readonly simulatedMs: number
+  readonly events: number
+  readonly transcript: () => string
+}
 
 export class Simulation {
   readonly time = new VirtualTime()
