@@ -58,7 +58,8 @@ function situationOf(site: Site): Situation {
   if (all.some(({ repair }) => repair?.state === 'needs-consent')) return 'needs-consent'
   if (
     all.every(({ driver }) => driver?.core.isLogRestored !== true) &&
-    all.every(({ isDamaged, driver }) => isDamaged || driver !== undefined)
+    all.some(({ isDamaged }) => isDamaged) &&
+    all.every(({ isDamaged, driver, repair }) => isDamaged || driver !== undefined || repair?.state === 'no-copy')
   )
     return 'no-copy'
   const [holder] = site.judge.holders
