@@ -73,9 +73,10 @@ async function removeLabs(name: string): Promise<void> {
 export async function recoveryDrill(options: RecoveryOptions): Promise<DrawResult[]> {
   const { draws, name, baseline } = options
   const sites: Partial<Record<Draw['layout'], Site>> = {}
+  let removal: Promise<void> | undefined
   const cleanUp = (): Promise<void> => {
     for (const site of Object.values(sites)) site.close()
-    return removeLabs(name)
+    return (removal ??= removeLabs(name))
   }
   const interrupted = (): void => void cleanUp().finally(() => process.exit(130))
   process.once('SIGINT', interrupted).once('SIGTERM', interrupted)
@@ -83,6 +84,7 @@ export async function recoveryDrill(options: RecoveryOptions): Promise<DrawResul
     await removeLabs(name)
     const results: DrawResult[] = []
     for (const draw of draws) {
+      if (removal !== undefined) break
       const site = (sites[draw.layout] ??= await Site.create(`${name}-${draw.layout}`, draw.layout, baseline))
       results.push(await runDraw(site, draw, options))
     }

@@ -20,6 +20,7 @@ export class Site {
   /** The members on whose disks another program takes all space that becomes free. */
   readonly #full = new Set<LabNode>()
   readonly #timer: NodeJS.Timeout
+  #isClosed = false
 
   /** @param baseline the commit that the members run instead of the working tree */
   static async create(name: string, layout: Draw['layout'], baseline: string | undefined): Promise<Site> {
@@ -121,11 +122,12 @@ export class Site {
 
   /** Stops restarting members. The caller removes the lab. */
   close(): void {
+    this.#isClosed = true
     clearInterval(this.#timer)
   }
 
   #start(node: LabNode): void {
-    node.start({ HAECHI_RESTARTS: '1' })
+    if (!this.#isClosed) node.start({ HAECHI_RESTARTS: '1' })
   }
 
   #savedDisk(image: string, node: LabNode): string {
