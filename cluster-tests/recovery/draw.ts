@@ -37,8 +37,8 @@ export interface Draw {
   /** The pause after them. In a long one, the nodes write a snapshot of their state. */
   readonly quietMs: number
   readonly faults: readonly Fault[]
-  /** Who restarts: all members, or those with a fault, at once or in turn. */
-  readonly restart: 'power-cut' | 'together' | 'in-turn'
+  /** Who restarts: all members, or those with a fault, at once, in turn, or after a clean stop. */
+  readonly restart: 'power-cut' | 'together' | 'in-turn' | 'clean-stop'
   /** After a power cut, this member starts only after the operator has tried so many changes without it. */
   readonly late?: { readonly role: Role; readonly changes: number }
   /** The order in which the operator asks the members for advice. */
@@ -109,7 +109,7 @@ const scenarios: readonly (readonly [name: string, Scenario])[] = [
     (choose) => ({
       layout: 'pair',
       faults: faultsOn([choose(['standby', 'standby', 'holder'])], 'reverted'),
-      restart: choose(['together', 'together', 'power-cut']),
+      restart: choose(['clean-stop', 'clean-stop', 'power-cut']),
     }),
   ],
   [

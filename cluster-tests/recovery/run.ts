@@ -96,6 +96,7 @@ export class DrawRun {
     const last = late && this.#member(late.role)
     const rounds = restart === 'in-turn' ? faults.map((fault) => [fault]) : [faults]
     for (const round of rounds) {
+      if (restart === 'clean-stop') for (const { role } of round) await this.#site.stopService(this.#member(role))
       await this.#site.powerOff(restart === 'power-cut' ? all : round.map(({ role }) => this.#member(role)))
       for (const fault of round) if (!fault.isLive) this.#inject(fault)
       await this.#site.powerOn(all.filter((node) => node !== last))
