@@ -12,6 +12,7 @@ import { demandFactoryReset, isDataLost, type ResetPlaces, withdrawFactoryReset 
 import { joinAnew } from './join-cluster.ts'
 import { moveNode } from './node-address.ts'
 import { resetPassword } from './password-reset.ts'
+import { recoveryRoutes } from './recovery.ts'
 import { setServeAlone } from './serve-alone.ts'
 import type { Run } from './program.ts'
 import { currentRecord, readRecord, type Release } from './record.ts'
@@ -104,6 +105,7 @@ export function agentRoutes(options: AgentOptions, isConsole: boolean): readonly
       fields: { enabled: { type: 'boolean' } },
       run: async ({ body }) => ({ body: await setServeAlone(nodeSocket, body['enabled'] as boolean) }),
     },
+    ...recoveryRoutes(join(data, 'haechi'), run),
     ...shellRoutes(options),
     ...membershipRoutes(options, isMember),
     {

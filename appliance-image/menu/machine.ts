@@ -9,6 +9,7 @@ import { readMembersFile } from '../../consensus/recovery/damage.ts'
 import { readPlainFile } from '../../consensus/storage/durable-file.ts'
 import { parseHostPort } from '../../consensus/transport/address.ts'
 import type { Target } from '../../node/cli/core/client.ts'
+import type { RecoveryAdvice } from '../agent/recovery.ts'
 import type { SeedView } from '../agent/seed.ts'
 import { version as sourceVersion } from '../../node/operations/support/version.ts'
 import { type Agent, openAgent, type Place, type SettingsView, untilEpochMs } from './agent-client.ts'
@@ -124,6 +125,11 @@ export function openMachine({ directory, agentSocket, releaseFile, terminal }: P
       case 'join':
         await agent.ask('POST', '/join', task.join)
         return { kind: 'back' }
+      case 'read-recovery':
+        return { kind: 'recovery', advice: await agent.ask<RecoveryAdvice>('GET', '/recovery') }
+      case 'recover':
+        await agent.ask('POST', '/recovery', { command: task.command, saved: task.saved, keep: task.keep })
+        return { kind: 'recovered' }
       case 'serveAlone':
       case 'endAlone':
         await agent.ask('PUT', '/serve-alone', { enabled: task.kind === 'serveAlone' })

@@ -6,10 +6,12 @@
  *           ├─ confirmation → busy → notice
  *           ├─ seed (what a corrected file would change) → trial, notice
  *           ├─ updates → confirmation of a rollback, signing key (form)
+ *           ├─ recovery (report, form) → busy → notice
  *           └─ details
  *     Where changes need a sign-in, that page comes before the first of them.
  */
 import { familyOf, readAddress } from '../../node/config/values/address.ts'
+import type { RecoveryAdvice } from '../agent/recovery.ts'
 import type { SeedView } from '../agent/seed.ts'
 import { isManagedLink } from '../settings/links.ts'
 import type { Settings } from '../settings/schema.ts'
@@ -18,6 +20,7 @@ import { type Facts, hasLostAddress, isNew, overrideAction } from './facts.ts'
 import { type Form, formOf, listOf, typed, valueOf, withProblems } from './form.ts'
 import type { Key } from './keys.ts'
 import { linkChoiceForm, linkForm, linkProblems, withLink } from './links.ts'
+import { recoveryForm, runsHere } from './recovery.ts'
 import { en, type Words } from './words/en.ts'
 import { ko } from './words/ko.ts'
 
@@ -40,6 +43,7 @@ export const actions = [
   'join',
   'serveAlone',
   'endAlone',
+  'recovery',
 ] as const
 const letters: Partial<Record<(typeof actions)[number], string>> = {
   seed: 's',
@@ -49,6 +53,7 @@ const letters: Partial<Record<(typeof actions)[number], string>> = {
   join: 'j',
   serveAlone: 'a',
   endAlone: 'e',
+  recovery: 'r',
 }
 export type Action = (typeof actions)[number]
 /** The actions on the updates page. */
@@ -90,6 +95,8 @@ export type Page =
   | { readonly kind: 'links'; readonly settings: Settings; readonly link: string | undefined; readonly form: Form }
   | { readonly kind: 'trial'; readonly untilEpochMs: number }
   | { readonly kind: 'seed'; readonly seed: SeedView; readonly page: number }
+  | { readonly kind: 'recovery'; readonly advice: RecoveryAdvice; readonly page: number }
+  | { readonly kind: 'recover'; readonly advice: RecoveryAdvice; readonly form: Form }
   | { readonly kind: 'sign-in'; readonly wanted: Action | UpdateAction; readonly form: Form }
   | { readonly kind: 'node-address'; readonly form: Form }
   | { readonly kind: 'join'; readonly form: Form }
@@ -114,6 +121,8 @@ export type Task =
   | { readonly kind: 'links'; readonly settings: Settings }
   | { readonly kind: 'keep-network' | 'revert-network' }
   | { readonly kind: 'read-seed' }
+  | { readonly kind: 'read-recovery' }
+  | { readonly kind: 'recover'; readonly command: string; readonly saved: string; readonly keep: string }
   | { readonly kind: 'settings'; readonly settings: Settings }
   | { readonly kind: 'sign-in'; readonly user: string; readonly password: string; readonly code: string }
   | { readonly kind: 'node-address'; readonly address: string; readonly peers: string }
@@ -131,6 +140,8 @@ export type Outcome =
   | { readonly kind: 'kept'; readonly isAnew?: boolean; readonly problems?: readonly string[] }
   | { readonly kind: 'seed'; readonly seed: SeedView }
   | { readonly kind: 'settings'; readonly problems: readonly string[] }
+  | { readonly kind: 'recovery'; readonly advice: RecoveryAdvice }
+  | { readonly kind: 'recovered' }
   | { readonly kind: 'reverted' }
   /** The network settings are kept, and no longer have the node's address. */
   | { readonly kind: 'address-lost'; readonly facts: Facts; readonly problems: readonly string[] }
@@ -195,6 +206,7 @@ export function offered({ facts, hasLanguages }: Model): readonly Action[] {
     'join',
     'serveAlone',
     'endAlone',
+    'recovery',
   ]
   return actions.filter((action) => {
     if (action === 'details') return true
@@ -260,6 +272,13 @@ export function pressed(before: Model, key: Key): Step {
       if (key === 'y') return begin(model, { kind: 'settings', settings: page.seed.settings })
       if (key === 'n' || isBack) return show(home)
       return key === 'enter' || key === ' ' || key === 'down' ? show({ ...page, page: page.page + 1 }) : { model }
+    case 'recovery':
+      if (isBack) return show(home)
+      if (key === 'c' && runsHere(page.advice))
+        return show({ kind: 'recover', advice: page.advice, form: recoveryForm(page.advice) })
+      return key === 'enter' || key === ' ' || key === 'down' ? show({ ...page, page: page.page + 1 }) : { model }
+    case 'recover':
+      return isBack ? show(home) : recoveryTyped(model, page, key)
     case 'sign-in':
       return isBack ? show(home) : signInTyped(model, page, key)
     case 'node-address': {
@@ -318,6 +337,7 @@ function chosen(model: Model, action: Action | UpdateAction): Step {
   if (action === 'rollback' && obstacle !== '')
     return show({ kind: 'notice', title: updates.noRollback, isBad: true, texts: [updates.obstacle(obstacle)] })
   if (action === 'nodeAddress') return show({ kind: 'node-address', form: nodeAddressForm(facts) })
+  if (action === 'recovery') return begin(model, { kind: 'read-recovery' })
   if (action === 'seed') return begin(model, { kind: 'read-seed' })
   if (action === 'shell' && facts?.machine?.isShellEnabled !== true)
     return show({ kind: 'confirm', what: 'allowShell', typed: '' })
@@ -454,6 +474,18 @@ function joinTyped(model: Model, page: Page & { readonly kind: 'join' }, key: Ke
   return begin(model, { kind: 'join', join: isToken ? { role, token: secret } : { role, address, secret } })
 }
 
+function recoveryTyped(model: Model, page: Page & { readonly kind: 'recover' }, key: Key): Step {
+  const show = (next: Form): Step => ({ model: { ...model, page: { ...page, form: next } } })
+  const form = typed(page.form, key)
+  if (form !== 'sent') return show(form)
+  const name = model.facts!.hostname
+  if (valueOf(page.form, 'machineName') !== name)
+    return show(withProblems(page.form, { machineName: wordsOf(model).recovery.typeName(name) }))
+  const { next, saved, histories } = page.advice
+  const keep = histories === undefined ? '' : valueOf(page.form, 'keep')
+  return begin(model, { kind: 'recover', command: next!.argv.join(' '), saved, keep })
+}
+
 function fingerprintTyped(model: Model, page: Page & { readonly kind: 'signing-key' }, key: Key): Step {
   const show = (next: Form): Step => ({ model: { ...model, page: { ...page, form: next } } })
   const form = typed(page.form, key)
@@ -515,6 +547,10 @@ export function ended(model: Model, outcome: Outcome): Step {
         : notice(words.seed.title, [words.seed.same(outcome.seed.from), ...outcome.seed.notices])
     case 'settings':
       return notice(words.seed.title, [words.seed.taken, ...outcome.problems])
+    case 'recovery':
+      return show({ kind: 'recovery', advice: outcome.advice, page: 0 })
+    case 'recovered':
+      return notice(words.actions.recovery, [words.recovery.done])
     case 'reverted':
       return notice(words.network.title, [words.network.reverted])
     case 'password':

@@ -45,7 +45,7 @@ No problems.
 --------------------------------------------------------------------------------
 1 Network          5 Restart          9 Shell            v VLANs, bonds
 2 Admin password   6 Power off        0 Show all         m Access
-3 Updates          7 Factory reset    s Settings file
+3 Updates          7 Factory reset    s Settings file    r Recovery
 4 Support bundle   8 Korean           n Node address
 
 Press a number. Enter refreshes the screen.`,
@@ -72,7 +72,7 @@ Warning: Node node2 is unreachable
 --------------------------------------------------------------------------------
 1 Network          5 Restart          9 Shell            v VLANs, bonds
 2 Admin password   6 Power off        0 Show all         m Access
-3 Updates          7 Factory reset    s Settings file
+3 Updates          7 Factory reset    s Settings file    r Recovery
 4 Support bundle   8 Korean           n Node address
 Press a number. Enter refreshes the screen.`,
   )
@@ -466,4 +466,39 @@ test('another signing key needs its whole fingerprint, and a sign-in where chang
 test('bug: an open updates page allows no key change or rollback without a sign-in when the agent stops responding', (t) => {
   const open = press(start({ ...well, machine: { ...machine, needsSignIn: true } }), '3')
   for (const key of 'rk') t.is(press({ ...open, facts: { ...well, machine: null } }, key).page.kind, 'home')
+})
+
+test('a recovery shows the loss and the nodes to power off, and needs the name of the machine', (t) => {
+  t.deepEqual(pressed(start(well), 'r').task, { kind: 'read-recovery' })
+  const next = { on: 'node1', argv: ['recover', '--from', 'w1'], confirm: ['--yes'], stop: ['node1', 'node2'] }
+  const advice = {
+    node: 'node1',
+    situation: 'quorum-lost',
+    summary: 'Why.',
+    saved: 'Some.',
+    lost: 'More.',
+    next,
+  } as const
+  const report = (more: object, language?: Language): Model =>
+    ended(start(well, language), { kind: 'recovery', advice: { ...advice, ...more } }).model
+  t.regex(dense(report({})), /Why\.\nSaved: Some\.\nLost: More\./)
+  const form = press(report({}), 'c')
+  t.regex(dense(form), /POWERED OFF: node2\./)
+  t.regex(dense(press(report({}, 'ko'), 'c')), /전원.*node2/)
+  const send = (model: Model, name: string) => pressed(press(model, ...name, 'enter'), 'enter').task
+  t.is(send(form, 'node2'), undefined)
+  t.deepEqual(send(form, 'node1'), { kind: 'recover', command: 'recover --from w1', saved: 'Some.', keep: '' })
+  t.regex(dense(press(report({ next: { ...next, on: 'node2' } }), 'c')), /Continue on node2/)
+
+  const histories = ['node1', 'node2'].map((id) => ({
+    members: [id],
+    revisions: [{ revision: 7, atEpochMs: 0, author: 'kim' }],
+  }))
+  const fork = report({
+    situation: 'forked',
+    histories,
+    next: { ...next, argv: ['recover', '--keep', 'node1'], stop: [] },
+  })
+  t.regex(dense(fork), /node2: #7 1970-01-01 00:00 kim/)
+  t.like(send(press(fork, 'c', ' ', 'enter'), 'node1'), { keep: 'node2' })
 })

@@ -6,6 +6,7 @@ import { hasStandIn, heldHere, isMajorityWithout, leavesAnchor } from './facts.t
 import { type Form, shownFields } from './form.ts'
 import { addressText, everything, factLines, homeLines, seedNoticeLines, troubleLines } from './home.ts'
 import { type Action, type Confirmed, keyOf, type Model, offered, type Page, wordsOf } from './menu.ts'
+import { adviceTexts, riskTexts, runsHere } from './recovery.ts'
 
 interface Body {
   readonly lines: readonly Line[]
@@ -166,6 +167,9 @@ function body(model: Model, columns: number, room: number): Body {
         words.nodeAddress.send,
         columns,
       )
+    case 'recovery':
+    case 'recover':
+      return recoveryBody(model, page, columns, room)
     case 'join':
       return formBody(
         model,
@@ -304,6 +308,24 @@ function seedBody(model: Model, { seed, page }: Page & { readonly kind: 'seed' }
   }
 }
 
+function recoveryBody(model: Model, page: Extract<Page, { advice: unknown }>, columns: number, room: number): Body {
+  const { recovery: words, actions, hints } = wordsOf(model)
+  const paragraphs = (texts: string[]): string[] => texts.flatMap((text) => ['', ...wrapped(printable(text), columns)])
+  if (page.kind === 'recover') {
+    const texts = paragraphs([...riskTexts(page.advice, words), words.typeName(model.facts?.hostname ?? '')])
+    return formBody(model, page.form, [[span('strong', actions.recovery)], ...texts, ''], words.send, columns)
+  }
+  const lines = paragraphs(adviceTexts(page.advice, words))
+  const perPage = room - 1
+  const pages = Math.ceil(lines.length / perPage)
+  const at = page.page % pages
+  const title = `${actions.recovery}${pages === 1 ? '' : ` (${at + 1}/${pages})`}`
+  return {
+    lines: [[span('strong', title)], ...lines.slice(at * perPage, (at + 1) * perPage)],
+    hint: `${runsHere(page.advice) ? `${words.hint}   ` : ''}${pages === 1 ? hints.back : hints.page}`,
+  }
+}
+
 function confirmBody(model: Model, { what, typed }: Page & { readonly kind: 'confirm' }, columns: number): Body {
   const words = wordsOf(model)
   const { confirm, hints } = words
@@ -377,6 +399,8 @@ function busyText({ what }: Page & { readonly kind: 'busy' }, model: Model): str
     case 'serveAlone':
     case 'endAlone':
     case 'forbidShell':
+    case 'read-recovery':
+    case 'recover':
     case 'read-network':
     case 'read-links':
     case 'node-address':

@@ -71,6 +71,31 @@ export const en = {
     access: 'Access',
     serveAlone: 'Serve alone',
     endAlone: 'Stop serving',
+    recovery: 'Recovery',
+  },
+  recovery: {
+    situations: {
+      healthy: 'No recovery is needed.',
+      repairing: 'No recovery step applies now. Inspect again later.',
+      stopped: 'Haechi must be started on this machine.',
+      'member-down': 'Another machine must be started.',
+      forked: 'You must choose a history.',
+      'anchor-lost': 'The cluster is blocked.',
+      'quorum-lost': 'A recovery is possible, but may lose changes.',
+      'must-join': 'This machine must join again: reset it with 7 once the cluster serves, then press j.',
+      'keys-lost': 'The keys are lost.',
+      'nothing-left': 'Only a backup can restore the cluster.',
+    },
+    elsewhere: (node: string) => `Continue on ${node}.`,
+    saved: 'Saved',
+    lost: 'Lost',
+    hint: 'c: continue',
+    powerOff: (nodes: string) =>
+      `Continue only if these nodes are POWERED OFF: ${nodes}. A node that is only cut off may still serve, and two nodes would hold the VIPs.`,
+    loss: 'Changes that the chosen copy lacks are LOST, even confirmed ones.',
+    typeName: (name: string) => `To confirm, type the name of this machine (${name}).`,
+    send: 'Recover',
+    done: 'Done. Once this machine runs, start any others one at a time. Press r again to check the result.',
   },
   hints: {
     home: 'Press a number. Enter refreshes the screen.',
@@ -87,6 +112,9 @@ export const en = {
 
   card: (name: string) => (/^bond|\./.test(name) ? name : `Card ${name.replace(/^card/, '')}`),
   form: {
+    keep: 'Keep the history of',
+    keepHint: 'Space: another history',
+    machineName: 'Name',
     way: 'Address from',
     dhcp: 'DHCP',
     fixed: 'static',

@@ -84,6 +84,31 @@ export const ko: Words = {
     access: '관리 접근',
     serveAlone: '단독 서비스',
     endAlone: '서비스 종료',
+    recovery: '복구',
+  },
+  recovery: {
+    situations: {
+      healthy: '복구할 것이 없습니다.',
+      repairing: '지금 실행할 복구 단계가 없습니다. 잠시 후 다시 점검하십시오.',
+      stopped: '이 장비에서 Haechi를 시작해야 합니다.',
+      'member-down': '응답하지 않는 장비를 시작해야 합니다.',
+      forked: '장비들의 이력이 서로 다릅니다. 유지할 이력을 선택하십시오.',
+      'anchor-lost': '앵커 노드가 응답하지 않아 리더를 선출할 수 없습니다. 가능하면 그 노드를 시작하십시오.',
+      'quorum-lost': '쿼럼이 없습니다. 복구하면 변경을 잃을 수 있으므로, 꺼진 장비가 있으면 먼저 시작해 보십시오.',
+      'must-join': '클러스터에 다시 참여해야 합니다. 클러스터가 정상화되면 7로 초기화한 뒤 j를 누르십시오.',
+      'keys-lost': '키가 손실되었습니다. 백업이 필요합니다.',
+      'nothing-left': '사용할 수 있는 사본이 없습니다. 백업으로만 복원할 수 있습니다.',
+    },
+    elsewhere: (node) => `${node}에서 계속하십시오.`,
+    saved: '보존',
+    lost: '손실',
+    hint: 'c: 계속',
+    powerOff: (nodes) =>
+      `다음 노드의 전원이 꺼져 있을 때만 진행하십시오: ${nodes}. 네트워크만 끊긴 노드는 서비스 중일 수 있으며, 그러면 두 노드가 VIP를 보유하게 됩니다.`,
+    loss: '선택한 사본에 없는 변경은 이미 확정된 것이라도 사라집니다.',
+    typeName: (name) => `확인하려면 이 장비의 이름(${name})을 입력하십시오.`,
+    send: '복구',
+    done: '완료했습니다. 이 장비가 실행되면 나머지 장비를 한 대씩 시작하십시오. r을 다시 눌러 결과를 확인하십시오.',
   },
   hints: {
     home: '번호를 누르십시오. Enter: 화면 다시 그리기',
@@ -100,6 +125,9 @@ export const ko: Words = {
 
   card: (name) => (/^bond|\./.test(name) ? name : `카드 ${name.replace(/^card/, '')}`),
   form: {
+    keep: '유지할 이력',
+    keepHint: 'Space: 다른 이력',
+    machineName: '이름',
     way: '주소 할당',
     dhcp: 'DHCP',
     fixed: '고정',

@@ -128,6 +128,12 @@ export function adviseWithoutLoss(survey: Survey): Advice | undefined {
       'repairing',
       'A majority runs, and has no leader yet. If this lasts, check the network between them.',
     )
+  const apart = whole.filter(({ report }) => report !== undefined && report.leader !== leader)
+  if (apart.length > 0)
+    return lossless(
+      'repairing',
+      `${leader} is not the leader of ${names(apart)} yet. If this lasts, check the network.`,
+    )
   if (unreachable.length > 0) {
     const down = unreachable[0]!.peer.id
     const summary = `The cluster has a quorum, but ${down} does not respond. If it does not start, run haechi recover there. If it is lost for good, run haechi node remove ${down}.`
