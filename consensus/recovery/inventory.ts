@@ -97,6 +97,7 @@ async function readReport(directory: string, { identity, authorityKey }: IntactF
     hasAuthorityKey: authorityKey !== undefined,
     term: 0,
     lastIndex: 0,
+    commitIndex: 0,
     leader: '',
     hasLease: false,
   }
@@ -111,14 +112,14 @@ async function readReport(directory: string, { identity, authorityKey }: IntactF
       await opened.close()
       return opened
     })
-    const { lastIndex, hardState } = storage
+    const { lastIndex, commitIndex, hardState } = storage
     const generation = Math.max(report.generation, storage.generation)
     const lastTerm = storage.takeLoaded().at(-1)?.term ?? storage.snapshot?.term ?? 0
     const { demotedAtIndex = 1, restoreTerm = lastTerm } = identity
     const isRestored = (lastTerm - restoreTerm || lastIndex - demotedAtIndex) >= 0
     const damage = isRestored || generation > report.generation ? '' : incomplete
     const membership = damage === '' ? storage.membershipAt(lastIndex) : identity.membership
-    return { ...report, generation, membership, damage, term: hardState.term, lastIndex }
+    return { ...report, generation, membership, damage, term: hardState.term, lastIndex, commitIndex }
   } catch (error) {
     if (!(error instanceof StorageError) || error.kind !== 'damaged') throw error
     return { ...report, damage: error.message }

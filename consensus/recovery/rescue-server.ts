@@ -33,6 +33,7 @@ export interface MemberReport {
   readonly hasAuthorityKey: boolean
   readonly term: number
   readonly lastIndex: number
+  readonly commitIndex: number
   readonly leader: NodeId
   readonly hasLease: boolean
   readonly quorum?: QuorumStatus | undefined
@@ -106,6 +107,7 @@ export class RescueServer {
       hasAuthorityKey: (await this.#currentAuthorityKey()) !== undefined,
       term: status?.term ?? 0,
       lastIndex: status?.lastIndex ?? 0,
+      commitIndex: status?.commitIndex ?? 0,
       leader: status?.leader ?? '',
       hasLease: (status?.leaseRemainingMs ?? 0) > 0,
       quorum: status?.quorum,

@@ -3,15 +3,17 @@ import type { Survey } from '../../../consensus/recovery/inventory.ts'
 import type { MemberReport } from '../../../consensus/recovery/rescue-server.ts'
 import { adviseRecovery, adviseWithoutLoss } from './advice.ts'
 
-type State = (Partial<MemberReport> & { readonly stopped?: true }) | undefined
+type State = (Partial<MemberReport> & { readonly stopped?: true; readonly older?: true }) | undefined
 
 /** The advice on `a`, beside the node `b` and the witness `w`. An undefined member does not respond. */
 function advise(states: readonly State[], source: string): string {
   const members = states.map((state, at) => ({
     peer: { id: 'abw'[at], role: at === 2 ? 'witness' : 'node' },
     voter: true,
-    state: state === undefined ? 'unreachable' : state.stopped ? 'stopped' : 'running',
-    report: state && { generation: 0, damage: '', hasAuthorityKey: at < 2, leader: '', ...state },
+    state: state === undefined ? 'unreachable' : state.stopped ? 'stopped' : state.older ? 'older-version' : 'running',
+    report: state?.older
+      ? undefined
+      : state && { generation: 0, damage: '', hasAuthorityKey: at < 2, leader: '', ...state },
   }))
   const survey = { self: members[0], members, generation: 0, isRemoved: false } as unknown as Survey
   const copy = source === '' ? undefined : { name: source, revision: 4, origin: '', unreadable: 0 }
@@ -44,6 +46,13 @@ const cases: readonly (readonly [string, readonly State[], string, string])[] = 
   ],
   ['only a member that is off may have a copy', [damaged('waiting'), off], '', 'b: start []'],
   ['no member has a copy', [damaged('no-copy'), damaged('no-copy')], '', 'nothing-left'],
+  [
+    'a leader was reverted to before this node joined',
+    [{ commitIndex: 9 }, { leader: 'b', lastIndex: 5 }],
+    'a',
+    'a: recover --inspect [b]',
+  ],
+  ['only an older release has a whole log', [damaged('waiting'), { older: true }], 'a', 'b: recover [a,b]'],
   ['no node has ca.key', [keyless, keyless, {}], 'a', 'keys-lost'],
 ]
 

@@ -69,6 +69,12 @@ function isWhole({ state, report }: SurveyedMember, { generation }: Survey): boo
   return state === 'older-version' || (report?.damage === '' && report.generation === generation)
 }
 
+/** Whether the member does not list `self`, although its log is too short to contain a removal. */
+function predatesJoin({ report }: SurveyedMember, { report: own }: SurveyedMember): boolean {
+  if (report?.damage !== '' || own === undefined || report.membership !== undefined) return false
+  return report.generation <= own.generation && report.lastIndex < own.commitIndex
+}
+
 /** Undefined if the cluster cannot commit again unless an operator accepts a possible loss: see `adviseRecovery`. */
 export function adviseWithoutLoss(survey: Survey): Advice | undefined {
   const { self, members } = survey
@@ -88,9 +94,17 @@ export function adviseWithoutLoss(survey: Survey): Advice | undefined {
   }
   const whole = members.filter((member) => isWhole(member, survey))
   const leader = whole.find(({ report }) => report?.leader && report.quorum?.state !== 'alone')?.report?.leader
+  const reverted = members.filter((member) => predatesJoin(member, self))
+  if (reverted.some(({ peer, report }) => report!.leader === peer.id)) {
+    const summary = `The data of ${names(reverted)} was reverted to before ${id} joined, and forms a second cluster. Stop Haechi there, move the data directory away, and join again later.`
+    const next = { ...command(id, 'recover', '--inspect'), stop: reverted.map(({ peer }) => peer.id) }
+    const lost = `The changes made on ${names(reverted)} since the revert.`
+    return { situation: 'forked', summary, saved: `The history of ${id}.`, lost, next }
+  }
   if (survey.isRemoved) {
-    const summary = `${id} was removed from the cluster, so its data is outdated. To use it again, ${joinHint}`
-    return lossless('must-join', summary, command(leader ?? '', 'node', 'token', '--role', self.peer.role))
+    const summary = `The cluster does not list ${id}: it was removed, or the others were reverted to before it joined. To use it again, ${joinHint}`
+    const next = command(leader ?? '', 'node', 'token', '--role', self.peer.role)
+    return { ...lossless('must-join', summary, next), lost: `Any changes that only ${id} has.` }
   }
   const unreachable = members.filter(isUnreachable)
   const behind = members.filter((member) => !isUnreachable(member) && !(member.voter && whole.includes(member)))
@@ -122,6 +136,12 @@ export function adviseWithoutLoss(survey: Survey): Advice | undefined {
   const failing = members.filter(({ report }) => report?.storageError !== undefined)
   if (failing.length > 0)
     return lossless('repairing', `The log cannot be written on ${names(failing)}. Free space or repair the disk there.`)
+  const older = members.filter(({ state, voter }) => state === 'older-version' && (!voter || leader === undefined))
+  if (older.length > 0)
+    return lossless(
+      'repairing',
+      `The older release on ${names(older)} cannot be inspected. See haechi status, and upgrade it if this lasts.`,
+    )
   if (behind.length > 0) return lossless('repairing', `The log is being copied to ${names(behind)}. Wait.`)
   if (leader === undefined)
     return lossless(
@@ -153,6 +173,18 @@ export function adviseRecovery(survey: Survey, source: Source | undefined, unrea
     ...(damaged.length > 0 ? [`The log is damaged on ${names(damaged)}.`] : []),
     ...(unreachable.length > 0 ? [`There is no response from ${names(unreachable)}.`] : []),
   ].join(' ')
+  const whole = members.filter((member) => isWhole(member, survey))
+  const older = whole.find(isNode)?.peer.id
+  if (older !== undefined && whole.every(({ state }) => state === 'older-version')) {
+    const stop = members.filter(isNode).map(({ peer }) => peer.id)
+    return {
+      situation: 'quorum-lost',
+      summary: `${cause} The older release on ${older} can neither be inspected nor repair the others. Upgrade it if you can. After a recovery there, the others must join again.`,
+      saved: `The log of ${older}, if it is whole.`,
+      lost: `Every change that ${older} lacks: it may already have been confirmed to a client.`,
+      next: { ...command(older, 'recover'), confirm: lossFlags, stop },
+    }
+  }
   const able = members.filter((member) => isNode(member) && member.report?.hasAuthorityKey === true)
   const target = able.find(({ peer }) => peer.id === source?.name) ?? able[0]
   if (source === undefined || target === undefined) {

@@ -1,4 +1,5 @@
 /** Collects what `haechi recover` decides on: the survey, and the members' copies if a recovery needs them. */
+import { setTimeout as sleep } from 'node:timers/promises'
 import { loadCredentials, loadIdentity } from '../../../consensus/identity/identity.ts'
 import { readIntactFiles, type IntactFiles } from '../../../consensus/identity/spare.ts'
 import { readMembersFile } from '../../../consensus/recovery/damage.ts'
@@ -7,6 +8,9 @@ import { fetchLogFiles } from '../../../consensus/recovery/rescue-client.ts'
 import { surveyCluster, type Survey, type SurveyedMember } from '../../../consensus/recovery/inventory.ts'
 import { adviseRecovery, adviseWithoutIdentity, adviseWithoutLoss, type Advice, type Source } from './advice.ts'
 import { newestFirst, readCopy, type Copy } from './copies.ts'
+
+/** How long a member that has just started needs to reach the others, and to report that. */
+const connectMs = 3000
 
 export type NamedCopy = Copy & Source
 
@@ -34,7 +38,9 @@ export class Inspection {
     const files = readIntactFiles(directory)
     if (files !== undefined) {
       const salvage = async () => (await readCopy(directory, files.identity.clusterId, false))?.state.membership
-      return new Inspection(directory, files, await surveyCluster(directory, files, salvage))
+      let survey = await surveyCluster(directory, files, salvage)
+      if (mayBeConnecting(survey)) survey = await sleep(connectMs).then(() => surveyCluster(directory, files, salvage))
+      return new Inspection(directory, files, survey)
     }
     let id: string | undefined
     let problem = `identity.json, the certificates and node.key in ${directory} do not belong together`
@@ -108,6 +114,14 @@ export class Inspection {
       return readCopy(scratch, identity.clusterId, isWhole)
     })
   }
+}
+
+/** A repair that waits although all members run may be about to need no recovery. */
+function mayBeConnecting({ members }: Survey): boolean {
+  return (
+    members.every(({ state }) => state === 'running') &&
+    members.some(({ report }) => report?.repair?.state === 'waiting')
+  )
 }
 
 function named(copy: Copy, name: string): NamedCopy {
