@@ -20,7 +20,7 @@ export interface Agent {
   card(name: string, place: Place): Promise<CardChoice>
   /** Applies the settings on trial, and returns when the trial ends. */
   tryNetwork(choice: CardChoice, place: Place): Promise<number>
-  ask<T>(method: 'POST' | 'PUT', path: string, body?: unknown): Promise<T>
+  ask<T>(method: 'GET' | 'POST' | 'PUT', path: string, body?: unknown): Promise<T>
 }
 
 /** The parts of its status that are shown; `../../node/operations/updates/agent.ts` has all of it. */

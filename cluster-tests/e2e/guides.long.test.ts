@@ -185,7 +185,8 @@ async function loseNodes({ cluster, guides }: Scene): Promise<void> {
   await untilServed()
 
   await cluster.stop('node2')
-  await guides.run('recover', { DIR: 'node2' })
+  await guides.run('recover --inspect')
+  await guides.run('recover --dir', { DIR: 'node2' })
   cluster.start('node2')
   await untilServed()
 
