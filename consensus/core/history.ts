@@ -41,7 +41,7 @@ export class History {
   #digests: number[] = [unknown]
   /** Checkpoints up to the log's base, in order. */
   #compacted: readonly Checkpoint[] = []
-  /** Indexes at which another history may have branched off: a term began, or a peer was lost. */
+  /** Indexes at which another history may have branched off: a term or a process began, or a peer was lost. */
   #branchPoints: number[] = []
   /** For each forked peer, the index that proves the fork. Its checkpoint is never dropped. */
   readonly evidence = new Map<NodeId, number>()

@@ -71,6 +71,9 @@ const leavingTimeoutMs = 5000
 const overrideMs = 10_000
 const noOverride = { anchor: '', untilMs: -Infinity }
 
+/** While a lost log is being restored, heartbeats may rest on acknowledgements from before the loss for this long. */
+const lateHeartbeatMs = 5000
+
 const noBytes = new Uint8Array(0)
 
 const leaderOrCandidateTypes: ReadonlySet<Message['type']> = new Set([
@@ -117,6 +120,8 @@ export class Raft {
   #policy: LeaderPolicy | undefined
   readonly #preferred: Preferred
   #lostEntries = false
+  /** Since when every heartbeat has named a commit index beyond the end of the log. */
+  #lackingSinceMs = Infinity
   /** Until this time, this node may be serving without a majority, so it supports no other leader or candidate. */
   #aloneUntilMs = -Infinity
   /** Whether this node uses the lease from `standAlone`. `letGo` can clear this before `#aloneUntilMs`. */
@@ -163,6 +168,8 @@ export class Raft {
     if (this.#log.lastTerm > this.#term) {
       throw new Error(`raft: stored log has term ${this.#log.lastTerm}, but the stored term is ${this.#term}`)
     }
+    // The disk may have been reverted since the last run.
+    this.history.mayBranchAt(this.#log.lastIndex)
     this.#stable = new Stable(this.#log.lastIndex)
     this.#commitIndex = base
     this.#deliveredIndex = base
@@ -719,9 +726,8 @@ export class Raft {
 
   #onHeartbeat(message: Message & { type: 'heartbeat' }): void {
     if (!this.#acceptLeader(message.from, timingOf(message.profile))) return
-    // While a lost log is being restored, a lower commit index may rest on acknowledgements from before the loss.
-    const isOwn = this.isLogRestored || message.commit >= this.#demotedAtIndex
-    if (message.commit > this.#log.lastIndex && isOwn) return this.#onLostEntries()
+    this.#lackingSinceMs = message.commit > this.#log.lastIndex ? Math.min(this.#lackingSinceMs, this.#now) : Infinity
+    if (this.#now >= this.#lackingSinceMs + (this.isLogRestored ? 0 : lateHeartbeatMs)) return this.#onLostEntries()
     this.#commitTo(Math.min(message.commit, this.#log.lastIndex))
     this.#outbox.send({
       type: 'heartbeat-ack',

@@ -314,7 +314,9 @@ test('messages sent to a node before its repair are not taken for log loss', (t)
 
 test('a node that is reverted to the time of its join notices the loss', (t) => {
   const joined = new Solo('a', emptyMembership, { demotedAtIndex: 3 })
-  joined.hear('b', { type: 'heartbeat', term: 2, sequence: 1, commit: 3 })
+  joined.hear('b', { type: 'heartbeat', term: 2, sequence: 1, commit: 2 })
+  joined.pass(5001)
+  joined.hear('b', { type: 'heartbeat', term: 2, sequence: 2, commit: 2 })
   t.true(joined.raft.lostEntries)
 })
 

@@ -103,9 +103,11 @@ function giveConsent(site: Site): void {
 function resolveFork(site: Site): void {
   const { all, judge } = site
   site.counts.forks += 1
+  const lists = ({ driver }: Machine, { id }: Machine): boolean =>
+    driver !== undefined && find(driver.core.membership, id) !== undefined
   const isNamed = (): boolean =>
     all.every((a) =>
-      all.every((b) => !a.driver || !b.driver || !diverge(a.known, b.known) || a.forkedPeers.includes(b.id)),
+      all.every((b) => !lists(a, b) || !lists(b, a) || !diverge(a.known, b.known) || a.forkedPeers.includes(b.id)),
     )
   if (site.random() < 0.3) {
     for (const machine of all.filter(() => site.random() < 0.6)) {
@@ -121,7 +123,7 @@ function resolveFork(site: Site): void {
     fail(site, 'a member does not name a peer with another history')
   if (!site.reaches(() => judge.holders.length === 1 || !canServe(site), 8000))
     fail(site, 'no node serves during the fork')
-  if (situationOf(site) !== 'fork') return
+  if (situationOf(site) !== 'fork' || haveDifferentMembers(site)) return
   if (new Set(all.flatMap(({ driver, known }) => (driver ? known : []))).size < 2)
     fail(site, 'a fork is reported between equal histories')
   const reports = all.flatMap((machine) => {
