@@ -47,7 +47,8 @@ export function recoveryRoutes(directory: string, run: Run): readonly Route[] {
     const { next, node } = advice
     if (next?.on !== node || next.argv.join(' ') !== command || advice.saved !== saved)
       throw new Refusal('busy', 'The situation has changed, and nothing was done. Inspect it again.')
-    if (command === 'start') return systemctl('--no-block', 'start')
+    // The join service runs only without identity.json, and then restores that file.
+    if (command === 'start') return systemctl('--no-block', 'start', 'haechi-join.service')
     const argv = next.argv[1] === '--keep' && keep !== '' ? next.argv.with(2, keep as string) : next.argv
     if (!next.stop.includes(node)) return void (await haechi(...argv, ...next.confirm))
     try {

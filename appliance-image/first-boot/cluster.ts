@@ -10,6 +10,7 @@ import { networkInterfaces } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { clusterTraces } from '../../consensus/identity/traces.ts'
+import { restoreFromSpare } from '../../consensus/identity/spare.ts'
 import { replaceFile } from '../../consensus/storage/durable-file.ts'
 import { joinCluster } from '../../consensus/identity/identity.ts'
 import { formatHostPort } from '../../consensus/transport/address.ts'
@@ -90,6 +91,7 @@ class Attempt {
   async make(): Promise<string | undefined> {
     // Read each time: an operator may have changed it.
     const order = readOrder(this.#directory)
+    if (order === undefined && (await restoreFromSpare(this.#directory)).includes('identity.json')) return undefined
     if (order === undefined)
       return 'The data of this node is damaged (identity.json is missing). Run haechi recover, or choose the recovery in the menu.'
     if (order.fault !== undefined) return order.fault
