@@ -130,6 +130,15 @@ test('damaged settings are put aside, and a log without identity is left alone',
   t.is(readOrder(fake.directory), undefined)
 })
 
+test('a new seed does not bootstrap over the keys of a member that has lost its identity', async (t) => {
+  await using fake = await machine()
+  await fake.start('hostname: node1')
+  await rm(join(fake.directory, 'join.json'))
+  await writeFile(join(fake.directory, 'ca.key'), 'key')
+  await fake.start('hostname: node2')
+  t.is(readOrder(fake.directory), undefined)
+})
+
 test('all disks except the system disk are searched for seeds, and each volume is unmounted afterwards', async (t) => {
   const root = await mkdtemp(join(tmpdir(), 'haechi-volumes-'))
   t.teardown(() => rm(root, { recursive: true }))

@@ -29,6 +29,8 @@ import type { Database, Files, KeyRange, Operation, Rows, Store, StoreCheck } fr
 const minFreeBytes: number = 256 * 1024
 /** The share of the last free space that replaces a missing reserve. */
 const shareWhenFull: number = 1 / 2
+/** Reopening LevelDB can free space, so that is tried first. */
+const maxRefusals: number = 3
 
 const isDiskFull = (error: unknown): boolean => /no space left|quota exceeded/i.test((error as Error).message)
 const isDamage = (error: unknown): error is StorageError => error instanceof StorageError && error.kind === 'damaged'
@@ -47,6 +49,8 @@ export class DiskStore implements Store {
   #state: Uint8Array | undefined
   #device = 0
   #rewrites = 0
+  /** Consecutive writes to LevelDB that found no space. Under a quota, the file system still reports some. */
+  #refusals = 0
   #isClosed = false
   #queue: Promise<unknown> = Promise.resolve()
 
@@ -84,7 +88,13 @@ export class DiskStore implements Store {
   }
 
   async write(operations: readonly Operation[]): Promise<void> {
-    await this.#open.write(operations)
+    try {
+      await this.#open.write(operations)
+    } catch (error) {
+      if (this.#database instanceof LevelDatabase && isDiskFull(error)) this.#refusals += 1
+      throw error
+    }
+    this.#refusals = 0
     for (const operation of operations) this.#remember(operation)
   }
 
@@ -181,8 +191,10 @@ export class DiskStore implements Store {
   }
 
   async #openDatabase(): Promise<void> {
+    const wasRefusedSpace = this.#refusals >= maxRefusals
+    if (wasRefusedSpace) this.#refusals = 0
     try {
-      if (await this.#hasRoom()) return await this.#openLevel()
+      if (!wasRefusedSpace && (await this.#hasRoom())) return await this.#openLevel()
     } catch (error) {
       if (!isDiskFull(error)) throw error
     }

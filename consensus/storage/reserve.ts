@@ -38,7 +38,9 @@ interface ReserveContent {
 /** The bytes that this process can still write to the file system of `directory`. */
 export async function freeBytes(directory: string): Promise<number> {
   const { blocks, bavail, bfree, bsize } = await statfs(directory)
-  return blocks === 0 ? Infinity : (process.geteuid?.() === 0 ? bfree : bavail) * bsize
+  if (blocks === 0) return Infinity
+  // ext4 counts up to 4,096 blocks as free that not even root can use.
+  return Math.max(bavail, process.geteuid?.() === 0 ? bfree - 4096 : 0) * bsize
 }
 
 /** Creates the reserve, or a larger one, from a share of the free space. It must hold no writes. */

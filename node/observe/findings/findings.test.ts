@@ -59,6 +59,11 @@ const cases: readonly (readonly [what: string, more: Partial<ClusterOverview>, e
     ['warning node-degraded n2 warning'],
   ],
   [
+    'lost data files',
+    { nodes: [nodeOf('n2', { storage: { state: 'damaged', forMs: 1 } })] },
+    ['critical storage-damaged n2'],
+  ],
+  [
     'a full disk',
     { nodes: [nodeOf('n2', { report: reportOf('n2', { troubles: diskTroubles('n2', 100 * 2 ** 20, 2 ** 40) }) })] },
     ['critical disk-full n2 critical'],

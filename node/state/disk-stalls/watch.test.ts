@@ -90,3 +90,14 @@ test('bug: a probe that makes progress or waits for a CPU is no stall', (t) => {
   t.is(stateAt(6001, false), 'stalled')
   t.is(stateAt(7000, true), 'stalled')
 })
+
+test('peers learn of damaged files, and of their rewrite', (t) => {
+  const { own, peer, tickAt } = members()
+  own.setFiles({ isDamaged: true, isFull: false, rewrites: 0 })
+  tickAt(500)
+  t.deepEqual(peer.of('a'), { state: 'damaged', forMs: 500 })
+  own.setFiles({ isDamaged: false, isFull: false, rewrites: 1 })
+  tickAt(1500)
+  t.is(peer.of('a'), undefined)
+  t.deepEqual(peer.rewrites('b'), { a: { count: 1, agoMs: 1000 } })
+})
