@@ -13,6 +13,7 @@ import type { ClusterOverview, JoinToken } from '../../node/api/contract/types.t
 import { request } from '../../node/cli/core/client.ts'
 import type { ConfigurationDocument } from '../../node/config/schema/document.ts'
 import { commandLevel } from '../../node/state/level.ts'
+import { restoreFromSpare } from '../../consensus/identity/spare.ts'
 import { foundOrJoin } from './cluster.ts'
 import { type Order, readOrder, writeOrder } from './order.ts'
 import { freePort } from '../../testing/ports.ts'
@@ -137,6 +138,12 @@ test('a one-node cluster bootstraps despite files left by a power cut, and store
   t.like(JSON.parse(readFileSync(join(root, 'first-password.json'), 'utf8')), { user: 'admin' })
   t.true(existsSync(join(root, 'identity.json')))
   t.is(readOrder(root), undefined)
+
+  const identity = readFileSync(join(root, 'identity.json'), 'utf8')
+  await restoreFromSpare(root)
+  await rm(join(root, 'identity.json'))
+  await foundOrJoin({ directory: root, say: () => undefined })
+  t.is(readFileSync(join(root, 'identity.json'), 'utf8'), identity, 'a lost identity is restored, not replaced')
 })
 
 test('bootstrap waits for the clock to be set, so that the join secret does not expire early', async (t) => {
