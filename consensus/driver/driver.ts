@@ -669,6 +669,7 @@ export class Driver implements AbortableConsensus {
   }
 
   #publishLease(now: number): void {
+    this.#checkLease(now)
     const lease = this.#leaseNow(now)
     const before = this.#lease
     if (lease === undefined) {
