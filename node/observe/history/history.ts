@@ -202,6 +202,8 @@ export class History {
         this.#leaving.delete(name)
         if (!this.#series.has(name)) await rm(this.#path(name), { force: true })
       }
+      // Creates the folder again if it was deleted.
+      await mkdir(this.#options.directory, { mode: 0o700 }).catch(() => undefined)
       const { bavail, bsize } = await statfs(this.#options.directory)
       if (bavail * bsize < (this.#options.reserveBytes ?? defaultReserveBytes)) failure = 'the disk is almost full'
     } catch (error) {
