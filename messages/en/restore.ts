@@ -33,6 +33,7 @@ export const restoreMessages = defineMessages('restore', {
   monitorDays: 'Daily availability records of monitors: {{count}}',
   bans: 'Manual bans: {{count}}',
   acceptedWays: 'Accepted ways around guards: {{count}}',
+  formerKeys: 'Keys for the secrets in exported files: {{count}}',
   machines: 'Saved system settings of machines: {{count}}',
   managers: 'Managers of objects: {{count}}',
   cookieSecrets: 'Secrets of persistence cookies',

@@ -13,7 +13,7 @@ import type { Effect } from './effects/schemas.ts'
 import { madeFrom, overwrittenObjects, rebase, type Draft } from './rebase.ts'
 import type { IntendedRefusals, Outlook } from './review/outlook.ts'
 import { emptyDocument, submissionProblems, unfitHere } from './validation.ts'
-import { newUnreadableSecrets } from './sealed-values.ts'
+import { newUnreadableSecrets, resealed } from './sealed-values.ts'
 
 export interface ChangeRequest extends Draft, EffectOptions {
   readonly principal: Principal
@@ -94,7 +94,8 @@ export function checkChange(context: ClusterContext, request: ChangeRequest): Ch
   const { principal, base, dryRun = false } = request
   const { document: active, revision } = context.state()
   if (base === undefined && request.revision !== revision && !dryRun) return { conflicts: [] }
-  const { result, conflicts, locate } = rebase(request, context.state())
+  const draft = request.source === 'written' ? { ...request, document: resealed(request.document, context) } : request
+  const { result, conflicts, locate } = rebase(draft, context.state())
   if (conflicts !== undefined) return { conflicts }
   if (!result.ok) return { problems: locate(result.problems) }
 

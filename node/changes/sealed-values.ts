@@ -1,13 +1,20 @@
-/** Refuses sealed values that this cluster cannot open, such as those in a file that another cluster exported. */
+/** Sealed values of other clusters: those of a cluster that was restored here are sealed again, and the rest refused. */
 import { rulesMessages } from '../../messages/en/rules.ts'
 import { fieldProblem } from '../config/problem-text.ts'
 import type { ConfigurationDocument, Problem } from '../config/schema/document.ts'
+import { withOwnSeals } from '../traffic/certificates/former-keys.ts'
 import { openPassword } from '../traffic/certificates/passwords.ts'
 import { type Sealer, sealerOf } from '../traffic/certificates/seal.ts'
 import { sealedValuesOf } from '../traffic/certificates/unreadable-secrets.ts'
 import type { ClusterContext } from './context.ts'
 
 const maxProblems = 100
+
+export function resealed(document: ConfigurationDocument, context: ClusterContext): ConfigurationDocument {
+  const keys = context.state().records('former-keys')
+  const sealer = keys.entries.size === 0 ? undefined : sealerOf(context.directory)
+  return sealer === undefined ? document : withOwnSeals(document, context.state().document, keys, sealer)
+}
 
 /** A value that the active document has as often is not new, even if its object was renamed. */
 export function newUnreadableSecrets(document: ConfigurationDocument, context: ClusterContext): Problem[] {

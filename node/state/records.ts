@@ -29,6 +29,8 @@ export const signingRequestsLevel = 7
 export const fullRestoreLevel = 8
 /** The command level of the table `exposure`, which has the accepted ways around guards. */
 export const exposureRecordsLevel = 9
+/** The command level of the table `former-keys`, which a restore writes. */
+export const formerKeysLevel = 9
 
 /** The limits of each key-value table, with sizes in UTF-16 code units. A full table does not affect the others. */
 export const recordLimits = {
@@ -56,6 +58,7 @@ export const recordTables = [
   'machines',
   'exposure',
   'activation',
+  'former-keys',
 ] as const
 export type RecordTable = (typeof recordTables)[number]
 
@@ -140,6 +143,7 @@ export function emptyRecords(): Readonly<Record<RecordTable, RecordStore>> {
     machines: new RecordStore(),
     exposure: new RecordStore(),
     activation: new RecordStore(),
+    'former-keys': new RecordStore(),
   }
 }
 

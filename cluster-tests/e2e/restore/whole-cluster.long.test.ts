@@ -27,7 +27,7 @@ const missing = whyNoBrowser() || whyNoPrograms('pebble', 'knotd') || (findProgr
 const test = skipIf(anyTest, missing)
 const eventually = untilWith({ timeoutMs: 90_000, everyMs: 2000 })
 
-/** A backup with only the cookie secret of a cluster before the lost one. */
+/** A backup with only the cookie secret, the key and an accepted way of a cluster before the lost one. */
 async function earlierBackup() {
   const document = { haechi: 1, pools: [{ name: 'sticky', members: [], persistence: { type: 'cookie' } }] }
   const content = {
@@ -37,6 +37,10 @@ async function earlierBackup() {
     secondFactors: [],
     provider: null,
     cookieSecrets: [btoa('s'.repeat(32))],
+    records: {
+      'former-keys': [{ key: 'earlier', value: JSON.stringify({ key: btoa('k'.repeat(32)), stored: [] }) }],
+      exposure: [{ key: 'earlier', value: '{}' }],
+    },
   }
   const header = { madeBy: '0.1.0', level: 7, clusterId: 'earlier', revision: 1, atEpochMs: 1 }
   return (await sealBackup(gzipSync(JSON.stringify(content)), passphrase, header)).toString('base64')

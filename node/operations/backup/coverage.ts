@@ -1,8 +1,9 @@
 /** What a backup does with each part of the replicated state. A new part or table does not compile without an entry. */
 import { restoreMessages } from '../../../messages/en/restore.ts'
 import type { Message } from '../../../messages/message.ts'
-import { exposureRecordsLevel, type RecordTable } from '../../state/records.ts'
+import { exposureRecordsLevel, formerKeysLevel, type RecordTable } from '../../state/records.ts'
 import type { Parts } from '../../state/encoding/snapshot.ts'
+import { formerKeyPurpose } from '../../traffic/certificates/former-keys.ts'
 
 export type Omission =
   | 'apiTokens'
@@ -71,6 +72,7 @@ export const tableCoverage: Readonly<Record<RecordTable, Coverage | CopiedTable>
   acme: { label: restoreMessages.acmeAccounts, prefix: 'account/', sealedFor: 'acme-record' },
   bans: { label: restoreMessages.bans, expires: true },
   exposure: { label: restoreMessages.acceptedWays, level: exposureRecordsLevel },
+  'former-keys': { label: restoreMessages.formerKeys, sealedFor: formerKeyPurpose, level: formerKeysLevel },
   machines: { label: restoreMessages.machines },
   monitors: { label: restoreMessages.monitorDays },
   persistence: 'saved',

@@ -5,6 +5,7 @@ import { parseJson } from '../../base/json/parse.ts'
 import type { Fields } from '../../state/codec/fields.ts'
 import type { ClusterState } from '../../state/machine/state.ts'
 import { readTableWrites, recordLimits, recordTables, type RecordWrite, type TableWrites } from '../../state/records.ts'
+import { keyNameOf, ownKeyRecord } from '../../traffic/certificates/former-keys.ts'
 import type { Sealer } from '../../traffic/certificates/seal.ts'
 import { tableCoverage } from './coverage.ts'
 
@@ -20,9 +21,10 @@ export function recordsToSave(
   live: readonly TableWrites[],
   unreadable: string[],
 ): TableWrites {
+  const unstored: TableWrites[] = [...live, { 'former-keys': [ownKeyRecord(sealer, state.document)] }]
   const tables = copiedTables.map(({ table, prefix = '', sealedFor }) => {
     const all = new Map<string, Pick<RecordWrite, 'value'>>(state.records(table).entries)
-    for (const write of live.flatMap((writes) => writes[table] ?? [])) all.set(write.key, write)
+    for (const write of unstored.flatMap((writes) => writes[table] ?? [])) all.set(write.key, write)
     const records = [...all].flatMap(([key, { value }]) => {
       if (value === null || !key.startsWith(prefix)) return []
       if (sealedFor === undefined) return { key, value }
@@ -55,6 +57,7 @@ export function planRecords(saved: TableWrites, state: ClusterState, sealer: Sea
     const { entries } = state.records(table)
     const missing = (saved[table] ?? []).flatMap(({ key, value }) => {
       if (value === null || entries.has(key) || (expires === true && endOf(value) <= nowEpochMs)) return []
+      if (table === 'former-keys' && key === keyNameOf(sealer)) return []
       if (sealedFor === undefined) return { key, value }
       return { key, value: Buffer.from(sealer.seal(`${sealedFor} ${key}`, Buffer.from(value))).toString('base64') }
     })

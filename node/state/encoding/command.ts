@@ -20,6 +20,7 @@ import {
   persistenceRecordsLevel,
   monitorRecordsLevel,
   exposureRecordsLevel,
+  formerKeysLevel,
   fullRestoreLevel,
   readRecordWrite,
   readTableWrites,
@@ -492,6 +493,7 @@ function readRecordsCommand(kind: 'records', fields: Fields, base: CommonFields)
   if (fields.any('table') === 'bans' || fields.any('table') === 'machines') requireLevel(level, fullRestoreLevel)
   if (fields.any('table') === 'exposure') requireLevel(level, exposureRecordsLevel)
   if (fields.any('table') === 'activation') requireLevel(level, passiveLevel)
+  if (fields.any('table') === 'former-keys') requireLevel(level, formerKeysLevel)
   requireLevel(level, recordsLevel)
   return {
     ...base,

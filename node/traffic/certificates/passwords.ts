@@ -42,9 +42,9 @@ export function withSealedPasswords(
   })
 }
 
-/** Sealing uses a random nonce, so each call returns a different text. */
-export const sealPassword = (password: string, sealer: Sealer, purpose: string): string =>
-  prefix + Buffer.from(sealer.seal(purpose, Buffer.from(password))).toString('base64url')
+/** Without a `seed`, the nonce is random, so each call returns a different text. */
+export const sealPassword = (password: string, sealer: Sealer, purpose: string, seed?: string): string =>
+  prefix + Buffer.from(sealer.seal(purpose, Buffer.from(password), seed)).toString('base64url')
 
 /** The decrypted password; undefined if another cluster sealed it, or it was modified. */
 export function openPassword(

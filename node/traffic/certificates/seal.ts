@@ -23,11 +23,14 @@ export type SealedFor =
 export class Sealer {
   readonly #key: Uint8Array
 
-  /** `caKey`: the private key of the cluster's CA, as PEM. Throws if it is invalid. */
-  constructor(caKey: string) {
-    // Use DER, so that PEM formatting such as line ends does not change the derived key.
-    const secret = createPrivateKey(caKey).export({ type: 'pkcs8', format: 'der' })
-    this.#key = new Uint8Array(hkdfSync('sha256', secret, new Uint8Array(), keyInfo, 32))
+  /** `key`: the private key of the cluster's CA as PEM, or the result of `exportKey`. Throws if the PEM is invalid. */
+  constructor(key: string | Uint8Array) {
+    this.#key = typeof key === 'string' ? derivedKey(key) : key
+  }
+
+  /** For an encrypted backup only. The CA's key cannot be computed from it. */
+  exportKey(): Buffer {
+    return Buffer.from(this.#key)
   }
 
   /** A hex digest that is the same on all nodes, and that nobody can compute without the key. */
@@ -35,9 +38,12 @@ export class Sealer {
     return Buffer.from(hkdfSync('sha256', this.#key, text, 'haechi keyed digest, version 1', 32)).toString('hex')
   }
 
-  /** Version, nonce, ciphertext and tag. */
-  seal(what: SealedFor, plain: Uint8Array): Uint8Array {
-    const nonce = randomBytes(nonceBytes)
+  /** Version, nonce, ciphertext and tag. With a `seed`, equal arguments give equal results. */
+  seal(what: SealedFor, plain: Uint8Array, seed?: string): Uint8Array {
+    const nonce =
+      seed === undefined
+        ? randomBytes(nonceBytes)
+        : Buffer.from(this.digest(JSON.stringify([what, Buffer.from(plain), seed])), 'hex').subarray(0, nonceBytes)
     const cipher = createCipheriv('aes-256-gcm', this.#key, nonce, { authTagLength: tagBytes })
     cipher.setAAD(associated(what))
     return new Uint8Array(
@@ -67,6 +73,12 @@ export class Sealer {
 export function sealerOf(directory: string): Sealer | undefined {
   const caKey = readHeldIfPresent(directory, 'ca.key')
   return caKey === undefined ? undefined : new Sealer(caKey)
+}
+
+function derivedKey(caKey: string): Uint8Array {
+  // Use DER, so that PEM formatting such as line ends does not change the derived key.
+  const secret = createPrivateKey(caKey).export({ type: 'pkcs8', format: 'der' })
+  return new Uint8Array(hkdfSync('sha256', secret, new Uint8Array(), keyInfo, 32))
 }
 
 function associated(what: SealedFor): Buffer {

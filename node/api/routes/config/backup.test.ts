@@ -5,9 +5,10 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { gunzipSync } from 'node:zlib'
+import { sealedValuesOf } from '../../../traffic/certificates/unreadable-secrets.ts'
 import { contentOf } from '../../../operations/backup/content.ts'
 import { makeBackup } from '../../../operations/backup/make.ts'
-import { openPassword } from '../../../traffic/certificates/passwords.ts'
+import { openPassword, sealPassword } from '../../../traffic/certificates/passwords.ts'
 import { Sealer } from '../../../traffic/certificates/seal.ts'
 import { makeCertificate } from '../../../traffic/certificates/testing/chain.ts'
 import { certificateLimitsAt } from '../../../state/certificates.ts'
@@ -16,7 +17,7 @@ import { commandLevel } from '../../../state/level.ts'
 import { ClusterState } from '../../../state/machine/state.ts'
 import { Scheduler } from '../../../changes/scheduler.ts'
 import { createApi } from '../../server.ts'
-import { passwords, TestNode } from '../../testing/node.ts'
+import { passwords, TestNode, userNames } from '../../testing/node.ts'
 import { call, pool, problemOf, putConfig, test, type World } from '../../testing/api.ts'
 import type { AuditView, RestoreView, SessionInfo } from '../../contract/types.ts'
 import { prepareTeam } from '../../testing/team.ts'
@@ -551,4 +552,39 @@ test('a restore whose first user, schedule or records are rejected changes nothi
     )
   }
   t.is((await node.submit(command)).outcome.code, 'ok')
+})
+
+test('a file of the original applies to the restored cluster, also with a secret that is newer than the backup', async (t) => {
+  const { node } = t.context
+  const original = await ready(node)
+  const withSecret = (secret) => ({
+    haechi: 1,
+    alarms: { webhooks: [{ name: 'chat', url: 'https://chat.test/', secret }] },
+  })
+  const secretOf = (one) => sealedValuesOf(one.state().document)[0]
+  t.is((await putConfig(t.context, withSecret('the first long secret'), '"1"', 'administrator')).status, 200)
+  const { text: exported, purpose } = secretOf(node)
+  const backup = (await backupOf(t.context)).file.toString('base64')
+
+  const directory = mkdtempSync(join(tmpdir(), 'haechi-other-'))
+  const other = await TestNode.create(directory)
+  const sealer = await ready(other)
+  const api = await createApi(other, { host: '127.0.0.1', port: 0, consoleDirectory: directory }, () => undefined)
+  t.teardown(() => api.close().then(() => rmSync(directory, { recursive: true })))
+  const send = async (role, method, path, body) => {
+    const session = await call(api, 'POST', '/session', { body: { name: userNames[role], password: passwords[role] } })
+    const headers = { 'if-match': `"${other.state().revision}"` }
+    return (await call(api, method, path, { body, token: session.body.token, headers })).body
+  }
+  t.like(await send('administrator', 'PUT', '/config', withSecret(exported)), { code: 'invalid-document' })
+  t.like(await send('administrator', 'POST', '/restore', { backup, passphrase }), { applied: true })
+  t.like(await send('operator', 'PUT', '/config', withSecret(exported)), { changed: false })
+
+  const guess = withSecret(sealPassword('the first long secret', original, purpose))
+  t.is((await send('operator', 'POST', '/config/validate', guess)).changes.length, 1, 'a right guess is not confirmed')
+
+  const newer = withSecret(sealPassword('the second long secret', original, purpose))
+  t.like(await send('administrator', 'PUT', '/config', newer), { changed: true })
+  t.is(openPassword(secretOf(other).text, sealer, purpose), 'the second long secret')
+  t.like(await send('operator', 'PUT', '/config', newer), { changed: false })
 })

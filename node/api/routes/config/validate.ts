@@ -19,7 +19,7 @@ import { draftWarnings } from './warnings.ts'
 import { inTurn } from '../../../base/slices/slices.ts'
 import { rebase } from '../../../changes/rebase.ts'
 import { sealSecrets } from '../../../changes/plan.ts'
-import { newUnreadableSecrets } from '../../../changes/sealed-values.ts'
+import { newUnreadableSecrets, resealed } from '../../../changes/sealed-values.ts'
 import { visibleTo } from '../../core/masking.ts'
 
 const maxConflicts = 100
@@ -38,7 +38,8 @@ export async function validateDraft(
   const before = visibleTo(request, context.state().document)
   const base = stored && { ...stored, document: visibleTo(request, stored.document) }
   const history = { revision, document: before, findRevision: () => undefined }
-  const draft = { source: 'written', document: written.document, revision: base?.revision ?? revision, base } as const
+  const document = resealed(written.document, context)
+  const draft = { source: 'written', document, revision: base?.revision ?? revision, base } as const
   const { result: read, conflicts = [], locate } = rebase(draft, history)
   const common = { changes: [], ...(conflicts.length > 0 && { conflicts: conflicts.slice(0, maxConflicts) }) }
   if (!read.ok) return { valid: false, problems: locate(read.problems), ...common }
@@ -63,7 +64,7 @@ export async function validateDraft(
       ...(review.effects && { effects: locate(review.effects) }),
       ...(warnings.length > 0 && { warnings }),
       ...plan,
-      ...(query.document === true && { document: unmerged(request, written.document) ?? read.document }),
+      ...(query.document === true && { document: unmerged(request, document) ?? read.document }),
     }
   })
 }
