@@ -49,6 +49,7 @@ import { addConsole, notFound } from './console.ts'
 import type { ApiListenOptions, NodeContext } from './core/context.ts'
 import { drillRoutes } from './routes/cluster/drills.ts'
 import { type EventLimits, eventLimits, eventRoutes } from './live/events.ts'
+import { addQuorumGate } from './core/quorum-gate.ts'
 import { addDiskGate } from './core/disk-gate.ts'
 import { actorName, addGuard } from './auth/guard.ts'
 import { handOverRoutes } from './routes/cluster/hand-over.ts'
@@ -256,6 +257,7 @@ export async function build(
     addGuard(guarded, options)
     addMasking(guarded)
     addIdempotency(guarded, options.context)
+    addQuorumGate(guarded, options.context)
     if (onRoute !== undefined) guarded.addHook('onRoute', onRoute)
     guarded.addHook('onSend', async (_request, reply) => {
       if (!reply.hasHeader('cache-control')) void reply.header('cache-control', 'no-store')

@@ -85,7 +85,7 @@ export function createContext(options: Options): NodeContext {
     awaitReplay: () => access.awaitReplay(),
     submit: async (submission, id) =>
       (await provisionalRefusal({ confirmAccess }, submission.actor)) ?? proposals.submit(submission, id),
-    readBarrier: () => proposals.readBarrier(),
+    readBarrier: (limitMs) => proposals.readBarrier(false, limitMs),
     heart: () => heart.status,
     overview: (history) => monitoring.overview(history),
     assessment: () => monitoring.assessment(),

@@ -65,12 +65,12 @@ export class Proposals {
   }
 
   /** @param orAlone also succeeds on a node that serves without a majority */
-  async readBarrier(orAlone = false): Promise<ReadBarrier> {
-    const deadlineMs = performance.now() + readBarrierMs
+  async readBarrier(orAlone = false, limitMs: number = readBarrierMs): Promise<ReadBarrier> {
+    const deadlineMs = performance.now() + limitMs
     const timeout: ReadIndexResult = { ok: false, code: 'timeout', ...coded('detail', clusterMessages.readTimeout()) }
     const confirmed = await Promise.race([
       this.#heart.request((id) => ({ type: 'read-index', id, orAlone })) as Promise<ReadIndexResult>,
-      sleep(readBarrierMs, timeout, { ref: false }),
+      sleep(limitMs, timeout, { ref: false }),
     ])
     if (!confirmed.ok) {
       const { code } = confirmed

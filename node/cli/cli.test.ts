@@ -139,6 +139,12 @@ test('config apply: shows the plan, needs confirmation, and skips an unchanged f
   t.regex(applied.out, /Revision 2 is committed/)
   t.is(node.state().current?.comment, '점검 & 50%')
   t.like(await haechi('config apply -f c.yaml'), { code: 0, out: 'Nothing to change: revision 2 is the same.\n' })
+  const { barrier } = t.context.node
+  t.context.node.barrier = () => ({ ok: false, code: 'no-quorum', detail: 'no leader' })
+  for (const command of ['config apply -f c.yaml', 'config rollback 2', 'member enable web/a'])
+    t.regex((await haechi(command)).err, /no majority/, command)
+  t.like(await haechi('config diff -f c.yaml --exit-code'), { code: 0 })
+  t.context.node.barrier = barrier
 })
 
 test('config apply: a concurrent change causes a conflict', async (t) => {

@@ -16,7 +16,6 @@ import { actorOf, identityOfRequest } from '../auth/guard.ts'
 import { submitChange, type ChangeResult, type ChangeCommand } from '../../changes/submit.ts'
 import { baseAt, type Base } from '../../changes/rebase.ts'
 import { readWriter, managerOf } from './writer.ts'
-import { hasRole } from '../../changes/authorization/principal.ts'
 import { inTurn } from '../../base/slices/slices.ts'
 import type { ChangeRequest, CheckedChange } from '../../changes/plan.ts'
 import type { ChangeQuery } from '../contract/schemas/config.ts'
@@ -93,18 +92,6 @@ export function conflict(reply: FastifyReply, expected: number, current: number)
       ? apiMessages.futureRevision({ expected, current })
       : apiMessages.revisionConflict({ expected, current })
   return problem(reply, 'revision-conflict', detail, { revision: current })
-}
-
-/**
- * Brings this node up to date for a caller who depends on a grant, which may have been revoked through another node.
- * False if an error response was sent.
- */
-export async function refreshGrants(reply: FastifyReply, context: NodeContext): Promise<boolean> {
-  if (hasRole(identityOfRequest(reply.request), 'operator')) return true
-  const barrier = await context.readBarrier()
-  if (!barrier.ok)
-    problem(reply, barrier.code, apiMessages.unchanged({ cause: messageAt(barrier, 'detail') }), { retryAfterMs: 1000 })
-  return barrier.ok
 }
 
 /** Any command that does not change the configuration. */

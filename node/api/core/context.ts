@@ -42,7 +42,7 @@ export interface NodeContext extends Pick<AuthContext, 'accessState' | 'confirmA
   submit(submission: Submission, id?: string): Promise<SubmitResult>
   /** Resolves when this node has applied everything that was committed anywhere when it was called: what is read of
    * `state()` from then on is linearizable. Refused without a quorum, or if this node cannot catch up in time. */
-  readBarrier(): Promise<ReadBarrier>
+  readBarrier(limitMs?: number): Promise<ReadBarrier>
   heart(): HeartStatus | undefined
   /** `history`: with the last five minutes of traffic. */
   overview(history: boolean): ClusterOverview

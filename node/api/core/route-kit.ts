@@ -45,6 +45,7 @@ interface Route<Params, Query, Body>
       | 'stateless'
       | 'needsLeader'
       | 'needsActive'
+      | 'needsQuorum'
     >,
     FastifySchema {
   /** Overrides the topic of `routesOf`. */
@@ -98,6 +99,7 @@ export function routesOf(app: FastifyInstance, defaultTopic: string): Routes {
       stateless,
       needsLeader,
       needsActive,
+      needsQuorum,
       ...schema
     } = route
     const config = {
@@ -111,6 +113,7 @@ export function routesOf(app: FastifyInstance, defaultTopic: string): Routes {
       stateless,
       needsLeader,
       needsActive,
+      needsQuorum,
     } as FastifyContextConfig
     const limit = bodyLimit === undefined ? {} : { bodyLimit }
     app[method](path, { config, schema: { tags: [topic], ...schema }, ...limit }, handler)

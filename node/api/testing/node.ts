@@ -511,6 +511,8 @@ export async function storedUser(
 
 /** A route and who may use it. */
 interface RouteAccess {
+  /** It is no read, and its handler runs without a quorum. */
+  readonly writesLocally: boolean
   readonly method: string
   readonly url: string
   readonly access: Access
@@ -522,7 +524,14 @@ interface RouteAccess {
 export async function listRoutes(context: NodeContext): Promise<readonly RouteAccess[]> {
   const routes: RouteAccess[] = []
   const app = await notListening(context, ({ method, url, config, bodyLimit = maxBodyBytes }) => {
-    if (method !== 'HEAD') routes.push({ method: String(method), url, access: config?.access ?? 'public', bodyLimit })
+    if (method !== 'HEAD')
+      routes.push({
+        method: String(method),
+        url,
+        access: config?.access ?? 'public',
+        bodyLimit,
+        writesLocally: method !== 'GET' && config?.changes !== false && config?.needsQuorum !== true,
+      })
   })
   await app.close()
   return routes

@@ -87,6 +87,7 @@ export function banRoutes(app: FastifyInstance, { context }: RouteOptions): void
     '/bans',
     {
       access: 'operator',
+      needsQuorum: true,
       summary: 'Ban a client',
       description: 'Bans the client on all nodes, and replaces its current ban. Listeners that exempt it are skipped.',
       body: BanRequest,
@@ -119,6 +120,7 @@ export function banRoutes(app: FastifyInstance, { context }: RouteOptions): void
     '/bans',
     {
       access: 'operator',
+      needsQuorum: true,
       summary: 'Lift the ban of a client',
       description: 'Lifts the ban on all nodes. A client that exceeds a threshold again is banned again.',
       querystring: BanLiftQuery,

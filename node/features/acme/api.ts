@@ -45,6 +45,7 @@ export function acmeRoutes(app: FastifyInstance, { context }: RouteOptions): voi
     {
       access: 'operator',
       needsActive: true,
+      needsQuorum: true,
       summary: 'Renew a managed certificate now',
       description:
         'The leader starts an order, or continues the one in progress unless it has expired or has been stuck for an hour. This resets the backoff after a failure, but an error with `Retry-After` still delays the attempt. It also allows the new certificate to replace an uploaded one of the same name.',

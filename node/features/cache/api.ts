@@ -14,7 +14,6 @@ import { CachePurgeBody, CachePurgeView, CacheView, CacheWarmingView } from './a
 import { type RouteOptions, routesOf } from '../../api/core/route-kit.ts'
 import { CacheService } from './service/service.ts'
 import { CacheWarmingService } from './service/warming/service.ts'
-import { refreshGrants } from '../../api/core/change.ts'
 import { authorizePurge } from '../../changes/authorization/authorize.ts'
 
 const maxAuditedCharacters = 300
@@ -45,6 +44,7 @@ export function cacheRoutes(app: FastifyInstance, { context }: RouteOptions): vo
     '/cache/purge',
     {
       access: 'operator',
+      needsQuorum: true,
       grant: ['purge'],
       summary: 'Remove responses from the cache on all nodes',
       description: 'Waits about 3 seconds at most for the nodes to confirm. It creates no revision.',
@@ -56,7 +56,6 @@ export function cacheRoutes(app: FastifyInstance, { context }: RouteOptions): vo
       if (problems.length > 0) return problem(reply, 'invalid-request', cacheMessages.invalidPurge(), { problems })
       if (context.state().level < recordsLevel) return problem(reply, 'not-supported', cacheMessages.needsUpgrade())
       const { all = false, urls = [], prefixes = [], tags = [] } = request.body
-      if (!(await refreshGrants(reply, context))) return reply
       const hosts =
         all || tags.length > 0 ? 'any' : [...urls, ...prefixes].map((url) => cacheUrlOf(url)!.split('/', 1)[0]!)
       const denial = authorizePurge(identityOfRequest(request), hosts, context.state().document)

@@ -55,6 +55,7 @@ export function fileRoutes(app: FastifyInstance, { context }: RouteOptions): voi
     '/files/:name',
     {
       access: 'operator',
+      needsQuorum: true,
       takesLong: true,
       bodyLimit: fileLimits.fileBytes,
       summary: 'Add or replace a database, a rule set or a static site',
@@ -81,6 +82,7 @@ export function fileRoutes(app: FastifyInstance, { context }: RouteOptions): voi
     '/files/:name',
     {
       access: 'operator',
+      needsQuorum: true,
       summary: 'Remove a file',
       description: 'Refused while the configuration names it. Only administrators may remove a rule set.',
       params: NameParameter,
@@ -88,7 +90,6 @@ export function fileRoutes(app: FastifyInstance, { context }: RouteOptions): voi
     },
     async (request, reply) => {
       const { name } = request.params
-      await context.readBarrier()
       const known = context.state().files.get(name)
       if (known === undefined) return problem(reply, 'not-found', filesMessages.noFile({ name }))
       const forbidden = refusalOf(request, known.kind)

@@ -15,7 +15,7 @@ import type { NodeContext } from '../../api/core/context.ts'
 import { type RouteOptions, routesOf } from '../../api/core/route-kit.ts'
 import { gslbView, resolveView } from './api-views.ts'
 import { GslbService } from './service/service.ts'
-import { refusedRead, refuseChange } from '../../api/routes/config/config.ts'
+import { refuseChange } from '../../api/routes/config/config.ts'
 import { identityOfRequest } from '../../api/auth/guard.ts'
 import { madeFrom } from '../../changes/rebase.ts'
 import { planChange } from '../../changes/plan.ts'
@@ -61,6 +61,7 @@ export function gslbRoutes(app: FastifyInstance, { context }: RouteOptions): voi
       `/gslb/sites/:site/${action}`,
       {
         access: 'operator',
+        needsQuorum: true,
         summary,
         description: 'Sets `state` of the site in a new revision. The other sites learn of it with their next report.',
         params: GslbSiteParams,
@@ -86,9 +87,6 @@ async function changeSite(
   context: NodeContext,
   action: 'drain' | 'resume',
 ): Promise<GslbSiteChangeView | FastifyReply> {
-  // A node that is behind would take a drain that was just lifted for the current state.
-  const barrier = await context.readBarrier()
-  if (!barrier.ok) return refusedRead(reply, barrier)
   const { document, revision } = context.state()
   const { gslb } = document
   const found = gslb?.sites.find(({ name }) => name === site)

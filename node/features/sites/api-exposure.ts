@@ -45,6 +45,7 @@ export function exposureRoutes(app: FastifyInstance, { context }: RouteOptions):
     '/exposure/accepted/:id',
     {
       access: 'operator',
+      needsQuorum: true,
       summary: 'Accept a way around a guard, so that it is no longer reported',
       params: FindingParameter,
       body: AcceptanceBody,
@@ -52,7 +53,6 @@ export function exposureRoutes(app: FastifyInstance, { context }: RouteOptions):
     },
     async (request, reply) => {
       const { id } = request.params
-      await context.readBarrier()
       const survey = await context.services.get(ExposureService).survey(context.state().document)
       const ways = new Map([...survey.ways.values()].flat().map((way) => [way.id, way.message]))
       const way = ways.get(id)
@@ -76,12 +76,12 @@ export function exposureRoutes(app: FastifyInstance, { context }: RouteOptions):
     '/exposure/accepted/:id',
     {
       access: 'operator',
+      needsQuorum: true,
       summary: 'Report an accepted way around a guard again',
       params: FindingParameter,
       response: { 204: { type: 'null' } },
     },
     async ({ params: { id } }, reply) => {
-      await context.readBarrier()
       if (!context.state().records('exposure').entries.has(id))
         return problem(reply, 'not-found', exposureMessages.notAccepted({ id }))
       return commit(reply, context, 'exposure.revoke', exposureMessages.revoked({ id }), [{ key: id, value: null }])

@@ -1,6 +1,7 @@
 /** Shows and switches the active members of single-active pools. */
 import type { FastifyInstance } from 'fastify'
 import { Type } from 'typebox'
+import { confirmQuorum } from '../../api/core/quorum-gate.ts'
 import { coded } from '../../../messages/message.ts'
 import { invalidField, problem } from '../../api/contract/problems.ts'
 import { submitAsCaller } from '../../api/core/change.ts'
@@ -40,6 +41,9 @@ export function activeMemberRoutes(app: FastifyInstance, { context }: RouteOptio
       response: { 200: ActiveMemberView },
     },
     async ({ params: { name: pool }, body: { member } }, reply) => {
+      // Only the pool's lease, or a majority, confirms that the member is still the active one.
+      const isDoubtful = viewOf(pool)?.member === member && viewOf(pool)?.state === 'no-quorum'
+      if (isDoubtful && !(await confirmQuorum(reply, context))) return reply
       const view = viewOf(pool)
       if (view === undefined) return problem(reply, 'not-found', singleActiveMessages.unknownPool({ pool }))
       if (view.member === member) return view

@@ -63,6 +63,7 @@ export function alarmRoutes(app: FastifyInstance, { context, log }: RouteOptions
     '/alarms/acknowledge',
     {
       access: 'operator',
+      needsQuorum: true,
       summary: 'Acknowledge an alarm',
       description: 'All users see the acknowledgement until the alarm is resolved.',
       body: AcknowledgeBody,
@@ -87,6 +88,7 @@ export function alarmRoutes(app: FastifyInstance, { context, log }: RouteOptions
     '/alarms/silences',
     {
       access: 'operator',
+      needsQuorum: true,
       summary: 'Silence the notifications of an alarm',
       description: 'The alarm stays listed. If it is still active when the silence ends, a notification is sent.',
       body: SilenceBody,
@@ -118,7 +120,13 @@ export function alarmRoutes(app: FastifyInstance, { context, log }: RouteOptions
 
   routes.delete(
     '/alarms/silences/:id',
-    { access: 'operator', summary: 'End a silence', params: SilenceParameter, response: { 204: { type: 'null' } } },
+    {
+      access: 'operator',
+      needsQuorum: true,
+      summary: 'End a silence',
+      params: SilenceParameter,
+      response: { 204: { type: 'null' } },
+    },
     async (request, reply) => {
       const { id } = request.params
       const found = context.alarms().silences.find((silence) => silence.id === id)

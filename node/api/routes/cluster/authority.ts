@@ -39,6 +39,7 @@ export function authorityRoutes(app: FastifyInstance, { context }: RouteOptions)
     '/authority/renew',
     {
       access: 'administrator',
+      needsQuorum: true,
       summary: 'Renew the cluster’s CA and node certificates',
       description:
         'Keys stay the same, and no connection is closed. Nodes and witnesses install their certificates within ' +

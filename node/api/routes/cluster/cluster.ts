@@ -2,6 +2,7 @@
 import { createHash, randomBytes, randomUUID } from 'node:crypto'
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
 import { Type } from 'typebox'
+import { confirmQuorum } from '../../core/quorum-gate.ts'
 import { auditMessages } from '../../../../messages/en/audit.ts'
 import { apiMessages } from '../../../../messages/en/api.ts'
 import { allOf } from '../../../../messages/en/common.ts'
@@ -72,6 +73,7 @@ export function clusterRoutes(app: FastifyInstance, options: RouteOptions): void
     {
       // A machine that joins gets every secret of the cluster.
       access: 'administrator',
+      needsQuorum: true,
       byToken: 'unconfined',
       summary: 'A one-time token with which a machine joins the cluster',
       description: 'Shown once; the cluster keeps only a hash of it.',
@@ -113,6 +115,9 @@ export function clusterRoutes(app: FastifyInstance, options: RouteOptions): void
     },
     async (request, reply) => {
       const { id } = request.params
+      // The survivor of a pair removes its peer without a quorum. Only a majority knows that a node does not exist.
+      const isKnown = context.overview(false).nodes.some((candidate) => candidate.id === id)
+      if (!isKnown && !(await confirmQuorum(reply, context))) return reply
       const nodes = context.overview(false).nodes
       const node = nodes.find((candidate) => candidate.id === id)
       if (node === undefined) return problem(reply, 'not-found', apiMessages.noNode({ name: id }))

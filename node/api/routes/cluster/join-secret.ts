@@ -103,6 +103,7 @@ function addSecretRoutes(routes: Routes, { context, log }: RouteOptions, record:
     '/nodes/secret',
     {
       access: 'administrator',
+      needsQuorum: true,
       byToken: 'unconfined',
       summary: 'Make a secret by which machines may join',
       description:
@@ -137,6 +138,7 @@ function addSecretRoutes(routes: Routes, { context, log }: RouteOptions, record:
     '/nodes/secret',
     {
       access: 'administrator',
+      needsQuorum: true,
       summary: 'Revoke the join secrets',
       description: 'Machines that have joined stay. Further ones need a token.',
       response: { 204: { type: 'null' } },

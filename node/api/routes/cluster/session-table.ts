@@ -72,6 +72,7 @@ export function sessionTableRoutes(app: FastifyInstance, { context, log }: Route
     '/sessions',
     {
       access: 'operator',
+      needsQuorum: true,
       summary: 'Remove persistence entries, so that their clients are balanced again',
       description:
         'Removes the entries that match on all nodes. Needs a filter, or `all=true`. Entries that are set meanwhile may stay.',

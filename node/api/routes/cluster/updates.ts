@@ -204,6 +204,7 @@ function addJobRoutes(routes: Routes, { context }: RouteOptions, { ownAgent, vie
     '/updates/cancel',
     {
       access: 'administrator',
+      needsQuorum: true,
       summary: 'Cancel the rolling update or rollback',
       description:
         'No further machine begins. One that is being updated keeps its old release if it has not restarted yet; else it ends its restart.',

@@ -34,6 +34,7 @@ export function upgradeRoutes(app: FastifyInstance, { context, log }: RouteOptio
     '/upgrade/finish',
     {
       access: 'administrator',
+      needsQuorum: true,
       summary: 'Finish an upgrade, which enables the new features',
       description:
         'Raises the level of the replicated commands to the highest one that every member understands. Afterwards no member can go back to a version that does not understand it. Refused with `upgrade-refused` while a member runs an older version or is not connected. Does nothing when there is nothing to finish.',

@@ -1,8 +1,7 @@
 /** Decides whether a restore leaves the cluster passive (`node/state/passive.ts`), and activates a passive cluster. */
 import type { FastifyInstance } from 'fastify'
-import { apiMessages } from '../../../../messages/en/api.ts'
 import { restoreMessages } from '../../../../messages/en/restore.ts'
-import { coded, messageAt, type Message } from '../../../../messages/message.ts'
+import { coded, type Message } from '../../../../messages/message.ts'
 import type { ConfigurationDocument } from '../../../config/schema/document.ts'
 import { naming } from '../../../operations/backup/omissions.ts'
 import { passiveLevel } from '../../../state/passive.ts'
@@ -17,6 +16,7 @@ export function activationRoutes(app: FastifyInstance, { context }: RouteOptions
     '/activate',
     {
       access: 'administrator',
+      needsQuorum: true,
       byToken: 'unconfined',
       summary: 'Activate a passive cluster',
       description:
@@ -25,11 +25,6 @@ export function activationRoutes(app: FastifyInstance, { context }: RouteOptions
       response: { 200: ActivationView },
     },
     async (request, reply) => {
-      const barrier = await context.readBarrier()
-      if (!barrier.ok) {
-        const cause = messageAt(barrier, 'detail')
-        return problem(reply, barrier.code, apiMessages.unchanged({ cause }), { retryAfterMs: 1000 })
-      }
       const { isPassive, document, revision } = context.state()
       if (!isPassive) return { revision, applied: false }
       const inUse = request.query.force === true ? [] : await context.vipsInUse(document)

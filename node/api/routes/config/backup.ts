@@ -96,6 +96,7 @@ export function backupRoutes(app: FastifyInstance, options: RouteOptions): void 
     {
       // A backup can add administrators and an identity provider, which would bypass a token's topic limits.
       access: 'administrator',
+      needsQuorum: true,
       byToken: false,
       takesLong: true,
       bodyLimit: maxRestoreBytes,

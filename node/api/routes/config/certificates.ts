@@ -105,6 +105,7 @@ export function certificateRoutes(app: FastifyInstance, options: RouteOptions): 
     '/certificates/:name',
     {
       access: 'operator',
+      needsQuorum: true,
       bodyLimit: maxBodyBytes,
       summary: 'Add or replace a certificate',
       description:
@@ -122,6 +123,7 @@ export function certificateRoutes(app: FastifyInstance, options: RouteOptions): 
     '/certificates/:name/rollback',
     {
       access: 'operator',
+      needsQuorum: true,
       summary: 'Roll a certificate back to its previous version',
       description:
         'Swaps the two versions and their keys on every node. A second rollback would undo the first, so If-Match is required, except for a dry run.',
@@ -142,6 +144,7 @@ export function certificateRoutes(app: FastifyInstance, options: RouteOptions): 
     '/certificates/:name',
     {
       access: 'operator',
+      needsQuorum: true,
       summary: 'Remove a certificate',
       description:
         'With its key, and with the version that it has replaced. Refused while the configuration or the identity provider names it.',

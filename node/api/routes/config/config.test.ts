@@ -201,6 +201,7 @@ test('GET /config?consistency=linearizable returns the state after a majority’
   const get = (query: string) => call(api, 'GET', `/config${query}`, { token })
   // A change that is applied during the read barrier must be in the response.
   node.barrier = async () => {
+    node.barrier = () => ({ ok: true })
     await putConfig(t.context, document, '"1"')
     return { ok: true }
   }

@@ -4,6 +4,7 @@
  */
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
 import { type Static, Type } from 'typebox'
+import { catchUpMs, confirmQuorum } from '../../core/quorum-gate.ts'
 import { apiMessages } from '../../../../messages/en/api.ts'
 import { grantMessages } from '../../../../messages/en/grants.ts'
 import { messageAt } from '../../../../messages/message.ts'
@@ -19,7 +20,6 @@ import {
   conflict,
   loadBase,
   precondition,
-  refreshGrants,
   baseOf,
   callerOf,
   commitAsCaller,
@@ -107,7 +107,7 @@ function addDocumentRoutes(app: FastifyInstance, options: RouteOptions): void {
     },
     async (request, reply) => {
       if (request.query.consistency === 'linearizable') {
-        const barrier = await context.readBarrier()
+        const barrier = await context.readBarrier(catchUpMs)
         if (!barrier.ok) return refusedRead(reply, barrier)
       }
       const revision = state().current
@@ -290,6 +290,7 @@ export function changeRoutesOf(app: FastifyInstance, context: NodeContext): Rout
   const routes = routesOf(app, 'configuration')
   const common = {
     access: 'operator',
+    needsQuorum: true,
     answerAgain: appliedBefore(context),
     querystring: ChangeQuery as unknown,
     headers: changeHeaders,
@@ -299,7 +300,9 @@ export function changeRoutesOf(app: FastifyInstance, context: NodeContext): Rout
     routes[method]<unknown, unknown, unknown>(path, { ...common, ...route }, async (request, reply) => {
       if (managerOf(request) !== undefined && !hasRole(identityOfRequest(request), 'operator'))
         return problem(reply, 'forbidden', grantMessages.noManager())
-      if (!(await refreshGrants(reply, context))) return reply
+      // A grant may have been revoked through another node.
+      const needsGrant = !hasRole(identityOfRequest(request), 'operator')
+      if (needsGrant && callerOf(request).dryRun === true && !(await confirmQuorum(reply, context))) return reply
       const expected = await precondition(request, reply, context)
       if (expected === undefined) return reply
       return handler(request, reply, baseOf(request) === undefined ? expected : context.state().revision)
@@ -422,7 +425,7 @@ export function notReady(reply: FastifyReply): FastifyReply {
   return problem(reply, 'not-ready', apiMessages.notCaughtUp(), { retryAfterMs: 1000 })
 }
 
-export function refusedRead(reply: FastifyReply, barrier: Extract<ReadBarrier, { ok: false }>): FastifyReply {
+function refusedRead(reply: FastifyReply, barrier: Extract<ReadBarrier, { ok: false }>): FastifyReply {
   const detail = apiMessages.linearizableFailed({ cause: messageAt(barrier, 'detail') })
   return problem(reply, barrier.code, detail, { retryAfterMs: 1000 })
 }

@@ -43,6 +43,7 @@ export function f5ImportRoutes(app: FastifyInstance, options: RouteOptions): voi
     '/config/import/f5/certificates/:name',
     {
       access: 'operator',
+      needsQuorum: true,
       takesLong: true,
       bodyLimit,
       summary: 'Add a certificate from a UCS archive; never replaces a stored one',

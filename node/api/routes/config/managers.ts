@@ -24,7 +24,13 @@ export function managerRoutes(app: FastifyInstance, { context }: RouteOptions): 
   )
   routes.post(
     '/config/managers',
-    { access: 'operator', summary: 'Assign objects to a manager, or release them', body: ManagersBody, response },
+    {
+      access: 'operator',
+      needsQuorum: true,
+      summary: 'Assign objects to a manager, or release them',
+      body: ManagersBody,
+      response,
+    },
     async ({ body }, reply) => {
       if (body.manager !== undefined && !isManagerName(body.manager))
         return invalidField(reply, writersMessages.managerInvalid(), '/manager', writersMessages.managerInvalid())

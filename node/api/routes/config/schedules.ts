@@ -92,6 +92,7 @@ export function scheduleRoutes(app: FastifyInstance, options: RouteOptions): voi
     '/config/schedules',
     {
       access: 'operator',
+      needsQuorum: true,
       answerAgain: (entry, _request, reply) => {
         const schedule = state().schedule(entry?.detail.split(' ', 1)[0] ?? '')
         return schedule === undefined
@@ -142,6 +143,7 @@ export function scheduleRoutes(app: FastifyInstance, options: RouteOptions): voi
     '/config/schedules/:id',
     {
       access: 'operator',
+      needsQuorum: true,
       summary: 'Cancel a scheduled change, or delete a refused one',
       params: ScheduleParameter,
       response: { 204: { type: 'null' } },

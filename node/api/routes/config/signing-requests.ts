@@ -61,6 +61,7 @@ export function signingRequestRoutes(app: FastifyInstance, options: RouteOptions
     '/certificate-requests/:name',
     {
       access: 'operator',
+      needsQuorum: true,
       takesLong: true,
       summary: 'Generate a private key and a signing request',
       description:
@@ -88,6 +89,7 @@ export function signingRequestRoutes(app: FastifyInstance, options: RouteOptions
     '/certificate-requests/:name/complete',
     {
       access: 'operator',
+      needsQuorum: true,
       bodyLimit: maxBodyBytes,
       summary: 'Store the certificate that a CA has issued for a signing request',
       description:
@@ -110,13 +112,13 @@ export function signingRequestRoutes(app: FastifyInstance, options: RouteOptions
     '/certificate-requests/:name',
     {
       access: 'operator',
+      needsQuorum: true,
       summary: 'Remove a signing request and its private key',
       params: NameParameter,
       response: { 204: { type: 'null' } },
     },
     async (request, reply) => {
       const { name } = request.params
-      await context.readBarrier()
       if (!mayReplace(request, reply, name, context)) return reply
       const pending = pendingRequest(context.state(), name)
       if (pending === undefined) return missing(reply, name)
@@ -131,7 +133,6 @@ type Creation = FastifyRequest<{ Params: Static<typeof NameParameter>; Body: Sta
 /** Throws `Refused`. */
 async function create(request: Creation, reply: FastifyReply, context: NodeContext): Promise<FastifyReply> {
   const { name } = request.params
-  await context.readBarrier()
   if (!mayReplace(request, reply, name, context)) return reply
   const sealer = sealerOf(context.directory)
   if (sealer === undefined) return problem(reply, 'not-ready', apiMessages.noClusterKey())

@@ -10,7 +10,7 @@ import { actorOf, identityOfRequest } from '../../auth/guard.ts'
 import { problem } from '../../contract/problems.ts'
 import { RevisionParameter } from '../../contract/schemas/config.ts'
 import { WatchView } from '../../contract/schemas/watches.ts'
-import { refreshGrants, submitAsCaller } from '../../core/change.ts'
+import { submitAsCaller } from '../../core/change.ts'
 import { type RouteOptions, routesOf } from '../../core/route-kit.ts'
 import { documentsAround } from '../../../changes/revert.ts'
 import { authorize } from '../../../changes/authorization/authorize.ts'
@@ -32,9 +32,9 @@ export function watchRoutes(app: FastifyInstance, { context }: RouteOptions): vo
   }
 
   /** A user also counts as the author of the changes of the user's tokens. False if an error response was sent. */
-  const isAuthorOrOperator = async (reply: FastifyReply, { revision, author }: Watch): Promise<boolean> => {
+  const isAuthorOrOperator = (reply: FastifyReply, { revision, author }: Watch): boolean => {
     const isAuthor = `${author}/`.startsWith(`${actorOf(reply.request, context).name}/`)
-    if (isAuthor || hasRole(identityOfRequest(reply.request), 'operator')) return refreshGrants(reply, context)
+    if (isAuthor || hasRole(identityOfRequest(reply.request), 'operator')) return true
     problem(reply, 'forbidden', grantMessages.foreignWatch({ revision, author }))
     return false
   }
@@ -65,6 +65,7 @@ export function watchRoutes(app: FastifyInstance, { context }: RouteOptions): vo
     '/config/watches/:revision/confirm',
     {
       access: 'operator',
+      needsQuorum: true,
       grant: changeRights,
       summary: 'Keep a watched revision',
       description: 'Also ends its guard. It can be repeated, but fails with 404 if the watch has ended in another way.',
@@ -73,11 +74,9 @@ export function watchRoutes(app: FastifyInstance, { context }: RouteOptions): vo
     },
     async (request, reply) => {
       const { revision } = request.params
-      // The change may just have been made through another node.
-      if (revision > context.state().revision) await context.readBarrier()
       const watch = find(revision)
       if (watch === undefined) return problem(reply, 'not-found', watchMessages.none({ revision }))
-      if (!(await isAuthorOrOperator(reply, watch))) return reply
+      if (!isAuthorOrOperator(reply, watch)) return reply
       if (watch.state === 'confirmed') return viewOf(watch)
       if (!hasRole(identityOfRequest(request), watch.role) && !(await mayMake(reply, watch))) return reply
       const reason = coded('reason', watchMessages.confirmed({ name: actorOf(request, context).name }))
@@ -96,6 +95,7 @@ export function watchRoutes(app: FastifyInstance, { context }: RouteOptions): vo
     '/config/watches/:revision/dismiss',
     {
       access: 'operator',
+      needsQuorum: true,
       grant: changeRights,
       summary: 'End the alarm of a revision that has failed its watch',
       params: RevisionParameter,
@@ -104,7 +104,7 @@ export function watchRoutes(app: FastifyInstance, { context }: RouteOptions): vo
     async ({ params: { revision } }, reply) => {
       const watch = find(revision)
       if (watch === undefined) return problem(reply, 'not-found', watchMessages.none({ revision }))
-      if (!(await isAuthorOrOperator(reply, watch))) return reply
+      if (!isAuthorOrOperator(reply, watch)) return reply
       if (!hasRole(identityOfRequest(reply.request), 'operator') && !(await mayMake(reply, watch))) return reply
       const outcome = await submitAsCaller(reply, context, { kind: 'watch-dismiss', level: watchLevel, revision })
       return outcome === undefined ? reply : viewOf({ ...watch, alarm: false })

@@ -57,6 +57,7 @@ export function apiTokenRoutes(app: FastifyInstance, { context, apiTokens }: Rou
     {
       // Otherwise a leaked token could renew itself indefinitely.
       access: 'viewer',
+      needsQuorum: true,
       byToken: false,
       summary: 'Make an API token',
       description:
@@ -144,6 +145,7 @@ export function apiTokenRoutes(app: FastifyInstance, { context, apiTokens }: Rou
     '/tokens/:id',
     {
       access: 'viewer',
+      needsQuorum: true,
       summary: 'Revoke an API token, on all nodes at once',
       params: ApiTokenParameter,
       response: { 204: { type: 'null' } },

@@ -58,6 +58,7 @@ export function grantRoutes(app: FastifyInstance, { context }: RouteOptions): vo
     '/grants/:name',
     {
       access: 'administrator',
+      needsQuorum: true,
       byToken: 'unconfined',
       summary: 'Add or replace a grant',
       description: 'Gives viewers rights on sites and pools. It takes effect at once, and creates no revision.',
@@ -66,8 +67,6 @@ export function grantRoutes(app: FastifyInstance, { context }: RouteOptions): vo
       response: { 200: GrantView },
     },
     async ({ params: { name }, body }, reply) => {
-      // A holder or an object may just have been created through another node.
-      await context.readBarrier()
       const { level } = context.state()
       if (level < grantsLevel)
         return problem(
@@ -94,7 +93,13 @@ export function grantRoutes(app: FastifyInstance, { context }: RouteOptions): vo
 
   routes.delete(
     '/grants/:name',
-    { access: 'administrator', summary: 'Remove a grant', params: GrantParameter, response: { 204: { type: 'null' } } },
+    {
+      access: 'administrator',
+      needsQuorum: true,
+      summary: 'Remove a grant',
+      params: GrantParameter,
+      response: { 204: { type: 'null' } },
+    },
     async ({ params: { name } }, reply) => {
       const outcome = await submitAsCaller(reply, context, { kind: 'grant-delete', level: grantsLevel, name })
       return outcome === undefined ? reply : reply.code(204).send()

@@ -49,6 +49,7 @@ function addPutRoute(routes: Routes, context: NodeContext, configured: Configure
     '/provider',
     {
       access: 'administrator',
+      needsQuorum: true,
       byToken: false,
       topic: 'users',
       summary: 'Let users sign in through an identity provider (OpenID Connect)',
@@ -137,6 +138,7 @@ function addDeleteRoute(routes: Routes, context: NodeContext, { settings }: Conf
     '/provider',
     {
       access: 'administrator',
+      needsQuorum: true,
       byToken: false,
       topic: 'users',
       summary: 'Remove the identity provider',

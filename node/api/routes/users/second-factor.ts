@@ -77,6 +77,7 @@ export function secondFactorRoutes(app: FastifyInstance, options: RouteOptions):
     '/session/second-factor',
     {
       access: 'viewer',
+      needsQuorum: true,
       summary: 'Sign in with a second factor from now on',
       description: 'Replaces an existing second factor. The recovery codes are shown only in this response.',
       body: SecondFactorBody,
@@ -125,6 +126,7 @@ export function secondFactorRoutes(app: FastifyInstance, options: RouteOptions):
     '/session/second-factor/remove',
     {
       access: 'viewer',
+      needsQuorum: true,
       summary: 'Remove your second factor',
       body: PasswordOnlyBody,
       response: { 204: { type: 'null' } },
@@ -145,6 +147,7 @@ export function secondFactorRoutes(app: FastifyInstance, options: RouteOptions):
     '/users/:name/second-factor',
     {
       access: 'administrator',
+      needsQuorum: true,
       topic: 'users',
       summary: 'Reset the second factor of a user who has lost it',
       description: 'The user signs in with the password alone then, and can add another one.',

@@ -67,6 +67,7 @@ export function signInRoutes(app: FastifyInstance, { context, record, sessions }
     '/sign-ins/:id',
     {
       access: 'viewer',
+      needsQuorum: true,
       summary: 'End a session, on all nodes',
       description: 'To end all sessions of a user, send PUT /users/{name}; the body may be empty.',
       params: SignInParameter,

@@ -39,6 +39,7 @@ export function userRoutes(app: FastifyInstance, options: RouteOptions): void {
     '/users/:name',
     {
       access: 'administrator',
+      needsQuorum: true,
       summary: 'Add a user, or change role or password of one',
       description:
         'Ends all sessions of the user. An API token that is limited to topics cannot set passwords or assign a role above viewer.',
@@ -110,7 +111,13 @@ export function userRoutes(app: FastifyInstance, options: RouteOptions): void {
 
   routes.delete(
     '/users/:name',
-    { access: 'administrator', summary: 'Remove a user', params: UserParameter, response: { 204: { type: 'null' } } },
+    {
+      access: 'administrator',
+      needsQuorum: true,
+      summary: 'Remove a user',
+      params: UserParameter,
+      response: { 204: { type: 'null' } },
+    },
     async (request, reply) => {
       const { name } = request.params
       const known = context.state().user(name)

@@ -1,6 +1,6 @@
 /** `haechi listener disable` and `enable`, for a listener or one of its routes. */
 import type { Command } from 'commander'
-import type { ConfigView } from '../../../api/contract/types.ts'
+import { latestConfig } from '../../core/latest-config.ts'
 import { basedOn } from '../../core/base-revision.ts'
 import type { CommandContext } from '../../core/context.ts'
 import { checkedChange, withEffectOptions } from '../../core/hard-effects.ts'
@@ -22,7 +22,7 @@ export function addListenerStateCommands(parent: Command, context: CommandContex
       .option('-m, --comment <text>', 'comment stored with the revision')
       .action(async (name: string, { route, comment }: { route?: string; comment?: string }, command: Command) => {
         const api = await context.connect(command)
-        const { document, revision } = await api.call<ConfigView>('GET', '/config')
+        const { document, revision } = await latestConfig(api)
         const listener = document.listeners.find((one) => one.name === name)
         const which = route === undefined ? `listener ${name}` : `route ${name}/${route}`
         if (listener === undefined || (route !== undefined && !listener.routes.some((one) => one.name === route)))

@@ -1,12 +1,7 @@
 /** `haechi requests …`: the top lists, the live request view, and the switch for a listener's access log. */
 import { type Command, Option } from 'commander'
-import type {
-  ApplyResult,
-  ConfigView,
-  LiveRequest,
-  LiveRequestBatch,
-  TopRequestsView,
-} from '../../../api/contract/types.ts'
+import type { ApplyResult, LiveRequest, LiveRequestBatch, TopRequestsView } from '../../../api/contract/types.ts'
+import { latestConfig } from '../../core/latest-config.ts'
 import { maxTopRows, topWindowsMinutes } from '../../../observe/requests/limits.ts'
 import type { CommandContext, GlobalOptions } from '../../core/context.ts'
 import { Events } from '../../core/events.ts'
@@ -141,7 +136,7 @@ function addLog(requests: Command, context: CommandContext): void {
     .option('--off', 'turn it off')
     .action(async (name: string, { off = false }: { off?: boolean }, command: Command) => {
       const api = await context.connect(command)
-      const { document, revision } = await api.call<ConfigView>('GET', '/config')
+      const { document, revision } = await latestConfig(api)
       const listener = document.listeners.find((one) => one.name === name)
       if (listener === undefined) throw new Failure(`there is no listener ${name}`, exit.error, 'See haechi status.')
       const state = off ? 'off' : 'on'

@@ -2,6 +2,7 @@
 import { existsSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
 import type { Command } from 'commander'
+import { latestConfig } from '../../core/latest-config.ts'
 import type { Change, RestoreView } from '../../../api/contract/types.ts'
 import type { ActivationView } from '../../../api/contract/schemas/backup.ts'
 import { expiredFiles, incompleteNameOf } from '../../../operations/backup/retention.ts'
@@ -143,6 +144,7 @@ async function restore(
     // Older nodes refuse the field.
     ...(options.passive === true && { passive: true }),
   }
+  if (options.dryRun !== true) await latestConfig(api)
   const plan = await api.call<RestoreView>('POST', '/restore?dryRun=true', { body })
   const isJson = command.optsWithGlobals<GlobalOptions>().json === true
   const isNothing =

@@ -38,11 +38,15 @@ export function addSyncCommand(certificate: Command, context: CommandContext): v
 /** Returns the name, unless the store has this PEM already. An authority keeps its revocation lists. */
 async function store(api: Connection, name: string, pem: string, body: object): Promise<string[]> {
   const path = `/certificates/${encodeURIComponent(name)}`
-  const known = await api.call<CertificateDetail>('GET', path).catch((error: unknown) => {
-    if (error instanceof Failure && error.problem === 'not-found') return undefined
-    throw error
-  })
-  if (known?.pem === pem) return []
-  await api.call('PUT', path, { body: { ...body, ...(known?.revocations ? { revocations: known.revocations } : {}) } })
+  try {
+    // Even a refused write has brought the node up to date, so the comparison below holds for the cluster.
+    await api.call('PUT', path, { body, headers: { 'if-none-match': '*' } })
+    return [name]
+  } catch (error) {
+    if (!(error instanceof Failure) || error.problem !== 'certificate-changed') throw error
+  }
+  const known = await api.call<CertificateDetail>('GET', path)
+  if (known.pem === pem) return []
+  await api.call('PUT', path, { body: { ...body, ...(known.revocations ? { revocations: known.revocations } : {}) } })
   return [name]
 }

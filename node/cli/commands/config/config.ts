@@ -20,6 +20,7 @@ import { updateYaml } from '../../../config/change/yaml-update.ts'
 import { toYaml } from '../../../config/yaml/yaml.ts'
 import { type FileProblem, problemLines, readFiles, textOf } from '../../core/config-files.ts'
 import type { Connection } from '../../core/connection.ts'
+import { latestConfig } from '../../core/latest-config.ts'
 import type { CommandContext, ConfigFormat } from '../../core/context.ts'
 import {
   confirmationRequired,
@@ -242,7 +243,7 @@ function addRevertCommands(config: Command, context: CommandContext): void {
     .addOption(acceptOption())
     .action(async (revision: number, options: PlanOptions & { readonly comment: string }, command: Command) => {
       const api = await context.connect(command)
-      const current = await api.call<ConfigView>('GET', '/config')
+      const current = await latestConfig(api, options)
       const target = await api.call<ConfigView>('GET', `/config/revisions/${revision}`)
       const next = await compare(api, current, withoutManaged(target.document), basedOn(current.revision))
       if (!(await confirmChange(current, next, `Roll back to revision ${revision}?`, options, command, context))) return
@@ -278,7 +279,7 @@ async function undo(
 ): Promise<void> {
   const api = await context.connect(command)
   const query = await changeQuery(api, options)
-  const current = await api.call<ConfigView>('GET', '/config')
+  const current = await latestConfig(api, options)
   const revision = named ?? (await revisionToUndo(api, current, options, context.terminal))
   const path = `/config/revisions/${revision}/revert`
   const preview = await api.call<RevertPreview>('GET', path)
@@ -349,7 +350,7 @@ interface Preview {
 /** Reads the document from the files, and compares it with the active configuration. */
 async function previewFiles(
   api: Connection,
-  options: FileOptions,
+  options: FileOptions & Pick<PlanOptions, 'dryRun'>,
   terminal: Terminal,
 ): Promise<{
   readonly current: ConfigView
@@ -360,7 +361,7 @@ async function previewFiles(
   const { file, part, prune } = options
   if (prune !== undefined && part !== true)
     throw new Failure('--prune requires --part; a complete file already removes everything that it omits', exit.usage)
-  const current = await api.call<ConfigView>('GET', '/config')
+  const current = await latestConfig(api, options)
   const read = await readFiles(
     file,
     terminal,
@@ -501,7 +502,7 @@ async function fileDiff(
   options: FileOptions,
   terminal: Terminal,
 ): Promise<DiffView & Partial<Preview>> {
-  const { current, next } = await previewFiles(api, options, terminal)
+  const { current, next } = await previewFiles(api, { ...options, dryRun: true }, terminal)
   return {
     from: current.revision,
     to: current.revision + 1,

@@ -1,6 +1,6 @@
 /** `haechi node drain` and `return`: removes a node from the paths to active-active VIPs, and adds it back. */
 import type { Command } from 'commander'
-import type { ConfigView } from '../../../api/contract/types.ts'
+import { latestConfig } from '../../core/latest-config.ts'
 import type { BgpNode } from '../../../config/schema/bgp.ts'
 import type { CommandContext } from '../../core/context.ts'
 import { exit, Failure } from '../../core/terminal.ts'
@@ -32,7 +32,7 @@ export function addDrainCommands(node: Command, context: CommandContext): void {
       .option('-m, --comment <text>', 'comment stored with the revision')
       .action(async (name: string, options: { comment?: string }, self: Command) => {
         const api = await context.connect(self)
-        const { document, revision } = await api.call<ConfigView>('GET', '/config')
+        const { document, revision } = await latestConfig(api)
         const { bgp } = document
         if (bgp === undefined) {
           throw new Failure(

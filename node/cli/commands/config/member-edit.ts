@@ -1,6 +1,7 @@
 /** `haechi member add`, `weight` and `remove`, and the steps that they share with the other member commands. */
 import type { Command } from 'commander'
-import type { ApplyResult, ConfigView } from '../../../api/contract/types.ts'
+import { latestConfig } from '../../core/latest-config.ts'
+import type { ApplyResult } from '../../../api/contract/types.ts'
 import type { Pool } from '../../../config/schema/document.ts'
 import { isDiscoveredName } from '../../../config/values/host-name.ts'
 import type { Connection } from '../../core/connection.ts'
@@ -26,7 +27,7 @@ export async function readMember(which: string, command: Command, context: Comma
   if (name === '' || more !== undefined)
     throw new Failure(`${which} does not name a member`, exit.usage, 'Name pool and member, such as web/web1.')
   const api = await context.connect(command)
-  const { document, revision } = await api.call<ConfigView>('GET', '/config')
+  const { document, revision } = await latestConfig(api)
   const pool = document.pools.find((one) => one.name === poolName)
   if (pool === undefined)
     throw new Failure(`there is no pool ${poolName}`, exit.error, 'See haechi pool list.', 'not-found')

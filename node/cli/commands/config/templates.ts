@@ -1,6 +1,7 @@
 /** `haechi template …`: lists the service templates, prints one as a document, or adds it to the cluster. */
 import { Argument, type Command, Option } from 'commander'
-import type { ConfigView, UpgradeView } from '../../../api/contract/types.ts'
+import { latestConfig } from '../../core/latest-config.ts'
+import type { UpgradeView } from '../../../api/contract/types.ts'
 import type { ConfigurationDocument } from '../../../config/schema/document.ts'
 import { listenersOf } from '../../../config/templates/build.ts'
 import { templateIds, templates, type TemplateId } from '../../../config/templates/catalog.ts'
@@ -63,7 +64,7 @@ export function addTemplateCommands(program: Command, context: CommandContext): 
     .addOption(acceptOption())
     .action(async (id: TemplateId, options: Options, command: Command) => {
       const api = await context.connect(command)
-      const current = await api.call<ConfigView>('GET', '/config')
+      const current = await latestConfig(api, options)
       const { level } = await api.call<UpgradeView>('GET', '/upgrade')
       const added = serviceObjects(
         id,
