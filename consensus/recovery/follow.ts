@@ -32,7 +32,8 @@ export function watchGenerations(
     const peer = find(members(), id)
     const recorded = parseHostPort(peer?.address ?? '')
     if (peer === undefined || recorded === undefined) return
-    for (const address of new Set([formatHostPort({ ...recorded, host }), peer.address])) {
+    // The recorded address comes first, because the caller may be a clone on which somebody rehearsed a recovery.
+    for (const address of new Set([peer.address, formatHostPort({ ...recorded, host })])) {
       const report = await askForReport(credentials.current, { ...peer, address })
       if (typeof report === 'string') continue
       const { generation, membership, damage } = report

@@ -1,10 +1,13 @@
 /** `haechi recover` on members with real logs, keys and TLS. They run in this process, without proxies. */
 import { randomUUID } from 'node:crypto'
+import { once } from 'node:events'
 import { cp, mkdtemp, readdir, rm, stat, truncate } from 'node:fs/promises'
+import { createServer } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import test, { type ExecutionContext } from 'ava'
-import { loadIdentity } from '../../../consensus/identity/identity.ts'
+import { loadCredentials, loadIdentity } from '../../../consensus/identity/identity.ts'
+import { watchGenerations } from '../../../consensus/recovery/follow.ts'
 import { Cluster, until, type Member } from '../../../consensus/testing/cluster.ts'
 import { initNode } from '../../../node/cli/commands/cluster/init.ts'
 import { runCli } from '../../../node/cli/program.ts'
@@ -227,6 +230,7 @@ test.serial('a recovery is refused beside a node that serves, and a lost ca.key 
   await powerOff(b)
   await until('the lease', () => a.consensus.status().leaseRemainingMs > 0)
   t.like(await inspect(b), { situation: 'stopped' })
+  t.like(await haechi(b, 'recover'), { code: 2 })
   t.regex((await haechi(b, 'recover', '--from', 'b')).err, /a is serving/)
   await truncate(join(b.directory, 'ca.key'), 50)
   await b.open()
@@ -234,4 +238,19 @@ test.serial('a recovery is refused beside a node that serves, and a lost ca.key 
   t.false(key.ensure())
   await until('the key', () => key.ensure())
   await untilHealthy(b)
+  t.like(await haechi(b, 'recover'), { code: 1 }, 'only a recovery exits with 0')
+})
+
+test.serial('a recovered clone is not asked for its history while the real member responds', async (t) => {
+  const [a, b] = await start(t, 'b')
+  let asked = 0
+  const clone = createServer((socket) => (asked++, socket.destroy()))
+  await once(clone.listen(Number(loadIdentity(a.directory).address.split(':')[1]), '127.0.0.2'), 'listening')
+  t.teardown(() => clone.close())
+  const { promise, resolve } = Promise.withResolvers()
+  // With a generation below all others, the first report counts as a later one.
+  const members = () => b.consensus.status().membership
+  watchGenerations({ current: loadCredentials(b.directory) }, -1, members, resolve)('a', '127.0.0.2')
+  t.like(await promise, { generation: 0 })
+  t.is(asked, 0)
 })

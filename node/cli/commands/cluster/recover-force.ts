@@ -93,8 +93,10 @@ function checkSurvivor({ directory, survey, files }: Inspection): void {
   if (survey.self.state !== 'stopped') throw new Error(`${directory} is in use by another process`)
   if (survey.isRemoved) throw refusal(`${id} was removed from the cluster, so its data is outdated`)
   if (files.authorityKey === undefined) throw refusal(`ca.key in ${directory} is missing or damaged`)
+  // A witness may follow a node that cannot be reached from here.
+  const leaders = new Set(survey.members.map(({ report }) => report?.leader))
   const serving = survey.members.find(
-    ({ peer, report }) => report?.hasLease || (peer.role === 'node' && report?.leader === peer.id),
+    ({ peer, report }) => report?.hasLease || (peer.role === 'node' && peer.id !== id && leaders.has(peer.id)),
   )
   if (serving !== undefined)
     throw refusal(`${serving.peer.id} is serving: after a recovery here, two nodes would hold the VIPs`)

@@ -72,9 +72,12 @@ async function recover(context: CommandContext, command: Command, options: Recov
     const lines = [paint(terminal, 'bold', printable(advice.summary)), ...outcome, nextText(advice, node, directory)]
     return membersText(terminal, survey) + histories + lines.join('\n')
   })
-  if (inspect === true || situation === 'healthy') return
+  if (inspect === true) return
   const isAlone = situation === 'stopped' && survey?.membership.voters.every(({ id }) => id === node) === true
-  throw new Failure(isAlone ? `nothing was changed: ${node} is the only voter already` : 'nothing was changed')
+  if (isAlone) throw new Failure(`nothing was changed: ${node} is the only voter already`)
+  // For a script, a stopped node's exit code means that the confirmation flags are missing.
+  const isUnconfirmed = situation === 'stopped' && survey?.self.peer.role === 'node' && !terminal.interactive
+  throw new Failure('nothing was changed', isUnconfirmed ? exit.usage : exit.error)
 }
 
 function membersOf(survey: Survey | undefined) {

@@ -18,6 +18,7 @@ import { applyDocument } from './config.ts'
 import { type ServiceAddress, serviceObjects, type ServiceOptions } from './template-service.ts'
 
 interface Options extends ServiceOptions {
+  readonly dryRun?: boolean
   readonly checkUser?: string
   readonly checkPasswordStdin?: true
   readonly checkSecretStdin?: true
