@@ -69,6 +69,7 @@ export class Site {
       failover: { timing: 'wan' },
       vips: [{ name: 'main', address: this.host, prefixLength: 32, interface: 'lo' }],
       maps: [{ name: 'paths', key: '$path', entries: [{ exact: '/a', value: '/b' }] }],
+      sites: [{ name: 'shop', hosts: ['shop.test'], paths: [{ path: '/.git', deny: true }] }],
       monitors: [{ name: 'shop', url: `http://shop.test:${this.port}/`, listener: 'web', interval: '20s' }],
       pools: [{ name: 'app', members }],
       listeners: [{ name: 'web', vip: 'main', port: this.port, pool: 'app', routes, ban: { errors: 1000 } }],

@@ -135,6 +135,7 @@ test('a restored cluster gives the same responses, also after a failover and a r
     config: site.scheduleId,
     listeners: 'web',
     maps: 'paths',
+    'site-policies': 'shop',
     pools: 'db',
     servers: '127.0.0.1',
     sites: 'shop.test',
