@@ -1,5 +1,5 @@
 /** Rollbacks and the signing key, over the agent's real sockets on a simulated machine (`testing/agent.ts`). */
-import { writeFileSync } from 'node:fs'
+import { mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { Readable } from 'node:stream'
 import test, { type ExecutionContext } from 'ava'
@@ -104,4 +104,34 @@ test('bug: an outdated command level does not allow a rollback again, but that o
   await t.throwsAsync(rollBack(agent), { message: /the cluster is at level 8/ })
   await report(agent, 7, false, 'b')
   t.is((await status(agent)).rollback.obstacle, '')
+})
+
+/** Makes the log look as after a write on a full disk. Returns the file that shows it. */
+function useReserve({ data }: TestAgent): string {
+  const path = join(data, 'haechi/log/CURRENT.full')
+  mkdirSync(join(data, 'haechi/log'), { recursive: true })
+  writeFileSync(path, '')
+  return path
+}
+
+test('bug: no rollback, downgrade or restart leads to a release that cannot read the used reserve', async (t) => {
+  const agent = await agentWith(t, '0.5.0')
+  const refusal = { message: /0\.5\.0 cannot read .* disk was full\. Free/ }
+  const post = (path: string, body = {}): Promise<unknown> => askAgent('POST', path, { body }, agent.socket)
+  const upload = async (version: string): Promise<object> => {
+    const bundle = releaseOf(version)
+    await askAgent('PUT', '/updates/bundle', { stream: Readable.from([bundle]), bytes: bundle.length }, agent.socket)
+    return { sha256: (await status(agent)).bundle!.sha256, allowDowngrade: true }
+  }
+  const marker = useReserve(agent)
+  await t.throwsAsync(rollBack(agent), refusal)
+  await t.throwsAsync(post('/updates/install', await upload('0.5.0')), refusal)
+  await post('/updates/check', await upload('0.6.1'))
+  t.false(agent.ran.some((line) => /mark-|reboot|rauc install/.test(line)))
+  rmSync(marker)
+  await post('/updates/rollback/select', { version: '0.5.0' })
+  useReserve(agent)
+  await t.throwsAsync(post('/reboot'), refusal)
+  await post('/updates/withdraw')
+  await post('/reboot')
 })

@@ -4,6 +4,7 @@ import { coded, type Message } from '../../messages/message.ts'
 import type { RollbackView } from '../../node/operations/updates/agent.ts'
 import { rollbackNetwork } from '../settings/rollback-network.ts'
 import type { ClusterLink } from './cluster-link.ts'
+import { reserveObstacle } from './log-reserve.ts'
 import { readSlotRelease, type SlotRelease } from './other-slot.ts'
 import type { Run } from './program.ts'
 import { type Slots, slots } from './rauc.ts'
@@ -101,6 +102,6 @@ export class Rollback {
       return applianceMessages.settingsTooNew({ version })
     if (commandLevel < signingKeyLevel && (await signingKey.isReplaced()))
       return applianceMessages.keyTooNew({ version })
-    return undefined
+    return reserveObstacle(directory, version)
   }
 }

@@ -11,6 +11,7 @@ import { causeOf, coded, MessageError } from '../../messages/message.ts'
 import { applianceMessages } from '../../messages/en/appliance.ts'
 import { replaceFile } from '../../consensus/storage/durable-file.ts'
 import type { AgentStatus, BundleView, UpdateRecord } from '../../node/operations/updates/agent.ts'
+import { reserveObstacle } from './log-reserve.ts'
 import type { Run } from './program.ts'
 import { install, leave, type Slots, slots, stay } from './rauc.ts'
 import {
@@ -240,8 +241,19 @@ export class Updates {
       await this.#noteRefusal(refusal.message)
       throw refusal
     }
-    await this.#noteRefusal('')
+    const obstacle = reserveObstacle(this.#options.directory, bundle.version)
+    await this.#noteRefusal(obstacle?.text ?? '')
+    if (obstacle !== undefined) throw new Refusal('disk-full', obstacle)
     return bundle
+  }
+
+  /** Rejects with a `Refusal` if the release that waits for a restart can no longer read the log. */
+  async checkRestart(): Promise<void> {
+    const { directory, bootId } = this.#options
+    const record = await readRecord(directory)
+    if (record?.state !== 'installed' || record.bootId !== bootId) return
+    const obstacle = reserveObstacle(directory, record.version)
+    if (obstacle !== undefined) throw new Refusal('disk-full', obstacle)
   }
 
   /** Starts the installation, whose progress is in `installation`. Rejects with a `Refusal` if it cannot start. */

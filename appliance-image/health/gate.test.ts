@@ -4,7 +4,7 @@ import { applianceMessages } from '../../messages/en/appliance.ts'
 import { coded } from '../../messages/message.ts'
 import type { UpdateRecord } from '../../node/operations/updates/agent.ts'
 import { bootMemoryOf, type SlotName } from './boot-memory.ts'
-import { passGate } from './gate.ts'
+import { type GateOptions, passGate } from './gate.ts'
 
 const good: UpdateRecord = {
   version: '0.2.0',
@@ -31,6 +31,7 @@ class PlayedMachine {
   markFails = false
   /** How many of the next writes fail. */
   full = 0
+  overrides: Partial<GateOptions> = {}
 
   #choose(): SlotName {
     const { memory } = this
@@ -89,6 +90,7 @@ class PlayedMachine {
         clock: () => this.starts++ * 10_000,
         sleep: async () => undefined,
         log: () => undefined,
+        ...this.overrides,
       })
       if (!isRestarted) return slot
     }
@@ -193,4 +195,24 @@ test('the reason of a rollback has a code, and a code that an older release left
   const code = 'appliance.stoppedOnTrialWaiting'
   t.like(await rolledBack(waiting.text), { reasonCoded: { code, params: { reason: waiting } } })
   t.like(await rolledBack('no quorum'), { reasonCoded: { code, params: { reason: 'no quorum' } } })
+})
+
+test('bug: a failed trial returns to the previous release only when that can read the log', async (t) => {
+  const machine = new PlayedMachine()
+  machine.record = { ...good, state: 'installed' }
+  let nowMs = 0
+  let waiting: object = {}
+  machine.overrides = {
+    obstacle: async () => 'the node does not respond',
+    returnObstacle: (version) => (nowMs < 200_000 ? applianceMessages.reserveInUse({ version }) : undefined),
+    clock: () => nowMs,
+    sleep: async (ms) => {
+      nowMs += ms
+      waiting = { ...machine.memory, ...machine.record }
+    },
+  }
+  t.is(await machine.start(), 'A')
+  t.is(nowMs, 200_000)
+  t.like(waiting, { ORDER: 'B A', B_TRY: '0', state: 'on-trial' })
+  t.regex(JSON.stringify(waiting), /does not respond.*0\.1\.0 cannot read/)
 })

@@ -8,6 +8,7 @@ import { applianceMessages } from '../../messages/en/appliance.ts'
 import { loadIdentity } from '../../consensus/identity/identity.ts'
 import { factsOf } from '../../node/operations/updates/facts.ts'
 import { askNodes } from '../../node/operations/updates/witness.ts'
+import { reserveObstacle } from '../agent/log-reserve.ts'
 import { run } from '../agent/program.ts'
 import { leave, markGood, slots, stay } from '../agent/rauc.ts'
 import { readBootId, readRelease, recordAtStart, type Running, writeRecord } from '../agent/record.ts'
@@ -58,6 +59,7 @@ await passGate({
   isDataLost: existsSync('/run/haechi/data-lost'),
   limitMs: Number(values.minutes) * 60_000,
   obstacle: () => standing().catch(causeOf),
+  returnObstacle: (version) => reserveObstacle(appliance, version),
   // A full disk must not affect whether the release stays.
   write: (next) =>
     writeRecord(appliance, next).then(

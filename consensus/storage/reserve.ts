@@ -19,6 +19,7 @@ import type { Operation } from './store.ts'
 export const reserveFile: string = 'reserve'
 /** CURRENT's name while the reserve holds writes. An older release would else open the log without them. */
 export const currentWhileFull: string = 'CURRENT.full'
+export const firstReleaseWithReserve: string = '0.6.0'
 
 const maxBytes: number = 8 * 1024 * 1024
 const stepBytes: number = 64 * 1024
@@ -58,6 +59,10 @@ export async function allocateReserve(directory: string, shareOfDisk: number = 1
     { mode: 0o600, flag: 'wx' },
   )
   await rename(`${path}.new`, path)
+}
+
+export async function hasReserve(directory: string): Promise<boolean> {
+  return (await sizeOf(directory)) > 0
 }
 
 /** The complete writes in the reserve; undefined if it has none. */

@@ -62,6 +62,10 @@ export const applianceMessages = defineMessages('appliance', {
     'It is not known whether {{version}} in the other slot can read the data and settings. Install its bundle as a downgrade instead.',
   slotHasOther: 'The other slot has {{version}}, not {{wanted}}.',
   slotNotSelected: 'The other slot could not be selected: {{cause}}.',
+  reserveInUse:
+    'The release {{version}} cannot read what this machine stored while its disk was full. Free some space on the data partition, and let Haechi run until the alarm storage-failing ends.',
+  returnPostponed:
+    '{{reason}}. The rollback is postponed. {{cause}} If the trial then does not end, restart the machine.',
   dataTooNew:
     "The release {{version}} cannot read the cluster's data: it supports command level {{supported}}, and the cluster is at level {{level}}. Install a newer release, or restore a backup from before the upgrade onto a new cluster.",
   settingsTooNew:

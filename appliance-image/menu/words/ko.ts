@@ -13,6 +13,8 @@ const rollbackObstacles: Readonly<Record<string, string>> = {
   'appliance.needsDataPartition': '데이터 파티션을 읽을 수 없습니다.',
   'appliance.onTrial': '현재 릴리스의 상태 점검이 끝날 때까지 기다리십시오.',
   'appliance.dataTooNew': '업그레이드가 완료되어 이전 릴리스는 클러스터의 데이터를 읽을 수 없습니다.',
+  'appliance.reserveInUse':
+    '이전 릴리스는 디스크가 가득 찬 동안 저장한 데이터를 읽을 수 없습니다. 먼저 공간을 확보하십시오.',
   'appliance.networkOnTrial': '시험 중인 네트워크 설정을 먼저 유지하거나 되돌리십시오.',
   'appliance.settingsTooNew':
     '이전 릴리스가 무시하는 인터페이스 역할, 허용 출발지, 추가 게이트웨이를 먼저 제거하십시오.',

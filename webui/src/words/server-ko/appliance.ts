@@ -57,6 +57,10 @@ export const appliance: Translation<typeof applianceMessages> = {
     '다른 슬롯의 {{version}}이(가) 데이터와 설정을 읽을 수 있는지 알 수 없습니다. 해당 번들을 다운그레이드로 설치하십시오.',
   slotHasOther: '다른 슬롯의 릴리스는 {{wanted}}이(가) 아니라 {{version}}입니다.',
   slotNotSelected: '다른 슬롯을 선택하지 못했습니다: {{cause}}',
+  reserveInUse:
+    '릴리스 {{version}}은(는) 디스크가 가득 찬 동안 이 장비가 저장한 데이터를 읽을 수 없습니다. 데이터 파티션의 공간을 확보하고 storage-failing 알람이 해제될 때까지 Haechi를 실행해 두십시오.',
+  returnPostponed:
+    '{{reason}}. 롤백을 보류합니다. {{cause}} 그 뒤에도 상태 점검이 끝나지 않으면 장비를 재시작하십시오.',
   dataTooNew:
     '릴리스 {{version}}은(는) 클러스터의 데이터를 읽을 수 없습니다. 명령 레벨 {{supported}}까지 지원하지만 클러스터는 레벨 {{level}}입니다. 더 새로운 릴리스를 설치하거나 업그레이드 전의 백업을 새 클러스터에 복원하십시오.',
   settingsTooNew:
