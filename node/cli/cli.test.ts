@@ -886,7 +886,9 @@ test('upgrade: status lists outdated nodes; finish needs all upgraded and a conf
   node.versions = { ...node.versions, w: versions(2, '0.2.0') }
   t.regex((await haechi('upgrade status')).out, /All nodes support level 2: run haechi upgrade finish/)
   t.like(await haechi('upgrade finish'), { code: 2 }, 'there is no terminal to prompt on')
-  t.is((await haechi('upgrade finish', { interactive: true, askConfirm: async () => false })).code, 1)
+  const declined = await haechi('upgrade finish', { interactive: true, askConfirm: async () => false })
+  t.is(declined.code, 1)
+  t.regex(declined.err, /snapshots .* only be reverted all together/)
   t.is(node.state().level, 1)
   let asked = ''
   const done = await haechi('upgrade finish', {

@@ -37,7 +37,7 @@ export function upgradeRoutes(app: FastifyInstance, { context, log }: RouteOptio
       needsQuorum: true,
       summary: 'Finish an upgrade, which enables the new features',
       description:
-        'Raises the level of the replicated commands to the highest one that every member understands. Afterwards no member can go back to a version that does not understand it. Refused with `upgrade-refused` while a member runs an older version or is not connected. Does nothing when there is nothing to finish.',
+        'Raises the level of the replicated commands to the highest one that every member understands. Afterwards no member can go back to a version that does not understand it, and older hypervisor snapshots can only be reverted all together. Refused with `upgrade-refused` while a member runs an older version or is not connected. Does nothing when there is nothing to finish.',
       response: { 200: UpgradeView },
     },
     async (request, reply) => {

@@ -4,6 +4,9 @@ import type { UpgradeNode, UpgradeView } from '../../../api/contract/types.ts'
 import type { CommandContext } from '../../core/context.ts'
 import { confirm, paint, printable, table, type Terminal } from '../../core/terminal.ts'
 
+const snapshotWarning: string =
+  'After the upgrade is finished, older hypervisor snapshots can only be reverted all together: power off all machines, revert all, then start them. Reverting one at a time causes an outage.'
+
 export function addUpgradeCommands(program: Command, context: CommandContext): void {
   const { terminal } = context
   const upgrade = program
@@ -22,6 +25,7 @@ export function addUpgradeCommands(program: Command, context: CommandContext): v
     .action(async ({ yes }: { yes?: boolean }, command: Command) => {
       const api = await context.connect(command)
       const before = await api.call<UpgradeView>('GET', '/upgrade')
+      if (before.state === 'ready') terminal.err(`${snapshotWarning}\n`)
       if (before.state === 'ready' && yes !== true) {
         const question = `Raise the command level from ${before.level} to ${before.target}? No node can be downgraded afterwards.`
         await confirm(terminal, question)
@@ -54,7 +58,7 @@ function summary(terminal: Terminal, view: UpgradeView): string {
     case 'current':
       return `${level} ${paint(terminal, 'green', 'There is nothing to finish.')}`
     case 'ready':
-      return `${level} ${paint(terminal, 'green', `All nodes support level ${view.target}`)}: run haechi upgrade finish to enable it. Until then, nodes can be downgraded.`
+      return `${level} ${paint(terminal, 'green', `All nodes support level ${view.target}`)}: run haechi upgrade finish to enable it. Until then, nodes can be downgraded.\n${snapshotWarning}`
     case 'blocked':
       return [
         `${level} ${paint(terminal, 'yellow', `Level ${view.target} cannot be enabled yet`)}; nodes can still be downgraded.`,

@@ -45,6 +45,7 @@ export function Updates() {
         <Panel title={t('update.machines')} flush>
           <Machines machines={machines} job={job} />
         </Panel>
+        <Hint>{t('update.beforeFinish')}</Hint>
       </Stack>
     </>
   )

@@ -22,7 +22,7 @@ export const pagesEn = {
     edge: 'WAF, cache, bans and uploaded files.',
     sessions: 'Which client is kept on which server.',
     drills: 'Test a failover and measure the interruption.',
-    updates: 'Install a new release and finish the upgrade.',
+    updates: 'Install a new release or roll back.',
     account: 'Your API tokens, sessions and second factor.',
     audit: 'Who changed what, and when.',
     backup: 'Back up, restore and create a support bundle.',
@@ -78,6 +78,8 @@ export const pagesEn = {
     note: 'Rolling update of the appliances, one at a time; the VIPs are handed over once',
     elsewhere:
       'These nodes are not Haechi appliances. Upgrade their packages one at a time: witnesses first, then standby nodes, then the active node after a hand-over.',
+    beforeFinish:
+      'After “haechi upgrade finish”, older hypervisor snapshots can only be reverted all together: power off all machines, revert all, then start them. Reverting one at a time causes an outage.',
     notHere: 'Cannot upload a release to this node: {{reason}}. Use another node’s console.',
     release: 'New release',
     none: 'No release has been uploaded.',

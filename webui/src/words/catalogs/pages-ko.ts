@@ -24,7 +24,7 @@ export const pagesKo: WithoutSingular<typeof pagesEn> = {
     edge: 'WAF, 캐시, 차단, 업로드한 파일을 관리합니다.',
     sessions: '클라이언트가 어느 서버에 고정되어 있는지 확인합니다.',
     drills: '페일오버를 시험하고 중단 시간을 측정합니다.',
-    updates: '새 릴리스를 설치하고 업그레이드를 완료합니다.',
+    updates: '새 릴리스를 설치하거나 롤백합니다.',
     account: '내 API 토큰, 세션, 2단계 인증을 관리합니다.',
     audit: '누가 언제 무엇을 변경했는지 확인합니다.',
     backup: '백업, 복원, 지원 번들 생성을 수행합니다.',
@@ -80,6 +80,8 @@ export const pagesKo: WithoutSingular<typeof pagesEn> = {
     note: '새 릴리스를 클러스터의 어플라이언스에 한 대씩 설치합니다. 클라이언트는 한 번만 다른 노드로 넘어갑니다',
     elsewhere:
       '이 클러스터의 노드는 Haechi 어플라이언스가 아닙니다. 패키지로 한 대씩 업그레이드하십시오. 위트니스, VIP를 보유하지 않은 노드, 절체를 마친 보유 노드의 순서입니다.',
+    beforeFinish:
+      '“haechi upgrade finish”를 실행한 뒤에는 그 이전의 하이퍼바이저 스냅샷을 모든 머신에서 함께 되돌려야 합니다. 모든 머신의 전원을 끄고 모두 되돌린 뒤에 시작하십시오. 하나씩 되돌리면 서비스가 중단됩니다.',
     notHere: '이 노드에는 릴리스를 업로드할 수 없습니다: {{reason}}. 다른 노드의 콘솔을 여십시오.',
     release: '새 릴리스',
     none: '업로드한 릴리스가 없습니다.',
