@@ -257,6 +257,8 @@ export interface FilesStatus {
   readonly isDamaged: boolean
   /** The disk is full, and the log uses its reserve. */
   readonly isFull: boolean
+  /** The log has no reserve, so a full disk would prevent votes. */
+  readonly lacksReserve?: boolean
   /** How often this process has rewritten damaged files. */
   readonly rewrites: number
 }

@@ -195,3 +195,11 @@ asRoot('*.log files that are deleted on a full disk are rewritten (needs root)',
   t.is(a.storage.lastIndex, 3)
   await t.notThrowsAsync(a.append(0, 'noop'), 'it can still vote')
 })
+
+asRoot('a full disk without a reserve is reported (needs root)', async (t) => {
+  const a = await member(t, '4m')
+  rmSync(join(a.directory, 'log', 'reserve'))
+  a.fillDisk()
+  await a.keeper.check()
+  t.like(a.reports.at(-1), { lacksReserve: true })
+})

@@ -95,6 +95,7 @@ export class StorageKeeper {
     if (check === undefined || check.damage !== undefined) return false
     this.#bytesRead += check.bytesRead
     if (check.isFull !== this.#status.isFull) this.#report({ isFull: check.isFull })
+    if (check.lacksReserve !== (this.#status.lacksReserve ?? false)) this.#report({ lacksReserve: check.lacksReserve })
     try {
       if (check.rewrites !== this.#verifiedRewrites) {
         this.#found("the log's files were missing or changed")

@@ -16,6 +16,7 @@ import {
   allocateReserve,
   emptyReserve,
   freeBytes,
+  hasReserve,
   markReserveUse,
   readReserve,
   reserveFile,
@@ -115,7 +116,15 @@ export class DiskStore implements Store {
         await allocateReserve(this.#directory).catch(() => undefined)
       await this.#lastWrite.sync().catch(() => undefined)
       const wantsReopen = damage !== undefined || (isFull && (await this.#hasRoom()))
-      return { damage, isFull, wantsReopen, rewrites: this.#rewrites, bytesRead: this.#onDisk.bytesRead - before }
+      const lacksReserve = !(await hasReserve(this.#directory))
+      return {
+        damage,
+        isFull,
+        lacksReserve,
+        wantsReopen,
+        rewrites: this.#rewrites,
+        bytesRead: this.#onDisk.bytesRead - before,
+      }
     })
   }
 

@@ -37,6 +37,7 @@ export interface StoreCheck {
   readonly damage: string | undefined
   /** The disk is full, and writes go to the reserve. */
   readonly isFull: boolean
+  readonly lacksReserve: boolean
   /** `reopen` would rewrite the files, or leave the reserve. */
   readonly wantsReopen: boolean
   /** How often the files were rewritten since the start. Log entries may have been lost in that. */

@@ -20,6 +20,8 @@ export const alarmsMessages = defineMessages('alarms', {
   clockAhead: '{{seconds}} s ahead',
   clockBehind: '{{seconds}} s behind',
   storageStalled: 'writes do not complete',
+  storageFull: 'its disk is full, and elections depend on a limited reserve',
+  releaseOutdated: 'its release cannot read the cluster’s data; do not revert another machine alone',
   storageDamaged: 'its data files are missing or damaged',
   storageFailing: 'the disk is full or reports errors',
   diskSpace: '{{count}} MiB are free',

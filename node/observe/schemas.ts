@@ -45,7 +45,13 @@ export const NodeView = Type.Object({
   ),
   storage: Type.Optional(
     Type.Object(
-      { state: OneOf(['stalled', 'failing', 'damaged']), forMs: Type.Number() },
+      {
+        state: OneOf(['stalled', 'failing', 'damaged']),
+        forMs: Type.Number(),
+        canVote: Type.Optional(
+          Type.Boolean({ description: 'The disk is full, but the reserve of the log still allows elections.' }),
+        ),
+      },
       {
         description:
           'Absent while its storage works. failing: writes end with an error, as on a full disk. damaged: files are missing or corrupt.',

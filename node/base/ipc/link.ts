@@ -64,6 +64,8 @@ export interface StorageRewrites {
 export interface StorageFault {
   readonly state: 'stalled' | 'failing' | 'damaged'
   readonly forMs: number
+  /** The disk is only full, and the log's reserve still allows elections. */
+  readonly canVote?: boolean
 }
 
 export interface HeartStatus {

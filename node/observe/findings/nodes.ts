@@ -50,13 +50,18 @@ function* checkNode(node: NodeView, evidence: Evidence): Generator<Finding> {
     return
   }
   const explains = [`node/${id}`]
-  if (evidence.outdated?.includes(id)) yield finding('critical', 'node-outdated', id, { explains })
-  if (storage?.state === 'damaged') {
-    const reason = { code: 'node-fault', object: id, ...coded('detail', alarmsMessages.storageDamaged()) } as const
-    yield finding('critical', 'storage-damaged', id, { explains, redundancy: voter ? [reason] : [] })
-  } else if (storage)
-    yield finding('critical', 'storage-failing', id, { detail: storageDetails[storage.state], explains })
-  else if ((node.storageRewrites?.agoMs ?? Infinity) < rewriteShownMs) yield finding('info', 'storage-rewritten', id)
+  const atRisk = (cause: Reason) => ({
+    explains,
+    redundancy: voter ? [{ code: 'node-fault', object: id, ...coded('detail', cause) } as const] : [],
+  })
+  if (evidence.outdated?.includes(id))
+    yield finding('critical', 'node-outdated', id, atRisk(alarmsMessages.releaseOutdated()))
+  if (storage?.state === 'damaged')
+    yield finding('critical', 'storage-damaged', id, atRisk(alarmsMessages.storageDamaged()))
+  else if (storage) {
+    const more = storage.canVote ? atRisk(alarmsMessages.storageFull()) : { explains }
+    yield finding('critical', 'storage-failing', id, { detail: storageDetails[storage.state], ...more })
+  } else if ((node.storageRewrites?.agoMs ?? Infinity) < rewriteShownMs) yield finding('info', 'storage-rewritten', id)
   const lag = lagOf(node, evidence.overview)
   if (lag) yield finding('warning', 'node-lagging', id, { detail: lag, explains, dueTo: [`storage-failing/${id}`] })
   const detail = deadNetworks(node, evidence.overview.nodes)

@@ -6,6 +6,7 @@ import type { Advisory, Severity } from '../conditions.ts'
 import type { ClusterOverview, NodeView, redundancyReasons, VipView } from '../schemas.ts'
 import { fullAnnouncers } from '../takeover/announcers.ts'
 import { isActivePair, survivorObstacle } from '../takeover/pair.ts'
+import { storesVotes } from '../takeover/takeovers.ts'
 import { type Evidence, type Finding, finding } from './finding.ts'
 
 type Code = Extract<Advisory, (typeof redundancyReasons)[number] | 'takeover-impaired'>
@@ -29,7 +30,8 @@ export function checkRedundancy(evidence: Evidence): { findings: Finding[]; surv
   if (!overview.quorum) return fragile(...findings)
   const isPair = isActivePair(overview.nodes, document)
   const keepsQuorum =
-    isPair || running.filter(({ storage, repairing }) => !storage && !repairing).length - 1 > voters.length / 2
+    isPair ||
+    running.filter(({ storage, repairing }) => storesVotes(storage) && !repairing).length - 1 > voters.length / 2
   if (ready.length === voters.length && !keepsQuorum) return fragile(risk('info', 'no-witness', ''))
   const anchor = overview.dynamicQuorum?.anchor
   if (anchor !== undefined) findings.push(risk('warning', 'anchor-node', anchor))
@@ -59,9 +61,13 @@ export function* checkDrains({ overview }: Evidence): Generator<Finding> {
 }
 
 /** Whether a reachable node can vote and, unless it is a witness, take over the traffic. */
-function isReady({ id, role, report, storage, repairing }: NodeView, { overview, measured }: Evidence): boolean {
-  if (repairing) return false
-  if (storage !== undefined || report === null) return storage === undefined && role === 'witness'
+function isReady(
+  { id, role, report, storage, repairing }: NodeView,
+  { overview, measured, outdated }: Evidence,
+): boolean {
+  if (repairing || !storesVotes(storage)) return false
+  if (report === null) return role === 'witness'
+  if (outdated?.includes(id)) return false
   const compared = measured?.comparison?.nodes.find((node) => node.id === id)
   const failed = new Set(report.vips.filter(({ state }) => state === 'failed').map(({ name }) => name))
   return (

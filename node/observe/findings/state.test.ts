@@ -10,6 +10,7 @@ import type { Fault } from '../../base/ipc/measurements.ts'
 import { serviceSetOf } from '../../base/ipc/services.ts'
 import { servicesOf } from '../../child/placement/services.ts'
 import { takeoverLines } from '../../cli/commands/cluster/takeovers.ts'
+import { stateText } from '../../cli/core/state-text.ts'
 import { failedShare } from '../../cluster/failover/advantage.ts'
 import { obstacleTo } from '../../operations/updates/order.ts'
 import { handOverWarnings } from '../takeover/hand-over-warnings.ts'
@@ -43,6 +44,7 @@ interface Scene {
   readonly pool?: ServiceView
   readonly listener?: ServiceView
   readonly measured?: Measured
+  readonly outdated?: readonly string[]
   readonly isPair?: boolean
   readonly isWildcard?: boolean
   readonly more?: Partial<ClusterOverview>
@@ -93,6 +95,7 @@ function assessmentOf(scene: Scene) {
   const failover = { ...document.failover, pair: {} } as NonNullable<typeof document.failover>
   const services = { all: () => servicesOf(document).all, failedShare }
   return assess({
+    outdated: scene.outdated,
     overview,
     document: scene.isPair ? { ...document, failover } : scene.isWildcard ? onWildcard : document,
     measured: scene.measured,
@@ -465,4 +468,26 @@ test('a cut of all links is one finding, but failed peers keep their own', (t) =
     'no-quorum',
   ])
   t.true(causesWith([]).includes('node-gone'))
+})
+
+test('bug: with full disks, the standby can be elected while the reserves take votes', (t) => {
+  const sceneOf = (...withReserve: string[]): Scene => {
+    const nodes = ['n1', 'n2', 'w'].map((id): NodeView => ({
+      ...nodeOf(id),
+      storage: { state: 'failing', forMs: 1, canVote: withReserve.includes(id) },
+    }))
+    return { ...faulty([], []), more: { nodes } }
+  }
+  const takeover = (scene: Scene): string => takeoverLines({}, overviewOf(scene)).join()
+  t.regex(takeover(sceneOf('n1', 'n2', 'w')), /n2 would take over/)
+  t.regex(stateOf(sceneOf('n1', 'n2', 'w')), /^served; reduced/)
+  t.regex(takeover(sceneOf('n1', 'w')), /cannot be elected/)
+  t.regex(takeover(sceneOf('n1', 'n2')), /too few voters/)
+  t.regex(stateOf(sceneOf('n1', 'n2')), /^served; lost/)
+})
+
+test('bug: a standby that was reverted to before the finished upgrade loses the redundancy, with a warning', (t) => {
+  const { redundancy } = overviewOf({ outdated: ['n2'] }).state
+  t.regex(stateText({}, redundancy), /^lost .*n2: .*do not revert another machine alone/)
+  t.regex(stateOf({ outdated: ['w'] }), /^served; reduced/)
 })

@@ -114,13 +114,15 @@ function undecidedNetwork({ comparison, gateways = [], cutOff = '' }: Measured):
 
 const forkObstacle = ({ fork }: Measured): Message | undefined => fork && forkMessages.noFailover()
 
+export const storesVotes = (storage: NodeView['storage']): boolean => storage === undefined || storage.canVote === true
+
 function electionObstacle(
   standby: NodeView,
   holder: string,
   { nodes, dynamicQuorum }: ClusterOverview,
   isPair: boolean,
 ): Reason | undefined {
-  if (standby.storage !== undefined) return faultsMessages.noStorage()
+  if (!storesVotes(standby.storage)) return faultsMessages.noStorage()
   if (dynamicQuorum !== undefined)
     return dynamicQuorum.anchor === holder ? faultsMessages.needsAnchor({ holder }) : undefined
   if (holder === '') return undefined
@@ -128,7 +130,7 @@ function electionObstacle(
   const voters = nodes.filter(({ voter }) => voter)
   const missing = [holder, ...(standby.report?.silentPeers ?? [])]
   const votes = voters.filter(
-    ({ id, reachable, storage }) => reachable && storage === undefined && !missing.includes(id),
+    ({ id, reachable, storage }) => reachable && storesVotes(storage) && !missing.includes(id),
   )
   return votes.length > voters.length / 2 ? undefined : faultsMessages.noMajority({ holder })
 }

@@ -48,7 +48,7 @@ test('a full disk counts as a storage failure, but a lack of file descriptors do
     await turn()
   }
   tickAt(3500)
-  t.deepEqual(peer.of('a'), { state: 'failing', forMs: 500 })
+  t.deepEqual(peer.of('a'), { state: 'failing', forMs: 500, canVote: true })
   world.now = 6000
   t.is(peer.of('a'), undefined, 'the report of a silent member expires')
 })
@@ -100,4 +100,22 @@ test('peers learn of damaged files, and of their rewrite', (t) => {
   tickAt(1500)
   t.is(peer.of('a'), undefined)
   t.deepEqual(peer.rewrites('b'), { a: { count: 1, agoMs: 1000 } })
+})
+
+test('bug: peers learn that a full disk still takes votes, unless the reserve is missing or the log fails', async (t) => {
+  const { world, own, peer, tickAt } = members()
+  const canVoteAfter = async (code: string): Promise<boolean> => {
+    own.probe()
+    world.probes.at(-1)!.reject(Object.assign(new Error(code), { code }))
+    await turn()
+    tickAt(0)
+    return peer.faults('b')['a']!.canVote === true
+  }
+  t.true(await canVoteAfter('ENOSPC'))
+  t.false(await canVoteAfter('EIO'))
+  world.logFault = { state: 'failing', forMs: 0 }
+  t.false(await canVoteAfter('ENOSPC'))
+  world.logFault = undefined
+  own.setFiles({ isDamaged: false, isFull: true, lacksReserve: true, rewrites: 0 })
+  t.false(await canVoteAfter('ENOSPC'))
 })

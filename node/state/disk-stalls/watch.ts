@@ -18,12 +18,16 @@ const stalledAfterMs = 1000
 const reportValidMs = 2000
 /** Longer, so that a short network fault does not reset the metric. */
 const rewritesValidMs: number = 60_000
+const spaceErrors: ReadonlySet<string> = new Set(['ENOSPC', 'EDQUOT'])
 /** Other errors, such as a lack of descriptors, say nothing about the disk. */
-const diskErrors: ReadonlySet<string> = new Set(['ENOSPC', 'EDQUOT', 'EIO', 'EROFS'])
+const diskErrors: ReadonlySet<string> = new Set([...spaceErrors, 'EIO', 'EROFS'])
 /** By their number on the wire. */
 const states = [undefined, 'stalled', 'failing', 'damaged'] as const
-/** State u8, its duration u32 (ms), rewrites u32, time since the last u32 (s). Older releases have only the first two. */
-const reportBytes: number = 13
+/**
+ * State u8, its duration u32 (ms), rewrites u32, time since the last u32 (s), `canVote` u8. Older releases have only
+ * the first two.
+ */
+const reportBytes: number = 14
 
 /** Writes one block to a new file in `directory` and forces it to disk. Leaves nothing behind. */
 export async function probeWrite(directory: string, onProgress?: () => void): Promise<void> {
@@ -62,6 +66,8 @@ export class StorageWatch {
   /** Lasts until the probe ends. */
   #isStalled = false
   #failingSinceMs: number | undefined
+  /** The last probe failed, and not for a lack of space. */
+  #isBroken = false
   #hasReportedFault = false
   #files: FilesStatus = { isDamaged: false, isFull: false, rewrites: 0 }
   #filesSinceMs = 0
@@ -100,11 +106,12 @@ export class StorageWatch {
     this.#isStalled ||= isLate && !(this.#options.diskWaitsForCpu?.() ?? isRunnable(threadPool))
     if (this.#isStalled) return { state: 'stalled', forMs: now - this.#probeStartedMs }
     if (this.isDamaged) return { state: 'damaged', forMs: now - this.#filesSinceMs }
-    if (this.#failingSinceMs !== undefined) return { state: 'failing', forMs: now - this.#failingSinceMs }
-    if (this.#files.isFull) return { state: 'failing', forMs: now - this.#filesSinceMs }
     const fault = this.#options.logFault()
     // A single slow write of the Raft log is not a fault.
-    return fault?.state === 'stalled' && fault.forMs <= stalledAfterMs ? undefined : fault
+    const logFault = fault?.state === 'stalled' && fault.forMs <= stalledAfterMs ? undefined : fault
+    if (this.#failingSinceMs === undefined && !this.#files.isFull) return logFault
+    const canVote = logFault === undefined && !this.#isBroken && this.#files.lacksReserve !== true
+    return { state: 'failing', forMs: now - (this.#failingSinceMs ?? this.#filesSinceMs), ...(canVote && { canVote }) }
   }
 
   /** A node's storage fault; undefined if it reports none. */
@@ -117,9 +124,7 @@ export class StorageWatch {
   faults(self: NodeId): Record<NodeId, StorageFault> {
     const all = [[self, this.own] as const, ...[...this.#peers.keys()].map((id) => [id, this.of(id)] as const)]
     return Object.fromEntries(
-      all.flatMap(([id, fault]) =>
-        fault === undefined ? [] : [[id, { state: fault.state, forMs: Math.round(fault.forMs) }]],
-      ),
+      all.flatMap(([id, fault]) => (fault === undefined ? [] : [[id, { ...fault, forMs: Math.round(fault.forMs) }]])),
     )
   }
 
@@ -138,6 +143,7 @@ export class StorageWatch {
     data.writeUInt32BE(Math.min(Math.round(own?.forMs ?? 0), 0xffff_ffff), 1)
     data.writeUInt32BE(count, 5)
     data.writeUInt32BE(Math.round(agoMs / 1000), 9)
+    data[13] = Number(own?.canVote === true)
     this.#options.gossip(data)
   }
 
@@ -151,9 +157,12 @@ export class StorageWatch {
       .then(
         () => {
           this.#failingSinceMs = undefined
+          this.#isBroken = false
         },
         ({ code = '' }: NodeJS.ErrnoException) => {
-          if (diskErrors.has(code)) this.#failingSinceMs ??= this.#options.now()
+          if (!diskErrors.has(code)) return
+          this.#failingSinceMs ??= this.#options.now()
+          this.#isBroken = !spaceErrors.has(code)
         },
       )
       .then(() => {
@@ -174,6 +183,10 @@ export class StorageWatch {
         atMs: this.#options.now(),
       })
     if (state === undefined) this.#peers.delete(from)
-    else this.#peers.set(from, { fault: { state, forMs }, atMs: this.#options.now() })
+    else
+      this.#peers.set(from, {
+        fault: { state, forMs, ...(data[13] === 1 && { canVote: true }) },
+        atMs: this.#options.now(),
+      })
   }
 }
