@@ -32,6 +32,8 @@ import { ProgressFile } from './recovery/progress-file.ts'
 import { enterGeneration, recoveredElsewhere, watchGenerations, type LaterGeneration } from './recovery/follow.ts'
 import { RescueServer, type RescueStatus } from './recovery/rescue-server.ts'
 import { askForRepair } from './recovery/repair.ts'
+import { ReplacedLogs } from './recovery/replaced-logs.ts'
+import { describeSource } from './recovery/survey.ts'
 import { readLastWrite } from './storage/last-write.ts'
 import { openLog } from './storage/level.ts'
 import { StorageError, type LogStorage } from './storage/storage.ts'
@@ -116,10 +118,7 @@ export async function openConsensus(options: ConsensusOptions, world: World = th
       { clusterId, nodeId: id, ...(identity.generation === undefined ? {} : { generation: identity.generation }) },
       start,
     )
-    log('warn', `this machine fetches the log of ${start.source}; any changes that it lacks are lost`, {
-      index: start.index,
-      term: start.term,
-    })
+    log('warn', describeSource(start, lastWrite?.commitIndex ?? 0, aside), { index: start.index, term: start.term })
     storage = await openOwnLog(directory)
   }
   try {
@@ -127,6 +126,8 @@ export async function openConsensus(options: ConsensusOptions, world: World = th
     const membersFile = new MembersFile(directory)
     const files = new MemberFiles(directory, identity, credentials)
     const keeper = new StorageKeeper({ ...options, storage, files, world, status: () => driver.status() })
+    const owner = { clusterId: identity.clusterId, nodeId: identity.id }
+    const replacedLogs = new ReplacedLogs({ directory, log, storage, owner })
     let isRunning = false
     const driver: Driver = new Driver({
       identity,
@@ -145,8 +146,9 @@ export async function openConsensus(options: ConsensusOptions, world: World = th
       },
       ended: async () => {
         isRunning = false
-        await Promise.all([membersFile.settled(), known.settled(), keeper.stop()])
+        await Promise.all([membersFile.settled(), known.settled(), keeper.stop(), replacedLogs.settled()])
       },
+      keepLog: () => replacedLogs.keep(Date.now()),
       demandRepair: async (reason) => void (await demandRepair(directory, reason, Date.now())),
     })
     membersFile.remember(driver.core.isLogRestored ? driver.core.membership : identity.membership)

@@ -17,6 +17,9 @@ const regularPerDistance = 8
 const maxAtTermChanges = 256
 const maxAfterBranchPoints = 256
 const maxBranchPoints = 128
+/** Consecutive checkpoints that are kept from the last known entry of a lost peer, and for how many peers. */
+const perLostPeer = 16
+const maxLostPeers = 8
 
 const typeSeeds: Readonly<Record<EntryType, number>> = { noop: 1, command: 2, membership: 3 }
 
@@ -43,6 +46,8 @@ export class History {
   #compacted: readonly Checkpoint[] = []
   /** Indexes at which another history may have branched off: a term or a process began, or a peer was lost. */
   #branchPoints: number[] = []
+  /** The last entry that each lost peer was known to have, in the order of the losses. */
+  readonly #lostPeers = new Map<NodeId, number>()
   /** For each forked peer, the index that proves the fork. Its checkpoint is never dropped. */
   readonly evidence = new Map<NodeId, number>()
 
@@ -80,6 +85,14 @@ export class History {
     if (this.#branchPoints.push(index) > maxBranchPoints) this.#branchPoints.shift()
   }
 
+  /** Keeps the checkpoints at which the log of `id` probably ends, however long that peer stays away. */
+  peerLost(id: NodeId, index: number): void {
+    this.mayBranchAt(index)
+    this.#lostPeers.delete(id)
+    this.#lostPeers.set(id, index)
+    if (this.#lostPeers.size > maxLostPeers) this.#lostPeers.delete(this.#lostPeers.keys().next().value!)
+  }
+
   #beginsTerm(index: number): boolean {
     return this.#log.termAt(index - 1) !== this.#log.termAt(index)
   }
@@ -103,6 +116,8 @@ export class History {
   checkpoints(last: number, wanted = last): Checkpoint[] {
     const log = this.#log
     const required = new Set([last, wanted, ...this.evidence.values()])
+    for (const index of this.#lostPeers.values())
+      for (let distance = 0; distance < perLostPeer; distance += 1) required.add(index + distance)
     const indexes = new Set(required)
     for (let index = last - (last % regularDistance); index > log.baseIndex; index -= regularDistance)
       indexes.add(index)
@@ -130,6 +145,24 @@ export class History {
       }
     }
     return undefined
+  }
+
+  /** Whether `snapshot` would replace the entries up to `last` without proof that it contains them, or that it does not. */
+  cannotCompare(snapshot: SnapshotMeta, last: number): boolean {
+    const log = this.#log
+    const theirs = checkpointsOf(snapshot)
+    if (snapshot.index <= last || this.has(...theirs.at(-1)!) || this.conflict(theirs, last) !== undefined) return false
+    const shared = theirs.filter(
+      ([index, term, digest]) => digest !== unknown && digest === this.digestAt(index) && term === log.termAt(index),
+    )
+    // A digest covers one term only, so each term in the log needs its own proof.
+    for (let end = last; end > 0;) {
+      const term = log.termAt(end)!
+      if (!shared.some((checkpoint) => checkpoint[0] >= end && checkpoint[1] === term)) return true
+      if (log.termAt(log.baseIndex) === term) break
+      end = log.lastAtMost(end, term - 1)
+    }
+    return false
   }
 
   /** The entry at `index`, or the checkpoints around it if it is compacted. */

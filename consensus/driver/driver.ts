@@ -115,6 +115,8 @@ export interface DriverOptions {
   readonly fingerprint?: string
   /** Durably marks the log as damaged, so that the next start repairs it (`../recovery/damage.ts`). */
   readonly demandRepair?: (reason: string) => Promise<void>
+  /** Copies the log before a snapshot replaces it unchecked (`../recovery/replaced-logs.ts`). */
+  readonly keepLog?: () => Promise<void>
   /** Awaited as the last step of stopping, so that the caller can finish its own writes. */
   readonly ended?: () => Promise<void>
   readonly storage: LogStorage
@@ -265,6 +267,7 @@ export class Driver implements AbortableConsensus {
       pump: () => this.#pump(),
       log: this.#log,
       send: (message, payload) => this.#network.sendSnapshot(message, payload),
+      keepLog: options.keepLog,
       failed: (error) => this.#fatal(error),
     })
     this.#proposals = new Proposals({

@@ -89,6 +89,35 @@ for (const [title, a, b] of [
   })
 }
 
+/** The snapshot of a member that lost its peer b at index 600, and many other connections later. */
+function snapshotAfterLoss(): SnapshotMeta {
+  const a = new Member('a', times(3000, '1x'), { commitIndex: 600 })
+  a.forks.disconnected('b')
+  for (let index = 1000; index < 3000; index += 37) a.raft.history.mayBranchAt(index)
+  return a.snapshot
+}
+
+test('a snapshot does not replace a short branch of the same term on a peer that was away for long', (t) => {
+  const b = new Member('b', `${times(604, '1x')} 1q`)
+  t.is(b.raft.snapshotReceived(snapshotAfterLoss(), 'a', b.now), 'ignore')
+  t.deepEqual(b.raft.takeContradiction(), { from: 'a', index: 605 })
+})
+
+test('a log needs a copy only if the snapshot neither confirms nor contradicts its committed entries', (t) => {
+  const snapshot = snapshotAfterLoss()
+  const needsCopy = ({ raft }: Member, meta: SnapshotMeta = snapshot): boolean =>
+    raft.history.cannotCompare(meta, raft.knownCommitIndex)
+  t.true(needsCopy(new Member('b', `${times(700, '1x')} 1q`)), 'a branch between two checkpoints')
+  t.true(needsCopy(new Member('b', '1x'), { ...snapshot, history: [] }), 'a snapshot of an older version')
+  t.false(needsCopy(new Member('b', times(603, '1x'), { commitIndex: 590 })), 'only behind')
+  t.false(needsCopy(compacted('b', times(603, '1x'))), 'only behind, and compacted')
+  t.false(needsCopy(new Member('b', '1q', { commitIndex: 0 })), 'nothing committed')
+  t.false(needsCopy(new Member('b', `${times(604, '1x')} 1q`)), 'a fork, which is refused')
+  const terms = new Member('a', '1x 1y 2z 2z').snapshot
+  t.false(needsCopy(new Member('b', '1x 1y 2z'), terms))
+  t.true(needsCopy(new Member('b', '1x 1q 2z'), { ...terms, history: terms.history!.slice(2) }), 'an earlier term')
+})
+
 test('a shorter history, uncommitted entries and a snapshot without digests are no fork', async (t) => {
   const log = '1x 1y 1z 3x 3y'
   const snapshot = { index: 2, term: 1, membership, bytes: 1 }
@@ -168,6 +197,33 @@ test('a leader that has forgotten entries of its own term steps down, without a 
   intact.acknowledge('w')
   t.deepEqual(await meet(resumed, intact), [])
   t.is(resumed.raft.role, 'follower')
+})
+
+test('campaignAgain: a leader whose forgotten entries the peer has compacted proves the fork in a new term', async (t) => {
+  const resumed = new Member('a', '1x')
+  resumed.serve()
+  const snapshot = { index: 50, term: 2, membership, bytes: 1 }
+  const intact = new Member('b', `1x ${times(49, '2y')}`, { snapshot })
+  t.deepEqual(await meet(resumed, intact), [])
+  t.is(resumed.raft.lease(resumed.now), undefined)
+  t.true(resumed.forks.isApart('b'))
+  t.like(only(resumed.flush(), 'vote').at(-1), { to: 'w', term: 3, transfer: true })
+  resumed.hear('w', { type: 'vote-reply', term: 3, granted: true })
+  resumed.flush()
+  resumed.acknowledge('w')
+  t.deepEqual(await meet(resumed, intact), ['a', 'b'])
+})
+
+test("protectLog: a leader that cannot commit over a peer's committed entries reports a fork after a second", async (t) => {
+  const [reverted, intact] = [new Member('a', '1x'), new Member('b', '1x 1y')]
+  reverted.lead('w')
+  t.deepEqual(await meet(reverted, intact), [])
+  t.is(reverted.raft.knownCommitIndex, 1)
+  reverted.now += 1000
+  intact.forks.connected('a')
+  await settled()
+  t.like(reverted.raft, { knownCommitIndex: 2, commitIndex: 0 })
+  t.deepEqual(await meet(reverted, intact), ['a', 'b'])
 })
 
 test("a non-member's report does not end the lease", (t) => {

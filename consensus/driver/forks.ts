@@ -151,7 +151,7 @@ export class Forks {
 
   disconnected(id: NodeId): void {
     this.#comparisons.delete(id)
-    this.#raft.history.mayBranchAt(this.#raft.progress(id)?.matchIndex ?? this.#raft.knownCommitIndex)
+    this.#raft.history.peerLost(id, this.#raft.progress(id)?.matchIndex || this.#raft.knownCommitIndex)
   }
 
   /** Call after every input to the core, which may have gained a lease or refused a contradicting message. */

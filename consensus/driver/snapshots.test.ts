@@ -74,7 +74,7 @@ class Bench {
       this.sent.push(`${to} ${ok}`)
     },
     termAt: () => 3,
-    history: { checkpoints: () => [] },
+    history: { checkpoints: () => [], cannotCompare: (): boolean => false },
     compacted(_meta: SnapshotMeta, through: number) {
       this.compactedTo = through
     },
@@ -85,6 +85,7 @@ class Bench {
   }
   readonly #path: string
   sending: (message: SnapshotMessage, payload: SnapshotPayload) => Promise<boolean> = async () => true
+  keepLog: () => Promise<void> = async () => undefined
   storage!: LogStorage
   snapshots!: Snapshots
 
@@ -113,6 +114,7 @@ class Bench {
       clock: this.clock,
       pump: () => undefined,
       send: (message, payload) => this.sending(message, payload),
+      keepLog: () => this.keepLog(),
       failed: (error) => {
         throw error
       },
@@ -394,4 +396,23 @@ test.serial('a node that is killed while receiving a snapshot resumes the transf
   t.true(away.restored[0]!.data.equals(state))
   t.true((await (await cluster.waitForLeader()).consensus.propose(Buffer.from('after'), 'normal')).ok)
   await until('it goes on', () => away.entries.some((entry) => text(entry) === 'after'))
+})
+
+test('a log that cannot be compared with a snapshot is copied before the core sees that snapshot', async (t) => {
+  const bench = await Bench.open(t)
+  const receivedAtCopy: number[] = []
+  bench.raft.verdict = 'ignore'
+  bench.keepLog = async () => {
+    await Promise.resolve()
+    receivedAtCopy.push(bench.raft.received.length)
+  }
+  for (const cannotCompare of [false, true]) {
+    bench.raft.history.cannotCompare = () => cannotCompare
+    const sink = bench.sink(Buffer.from('state'))
+    await sink.start()
+    await sink.write(Buffer.from('state'))
+    await sink.end()
+  }
+  t.deepEqual(receivedAtCopy, [1])
+  t.is(bench.raft.received.length, 2)
 })

@@ -51,6 +51,8 @@ export interface SnapshotsOptions {
   readonly send: (message: SnapshotMessage, payload: SnapshotPayload) => Promise<boolean>
   /** Called if the stored snapshot is damaged. */
   readonly failed: (error: Error) => void
+  /** Copies the log before a snapshot that cannot be compared with it replaces it. It never rejects. */
+  readonly keepLog: (() => Promise<void>) | undefined
   readonly log: ConsensusOptions['log']
 }
 
@@ -211,6 +213,10 @@ export class Snapshots {
   }
 
   async #take(meta: SnapshotMeta, from: NodeId, draft: SnapshotDraft): Promise<void> {
+    const { keepLog } = this.#options
+    const { history, knownCommitIndex } = this.#raft
+    // Not part of `install`, where a long copy would count as a disk stall.
+    if (keepLog !== undefined && !this.#stopped && history.cannotCompare(meta, knownCommitIndex)) await keepLog()
     if (this.#stopped) throw new Error('this node is stopping')
     const verdict = this.#raft.snapshotReceived(meta, from, this.#options.clock.now())
     if (verdict === 'install') this.#received = { meta, draft }

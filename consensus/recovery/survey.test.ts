@@ -2,7 +2,7 @@ import test from 'ava'
 import type { LogReport } from '../contract/environment.ts'
 import type { Membership } from '../core/types.ts'
 import { members, peer } from '../scenarios/harness.ts'
-import { judgeSurvey, type PeerLog, type Survey } from './survey.ts'
+import { describeSource, judgeSurvey, type PeerLog, type Survey } from './survey.ts'
 
 const pair = members('x', 'a')
 const three = members('x', 'a', 'b')
@@ -64,6 +64,15 @@ test('the newest log end and the highest term may come from different members', 
   const four = members('x', 'a', 'b', 'c')
   const logs = { a: whole(four, { term: 9, lastTerm: 3, lastIndex: 30 }), b: whole(four), c: 'damaged' } as const
   t.like(judge(logs), { index: 20, restoreTerm: 4, term: 9 })
+})
+
+test('a repair says whether its source lacks committed entries, or was not compared', (t) => {
+  const demoted = { source: 'a', index: 20, term: 5, vote: '', membership: pair }
+  const surveyed = { ...demoted, restoreTerm: 4 }
+  t.regex(describeSource(surveyed, 0, 'log.damaged-1'), /not compared, so a revert of a .* log\.damaged-1$/)
+  t.regex(describeSource(surveyed, 20, ''), /shows no loss/)
+  t.regex(describeSource(surveyed, 23, ''), /lacks at least 3 /)
+  t.regex(describeSource(demoted, 20, ''), /lacks at least 1 /)
 })
 
 test('the report of a serving anchor is enough', (t) => {

@@ -109,6 +109,17 @@ export function judgeSurvey({ self, known, logs, committedIndex, hasConsent }: S
   return { ...verdict('repairing'), start: { source: newest.id, index, restoreTerm, term, vote: self, membership } }
 }
 
+/** Says what a repair that begins at `start` loses, as far as is known. The old log is in the folder `aside`. */
+export function describeSource(start: RepairStart, committedIndex: number, aside: string): string {
+  const { source, index, restoreTerm } = start
+  // A leader's index is that of the demotion, which the old log cannot have had.
+  const lacking = committedIndex - (restoreTerm === undefined ? index - 1 : index)
+  let check = 'Only its length was checked, which shows no loss'
+  if (committedIndex === 0) check = `The logs were not compared, so a revert of ${source} would go unnoticed`
+  else if (lacking > 0) check = `It lacks at least ${lacking} of the entries committed here`
+  return `this machine fetches the log of ${source}; any changes that it lacks are lost. ${check}. What is left of the old log is in ${aside}`
+}
+
 /** Says what a member in repair waits for, and what the operator can do. */
 export function describeRepair({ state, source, members }: RepairProgress): string {
   const others = members.map((member) => `${member.id}: ${member.state}`).join(', ') || 'no other machine is known'
