@@ -173,6 +173,7 @@ export async function runHeart(options: HeartOptions): Promise<void> {
     log,
   })
   log('info', `${witness ? 'witness' : 'node'} ${node.id} is up`)
+  void forks.choice.resume()
   if (!witness) {
     const left = endLeftoverChildren(options.directory)
     if (left.length > 0) log('warn', `ended what an earlier heart had left behind: ${left.join(', ')}`)

@@ -12,7 +12,7 @@ const peerOf = (id) => ({ id, role: 'node', address: '', apiAddress: '' })
 const forked = { a: { differs: 'b', leader: 'a' }, b: { differs: 'a' }, c: { leader: 'a' } }
 
 /** Members that have exchanged their reports. `run` advances the clock, and returns what the members have done. */
-function start(settings) {
+function start(settings, disks = new Map()) {
   const members = {}
   const done = []
   const timers = new Set()
@@ -45,7 +45,13 @@ function start(settings) {
     const survey = new ForkSurvey({ self: peerOf(id), consensus, now: clock.now })
     const leave = (keeper) => done.push(`${id} follows ${keeper}`)
     const canWrite = () => !members[id].hasFullDisk
-    const choice = new ForkChoice({ id, consensus, survey, clock, leave, canWrite, log() {}, isStopping: () => false })
+    const pending = {
+      save: async (data) => void disks.set(id, data),
+      load: async () => disks.get(id),
+      clear: async () => void disks.delete(id),
+    }
+    const isStopping = () => members[id].isStopping === true
+    const choice = new ForkChoice({ id, consensus, survey, clock, leave, canWrite, log() {}, isStopping, pending })
     members[id] = { survey, choice, status, keep: (member) => choice.keep(member, audit) }
   }
   const run = async (ms = 1000) => {
@@ -87,6 +93,19 @@ test('the history of a minority is kept, and gets its audit entry once it has a 
   t.deepEqual(await run(), ['a follows b', 'c follows b'])
   b.status.leader = 'b'
   t.deepEqual(await run(), ['b writes audit'])
+})
+
+test('a keeper that stops before it has a leader writes the audit entry after its next start, once', async (t) => {
+  const disks = new Map()
+  const first = start(forked, disks)
+  await first.a.keep('b')
+  first.b.isStopping = true
+  t.deepEqual(await first.run(), ['a follows b', 'c follows b'])
+  for (const expected of [['b writes audit'], []]) {
+    const { b, run } = start({ b: { leader: 'b' } }, disks)
+    await b.choice.resume()
+    t.deepEqual(await run(), expected)
+  }
 })
 
 test('two opposite choices at once set no history aside, and a later one succeeds', async (t) => {

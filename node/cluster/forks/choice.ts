@@ -9,6 +9,7 @@ import { type Clock, pause } from '../../../consensus/contract/environment.ts'
 import { find } from '../../../consensus/core/membership.ts'
 import type { Membership, NodeId, Peer } from '../../../consensus/core/types.ts'
 import { gossipTag, tagged, tickMs } from '../failover/gossip.ts'
+import type { PendingAudit } from './pending-audit.ts'
 import type { ForkSurvey } from './survey.ts'
 
 const responseMs = 4000
@@ -25,6 +26,7 @@ interface Options {
   readonly id: NodeId
   readonly consensus: () => Pick<Consensus, 'status' | 'gossip' | 'propose' | 'addPeer'>
   readonly survey: Pick<ForkSurvey, 'reports' | 'view'>
+  readonly pending: PendingAudit
   readonly clock: Clock
   readonly log: ConsensusOptions['log']
   readonly canWrite: () => boolean
@@ -59,6 +61,12 @@ export class ForkChoice {
     this.#chosenHere = keeper
     const step = { type: 'keep', audit: Buffer.from(audit).toString('base64') } as const
     return this.#request(keeper, step, 2 * responseMs).finally(() => (this.#chosenHere = undefined))
+  }
+
+  /** Call once consensus is open. Records a choice whose audit entry had not committed when this member stopped. */
+  async resume(): Promise<void> {
+    const audit = await this.#options.pending.load()
+    if (audit !== undefined) await this.#finish(audit, [])
   }
 
   heard(from: NodeId, data: Uint8Array): void {
@@ -97,7 +105,7 @@ export class ForkChoice {
   }
 
   async #keepOwn(audit: Uint8Array): Promise<Outcome> {
-    const { id, survey, log } = this.#options
+    const { id, survey, log, pending } = this.#options
     const kept = survey.view()?.histories.find(({ members }) => members.includes(id))
     if (kept === undefined) return refusal(forkMessages.none())
     if (kept.obstacle !== '') return refusal(messageAt(kept, 'obstacle'))
@@ -106,7 +114,12 @@ export class ForkChoice {
     const others = survey.reports().flatMap(({ peer }) => (kept.members.includes(peer.id) ? [] : peer))
     const tell = (type: 'prepare' | 'leave' | 'cancel'): Promise<Outcome[]> =>
       Promise.all(others.map((peer) => this.#request(peer.id, { type }, responseMs)))
-    const refused = (await tell('prepare')).find(({ ok }) => !ok)
+    const refused =
+      (await tell('prepare')).find(({ ok }) => !ok) ??
+      (await pending.save(audit).then(
+        () => undefined,
+        () => refusal(forkMessages.cannotWrite({ node: id })),
+      ))
     if (refused !== undefined) {
       this.#prepared = undefined
       void tell('cancel')
@@ -121,7 +134,7 @@ export class ForkChoice {
 
   /** Retries until the kept history has a leader. The audit command has an id, so it is applied once. */
   async #finish(audit: Uint8Array, others: readonly Peer[]): Promise<void> {
-    const { clock, isStopping, log } = this.#options
+    const { clock, isStopping, log, pending } = this.#options
     const consensus = this.#options.consensus()
     const { voters, learners } = consensus.status().membership
     // This node was reverted to before the first join. Any other history may have removed a machine on purpose.
@@ -133,8 +146,11 @@ export class ForkChoice {
         await pause(clock, tickMs)
         result = await step()
       }
+      if (!result.ok && isStopping()) return
       if (!result.ok) log('error', `the choice of a history was not recorded completely: ${result.detail}`)
     }
+    // If the file stays, the next start only repeats the command.
+    await pending.clear().catch(() => undefined)
   }
 
   async #request(to: NodeId, step: Step, timeoutMs: number): Promise<Outcome> {

@@ -4,6 +4,7 @@ import { certificateFingerprint, loadCredentials, loadIdentity } from '../../../
 import { leaveHistory } from '../../../consensus/recovery/leave-history.ts'
 import type { LocalNode } from '../failover/local-node.ts'
 import { ForkChoice } from './choice.ts'
+import { pendingAuditIn } from './pending-audit.ts'
 import { ForkSurvey } from './survey.ts'
 
 export interface Forks {
@@ -25,6 +26,7 @@ export function createForks(
     id,
     consensus,
     survey,
+    pending: pendingAuditIn(directory),
     clock: realClock,
     log: node.log,
     canWrite: () => node.storage.own === undefined,
