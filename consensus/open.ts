@@ -29,7 +29,13 @@ import { StorageKeeper } from './recovery/keeper.ts'
 import { MemberFiles } from './recovery/member-files.ts'
 import { warmUp } from './driver/warm-up.ts'
 import { ProgressFile } from './recovery/progress-file.ts'
-import { enterGeneration, recoveredElsewhere, watchGenerations, type LaterGeneration } from './recovery/follow.ts'
+import {
+  enterGeneration,
+  GenerationWatcher,
+  recoveredElsewhere,
+  type LaterGeneration,
+  type OwnHistory,
+} from './recovery/follow.ts'
 import { RescueServer, type RescueStatus } from './recovery/rescue-server.ts'
 import { askForRepair } from './recovery/repair.ts'
 import { ReplacedLogs } from './recovery/replaced-logs.ts'
@@ -57,10 +63,23 @@ export async function openConsensus(options: ConsensusOptions, world: World = th
   const known = new KnownNetworks(directory)
   const announcer = new AddressAnnouncer({ identity: loadIdentity(directory), fingerprint, clock: world.clock, log })
   const connect =
-    (identity: Identity, status: () => RescueStatus | undefined, follow: (later: LaterGeneration) => void) =>
+    (
+      identity: Identity,
+      status: () => RescueStatus | undefined,
+      history: OwnHistory,
+      follow: (later: LaterGeneration) => void,
+    ) =>
     (parts: NetworkParts) => {
       const { id, clusterId, generation = 0 } = identity
-      const rescue = new RescueServer(directory, identity, credentials.current.ca, status)
+      const rescue: RescueServer = new RescueServer(
+        directory,
+        identity,
+        credentials.current.ca,
+        status,
+        () => watcher.doubted,
+      )
+      const members = (): Membership => rescue.membership
+      const watcher = new GenerationWatcher({ directory, credentials, log, generation, members, history, follow })
       return Transport.open({
         self: id,
         clusterId: generationName(clusterId, generation),
@@ -71,7 +90,7 @@ export async function openConsensus(options: ConsensusOptions, world: World = th
         movedTo: (peer) => announcer.movedTo(peer),
         ...(options.versions === undefined ? {} : { versions: options.versions }),
         serve: (request, response) => rescue.handle(request, response),
-        onOtherGeneration: watchGenerations(credentials, generation, () => rescue.membership, follow),
+        onOtherGeneration: (peer, host) => void watcher.met(peer, host),
         ...parts,
       }).then((transport) => {
         credentials.onChange = () => transport.useCredentials(credentials.current)
@@ -100,6 +119,7 @@ export async function openConsensus(options: ConsensusOptions, world: World = th
       connect: connect(
         identity,
         () => undefined,
+        { leader: '', knownCommitIndex: 0 },
         (later) => recovered.abort(later),
       ),
       signal: AbortSignal.any([recovered.signal, options.signal ?? recovered.signal]),
@@ -161,7 +181,7 @@ export async function openConsensus(options: ConsensusOptions, world: World = th
       await enterGeneration(directory, later)
       world.crash(new Error(recoveredElsewhere))
     }
-    await driver.start(connect(identity, status, (later) => void follow(later).catch(world.crash)))
+    await driver.start(connect(identity, status, driver.core, (later) => void follow(later).catch(world.crash)))
     isRunning = true
     keeper.start()
     return driver

@@ -20,12 +20,25 @@ import type { Identity } from '../identity/identity.ts'
 import { isKeyOf } from '../identity/spare.ts'
 import { commonNameOf, pinnedFingerprint, verifiedPeer } from '../transport/trust.ts'
 import { readMembersFile, readRepairMarker } from './damage.ts'
+import { readReviewedIndex } from './generation-file.ts'
 import { readRepairProgress } from './progress-file.ts'
 import type { RepairProgress } from './survey.ts'
 import { logFiles } from './remains.ts'
 
+/** A later generation that a member follows only by an operator's choice (`follow.ts`). */
+export interface DoubtedRecovery {
+  readonly source: NodeId
+  readonly address: string
+  readonly reason: string
+  /** Ties a consent to this encounter. It is no secret. */
+  readonly token: string
+}
+
 export interface MemberReport {
   readonly generation: number
+  /** See `generation-file.ts`. */
+  readonly reviewedIndex?: number | undefined
+  readonly doubted?: DoubtedRecovery | undefined
   /** Absent unless it lists the caller with its certificate. */
   readonly membership?: Membership | undefined
   /** Why the log does not count towards a majority; empty if it is whole. */
@@ -55,14 +68,24 @@ export class RescueServer {
   readonly #status: () => RescueStatus | undefined
   readonly #lastKnown: Membership
   readonly #damage: string
+  readonly #reviewedIndex: number | undefined
+  readonly #doubted: (() => DoubtedRecovery | undefined) | undefined
   #authorityKey: Promise<string | undefined>
 
   /** `status` returns undefined while the log is being repaired. */
-  constructor(directory: string, identity: Identity, ca: string, status: () => RescueStatus | undefined) {
+  constructor(
+    directory: string,
+    identity: Identity,
+    ca: string,
+    status: () => RescueStatus | undefined,
+    doubted?: () => DoubtedRecovery | undefined,
+  ) {
     this.#directory = directory
     this.#identity = identity
     this.#ca = ca
     this.#status = status
+    this.#doubted = doubted
+    this.#reviewedIndex = readReviewedIndex(directory, identity.generation ?? 0)
     this.#lastKnown = readMembersFile(directory) ?? identity.membership
     this.#damage = readRepairMarker(directory)?.reason ?? 'it is starting'
     this.#authorityKey = this.#readAuthorityKey()
@@ -102,6 +125,8 @@ export class RescueServer {
     const status = this.#status()
     return {
       generation: this.#identity.generation ?? 0,
+      reviewedIndex: this.#reviewedIndex,
+      doubted: isMember ? this.#doubted?.() : undefined,
       membership: isMember ? this.membership : undefined,
       damage: status === undefined ? this.#damage : status.isLogRestored ? '' : incomplete,
       hasAuthorityKey: (await this.#currentAuthorityKey()) !== undefined,

@@ -2,12 +2,13 @@
 import { randomUUID } from 'node:crypto'
 import { once } from 'node:events'
 import { cp, mkdtemp, readdir, rm, stat, truncate } from 'node:fs/promises'
+import { createServer as createHttpsServer } from 'node:https'
 import { createServer } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import test, { type ExecutionContext } from 'ava'
 import { loadCredentials, loadIdentity } from '../../../consensus/identity/identity.ts'
-import { watchGenerations } from '../../../consensus/recovery/follow.ts'
+import { consentToFollow, GenerationWatcher } from '../../../consensus/recovery/follow.ts'
 import { Cluster, until, type Member } from '../../../consensus/testing/cluster.ts'
 import { initNode } from '../../../node/cli/commands/cluster/init.ts'
 import { runCli } from '../../../node/cli/program.ts'
@@ -250,7 +251,91 @@ test.serial('a recovered clone is not asked for its history while the real membe
   const { promise, resolve } = Promise.withResolvers()
   // With a generation below all others, the first report counts as a later one.
   const members = () => b.consensus.status().membership
-  watchGenerations({ current: loadCredentials(b.directory) }, -1, members, resolve)('a', '127.0.0.2')
+  const credentials = { current: loadCredentials(b.directory) }
+  const own = { directory: b.directory, generation: -1, history: { leader: '', knownCommitIndex: 0 } }
+  await new GenerationWatcher({ ...own, credentials, members, log() {}, follow: resolve }).met('a', '127.0.0.2')
   t.like(await promise, { generation: 0 })
   t.is(asked, 0)
+})
+
+/** Three stopped members, of which `a` was recovered without contact with the others. */
+async function recoveredApart(t: ExecutionContext): Promise<[Member, Member, Member]> {
+  const [a, b, w] = await start(t, 'b', 'w')
+  await powerOff(a, b, w)
+  t.like(await haechi(a, 'recover', '--readmit', ...confirmed), { code: 0 })
+  return [a, b, w]
+}
+
+async function untilDoubt(t: ExecutionContext, member: Member, reason: RegExp): Promise<void> {
+  await until('a decision', () => member.crashed !== undefined || member.logText.includes('does not follow'))
+  t.is(member.crashed, undefined)
+  const { next, summary } = await inspect(member)
+  t.like(next, { on: member.id, argv: ['recover', '--from', 'a'], stop: [] })
+  t.regex(summary, reason)
+}
+
+test.serial('a recovery at another address is followed only with a consent to that encounter', async (t) => {
+  const [a, { directory }] = await recoveredApart(t)
+  await a.open()
+  const peer = a.consensus.status().membership.voters[0]!
+  const followed: number[] = []
+  const watcher = new GenerationWatcher({
+    directory,
+    credentials: { current: loadCredentials(directory) },
+    generation: 0,
+    history: { leader: '', knownCommitIndex: 0 },
+    members: () => ({ voters: [{ ...peer, address: peer.address.replace('127.0.0.1', '127.0.0.2') }], learners: [] }),
+    log() {},
+    follow: ({ generation }) => followed.push(generation),
+  })
+  await watcher.met('a', '127.0.0.1')
+  t.deepEqual(followed, [])
+  const doubted = watcher.doubted!
+  t.regex(doubted.reason, /^it knows a at 127\.0\.0\.2:\d+$/)
+  for (const token of ['earlier', doubted.token]) {
+    await consentToFollow(directory, { ...doubted, token })
+    await watcher.met('a', '127.0.0.1')
+    t.deepEqual(followed, token === 'earlier' ? [] : [1])
+  }
+})
+
+test.serial(
+  'members with a quorum keep committing beside a recovered clone, until an operator chooses it',
+  async (t) => {
+    const [a, b, w] = await recoveredApart(t)
+    await Promise.all([b.open(), w.open()])
+    await change(3, b, w)
+    await a.open()
+    for (const member of [b, w]) await untilDoubt(t, member, /its own cluster works/)
+    t.like(await haechi(b, 'recover', '--from', 'a'), { code: 2 })
+    await change(4, b, w)
+    t.like(await haechi(b, 'recover', '--from', 'a', ...confirmed), { code: 0 })
+    await Promise.all([b, w].map(restartOnExit))
+    await untilHealthy(a)
+    await change(3, a, b, w)
+  },
+)
+
+test.serial('a member without a quorum keeps the changes that it committed after a clone was recovered', async (t) => {
+  const [a, b, w] = await recoveredApart(t)
+  await Promise.all([b.open(), w.open()])
+  for (const revision of [3, 4]) await change(revision, b, w)
+  await powerOff(b, w)
+  await Promise.all([a.open(), b.open()])
+  await untilDoubt(t, b, /follow: it has committed entries that the recovery lacks/)
+})
+
+test.serial('a recovery is refused while the witness follows a node that cannot be reached from here', async (t) => {
+  const [a, b, w] = await start(t, 'b', 'w')
+  await powerOff(a, b, w)
+  const { ca, certificate: cert, key } = loadCredentials(w.directory)
+  const report = { ...w.consensus.status(), generation: 0, damage: '', hasLease: false, leader: 'a' }
+  const witness = createHttpsServer({ ca, cert, key }, (_request, response) => response.end(JSON.stringify(report)))
+  await once(witness.listen(Number(loadIdentity(w.directory).address.split(':')[1]), '127.0.0.1'), 'listening')
+  t.teardown(() => witness.close())
+  const { code, err } = await haechi(b, 'recover', ...confirmed)
+  t.regex(err, /^a .* unreachable [^]*a is serving/m)
+  t.deepEqual([code, loadIdentity(b.directory).generation ?? 0], [1, 0])
+  report.leader = ''
+  t.like(await haechi(b, 'recover', ...confirmed), { code: 0 })
 })

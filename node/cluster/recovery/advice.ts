@@ -1,5 +1,6 @@
 /** Turns a survey of the members into a situation and one next command. Pure. */
 import type { Survey, SurveyedMember } from '../../../consensus/recovery/inventory.ts'
+import type { DoubtedRecovery } from '../../../consensus/recovery/rescue-server.ts'
 
 type Situation =
   | 'healthy'
@@ -75,10 +76,24 @@ function predatesJoin({ report }: SurveyedMember, { report: own }: SurveyedMembe
   return report.generation <= own.generation && report.lastIndex < own.commitIndex
 }
 
+/** For the member `id`, which does not follow a recovery by itself. */
+export function adviseOnDoubt(id: string, { source, address, reason }: DoubtedRecovery): Advice {
+  return {
+    situation: 'forked',
+    summary: `${source} at ${address} belongs to a recovered cluster, which ${id} does not follow: ${reason}. Both sides may hold the VIPs. IF THAT IS A TEST COPY, POWER IT OFF, and do not continue.`,
+    saved: `The history of ${source} at ${address}.`,
+    lost: `Every change on ${id} that the recovery lacks. ${id} sets its log aside and restarts, and the other members may follow.`,
+    next: { ...command(id, 'recover', '--from', source), confirm: lossFlags },
+  }
+}
+
 /** Undefined if the cluster cannot commit again unless an operator accepts a possible loss: see `adviseRecovery`. */
 export function adviseWithoutLoss(survey: Survey): Advice | undefined {
   const { self, members } = survey
   const { id } = self.peer
+  const doubting = members.find(({ report }) => report?.doubted !== undefined)
+  if (doubting !== undefined && self.state !== 'stopped')
+    return adviseOnDoubt(doubting.peer.id, doubting.report!.doubted!)
   const forked = members.filter(({ report }) => report?.isForked === true)
   if (forked.length > 0 && self.state !== 'stopped') {
     const on = (forked.find(isNode) ?? members.find(isNode) ?? self).peer.id

@@ -6,10 +6,12 @@ import { resolve } from 'node:path'
 import type { Command } from 'commander'
 import { restoreFromSpare } from '../../../../consensus/identity/spare.ts'
 import { consentToRepair } from '../../../../consensus/recovery/damage.ts'
+import { consentToFollow } from '../../../../consensus/recovery/follow.ts'
+import { writeReviewedIndex } from '../../../../consensus/recovery/generation-file.ts'
 import { rebuildAlone } from '../../../../consensus/recovery/rebuild.ts'
 import { inspectForRecovery, recoverAlone, type RecoveryView } from '../../../../consensus/recovery/recovery.ts'
 import type { Survey } from '../../../../consensus/recovery/inventory.ts'
-import { awaitsConsent, outcomeOf } from '../../../cluster/recovery/advice.ts'
+import { adviseOnDoubt, awaitsConsent, outcomeOf } from '../../../cluster/recovery/advice.ts'
 import type { Inspection, NamedCopy } from '../../../cluster/recovery/inspection.ts'
 import { encodeCommand } from '../../../state/encoding/command.ts'
 import type { CommandContext } from '../../core/context.ts'
@@ -26,7 +28,7 @@ export interface RecoveryOptions {
 const refusal = (reason: string): Failure =>
   new Failure(reason, exit.error, 'haechi recover --inspect names the next step.')
 
-/** Lets a waiting repair continue from the source, or else makes this node, which must be stopped, the only voter. */
+/** Lets a waiting member continue from the source, or else makes this node, which must be stopped, the only voter. */
 export async function forceRecovery(
   context: CommandContext,
   command: Command,
@@ -37,6 +39,19 @@ export async function forceRecovery(
   const { directory, survey, files } = inspection
   const { id, clusterId } = files.identity
   checkDirectory(directory)
+  const section = (title: string, lines: readonly string[]): void =>
+    terminal.err(`${paint(terminal, 'bold', title)}\n${lines.map((line) => `  ${printable(line)}\n`).join('')}\n`)
+  const doubted = survey.self.report?.doubted
+  if (doubted !== undefined && doubted.source === options.from) {
+    const advice = adviseOnDoubt(id, doubted)
+    section('What is saved', [advice.saved])
+    section('What may be lost', [advice.lost])
+    section('What it means', [advice.summary])
+    await confirm(terminal, id, options)
+    await consentToFollow(directory, doubted)
+    const text = `${id} now rejoins ${doubted.source}. Check the progress with haechi recover.\n`
+    return context.print(command, { node: id, clusterId, from: doubted.source }, () => text)
+  }
   const isConsent = awaitsConsent(survey.self, options.from ?? '')
   if (!isConsent) checkSurvivor(inspection)
   const source = await chooseSource(terminal, inspection, options.from)
@@ -44,8 +59,6 @@ export async function forceRecovery(
   const { saved, lost } = outcomeOf(survey, source, unread)
   const newer = found.filter((copy) => copy.revision > source.revision)
   const losses = [lost, ...newer.map(({ name, revision }) => `${name} has revision ${revision}: see --from.`)]
-  const section = (title: string, lines: readonly string[]): void =>
-    terminal.err(`${paint(terminal, 'bold', title)}\n${lines.map((line) => `  ${printable(line)}\n`).join('')}\n`)
   // Every start does this too, so it needs no confirmation.
   if (!isConsent) await restoreFromSpare(directory)
   const view = source.name === id && survey.self.report?.damage === '' ? await inspectForRecovery(directory) : undefined
@@ -70,6 +83,8 @@ export async function forceRecovery(
   const audit = [auditEntry(terminal, survey, source)]
   const term = Math.max(1, source.term, ...survey.members.map(({ report }) => report?.term ?? 0))
   const { state } = source
+  const shown = [source, ...found].map((copy) => copy.state.appliedIndex)
+  await writeReviewedIndex(directory, successor.generation, Math.max(...shown))
   const recovered = await (view === undefined
     ? rebuildAlone(directory, { index: state.appliedIndex, term, snapshot: state.snapshot() }, audit, successor)
     : recoverAlone(directory, () => audit, successor))
@@ -133,7 +148,7 @@ function consequences({ self, members, membership: { anchor } }: Survey, readmit
   const others = members.filter((member) => member !== self).map(({ peer }) => peer.id)
   const holder = anchor === undefined || anchor === id ? 'an anchor node' : `${anchor} is the anchor node and`
   const fate = readmit
-    ? `start them only while they can reach ${id}. They then set their logs aside and rejoin.`
+    ? `start them only while they can reach ${id}. They then set their logs aside and rejoin. If one does not, run haechi recover there.`
     : 'never start them again with the old data directory.'
   return [
     `${id} will be the only voter. ${others.join(', ')}: ${fate}`,
