@@ -120,7 +120,7 @@ export async function runHeart(options: HeartOptions): Promise<void> {
     storage.tick()
     if (storage.isDamaged && channel.link !== undefined) snapshots.requestIfDue(channel.link, false)
     credentials.tick()
-    forks.survey.tick()
+    forks.tick()
     peers.updateTiming()
     peers.updateDynamicQuorum()
     peers.checkNetworks()
@@ -173,7 +173,6 @@ export async function runHeart(options: HeartOptions): Promise<void> {
     log,
   })
   log('info', `${witness ? 'witness' : 'node'} ${node.id} is up`)
-  void forks.choice.resume()
   if (!witness) {
     const left = endLeftoverChildren(options.directory)
     if (left.length > 0) log('warn', `ended what an earlier heart had left behind: ${left.join(', ')}`)

@@ -10,6 +10,8 @@ import { ForkSurvey } from './survey.ts'
 export interface Forks {
   readonly survey: ForkSurvey
   readonly choice: ForkChoice
+  /** Call it every `tickMs`, once consensus is open. */
+  tick(): void
 }
 
 export function createForks(
@@ -38,5 +40,11 @@ export function createForks(
         ),
       ),
   })
-  return { survey, choice }
+  let isResumed = false
+  const tick = (): void => {
+    if (!isResumed) void choice.resume()
+    isResumed = true
+    survey.tick()
+  }
+  return { survey, choice, tick }
 }
