@@ -2,12 +2,12 @@
  * Keeps a second copy of the identity, certificates and keys in `spare/`, and restores damaged files from it at a start.
  * The log can be fetched again, but a member cannot ask for anything without these files.
  */
-import { createPrivateKey, sign, verify, X509Certificate } from 'node:crypto'
 import { mkdir } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { Credentials } from '../contract/consensus.ts'
 import { readPlainFile, replaceFile } from '../storage/durable-file.ts'
-import { authorityPrefix, commonNameOf } from '../transport/trust.ts'
+import { authorityPrefix } from '../transport/trust.ts'
+import { attempt, isKeyOf, isSigned, textOf } from './file-checks.ts'
 import { loadIdentity, spareFolder, type Identity } from './identity.ts'
 
 /** Files that pass their checks and belong together, each from the data directory or else from `spare/`. */
@@ -24,7 +24,7 @@ export interface IntactFiles {
 export function readIntactFiles(directory: string): IntactFiles | undefined {
   const places = [directory, join(directory, spareFolder)]
   const first = (name: string, isValid: (text: string) => boolean): string | undefined =>
-    places.map((place) => textOf(place, name)).find((text) => text !== undefined && attempt(() => isValid(text)))
+    places.map((place) => textOf(place, name)).find((text) => text !== undefined && isValid(text))
   for (const place of places) {
     const identity = attempt(() => loadIdentity(place))
     if (identity === undefined) continue
@@ -51,36 +51,9 @@ export async function restoreFromSpare(directory: string): Promise<string[]> {
   return restored
 }
 
-/** Tests a signature, because a damaged key file can still parse and contain the right public key. */
-export function isKeyOf(certificatePem: string, keyPem: string): boolean {
-  const data = Buffer.from('key check')
-  const matches = attempt(() => {
-    const [certificate, key] = [new X509Certificate(certificatePem), createPrivateKey(keyPem)]
-    return certificate.checkPrivateKey(key) && verify('sha256', data, certificate.publicKey, sign('sha256', data, key))
-  })
-  return matches === true
-}
-
 async function update(place: string, texts: IntactFiles['texts']): Promise<string[]> {
   const changed = [...texts].filter(([name, text]) => textOf(place, name) !== text)
   if (changed.length > 0) await mkdir(place, { recursive: true, mode: 0o700 })
   for (const [name, text] of changed) await replaceFile(place, name, text, name.endsWith('.key') ? 0o600 : 0o644)
   return changed.map(([name]) => name)
-}
-
-function isSigned(certificatePem: string, issuerPem: string, name: string): boolean {
-  const certificate = new X509Certificate(certificatePem)
-  return commonNameOf(certificate) === name && certificate.verify(new X509Certificate(issuerPem).publicKey)
-}
-
-function textOf(place: string, name: string): string | undefined {
-  return attempt(() => readPlainFile(join(place, name)))
-}
-
-function attempt<T>(read: () => T): T | undefined {
-  try {
-    return read()
-  } catch {
-    return undefined
-  }
 }

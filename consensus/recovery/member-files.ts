@@ -1,13 +1,13 @@
 /** Keeps a running member's identity, certificates, keys and member list in memory, and restores their files. */
-import { X509Certificate } from 'node:crypto'
 import { statSync } from 'node:fs'
 import { mkdir, readFile, rename, stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { LiveCredentials } from '../contract/consensus.ts'
 import { isMembership } from '../core/membership.ts'
 import { certificateFingerprint, type Identity, parseIdentity } from '../identity/identity.ts'
-import { isKeyOf } from '../identity/spare.ts'
-import { fileVersion, ifPresent, readPlainFile, replaceFile } from '../storage/durable-file.ts'
+import { attempt, isKeyOf, isSigned, textOf } from '../identity/file-checks.ts'
+import { fileVersion, ifPresent, replaceFile } from '../storage/durable-file.ts'
+import { authorityPrefix } from '../transport/trust.ts'
 
 /** Whether `text` may replace `kept`. It may throw instead of returning false. */
 type Check = (text: string, kept: string | undefined) => boolean
@@ -25,22 +25,21 @@ export class MemberFiles {
     this.#identity = identity
     this.#folder = statSync(directory)
     const { ca, certificate, key } = credentials.current
-    const renews = (original: string) => (text: string) =>
+    const renews = (original: string, name: string) => (text: string) =>
       text === original ||
-      (certificateFingerprint(text) === certificateFingerprint(original) &&
-        new X509Certificate(text).verify(new X509Certificate(ca).publicKey))
+      (certificateFingerprint(text) === certificateFingerprint(original) && isSigned(text, ca, name))
     // identity.json is last, because it marks a directory as complete.
     this.#checks = {
-      'ca.pem': renews(ca),
+      'ca.pem': renews(ca, authorityPrefix + identity.clusterId),
       // Secrets are derived from the text of this key, so another encoding is no replacement.
       'ca.key': (text, kept) => kept === undefined && isKeyOf(ca, text),
-      'node.pem': renews(certificate),
+      'node.pem': renews(certificate, identity.id),
       'node.key': (text) => text === key,
       'members.json': (text) => isMembership(JSON.parse(text)),
       'identity.json': (text) => this.#isOwn(parseIdentity(text)),
     }
     for (const name of Object.keys(this.#checks)) {
-      const text = attempt(() => readPlainFile(join(directory, name)))
+      const text = textOf(directory, name)
       if (this.#accepts(name, text)) this.#kept.set(name, { text, mode: statSync(join(directory, name)).mode })
     }
   }
@@ -89,13 +88,5 @@ export class MemberFiles {
     const own = this.#identity
     const age = generation - (own.generation ?? 0) || demotedAtIndex - (own.demotedAtIndex ?? 0)
     return clusterId === own.clusterId && id === own.id && role === own.role && age >= 0
-  }
-}
-
-function attempt<T>(read: () => T): T | undefined {
-  try {
-    return read()
-  } catch {
-    return undefined
   }
 }
