@@ -1,5 +1,6 @@
 /** Delivery of certificates to the proxy, rotation of session ticket keys, and logging of expiry. */
 import { generateKeyPairSync } from 'node:crypto'
+import { mock } from 'node:test'
 import 'reflect-metadata'
 import { Extension } from '@peculiar/x509'
 import test from 'ava'
@@ -8,6 +9,7 @@ import type { TlsMaterial } from '../proxy/tls/material.ts'
 import type { StoredCertificate, StoredTicketKeys } from '../../state/types.ts'
 import { isExpiryKnown } from './describe.ts'
 import { CertificateFeed, type CertificateState } from './feed.ts'
+import { OcspAsker } from './ocsp-fetch.ts'
 import { Sealer } from './seal.ts'
 import { servedCertificates } from './served.ts'
 import { dayMs, makeCertificate } from './testing/chain.ts'
@@ -260,6 +262,22 @@ test('a responder at the address of a VIP or of a member is not asked', async (t
     world.feed.tick(now, true)
     const refused = (): boolean => world.lines.some((line) => line.includes('which is not allowed as a destination'))
     t.true(await until(`${host} is refused`, refused, () => world.lines.join('; ')))
+  }
+})
+
+test('a passive cluster fetches no OCSP response until it is activated', async (t) => {
+  const world = new World()
+  const passive = state({ document: tls, certificates: [stored('web')], isPassive: true })
+  await world.feed.feed(passive)
+  const look = mock.method(OcspAsker.prototype, 'look', () => undefined).mock
+  try {
+    world.nowMs += dayMs
+    world.feed.tick(passive, true)
+    t.is(look.callCount(), 0)
+    world.feed.tick({ ...passive, isPassive: false }, true)
+    t.like(look.calls[0]?.arguments[0], [{ name: 'web' }])
+  } finally {
+    look.restore()
   }
 })
 
