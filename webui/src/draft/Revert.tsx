@@ -6,6 +6,7 @@ import { useQuery } from '@tanstack/react-query'
 import { useLocation } from 'wouter'
 import type { ApplyResult, RevertPreview, ValidateResult } from '../../../node/api/contract/types.ts'
 import { ApiFailure, call } from '../api/client.ts'
+import { confirmedPreview } from '../api/preview.ts'
 import { invalidate } from '../api/queries.ts'
 import { ChangeList } from '../display/Changes.tsx'
 import { Confirm } from '../display/Confirm.tsx'
@@ -35,7 +36,10 @@ export function Revert({
   const { data, error, refetch } = useQuery({
     queryKey: ['revert', revision, opened],
     queryFn: async ({ signal }) => {
-      const { document, ...preview } = await call<RevertPreview>('GET', path, { signal })
+      const { document, ...preview } = await confirmedPreview(
+        () => call<RevertPreview>('GET', path, { signal }),
+        ({ changes }) => changes.length === 0,
+      )
       return {
         ...preview,
         checked: await call<ValidateResult>('POST', '/config/validate', {

@@ -5,6 +5,7 @@ import { Box, Button, Checkbox, Group, PasswordInput, Stack, Text } from '@manti
 import type { RestoreView } from '../../../../node/api/contract/types.ts'
 import { call, send } from '../../api/client.ts'
 import { saveResponse } from '../../api/download.ts'
+import { confirmedPreview } from '../../api/preview.ts'
 import { queries } from '../../api/queries.ts'
 import { useMay } from '../../api/session.ts'
 import { RoleButton } from '../../display/Allowed.tsx'
@@ -168,13 +169,14 @@ function Restore() {
   const [plan, setPlan] = useState<RestoreView>()
   const ask = async (dryRun: boolean): Promise<void> => {
     const body = { backup: file === undefined ? '' : await base64Of(file), passphrase, replaceCertificates, users }
-    const answer = await call<RestoreView>('POST', dryRun ? '/restore?dryRun=true' : '/restore', {
-      // The preview holds, even if the original is just restarting now.
-      body: { ...body, passive: passive || plan?.mode?.passive === true },
-      patienceMs,
-      ...(dryRun || plan === undefined ? {} : { baseRevision: plan.revision }),
-    })
-    setPlan(answer)
+    const request = () =>
+      call<RestoreView>('POST', dryRun ? '/restore?dryRun=true' : '/restore', {
+        // The preview holds, even if the original is just restarting now.
+        body: { ...body, passive: passive || plan?.mode?.passive === true },
+        patienceMs,
+        ...(dryRun || plan === undefined ? {} : { baseRevision: plan.revision }),
+      })
+    setPlan(await (dryRun ? confirmedPreview(request, changesNothing) : request()))
     if (!dryRun) void queries.invalidateQueries()
   }
   if (plan !== undefined) {
@@ -244,6 +246,15 @@ function Restore() {
   )
 }
 
+const isChange = (action: string | null): boolean => action === 'added' || action === 'replaced'
+
+function changesNothing(plan: RestoreView): boolean {
+  const { certificates, signingRequests = [], activeMembers = [], files = [], users, grants = [] } = plan
+  const items = [...certificates, ...signingRequests, ...activeMembers, ...files, ...users, ...grants]
+  if (items.some(({ action }) => isChange(action)) || isChange(plan.provider)) return false
+  return plan.changes.length + textsOf(plan.additions).length === 0 && plan.mode?.changes !== true
+}
+
 function Plan({
   plan,
   busy,
@@ -271,10 +282,10 @@ function Plan({
     ...grants.map((one) => ({ ...one, what: t('backup.grant', { name: one.name }) })),
     ...(provider === null ? [] : [{ action: provider, what: t('backup.provider') }]),
   ]
-  const brought = items.filter(({ action }) => action === 'added' || action === 'replaced')
+  const brought = items.filter(({ action }) => isChange(action))
   const kept = items.filter(({ action }) => action === 'kept')
   const additions = textsOf(plan.additions)
-  const nothing = changes.length + brought.length + additions.length === 0 && plan.mode?.changes !== true
+  const nothing = changesNothing(plan)
   return (
     <Panel
       title={t(applied ? 'backup.restored' : 'backup.plan')}

@@ -46,6 +46,7 @@ export function Sessions() {
   const members =
     useOverviewPart((overview) => overview.pools.find(({ name }) => name === pool)?.members.map(({ name }) => name)) ??
     []
+  const hasQuorum = useOverviewPart((overview) => overview.quorum) !== false
   const filtered = filter.size > 0
   const remaining = ({ remainingMs }: SessionEntryView) =>
     remainingMs === null ? '–' : remainingMs === 0 ? t('sessions.expired') : format.span(remainingMs)
@@ -79,7 +80,7 @@ export function Sessions() {
       <PageHead title={t('nav.sessions')} note={t('sessions.note')}>
         <RoleButton
           variant="default"
-          blocked={rows.length === 0 ? t('sessions.nothing') : undefined}
+          blocked={rows.length === 0 && hasQuorum ? t('sessions.nothing') : undefined}
           onClick={() =>
             setPurge({ query: all, title: filtered ? t('sessions.purgeTitle') : t('sessions.purgeAllTitle') })
           }
