@@ -12,6 +12,7 @@ import { conditionOf, overviewOf } from './fitness.ts'
 import { agentRoutes } from './agent.ts'
 import { run } from './program.ts'
 import { readBootId, readRelease } from './record.ts'
+import { recoverySignIn } from './recovery-sign-in.ts'
 import { createAgentServer } from './server.ts'
 import { MachineSettings } from './settings.ts'
 import { SigningKey } from './signing-key.ts'
@@ -66,18 +67,13 @@ const settings = new MachineSettings({
 if (existsSync(trialFile)) await settings.takeBackLeftover()
 await updates.tidy()
 
+const signIn = recoverySignIn(join(values.data, 'haechi'), run)
+const options = { data: values.data, release, bootId, run, updates, settings, signingKey, cluster, now, log }
 let lastMs = performance.now()
 let open = 0
 const servers = names.map((name, at) => {
   const isConsole = name === 'console'
-  const server = createAgentServer(
-    agentRoutes(
-      { data: values.data, release, bootId, run, updates, settings, signingKey, cluster, now, log },
-      isConsole,
-    ),
-    isConsole,
-    log,
-  )
+  const server = createAgentServer([...agentRoutes(options, isConsole), signIn.route], isConsole, log)
   server.on('connection', (socket) => {
     open++
     socket.once('close', () => {
@@ -87,7 +83,8 @@ const servers = names.map((name, at) => {
   })
   return server.listen({ fd: firstDescriptor + at })
 })
-const isIdle = (): boolean => open === 0 && !updates.isBusy && settings.trialRemainingMs === null
+const isIdle = (): boolean =>
+  open === 0 && !updates.isBusy && settings.trialRemainingMs === null && !signIn.remembersAttempts()
 
 setInterval(() => {
   // systemd keeps the sockets open, and starts a new agent on the next connection.

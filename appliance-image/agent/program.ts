@@ -14,6 +14,8 @@ export interface RunOptions {
   readonly line?: (line: string) => void
   /** The program is killed after this time; 0: no limit. */
   readonly limitMs?: number
+  /** Its standard input, for secrets: every user can read a program's arguments. */
+  readonly input?: string
 }
 
 export type Run = (command: string, args: readonly string[], options?: RunOptions) => Promise<Ended>
@@ -29,7 +31,7 @@ function endOf(text: string): string {
 }
 
 /** Never rejects. */
-export const run: Run = (command, args, { line, limitMs = 60_000 } = {}) =>
+export const run: Run = (command, args, { line, input, limitMs = 60_000 } = {}) =>
   new Promise((resolve) => {
     const bus = process.env['DBUS_SYSTEM_BUS_ADDRESS']
     const env = {
@@ -39,11 +41,12 @@ export const run: Run = (command, args, { line, limitMs = 60_000 } = {}) =>
     }
     const child = spawn(command, args, {
       env,
-      stdio: ['ignore', 'pipe', 'pipe'],
+      stdio: [input === undefined ? 'ignore' : 'pipe', 'pipe', 'pipe'],
       ...(limitMs === 0 ? {} : { timeout: limitMs, killSignal: 'SIGKILL' as const }),
     })
     let [output, errors, rest] = ['', '', '']
-    child.stdout.setEncoding('utf8').on('data', (piece: string) => {
+    child.stdin?.on('error', () => undefined).end(input)
+    child.stdout!.setEncoding('utf8').on('data', (piece: string) => {
       output += piece
       if (output.length > 2 * maxLength) output = endOf(output)
       if (line === undefined) return
@@ -51,7 +54,7 @@ export const run: Run = (command, args, { line, limitMs = 60_000 } = {}) =>
       rest = lines.pop()!.slice(-4096)
       for (const one of lines) line(one)
     })
-    child.stderr.setEncoding('utf8').on('data', (piece: string) => {
+    child.stderr!.setEncoding('utf8').on('data', (piece: string) => {
       errors += piece
       if (errors.length > 2 * maxLength) errors = endOf(errors)
     })

@@ -1,7 +1,7 @@
 /** `haechi recover` for the machine's console: inspects, and runs the advised command as the node's user. */
 import { fileURLToPath } from 'node:url'
 import type { Advice } from '../../node/cluster/recovery/advice.ts'
-import type { Run } from './program.ts'
+import type { Ended, Run, RunOptions } from './program.ts'
 import { Refusal } from './refusal.ts'
 import type { Route } from './server.ts'
 
@@ -20,10 +20,15 @@ const cli = fileURLToPath(new URL('../../node/cli/main.ts', import.meta.url))
 const asService = ['--reuid=haechi', '--regid=haechi', '--clear-groups', '/bin/sh', '-c', 'umask 027; exec "$@"', 'sh']
 const limitMs = 4 * 60_000
 
+/** Runs a script of the product as the node's user, because root must not parse the node's files. */
+export function runAsService(run: Run, script: readonly string[], options: RunOptions = {}): Promise<Ended> {
+  const command = [process.execPath, '--disable-sigusr1', '--no-warnings', ...script]
+  return run('/usr/bin/setpriv', [...asService, ...command], { limitMs, ...options })
+}
+
 export function recoveryRoutes(directory: string, run: Run): readonly Route[] {
   const haechi = async (...args: readonly string[]): Promise<string> => {
-    const command = [process.execPath, '--disable-sigusr1', '--no-warnings', cli, '--dir', directory, ...args]
-    const { code, output, errors } = await run('/usr/bin/setpriv', [...asService, ...command], { limitMs })
+    const { code, output, errors } = await runAsService(run, [cli, '--dir', directory, ...args])
     if (code !== 0)
       throw new Refusal(
         'failed',

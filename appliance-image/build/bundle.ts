@@ -34,6 +34,7 @@ export const nodePrograms: readonly string[] = [
 const appliancePrograms: readonly string[] = [
   'appliance-image/agent/main.ts',
   'appliance-image/agent/factory-reset.ts',
+  'appliance-image/agent/stored-administrator.ts',
   'appliance-image/first-boot/main.ts',
   'appliance-image/health/main.ts',
   'appliance-image/menu/main.ts',

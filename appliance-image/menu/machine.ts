@@ -143,9 +143,9 @@ export function openMachine({ directory, agentSocket, releaseFile, terminal }: P
         await agent.ask('POST', '/shell', { terminal })
         return { kind: 'under-way' }
       case 'sign-in': {
-        const answer = await checkAdministrator(signInApis(directory, apiSocket), task.user, task.password, task.code)
-        if (answer === 'yes') signedInUser = task.user
-        return answer === 'yes' ? { kind: 'signed-in' } : { kind: 'failed', text: answer.why }
+        const outcome = await signIn(signInApis(directory, apiSocket), agent, task)
+        if (outcome.kind === 'signed-in') signedInUser = task.user
+        return outcome
       }
       case 'language':
         memory.rememberLanguage(task.language)
@@ -235,6 +235,20 @@ async function readFirstPassword(
     // The next poll retries.
   }
   return null
+}
+
+async function signIn(
+  apis: readonly Target[],
+  agent: Agent,
+  task: Extract<Task, { kind: 'sign-in' }>,
+): Promise<Outcome> {
+  const { user, password, code } = task
+  const result = await checkAdministrator(apis, user, password, code)
+  if (result === 'yes') return { kind: 'signed-in' }
+  if (result.isUnchecked !== true || task.isForRecovery !== true) return { kind: 'failed', text: result.why }
+  // The stored users may be outdated, so they open only the recovery page and start no session.
+  await agent.ask('POST', '/recovery/sign-in', { user, password, code })
+  return { kind: 'recovery', advice: await agent.ask<RecoveryAdvice>('GET', '/recovery') }
 }
 
 /** The APIs that can check a sign-in. A witness has no users, so it asks the nodes. */

@@ -124,7 +124,13 @@ export type Task =
   | { readonly kind: 'read-recovery' }
   | { readonly kind: 'recover'; readonly command: string; readonly saved: string; readonly keep: string }
   | { readonly kind: 'settings'; readonly settings: Settings }
-  | { readonly kind: 'sign-in'; readonly user: string; readonly password: string; readonly code: string }
+  | {
+      readonly kind: 'sign-in'
+      readonly user: string
+      readonly password: string
+      readonly code: string
+      readonly isForRecovery?: true
+    }
   | { readonly kind: 'node-address'; readonly address: string; readonly peers: string }
   | { readonly kind: 'join'; readonly join: JoinChoice }
   | { readonly kind: 'signing-key'; readonly fingerprint: string }
@@ -456,7 +462,13 @@ function signInTyped(model: Model, page: Page & { readonly kind: 'sign-in' }, ke
   }
   // Spaces may belong to a password.
   const password = page.form.fields.find(({ name }) => name === 'password')!.value
-  return begin(model, { kind: 'sign-in', user: valueOf(page.form, 'user'), password, code: valueOf(page.form, 'code') })
+  return begin(model, {
+    kind: 'sign-in',
+    user: valueOf(page.form, 'user'),
+    password,
+    code: valueOf(page.form, 'code'),
+    ...(page.wanted === 'recovery' && { isForRecovery: true as const }),
+  })
 }
 
 function joinTyped(model: Model, page: Page & { readonly kind: 'join' }, key: Key): Step {

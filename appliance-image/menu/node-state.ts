@@ -75,13 +75,16 @@ export function apisOf({ voters, learners }: Membership, ca: string): Target[] {
     })
 }
 
-/** Checks an administrator's login at the first API that responds, then logs out. Says why if it is refused. */
+/**
+ * Checks an administrator's login at the first API that responds, then logs out. Says why if it is refused.
+ * `isUnchecked`: no API responds, or it has not loaded the users.
+ */
 export async function checkAdministrator(
   apis: readonly Target[],
   user: string,
   password: string,
   code: string,
-): Promise<'yes' | { readonly why: string }> {
+): Promise<'yes' | { readonly why: string; readonly isUnchecked?: boolean }> {
   const body = { name: user, password, ...(code === '' ? {} : { code }) }
   let why = 'This machine belongs to no cluster yet, so signing in is not possible. Correct its seed and restart it.'
   for (const api of apis) {
@@ -96,12 +99,13 @@ export async function checkAdministrator(
     if (answer.status !== 200)
       return {
         why: (answer.body as { detail?: string } | undefined)?.detail ?? `The node responded with ${answer.status}.`,
+        isUnchecked: (answer.body as { code?: string } | undefined)?.code === 'not-ready',
       }
     const { user: who, token = '' } = answer.body as { user: { role: string }; token?: string }
     await signOut(api, token).catch(() => undefined)
     return who.role === 'administrator' ? 'yes' : { why: `${user} is no administrator.` }
   }
-  return { why }
+  return { why, isUnchecked: true }
 }
 
 async function signOut(api: Target, token: string): Promise<void> {

@@ -8,8 +8,8 @@ import anyTest from 'ava'
 import { TOTP } from 'otpauth'
 import { applySecondFactorCommand } from '../../state/accounts/second-factors.ts'
 import { sealerOf } from '../../traffic/certificates/seal.ts'
-import { codeLimits, recoveryHashOf, SecondFactors, secretOf } from './second-factors.ts'
-import { SignInLimit } from './sign-in-limit.ts'
+import { recoveryHashOf, SecondFactors, secretOf } from './second-factors.ts'
+import { codeLimits, SignInLimit } from './sign-in-limit.ts'
 
 const test = anyTest.serial
 const nowMs = 1_800_000_000_000

@@ -17,20 +17,7 @@ import { problem } from '../contract/problems.ts'
 import { refused } from '../contract/refusal.ts'
 import type { AuthContext } from './context.ts'
 import { clientAddress } from './guard.ts'
-import type { SignInLimit, SignInLimits } from './sign-in-limit.ts'
-
-/** 3 in a million codes are valid at a time, so limits are stricter than for passwords: under 1 in 1,000 per day. */
-export const codeLimits: SignInLimits = {
-  freePerAddress: 20,
-  freePerPair: 5,
-  firstDelayMs: 5000,
-  maxAddressDelayMs: 15 * 60_000,
-  maxPairDelayMs: 15 * 60_000,
-  budgetPerName: 20,
-  refillMs: 10 * 60_000,
-  forgetMs: 24 * 3600_000,
-  maxEntries: 10_000,
-}
+import type { SignInLimit } from './sign-in-limit.ts'
 
 export const periodS = 30
 /** Clocks may be one step apart. */

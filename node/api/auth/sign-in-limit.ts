@@ -44,6 +44,19 @@ export const signInLimits: SignInLimits = {
   maxEntries: 10_000,
 }
 
+/** 3 in a million codes are valid at a time, so limits are stricter than for passwords: under 1 in 1,000 per day. */
+export const codeLimits: SignInLimits = {
+  freePerAddress: 20,
+  freePerPair: 5,
+  firstDelayMs: 5000,
+  maxAddressDelayMs: 15 * 60_000,
+  maxPairDelayMs: 15 * 60_000,
+  budgetPerName: 20,
+  refillMs: 10 * 60_000,
+  forgetMs: 24 * 3600_000,
+  maxEntries: 10_000,
+}
+
 export type SignInPermit = { readonly ok: true } | { readonly ok: false; readonly retryAfterMs: number }
 
 export class SignInLimit {

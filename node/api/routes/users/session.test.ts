@@ -1,4 +1,5 @@
 import { commandLevel } from '../../../state/level.ts'
+import { ClusterState } from '../../../state/machine/state.ts'
 import { apiLimits } from '../../server.ts'
 import { call, cookieSession, document, problemOf, test } from '../../testing/api.ts'
 import { passwords, storedUser } from '../../testing/node.ts'
@@ -23,6 +24,12 @@ test('sign-in gives a cookie for browsers and a token for others', async (t) => 
   t.is(browser.status, 200)
   t.is((browser.body as SessionInfo).token, undefined)
   t.is(answer.headers.get('cache-control'), 'no-store')
+})
+
+test('bug: a node without a log says that it is not ready, not that the password is wrong', async (t) => {
+  t.context.node.accessState = () => ClusterState.empty()
+  const body = { name: 'olga', password: passwords.operator }
+  problemOf(t, await call(t.context.api, 'POST', '/session', { body }), 503, 'not-ready')
 })
 
 test('a change with the cookie needs the CSRF token of that session, and its own origin', async (t) => {

@@ -87,6 +87,9 @@ function addSignInRoute(routes: Routes, options: RouteOptions): void {
       response: { 200: SessionInfo },
     },
     async (request, reply) => {
+      // A node that has lost its log has no users, and cannot say that a password is wrong.
+      if (context.accessState().clusterId === '')
+        return problem(reply, 'not-ready', usersMessages.notCaughtUp(), { retryAfterMs: 1000 })
       const { password, code } = request.body
       const check = passwordCheckOf(context, request.body.name)
       const { name } = check
