@@ -79,6 +79,13 @@ export interface ForkStatus {
   readonly peers: readonly { readonly id: NodeId; readonly index: number; readonly commitIndex: number }[]
 }
 
+/** A machine with another history that this member does not list, or that does not list this member. Only for display. */
+export interface UnlistedFork {
+  readonly id: NodeId
+  /** Set if this member does not list it, so its name is not verified: where it calls from, or empty if unknown. */
+  readonly host?: string
+}
+
 export type Outcome = { readonly ok: true } | ({ readonly ok: false } & Coded<'detail'>)
 
 /** The operator's override that gives a node a lease without a quorum. The operator guarantees that no other serves. */
@@ -115,6 +122,8 @@ export interface ConsensusStatus {
   readonly quorum?: QuorumStatus
   /** Set on both sides of a fork. */
   readonly fork?: ForkStatus
+  /** Never empty. */
+  readonly unlistedForks?: readonly UnlistedFork[]
   readonly peers: readonly PeerStatus[]
   readonly membership: Membership
   /** The active timing profile, which the leader chooses. */

@@ -142,6 +142,8 @@ export interface NetworkHandlers {
   membershipRejected?(id: NodeId): void
   /** This node rejected `id` because its own log, which may be stale, lists another certificate for that name. */
   certificateMismatch?(id: NodeId): void
+  /** Gives the verdict for `Network.compare`. The caller has a certificate of the cluster, but need not be a member. */
+  compare?(id: NodeId, host: string, report: unknown): boolean | undefined
 }
 
 export interface NetworkParts {
@@ -172,6 +174,8 @@ export interface Network {
   send(message: PeerMessage): boolean
   /** Resolves with the peer's reply, or with undefined if the stream broke first and the outcome is unknown. */
   request(to: NodeId, request: Request): Promise<unknown> | 'not-sent'
+  /** Sends `report` to a peer that has refused a stream. Calls `done` only if the peer gives a verdict. */
+  compare?(to: NodeId, report: unknown, done: (differs: boolean) => void): void
   gossip(data: Uint8Array): void
   /** Sends the snapshot chunks that the receiver lacks. Resolves with true once it has stored the whole snapshot. */
   sendSnapshot(message: SnapshotMessage, payload: SnapshotPayload): Promise<boolean>

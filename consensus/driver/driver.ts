@@ -44,6 +44,7 @@ import { watchCatchUp } from './catch-up-watch.ts'
 import { DynamicQuorum } from './dynamic-quorum.ts'
 import { Feed } from './feed.ts'
 import { Forks } from './forks.ts'
+import { UnlistedForks } from './unlisted-forks.ts'
 import {
   type Clock,
   type Network,
@@ -143,6 +144,7 @@ export class Driver implements AbortableConsensus {
   readonly #snapshots: Snapshots
   readonly #members: Members
   readonly #forks: Forks
+  readonly #unlistedForks: UnlistedForks
   readonly #quorum: DynamicQuorum
   readonly serveAlone: ServeAloneOverride
   #network!: Network
@@ -258,6 +260,13 @@ export class Driver implements AbortableConsensus {
       network: () => this.#network,
       pump: () => this.#pump(),
       changed: () => this.#changed(),
+      unlistedDiffers: (id) => this.#unlistedForks.record({ id, host: '' }),
+    })
+    this.#unlistedForks = new UnlistedForks({
+      raft: this.#raft,
+      clock: this.#clock,
+      log: this.#log,
+      network: () => this.#network,
     })
     this.#snapshots = new Snapshots({
       role: identity.role,
@@ -308,6 +317,7 @@ export class Driver implements AbortableConsensus {
         },
         connected: (id) => {
           this.#forks.connected(id)
+          this.#unlistedForks.forget(id)
           this.#proposals.changed()
           this.#reads.changed()
           this.#membershipRejectedBy.delete(id)
@@ -319,7 +329,11 @@ export class Driver implements AbortableConsensus {
           this.#forks.disconnected(id)
         },
         certificateRejected: (id) => this.#certificateRejected(id),
-        membershipRejected: (id) => void this.#membershipRejectedBy.add(id),
+        membershipRejected: (id) => {
+          this.#membershipRejectedBy.add(id)
+          this.#unlistedForks.refusedBy(id)
+        },
+        compare: (id, host, report) => this.#unlistedForks.serve(id, host, report),
         certificateMismatch: () => void this.#askForMembers(),
       },
     })
@@ -994,6 +1008,7 @@ export class Driver implements AbortableConsensus {
   }
 
   #certificateRejected(by: NodeId): void {
+    this.#unlistedForks.refusedBy(by)
     const before = this.#identityError?.text
     if (!this.#members.certificateRejected(by) || this.#identityError?.text === before) return
     this.#log('error', `this node cannot take part: ${this.#identityError?.text}`)
@@ -1045,6 +1060,7 @@ export class Driver implements AbortableConsensus {
     const identityError = this.#identityError
     const quorum = this.#quorum.status
     const fork = this.#forks.status
+    const unlistedForks = this.#unlistedForks.status
     const peers = [...membership.voters, ...membership.learners]
       .filter((peer) => peer.id !== id)
       .map((peer): PeerStatus => {
@@ -1080,6 +1096,7 @@ export class Driver implements AbortableConsensus {
       ...(raft.anchorsOnStop ? { anchorsOnStop: true } : {}),
       ...(quorum === undefined ? {} : { quorum }),
       ...(fork === undefined ? {} : { fork }),
+      ...(unlistedForks.length > 0 && { unlistedForks }),
       ...(this.#network.versions === undefined ? {} : { versions: this.#network.versions }),
       ...(this.#network.unknownFrames === undefined ? {} : { unknownFrames: this.#network.unknownFrames }),
       ...(this.#storageError === undefined

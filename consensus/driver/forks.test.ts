@@ -27,6 +27,7 @@ class Member extends Solo {
       return this.respond(report)
     }
     this.forks = new Forks({
+      unlistedDiffers: () => undefined,
       raft: this.raft,
       clock: { now: () => this.now, after: () => ({}) } as unknown as Clock,
       network: () => ({ request }) as unknown as Network,

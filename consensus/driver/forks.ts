@@ -76,6 +76,8 @@ interface Options {
   readonly pump: () => void
   /** Called when a peer enters or leaves `status`. */
   readonly changed: () => void
+  /** Called for each report of another history from a non-member, which connected while no leader was known. */
+  readonly unlistedDiffers: (id: NodeId) => void
 }
 
 export class Forks {
@@ -260,7 +262,11 @@ export class Forks {
   #findFork(id: NodeId, theirs: Report): boolean {
     const raft = this.#raft
     const index = raft.history.conflict(theirs.checkpoints, raft.knownCommitIndex)
-    if (index === undefined || !this.#isTrusted(id)) return false
+    if (index === undefined) return false
+    if (!this.#isTrusted(id)) {
+      this.#options.unlistedDiffers(id)
+      return false
+    }
     this.#record(id, index, theirs.checkpoints.at(-1)![0])
     if (theirs.leaseRank !== leaseRanks.none && this.#isMember(id)) this.#considerGivingWay(id, theirs)
     return true

@@ -52,6 +52,7 @@ export interface MemberReport {
   readonly quorum?: QuorumStatus | undefined
   readonly storageError?: string | undefined
   readonly isForked?: boolean
+  readonly unlistedForks?: ConsensusStatus['unlistedForks']
   /** Set while the member waits for a repair. */
   readonly repair?: Pick<RepairProgress, 'state' | 'source'> | undefined
 }
@@ -138,6 +139,7 @@ export class RescueServer {
       quorum: status?.quorum,
       storageError: status?.storageError,
       isForked: status?.fork !== undefined,
+      unlistedForks: isMember ? status?.unlistedForks : undefined,
       repair: status === undefined ? this.#repair() : undefined,
     }
   }

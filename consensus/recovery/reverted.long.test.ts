@@ -88,3 +88,40 @@ test.serial('a node that is reverted to before the first join, and is only behin
   await until('a has caught up', () => has(a, 'intact'))
   t.deepEqual([a, b, w].map(forked), ['', '', ''])
 })
+
+const unlisted = ({ consensus }: Member): string => (consensus.status().unlistedForks ?? []).map(({ id }) => id).join()
+
+test.serial('a fork across a join is named on both sides, and the unlisted node stops nothing', async (t) => {
+  const cluster = await Cluster.start(t, ['a', 'b'])
+  const [a, b] = [cluster.get('a'), cluster.get('b')]
+  await powerOff(a, b)
+  await Promise.all([a, b].map(save))
+  await Promise.all([a.open(), b.open()])
+  await write('before the join', a, b)
+  const c = await cluster.join('c', 'node')
+  await write('intact', a, b, c)
+  await powerOff(a, b, c)
+  await Promise.all([a, b].map(revert))
+  await write('reverted', a, b)
+  await c.open()
+  await until('all name the fork', () => [a, b, c].map(unlisted).join(' ') === 'c c a,b')
+  await write('later', a, b)
+  t.deepEqual([a, b].map(forked), ['', ''])
+  t.false(has(c, 'later'))
+})
+
+test.serial('a joiner, and a removed node that is started again, raise no fork', async (t) => {
+  const cluster = await Cluster.start(t, ['a', 'b', 'c'])
+  const [a, b, c] = [cluster.get('a'), cluster.get('b'), cluster.get('c')]
+  await write('shared', a, b, c)
+  await powerOff(c)
+  await until('c is removed', async () => (await a.consensus.removePeer('c')).ok)
+  await write('removed', a, b)
+  // A restart ends the grace period of the removed node.
+  await powerOff(a, b)
+  await Promise.all([a.open(), b.open()])
+  await write('later', a, b)
+  await c.open()
+  await until('c is refused repeatedly', () => c.logText.includes('refuses this node'))
+  for (const member of [a, b, c]) t.notRegex(member.logText, /has forked/)
+})

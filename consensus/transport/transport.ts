@@ -25,6 +25,7 @@ import {
 import { commonNameOf, memberAgent, pinnedFingerprint, verifiedPeer } from './trust.ts'
 import type { KnownNetworks } from './known-networks.ts'
 import { formatHostPort, parseHostPort, type HostPort } from './address.ts'
+import { comparisonPath, requestComparison, serveComparison } from './comparison.ts'
 import { DatagramSocket } from './datagrams.ts'
 import { HandshakeBudget } from './handshake-budget.ts'
 import { JoinServer } from './join.ts'
@@ -117,6 +118,8 @@ interface PeerLink {
   fingerprint: string | undefined
   /** When a refused connection was last logged, so that repeated attempts do not flood the log. */
   refusalLoggedMs: number
+  /** The address at which the peer last refused a stream. */
+  refusedAt: HostPort | undefined
   readonly requests: Map<number, PendingRequest>
   served: number
   /** The versions that the peer announced in its last handshake, even if incompatible; undefined before the first. */
@@ -281,6 +284,21 @@ export class Transport implements Network {
     })
   }
 
+  compare(to: NodeId, report: unknown, done: (differs: boolean) => void): void {
+    const link = this.#links.get(to)
+    if (this.#closed || link?.refusedAt === undefined) return
+    const { certificate: cert, key, ca } = this.#credentials
+    const agent = memberAgent(this.#authority, (presented) =>
+      commonNameOf(presented) === to && matchesRecord(link, pinnedFingerprint(presented))
+        ? undefined
+        : new Error(`the certificate is not that of ${to}`),
+    )
+    const connection = { ...link.refusedAt, cert, key, ca, agent, minVersion: 'TLSv1.3' } as const
+    void requestComparison(connection, this.#options.clusterId, report).then((differs) => {
+      if (differs !== undefined && !this.#closed && link.active === undefined) done(differs)
+    })
+  }
+
   /** Broadcasts `data` to every connected peer whose send buffer is not full. */
   gossip(data: Uint8Array): void {
     if (data.length > maxGossipBytes) throw new Error(`gossip of ${data.length} bytes exceeds ${maxGossipBytes}`)
@@ -337,7 +355,12 @@ export class Transport implements Network {
         connectionsCheckingInterval: 2000,
         maxHeaderSize: 8192,
       },
-      (request, response) => void (this.#options.serve?.(request, response) || join.handle(request, response)),
+      (request, response) =>
+        void (
+          this.#options.serve?.(request, response) ||
+          this.#serveComparison(request, response) ||
+          join.handle(request, response)
+        ),
     )
     this.#server.maxConnections = maxConnections
     this.#upgrades = new WebSocketServer({
@@ -417,6 +440,20 @@ export class Transport implements Network {
     return false
   }
 
+  /** Returns false if the request is another one, or lacks a certificate of the cluster. */
+  #serveComparison(request: IncomingMessage, response: ServerResponse): boolean {
+    if (request.url !== comparisonPath || request.method !== 'POST') return false
+    const presented = verifiedPeer(request.socket as TLSSocket, this.#authority)
+    const id = presented && commonNameOf(presented)
+    // The name is shown to the operator, and a removed node can issue itself any.
+    if (id === undefined || !/^[\w.-]{1,64}$/.test(id)) return false
+    const host = request.socket.remoteAddress ?? ''
+    serveComparison(request, response, this.#options.clusterId, (report) =>
+      this.#handlers.compare?.(id, host, report),
+    ).catch(() => response.destroy())
+    return true
+  }
+
   #upgrade(request: { url?: string | undefined }, socket: TLSSocket, head: Buffer): void {
     socket.on('error', () => socket.destroy())
     const presented = verifiedPeer(socket, this.#authority)
@@ -494,6 +531,7 @@ export class Transport implements Network {
         failures: 0,
         fingerprint: undefined,
         refusalLoggedMs: -Infinity,
+        refusedAt: undefined,
         retry: undefined,
         nextRequest: 1,
         requests: new Map(),
@@ -592,6 +630,7 @@ export class Transport implements Network {
       ws.once('unexpected-response', (request, response) => {
         request.destroy()
         const why = response.headers[refusalHeader]
+        link.refusedAt = address
         if (why === otherCertificate) this.#handlers.certificateRejected?.(link.id)
         if (why === notAMember) this.#handlers.membershipRejected?.(link.id)
         // Warn only after repeated refusals: the peer may be starting, or may not know of a new member yet.

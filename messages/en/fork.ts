@@ -5,6 +5,7 @@ export const forkMessages = defineMessages('fork', {
   atRevision: '{{nodes}} at revision {{revision}}',
   otherServes: 'the cluster has forked, and the history of {{nodes}} is being served. Run haechi recover',
   noFailover: 'the history has forked, so a failover may fail or serve another configuration',
+  unlisted: 'the history of {{nodes}} lists other machines, so both sides may hold the VIPs until one is powered off',
   none: 'the cluster has only one history',
   unknownMember: 'the machine {{node}} is not a reachable node or witness of this cluster',
   otherSideMissing:

@@ -54,7 +54,8 @@ export class Judge {
 
   changed({ id, forkedPeers }: Machine, driver: Driver): void {
     this.#membershipIndexes.set(id, Math.max(this.#membershipIndexes.get(id) ?? 0, driver.core.membershipIndex))
-    if (!this.#hasReverted && forkedPeers.length > 0) this.#site.fail(`${id} reports a fork, but no disk was reverted`)
+    if (!this.#hasReverted && (forkedPeers.length > 0 || driver.status().unlistedForks !== undefined))
+      this.#site.fail(`${id} reports a fork, but no disk was reverted`)
   }
 
   /** Safety rule 12: no member mixes two histories, or replaces a command that it knows to be committed. */

@@ -31,7 +31,7 @@ export function recover(site: Site): void {
     }
     if (situation === 'no-copy') return void (counts.noCopy += 1)
     // These need a forced recovery or a new join, which work on files.
-    if (situation !== 'needs-consent' && haveDifferentMembers(site)) return void (counts.differentMembers += 1)
+    if (situation !== 'needs-consent' && haveDifferentMembers(site)) return checkUnlistedForks(site)
     if (situation === 'unclear') fail(site, 'the cluster neither heals nor asks for a command')
     if (situation === 'fork') resolveFork(site)
     else giveConsent(site)
@@ -88,6 +88,22 @@ function haveDifferentMembers({ all }: Site): boolean {
     if (differs(membership)) return true
     return membershipIndex > knownCommitIndex && differs(certainMembership)
   })
+}
+
+/** If a machine lists one with another history, both report a fork. */
+function checkUnlistedForks(site: Site): void {
+  const { all } = site
+  site.counts.differentMembers += 1
+  const reportsFork = ({ driver, forkedPeers }: Machine): boolean =>
+    forkedPeers.length > 0 || driver!.status().unlistedForks !== undefined
+  const isHidden = (a: Machine, b: Machine): boolean =>
+    a.driver !== undefined &&
+    b.driver !== undefined &&
+    find(a.driver.core.membership, b.id) !== undefined &&
+    diverge(a.known, b.known) &&
+    !(reportsFork(a) && reportsFork(b))
+  if (!site.reaches(() => !all.some((a) => all.some((b) => isHidden(a, b))), settleMs))
+    fail(site, 'a fork across a join or removal is not reported on both sides')
 }
 
 /** `haechi recover` on a damaged member, when the newest intact log may lack changes. */

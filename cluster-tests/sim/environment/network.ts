@@ -205,6 +205,11 @@ export class Wires {
       },
       send: (message) => !life.over && this.#send(port, message),
       request: (to, request) => (life.over ? 'not-sent' : this.#request(port, to, request)),
+      // Called only at the moment of a refusal, so the peer is reachable.
+      compare: (to, report, done) => {
+        const differs = this.#ports.get(to)?.handlers.compare?.(id, id, report)
+        if (differs !== undefined) done(differs)
+      },
       gossip: () => undefined,
       sendSnapshot: (message, payload) => this.#sendSnapshot(port, message, payload),
       close: async () => {

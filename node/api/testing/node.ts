@@ -199,6 +199,7 @@ export class TestNode implements NodeContext {
       comparison: this.comparison,
       fork: this.fork,
       consensus: {
+        ...(this.unlistedForks && { unlistedForks: this.unlistedForks }),
         id: this.selfId,
         nodeRole: 'node',
         clusterId,
@@ -381,6 +382,7 @@ export class TestNode implements NodeContext {
   }
 
   fork: HeartStatus['fork']
+  unlistedForks: HeartStatus['consensus']['unlistedForks']
   keepHistory: NodeContext['keepHistory'] = async (_node, actor, { text: detail }) => {
     this.fork = undefined
     await this.submit({ kind: 'audit', actor, action: 'cluster.keep-history', detail })

@@ -1,4 +1,5 @@
 /** Turns a survey of the members into a situation and one next command. Pure. */
+import type { UnlistedFork } from '../../../consensus/contract/consensus.ts'
 import type { Survey, SurveyedMember } from '../../../consensus/recovery/inventory.ts'
 import type { DoubtedRecovery } from '../../../consensus/recovery/rescue-server.ts'
 
@@ -87,6 +88,44 @@ export function adviseOnDoubt(id: string, { source, address, reason }: DoubtedRe
   }
 }
 
+/** The members that follow a leader and list neither `self` nor a fork, although `self` has seen one on a stream. */
+function excludingMembers({ self, members }: Survey): SurveyedMember[] {
+  if (self.report?.isForked !== true) return []
+  return members.filter(({ report }) => report?.leader && report.isForked === false && report.membership === undefined)
+}
+
+/** For a fork that `--keep` cannot resolve. Proposes this member's history, unless only the other has a leader. */
+function adviseUnlistedFork(survey: Survey): Advice | undefined {
+  const { self, members } = survey
+  const forks: readonly UnlistedFork[] =
+    self.report?.unlistedForks ?? excludingMembers(survey).map(({ peer }) => ({ id: peer.id }))
+  if (forks.length === 0) return undefined
+  const { id } = self.peer
+  const others = forks.map((fork) => (fork.host ? `${fork.id} (${fork.host})` : fork.id)).join(' and ')
+  const cause = `The cluster has forked across a join or removal: the history of ${others} differs from that of ${id}, and both sides may hold the VIPs. Compare them with haechi config get on each side.`
+  const later = 'Then run haechi recover again. The stopped machines must join again with empty data directories.'
+  const refusing = members.filter(({ peer }) => forks.some((fork) => fork.id === peer.id && fork.host === undefined))
+  const leader = refusing.find(({ report }) => report?.leader)?.report?.leader
+  if (leader !== undefined && self.report?.leader === '') {
+    return {
+      situation: 'forked',
+      summary: `${cause} Only the other history has a leader. To keep it, stop ${id}; otherwise stop the other side. ${later}`,
+      saved: `The history of ${others}.`,
+      lost: `The changes that only the history of ${id} has.`,
+      next: { ...command(leader, 'recover', '--inspect'), stop: [id] },
+    }
+  }
+  // A caller may have the name of a member that has replaced it, and that member must keep running.
+  const stop = forks.map((fork) => (fork.host && members.some(({ peer }) => peer.id === fork.id) ? fork.host : fork.id))
+  return {
+    situation: 'forked',
+    summary: `${cause} Stop only one side: to keep the history of ${id}, stop ${others}. ${later}`,
+    saved: `The history of ${id}.`,
+    lost: `The changes that only the history of ${others} has.`,
+    next: { ...command(id, 'recover', '--inspect'), stop },
+  }
+}
+
 /** Undefined if the cluster cannot commit again unless an operator accepts a possible loss: see `adviseRecovery`. */
 export function adviseWithoutLoss(survey: Survey): Advice | undefined {
   const { self, members } = survey
@@ -95,7 +134,7 @@ export function adviseWithoutLoss(survey: Survey): Advice | undefined {
   if (doubting !== undefined && self.state !== 'stopped')
     return adviseOnDoubt(doubting.peer.id, doubting.report!.doubted!)
   const forked = members.filter(({ report }) => report?.isForked === true)
-  if (forked.length > 0 && self.state !== 'stopped') {
+  if (forked.length > 0 && self.state !== 'stopped' && excludingMembers(survey).length === 0) {
     const on = (forked.find(isNode) ?? members.find(isNode) ?? self).peer.id
     const summary = `The histories of the members differ. A running node shows them, and lets you choose.`
     const lost = 'The changes of the other history, which is set aside.'
@@ -116,6 +155,8 @@ export function adviseWithoutLoss(survey: Survey): Advice | undefined {
     const lost = `The changes made on ${names(reverted)} since the revert.`
     return { situation: 'forked', summary, saved: `The history of ${id}.`, lost, next }
   }
+  const unlisted = adviseUnlistedFork(survey)
+  if (unlisted !== undefined) return unlisted
   if (survey.isRemoved) {
     const summary = `The cluster does not list ${id}: it was removed, or the others were reverted to before it joined. To use it again, ${joinHint}`
     const next = command(leader ?? '', 'node', 'token', '--role', self.peer.role)

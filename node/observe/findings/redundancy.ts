@@ -21,7 +21,7 @@ function risk(severity: Severity, code: Code, object: string, detail?: Reason): 
 export function checkRedundancy(evidence: Evidence): { findings: Finding[]; survivesFailure: boolean } {
   const { overview, document } = evidence
   const fragile = (...findings: Finding[]) => ({ findings, survivesFailure: false })
-  if (evidence.measured?.fork !== undefined) return fragile()
+  if ((evidence.measured?.fork ?? evidence.measured?.consensus?.unlistedForks) !== undefined) return fragile()
   const voters = overview.nodes.filter(({ voter }) => voter)
   if (voters.filter(({ role }) => role === 'node').length < 2) return fragile(risk('info', 'single-node', ''))
   const running = voters.filter(({ reachable }) => reachable)

@@ -533,7 +533,7 @@ function heartMetrics(page: Page, heart: HeartStatus, reported: NodeReport['vips
   page.gauge(
     'haechi_consensus_forked',
     '1 while nodes or witnesses have different committed histories, else 0.',
-    heart.fork === undefined ? 0 : 1,
+    (heart.fork ?? heart.consensus.unlistedForks) === undefined ? 0 : 1,
   )
   page.gauge(
     'haechi_serve_alone',

@@ -15,7 +15,9 @@ import { isActivePair, survivorObstacle } from './pair.ts'
 import { vipListeners } from '../../config/schema/vip-listeners.ts'
 
 /** The part of the control process's status that tells what the nodes could serve. */
-export type Measured = Pick<HeartStatus, 'comparison' | 'gateways' | 'cutOff' | 'fork'>
+export type Measured = Pick<HeartStatus, 'comparison' | 'gateways' | 'cutOff' | 'fork'> & {
+  readonly consensus?: HeartStatus['consensus']
+}
 
 const breakage = (kind: Breakage['kind'], reason: Reason | undefined): Breakage[] =>
   reason === undefined ? [] : [{ kind, ...coded('text', reason) }]

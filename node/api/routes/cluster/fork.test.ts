@@ -26,3 +26,15 @@ test('a fork is a critical finding and lost redundancy, until a history is kept'
     detail: 'kept the history of n2 (revision 17), and set aside that of n1, witness (revision 2)',
   })
 })
+
+test('a fork with an unlisted machine is a critical finding that names it', async (t) => {
+  const { api, node } = t.context
+  node.unlistedForks = [{ id: 'n4', host: '192.0.2.4' }]
+  const { body } = await call(api, 'GET', '/status', { token: await t.context.token('administrator') })
+  t.like(body, {
+    state: { redundancy: { state: 'lost' } },
+    findings: [{ code: 'history-forked', severity: 'critical', object: 'n1 n4' }],
+  })
+  t.regex(JSON.stringify(body.findings), /n4 \(192\.0\.2\.4\)/)
+  t.regex([...node.metrics()].join(''), /^haechi_consensus_forked 1$/m)
+})

@@ -56,8 +56,9 @@ async function recover(context: CommandContext, command: Command, options: Recov
     return force(options)
   }
   const surveyed = inspection instanceof Inspection ? await inspection.advice().catch(refused) : inspection
-  // Only a running node can compare the histories.
-  const fork = surveyed.situation === 'forked' ? await inspectFork(context, command).catch(() => undefined) : undefined
+  // Only a running node can compare the histories. If one side must be stopped, --keep cannot reach it.
+  const canChoose = surveyed.situation === 'forked' && surveyed.next?.stop.length === 0
+  const fork = canChoose ? await inspectFork(context, command).catch(() => undefined) : undefined
   const { text: histories, ...advice } = fork ?? { ...surveyed, text: '' }
   const { situation, next } = advice
   const node = survey?.self.peer.id ?? ''

@@ -6,6 +6,7 @@ export const fork: Translation<typeof forkMessages> = {
   atRevision: '{{nodes}}: 리비전 {{revision}}',
   otherServes: '클러스터의 이력이 갈라졌으며 {{nodes}}의 이력으로 서비스하고 있습니다. haechi recover를 실행하십시오.',
   noFailover: '이력이 갈라져 페일오버가 실패하거나 다른 구성으로 서비스할 수 있습니다.',
+  unlisted: '{{nodes}}의 이력은 장비 목록이 달라, 한쪽의 전원을 끌 때까지 양쪽 모두 VIP를 보유할 수 있습니다.',
   none: '클러스터의 이력이 하나뿐입니다.',
   unknownMember: '{{node}}은(는) 이 클러스터에서 연결 가능한 노드나 위트니스가 아닙니다.',
   otherSideMissing:
