@@ -46,6 +46,14 @@ import { StorageError, type LogStorage } from './storage/storage.ts'
 import { parseHostPort } from './transport/address.ts'
 import { Transport } from './transport/transport.ts'
 
+type Connect = (
+  identity: Identity,
+  status: () => RescueStatus | undefined,
+  history: OwnHistory,
+  follow: (later: LaterGeneration) => void,
+  onDoubt?: (id: string, host: string) => void,
+) => (parts: NetworkParts) => Promise<Transport>
+
 const thisHost: World = { ...realWorld, diskWaitsForCpu: () => isRunnable(threadPool) }
 
 /**
@@ -62,42 +70,106 @@ export async function openConsensus(options: ConsensusOptions, world: World = th
   const fingerprint = certificateFingerprint(credentials.current.certificate)
   const known = new KnownNetworks(directory)
   const announcer = new AddressAnnouncer({ identity: loadIdentity(directory), fingerprint, clock: world.clock, log })
-  const connect =
-    (
-      identity: Identity,
-      status: () => RescueStatus | undefined,
-      history: OwnHistory,
-      follow: (later: LaterGeneration) => void,
-    ) =>
-    (parts: NetworkParts) => {
-      const { id, clusterId, generation = 0 } = identity
-      const rescue: RescueServer = new RescueServer(
-        directory,
-        identity,
-        credentials.current.ca,
-        status,
-        () => watcher.doubted,
-      )
-      const members = (): Membership => rescue.membership
-      const watcher = new GenerationWatcher({ directory, credentials, log, generation, members, history, follow })
-      return Transport.open({
-        self: id,
-        clusterId: generationName(clusterId, generation),
-        listen,
-        ...credentials.current,
-        log,
-        known,
-        movedTo: (peer) => announcer.movedTo(peer),
-        ...(options.versions === undefined ? {} : { versions: options.versions }),
-        serve: (request, response) => rescue.handle(request, response),
-        onOtherGeneration: (peer, host) => void watcher.met(peer, host),
-        ...parts,
-      }).then((transport) => {
-        credentials.onChange = () => transport.useCredentials(credentials.current)
-        return transport
-      })
-    }
+  const connect: Connect = (identity, status, history, follow, onDoubt) => (parts) => {
+    const { id, clusterId, generation = 0 } = identity
+    const rescue: RescueServer = new RescueServer(
+      directory,
+      identity,
+      credentials.current.ca,
+      status,
+      () => watcher.doubted,
+    )
+    const members = (): Membership => rescue.membership
+    const watcher = new GenerationWatcher({
+      directory,
+      credentials,
+      log,
+      generation,
+      members,
+      history,
+      follow,
+      onDoubt,
+    })
+    return Transport.open({
+      self: id,
+      clusterId: generationName(clusterId, generation),
+      listen,
+      ...credentials.current,
+      log,
+      known,
+      movedTo: (peer) => announcer.movedTo(peer),
+      ...(options.versions === undefined ? {} : { versions: options.versions }),
+      serve: (request, response) => rescue.handle(request, response),
+      onOtherGeneration: (peer, host) => void watcher.met(peer, host),
+      ...parts,
+    }).then((transport) => {
+      credentials.onChange = () => transport.useCredentials(credentials.current)
+      return transport
+    })
+  }
 
+  const storage = await openOrRepair(options, fingerprint, connect)
+  try {
+    const identity = await withGenerationOf(directory, storage)
+    const membersFile = new MembersFile(directory)
+    const files = new MemberFiles(directory, identity, credentials)
+    const keeper = new StorageKeeper({ ...options, storage, files, world, status: () => driver.status() })
+    const owner = { clusterId: identity.clusterId, nodeId: identity.id }
+    const replacedLogs = new ReplacedLogs({ directory, log, storage, owner })
+    let isRunning = false
+    const driver: Driver = new Driver({
+      identity,
+      fingerprint,
+      storage,
+      log,
+      world,
+      hooks: {
+        ...hooks,
+        changed: (status) => {
+          // A log that is being restored passes through old memberships, such as the bootstrap node alone.
+          if (driver.core.isLogRestored) membersFile.remember(status.membership)
+          hooks.changed(status)
+          announcer.follow(status, () => driver.setAddress(identity))
+        },
+      },
+      ended: async () => {
+        isRunning = false
+        await Promise.all([membersFile.settled(), known.settled(), keeper.stop(), replacedLogs.settled()])
+      },
+      keepLog: () => replacedLogs.keep(Date.now()),
+      demandRepair: async (reason) => void (await demandRepair(directory, reason, Date.now())),
+    })
+    membersFile.remember(driver.core.isLogRestored ? driver.core.membership : identity.membership)
+    const status = (): RescueStatus | undefined =>
+      isRunning ? { ...driver.status(), isLogRestored: driver.core.isLogRestored } : undefined
+    const follow = async (later: LaterGeneration): Promise<void> => {
+      if (!isRunning) return
+      log('warn', `${recoveredElsewhere}: this member sets its log aside, and restarts to rejoin`)
+      await driver.abort()
+      await enterGeneration(directory, later)
+      world.crash(new Error(recoveredElsewhere))
+    }
+    await driver.start(
+      connect(
+        identity,
+        status,
+        driver.core,
+        (later) => void follow(later).catch(world.crash),
+        (id, host) => driver.unlistedForks.record({ id, host }),
+      ),
+    )
+    isRunning = true
+    keeper.start()
+    return driver
+  } catch (error) {
+    await storage.close()
+    throw error
+  }
+}
+
+/** Opens the log. If it is damaged, waits until the other members have repaired it. */
+async function openOrRepair(options: ConsensusOptions, fingerprint: string, connect: Connect): Promise<LogStorage> {
+  const { directory, log } = options
   let storage = await openOrSetAside(options)
   while (storage === undefined) {
     const identity = loadIdentity(directory)
@@ -141,54 +213,7 @@ export async function openConsensus(options: ConsensusOptions, world: World = th
     log('warn', describeSource(start, lastWrite?.commitIndex ?? 0, aside), { index: start.index, term: start.term })
     storage = await openOwnLog(directory)
   }
-  try {
-    const identity = await withGenerationOf(directory, storage)
-    const membersFile = new MembersFile(directory)
-    const files = new MemberFiles(directory, identity, credentials)
-    const keeper = new StorageKeeper({ ...options, storage, files, world, status: () => driver.status() })
-    const owner = { clusterId: identity.clusterId, nodeId: identity.id }
-    const replacedLogs = new ReplacedLogs({ directory, log, storage, owner })
-    let isRunning = false
-    const driver: Driver = new Driver({
-      identity,
-      fingerprint,
-      storage,
-      log,
-      world,
-      hooks: {
-        ...hooks,
-        changed: (status) => {
-          // A log that is being restored passes through old memberships, such as the bootstrap node alone.
-          if (driver.core.isLogRestored) membersFile.remember(status.membership)
-          hooks.changed(status)
-          announcer.follow(status, () => driver.setAddress(identity))
-        },
-      },
-      ended: async () => {
-        isRunning = false
-        await Promise.all([membersFile.settled(), known.settled(), keeper.stop(), replacedLogs.settled()])
-      },
-      keepLog: () => replacedLogs.keep(Date.now()),
-      demandRepair: async (reason) => void (await demandRepair(directory, reason, Date.now())),
-    })
-    membersFile.remember(driver.core.isLogRestored ? driver.core.membership : identity.membership)
-    const status = (): RescueStatus | undefined =>
-      isRunning ? { ...driver.status(), isLogRestored: driver.core.isLogRestored } : undefined
-    const follow = async (later: LaterGeneration): Promise<void> => {
-      if (!isRunning) return
-      log('warn', `${recoveredElsewhere}: this member sets its log aside, and restarts to rejoin`)
-      await driver.abort()
-      await enterGeneration(directory, later)
-      world.crash(new Error(recoveredElsewhere))
-    }
-    await driver.start(connect(identity, status, driver.core, (later) => void follow(later).catch(world.crash)))
-    isRunning = true
-    keeper.start()
-    return driver
-  } catch (error) {
-    await storage.close()
-    throw error
-  }
+  return storage
 }
 
 /** The cluster name for the handshake. It includes the recovery count, to reject members from before a recovery. */

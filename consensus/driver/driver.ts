@@ -144,7 +144,7 @@ export class Driver implements AbortableConsensus {
   readonly #snapshots: Snapshots
   readonly #members: Members
   readonly #forks: Forks
-  readonly #unlistedForks: UnlistedForks
+  readonly unlistedForks: UnlistedForks
   readonly #quorum: DynamicQuorum
   readonly serveAlone: ServeAloneOverride
   #network!: Network
@@ -260,9 +260,9 @@ export class Driver implements AbortableConsensus {
       network: () => this.#network,
       pump: () => this.#pump(),
       changed: () => this.#changed(),
-      unlistedDiffers: (id) => this.#unlistedForks.record({ id, host: '' }),
+      unlistedDiffers: (id) => this.unlistedForks.record({ id, host: '' }),
     })
-    this.#unlistedForks = new UnlistedForks({
+    this.unlistedForks = new UnlistedForks({
       raft: this.#raft,
       clock: this.#clock,
       log: this.#log,
@@ -317,7 +317,7 @@ export class Driver implements AbortableConsensus {
         },
         connected: (id) => {
           this.#forks.connected(id)
-          this.#unlistedForks.forget(id)
+          this.unlistedForks.forget(id)
           this.#proposals.changed()
           this.#reads.changed()
           this.#membershipRejectedBy.delete(id)
@@ -331,9 +331,9 @@ export class Driver implements AbortableConsensus {
         certificateRejected: (id) => this.#certificateRejected(id),
         membershipRejected: (id) => {
           this.#membershipRejectedBy.add(id)
-          this.#unlistedForks.refusedBy(id)
+          this.unlistedForks.refusedBy(id)
         },
-        compare: (id, host, report) => this.#unlistedForks.serve(id, host, report),
+        compare: (id, host, report) => this.unlistedForks.serve(id, host, report),
         certificateMismatch: () => void this.#askForMembers(),
       },
     })
@@ -1008,7 +1008,7 @@ export class Driver implements AbortableConsensus {
   }
 
   #certificateRejected(by: NodeId): void {
-    this.#unlistedForks.refusedBy(by)
+    this.unlistedForks.refusedBy(by)
     const before = this.#identityError?.text
     if (!this.#members.certificateRejected(by) || this.#identityError?.text === before) return
     this.#log('error', `this node cannot take part: ${this.#identityError?.text}`)
@@ -1060,7 +1060,7 @@ export class Driver implements AbortableConsensus {
     const identityError = this.#identityError
     const quorum = this.#quorum.status
     const fork = this.#forks.status
-    const unlistedForks = this.#unlistedForks.status
+    const unlistedForks = this.unlistedForks.status
     const peers = [...membership.voters, ...membership.learners]
       .filter((peer) => peer.id !== id)
       .map((peer): PeerStatus => {

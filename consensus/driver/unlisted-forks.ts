@@ -86,7 +86,7 @@ export class UnlistedForks {
     const shown = this.status
     if (!shown.some((other) => other.id === id)) {
       if (shown.length >= maxShown) return
-      const text = `the cluster has forked across a join or removal: ${id} has another history. Run haechi recover`
+      const text = `the cluster has forked across a join, removal or recovery: ${id} has another history. Run haechi recover`
       log('error', text, { peer: id, from: host })
     }
     this.#found.set(id, { fork, atMs: clock.now() })

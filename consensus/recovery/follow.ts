@@ -38,6 +38,8 @@ interface Options {
   readonly history: OwnHistory
   /** Called once, for a later generation that lists this member. */
   readonly follow: (later: LaterGeneration) => void
+  /** Called at each encounter with a later generation that this member does not follow. */
+  readonly onDoubt?: ((id: NodeId, host: string) => void) | undefined
 }
 
 const consentFile = 'follow.consent'
@@ -91,7 +93,10 @@ export class GenerationWatcher {
         ...(knownCommitIndex > (reviewedIndex ?? Infinity) ? ['it has committed entries that the recovery lacks'] : []),
       ].join('; ')
       if (reason === '') return { generation, membership, reviewedIndex }
-      if (!(await this.#hasConsent(generation, { source: id, address, reason }))) break
+      if (!(await this.#hasConsent(generation, { source: id, address, reason }))) {
+        this.#options.onDoubt?.(id, host)
+        break
+      }
       // The choice also holds for the members that meet this one, unless they have more to lose.
       return { generation, membership, reviewedIndex: Math.max(reviewedIndex ?? 0, knownCommitIndex) }
     }

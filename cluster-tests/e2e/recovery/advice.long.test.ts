@@ -272,6 +272,7 @@ async function untilDoubt(t: ExecutionContext, member: Member, reason: RegExp): 
   const { next, summary } = await inspect(member)
   t.like(next, { on: member.id, argv: ['recover', '--from', 'a'], stop: [] })
   t.regex(summary, reason)
+  t.like(member.consensus.status().unlistedForks, [{ id: 'a' }])
 }
 
 test.serial('a recovery at another address is followed only with a consent to that encounter', async (t) => {
