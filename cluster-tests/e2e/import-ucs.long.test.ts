@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import test from 'ava'
 import { makeCertificate } from '../../node/traffic/certificates/testing/chain.ts'
-import { siteUcs } from '../../node/changes/import/f5/archive/testing.ts'
+import { siteUcs } from '../../node/import/f5/archive/testing.ts'
 import { LoopbackCluster } from './loopback-cluster.ts'
 
 test('certificates are added once, and no key is shown', async (t) => {

@@ -1,7 +1,7 @@
 /** Site edits of an imported configuration on a real cluster. Both nodes listen on one address, with two workers each. */
 import test from 'ava'
 import type { ConfigView } from '../../node/api/contract/types.ts'
-import { convert } from '../../node/changes/import/import.ts'
+import { convert } from '../../node/import/import.ts'
 import { routesOf } from '../../node/features/sites/console/page/model.ts'
 import { switchedRoutes, withField } from '../../node/features/sites/testing/released-console.ts'
 import { startServer, visit } from '../../node/features/sites/testing/visits.ts'

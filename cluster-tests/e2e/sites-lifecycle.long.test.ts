@@ -1,6 +1,6 @@
 /** A site's policy at its limits, on an imported configuration. Both nodes listen on one address, with two workers each. */
 import test from 'ava'
-import { convert } from '../../node/changes/import/import.ts'
+import { convert } from '../../node/import/import.ts'
 import { startServer, visit } from '../../node/features/sites/testing/visits.ts'
 import { freePort } from '../../testing/ports.ts'
 import { until } from './dev-cluster.ts'

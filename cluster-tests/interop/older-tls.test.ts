@@ -1,7 +1,7 @@
 /** Older TLS versions and cipher suites, against OpenSSL's own server and client. */
 import { execFileSync, spawnSync } from 'node:child_process'
 import { join } from 'node:path'
-import { suitesOf } from '../../node/changes/import/draft/cipher-string.ts'
+import { suitesOf } from '../../node/import/draft/cipher-string.ts'
 import { allCiphers } from '../../node/config/values/tls-policy.ts'
 import { freePort } from '../../testing/ports.ts'
 import { runHaechi, testOnTransports } from './haechi.ts'

@@ -1,6 +1,6 @@
 /** Writes a layout as a haproxy.cfg and a keepalived.conf, and runs the product's importer on them. Pure. */
-import { noFiles } from '../../node/changes/import/draft/files.ts'
-import { convert } from '../../node/changes/import/import.ts'
+import { noFiles } from '../../node/import/draft/files.ts'
+import { convert } from '../../node/import/import.ts'
 import type { ConfigurationDocument } from '../../node/config/schema/document.ts'
 import { servicePrefixLength } from '../lab/datacenter-hosts.ts'
 import { ports } from '../lab/plan.ts'

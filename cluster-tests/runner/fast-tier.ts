@@ -18,7 +18,7 @@ const fastBatches: readonly string[] = [
   'node/traffic/proxy/{http,http1,http2,http3}/**',
   'node/traffic/proxy/{transport,tls,tcp,udp}/**',
   'node/traffic/proxy/**',
-  'node/{config,changes/import,state}/**',
+  'node/{config,import,state}/**',
   'cluster-tests/**',
   'node/features/{auth,abuse,cache,compression,cors,geo,login,waf}/**',
   'node/**',

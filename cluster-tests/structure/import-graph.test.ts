@@ -17,6 +17,7 @@ const layers = [
   'cli',
   'child',
   'api',
+  'import',
   'changes',
   'cluster',
   'services',
@@ -239,7 +240,7 @@ test('there are no import cycles between folders, type imports included', (t) =>
 })
 
 test('the files of the HAProxy importer form no import cycle, type imports included', (t) => {
-  const own = imports.filter(({ from }) => from.startsWith('node/changes/import/haproxy/'))
+  const own = imports.filter(({ from }) => from.startsWith('node/import/haproxy/'))
   t.true(own.length > 0)
   t.deepEqual(
     cycles(own, (file) => file),

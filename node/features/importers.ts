@@ -1,2 +1,2 @@
-/** The nginx modules that features translate. The interface is in ../changes/import/draft/nginx-guard.ts. */
+/** The nginx modules that features translate. The interface is in ../import/draft/nginx-guard.ts. */
 export { modsecurity } from './waf/nginx.ts'

@@ -1,7 +1,7 @@
 /** The F5 import in a browser, with a UCS archive of 2,000 virtual servers. */
 import type { Page } from 'playwright-core'
 import { makeCertificate } from '../../node/traffic/certificates/testing/chain.ts'
-import { siteUcs, virtualServer } from '../../node/changes/import/f5/archive/testing.ts'
+import { siteUcs, virtualServer } from '../../node/import/f5/archive/testing.ts'
 import { opened, screenshot, seriousFaults, withBrowser } from '../fixture/browser.ts'
 import { demand } from '../../testing/demands.ts'
 

@@ -1,5 +1,5 @@
 /** The first configuration of a sequence: written by hand, imported or published. Some have guards on routes. */
-import { convert } from '../../../node/changes/import/import.ts'
+import { convert } from '../../../node/import/import.ts'
 import { office, partner, type Endpoint, type Guard, type Intent, type Site } from './model.ts'
 import type { Stage } from './stage.ts'
 import { user } from './visitors.ts'

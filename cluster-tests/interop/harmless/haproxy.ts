@@ -1,5 +1,5 @@
 /** A case for each HAProxy keyword that the import leaves out without a block. */
-import * as bind from '../../../node/changes/import/haproxy/bind.ts'
+import * as bind from '../../../node/import/haproxy/bind.ts'
 import {
   connectionOptions,
   harmless,
@@ -7,10 +7,10 @@ import {
   lost,
   lostFilters,
   lostOptions,
-} from '../../../node/changes/import/haproxy/directives.ts'
-import { lostSettings, processSettings } from '../../../node/changes/import/haproxy/global.ts'
-import * as rules from '../../../node/changes/import/haproxy/rules.ts'
-import * as server from '../../../node/changes/import/haproxy/server-options.ts'
+} from '../../../node/import/haproxy/directives.ts'
+import { lostSettings, processSettings } from '../../../node/import/haproxy/global.ts'
+import * as rules from '../../../node/import/haproxy/rules.ts'
+import * as server from '../../../node/import/haproxy/server-options.ts'
 import type { Subject } from './table.ts'
 
 export const haproxy: Subject = {

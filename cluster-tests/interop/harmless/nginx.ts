@@ -5,8 +5,8 @@ import {
   harmlessLoss,
   neutralValues,
   withoutEffect,
-} from '../../../node/changes/import/nginx/directives.ts'
-import { harmless, harmlessOptions } from '../../../node/changes/import/nginx/upstreams.ts'
+} from '../../../node/import/nginx/directives.ts'
+import { harmless, harmlessOptions } from '../../../node/import/nginx/upstreams.ts'
 import type { Subject } from './table.ts'
 
 export const nginx: Subject = {

@@ -1,5 +1,5 @@
 /** What nginx and HAProxy refuse through their parsers and defaults stays refused after the import. */
-import { convert } from '../../../node/changes/import/import.ts'
+import { convert } from '../../../node/import/import.ts'
 import { freePort } from '../../../testing/ports.ts'
 import { startHaechi } from '../../lab/standalone.ts'
 import { accepts, startProgram, testWith } from '../programs.ts'

@@ -1,6 +1,6 @@
 /** Collectors as they are typed and imported. Nothing is sent. */
 import test from 'ava'
-import { convert } from '../../changes/import/import.ts'
+import { convert } from '../../import/import.ts'
 import { validateDocument } from '../../config/validate.ts'
 import { syslogRules } from './rules.ts'
 

@@ -1,6 +1,6 @@
 /** `modsecurity on` as `waf`, if its rules are those of the Core Rule Set. Pure. */
 import { withLineFeeds } from '../../config/values/text.ts'
-import type { GuardContext, NginxGuard } from '../../changes/import/draft/nginx-guard.ts'
+import type { GuardContext, NginxGuard } from '../../import/draft/nginx-guard.ts'
 import { wafMessages } from './messages/en.ts'
 import { installedProfiles } from './profiles.ts'
 

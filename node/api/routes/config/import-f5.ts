@@ -1,7 +1,7 @@
 /** Converts an F5 file or UCS archive, and stores an archive's certificates. The node does not keep the file. */
 import type { FastifyInstance, FastifyReply } from 'fastify'
 import { ucsMessages } from '../../../../messages/en/ucs.ts'
-import type { CertificateUpload } from '../../../changes/import/f5/archive/file-store.ts'
+import type { CertificateUpload } from '../../../import/f5/archive/file-store.ts'
 import { invalidField } from '../../contract/problems.ts'
 import { CertificateResult } from '../../contract/schemas/certificates.ts'
 import { NameParameter } from '../../contract/schemas/common.ts'

@@ -1,9 +1,9 @@
 /** The thread that converts the texts of one request for `import.ts`, and ends. */
 import { parentPort, workerData } from 'node:worker_threads'
 import { importsMessages } from '../../../../messages/en/imports.ts'
-import { noFiles } from '../../../changes/import/draft/files.ts'
-import { tryConvert, type Format, type Unreadable } from '../../../changes/import/import.ts'
-import { garbledPlace } from '../../../changes/import/draft/text.ts'
+import { noFiles } from '../../../import/draft/files.ts'
+import { tryConvert, type Format, type Unreadable } from '../../../import/import.ts'
+import { garbledPlace } from '../../../import/draft/text.ts'
 import { lowerThisThread } from '../../../traffic/proxy/worker/thread-priority.ts'
 
 lowerThisThread()

@@ -6,14 +6,8 @@ import type { FastifyInstance, FastifyReply } from 'fastify'
 import { importsMessages } from '../../../../messages/en/imports.ts'
 import { ucsMessages } from '../../../../messages/en/ucs.ts'
 import { coded, type Message } from '../../../../messages/message.ts'
-import {
-  blockedComment,
-  formatOf,
-  problemsOf,
-  type Conversion,
-  type Unreadable,
-} from '../../../changes/import/import.ts'
-import { isNetScaler } from '../../../changes/import/netscaler.ts'
+import { blockedComment, formatOf, problemsOf, type Conversion, type Unreadable } from '../../../import/import.ts'
+import { isNetScaler } from '../../../import/netscaler.ts'
 import { readApart } from '../../core/document.ts'
 import { invalidField } from '../../contract/problems.ts'
 import { ImportBody, ImportView } from '../../contract/schemas/config.ts'

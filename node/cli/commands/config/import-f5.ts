@@ -1,8 +1,8 @@
 /** What `haechi import` adds for F5 files: the table of virtual servers, and the certificates of a UCS archive. */
 import type { CertificateResult, CertificateView } from '../../../api/contract/types.ts'
-import type { CertificateNeed } from '../../../changes/import/draft/draft.ts'
-import type { FileStore } from '../../../changes/import/f5/archive/file-store.ts'
-import type { Conversion } from '../../../changes/import/import.ts'
+import type { CertificateNeed } from '../../../import/draft/draft.ts'
+import type { FileStore } from '../../../import/f5/archive/file-store.ts'
+import type { Conversion } from '../../../import/import.ts'
 import type { Connection } from '../../core/connection.ts'
 import { exit, Failure, paint, printable, table, type Terminal } from '../../core/terminal.ts'
 

@@ -1,8 +1,8 @@
 /** Reads an imported file, its includes and its list files from disk. */
 import { existsSync, globSync, lstatSync, readdirSync, readFileSync, readlinkSync, statSync } from 'node:fs'
 import { basename, dirname, join, relative, resolve } from 'node:path'
-import type { Files, IncludedFile } from '../../../changes/import/draft/files.ts'
-import { decodeImported } from '../../../changes/import/draft/text.ts'
+import type { Files, IncludedFile } from '../../../import/draft/files.ts'
+import { decodeImported } from '../../../import/draft/text.ts'
 
 /** Total limits for one import, which also stop recursive includes. */
 const maxFiles = 2000

@@ -1,7 +1,7 @@
 /** The notes of `haechi import` as lines of text. */
 import { reportOf, type ReportEntry } from '../../../../messages/import-report/report.ts'
-import type { Note } from '../../../changes/import/draft/draft.ts'
-import { blockedHeading } from '../../../changes/import/import.ts'
+import type { Note } from '../../../import/draft/draft.ts'
+import { blockedHeading } from '../../../import/import.ts'
 import { paint, printable, type Terminal } from '../../core/terminal.ts'
 
 const labels = {

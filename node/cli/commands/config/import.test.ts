@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import test, { type ExecutionContext } from 'ava'
 import { parseYaml } from '../../../config/yaml/yaml.ts'
-import { siteUcs, virtualServer } from '../../../changes/import/f5/archive/testing.ts'
+import { siteUcs, virtualServer } from '../../../import/f5/archive/testing.ts'
 import { runCli } from '../../program.ts'
 import type { Terminal } from '../../core/terminal.ts'
 

@@ -1,6 +1,6 @@
 /** Random HAProxy, nginx and published configurations for tests, with the sites that their authors meant. */
 import { atOnce } from '../../../base/slices/steps.ts'
-import { convert } from '../../../changes/import/import.ts'
+import { convert } from '../../../import/import.ts'
 import type { ConfigurationDocument } from '../../../config/schema/document.ts'
 import { validateInput } from '../../../config/typed.ts'
 import type { CertificateStore } from '../publish/certificate.ts'

@@ -1,0 +1,141 @@
+/**
+ * Keeps one bad line from failing the whole import. A value that the document does not accept is taken out and
+ * reported with its line, and its route, listener or pool refuses traffic unless the value is only tuning. Pure.
+ */
+import { importsMessages } from '../../../messages/en/imports.ts'
+import { messageAt, type Message } from '../../../messages/message.ts'
+import type { Problem } from '../../config/schema/document.ts'
+import { validateDocument, type ValidationResult } from '../../config/validate.ts'
+import { given, type Draft, type Part, type Source } from './draft.ts'
+import { fitPortRanges } from './layer4.ts'
+
+/** Fields of routes, listeners and pools that cannot refuse a request. */
+const tuning = new Set(
+  `cache compression timeouts errorPages accessLog clientKeepAlive clientIdleTimeout tunnelTimeout udpTimeout
+  persistence queue slowStart passiveHealth keepAlive maxIdleConnections connectTimeout serverIdleTimeout retries
+  retryDelay maintenance`.split(/\s+/),
+)
+
+/**
+ * One validation reports at most 100 problems, and schema errors hide cross-field errors, so repair takes several
+ * rounds.
+ */
+const maxRounds = 30
+
+/** One problem, with the objects along its JSON pointer. They are read before any list is changed. */
+interface Fault {
+  readonly steps: readonly string[]
+  readonly values: readonly unknown[]
+  readonly cause: Message | string
+}
+
+const listOf = (part: Part, key: string): Part[] => (part[key] as Part[] | undefined) ?? []
+
+function remove(list: Part[], part: unknown): void {
+  const at = list.indexOf(part as Part)
+  if (at >= 0) list.splice(at, 1)
+}
+
+function faultOf(problem: Problem, document: Part): Fault {
+  const steps = problem.field.split('/').slice(1)
+  let value: unknown = document
+  const values = steps.map((step) => (value = (value as Part | undefined)?.[step]))
+  return { steps, values, cause: messageAt(problem, 'message') }
+}
+
+/** Validates the draft, and repairs it where its parts have an origin. Contradictions between parts remain problems. */
+export function validateRepairing(draft: Draft): ValidationResult {
+  fitPortRanges(draft)
+  for (let round = 0; ; round++) {
+    const document = draft.document()
+    const result = validateDocument(document)
+    if (result.ok || round === maxRounds) return result
+    const repairs = result.problems.map((problem) => faultOf(problem, document)).map((fault) => repair(fault, draft))
+    if (!repairs.includes(true)) return result
+  }
+}
+
+/** @returns false: the fault cannot be repaired */
+function repair(fault: Fault, draft: Draft): boolean {
+  const { steps, values, cause } = fault
+  const [kind, , field, , inner] = steps
+  if (kind === 'authProviders') return repairProvider(fault, draft)
+  const owner = values[1] as Part | undefined
+  if (kind === 'maps' && owner !== undefined) {
+    // Routes that use the map are locked in the next round.
+    remove(draft.maps, owner)
+    return true
+  }
+  const item = values[3] as Part | undefined
+  const isRoute = field === 'routes' && item !== undefined && draft.originOf(item).length > 0
+  const source = lineWith(values.at(-1), draft.originOf(isRoute ? item : owner))
+  if (owner === undefined || source === undefined || field === undefined) return false
+  // Which of two listeners gets a port is the operator's decision.
+  if (['name', 'address', 'port', 'portEnd', 'vip'].includes(field)) return false
+  const [part, key = ''] = isRoute ? [item, inner] : [owner, field]
+  const why = importsMessages.valueRefused({ field: steps.slice(isRoute ? 4 : 2).join('.'), cause })
+  const isMember = field === 'members' && item !== undefined
+  if (isMember || tuning.has(key)) {
+    draft.note('skipped', source, why)
+    if (isMember) remove(listOf(owner, field), item)
+    else delete part[key]
+    return true
+  }
+  draft.block(source, importsMessages.ruleBlocked({ why }))
+  if (isRoute) lockRoute(part, source, steps.slice(4))
+  else if (kind === 'pools') lockPool(part, key)
+  else lockListener(part, key, draft)
+  return true
+}
+
+/** The first line that has the value, or else the first line. */
+function lineWith(value: unknown, lines: readonly Source[]): Source | undefined {
+  const text = typeof value === 'string' || typeof value === 'number' ? String(value) : ''
+  return lines.find((line) => line.text.includes(text)) ?? lines[0]
+}
+
+/** A faulty condition is left out, so that the lock covers more. */
+function lockRoute(route: Part, { line }: Source, [key, condition = '']: readonly string[] = []): void {
+  const { name, hosts, paths, match } = route
+  for (const field of Object.keys(route)) delete route[field]
+  Object.assign(
+    route,
+    given({
+      name: String(name).startsWith('locked-') ? name : `locked-${line}-${String(name).slice(-44)}`,
+      hosts: key === 'hosts' ? undefined : hosts,
+      paths: key === 'paths' || (key === 'match' && condition.startsWith('path')) ? undefined : paths,
+      match: key === 'match' ? given({ ...(match as Part), [condition]: undefined }) : match,
+      respond: { status: 403 },
+    }),
+  )
+}
+
+function lockPool(pool: Part, key: string): void {
+  delete pool[key]
+  if (key === 'hash') delete pool['balance']
+  // Pools of one upstream share their members.
+  pool['members'] = listOf(pool, 'members').map((member) => ({ ...member, state: 'disabled' }))
+}
+
+/** A listener that cannot do without the field is left out. */
+function lockListener(listener: Part, key: string, draft: Draft): void {
+  if (listener[key] === undefined || key === 'tls') return remove(draft.listeners, listener)
+  delete listener[key]
+  if (String(listener['deny']).startsWith('locked-')) return
+  listener['deny'] = [draft.accessList(`locked-${String(listener['name'])}`, ['0.0.0.0/0', '::/0'])]
+}
+
+/** The provider is left out, and its routes are locked. */
+function repairProvider({ steps, values, cause }: Fault, draft: Draft): boolean {
+  const name = (values[2] as Part | undefined)?.['name']
+  if (name === undefined) return false
+  const why = importsMessages.valueRefused({ field: steps.join('.'), cause })
+  for (const route of draft.listeners.flatMap((listener) => listOf(listener, 'routes'))) {
+    const [source] = draft.originOf(route)
+    if (source === undefined || (route['auth'] as Part | undefined)?.['provider'] !== name) continue
+    draft.block(source, importsMessages.ruleBlocked({ why }))
+    lockRoute(route, source)
+  }
+  remove(values[1] as Part[], values[2])
+  return true
+}

@@ -1,0 +1,391 @@
+/** Frontends of HAProxy as listeners, one for each bind. Pure. */
+import { haproxyMessages } from '../../../messages/en/haproxy.ts'
+import { importsMessages } from '../../../messages/en/imports.ts'
+import { readsRdp } from '../../config/rules/persistence.ts'
+import type { Pool } from '../../config/schema/document.ts'
+import { errorStatuses } from '../../config/schema/http.ts'
+import { Draft, duration, given, Names, type Part } from '../draft/draft.ts'
+import { transparentOf } from '../draft/transparent.ts'
+import { accessOf, denyAll, testsOnlySources, type Access } from './access.ts'
+import { banOf } from './bans.ts'
+import { bindsWithHttp3, withoutTwins } from './bind.ts'
+import { clientAddressOf } from './client-address.ts'
+import { cannotCombine } from './conditions.ts'
+import { setByHaechi } from './edits.ts'
+import { cacheOf, compressionOf } from './filters.ts'
+import { forwardingFields } from './forwarded.ts'
+import { listenerHttp2Of } from './http2.ts'
+import { isEverything } from './join.ts'
+import { timeMs, type Line } from './lines.ts'
+import {
+  block,
+  boundedTime,
+  keepaliveField,
+  noteUnsupported,
+  type Context,
+  type Entry,
+  type HeaderEdit,
+  type Outcome,
+  type Phase,
+  type Proxy,
+  type Rate,
+  type Scope,
+  type Bind,
+} from './model.ts'
+import { backendWithoutTls, readsHello } from './passthrough.ts'
+import { entriesOf, only, withPhases } from './routes.ts'
+import { variableSetBy } from './variables.ts'
+import { routeOf, takesWholeSite, type RouteMatch } from '../draft/route-match.ts'
+
+/** `option http-buffer-request` waits only for as much as fits HAProxy's buffer. */
+const oneBuffer = { bodies: 'all', maxBytes: 16_384, oversizedBody: 'stream' }
+
+/** The backends that a frontend names. */
+export function backendsOf(proxy: Proxy, { backends }: Context): Proxy[] {
+  const own = proxy.section.kind === 'listen' ? proxy.section.name : undefined
+  const names = [proxy.defaultBackend?.name ?? own, ...proxy.rules.backend.map(({ action }) => action[0])]
+  return names.flatMap((name) => backends.get(name ?? '') ?? [])
+}
+
+/** A frontend in TCP mode parses HTTP when its backend does. */
+export function speaksHttp(proxy: Proxy, context: Context): boolean {
+  const backends = backendsOf(proxy, context)
+  return proxy.isHttp || (backends.length > 0 && backends.every(({ isHttp }) => isHttp))
+}
+
+function linesOf(proxies: readonly Proxy[]): Line[] {
+  return proxies.flatMap(({ section }) => [section.head, ...section.lines])
+}
+
+function isStatsPage(proxy: Proxy, context: Context): boolean {
+  const all = [proxy, ...backendsOf(proxy, context)]
+  const actions = all
+    .flatMap(({ rules }) => [...rules.monitor, ...rules.request, ...rules.redirect])
+    .map(({ action }) => action)
+  return (
+    all.every(({ pool }) => !pool.hasServerLines) &&
+    (all.some(({ stats }) => stats.length > 0) || actions.some(([, name]) => name === 'prometheus-exporter')) &&
+    !actions.some(([kind]) => kind === 'return' || kind === 'redirect') &&
+    proxy.rules.backend.every(({ action }) => context.backends.has(action[0] ?? ''))
+  )
+}
+
+export function emitListeners(proxy: Proxy, context: Context): void {
+  const { draft } = context
+  const { section, binds } = proxy
+  const replaced = haproxyMessages.statsReplaced()
+  if (isStatsPage(proxy, context)) {
+    draft.note('skipped', section.head, replaced)
+    for (const line of section.lines) draft.note('needless', line, replaced)
+    return
+  }
+  for (const line of [proxy, ...backendsOf(proxy, context)].flatMap(({ stats }) => stats))
+    draft.note('skipped', line, replaced)
+  if (binds.length === 0) draft.note('skipped', section.head, haproxyMessages.noBind())
+  const isHttp = speaksHttp(proxy, context)
+  if (isHttp && proxy.forwardFor === undefined) {
+    draft.note('differs', section.head, importsMessages.forwardedHeadersAdded())
+  }
+  const needsHello = !isHttp && [proxy, ...new Set(backendsOf(proxy, context))].some(readsHello)
+  const tcpBinds = withoutTwins(binds.filter(({ isQuic }) => !isQuic))
+  const quicBinds = binds.filter(({ isQuic }) => isQuic)
+  const withHttp3 = bindsWithHttp3(tcpBinds, quicBinds, isHttp, context)
+  for (const tcp of tcpBinds) {
+    const bind: Bind = withHttp3.has(tcp) ? { ...tcp, http3: true } : tcp
+    context.budget.steps -= section.lines.length
+    if (context.budget.steps < 0) return void block(draft, section.head, haproxyMessages.tooManyRules())
+    const isPassthrough = needsHello && bind.tls === undefined
+    const listener = proxy.requestId === undefined || !isHttp ? {} : { requestId: proxy.requestId }
+    const scope = { ...context, frontend: proxy, proxy, bind, isHttp, isPassthrough, isResponse: false, listener }
+    draft.listeners.push(draft.from(() => linesOf([proxy, ...backendsOf(proxy, context)]), listenerOf(scope)))
+  }
+}
+
+/** The leading `tcp-request` rule sets that test nothing but the source. They become access lists. */
+function sourcePhases(scope: Scope, draft: Draft): Phase[] {
+  const trial = { ...scope, draft, listener: {} }
+  const all: Phase[] = ['connection', 'session', 'content']
+  const end = all.findIndex(
+    (phase) =>
+      // Later rules test the address that `set-src` gives, and variables.
+      scope.proxy.rules[phase].some(
+        (rule) => rule.action[0] === 'set-src' || (scope.isHttp && variableSetBy(rule) !== undefined),
+      ) ||
+      !withPhases([phase], only({ base: '', backend: scope.proxy }), trial).every(
+        (entry) => testsOnlySources(entry) && (entry.outcome.rate ?? entry.outcome.ban) === undefined,
+      ),
+  )
+  return end < 0 ? all : all.slice(0, end)
+}
+
+function listenerOf(scope: Scope): Part {
+  const { draft, frontend, bind, isHttp, globals } = scope
+  const { section } = frontend
+  // The trial must leave no notes: its rules are translated again below.
+  const guards = sourcePhases(scope, new Draft())
+  const clientAddress = clientAddressOf(scope)
+  const entries = entriesOf({ ...scope, addressRule: clientAddress?.rule.line }, guards)
+  for (const { match, outcome } of entries) {
+    if (!frontend.isDisabled && outcome.lostBackend !== undefined && takesWholeSite(match))
+      draft.loseService(outcome.lostBackend.section.head)
+  }
+  const pools = new Set(entries.flatMap(({ outcome }) => outcome.backend ?? []))
+  const notTls = scope.isPassthrough ? backendWithoutTls(scope, guards) : undefined
+  if (notTls !== undefined) pools.add(notTls)
+  const isBySource = !isHttp && notTls === undefined && pools.size <= 1 && entries.every(testsOnlySources)
+  const admitted = isBySource ? entries : only({ base: '', backend: frontend })
+  const access = accessOf(withPhases(guards, admitted, { ...scope, isAccessList: true }), scope.budget)
+  if (access === undefined) block(draft, section.head, haproxyMessages.tooManyRules())
+  const served = entries.findLast(({ outcome }) => outcome.backend !== undefined)?.outcome
+  const tunnelTimeout = tunnelOf(served?.backend, scope)
+  const traffic = isHttp
+    ? httpFields(entries, tunnelTimeout, scope)
+    : tcpFields(isBySource && served !== undefined ? only(served) : entries, notTls, tunnelTimeout, scope)
+  const refusesAll =
+    bind.isBlocked ||
+    access === undefined ||
+    (traffic['protocol'] === 'tcp' && (traffic['pool'] ?? traffic['routes']) === undefined)
+  const limits = [frontend.maxConnections, bind.maxConnections, globals.maxConnections].filter(
+    (limit) => limit !== undefined,
+  )
+  const connectionRate = rateLimitOf(scope.listener.connectionRate)
+  return given({
+    name: draft.fresh('listener', section.name),
+    description: frontend.description,
+    enabled: frontend.isDisabled ? false : undefined,
+    address: bind.address,
+    port: bind.port,
+    portEnd: bind.portEnd,
+    ...traffic,
+    ...(traffic['protocol'] === 'tcp' ? { pool: traffic['pool'] ?? emptyPool(draft) } : {}),
+    tunnelTimeout,
+    ...(traffic['protocol'] === 'tcp' && rdpWait([...pools], scope)),
+    tcpKeepalive: keepaliveField(frontend.keepalive.cli),
+    maxConnections: limits.length === 0 ? undefined : Math.min(...limits),
+    proxyProtocol: bind.acceptProxy ? 'accept' : undefined,
+    ...transparentOf(
+      [...pools].flatMap(({ pool }) => pool.clientSources),
+      draft,
+    ),
+    accessLog: frontend.accessLog ? {} : undefined,
+    ...accessFields(refusesAll ? denyAll : access, bind, section.name, draft),
+    maxConnectionsPerSource: scope.listener.maxConnectionsPerSource,
+    connectionRateLimit: connectionRate && { connections: connectionRate['requests'], per: connectionRate['per'] },
+    clientAddress: clientAddress?.setting ?? traffic['clientAddress'],
+    tls: bind.tls && given({ ...bind.tls, alpn: isHttp ? undefined : bind.tls['alpn'] }),
+  })
+}
+
+/** `inspect-delay` limits the wait for the client's first bytes. */
+function inspectDelayOf(proxies: readonly Proxy[]): Part {
+  const ms = timeMs(linesOf(proxies).find(({ words }) => words[1] === 'inspect-delay')?.words[2])
+  return ms === undefined ? {} : { requestHeadTimeout: duration(ms, 600_000, 100) }
+}
+
+function rdpWait(backends: readonly Proxy[], { draft, frontend }: Scope): Part {
+  const names = new Set<unknown>(backends.map(({ section }) => draft.name('pool', section.name)))
+  const waits = draft.pools.some((pool) => names.has(pool['name']) && readsRdp(pool as Pool))
+  return waits ? inspectDelayOf([frontend, ...backends]) : {}
+}
+
+function accessFields(access: Access, bind: Bind, name: string, draft: Draft): Part {
+  if (access === denyAll) return { deny: [draft.accessList(`${name}-deny-all`, access.deny)] }
+  // A listener on :: takes IPv4 too.
+  const deny = [...new Set(bind.isV6Only ? [...access.deny, '0.0.0.0/0'] : access.deny)]
+  return {
+    allow: access.allow && [draft.accessList(`${name}-allow`, access.allow)],
+    deny: deny.length === 0 ? undefined : [draft.accessList(`${name}-deny`, deny)],
+  }
+}
+
+/** A pool without members, for the connections that a TCP listener refuses. */
+function emptyPool(draft: Draft): string {
+  const name = draft.name('pool', ' refused')
+  if (!draft.pools.some((pool) => pool['name'] === name)) draft.pools.push({ name, healthCheck: { type: 'none' } })
+  return name
+}
+
+/** Without `timeout tunnel`, the shorter of the client's and the server's timeout ends an idle connection, if any is set. */
+function tunnelOf(backend: Proxy | undefined, { frontend }: Scope): string | undefined {
+  const sides = [frontend.pool.timeouts.get('client'), backend?.pool.timeouts.get('server')].flatMap(
+    (one) => one?.ms ?? [],
+  )
+  const ms = backend?.pool.timeouts.get('tunnel')?.ms ?? Math.min(...sides)
+  return ms === Infinity && backend === undefined ? undefined : duration(ms)
+}
+
+function poolFields(backend: Proxy, tunnelTimeout: string | undefined, scope: Scope): Part {
+  const tunnel = tunnelOf(backend, scope)
+  const pool = scope.draft.name('pool', backend.section.name)
+  return tunnel === undefined || tunnel === tunnelTimeout ? { pool } : { pool, timeouts: { tunnel } }
+}
+
+function rateLimitOf(rate: Rate | undefined): Part | undefined {
+  return rate && { requests: rate.requests, per: duration(rate.perMs, 24 * 3600_000, 100) }
+}
+
+/** A route has at most 256 values in a list; a longer one becomes several routes. */
+function inParts(match: RouteMatch): RouteMatch[] {
+  const key = (['hosts', 'sources', 'pathsExact'] as const).find((name) => (match[name]?.length ?? 0) > 256)
+  if (key === undefined) return [match]
+  const list = match[key]!
+  return Array.from({ length: Math.ceil(list.length / 256) }, (_, i) => list.slice(256 * i, 256 * (i + 1))).flatMap(
+    (part) => inParts({ ...match, [key]: part }),
+  )
+}
+
+/** What the routes of a tcp listener can test. */
+const tcpTests = new Set(['hosts', 'sources', 'ports', 'poolHealth', 'alpn'])
+
+/** @param notTls the backend for the clients of a passthrough listener that do not begin with TLS */
+function tcpFields(
+  entries: readonly Entry[],
+  notTls: Proxy | undefined,
+  tunnelTimeout: string | undefined,
+  scope: Scope,
+): Part {
+  const { draft, frontend } = scope
+  const names = new Names()
+  const routes: Part[] = []
+  const rateLimit = rateLimitOf(entries.find(({ outcome }) => outcome.rate !== undefined)?.outcome.rate)
+  let pool: unknown
+  for (const { match, outcome } of entries) {
+    // Where a test that the listener cannot make would select the pool, all that the other tests match is refused.
+    const tests = Object.entries(match).filter(([key]) =>
+      scope.isPassthrough ? key === 'hosts' || key === 'alpn' : tcpTests.has(key),
+    )
+    const isExact = tests.length === Object.keys(match).length
+    const { base, backend } = isExact ? outcome : block(draft, frontend.section.head, cannotCombine)
+    if (tests.length === 0) {
+      pool = backend && poolFields(backend, tunnelTimeout, scope)['pool']
+      break
+    }
+    const target = backend === undefined ? { pool: emptyPool(draft) } : poolFields(backend, tunnelTimeout, scope)
+    for (const part of inParts(Object.fromEntries(tests)))
+      routes.push({ name: names.fresh(base, 'route'), ...routeOf(part, target) })
+  }
+  if (notTls !== undefined)
+    routes.push({
+      name: names.fresh('not-tls', 'route'),
+      match: { notTls: true },
+      ...poolFields(notTls, tunnelTimeout, scope),
+    })
+  if (!scope.isPassthrough || (routes.length === 0 && pool === undefined))
+    return { protocol: 'tcp', routes: routes.length === 0 ? undefined : routes, pool, rateLimit }
+  return { protocol: 'tls-passthrough', routes, pool, rateLimit, ...(notTls && inspectDelayOf([frontend])) }
+}
+
+function headersOf(edits: readonly HeaderEdit[]): Part | undefined {
+  const lists = (['Request', 'Response'] as const).flatMap((side) => {
+    const own = edits.filter((edit) => edit.side === side)
+    const set = own
+      .filter(({ value }) => value !== undefined)
+      .map(({ name, value, variables, append, statuses, membersOnly }) =>
+        given({ name, value, variables, append, statuses, membersOnly }),
+      )
+    const removed = (byPattern: boolean): string[] =>
+      own
+        .filter(({ value, isPattern = false }) => value === undefined && isPattern === byPattern)
+        .map(({ name }) => name)
+    return [
+      [`set${side}`, set],
+      [`remove${side}`, removed(false)],
+      [`remove${side}Matching`, removed(true)],
+    ] as const
+  })
+  return edits.length === 0 ? undefined : Object.fromEntries(lists.filter(([, list]) => list.length > 0))
+}
+
+function httpFields(entries: readonly Entry[], tunnelTimeout: string | undefined, scope: Scope): Part {
+  const { draft, frontend, bind, listener } = scope
+  // Settings that all forwarded requests share are set once, on the listener.
+  const served = entries.map(({ outcome }) => outcome).filter(({ backend }) => backend !== undefined)
+  const same = (a: unknown, b: unknown): boolean => JSON.stringify(a) === JSON.stringify(b)
+  const model = served[0] ?? entries.at(-1)!.outcome
+  const shared = <Key extends keyof Outcome>(key: Key): Outcome[Key] | undefined =>
+    served.every((outcome) => same(outcome[key], model[key])) ? model[key] : undefined
+  // The edits of one header stay together, because a route that sets it overrides the listener.
+  const editsOf = ({ edits: all = [] }: Outcome, { side, name }: HeaderEdit): HeaderEdit[] =>
+    all.filter((one) => one.side === side && one.name.toLowerCase() === name.toLowerCase())
+  const outcomes = entries.map(({ outcome }) => outcome)
+  const reachesReplies = ({ side, membersOnly }: HeaderEdit): boolean => side === 'Response' && membersOnly !== true
+  const edits = (served[0]?.edits ?? []).filter((edit) =>
+    (editsOf(model, edit).some(reachesReplies) ? outcomes : served).every((other) =>
+      same(editsOf(other, edit), editsOf(model, edit)),
+    ),
+  )
+  const [rate, maxRequestBodyBytes] = [shared('rate'), shared('maxRequestBodyBytes')]
+  const ban = shared('ban')
+  const names = new Names()
+  const routes: Part[] = []
+  let pool: unknown
+  for (const { match, outcome } of entries) {
+    const { auth, backend, respond, redirect, rewrite, rewriteResponse, forwardedProto } = outcome
+    if (forwardedProto?.isSame === false) draft.note('skipped', forwardedProto.line, setByHaechi('X-Forwarded-Proto'))
+    const action = given({
+      ...(backend && poolFields(backend, tunnelTimeout, scope)),
+      ...(outcome.poolMap && { pool: undefined, poolMap: outcome.poolMap }),
+      respond,
+      redirect,
+      rewrite,
+      rewriteResponse,
+      auth: auth && { provider: auth.provider, claims: auth.claims },
+      ban: ban === undefined ? banOf(outcome.ban) : undefined,
+      requestBuffering: backend?.buffersRequests && !frontend.buffersRequests ? oneBuffer : undefined,
+      cache: backend && cacheOf(outcome),
+      compression: backend && compressionOf(backend, scope),
+      headers: headersOf((outcome.edits ?? []).filter((edit) => !edits.some((one) => same(one, edit)))),
+      rateLimit: rate === undefined ? rateLimitOf(outcome.rate) : undefined,
+      maxRequestBodyBytes: maxRequestBodyBytes === undefined ? outcome.maxRequestBodyBytes : undefined,
+    })
+    const lines = (): Line[] => linesOf(backend === undefined ? [frontend] : [frontend, backend])
+    if (isEverything(match) && Object.keys(action).join() === 'pool') pool = action['pool']
+    else
+      for (const part of inParts(match))
+        routes.push(draft.from(lines, { name: names.fresh(outcome.base, 'route'), ...routeOf(part, action) }))
+  }
+  const { timeouts } = frontend.pool
+  const client = timeouts.get('client')
+  const head = timeouts.get('http-request')
+  const keepAlive = timeouts.get('http-keep-alive') ?? head ?? client
+  return {
+    protocol: bind.tls === undefined ? 'http' : 'https',
+    http2: listenerHttp2Of(
+      scope,
+      served.some(({ backend }) => backend!.pool.usesHttp2),
+    ),
+    http3: bind.http3,
+    ...forwardingFields([...new Set([frontend, ...served.map(({ backend }) => backend!)])], scope),
+    routes: routes.length === 0 ? undefined : routes,
+    pool,
+    requestHeadTimeout: head
+      ? boundedTime(head.ms, 1, 600_000, draft, head.line)
+      : client && duration(client.ms, 600_000),
+    clientKeepAlive: keepAlive && duration(keepAlive.ms),
+    clientIdleTimeout: client && duration(client.ms),
+    requestId: listener.requestId && { header: listener.requestId },
+    rateLimit: rateLimitOf(rate),
+    ban: banOf(ban),
+    requestBuffering: frontend.buffersRequests ? oneBuffer : undefined,
+    maxRequestBodyBytes,
+    headers: headersOf(edits),
+    errorPages: errorPagesOf(served, scope),
+  }
+}
+
+/** A listener has one page for each status: that of its backends if they agree, otherwise that of the frontend. */
+function errorPagesOf(served: readonly Outcome[], { frontend, draft }: Scope): Part[] | undefined {
+  const backends = [...new Set(served.map((outcome) => outcome.backend!))]
+  const pages = errorStatuses.flatMap((status) => {
+    const own = frontend.errorPages.get(status)
+    // The page for 503 of a backend is the maintenance page of its pool.
+    const wanted = status === 503 ? [] : backends.map(({ errorPages }) => errorPages.get(status) ?? own)
+    const page = wanted.every((one) => one?.body === wanted[0]?.body) ? (wanted[0] ?? own) : own
+    for (const one of wanted) {
+      if (one === undefined || one.body === page?.body) continue
+      noteUnsupported(draft, one.line, one.line.words.slice(0, 2).join(' '))
+    }
+    return page === undefined ? [] : [{ statuses: [status], contentType: page.contentType, body: page.body }]
+  })
+  return pages.length === 0 ? undefined : pages
+}

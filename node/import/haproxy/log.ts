@@ -1,0 +1,34 @@
+/** HAProxy's `log TARGET [len N] [format F] [sample S] [profile P] FACILITY [LEVEL]`. Pure. */
+import { haproxyMessages } from '../../../messages/en/haproxy.ts'
+import { whole, type Draft } from '../draft/draft.ts'
+import { addCollector } from '../draft/syslog.ts'
+import { valueAfter, type Line } from './lines.ts'
+import { noteUnsupported } from './model.ts'
+
+const localTarget = /^(global$|stdout$|stderr$|\/|(fd|unix|uxdg|uxst|abns)@)/
+/** The way out of HAProxy's chroot in stock files. A node need not have a daemon on this port. */
+const localDaemon = /^((udp|ipv)[46]?@)?(127\.0\.0\.1|localhost|\[?::1\]?)(:(514)?)?$/
+
+export function readLog(line: Line, draft: Draft): void {
+  const [, target = '', ...options] = line.words
+  if (localTarget.test(target)) return draft.note('needless', line, haproxyMessages.seeAccessLog())
+  if (localDaemon.test(target)) return draft.note('differs', line, haproxyMessages.localSyslog())
+  if (line.hasVariables === true) return
+  // The last colon begins the port, even in an IPv6 address without brackets.
+  const [, prefix, host = '', port] = /^(?:(udp|tcp|ipv)[46]?@)?(.*?)(?::(\d*))?$/s.exec(target)!
+  let at = 0
+  while (/^(len|format|sample|profile)$/.test(options[at] ?? '')) at += 2
+  const [facility = '', level = 'info'] = options.slice(at)
+  if (options.includes('sample')) noteUnsupported(draft, line, 'sample')
+  const server = {
+    host,
+    port: port || undefined,
+    transport: prefix === 'tcp' ? 'tcp' : 'udp',
+    facility: facility === 'cron' ? 'clock' : facility,
+    // HAProxy logs requests at the level info.
+    access: level === 'info' || level === 'debug',
+    level,
+    maxMessageBytes: whole(valueAfter(line.words, 'len'), 1024, 65_000),
+  } as const
+  addCollector(server, line, draft)
+}

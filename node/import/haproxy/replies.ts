@@ -1,0 +1,94 @@
+/** Responses that HAProxy gives itself: `return`, `deny` and error files. Pure. */
+import { haproxyMessages } from '../../../messages/en/haproxy.ts'
+import type { Message } from '../../../messages/message.ts'
+import { bodyPattern } from '../../config/schema/base/health.ts'
+import { given, headerFault, type Part } from '../draft/draft.ts'
+import type { Files } from '../draft/files.ts'
+import { valueOf } from './edits.ts'
+import type { Line } from './lines.ts'
+import {
+  isFailure,
+  noteUnsupported,
+  readFile,
+  unsupported,
+  type Effect,
+  type HeaderEdit,
+  type Page,
+  type Scope,
+} from './model.ts'
+
+/** Largest body of a fixed response or a maintenance page. */
+export const maxReplyBytes = 16_384
+const isBody = new RegExp(bodyPattern)
+
+export function fits(body: string, maxBytes: number): boolean {
+  return isBody.test(body) && new TextEncoder().encode(body).length <= maxBytes
+}
+
+/** The page in an error file, which is a whole HTTP response; or why it cannot be used. */
+export function readErrorFile(path: string, status: number, line: Line, files: Files): Page | Message {
+  const file = readFile(files, path)
+  if (isFailure(file)) return file
+  const end = /\r?\n\r?\n/.exec(file.text)
+  const head = file.text.slice(0, end?.index)
+  const body = end === null ? '' : file.text.slice(end.index + end[0].length)
+  if (!new RegExp(`^HTTP/1\\.[01] ${status}\\b`).test(head) || !fits(body, 65_536)) {
+    return haproxyMessages.errorFileInvalid({ path, status })
+  }
+  return { line, body, contentType: /^content-type: *([!-~][ -~]{0,126})/im.exec(head)?.[1]!.trim() ?? 'text/html' }
+}
+
+/** A fixed response with the error file of its status, if there is one. */
+export function errorResponse(status: number, { proxy, frontend }: Scope): Part {
+  const page = proxy.errorPages.get(status) ?? frontend.errorPages.get(status)
+  return page === undefined || !fits(page.body, maxReplyBytes)
+    ? { status }
+    : { status, contentType: page.contentType, body: page.body }
+}
+
+/**
+ * Translates `return`, `deny` and `tarpit`. An untranslated part of the response gets a note; the request is never
+ * forwarded.
+ */
+export function replyEffect([kind = '', ...args]: readonly string[], line: Line, scope: Scope): Effect {
+  const { draft } = scope
+  let status = kind === 'return' ? 200 : kind === 'tarpit' ? 500 : 403
+  let contentType: string | undefined
+  let body: string | undefined
+  let variables: true | undefined
+  const edits: HeaderEdit[] = []
+  for (let i = 0; i < args.length; i++) {
+    const word = args[i]!
+    if (word === 'default-errorfiles') continue
+    const value = args[++i] ?? ''
+    if (/^(deny_)?status$/.test(word) && /^[2-5]\d\d$/.test(value)) status = Number(value)
+    else if (word === 'content-type' && headerFault(word, value, 'response') === undefined) contentType = value
+    else if (/^(lf-)?(string|file)$/.test(word)) {
+      const file = word.endsWith('file') ? readFile(scope.files, value) : { text: value }
+      if (isFailure(file)) draft.note('skipped', line, file)
+      else if (!word.startsWith('lf-')) body = file.text
+      else {
+        const content = valueOf(file.text, line, scope)
+        if (content === undefined) noteUnsupported(draft, line, `${word} ${value}`)
+        body = content?.value
+        variables = content?.variables
+      }
+    } else if (word === 'hdr') {
+      const text = args[++i] ?? ''
+      const content = valueOf(text, line, scope)
+      const fault = content === undefined ? unsupported(text) : headerFault(value, content.value, 'response')
+      if (fault !== undefined) draft.note('skipped', line, fault)
+      else if (value.toLowerCase() === 'content-type') contentType = text
+      else edits.push({ side: 'Response', name: value, ...content })
+    } else noteUnsupported(draft, line, `${word} ${value}`)
+  }
+  if (body !== undefined && !fits(body, maxReplyBytes)) {
+    draft.note('skipped', line, haproxyMessages.replyTooLarge())
+    body = variables = undefined
+  }
+  const respond =
+    body === undefined && kind !== 'return'
+      ? errorResponse(status, scope)
+      : given({ status, contentType, body, variables })
+  return { kind: 'reply', outcome: { base: `${kind === 'return' ? 'respond' : 'deny'}-${line.line}`, respond, edits } }
+}

@@ -1,0 +1,447 @@
+/** The `http` block of an nginx.conf: which servers share a listener, and which one takes a host name. Pure. */
+import { nginxMessages } from '../../../messages/en/nginx.ts'
+import { isWildcard } from '../../config/values/address.ts'
+import { notTranslated } from '../draft/counterparts.ts'
+import { duration, given, Names, patternFault, type Draft, type Part } from '../draft/draft.ts'
+import type { Files } from '../draft/files.ts'
+import { featureGuards, isAuthentication, sourceFault } from './access.ts'
+import { missingTarget } from './actions.ts'
+import { authDirectives } from './auth.ts'
+import { cacheDirectives, readCachePaths } from './cache.ts'
+import { groupNames, resolveCaptures, withCaptures } from './captures.ts'
+import { clientAddressOf } from './client-address.ts'
+import { subFilterDirectives } from './sub-filter.ts'
+import { templateOf } from './variables.ts'
+import { headersOf, testedVariablesOf } from './conditions.ts'
+import { always, within, type Context } from './context.ts'
+import { countryVariables } from './countries.ts'
+import { errorPagesOf } from './error-pages.ts'
+import { forwardedHeadersOf } from './forwarding.ts'
+import { healthCheckDirectives, readHealthChecks } from './health-checks.ts'
+import { http2Of, pairListens, servesHttp3, type ListenPair } from './http-versions.ts'
+import { limitDirectives, listenerConnectionLimit, noteUnlimitedRedirects, zonesOf } from './limits.ts'
+import { descendants, type Directive } from './lines.ts'
+import { readListens } from './listen.ts'
+import { serverEntries } from './locations.ts'
+import { portable, widened } from './patterns.ts'
+import { withDefaultNames, withoutRepeats, withPlainPrefixes } from './routes.ts'
+import { forbidden, lock, lockedName, proxyProtocolOf, Scope, transparentFor } from './scope.ts'
+import { certificatesOf, tlsDirectives, tlsOf } from './tls.ts'
+import { Upstreams } from './upstreams.ts'
+import { literal, routeOf, takesWholeSite, type Entry, type RouteMatch } from '../draft/route-match.ts'
+
+/** Settings that exist as `proxy_NAME` and as `grpc_NAME`. */
+const passSettings = [
+  'pass',
+  'bind',
+  'set_header',
+  'hide_header',
+  'pass_header',
+  'connect_timeout',
+  'socket_keepalive',
+  'read_timeout',
+  'next_upstream',
+  'next_upstream_tries',
+  'ssl_verify',
+  'ssl_trusted_certificate',
+  'ssl_certificate',
+  'ssl_certificate_key',
+  'ssl_name',
+  'ssl_server_name',
+  'ssl_session_reuse',
+  'ssl_protocols',
+  'ssl_ciphers',
+]
+
+/** The directives that the http importer reads. */
+const translated = new Set([
+  'server',
+  'upstream',
+  'map',
+  'geo',
+  'split_clients',
+  'listen',
+  'server_name',
+  'location',
+  'if',
+  'set',
+  'rewrite',
+  'return',
+  'break',
+  'root',
+  'alias',
+  'index',
+  'try_files',
+  'proxy_ignore_client_abort',
+  'expires',
+  'error_page',
+  'types',
+  'default_type',
+  'access_log',
+  'allow',
+  'deny',
+  'satisfy',
+  'internal',
+  'limit_except',
+  'set_real_ip_from',
+  'real_ip_header',
+  'real_ip_recursive',
+  'keepalive_timeout',
+  'client_header_timeout',
+  'client_body_timeout',
+  'add_header',
+  'proxy_redirect',
+  'proxy_cookie_domain',
+  'proxy_cookie_path',
+  'proxy_cookie_flags',
+  'ssl',
+  'ssl_reject_handshake',
+  'http2',
+  'http2_max_concurrent_streams',
+  'http3',
+  ...passSettings.flatMap((name) => [`proxy_${name}`, `grpc_${name}`]),
+  ...healthCheckDirectives,
+  ...limitDirectives,
+  ...tlsDirectives,
+  ...cacheDirectives,
+  ...authDirectives,
+  ...subFilterDirectives,
+  ...featureGuards.flatMap(({ settings }) => settings),
+  'geoip2',
+])
+
+type Shared = Omit<Context, 'secure' | 'http3' | 'port' | 'proxyProtocol' | 'variables' | 'testedValues' | 'forwarding'>
+
+/** A server on one of its addresses. */
+interface Site extends ListenPair {
+  readonly server: Directive
+  readonly scope: Scope
+  readonly names: readonly string[]
+}
+
+/** The servers of one address. `sources` tells their clients from others when addresses share a listener. */
+interface Group {
+  readonly sites: readonly Site[]
+  readonly sources?: readonly string[]
+}
+
+const workLimit = 500_000
+
+export function readHttp(block: readonly Directive[], files: Files, draft: Draft): void {
+  const upstreams = new Upstreams(draft)
+  const tables = new Map<string, Directive>()
+  for (const directive of block) {
+    if (/^(map|geo|split_clients)$/.test(directive.name)) {
+      tables.set((directive.args.at(-1) ?? '').slice(1).toLowerCase(), directive)
+    }
+  }
+  readCachePaths(block, draft)
+  const countries = countryVariables(block, draft)
+  const testedVariables = testedVariablesOf(block)
+  const shared: Shared = {
+    draft,
+    upstreams,
+    tables,
+    countries,
+    testedVariables,
+    testedHeaders: headersOf(testedVariables),
+    captures: [],
+    maps: new Map(),
+    files,
+    zones: zonesOf(block),
+    budget: { left: workLimit },
+  }
+  for (const upstream of block.filter(({ name }) => name === 'upstream')) {
+    upstreams.read(upstream, (key) => templateOf(key, { ...shared, variables: new Map() }))
+  }
+  const scope = new Scope(draft, translated, block)
+  readHealthChecks(block, scope, upstreams, draft)
+  const sites = block
+    .filter(({ name }) => name === 'server')
+    .flatMap((server) => sitesOf(server, scope.inner(server.block), draft))
+  for (const onPort of Map.groupBy(sites, ({ listen }) => listen.port).values()) {
+    for (const [address, groups] of listenersOf(onPort)) {
+      draft.listeners.push(listenerOf(address, groups, shared, files))
+    }
+  }
+  upstreams.noteUnused()
+  noteUnlimitedRedirects(block, draft)
+  // Guards are reported where they lock a route. One that locks none must be in the report too.
+  const reported = new Set(draft.notes.map(({ file, line }) => `${file} ${line}`))
+  const inspect = (directives: readonly Directive[]): void => {
+    for (const guard of scope.inner(directives).guards) {
+      if (reported.has(`${guard.file} ${guard.line}`)) continue
+      if (isAuthentication(guard)) draft.note('needless', guard, nginxMessages.authenticationUnused())
+      else draft.note('skipped', guard, notTranslated(guard.name))
+    }
+  }
+  inspect(descendants(block.filter(({ name }) => name === 'server')))
+}
+
+function sitesOf(server: Directive, scope: Scope, draft: Draft): Site[] {
+  const names = scope
+    .all('server_name')
+    .flatMap(({ args }) => args.map((name) => (name.startsWith('~') ? name : name.toLowerCase())))
+  const lines = scope.last('listen') === undefined ? [{ ...server, args: ['80'] }] : scope.all('listen')
+  return pairListens(readListens(lines, draft), scope, draft).map(({ listen, quic }) => ({
+    server,
+    scope,
+    names,
+    listen: { ...listen, tls: listen.tls || scope.value('ssl') === 'on' },
+    quic,
+  }))
+}
+
+const defaultOf = (sites: readonly Site[]): Site => sites.find(({ listen }) => listen.isDefault) ?? sites[0]!
+const uses = (sites: readonly Site[], option: 'tls' | 'proxyProtocol' | 'dualStack'): boolean =>
+  sites.some(({ listen }) => listen[option])
+
+/** The listeners of one port, by address. Haechi's `::` takes IPv4 too, so the two wildcards share a listener. */
+function listenersOf(sites: readonly Site[]): [string, Group[]][] {
+  const byAddress = Map.groupBy(sites, ({ listen }) => listen.address)
+  const [v4, v6] = [byAddress.get('0.0.0.0'), byAddress.get('::')]
+  const others = [...byAddress]
+    .filter(([address]) => v6 === undefined || !isWildcard(address))
+    .map(([address, group]): [string, Group[]] => [address, [{ sites: group }]])
+  return v6 === undefined ? others : [...others, ['::', wildcardGroups(v4, v6)]]
+}
+
+function wildcardGroups(v4: readonly Site[] | undefined, v6: readonly Site[]): Group[] {
+  const lines = (group: readonly Site[]): Directive[] => [defaultOf(group), ...group].map(({ server }) => server)
+  const isSame =
+    v4 !== undefined && v4.length === v6.length && lines(v4).every((server, at) => server === lines(v6)[at])
+  if (isSame) return [{ sites: [...v4, ...v6] }]
+  if (v4 === undefined && uses(v6, 'dualStack')) return [{ sites: v6 }]
+  return [{ sites: v4 ?? [], sources: ['0.0.0.0/0'] }, { sites: v6 }]
+}
+
+interface HostRule {
+  readonly match: RouteMatch
+  /** Lower first: exact names, then the longest wildcard, then patterns. */
+  readonly order: number
+  readonly entries: readonly Entry[]
+}
+
+const isName = (name: string): boolean => /^[a-z0-9]([a-z0-9.-]{0,251}[a-z0-9])?$/.test(name)
+const namesOf = ({ names }: Site): string[] =>
+  names.flatMap((name) => (name.startsWith('.') ? [name.slice(1), `*${name}`] : [name]))
+
+/** The rules for the names of a server. */
+function hostRules(site: Site, entries: readonly Entry[], draft: Draft): HostRule[] {
+  const source = site.scope.last('server_name') ?? site.server
+  const names = namesOf(site)
+  const exact = names.filter(isName)
+  const others = names
+    .filter((name) => !isName(name) && name !== '_')
+    .flatMap((name): HostRule[] => {
+      if (name.startsWith('*.') && isName(name.slice(2))) {
+        return [{ match: { hosts: [name] }, order: 500 - name.length, entries }]
+      }
+      const isPattern = name.startsWith('~')
+      const regex = isPattern ? portable(name.slice(1)) : `^${literal(name).replace('\\*', '.+')}$`
+      const order = isPattern
+        ? 1000
+        : name.endsWith('*')
+          ? 900 - name.length
+          : name.startsWith('*')
+            ? 500 - name.length
+            : 0
+      const fault = patternFault(regex)
+      if (fault === undefined) return [{ match: { hostRegex: regex }, order, entries }]
+      // Its requests must not fall through to the default server.
+      return [{ match: given({ hostRegex: widened(regex) }) as RouteMatch, order, entries: lock(draft, source, fault) }]
+    })
+  return [...(exact.length === 0 ? [] : [{ match: { hosts: exact }, order: 0, entries }]), ...others]
+}
+
+/** The listener fields that a server sets. */
+function settingsOf({ server, scope }: Site, { draft }: Shared, files: Files): Part {
+  const time = (name: string, maximumMs?: number): string | undefined => {
+    const ms = scope.time(name, maximumMs)
+    return ms === undefined ? undefined : duration(ms)
+  }
+  const logs = scope.all('access_log').filter(({ args }) => args[0] !== 'off')
+  for (const log of logs) draft.note('differs', log, nginxMessages.combinedAccessLog())
+  return given({
+    clientKeepAlive: time('keepalive_timeout') ?? '75s',
+    requestHeadTimeout: time('client_header_timeout', 600_000) ?? '1m',
+    clientIdleTimeout: time('client_body_timeout'),
+    accessLog: logs.length === 0 ? undefined : { format: 'combined' },
+    ...errorPagesOf(server, scope, files, draft),
+  })
+}
+
+/** The entries of a server, or a lock if the listener does not check client certificates as the server demands. */
+function siteEntries(site: Site, main: Site, listener: Context): Entry[] {
+  const { draft, secure, port } = listener
+  const { server, scope, names } = site
+  const variables = new Map([
+    ['scheme', secure ? 'https' : 'http'],
+    ['https', secure ? 'on' : ''],
+    ['server_port', String(port)],
+    ['server_name', (names[0] ?? '').replace(/^\./, '')],
+  ])
+  if (secure) {
+    const [own, used] = [tlsOf(scope, draft), tlsOf(main.scope, draft)]
+    const { clientAuth } = own.settings
+    if (own.isLocked) return always(forbidden, lockedName)
+    if (clientAuth !== undefined && JSON.stringify(clientAuth) !== JSON.stringify(used.settings['clientAuth'])) {
+      return lock(draft, scope.last('ssl_verify_client')!, nginxMessages.clientAuthPerListener())
+    }
+    if (JSON.stringify(own.settings) !== JSON.stringify(used.settings)) {
+      draft.note('differs', server, nginxMessages.tlsOfDefaultServer({ line: main.server.line }))
+    }
+    if (scope.value('ssl_verify_client') === 'on') variables.set('ssl_client_verify', 'SUCCESS')
+    if (scope.value('ssl_reject_handshake') === 'on') {
+      draft.note('differs', scope.last('ssl_reject_handshake')!, nginxMessages.respondsWith403())
+      return always(forbidden, 'deny')
+    }
+  }
+  const [pattern = '', ...others] = names.filter((name) => name.startsWith('~') && groupNames(name).length > 0)
+  const start: Context = { ...listener, variables, testedValues: new Set() }
+  const context = withCaptures(start, pattern, others.length === 0 ? '$host' : undefined, portable(pattern.slice(1)))
+  return withValueGuards(serverEntries(server, scope, context), site, context)
+}
+
+/** Refuses the requests for which a tested variable holds something else than in nginx. */
+function withValueGuards(entries: Entry[], { server, scope }: Site, context: Context): Entry[] {
+  const { draft, testedValues } = context
+  const fault = [...testedValues].some((name) => name.endsWith('remote_addr')) ? sourceFault(scope, context) : undefined
+  if (fault !== undefined) return lock(draft, server, fault)
+  if (!testedValues.has('uri') && !testedValues.has('document_uri')) return entries
+  draft.note('differs', server, nginxMessages.encodedSlashRefused())
+  const match = { values: [{ value: '$request_uri', regex: '^[^?]*%2[fF]' }] }
+  return [{ match, action: { respond: { status: 400 } }, base: 'encoded-slash' }, ...entries]
+}
+
+function hasNoMembers({ action, base }: Entry, { upstreams }: Context): boolean {
+  return base.startsWith(missingTarget) || upstreams.isEmpty(action['pool'])
+}
+
+/** The entries of the servers of one address, with their names. */
+function groupEntries({ sites }: Group, main: Site, context: Context): Entry[] {
+  if (sites.length === 0) return always(forbidden, 'ipv6-only')
+  const fallback = defaultOf(sites)
+  const servers = [...Map.groupBy(sites, ({ server }) => server).values()].map(([site]) => {
+    const title = site!.names.find((name) => /^[a-z0-9]/.test(name))?.slice(0, 22) ?? ''
+    const named = ({ base, origin, ...entry }: Entry): Entry => ({
+      origin: () => [...(origin?.() ?? []), site!.server, ...descendants(site!.server.block)],
+      ...entry,
+      base: base.startsWith(lockedName) ? `${base} ${title}` : `${title} ${base}`,
+    })
+    const entries = siteEntries(site!, main, context)
+    const whole = entries.find(({ match }) => takesWholeSite(match))
+    if (whole !== undefined && hasNoMembers(whole, context)) {
+      context.draft.loseService(whole.origin?.()[0] ?? site!.server)
+    }
+    return { site: site!, isDefault: site!.server === fallback.server, entries: entries.map(named) }
+  })
+  const rules = servers
+    .flatMap((one) => hostRules(one.site, one.entries, context.draft).map((rule) => ({ ...one, ...rule })))
+    .toSorted((a, b) => a.order - b.order)
+  // The names of the default server need routes of their own only if a later rule could take them.
+  const ownNames = new Set(rules.filter(({ isDefault }) => isDefault).flatMap(({ match }) => match.hosts ?? []))
+  const isContested = rules.some(
+    ({ isDefault, order, match }) =>
+      !isDefault && (order > 0 || match.hosts?.some((host) => ownNames.has(host)) !== false),
+  )
+  return [
+    ...rules
+      .filter(({ isDefault }) => isContested || !isDefault)
+      .flatMap(({ site, match, entries }) => within(match, entries, site.server, context)),
+    ...servers.find(({ isDefault }) => isDefault)!.entries,
+  ]
+}
+
+/** The entries of all groups in their final form. The last group takes the clients that the other leaves. */
+function listenerEntries(groups: readonly Group[], main: Site, context: Context): Entry[] {
+  const lists = groups.map((group) => groupEntries(group, main, context))
+  return groups.flatMap(({ sites, sources }, at) => {
+    const entries =
+      sources === undefined
+        ? lists[at]!
+        : within({ sources }, withoutRepeats(lists[at]!, lists.at(-1)!, context), main.server, context)
+    const names = sites.length === 0 ? [] : namesOf(defaultOf(sites))
+    const hosts = names.filter((name) => isName(name.replace(/^\*\./, '')))
+    return withPlainPrefixes(withDefaultNames(entries, hosts))
+  })
+}
+
+/** `$request_id` needs `requestId` on the listener, whose own header no route may edit. */
+function requestIdFor(routes: readonly Part[]): Part {
+  const text = JSON.stringify(routes)
+  if (!/\$\{?request_id/.test(text)) return {}
+  return { requestId: /"x-request-id"/i.test(text) ? { header: 'X-Proxy-Request-Id' } : {} }
+}
+
+function listenerOf(address: string, groups: readonly Group[], shared: Shared, files: Files): Part {
+  const { draft } = shared
+  const sites = groups.flatMap((group) => group.sites)
+  const main = defaultOf(groups.at(-1)!.sites)
+  const { port } = main.listen
+  const options = { secure: uses(sites, 'tls'), proxyProtocol: uses(sites, 'proxyProtocol') }
+  const http3 = servesHttp3(sites, options, draft)
+  // Groups are told apart by the address of the connection.
+  const clientAddress = options.proxyProtocol || groups.length > 1 ? undefined : clientAddressOf(main.scope)
+  const context: Context = {
+    ...shared,
+    ...options,
+    port,
+    http3,
+    clientAddress,
+    variables: new Map(),
+    testedValues: new Set(),
+    forwarding: [],
+  }
+  const names = new Names()
+  const lines = (): Directive[] => [main.server, ...sites.flatMap(({ server }) => descendants(server.block))]
+  const routes = listenerEntries(groups, main, context).map(({ match, action, base, origin = lines }) =>
+    draft.from(origin, { name: names.fresh(base, 'all'), ...resolveCaptures(routeOf(match, action), context) }),
+  )
+  // nginx refuses TRACE before it selects a location.
+  if (
+    routes.some(
+      (route) =>
+        route['pool'] !== undefined || (route['respond'] ?? route['redirect'] ?? route['static']) === undefined,
+    )
+  )
+    routes.unshift({ name: names.fresh('trace', 'all'), match: { methods: ['TRACE'] }, respond: { status: 405 } })
+  const settingsFor = (site: Site): Part => ({
+    ...settingsOf(site, shared, files),
+    ...(clientAddress === undefined
+      ? proxyProtocolOf(site.scope, context.proxyProtocol, site.scope.value('real_ip_header'), draft)
+      : { clientAddress: clientAddressOf(site.scope) }),
+  })
+  // A default server without locations only turns clients away, so it has no use for the pages of proxy errors.
+  const serving = [main, ...sites].find(({ scope }) => scope.last('location') !== undefined) ?? main
+  const settings = { ...errorPagesOf(serving.server, serving.scope, files, draft), ...settingsFor(main) }
+  for (const site of sites) {
+    if (JSON.stringify(settingsFor(site)) === JSON.stringify(settings)) continue
+    draft.note('differs', site.server, nginxMessages.settingsOfDefaultServer({ line: main.server.line }))
+  }
+  const protocol = context.secure ? 'https' : 'http'
+  const certificates = (): string[] => [main, ...sites].flatMap(({ scope }) => tlsOf(scope, draft).certificates)
+  const scopes = sites.map(({ scope }) => scope)
+  return draft.from(lines, {
+    name: draft.fresh('listener', `${protocol}-${port}`),
+    address,
+    port,
+    protocol,
+    ...given({ http2: http2Of(sites, main, context.secure, draft), http3: http3 || undefined }),
+    routes,
+    ...settings,
+    ...forwardedHeadersOf(context),
+    ...given({ maxConnectionsPerSource: listenerConnectionLimit(scopes, shared) }),
+    ...given({ tcpKeepalive: sites.find(({ listen }) => listen.tcpKeepalive)?.listen.tcpKeepalive }),
+    ...requestIdFor(routes),
+    ...transparentFor(sites, draft),
+    ...(context.secure
+      ? {
+          tls: {
+            certificates: certificatesOf(certificates(), main.listen.source, draft),
+            ...tlsOf(main.scope, draft).settings,
+          },
+        }
+      : {}),
+  })
+}

@@ -1,0 +1,319 @@
+/** Locations of an nginx server as entries, in the order in which nginx chooses among them. Pure. */
+import { nginxMessages } from '../../../messages/en/nginx.ts'
+import { patternFault, type Part } from '../draft/draft.ts'
+import { withAccess } from './access.ts'
+import type { Arrival } from './actions.ts'
+import { withCaptures } from './captures.ts'
+import { contentEntries } from './content.ts'
+import { always, notCombinable, reachable, within, type Context } from './context.ts'
+import { reportBlock } from './directives.ts'
+import { doubledSlash } from './file-tests.ts'
+import { withResponseHeaders } from './headers.ts'
+import { descendants, headOf, nginxMs, passOf, type Directive } from './lines.ts'
+import { encodedPath, intersect, matches, pathPattern, widened } from './patterns.ts'
+import { lock, lockedName, type Scope } from './scope.ts'
+import { runScript, type State } from './script.ts'
+import { ignoringCase, type Entry, type RouteMatch } from '../draft/route-match.ts'
+
+interface Location {
+  readonly directive: Directive
+  readonly modifier: string
+  readonly path: string
+  readonly scope: Scope
+  readonly match: RouteMatch
+  /** For its requests, without its own path rule. */
+  readonly entries: readonly Entry[]
+  /** The regex locations that nginx tries when this is the longest prefix. */
+  readonly regexes: readonly Location[]
+}
+
+interface Server {
+  readonly directive: Directive
+  readonly state: State
+  readonly named: ReadonlyMap<string, Directive>
+}
+
+const tooLarge = nginxMessages.tooLarge()
+const listenerSettings = /^(keepalive_timeout|client_header_timeout|client_body_timeout)$/
+const maxInternalRedirects = 3
+/** In steps of the budget, which then covers about 10,000 locations. */
+const locationCost = 40
+/** The most routes of one listener. */
+const maxLocations = 1024
+
+const find = (block: readonly Directive[] | undefined, name: string): Directive | undefined =>
+  block?.find((one) => one.name === name)
+const isRegex = ({ modifier }: { readonly modifier: string }): boolean => modifier.startsWith('~')
+
+/** What a server does with its requests, without the rule for its names. */
+export function serverEntries(server: Directive, scope: Scope, context: Context): Entry[] {
+  const all = descendants(server.block)
+  context.budget.left -= all.length + scope.size
+  if (context.budget.left < 0 || all.filter(({ name }) => name === 'location').length > maxLocations) {
+    return lock(context.draft, server, tooLarge)
+  }
+  const locations = (server.block ?? []).filter(({ name }) => name === 'location')
+  const named = new Map(locations.filter(({ args }) => args[0]?.startsWith('@')).map((one) => [one.args[0]!, one]))
+  // A route that is selected again has lost the results of `set`, and its forward auth sees the new target.
+  const needsHistory = [...scope.guards, ...all].some(
+    ({ name, args: [first = ''] }) =>
+      name === 'auth_request' || (name === 'set' && context.testedVariables.has(first.slice(1).toLowerCase())),
+  )
+  const known = new Map<string, Entry[]>()
+  const site = { scope, locations: locations.map((directive) => ({ directive, ...headOf(directive) })) }
+  const start: State = { scope, context: { ...context, site }, arrival: undefined, pass: undefined, needsHistory }
+  const entries = runScript(server.block, start, (state) => {
+    const key = JSON.stringify([state.testsFiles, ...state.context.variables])
+    if (!known.has(key))
+      known.set(key, locationEntries(server, { directive: server, state: { ...state, scope }, named }))
+    return known.get(key)!
+  })
+  if (known.size === 0) {
+    for (const location of locations) {
+      context.draft.note('needless', location, nginxMessages.locationsUnreachable())
+    }
+  }
+  return entries
+}
+
+function locationEntries(block: Directive, server: Server): Entry[] {
+  const { scope, context } = server.state
+  const { fixed, regexes } = readLocations(block, scope, [], server)
+  const exact = fixed.filter(({ modifier }) => modifier === '=')
+  const prefixes = fixed.filter(({ modifier }) => modifier !== '=').toSorted((a, b) => b.path.length - a.path.length)
+  // A prefix goes before the server's regex locations if other ones apply to it, or to a prefix around it.
+  const special = prefixes.filter(
+    (one) => one.regexes.length !== regexes.length || one.regexes.some((regex, at) => regex !== regexes[at]),
+  )
+  const early = new Set(prefixes.filter(({ path }) => special.some((one) => path.startsWith(one.path))))
+  const own = (location: Location): Entry[] => entriesOf(location, context)
+  return reachable([
+    ...exact.flatMap(own),
+    ...slashRedirects(fixed, context),
+    ...[...early].flatMap((one) => [...one.regexes.flatMap((regex) => regexWithin(one, regex, context)), ...own(one)]),
+    ...regexes.flatMap(own),
+    ...prefixes.filter((one) => !early.has(one)).flatMap(own),
+    ...(prefixes.some(({ path }) => path === '/')
+      ? []
+      : withAccess(scope, content(block, server.state, server, 0), context)),
+  ])
+}
+
+/** nginx redirects `/app` to a proxied location `/app/`, unless a location `/app` exists. */
+function slashRedirects(fixed: readonly Location[], context: Context): Entry[] {
+  const paths = new Set(fixed.map(({ path }) => path))
+  return fixed
+    .filter(
+      ({ path, directive }) => /^\/.*[^/]\/$/.test(path) && !paths.has(path.slice(0, -1)) && passOf(directive.block),
+    )
+    .map(({ path, scope }) => ({
+      match: { pathsExact: [encodedPath(path.slice(0, -1))] },
+      action: withResponseHeaders({ redirect: { status: 301, path: encodedPath(path) } }, scope, context),
+      base: `${path}-slash`,
+    }))
+}
+
+function entriesOf({ directive, match, path, entries }: Location, context: Context): Entry[] {
+  const label = /[a-z0-9]/i.test(path) ? path : 'root'
+  return within(match, entries, directive, context).map((entry) => ({
+    origin: () => [directive, ...descendants(directive.block)],
+    ...entry,
+    base: `${entry.base}-${label}`,
+  }))
+}
+
+/** The entries of a regex location for the paths under a prefix. */
+function regexWithin(prefix: Location, regex: Location, context: Context): Entry[] {
+  const match = intersect(prefix.match, regex.match)
+  if (match === 'never') return []
+  if (match !== undefined) return entriesOf({ ...regex, match }, context)
+  return within(prefix.match, lock(context.draft, regex.directive, notCombinable), regex.directive, context)
+}
+
+/** Reads the locations in a block. Nested exact and prefix locations are part of `fixed`. */
+function readLocations(
+  block: Directive,
+  outer: Scope,
+  outerRegexes: readonly Location[],
+  server: Server,
+): { fixed: Location[]; regexes: Location[] } {
+  const heads = (block.block ?? [])
+    .filter(({ name, args }) => name === 'location' && args[0]?.startsWith('@') !== true)
+    .map((directive) => ({ directive, ...headOf(directive), scope: outer.inner(directive.block) }))
+  const regexes = heads.filter(isRegex).flatMap((head) => readRegex(head, server))
+  const fixed = heads
+    .filter((head) => !isRegex(head))
+    .flatMap((head): Location[] => {
+      const { directive, modifier, path, scope } = head
+      if (!path.startsWith('/') || !['', '=', '^~'].includes(modifier)) {
+        reportBlock(directive, server.state.context.draft, nginxMessages.locationNeverMatches())
+        return []
+      }
+      const around = modifier === '^~' ? outerRegexes : [...regexes, ...outerRegexes]
+      const nested = readLocations(directive, scope, around, server)
+      const match =
+        modifier === '=' ? { pathsExact: [encodedPath(path)] } : path === '/' ? {} : { prefixes: [encodedPath(path)] }
+      const entries = handle(directive, scope, { prefix: path }, server, 0)
+      // nginx picks the longest prefix among these siblings first, and only then looks inside it.
+      const longer = heads.filter((one) => !isRegex(one) && one.modifier !== '=' && one.path.length > path.length)
+      const reached = nested.fixed.filter((inner) => !longer.some((one) => inner.path.startsWith(one.path)))
+      return [...reached, { ...head, match, entries, regexes: [...nested.regexes, ...around] }]
+    })
+  return { fixed, regexes }
+}
+
+function readRegex(head: Pick<Location, 'directive' | 'modifier' | 'path' | 'scope'>, server: Server): Location[] {
+  const { directive, modifier, path, scope } = head
+  const { context } = server.state
+  const regex = modifier === '~*' ? ignoringCase(pathPattern(path)) : pathPattern(path)
+  const fault = patternFault(regex)
+  if (fault !== undefined) {
+    // Its requests must not fall through to a location that nginx never chooses for them.
+    const wide = widened(regex)
+    const entries = lock(context.draft, directive, fault)
+    return [{ ...head, match: wide === undefined ? {} : { pathRegex: wide }, entries, regexes: [] }]
+  }
+  const inner = { ...server, state: { ...server.state, context: withCaptures(context, path, '$path', regex) } }
+  const own = {
+    ...head,
+    match: { pathRegex: regex },
+    entries: handle(directive, scope, { regex }, inner, 0),
+    regexes: [],
+  }
+  const nested = readLocations(directive, scope, [], inner)
+  return [
+    {
+      ...own,
+      entries: [
+        ...[...nested.fixed, ...nested.regexes].flatMap((one) => regexWithin(own, one, context)),
+        ...own.entries,
+      ],
+    },
+  ]
+}
+
+/** Whether a client timeout repeats the value that its server has, or nginx's default. */
+function hasServerValue({ name, args }: Directive, { state }: Server): boolean {
+  return nginxMs(args[0]) === nginxMs(state.scope.value(name) ?? (name === 'keepalive_timeout' ? '75s' : '60s'))
+}
+
+/** What one location does with the requests that reach it. @param redirects the number of internal redirects so far */
+function handle(location: Directive, scope: Scope, arrival: Arrival, server: Server, redirects: number): Entry[] {
+  const { context } = server.state
+  const { draft } = context
+  const { block = [] } = location
+  context.budget.left -= locationCost + block.length + scope.size
+  if (context.budget.left < 0) return lock(draft, location, tooLarge)
+  const pass = passOf(block)
+  for (const directive of block) {
+    if (listenerSettings.test(directive.name) && !hasServerValue(directive, server)) {
+      draft.note('skipped', directive, nginxMessages.listenerSetting())
+    }
+    if (directive.name === 'access_log') {
+      draft.note('differs', directive, nginxMessages.listenerAccessLog())
+    }
+  }
+  const internal = scope.last('internal')
+  if (internal !== undefined && redirects === 0) {
+    const path = headOf(location).path
+    const isSubrequest = (context.site?.locations ?? [])
+      .flatMap(({ directive }) => descendants(directive.block))
+      .concat(server.state.scope.guards, scope.all('auth_jwt_key_request'))
+      .some(({ name, args }) => /^auth_(request|jwt_key_request)$/.test(name) && args[0] === path)
+    if (!isSubrequest) draft.note('differs', internal, nginxMessages.noAccelRedirect())
+    if (pass === undefined || isSubrequest) return always({ respond: { status: 404 } }, 'internal')
+    lock(draft, internal, nginxMessages.noInternalRedirects())
+    return always({ respond: { status: 404 } }, lockedName)
+  }
+  const start: State = {
+    ...server.state,
+    scope,
+    arrival,
+    pass,
+    ...(redirects < maxInternalRedirects && { redirects: redirectsOf(server) }),
+  }
+  const usual = runScript(block, start, (state) =>
+    withAccess(state.scope, content(location, state, server, redirects), state.context),
+  )
+  const limit = find(block, 'limit_except')
+  if (limit === undefined) return usual
+  // For the other methods nginx uses the inner block in place of the location, and keeps only its proxy_pass.
+  const inner = scope.inner(limit.block)
+  const others = { ...start, scope: inner, pass: passOf(limit.block) ?? pass }
+  const listed = limit.args.map((method) => method.toUpperCase())
+  const methods = [...new Set(listed.includes('GET') ? [...listed, 'HEAD'] : listed)]
+  if (methods.length === 0) return lock(draft, limit, nginxMessages.unsupportedCondition())
+  return [
+    ...within({ methods }, usual, limit, context),
+    ...withAccess(inner, content({ ...location, block: [] }, others, server, redirects), context),
+  ]
+}
+
+function redirectsOf(server: Server): NonNullable<State['redirects']> {
+  const changed = (more: Partial<State>): Server => ({ ...server, state: { ...server.state, ...more } })
+  return {
+    toFile: (path) => entriesAt(path, changed({ file: { kind: 'f', exists: true } })),
+    withDoubledSlash: (context) => doubledSlashEntries(changed({ context })),
+  }
+}
+
+/** The entries for a path that begins with `//`, if only a plain, proxied `location /` can take it. */
+function doubledSlashEntries(server: Server): Entry[] | undefined {
+  const { scope, context } = server.state
+  const [root, ...others] = (context.site?.locations ?? []).filter((one) =>
+    isRegex(one)
+      ? intersect({ prefixes: ['//'] }, { pathRegex: pathPattern(one.path) }) !== 'never'
+      : one.path.startsWith('//') || (one.path === '/' && one.modifier !== '='),
+  )
+  if (root?.path !== '/' || others.length > 0) return undefined
+  const { block = [] } = root.directive
+  const hasRules = block.some(({ name }) => /^(if|rewrite|location|try_files)$/.test(name))
+  if (hasRules || !/^\w+:\/\/[^/$]+\/?$/.test(passOf(block)?.args[0] ?? '')) return undefined
+  return handle(root.directive, scope.inner(block), { prefix: '/' }, server, maxInternalRedirects).map((entry) => {
+    const rewrite = { ...(entry.action['rewrite'] as Part | undefined), ...doubledSlash }
+    return 'pool' in entry.action ? { ...entry, action: { ...entry.action, rewrite } } : entry
+  })
+}
+
+function content(location: Directive, state: State, server: Server, redirects: number): Entry[] {
+  const inner = { ...server, state: { ...server.state, context: state.context, testsFiles: state.testsFiles } }
+  const redirect = (target: string): Entry[] | undefined => {
+    const named = server.named.get(target)
+    if (named === undefined) return /^\/[^$]*$/.test(target) ? entriesAt(target, inner) : undefined
+    const rewrite = state.arrival?.rewrite === undefined ? {} : { rewrite: state.arrival.rewrite }
+    return handle(named, server.state.scope.inner(named.block), rewrite, inner, redirects + 1)
+  }
+  return contentEntries(location, state, redirects < maxInternalRedirects ? redirect : undefined)
+}
+
+/** The location that nginx chooses for a path, after those around it. An unsupported pattern counts as a match. */
+function locate(uri: string, block: Directive): Directive[] {
+  const heads = (block.block ?? [])
+    .filter(({ name }) => name === 'location')
+    .map((directive) => ({ directive, ...headOf(directive) }))
+  const exact = heads.find(({ modifier, path }) => modifier === '=' && path === uri)
+  if (exact !== undefined) return [exact.directive]
+  const [prefix] = heads
+    .filter((one) => !isRegex(one) && one.modifier !== '=' && uri.startsWith(one.path))
+    .toSorted((a, b) => b.path.length - a.path.length)
+  const found = prefix === undefined ? [] : [prefix.directive, ...locate(uri, prefix.directive)]
+  if (prefix?.modifier === '^~' || found.some((one) => /^[=~]/.test(headOf(one).modifier))) return found
+  const regex = heads.filter(isRegex).find(({ modifier, path }) => {
+    const pattern = widened(modifier === '~*' ? ignoringCase(pathPattern(path)) : pathPattern(path))
+    return pattern === undefined || matches(pattern, encodedPath(uri))
+  })
+  return regex === undefined ? found : [regex.directive, ...locate(uri, regex.directive)]
+}
+
+/** What a server does after an internal redirect to a fixed path. The entries have no rule about the path. */
+function entriesAt(uri: string, server: Server): Entry[] {
+  const { scope, context } = server.state
+  context.budget.left -= context.site?.locations.length ?? 0
+  const chain = locate(uri, server.directive)
+  const innermost = chain.reduce((outer, { block }) => outer.inner(block), scope)
+  const location = chain.at(-1) ?? { ...server.directive, block: [] }
+  const entries = handle(location, innermost, {}, server, maxInternalRedirects)
+  return within({ pathsExact: [encodedPath(uri)] }, entries, location, context).map(
+    ({ match: { pathsExact: _path, ...match }, ...entry }) => ({ ...entry, match }),
+  )
+}

@@ -1,0 +1,80 @@
+import test from 'ava'
+import { bigipMessages as bigip } from '../../messages/en/bigip.ts'
+import { haproxyMessages as haproxy } from '../../messages/en/haproxy.ts'
+import { importsMessages as imports } from '../../messages/en/imports.ts'
+import { keepalivedMessages as keepalived } from '../../messages/en/keepalived.ts'
+import { ltmPoolsMessages as ltmPools } from '../../messages/en/ltm-pools.ts'
+import { nginxMessages as nginx } from '../../messages/en/nginx.ts'
+import { consequenceByCode } from '../../messages/import-report/consequences.ts'
+import { reportOf } from '../../messages/import-report/report.ts'
+import { Draft } from './draft/draft.ts'
+import { convert } from './import.ts'
+
+test('every classified code is a message', (t) => {
+  const codes = Object.entries({ bigip, haproxy, imports, keepalived, ltmPools, nginx }).flatMap(([area, catalog]) =>
+    Object.keys(catalog).map((name) => `${area}.${name}`),
+  )
+  t.deepEqual(
+    [...consequenceByCode.keys()].filter((code) => !codes.includes(code)),
+    [],
+  )
+})
+
+test('the report has each cause once, the worst first, and hides no unclassified or blocking note', (t) => {
+  const draft = new Draft()
+  draft.note('differs', { line: 1, text: 'a' }, haproxy.keepAlive())
+  draft.note('differs', { line: 2, text: 'b' }, haproxy.keepAlive().text.toUpperCase())
+  for (const line of [9, 3, 4, 5]) draft.note('differs', { line, text: `c ${line}` }, haproxy.observe())
+  draft.note('differs', { line: 3, text: 'd 1', file: 'other' }, haproxy.observe())
+  draft.note('differs', { line: 6, text: 'e' }, imports.insecureTls())
+  draft.block({ line: 7, text: 'f' }, haproxy.keepAlive())
+  t.deepEqual(
+    reportOf(draft.notes, 'main').map(({ consequence, places, directives }) => [consequence, places, directives]),
+    [
+      ['refuses', 'main:7', 'f'],
+      ['protection', 'main:6', 'e'],
+      ['failure', 'main:3-5,9 other:3', 'c 9, d'],
+      ['other', 'main:2', 'b'],
+      ['minor', 'main:1', 'a'],
+    ],
+  )
+})
+
+const proxied = (lines: string): string => `server { listen 80; location / { proxy_pass http://10.0.0.1; ${lines} } }`
+const listen = 'listen a\n bind :80\n server a 10.0.0.1:80'
+const appended =
+  'proxy_set_header X-Forwarded-For $proxy_add_x_forwarded_for; proxy_set_header X-Forwarded-Proto $scheme;'
+const master = 'vrrp_instance a {\n state MASTER\n virtual_ipaddress {\n 10.0.0.9\n }\n}'
+
+for (const [difference, format, text, expected] of [
+  ['upgrades that nginx does not pass on', 'nginx', proxied(''), /WebSocket upgrades reach/],
+  ['forwarding headers that nginx passes on by default', 'nginx', proxied(''), /own X-Forwarded-For/],
+  ['an X-Forwarded-For that is replaced instead of extended', 'nginx', proxied(appended), /X-Forwarded-For/],
+  ['the letter case of $host', 'nginx', proxied('proxy_set_header Host $host;'), /letter case/],
+  ['relative redirects to a directory', 'nginx', 'server { listen 80; root /srv/www; }', /are relative/],
+  ['the headers of the cache', 'nginx', proxied('proxy_cache pages;'), /Cache-Status/],
+  ['new values of a sticky cookie', 'haproxy', `${listen} cookie a\n mode http\n cookie ID insert`, /new cookie/],
+  ['a missing welcome page', 'nginx', 'server { listen 80; location /a { return 204; } }', /welcome page/],
+  ['a missing Expires header', 'nginx', proxied('expires 1d;'), /Expires/],
+  [
+    'a statistics port that closes',
+    'haproxy',
+    `${listen}\nlisten s\n bind :81\n mode http\n stats enable`,
+    /statistics/,
+  ],
+  ['a check that waits longer than its interval', 'haproxy', `${listen} check inter 100`, /dead member/],
+  ['the delay before preemption', 'keepalived', `global_defs {\n router_id lb1\n}\n${master}`, /preemptDelay/],
+] as const) {
+  test(`the default report states ${difference}`, (t) => {
+    const result = convert(text, format)
+    if (typeof result === 'string') return t.fail(result)
+    const shown = reportOf(result.notes).filter(({ consequence }) => consequence !== 'minor')
+    t.regex(shown.map(({ note }) => note.why).join('\n'), expected)
+  })
+}
+
+test('bug: a certificate on a bind line without ssl needs no upload', (t) => {
+  const result = convert('listen a\n bind :80 crt /a.pem\n server a 192.0.2.1:80', 'haproxy')
+  t.deepEqual(result.certificates, [])
+  t.true(result.notes.some(({ whyCoded }) => whyCoded?.code === 'haproxy.certificateNeedsSsl'))
+})
