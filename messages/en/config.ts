@@ -84,6 +84,8 @@ export const configMessages = defineMessages('config', {
   addressOrNetwork: 'an address or a network, such as "10.0.0.0/8" or "2001:db8::/32"',
   pathWithoutQuery: 'a path that starts with "/", without spaces, "?" and "#"',
   targetTemplate: 'a path that starts with "/" or a variable, without spaces or "#"',
+  queryTemplate: 'a query string without spaces or "#"',
+  ruleVariableName: 'a name of 1 to 63 letters, digits, "_", "." or "-"',
   locationTemplate: 'a URL or a path without spaces, such as "https://$host/new$path"',
   statusOrClass: 'a status code or class, such as "301" or "2xx"',
   replacementPath: 'a path that starts with "/" or a group ("$1"), without spaces, "?" and "#"',

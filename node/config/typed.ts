@@ -10,7 +10,7 @@ import { HealthCheck } from './schema/base/health.ts'
 import { limitsOfLimits } from './schema/base/limits.ts'
 import { durationPattern, pathPattern, statusPattern } from './schema/base/parts.ts'
 import { ConfigurationDocument, type Problem } from './schema/document.ts'
-import { cleanPathPattern } from './schema/route.ts'
+import { cleanPathPattern } from './schema/route-match.ts'
 import { netmaskLength, typedNetworks } from './typed-networks.ts'
 import {
   asciiHostName,

@@ -40,6 +40,12 @@ const chapters: readonly { readonly title: string; readonly path: readonly strin
   { title: 'Maintenance', path: ['pools', 'maintenance'], where: '`maintenance` of a pool.' },
   { title: 'Listeners', path: ['listeners'], where: 'Entries of `listeners`.' },
   { title: 'Routes', path: ['listeners', 'routes'], where: 'Entries of `routes` of a listener.' },
+  { title: 'Request rules', path: ['listeners', 'rules'], where: 'Entries of `rules` of a listener or route.' },
+  {
+    title: 'Response rules',
+    path: ['listeners', 'responseRules'],
+    where: 'Entries of `responseRules` of a listener or route.',
+  },
   { title: 'Site policies', path: ['sites'], where: 'Entries of `sites`.' },
   { title: 'Paths of sites', path: ['sites', 'paths'], where: 'Entries of `paths` of a site.' },
   { title: 'Failover', path: ['failover'], where: '`failover`, at the top level.' },
@@ -96,7 +102,7 @@ function allSections(): Section[] {
   return chapters.flatMap(({ title, path, where }, at) => [
     sectionOf(path, `## ${title}`, where, 0),
     ...innerObjects(path)
-      .filter((inner) => !isListenerType(inner))
+      .filter((inner) => !isListenerType(inner) && !isBorrowedByRule(inner))
       .map((inner) => sectionOf(inner, `### \`${inner.at(-1)}\``, `\`${pathText(inner)}\`.`, at === 0 ? 2 : 1)),
   ])
 }
@@ -107,6 +113,13 @@ function isListenerType(path: readonly string[]): boolean {
   const signature = signatureOf(nodeAt(path))
   return [...innerObjects(['listeners']), ...innerObjects(['listeners', 'routes'])].some(
     (other) => other.at(-1) === path.at(-1) && signatureOf(nodeAt(other)) === signature,
+  )
+}
+
+/** Rules use the conditions and replies of routes, and a route's rules are like a listener's. */
+function isBorrowedByRule(path: readonly string[]): boolean {
+  return /^listeners\/(routes\/(rules|responseRules)|(rules|responseRules)\/(allOf\/|anyOf|match|redirect|respond))/.test(
+    path.join('/'),
   )
 }
 

@@ -33,6 +33,7 @@ import {
 } from './base/limits.ts'
 import { listenerObservationFields } from './base/observation.ts'
 import { listenerRouteFields, Route, routeDurationLimits, routePatternText } from './route.ts'
+import { rulePatternText } from './rule.ts'
 import { listenerTlsFields, poolTlsFields, tlsDurationLimits, tlsPatternText } from './base/tls.ts'
 import {
   Address,
@@ -83,6 +84,7 @@ export const patternText: Readonly<Record<string, Message>> = {
   ...balancePatternText,
   ...layer4PatternText,
   ...routePatternText,
+  ...rulePatternText,
   ...persistencePatternText,
   ...limitsPatternText,
   ...tlsPatternText,

@@ -5,8 +5,7 @@
 import Type, { type Static } from 'typebox'
 import { configMessages } from '../../../messages/en/config.ts'
 import type { Message } from '../../../messages/message.ts'
-import { FieldName, HeaderEdits, statusPattern } from './base/headers.ts'
-import { bodyPattern, linePattern } from './base/health.ts'
+import { HeaderEdits, statusPattern } from './base/headers.ts'
 import { filterFields, ofFeatures } from './feature-fields.ts'
 import { routeHttpFields } from './http.ts'
 import { retryGrpcFields } from './http2.ts'
@@ -16,30 +15,26 @@ import {
   closed,
   Description,
   httpProtocols,
-  methodPattern,
   Name,
   NameOf,
   OneOf,
   optionalDuration,
   OptionalField,
   pathPattern,
-  printablePattern,
   Percent,
   Port,
   routeHostPattern,
-  ShortHeaderValue,
   Switch,
-  TextLine,
 } from './base/parts.ts'
-import { headerPurposes, HeaderSecret, MaybeCredential } from './base/secret.ts'
+import { cidrPattern, cleanPathPattern, Match, Regex } from './route-match.ts'
+import { CleanPath, locationPattern, oneHostPattern, Redirect, Respond } from './route-replies.ts'
+import { listenerRuleFields, routeRuleFields, targetPattern } from './rule.ts'
 
-const oneHostPattern = '^[A-Za-z0-9_]([A-Za-z0-9._-]{0,251}[A-Za-z0-9_])?(:[1-9][0-9]{0,4})?$'
-const cidrPattern = '^[0-9A-Fa-f:.]{2,45}(/[0-9]{1,3})?$'
-export const cleanPathPattern = '^/[!-"$->@-~]*$'
+export type { ValueRule } from './route-match.ts'
+export type { Redirect }
+
 const replacementPattern = '^[/$][!-"$->@-~]*$'
 const hostTemplatePattern = `${oneHostPattern}|^[A-Za-z0-9._:-]*\\$[!-~]*$`
-const targetPattern = '^[/$][!-"$-~]*$'
-const locationPattern = '^([/$?]|[a-z][a-z0-9+.-]*://)[!-~]*$'
 
 export const routePatternText: Readonly<Record<string, Message>> = {
   [routeHostPattern]: configMessages.routeHost(),
@@ -61,141 +56,6 @@ export const routeDurationLimits = {
   tunnel: { minimumMs: 1, maximumMs: maxDurationMs },
 } as const
 
-const Regex = (description: string) =>
-  Type.String({
-    pattern: linePattern,
-    minLength: 1,
-    maxLength: 512,
-    description: `${description} Matches anywhere unless anchored with \`^\` and \`$\`; syntax in docs/reference/variables.md.`,
-  })
-/** The new path or prefix of a redirect or rewrite. */
-const CleanPath = (description: string) => Type.String({ pattern: cleanPathPattern, maxLength: 2048, description })
-
-const valueRules = {
-  equals: Type.Optional(
-    MaybeCredential(
-      Type.String({
-        pattern: linePattern,
-        maxLength: 1024,
-        description:
-          'Exact value to match. Set at most one of `equals`, `prefix` and `regex`; with none, only presence is tested.',
-      }),
-    ),
-  ),
-  prefix: Type.Optional(MaybeCredential(TextLine(1024, 'Prefix that the value must start with.'))),
-  regex: Type.Optional(MaybeCredential(Regex('Regular expression for the value.'))),
-  not: Type.Boolean({ default: false, description: 'true: negates the condition.' }),
-}
-const namedValueRules = { ...valueRules, secret: HeaderSecret(headerPurposes.matched, 'equals') }
-const HeaderRule = Type.Object(
-  { name: FieldName('Name of the header field.'), ...namedValueRules },
-  { ...closed, description: 'A condition on a header. If the header occurs several times, one match is enough.' },
-)
-const CookieRule = Type.Object(
-  { name: FieldName('Name of the cookie, case-sensitive.'), ...namedValueRules },
-  { ...closed, description: 'A condition on a cookie.' },
-)
-const QueryRule = Type.Object(
-  {
-    name: TextLine(128, 'Name of the query parameter, decoded. It is case-sensitive, and `+` is a space.'),
-    ...namedValueRules,
-  },
-  { ...closed, description: 'A condition on a query parameter, after percent-decoding.' },
-)
-export type ValueRule = Static<typeof QueryRule>
-const TemplateRule = Type.Object(
-  { value: TextLine(1024, 'Text with variables, such as `${map.tenants}`.'), ...valueRules },
-  { ...closed, description: 'A condition on variables. An empty value counts as absent.' },
-)
-
-const PoolHealthRule = Type.Object(
-  {
-    pool: annotated(NameOf('Name of the pool whose members are counted.'), { refersTo: 'pool' }),
-    member: Type.Optional(NameOf('Counts only this member. Left out: all members.')),
-    minimumUp: Type.Integer({
-      minimum: 1,
-      maximum: 4096,
-      default: 1,
-      description:
-        'The condition holds while at least this many members are up. Backup members count; draining and ejected ones do not.',
-    }),
-    not: Type.Boolean({ default: false, description: 'true: the condition holds while fewer members are up.' }),
-  },
-  { ...closed, description: 'A condition on the health of a pool, as this node sees it.' },
-)
-
-const Match = Type.Object(
-  {
-    hostRegex: Type.Optional(
-      Regex('Case-insensitive regular expression for the host, instead of or in addition to `hosts`.'),
-    ),
-    pathsExact: Type.Array(Type.String({ pattern: cleanPathPattern, maxLength: 2048 }), {
-      maxItems: 256,
-      default: [],
-      description: 'Exact paths, instead of or in addition to the prefixes in `paths`.',
-    }),
-    pathRegex: Type.Optional(
-      Regex('Regular expression for the path (without the query string), instead of or in addition to `paths`.'),
-    ),
-    ignoreCase: Switch(
-      false,
-      'true: `paths`, `pathsExact`, `pathRegex` and `rewrite.regex` ignore letter case, as members such as IIS and Express do.',
-      { level: 6 },
-    ),
-    methods: Type.Array(Type.String({ pattern: methodPattern, maxLength: 20 }), {
-      maxItems: 16,
-      default: [],
-      description: 'Methods, such as `GET`. Empty: every method.',
-    }),
-    headers: Type.Array(HeaderRule, { maxItems: 16, default: [], description: 'Header conditions; all must match.' }),
-    cookies: Type.Array(CookieRule, { maxItems: 16, default: [], description: 'Cookie conditions; all must match.' }),
-    query: Type.Array(QueryRule, {
-      maxItems: 16,
-      default: [],
-      description: 'Query parameter conditions; all must match.',
-    }),
-    sources: Type.Array(Type.String({ pattern: cidrPattern, maxLength: 49 }), {
-      maxItems: 256,
-      default: [],
-      description: 'Client addresses or networks (CIDR) to match. Empty: every client.',
-    }),
-    ports: OptionalField(
-      Type.Array(Type.Integer({ minimum: 1, maximum: 65535 }), {
-        maxItems: 256,
-        description: 'Destination ports, for a listener with a port range or the PROXY protocol. Left out: every port.',
-      }),
-      { level: 6 },
-    ),
-    values: OptionalField(
-      Type.Array(TemplateRule, { maxItems: 16, description: 'Conditions on variables; all must match.' }),
-      { level: 6 },
-    ),
-    alpn: OptionalField(
-      Type.Array(Type.String({ pattern: printablePattern, minLength: 1, maxLength: 255 }), {
-        maxItems: 16,
-        description:
-          'ALPN protocols, such as `h2`. tls-passthrough: the client offers one of them. tcp with `tls`: one of them was negotiated.',
-      }),
-      { level: 8 },
-    ),
-    notTls: Switch(
-      false,
-      'tls-passthrough: true matches the connections that do not begin with TLS, or send nothing within `requestHeadTimeout`. Without such a route, they are refused. Any client can reach this pool by waiting, whatever it sends later.',
-      { level: 8 },
-    ),
-    ...ofFeatures('match'),
-    poolHealth: OptionalField(
-      Type.Array(PoolHealthRule, {
-        maxItems: 16,
-        description:
-          'Conditions on the health of pools; all must hold. Traffic is refused while the result depends on a member’s first check.',
-      }),
-      { level: 7 },
-    ),
-  },
-  { ...closed, description: 'Additional conditions: a request must match `hosts`, `paths` and all of these.' },
-)
-
 const WeightedPool = Type.Object(
   {
     pool: NameOf('Name of a pool.'),
@@ -207,73 +67,6 @@ const WeightedPool = Type.Object(
     }),
   },
   { ...closed, description: 'A pool and its weight.' },
-)
-
-const Redirect = Type.Object(
-  {
-    status: Type.Union(
-      [Type.Literal(301), Type.Literal(302), Type.Literal(303), Type.Literal(307), Type.Literal(308)],
-      {
-        default: 302,
-        description:
-          'Status code of the redirect. Clients cache 301 and 308; 307 and 308 preserve the method and body.',
-      },
-    ),
-    scheme: Type.Optional(
-      OneOf(['http', 'https'], { description: 'Scheme of the redirect target. Left out: the scheme of the listener.' }),
-    ),
-    host: Type.Optional(
-      Type.String({
-        pattern: oneHostPattern,
-        maxLength: 259,
-        description: 'Host of the redirect target. Left out: the request host.',
-      }),
-    ),
-    port: Type.Optional(
-      Port('Port of the redirect target. Left out: the default port of a new `scheme`, otherwise the request port.'),
-    ),
-    path: Type.Optional(CleanPath('Replaces the entire path. Left out: the request path.')),
-    prefix: Type.Optional(CleanPath('Replaces the matched prefix from `paths`.')),
-    location: OptionalField(
-      Type.String({
-        pattern: locationPattern,
-        maxLength: 2048,
-        description:
-          'The whole target, with variables, such as `https://$host/users/$1?$query`. Use it instead of `scheme`, `host`, `port`, `path` and `prefix`.',
-      }),
-      { level: 6 },
-    ),
-    keepQuery: Type.Boolean({
-      default: true,
-      description: 'Whether to preserve the query string. A `location` with `?` has its own query instead.',
-    }),
-  },
-  {
-    ...closed,
-    description:
-      'Responds with a redirect. One that always loops to its own route is refused; loops through `location`, DNS or port mappings are not detected.',
-  },
-)
-export type Redirect = Static<typeof Redirect>
-
-const Respond = Type.Object(
-  {
-    status: Type.Integer({ minimum: 200, maximum: 599, default: 200, description: 'Status code of the response.' }),
-    contentType: ShortHeaderValue('text/plain; charset=utf-8', 'Content-Type of the body.'),
-    body: Type.String({
-      default: '',
-      pattern: bodyPattern,
-      maxLength: 16_384,
-      description: 'The body, at most 16 KiB in UTF-8; none with status 204, 205 and 304.',
-    }),
-    variables: Switch(false, 'true: the body can have variables, which are escaped for `contentType`.', { level: 6 }),
-    close: Switch(
-      false,
-      'true: the connection, or the HTTP/2 or HTTP/3 stream, is reset without a response. `status` is only logged and counted, and must be at least 400.',
-      { level: 7 },
-    ),
-  },
-  { ...closed, description: 'Returns a fixed response.' },
 )
 
 const Mirror = Type.Object(
@@ -448,6 +241,7 @@ export const Route = Type.Object(
       'https: true forwards TLS connections for `hosts` to `pool` without decryption, by server name (SNI). The route can have no other fields. Requests for these hosts on a terminated connection or over HTTP/3 get 421. The route is refused if it would bypass a listener setting such as `auth`, `waf`, `rateLimit` or `tls.clientAuth`; set guards on the other routes instead.',
       { level: 6 },
     ),
+    ...routeRuleFields,
     redirect: Type.Optional(Redirect),
     respond: Type.Optional(Respond),
     rewrite: Type.Optional(Rewrite),
@@ -480,4 +274,5 @@ export const listenerRouteFields = {
     { appliesTo: ['http'] },
   ),
   headers: OptionalField(HeaderEdits, { appliesTo: httpProtocols }),
+  ...listenerRuleFields,
 }

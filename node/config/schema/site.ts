@@ -15,7 +15,7 @@ import {
 } from './base/parts.ts'
 import { filterFields } from './feature-fields.ts'
 import { bodyLimit, ErrorPage, routeHttpFields } from './http.ts'
-import { cleanPathPattern } from './route.ts'
+import { cleanPathPattern } from './route-match.ts'
 import { isEnabled, siteGuardNames } from '../values/guards.ts'
 
 /** What a site and each of its paths can set. */

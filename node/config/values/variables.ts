@@ -21,6 +21,7 @@ const requestVariableNames = [
   'geo_asn',
   'method',
   'path',
+  'raw_path',
   'query',
   'is_args',
   'request_uri',
@@ -34,6 +35,7 @@ const requestVariableNames = [
   'client_cert_fingerprint',
   'client_cert_spiffe_id',
   'client_cert_der',
+  'status',
 ] as const
 
 /** The variables that take an argument, and how they are written. */
@@ -42,6 +44,8 @@ const families = [
   ['cookie', /^cookie\.([\w!#%&'*+.^`|~-]{1,128})$/, '${cookie.NAME}'],
   ['parameter', /^query\.([!-~]{1,128})$/, '${query.NAME}'],
   ['map', /^map\.([\w.-]{1,63})$/, '${map.NAME}'],
+  ['var', /^var\.([\w.-]{1,63})$/, '${var.NAME}'],
+  ['response', /^response\.([\w!#%&'*+.^`|~-]{1,128})$/, '${response.NAME}'],
   ['hostCapture', /^host\.(\d)$/, '${host.1}'],
   ['capture', /^(\d)$/, '$1'],
 ] as const
@@ -50,7 +54,7 @@ export type RequestVariableName = (typeof requestVariableNames)[number] | (typeo
 
 export interface Variable<Name = RequestVariableName> {
   readonly variable: Name
-  /** The name of a header, cookie, parameter or map, or the number of a group. */
+  /** The name of a header, cookie, parameter, map or rule variable, or the number of a group. */
   readonly argument?: string
 }
 

@@ -81,6 +81,8 @@ export const config: Translation<typeof configMessages> = {
   addressOrNetwork: '주소 또는 "10.0.0.0/8", "2001:db8::/32"와 같은 네트워크',
   pathWithoutQuery: '"/"로 시작하고 공백, "?", "#"이 없는 경로',
   targetTemplate: '"/" 또는 변수로 시작하고 공백과 "#"이 없는 경로',
+  queryTemplate: '공백과 "#"이 없는 쿼리 문자열',
+  ruleVariableName: '영문자, 숫자, "_", ".", "-"로 된 1~63자의 이름',
   locationTemplate: '공백이 없는 URL 또는 경로(예: "https://$host/new$path")',
   statusOrClass: '상태 코드 또는 범주(예: "301", "2xx")',
   replacementPath: '"/" 또는 그룹("$1")으로 시작하고 공백, "?", "#"이 없는 경로',
