@@ -56,6 +56,8 @@ export interface Variable<Name = RequestVariableName> {
   readonly variable: Name
   /** The name of a header, cookie, parameter, map or rule variable, or the number of a group. */
   readonly argument?: string
+  /** `decoded`: `%2F` is a slash, as in nginx. `raw`: the value is not escaped inside a query. */
+  readonly form?: 'decoded' | 'raw'
 }
 
 export const maxVariablesPerValue = 32
@@ -77,6 +79,9 @@ export function parseRequestTemplate(value: string): Template<RequestVariableNam
       const argument = pattern.exec(name)?.[1]
       if (argument !== undefined) return { variable, argument }
     }
+    if (name === 'raw_request_uri') return { variable: 'request_uri', form: 'raw' }
+    if (name === 'decoded_path') return { variable: 'path', form: 'decoded' }
+    if (/^decoded\.\d$/.test(name)) return { variable: 'capture', argument: name.at(-1)!, form: 'decoded' }
     return named(requestVariableNames, name)
   })
 }

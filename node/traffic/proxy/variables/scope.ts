@@ -1,5 +1,5 @@
 /** What templates read: the values of one request, and the maps. Strings hold one byte per character. */
-import type { RequestVariableName } from '../../../config/values/variables.ts'
+import type { RequestVariableName, Variable } from '../../../config/values/variables.ts'
 
 /**
  * What a value is, which decides how it is escaped. `literal`: written by the operator. `path`, `query` and `target`
@@ -12,12 +12,15 @@ export interface Piece {
   readonly kind: PieceKind
   /** It comes from a map. */
   readonly isMapped: boolean
+  /** It keeps its `&` and escapes inside a query. */
+  readonly isRaw?: boolean
 }
 
 /** A variable prepared for reading. */
 export interface VariableReference {
   readonly variable: RequestVariableName
   readonly argument: string
+  readonly form?: Variable['form']
   /** `argument` as bytes; in lower case for a header. */
   readonly bytes: Uint8Array
 }

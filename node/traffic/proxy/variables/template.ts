@@ -32,8 +32,8 @@ export class TextTemplate implements TemplateParts {
     if (!template.ok) throw new Error(`a validated value ${template.error}`)
     this.parts = template.parts.map((part) => {
       if ('text' in part) return Buffer.from(part.text).toString('latin1')
-      const { variable, argument = '' } = part
-      return { variable, argument, bytes: ascii(variable === 'header' ? argument.toLowerCase() : argument) }
+      const { variable, argument = '', form } = part
+      return { variable, argument, form, bytes: ascii(variable === 'header' ? argument.toLowerCase() : argument) }
     })
   }
 
@@ -90,7 +90,9 @@ function expand(
     if (value === undefined) return -1
     if (typeof value !== 'string') left = expand(value.template, scope, value.captures, value, out, left - 1)
     else {
-      out.push({ text: value, kind, isMapped })
+      const form = typeof part === 'string' ? undefined : part.form
+      const text = form === 'decoded' ? value.replace(/\/?(?:%2F\/?)+/gi, '/') : value
+      out.push({ text, kind, isMapped, isRaw: form === 'raw' })
       left -= value.length || 1
     }
   }

@@ -25,9 +25,9 @@ const onlyScheme = /^(?:[a-z][a-z\d+.-]*:?)?$/i
 function appendPath(start: string, pieces: readonly Piece[], from: number): string {
   let url = start
   for (let i = from; i < pieces.length; i++) {
-    const { text, kind } = pieces[i]!
+    const { text, kind, isRaw } = pieces[i]!
     let unsafe = unsafeInPath[kind]
-    if (kind !== 'literal' && /[?#]/.test(url)) {
+    if (kind !== 'literal' && isRaw !== true && /[?#]/.test(url)) {
       if (kind === 'query' && /[?&]$/.test(url)) unsafe = invisible
       else unsafe = kind === 'path' ? /[^\w.~:/%-]|%(?![\dA-Fa-f]{2})/g : unsafeInComponent
     }
