@@ -10,6 +10,7 @@ test('http-application: variables, rewrites, body limit, error page, member with
     answer: (seen, response) => {
       response.setHeader('Location', 'http://shop.internal:9001/cart')
       response.setHeader('Set-Cookie', 'id=1; Domain=shop.internal; Path=/')
+      if (response.req.url === '/downloads') response.write(' '.repeat(12_000))
       response.end(JSON.stringify({ ...seen, body: String(seen.body.length) }))
       return true
     },
@@ -28,15 +29,24 @@ test('http-application: variables, rewrites, body limit, error page, member with
   t.is((await request({ method: 'POST', path: '/shop/', body })).status, 413)
   t.is((await request({ method: 'POST', path: '/uploads', body })).seen.body, '1048577')
 
-  const legacy = createServer((_, response) => response.end('legacy')).listen(8080, '127.12.5.12')
+  const startedMs = performance.now()
+  t.true((await request({ path: '/downloads' })).text.length > 12_000)
+  t.true(performance.now() - startedMs >= 100)
+  t.like(await request({ path: '/old' }), { status: 410, headers: { 'cache-control': 'max-age=3600' } })
+
+  const legacy = createServer(({ headers }, response) => response.end(headers.cookie)).listen(8080, '127.12.5.12')
   t.teardown(() => legacy.close().closeAllConnections())
   await once(legacy, 'listening')
-  t.is((await request({ path: '/legacy' })).text, 'legacy')
+  t.is((await request({ path: '/legacy', headers: { Cookie: 'JSESSIONID=s1~a' } })).text, 'JSESSIONID=a')
 
   t.regex((await request({ path: '/shop/../legacy' })).text, /<p>Quote [0-9a-f]{32} when/)
 
   await stopMember('shop', 'shop')
-  t.like(await request({ path: '/shop/' }), { status: 502, text: '<h1>We will be right back</h1>' })
+  t.like(await request({ path: '/shop/' }), {
+    status: 502,
+    headers: { 'retry-after': '120' },
+    text: '<h1>We will be right back</h1>',
+  })
   await until('the log has the cause', () =>
     log().includes('member-connect-failed on listener front, member shop/shop: ECONNREFUSED'),
   )

@@ -131,6 +131,7 @@ export const samples: Readonly<Record<string, Sample>> = {
     shows: (user) => `x-for=${user}`,
   },
   replace: { fields: { replace: { rules: [{ find: 'Hello', with: `Hi ${cookie}` }] } }, shows: (user) => `Hi ${user}` },
+  responseRate: { fields: { responseRate: { bytesPerSecond: 1_000_000 } } },
   requestBuffering: { fields: { requestBuffering: { bodies: 'all' } } },
   rewriteRedirects: { fields: { rewriteRedirects: true } },
   rewriteResponse: {

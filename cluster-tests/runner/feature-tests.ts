@@ -9,6 +9,7 @@ export const featureTests: Readonly<Record<string, string>> = {
   acme: interop('acme'),
   auth: example('authentication'),
   backups: example('backups'),
+  bandwidth: example('http-application'),
   buffering: example('request-buffering'),
   cache: example('cache'),
   compare: interop('compare.long'),

@@ -12,7 +12,9 @@ pools:
   - name: same-port
     healthCheck: {type: none}
     members:
-      - {name: legacy, address: 127.12.5.12}
+      - {name: legacy, address: 127.12.5.12, cookiePrefix: s1}
+    persistence: {type: prefix-cookie, cookieName: JSESSIONID}
+    maintenance: {body: Closed, headers: [{name: Refresh, value: '30'}]}
 listeners:
   - name: front
     address: 127.12.5.1
@@ -27,6 +29,7 @@ listeners:
         - {name: X-Forwarded-Host, value: $http_host, variables: true}
     errorPages:
       - statuses: [502, 503, 504]
+        headers: [{name: Retry-After, value: '120'}]
         body: <h1>We will be right back</h1>
       - statuses: [400]
         body: <h1>Invalid request</h1><p>Quote ${haechi_reference} when you contact us.</p>
@@ -46,5 +49,7 @@ listeners:
           # The page's scripts must read this cookie.
           cookieFlags: [{name: csrf, secure: true, httpOnly: false, sameSite: strict}]
       - {name: uploads, paths: [/uploads], pool: shop, maxRequestBodyBytes: 0}
+      - {name: downloads, paths: [/downloads], pool: shop, responseRate: {bytesPerSecond: 10000, afterBytes: 1000}}
+      - {name: old, paths: [/old], respond: {status: 410, headers: [{name: Cache-Control, value: max-age=3600}]}}
       - {name: events, paths: [/events], pool: shop, timeouts: {serverIdle: 1h}}
       - {name: legacy, paths: [/legacy], pool: same-port}

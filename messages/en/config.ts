@@ -78,6 +78,7 @@ export const configMessages = defineMessages('config', {
   plainHeaderName: 'the name of a header field, of letters, digits, "-" and "_"',
   cookieName: "the name of a cookie: letters, digits and !#$%&'*+.^_`|~-",
   sessionHeaderName: 'the name of a header field, such as "X-Session"',
+  cookiePrefix: 'printable ASCII without spaces, double quotes, commas, semicolons, backslashes and ~',
   cookiePath: 'a path that starts with "/", without spaces and semicolons',
   routeHost: 'a host name such as "www.example.com" or "*.example.com", without port',
   hostWithPort: 'a host name such as "www.example.com", with a port if needed',

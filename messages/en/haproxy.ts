@@ -146,7 +146,11 @@ export const haproxyMessages = defineMessages('haproxy', {
   reuseAlways: 'every request may use an idle connection',
   persistenceNeedsHttp: 'persistence by cookie or header needs `mode http`',
   onePersistence: 'a pool has one kind of persistence',
-  cookieLearned: "Haechi learns the application's cookie and does not change it",
+  cookieLearned: 'Haechi learns the application’s cookie and does not change it, so current sessions end at the switch',
+  ownCookiePrefix:
+    'this server has no usable `cookie` value of its own, so its name is the prefix, and its current clients may move to another server',
+  fullMemberSkipped:
+    'while a server is at its `maxconn`, its persistent clients go to another server instead of waiting',
   cookieMode: '`cookie` needs one of the modes `insert`, `prefix` and `rewrite`',
   cookieNoCache: 'responses with the cookie get no Cache-Control header',
   cookieValue: 'Haechi generates its own authenticated cookie values, so clients get a new cookie',

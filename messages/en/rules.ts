@@ -220,9 +220,12 @@ export const rulesMessages = defineMessages('rules', {
   persistenceGroupDiffers: 'expected {{value}}, as in pool {{pool}} of the same persistence group {{group}}',
   appCookieMissing: 'is missing; expected the name of the application’s cookie',
   persistenceHeaderMissing: 'is missing; expected the name of a header field',
-  cookieNameUnused: 'expected no cookie name with type {{type}}; it applies only to the types cookie and app-cookie',
+  cookieNameUnused:
+    'expected no cookie name with type {{type}}; it applies only to the types cookie, app-cookie and prefix-cookie',
   persistenceHeaderUnused: 'expected no header name with type {{type}}; it applies only to the type header',
   prefixLengthUnused: 'expected none with type {{type}}: only type source uses client addresses',
+  cookiePrefixUnused: 'applies only with `persistence.type: prefix-cookie`',
+  prefixStoresNothing: 'expected none with type prefix-cookie, which stores no entries',
   cookieUnused: 'expected none with type {{type}}: Haechi sets a cookie only with type cookie',
   ttlUnused: 'expected none with type cookie, which stores no entries; `cookie.maxAge` sets the lifetime of the cookie',
   maxEntriesUnused: 'expected none with type cookie, which stores no entries',

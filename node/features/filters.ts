@@ -28,6 +28,7 @@ import { rateLimit } from '../traffic/proxy/filters/rate-limit.ts'
 import { redirect, respond } from '../traffic/proxy/filters/redirect.ts'
 import { replace } from './replace/filter/replace.ts'
 import { requestBuffering } from './buffering/filter/buffering.ts'
+import { responseRate } from './bandwidth/filter/response-rate.ts'
 import { requestId } from '../traffic/proxy/filters/request-id.ts'
 import { rewriteResponse } from '../traffic/proxy/filters/response-rewrite.ts'
 import { rewrite } from '../traffic/proxy/filters/rewrite.ts'
@@ -73,6 +74,8 @@ export const filtersByName = {
   respond,
   rewriteLast,
   poolMap,
+  // Before every filter that changes a response body, so that it counts the bytes that the client gets.
+  responseRate,
   compression,
   scriptResponses,
   stickyCookie,

@@ -7,6 +7,7 @@ export { accessSchema } from './access/schema.ts'
 export { acmeSchema } from './acme/schema.ts'
 export const authSchema = authSchemaWith(loginSchema)
 export { backupsSchema } from './backups/schema.ts'
+export { bandwidthSchema } from './bandwidth/schema.ts'
 export { bufferingSchema } from './buffering/schema.ts'
 export { cacheSchema } from './cache/schema.ts'
 export { compressionSchema } from './compression/schema.ts'

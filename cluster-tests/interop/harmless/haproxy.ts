@@ -81,7 +81,7 @@ export const haproxy: Subject = {
       lists: [server.harmlessFlags, server.harmlessValues],
       cases: {
         server: `<,no-><ssl-reuse,tfo,tls-tickets> | stick | allow-0rtt | <id,pool-max-conn,pool-low-conn,max-reuse> 1
-          <cookie,npn> a | init-addr none | resolve-opts allow-dup-ip | <pool-purge-delay,tcp-ut> 30s
+          npn a | init-addr none | resolve-opts allow-dup-ip | <pool-purge-delay,tcp-ut> 30s
           resolvers dns && resolvers dns && nameserver one MEMBER`,
       },
       absent: 'guid',

@@ -12,6 +12,7 @@ import { checkHttp2Check } from './http2-check.ts'
 import { checkProtocolCheck } from './protocol-check.ts'
 import type { Pool } from '../schema/document.ts'
 import { checkHeaderSecrets } from './header-secrets.ts'
+import { checkReplyHeaders } from './reply-headers.ts'
 
 /** The size limit of a maintenance or fixed response's body, in UTF-8 bytes. */
 const maxBodyBytes = 16 * 1024
@@ -121,10 +122,11 @@ export function checkPoolHealth(pool: Pool, field: string, out: ProblemList): vo
 
 /** Validates a local reply: a pool's maintenance response, or a route's fixed response. */
 export function checkLocalReply(
-  { status, body }: Pick<Maintenance, 'status' | 'body'>,
+  { status, body, headers }: Pick<Maintenance, 'status' | 'body' | 'headers'>,
   field: string,
   out: ProblemList,
 ): void {
+  checkReplyHeaders(headers, `${field}/headers`, out)
   const bytes = new TextEncoder().encode(body).length
   if (bytes > maxBodyBytes) out.add(`${field}/body`, rulesMessages.bodyTooLarge({ max: maxBodyBytes, count: bytes }))
   // Responses with status 204, 205 or 304 cannot have a body (RFC 9110 §15.3.5, §15.3.6, §15.4.5).

@@ -8,6 +8,7 @@ import { lastPortOf } from './layer4.ts'
 import { checkTemplate, ownTemplates } from './templates.ts'
 import { claimName } from './unique-names.ts'
 import { routesToCheck } from './changed-routes.ts'
+import { checkReplyHeaders } from './reply-headers.ts'
 
 export function checkHttp(listener: Listener, field: string, out: ProblemList): void {
   const hasRequestIds = listener.requestId !== undefined
@@ -58,7 +59,8 @@ export function checkRewrites(
 
 export function checkErrorPages(pages: readonly ErrorPage[], field: string, out: ProblemList): void {
   const seen = new Set<number>()
-  for (const [index, { statuses, body }] of pages.entries()) {
+  for (const [index, { statuses, body, headers }] of pages.entries()) {
+    checkReplyHeaders(headers, `${field}/${index}/headers`, out)
     if (statuses.length === 0) out.add(`${field}/${index}/statuses`, rulesMessages.errorPageStatuses())
     for (const [position, status] of statuses.entries()) {
       const at = `${field}/${index}/statuses/${position}`

@@ -12,6 +12,10 @@ export function checkPersistence(document: ConfigurationDocument, out: ProblemLi
   const firstOfGroup = new Map<string, Pool>()
   for (const [index, pool] of document.pools.entries()) {
     const { persistence } = pool
+    if (!out.unchanged.has(pool) && persistence?.type !== 'prefix-cookie') {
+      const at = pool.members.findIndex(({ cookiePrefix }) => cookiePrefix !== undefined)
+      if (at >= 0) out.add(`/pools/${index}/members/${at}/cookiePrefix`, rulesMessages.cookiePrefixUnused())
+    }
     if (persistence === undefined) continue
     if (!out.unchanged.has(pool)) checkFields(persistence, `/pools/${index}/persistence`, out)
     const { group, type } = persistence
@@ -48,7 +52,7 @@ function checkGroup(persistence: Persistence, first: Pool, field: string, out: P
 }
 
 function usesTable({ type }: Persistence): boolean {
-  return type !== 'none' && type !== 'cookie'
+  return type !== 'none' && type !== 'cookie' && type !== 'prefix-cookie'
 }
 
 /** Whether the choice of a member waits for the client's RDP connection request. */
@@ -58,10 +62,10 @@ export function readsRdp(pool: Pool | undefined): boolean {
 
 function checkFields(persistence: Persistence, field: string, out: ProblemList): void {
   const { type, cookieName, header, cookie } = persistence
-  if (type === 'app-cookie' && cookieName === undefined)
-    out.add(`${field}/cookieName`, rulesMessages.appCookieMissing())
+  const usesAppCookie = type === 'app-cookie' || type === 'prefix-cookie'
+  if (usesAppCookie && cookieName === undefined) out.add(`${field}/cookieName`, rulesMessages.appCookieMissing())
   if (type === 'header' && header === undefined) out.add(`${field}/header`, rulesMessages.persistenceHeaderMissing())
-  if (type !== 'cookie' && type !== 'app-cookie' && cookieName !== undefined) {
+  if (type !== 'cookie' && !usesAppCookie && cookieName !== undefined) {
     out.add(`${field}/cookieName`, rulesMessages.cookieNameUnused({ type }))
   }
   if (type !== 'header' && header !== undefined)
@@ -71,6 +75,8 @@ function checkFields(persistence: Persistence, field: string, out: ProblemList):
     if (isGiven(Persistence, persistence, name)) out.add(`${field}/${name}`, why)
   }
   if (type !== 'source') unused('ipv6PrefixLength', rulesMessages.prefixLengthUnused({ type }))
+  if (type === 'prefix-cookie')
+    for (const name of ['ttl', 'maxEntries'] as const) unused(name, rulesMessages.prefixStoresNothing())
   if (type !== 'cookie') {
     for (const name of Object.keys(cookie) as (keyof typeof cookie)[]) {
       if (isGiven(InsertedCookie, cookie, name))
@@ -104,7 +110,7 @@ function checkListeners(document: ConfigurationDocument, out: ProblemList): void
       pools ??= new Map(document.pools.map((one) => [one.name, one]))
       const type = pools.get(pool)?.persistence?.type
       if (rdpPools.has(pool) && protocol !== 'tcp') out.add(field, rulesMessages.rdpNeedsTcp({ pool, protocol }))
-      else if (!isHttp && (type === 'cookie' || type === 'app-cookie' || type === 'header'))
+      else if (!isHttp && (type === 'cookie' || type === 'app-cookie' || type === 'prefix-cookie' || type === 'header'))
         out.add(field, rulesMessages.persistenceNeedsHttp({ pool, type, protocol }))
     }
     if (listener.pool !== undefined) check(listener.pool, `/listeners/${index}/pool`)

@@ -22,7 +22,12 @@ import { listenerHttpFields, poolHttpFields } from './http.ts'
 import { listenerHttp2Fields, poolHttp2Fields } from './http2.ts'
 import { listenerHttp3Fields } from './http3.ts'
 import { listenerTcpKeepaliveFields, poolTcpKeepaliveFields, tcpKeepaliveDurationLimits } from './tcp-keepalive.ts'
-import { persistenceDurationLimits, persistencePatternText, poolPersistenceFields } from './persistence.ts'
+import {
+  memberPersistenceFields,
+  persistenceDurationLimits,
+  persistencePatternText,
+  poolPersistenceFields,
+} from './persistence.ts'
 import { layer4DurationLimits, layer4PatternText, listenerLayer4Fields, poolLayer4Fields } from './layer4.ts'
 import {
   documentLimitFields,
@@ -199,6 +204,7 @@ export const Member = Type.Object(
       { level: 5 },
     ),
     ...memberDnsFields,
+    ...memberPersistenceFields,
     trackMember: OptionalField(
       NameOf('With `trackPool`: name of the member to follow in that pool. Left out: the one with the same address.'),
       { level: 7 },

@@ -1,6 +1,6 @@
 /** Configuration schema for HTTP messages: Via, body limits, error pages, response rewrites, connection reuse. */
 import Type, { type Static } from 'typebox'
-import { FieldName } from './base/headers.ts'
+import { FieldName, ReplyHeaders } from './base/headers.ts'
 import { bodyPattern } from './base/health.ts'
 import {
   annotated,
@@ -94,6 +94,7 @@ export const ErrorPage = Type.Object(
       description: `Statuses that get this page: ${errorStatuses.join(', ')}.`,
     }),
     contentType: ShortHeaderValue('text/html; charset=utf-8', 'Content-Type of the page.'),
+    headers: ReplyHeaders,
     body: Type.String({
       pattern: bodyPattern,
       maxLength: maxErrorPageBytes,

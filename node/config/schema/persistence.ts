@@ -11,12 +11,15 @@ import { closed, Duration, Name, OneOf, OptionalField, Switch } from './base/par
 const cookieNamePattern = "^[!#$%&'*+.^_`|~A-Za-z0-9-]+$"
 /** RFC 9110 §5.1. */
 const fieldNamePattern = "^[A-Za-z0-9!#$%&'*+.^_`|~-]+$"
+/** RFC 6265 §4.1.1 (cookie-octet), without the tilde. */
+export const cookiePrefixPattern = '^[!#-+\\--:<-\\[\\]-}]{1,128}$'
 const cookiePathPattern = '^/[!-:<-~]*$'
 const cookieDomainPattern = '^[A-Za-z0-9]([A-Za-z0-9.-]*[A-Za-z0-9])?$'
 
 export const persistencePatternText: Readonly<Record<string, Message>> = {
   [cookieNamePattern]: configMessages.cookieName(),
   [fieldNamePattern]: configMessages.sessionHeaderName(),
+  [cookiePrefixPattern]: configMessages.cookiePrefix(),
   [cookiePathPattern]: configMessages.cookiePath(),
   [cookieDomainPattern]: configMessages.domain(),
 }
@@ -62,10 +65,10 @@ export const InsertedCookie = Type.Object(
 
 export const Persistence = Type.Object(
   {
-    type: OneOf(['none', 'cookie', 'app-cookie', 'source', 'header', 'rdp-cookie'], {
+    type: OneOf(['none', 'cookie', 'app-cookie', 'source', 'header', 'rdp-cookie', 'prefix-cookie'], {
       default: 'none',
       description:
-        'cookie: Haechi inserts an authenticated cookie that identifies the member; no state is stored. app-cookie: a cookie set by the member. source: the client address. header: the value of a header. rdp-cookie: the user name in an RDP client’s mstshash cookie, on tcp listeners. All types except cookie use the session table, which all nodes share. cookie, app-cookie and header need an HTTP listener.',
+        'cookie: Haechi inserts an authenticated cookie that identifies the member; no state is stored. app-cookie: a cookie set by the member. source: the client address. header: the value of a header. rdp-cookie: the user name in an RDP client’s mstshash cookie, on tcp listeners. prefix-cookie: the member’s `cookiePrefix` and `~` are put before the value of the application’s cookie, and everything up to the first `~` is removed for members. The prefix is not authenticated, and conditions and rate limits see it. All types except cookie and prefix-cookie use the session table, which all nodes share. cookie, app-cookie, prefix-cookie and header need an HTTP listener.',
     }),
     cookieName: Type.Optional(
       Type.String({
@@ -73,7 +76,7 @@ export const Persistence = Type.Object(
         minLength: 1,
         maxLength: 128,
         description:
-          'cookie: name of the cookie; left out: `haechi-` and the name of the pool. app-cookie: name of the application’s cookie, such as JSESSIONID. Two pools that insert cookies under one host need different names or paths.',
+          'cookie: name of the cookie; left out: `haechi-` and the name of the pool. app-cookie, prefix-cookie: name of the application’s cookie, such as JSESSIONID. Two pools that insert cookies under one host need different names or paths.',
       }),
     ),
     header: Type.Optional(
@@ -119,6 +122,18 @@ export const Persistence = Type.Object(
   },
 )
 export type Persistence = Static<typeof Persistence>
+
+export const memberPersistenceFields = {
+  cookiePrefix: OptionalField(
+    Type.String({
+      pattern: cookiePrefixPattern,
+      maxLength: 128,
+      description:
+        'With `persistence.type: prefix-cookie`: identifies the member in the cookie. Members that share a prefix, such as the addresses of a DNS name, append their names to it. Left out: the name of the member.',
+    }),
+    { level: 9 },
+  ),
+} as const
 
 export const poolPersistenceFields = {
   persistence: Type.Optional(Persistence),

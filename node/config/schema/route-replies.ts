@@ -3,6 +3,7 @@ import Type, { type Static } from 'typebox'
 import { bodyPattern } from './base/health.ts'
 import { closed, OneOf, OptionalField, Port, ShortHeaderValue, Switch } from './base/parts.ts'
 import { cleanPathPattern } from './route-match.ts'
+import { ReplyHeaders } from './base/headers.ts'
 
 export const oneHostPattern = '^[A-Za-z0-9_]([A-Za-z0-9._-]{0,251}[A-Za-z0-9_])?(:[1-9][0-9]{0,4})?$'
 export const locationPattern = '^([/$?]|[a-z][a-z0-9+.-]*://)[!-~]*$'
@@ -62,6 +63,7 @@ export const Respond = Type.Object(
   {
     status: Type.Integer({ minimum: 200, maximum: 599, default: 200, description: 'Status code of the response.' }),
     contentType: ShortHeaderValue('text/plain; charset=utf-8', 'Content-Type of the body.'),
+    headers: ReplyHeaders,
     body: Type.String({
       default: '',
       pattern: bodyPattern,

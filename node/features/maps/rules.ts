@@ -172,6 +172,7 @@ const fieldsOfLastRoute = [
   'compression',
   'replace',
   'requestBuffering',
+  'responseRate',
 ] as const
 
 /** Settings without effect, on a route that no request ends on. */

@@ -13,7 +13,7 @@ import { fitPortRanges } from './layer4.ts'
 const tuning = new Set(
   `cache compression timeouts errorPages accessLog clientKeepAlive clientIdleTimeout tunnelTimeout udpTimeout
   persistence queue slowStart passiveHealth keepAlive maxIdleConnections connectTimeout serverIdleTimeout retries
-  retryDelay maintenance`.split(/\s+/),
+  retryDelay maintenance responseRate`.split(/\s+/),
 )
 
 /**

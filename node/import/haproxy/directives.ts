@@ -302,7 +302,8 @@ function takeTimeout({ pool }: Proxy, name: string, text: string | undefined, li
   pool.timeouts.set(name, { ms: ms === 0 ? maxTimeoutMs : Math.min(ms, maxTimeoutMs), line })
 }
 
-function takeErrorFile({ errorPages, isHttp }: Proxy, line: Line, { draft, files }: Context): void {
+function takeErrorFile({ errorPages, isHttp }: Proxy, line: Line, context: Context): void {
+  const { draft } = context
   const [, code, path = ''] = line.words
   const status = Number(code)
   if (!isHttp) return
@@ -310,7 +311,7 @@ function takeErrorFile({ errorPages, isHttp }: Proxy, line: Line, { draft, files
     return draft.note('needless', line, haproxyMessages.errorStatusUnused({ status: code ?? '' }))
   }
   // An empty file makes HAProxy close the connection without a response.
-  const page = path === '/dev/null' ? unsupported(path) : readErrorFile(path, status, line, files)
+  const page = path === '/dev/null' ? unsupported(path) : readErrorFile(path, status, line, context)
   if (isFailure(page)) draft.note('skipped', line, page)
   else errorPages.set(status, page)
 }

@@ -26,6 +26,7 @@ import {
   type Entry,
   type HeaderEdit,
   type Outcome,
+  type Page,
   type Phase,
   type Proxy,
   type Rate,
@@ -36,6 +37,7 @@ import { backendWithoutTls, readsHello } from './passthrough.ts'
 import { entriesOf, only, withPhases } from './routes.ts'
 import { variableSetBy } from './variables.ts'
 import { routeOf, takesWholeSite, type RouteMatch } from '../draft/route-match.ts'
+import { pageFields } from './replies.ts'
 
 /** `option http-buffer-request` waits only for as much as fits HAProxy's buffer. */
 const oneBuffer = { bodies: 'all', maxBytes: 16_384, oversizedBody: 'stream' }
@@ -376,16 +378,17 @@ function httpFields(entries: readonly Entry[], tunnelTimeout: string | undefined
 /** A listener has one page for each status: that of its backends if they agree, otherwise that of the frontend. */
 function errorPagesOf(served: readonly Outcome[], { frontend, draft }: Scope): Part[] | undefined {
   const backends = [...new Set(served.map((outcome) => outcome.backend!))]
+  const textOf = (page: Page | undefined): string | undefined => page && JSON.stringify(pageFields(page))
   const pages = errorStatuses.flatMap((status) => {
     const own = frontend.errorPages.get(status)
     // The page for 503 of a backend is the maintenance page of its pool.
     const wanted = status === 503 ? [] : backends.map(({ errorPages }) => errorPages.get(status) ?? own)
-    const page = wanted.every((one) => one?.body === wanted[0]?.body) ? (wanted[0] ?? own) : own
+    const page = wanted.every((one) => textOf(one) === textOf(wanted[0])) ? (wanted[0] ?? own) : own
     for (const one of wanted) {
-      if (one === undefined || one.body === page?.body) continue
+      if (one === undefined || textOf(one) === textOf(page)) continue
       noteUnsupported(draft, one.line, one.line.words.slice(0, 2).join(' '))
     }
-    return page === undefined ? [] : [{ statuses: [status], contentType: page.contentType, body: page.body }]
+    return page === undefined ? [] : [{ statuses: [status], ...pageFields(page) }]
   })
   return pages.length === 0 ? undefined : pages
 }

@@ -42,6 +42,7 @@ export type Setter = PlacedRule | null
 
 export interface Page {
   readonly line: Line
+  readonly headers: readonly Part[] | undefined
   readonly contentType: string
   readonly body: string
 }
@@ -114,6 +115,7 @@ export interface Server {
   readonly agent: Part
   /** The server that it follows, as `BACKEND/SERVER`. */
   readonly track: string | undefined
+  readonly cookie: string | undefined
   checkPort?: number
   checkSni?: string
   /** `check-proto` and `check-alpn`. */

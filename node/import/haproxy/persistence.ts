@@ -1,9 +1,11 @@
 /** The `cookie`, `appsession` and `stick` lines of an HAProxy backend as the persistence of a pool. Pure. */
 import { haproxyMessages } from '../../../messages/en/haproxy.ts'
+import { cookiePrefixPattern } from '../../config/schema/persistence.ts'
 import { given, type Draft, type Part } from '../draft/draft.ts'
 import { sizeOf, timeMs, valueAfter, type Line } from './lines.ts'
-import { bounded, boundedTime, noteUnsupported, type Context } from './model.ts'
+import { bounded, boundedTime, noteUnsupported, type Context, type Server } from './model.ts'
 
+const isPrefix = new RegExp(cookiePrefixPattern)
 const maxTtlMs = 24 * 24 * 3600_000
 
 /** A pool has one kind of persistence. A cookie wins over a table, as it does in HAProxy. */
@@ -11,6 +13,7 @@ export function persistenceOf(
   lines: readonly Line[],
   backend: string,
   isHttp: boolean,
+  servers: readonly Server[],
   context: Context,
 ): Part | undefined {
   const { draft } = context
@@ -27,7 +30,20 @@ export function persistenceOf(
       draft.note('skipped', line, haproxyMessages.onePersistence())
     }
   }
+  if (result?.['type'] === 'prefix-cookie') setPrefixes(servers, draft)
+  const limited = result && servers.length > 1 && servers.find(({ member }) => member['maxConnections'] !== undefined)
+  if (limited) draft.note('differs', limited.line, haproxyMessages.fullMemberSkipped())
   return result
+}
+
+function setPrefixes(servers: readonly Server[], draft: Draft): void {
+  const seen = new Set<string>()
+  for (const { line, member, cookie = '' } of servers) {
+    const isUsable = isPrefix.test(cookie) && !seen.has(cookie)
+    if (isUsable) member['cookiePrefix'] = cookie
+    else draft.note('differs', line, haproxyMessages.ownCookiePrefix())
+    seen.add(cookie)
+  }
 }
 
 /** Removes the persistence group from each pool that shares its stick table with no other. */
@@ -39,6 +55,7 @@ export function dropSingleGroups(pools: readonly Part[]): void {
 
 function cookieOf(line: Line, draft: Draft): Part | undefined {
   const [, cookieName = '', ...options] = line.words
+  if (options.includes('prefix') && (draft.level ?? 9) >= 9) return { type: 'prefix-cookie', cookieName }
   if (options.includes('prefix') || options.includes('rewrite')) {
     draft.note('differs', line, haproxyMessages.cookieLearned())
     return { type: 'app-cookie', cookieName }

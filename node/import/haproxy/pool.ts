@@ -23,7 +23,7 @@ import {
   type Server,
 } from './model.ts'
 import { persistenceOf } from './persistence.ts'
-import { fits, maxReplyBytes } from './replies.ts'
+import { fits, maxReplyBytes, pageFields } from './replies.ts'
 import { readServer } from './server.ts'
 import { sourceAddressesOf } from './source.ts'
 import { agentCheckOf, trackPoolOf } from './health.ts'
@@ -157,6 +157,7 @@ export class PoolDraft implements BackendPool {
     if (choice !== 'any') this.#stickLines.length = 0
     const isLocked = check?.isBlocked === true || choice === 'locked'
     this.isComplete = !isLocked && !this.#hasUnreadServers && servers.every(({ lost }) => lost === undefined)
+    const persistence = persistenceOf(this.#stickLines, name, isHttp, this.#servers, context)
     const members = this.#members(servers, healthCheck, isLocked || proxy.isDisabled, draft)
     const balance: Part = choice === 'single' ? { balance: 'single-active' } : this.#balance(isHttp, draft)
     const { maxQueue, slowStart, ...fields } = first.pool
@@ -182,7 +183,7 @@ export class PoolDraft implements BackendPool {
       protocol: isHttp ? first.protocol : undefined,
       connectionReuse: this.#reuse(isHttp, draft),
       abortOnClose: this.#abortOnClose(isHttp, draft),
-      persistence: persistenceOf(this.#stickLines, name, isHttp, context) ?? balance['persistence'],
+      persistence: persistence ?? balance['persistence'],
       rdpRoutingToken: this.#routingToken(isHttp, draft),
       queue: servers.every(({ member }) => member['maxConnections'] === undefined)
         ? undefined
@@ -194,8 +195,7 @@ export class PoolDraft implements BackendPool {
       ...fields,
       ...(choice === 'single' && { slowStart: undefined, passiveHealth: undefined }),
       unavailableOnConnectFailure: isHttp || undefined,
-      maintenance:
-        isOwnPage && fits(page.body, maxReplyBytes) ? { contentType: page.contentType, body: page.body } : undefined,
+      maintenance: isOwnPage && fits(page.body, maxReplyBytes) ? pageFields(page) : undefined,
       tls: tlsOf(first, healthCheck, isHttp, draft),
     })
   }

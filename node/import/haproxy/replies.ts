@@ -1,9 +1,10 @@
 /** Responses that HAProxy gives itself: `return`, `deny` and error files. Pure. */
 import { haproxyMessages } from '../../../messages/en/haproxy.ts'
+import { importsMessages } from '../../../messages/en/imports.ts'
 import type { Message } from '../../../messages/message.ts'
+import { isReservedInReply } from '../../config/rules/reply-headers.ts'
 import { bodyPattern } from '../../config/schema/base/health.ts'
 import { given, headerFault, type Part } from '../draft/draft.ts'
-import type { Files } from '../draft/files.ts'
 import { valueOf } from './edits.ts'
 import type { Line } from './lines.ts'
 import {
@@ -11,6 +12,7 @@ import {
   noteUnsupported,
   readFile,
   unsupported,
+  type Context,
   type Effect,
   type HeaderEdit,
   type Page,
@@ -26,7 +28,7 @@ export function fits(body: string, maxBytes: number): boolean {
 }
 
 /** The page in an error file, which is a whole HTTP response; or why it cannot be used. */
-export function readErrorFile(path: string, status: number, line: Line, files: Files): Page | Message {
+export function readErrorFile(path: string, status: number, line: Line, { files, draft }: Context): Page | Message {
   const file = readFile(files, path)
   if (isFailure(file)) return file
   const end = /\r?\n\r?\n/.exec(file.text)
@@ -35,15 +37,25 @@ export function readErrorFile(path: string, status: number, line: Line, files: F
   if (!new RegExp(`^HTTP/1\\.[01] ${status}\\b`).test(head) || !fits(body, 65_536)) {
     return haproxyMessages.errorFileInvalid({ path, status })
   }
-  return { line, body, contentType: /^content-type: *([!-~][ -~]{0,126})/im.exec(head)?.[1]!.trim() ?? 'text/html' }
+  const headers = [...head.matchAll(/\n([^:\n]+):(.*)/g)].flatMap(([, name = '', value = '']) => {
+    if (isReservedInReply(name)) return []
+    const isOld = (draft.level ?? 9) < 9
+    const fault = isOld
+      ? importsMessages.fieldNeedsUpgrade({ field: name })
+      : headerFault(name, value.trim(), 'response')
+    if (fault !== undefined) draft.note('skipped', line, fault)
+    return fault === undefined ? [{ name, value: value.trim() }] : []
+  })
+  const contentType = /^content-type: *([!-~][ -~]{0,126})/im.exec(head)?.[1]!.trim() ?? 'text/html'
+  return { line, body, contentType, headers: headers.length === 0 ? undefined : headers }
 }
+
+export const pageFields = ({ contentType, headers, body }: Page): Part => given({ contentType, headers, body })
 
 /** A fixed response with the error file of its status, if there is one. */
 export function errorResponse(status: number, { proxy, frontend }: Scope): Part {
   const page = proxy.errorPages.get(status) ?? frontend.errorPages.get(status)
-  return page === undefined || !fits(page.body, maxReplyBytes)
-    ? { status }
-    : { status, contentType: page.contentType, body: page.body }
+  return page === undefined || !fits(page.body, maxReplyBytes) ? { status } : { status, ...pageFields(page) }
 }
 
 /**

@@ -51,7 +51,7 @@ interface Option {
 const flagOptions = wordSet('check ssl check-ssl check-send-proxy backup agent-check non-stick')
 export const harmlessFlags = wordSet('ssl-reuse no-ssl-reuse tfo no-tfo stick tls-tickets no-tls-tickets allow-0rtt')
 export const harmlessValues =
-  wordSet(`id guid cookie resolvers init-addr resolve-opts pool-max-conn pool-low-conn pool-purge-delay
+  wordSet(`id guid resolvers init-addr resolve-opts pool-max-conn pool-low-conn pool-purge-delay
   max-reuse tcp-ut npn`)
 const tlsDetails = wordSet('ssl cert-cn ssl-cipher authority')
 const unsupportedFlags = wordSet('check-via-socks4')
@@ -250,6 +250,7 @@ function takeConnectionOption(
     case 'crt':
     case 'sni':
     case 'verifyhost':
+    case 'cookie':
     case 'alpn':
       texts.set(option, value())
       break

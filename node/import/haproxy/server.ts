@@ -68,6 +68,7 @@ export function readServer(line: Line, defaults: readonly Word[], context: Conte
     probe,
     pool,
     agent,
+    cookie: texts.get('cookie'),
     track: texts.get('track'),
     // A check inherits `proto` on any port, but not `alpn`.
     checkVersion: { ...checkVersion, proto: checkVersion.proto ?? proto },

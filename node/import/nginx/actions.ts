@@ -17,7 +17,7 @@ import {
   withResponseHeaders,
 } from './headers.ts'
 import { tlsPolicyOf } from './tls.ts'
-import { requestBufferingOf } from './limits.ts'
+import { requestBufferingOf, responseRateOf } from './limits.ts'
 import type { Directive } from './lines.ts'
 import { encodedPath } from './patterns.ts'
 import { failureStatuses, retryLimit, routeRetries } from './retries.ts'
@@ -170,6 +170,8 @@ function proxyAction(
     replace: replaceOf(scope, context),
     cache: cacheOf(scope, context),
     requestBuffering: isGrpc ? undefined : requestBufferingOf(scope, draft),
+    // nginx does not limit an unbuffered response.
+    responseRate: isGrpc || scope.value('proxy_buffering') === 'off' ? undefined : responseRateOf(scope, draft),
     compression: isGrpc ? undefined : compressionOf(scope, context),
   })
 }

@@ -1,4 +1,5 @@
 /** `limit_req`, `limit_conn` and `client_max_body_size`. A limit that cannot be enforced locks its traffic. Pure. */
+import { importsMessages } from '../../../messages/en/imports.ts'
 import { nginxMessages } from '../../../messages/en/nginx.ts'
 import type { Message } from '../../../messages/message.ts'
 import { given, type Draft, type Part } from '../draft/draft.ts'
@@ -12,6 +13,8 @@ import { templateOf } from './variables.ts'
 export const limitDirectives = [
   ...['', '_zone', '_dry_run'].flatMap((suffix) => [`limit_req${suffix}`, `limit_conn${suffix}`]),
   'limit_req_status',
+  'limit_rate',
+  'limit_rate_after',
   'client_max_body_size',
   'proxy_request_buffering',
   'proxy_http_version',
@@ -103,6 +106,20 @@ function bodyLimitOf(scope: Scope, draft: Draft): number | undefined {
   const bytes = directive === undefined ? defaultBodyLimit : nginxBytes(directive.args[0])
   if (bytes === undefined) draft.note('skipped', directive!, nginxMessages.invalidValue())
   return bytes === 0 ? undefined : Math.min(bytes ?? defaultBodyLimit, 999_999_999_999_999)
+}
+
+/** `limit_rate` and `limit_rate_after`. */
+export function responseRateOf(scope: Scope, draft: Draft): Part | undefined {
+  const [bytesPerSecond, afterBytes] = ['limit_rate', 'limit_rate_after'].map((name) => {
+    const line = scope.last(name)
+    const bytes = nginxBytes(line?.args[0] ?? '0')
+    if (bytes === undefined) draft.note('skipped', line!, nginxMessages.unsupportedVariableInValue())
+    return bytes || undefined
+  })
+  if (bytesPerSecond === undefined) return undefined
+  if ((draft.level ?? 9) >= 9) return given({ bytesPerSecond, afterBytes })
+  const note = importsMessages.fieldNeedsUpgrade({ field: 'responseRate' })
+  return void draft.note('skipped', scope.last('limit_rate')!, note)
 }
 
 /** The `requestBuffering` of a proxied location. Only bodies without a length need it to reach members as from nginx. */

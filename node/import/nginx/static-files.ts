@@ -11,6 +11,7 @@ import { encodedPath } from './patterns.ts'
 import type { State } from './script.ts'
 import { replaceOf } from './sub-filter.ts'
 import { templateOf } from './variables.ts'
+import { responseRateOf } from './limits.ts'
 
 interface Root {
   readonly directory: string
@@ -118,6 +119,7 @@ export function staticFilesOf(tryFiles: Directive | undefined, state: State): St
   })
   const filters = given({
     rewrite: root.rewrite,
+    responseRate: responseRateOf(scope, context.draft),
     compression: compressionOf(scope, context),
     replace: replaceOf(scope, context),
   })

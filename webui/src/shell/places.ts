@@ -51,7 +51,7 @@ const hasSection =
     Object.entries(document).some(([name, value]) => sections.includes(name) && Object.keys(value ?? {}).length > 0)
 
 const usesSessionTable: SidebarRule = ({ pools }) =>
-  pools.some(({ persistence }) => !['none', 'cookie'].includes(persistence?.type ?? 'none'))
+  pools.some(({ persistence }) => !['none', 'cookie', 'prefix-cookie'].includes(persistence?.type ?? 'none'))
 
 const usesEdgeFilters: SidebarRule = ({ listeners, sites = [] }) => {
   const fields = edgeTabs().flatMap((tab) => tab.fields)

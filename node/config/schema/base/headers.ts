@@ -8,6 +8,25 @@ export const statusPattern = '^[1-5]([0-9]{2}|xx)$'
 export const FieldName = (description: string) =>
   Type.String({ pattern: headerNamePattern, minLength: 1, maxLength: 128, description })
 
+export const ReplyHeaders = OptionalField(
+  Type.Array(
+    Type.Object(
+      {
+        name: FieldName('Header name.'),
+        value: Type.String({ pattern: headerValuePattern, maxLength: 4096, description: 'Literal header value.' }),
+      },
+      { ...closed, description: 'One header of the response.' },
+    ),
+    {
+      maxItems: 32,
+      description:
+        'Additional headers of this response, at most 8 KiB in total. Cache-Control and Retry-After replace Haechi’s own. A header that `headers.setResponse` or a filter adds replaces one of the same name, except Set-Cookie. Content-Type, X-Haechi-* and the framing headers are reserved.',
+    },
+  ),
+  { level: 9 },
+)
+export type ReplyHeaders = Static<typeof ReplyHeaders>
+
 const SetHeader = Type.Object(
   {
     name: FieldName('Header name.'),

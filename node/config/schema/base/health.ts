@@ -31,6 +31,7 @@ import {
 } from './parts.ts'
 import { bytesPattern, protocolCheckFields, protocolCheckTypes } from './protocol-check.ts'
 import { HeaderSecret, MaybeCredential } from './secret.ts'
+import { ReplyHeaders } from './headers.ts'
 
 /** A client can provoke 501 and 505, so they do not count as failures of the member. */
 export const defaultFailures = '500,502-504'
@@ -346,6 +347,7 @@ export const Maintenance = Type.Object(
     }),
     status: Type.Integer({ minimum: 200, maximum: 599, default: 503, description: 'Status code of the response.' }),
     contentType: ShortHeaderValue('text/html; charset=utf-8', 'Content-Type of the response.'),
+    headers: ReplyHeaders,
     body: Type.String({
       default: '',
       pattern: bodyPattern,

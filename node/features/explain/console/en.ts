@@ -68,6 +68,7 @@ export const en = {
     poolMap: 'Pool map',
     rewrite: 'Rewrite',
     replace: 'Text replacement',
+    responseRate: 'Bandwidth limit',
     requestBuffering: 'Request buffering',
     static: 'Static files',
     cache: 'Cache',

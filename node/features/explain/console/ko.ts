@@ -70,6 +70,7 @@ export const ko: typeof en = {
     poolMap: '풀 맵',
     rewrite: '재작성',
     replace: '텍스트 치환',
+    responseRate: '대역폭 제한',
     requestBuffering: '요청 버퍼링',
     static: '정적 파일',
     cache: '캐시',

@@ -31,7 +31,7 @@ export class KeptSessions {
   /** Call before a table takes effect. `made`: passes new memory to the workers. `isEdit`: only members changed. */
   configure(table: RouteTable, made: (buffer: SharedArrayBuffer) => void, isEdit = false): void {
     const pools = table.pools.flatMap(({ name, slot, members, persistence }): KeptPool[] =>
-      persistence === undefined || persistence.type === 'cookie'
+      persistence === undefined || persistence.type === 'cookie' || persistence.type === 'prefix-cookie'
         ? []
         : [
             {

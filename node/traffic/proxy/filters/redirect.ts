@@ -2,7 +2,7 @@
 import { refusalMessages } from '../../../../messages/en/refusal.ts'
 import { Verdict, type FilterFactory } from '../http/filter.ts'
 import { ascii } from '../http/message/bytes.ts'
-import { localReply } from '../http/message/errors.ts'
+import { localReply, withHeaders } from '../http/message/errors.ts'
 import { maxTargetBytes, type Head } from '../http/message/head.ts'
 import { nameEnd, type Matcher } from '../route/matcher.ts'
 import { pathEndOf } from '../route/path.ts'
@@ -43,10 +43,10 @@ export const redirect: FilterFactory = ({ listener: { plan, matcher }, route }) 
 export const respond: FilterFactory = (context) => {
   const { route } = context
   if (route?.respond === undefined) return undefined
-  const { status, contentType, body, variables, close } = route.respond
+  const { status, contentType, body, variables, close, headers } = route.respond
   const template = variables === true && body !== '' ? new TextTemplate(bodyTemplateOf(body)) : undefined
   const escape = bodyEscapeFor(contentType)
-  const reply = localReply(status, body === '' ? '' : contentType, body)
+  const reply = withHeaders(localReply(status, body === '' ? '' : contentType, body), headers)
   const rule = fieldRule(context, 'route', 'respond', `status: ${status}`)
   return {
     rules: [rule],
@@ -58,7 +58,7 @@ export const respond: FilterFactory = (context) => {
       if (close === true) exchange.closeWithoutReply(status)
       else if (template === undefined) exchange.reply(reply)
       else if (text === undefined || Buffer.byteLength(text) > maxTemplateBytes) exchange.fail('bad-request')
-      else exchange.reply(localReply(status, contentType, text))
+      else exchange.reply(withHeaders(localReply(status, contentType, text), headers))
       return Verdict.replied
     },
   }

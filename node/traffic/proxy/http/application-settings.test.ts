@@ -243,3 +243,19 @@ test('a cluster of the released level refuses these settings, and takes other he
     ['/listeners/0/via', '/listeners/0/headers/setRequest/0/variables', '/listeners/0/headers/removeRequest/1'],
   )
 })
+
+test('an error page has its headers once each, beside those of Haechi and of `setResponse`', (t) => {
+  const listOf = (fields) => Object.entries(fields).map(([name, value]) => ({ name, value }))
+  const headers = listOf({ 'Cache-Control': 'no-cache', Refresh: '5', 'X-V': 'page', 'Set-Cookie': 'a=1' })
+  const setResponse = listOf({ 'x-v': 'edit', 'Set-Cookie': 'b=2' })
+  const listener = { errorPages: [{ statuses: [400], body: '', headers }], headers: { setResponse } }
+  const { client } = through(listener, '', 'nonsense\r\n\r\n')
+  t.deepEqual(
+    headers.map(({ name }) => valuesOf(client, name).toSorted().join()),
+    ['no-cache', '5', 'edit', 'a=1,b=2'],
+  )
+  for (const fields of [{ 'Content-Length': '1' }, { 'X-Haechi-Error': 'a' }, { A: 'b\r\nC: d' }])
+    t.throws(() => through({ errorPages: [{ statuses: [400], body: '', headers: listOf(fields) }] }), {
+      message: /headers/,
+    })
+})

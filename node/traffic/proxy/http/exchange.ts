@@ -745,7 +745,7 @@ export class Exchange implements FilterExchange, UpstreamOwner, QueueOwner, Fini
         client.activeMs = this.#runtime.nowMs
         const ok = client.data(bytes, start, end, last)
         if (last) delivered()
-        else if (!ok) this.#pauseResponse()
+        else if (!ok) this.pauseResponse()
         return ok
       },
       trailers: (fields) => {
@@ -757,7 +757,7 @@ export class Exchange implements FilterExchange, UpstreamOwner, QueueOwner, Fini
 
   flush(): void {
     if (this.#responseChain?.sharesHeadWrite === true) this.client.flushSoon?.()
-    else if (!this.client.flush()) this.#pauseResponse()
+    else if (!this.client.flush()) this.pauseResponse()
   }
 
   data(bytes: Buffer, start: number, end: number, last: boolean): boolean {
@@ -770,7 +770,7 @@ export class Exchange implements FilterExchange, UpstreamOwner, QueueOwner, Fini
     // The head is still held if the stages have written nothing.
     if (chain !== undefined && !this.#delivered) this.flush()
     if (last) this.#responseEnded()
-    else if (!ok) this.#pauseResponse()
+    else if (!ok) this.pauseResponse()
     return ok
   }
 
@@ -788,7 +788,7 @@ export class Exchange implements FilterExchange, UpstreamOwner, QueueOwner, Fini
     if (this.phase === Phase.body) this.#responseEnded()
   }
 
-  #pauseResponse(): void {
+  pauseResponse(): void {
     if (this.responsePaused) return
     this.responsePaused = true
     if (!this.#readsAhead) this.#upstream.pause()

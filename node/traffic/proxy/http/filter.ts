@@ -103,6 +103,8 @@ export interface FilterExchange {
   resumeRequest(): void
   /** The same for a response body stage. */
   resumeResponse(): void
+  /** Call with such backpressure if an earlier stage may write in a later turn, when no codec sees the result. */
+  pauseResponse(): void
   /** While on, the member is read even if the client is full: the first body stage keeps what it cannot pass on. */
   readAhead(on: boolean): void
   /** Restarts the idle timeout. */

@@ -2,7 +2,7 @@
 import type { ErrorCode } from '../shared/error-codes.ts'
 import type { Exchange } from './exchange.ts'
 import { ascii } from './message/bytes.ts'
-import { withReference, type LocalReply } from './message/errors.ts'
+import { withoutReplaced, withReference, type LocalReply } from './message/errors.ts'
 import { withMemberRemedy } from '../../../config/values/tls-remedy.ts'
 import { describeRefusal } from './refusal.ts'
 import type { Router } from './router.ts'
@@ -27,7 +27,8 @@ export function sendLocalReply(
   if (lines !== undefined) head.addLines(lines)
   const hooks = exchange.filters.onLocalReply
   for (let i = 0; i < hooks.length; i++) hooks[i]!(exchange, head, code !== '', reply)
-  if (status < 400 && code === '' && reply.referenceAt === undefined) return client.reply(reply, head, code)
+  if (status < 400 && code === '' && reply.referenceAt === undefined)
+    return client.reply(withoutReplaced(reply, head), head, code)
 
   const time = Date.now()
   const kind = refusals.kindOf(code, status, time)
@@ -38,7 +39,7 @@ export function sendLocalReply(
     refusals.add({ id: id.toString('latin1'), time, node: refusals.nodeId, status, ...details })
   }
   head.add(referenceName, id)
-  client.reply(withReference(reply, id), head, code)
+  client.reply(withReference(withoutReplaced(reply, head), id), head, code)
 }
 
 /** Notes why the last member has failed, for the node's log and for the record of the reply. */

@@ -78,16 +78,20 @@ export class Subrequest implements UpstreamOwner, Timed {
 
   /**
    * Sends the request; once per object. The handler is called in later turns only.
-   * @param head a request that is no upgrade; it is encoded during the call
+   * @param request no upgrade; it is encoded during the call
    * @returns why the pool does not take it, or empty
    */
-  send({ current: pool }: PoolRuntime, head: Head, options: SubrequestOptions = {}): ErrorCode | '' {
+  send({ current: pool }: PoolRuntime, request: Head, options: SubrequestOptions = {}): ErrorCode | '' {
     const { timeoutMs = Infinity, body } = options
     const attempts = this.#attempts
     const client = this.#client
     attempts.begin(pool)
-    attempts.identifyForSnat(client.address)
-    attempts.key = options.key ?? pool.keyOf(head, head.buffer, client.address)
+    // Members cannot read a cookie with its prefix, but the caller may still need it.
+    const hasPrefix = pool.plan.persistence?.type === 'prefix-cookie'
+    const head = hasPrefix ? request.retain() : request
+    if (hasPrefix) attempts.identifyRequest(head, client.address)
+    else attempts.identifyForSnat(client.address)
+    attempts.key = options.key ?? pool.keyOf(request, request.buffer, client.address)
     const refusal = attempts.admit()
     if (refusal !== '') return refusal
     if (!attempts.pick()) return 'no-member-available'

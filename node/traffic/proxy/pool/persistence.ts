@@ -14,6 +14,7 @@ import type { PoolRuntime } from './pool.ts'
 import type { MemberPlan, PoolPlan } from '../route/table.ts'
 import { RestoredCookies } from './restored-cookies.ts'
 import type { PoolPersistence, Stick } from './stick.ts'
+import { PrefixCookie } from './prefix-cookie.ts'
 
 const SPACE = 0x20
 const TAB = 0x09
@@ -58,6 +59,7 @@ export class WorkerPersistence {
   #of(plan: PoolPlan): PoolPersistence | undefined {
     if (plan.persistence === undefined) return undefined
     if (plan.persistence.type === 'cookie') return new InsertedCookie(plan, this.#secret, this.#cookies, this.restored)
+    if (plan.persistence.type === 'prefix-cookie') return new PrefixCookie(plan)
     if (this.#table === undefined || this.#updates === undefined)
       throw new Error(`pool ${plan.name} has entries, and there is no session table`)
     const shared = [this.#secret, this.#table, this.#updates] as const

@@ -3,8 +3,8 @@ import { durationMs } from '../../../config/values/duration.ts'
 import type { Pool } from '../../../config/schema/document.ts'
 
 export interface PersistencePlan {
-  readonly type: 'cookie' | 'app-cookie' | 'source' | 'header' | 'rdp-cookie'
-  /** For the `cookie` and `app-cookie` types. */
+  readonly type: 'cookie' | 'app-cookie' | 'prefix-cookie' | 'source' | 'header' | 'rdp-cookie'
+  /** For the `cookie`, `app-cookie` and `prefix-cookie` types. */
   readonly cookieName: string
   /** In lower case. */
   readonly header: string

@@ -12,6 +12,7 @@ import type { Redirect, Route, ValueRule } from '../../../config/schema/route.ts
 import type { PoolHealthRule } from '../../../config/rules/combined-checks.ts'
 import type { SiteNeeds } from '../../../config/sites/site-needs.ts'
 import { headerEditsOf } from './header-plan.ts'
+import type { ReplyHeaders } from '../../../config/schema/base/headers.ts'
 
 export interface RoutePlan {
   readonly name: string
@@ -93,6 +94,7 @@ export interface RedirectPlan {
   readonly keepQuery: boolean
 }
 export interface RespondPlan {
+  readonly headers?: ReplyHeaders
   readonly status: number
   readonly contentType: string
   readonly body: string

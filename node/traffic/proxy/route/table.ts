@@ -143,6 +143,7 @@ export interface MemberPlan {
   readonly address: string
   /** The DNS name that resolved to `address`, in lower case. */
   readonly hostName?: string
+  readonly cookiePrefix?: string
   /** 0: the port that the client connected to. */
   readonly port: number
   readonly weight: number
@@ -175,6 +176,7 @@ export function memberPlansOf(pool: Pool, slots: Slots): (member: ExpandedMember
     name: member.name,
     slot: slots.member(pool.name, member.name),
     address: member.address,
+    ...(member.cookiePrefix !== undefined && { cookiePrefix: member.cookiePrefix }),
     ...(member.hostName !== undefined && { hostName: member.hostName.toLowerCase() }),
     port: member.port,
     weight: member.weight,

@@ -194,7 +194,8 @@ function checkRelations(document: ConfigurationDocument): Finding[] {
     if (hash?.balanceFactor !== 0) integer(`${at}/hash/balanceFactor`, hash?.balanceFactor, 101, 10000)
     if (persistence !== undefined) {
       const { type, cookieName, header, cookie } = persistence
-      if (type === 'app-cookie' || cookieName !== undefined) token(`${at}/persistence/cookieName`, cookieName)
+      if (type === 'app-cookie' || type === 'prefix-cookie' || cookieName !== undefined)
+        token(`${at}/persistence/cookieName`, cookieName)
       if (type === 'header') token(`${at}/persistence/header`, header)
       if (!expressions.path.test(cookie.path)) add(`${at}/persistence/cookie/path`, 'path')
     }

@@ -11,6 +11,7 @@ import { withOptional } from '../../draft/model/operations.ts'
 import { withDefaults } from '../../draft/model/metadata.ts'
 import { FieldGrid } from '../../display/Panel.tsx'
 import { PanelButton } from '../../display/Allowed.tsx'
+import { ReplyHeadersField } from '../../draft/ReplyHeadersField.tsx'
 
 type Rewrite = NonNullable<Listener['rewriteResponse']>
 type ErrorPage = NonNullable<Listener['errorPages']>[number]
@@ -187,6 +188,11 @@ export function ErrorPageFields({ pointer, value: pages = [], onChange }: Editor
             textKey="http.page"
             value={page.body}
             onChange={(body) => change(at, { body })}
+          />
+          <ReplyHeadersField
+            pointer={`${pointer}/${at}/headers`}
+            value={page.headers}
+            onChange={(headers) => onChange(pages.with(at, withOptional(page, 'headers', headers)))}
           />
         </div>
       ))}

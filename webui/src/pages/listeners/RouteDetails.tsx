@@ -40,6 +40,7 @@ import { impliedAt, withDefaults } from '../../draft/model/metadata.ts'
 import { FieldGrid } from '../../display/Panel.tsx'
 import { PanelButton } from '../../display/Allowed.tsx'
 import { PoolHealthRules } from './PoolHealthRules.tsx'
+import { ReplyHeadersField } from '../../draft/ReplyHeadersField.tsx'
 
 type Match = NonNullable<Route['match']>
 type Retries = NonNullable<Route['retries']>
@@ -206,6 +207,7 @@ function HttpRoute(props: Part) {
             <TextField mono {...bindRespond.field('contentType')} label={t('route.contentType')} />
             <SchemaField {...bindRespond.field('variables')} textKey="route.variables" />
             <SchemaField {...bindRespond.field('close')} textKey="route.noResponse" />
+            <ReplyHeadersField {...bindRespond.field('headers')} />
           </>
         )}
       </FieldGrid>

@@ -16,6 +16,7 @@ import { CheckPorts, CheckSteps, ProtocolFields } from './ProtocolCheck.tsx'
 import { withDefaults } from '../../draft/model/metadata.ts'
 import { SchemaField } from '../../draft/SchemaField.tsx'
 import { fieldLines, fieldsOf } from '../../draft/model/lines.ts'
+import { ReplyHeadersField } from '../../draft/ReplyHeadersField.tsx'
 
 type Passive = NonNullable<Pool['passiveHealth']>
 type Breaker = NonNullable<Pool['circuitBreaker']>
@@ -453,6 +454,7 @@ export function PoolMaintenance({ pool, pointer: poolPointer }: { readonly pool:
             <NumberField {...bind.field('status')} textKey="maintenance.status" />
             <SchemaField {...bind.field('retryAfter')} textKey="maintenance.retryAfter" />
             <TextField mono {...bind.field('contentType')} textKey="maintenance.contentType" />
+            <ReplyHeadersField {...bind.field('headers')} />
           </>
         )}
       </FieldGrid>

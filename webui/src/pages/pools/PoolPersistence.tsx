@@ -6,7 +6,7 @@ import { bindFields } from '../../draft/bind.ts'
 import { DurationField, TextField } from '../../draft/Fields.tsx'
 import { SchemaField } from '../../draft/SchemaField.tsx'
 import { FoldingPanel } from '../../draft/Fold.tsx'
-import { setPoolField, withOptional } from '../../draft/model/operations.ts'
+import { editPool, setPoolField, withOptional } from '../../draft/model/operations.ts'
 import { withDefaults } from '../../draft/model/metadata.ts'
 import { PageLink } from '../../display/Text.tsx'
 
@@ -14,6 +14,9 @@ type Persistence = NonNullable<Pool['persistence']>
 type Cookie = Persistence['cookie']
 
 const fresh: Persistence = withDefaults('/pools/[]/persistence')
+
+const usesTable = (type: Persistence['type']): boolean => !['none', 'cookie', 'prefix-cookie'].includes(type)
+const usesAppCookie = (type: Persistence['type']): boolean => type === 'app-cookie' || type === 'prefix-cookie'
 
 export function PoolPersistence({ pool, pointer: poolPointer }: { readonly pool: Pool; readonly pointer: string }) {
   const { t } = useTranslation()
@@ -23,7 +26,16 @@ export function PoolPersistence({ pool, pointer: poolPointer }: { readonly pool:
   const now = pool.persistence ?? fresh
   const { type } = now
   const put = (field: string, next: Persistence) =>
-    edit(`${pointer}/${field}`, setPoolField(pool.name, 'persistence', next.type === 'none' ? undefined : next))
+    edit(
+      `${pointer}/${field}`,
+      editPool(pool.name, (before) => ({
+        ...withOptional(before, 'persistence', next.type === 'none' ? undefined : next),
+        ...(type === 'prefix-cookie' &&
+          next.type !== type && {
+            members: before.members.map((member) => withOptional(member, 'cookiePrefix', undefined)),
+          }),
+      })),
+    )
   const set = <K extends keyof Persistence>(field: K, value: Persistence[K] | undefined) =>
     put(field, withOptional(now, field, value))
   const setCookie = <K extends keyof Cookie>(field: K, value: Cookie[K] | undefined) =>
@@ -31,9 +43,9 @@ export function PoolPersistence({ pool, pointer: poolPointer }: { readonly pool:
   const choose = (next: Persistence['type']) => {
     // Remove the options of other persistence types, because the node would reject them.
     const named = withOptional(
-      withOptional(now, 'group', next === 'cookie' ? undefined : now.group),
+      withOptional(now, 'group', usesTable(next) ? now.group : undefined),
       'cookieName',
-      next === 'app-cookie'
+      usesAppCookie(next)
         ? (now.cookieName ?? '')
         : next === 'cookie'
           ? now.cookieName === ''
@@ -41,7 +53,7 @@ export function PoolPersistence({ pool, pointer: poolPointer }: { readonly pool:
             : now.cookieName
           : undefined,
     )
-    const { ttl, maxEntries } = next === 'cookie' ? fresh : now
+    const { ttl, maxEntries } = usesTable(next) ? now : fresh
     const { ipv6PrefixLength } = next === 'source' ? now : fresh
     const { cookie } = next === 'cookie' ? now : fresh
     put('type', {
@@ -53,7 +65,7 @@ export function PoolPersistence({ pool, pointer: poolPointer }: { readonly pool:
       cookie,
     })
   }
-  const entries = type !== 'none' && type !== 'cookie'
+  const entries = usesTable(type)
   const bindCookie = bindFields(`${pointer}/cookie`, now.cookie, setCookie)
   const bindNow = bindFields(pointer, now, set)
   return (
@@ -89,7 +101,7 @@ export function PoolPersistence({ pool, pointer: poolPointer }: { readonly pool:
           placeholder={`haechi-${pool.name}`}
         />
       )}
-      {type === 'app-cookie' && (
+      {usesAppCookie(type) && (
         <TextField
           mono
           {...bindNow.trimmed('cookieName')}
@@ -98,6 +110,7 @@ export function PoolPersistence({ pool, pointer: poolPointer }: { readonly pool:
           placeholder="JSESSIONID"
         />
       )}
+      {type === 'prefix-cookie' && <CookiePrefixes pool={pool} pointer={poolPointer} />}
       {type === 'header' && (
         <TextField
           mono
@@ -142,4 +155,25 @@ export function PoolPersistence({ pool, pointer: poolPointer }: { readonly pool:
       />
     </FoldingPanel>
   )
+}
+
+function CookiePrefixes({ pool, pointer }: { readonly pool: Pool; readonly pointer: string }) {
+  const { t } = useTranslation()
+  const { edit } = useEditing()
+  return pool.members.map((member, at) => {
+    const field = `${pointer}/members/${at}/cookiePrefix`
+    const membersWith = (text: string) =>
+      pool.members.with(at, withOptional(member, 'cookiePrefix', text.trim() || undefined))
+    return (
+      <TextField
+        mono
+        key={at}
+        pointer={field}
+        label={t('persistence.prefixOf', { name: member.name })}
+        placeholder={member.name}
+        value={member.cookiePrefix ?? ''}
+        onChange={(text) => edit(field, setPoolField(pool.name, 'members', membersWith(text)))}
+      />
+    )
+  })
 }

@@ -40,7 +40,7 @@ export function Sessions() {
   const rows = sessions.data?.pages.flatMap((page) => page.entries) ?? []
   const total = sessions.data?.pages.at(-1)?.total ?? 0
   const pools = (config.data?.document.pools ?? []).filter(
-    ({ persistence }) => persistence !== undefined && persistence.type !== 'none' && persistence.type !== 'cookie',
+    ({ persistence }) => !['none', 'cookie', 'prefix-cookie'].includes(persistence?.type ?? 'none'),
   )
   // Use the live members, because a member with a DNS name expands to several.
   const members =

@@ -75,6 +75,7 @@ export const config: Translation<typeof configMessages> = {
   plainHeaderName: '영문자, 숫자, "-", "_"로 된 헤더 필드 이름',
   cookieName: "영문자, 숫자, !#$%&'*+.^_`|~- 기호로 된 쿠키 이름",
   sessionHeaderName: '"X-Session"과 같은 헤더 필드 이름',
+  cookiePrefix: '공백, 큰따옴표, 쉼표, 세미콜론, 역슬래시, ~를 제외한 ASCII 문자',
   cookiePath: '"/"로 시작하고 공백과 세미콜론이 없는 경로',
   routeHost: '"www.example.com", "*.example.com"처럼 포트가 없는 호스트 이름',
   hostWithPort: '"www.example.com"과 같은 호스트 이름(필요하면 포트 포함)',

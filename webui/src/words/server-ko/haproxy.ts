@@ -142,7 +142,10 @@ export const haproxy: Translation<typeof haproxyMessages> = {
   reuseAlways: '모든 요청이 유휴 연결을 사용할 수 있습니다.',
   persistenceNeedsHttp: '쿠키와 헤더 필드는 HTTP 요청에만 있습니다.',
   onePersistence: '풀에는 세션 유지 방식을 하나만 설정할 수 있습니다.',
-  cookieLearned: '애플리케이션 쿠키를 바꾸지 않고 학습합니다.',
+  cookieLearned: '애플리케이션 쿠키를 바꾸지 않고 학습하므로 전환할 때 기존 세션이 끊어집니다.',
+  ownCookiePrefix:
+    '이 서버에는 사용할 수 있는 고유한 `cookie` 값이 없어 이름을 접두사로 사용합니다. 기존 클라이언트는 다른 서버로 이동할 수 있습니다.',
+  fullMemberSkipped: '서버가 `maxconn`에 도달하면 그 서버에 고정된 클라이언트는 대기하지 않고 다른 서버로 갑니다.',
   cookieMode: '`cookie`에는 `insert`, `prefix`, `rewrite` 중 하나가 필요합니다.',
   cookieNoCache: '쿠키가 있는 응답에 Cache-Control 헤더를 추가하지 않습니다.',
   cookieValue: '쿠키 값은 인증되며 멤버를 직접 가리킵니다. 클라이언트는 새 쿠키를 받습니다.',

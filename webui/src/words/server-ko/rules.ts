@@ -202,9 +202,11 @@ export const rules: Translation<typeof rulesMessages> = {
   persistenceGroupDiffers: '같은 세션 지속성 그룹({{group}})의 {{pool}} 풀과 같은 값({{value}})을 입력하십시오.',
   appCookieMissing: '필수 항목입니다. 애플리케이션 쿠키의 이름을 입력하십시오.',
   persistenceHeaderMissing: '필수 항목입니다. 헤더 필드 이름을 입력하십시오.',
-  cookieNameUnused: '{{type}} 기준에는 쿠키 이름이 없습니다. cookie와 app-cookie에서만 사용합니다.',
+  cookieNameUnused: '{{type}} 기준에는 쿠키 이름이 없습니다. cookie, app-cookie, prefix-cookie에서만 사용합니다.',
   persistenceHeaderUnused: '{{type}} 기준에는 헤더 이름이 없습니다. header에서만 사용합니다.',
   prefixLengthUnused: '{{type}} 기준에서는 비워 두십시오. 주소는 source에서만 봅니다.',
+  cookiePrefixUnused: '`persistence.type: prefix-cookie`에서만 사용합니다.',
+  prefixStoresNothing: 'prefix-cookie 기준은 항목을 저장하지 않으므로 비워 두십시오.',
   cookieUnused: '{{type}} 기준에서는 비워 두십시오. Haechi는 cookie에서만 쿠키를 설정합니다.',
   ttlUnused:
     'cookie 기준은 항목을 저장하지 않으므로 비워 두십시오. 브라우저가 쿠키를 보관하는 시간은 `cookie`의 `maxAge`로 정합니다.',

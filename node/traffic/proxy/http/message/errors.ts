@@ -1,9 +1,10 @@
 /** Local replies: the responses that Haechi makes itself. */
 import type { ErrorPage } from '../../../../config/schema/http.ts'
 import type { Maintenance } from '../../../../config/schema/document.ts'
+import type { ReplyHeaders } from '../../../../config/schema/base/headers.ts'
 import { errorKinds, type ErrorCode } from '../../shared/error-codes.ts'
 import { ascii } from './bytes.ts'
-import { Fault } from './head.ts'
+import { Fault, type Head } from './head.ts'
 import { reasonPhrase } from './reason-phrases.ts'
 
 export interface LocalReply {
@@ -14,6 +15,8 @@ export interface LocalReply {
   readonly body: Buffer
   /** Where the body has room for the reference id. */
   readonly referenceAt?: readonly number[] | undefined
+  /** The lower-case names of configured fields, which a filter's field of the same name replaces. */
+  readonly replaceable?: readonly Buffer[]
 }
 
 /** In the body of a local reply, it is replaced with the reference id. */
@@ -38,6 +41,28 @@ export function localReply(
   const type = contentType === '' ? '' : `Content-Type: ${contentType}\r\n`
   const framing = bodiless ? '' : `${type}Content-Length: ${content.length}\r\n`
   return { status, reason: ascii(reason), fields: ascii(framing + fields), body: content, referenceAt }
+}
+
+/** The reply with configured headers, in place of its own of the same names. */
+export function withHeaders(reply: LocalReply, headers: ReplyHeaders | undefined): LocalReply {
+  if (headers === undefined) return reply
+  const names = headers.map(({ name }) => name.toLowerCase())
+  const lines = headers.map(({ name, value }) => `${name}: ${value}\r\n`).join('')
+  const replaceable = names.filter((name) => name !== 'set-cookie').map(ascii)
+  return { ...reply, fields: ascii(fieldsExcept(reply, names) + lines), replaceable }
+}
+
+/** The reply without the configured headers that filters have added to `head`: browsers reject some duplicates. */
+export function withoutReplaced(reply: LocalReply, head: Head): LocalReply {
+  const names = reply.replaceable?.filter((name) => head.findAdded(name) >= 0)
+  if (names === undefined || names.length === 0) return reply
+  return { ...reply, fields: ascii(fieldsExcept(reply, names.map(String))) }
+}
+
+function fieldsExcept({ fields }: LocalReply, names: readonly string[]): string {
+  return fields
+    .toString('latin1')
+    .replaceAll(/([^:]+):.*\r\n/g, (line, name: string) => (names.includes(name.toLowerCase()) ? '' : line))
 }
 
 /** The reply with this id in its body, if that asks for one. */
@@ -106,24 +131,23 @@ export class ErrorPages {
 
   #prepare(code: ErrorCode, more: string, status = errorKinds[code].status!): LocalReply {
     const reason = errorKinds[code].reason ?? reasonPhrase(status)
-    const { contentType, body } = this.customPage(status) ?? {
+    const page = this.customPage(status)
+    const { contentType, body } = page ?? {
       contentType: 'text/plain',
       body: `${status} ${reason}: ${code}\nReference: ${referencePlaceholder}\n`,
     }
-    return localReply(
-      status,
-      contentType,
-      body,
-      `X-Haechi-Error: ${code}\r\nCache-Control: no-store\r\n${more}`,
-      reason,
-    )
+    const fields = `X-Haechi-Error: ${code}\r\nCache-Control: no-store\r\n${more}`
+    return withHeaders(localReply(status, contentType, body, fields, reason), page?.headers)
   }
 }
 
 /** A pool's maintenance page, under this code. */
-export function maintenanceReply({ status, contentType, body, retryAfter }: Maintenance, code: ErrorCode): LocalReply {
+export function maintenanceReply(
+  { status, contentType, body, retryAfter, headers }: Maintenance,
+  code: ErrorCode,
+): LocalReply {
   const fields = `X-Haechi-Error: ${code}\r\n${retryAfter === 0 ? '' : `Retry-After: ${retryAfter}\r\n`}Cache-Control: no-store\r\n`
-  return localReply(status, contentType, body, fields)
+  return withHeaders(localReply(status, contentType, body, fields), headers)
 }
 
 /** The code for a request head that was refused. */
