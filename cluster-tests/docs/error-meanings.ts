@@ -85,7 +85,11 @@ export const errorMeanings: Readonly<Record<ErrorCode, Meaning>> = {
     'The client exceeded `rateLimit`, or `connectionRateLimit`, which resets the connection.',
     'with `Retry-After`; tcp: a reset; udp: dropped',
   ],
-  'connection-limit': ['policy', 'The listener is at `maxConnections`.', 'closed'],
+  'connection-limit': [
+    'policy',
+    'The listener is at `maxConnections`, and the connection could not wait, or has waited for `connectionQueueTimeout`.',
+    'closed',
+  ],
   'source-connection-limit': [
     'policy',
     'The client is at `maxConnectionsPerSource` or `access.maxRequestsPerSource`.',

@@ -29,6 +29,7 @@ export const metricTopics: readonly MetricTopic[] = [
     metrics: {
       haechi_listener_up: ['listener'],
       haechi_listener_connections: ['listener'],
+      haechi_listener_waiting: ['listener'],
       haechi_listener_connections_total: ['listener'],
       haechi_listener_requests_total: [
         'listener',

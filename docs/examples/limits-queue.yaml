@@ -24,6 +24,9 @@ listeners:
     address: 127.17.0.2
     port: 8080
     pool: slow
+    # Connections over the limit wait too, instead of being refused.
+    maxConnections: 100
+    connectionQueueTimeout: 30s
     routes:
       - name: checkout
         paths: [/checkout]

@@ -28,11 +28,12 @@ listeners:
     pool: web
     deny: [offenders]
     maxConnectionsPerSource: 20
-    # Each client: 100 requests per second, with a burst of 200.
+    # Each client: 100 requests per second, with a burst of 200. Beyond the first 150, requests are delayed.
     rateLimit:
       requests: 100
       per: 1s
       burst: 200
+      delayAfter: 150
     routes:
       # Against password guessing: three attempts, then one per minute.
       - name: login

@@ -16,7 +16,7 @@ export const haproxyMessages = defineMessages('haproxy', {
   sectionDisabled:
     'a disabled section gets disabled members and listeners, but no listener on a port that another section uses',
   backendUnused: 'no listener uses this backend: its pool is created, but its rules are not imported',
-  globalMaxconn: 'the limit applies to each listener, and further connections are refused',
+  globalMaxconn: 'the limit applies to each listener, not to all of them together',
   requestLimits: '`maxHeadBytes` and `maxHeaders` of a listener limit the request head',
   processSetting: 'Haechi manages its own process, limits and logs',
   ciphers: 'the TLS 1.3 suites, curves and signature algorithms are fixed',
@@ -40,7 +40,6 @@ export const haproxyMessages = defineMessages('haproxy', {
   exporterReplaced: '/api/v1/metrics replaces the Prometheus exporter',
   noBind: 'the section has no `bind` line that can be imported',
   passthroughOnlyTls: 'a tls-passthrough listener serves only clients that begin with a TLS handshake',
-  maxconnRefuses: 'connections over the limit are refused, not queued',
   requestIdFormat: 'a request id is 32 hexadecimal digits',
   seeAccessLog: '`accessLog` of a listener configures its logging',
   accessLogJson: 'the access log has JSON lines (see `accessLog`)',

@@ -111,7 +111,6 @@ export const nginxMessages = defineMessages('nginx', {
   dryRun: 'in a dry run the limit refuses nothing, so it is left out',
   connectionLimit:
     'the lowest limit of its servers applies to the whole listener; idle connections also count, and excess connections are closed without a response',
-  burstNotDelayed: 'requests within the burst are not delayed',
   ratePerLocation: 'each location has its own counter',
   ratePerLocationWith429: 'each location has its own counter; excess requests get 429, not {{status}}',
   unsupportedConnectionKey: 'connections can be limited only per client address, listener or pool',

@@ -59,6 +59,7 @@ export const reviewMessages = defineMessages('review', {
   unknownKey: '{{limit}}, whose key is a header value that is not recorded',
   unknownRate: '{{limit}}, for clients with too few samples to estimate their rate',
   bursts: 'short bursts above {{limit}}, because the sample shows only average rates',
+  delays: 'the delays of {{limit}}; a client that waits for each response slows down instead of getting 429',
   truncated: 'requests that are too large to be recorded in full',
   otherProtocol: 'whether clients can use the new protocol, {{protocol}}',
   otherGeoDatabase: 'countries and ASNs, because the draft uses other geo databases',

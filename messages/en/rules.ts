@@ -212,6 +212,8 @@ export const rulesMessages = defineMessages('rules', {
   requestIdReserved: '{{name}} is a reserved header; expected another name, such as X-Request-Id',
   headerSetByListener: '{{name}} is written by `{{field}}` of the listener; remove one of the two settings',
   rateKeyNeedsHttp: 'expected source: only HTTP requests have headers',
+  rateDelayUnused: 'must be less than `burst` ({{burst}}), or no request is delayed',
+  rateDelayNeedsHttp: 'only HTTP requests can be delayed',
   rateHeaderMissing: 'is missing; `key: header` needs the name of a header field',
   rateHeaderUnused: 'expected none with `key: source`',
 

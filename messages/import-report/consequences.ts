@@ -24,7 +24,7 @@ const names: Readonly<Record<string, Partial<Record<Consequence, string>>>> = {
     protection: 'everySourceTrusted forwardedKept checkPasswordVisible',
     failure: `serverWithoutFallback serverPool singleActive checkWithoutUser disableOn404 allChecked checkNeedsPort
       checkProxyHeader observe agentLimits settingsOfFirstServer logForwarded checkWaits`,
-    minor: `globalMaxconn maxconnRefuses ciphers dnsTiming acceptsHttp1 prefersHttp2 requestIdFormat
+    minor: `globalMaxconn ciphers dnsTiming acceptsHttp1 prefersHttp2 requestIdFormat
       accessLogJson keepAlive abortOnCloseTcp halfClosedTimeout longestTimeout backendUnused sectionDisabled
       hostPortIgnored patternSpansCommas refusedAtOnce bodyLimit rateLimit captureNotTruncated localSyslog
       untrustedHeaderRemoved compressionVary smtpHello wordsAfterPattern dnsMembers dnsTemplateMembers weightAdded
@@ -45,7 +45,7 @@ const names: Readonly<Record<string, Partial<Record<Consequence, string>>>> = {
     protection: 'oneTlsTarget serverAssumed unsupportedConnectionKey revocationLists chainDepth cookieFlagsLost',
     failure: 'retryConditionsLost retriesLimited checkLost checkTestLost optionOfFirstServer queueNeedsLimit',
     minor: `stockFileAssumed staplingAutomatic metricsReplace insideSkippedBlock listenerAccessLog
-      varyAutomatic dryRun burstNotDelayed hostUnchanged combinedAccessLog jsonAccessLog
+      varyAutomatic dryRun hostUnchanged combinedAccessLog jsonAccessLog
       http2ForAll http3ForAll streamLimitOfDefaultServer oldTlsOff randomTwo wholeAddressHashed weightsScaled
       alwaysConsistent keysRemapped cookieReissued unusedUpstream separatePool splitBySource`,
   },

@@ -67,6 +67,8 @@ export const ListenerCounters = Type.Object({
   name: Type.String(),
   /** Open client connections now. */
   connections: Type.Number(),
+  /** Connections that wait at `maxConnections`. Only with `connectionQueueTimeout`. */
+  waiting: Type.Optional(Type.Number()),
   connectionsTotal: Type.Number(),
   requestsTotal: Type.Number(),
   responsesTotal: ResponsesTotal,

@@ -56,6 +56,7 @@ function applyLimit(limit: Limit, bucket: readonly Prediction[], isComplete: boo
       | typeof reviewMessages.unknownKey
       | typeof reviewMessages.variableKey
       | typeof reviewMessages.unknownRate
+      | typeof reviewMessages.delays
       | typeof reviewMessages.bursts,
   ): void => {
     const shared = { reason: reason({ limit: cause }), settings }
@@ -65,7 +66,13 @@ function applyLimit(limit: Limit, bucket: readonly Prediction[], isComplete: boo
   if (usesHeader(limit, bucket[0]!.request)) return doubt(reviewMessages.unknownKey)
   if (!isComplete && bucket.length < minSamples) return doubt(reviewMessages.unknownRate)
   if (!isComplete) doubt(reviewMessages.bursts)
-  const rate = rateOf(settings.requests, durationMs(settings.per), settings.burst ?? settings.requests)
+  if (settings.delayAfter !== undefined) doubt(reviewMessages.delays)
+  const rate = rateOf(
+    settings.requests,
+    durationMs(settings.per),
+    settings.burst ?? settings.requests,
+    settings.delayAfter,
+  )
   const shares = isComplete ? refusedExactly(bucket, rate) : refusedOnAverage(bucket, rate)
   for (const [at, prediction] of bucket.entries())
     prediction.limited.push({ outcome: { status: 429, cause }, share: shares[at]! * passingShare(prediction) })

@@ -185,6 +185,10 @@ function plainName(name: string): string {
 
 export function checkRateLimit(limit: RateLimit, field: string, http: boolean, out: ProblemList): void {
   if (limit.key !== 'source' && !http) out.add(`${field}/key`, rulesMessages.rateKeyNeedsHttp())
+  const { delayAfter, burst = limit.requests } = limit
+  if (delayAfter !== undefined && !http) out.add(`${field}/delayAfter`, rulesMessages.rateDelayNeedsHttp())
+  else if (delayAfter !== undefined && delayAfter >= burst)
+    out.add(`${field}/delayAfter`, rulesMessages.rateDelayUnused({ burst }))
   if (limit.key === 'header' && limit.header === undefined)
     out.add(`${field}/header`, rulesMessages.rateHeaderMissing())
   if (limit.key === 'value' && limit.value === undefined) out.add(`${field}/value`, rulesMessages.keyValueMissing())

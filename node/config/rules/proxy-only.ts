@@ -12,6 +12,7 @@ const ofProxy = {
   proxyProtocol: rulesMessages.natProxyProtocol(),
   rateLimit: rulesMessages.natRateLimit(),
   connectionRateLimit: rulesMessages.natRateLimit(),
+  connectionQueueTimeout: rulesMessages.natQueue(),
   accessLog: rulesMessages.natAccessLog(),
   udpBalance: rulesMessages.natUdpBalance(),
   udpResponses: rulesMessages.natUdpResponses(),

@@ -31,6 +31,7 @@ import {
 import { layer4DurationLimits, layer4PatternText, listenerLayer4Fields, poolLayer4Fields } from './layer4.ts'
 import {
   documentLimitFields,
+  connectionQueueTimeout,
   limitsDurationLimits,
   limitsPatternText,
   listenerLimitFields,
@@ -350,8 +351,10 @@ export const Listener = Type.Object(
       minimum: 1,
       maximum: 1000000,
       default: 10000,
-      description: 'Maximum concurrent client connections (udp: sessions) per node; excess connections are refused.',
+      description:
+        'Maximum concurrent client connections (udp: sessions) per node; excess connections are refused, unless `connectionQueueTimeout` is set.',
     }),
+    connectionQueueTimeout,
     maxHeadBytes: annotated(
       Type.Integer({
         minimum: 1024,

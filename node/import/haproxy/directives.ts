@@ -183,7 +183,6 @@ function takeSetting(proxy: Proxy, line: Line, context: Context): boolean {
       if (!/^\d+$/.test(first)) noteUnsupported(draft, line, `${keyword} ${first}`)
       else if (isFrontend) {
         proxy.maxConnections = Number(first) === 0 ? undefined : bounded(Number(first), 1, 1_000_000, draft, line)
-        draft.note('differs', line, haproxyMessages.maxconnRefuses())
       } else if (line.line > proxy.section.head.line) noteHarmless(draft, line, keyword)
       return true
     case 'timeout':

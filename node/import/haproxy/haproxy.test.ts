@@ -244,7 +244,13 @@ test('global settings, an address in a section header, time units and backend ti
   } = imported(`global\nmaxconn 50000\ncrt-base /ssl\nssl-default-bind-options ssl-min-ver TLSv1.3
     frontend f 127.0.0.1:90 ssl crt site.pem\ntimeout client 1s\ndefault_backend b
     backend b\ntimeout server 15min\ntimeout tunnel 8h\nstick on src\nstick-table type ip size 1k expire 8h\nserver s 127.0.0.1:91`)
-  t.like(listener, { port: 90, maxConnections: 50_000, tunnelTimeout: '8h', tls: { profile: 'modern' } })
+  t.like(listener, {
+    port: 90,
+    maxConnections: 50_000,
+    connectionQueueTimeout: '10m',
+    tunnelTimeout: '8h',
+    tls: { profile: 'modern' },
+  })
   t.like(pool, { serverIdleTimeout: '15m', persistence: { ttl: '8h' } })
   t.is(draft.certificates.get('site')?.file, '/ssl/site.pem')
 })

@@ -164,6 +164,7 @@ function listenerOf(scope: Scope): Part {
     ...(traffic['protocol'] === 'tcp' && rdpWait([...pools], scope)),
     tcpKeepalive: keepaliveField(frontend.keepalive.cli),
     maxConnections: limits.length === 0 ? undefined : Math.min(...limits),
+    connectionQueueTimeout: limits.length === 0 ? undefined : '10m',
     proxyProtocol: bind.acceptProxy ? 'accept' : undefined,
     ...transparentOf(
       [...pools].flatMap(({ pool }) => pool.clientSources),

@@ -27,6 +27,7 @@ interface Rate {
   readonly requests: number
   readonly per: '1s' | '1m'
   readonly burst: number
+  readonly delayAfter: number
   /** Without both, the key is the client address. */
   readonly header: string | undefined
   readonly value: string | undefined
@@ -74,14 +75,14 @@ function rateOf(directive: Directive, scope: Scope, context: Context): Rate | Me
   if (value !== undefined) draft.note('differs', zone, nginxMessages.emptyKeyLimited())
   const requests = countOf(rate[1], zone, draft, 1, 1_000_000) ?? 1
   const burst = countOf(/burst=(\S+)/.exec(text)?.[1] ?? '0', directive, draft, 0, 999_999) ?? 0
-  if (burst > 0 && !text.includes('nodelay')) draft.note('differs', directive, nginxMessages.burstNotDelayed())
+  const delay = directive.args.includes('nodelay') ? burst : Number(/\bdelay=(\d+)/.exec(text)?.[1] ?? 0)
   const status = scope.value('limit_req_status') ?? '503'
   draft.note(
     'differs',
     directive,
     status === '429' ? nginxMessages.ratePerLocation() : nginxMessages.ratePerLocationWith429({ status }),
   )
-  return { requests, per: rate[2] === 'm' ? '1m' : '1s', burst: burst + 1, header, value }
+  return { requests, per: rate[2] === 'm' ? '1m' : '1s', burst: burst + 1, delayAfter: delay + 1, header, value }
 }
 
 /** A route has one rate limit, so several become one that is at least as strict as each. An array is a lock. */
@@ -90,15 +91,18 @@ function rateLimitOf(scope: Scope, context: Context): Part | Entry[] | undefined
   const perMinute = ({ requests, per }: Rate): number => (per === '1s' ? 60 * requests : requests)
   const lines = enforced('limit_req', scope, draft)
   let limit: Rate | undefined
+  let delayAfter = Infinity
   for (const line of lines) {
     const rate = rateOf(line, scope, context)
     if ('code' in rate) return lock(draft, line, rate)
     limit ??= rate
+    delayAfter = Math.min(delayAfter, rate.delayAfter)
     if (limit.header !== rate.header || limit.value !== rate.value) return lock(draft, line, nginxMessages.oneRateKey())
     limit = { ...(perMinute(rate) < perMinute(limit) ? rate : limit), burst: Math.min(rate.burst, limit.burst) }
   }
   if (lines.length > 1) for (const line of lines) draft.note('differs', line, nginxMessages.ratesCombined())
-  return limit && given({ ...limit, key: limit.value === undefined ? limit.header && 'header' : 'value' })
+  const key = limit?.value === undefined ? limit?.header && 'header' : 'value'
+  return limit && given({ ...limit, delayAfter: delayAfter < limit.burst ? delayAfter : undefined, key })
 }
 
 function bodyLimitOf(scope: Scope, draft: Draft): number | undefined {

@@ -440,3 +440,12 @@ test('Host $host:$server_port has the port even if the client sent none', (t) =>
   )
   t.is(listeners[0]!.routes.at(-1)!.rewrite?.host, '$host:81')
 })
+
+test('limit_req delays its burst, unless nodelay or delay= covers it', (t) => {
+  const delays = ['burst=5', 'burst=5 delay=2', 'burst=5 delay=5', 'burst=5 nodelay', ''].map((options) => {
+    const { listeners } = imported(`${upstreams} limit_req_zone $binary_remote_addr zone=z:1m rate=1r/s;
+      server { listen 80; location / { limit_req zone=z ${options}; ${pass} } }`)
+    return listeners[0]!.routes.find(({ rateLimit }) => rateLimit !== undefined)!.rateLimit!.delayAfter
+  })
+  t.deepEqual(delays, [1, 3, undefined, undefined, undefined])
+})

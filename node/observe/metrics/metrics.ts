@@ -311,6 +311,7 @@ function listenerMetrics(page: Page, listeners: readonly ListenerCounters[]): vo
     listener.error === '' ? 1 : 0,
   )
   rows.gauge('haechi_listener_connections', 'Open client connections.', (listener) => listener.connections)
+  rows.gauge('haechi_listener_waiting', 'Connections that wait at maxConnections.', (listener) => listener.waiting)
   rows.counter(
     'haechi_listener_connections_total',
     'Client connections accepted.',

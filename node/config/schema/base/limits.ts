@@ -13,6 +13,7 @@ import {
   managedFields,
   Name,
   OneOf,
+  optionalDuration,
   OptionalField,
   PlainHeaderName,
   plainHeaderNamePattern,
@@ -26,7 +27,10 @@ export const limitsPatternText: Readonly<Record<string, Message>> = {
   [plainHeaderNamePattern]: configMessages.plainHeaderName(),
 }
 
-export const limitsDurationLimits = { per: { minimumMs: 100, maximumMs: 24 * 3600_000 } } as const
+export const limitsDurationLimits = {
+  per: { minimumMs: 100, maximumMs: 24 * 3600_000 },
+  connectionQueueTimeout: { minimumMs: 100, maximumMs: 3600_000 },
+} as const
 
 /** The most access list prefixes and rate limits in one document. */
 export const limitsOfLimits = {
@@ -60,6 +64,12 @@ export const RateLimit = Type.Object(
       PositiveCount(
         'Burst size: number of requests allowed at once after an idle period. Left out: as many as `requests`.',
       ),
+    ),
+    delayAfter: OptionalField(
+      PositiveCount(
+        'HTTP only: how many requests of a burst pass at once. The rest of `burst` is delayed to keep the rate; a request that would wait more than 10 minutes gets 429. Left out: no request is delayed.',
+      ),
+      { level: 9 },
     ),
     key: OneOf(['source', 'header', 'value'], {
       default: 'source',
@@ -133,6 +143,13 @@ export type Queue = Static<typeof Queue>
 
 const listNames = (description: string) =>
   Type.Optional(Type.Array(Type.String({ maxLength: 63, minLength: 1 }), { maxItems: 32, description }))
+
+export const connectionQueueTimeout = OptionalField(
+  optionalDuration(
+    'How long a TCP connection may wait at `maxConnections` before it is reset. Each worker queues up to 4,096, and client addresses take turns. Idle HTTP/1.1 and HTTP/2 connections are closed to make room. Left out: excess connections are refused.',
+  ),
+  { level: 9, appliesTo: streamProtocols },
+)
 
 export const listenerLimitFields = {
   allow: listNames(

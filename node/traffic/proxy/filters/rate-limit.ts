@@ -1,4 +1,4 @@
-/** Replies 429 to a request that exceeds a rate limit of its path, route, site or listener. */
+/** Delays, or replies 429 to, a request that exceeds a rate limit of its path, route, site or listener. */
 import { refusalMessages } from '../../../../messages/en/refusal.ts'
 import type { Message } from '../../../../messages/message.ts'
 import { Verdict, type FilterContext, type FilterExchange, type FilterFactory } from '../http/filter.ts'
@@ -15,6 +15,7 @@ import { layerPlanOf } from '../route/site-table.ts'
 import { errorPagesOf } from '../http/error-pages.ts'
 import type { Layer } from '../../../config/sites/policy.ts'
 import { limitOf, type Limit } from '../runtime/admission.ts'
+import { cancelDelay, delayRequest } from './rate-delay.ts'
 
 interface OwnedLimit {
   readonly limit: Limit
@@ -58,10 +59,22 @@ export const rateLimit: FilterFactory = (context) => {
   const wasCounted = (exchange: FilterExchange, { owner }: OwnedLimit): boolean =>
     owner === 'listener' ||
     (owner === 'route' ? exchange.earlierRoutes.includes(context.route) : hasPassed(exchange, owner, 'rateLimit'))
+  const refuse = (exchange: FilterExchange, index: number, waitMs: number): number => {
+    exchange.trail.explain(rules[index]!, detailOf(waitMs))
+    exchange.reply(errorPages.rateLimited(waitMs), 'rate-limited')
+    return Verdict.replied
+  }
+  const delay = (exchange: FilterExchange, index: number, delayMs: number): number =>
+    delayRequest(context.runtime, exchange, delayMs, () => refuse(exchange, index, delayMs))
+      ? Verdict.pause
+      : Verdict.replied
   return {
     rules,
+    ...(limits.some(({ plan }) => plan.rate.delayAfter !== undefined) && { onFinish: cancelDelay }),
     onRequestHead(exchange, head) {
       const source = (exchange.source ??= admission.sourceOf(exchange.client.addressText))
+      let delayMs = 0
+      let slowest = 0
       for (let i = 0; i < limits.length; i++) {
         if (exchange.reroutes > 0 && wasCounted(exchange, owned[i]!)) continue
         if (hasExemptions && exemptions[i]?.(exchange) === true) continue
@@ -75,15 +88,17 @@ export const rateLimit: FilterFactory = (context) => {
               exchange.fail('bad-request')
               return Verdict.replied
             }
-            waitMs ||= admission.takeValue(limits[i]!, key, source, exchange.chosenMs)
+            if (waitMs > 0) continue
+            const ofKey = admission.takeValue(limits[i]!, key, source, exchange.chosenMs)
+            waitMs = ofKey > 0 ? ofKey : Math.min(waitMs, ofKey)
           }
         }
-        if (waitMs <= 0) continue
-        exchange.trail.explain(rules[i]!, detailOf(waitMs))
-        exchange.reply(errorPages.rateLimited(waitMs), 'rate-limited')
-        return Verdict.replied
+        if (waitMs > 0) return refuse(exchange, i, waitMs)
+        if (waitMs + delayMs >= 0) continue
+        delayMs = -waitMs
+        slowest = i
       }
-      return Verdict.continue
+      return delayMs === 0 ? Verdict.continue : delay(exchange, slowest, delayMs)
     },
   }
 }

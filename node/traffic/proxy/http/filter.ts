@@ -37,8 +37,8 @@ export interface FilterExchange {
   readonly isGrpc: boolean
   /** `performance.now()` at the start of the request. */
   readonly arrivedMs: number
-  /** In a request filter: when the request left the worker's queue, or else `arrivedMs`. Rates count by this time. */
-  readonly chosenMs: number
+  /** In a request filter: when the request left a queue or delay, or else `arrivedMs`. Rates count by this time. */
+  chosenMs: number
   readonly maxHeadBytes: number
   /** The response comes from a filter, not from a member. */
   readonly served: boolean

@@ -125,6 +125,11 @@ export class HttpClient implements ConnectionOwner, Downstream, Timed, Closable 
     return this.#exchange.phase === Phase.none && this.#request === Request.idle && !this.#lingering
   }
 
+  get idleSinceMs(): number {
+    const isUnused = this.#isIdle && this.#closing === undefined && this.#tunnel === undefined
+    return isUnused && this.#exchange.id > 0 && this.connection.flushed ? this.#headSinceMs : Infinity
+  }
+
   #beginClosing(): Closing {
     return (this.#closing ??= new Closing(this.#runtime, this.#listener, this.connection))
   }

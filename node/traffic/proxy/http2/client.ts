@@ -149,6 +149,11 @@ export class Http2Client implements ConnectionOwner, SessionOwner, ClientConnect
     this.#session.ping()
   }
 
+  get idleSinceMs(): number {
+    const { streams, lastId } = this.#session
+    return this.#state === State.open && streams.size === 0 && lastId > 0 ? this.#activeMs : Infinity
+  }
+
   onPingAck(): void {
     if (this.#state === State.announced) this.#stopAccepting()
   }

@@ -30,6 +30,7 @@ import type { DatagramTransport } from '../transport/datagrams.ts'
 import type { Acceptor, Connection } from '../transport/transport.ts'
 import { UdpPort } from '../udp/port.ts'
 import { explainBindFailure } from './bind-failure.ts'
+import { ConnectionQueue, QueuedConnection } from './connection-queue.ts'
 import { trustSettingsOf, watchClient, type TrustSettings } from './client-trust.ts'
 import type { MemberPool } from './upstreams.ts'
 import { collide, type PortUse } from '../../../config/values/port-use.ts'
@@ -85,6 +86,7 @@ export class Listening {
   /** After `remove`: the time that its clients were given. */
   #drainMs: number | undefined
   #hadProxyHeader = false
+  #queue: ConnectionQueue | undefined
   readonly #words = new Uint32Array(4)
 
   constructor(plan: ListenerPlan, pools: PoolSet, worker: Runtime, members: MemberPool, datagrams: DatagramTransport) {
@@ -242,7 +244,15 @@ export class Listening {
     const announced = plan.layer4.proxyProtocol && this.#isTrusted(connection.remoteAddress)
     const sourceSlot = announced ? uncounted : this.#enter(connection)
     if (sourceSlot === refused) return
-    if (!this.#countConnection() && !(this.runtime.handshakes?.shed() === true && this.#countConnection())) {
+    const queue =
+      plan.connectionQueueMs === 0
+        ? undefined
+        : (this.#queue ??= new ConnectionQueue(this.#worker, this.runtime, this.#clients))
+    if (
+      queue === undefined &&
+      !this.#countConnection() &&
+      !(this.runtime.handshakes?.shed() === true && this.#countConnection())
+    ) {
       shared.sources.close(sourceSlot)
       this.#worker.error(this.runtime, 'connection-limit')
       connection.close()
@@ -253,6 +263,22 @@ export class Listening {
     const reported = this.#worker.openConnections.add(connection, announced || plan.tls !== undefined)
     const destination = this.#worker.destinations.open(plan, connection)
     const tracked = destination === undefined ? reported : new TrackedOnWildcard(destination, reported)
+    if (queue?.claim() === false) this.#wait(port, connection, announced, sourceSlot, tracked)
+    else this.#start(port, connection, announced, sourceSlot, tracked)
+  }
+
+  #wait(port: number, connection: Connection, announced: boolean, sourceSlot: number, tracked?: Tracked): void {
+    const queued = new QueuedConnection(this.#queue!, connection, (hasSlot) => {
+      entry.remove()
+      if (hasSlot) return this.#start(port, connection, announced, sourceSlot, tracked)
+      tracked?.close()
+      this.#worker.shared.sources.close(sourceSlot)
+    })
+    const entry = this.#add(queued, tracked)
+    this.#queue!.add(queued)
+  }
+
+  #start(port: number, connection: Connection, announced: boolean, sourceSlot: number, tracked?: Tracked): void {
     if (announced) this.#readHeader(port, connection, tracked)
     else this.#serve(port, connection, sourceSlot, undefined, tracked)
   }

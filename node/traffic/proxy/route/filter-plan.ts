@@ -143,8 +143,8 @@ export function groupBucketsOf(access: Route['access'], rateLimit: RateLimit | u
 
 /** A change of one route compiles the limits of all others again. */
 const settingsOf = perPart((limit: RateLimit): Pick<RateLimitPlan, 'rate' | 'values'> => {
-  const rate = rateOf(limit.requests, durationMs(limit.per), limit.burst ?? limit.requests)
-  const shown = (['requests', 'per', 'burst', 'header', 'value', 'scope'] as const).filter(
+  const rate = rateOf(limit.requests, durationMs(limit.per), limit.burst ?? limit.requests, limit.delayAfter)
+  const shown = (['requests', 'per', 'burst', 'delayAfter', 'header', 'value', 'scope'] as const).filter(
     (field) => limit[field] !== undefined,
   )
   return { rate, values: shown.map((field) => `${field}: ${limit[field]}`).join(', ') }

@@ -34,7 +34,8 @@ function isLooser(own: RoutePlan['rateLimit'], other: RoutePlan['rateLimit']): b
   return (
     (['key', 'header', 'value', 'scope'] as const).some((field) => own[field] !== other[field]) ||
     own.requests * durationMs(other.per) > other.requests * durationMs(own.per) ||
-    (own.burst ?? own.requests) > (other.burst ?? other.requests)
+    (own.burst ?? own.requests) > (other.burst ?? other.requests) ||
+    (own.delayAfter ?? own.burst ?? own.requests) > (other.delayAfter ?? Infinity)
   )
 }
 

@@ -65,6 +65,8 @@ export interface ListenerPlan extends FeaturePlans {
   readonly clientIdleMs: number
   readonly tunnelMs: number
   readonly maxConnections: number
+  /** How long a connection may wait at `maxConnections`; 0: it is refused. */
+  readonly connectionQueueMs: number
   readonly maxHeadBytes: number
   readonly maxHeaders: number
   readonly replaceForwarded: boolean
@@ -262,6 +264,7 @@ export function listenerPlanOf(
     clientIdleMs: durationMs(listener.clientIdleTimeout),
     tunnelMs: durationMs(listener.tunnelTimeout),
     maxConnections: listener.maxConnections,
+    connectionQueueMs: durationMs(listener.connectionQueueTimeout ?? '0s'),
     maxHeadBytes: listener.maxHeadBytes,
     maxHeaders: listener.maxHeaders,
     replaceForwarded: listener.forwardedHeaders === 'replace',

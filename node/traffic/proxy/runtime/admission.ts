@@ -207,7 +207,7 @@ export class Admission {
   /**
    * Counts a request against a limit.
    * @param nowMs `performance.now()`
-   * @returns 0, or the time after which it would be let through, milliseconds
+   * @returns 0, or the time after which it would be let through, milliseconds. Negative: it passes after that delay
    */
   take(limit: Limit, head: Head, source: SourceKey, nowMs: number): number {
     const { hash } = this.#around
@@ -231,7 +231,7 @@ export class Admission {
 
   #take({ plan, table }: Limit, { high, low }: SourceKey, nowMs: number): number {
     const waitMs = table.take(plan.rate, high, low, this.#around.zeroMs + nowMs)
-    if (plan.clusterId !== undefined && waitMs === 0) this.#around.clusterRates?.taken(plan.clusterId, high, low)
+    if (plan.clusterId !== undefined && waitMs <= 0) this.#around.clusterRates?.taken(plan.clusterId, high, low)
     return waitMs
   }
 }

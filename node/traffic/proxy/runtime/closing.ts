@@ -18,6 +18,8 @@ import type { ListenerRuntime, Runtime } from './runtime.ts'
 
 /** What a listener can ask of each of its clients. */
 export interface Closable {
+  /** Since when it has been between two requests; Infinity: it is not, or is closing. */
+  readonly idleSinceMs?: number
   /** Announces the close. @param limitMs the time until the deadline. 0: no further request is waited for */
   drain?(limitMs: number): void
   /**

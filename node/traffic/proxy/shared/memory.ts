@@ -9,6 +9,7 @@ import { descriptorLimits, idleLimit, type DescriptorLimits } from './descriptor
 import { allocateRing, type LogRings } from '../../../observe/rings/line-ring.ts'
 import { allocateTraffic, Traffic, type TrafficSizes } from '../../../observe/traffic/traffic.ts'
 import { KeyHash } from './rate-table.ts'
+import { allocateConnectionTurns, ConnectionTurns } from './connection-turns.ts'
 import { allocateSourceConnections, SourceConnections } from './source-connections.ts'
 import { circuitCells } from '../../health/circuit.ts'
 import { estimateBytesPerMember, Estimates } from '../pool/balance/estimates.ts'
@@ -106,6 +107,7 @@ export interface SharedBuffers {
   /** The number of rows of each kind in `traffic`. */
   readonly trafficSizes: TrafficSizes
   readonly sources: SharedArrayBuffer
+  readonly connectionTurns: SharedArrayBuffer
   /** Queued requests by pool, in total and by worker; and how often a connection slot was freed while some waited. */
   readonly waiting: SharedArrayBuffer
   /** By pool and worker: the rank of its next queued request. A higher rank goes first; 0: it has none. */
@@ -179,6 +181,7 @@ export function allocate(
     traffic: allocateTraffic(workers, trafficSizes),
     trafficSizes,
     sources: allocateSourceConnections(workers),
+    connectionTurns: allocateConnectionTurns(workers, slots.listeners),
     waiting: new SharedArrayBuffer(4 * (2 + maxPools * (1 + workers))),
     queueRanks: new SharedArrayBuffer(maxPools * workers),
     logToFile: Array.from({ length: workers }, allocateRing),
@@ -199,6 +202,7 @@ export function allocate(
 export class Shared {
   readonly traffic: Traffic
   readonly sources: SourceConnections
+  readonly connectionTurns: ConnectionTurns
   readonly keyHash: KeyHash
   readonly estimates: Estimates
   /** This worker's log rings to the main thread. */
@@ -276,6 +280,7 @@ export class Shared {
     this.#cuts = new Uint8Array(buffers.cuts)
     this.traffic = new Traffic(buffers.traffic, buffers.trafficSizes, worker)
     this.sources = new SourceConnections(buffers.sources, worker)
+    this.connectionTurns = new ConnectionTurns(buffers.connectionTurns, buffers.workers, worker)
     this.keyHash = new KeyHash(...buffers.hashSeeds)
     this.logRings = {
       file: buffers.logToFile[worker]!,
@@ -378,6 +383,7 @@ export class Shared {
   closeConnection(slot: number): void {
     Atomics.sub(this.#connections, slot, 1)
     this.#connectionParts[this.#worker * maxListeners + slot]! -= 1
+    this.connectionTurns.wake(slot)
   }
   connections(slot: number): number {
     return Atomics.load(this.#connections, slot)
@@ -456,6 +462,7 @@ export class Shared {
     Atomics.sub(this.#descriptors, 0, this.#descriptors[1 + worker]!)
     this.#descriptors[1 + worker] = 0
     this.sources.clear(worker)
+    this.connectionTurns.clear(worker)
     for (let pool = 0; pool < maxPools; pool++) {
       const part = worker * maxPools + pool
       Atomics.sub(this.#poolActive, pool, this.#poolActiveParts[part]!)

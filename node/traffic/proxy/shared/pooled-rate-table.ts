@@ -6,7 +6,7 @@
  */
 import { lock, unlock } from './lock.ts'
 import { longestRefillMs, RateTable, rateTableKeys } from './rate-table.ts'
-import { takeToken, type Rate } from './token-bucket.ts'
+import { takeToken, waitOf, type Rate } from './token-bucket.ts'
 
 const ways = 16
 /** Half of a set, so that a flood of keys on one limit leaves room for the others. */
@@ -73,7 +73,7 @@ class PooledRateTable implements RateBuckets {
     const next = takeToken(rate, fullAtMs, nowMs)
     times[at] = next >= 0 ? next : fullAtMs
     unlock(locks, this.#lock, held)
-    return next >= 0 ? 0 : -next
+    return waitOf(rate, next, nowMs)
   }
 
   charge(rate: Rate, high: number, low: number, tokens: number, takenMs: number): void {

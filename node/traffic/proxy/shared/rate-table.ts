@@ -6,7 +6,7 @@
  * A set is changed under its lock, for a few dozen instructions.
  */
 import { lock, unlock } from './lock.ts'
-import { takeToken, type Rate } from './token-bucket.ts'
+import { takeToken, waitOf, type Rate } from './token-bucket.ts'
 
 const ways = 8
 /** Buckets per limit: the number of client addresses or header values that it tracks at once. */
@@ -44,7 +44,7 @@ export class RateTable {
    * Takes a token of the key's bucket.
    * @param high and `low`: a hash of 64 bits of the key, keyed with a secret
    * @param nowMs the same monotonic clock for all workers
-   * @returns 0 when there was one; else the time until there is, milliseconds
+   * @returns 0 when there was one; else the time until there is, milliseconds. Negative: see `waitOf`
    */
   take(rate: Rate, high: number, low: number, nowMs: number): number {
     const set = low & (sets - 1)
@@ -55,7 +55,7 @@ export class RateTable {
     const next = takeToken(rate, fullAtMs, nowMs)
     this.#times[at] = next >= 0 ? next : fullAtMs
     unlock(this.#locks, set, held)
-    return next >= 0 ? 0 : -next
+    return waitOf(rate, next, nowMs)
   }
 
   /** Removes tokens that another node has taken at `takenMs`, even into debt. A negative number returns tokens. */

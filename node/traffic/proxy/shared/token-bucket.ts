@@ -11,11 +11,29 @@ export interface Rate {
   readonly burst: number
   /** How far below empty other nodes can charge a bucket, as the time to refill that, milliseconds. */
   readonly maxDebtMs?: number
+  /** Tokens beyond this many are granted for a later time. Absent: all are granted at once. */
+  readonly delayAfter?: number
 }
 
+const maxDelayMs = 600_000
+
 /** `requests` in each `perMs` milliseconds, at most `burst` at once. */
-export function rateOf(requests: number, perMs: number, burst: number): Rate {
-  return { intervalMs: perMs / requests, burst: Math.max(1, burst) }
+export function rateOf(requests: number, perMs: number, burst: number, delayAfter?: number): Rate {
+  const intervalMs = perMs / requests
+  if (delayAfter === undefined) return { intervalMs, burst: Math.max(1, burst) }
+  return { intervalMs, burst: Math.min(burst, delayAfter + Math.floor(maxDelayMs / intervalMs)), delayAfter }
+}
+
+/**
+ * What a result of `takeToken` means for a request.
+ * @returns 0: it passes. Positive: it is refused, and would pass after this time. Negative: it passes after this delay
+ */
+export function waitOf({ intervalMs, delayAfter }: Rate, taken: number, nowMs: number): number {
+  if (taken < 0) return -taken
+  if (delayAfter === undefined) return 0
+  const delayMs = taken - nowMs - delayAfter * intervalMs
+  // No timer is shorter. The bucket has counted the request, so the rate still holds.
+  return delayMs < 1 ? 0 : -delayMs
 }
 
 /**

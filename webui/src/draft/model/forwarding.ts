@@ -10,6 +10,7 @@ const proxyOnly = [
   'proxyProtocol',
   'rateLimit',
   'connectionRateLimit',
+  'connectionQueueTimeout',
   'accessLog',
   'udpResponses',
   'udpBalance',

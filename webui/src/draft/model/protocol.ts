@@ -42,7 +42,7 @@ function asDnsListener(listener: Listener): Listener {
 
 type RateLimit = NonNullable<Listener['rateLimit']>
 const bySource = (limit: RateLimit): RateLimit => ({
-  ...withOptional(withOptional(limit, 'header', undefined), 'value', undefined),
+  ...withOptional(withOptional(withOptional(limit, 'header', undefined), 'delayAfter', undefined), 'value', undefined),
   key: 'source',
 })
 

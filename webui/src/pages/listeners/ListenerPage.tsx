@@ -261,6 +261,7 @@ const removableFieldLabels = {
   proxyProtocol: 'layer4.accept',
   clientAddress: 'clientAddress.title',
   connectionRateLimit: 'limit.connectionRate',
+  connectionQueueTimeout: 'limit.connectionQueue',
   trustedSources: 'layer4.trusted',
   memberPort: 'layer4.samePort',
   forward: 'layer4.forward',
@@ -711,9 +712,10 @@ function Limits({ listener, pointer, set }: ListenerPart) {
       title={t('listener.limits')}
       note={t('listener.limitsNote')}
       testId="listener-limits"
-      pointers={[...limits, 'forwardedHeaders'].map((field) => `${pointer}/${field}`)}
+      pointers={[...limits, 'connectionQueueTimeout', 'forwardedHeaders'].map((field) => `${pointer}/${field}`)}
       holds={[
         ...limits.map((field) => listener[field] !== defaults[field] && t(`listener.${field}`)),
+        listener.connectionQueueTimeout !== undefined && t('limit.connectionQueue'),
         listener.forwardedHeaders !== defaults.forwardedHeaders && t('listener.forwarded'),
       ]}
       columns={4}
@@ -727,6 +729,9 @@ function Limits({ listener, pointer, set }: ListenerPart) {
       {http && duration('clientIdleTimeout')}
       {listener.protocol !== 'udp' && listener.protocol !== 'dns' && duration('tunnelTimeout')}
       {offers(listener, 'maxConnections') && number('maxConnections')}
+      {offers(listener, 'connectionQueueTimeout') && listener.protocol !== 'udp' && listener.protocol !== 'dns' && (
+        <SchemaField {...bind.field('connectionQueueTimeout')} textKey="limit.connectionQueue" />
+      )}
       {http && number('maxHeadBytes', t('unit.bytes'))}
       {http && number('maxHeaders')}
       {http && (

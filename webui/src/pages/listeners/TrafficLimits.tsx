@@ -66,6 +66,7 @@ export function RateLimitFields({
             value={now.burst ?? 0}
             onChange={(value) => put('burst', given(value))}
           />
+          {requests && <SchemaField {...bind.field('delayAfter')} textKey="limit.delayAfter" />}
           {requests && (
             <SchemaField
               {...bind.field('key')}

@@ -17,7 +17,7 @@ export const haproxy: Translation<typeof haproxyMessages> = {
   sectionDisabled:
     '비활성화된 섹션은 멤버와 리스너를 비활성화하며, 다른 섹션이 사용하는 포트에는 리스너를 만들지 않습니다.',
   backendUnused: '여기로 보내는 리스너가 없습니다. 풀만 만들고 규칙은 가져오지 않습니다.',
-  globalMaxconn: '제한을 리스너마다 적용하며 초과한 연결은 거부합니다.',
+  globalMaxconn: '한도는 전체 합계가 아니라 리스너마다 적용됩니다.',
   requestLimits: '요청 헤더는 리스너의 `maxHeadBytes`와 `maxHeaders`로 제한합니다.',
   processSetting: '프로세스, 한도, 로그는 Haechi가 직접 설정합니다.',
   ciphers: 'TLS 1.3 스위트, 곡선, 서명 알고리즘은 고정되어 있습니다.',
@@ -40,7 +40,6 @@ export const haproxy: Translation<typeof haproxyMessages> = {
   exporterReplaced: 'Prometheus 익스포터 대신 /api/v1/metrics를 사용합니다.',
   noBind: '가져올 수 있는 bind가 없습니다.',
   passthroughOnlyTls: 'tls-passthrough 리스너는 TLS 핸드셰이크로 시작하는 클라이언트만 처리합니다.',
-  maxconnRefuses: '초과하는 연결은 기다리지 않고 거부합니다.',
   requestIdFormat: 'ID는 16진수 32자리입니다.',
   seeAccessLog: '리스너의 `accessLog`를 참고하십시오.',
   accessLogJson: '접근 로그는 JSON 형식입니다(`accessLog` 참고).',

@@ -102,7 +102,6 @@ export const nginx: Translation<typeof nginxMessages> = {
   dryRun: 'dry run에서는 아무것도 거부하지 않으므로 이 제한을 제외합니다.',
   connectionLimit:
     '서버들의 제한 중 가장 낮은 값이 리스너 전체에 적용됩니다. 유휴 연결도 세며, 초과한 연결은 응답 없이 닫습니다.',
-  burstNotDelayed: '순간 최대 이내의 요청은 지연하지 않습니다.',
   ratePerLocation: 'location마다 따로 셉니다.',
   ratePerLocationWith429: 'location마다 따로 세며, {{status}}이(가) 아니라 429로 응답합니다.',
   unsupportedConnectionKey: '연결은 주소, 리스너, 풀별로 제한합니다.',

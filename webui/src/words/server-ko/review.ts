@@ -49,6 +49,7 @@ export const review: Translation<typeof reviewMessages> = {
   unknownKey: '기록하지 않는 헤더 값을 키로 쓰는 {{limit}}',
   unknownRate: '표본이 적어 속도를 추정할 수 없는 클라이언트에 대한 {{limit}}',
   bursts: '{{limit}}을 잠깐 넘는 버스트(표본으로는 평균 속도만 알 수 있음)',
+  delays: '{{limit}}의 지연(응답을 기다린 뒤 요청하는 클라이언트는 429를 받지 않고 느려짐)',
   truncated: '너무 커서 일부만 기록된 요청',
   otherProtocol: '클라이언트의 새 프로토콜({{protocol}}) 사용 가능 여부',
   otherGeoDatabase: '국가와 ASN(초안이 다른 지리 데이터베이스를 사용함)',

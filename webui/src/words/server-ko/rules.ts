@@ -102,7 +102,7 @@ export const rules: Translation<typeof rulesMessages> = {
   natRetries: '멤버가 거부하면 클라이언트가 바로 거부됩니다.',
   natTcpKeepalive: '클라이언트와 멤버가 직접 연결되므로 프로브는 이 둘만 보낼 수 있습니다.',
   natConnectTimeout: '클라이언트가 직접 연결하므로 시간을 제한할 수 없습니다.',
-  natQueue: '멤버를 기다리는 대기열이 없습니다.',
+  natQueue: '커널은 연결을 대기열에 넣지 않습니다.',
   natProtocol: '{{protocol}} 리스너에서는 "proxy"여야 합니다. 커널은 tcp와 udp만 전달합니다.',
   natListenerField: '`forward: nat`에서는 사용할 수 없습니다. {{why}}. 비워 두십시오.',
   natNeedsVip: '`forward: nat`에서는 `vip`를 지정하십시오. 멤버는 연결과 함께 옮겨지는 VIP로 응답합니다.',
@@ -195,6 +195,8 @@ export const rules: Translation<typeof rulesMessages> = {
   requestIdReserved: '{{name}}은(는) 다른 용도로 쓰는 필드입니다. X-Request-Id와 같은 다른 이름을 입력하십시오.',
   headerSetByListener: '{{name}}은(는) 리스너의 `{{field}}`에서 설정합니다. 둘 중 한 곳에서 제거하십시오.',
   rateKeyNeedsHttp: '헤더 필드는 http 요청에만 있으므로 source를 선택하십시오.',
+  rateDelayUnused: '`burst`({{burst}})보다 작아야 요청이 지연됩니다.',
+  rateDelayNeedsHttp: 'HTTP 요청만 지연할 수 있습니다.',
   rateHeaderMissing: '필수 항목입니다. `key: header`에는 헤더 필드 이름이 필요합니다.',
   rateHeaderUnused: '`key: source`에서는 비워 두십시오.',
 

@@ -36,7 +36,7 @@ function listenerWith(listener: ListenerDraft, policy: ListenerPolicy, httpsPort
   if (proxyProtocol !== undefined && protocol !== 'udp') result.proxyProtocol = proxyProtocol
   if (trustedSources !== undefined && protocol !== 'udp') result.trustedSources = trustedSources
   if (rateLimit !== undefined) {
-    const { header: _header, value: _value, ...counts } = rateLimit
+    const { header: _header, value: _value, delayAfter: _delayAfter, ...counts } = rateLimit
     result.rateLimit = isHttp ? rateLimit : { ...counts, key: 'source' }
   }
   if (!isHttp) return result

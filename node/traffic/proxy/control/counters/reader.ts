@@ -91,8 +91,14 @@ export class CounterReader {
       const connections = this.#shared.connections(slot)
       // These values can change while the row's version stays the same.
       const isVersioned = !http3 && !layer4.transparent && grpcResponsesTotal === undefined && !errors.has(name)
+      const waiting = plan.connectionQueueMs === 0 ? undefined : this.#shared.connectionTurns.waiting(slot)
       const known = isVersioned ? this.#listenerRows.get(plan) : undefined
-      if (known?.version === version && known.row.connections === connections && known.row.routes === taken)
+      if (
+        known?.version === version &&
+        known.row.connections === connections &&
+        known.row.waiting === waiting &&
+        known.row.routes === taken
+      )
         return known.row
       const total = (field: number): number => this.#shared.listenerTotal(slot, field)
       const classes = [0, 1, 2, 3, 4].map((status) =>
@@ -108,6 +114,7 @@ export class CounterReader {
       const row: ListenerCounters = {
         name,
         connections,
+        ...(waiting === undefined ? {} : { waiting }),
         connectionsTotal: total(ListenerField.connectionsTotal),
         requestsTotal: total(ListenerField.requests),
         responsesTotal: classes,
