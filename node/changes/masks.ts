@@ -2,7 +2,7 @@
 import { rulesMessages } from '../../messages/en/rules.ts'
 import { fieldProblem } from '../config/problem-text.ts'
 import { type AnnotatedText, namedPath, textFinder, textMapper } from '../config/schema/annotated-texts.ts'
-import { clearCredentials, entryName, mask } from '../config/schema/credentials.ts'
+import { clearCredentials, entryName, mask, maskedValue } from '../config/schema/credentials.ts'
 import type { ConfigurationDocument, Problem } from '../config/schema/document.ts'
 import type { ValidationResult } from '../config/validate.ts'
 import type { Fields } from '../config/values/fields.ts'
@@ -39,8 +39,16 @@ export function hasUnknownCredential(document: ConfigurationDocument, stored: Co
 /** Entries with the same name are told apart by their order, as long as their number stays the same. */
 function placeOf(document: ConfigurationDocument, { field, parent }: AnnotatedText): string {
   const entry = parent as Fields
-  const keys = field.split('/').slice(1, -2)
-  const list = keys.reduce<unknown>((value, key) => (value as Fields)[key], document) as readonly Fields[]
+  const valueAt = (pointer: string): unknown =>
+    pointer
+      .split('/')
+      .slice(1)
+      .reduce<unknown>((value, key) => (value as Fields)[key], document)
+  // Rules have no names. If one took the position of another, it must not get that one's credential.
+  const rule = /^.*\/(rules|responseRules)\/\d+/.exec(field)?.[0]
+  if (rule !== undefined)
+    return JSON.stringify([namedPath(document, rule), field.slice(rule.length), maskedValue(valueAt(rule), '')])
+  const list = valueAt(field.split('/').slice(0, -2).join('/')) as readonly Fields[]
   const namesakes = list.filter((other) => entryName(other) === entryName(entry))
   const position = [namesakes.indexOf(entry), namesakes.length]
   return JSON.stringify([namedPath(document, field), entryName(entry), position, entry['variables'] === true])

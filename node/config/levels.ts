@@ -19,8 +19,8 @@ import { overbooksSessionTable } from './rules/persistence.ts'
 import { hostNamesOf } from './rules/dns.ts'
 import { countPatterns } from './rules/pattern-count.ts'
 import { reservedPortsOf } from './rules/shared-ports.ts'
-import { templatesOf } from './rules/templates.ts'
-import { hasLevel7Variable, hasNamedVariables, hasRequestVariables } from './values/variables.ts'
+import { templateFinder } from './rules/templates.ts'
+import { hasLevel7Variable, hasLevel9Variable, hasNamedVariables, hasRequestVariables } from './values/variables.ts'
 
 export type { FieldLevel }
 
@@ -49,8 +49,11 @@ const hasBothWildcards = (document: ConfigurationDocument): boolean =>
   document.listeners.some((listener) =>
     reservedPortsOf(listener, document).some(({ address }) => address === '0.0.0.0'),
   )
-const hasLevel7Template = (document: ConfigurationDocument): boolean =>
-  [...templatesOf(document)].some(({ text }) => hasLevel7Variable(text))
+
+function hasTemplate(test: (text: string) => boolean): (document: unknown) => boolean {
+  const find = templateFinder(test)
+  return (document) => find(document as ConfigurationDocument).next().done !== true
+}
 
 const annotatedLevels = schemaFields().flatMap(({ path, schema }) => {
   const { level } = annotationsOf(schema)
@@ -123,7 +126,8 @@ export const fieldLevels: readonly FieldLevel[] = [
   { field: '/pools', when: (pools) => hostNamesOf({ pools: pools as Pool[] }).size > 1024, level: 7 },
   { field: '', when: (document) => countPatterns(document as ConfigurationDocument) > 2000, level: 7 },
   { field: '', when: (document) => hasBothWildcards(document as ConfigurationDocument), level: 7 },
-  { field: '', when: (document) => hasLevel7Template(document as ConfigurationDocument), level: 7 },
+  { field: '', when: hasTemplate(hasLevel7Variable), level: 7 },
+  { field: '', when: hasTemplate(hasLevel9Variable), level: 9 },
   { field: '/pools/[]/hash/on', value: 'value', level: 6 },
   { field: '/listeners/[]/routes/[]/rewrite/replacement', when: (text) => hasNamedVariables(String(text)), level: 6 },
   { field: '/listeners/[]/routes/[]/rewrite/host', when: (text) => String(text).includes('$'), level: 6 },

@@ -6,7 +6,7 @@ import { randomness } from './fixture/documents.ts'
 import { parseSharing } from './parts.ts'
 import { hostNamesOf } from './rules/dns.ts'
 import { countPatterns } from './rules/pattern-count.ts'
-import { templatesOf } from './rules/templates.ts'
+import { templateFinder } from './rules/templates.ts'
 import { canonicalText, hasCanonicalText } from './schema/canonical.ts'
 import { certificateNamesOf } from './schema/certificate-names.ts'
 import { usesOf } from './schema/filter-settings.ts'
@@ -73,6 +73,8 @@ function edited(document, [{ list, patch }, n]) {
   else Object.assign(items[n % items.length] ?? {}, patch)
   return JSON.stringify(copy)
 }
+
+const templatesOf = templateFinder(() => true)
 
 const findingsOf = (document) => [
   [...hostNamesOf(document)],

@@ -208,7 +208,7 @@ class Normalizer {
       isStatusList && value.every((item) => typeof item !== 'object') ? value.join(',') : this.#text(value, field)
     if (text === undefined) return value
     if (text === '*' && /^\/sites\/\d+\/hosts\//.test(field)) return new Refusal(siteRuleMessages.noHosts())
-    const isPathRegex = name === 'pathRegex' || field.endsWith('/rewrite/regex')
+    const isPathRegex = name === 'pathRegex' || /\/(rewrite|setPath)\/regex$/.test(field)
     return isPathRegex && text.length <= schema.maxLength!
       ? encodeNonAsciiInPattern(text)
       : typedText(text, schema, name)

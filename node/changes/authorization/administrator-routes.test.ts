@@ -100,6 +100,24 @@ test('an operator can keep or remove a route to a Unix socket, but cannot widen 
   for (const after of [site([blog, deny, route]), site([deny])]) t.is(refusal(before, after), '')
 })
 
+test('an operator cannot use rules to avoid a script or to widen a route to a Unix socket', (t) => {
+  const rules = [{ setPath: { value: '/admin' } }]
+  t.regex(refusal(site([scripted]), site([scripted], { rules })), /scripts/)
+  t.regex(refusal(site([scripted]), site([added({ paths: ['/open'], rules }), scripted])), /scripts/)
+  t.is(refusal(site([scripted]), site([{ ...blog, rules }, scripted])), '')
+  const route = { ...shop, paths: ['/status'], pool: 'socket' }
+  const denying = { rules: [{ paths: ['/status/private'], respond: { status: 403 } }] }
+  const rerouting = { ...blog, rules: [{ setPath: { value: '/status/private' }, next: 'reroute' }] }
+  for (const after of [site([route]), site([{ ...route, rules }], denying), site([route, rerouting], denying)])
+    t.regex(refusal(site([route], denying), after), /socket/)
+})
+
+test('a monitor protects the route that a rule for the Host header leads to', (t) => {
+  const listener = { rules: [{ setHeader: { name: 'Host', value: 'blog.test' } }] }
+  const to = (name: string) => site([shop, { ...blog, pool: name }], listener, monitorOn({ listener: 'web' }))
+  t.regex(refusal(to('app'), to('other')), /monitors\/0\/secrets/)
+})
+
 const monitorOn = (listener: object) => ({
   monitors: [
     { name: 'login', url: 'http://shop.test/', secrets: [{ name: 'word', secret: 'a password' }], ...listener },

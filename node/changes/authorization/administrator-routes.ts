@@ -4,8 +4,17 @@ import { poolsOfRoute } from '../../config/rules/route.ts'
 import type { ConfigurationDocument } from '../../config/schema/document.ts'
 import { same } from '../../config/values/same.ts'
 import { isUnixAddress } from '../../config/values/unix-address.ts'
-import { addressOf, mapsReadBy, mayOverlap, type Reference, type Route, selectionOf } from './route-scope.ts'
+import {
+  addressOf,
+  mapsReadBy,
+  mayOverlap,
+  type Reference,
+  type Route,
+  rulesBeforeRouting,
+  selectionOf,
+} from './route-scope.ts'
 import { siteDenials } from './administrator-sites.ts'
+import { isDenyRoute } from '../../config/values/guards.ts'
 
 const hasScripts = ({ scripts }: Route): boolean => (scripts?.length ?? 0) > 0
 
@@ -22,7 +31,10 @@ export function bypassedScript(before: ConfigurationDocument, after: Configurati
       const at = positions.get(route.name)
       return at !== undefined && same(selectionOf(old.routes[at]!, before), selectionOf(route, after)) ? at : Infinity
     })
-    const readsAlike = old.normalizePath === listener.normalizePath && same(old.clientAddress, listener.clientAddress)
+    const readsAlike =
+      old.normalizePath === listener.normalizePath &&
+      same(old.clientAddress, listener.clientAddress) &&
+      same(rulesBeforeRouting(old, before), rulesBeforeRouting(listener, after))
     for (const [position, route] of routes.entries()) {
       if (!hasScripts(route)) continue
       const field = `/listeners/${index}/routes/${position}/scripts`
@@ -58,13 +70,14 @@ function socketUses(document: ConfigurationDocument, sockets: ReadonlyMap<string
   )
   for (const listener of document.listeners) {
     const { name, port, portEnd, protocol, normalizePath } = listener
+    const rules = rulesBeforeRouting(listener, document)
     const denying: Route[] = []
     const add = (pool: string, route?: Route, map?: unknown): void => {
       if (!sockets.has(pool)) return
       const selection = route && selectionOf(route, document)
       uses.set(`${name}/${route?.name ?? ''}/${pool}`, {
         pool,
-        settings: [addressOf(listener, document), port, portEnd, protocol, normalizePath, selection, map],
+        settings: [addressOf(listener, document), port, portEnd, protocol, normalizePath, rules, selection, map],
         denials: denying
           .filter((one) => route === undefined || mayOverlap(one, route))
           .map((one) => selectionOf(one, document)),
@@ -74,7 +87,7 @@ function socketUses(document: ConfigurationDocument, sockets: ReadonlyMap<string
     for (const route of listener.routes) {
       const map = maps.get(route.poolMap ?? '')
       for (const pool of [...poolsOfRoute(route), ...(map?.pools ?? [])]) add(pool, route, map?.settings)
-      if ((route.respond?.status ?? 0) >= 400) denying.push(route)
+      if (isDenyRoute(route) || route.rules?.some(isDenyRoute)) denying.push(route)
     }
     add(listener.pool ?? '')
   }

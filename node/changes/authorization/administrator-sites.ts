@@ -5,7 +5,8 @@ import type { SitePolicy } from '../../config/schema/site.ts'
 import { holdsOn, siteIndexOf } from '../../config/sites/site-index.ts'
 import { entriesWith } from '../../config/values/per-part.ts'
 import { same } from '../../config/values/same.ts'
-import { mayMatchHosts, type Reference, type Route, selectionOf } from './route-scope.ts'
+import { mapsReadBy, mayMatchHosts, type Reference, type Route, selectionOf } from './route-scope.ts'
+import { retargets } from '../../config/schema/rule-parts.ts'
 
 const exceptedPaths = ({ paths = [] }: SitePolicy, guard: 'scripts' | 'deny'): string[] =>
   paths
@@ -15,12 +16,19 @@ const exceptedPaths = ({ paths = [] }: SitePolicy, guard: 'scripts' | 'deny'): s
 
 const scriptScopeOf = (site: SitePolicy): unknown => [site.hosts, site.listeners, exceptedPaths(site, 'scripts')]
 
-/** The routes that lead around a site's scripts: by TLS passthrough, or by rewriting a path that has an exception. */
-function detoursOf({ routes }: Listener, site: SitePolicy, document: ConfigurationDocument): unknown[] {
-  const rewriting = exceptedPaths(site, 'scripts').length > 0 ? entriesWith(routes, 'rewrite') : []
-  return [...entriesWith(routes, 'passthrough'), ...rewriting]
+/** What leads around a site's scripts: TLS passthrough, or a rewrite of a path that has an exception. */
+function detoursOf({ routes, rules = [] }: Listener, site: SitePolicy, document: ConfigurationDocument): unknown[] {
+  const hasExceptions = exceptedPaths(site, 'scripts').length > 0
+  const rewriting = hasExceptions
+    ? [
+        ...entriesWith(routes, 'rewrite'),
+        ...entriesWith(routes, 'rules').filter(([, one]) => one.rules!.some(retargets)),
+      ]
+    : []
+  const detours = [...entriesWith(routes, 'passthrough'), ...rewriting]
     .filter(([, route]) => mayMatchHosts(route, site.hosts))
     .map(([, route]) => selectionOf(route, document))
+  return hasExceptions && rules.some(retargets) ? [...detours, rules, mapsReadBy(rules, document)] : detours
 }
 
 /** The first site or listener of `after` that changes which requests the scripts of a site get. */

@@ -9,6 +9,7 @@ import { partsOf } from '../../config/sites/policy.ts'
 import { holdsOn, siteIndexOf } from '../../config/sites/site-index.ts'
 import type { SitePolicy } from '../../config/schema/site.ts'
 import { monitoredVip } from '../../config/schema/monitored-vip.ts'
+import { mayReroute, setsHost } from '../../config/schema/rule-parts.ts'
 
 interface MonitorPath {
   readonly field: string
@@ -40,7 +41,7 @@ function routingFor(
   const routes: Route[] = []
   for (const route of all) {
     if (!mayMatchHosts(route, hosts)) continue
-    if (route.rewrite?.last === true) return { routes: all, pool }
+    if (mayReroute(route)) return { routes: all, pool }
     routes.push(route)
     const takesAll = route.match === undefined && (route.paths.length === 0 || route.paths.includes('/'))
     if (hosts.length > 0 && takesAll) return { routes, pool: undefined }
@@ -69,14 +70,19 @@ function namesInScripts(users: readonly Pick<Route, 'scripts'>[], { scripts = []
 
 function pathOf(url: URL, own: Listener | undefined, field: string, document: ConfigurationDocument): MonitorPath {
   const path: MonitorPath = { field, pools: new Set(), settings: new Map() }
-  const visit = (listener: Listener, hosts: readonly string[]): void => {
+  const visit = (listener: Listener, requested: readonly string[]): void => {
+    const hosts = listener.rules?.some(setsHost) ? [] : requested
     const { routes, pool } = routingFor(listener, hosts)
     // DNS can lead anywhere, so only the listeners that serve the host count.
     if (own === undefined && routes.length === 0 && pool === undefined) return
     const { routes: _routes, pool: _pool, maxConnections: _limit, tls, ...shared } = listener
     const sites = sitesFor(
       listener,
-      routes.some(({ rewrite }) => rewrite?.last === true && rewrite.host !== undefined) ? [] : hosts,
+      routes.some(
+        ({ rewrite, rules }) => (rewrite?.last === true && rewrite.host !== undefined) || rules?.some(setsHost),
+      )
+        ? []
+        : hosts,
       document,
     )
     const settings = [addressOf(listener, document), shared, { ...tls, certificates: [] }, routes, pool, sites]

@@ -1,6 +1,7 @@
 /** What decides which requests reach a route. In doubt, two routes overlap. Pure. */
 import { routeHostCovers } from '../../config/values/host-patterns.ts'
 import type { ConfigurationDocument, Listener } from '../../config/schema/document.ts'
+import { mayReroute, retargets } from '../../config/schema/rule-parts.ts'
 
 export type Route = Listener['routes'][number]
 type Maps = NonNullable<ConfigurationDocument['maps']>
@@ -31,15 +32,15 @@ export function mayMatchHosts(route: Route, hosts: readonly string[]): boolean {
 }
 
 /** Prefixes of all paths that members can get. A path with several spellings, or a rewritten one, can be any. */
-function prefixesOf({ paths, match, rewrite }: Route): string[] {
+function prefixesOf({ paths, match, rewrite, rules }: Route): string[] {
   const all = [...paths, ...(match?.pathsExact ?? [])]
   const isPlain = all.length > 0 && all.every((path) => /^(\/\.?[\w-][\w.-]*)*\/?$/.test(path))
-  if (!isPlain || rewrite !== undefined || match?.pathRegex !== undefined) return ['/']
+  if (!isPlain || rewrite !== undefined || rules?.some(retargets) || match?.pathRegex !== undefined) return ['/']
   return all.map((path) => path.toLowerCase().replace(/\/?$/, '/'))
 }
 
 /** Whether `earlier` can take requests for the hosts and paths of `route`. */
-export function mayOverlap(earlier: Route, { rewrite: _rewrite, ...route }: Route): boolean {
+export function mayOverlap(earlier: Route, { rewrite: _rewrite, rules: _rules, ...route }: Route): boolean {
   if (!mayMatchHosts(earlier, hostsOf(route))) return false
   const prefixes = prefixesOf(route)
   return prefixesOf(earlier).some((a) => prefixes.some((b) => a.startsWith(b) || b.startsWith(a)))
@@ -63,8 +64,14 @@ export function mapsReadBy(
 
 /** Equal for two routes that take the same requests and pass them on with the same target. */
 export function selectionOf(
-  { hosts, paths, match, rewrite, passthrough }: Route,
+  { hosts, paths, match, rewrite, rules, passthrough }: Route,
   document: ConfigurationDocument,
 ): unknown {
-  return [hosts, paths, match, rewrite, passthrough, mapsReadBy([match, rewrite], document)]
+  return [hosts, paths, match, rewrite, rules, passthrough, mapsReadBy([match, rewrite, rules], document)]
+}
+
+/** Equal for two listeners whose rules bring the same requests to a route. A reroute skips the listener's rules. */
+export function rulesBeforeRouting({ rules = [], routes }: Listener, document: ConfigurationDocument): unknown {
+  const rerouting = routes.filter((route) => mayReroute(route) && (rules.length > 0 || route.rules !== undefined))
+  return [rules, mapsReadBy(rules, document), rerouting.map((route) => selectionOf(route, document))]
 }

@@ -177,7 +177,9 @@ function* withGainingPools(
 }
 
 /** The number of leading routes that have the same names and conditions in both listeners. */
-export function sameRoutesCount(former: Listener | undefined, { routes }: Listener): number {
+export function sameRoutesCount(former: Listener | undefined, { routes, rules }: Listener): number {
+  // A listener's rules can send any request to another route.
+  if (!same(former?.rules, rules)) return 0
   const at = routes.findIndex((route, index) =>
     differs(former?.routes[index], route, ['name', 'hosts', 'paths', 'match', 'passthrough']),
   )

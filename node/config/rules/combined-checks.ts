@@ -7,6 +7,7 @@ import { isHostName, isServiceName } from '../values/host-name.ts'
 import { isUnixAddress } from '../values/unix-address.ts'
 import { checkActiveHealth } from './health.ts'
 import { entriesWith } from '../values/per-part.ts'
+import { matchFinder } from '../schema/rule-parts.ts'
 
 /** The pool as one of its further checks sees it. */
 export function withCheck(pool: Pool, healthCheck: HealthCheck): Pool {
@@ -74,6 +75,8 @@ function checkEndpoint(
 const hasFixedMembers = ({ members, discover = [] }: Pool): boolean =>
   discover.length === 0 && !members.some(({ address }) => isHostName(address))
 
+const healthMatchesOf = matchFinder(({ poolHealth }) => poolHealth !== undefined)
+
 /** Validates `trackPool` and `match.poolHealth`. Unchanged objects are included, as what they name may have changed. */
 export function* checkHealthReferences({ pools, listeners }: ConfigurationDocument, out: ProblemList): Steps {
   let byName: Map<string, Pool> | undefined
@@ -86,14 +89,11 @@ export function* checkHealthReferences({ pools, listeners }: ConfigurationDocume
     const tracked = find(pool.trackPool!, `/pools/${index}/trackPool`)
     if (tracked !== undefined) yield checkTracking(pool, tracked, `/pools/${index}`, out)
   }
-  for (const [index, { routes }] of listeners.entries()) {
-    for (const [position, { match }] of entriesWith(routes, 'match')) {
-      if (match?.poolHealth === undefined) continue
-      for (const [at, rule] of match.poolHealth.entries()) {
-        const field = `/listeners/${index}/routes/${position}/match/poolHealth/${at}`
-        const pool = find(rule.pool, `${field}/pool`)
-        if (pool !== undefined) yield checkCondition(rule, pool, field, out)
-      }
+  for (const [{ poolHealth }, match] of healthMatchesOf(listeners)) {
+    for (const [at, rule] of poolHealth!.entries()) {
+      const field = `${match}/poolHealth/${at}`
+      const pool = find(rule.pool, `${field}/pool`)
+      if (pool !== undefined) yield checkCondition(rule, pool, field, out)
     }
   }
 }

@@ -1,4 +1,4 @@
-/** Validates a listener's response rewrites, error pages, templates and port conditions. */
+/** Validates a listener's response rewrites, error pages, templates, rules and port conditions. */
 import { rulesMessages } from '../../../messages/en/rules.ts'
 import type { ProblemList } from '../schema/complete.ts'
 import { errorStatuses, maxErrorPageBytes, type ErrorPage } from '../schema/http.ts'
@@ -9,21 +9,32 @@ import { checkTemplate, ownTemplates } from './templates.ts'
 import { claimName } from './unique-names.ts'
 import { routesToCheck } from './changed-routes.ts'
 import { checkReplyHeaders } from './reply-headers.ts'
+import { matchesOf } from '../schema/rule-parts.ts'
+import { checkOrderedRules } from './ordered-rules.ts'
+import type { Steps } from '../../base/slices/steps.ts'
 
-export function checkHttp(listener: Listener, field: string, out: ProblemList): void {
+export function* checkHttp(listener: Listener, field: string, out: ProblemList): Steps {
+  const checkPorts = (owner: Listener | Route, at: string): void => {
+    for (const [{ ports = [] }, match] of matchesOf(owner, at))
+      for (const [position, port] of ports.entries())
+        if (listener.proxyProtocol !== 'accept' && (port < listener.port || port > lastPortOf(listener)))
+          out.add(`${match}/ports/${position}`, rulesMessages.portNotOfListener({ port }))
+  }
   const hasRequestIds = listener.requestId !== undefined
   checkRewrites(listener, field, hasRequestIds, out)
-  for (const use of ownTemplates(listener, field)) checkTemplate(use, out, hasRequestIds)
+  if (!out.unchanged.has(listener) && !out.changedRoutes.has(listener)) {
+    for (const use of ownTemplates(listener, field)) yield checkTemplate(use, out, hasRequestIds)
+    checkPorts(listener, field)
+    yield* checkOrderedRules(listener, undefined, field, out)
+  }
   for (const [index, route] of routesToCheck(listener, out)) {
     const at = `${field}/routes/${index}`
     checkRewrites(route, at, hasRequestIds, out)
     if (route.rewrite?.decodeSlashes === true && listener.normalizePath === 'off')
       out.add(`${at}/rewrite/decodeSlashes`, rulesMessages.decodingNeedsNormalization())
     for (const use of ownTemplates(route, at)) checkTemplate(use, out, hasRequestIds, route)
-    for (const [position, port] of route.match?.ports?.entries() ?? []) {
-      if (listener.proxyProtocol !== 'accept' && (port < listener.port || port > lastPortOf(listener)))
-        out.add(`${at}/match/ports/${position}`, rulesMessages.portNotOfListener({ port }))
-    }
+    checkPorts(route, at)
+    yield* checkOrderedRules(listener, route, at, out)
   }
   checkErrorPages(listener.errorPages ?? [], `${field}/errorPages`, out)
 }

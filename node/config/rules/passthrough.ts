@@ -3,8 +3,10 @@ import { rulesMessages } from '../../../messages/en/rules.ts'
 import type { ProblemList } from '../schema/complete.ts'
 import type { Listener, Pool } from '../schema/document.ts'
 import { guardFields } from '../values/guard-fields.ts'
-import { guardNames, isEnabled } from '../values/guards.ts'
+import { guardNames, isDenyRoute, isEnabled } from '../values/guards.ts'
 import { entriesWith } from '../values/per-part.ts'
+import { routeHostCovers } from '../values/host-patterns.ts'
+import { rulesOf } from '../schema/rule-parts.ts'
 
 const routeFields = new Set(['name', 'description', 'enabled', 'hosts', 'pool', 'passthrough'])
 /** A Kubernetes TLSRoute has weighted backends. */
@@ -14,6 +16,17 @@ const requestGuards = guardNames.filter((name) => guardFields[name] === 'request
 /** The first of a listener's settings that works only on decrypted requests, and may refuse them. */
 export function requestGuardOf(settings: Readonly<Record<string, unknown>>): string | undefined {
   return requestGuards.find((name) => isEnabled(settings[name]))
+}
+
+/** The first of a listener's rules that may refuse requests for one of these hosts, such as `rules/0`. */
+function refusingRuleOf(listener: Listener, names: readonly string[]): string | undefined {
+  const overlaps = (host: string): boolean =>
+    names.some((name) => routeHostCovers(host, name) || routeHostCovers(name, host))
+  const found = rulesOf(listener).find(
+    ({ rule }) =>
+      isDenyRoute(rule) && (!rule.hosts?.length || rule.match?.hostRegex !== undefined || rule.hosts.some(overlaps)),
+  )
+  return found?.field.slice(1)
 }
 
 export function checkPassthroughRoutes(
@@ -27,7 +40,10 @@ export function checkPassthroughRoutes(
     const at = `${field}/routes/${index}`
     if (listener.protocol !== 'https')
       out.add(`${at}/passthrough`, rulesMessages.needsField({ field: 'protocol: https' }))
-    const guard = (listener.tls?.clientAuth.mode ?? 'none') === 'none' ? requestGuardOf(listener) : 'tls.clientAuth'
+    const guard =
+      (listener.tls?.clientAuth.mode ?? 'none') === 'none'
+        ? (requestGuardOf(listener) ?? refusingRuleOf(listener, route.hosts))
+        : 'tls.clientAuth'
     if (guard !== undefined) out.add(`${at}/passthrough`, rulesMessages.passthroughBypasses({ guard }))
     if (route.hosts.length === 0) out.add(`${at}/passthrough`, rulesMessages.needsField({ field: 'hosts' }))
     for (const [other, value] of Object.entries(route))

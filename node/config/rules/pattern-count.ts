@@ -1,15 +1,19 @@
 /** Counts the regular expressions that `maxPatterns` limits. */
 import type { ConfigurationDocument, Listener, Pool } from '../schema/document.ts'
 import { patternsOfCheck } from './protocol-check.ts'
-import { patternsOfEdits, patternsOfRoute } from './route.ts'
+import { patternsOfEdits, patternsOfRoute, patternsOfRules } from './route.ts'
 import { perPart } from '../values/per-part.ts'
 import type { SitePolicy } from '../schema/site.ts'
 
 const inPool = perPart(
   ({ healthCheck, additionalChecks = [] }: Pool) => [healthCheck, ...additionalChecks].flatMap(patternsOfCheck).length,
 )
-const inListener = perPart(({ routes, headers }: Listener) =>
-  routes.reduce((sum, route) => sum + patternsOfRoute(route), patternsOfEdits(headers)),
+const inRoute = perPart(patternsOfRoute)
+const inListener = perPart((listener: Listener) =>
+  listener.routes.reduce(
+    (sum, route) => sum + inRoute(route),
+    patternsOfEdits(listener.headers) + patternsOfRules(listener),
+  ),
 )
 const inSite = perPart((site: SitePolicy) =>
   [site, ...(site.paths ?? [])].reduce(

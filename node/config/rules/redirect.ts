@@ -8,6 +8,8 @@ import { lastPortOf } from './layer4.ts'
 import type { Redirect, Route } from '../schema/route.ts'
 import type { Listener } from '../schema/document.ts'
 import { entriesWith } from '../values/per-part.ts'
+import { alwaysApplies, endsList, retargets } from '../schema/rule-parts.ts'
+import type { Rule } from '../schema/rule.ts'
 
 /** Refuses a listener's redirects that lead back to themselves. `field` is the listener's JSON pointer. */
 export function checkRedirects(listener: Listener, field: string, out: ProblemList): void {
@@ -18,13 +20,43 @@ export function checkRedirects(listener: Listener, field: string, out: ProblemLi
   }
   // Kubernetes objects share a listener. Refusing one's redirect would send its requests to another's broader route.
   if (listener.managedBy !== undefined) return
-  for (const [index, { redirect }] of entriesWith(routes, 'redirect')) {
-    if (redirect !== undefined && redirect.location === undefined)
-      checkRedirect(listener, index, redirect, `${field}/routes/${index}/redirect`, out)
+  const first = firstTurn(listener.rules)
+  if (first !== undefined) {
+    const [at, { hosts = [], paths = [], match, allOf, anyOf, redirect }] = first
+    const route: Route = { name: '', hosts, paths, ...(match && { match }) }
+    if (redirect !== undefined && (allOf ?? anyOf) === undefined)
+      checkRedirect({ ...listener, routes: [route] }, 0, redirect, `${field}/rules/${at}/redirect`, out)
+    // That rule may take a redirected request elsewhere, so no later loop is certain.
+    return
+  }
+  for (const [index, { redirect, rules }] of entriesWith(routes, 'redirect'))
+    if (firstTurn(rules) === undefined)
+      checkRedirect(listener, index, redirect!, `${field}/routes/${index}/redirect`, out)
+  for (const [index, { rules }] of entriesWith(routes, 'rules')) {
+    const [at, rule] = firstTurn(rules) ?? []
+    if (rule?.redirect !== undefined && alwaysApplies(rule))
+      checkRedirect(listener, index, rule.redirect, `${field}/routes/${index}/rules/${at}/redirect`, out)
   }
 }
 
+/** The first rule that can change the URL or end the list, with its index. */
+function firstTurn(rules: readonly Rule[] = []): [number, Rule] | undefined {
+  const at = rules.findIndex((rule) => retargets(rule) || rule.setQuery !== undefined || endsList(rule))
+  return at < 0 ? undefined : [at, rules[at]!]
+}
+
+/** Whether a route's rules give every request a fixed path that selects the same route again. */
+export function reroutesToItself({ routes }: Listener, index: number): boolean {
+  const route = routes[index]!
+  const rule = firstTurn(route.rules)?.[1]
+  if (rule?.next !== 'reroute' || !alwaysApplies(rule) || route.match !== undefined) return false
+  const path = rule.setPath?.value ?? ''
+  if (!/^[\w./-]+$/.test(path) || !matchesPath(route, path)) return false
+  return !routes.slice(0, index).findLast((before) => mayMatch(before, route.hosts, path, true))
+}
+
 function checkRedirect(listener: Listener, index: number, redirect: Redirect, field: string, out: ProblemList): void {
+  if (redirect.location !== undefined) return
   const route = listener.routes[index]!
   const { scheme = listener.protocol, host, path, prefix } = redirect
   const inHost = host === undefined ? undefined : /:([0-9]+)$/.exec(host)?.[1]

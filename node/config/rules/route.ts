@@ -11,6 +11,8 @@ import type { HeaderEdits } from '../schema/base/headers.ts'
 import type { Route, ValueRule } from '../schema/route.ts'
 import { hasNamedVariables } from '../values/variables.ts'
 import { checkHeaderSecrets } from './header-secrets.ts'
+import { conditionsOf, endsInRules, matchesOf, rulesOf, type RuleOwner } from '../schema/rule-parts.ts'
+import type { Rule, RuleCondition } from '../schema/rule.ts'
 
 /** The most regular expressions in all routes and health checks. Each takes up to 64 KiB per thread that uses it. */
 export const maxPatterns = 15_000
@@ -27,13 +29,13 @@ export const framingHeaders = [
 ]
 /** The request header fields that only the proxy writes. */
 export const proxyRequestHeaders = [...framingHeaders, 'host', 'te', 'expect', 'x-forwarded-for', 'x-forwarded-proto']
-const keptRequestNames = new Set([
+export const keptRequestNames = new Set([
   ...proxyRequestHeaders,
   'x-client-cert-verified',
   'x-client-cert-subject',
   'x-client-cert-fingerprint',
 ])
-const keptResponseNames = new Set(framingHeaders)
+export const keptResponseNames = new Set(framingHeaders)
 
 type Refer = (name: string, field: string) => void
 
@@ -53,12 +55,21 @@ export function servingPools({ pool, routes }: Pick<Listener, 'pool' | 'routes'>
 
 /** The number of regular expressions in a route, which count against `maxPatterns`. */
 export function patternsOfRoute(route: Route): number {
-  const { match, rewrite } = route
-  const rules = match === undefined ? [] : [...match.headers, ...match.cookies, ...match.query, ...(match.values ?? [])]
-  const own = [match?.hostRegex, match?.pathRegex, rewrite?.regex, route.access?.subjectRegex].filter(
-    (pattern) => pattern !== undefined,
-  )
-  return own.length + patternsOfEdits(route.headers) + rules.filter((rule) => rule.regex !== undefined).length
+  const own = [route.rewrite?.regex, route.access?.subjectRegex].filter((pattern) => pattern !== undefined)
+  return own.length + patternsOfEdits(route.headers) + patternsOfRules(route)
+}
+
+/** Those in the rules of a listener or route, and in a route's `match`. */
+export function patternsOfRules(owner: RuleOwner): number {
+  const patterns: (string | undefined)[] = []
+  for (const [{ hostRegex, pathRegex, headers, cookies, query, values = [] }] of matchesOf(owner))
+    patterns.push(hostRegex, pathRegex, ...[...headers, ...cookies, ...query, ...values].map(({ regex }) => regex))
+  for (const placed of rulesOf(owner)) {
+    patterns.push(placed.rule.setPath?.regex, placed.rule.setHeader?.regex)
+    for (const [{ responseHeaders = [] }] of conditionsOf(placed))
+      patterns.push(...responseHeaders.map(({ regex }) => regex))
+  }
+  return patterns.filter((pattern) => pattern !== undefined).length
 }
 
 export function patternsOfEdits(edits: HeaderEdits | undefined): number {
@@ -68,21 +79,28 @@ export function patternsOfEdits(edits: HeaderEdits | undefined): number {
 /** Validates a route. `refer` is called for each pool name, and reports a pool that does not exist. */
 export function checkRoute(route: Route, field: string, refer: Refer, out: ProblemList): void {
   checkAction(route, field, refer, out)
-  checkMatch(route, field, out)
+  checkMatch(route, route.rewrite?.regex, field, out)
   checkRewrite(route, field, out)
   if (route.headers !== undefined) checkHeaderEdits(route.headers, `${field}/headers`, out)
-  if (route.respond !== undefined) checkLocalReply(route.respond, `${field}/respond`, out)
-  if (route.respond?.close === true && (route.respond.status < 400 || route.respond.body !== ''))
+  checkReplies(route, field, out)
+}
+
+/** Validates `respond` and `redirect` of a route or rule. */
+export function checkReplies(owner: Rule, field: string, out: ProblemList): void {
+  if (owner.respond !== undefined) checkLocalReply(owner.respond, `${field}/respond`, out)
+  if (owner.respond?.close === true && (owner.respond.status < 400 || owner.respond.body !== ''))
     out.add(`${field}/respond/close`, rulesMessages.closeSendsNothing())
-  if (route.redirect !== undefined) {
-    const { path, prefix, host, port, location } = route.redirect
+  if (owner.redirect !== undefined) {
+    const { path, prefix, host, port, location } = owner.redirect
     for (const other of ['scheme', 'host', 'port', 'path', 'prefix'] as const) {
-      if (location !== undefined && route.redirect[other] !== undefined)
+      if (location !== undefined && owner.redirect[other] !== undefined)
         out.add(`${field}/redirect/${other}`, rulesMessages.eitherOr({ one: 'location', other }))
     }
     if (path !== undefined && prefix !== undefined)
       out.add(`${field}/redirect/prefix`, rulesMessages.eitherOr({ one: 'path', other: 'prefix' }))
-    if (prefix !== undefined) needsPaths(route, `${field}/redirect/prefix`, out)
+    // A rule without a path condition prepends the prefix.
+    const prepends = !('name' in owner) && !owner.match?.pathsExact.length && owner.match?.pathRegex === undefined
+    if (prefix !== undefined && !prepends) needsPaths(owner, `${field}/redirect/prefix`, out)
     if (host !== undefined && port !== undefined && host.includes(':'))
       out.add(`${field}/redirect/port`, rulesMessages.redirectPortTwice())
   }
@@ -94,7 +112,7 @@ function checkAction(route: Route, field: string, refer: Refer, out: ProblemList
   )
   // Files may be combined with a pool, which gets the requests that find none.
   if (route.static !== undefined && !actions.some((key) => key.startsWith('pool'))) actions.push('static')
-  if (actions.length === 0 && route.poolMap === undefined && route.rewrite?.last !== true)
+  if (actions.length === 0 && route.poolMap === undefined && route.rewrite?.last !== true && !endsInRules(route))
     out.add(`${field}/pool`, rulesMessages.actionMissing())
   else if (actions.length > 1)
     out.add(`${field}/${actions[1]}`, rulesMessages.severalActions({ found: quoted(actions) }))
@@ -120,6 +138,7 @@ function checkAction(route: Route, field: string, refer: Refer, out: ProblemList
   if (route.poolMap !== undefined && route.static !== undefined) return
   const onlyReroutes = actions.length === 0 && route.poolMap === undefined && route.rewrite?.last === true
   if (onlyReroutes) actions.push('rewrite.last')
+  else if (actions.length === 0 && route.poolMap === undefined && endsInRules(route)) actions.push('rules')
   for (const key of [
     'poolMap',
     'rewrite',
@@ -138,19 +157,24 @@ function checkAction(route: Route, field: string, refer: Refer, out: ProblemList
 }
 
 /** Field names as a list in a message. */
-function quoted(names: readonly string[]): Message {
+export function quoted(names: readonly string[]): Message {
   return allOf(names.map((name) => `\`${name}\``))
 }
 
-function checkMatch(route: Route, field: string, out: ProblemList): void {
-  const { match } = route
+/** @param rewriting the regular expression of a rewrite, to which `ignoreCase` applies too */
+export function checkMatch(
+  { paths = [], match }: RuleCondition,
+  rewriting: string | undefined,
+  field: string,
+  out: ProblemList,
+): void {
   if (match === undefined) return
   checkPattern(match.hostRegex, `${field}/match/hostRegex`, out)
   checkPattern(match.pathRegex, `${field}/match/pathRegex`, out)
   if (
     match.ignoreCase === true &&
-    route.paths.length + match.pathsExact.length === 0 &&
-    (match.pathRegex ?? route.rewrite?.regex) === undefined
+    paths.length + match.pathsExact.length === 0 &&
+    (match.pathRegex ?? rewriting) === undefined
   )
     out.add(`${field}/match/ignoreCase`, rulesMessages.ignoreCaseNeedsPath())
   for (const part of ['headers', 'cookies', 'query', 'values'] as const) {
@@ -160,7 +184,7 @@ function checkMatch(route: Route, field: string, out: ProblemList): void {
   for (const [index, source] of match.sources.entries()) checkNetwork(source, `${field}/match/sources/${index}`, out)
 }
 
-function checkValueRule(rule: Omit<ValueRule, 'name'>, field: string, out: ProblemList): void {
+export function checkValueRule(rule: Omit<ValueRule, 'name'>, field: string, out: ProblemList): void {
   const given = (['equals', 'prefix', 'regex'] as const).filter((key) => rule[key] !== undefined)
   if (given.length > 1) out.add(`${field}/${given[1]}`, rulesMessages.severalMatchers({ found: quoted(given) }))
   if (rule.secret !== undefined && given.length > 0)
@@ -209,8 +233,8 @@ function checkRewrite(route: Route, field: string, out: ProblemList): void {
   }
 }
 
-function needsPaths(route: Route, field: string, out: ProblemList): void {
-  if (route.paths.length === 0 || (route.match?.pathsExact.length ?? 0) > 0 || route.match?.pathRegex !== undefined) {
+function needsPaths({ paths = [], match }: RuleCondition, field: string, out: ProblemList): void {
+  if (paths.length === 0 || (match?.pathsExact.length ?? 0) > 0 || match?.pathRegex !== undefined) {
     out.add(field, rulesMessages.prefixNeedsPaths())
   }
 }

@@ -37,6 +37,7 @@ import { checkListenersOfUnixMembers, checkUnixMember } from './unix-members.ts'
 import { checkCombinedChecks, checkHealthReferences } from './combined-checks.ts'
 import { checkSites } from './sites.ts'
 import { siteRuleMessages } from '../../../messages/en/site-rules.ts'
+import { checkRuleVariables } from './rule-variables.ts'
 
 /** A validation rule. A slow one is a generator, so that a large document does not block the event loop. */
 type Rule = (document: ConfigurationDocument, out: ProblemList) => Steps | void
@@ -54,6 +55,7 @@ export function* checkSemantics(document: ConfigurationDocument, text: string, o
     checkPools,
     checkListeners,
     checkSites,
+    checkRuleVariables,
     checkMemberProtocols,
     checkHashedInput,
     () => checkPorts(document.listeners, listenerAddresses(document), out),
@@ -221,7 +223,7 @@ function* checkListeners(document: ConfigurationDocument, out: ProblemList): Ste
     checkLayer4(listener, pools, field, out)
     if (listener.headers !== undefined) checkHeaderEdits(listener.headers, `${field}/headers`, out)
     checkRedirects(listener, field, out)
-    checkHttp(listener, field, out)
+    yield* checkHttp(listener, field, out)
     checkListenerHttp2(listener, field, out)
     checkListenerHttp3(listener, field, out)
     if (out.hasSameRouting) continue

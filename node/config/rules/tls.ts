@@ -87,6 +87,8 @@ function checkPassthrough(listener: Listener, field: string, out: ProblemList): 
     for (const key of [
       'paths',
       'match',
+      'rules',
+      'responseRules',
       'rewrite',
       'headers',
       'poolMap',

@@ -8,6 +8,7 @@ import { type AnnotatedText, textFinder, textMapper } from './annotated-texts.ts
 import { annotationsOf } from './base/parts.ts'
 import type { ConfigurationDocument, Route } from './document.ts'
 import { schemaFields } from './fields.ts'
+import { matchesOf } from './rule-parts.ts'
 
 /** It is valid as a header value and as a regular expression, so a masked document is valid too. */
 export const mask = '<hidden>'
@@ -15,12 +16,12 @@ export const mask = '<hidden>'
 const credentialName =
   /auth(orization|entication|(?![a-z]))|cookie|token|secret|passw|(?<!allow-)credential|signature|jwt|sess(ion|id)|origin-verify|(key|psk)(?![a-z])/i
 
-/** The names of the annotated fields, by the name of the list whose entries have them. */
+/** The names of the annotated fields, by the name of the list or object that has them. */
 const fieldsByList: ReadonlyMap<string, ReadonlySet<string>> = new Map(
   Array.from(
     Map.groupBy(
       schemaFields().filter(({ schema }) => annotationsOf(schema).credential),
-      ({ path }) => path.split('/').at(-3)!,
+      ({ path }) => path.replaceAll('/[]', '').split('/').at(-2)!,
     ),
     ([list, fields]) => [list, new Set(fields.map(({ name }) => name))],
   ),
@@ -54,9 +55,11 @@ const findTexts = textFinder(({ credential }) => credential === true)
 export const clearCredentials = (document: ConfigurationDocument): AnnotatedText[] =>
   findTexts(document).filter(({ text, parent }) => text !== '' && text !== mask && holdsCredential(parent as Fields))
 
-export function hasMaskedCondition({ match }: Route): boolean {
-  const { headers = [], cookies = [], query = [], values = [] } = match ?? {}
-  return [...headers, ...cookies, ...query, ...values].some((rule) => Object.values(rule).includes(mask))
+/** Whether the conditions of a route, or of the rules of a route or listener, have a mask. */
+export function hasMaskedCondition(owner: Pick<Route, 'match' | 'rules'>): boolean {
+  return matchesOf(owner).some(([{ headers, cookies, query, values = [] }]) =>
+    [...headers, ...cookies, ...query, ...values].some((rule) => Object.values(rule).includes(mask)),
+  )
 }
 
 /**

@@ -2,9 +2,10 @@
 import { rulesMessages } from '../../../messages/en/rules.ts'
 import { coded, type Message } from '../../../messages/message.ts'
 import { ProblemList } from '../schema/complete.ts'
-import type { ConfigurationDocument, Problem, Route } from '../schema/document.ts'
+import type { ConfigurationDocument, Listener, Problem, Route } from '../schema/document.ts'
 import { entriesWhere } from '../values/per-part.ts'
 import { dotSegment } from '../values/path.ts'
+import { conditionsOf, rulesOf } from '../schema/rule-parts.ts'
 
 /**
  * A problem for each path with a wildcard, a query, a fragment or a dot segment.
@@ -30,23 +31,31 @@ interface MisleadingPath {
 }
 
 const isSuspect = (path: string): boolean => /[*?#]/.test(path) || dotSegment.test(path)
-const suspectRoutes = entriesWhere(
-  ({ paths, match }: Route) => paths.some(isSuspect) || match?.pathsExact?.some(isSuspect) === true,
-)
+const suspectRoutes = entriesWhere((route: Route) => suspectPaths(route, '').length > 0)
 
-function misleadingPaths({ listeners }: ConfigurationDocument): MisleadingPath[] {
-  const found: MisleadingPath[] = []
-  for (const [listenerIndex, listener] of listeners.entries()) {
-    for (const [routeIndex, route] of suspectRoutes(listener.routes)) {
-      const lists = { paths: route.paths, 'match/pathsExact': route.match?.pathsExact ?? [] }
-      for (const [list, paths] of Object.entries(lists)) {
-        for (const [index, path] of paths.entries()) {
-          if (!/[*?#]/.test(path) && (listener.normalizePath === 'off' || !dotSegment.test(path))) continue
-          const field = `/listeners/${listenerIndex}/routes/${routeIndex}/${list}/${index}`
-          found.push({ key: `${listener.name} ${route.name} ${path}`, field, path })
-        }
-      }
-    }
+/** Those of a route, and of the rules of a route or listener. */
+function suspectPaths(owner: Listener | Route, at: string): Omit<MisleadingPath, 'key'>[] {
+  const conditions = rulesOf(owner, at).flatMap(conditionsOf)
+  if ('paths' in owner) conditions.unshift([owner, at])
+  const found: Omit<MisleadingPath, 'key'>[] = []
+  for (const [{ paths, match }, field] of conditions) {
+    for (const [index, path] of paths?.entries() ?? [])
+      if (isSuspect(path)) found.push({ field: `${field}/paths/${index}`, path })
+    for (const [index, path] of match?.pathsExact?.entries() ?? [])
+      if (isSuspect(path)) found.push({ field: `${field}/match/pathsExact/${index}`, path })
   }
   return found
+}
+
+function misleadingPaths({ listeners }: ConfigurationDocument): MisleadingPath[] {
+  return listeners.flatMap((listener, i) => {
+    const pathsOf = (route: Route | undefined, at: string): MisleadingPath[] =>
+      suspectPaths(route ?? listener, at)
+        .filter(({ path }) => listener.normalizePath !== 'off' || /[*?#]/.test(path))
+        .map(({ field, path }) => ({ key: `${listener.name} ${route?.name ?? ''} ${path}`, field, path }))
+    return [
+      ...pathsOf(undefined, `/listeners/${i}`),
+      ...suspectRoutes(listener.routes).flatMap(([j, route]) => pathsOf(route, `/listeners/${i}/routes/${j}`)),
+    ]
+  })
 }

@@ -15,6 +15,7 @@ import { featureRules } from '../feature-rules.ts'
 import { secretFieldsOf } from '../schema/secrets.ts'
 import { secretFault } from '../values/secret-fault.ts'
 import type { Steps } from '../../base/slices/steps.ts'
+import { idleRules } from './idle-rules.ts'
 import { idleSiteSettings } from './idle-site-settings.ts'
 import { siteGapsOf, unenforcedSiteErrors, unenforcedSiteWarnings } from './unenforced-sites.ts'
 
@@ -64,6 +65,7 @@ export function warningsOf(document: ConfigurationDocument): Problem[] {
     ...redirectedGuards(document),
     ...unenforcedSiteWarnings(document),
     ...idleSiteSettings(document),
+    ...idleRules(document),
   ]
   return [...errors, ...variables, ...ofFeatures, ...ofGuards, ...olderTlsWarnings(document)].slice(
     0,

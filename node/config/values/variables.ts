@@ -99,6 +99,16 @@ export function hasLevel7Variable(text: string): boolean {
   return text.includes('client_cert_der') && variablesIn(text).some(({ variable }) => variable === 'client_cert_der')
 }
 
+const level9Variables: ReadonlySet<RequestVariableName> = new Set(['raw_path', 'var', 'status', 'response'])
+
+/** Whether a template has a variable that needs command level 9. */
+export function hasLevel9Variable(text: string): boolean {
+  return (
+    /\$\{?(raw_|decoded|var|status|response)/.test(text) &&
+    variablesIn(text).some(({ variable, form }) => form !== undefined || level9Variables.has(variable))
+  )
+}
+
 /** Whether a `rewrite.replacement` has more than groups and `$$`. */
 export function hasNamedVariables(replacement: string): boolean {
   return replacement.replaceAll(/\$[\d$]/g, '').includes('$')

@@ -17,6 +17,7 @@ import type { FeatureRules } from '../../config/rules/feature.ts'
 import { secretFault } from '../../config/values/secret-fault.ts'
 import { secretFieldsOf } from '../../config/schema/secrets.ts'
 import { coded } from '../../../messages/message.ts'
+import { checkIdentityEdits } from './rules-identity.ts'
 
 /** RFC 7518 §3.2 for HS256. */
 const minSecretBytes = 32
@@ -50,6 +51,7 @@ function checkAuth(document: ConfigurationDocument, out: ProblemList): void {
   for (const [at, provider] of signedUrl.entries()) checkSignedUrl(provider, `/authProviders/signedUrl/${at}`, out)
   const byName = new Map(providers.toReversed().map((provider) => [provider.name, provider]))
   for (const use of usesOf(document, 'auth')) checkUse(use, byName, out)
+  checkIdentityEdits(document, out)
 }
 
 function checkNames(list: readonly { name: string }[], fieldOf: (at: number) => string, out: ProblemList): void {

@@ -1,17 +1,18 @@
 /** Country and ASN rules name real countries, have their database, and are on a listener that can apply them. */
 import { geoMessages } from './messages/en.ts'
 import type { ProblemList } from '../../config/schema/complete.ts'
-import type { ConfigurationDocument, Route } from '../../config/schema/document.ts'
+import type { ConfigurationDocument } from '../../config/schema/document.ts'
 import { usesOf } from '../../config/schema/filter-settings.ts'
 import { countryCodes } from '../../config/values/countries.ts'
 import { variablesIn } from '../../config/values/variables.ts'
 import type { FeatureRules } from '../../config/rules/feature.ts'
-import { templatesOf } from '../../config/rules/templates.ts'
-import { entriesWhere } from '../../config/values/per-part.ts'
+import { templateFinder } from '../../config/rules/templates.ts'
+import { matchFinder } from '../../config/schema/rule-parts.ts'
 
 export const geoRules: FeatureRules = { check: checkGeo }
 
-const routesWithMatch = entriesWhere(({ match }: Route) => match !== undefined)
+const geoMatchesOf = matchFinder(({ countries, asns }) => (countries ?? asns) !== undefined)
+const templatesOf = templateFinder((text) => text.includes('geo_'))
 
 function checkGeo(document: ConfigurationDocument, out: ProblemList): void {
   const needs = (database: 'country' | 'asn', field: string): void => {
@@ -30,7 +31,7 @@ function checkGeo(document: ConfigurationDocument, out: ProblemList): void {
   }
 
   for (const { text, field } of templatesOf(document)) {
-    const used = text.includes('geo_') ? variablesIn(text).map(({ variable }) => variable) : []
+    const used = variablesIn(text).map(({ variable }) => variable)
     if (used.includes('geo_country')) needs('country', field)
     if (used.includes('geo_asn')) needs('asn', field)
   }
@@ -44,11 +45,8 @@ function checkGeo(document: ConfigurationDocument, out: ProblemList): void {
     checkAsns(allowAsns, `${field}/allowAsns`)
     checkAsns(denyAsns, `${field}/denyAsns`)
   }
-  for (const [i, listener] of document.listeners.entries()) {
-    for (const [j, { match }] of routesWithMatch(listener.routes)) {
-      const field = `/listeners/${i}/routes/${j}`
-      checkCountries(match?.countries, `${field}/match/countries`)
-      checkAsns(match?.asns, `${field}/match/asns`)
-    }
+  for (const [{ countries, asns }, field] of geoMatchesOf(document.listeners)) {
+    checkCountries(countries, `${field}/countries`)
+    checkAsns(asns, `${field}/asns`)
   }
 }

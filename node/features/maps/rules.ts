@@ -3,25 +3,36 @@ import { rulesMessages } from '../../../messages/en/rules.ts'
 import { coded, messageAt } from '../../../messages/message.ts'
 import type { FeatureRules } from '../../config/rules/feature.ts'
 import { poolsOfMap } from '../../config/rules/pool-maps.ts'
-import { templatesOf } from '../../config/rules/templates.ts'
+import { templateFinder } from '../../config/rules/templates.ts'
 import { unknownName } from '../../config/rules/wording.ts'
 import type { ProblemList } from '../../config/schema/complete.ts'
 import type { ConfigurationDocument, Problem } from '../../config/schema/document.ts'
 import { checkNetwork } from '../../config/values/cidr.ts'
 import { compilePattern } from '../../config/values/pattern.ts'
-import { hasLevel7Variable, parseRequestTemplate, variablesIn } from '../../config/values/variables.ts'
+import {
+  hasLevel7Variable,
+  hasLevel9Variable,
+  parseRequestTemplate,
+  variablesIn,
+} from '../../config/values/variables.ts'
 import type { Steps } from '../../base/slices/steps.ts'
 import { entriesPerStep, identityOf, keyOf, kindOf } from './entries.ts'
 import { mapsMessages } from './messages/en.ts'
 import { mapLimits, type MapEntry, type NamedMap } from './schema.ts'
 import { entriesWith } from '../../config/values/per-part.ts'
+import { variableChecker } from '../../config/rules/rule-variables.ts'
 
 export const mapsRules: FeatureRules = {
   check: checkPoolMaps,
   checkInSteps: checkMaps,
   warnings: skippedByReroute,
-  levels: [{ field: '/maps/[]', when: (map) => templatesOfMap(map as NamedMap).some(hasLevel7Variable), level: 7 }],
+  levels: [
+    { field: '/maps/[]', when: (map) => templatesOfMap(map as NamedMap).some(hasLevel7Variable), level: 7 },
+    { field: '/maps/[]', when: (map) => templatesOfMap(map as NamedMap).some(hasLevel9Variable), level: 9 },
+  ],
 }
+
+const templatesOf = templateFinder((text) => text.includes('{map.'))
 
 function templatesOfMap({ key = '', default: fallback = '', variables, entries }: NamedMap): string[] {
   return variables === true ? [key, fallback, ...entries.map(({ value }) => value)] : [key]
@@ -33,6 +44,8 @@ interface Contents {
   readonly uses: Map<string, string>
   /** The same for geo databases. */
   readonly databases: Map<'country' | 'asn', string>
+  /** The same for the variables that rules set. */
+  readonly variables: Map<string, string>
 }
 
 /** Of valid maps, which revisions share. */
@@ -43,6 +56,7 @@ function* checkMaps(document: ConfigurationDocument, out: ProblemList): Steps {
   const count = maps.reduce((sum, { entries }) => sum + entries.length, 0)
   if (count > mapLimits.entries) return out.add('/maps', mapsMessages.tooManyEntries({ max: mapLimits.entries, count }))
   const uses = new Map<string, string[]>()
+  const checkVariable = variableChecker(document, out)
   let patterns = 0
   for (const [index, map] of maps.entries()) {
     const [{ name }, field] = [map, `/maps/${index}`]
@@ -58,6 +72,7 @@ function* checkMaps(document: ConfigurationDocument, out: ProblemList): Steps {
     for (const [database, inner] of contents.databases)
       if (document.geoDatabases?.[database] === undefined)
         out.add(field + inner, rulesMessages.needsField({ field: `geoDatabases.${database}` }))
+    for (const [variable, inner] of contents.variables) checkVariable(variable, field + inner)
     uses.set(name, [...contents.uses.keys()])
     for (const [used, inner] of contents.uses) usableMap(maps, used, field + inner, out)
   }
@@ -70,7 +85,6 @@ function* checkMaps(document: ConfigurationDocument, out: ProblemList): Steps {
   for (const [index, { name }] of maps.entries())
     if (deep.has(name)) out.add(`/maps/${index}`, mapsMessages.tooDeep({ max: mapLimits.depth }))
   for (const { text, field } of templatesOf(document)) {
-    if (!text.includes('{map.')) continue
     for (const { variable, argument } of variablesIn(text))
       if (variable === 'map') usableMap(maps, argument!, field, out)
     yield
@@ -93,7 +107,7 @@ function usableMap(maps: readonly NamedMap[], name: string, field: string, out: 
 }
 
 function* checkContents(map: NamedMap, field: string, out: ProblemList): Steps<Contents> {
-  const contents: Contents = { patterns: 0, uses: new Map(), databases: new Map() }
+  const contents: Contents = { patterns: 0, uses: new Map(), databases: new Map(), variables: new Map() }
   /** @param groups of the entry's regular expression; -1: it has none */
   const checkTemplate = (text: string, inner: string, groups: number, hasVariables = true): void => {
     const template = parseRequestTemplate(text)
@@ -103,6 +117,7 @@ function* checkContents(map: NamedMap, field: string, out: ProblemList): Steps<C
         if (Number(argument) > groups) out.add(field + inner, mapsMessages.noCapture({ group: `$${argument}` }))
       } else if (!hasVariables) out.add(field + inner, rulesMessages.needsField({ field: 'variables' }))
       else if (variable === 'map') contents.uses.set(argument!, inner)
+      else if (variable === 'var') contents.variables.set(argument!, inner)
       else if (variable === 'geo_country') contents.databases.set('country', inner)
       else if (variable === 'geo_asn') contents.databases.set('asn', inner)
     }
@@ -161,6 +176,7 @@ function checkPoolMaps({ maps = [], pools, listeners }: ConfigurationDocument, o
 
 const fieldsOfLastRoute = [
   'headers',
+  'responseRules',
   'mirror',
   'timeouts',
   'retries',

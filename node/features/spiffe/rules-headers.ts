@@ -10,6 +10,7 @@ import { spiffeMessages } from './messages/en.ts'
 import { normalName, spiffeHeadersOf } from './plan.ts'
 import { partsOfSite, sitePartsWith, type SitePart } from '../../config/schema/site-parts.ts'
 import { holdsOn } from '../../config/sites/site-index.ts'
+import { matchesOf, rulesOf, type RuleOwner } from '../../config/schema/rule-parts.ts'
 
 /** Every request header is compared with each of them. */
 const maxHeaders = 16
@@ -77,9 +78,14 @@ function* headerUsesOf(owner: Owner, field: string): Generator<HeaderUse> {
   if ('routes' in owner) {
     yield [`${field}/requestId/header`, owner.requestId?.header]
     yield [`${field}/clientAddress/header`, owner.clientAddress?.header]
-  } else if ('match' in owner)
-    for (const [at, { name }] of (owner.match?.headers ?? []).entries())
-      yield [`${field}/match/headers/${at}/name`, name]
+  }
+  for (const [{ headers }, match] of matchesOf(owner as RuleOwner, field))
+    for (const [at, { name }] of headers.entries()) yield [`${match}/headers/${at}/name`, name]
+  for (const { rule, field: at, isResponse } of rulesOf(owner as RuleOwner, field)) {
+    if (isResponse) continue
+    yield [`${at}/setHeader/name`, rule.setHeader?.name]
+    yield [`${at}/removeHeader`, rule.removeHeader]
+  }
 }
 
 function* headersIn(template: string, field: string): Generator<HeaderUse> {

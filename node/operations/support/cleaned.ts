@@ -13,7 +13,9 @@ const shortestSecret = 6
 const shortestPart = 12
 
 /** Lists of headers, cookies and parameters. Their names help diagnosis, but their values may be secrets. */
-const valueLists: ReadonlySet<string> = new Set(['headers', 'setRequest', 'cookies', 'query'])
+const valueLists: ReadonlySet<string> = new Set(['headers', 'setRequest', 'cookies', 'query', 'responseHeaders'])
+/** The same for the actions of rules. */
+const valueActions: ReadonlySet<string> = new Set(['setHeader', 'setQuery', 'setVariable'])
 /** Texts for clients, which may be long. */
 const longFields: ReadonlySet<string> = new Set(['body'])
 
@@ -32,6 +34,8 @@ export function withoutSecrets(document: ConfigurationDocument, found: (secret: 
     if (typeof value === 'string') {
       // The bytes that a health check sends may be a login.
       if (key === 'send' || (valueLists.has(list) && key !== 'name')) return take(value)
+      // Variables often hold the names of pools and hosts, which must stay readable elsewhere.
+      if (valueActions.has(list) && key !== 'name') return list === 'setVariable' ? removed : take(value)
       if (key === 'url') return urlWithoutPath(value, takeParts)
       if (longFields.has(key)) return `[${value.length} characters]`
       const query = key === 'path' ? value.indexOf('?') : -1
@@ -39,7 +43,8 @@ export function withoutSecrets(document: ConfigurationDocument, found: (secret: 
     }
     if (Array.isArray(value)) return value.map((item) => clean(item, '', key))
     if (typeof value !== 'object' || value === null) return value
-    return Object.fromEntries(Object.entries(value).map(([name, item]) => [name, clean(item, name, list)]))
+    const owner = valueActions.has(key) ? key : list
+    return Object.fromEntries(Object.entries(value).map(([name, item]) => [name, clean(item, name, owner)]))
   }
   const redacted = withSecrets(document, (secret, _purpose, part) => (part === 'urlPath' ? takeParts : take)(secret))
   return clean(withCredentials(redacted, take), '', '')

@@ -76,8 +76,9 @@ export function routeTestRoutes(app: FastifyInstance, { context }: RouteOptions)
       const question = { ...sent, source: client, secure, country, asn, alpn, notTls, poolHealth }
       const routing = await explainRouteInSlices(document, listener, question)
       const { explainFilters } = await import('../../../traffic/proxy/control/explain-filters.ts')
+      const hasMaskedRule = hasMaskedCondition(listener)
       const maskedRoutes = listener.routes
-        .filter((one) => !isDisabled(one) && hasMaskedCondition(one))
+        .filter((one) => !isDisabled(one) && (hasMaskedRule || hasMaskedCondition(one)))
         .map((one) => one.name)
       return {
         ...routing,

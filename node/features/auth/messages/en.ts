@@ -13,6 +13,7 @@ export const authMessages = defineMessages('auth', {
   providerRequired: 'is required unless `enabled` is false',
   oneOf: 'needs exactly one of: {{names}}',
   emptyList: 'needs at least one entry',
+  identityInRule: '{{name}} is an identity header of the provider {{provider}}, so a rule cannot change it',
   secretTooShort: 'must have at least {{bytes}} bytes',
   needsHttps: 'has no effect without an https URL',
   unsupportedKey: 'the key is damaged, or is not RSA (2048 to 8192 bits), P-256, P-384, P-521 or Ed25519',

@@ -13,6 +13,7 @@ export const auth: Translation<typeof authMessages> = {
   providerRequired: '`enabled`가 false가 아니면 필수입니다.',
   oneOf: '다음 중 정확히 하나가 필요합니다: {{names}}',
   emptyList: '항목이 하나 이상 필요합니다.',
+  identityInRule: '{{name}} 헤더는 {{provider}} 제공자의 신원 헤더이므로 규칙으로 바꿀 수 없습니다',
   secretTooShort: '{{bytes}}바이트 이상이어야 합니다.',
   needsHttps: 'https URL이 없으면 효과가 없습니다.',
   unsupportedKey: '키가 손상되었거나 RSA(2048~8192비트), P-256, P-384, P-521, Ed25519 키가 아닙니다.',

@@ -11,6 +11,7 @@ import { addressOf } from '../site.ts'
 import type { SiteDraft } from './draft.ts'
 import { withOwnChecks } from './health-checks.ts'
 import { changeRoutes, nestedSites } from './split.ts'
+import { matchesOf } from '../../../config/schema/rule-parts.ts'
 
 const schemeOf = ({ tls }: Pool): Server['scheme'] => (tls === undefined ? 'http' : 'https')
 
@@ -113,7 +114,9 @@ function isShared({ document, hosts }: SiteDraft, name: string): boolean {
 /** Moves the site to a copy of the pool. */
 function ownCopyOf(draft: SiteDraft, pool: Pool): Pool {
   const { document, hosts, routes, out } = draft
-  const watching = routes.find(({ route }) => route.match?.poolHealth?.some((rule) => rule.pool === pool.name))
+  const watching = routes.find(({ route }) =>
+    matchesOf(route).some(([{ poolHealth }]) => poolHealth?.some((rule) => rule.pool === pool.name)),
+  )
   if (watching !== undefined)
     out.refuse('/servers', siteMessages.poolWatched({ name: pool.name, route: watching.route.name }))
   const name = freeName(hosts[0]!, document.pools)

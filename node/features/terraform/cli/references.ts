@@ -7,6 +7,9 @@ import { listOf } from './edit.ts'
 type Visitor = (list: string, name: string, user: string) => string
 
 const policy = 'discovery.kubernetes.controller.policy'
+const ruleConditions = ['listeners', 'listeners.routes']
+  .flatMap((owner) => [`${owner}.rules`, `${owner}.responseRules`])
+  .flatMap((rule) => [rule, `${rule}.allOf`, `${rule}.anyOf`])
 const fieldsByList = {
   vips: ['listeners.vip'],
   pools: [
@@ -14,7 +17,7 @@ const fieldsByList = {
     'listeners.routes.pool',
     'listeners.routes.pools.pool',
     'listeners.routes.mirror.pool',
-    'listeners.routes.match.poolHealth.pool',
+    ...['listeners.routes', ...ruleConditions].map((owner) => `${owner}.match.poolHealth.pool`),
     'pools.trackPool',
     'authProviders.forward.pool',
     'sites.formerPools',

@@ -1,0 +1,40 @@
+/** A route's ordered rules run after authentication, so they must not forge or remove its identity headers. Pure. */
+import type { ProblemList } from '../../config/schema/complete.ts'
+import type { ConfigurationDocument, Route } from '../../config/schema/document.ts'
+import { sitePartsWith } from '../../config/schema/site-parts.ts'
+import type { SitePolicy } from '../../config/schema/site.ts'
+import { holdsOn } from '../../config/sites/site-index.ts'
+import { routeHostCovers } from '../../config/values/host-patterns.ts'
+import { entriesWith } from '../../config/values/per-part.ts'
+import { authMessages } from './messages/en.ts'
+import { identityHeadersOf, normalHeaderName, providersOf } from './schema-providers.ts'
+
+const mayServe = ({ hosts, match }: Route, site: SitePolicy): boolean =>
+  hosts.length === 0 ||
+  match?.hostRegex !== undefined ||
+  hosts.some((host) => site.hosts.some((name) => routeHostCovers(host, name) || routeHostCovers(name, host)))
+
+export function checkIdentityEdits(document: ConfigurationDocument, out: ProblemList): void {
+  const writers = Map.groupBy(
+    providersOf(document).flatMap((entry) =>
+      identityHeadersOf(entry).map(({ name }) => ({ name, provider: entry.name })),
+    ),
+    ({ name }) => normalHeaderName(name),
+  )
+  if (writers.size === 0) return
+  const ofSites = Map.groupBy(sitePartsWith(document, 'auth'), ({ owner }) => owner.auth!.provider)
+  for (const [i, listener] of document.listeners.entries()) {
+    const guards = (provider: string, route: Route): boolean =>
+      [route, listener].some(({ auth }) => auth?.provider === provider) ||
+      ofSites.get(provider)?.some(({ site }) => holdsOn(site, listener.name) && mayServe(route, site)) === true
+    for (const [j, route] of entriesWith(listener.routes, 'rules')) {
+      for (const [at, { setHeader, removeHeader }] of route.rules!.entries()) {
+        const name = normalHeaderName(setHeader?.name ?? removeHeader ?? '')
+        const writer = writers.get(name)?.find(({ provider }) => guards(provider, route))
+        if (writer === undefined) continue
+        const field = setHeader === undefined ? 'removeHeader' : 'setHeader/name'
+        out.add(`/listeners/${i}/routes/${j}/rules/${at}/${field}`, authMessages.identityInRule(writer))
+      }
+    }
+  }
+}
