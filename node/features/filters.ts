@@ -25,7 +25,13 @@ import { webdav } from '../traffic/proxy/filters/webdav/webdav.ts'
 import { removeHeaders, responseHeaderValues, setHeaders } from '../traffic/proxy/filters/header-edits.ts'
 import { mirror } from '../traffic/proxy/filters/mirror.ts'
 import { rateLimit } from '../traffic/proxy/filters/rate-limit.ts'
-import { redirect, respond } from '../traffic/proxy/filters/redirect.ts'
+import { redirect, redirectAfterRules, respond } from '../traffic/proxy/filters/redirect.ts'
+import {
+  listenerRuleRedirect,
+  listenerRuleResponse,
+  routeRules,
+  ruleHeaders,
+} from '../traffic/proxy/filters/request-rules.ts'
 import { replace } from './replace/filter/replace.ts'
 import { requestBuffering } from './buffering/filter/buffering.ts'
 import { responseRate } from './bandwidth/filter/response-rate.ts'
@@ -57,12 +63,14 @@ export const filtersByName = {
   spiffe,
   spiffeHeaders,
   checkedHeaders,
+  ruleHeaders,
   rateLimit,
   responseHeaderValues,
   loginEndpoints,
   // After the login's callback, which a site needs even if it refuses all but a few paths.
   deny,
   redirect,
+  listenerRuleRedirect,
   cors,
   // Before authentication, whose service may be down too.
   maintenance,
@@ -70,7 +78,11 @@ export const filtersByName = {
   identityHeaders,
   auth: auth(loginGuards),
   waf,
+  // Before scripts, which could select another route for a request that a rule has refused.
+  listenerRuleResponse,
   scripts,
+  routeRules,
+  redirectAfterRules,
   respond,
   rewriteLast,
   poolMap,

@@ -17,7 +17,8 @@ export function certificateCheck(
   const withoutCertificate = certificateOptional && regex === undefined ? '' : 'auth-forbidden'
   const accepted = new WeakSet<TlsFacts>()
   const { layer, route } = context
-  const isRedirect = layer === undefined ? () => route?.redirect !== undefined : redirectTest(context)
+  const isRedirect =
+    layer === undefined ? () => route?.redirect !== undefined && route.rules === undefined : redirectTest(context)
   // No handshake for an unknown host asks for a certificate, so a new connection would not help.
   const ofOtherHost = layer?.isDerived === true ? withoutCertificate : 'misdirected-request'
   return (exchange) => {

@@ -27,6 +27,19 @@ export const responseHeaderValues: FilterFactory = (context) => {
   }
 }
 
+/** Evaluates the response fields again, after the route's rules. The function returns false if that fails. */
+export function responseValuesUpdate(
+  context: FilterContext,
+): ((exchange: FilterExchange, head: Head) => boolean) | undefined {
+  const values = new EvaluatedFields(responseFields(context))
+  if (values.fields.length === 0) return undefined
+  return (exchange, head) => {
+    const lines = values.linesOf(exchange, head)
+    responseLines.set(exchange, lines)
+    return lines !== undefined
+  }
+}
+
 export const setHeaders: FilterFactory = (context) => {
   const { set: ofRequest } = editsOf(context, 'Request')
   const ofResponse = responseFields(context)
@@ -162,14 +175,14 @@ function editsOf(
   }
 }
 
-/** Fields for framing and routing are never removed. @param names in lower case */
+/** Fields for framing and routing are never removed, and patterns spare what rules have set. @param names in lower case */
 function removeFields(head: Head, names: readonly Buffer[], patterns: readonly Regex[]): number {
   const { buffer, kinds, fields, count } = head
   for (let i = 0; i < count; i++) {
     if (kinds[i] !== FieldKind.keep && kinds[i] !== FieldKind.forwardedOther && kinds[i] !== FieldKind.via) continue
     const start = fields[i * fieldStride]!
     const end = fields[i * fieldStride + 1]!
-    if (matchesName(patterns, buffer, start, end)) head.remove(i)
+    if (i < head.ownFrom && matchesName(patterns, buffer, start, end)) head.remove(i)
     for (let j = 0; j < names.length; j++) if (headerNameMatches(buffer, start, end, names[j]!)) head.remove(i)
   }
   return Verdict.continue

@@ -3,21 +3,23 @@ import { refusalMessages } from '../../../../messages/en/refusal.ts'
 import { Verdict, type FilterFactory } from '../http/filter.ts'
 import { ascii } from '../http/message/bytes.ts'
 import { localReply, withHeaders } from '../http/message/errors.ts'
-import { maxTargetBytes, type Head } from '../http/message/head.ts'
-import { nameEnd, type Matcher } from '../route/matcher.ts'
-import { pathEndOf } from '../route/path.ts'
-import type { RedirectPlan, RoutePlan } from '../route/plan.ts'
+import { asArrived } from '../http/message/retarget.ts'
+import type { RoutePlan } from '../route/plan.ts'
+import { Redirection } from '../route/redirection.ts'
 import { fieldRule } from './core/rule.ts'
 import { bodyTemplateOf } from '../../../config/values/variables.ts'
 import { scopeOf } from '../http/variables.ts'
 import { bodyEscapeFor, bodyOf } from '../variables/escape.ts'
-import type { Piece, Scope } from '../variables/scope.ts'
 import { maxTemplateBytes, TextTemplate } from '../variables/template.ts'
-import { locationOf } from '../variables/url.ts'
 
-const slash = 0x2f
+export const redirect: FilterFactory = (context) =>
+  redirectFilter(context.route?.rules === undefined ? context : { ...context, route: undefined })
 
-export const redirect: FilterFactory = ({ listener: { plan, matcher }, route }) => {
+/** The redirect of a route with rules sees their result. */
+export const redirectAfterRules: FilterFactory = (context) =>
+  context.route?.rules === undefined ? undefined : redirectFilter(context)
+
+const redirectFilter: FilterFactory = ({ listener: { plan, matcher }, route }) => {
   const direct = redirectionOf(plan, route)
   if (direct === undefined) return undefined
   const forwarded =
@@ -32,7 +34,9 @@ export const redirect: FilterFactory = ({ listener: { plan, matcher }, route }) 
       const redirection = exchange.client.secure === (plan.tls !== undefined) ? direct : forwarded
       if (redirection === undefined) return Verdict.continue
       const reply = redirection === direct ? directReply : forwardedReply
-      const location = redirection.location(head, matcher, scopeOf(exchange, head))
+      // The client repeats its own request over https, where rules run again.
+      const isUpgrade = plan.redirectToHttps > 0 && !exchange.client.secure
+      const location = redirection.location(isUpgrade ? asArrived(head) : head, matcher, scopeOf(exchange, head))
       if (location === undefined) exchange.fail('bad-request')
       else exchange.reply({ ...reply, fields: ascii(`Location: ${location}\r\nContent-Length: 0\r\n`) })
       return Verdict.replied
@@ -74,69 +78,4 @@ export function redirectionOf(
   const unchanged = { host: undefined, path: undefined, prefix: undefined, keepQuery: true }
   if (port > 0) return new Redirection({ ...unchanged, status: 308, scheme: 'https', port }, secure)
   return route?.redirect === undefined ? undefined : new Redirection(route.redirect, secure)
-}
-
-export class Redirection {
-  readonly status: number
-  readonly #plan: RedirectPlan
-  readonly #secure: boolean
-  readonly #template: TextTemplate | undefined
-
-  /** @param secure clients came over https */
-  constructor(plan: RedirectPlan, secure: boolean) {
-    this.#plan = plan
-    this.#template = plan.location === undefined ? undefined : new TextTemplate(plan.location)
-    this.status = plan.status
-    this.#secure = secure
-  }
-
-  /** The Location for a request that `matcher` has just matched; undefined: its values make no safe one. */
-  location(head: Head, matcher: Matcher, scope: Scope): string | undefined {
-    if (this.#template === undefined) return this.#fromParts(head, matcher)
-    const pieces = this.#template.pieces(scope)
-    let location = locationOf(pieces)
-    if (this.#plan.keepQuery && location !== undefined && !pieces!.some(beginsQuery))
-      location = withQuery(location, head)
-    return location !== undefined && location.length <= maxTargetBytes ? location : undefined
-  }
-
-  #fromParts(head: Head, matcher: Matcher): string {
-    const { buffer } = head
-    const { scheme, host, port, path, prefix, keepQuery } = this.#plan
-    const pathEnd = pathEndOf(buffer, head.targetStart, head.targetEnd)
-    let newPath = path ?? buffer.toString('latin1', head.targetStart, pathEnd)
-    if (path === undefined && (head.targetEmpty || newPath === '*')) newPath = '/'
-    if (prefix !== undefined) {
-      const rest =
-        matcher.path[matcher.pathStart] === slash
-          ? latin1(matcher.path, matcher.pathStart + matcher.prefixLength, matcher.pathEnd)
-          : ''
-      newPath = `${prefix}${rest}`
-      // The remainder may begin with `;x` or `%2F`, which would otherwise become part of the host.
-      if (!newPath.startsWith('/')) newPath = `/${newPath}`
-    }
-    if (keepQuery) newPath += buffer.toString('latin1', pathEnd, head.targetEnd)
-    const secure = scheme === undefined ? this.#secure : scheme === 'https'
-    const asked = buffer.toString('latin1', head.hostStart, head.hostEnd)
-    const name = host ?? buffer.toString('latin1', head.hostStart, nameEnd(buffer, head.hostStart, head.hostEnd))
-    // Without a host, the location is only a path. `//x` would be read as a host, and so would `/\x` in browsers.
-    if (name === '') return newPath.replace(/^[/\\]+/, '/')
-    let place = name
-    if (port !== undefined) place = `${name}${port === (secure ? 443 : 80) ? '' : `:${port}`}`
-    else if (host === undefined && secure === this.#secure) place = asked
-    return `${secure ? 'https' : 'http'}://${place}${newPath}`
-  }
-}
-
-const beginsQuery = ({ kind, text }: Piece): boolean => (kind === 'literal' || kind === 'target') && text.includes('?')
-
-/** Inserts the request's query before the fragment. */
-function withQuery(location: string, { buffer, targetStart, targetEnd }: Head): string {
-  return location.replace(/(?=#)|$/, () =>
-    buffer.toString('latin1', pathEndOf(buffer, targetStart, targetEnd), targetEnd),
-  )
-}
-
-function latin1(bytes: Uint8Array, start: number, end: number): string {
-  return Buffer.from(bytes.buffer, bytes.byteOffset + start, end - start).toString('latin1')
 }

@@ -180,7 +180,9 @@ class ResponseRewriting {
     const url = buffer.toString('latin1', start, end)
     const originLength = memberOriginLength(url, host, pools)
     if (originLength === 0 || wouldLoop(url, originLength, head, exchange)) return false
-    length = requestOrigin.write(lines, length, variables!)
+    const { originalHost } = variables!
+    if (originalHost) add(ascii(`${exchange.client.secure ? 'https' : 'http'}://${originalHost}`))
+    else length = requestOrigin.write(lines, length, variables!)
     addRange(buffer, start + originLength, end)
     return true
   }

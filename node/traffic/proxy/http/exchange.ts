@@ -15,7 +15,7 @@ import { takeReportFromHead, takeReportFromTrailers } from '../pool/load-report-
 import { Permit } from '../pool/limit/permit.ts'
 import type { PoolRuntime } from '../pool/pool.ts'
 import { Priority } from '../route/filter-plan.ts'
-import { refusedPath } from '../route/matcher.ts'
+import { refusedPath, ruleReply } from '../route/matcher.ts'
 import { MemberProtocol } from '../route/member-protocol.ts'
 import type { SourceKey } from '../runtime/admission.ts'
 import type { ListenerRuntime, Runtime } from '../runtime/runtime.ts'
@@ -86,6 +86,7 @@ export class Exchange implements FilterExchange, UpstreamOwner, QueueOwner, Fini
   earlierPolicy: Policy | undefined = undefined
   chosenPool: PoolRuntime | undefined = undefined
   chosenMember = -1
+  ruleReply: FilterExchange['ruleReply'] = undefined
   persistenceKey: Buffer | undefined = undefined
   variables: RequestVariables | undefined = undefined
   source: SourceKey | undefined = undefined
@@ -206,22 +207,36 @@ export class Exchange implements FilterExchange, UpstreamOwner, QueueOwner, Fini
   begin(head: Head, last: boolean): void {
     const refusal = this.#clientIdentity()?.admit(head) ?? ''
     if (refusal !== '') return this.refuse(refusal, head)
-    const { matcher, sites } = this.#listener
-    const route = matcher.match(head, head.buffer, this.client.address, this.client)
     this.hasBody = !last
     const challenge = this.#runtime.httpChallenges?.responseFor(head)
     if (challenge !== undefined) {
       this.#arrive(-1, head)
       return this.reply(challenge)
     }
-    const policy = route === refusedPath ? matcher.refusal : sites?.match(head, matcher, route, this.client)
-    if (typeof policy === 'string') this.#arrive(-1, head, sites?.policyOfHost(head))
-    else this.#arrive(route, head, policy)
+    const { matcher, sites, rules, plan } = this.#listener
+    const current = plan.rules === undefined ? head : (this.#retained = head.retain())
+    const outcome = plan.rules && rules.run(current, this.client)
+    if (outcome?.kind === 'error') return this.#refuseAtSite(outcome.code, head)
+    this.ruleReply = outcome?.kind === 'reroute' ? undefined : outcome
+    const route = outcome === undefined ? rules.match(current, this.client) : ruleReply
+    const policy = route === refusedPath ? matcher.refusal : sites?.match(current, matcher, route, this.client)
+    if (typeof policy === 'string') return this.#refuseAtSite(policy, head)
+    this.#arrive(Math.max(-1, route), head, policy, current)
+    this.#sample(head)
+    if (this.#runtime.isBehind || this.#runtime.backlog.isOverdue(this.arrivedMs)) this.#awaitWorker(current)
+    else this.#filterRequest(current, 0)
+  }
+
+  /** The response has the error page and headers of the host's site. */
+  #refuseAtSite(code: ErrorCode, head: Head): void {
+    this.#arrive(-1, head, this.#listener.sites?.policyOfHost(head))
+    this.#sample(head)
+    this.fail(code)
+  }
+
+  #sample(head: Head): void {
     if (this.sampleWeight > 0)
-      this.#runtime.replay.add(this.#listener.plan.name, head, !last, this.client.address, this.sampleWeight)
-    if (typeof policy === 'string') this.fail(policy)
-    else if (this.#runtime.isBehind || this.#runtime.backlog.isOverdue(this.arrivedMs)) this.#awaitWorker(head)
-    else this.#filterRequest(head, 0)
+      this.#runtime.replay.add(this.#listener.plan.name, head, this.hasBody, this.client.address, this.sampleWeight)
   }
 
   #awaitWorker(head: Head): void {
@@ -246,12 +261,13 @@ export class Exchange implements FilterExchange, UpstreamOwner, QueueOwner, Fini
     return (this.#identity ??= new ClientIdentity(this, this.#router, this.#upstreams))
   }
 
-  #arrive(route: number, head: Head | undefined, policy?: Policy): void {
+  /** @param current `head` after the listener's rules */
+  #arrive(route: number, head: Head | undefined, policy?: Policy, current = head): void {
     const action = (this.action = this.#router.actionOf(route, policy))
     const observer = (this.#observer = this.#listener.observer)
     this.id++
     this.#open = true
-    this.trail.begin(head, this.#listener.revision)
+    this.trail.begin(current, this.#listener.revision)
     this.route = route
     this.status = 0
     this.member = -1
@@ -267,7 +283,8 @@ export class Exchange implements FilterExchange, UpstreamOwner, QueueOwner, Fini
     this.sampleWeight = tap.sample()
     if (head !== undefined && (observer.notes || this.sampleWeight > 0 || tap.isWatched))
       this.note = noteRequest(head, observer.sampled())
-    this.#enter(action.filters, head)
+    else if ((current?.originalTarget ?? current?.originalHost) !== undefined) this.note = noteRequestLine(head)
+    this.#enter(action.filters, current)
   }
 
   #enter(filters: FilterChain, head: Head | undefined): void {
@@ -285,9 +302,20 @@ export class Exchange implements FilterExchange, UpstreamOwner, QueueOwner, Fini
     return Verdict.replied
   }
 
-  #changeRoute(head: Head): void {
-    const { matcher, sites } = this.#listener
-    const route = matcher.match(head, head.buffer, this.client.address, this.client)
+  reenter(head: Head, route?: Action['route']): number {
+    if (this.reroutes < maxReroutes) this.#changeRoute(head, route)
+    else this.fail('reroute-limit')
+    return Verdict.replied
+  }
+
+  continueWith(head: Head): number {
+    this.#filterRequest(head, this.trail.nextFilter)
+    return Verdict.replied
+  }
+
+  #changeRoute(head: Head, kept?: Action['route']): void {
+    const { matcher, sites, rules } = this.#listener
+    const route = kept === undefined ? rules.match(head, this.client) : rules.keep(kept, head)
     this.earlierPolicy = this.action.policy
     const policy =
       route === refusedPath ? matcher.refusal : sites?.match(head, matcher, route, this.client, this.earlierPolicy)
@@ -1009,7 +1037,7 @@ export class Exchange implements FilterExchange, UpstreamOwner, QueueOwner, Fini
     this.action = this.#router.actionOf(-1)
     this.filters = this.action.filters
     this.earlierRoutes = noRoutes
-    this.chosenPool = this.persistenceKey = this.earlierPolicy = undefined
+    this.chosenPool = this.persistenceKey = this.earlierPolicy = this.ruleReply = undefined
     this.chosenMember = -1
     this.#body?.copy.rest()
     this.attempts.rest()

@@ -4,6 +4,7 @@ import type { Attempts } from '../pool/attempts.ts'
 import type { PoolRuntime } from '../pool/pool.ts'
 import type { Matcher } from '../route/matcher.ts'
 import type { RoutePlan } from '../route/plan.ts'
+import type { RuleReply } from '../rules/outcome.ts'
 import type { SourceKey } from '../runtime/admission.ts'
 import type { ListenerRuntime, Runtime } from '../runtime/runtime.ts'
 import type { ErrorCode } from '../shared/error-codes.ts'
@@ -116,6 +117,15 @@ export interface FilterExchange {
    * @param target with the query; undefined: unchanged
    */
   reroute(head: Head, target: Uint8Array | undefined, host?: Uint8Array): number
+  /**
+   * The same for the head from `retainHead`, once rules have edited it.
+   * @param route the request keeps this route, whose filters run again for the guards that its site now adds
+   */
+  reenter(head: Head, route?: RoutePlan): number
+  /** The later filters get the head from `retainHead`. Return the result from `onRequestHead`. */
+  continueWith(head: Head): number
+  /** The reply of a listener's rule. It is sent once the guards have passed. */
+  readonly ruleReply: RuleReply | undefined
   /** How often `reroute` was called, and the routes that the request has left; undefined is the listener's default. */
   readonly reroutes: number
   readonly earlierRoutes: readonly (RoutePlan | undefined)[]

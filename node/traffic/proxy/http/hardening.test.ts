@@ -2,7 +2,8 @@
 import test from 'ava'
 import { FakeProxy, type FakeConnection } from '../testing/fake-transport.ts'
 import { ListenerField } from '../shared/memory.ts'
-import { Redirection, redirectionOf } from '../filters/redirect.ts'
+import { redirectionOf } from '../filters/redirect.ts'
+import { Redirection } from '../route/redirection.ts'
 
 const request = (path: string, more = '', method = 'GET'): string =>
   `${method} ${path} HTTP/1.1\r\nHost: a.example\r\n${more}\r\n`

@@ -42,6 +42,8 @@ export class RequestVariables {
   readonly #client: Peer
   /** The Host, then the request id. */
   readonly #bytes = Buffer.allocUnsafe(2 * maxValueBytes)
+  /** The client's Host, if a rule has replaced it. */
+  originalHost: string | undefined = undefined
   #nameEnd = 0
   #hostEnd = 0
   #idEnd = 0
@@ -54,9 +56,17 @@ export class RequestVariables {
 
   /** Takes the values of a new request. @param head undefined: it could not be parsed */
   capture(head: Head | undefined): void {
+    this.originalHost = head?.originalHost
     const isKept = head !== undefined && head.hostEnd - head.hostStart <= maxValueBytes
     this.#idEnd = this.#hostEnd = isKept ? copy(this.#bytes, 0, head.buffer, head.hostStart, head.hostEnd) : 0
     this.#nameEnd = nameEnd(this.#bytes, 0, this.#hostEnd)
+  }
+
+  /** Takes the Host that a rule has set. */
+  updateHost(head: Head): void {
+    const id = ascii(this.requestId)
+    this.capture(head)
+    this.setRequestId(id, id.length)
   }
 
   get requestId(): string {

@@ -4,7 +4,7 @@ import type { Regex } from '../../../config/values/regex.ts'
 import { ascii } from '../http/message/bytes.ts'
 import { otherReadings, PathPattern } from './path-rules.ts'
 import type { PathMode } from './path.ts'
-import type { RoutePlan } from './plan.ts'
+import type { ConditionPlan } from './plan.ts'
 
 /**
  * The whole match and each group; undefined: no match.
@@ -20,7 +20,7 @@ export function capturesOf(regex: Regex, text: string, canonical?: CanonicalPath
 }
 
 /** Finds the groups of a route's `pathRegex` in a normalized path, in any reading by which the route matches. */
-export function pathGroups({ pathRegex, ignoreCase }: RoutePlan, mode: PathMode): (path: string) => string[] {
+export function pathGroups({ pathRegex, ignoreCase }: ConditionPlan, mode: PathMode): (path: string) => string[] {
   const base = (mode === 'off' ? Reading.verbatim : 0) | (ignoreCase ? Reading.ignoreCase : 0)
   const pattern = new PathPattern(pathRegex, base)
   return (path) => {

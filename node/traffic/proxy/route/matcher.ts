@@ -1,20 +1,17 @@
 /** Chooses a route: a listener's routes, prepared for matching on the bytes of a request head. Pure. */
-import { addressBytes, contains, type Network } from '../../../config/values/cidr.ts'
 import { isDenyRoute } from '../../../config/values/guards.ts'
 import { regexOf, type Regex } from '../../../config/values/regex.ts'
-import { maxTargetBytes, Method, type Head } from '../http/message/head.ts'
+import { maxTargetBytes, type Head } from '../http/message/head.ts'
 import { otherReadings, PathRules, RequestPath } from './path-rules.ts'
 import { isNormal, normalize, pathEndOf, type PathMode } from './path.ts'
-import type { ListenerDefaults, RoutePlan, ValueRulePlan } from './plan.ts'
+import type { ListenerDefaults, RoutePlan } from './plan.ts'
 import { gainsExclusions, restrictsClients, sharesBackend, skipsGuard, skipsLimit } from './route-guards.ts'
-import { same, ValueRules, type ValueMatcher } from './rules.ts'
+import { ClientLookup, RequestTests, type Bytes, type ValuesOf } from './request-tests.ts'
+import { ValueRules } from './rules.ts'
 import type { ListenerPlan } from './table.ts'
 import { RequestScope, type ClientLocator, type ScopeClient } from './request-scope.ts'
 import { ValueConditions } from './value-conditions.ts'
 import { assumeHealthy, type PoolHealthTest } from './pool-health.ts'
-
-type Bytes = (text: string) => Uint8Array
-type ValuesOf = (rules: readonly ValueRulePlan[], bytes: Bytes) => ValueMatcher
 
 export type { ClientLocator }
 const noLocator: ClientLocator = { ofClient: () => ({ country: '', asn: 0 }) }
@@ -22,6 +19,8 @@ const noLocator: ClientLocator = { ofClient: () => ({ country: '', asn: 0 }) }
 /** What `match` returns when no route takes a request, and when its path must not be passed on. */
 export const noRoute = -1
 export const refusedPath = -2
+/** Stands for the route of a request to which a listener's rule replies. */
+export const ruleReply = -3
 
 /** One route's rules. */
 class Rules {
@@ -34,17 +33,9 @@ class Rules {
   readonly paths: PathRules
   /** The route has conditions on the request besides host and path. */
   readonly more: boolean
-  /** A bit for each of `Method`; 0: every method. */
-  readonly methods: number
-  readonly otherMethods: readonly Uint8Array[]
-  readonly headers: ValueMatcher | undefined
-  readonly cookies: ValueMatcher | undefined
-  readonly query: ValueMatcher | undefined
+  readonly tests: RequestTests | undefined
   readonly conditions: ValueConditions | undefined
   readonly poolHealth: RoutePlan['poolHealth']
-  readonly sources: readonly Network[]
-  readonly countries: ReadonlySet<string> | undefined
-  readonly asns: ReadonlySet<number> | undefined
   /** The `rewrite.prefix` of a route that is open to all clients, and does not select the route again. */
   readonly openPrefix: Uint8Array | undefined
 
@@ -58,22 +49,10 @@ class Rules {
         : undefined
     this.paths = new PathRules(route, mode, bytes)
     this.anyPath = this.paths.matchesAll
-    const known = route.methods.map((name) => methodNames.indexOf(name)).filter((method) => method > 0)
-    this.methods = known.reduce((bits, method) => bits | (1 << method), route.methods.length > 0 ? 1 << 31 : 0)
-    this.otherMethods = route.methods.filter((name) => methodNames.indexOf(name) <= 0).map(bytes)
-    this.headers = route.headers.length === 0 ? undefined : valuesOf(route.headers, bytes)
-    this.cookies = route.cookies.length === 0 ? undefined : valuesOf(route.cookies, bytes)
-    this.query = route.query.length === 0 ? undefined : valuesOf(route.query, bytes)
-    this.sources = route.sources
-    this.countries = route.countries.length === 0 ? undefined : new Set(route.countries)
-    this.asns = route.asns.length === 0 ? undefined : new Set(route.asns)
+    this.tests = RequestTests.of(route, bytes, valuesOf)
     this.conditions = route.ports.length + route.values.length === 0 ? undefined : new ValueConditions(route)
     this.poolHealth = route.poolHealth
-    this.more =
-      this.conditions !== undefined ||
-      this.methods !== 0 ||
-      route.sources.length + route.countries.length + route.asns.length > 0 ||
-      route.headers.length + route.cookies.length + route.query.length > 0
+    this.more = this.conditions !== undefined || this.tests !== undefined
     const { rewrite } = route
     const isOpen = rewrite?.host === '' && rewrite.last !== true && !this.more && !restrictsClients(route)
     this.openPrefix = isOpen && rewrite.prefix !== undefined ? bytes(rewrite.prefix) : undefined
@@ -89,17 +68,17 @@ export class RuleCache {
   }
   /** Shared by all routes whose only condition is a list of exact hosts. */
   #exactHostRules: Rules | undefined
-  readonly #valuesOf: ValuesOf
+  readonly valuesOf: ValuesOf
 
   /** @param valuesOf compiles the rules on headers, cookies and query parameters */
   constructor(valuesOf: ValuesOf = (rules, bytes) => new ValueRules(rules, bytes)) {
-    this.#valuesOf = valuesOf
+    this.valuesOf = valuesOf
   }
 
   rulesOf(route: RoutePlan, mode: PathMode, bytes: Bytes): Rules {
     const known = this.#byMode[mode].get(route)
     if (known !== undefined) return known
-    let rules = new Rules(route, mode, bytes, this.#valuesOf)
+    let rules = new Rules(route, mode, bytes, this.valuesOf)
     const hasOnlyExactHosts = route.exactHosts.length > 0 && rules.exactHosts === undefined
     if (hasOnlyExactHosts && rules.anyPath && !rules.more && (route.rewrite ?? route.poolHealth) === undefined)
       rules = this.#exactHostRules ??= rules
@@ -108,15 +87,11 @@ export class RuleCache {
   }
 }
 
-/** By the numbers of `Method`. */
-const methodNames: string[] = []
-for (const [name, method] of Object.entries(Method)) methodNames[method] = name.toUpperCase()
-
 const neverHolds: PoolHealthTest = () => false
 
 const slashPath = Uint8Array.of(0x2f)
 
-const maxBodyBytesOf = (head: Head): number => (head.chunked ? Infinity : head.contentLength)
+export const maxBodyBytesOf = (head: Head): number => (head.chunked ? Infinity : head.contentLength)
 
 type MatchedListener = Pick<ListenerPlan, 'routes' | 'normalizePath'> & ListenerDefaults
 
@@ -131,15 +106,15 @@ export class Matcher {
   readonly #needsPath: boolean
   readonly #checksRewrites: boolean
   #rewritten: Uint8Array = new Uint8Array(0)
-  readonly #mode: PathMode
-  readonly #locator: ClientLocator
+  readonly mode: PathMode
+  readonly clients: ClientLookup
+  readonly cache: RuleCache
+  readonly #bytes: Bytes
   #scope: RequestScope | undefined
   #scratch: Uint8Array = new Uint8Array(0)
   readonly #requestPath = new RequestPath()
   /** The route that each reading of an ambiguous path leads to. */
   readonly #candidates = new Int32Array(1 + otherReadings.length)
-  #source: Uint8Array | undefined
-  #sourceBytes: readonly number[] = []
   poolHealth: PoolHealthTest = assumeHealthy
 
   // — results of the last match, valid until the next —
@@ -162,9 +137,11 @@ export class Matcher {
 
   constructor(listener: MatchedListener, bytes: Bytes, locator = noLocator, cache = new RuleCache()) {
     this.#listener = listener
-    this.#locator = locator
+    this.clients = new ClientLookup(locator)
+    this.cache = cache
+    this.#bytes = bytes
     this.#rules = listener.routes.map((route) => cache.rulesOf(route, listener.normalizePath, bytes))
-    this.#mode = listener.normalizePath
+    this.mode = listener.normalizePath
     const any: number[] = []
     for (const [index, route] of listener.routes.entries()) {
       const rules = this.#rules[index]!
@@ -192,7 +169,7 @@ export class Matcher {
 
   /** Reads the variables of this listener's requests. */
   get scope(): RequestScope {
-    return (this.#scope ??= new RequestScope(this.#mode, this.#locator))
+    return (this.#scope ??= new RequestScope(this.mode, this.clients.locator))
   }
 
   /** The variables of a request. @param route as `match` returns it */
@@ -228,11 +205,35 @@ export class Matcher {
 
   /** Restores the results of an earlier match that gave `route`, even if the health of pools has changed since. */
   rematch(route: RoutePlan | undefined, head: Head, client: ScopeClient): void {
+    if (route?.rules !== undefined) return void this.follow(route, head)
     const { poolHealth } = this
     const own = route?.poolHealth
     this.poolHealth = own === undefined ? neverHolds : (rules) => rules === own
     this.match(head, head.buffer, client.address, client)
     this.poolHealth = poolHealth
+  }
+
+  /** Sets the results for a request that keeps `route`, whatever its rules have changed. @returns false: it is refused */
+  follow(route: RoutePlan, head: Head): boolean {
+    if (this.#needsHost) this.#host = hostNameIn(head)
+    this.prefixLength = 0
+    if (!this.#needsPath) return true
+    if (!this.#readPath(head, head.buffer)) return false
+    if ((route.rewrite ?? route.redirect) === undefined) return true
+    const { paths } = this.cache.rulesOf(route, this.mode, this.#bytes)
+    for (let i = -1; i < (this.#isPlain ? 0 : otherReadings.length); i++) {
+      this.#requestPath.set(
+        this.path,
+        this.pathStart,
+        this.pathEnd,
+        this.#isPlain ? undefined : (otherReadings[i] ?? 0),
+      )
+      const length = paths.matchesAll ? 0 : paths.match(this.#requestPath)
+      if (length < 0) continue
+      this.prefixLength = length
+      return this.#isPlain || !paths.evadesRewrite(this.#requestPath)
+    }
+    return true
   }
 
   #matchPath(head: Head, buffer: Buffer, source: Uint8Array, client?: ScopeClient): number {
@@ -257,7 +258,7 @@ export class Matcher {
     for (let at = prefix.length; at < length; at++) this.path[at] = path[pathEnd - length + at]!
     this.pathStart = 0
     this.pathEnd = length
-    this.#isPlain = this.#mode === 'off' || isNormal(this.path, 0, length)
+    this.#isPlain = this.mode === 'off' || isNormal(this.path, 0, length)
     const found = this.#matchPath(head, buffer, source, client)
     const route = listener.routes[index]!
     const other = found < 0 || this.#rules[found]!.anyPath ? undefined : listener.routes[found]
@@ -343,7 +344,7 @@ export class Matcher {
       if (!hostMatches && !rules.anyHost && !this.#hostMatches(rules, host, buffer, head.hostStart, hostEnd)) continue
       const prefixLength = rules.anyPath ? 0 : rules.paths.match(this.#requestPath)
       if (prefixLength < 0) continue
-      if (rules.more && !this.#moreMatches(rules, head, buffer, source)) continue
+      if (rules.tests?.match(head, buffer, source, this.clients) === false) continue
       if (rules.conditions !== undefined) {
         const holds = client && rules.conditions.match(this.scopeOf(head, client, index), maxBodyBytesOf(head))
         if (holds === undefined) return refusedPath
@@ -382,50 +383,21 @@ export class Matcher {
     }
     const end = pathEndOf(buffer, head.targetStart, head.targetEnd)
     this.queryStart = end
-    if (this.#mode === 'off' || isNormal(buffer, head.targetStart, end)) {
+    if (this.mode === 'off' || isNormal(buffer, head.targetStart, end)) {
       this.path = buffer
       this.pathStart = head.targetStart
       this.pathEnd = end
       return true
     }
     if (this.#scratch.length === 0) this.#scratch = new Uint8Array(maxTargetBytes)
-    const length = normalize(buffer, head.targetStart, end, this.#scratch, this.#mode === 'forward')
+    const length = normalize(buffer, head.targetStart, end, this.#scratch, this.mode === 'forward')
     if (length < 0) return false
     this.#isPlain = false
     this.path = this.#scratch
     this.pathStart = 0
     this.pathEnd = length
-    this.pathChanged = this.#mode === 'forward'
+    this.pathChanged = this.mode === 'forward'
     return true
-  }
-
-  #moreMatches(rules: Rules, head: Head, buffer: Buffer, source: Uint8Array): boolean {
-    if (rules.methods !== 0 && (rules.methods & (1 << head.method)) === 0) {
-      if (
-        head.method !== Method.other ||
-        !rules.otherMethods.some((name) => same(buffer, head.start, head.methodEnd, name))
-      )
-        return false
-    }
-    if (rules.headers !== undefined && !rules.headers.headers(head, buffer)) return false
-    if (rules.cookies !== undefined && !rules.cookies.cookies(head, buffer)) return false
-    if (rules.query !== undefined) {
-      const start = pathEndOf(buffer, head.targetStart, head.targetEnd) + 1
-      if (!rules.query.query(buffer, Math.min(start, head.targetEnd), head.targetEnd)) return false
-    }
-    if (rules.countries?.has(this.#locator.ofClient(source).country) === false) return false
-    if (rules.asns?.has(this.#locator.ofClient(source).asn) === false) return false
-    return rules.sources.length === 0 || this.#isFrom(rules.sources, source)
-  }
-
-  #isFrom(sources: readonly Network[], source: Uint8Array): boolean {
-    // A client sends many requests, so parse its address only once.
-    if (source !== this.#source) {
-      this.#source = source
-      this.#sourceBytes = addressBytes(String.fromCharCode(...source)) ?? []
-    }
-    for (let i = 0; i < sources.length; i++) if (contains(sources[i]!, this.#sourceBytes)) return true
-    return false
   }
 }
 
@@ -450,7 +422,7 @@ export function nameEnd(buffer: Buffer, start: number, end: number): number {
   return stop
 }
 
-function hasSuffix(host: string, suffixes: readonly string[]): boolean {
+export function hasSuffix(host: string, suffixes: readonly string[]): boolean {
   for (let i = 0; i < suffixes.length; i++) {
     const suffix = suffixes[i]!
     if (host.length > suffix.length && host.endsWith(suffix)) return true

@@ -1,5 +1,5 @@
 /** A route of the document as the workers need it: plain data, names resolved, durations in milliseconds. Pure. */
-import { readNetwork, type Network } from '../../../config/values/cidr.ts'
+import type { Network } from '../../../config/values/cidr.ts'
 import { Priority } from './filter-plan.ts'
 import { durationMs } from '../../../config/values/duration.ts'
 import { grpcStatusNames } from '../../../config/values/grpc.ts'
@@ -8,18 +8,15 @@ import type { RewriteResponse } from '../../../config/schema/http.ts'
 import { filterSettingsOf } from '../../../config/schema/filter-settings.ts'
 import { withoutSlash } from '../../../config/rules/redirect.ts'
 import type { HeaderEdits } from '../../../config/schema/base/headers.ts'
-import type { Redirect, Route, ValueRule } from '../../../config/schema/route.ts'
+import type { Route } from '../../../config/schema/route.ts'
 import type { PoolHealthRule } from '../../../config/rules/combined-checks.ts'
 import type { SiteNeeds } from '../../../config/sites/site-needs.ts'
+import { compact, conditionPlanOf, redirectOf, rulePlansOf, type RulePlan } from './rule-plan.ts'
 import { headerEditsOf } from './header-plan.ts'
 import type { ReplyHeaders } from '../../../config/schema/base/headers.ts'
 
-export interface RoutePlan {
-  readonly name: string
-  /** The index of its counters in shared memory. */
-  readonly slot: number
-  /** The priority in its pool's queue: one of `Priority`. */
-  readonly priority: number
+/** The conditions of a route or rule. */
+export interface ConditionPlan {
   /** Lower case. */
   readonly exactHosts: readonly string[]
   /** With the leading dot: `.example.org` for `*.example.org`. */
@@ -32,7 +29,6 @@ export interface RoutePlan {
   readonly pathRegex: string
   /** For the three conditions on the path. */
   readonly ignoreCase: boolean
-  readonly rateLimit: Route['rateLimit']
   readonly methods: readonly string[]
   readonly headers: readonly ValueRulePlan[]
   readonly cookies: readonly ValueRulePlan[]
@@ -45,6 +41,15 @@ export interface RoutePlan {
   readonly countries: readonly string[]
   readonly asns: readonly number[]
   readonly poolHealth?: readonly PoolHealthRule[] | undefined
+}
+
+export interface RoutePlan extends ConditionPlan {
+  readonly name: string
+  /** The index of its counters in shared memory. */
+  readonly slot: number
+  /** The priority in its pool's queue: one of `Priority`. */
+  readonly priority: number
+  readonly rateLimit: Route['rateLimit']
   readonly alpn?: readonly string[] | undefined
   readonly notTls?: true | undefined
   /** The pool's slot; -1: the route sends a local reply, or has `pools`. */
@@ -61,6 +66,7 @@ export interface RoutePlan {
   readonly static: Route['static']
   readonly wafExclusions?: NonNullable<Route['wafExclusions']>
   readonly respond: RespondPlan | undefined
+  readonly rules?: readonly RulePlan[] | undefined
   readonly rewrite: RewritePlan | undefined
   readonly headerEdits: HeaderEditsPlan | undefined
   /** Undefined: those of the listener. */
@@ -128,16 +134,11 @@ export interface RetriesPlan {
   readonly maxBodyBytes: number
 }
 
-// Most routes leave most fields empty. They share these values, also in the copies that workers get.
-const emptyList: readonly never[] = []
+// Most routes share this value, also in the copies that workers get.
 const noSettings = filterSettingsOf({})
 
 /** For a request to a passthrough host on a connection that was made for another name (RFC 9110, section 15.5.20). */
 const misdirected: RespondPlan = { status: 421, contentType: 'text/plain', body: 'Misdirected Request\n' }
-
-function compact<Item>(list: readonly Item[] = emptyList): readonly Item[] {
-  return list.length === 0 ? emptyList : list
-}
 
 /** What routes inherit from their listener. */
 export interface ListenerDefaults {
@@ -162,33 +163,10 @@ export function routePlanOf(route: Route, slot: number, poolSlots: ReadonlyMap<s
     name: route.name,
     slot,
     priority: Priority[route.priority ?? 'normal'],
-    exactHosts: compact(route.hosts.filter((host) => !host.startsWith('*.')).map((host) => host.toLowerCase())),
-    hostSuffixes: compact(
-      route.hosts.filter((host) => host.startsWith('*.')).map((host) => host.slice(1).toLowerCase()),
-    ),
-    hostRegex: match?.hostRegex ?? '',
-    paths: compact(route.paths.map(withoutSlash)),
-    exactPaths: compact(match?.pathsExact),
-    pathRegex: match?.pathRegex ?? '',
-    ignoreCase,
+    ...conditionPlanOf(route),
     rateLimit: route.rateLimit,
-    methods: compact(match?.methods),
-    headers: compact(match?.headers?.map((rule) => valueRuleOf(rule, rule.name.toLowerCase()))),
-    cookies: compact(match?.cookies?.map((rule) => valueRuleOf(rule, rule.name))),
-    query: compact(match?.query?.map((rule) => valueRuleOf(rule, rule.name))),
-    values: compact(match?.values?.map((rule) => valueRuleOf(rule, rule.value))),
-    ports: compact(match?.ports),
-    countries: compact(match?.countries?.map((code) => code.toUpperCase())),
-    asns: compact(match?.asns),
-    ...(match?.poolHealth?.length ? { poolHealth: match.poolHealth } : {}),
     ...(match?.alpn?.length ? { alpn: match.alpn } : {}),
     ...(match?.notTls === true && { notTls: true }),
-    sources: compact(
-      match?.sources?.flatMap((source) => {
-        const read = readNetwork(source)
-        return read.ok ? [read.network] : []
-      }),
-    ),
     pool: slotOf(route.pool),
     pools: compact(route.pools?.map(({ pool, weight }) => ({ pool: slotOf(pool), weight }))),
     ...(route.poolMap !== undefined && { poolMap: route.poolMap }),
@@ -197,6 +175,7 @@ export function routePlanOf(route: Route, slot: number, poolSlots: ReadonlyMap<s
     respond: route.respond,
     ...(route.passthrough === true && { passthrough: true, respond: misdirected }),
     static: route.static,
+    ...(route.rules?.length ? { rules: rulePlansOf(route.rules) } : {}),
     ...(route.wafExclusions?.length ? { wafExclusions: route.wafExclusions } : {}),
     rewrite:
       rewrite === undefined
@@ -240,26 +219,4 @@ export function routePlanOf(route: Route, slot: number, poolSlots: ReadonlyMap<s
 
 function msOf(duration: string | undefined): number {
   return duration === undefined ? 0 : durationMs(duration)
-}
-
-function valueRuleOf(rule: Omit<ValueRule, 'name'>, name: string): ValueRulePlan {
-  const { not, equals = rule.secret } = rule
-  if (equals !== undefined) return { name, kind: 'equals', value: equals, not }
-  if (rule.prefix !== undefined) return { name, kind: 'prefix', value: rule.prefix, not }
-  if (rule.regex !== undefined) return { name, kind: 'regex', value: rule.regex, not }
-  return { name, kind: 'present', value: '', not }
-}
-
-function redirectOf(redirect: Redirect): RedirectPlan {
-  const { status, scheme, host, port, path, prefix, keepQuery } = redirect
-  return {
-    status,
-    scheme,
-    host,
-    port,
-    path,
-    prefix: prefix === undefined ? undefined : withoutSlash(prefix),
-    location: redirect.location,
-    keepQuery,
-  }
 }

@@ -5,10 +5,10 @@ import { ascii } from '../http/message/bytes.ts'
 import type { Head } from '../http/message/head.ts'
 import type { ConnectionFacts, Endpoints } from '../transport/transport.ts'
 import { clientSvidOf } from '../transport/client-svid.ts'
-import type { MapSource, Scope, VariableReference } from '../variables/scope.ts'
+import type { MapSource, Piece, Scope, VariableReference } from '../variables/scope.ts'
 import { capturesOf, pathGroups } from './captures.ts'
 import { isNormal, normalize, pathEndOf, type PathMode } from './path.ts'
-import type { RoutePlan } from './plan.ts'
+import type { ConditionPlan, RoutePlan } from './plan.ts'
 import { Reading, RequestValues } from './request-values.ts'
 
 /** Knows the country and the ASN of a client; empty and 0 if they are unknown. */
@@ -32,18 +32,24 @@ export class RequestScope implements Scope {
   onRead: ((variable: RequestVariableName, route: RoutePlan | undefined) => void) | undefined = undefined
   /** A value that was read since `use` means different things to different members. */
   get isAmbiguous(): boolean {
+    return this.#isPathAmbiguous || this.#values.isAmbiguous
+  }
+  /** The same for headers, cookies and query parameters only. */
+  get hasRepeatedValue(): boolean {
     return this.#values.isAmbiguous
   }
+  #isPathAmbiguous = false
   readonly #values = new RequestValues()
   readonly #mode: PathMode
   readonly #locator: ClientLocator
   /** Cached, because reading endpoints costs system calls. */
   readonly #endpoints = new WeakMap<object, Endpoints>()
-  readonly #hostPatterns = new Map<RoutePlan, Regex>()
-  readonly #pathPatterns = new Map<RoutePlan, ReturnType<typeof pathGroups>>()
+  readonly #hostPatterns = new Map<ConditionPlan, Regex>()
+  readonly #pathPatterns = new Map<ConditionPlan, ReturnType<typeof pathGroups>>()
   #head: Head | undefined
   #client!: ScopeClient
   #route: RoutePlan | undefined
+  #rule: ConditionPlan | undefined
   #ids: { readonly requestId: string } | undefined
   #captures: readonly string[] | undefined
 
@@ -58,7 +64,8 @@ export class RequestScope implements Scope {
     this.#client = client
     this.#route = route
     this.#ids = ids
-    this.#values.isAmbiguous = false
+    this.#rule = undefined
+    this.#values.isAmbiguous = this.#isPathAmbiguous = false
     return this.readAs(0)
   }
 
@@ -67,6 +74,24 @@ export class RequestScope implements Scope {
     this.#values.reading = reading
     this.#captures = undefined
     return this
+  }
+
+  /** From now on, groups come from the patterns of this rule, where it has them. */
+  useRule(rule: ConditionPlan | undefined): void {
+    this.#rule = rule
+    this.#captures = undefined
+  }
+
+  /** Call before a rule changes the path or host, which the route's patterns may then no longer match. */
+  keepRouteGroups(head: Head): void {
+    const route = this.#route
+    if (route === undefined || (route.pathRegex === '' && route.hostRegex === '')) return
+    this.useRule(undefined)
+    head.routeGroups ??= { path: this.#pathCaptures(head), host: this.#hostCaptures(head) }
+  }
+
+  variable(name: string): readonly Piece[] | undefined {
+    return this.#head?.variables?.get(name)
   }
 
   get endpoints(): Endpoints {
@@ -136,6 +161,8 @@ export class RequestScope implements Scope {
         )
       case 'path':
         return this.#path(head)
+      case 'raw_path':
+        return this.spelledPath(head)
       case 'query':
         return buffer.toString('latin1', pathEndOf(buffer, targetStart, targetEnd) + 1, targetEnd)
       case 'is_args':
@@ -156,6 +183,22 @@ export class RequestScope implements Scope {
     }
   }
 
+  /** The path as it is spelled, unless it has dot segments. @returns undefined: it is refused */
+  spelledPath(head: Head): string | undefined {
+    const { buffer, targetStart, targetEnd } = head
+    const end = pathEndOf(buffer, targetStart, targetEnd)
+    if (head.targetEmpty) return '/'
+    if (this.#mode !== 'off' && !isNormal(buffer, targetStart, end)) {
+      this.#isPathAmbiguous = true
+      if (
+        this.#values.reading !== 0 ||
+        normalize(buffer, targetStart, end, Buffer.allocUnsafe(end - targetStart), false) < 0
+      )
+        return this.#path(head)
+    }
+    return buffer.toString('latin1', targetStart, end)
+  }
+
   #path({ buffer, targetStart, targetEnd, targetEmpty }: Head): string | undefined {
     if (targetEmpty) return '/'
     const end = pathEndOf(buffer, targetStart, targetEnd)
@@ -166,15 +209,16 @@ export class RequestScope implements Scope {
     let path = normal.toString('latin1', 0, length)
     if (!/[;\\]|%2F|%5C|%3B/.test(path)) return path
     const values = this.#values
-    values.isAmbiguous = true
+    this.#isPathAmbiguous = true
     if ((values.reading & Reading.separators) !== 0) path = path.replace(/\\|%2F|%5C/g, '/')
     if ((values.reading & Reading.parameters) !== 0) path = path.replace(/(?:;|%3B)[^/]*/g, '')
     return path.replace(/\/{2,}/g, '/')
   }
 
   #pathCaptures(head: Head): readonly string[] | undefined {
-    const route = this.#route
+    const route = this.#rule?.pathRegex ? this.#rule : this.#route
     if (route === undefined || route.pathRegex === '') return []
+    if (route === this.#route && head.routeGroups !== undefined) return head.routeGroups.path
     const path = this.#path(head)
     if (path === undefined) return undefined
     if (!this.#pathPatterns.has(route)) this.#pathPatterns.set(route, pathGroups(route, this.#mode))
@@ -182,8 +226,9 @@ export class RequestScope implements Scope {
   }
 
   #hostCaptures(head: Head): readonly string[] | undefined {
-    const route = this.#route
+    const route = this.#rule?.hostRegex ? this.#rule : this.#route
     if (route === undefined || route.hostRegex === '') return undefined
+    if (route === this.#route && head.routeGroups !== undefined) return head.routeGroups.host
     if (!this.#hostPatterns.has(route)) this.#hostPatterns.set(route, regexOf(route.hostRegex, true))
     return capturesOf(this.#hostPatterns.get(route)!, hostOf(head))
   }
@@ -200,7 +245,10 @@ function authorityOf(head: Head): string {
 }
 
 function hostOf(head: Head): string {
-  return authorityOf(head)
-    .replace(/\.?(?::\d*)?$/, '')
-    .toLowerCase()
+  return withoutPort(authorityOf(head))
+}
+
+/** The name of an authority, in lower case and without a trailing dot. */
+export function withoutPort(authority: string): string {
+  return authority.replace(/\.?(?::\d*)?$/, '').toLowerCase()
 }

@@ -18,6 +18,7 @@ const cookieName = ascii('cookie')
 
 export class RequestValues {
   reading = 0
+  /** A value that was read is repeated, or has another spelling. */
   isAmbiguous = false
   #decoded: Buffer | undefined
 

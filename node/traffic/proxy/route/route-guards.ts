@@ -4,6 +4,18 @@ import { guardNames, isDenyRoute, isEnabled } from '../../../config/values/guard
 import { same } from '../../../config/values/same.ts'
 import type { ListenerDefaults, RoutePlan } from './plan.ts'
 
+/** Whether one of the rules responds with an error. */
+export function hasRefusingRule(rules: RoutePlan['rules']): boolean {
+  return rules?.some(isDenyRoute) === true
+}
+
+/** Whether no request of a route reaches a member. */
+export function alwaysReplies(route: RoutePlan | undefined): boolean {
+  return (
+    (route?.respond ?? route?.redirect) !== undefined && route?.rules?.some(({ next }) => next === 'reroute') !== true
+  )
+}
+
 /**
  * Whether a request that takes `chosen` could reach a member without passing a guard of `other`.
  * An undefined route stands for the listener's default pool.
@@ -13,8 +25,9 @@ export function skipsGuard(
   other: RoutePlan | undefined,
   listener: RoutePlan['settings'] | undefined,
 ): boolean {
-  if (chosen?.respond !== undefined || chosen?.redirect !== undefined) return false
+  if (alwaysReplies(chosen)) return false
   if (isDenyRoute(other)) return true
+  if (hasRefusingRule(other?.rules) && !same(other?.rules, chosen?.rules)) return true
   return guardNames.some((name) => {
     // `clientAddress` is the same for all routes. The limit depends on the request: see `skipsLimit`.
     if (name === 'clientAddress' || name === 'maxRequestBodyBytes') return false
@@ -50,7 +63,7 @@ export function skipsLimit(
   listener: ListenerDefaults,
   bodyBytes: number,
 ): boolean {
-  if (chosen.respond !== undefined || chosen.redirect !== undefined) return false
+  if (alwaysReplies(chosen)) return false
   const bodyLimitOf = (route?: RoutePlan): number =>
     (route?.maxRequestBodyBytes ?? listener.maxRequestBodyBytes) || Infinity
   if (Math.min(bodyBytes, bodyLimitOf(chosen)) > bodyLimitOf(other)) return true
@@ -70,9 +83,9 @@ export function gainsExclusions(chosen: RoutePlan, other: RoutePlan | undefined,
 }
 
 /** Whether a route itself admits only some clients, or none. */
-export function restrictsClients({ respond, settings: { auth, access, spiffe } }: RoutePlan): boolean {
+export function restrictsClients({ respond, rules, settings: { auth, access, spiffe } }: RoutePlan): boolean {
   if (respond !== undefined) return respond.status >= 400 && respond.status < 500
-  if (isEnabled(auth) || isEnabled(spiffe)) return true
+  if (isEnabled(auth) || isEnabled(spiffe) || hasRefusingRule(rules)) return true
   return (
     isEnabled(access) &&
     Boolean(

@@ -6,12 +6,12 @@ import type { SiteIndex } from '../../../config/sites/site-index.ts'
 import { canonicalPath } from '../../../config/values/path.ts'
 import { ascii } from '../http/message/bytes.ts'
 import { maxTargetBytes, type Head } from '../http/message/head.ts'
-import { hostNameIn, type Matcher } from './matcher.ts'
+import { hostNameIn, ruleReply, type Matcher } from './matcher.ts'
 import { otherReadings, PathRules, RequestPath } from './path-rules.ts'
 import { isNormal, normalize, pathEndOf, type PathMode } from './path.ts'
 import type { RewritePlan, RoutePlan } from './plan.ts'
 import { Policy, type SiteMatch } from './policy.ts'
-import type { ScopeClient } from './request-scope.ts'
+import { withoutPort, type ScopeClient } from './request-scope.ts'
 import { rewritesTarget, Rewriting } from './rewriting.ts'
 import { same } from './rules.ts'
 
@@ -116,17 +116,40 @@ export class SiteMatcher {
   }
 
   /**
-   * The policy for the path as it arrived and as the route rewrites it.
+   * The policy for the host and path as they arrived, and as rules and the route rewrite them.
    * @param matcher has just returned `routeIndex` for `head`
    * @param earlier the policy of a request that is routed again
    */
   match(head: Head, matcher: Matcher, routeIndex: number, client: ScopeClient, earlier?: Policy): PolicyResult {
+    const isRouted = routeIndex !== ruleReply
+    const host = isRouted ? matcher.hostOf(head) : hostNameIn(head)
+    const { originalHost, originalTarget } = head
+    // Derived guards are for the names that clients ask for, not for one that a rule gives to the member.
+    const asked = originalHost === undefined ? host : withoutPort(originalHost)
+    let policy: PolicyResult = earlier
+    if (earlier === undefined && originalTarget !== undefined) {
+      const target = ascii(originalTarget)
+      policy = this.policyAt(asked, this.#listener.routes[routeIndex], target, 0, target.length, isRouted)
+    }
+    policy = this.#matchHost(asked, isRouted, head, matcher, routeIndex, client, policy)
+    return asked === host ? policy : this.#matchHost(host, false, head, matcher, routeIndex, client, policy)
+  }
+
+  #matchHost(
+    host: string,
+    derives: boolean,
+    head: Head,
+    matcher: Matcher,
+    routeIndex: number,
+    client: ScopeClient,
+    earlier: PolicyResult,
+  ): PolicyResult {
+    if (earlier === 'bad-request') return earlier
     const { buffer, targetStart, targetEnd } = head
     const route = routeIndex < 0 ? undefined : this.#listener.routes[routeIndex]
-    const host = matcher.hostOf(head)
     let policy = head.targetEmpty
-      ? this.policyAt(host, route, slashPath, 0, 1)
-      : this.policyAt(host, route, buffer, targetStart, targetEnd)
+      ? this.policyAt(host, route, slashPath, 0, 1, derives)
+      : this.policyAt(host, route, buffer, targetStart, targetEnd, derives)
     if (policy === undefined || policy === 'bad-request') return policy ?? earlier
     if (earlier !== undefined) policy = earlier.with(policy)
     const rewrite = route?.rewrite
@@ -139,7 +162,7 @@ export class SiteMatcher {
       .target(head, buffer, matcher, matcher.scopeOf(head, client, routeIndex))
     // The rewrite filter reports an error.
     if (target === undefined || typeof target === 'string') return policy
-    const rewritten = this.policyAt(host, route, target, 0, target.length)!
+    const rewritten = this.policyAt(host, route, target, 0, target.length, derives)!
     return rewritten === 'bad-request' ? rewritten : policy.with(rewritten)
   }
 
@@ -150,9 +173,16 @@ export class SiteMatcher {
   }
 
   /** The policy for one target, without rewrites. @param host in lower case, without port and trailing dot */
-  policyAt(host: string, route: RoutePlan | undefined, target: Uint8Array, start: number, end: number): PolicyResult {
+  policyAt(
+    host: string,
+    route: RoutePlan | undefined,
+    target: Uint8Array,
+    start: number,
+    end: number,
+    derives = true,
+  ): PolicyResult {
     const own = this.#byHost.get(host) ?? this.#sitesOf(host)
-    const derived = this.#derivedFor(host, route)
+    const derived = derives ? this.#derivedFor(host, route) : noSites
     const count = derived.length + own.length
     this.#readingCount = 0
     if (count === 0) return undefined

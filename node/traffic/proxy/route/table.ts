@@ -15,6 +15,7 @@ import { persistencePlan, type PersistencePlan } from './persistence-plan.ts'
 import { filtersOf, queueOf, type FilterMemory, type FiltersPlan, type QueuePlan } from './filter-plan.ts'
 import { keepaliveOf } from './keepalive-plan.ts'
 import { layer4Of, proxyVersionOf, type Layer4Plan } from './layer4.ts'
+import { rulePlansOf } from './rule-plan.ts'
 import type { SourceAddress } from './source-plan.ts'
 import { listenerTlsOf, memberTlsOf, type ListenerTlsPlan, type PoolTlsPlan } from './tls-plan.ts'
 import type { HeaderEditsPlan, RoutePlan } from './plan.ts'
@@ -53,6 +54,8 @@ export interface ListenerPlan extends FeaturePlans {
   /** Undefined: plain. */
   readonly tls: ListenerTlsPlan | undefined
   readonly routes: readonly RoutePlan[]
+  /** They run before routing. */
+  readonly rules: RoutePlan['rules']
   /** How routes see a path, and members get it (`path.ts`). */
   readonly normalizePath: 'match' | 'forward' | 'off'
   /** Port of https that everything is redirected to; 0: none. */
@@ -255,6 +258,7 @@ export function listenerPlanOf(
     protocol: listener.protocol === 'https' ? 'http' : listener.protocol === 'dns' ? 'tcp' : listener.protocol,
     tls: listenerTlsOf(listener, document, siteNeeds),
     routes,
+    rules: rulePlansOf(listener.rules),
     normalizePath: listener.normalizePath ?? 'match',
     redirectToHttps: listener.redirectToHttps ?? 0,
     headerEdits: headerEditsOf(listener.headers),

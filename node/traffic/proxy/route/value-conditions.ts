@@ -5,7 +5,7 @@ import { TextTemplate } from '../variables/template.ts'
 import type { RoutePlan, ValueRulePlan } from './plan.ts'
 import type { RequestScope } from './request-scope.ts'
 import { alternativeReadings } from './request-values.ts'
-import { skipsGuard } from './route-guards.ts'
+import { alwaysReplies, skipsGuard } from './route-guards.ts'
 
 export class ValueConditions {
   readonly #ports: readonly number[]
@@ -22,7 +22,7 @@ export class ValueConditions {
       test: testOf(rule),
       not: rule.not,
     }))
-    this.#excludes = (route.respond ?? route.redirect) === undefined && route.values.some(({ not }) => not)
+    this.#excludes = !alwaysReplies(route) && route.values.some(({ not }) => not)
     this.#isGuard = skipsGuard(undefined, route, undefined)
     this.#maxBodyBytes = route.maxRequestBodyBytes || Infinity
   }
@@ -48,7 +48,7 @@ export class ValueConditions {
   }
 }
 
-function testOf({ kind, value }: ValueRulePlan): (text: string) => boolean {
+export function testOf({ kind, value }: ValueRulePlan): (text: string) => boolean {
   if (kind === 'present') return (text) => text !== ''
   if (kind === 'equals') return (text) => text === value
   if (kind === 'prefix') return (text) => text.startsWith(value)

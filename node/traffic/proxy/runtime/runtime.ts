@@ -42,6 +42,7 @@ import type { Shared } from '../shared/memory.ts'
 import { TlsContexts } from '../tls/contexts.ts'
 import type { ClientTls, Connection, ServerTls, Transport } from '../transport/transport.ts'
 import { livePoolHealth } from './pool-health.ts'
+import { RequestRules } from '../rules/request-rules.ts'
 import { SiteMatcher } from '../route/site-matcher.ts'
 import type { SiteIndex } from '../../../config/sites/site-index.ts'
 import { Destinations } from './destinations.ts'
@@ -70,6 +71,7 @@ export class ListenerRuntime {
   /** The revision of the table that `plan` came with. */
   revision: number
   matcher: Matcher
+  rules: RequestRules
   /** Undefined: the table has no sites. */
   sites: SiteMatcher | undefined
   /** For passthrough routes that test nothing but the server name. */
@@ -107,6 +109,7 @@ export class ListenerRuntime {
     this.pools = pools
     this.matcher = new Matcher(plan, ascii, runtime.locator, runtime.rules)
     this.matcher.scope.maps = runtime.maps
+    this.rules = new RequestRules(plan, this.matcher)
     this.matcher.poolHealth = livePoolHealth(pools, runtime.shared)
     this.serverNames = serverNamesOf(plan)
     this.#matchSites()
@@ -122,6 +125,7 @@ export class ListenerRuntime {
       this.plan = plan
       this.matcher = new Matcher(plan, ascii, this.#runtime.locator, this.#runtime.rules)
       this.matcher.scope.maps = this.#runtime.maps
+      this.rules = new RequestRules(plan, this.matcher)
       this.serverNames = serverNamesOf(plan)
       this.#connectionMatcher = undefined
       this.sites = undefined

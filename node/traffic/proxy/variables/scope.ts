@@ -1,20 +1,8 @@
 /** What templates read: the values of one request, and the maps. Strings hold one byte per character. */
 import type { RequestVariableName, Variable } from '../../../config/values/variables.ts'
+import type { Piece, PieceKind } from '../http/message/piece.ts'
 
-/**
- * What a value is, which decides how it is escaped. `literal`: written by the operator. `path`, `query` and `target`
- * (both) are percent-encoded already. `host`: a part of the authority that the client asked for. `data`: anything else.
- */
-export type PieceKind = 'literal' | 'host' | 'path' | 'query' | 'target' | 'data'
-
-export interface Piece {
-  readonly text: string
-  readonly kind: PieceKind
-  /** It comes from a map. */
-  readonly isMapped: boolean
-  /** It keeps its `&` and escapes inside a query. */
-  readonly isRaw?: boolean
-}
+export type { Piece, PieceKind }
 
 /** A variable prepared for reading. */
 export interface VariableReference {
@@ -46,6 +34,8 @@ export interface MapSource {
 
 export interface Scope {
   readonly maps: MapSource | undefined
+  /** The value that a rule has given to `${var.NAME}`. */
+  variable?(name: string): readonly Piece[] | undefined
   /** @returns empty if the request has no such value; undefined: it cannot be read, and the request must fail */
   read(reference: VariableReference): string | undefined
 }

@@ -16,6 +16,7 @@ const kinds: Readonly<Partial<Record<RequestVariableName, PieceKind>>> = {
   server_ip: 'host',
   port: 'host',
   path: 'path',
+  raw_path: 'path',
   capture: 'path',
   query: 'query',
   request_uri: 'target',
@@ -77,7 +78,14 @@ function expand(
     let isMapped = map !== undefined
     let value: string | MapValue | undefined
     if (typeof part === 'string') value = part
-    else if (part.variable === 'map') {
+    else if (part.variable === 'var') {
+      left--
+      for (const piece of scope.variable?.(part.argument) ?? []) {
+        out.push(piece)
+        left -= piece.text.length || 1
+      }
+      continue
+    } else if (part.variable === 'map') {
       value = scope.maps?.lookup(part.argument, scope)
       isMapped = true
     } else if (part.variable === 'capture' && captures !== undefined) {
@@ -92,7 +100,12 @@ function expand(
     else {
       const form = typeof part === 'string' ? undefined : part.form
       const text = form === 'decoded' ? value.replace(/\/?(?:%2F\/?)+/gi, '/') : value
-      out.push({ text, kind, isMapped, isRaw: form === 'raw' })
+      out.push({
+        text,
+        kind,
+        isMapped,
+        isRaw: form === 'raw' || (typeof part !== 'string' && part.variable === 'raw_path'),
+      })
       left -= value.length || 1
     }
   }

@@ -30,7 +30,7 @@ function appendPath(start: string, pieces: readonly Piece[], from: number): stri
     if (kind !== 'literal' && isRaw !== true && /[?#]/.test(url)) {
       if (kind === 'query' && /[?&]$/.test(url)) unsafe = invisible
       else unsafe = kind === 'path' ? /[^\w.~:/%-]|%(?![\dA-Fa-f]{2})/g : unsafeInComponent
-    }
+    } else if (kind === 'path' && /[?#]/.test(url)) unsafe = /[^!-~]|[&#\\]/g
     url += text.replace(unsafe, percentEncode)
   }
   return url
@@ -42,12 +42,23 @@ export function withoutEmptyQuery(url: string): string {
   return query >= 0 && (query === url.length - 1 || url.endsWith('&')) ? url.slice(0, -1) : url
 }
 
-/** A request target that starts with one slash. @returns undefined: it has a dot segment, or there are no pieces */
-export function targetOf(pieces: readonly Piece[] | undefined): string | undefined {
+/**
+ * A request target that starts with a slash.
+ * @param keepsSlashes it may start with several
+ * @returns undefined: it has a dot segment, or there are no pieces
+ */
+export function targetOf(pieces: readonly Piece[] | undefined, keepsSlashes = false): string | undefined {
   if (pieces === undefined) return undefined
-  const target = appendPath('', pieces, 0).replace(/^\/*/, '/').replaceAll('#', '%23')
+  const target = appendPath('', pieces, 0)
+    .replace(keepsSlashes ? /^\/?/ : /^\/*/, '/')
+    .replaceAll('#', '%23')
   const query = target.indexOf('?')
   return dotSegment.test(query < 0 ? target : target.slice(0, query)) ? undefined : target
+}
+
+/** A query with its `?`; empty if it has nothing else. */
+export function queryOf(pieces: readonly Piece[]): string {
+  return withoutEmptyQuery(appendPath('?', pieces, 0)).replaceAll('#', '%23')
 }
 
 /** A Host value. @returns undefined: it is not a host with an optional port */

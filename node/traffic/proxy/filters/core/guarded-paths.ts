@@ -7,6 +7,7 @@ import type { Head } from '../../http/message/head.ts'
 import { hostNameIn } from '../../route/matcher.ts'
 import type { RoutePlan } from '../../route/plan.ts'
 import type { Policy } from '../../route/policy.ts'
+import { withoutPort } from '../../route/request-scope.ts'
 import type { PolicyResult, SiteMatcher } from '../../route/site-matcher.ts'
 
 /** Whether `other` has a guard of which `passed` has no equal. A body limit protects no content, and does not count. */
@@ -50,7 +51,14 @@ export class GuardedPaths {
 
   /** @param keepsExceptions as after a rewrite, the exceptions of the request's own path still hold */
   isGuarded(head: Head, target: Uint8Array, keepsExceptions = true): boolean {
-    const other = this.#sites.policyAt(hostNameIn(head), this.#route, target, 0, target.length)
+    const { originalHost } = head
+    if (originalHost !== undefined && this.#isGuardedOn(withoutPort(originalHost), true, target, keepsExceptions))
+      return true
+    return this.#isGuardedOn(hostNameIn(head), originalHost === undefined, target, keepsExceptions)
+  }
+
+  #isGuardedOn(host: string, derives: boolean, target: Uint8Array, keepsExceptions: boolean): boolean {
+    const other = this.#sites.policyAt(host, this.#route, target, 0, target.length, derives)
     return addsGuard(this.#policy, keepsExceptions && typeof other === 'object' ? this.#policy.with(other) : other)
   }
 }

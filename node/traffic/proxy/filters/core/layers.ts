@@ -40,5 +40,6 @@ export function isCountedByGroup(context: FilterContext, limitOf: (owner: Filter
 /** Tests whether a request gets a redirect, such as from plain HTTP to HTTPS, and so reaches no server. */
 export function redirectTest({ listener, route }: FilterContext): (exchange: FilterExchange) => boolean {
   const { redirectToHttps } = listener.plan
-  return ({ client }) => route?.redirect !== undefined || (redirectToHttps > 0 && !client.secure)
+  const redirects = route?.redirect !== undefined && route.rules === undefined
+  return ({ client }) => redirects || (redirectToHttps > 0 && !client.secure)
 }

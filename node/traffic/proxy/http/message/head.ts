@@ -3,7 +3,7 @@
  * applies when it writes the head. The parser is strict and allocates nothing: what is ambiguous is an error
  * (RFC 9112 §2.2, §3, §5.1, §5.2, §6.1, §6.3, §11.2).
  */
-import { skipPrintable } from '../../../../base/bytes/words.ts'
+import { skipPrintable, wordBuffer } from '../../../../base/bytes/words.ts'
 import {
   ascii,
   copy,
@@ -17,6 +17,7 @@ import {
   isToken,
   put,
 } from './bytes.ts'
+import type { Piece } from './piece.ts'
 import { reasonPhrase } from './reason-phrases.ts'
 
 const CR = 0x0d
@@ -228,8 +229,19 @@ export class Head {
   /** The field that asks which member responds (`../member-question.ts`); -1: there is none. */
   question = -1
 
-  /** The client's original target, if the request was rerouted. */
+  /** The client's original target, if the request was rerouted or a rule has changed it. */
   originalTarget: string | undefined = undefined
+
+  // What rules have done. They work on a copy from `retain`, so a parsed head has none of this.
+  /** The client's Host, if a rule has replaced it. */
+  originalHost: string | undefined = undefined
+  /** Rules have added the fields from this index on. */
+  ownFrom = maxFields
+  variables: Map<string, readonly Piece[]> | undefined = undefined
+  /** The groups of the route's patterns, from before its rules changed the path or host. */
+  routeGroups: Readonly<Record<'path' | 'host', readonly string[] | undefined>> | undefined = undefined
+  /** What the rules have made of the other readings of an ambiguous request. Later guards check these too. */
+  readings: readonly Head[] | undefined = undefined
 
   // The overlay.
   /** `[0, addedLength)`: added fields, as lines of `name: value` and CRLF. `find` does not see them. */
@@ -388,11 +400,11 @@ export class Head {
     return this.end - this.start + this.addedLength + (this.target?.length ?? 0) + (this.host?.length ?? 0)
   }
 
-  /** A compact copy of a request head that stays valid until its `release`. Only for a request that has to wait. */
+  /** A compact copy of a request head that stays valid until its `release`. Only for a request that waits or has rules. */
   retain(): Head {
     const { start, end, count } = this
     const kept = count > usualFields ? new Head(count) : (spareCopies.pop() ?? new Head(usualFields))
-    if (kept.buffer.length < end - start) kept.buffer = Buffer.allocUnsafeSlow(Math.max(usualBytes, end - start))
+    if (kept.buffer.length < end - start) kept.buffer = wordBuffer(Math.max(usualBytes, end - start))
     this.#copyTo(kept)
     kept.addedLength = 0
     if (this.addedLength > 0) kept.addLines(this.added.subarray(0, this.addedLength))
@@ -403,7 +415,7 @@ export class Head {
   #copyTo(kept: Head): void {
     const { start, count } = this
     kept.start = 0
-    kept.end = this.buffer.copy(kept.buffer, 0, start, this.end)
+    kept.end = copy(kept.buffer, 0, this.buffer, start, this.end)
     for (let i = 0; i < count * fieldStride; i++) kept.fields[i] = this.fields[i]! - start
     for (let i = 0; i < count; i++) kept.kinds[i] = this.kinds[i]!
     kept.methodEnd = Math.max(0, this.methodEnd - start)
@@ -432,6 +444,11 @@ export class Head {
     kept.idleSeconds = this.idleSeconds
     kept.question = this.question
     kept.originalTarget = this.originalTarget
+    kept.originalHost = this.originalHost
+    kept.ownFrom = this.ownFrom
+    kept.variables = this.variables
+    kept.routeGroups = this.routeGroups
+    kept.readings = this.readings
     kept.reason = this.reason
     kept.host = this.host
     kept.via = this.via
@@ -440,6 +457,7 @@ export class Head {
 
   /** Returns a copy made by `retain` to the pool. */
   release(): void {
+    this.variables = this.readings = undefined
     const isUsual = this.kinds.length === usualFields && this.buffer.length === usualBytes
     if (isUsual && this.added.length <= usualBytes && spareCopies.length < maxSpareCopies) spareCopies.push(this)
   }
@@ -686,8 +704,9 @@ export class Head {
     return 0
   }
 
-  /** Whether any Connection field names this one. */
+  /** Whether any Connection field names this one. A client cannot take away what a rule has added. */
   namedByConnection(buffer: Buffer, field: number): boolean {
+    if (field >= this.ownFrom) return false
     const nameStart = this.fields[field * fieldStride]!
     const nameEnd = this.fields[field * fieldStride + 1]!
     const length = nameEnd - nameStart

@@ -44,8 +44,20 @@ export function retarget(
   for (let field = 0; field < count; field++) if (field !== hostField) next.kinds[field] = head.kinds[field]!
   next.addLines(head.added.subarray(0, head.addedLength))
   next.originalTarget = head.originalTarget ?? targetOf(head).toString('latin1')
+  next.originalHost = head.originalHost
+  next.ownFrom = head.ownFrom
+  next.variables = head.variables
+  next.readings = head.readings?.map((other) => retarget(other, target, host)).filter((other) => other instanceof Head)
   const { major, minor, grpc, chunked, contentLength, upgrade, expectContinue } = head
   return Object.assign(next, { major, minor, grpc, chunked, contentLength, upgrade, expectContinue })
+}
+
+/** The request with the target and host that the client sent, for a URL that the client will ask for again. */
+export function asArrived(head: Head): Head {
+  const { originalTarget: target, originalHost: host } = head
+  if (target === undefined && host === undefined) return head
+  const arrived = retarget(head, target === undefined ? undefined : ascii(target), host ? ascii(host) : undefined)
+  return typeof arrived === 'string' ? head : arrived
 }
 
 function targetOf({ buffer, targetStart, targetEnd, targetEmpty }: Head): Buffer {

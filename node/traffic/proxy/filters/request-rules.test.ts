@@ -1,0 +1,135 @@
+/** Request rules on listeners and routes, and the guards around them. */
+import test from 'ava'
+import { FakeProxy } from '../testing/fake-transport.ts'
+
+const deny = { respond: { status: 403 } }
+const strip = { setPath: { regex: '^/v1/(.*)', value: '/$1' } }
+const header = (name: string, value: string, more = {}): object => ({ setHeader: { name, value, ...more } })
+const variable = (name: string, value: string): object => ({ setVariable: { name, value } })
+const equals = (value: string, text: string): object => ({ match: { values: [{ value, equals: text }] } })
+
+/** The local reply, or else the request that the member gets. */
+function send(proxy: FakeProxy, target: string, fields = '', host = 'a.example'): string {
+  const client = proxy.client()
+  client.receives(`GET ${target} HTTP/1.1\r\n${fields}Host: ${host}\r\nZ: 1\r\n\r\n`)
+  if (client.sent !== '') return client.sent
+  proxy.last.connects()
+  return proxy.last.sent
+}
+
+/** The status of the local reply, or else the target that the member gets. */
+const result = (...request: Parameters<typeof send>): string => send(...request).split(' ')[1]!
+
+for (const owner of ['listener', 'route']) {
+  const settings = (rules: object[]): object =>
+    owner === 'listener' ? { rules } : { routes: [{ name: 'all', pool: 'web', rules }] }
+  const proxyWith = (...rules: object[]): FakeProxy => FakeProxy.with(1, settings(rules))
+
+  test(`${owner}: each rule sees the result of the rules before it`, (t) => {
+    const proxy = proxyWith(
+      strip,
+      { removeHeader: 'X-Old' },
+      { paths: ['/x'], ...header('X-A', '$path') },
+      header('X-A', 'b$1', { regex: '^/(.*)' }),
+      { setQuery: { value: 'a=${header.X-A}&$query' } },
+      header('Host', 'inner.example:81'),
+      { hosts: ['inner.example'], ...variable('seen', '$host $request_uri') },
+      header('X-A', '${var.seen}', { append: true }),
+      { anyOf: [{ paths: ['/no'] }, { paths: ['/v1'], not: true }], stop: true },
+      deny,
+    )
+    const expected =
+      'GET /x?a=bx&q HTTP/1.1\r\nHost: inner.example:81\r\nZ: 1\r\nX-A: bx\r\nX-A: inner.example /v1/x?q\r\nX-Forw'
+    for (const target of ['/v1/x?q', 'http://a.example/v1/x?q'])
+      t.is(send(proxy, target, 'X_Old: 1\r\nX-A: c\r\nConnection: x-a\r\n').slice(0, expected.length), expected)
+    t.is(result(proxy, '/v1/v1'), '403')
+  })
+
+  test(`${owner}: a rewrite keeps the spelling unless it normalizes`, (t) => {
+    t.is(result(proxyWith(strip), '/v1//a%2fb;c%20?d'), '//a%2fb;c%20?d')
+    t.is(result(proxyWith({ setPath: { ...strip.setPath, normalize: true } }), '/%761//a%2fb;c%20'), '/a/b;c%20')
+    t.is(result(proxyWith({ setPath: { value: '/p$raw_path' } }), 'http://a.example?q'), '/p/?q')
+    t.is(result(proxyWith({ setPath: { ...strip.setPath, normalize: true } }), '/v1;a/b'), '400')
+    t.is(result(proxyWith({ setPath: { value: '/p?' } }), '/a?q'), '/p')
+  })
+
+  test(`${owner}: a refusal holds in every reading, behind a rewrite, a variable or stop`, (t) => {
+    for (const guard of [
+      [{ paths: ['/admin'], ...deny }],
+      [
+        { paths: ['/admin'], ...variable('no', '1') },
+        { ...equals('${var.no}', '1'), ...deny },
+      ],
+      [{ allOf: [{ paths: ['/admin'], not: true }], stop: true }, deny],
+      [{ match: { values: [{ value: '$raw_path', prefix: '/admin/' }] }, ...deny }],
+    ]) {
+      const proxy = proxyWith(strip, ...guard)
+      for (const path of ['/v1/admin/x', '/v1//%61dmin/x', '/v1/admin%2Fx', '/v1;a/admin;b/x', '/admin\\x'])
+        t.is(result(proxy, path), '403', path)
+      t.is(result(proxy, '/v1/x/../admin/x'), '400')
+      t.is(result(proxy, '/v1/a%2Fb;c'), '/a%2Fb;c')
+    }
+  })
+
+  test(`${owner}: a refusal holds for each of repeated values`, (t) => {
+    const proxy = proxyWith(variable('do', '${query.do}'), { ...equals('${var.do}', 'drop'), ...deny })
+    t.is(result(proxy, '/?do=list&do=drop'), '403')
+    t.is(result(proxy, '/?do=list&do=sort'), '/?do=list&do=sort')
+  })
+
+  test(`${owner}: a client's value makes no dot segment, header or redirect to another host`, (t) => {
+    const kept = variable('v', '${query.v}')
+    t.is(result(proxyWith(kept, { setPath: { value: '/files/${var.v}' } }), '/?v=../x'), '400')
+    t.regex(send(proxyWith(kept, header('A', '${var.v}')), '/?v=1%0d%0aB:2'), /\r\nA: 1%0D%0AB:2\r\n/)
+    t.regex(send(proxyWith(kept, { redirect: { location: '/${var.v}' } }), '/?v=/b.example'), /Location: \/b\.example/)
+  })
+
+  test(`${owner}: a head grows up to the limits`, (t) => {
+    const times = (count: number, rule: object): object[] => Array.from({ length: count }, () => structuredClone(rule))
+    const added = header('A', '$path', { append: true })
+    t.is(send(proxyWith(...times(100, added)), '/'.padEnd(100, 'a')).match(/^A: \/a{99}$/gm)?.length, 100)
+    t.is(result(proxyWith(...times(100, added)), '/'.padEnd(300, 'a')), '431')
+    t.is(result(proxyWith(...times(20, { setPath: { value: '$path$path' } })), '/a'), '414')
+    t.is(result(proxyWith(...times(20, variable('v', 'a${var.v}${var.v}'))), '/'), '400')
+  })
+}
+
+test('a variable from another reading of the path still meets the guard of a route', (t) => {
+  const guard = { ...equals('${var.no}', '1'), ...deny }
+  for (const route of [guard, { pool: 'web', rules: [guard] }]) {
+    const proxy = FakeProxy.with(1, {
+      rules: [{ paths: ['/admin'], ...variable('no', '1') }],
+      routes: [{ name: 'guard', ...route }],
+    })
+    t.deepEqual(
+      ['/admin', '/admin;x', '/other;x'].map((path) => result(proxy, path)),
+      ['403', '403', '/other;x'],
+    )
+  }
+})
+
+test('reroute selects the route again without the rules of the listener, at most ten times', (t) => {
+  const proxy = FakeProxy.with(1, {
+    rules: [header('A', '1', { append: true })],
+    routes: [
+      { name: 'old', paths: ['/v1'], pool: 'web', rules: [{ ...strip, next: 'reroute' }] },
+      { name: 'admin', paths: ['/admin'], ...deny },
+    ],
+  })
+  t.regex(send(proxy, '/v1/v1/x'), /^GET \/x .*Z: 1\r\nA: 1\r\nX-/s)
+  t.is(result(proxy, '/v1/admin'), '403')
+  t.regex(send(proxy, '/v1'.repeat(13)), /reroute-limit/)
+})
+
+test("a route's rewrite, redirect and headers follow its rules, and its groups stay", (t) => {
+  const rules = [{ setPath: { value: '$path/new' } }, variable('v', '$path')]
+  const setResponse = [{ name: 'V', value: '${var.v} $1', variables: true }]
+  const proxy = FakeProxy.with(1, {
+    routes: [
+      { name: 'a', paths: ['/a'], pool: 'web', rules, rewrite: { prefix: '/inner' } },
+      { name: 'b', match: { pathRegex: '^/(b)$' }, rules, redirect: { host: 'b.example' }, headers: { setResponse } },
+    ],
+  })
+  t.is(result(proxy, '/a/x?q'), '/inner/x/new?q')
+  t.regex(send(proxy, '/b'), /Location: http:\/\/b.example\/b\/new\r\n.*V: \/b\/new b\r\n/s)
+})

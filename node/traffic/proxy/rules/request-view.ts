@@ -1,0 +1,73 @@
+/** The request that rules are working on. Its host and path are read once, until a rule changes them. Pure. */
+import { maxTargetBytes, type Head } from '../http/message/head.ts'
+import { hostNameIn, type Matcher } from '../route/matcher.ts'
+import { RequestPath } from '../route/path-rules.ts'
+import { isNormal, normalize, pathEndOf, type PathMode } from '../route/path.ts'
+import type { RoutePlan } from '../route/plan.ts'
+import type { RequestScope, ScopeClient } from '../route/request-scope.ts'
+
+export interface RequestIds {
+  readonly requestId: string
+}
+
+const slashPath = Uint8Array.of(0x2f)
+
+/** Valid until the next `use`, or the next use of the matcher's scope. */
+export class RequestView {
+  readonly scope: RequestScope
+  head!: Head
+  client!: ScopeClient
+  route: RoutePlan | undefined
+  ids: RequestIds | undefined
+  readonly #mode: PathMode
+  readonly #path = new RequestPath()
+  #hasPath = false
+  #host: string | undefined
+  #scratch: Uint8Array | undefined
+
+  constructor({ scope, mode }: Matcher) {
+    this.scope = scope
+    this.#mode = mode
+  }
+
+  use(head: Head, client: ScopeClient, route?: RoutePlan, ids?: RequestIds): this {
+    this.head = head
+    this.client = client
+    this.route = route
+    this.ids = ids
+    this.#hasPath = false
+    this.#host = undefined
+    this.scope.use(head, client, route, ids)
+    return this
+  }
+
+  /** Call before the path or host is edited. */
+  willChange(): void {
+    this.scope.keepRouteGroups(this.head)
+    this.#hasPath = false
+    this.#host = undefined
+  }
+
+  /** In lower case, without port and trailing dot. */
+  get host(): string {
+    return (this.#host ??= hostNameIn(this.head))
+  }
+
+  /** The path as routes read it literally; undefined: it is refused. */
+  get path(): RequestPath | undefined {
+    const path = this.#path
+    if (this.#hasPath) return path
+    const { buffer, targetStart, targetEnd, targetEmpty } = this.head
+    const end = pathEndOf(buffer, targetStart, targetEnd)
+    if (targetEmpty) path.set(slashPath, 0, 1, undefined)
+    else if (this.#mode === 'off' || isNormal(buffer, targetStart, end)) path.set(buffer, targetStart, end, undefined)
+    else {
+      const normal = (this.#scratch ??= new Uint8Array(maxTargetBytes))
+      const length = normalize(buffer, targetStart, end, normal, this.#mode === 'forward')
+      if (length < 0) return undefined
+      path.set(normal, 0, length, 0)
+    }
+    this.#hasPath = true
+    return path
+  }
+}
