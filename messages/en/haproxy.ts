@@ -44,7 +44,8 @@ export const haproxyMessages = defineMessages('haproxy', {
   seeAccessLog: '`accessLog` of a listener configures its logging',
   accessLogJson: 'the access log has JSON lines (see `accessLog`)',
   forwardedForEveryClient: 'the header is set for every client',
-  keepAlive: 'connections are kept alive and reused; see `connectionReuse`',
+  keepAlive:
+    'connections are kept alive and reused; for members that need a new one for each request, set `connectionReuse: never`',
   timeInvalid: 'the timeout is not a valid duration',
   abortOnCloseNeedsUpgrade:
     'needs command level 8; finish the upgrade of the cluster, then set abortOnClose on the pool',
@@ -150,9 +151,12 @@ export const haproxyMessages = defineMessages('haproxy', {
     'this server has no usable `cookie` value of its own, so its name is the prefix, and its current clients may move to another server',
   fullMemberSkipped:
     'while a server is at its `maxconn`, its persistent clients go to another server instead of waiting',
+  retryMovesClient:
+    'after one failed connection, a persistent client moves to another server; HAProxy first retries the same one',
   cookieMode: '`cookie` needs one of the modes `insert`, `prefix` and `rewrite`',
   cookieNoCache: 'responses with the cookie get no Cache-Control header',
-  cookieValue: 'Haechi generates its own authenticated cookie values, so clients get a new cookie',
+  cookieValue:
+    'Haechi generates its own cookie values, so at the switch each client gets a new cookie and may move to another server',
   stickCondition: 'persistence cannot have a condition',
   stickKey: 'persistence needs the source address, a header or a cookie as its key',
   localSyslog:

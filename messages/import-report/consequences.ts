@@ -3,9 +3,10 @@ import type { Message } from '../message.ts'
 
 /**
  * In the order of the report. `refuses`: traffic that the original serves is refused. `protection`: a protection is
- * lost or weaker. `failure`: differs when a member or node fails. `other`: not classified. `minor`: shown on request.
+ * lost or weaker. `failure`: differs when a member or node fails. `other`: not classified. `general`: applies to
+ * nearly every file, and `imports.generalDifferences` states it. `minor`: no client can fail by it; shown on request.
  */
-export const consequences = ['refuses', 'protection', 'failure', 'other', 'minor'] as const
+export const consequences = ['refuses', 'protection', 'failure', 'other', 'general', 'minor'] as const
 export type Consequence = (typeof consequences)[number]
 
 /** Message names by area and consequence. */
@@ -13,30 +14,29 @@ const names: Readonly<Record<string, Partial<Record<Consequence, string>>>> = {
   imports: {
     refuses: `listenerAddress certificateMissing userLeftOut passwordLooksUnintended rangeShortened jwtNeedsExpiry
       jwtProvider`,
-    protection: 'insecureTls secureLink redirectBeforeAuth',
+    protection: 'insecureTls secureLink redirectBeforeAuth credentialsCopied',
     failure: 'checkNeedsUpgrade',
-    minor: `syslogFormat tlsVersions forwardedHeadersAdded credentialsCopied authStatuses
-      signInRedirect geoResponds403 cacheOnDisk defaultMediaTypes sharedMediaTypes forwardedByKernel`,
+    general: 'forwardedHeadersAdded forwardedForReplaced',
+    minor: 'syslogFormat authStatuses geoResponds403 cacheOnDisk defaultMediaTypes sharedMediaTypes',
   },
   haproxy: {
     refuses: `noBind unknownBackend memberAddress passthroughOnlyTls serverNameNeeded certificateDirectory
-      invalidAddressRefused`,
-    protection: 'everySourceTrusted forwardedKept checkPasswordVisible',
+      invalidAddressRefused bodyLimit`,
+    protection: 'everySourceTrusted forwardedKept checkPasswordVisible refusedAtOnce halfClosedTimeout',
     failure: `serverWithoutFallback serverPool singleActive checkWithoutUser disableOn404 allChecked checkNeedsPort
-      checkProxyHeader observe agentLimits settingsOfFirstServer logForwarded checkWaits`,
-    minor: `globalMaxconn ciphers dnsTiming acceptsHttp1 prefersHttp2 requestIdFormat
-      accessLogJson keepAlive abortOnCloseTcp halfClosedTimeout longestTimeout backendUnused sectionDisabled
-      hostPortIgnored patternSpansCommas refusedAtOnce bodyLimit rateLimit captureNotTruncated localSyslog
-      untrustedHeaderRemoved compressionVary smtpHello wordsAfterPattern dnsMembers dnsTemplateMembers weightAdded
-      consistentHash retryOtherMember reuseAlways cookieLearned`,
+      checkProxyHeader observe agentLimits settingsOfFirstServer logForwarded checkWaits dnsTiming abortOnCloseTcp
+      smtpHello reuseAlways retryMovesClient`,
+    general: 'forwardedRemoved',
+    minor: `globalMaxconn acceptsHttp1 prefersHttp2 accessLogJson longestTimeout backendUnused sectionDisabled
+      localSyslog compressionVary wordsAfterPattern weightAdded retryOtherMember`,
   },
   keepalived: {
     refuses: `notAnAddress linkLocalVip tooManyListeners badListener unsupportedProtocol allPorts notAVip noDirectReturn
       badRealServer memberIsListener`,
     protection: 'acceptsPackets directThreshold',
     failure: `noTracking noNotifyScripts unknownNodeName unknownPreferredNode preferredNode ignoredWithMaster
-      sharedChecker initialState noDigest anyDnsResponse directPersistence`,
-    minor: 'httpVersion weightRounded lowerThreshold onePacket',
+      sharedChecker initialState noDigest anyDnsResponse directPersistence httpVersion`,
+    minor: 'weightRounded lowerThreshold onePacket',
   },
   nginx: {
     refuses: `noFiles locationWithoutAction fallbackLost unsupportedVariableInTarget noProxyPass noUsableTarget badMember
@@ -44,21 +44,19 @@ const names: Readonly<Record<string, Partial<Record<Consequence, string>>>> = {
       onlySniRouting variableTarget largeBodiesRefused noDefaultRoot`,
     protection: 'oneTlsTarget serverAssumed unsupportedConnectionKey revocationLists chainDepth cookieFlagsLost',
     failure: 'retryConditionsLost retriesLimited checkLost checkTestLost optionOfFirstServer queueNeedsLimit',
+    general: 'forwardedNotPassed upgradesPassed hostKeepsCase',
     minor: `stockFileAssumed staplingAutomatic metricsReplace insideSkippedBlock listenerAccessLog
       varyAutomatic dryRun hostUnchanged combinedAccessLog jsonAccessLog
       http2ForAll http3ForAll streamLimitOfDefaultServer oldTlsOff randomTwo wholeAddressHashed weightsScaled
-      alwaysConsistent keysRemapped cookieReissued unusedUpstream separatePool splitBySource`,
+      alwaysConsistent keysRemapped cookieReissued unusedUpstream redirectIgnoresBody separatePool splitBySource`,
   },
   bigip: {
     refuses: 'anyProtocol noPool sourceTaken requestRate optionalCertificate',
     protection: 'vlansAsNetworks onlyRouteDomain baseFileMissing perNode',
-    minor: 'tuning forwardedFor',
+    general: 'forwardedFor',
+    minor: 'tuning',
   },
-  ltmPools: {
-    refuses: 'memberAddress',
-    failure: 'portCheck oneMonitor noCheckPort inband',
-    minor: 'ratios cookie fqdn',
-  },
+  ltmPools: { refuses: 'memberAddress', failure: 'portCheck oneMonitor noCheckPort inband', minor: 'ratios' },
 }
 
 export const consequenceByCode: ReadonlyMap<string, Consequence> = new Map(

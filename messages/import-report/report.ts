@@ -23,6 +23,14 @@ export interface ReportEntry {
   readonly directives: string
 }
 
+/** Whether the entry has a line of its own in the default report. */
+export const needsReview = ({ consequence }: ReportEntry): boolean =>
+  consequence !== 'general' && consequence !== 'minor'
+
+/** The key of an entry's label: its consequence if that is a specific one, otherwise the kind of its note. */
+export const labelOf = ({ consequence, note }: ReportEntry) =>
+  consequence === 'other' || consequence === 'general' || consequence === 'minor' ? note.kind : consequence
+
 function consequenceOf({ blocks, kind, whyCoded }: ReportedNote): Consequence {
   if (blocks === true) return 'refuses'
   return kind === 'needless' ? 'minor' : consequenceOfMessage(whyCoded)

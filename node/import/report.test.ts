@@ -6,7 +6,7 @@ import { keepalivedMessages as keepalived } from '../../messages/en/keepalived.t
 import { ltmPoolsMessages as ltmPools } from '../../messages/en/ltm-pools.ts'
 import { nginxMessages as nginx } from '../../messages/en/nginx.ts'
 import { consequenceByCode } from '../../messages/import-report/consequences.ts'
-import { reportOf } from '../../messages/import-report/report.ts'
+import { needsReview, reportOf } from '../../messages/import-report/report.ts'
 import { Draft } from './draft/draft.ts'
 import { convert } from './import.ts'
 
@@ -22,12 +22,12 @@ test('every classified code is a message', (t) => {
 
 test('the report has each cause once, the worst first, and hides no unclassified or blocking note', (t) => {
   const draft = new Draft()
-  draft.note('differs', { line: 1, text: 'a' }, haproxy.keepAlive())
-  draft.note('differs', { line: 2, text: 'b' }, haproxy.keepAlive().text.toUpperCase())
+  draft.note('differs', { line: 1, text: 'a' }, haproxy.accessLogJson())
+  draft.note('differs', { line: 2, text: 'b' }, haproxy.accessLogJson().text.toUpperCase())
   for (const line of [9, 3, 4, 5]) draft.note('differs', { line, text: `c ${line}` }, haproxy.observe())
   draft.note('differs', { line: 3, text: 'd 1', file: 'other' }, haproxy.observe())
   draft.note('differs', { line: 6, text: 'e' }, imports.insecureTls())
-  draft.block({ line: 7, text: 'f' }, haproxy.keepAlive())
+  draft.block({ line: 7, text: 'f' }, haproxy.accessLogJson())
   t.deepEqual(
     reportOf(draft.notes, 'main').map(({ consequence, places, directives }) => [consequence, places, directives]),
     [
@@ -63,13 +63,26 @@ for (const [difference, format, text, expected] of [
     /statistics/,
   ],
   ['a check that waits longer than its interval', 'haproxy', `${listen} check inter 100`, /dead member/],
+  ['sessions that end with `cookie rewrite`', 'haproxy', `${listen}\n mode http\n cookie ID rewrite`, /sessions end/],
+  ['a server without a cookie prefix', 'haproxy', `${listen}\n mode http\n cookie ID prefix`, /name is the prefix/],
+  [
+    'persistent clients of a full or failing server',
+    'haproxy',
+    `${listen} maxconn 5\n server b 10.0.0.2:80\n stick on src`,
+    /failed connection.*instead of waiting/s,
+  ],
+  ['hash keys that move', 'haproxy', `${listen}\n balance source`, /different members/],
+  ['a bandwidth limit from a variable', 'nginx', proxied('limit_rate $arg_a;'), /variable/],
   ['the delay before preemption', 'keepalived', `global_defs {\n router_id lb1\n}\n${master}`, /preemptDelay/],
 ] as const) {
   test(`the default report states ${difference}`, (t) => {
     const result = convert(text, format)
     if (typeof result === 'string') return t.fail(result)
     const shown = reportOf(result.notes).filter(({ consequence }) => consequence !== 'minor')
-    t.regex(shown.map(({ note }) => note.why).join('\n'), expected)
+    t.regex(
+      shown.map((entry) => (needsReview(entry) ? entry.note.why : imports.generalDifferences().text)).join('\n'),
+      expected,
+    )
   })
 }
 
@@ -77,4 +90,26 @@ test('bug: a certificate on a bind line without ssl needs no upload', (t) => {
   const result = convert('listen a\n bind :80 crt /a.pem\n server a 192.0.2.1:80', 'haproxy')
   t.deepEqual(result.certificates, [])
   t.true(result.notes.some(({ whyCoded }) => whyCoded?.code === 'haproxy.certificateNeedsSsl'))
+})
+
+test('an ordinary file has nothing to review', (t) => {
+  const suites = 'global\n ssl-default-bind-ciphersuites TLS_AES_128_GCM_SHA256:TLS_CHACHA20_POLY1305_SHA256'
+  const results = [
+    convert(`${suites}\n${listen}\n mode http\n option forwardfor\n retries 3`, 'haproxy'),
+    convert(proxied(`proxy_set_header Host $host; limit_rate 1m; ${appended}`), 'nginx'),
+  ]
+  for (const { notes } of results) t.deepEqual(reportOf(notes).filter(needsReview), [])
+})
+
+test('an import for level 8 reports prefix cookies, error file headers and limit_rate, and leaves them out', (t) => {
+  const files = { read: (path) => [{ path, text: 'HTTP/1.0 502 No\r\nRefresh: 5\r\n\r\n' }] }
+  for (const [format, text, expected] of [
+    ['haproxy', `${listen} cookie a\n mode http\n cookie ID prefix`, /sessions end/],
+    ['haproxy', `${listen}\n mode http\n errorfile 502 /a`, /Refresh/],
+    ['nginx', proxied('limit_rate 1m;'), /responseRate/],
+  ]) {
+    const { notes, yaml } = convert(text, format, files, { level: 8 })
+    t.regex(notes.map(({ why }) => why).join(), expected)
+    t.notRegex(yaml, /prefix-cookie|cookiePrefix|Refresh|responseRate/)
+  }
 })

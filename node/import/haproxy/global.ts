@@ -5,6 +5,7 @@ import { addressOf, hostAndPort, whole, type Draft } from '../draft/draft.ts'
 import { timeMs, valueAfter, wordSet, type Line, type Section } from './lines.ts'
 import { readLog } from './log.ts'
 import { block, bounded, boundedTime, noteUnsupported, unsupported, type Globals, type Word } from './model.ts'
+import { noteFixedAlgorithms } from './tls-options.ts'
 
 /** Settings of the process, its logs and its administration. */
 export const processSettings =
@@ -91,7 +92,7 @@ export function readGlobals(sections: readonly Section[], draft: Draft): Globals
       const options = keyword.includes('bind') ? globals.bindOptions : globals.serverOptions
       options.push({ text: 'ciphers', line }, { text: value, line })
     } else if (/^ssl-default-(bind|server)-(ciphersuites|curves|sigalgs)$/.test(keyword))
-      draft.note('differs', line, haproxyMessages.ciphers())
+      noteFixedAlgorithms(value, line, draft)
     else if (requestLimits.has(keyword)) {
       draft.note('differs', line, haproxyMessages.requestLimits())
     } else if (processSettings.has(keyword) || keyword.startsWith('tune.')) {

@@ -34,8 +34,7 @@ export class TlsOptions {
       this.#suites = evaluated.get(line)!.suites
       if (this.#suites.length === 0) draft.note('differs', line, importsMessages.noKnownCiphers())
     } else if (/^(ciphersuites|curves|ecdhe|sigalgs)$/.test(option)) {
-      value()
-      draft.note('differs', line, haproxyMessages.ciphers())
+      noteFixedAlgorithms(value(), line, draft)
     } else return /^no-(sslv3|tlsv1[01])$/.test(option)
     return true
   }
@@ -45,4 +44,10 @@ export class TlsOptions {
     const minVersion = this.#minVersion ?? Math.min(this.#maxVersion, this.#excludesTls12 ? 3 : 2)
     return policyFields(side, minVersion, this.#suites)
   }
+}
+
+/** No client fails if the list has only the three TLS 1.3 suites that Haechi offers, as Debian's file does. */
+export function noteFixedAlgorithms(list: string, line: Line, draft: Draft): void {
+  const isOffered = /^(TLS_(AES_\d+_GCM|CHACHA20_POLY1305)_SHA\d+:?)+$/.test(list)
+  draft.note(isOffered ? 'needless' : 'differs', line, haproxyMessages.ciphers())
 }

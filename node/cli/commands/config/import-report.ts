@@ -1,7 +1,8 @@
 /** The notes of `haechi import` as lines of text. */
-import { reportOf, type ReportEntry } from '../../../../messages/import-report/report.ts'
+import { importsMessages } from '../../../../messages/en/imports.ts'
+import { labelOf, needsReview, reportOf, type ReportEntry } from '../../../../messages/import-report/report.ts'
 import type { Note } from '../../../import/draft/draft.ts'
-import { blockedHeading } from '../../../import/import.ts'
+import { blockedHeading, type Conversion } from '../../../import/import.ts'
 import { paint, printable, type Terminal } from '../../core/terminal.ts'
 
 const labels = {
@@ -14,19 +15,27 @@ const labels = {
 } as const
 
 /** One line for each cause that matters, and the totals. `isVerbose` adds one line for each note. */
-export function noteLines(notes: readonly Note[], file: string, isVerbose: boolean, terminal: Terminal): string[] {
+export function noteLines(
+  { notes, document }: Conversion,
+  file: string,
+  isVerbose: boolean,
+  terminal: Terminal,
+): string[] {
   const line = (places: string, label: keyof typeof labels, text: string, why: string): string =>
     `${printable(places)}: ${paint(terminal, labels[label][1], labels[label][0])}: ${printable(text)}: ${printable(why)}`
-  const entryLine = ({ consequence, note, places, directives }: ReportEntry): string =>
-    line(places, consequence === 'other' || consequence === 'minor' ? note.kind : consequence, directives, note.why)
-  const shown = reportOf(notes, file).filter(({ consequence }) => consequence !== 'minor')
+  const entryLine = (entry: ReportEntry): string => line(entry.places, labelOf(entry), entry.directives, entry.note.why)
+  const entries = reportOf(notes, file)
+  const shown = entries.filter(needsReview)
+  const { listeners = [] } = document as { listeners?: readonly { protocol?: string }[] }
+  const hasHttp = listeners.some(({ protocol = 'http' }) => protocol.startsWith('http'))
   const blocking = shown.filter(({ note }) => note.blocks).map(entryLine)
   const lines = [
     ...(blocking.length === 0 ? [] : [paint(terminal, 'red', `${blockedHeading}:`), ...blocking, '']),
     ...shown.slice(blocking.length).map(entryLine),
+    ...(hasHttp ? [importsMessages.generalDifferences().text] : []),
   ]
   if (!isVerbose) {
-    const minor = notes.length - shown.reduce((sum, { count }) => sum + count, 0)
+    const minor = entries.reduce((sum, { consequence, count }) => sum + (consequence === 'minor' ? count : 0), 0)
     return [...lines, `${shown.length} to review${minor === 0 ? '' : `, ${minor} minor (--verbose lists them)`}.`]
   }
   const total = (kind: Note['kind']): number => notes.filter((note) => note.kind === kind).length

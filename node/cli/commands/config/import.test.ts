@@ -44,6 +44,11 @@ test('the document goes to standard output, the notes to standard error', async 
   t.regex(err, /^1 to review\b/m)
 })
 
+test('strict parsing and the forwarding headers are stated once, and on no line of the file', async (t) => {
+  const { err } = await run(t, ['a.cfg'], { 'a.cfg': 'listen a\n bind :80\n mode http\n server a 10.0.0.1:80\n' })
+  t.regex(err, /^In every HTTP import: requests are parsed strictly.*X-Forwarded-For.*\n0 to review/)
+})
+
 test('minor notes are counted, and listed only with --verbose', async (t) => {
   const files = { 'a.cfg': `${haproxy}  option tcplog\n` }
   const { err } = await run(t, ['a.cfg'], files)

@@ -158,7 +158,7 @@ function report({ name: given, archive }: Input, made: Conversion, isVerbose: bo
   const { notes, certificates } = made
   const file = archive === undefined ? given : 'config/bigip.conf'
   const blocking = notes.filter(({ blocks }) => blocks)
-  const lines = [...noteLines(notes, file, isVerbose, terminal), ...virtualServerReport(file, made, terminal)]
+  const lines = [...noteLines(made, file, isVerbose, terminal), ...virtualServerReport(file, made, terminal)]
   if (certificates.length > 0)
     lines.push(
       'Upload these certificates before you apply the configuration:',

@@ -5,6 +5,7 @@ import { validateDocument } from '../../../config/validate.ts'
 import { Head } from '../http/message/head.ts'
 import { PrefixCookie } from './prefix-cookie.ts'
 import { Stick } from './stick.ts'
+import { FakeProxy } from '../testing/fake-transport.ts'
 
 const persistence = { type: 'prefix-cookie', cookieName: 'ID' }
 const members = [
@@ -61,4 +62,24 @@ test('prefix cookies need level 9 and a cookie name, and settings without effect
   t.deepEqual(faults({ type: 'prefix-cookie', ttl: '1h', group: 'g' }), ['cookieName', 'ttl', 'group'])
   t.deepEqual(faults({ type: 'cookie' }), ['cookiePrefix'])
   for (const prefix of ['', 'a~', 'a;', 'a b']) t.deepEqual(faults(persistence, prefix), ['cookiePrefix'])
+})
+
+test('a subrequest goes to the member of the prefix without it, and leaves the request unchanged', (t) => {
+  const placed = members.map((member, at) => ({ ...member, address: `10.0.0.${at + 1}`, port: 80 }))
+  const pools = [
+    { name: 'web', members: [placed[0]] },
+    { name: 'copy', members: placed, persistence },
+  ].map((pool) => ({ ...pool, healthCheck: { type: 'none' } }))
+  const routes = [{ name: 'all', pool: 'web', mirror: { pool: 'copy' } }]
+  const proxy = new FakeProxy({
+    haechi: 1,
+    pools,
+    listeners: [{ name: 'front', address: '127.0.0.1', port: 80, routes }],
+  })
+  proxy.client().receives('GET / HTTP/1.1\r\nHost: a\r\nCookie: ID=s2~1\r\n\r\n')
+  for (const connection of proxy.connections) connection.connects()
+  t.deepEqual(proxy.connections.map(({ address, sent }) => `${address} ${/ID=\S+/.exec(sent)}`).toSorted(), [
+    '10.0.0.1 ID=s2~1',
+    '10.0.0.2 ID=1',
+  ])
 })

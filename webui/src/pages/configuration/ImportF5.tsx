@@ -87,7 +87,7 @@ export function ImportF5({ file, view, back, close }: Props) {
           .map((need) => (
             <ImportCertificate key={need.name} file={file} need={need} />
           ))}
-        {notes.length > 0 && <ImportNotes notes={notes} />}
+        {notes.length > 0 && <ImportNotes notes={notes} isPart />}
       </Stack>
     )
   }

@@ -1,6 +1,7 @@
 /** The lines of an imported file that were not translated exactly, by consequence. Minor ones are folded. */
 import { useTranslation } from 'react-i18next'
-import { reportOf, type ReportEntry } from '../../../../messages/import-report/report.ts'
+import { importsMessages } from '../../../../messages/en/imports.ts'
+import { labelOf, needsReview, reportOf, type ReportEntry } from '../../../../messages/import-report/report.ts'
 import type { ImportView } from '../../../../node/api/contract/types.ts'
 import { DataTable, type Column } from '../../display/DataTable.tsx'
 import { Status, type StatusKind } from '../../display/Status.tsx'
@@ -11,18 +12,22 @@ const kinds: Readonly<Record<ReportEntry['consequence'], StatusKind>> = {
   protection: 'bad',
   failure: 'warn',
   other: 'warn',
+  general: 'off',
   minor: 'off',
 }
 
-export function ImportNotes({ notes }: { readonly notes: ImportView['notes'] }) {
+/** `isPart`: the notes of one object, without the differences of every import. */
+export function ImportNotes({ notes, isPart }: { readonly notes: ImportView['notes']; readonly isPart?: boolean }) {
   const { t } = useTranslation()
   const entries = reportOf(notes)
-  const major = entries.filter(({ consequence }) => consequence !== 'minor')
-  const minor = entries.slice(major.length)
+  const major = entries.filter(needsReview)
+  const minor = entries.filter(({ consequence }) => consequence === 'minor')
+  const general = importsMessages.generalDifferences()
   const minorTitle = t('import.minor', { count: minor.reduce((sum, { count }) => sum + count, 0) })
   return (
     <>
       {major.length > 0 && <Entries caption={t('import.title')} entries={major} />}
+      {!isPart && <p className="h-dim">{localize(general.text, general)}</p>}
       {minor.length > 0 && (
         <details>
           <summary>{minorTitle}</summary>
@@ -39,10 +44,9 @@ function Entries({ caption, entries }: { readonly caption: string; readonly entr
     {
       title: t('import.kind'),
       width: 180,
-      cell: ({ consequence, note }) => {
-        const label = consequence === 'other' || consequence === 'minor' ? note.kind : consequence
-        return <Status kind={kinds[consequence]}>{t(`import.${note.blocks ? 'blocks' : label}`)}</Status>
-      },
+      cell: (entry) => (
+        <Status kind={kinds[entry.consequence]}>{t(`import.${entry.note.blocks ? 'blocks' : labelOf(entry)}`)}</Status>
+      ),
     },
     {
       title: t('import.text'),

@@ -44,7 +44,8 @@ export const haproxy: Translation<typeof haproxyMessages> = {
   seeAccessLog: '리스너의 `accessLog`를 참고하십시오.',
   accessLogJson: '접근 로그는 JSON 형식입니다(`accessLog` 참고).',
   forwardedForEveryClient: '모든 클라이언트에 대해 헤더를 설정합니다.',
-  keepAlive: '연결을 유지하고 재사용합니다. `connectionReuse`를 참고하세요.',
+  keepAlive:
+    '연결을 유지하고 재사용합니다. 요청마다 새 연결이 필요한 멤버에는 `connectionReuse: never`를 설정하십시오.',
   timeInvalid: '올바른 시간 값이 아닙니다.',
   abortOnCloseNeedsUpgrade: '명령 레벨 8이 필요합니다. 클러스터 업그레이드를 마친 뒤 풀에 abortOnClose를 설정하세요.',
   abortOnCloseTcp: 'TCP 모드에서는 연결을 닫은 클라이언트도 대기열에 남습니다.',
@@ -145,9 +146,12 @@ export const haproxy: Translation<typeof haproxyMessages> = {
   ownCookiePrefix:
     '이 서버에는 사용할 수 있는 고유한 `cookie` 값이 없어 이름을 접두사로 사용합니다. 기존 클라이언트는 다른 서버로 이동할 수 있습니다.',
   fullMemberSkipped: '서버가 `maxconn`에 도달하면 그 서버에 고정된 클라이언트는 대기하지 않고 다른 서버로 갑니다.',
+  retryMovesClient:
+    '연결이 한 번 실패하면 고정된 클라이언트가 다른 서버로 이동합니다. HAProxy는 먼저 같은 서버에 재시도합니다.',
   cookieMode: '`cookie`에는 `insert`, `prefix`, `rewrite` 중 하나가 필요합니다.',
   cookieNoCache: '쿠키가 있는 응답에 Cache-Control 헤더를 추가하지 않습니다.',
-  cookieValue: '쿠키 값은 인증되며 멤버를 직접 가리킵니다. 클라이언트는 새 쿠키를 받습니다.',
+  cookieValue:
+    'Haechi가 쿠키 값을 직접 생성하므로 전환할 때 각 클라이언트는 새 쿠키를 받으며 다른 서버로 이동할 수 있습니다.',
   stickCondition: '세션 지속성에는 조건을 둘 수 없습니다.',
   stickKey: '출발지 주소, 헤더 필드, 쿠키 기준으로 유지할 수 있습니다.',
   localSyslog:
