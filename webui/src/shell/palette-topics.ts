@@ -15,6 +15,7 @@ const coreTopics: readonly Topic[] = [
     href: '/listeners/:http#route-editor',
     terms: 'rewrite canary mirror 재작성 카나리 미러링',
   },
+  { label: ['Ordered rules', '요청·응답 규칙'], href: '/listeners/:http#listener-rules', terms: 'http-request' },
   {
     label: ['Headers and error pages', '헤더와 오류 페이지'],
     href: '/listeners/:http#listener-requests',

@@ -15,6 +15,8 @@ import { filterFormsEn } from './catalogs/filter-forms-en.ts'
 import { filterFormsKo } from './catalogs/filter-forms-ko.ts'
 import { forwardingEn } from './catalogs/forwarding-en.ts'
 import { forwardingKo } from './catalogs/forwarding-ko.ts'
+import { rulesEn } from './catalogs/rules-en.ts'
+import { rulesKo } from './catalogs/rules-ko.ts'
 import { chooseParticles } from './particles.ts'
 import { ko } from './catalogs/ko.ts'
 import { pagesEn } from './catalogs/pages-en.ts'
@@ -74,6 +76,7 @@ test('every text has the same placeholders in both languages', async (t) => {
     [filterFormsEn, filterFormsKo],
     [edgeEn, edgeKo],
     [forwardingEn, forwardingKo],
+    [rulesEn, rulesKo],
     [requestsEn, requestsKo],
     [setupEn, setupKo],
     [quorumEn, quorumKo],

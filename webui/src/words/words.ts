@@ -8,6 +8,7 @@ import type { edgeEn } from './catalogs/edge-en.ts'
 import type { Widen, Words } from './catalogs/en.ts'
 import type { filterFormsEn } from './catalogs/filter-forms-en.ts'
 import type { forwardingEn } from './catalogs/forwarding-en.ts'
+import type { rulesEn } from './catalogs/rules-en.ts'
 import type { http2En } from './catalogs/http2-en.ts'
 import type { nodesEn } from './catalogs/nodes-en.ts'
 import type { pagesEn } from './catalogs/pages-en.ts'
@@ -46,6 +47,7 @@ declare module 'i18next' {
       quorum: Widen<typeof quorumEn>
       network: typeof networkEn
       forwarding: typeof forwardingEn
+      rules: typeof rulesEn
       http2: typeof http2En
       f5: typeof f5En
       grants: typeof grantsEn

@@ -11,6 +11,7 @@ import type {
 } from '../../../../node/api/contract/types.ts'
 import { withDefaults } from './metadata.ts'
 import { renameInFeatures } from './references.ts'
+import { testedPools, withTestedPool } from './rules.ts'
 
 type Change = (document: ConfigurationDocument) => ConfigurationDocument
 
@@ -83,25 +84,17 @@ export function withOptional<T extends object, K extends keyof T>(object: T, fie
 
 /** Every pool that a route names. */
 export const poolsOfRoute = (route: Route): string[] =>
-  [
-    route.pool,
-    ...[...(route.pools ?? []), ...(route.match?.poolHealth ?? [])].map(({ pool }) => pool),
-    route.mirror?.pool,
-  ].filter((pool) => pool !== undefined)
+  [route.pool, ...(route.pools ?? []).map(({ pool }) => pool), ...testedPools(route), route.mirror?.pool].filter(
+    (pool) => pool !== undefined,
+  )
 
 function renameInRoute(route: Route, name: string, next: string): Route {
   return {
-    ...route,
+    ...withTestedPool(route, name, next),
     ...(route.pool === name ? { pool: next } : {}),
     ...(route.pools === undefined
       ? {}
       : { pools: route.pools.map((share) => (share.pool === name ? { ...share, pool: next } : share)) }),
-    ...(route.match?.poolHealth && {
-      match: {
-        ...route.match,
-        poolHealth: route.match.poolHealth.map((rule) => (rule.pool === name ? { ...rule, pool: next } : rule)),
-      },
-    }),
     ...(route.mirror?.pool === name ? { mirror: { ...route.mirror, pool: next } } : {}),
   }
 }
@@ -115,7 +108,7 @@ export const renamePool =
       p.trackPool === name ? { ...p, trackPool: next } : p,
     ),
     listeners: d.listeners.map((l) => ({
-      ...l,
+      ...withTestedPool(l, name, next),
       ...(l.pool === name ? { pool: next } : {}),
       routes: l.routes.map((r) => renameInRoute(r, name, next)),
     })),
@@ -135,13 +128,20 @@ export const renameListener =
 /** Names of the listeners that send traffic to the pool. */
 export const usersOfPool = (document: ConfigurationDocument, pool: string): string[] =>
   document.listeners
-    .filter((l) => l.pool === pool || l.routes.some((r) => poolsOfRoute(r).includes(pool)))
+    .filter(
+      (l) => l.pool === pool || testedPools(l).includes(pool) || l.routes.some((r) => poolsOfRoute(r).includes(pool)),
+    )
     .map((l) => l.name)
 /** `usersOfPool` for all pools in one pass, because a list of hundreds is rendered every second. */
 export function usersByPool({ listeners }: ConfigurationDocument): ReadonlyMap<string, readonly string[]> {
   const users = new Map<string, string[]>()
-  for (const { name, pool, routes } of listeners) {
-    for (const used of new Set([...(pool === undefined ? [] : [pool]), ...routes.flatMap(poolsOfRoute)])) {
+  for (const listener of listeners) {
+    const { name, pool, routes } = listener
+    for (const used of new Set([
+      ...(pool === undefined ? [] : [pool]),
+      ...testedPools(listener),
+      ...routes.flatMap(poolsOfRoute),
+    ])) {
       const names = users.get(used)
       if (names === undefined) users.set(used, [name])
       else names.push(name)

@@ -54,6 +54,7 @@ import { useUrlFilter } from '../../display/url-filter.ts'
 import { defaultPageSize } from '../../display/paging.ts'
 import { Fact, Hint } from '../../display/Text.tsx'
 import { ClientAddress } from './ClientAddress.tsx'
+import { RuleCount, RuleLists } from './rules/RuleLists.tsx'
 
 export function ListenerPage({ name }: { readonly name: string }) {
   const { t } = useTranslation()
@@ -97,6 +98,9 @@ export function ListenerPage({ name }: { readonly name: string }) {
             <GrpcCalls name={name} />
             {place}
             {offers(listener, 'tls') && <ListenerTlsPanel listener={listener} pointer={pointer} set={set} />}
+            {isHttp(listener) && (
+              <RuleLists owner={listener} pointer={pointer} onChange={(field, next) => set(field, () => next)} />
+            )}
             {hasRoutes(listener) && <Routes listener={listener} pointer={pointer} set={set} document={document} />}
             {hasRoutes(listener) && (listener.protocol !== 'tcp' || listener.routes.length > 0) && (
               <RouteTest key={listener.protocol} listener={listener} />
@@ -527,6 +531,7 @@ function useRouteColumns(
           {route.poolMap !== undefined && <Text fz="xs">{`${t('route.poolMap')}: ${route.poolMap}`}</Text>}
           {route.passthrough === true && <Text fz="xs">{t('route.passesTls')}</Text>}
           {route.rewrite?.last === true && <Text fz="xs">{t('route.last')}</Text>}
+          <RuleCount owner={route} />
           <RouteFilterSummary route={route} />
           {route.enabled === false && <Status kind="off">{t('memberState.disabled')}</Status>}
           {route.description !== undefined && <Hint>{route.description}</Hint>}

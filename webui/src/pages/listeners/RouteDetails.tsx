@@ -5,13 +5,12 @@ import { useTranslation } from 'react-i18next'
 import { ActionIcon, Box, Text, Title } from '@mantine/core'
 import { IconPlus } from '@tabler/icons-react'
 import type { ConfigurationDocument, Listener, Route } from '../../../../node/api/contract/types.ts'
-import { useEditing, useProblem } from '../../draft/document.tsx'
+import { useEditing } from '../../draft/document.tsx'
 import { bindListener, bindFields, given } from '../../draft/bind.ts'
 import {
   ChoiceField,
   DurationField,
   ListField,
-  LongTextField,
   namesOf,
   NumberField,
   RemoveButton,
@@ -19,17 +18,13 @@ import {
   TextField,
 } from '../../draft/Fields.tsx'
 import { FoldingPart } from '../../draft/Fold.tsx'
-import { numberOf, ruleLines, rulesOf, templateRuleLines, templateRulesOf } from '../../draft/model/lines.ts'
+import { numberOf } from '../../draft/model/lines.ts'
 import { SchemaField } from '../../draft/SchemaField.tsx'
-import { Lines } from '../../draft/LinesField.tsx'
 import { withOptional } from '../../draft/model/operations.ts'
 import { withShare } from '../../draft/model/shares.ts'
-import { slotContents } from '../../features/installed.ts'
 import { EdgeFilters } from './filters/Filters.tsx'
-import { useFieldTexts } from './filters/forms.ts'
 import { PoolField } from './filters/ReferenceField.tsx'
 import { SettingsForm } from './filters/SettingsForm.tsx'
-import { ValueField } from './filters/ValueField.tsx'
 import { HeaderEditFields } from './HeaderEditFields.tsx'
 import { GrpcStatusesField } from './Http2.tsx'
 import { BodyLimitField, ErrorPageFields, ResponseRewriteFields } from './HttpSettings.tsx'
@@ -39,10 +34,9 @@ import type { ListenerPart } from '../../features/feature.ts'
 import { impliedAt, withDefaults } from '../../draft/model/metadata.ts'
 import { FieldGrid } from '../../display/Panel.tsx'
 import { PanelButton } from '../../display/Allowed.tsx'
-import { PoolHealthRules } from './PoolHealthRules.tsx'
-import { ReplyHeadersField } from '../../draft/ReplyHeadersField.tsx'
+import { MatchFields, RedirectFields, RespondFields } from './RouteParts.tsx'
+import { RuleLists } from './rules/RuleLists.tsx'
 
-type Match = NonNullable<Route['match']>
 type Retries = NonNullable<Route['retries']>
 type Redirect = NonNullable<Route['redirect']>
 type Rewrite = NonNullable<Route['rewrite']>
@@ -50,7 +44,6 @@ type Timeouts = NonNullable<Route['timeouts']>
 type Edits = NonNullable<Listener['headers']>
 
 // New objects start with the schema's defaults.
-const noMatch: Match = withDefaults('/listeners/[]/routes/[]/match')
 const newRetries: Retries = withDefaults('/listeners/[]/routes/[]/retries')
 const newRedirect: Redirect = withDefaults('/listeners/[]/routes/[]/redirect')
 const newStatic: NonNullable<Route['static']> = withDefaults('/listeners/[]/routes/[]/static')
@@ -98,7 +91,7 @@ function ConnectionRoute({ isTcp, ...props }: Part & { readonly isTcp: boolean }
   const { route, pointer, onChange } = props
   return (
     <>
-      <MatchFields {...props} subject={isTcp ? 'connection' : 'hello'} />
+      <MatchFields {...props} owner={route} subject={isTcp ? 'connection' : 'hello'} />
       {isTcp && route.pools !== undefined && <Weights {...props} />}
       <RouteLimits requests={false} route={route} pointer={pointer} onChange={onChange} />
       <Heading>{t('route.timeouts')}</Heading>
@@ -120,9 +113,6 @@ function HttpRoute(props: Part) {
   const isHttps = document.listeners[Number(pointer.split('/')[2])]?.protocol === 'https'
   const kind = actionOf(route)
   const first = document.pools[0]?.name ?? ''
-  const bindRespond = bindFields(`${pointer}/respond`, route.respond ?? newRespond, (key, value) =>
-    onChange(`respond/${key}`, { ...route, respond: withOptional({ ...newRespond, ...route.respond }, key, value) }),
-  )
   const bindRoute = bindFields(pointer, route, (key, value) => onChange(key, withOptional(route, key, value)))
   const choose = (next: ActionKind) => {
     const { pool, pools, split: _split, redirect: _redirect, respond: _respond, static: _static, ...rest } = route
@@ -148,7 +138,7 @@ function HttpRoute(props: Part) {
   const edits = (headers: Edits | undefined) => onChange('headers', withOptional(route, 'headers', headers))
   return (
     <>
-      <MatchFields {...props} subject="request" />
+      <MatchFields {...props} owner={route} subject="request" />
       <Heading>{t('route.becomes')}</Heading>
       <FieldGrid columns={4}>
         <ChoiceField
@@ -200,20 +190,9 @@ function HttpRoute(props: Part) {
             labelOf={(value) => t(`route.${value}`)}
           />
         )}
-        {route.redirect !== undefined && <RedirectFields {...props} redirect={route.redirect} />}
-        {route.respond !== undefined && (
-          <>
-            <NumberField {...bindRespond.field('status')} label={t('route.status')} />
-            <TextField mono {...bindRespond.field('contentType')} label={t('route.contentType')} />
-            <SchemaField {...bindRespond.field('variables')} textKey="route.variables" />
-            <SchemaField {...bindRespond.field('close')} textKey="route.noResponse" />
-            <ReplyHeadersField {...bindRespond.field('headers')} />
-          </>
-        )}
+        {route.redirect !== undefined && <RedirectFields {...props} owner={route} redirect={route.redirect} />}
+        {route.respond !== undefined && <RespondFields {...props} owner={route} respond={route.respond} />}
       </FieldGrid>
-      {route.respond !== undefined && (
-        <LongTextField mono apart rows={4} {...bindRespond.field('body')} textKey="route.body" />
-      )}
       {route.static !== undefined && (
         <Box mt="sm">
           <SettingsForm
@@ -227,6 +206,7 @@ function HttpRoute(props: Part) {
         </Box>
       )}
       {route.pools !== undefined && <Weights {...props} />}
+      <RuleLists owner={route} pointer={pointer} onChange={onChange} />
       {(kind === 'pool' || kind === 'pools' || kind === 'static') && <ProxySettings {...props} />}
       <EdgeFilters
         owner={route}
@@ -262,183 +242,6 @@ function Heading({ children }: { readonly children: ReactNode }) {
     <Title order={3} fz="sm" mt="sm" mb={6}>
       {children}
     </Title>
-  )
-}
-
-function MatchFields({
-  route,
-  pointer,
-  onChange,
-  subject,
-}: Part & { readonly subject: 'request' | 'connection' | 'hello' }) {
-  const { t } = useTranslation()
-  const match: Match = { ...noMatch, ...route.match }
-  const at = `${pointer}/match`
-  const featureFields = slotContents('forms').flatMap(({ content }) => content.match ?? []) as (keyof Match)[]
-  const put = <K extends keyof Match>(field: K, value: Match[K] | undefined) => {
-    const next = withOptional(match, field, value)
-    onChange(
-      `match/${field}`,
-      withOptional(
-        route,
-        'match',
-        JSON.stringify({ ...noMatch, ...next }) === JSON.stringify(noMatch) ? undefined : next,
-      ),
-    )
-  }
-  const bind = bindFields(at, match, put)
-  const textsOf = useFieldTexts()
-  const ofConnection = (
-    <>
-      <ListField
-        pointer={`${at}/ports`}
-        textKey="route.ports"
-        placeholder="8443"
-        values={(match.ports ?? []).map(String)}
-        onChange={(ports) => put('ports', ports.length === 0 ? undefined : ports.map((port) => numberOf(port) ?? 0))}
-      />
-      <ListField {...bind.list('sources')} textKey="route.sources" placeholder="10.0.0.0/8" />
-      <PoolHealthRules {...bind.field('poolHealth')} />
-    </>
-  )
-  if (subject !== 'request')
-    return (
-      <Box mb="sm">
-        <FieldGrid columns={4}>
-          <ListField
-            pointer={`${at}/alpn`}
-            textKey="route.alpn"
-            placeholder="h2"
-            values={match.alpn ?? []}
-            onChange={(names) => put('alpn', names.length === 0 ? undefined : [...names])}
-          />
-          {subject === 'hello' ? <SchemaField {...bind.field('notTls')} textKey="route.notTls" /> : ofConnection}
-        </FieldGrid>
-      </Box>
-    )
-  return (
-    <FoldingPart
-      title={t('route.further')}
-      pointers={[at]}
-      holds={[
-        match.methods.length > 0 && t('route.methods'),
-        match.pathsExact.length > 0 && t('route.pathsExact'),
-        match.pathRegex !== undefined && t('route.pathRegex'),
-        match.ignoreCase === true && t('route.ignoreCase'),
-        match.hostRegex !== undefined && t('route.hostRegex'),
-        match.headers.length > 0 && t('route.headers'),
-        match.cookies.length > 0 && t('route.cookies'),
-        match.query.length > 0 && t('route.query'),
-        (match.values?.length ?? 0) > 0 && t('route.values'),
-        (match.ports?.length ?? 0) > 0 && t('route.ports'),
-        match.sources.length > 0 && t('route.sources'),
-        (match.poolHealth?.length ?? 0) > 0 && t('poolHealth.title'),
-        ...featureFields.map((field) => String(match[field] ?? '') !== '' && textsOf(`${at}/${field}`).label),
-      ]}
-      columns={4}
-    >
-      <ListField
-        pointer={`${at}/methods`}
-        textKey="route.methods"
-        placeholder="GET"
-        values={match.methods}
-        onChange={(values) =>
-          put(
-            'methods',
-            values.map((value) => value.toUpperCase()),
-          )
-        }
-      />
-      <ListField {...bind.list('pathsExact')} textKey="route.pathsExact" placeholder="/" />
-      <TextField
-        mono
-        {...bind.optional('pathRegex')}
-        label={t('route.pathRegex')}
-        hint={t('route.regexHint')}
-        testId="route-path-regex"
-      />
-      <SchemaField {...bind.field('ignoreCase')} textKey="route.ignoreCase" />
-      <TextField mono {...bind.optional('hostRegex')} label={t('route.hostRegex')} hint={t('route.regexHint')} />
-      {(['headers', 'cookies', 'query'] as const).map((field) => (
-        <Lines
-          key={field}
-          pointer={`${at}/${field}`}
-          label={t(`route.${field}`)}
-          hint={t('route.rulesHint')}
-          values={match[field]}
-          write={ruleLines}
-          read={rulesOf}
-          onChange={(value) => put(field, value)}
-        />
-      ))}
-      <Lines
-        pointer={`${at}/values`}
-        textKey="route.values"
-        values={match.values ?? []}
-        write={templateRuleLines}
-        read={templateRulesOf}
-        onChange={(rules) => put('values', rules.length === 0 ? undefined : rules)}
-      />
-      {ofConnection}
-      {featureFields.map((field) => (
-        <ValueField
-          key={field}
-          pointer={`${at}/${field}`}
-          value={match[field]}
-          onChange={(value) => put(field, value as Match[typeof field])}
-        />
-      ))}
-    </FoldingPart>
-  )
-}
-
-function RedirectFields({ route, pointer, onChange, redirect }: Part & { readonly redirect: Redirect }) {
-  const { t } = useTranslation()
-  // An error of the whole redirect, such as a target that equals the request.
-  const fault = useProblem()(`${pointer}/redirect`)
-  const at = `${pointer}/redirect`
-  const put = <K extends keyof Redirect>(field: K, value: Redirect[K] | undefined) =>
-    onChange(`redirect/${field}`, { ...route, redirect: withOptional({ ...newRedirect, ...redirect }, field, value) })
-  const bind = bindFields(at, redirect, put)
-  const { scheme, host, port, path, prefix, location } = redirect
-  const showsParts = location === undefined || (scheme ?? host ?? port ?? path ?? prefix) !== undefined
-  return (
-    <>
-      <SchemaField {...bind.field('status')} label={t('route.status')} />
-      <TextField mono {...bind.optionalTrimmed('location')} textKey="route.location" testId="route-location" />
-      {showsParts && (
-        <>
-          <ChoiceField
-            {...bind.optional('scheme')}
-            label={t('route.scheme')}
-            choices={['', 'http', 'https']}
-            emptyLabel={t('route.asAsked')}
-          />
-          <TextField mono {...bind.optionalTrimmed('host')} label={t('route.toHost')} hint={t('route.asAskedHint')} />
-          <TextField
-            mono
-            pointer={`${at}/port`}
-            label={t('column.port')}
-            hint={t('route.asAskedHint')}
-            value={String(redirect.port ?? '')}
-            onChange={(value) => put('port', numberOf(value))}
-          />
-          <TextField mono {...bind.optionalTrimmed('path')} label={t('route.toPath')} hint={t('route.asAskedHint')} />
-          <TextField
-            mono
-            {...bind.optionalTrimmed('prefix')}
-            label={t('route.toPrefix')}
-            hint={t('route.prefixHint')}
-          />
-        </>
-      )}
-      <SchemaField {...bind.field('keepQuery')} label={t('route.keepQuery')} />
-      {fault !== undefined && (
-        <Text c="red" fz="xs" style={{ gridColumn: '1 / -1' }}>
-          {fault}
-        </Text>
-      )}
-    </>
   )
 }
 

@@ -22,7 +22,7 @@ export function ownerOf(field: string) {
   // A controller's policy, a site and its paths have the filters of a listener.
   const pointer = field.replace(/^\/(discovery\/.*\/policy|sites\/\d+(\/paths\/\d+)?)\//, '/listeners/0/')
   const [first = '', second = ''] = pointer
-    .replace(/^\/listeners\/\d+(\/routes\/\d+)?/, '')
+    .replace(/^\/listeners\/\d+(\/(routes|rules|responseRules|allOf|anyOf)\/\d+)*/, '')
     .split('/')
     .slice(1)
   return slotContents('forms').find(({ feature, content }) => {
