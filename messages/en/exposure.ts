@@ -3,6 +3,7 @@ import { defineMessages } from '../message.ts'
 
 export const exposureMessages = defineMessages('exposure', {
   deny: 'refusal',
+  rule: 'refusal (rule {{key}})',
   condition: 'client condition',
   access: 'allow list ({{values}})',
   blocked: 'deny list ({{values}})',
@@ -39,6 +40,9 @@ export const exposureMessages = defineMessages('exposure', {
   uncheckedScript: 'Not checked: which requests script {{name}} refuses or sends elsewhere.',
   uncheckedPattern:
     'Not checked: the guards of all requests that the patterns or conditions of route {{name}} cover. Only examples were tried.',
+  uncheckedRules: 'Not checked: the guards of all requests that the rules of {{name}} cover. Only examples were tried.',
+  uncheckedRefusal:
+    'Not checked: whether the requests that rule {{number}} in `{{list}}` of {{name}} refuses would still be refused. No sample request meets the conditions that decide this.',
   uncheckedServers:
     'Not checked: which servers belong to site {{name}}, so unknown hosts do not get its guards. Set its `listeners`, or list its hosts in a route.',
   uncheckedSize:

@@ -63,6 +63,8 @@ export const nginx: Format = {
       ...Object.entries(pools).flatMap(([pool, members]) => block(`upstream ${name}-${pool}`, servers(draw, members))),
       ...block('server', [
         `listen ${bind};`,
+        // Haechi always uses this status, because a 503 would count as an outage.
+        'limit_req_status 429;',
         'port_in_redirect off;',
         'set $zone outer;',
         ...draw.upTo(2, () => step(draw, draw.oneOf(folders))),

@@ -2,6 +2,9 @@
 import { reviewMessages } from '../../../messages/en/review.ts'
 import type { Steps } from '../../base/slices/steps.ts'
 import type { Listener, Route } from '../../config/schema/document.ts'
+import { isServing } from '../../config/schema/maintenance.ts'
+import { mayReroute } from '../../config/schema/rule-parts.ts'
+import { keepsRefusals } from '../../config/sites/rule-effects.ts'
 import { isExtension } from '../../config/stored-copies/format/extensions.ts'
 import { guardsOf, isDenyRoute, isGuard } from '../../config/values/guards.ts'
 import { same } from '../../config/values/same.ts'
@@ -70,8 +73,8 @@ function* shadowsIn({ routes, pool, protocol }: Listener): Steps<Map<Route, Shad
     const found = isExtension(route) ? [] : yield* shadowsOf(scope, hosts, earlier)
     const own = found.filter(({ winner, isBypass }) => isBypass || !isExtension(winner))
     if (own.length > 0) shadows.set(route, own)
-    // A rewrite with `last` passes its requests on to other routes.
-    if (route.rewrite?.last !== true) earlier.add(scope)
+    // A request that is routed again can still reach a later route.
+    if (!mayReroute(route)) earlier.add(scope)
   }
   return shadows
 }
@@ -96,9 +99,10 @@ function* shadowsOf(scope: RouteScope, hosts: readonly string[], earlier: Earlie
 }
 
 function bypasses(winner: Route, route: Route): boolean {
-  if (winner.respond !== undefined || winner.redirect !== undefined) return false
+  if (winner.respond !== undefined || !isServing(winner)) return false
   return (
     isDenyRoute(route) ||
+    !keepsRefusals(route, winner) ||
     Object.entries(guardsOf(route)).some(([name, guard]) => !same(guard, winner[name as keyof Route]))
   )
 }

@@ -1,17 +1,19 @@
 /** Finds the names and listeners whose guards or servers a change may affect. Pure. */
 import type { Steps } from '../../base/slices/steps.ts'
 import type { ConfigurationDocument, Listener, Route } from '../../config/schema/document.ts'
+import { mayReroute } from '../../config/schema/rule-parts.ts'
 import { unknownHost } from '../../config/sites/derived-guards.ts'
 import { partsOf } from '../../config/sites/policy.ts'
 import { isUnconditional } from '../../config/sites/route-hosts.ts'
 import { serversOfPool } from '../../config/sites/route-servers.ts'
+import { changesHosts, guardingRules, setsPath } from '../../config/sites/rule-effects.ts'
 import { guardNames } from '../../config/values/guards.ts'
 import { routeHostCovers } from '../../config/values/host-patterns.ts'
 import { commonEnds } from '../../config/values/list-edit.ts'
 import { same } from '../../config/values/same.ts'
 import { endsInspection } from '../../features/assessments.ts'
 import { listenerChanges } from '../effects/predecessors.ts'
-import { listedNames, takesOtherNames, type Model } from './model.ts'
+import { listedNames, takesOtherNames, testedNames, type Model } from './model.ts'
 import { defaultRouteOf, type View } from './view.ts'
 
 export interface ViewChange {
@@ -69,6 +71,7 @@ const settingsOf = (one: Listener): unknown => [
   [one.proxyProtocol, one.trustedSources],
   [one.allow, one.deny, one.tls?.clientAuth, one.maintenance, one.defaultPoolWafExclusions],
   guardNames.map((name) => one[name]),
+  guardingRules(one.responseRules),
 ]
 
 function derivedOn({ derived, sites }: View['model'], { name }: Listener): unknown {
@@ -94,21 +97,27 @@ function* changeOf(
     ),
     one.routes.some(isUnconditional) || serversOf(one, defaultRouteOf(one.listener)),
   ])
+  const keepsRules = keeps(({ listenerRules }) => listenerRules)
   const keepsGuards =
+    keepsRules &&
     keeps(({ listener, sites, host, model }) => [
       settingsOf(listener),
       sites,
       host === unknownHost && derivedOn(model, listener),
     ]) &&
-    (view.routes.every(({ match, rewrite }) => (match?.values ?? rewrite) === undefined) ||
+    ((view.rules.length === 0 && view.routes.every(({ match, rewrite }) => (match?.values ?? rewrite) === undefined)) ||
       keeps(({ model }) => model.document.maps))
   const owners = [view.listener, ...view.routes, ...view.sites.flatMap(partsOf)]
   const lists = [...changedLists.intersection(new Set(owners.flatMap(listsOf)))]
   if (keepsServers && keepsGuards && routes.length === 0)
     return lists.length === 0 ? undefined : { view, former, isRerouted: false, focus: undefined, onlyLists: lists }
-  const isRerouted = !keepsServers || routes.length > 0 || !keeps(({ listener }) => routingOf(listener))
+  const isRerouted = !keepsServers || !keepsRules || routes.length > 0 || !keeps(({ listener }) => routingOf(listener))
   const isLocal =
-    keepsServers && keepsGuards && lists.length === 0 && view.routes.every(({ rewrite }) => rewrite?.last !== true)
+    keepsServers &&
+    keepsGuards &&
+    lists.length === 0 &&
+    !view.routes.some(mayReroute) &&
+    !view.listenerRules.some(setsPath)
   return { view, former, isRerouted, focus: isLocal && view.routes.length > manyRoutes ? routes : undefined }
 }
 
@@ -193,14 +202,20 @@ export function* visitChangedViews(before: Model, after: Model, visit: (change: 
     if (lists.size > 0) routes.push(...listener.routes.filter((route) => usesAny(route, lists)))
     if (!keepsMaps)
       routes.push(
-        ...listener.routes.filter(({ poolMap, match, rewrite }) => (poolMap ?? match?.values ?? rewrite) !== undefined),
+        ...listener.routes.filter(
+          ({ poolMap, match, rewrite, rules }) => (poolMap ?? match?.values ?? rewrite ?? rules) !== undefined,
+        ),
       )
     const affectsAll =
       former === undefined ||
       usesAny(listener, lists) ||
+      !same(former.rules, listener.rules) ||
+      (listener.rules !== undefined && !keepsMaps) ||
+      (routes.length > 0 && changesHosts(listener)) ||
       (paired !== listener && !same(settingsOf(former), settingsOf(listener))) ||
       routes.some((route) => takesOtherNames(route) || route.hosts.some((host) => host.startsWith('*.')))
     let hosts = [...routes.flatMap(listedNames), ...(siteHosts.get(listener) ?? [])]
+    hosts.push(...[...routes, ...(affectsAll && former ? [former] : [])].flatMap(testedNames))
     const affectsDefault = affectsAll || former.pool !== listener.pool || pools.has(listener.pool!)
     if (affectsDefault) {
       unlisted ??= [

@@ -29,6 +29,7 @@ const publicAddresses = [
   ['203.0.113.77', '198.51.100.77', '198.19.77.77', '44.77.77.77'],
   ['2001:db8:77::77', '3fff:77::77'],
 ]
+export const stranger: Client = { address: publicAddresses[0]![0]!, isPublic: true }
 /** A longer list is sampled at its start, and where it differs from another long one. */
 const maxSampledPrefixes = 1024
 const samplesOfLongList = 64

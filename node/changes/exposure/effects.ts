@@ -4,18 +4,21 @@ import type { Message } from '../../../messages/message.ts'
 import type { Steps } from '../../base/slices/steps.ts'
 import type { ConfigurationDocument } from '../../config/schema/document.ts'
 import { effectiveListener, isDisabled } from '../../config/schema/effective.ts'
+import type { Rule } from '../../config/schema/rule.ts'
 import { unknownHost } from '../../config/sites/derived-guards.ts'
-import { isEnabled } from '../../config/values/guards.ts'
+import { isEnabled, refusesByRule } from '../../config/values/guards.ts'
 import { same } from '../../config/values/same.ts'
 import { maxHazards, type Hazard } from '../effects/hazard.ts'
 import { keepsExposure, visitChangedViews, type ViewChange } from './changed-views.ts'
+import { isOfRule } from './guards.ts'
 import { isLeftBehind } from './left-servers.ts'
 import { isOtherLimit, isWidened, lossesOf, sharesServers, type Loss } from './losses.ts'
 import { Model } from './model.ts'
 import { addLoss, guardKeyOf, type Opening } from './openings.ts'
 import { describeGuard, exampleOf, ownerOf, shortList } from './texts.ts'
-import { checksAddress, hidesRequests, unlimitedTrustIn } from './unchecked.ts'
-import { clientConditionsOf, hasGuards, type Trace, type View } from './view.ts'
+import { checksAddress, hidesRequests, nameOf, ownersOfOpaqueRules, unlimitedTrustIn } from './unchecked.ts'
+import { untriedRefusal } from './untried-rules.ts'
+import { clientConditionsOf, hasGuards, isServed, type Trace, type View } from './view.ts'
 import { samplesFor, WaysAround } from './ways-around.ts'
 
 type Kind = 'guard-removed' | 'guard-bypassed' | 'access-widened'
@@ -136,6 +139,9 @@ class Assessment {
   readonly #notes = new Map<string, Hazard>()
   /** The behavior keys of names that have no hard loss, so that their aliases need no comparison. */
   readonly #harmless = new Set<string>()
+  /** The notes about refusals that did not apply under some name. They are void once it applies under another. */
+  readonly #untried = new Map<string, Rule>()
+  readonly #tried = new Set<Rule>()
   #isStopped = false
 
   constructor(before: Model, after: Model, reported: readonly Hazard[]) {
@@ -195,8 +201,17 @@ class Assessment {
     let isHarmless = true
     if (!isComplete) this.#noteLimit(view)
     let losesDerived = false
+    const hasRefusals = [former.listener, ...former.routes].some(refusesByRule)
+    const ways = new Map<string, readonly [Trace, Trace]>()
     for (const [probe, client] of requests) {
-      for (const loss of lossesOf(former.trace(probe, client), view.trace(probe, client))) {
+      const traces = [former.trace(probe, client), view.trace(probe, client)] as const
+      if (
+        hasRefusals &&
+        traces.every(isServed) &&
+        (sharesServers(...traces) || objectOf(traces[0]) === objectOf(traces[1]))
+      )
+        ways.set(traces.map(({ passed }) => passed.map(({ name }) => name).join()).join(' '), traces)
+      for (const loss of lossesOf(...traces)) {
         const { kind, key = '', isDerived } = loss.guard
         if (!keepsContent(loss) || isOtherLimit(loss) || (kind === 'maintenance' && !skipsMaintenance(loss))) continue
         if (isDerived || !isWidened(loss)) isHarmless = false
@@ -206,7 +221,7 @@ class Assessment {
         // Another header value is no news, and saying so would let a viewer test guesses of a masked one.
         else if (
           probe.match === undefined ||
-          (loss.open.route?.name === loss.guarded.route?.name && kind !== 'condition')
+          (loss.open.route?.name === loss.guarded.route?.name && kind !== 'condition' && !isOfRule(loss.guard))
         )
           this.#add('access-widened', loss)
         losesDerived ||= isDerived
@@ -214,6 +229,7 @@ class Assessment {
       yield
     }
     if (isHarmless) this.#harmless.add(behavior)
+    yield* this.#noteRules(former, view, ways.values())
     if (losesDerived) yield* this.#checkOwners(former, view)
     for (const [one, other] of [
       [former, view],
@@ -228,6 +244,30 @@ class Assessment {
           exposureMessages.uncheckedPattern({ name: `${view.listener.name}/${route.name}` }),
         )
       }
+  }
+
+  /** @param ways one served request for each pair of old and new routes */
+  *#noteRules(former: View, view: View, ways: Iterable<readonly [Trace, Trace]>): Steps {
+    for (const rule of former.appliedRules) this.#tried.add(rule)
+    for (const [old, next] of ways) {
+      const rule = yield* untriedRefusal(old, next)
+      if (rule === undefined) continue
+      for (const owner of [former.listener, ...old.passed])
+        for (const list of ['rules', 'responseRules'] as const) {
+          const number = (owner[list] ?? []).findIndex((one) => one === rule) + 1
+          const message = exposureMessages.uncheckedRefusal({ number, list, name: nameOf(former, owner) })
+          if (number === 0) continue
+          if (former.appliedRules.has(rule)) this.#untried.delete(message.text)
+          else if (!this.#notes.has(message.text)) this.#untried.set(message.text, rule)
+          this.#note('not-assessed', view, message, true)
+        }
+    }
+    for (const owner of ownersOfOpaqueRules(view)) {
+      const old = owner === view.listener ? former.listener : former.routes.find(({ name }) => name === owner.name)
+      if (!same(old && former.rulesOf(old), view.rulesOf(owner)))
+        this.#note('not-assessed', view, exposureMessages.uncheckedRules({ name: nameOf(view, owner) }))
+      yield
+    }
   }
 
   /** The loss of a derived guard is hard while a site still has that guard for the same servers. */
@@ -282,6 +322,7 @@ class Assessment {
   }
 
   hazards(): Hazard[] {
+    for (const [text, rule] of this.#untried) if (this.#tried.has(rule)) this.#notes.delete(text)
     const hazards = (Object.keys(this.#openings) as Kind[]).flatMap((kind) =>
       [...this.#openings[kind].values()]
         .filter(

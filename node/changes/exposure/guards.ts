@@ -58,6 +58,9 @@ const restricting: ReadonlySet<GuardKind> = new Set(['deny', 'access', 'auth', '
 /** Whether a guard admits only chosen clients, and this one is not among them by its address. */
 export const restricts = ({ kind, verdict }: Guard): boolean => restricting.has(kind) && verdict !== 'admits'
 
+/** The key of such a guard is the rule's number. */
+export const isOfRule = ({ kind, key }: Guard): boolean => kind === 'deny' && key !== undefined
+
 function addressRules(
   access: Partial<Record<'allowSources' | 'denySources' | 'allowLists' | 'denyLists', Prefixes | undefined>>,
   { address, lists }: GuardContext,

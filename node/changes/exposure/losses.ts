@@ -1,6 +1,8 @@
 /** Compares the guards of two requests of one client. Pure. */
 import { weakenedSettings } from '../../features/assessments.ts'
-import { isAsStrict, type Guard } from './guards.ts'
+import { setsPath } from '../../config/sites/rule-effects.ts'
+import { stranger } from './clients.ts'
+import { isAsStrict, isOfRule, type Guard } from './guards.ts'
 import { clientConditionsOf, isServed, type Trace } from './view.ts'
 
 /** A guard that `guarded` must pass, and `open` need not. */
@@ -37,6 +39,12 @@ export function lossesOf(guarded: Trace, open: Trace): Loss[] {
   return lost.map((guard) => ({ guard, guarded, open }))
 }
 
+/** For two spellings of a path. One that rules do not rewrite like the other is for other content. */
+export function lossesBySpelling(guarded: Trace, open: Trace): Loss[] {
+  const isRewritten = ({ probe, target }: Trace): boolean => target !== probe.path
+  return open.view.rules.some(setsPath) && isRewritten(guarded) && !isRewritten(open) ? [] : lossesOf(guarded, open)
+}
+
 /** Whether a limit has only another value, such as on a route for uploads. */
 export const isOtherLimit = ({ guard, guarded, open }: Loss): boolean =>
   guard.limit !== undefined &&
@@ -47,8 +55,23 @@ export const isOtherLimit = ({ guard, guarded, open }: Loss): boolean =>
       (setting === guard.setting || !guarded.guards.some((old) => old.kind === kind && old.setting === setting)),
   )
 
+const clientValues: ReadonlySet<string> = new Set(['sources', 'equals', 'secret', 'description'])
+const shapeOf = ({ view }: Trace): string =>
+  JSON.stringify(view.rules, (key, value: unknown) => (clientValues.has(key) ? String(value) !== '' : value))
+
+/** Whether rules only list other addresses or keys, and still refuse a client that has none. */
+function keepsPublicOut(guarded: Trace, open: Trace): boolean {
+  const { path, method } = open.probe
+  return (
+    !isServed(open.view.trace({ path, method }, open.client.isPublic ? open.client : stranger)) &&
+    shapeOf(guarded) === shapeOf(open)
+  )
+}
+
 /** Whether the guard is still in its place, and only lists more clients. */
 export function isWidened({ guard, guarded, open }: Loss): boolean {
+  if (isOfRule(guard) && guarded.route?.name === (guarded.route && open.route?.name))
+    return keepsPublicOut(guarded, open)
   const { client, route, probe } = open
   const former = clientConditionsOf(guarded.view.routes.find(({ name }) => name === route?.name))
   const keepsConditions = former.length > 0 && former.every((kind) => clientConditionsOf(route).includes(kind))

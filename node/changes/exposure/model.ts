@@ -2,13 +2,15 @@
 import type { Steps } from '../../base/slices/steps.ts'
 import type { ConfigurationDocument, Listener, Route } from '../../config/schema/document.ts'
 import { effectiveDocument } from '../../config/schema/effective.ts'
+import { mayReroute, type RuleOwner } from '../../config/schema/rule-parts.ts'
 import { derivedGuardsOf, unknownHost, type DerivedGuards } from '../../config/sites/derived-guards.ts'
 import { coveredHosts, isUnconditional, namesOf } from '../../config/sites/route-hosts.ts'
 import { RouteServers } from '../../config/sites/route-servers.ts'
+import { asRoute, changesHosts, conditionsIn, routedHosts } from '../../config/sites/rule-effects.ts'
 import { siteIndexOf, type SiteIndex } from '../../config/sites/site-index.ts'
 import { isEnabled } from '../../config/values/guards.ts'
 import { routeHostsCovering } from '../../config/values/host-patterns.ts'
-import { perPart } from '../../config/values/per-part.ts'
+import { entriesWith, perPart } from '../../config/values/per-part.ts'
 import { compileMap } from '../../traffic/proxy/maps/compile.ts'
 import type { Prefixes } from './clients.ts'
 import { examplesOf } from './probes.ts'
@@ -23,10 +25,35 @@ export const listedNames = perPart((route: Route): readonly string[] => {
   return [...namesOf(route), ...coveredHosts(route, valid)]
 })
 
+/** The names that rules single out. */
+export function testedNames({ rules = [] }: RuleOwner): string[] {
+  return rules.flatMap(conditionsIn).flatMap((condition) => {
+    const { headers = [], values = [] } = condition.match ?? {}
+    const tests = [
+      ...headers.filter(({ name }) => name.toLowerCase() === 'host'),
+      ...values.filter(({ value }) => /^\$\{?(host|header\.host)\}?$/i.test(value)),
+    ]
+    const names = tests.flatMap(({ equals, regex }) => equals ?? (regex === undefined ? [] : examplesOf(regex)))
+    const valid = names
+      .map((name) => name.toLowerCase().replace(/:\d*$/, ''))
+      .filter((name) => /^\w[\w.-]*\w$/.test(name))
+    return [...listedNames(asRoute(condition)), ...valid]
+  })
+}
+
+const testedByRoute = perPart((route: Route) => coveredHosts(route, testedNames(route)))
+const testedOn = perPart(
+  (listener: Listener): ReadonlySet<string> =>
+    new Set([
+      ...testedNames(listener),
+      ...entriesWith(listener.routes, 'rules').flatMap(([, one]) => testedByRoute(one)),
+    ]),
+)
+
 export const takesOtherNames = ({ hosts, match }: Route): boolean =>
   hosts.length === 0 || match?.hostRegex !== undefined
 
-const takesAll = perPart((route: Route): boolean => isUnconditional(route) && route.rewrite?.last !== true)
+const takesAll = perPart((route: Route): boolean => isUnconditional(route) && !mayReroute(route))
 
 function append<Item>(lists: Map<string, Item[]>, key: string, item: Item): void {
   if (lists.get(key)?.push(item) === undefined) lists.set(key, [item])
@@ -87,33 +114,43 @@ export class Model {
     return this.#indexes.get(listener)!
   }
 
-  /** The names that the routes of a listener and their maps list. */
+  /** The names that the routes and rules of a listener and their maps list. */
   namesOn(listener: Listener): string[] {
     const mapped = listener.routes.filter(({ poolMap }) => poolMap !== undefined)
-    return [...this.#indexOf(listener).byName.keys(), ...mapped.flatMap((route) => this.servers.mappedHosts(route))]
+    const { byName } = this.#indexOf(listener)
+    return [
+      ...byName.keys(),
+      ...testedOn(listener).difference(byName),
+      ...mapped.flatMap((route) => this.servers.mappedHosts(route)),
+    ]
   }
 
   /** The same without those whose requests all take an earlier route of their own. @param route default: the default pool */
   namesReaching(listener: Listener, route?: Route): string[] {
     const { routes } = listener
+    if (changesHosts(listener)) return this.namesOn(listener)
     const end = route === undefined || route.name === '' ? routes.length : routes.indexOf(route)
     const { byName } = this.#indexOf(listener)
     return this.namesOn(listener).filter((name) => !byName.get(name)?.some((at) => at < end && takesAll(routes[at]!)))
   }
 
-  /** The listeners with a route for a name, or for a wildcard that covers it. */
+  /** The listeners with a route or rule for a name, or for a wildcard that covers it. */
   homesOf(host: string): Listener[] {
     const patterns = routeHostsCovering(host)
     return this.listeners.filter(
-      (one) => one.routes.length > 0 && patterns.some((name) => this.#indexOf(one).byName.has(name)),
+      (one) =>
+        (one.routes.length > 0 || one.rules !== undefined) &&
+        patterns.some((name) => this.#indexOf(one).byName.has(name) || testedOn(one).has(name)),
     )
   }
 
-  view(listener: Listener, host: string): View {
+  /** @param routedAs a name that the listener's rules compute from the request */
+  view(listener: Listener, host: string, routedAs?: string): View {
     const { byName, unnamed } = this.#indexOf(listener)
+    const hosts = routedAs === undefined ? routedHosts(listener, host) : [routedAs]
     const positions = new Set([
-      ...routeHostsCovering(host).flatMap((name) => byName.get(name) ?? []),
-      ...unnamed.filter((at) => coveredHosts(listener.routes[at]!, [host]).length > 0),
+      ...hosts.flatMap((one) => routeHostsCovering(one)).flatMap((name) => byName.get(name) ?? []),
+      ...unnamed.filter((at) => coveredHosts(listener.routes[at]!, hosts).length > 0),
     ])
     const routes = [...positions].sort((a, b) => a - b).map((at) => listener.routes[at]!)
     return new View(this, listener, host, routes, byName.has(host))
@@ -128,6 +165,7 @@ export class Model {
       if (!listener.protocol.startsWith('http') || homes.includes(listener)) continue
       const routes = [...this.#indexOf(listener).unnamed.map((at) => listener.routes[at]!), ...defaultRouteOf(listener)]
       if (
+        changesHosts(listener) ||
         routes.some(
           (route) => isEverywhere || own.size === 0 || this.servers.of(route, host).some((server) => own.has(server)),
         )
@@ -171,7 +209,11 @@ export class Model {
   }
 
   *#hostsOf(listener: Listener, route: Route): Generator<string> {
-    if (route.hosts.length > 0) return yield* listedNames(route)
+    if (route.hosts.length > 0) {
+      yield* listedNames(route)
+      yield* testedByRoute(route)
+      return yield* changesHosts(listener) ? [unknownHost, ...testedOn(listener)] : []
+    }
     yield unknownHost
     yield* this.derived.byListener.get(listener.name)?.get(route.name)?.owners ?? []
     yield* this.namesReaching(listener, route)

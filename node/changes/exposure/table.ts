@@ -3,9 +3,10 @@ import { exposureMessages } from '../../../messages/en/exposure.ts'
 import type { Message } from '../../../messages/message.ts'
 import type { Steps } from '../../base/slices/steps.ts'
 import { unknownHost } from '../../config/sites/derived-guards.ts'
+import { stranger } from './clients.ts'
 import type { Survey } from './findings.ts'
-import { restricts, type Guard } from './guards.ts'
-import { lossesOf } from './losses.ts'
+import { isOfRule, restricts, type Guard } from './guards.ts'
+import { lossesBySpelling } from './losses.ts'
 import { Model } from './model.ts'
 import { unnamed } from './probes.ts'
 import { conditionsOf, labelOf, placeOf, urlOf } from './texts.ts'
@@ -45,11 +46,17 @@ const afterRedirects: ReadonlySet<Guard['kind']> = new Set([
 ])
 const needingTls: ReadonlySet<Guard['kind']> = new Set(['certificate', 'subject', 'spiffe'])
 
+const isExemptByAddress = ({ view, probe, client }: Trace): boolean =>
+  !client.isPublic && view.rules.length > 0 && view.trace(probe, stranger).guards.some(isOfRule)
+
 function rowOf(trace: Trace): Row {
   const { view, probe, route, action, pools } = trace
   const lacksTls = ({ kind }: Guard): boolean => needingTls.has(kind) && view.listener.tls === undefined
   const passed = trace.guards.filter(
-    (guard) => action !== 'redirect' || !(afterRedirects.has(guard.kind) || lacksTls(guard)),
+    (guard) =>
+      action !== 'redirect' ||
+      (route?.rules !== undefined && view.listener.redirectToHttps === undefined) ||
+      !(afterRedirects.has(guard.kind) || lacksTls(guard)),
   )
   const guards = [...new Map(passed.map((guard) => [`${guard.setting} ${guard.kind} ${guard.key}`, guard])).values()]
   const isRefused =
@@ -60,6 +67,7 @@ function rowOf(trace: Trace): Row {
     )
   const isRestricted =
     (route !== undefined && selectsClients(route) && conditionsOf(trace) !== '') ||
+    isExemptByAddress(trace) ||
     guards.some(
       (guard) =>
         restricts(guard) || guard.verdict === 'refuses' || guard.kind === 'geo' || guard.kind === 'maintenance',
@@ -127,7 +135,7 @@ function* addRows(view: View, survey: Survey, { rows, notChecked }: Table): Step
 }
 
 const skipsGuards = (trace: Trace, path: string): boolean =>
-  lossesOf(trace.view.trace({ path, method: 'GET' }, trace.client), trace).length > 0
+  lossesBySpelling(trace.view.trace({ path, method: 'GET' }, trace.client), trace).length > 0
 
 /** @param host in lower case; with it, unknown hosts have rows only where they reach its servers */
 export function* tableOf(survey: Survey, host?: string): Steps<Table> {

@@ -13,7 +13,7 @@ export const shortList = (values: readonly string[]): string =>
   [...values.slice(0, maxShownValues), ...(values.length > maxShownValues ? ['…'] : [])].join(', ')
 
 const labels: Record<Guard['kind'], (params: { key: string; values: string }) => Message> = {
-  deny: () => exposureMessages.deny(),
+  deny: ({ key }) => (key === '' ? exposureMessages.deny() : exposureMessages.rule({ key })),
   condition: () => exposureMessages.condition(),
   access: ({ values }) => exposureMessages.access({ values }),
   geo: ({ values }) => exposureMessages.access({ values }),

@@ -1,12 +1,15 @@
 /** What sample requests cannot decide. Pure. */
 import { exposureMessages } from '../../../messages/en/exposure.ts'
 import type { Message } from '../../../messages/message.ts'
-import type { Route } from '../../config/schema/document.ts'
+import type { Listener, Route } from '../../config/schema/document.ts'
+import { setsHost } from '../../config/schema/rule-parts.ts'
+import type { Rule } from '../../config/schema/rule.ts'
 import { partsOf } from '../../config/sites/policy.ts'
 import { matchesAllPaths } from '../../config/sites/route-hosts.ts'
 import { hasPattern } from '../../config/sites/route-paths.ts'
+import { asRoute, conditionsIn, guardingRules } from '../../config/sites/rule-effects.ts'
 import { isExtension } from '../../config/stored-copies/format/extensions.ts'
-import { isEnabled } from '../../config/values/guards.ts'
+import { isEnabled, isRefusingRule } from '../../config/values/guards.ts'
 import { prefixesOf } from './guards.ts'
 import type { View } from './view.ts'
 
@@ -23,13 +26,30 @@ export function hidesRequests(route: Route): boolean {
   )
 }
 
+/** The same for a rule. Samples do not cover every combination of several rules' changes either. */
+const isOpaque = (rule: Rule): boolean =>
+  (rule.setPath ?? rule.setQuery ?? rule.setVariable) !== undefined ||
+  setsHost(rule) ||
+  conditionsIn(rule).map(asRoute).some(hidesRequests)
+
+export const nameOf = ({ listener }: View, owner: Listener | Route): string =>
+  owner === listener ? listener.name : `${listener.name}/${owner.name}`
+
+/** The listener and routes of whose rules only examples are tried. Response rules are not run at all. */
+export const ownersOfOpaqueRules = (view: View): (Listener | Route)[] =>
+  [view.listener, ...view.routes].filter(
+    (owner) => view.rulesOf(owner).some(isOpaque) || owner.responseRules?.some(isRefusingRule),
+  )
+
 const coversEveryone = (list: readonly string[] | undefined): boolean =>
   list?.some((prefix) => /\/[01]$/.test(prefix)) === true
 
 /** Whether the client's address decides about requests. A listener's `allow` and `deny` act before any header is read. */
-function checksRequestAddress({ listener, routes, sites, model }: View): boolean {
+function checksRequestAddress({ listener, routes, rules, sites, model }: View): boolean {
   return (
-    routes.some(({ match }) => match !== undefined && match.sources.length > 0) ||
+    [...routes, ...guardingRules(rules).flatMap(conditionsIn)].some(
+      ({ match }) => match !== undefined && match.sources.length > 0,
+    ) ||
     [listener, ...routes, ...sites.flatMap(partsOf)].some(
       (owner) => isEnabled(owner.geo) || prefixesOf(owner, model.lists).length > 0,
     )
@@ -60,6 +80,7 @@ export function uncheckedIn(view: View): Message[] {
     ...routes
       .filter((route) => hidesRequests(route) || model.servers.hidesHosts(route))
       .map(({ name }) => exposureMessages.uncheckedPattern({ name: `${listener.name}/${name}` })),
+    ...ownersOfOpaqueRules(view).map((owner) => exposureMessages.uncheckedRules({ name: nameOf(view, owner) })),
     ...sites
       .filter((site) => model.derived.ambiguous.includes(site))
       .map(({ name }) => exposureMessages.uncheckedServers({ name })),

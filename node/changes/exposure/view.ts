@@ -1,13 +1,16 @@
 /** One name on one listener. It follows requests through the proxy's own matchers, and sends nothing. Pure. */
 import type { ConfigurationDocument, Listener, Route } from '../../config/schema/document.ts'
 import { isServing } from '../../config/schema/maintenance.ts'
+import { mayReroute } from '../../config/schema/rule-parts.ts'
+import type { Rule } from '../../config/schema/rule.ts'
 import type { SitePolicy } from '../../config/schema/site.ts'
 import { unknownHost, type DerivedGuards } from '../../config/sites/derived-guards.ts'
 import { partsOf } from '../../config/sites/policy.ts'
 import { isHttp } from '../../config/sites/reach.ts'
-import { isUnconditional, poolsOf } from '../../config/sites/route-hosts.ts'
+import { coveredHosts, isUnconditional, poolsOf } from '../../config/sites/route-hosts.ts'
 import { overlaps } from '../../config/sites/route-paths.ts'
 import type { RouteServers } from '../../config/sites/route-servers.ts'
+import { conditionsIn, hostsSetBy, rulesFor, setsPath } from '../../config/sites/rule-effects.ts'
 import type { SiteIndex } from '../../config/sites/site-index.ts'
 import { isDenyRoute, isEnabled, isGuard } from '../../config/values/guards.ts'
 import { routeHostsCovering } from '../../config/values/host-patterns.ts'
@@ -16,14 +19,19 @@ import { endsInspection } from '../../features/assessments.ts'
 import { predictAction, predictPools } from '../../traffic/proxy/control/dry-run.ts'
 import { ascii } from '../../traffic/proxy/http/message/bytes.ts'
 import { Head } from '../../traffic/proxy/http/message/head.ts'
+import { maxReroutes } from '../../traffic/proxy/http/message/retarget.ts'
 import { mapSourceOf } from '../../traffic/proxy/maps/source.ts'
 import { assumedClient } from '../../traffic/proxy/route/assumed-client.ts'
-import { Matcher, refusedPath } from '../../traffic/proxy/route/matcher.ts'
+import { hostNameIn, Matcher, refusedPath, ruleReply } from '../../traffic/proxy/route/matcher.ts'
+import { pathEndOf } from '../../traffic/proxy/route/path.ts'
 import { listenerDefaultsOf, routePlanOf, type RoutePlan } from '../../traffic/proxy/route/plan.ts'
 import type { Policy } from '../../traffic/proxy/route/policy.ts'
 import { assumeHealthy } from '../../traffic/proxy/route/pool-health.ts'
 import { rewritesTarget, Rewriting } from '../../traffic/proxy/route/rewriting.ts'
+import { rulePlansOf } from '../../traffic/proxy/route/rule-plan.ts'
 import { SiteMatcher } from '../../traffic/proxy/route/site-matcher.ts'
+import type { RuleReply } from '../../traffic/proxy/rules/outcome.ts'
+import { RequestRules } from '../../traffic/proxy/rules/request-rules.ts'
 import { mapSetOf } from '../../traffic/proxy/runtime/maps.ts'
 import type { Client, Prefixes } from './clients.ts'
 import { connectionGuards, originOf, prefixesOf, requestGuards, type Guard } from './guards.ts'
@@ -39,6 +47,7 @@ interface Indexes {
   readonly providers: ReadonlySet<string>
   /** How many requests its views have followed. */
   traces: number
+  view(listener: Listener, host: string, routedAs?: string): View
 }
 
 /** What happens to one request of one client. */
@@ -49,11 +58,13 @@ export interface Trace {
   /** What its route does if all guards let it pass. `none`: there is nothing at this path. */
   readonly action: 'forward' | 'respond' | 'redirect' | 'refuse' | 'none'
   readonly route: Route | undefined
+  /** The routes that it took, in order. */
+  readonly passed: readonly Route[]
   readonly guards: readonly Guard[]
   readonly pools: readonly string[]
   /** For a route that refuses: those that it protects. */
   readonly servers: ReadonlySet<string>
-  /** The path that the servers get. */
+  /** The path that the servers get, or that is refused. */
   readonly target: string
 }
 
@@ -97,6 +108,25 @@ export const viewKey = ({ listener, host }: Pick<View, 'listener' | 'host'>): st
 const noServers: ReadonlySet<string> = new Set()
 const firstHead = new Head()
 
+const pathIn = ({ buffer, targetStart, targetEnd }: Head): string =>
+  buffer.toString('latin1', targetStart, pathEndOf(buffer, targetStart, targetEnd))
+
+const reroutesToHost = (route: Route): boolean =>
+  (route.rewrite?.last === true && route.rewrite.host !== undefined) ||
+  hostsSetBy(
+    route.rules?.slice(
+      0,
+      route.rewrite?.last ? Infinity : route.rules.findLastIndex(({ next }) => next === 'reroute') + 1,
+    ) ?? [],
+  ).length > 0
+
+interface Matchers {
+  readonly plans: RoutePlan[]
+  readonly matcher: Matcher
+  readonly sites: SiteMatcher
+  readonly rules: RequestRules
+}
+
 export class View {
   readonly model: Indexes
   readonly listener: Listener
@@ -108,8 +138,18 @@ export class View {
   /** Its own, and those whose guards it gets as an unknown host. */
   readonly sites: readonly SitePolicy[]
   readonly servers: ReadonlySet<string>
+  /** Those that can apply to the host. `rules` has those of the routes too. */
+  readonly listenerRules: readonly Rule[]
+  readonly rules: readonly Rule[]
+  /** The fixed names that rules give its requests. */
+  readonly hostsByRules: readonly string[]
+  /** The rules that have applied to a traced request. */
+  appliedRules: Set<Rule> = new Set()
+  /** By host. Undefined: no rule of the listener computes one. */
+  #computed: Map<string, View> | undefined
+  readonly #keepsHost: boolean
   readonly #reached: readonly Route[]
-  #matchers: { readonly plans: RoutePlan[]; readonly matcher: Matcher; readonly sites: SiteMatcher } | undefined
+  #matchers: Matchers | undefined
   #match: Probe['match']
 
   constructor(model: Indexes, listener: Listener, host: string, routes: readonly Route[], isListed: boolean) {
@@ -118,19 +158,32 @@ export class View {
     this.host = host
     this.isListed = isListed
     const all = [...routes, ...defaultRouteOf(listener)]
-    const last = all.findIndex((route) => isUnconditional(route) && !isDenyRoute(route))
+    this.listenerRules = rulesFor(listener.rules, host)
+    const routedAs = hostsSetBy(this.listenerRules)
+    if (routedAs.some((name) => name.includes('$'))) this.#computed = new Map()
+    const last = routedAs.length > 0 ? -1 : all.findIndex((route) => isUnconditional(route) && !isDenyRoute(route))
     // It is chosen before the handshake.
-    const passthrough = routes.find((route) => route.passthrough)
+    const passthrough = routes.find((route) => route.passthrough && coveredHosts(route, [host]).length > 0)
     this.#reached = passthrough ? [passthrough] : all.slice(0, last + 1 || all.length)
-    const changesHost = this.#reached.some(({ rewrite }) => rewrite?.last === true && rewrite.host !== undefined)
+    const changesHost = this.#reached.some(reroutesToHost)
     this.routes = changesHost ? listener.routes.filter(isEnabled) : this.#reached.filter(({ name }) => name !== '')
+    this.#keepsHost = !changesHost && routedAs.length === 0
+    this.rules = [listener, ...this.routes].flatMap((owner) => this.rulesOf(owner))
+    this.hostsByRules = hostsSetBy(this.rules).filter((name) => !name.includes('$'))
     this.servers = new Set(this.#reached.flatMap((route) => this.#serversOf(route)))
     const derived = [...(changesHost ? this.routes : []), ...this.#reached]
       .flatMap(({ name }) => model.derived.byListener.get(listener.name)?.get(name) ?? [])
       .filter(({ owners }) => !routeHostsCovering(host).some((name) => owners.has(name)))
       .flatMap(({ sites }) => sites.map((name) => model.sites.byName.get(name)!))
-    const own = changesHost ? model.sites.byName.values() : model.sites.covering(host, listener.name)
+    const own = changesHost
+      ? model.sites.byName.values()
+      : [host, ...this.hostsByRules].flatMap((name) => model.sites.covering(name, listener.name))
     this.sites = isHttp(listener) ? [...new Set([...own, ...derived])] : []
+  }
+
+  rulesOf(owner: Listener | Route): readonly Rule[] {
+    if (owner === this.listener) return this.listenerRules
+    return this.#keepsHost ? rulesFor(owner.rules, this.host) : (owner.rules ?? [])
   }
 
   /** False: no request meets a guard. */
@@ -150,7 +203,13 @@ export class View {
     const mayReadHost = routes.some(
       ({ match, rewrite, poolMap }) => (match?.values ?? rewrite ?? poolMap ?? match?.headers[0]) !== undefined,
     )
-    if (mayReadHost || host === unknownHost || this.wafGaps.some((one) => one.host !== undefined)) return viewKey(this)
+    if (
+      mayReadHost ||
+      this.rules.length > 0 ||
+      host === unknownHost ||
+      this.wafGaps.some((one) => one.host !== undefined)
+    )
+      return viewKey(this)
     const isOwner = [...(model.derived.byListener.get(listener.name)?.values() ?? [])].map(({ owners }) =>
       routeHostsCovering(host).some((name) => owners.has(name)),
     )
@@ -163,7 +222,9 @@ export class View {
     const { listener, routes, sites, model } = this
     return [
       ...[listener, ...routes, ...sites.flatMap(partsOf)].flatMap((owner) => prefixesOf(owner, model.lists)),
-      ...routes.flatMap(({ match }) => (match === undefined ? [] : [match.sources])),
+      ...[...routes, ...this.rules.flatMap(conditionsIn)].flatMap(({ match }) =>
+        match === undefined ? [] : [match.sources],
+      ),
       ...[...(listener.allow ?? []), ...(listener.deny ?? [])].map((name) => model.lists.get(name) ?? []),
     ]
   }
@@ -191,12 +252,13 @@ export class View {
   trace(probe: Probe, client: Client): Trace {
     const { listener, model } = this
     model.traces++
-    const { plans, matcher, sites } = (this.#matchers ??= this.#compile())
+    const { plans, matcher, sites, rules } = (this.#matchers ??= this.#compile())
     const host = this.host.replace('*', unnamed)
     const context = { address: client.address, host, path: probe.path, lists: model.lists }
     const isPassthrough = this.routes[0]?.passthrough === true
     const guards = connectionGuards(listener, isPassthrough, context)
-    const base = { view: this, probe, client, guards, pools: [], servers: noServers, target: probe.path }
+    const passed: Route[] = []
+    const base = { view: this, probe, client, passed, guards, pools: [], servers: noServers, target: probe.path }
     const nothing: Trace = { ...base, action: 'none', route: undefined }
     const buffer = Buffer.from(requestText(host, probe))
     let head = firstHead
@@ -205,17 +267,34 @@ export class View {
     const peer = assumedClient(listener, client.address, `${host}:${probe.match?.ports?.[0] ?? listener.port}`)
     // A trusted proxy can state that its client used HTTPS.
     const secure = peer.secure || listener.clientAddress !== undefined
+    if (this.rules.length > 0) head = head.retain()
+    let outcome = isPassthrough ? undefined : rules.run(head, peer)
+    const other = outcome === undefined ? this.#viewByRules(head) : undefined
+    if (other !== undefined) return { ...other.trace(probe, client), view: this }
     let policy: Policy | undefined
-    for (let reroutes = 0; ; reroutes++) {
-      const index = matcher.match(head, head.buffer, peer.address, peer)
-      if (index === refusedPath) return nothing
+    const addGuards = (index: number): boolean => {
+      if (isPassthrough) return true
+      const found = isHttp(listener) ? sites.match(head, matcher, index, peer, policy) : undefined
+      if (found === 'bad-request') return false
+      policy = found
+      guards.push(...requestGuards(listener, this.routes[index], policy?.layers ?? [], context))
+      return true
+    }
+    const isUpgraded = listener.redirectToHttps !== undefined && !secure
+    for (let reroutes = 0; reroutes <= maxReroutes; reroutes++) {
+      const index = outcome === undefined ? rules.match(head, peer) : ruleReply
+      if (index === refusedPath || !addGuards(index)) return nothing
       const [route, plan] = [this.routes[index], plans[index]]
-      if (isHttp(listener) && !isPassthrough) {
-        const found = sites.match(head, matcher, index, peer, policy)
-        if (found === 'bad-request') return nothing
-        policy = found
+      if (route !== undefined) passed.push(route)
+      if (isUpgraded) return { ...base, action: 'redirect', route }
+      if (plan?.rules !== undefined) outcome = rules.run(head, peer, plan)
+      if (outcome?.kind === 'reroute') {
+        outcome = undefined
+        continue
       }
-      if (!isPassthrough) guards.push(...requestGuards(listener, route, policy?.layers ?? [], context))
+      if (outcome?.kind === 'error') return nothing
+      if (outcome !== undefined) return this.#ruleReply({ ...nothing, route, target: pathIn(head) }, outcome)
+      if (plan?.rules !== undefined && !addGuards(index)) return nothing
       const scope = matcher.scopeOf(head, peer, index)
       const step = isPassthrough ? undefined : predictAction({ listener, plan, matcher, head, secure, reroutes })
       if (step?.kind === 'reroute') {
@@ -225,7 +304,7 @@ export class View {
       if (step?.kind === 'error') return nothing
       if (step?.kind === 'redirect') return { ...base, action: 'redirect', route }
       const serving = route ?? defaultRouteOf(listener)[0]
-      if (serving === undefined || isDenyRoute(route)) return this.#refusal({ ...nothing, route })
+      if (serving === undefined || isDenyRoute(route)) return this.#refusal({ ...nothing, route, target: pathIn(head) })
       const servers = new Set(this.#serversOf(serving))
       if (step?.kind === 'respond') return { ...base, action: 'respond', route, servers }
       const rewritten =
@@ -237,13 +316,43 @@ export class View {
       const pools = (predictPools(listener, route, matcher) ?? []).map(({ pool }) => pool)
       return { ...base, action: 'forward', route, servers, pools, target: target.split('?')[0]! }
     }
+    return nothing
+  }
+
+  /** A view with the routes for a host that a rule has computed. Undefined: this one has them. */
+  #viewByRules(head: Head): View | undefined {
+    if (this.#computed === undefined) return undefined
+    const host = hostNameIn(head)
+    if (host === this.host) return undefined
+    if (!this.#computed.has(host)) {
+      const view = this.model.view(this.listener, this.host, host)
+      view.#computed = undefined
+      view.appliedRules = this.appliedRules
+      this.#computed.set(host, view)
+    }
+    return this.#computed.get(host)
+  }
+
+  #ruleReply(trace: Trace, reply: RuleReply): Trace {
+    if (reply.kind === 'redirect') return { ...trace, action: 'redirect' }
+    const { route, target } = trace
+    const rule = (route?.rules ?? this.listenerRules)[reply.rule]!
+    if (reply.status < 400) return { ...trace, action: 'respond', servers: new Set([`reply ${rule.respond!.body}`]) }
+    const key = String((route ?? this.listener).rules!.indexOf(rule) + 1)
+    const guard: Guard = { kind: 'deny', key, verdict: 'refuses', ...originOf(this.listener, route) }
+    const routes = route === undefined ? this.#reached.filter((one) => overlaps(one, target)) : [route]
+    const own = new Set(routes.flatMap((one) => this.#serversOf(one)))
+    // Without the refusal, later rules could have led the request to any route.
+    const isKnown =
+      own.size > 0 && !routes.some(mayReroute) && (route !== undefined || !this.listenerRules.some(setsPath))
+    return { ...trace, action: 'refuse', servers: isKnown ? own : this.servers, guards: [guard, ...trace.guards] }
   }
 
   /** Tells a refusal that protects something from one that only says that nothing is there. */
   #refusal(trace: Trace): Trace {
-    const { route, probe } = trace
+    const { route, probe, target } = trace
     const status = route?.respond?.status ?? 404
-    const others = this.#reached.filter((one) => isServing(one) && overlaps(one, probe.path))
+    const others = this.#reached.filter((one) => isServing(one) && (overlaps(one, probe.path) || overlaps(one, target)))
     const isFallback = route === undefined || (isUnconditional(route) && (status === 404 || route.hosts.length === 0))
     const isIdle = isFallback && (status === 404 ? !others.some(isUnconditional) : others.length === 0)
     const gate = isIdle ? others.find(selectsClients) : undefined
@@ -259,7 +368,7 @@ export class View {
     return route.respond === undefined ? this.model.servers.of(route, this.host) : [`reply ${route.respond.body}`]
   }
 
-  #compile(): { plans: RoutePlan[]; matcher: Matcher; sites: SiteMatcher } {
+  #compile(): Matchers {
     const { listener, model } = this
     const { name, normalizePath = 'match' } = listener
     const slots = new Map([...this.routes, ...defaultRouteOf(listener)].flatMap(poolsOf).map((pool, at) => [pool, at]))
@@ -271,6 +380,9 @@ export class View {
     matcher.scope.maps = mapSourceOf(mapSetOf(model.document.maps))
     matcher.poolHealth = (rules) => assumeHealthy(rules) !== Boolean(this.#match?.poolHealth?.length)
     const derivedGuards = model.derived.byListener.get(name)
-    return { plans, matcher, sites: new SiteMatcher({ ...plan, derivedGuards }, model.sites) }
+    const rules = new RequestRules({ ...plan, rules: rulePlansOf(this.listenerRules) }, matcher)
+    rules.onApplied = (index, route) =>
+      void this.appliedRules.add((route ? this.routes[plans.indexOf(route)]!.rules! : this.listenerRules)[index]!)
+    return { plans, matcher, rules, sites: new SiteMatcher({ ...plan, derivedGuards }, model.sites) }
   }
 }

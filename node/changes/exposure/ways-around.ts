@@ -3,12 +3,14 @@ import type { Steps } from '../../base/slices/steps.ts'
 import { unknownHost } from '../../config/sites/derived-guards.ts'
 import { isUnconditional } from '../../config/sites/route-hosts.ts'
 import { clientsFor, type Client } from './clients.ts'
-import { restricts } from './guards.ts'
-import { isOtherLimit, lossesOf, sharesServers, type Loss } from './losses.ts'
+import { isOfRule, restricts } from './guards.ts'
+import { isOtherLimit, lossesBySpelling, lossesOf, sharesServers, type Loss } from './losses.ts'
 import { listedNames, type Model } from './model.ts'
-import { maxProbes, probesFor, type Probe } from './probes.ts'
+import { maxProbes, probesFor, unnamed, type Probe } from './probes.ts'
 import { isServed, type Trace, type View } from './view.ts'
 import type { Route } from '../../config/schema/document.ts'
+import { setsPath } from '../../config/sites/rule-effects.ts'
+import { ruleSamples } from './rule-samples.ts'
 
 /** How many other names of each server a name is compared with. */
 export const maxNeighbors = 64
@@ -21,8 +23,10 @@ interface Samples {
 
 /** The requests that tell all cases of these views apart. Those of the public come first. */
 export function* samplesFor(views: readonly View[], focus?: readonly Route[]): Steps<Samples> {
+  const routes = views.flatMap((view) => view.routes)
+  const ofRules = ruleSamples([...new Set(views.flatMap(({ rules }) => rules))], routes)
   const probes = yield* probesFor(
-    views.flatMap(({ routes }) => routes),
+    [...routes, ...ofRules.routes],
     views.flatMap(({ sites }) => sites),
     views.flatMap(({ wafGaps }) => wafGaps).flatMap(({ path, pathPattern }) => path ?? pathPattern ?? []),
     focus,
@@ -34,7 +38,10 @@ export function* samplesFor(views: readonly View[], focus?: readonly Route[]): S
   )
   const clients = all.slice(0, maxRequests / probes.length)
   const requests = clients.flatMap((client) => probes.map((probe) => [probe, client] as const))
-  return { requests, isComplete: isComplete && probes.length < maxProbes && clients.length === all.length }
+  return {
+    requests,
+    isComplete: isComplete && ofRules.isComplete && probes.length < maxProbes && clients.length === all.length,
+  }
 }
 
 /** A name, and the others whose paths have the same content. */
@@ -54,6 +61,14 @@ const reachesServers = (trace: Trace): boolean =>
   trace.action === 'forward' &&
   isServed(trace) &&
   !trace.probe.path.toLowerCase().startsWith('/.well-known/acme-challenge')
+
+/** A rule that refuses all but some paths says nothing about the paths that those are rewritten to. */
+function refusesOtherPaths({ view, probe, client, guards }: Trace): boolean {
+  const guard = guards.find(isOfRule)
+  if (guard === undefined) return false
+  const other = view.trace({ ...probe, path: `/${unnamed}` }, client).guards.find(isOfRule)
+  return other?.setting === guard.setting && other.key === guard.key
+}
 
 export class WaysAround {
   /** The views for which a limit was reached. */
@@ -87,7 +102,8 @@ export class WaysAround {
     )
     const losses: Loss[] = []
     for (const other of [...homes, ...others]) {
-      if (!other.hasGuards || !(view.host === unknownHost || names.includes(other.host))) continue
+      if (!other.hasGuards || !(view.host === unknownHost || [...names, ...view.hostsByRules].includes(other.host)))
+        continue
       const needsServers = !(isNewHome && other.isListed && other.host === view.host)
       for (const loss of yield* this.#around(other, view, former, focus))
         if (!needsServers || sharesServers(loss.guarded, loss.open)) losses.push(loss)
@@ -162,7 +178,7 @@ export class WaysAround {
   *#around(other: View, view: View, former: View | undefined, focus?: readonly Route[]): Steps<Loss[]> {
     const isItself =
       other.host === view.host && other.listener === (former ?? view).listener && other.model === (former ?? view).model
-    if (isItself && view.routes.every(({ rewrite }) => rewrite === undefined)) return []
+    if (isItself && !view.rules.some(setsPath) && view.routes.every(({ rewrite }) => rewrite === undefined)) return []
     const { requests, isComplete } = yield* samplesFor([other, view, former ?? view], focus)
     if (!isComplete) this.incomplete.add(view)
     const losses: Loss[] = []
@@ -175,6 +191,8 @@ export class WaysAround {
         if (isItself && path === probe.path) continue
         const guarded = other.trace({ ...probe, path }, client)
         if (guarded.action === 'respond' || (guarded.action === 'forward' && guarded.target !== open.target)) continue
+        if (path !== probe.path && refusesOtherPaths(guarded) && !refusesOtherPaths(other.trace(probe, client)))
+          continue
         // A request that led there before has lost a guard, if anything, which is another effect.
         if (old?.action === 'forward' && old.target === open.target && sharesServers(old, guarded)) continue
         if (old?.action === 'refuse' && old.view.isListed === view.isListed && sharesServers(old, guarded)) continue
@@ -185,14 +203,14 @@ export class WaysAround {
   }
 
   *#bySpelling(view: View): Steps<Loss[]> {
-    if (!view.hasGuards || view.routes.every(isUnconditional)) return []
+    if (!view.hasGuards || (view.rules.length === 0 && view.routes.every(isUnconditional))) return []
     const losses: Loss[] = []
     for (const [probe, client] of (yield* samplesFor([view])).requests) {
       if (probe.spellingOf === undefined) continue
       const [guarded, open] = [view.trace({ method: 'GET', path: probe.spellingOf }, client), view.trace(probe, client)]
       // Haechi's own file server tells letter cases apart.
       if (open.pools.length > 0 && sharesServers(guarded, open))
-        losses.push(...lossesOf(guarded, open).filter(isRelevant))
+        losses.push(...lossesBySpelling(guarded, open).filter(isRelevant))
       yield
     }
     return losses

@@ -5,6 +5,7 @@ import type { SitePolicy } from '../../config/schema/site.ts'
 import { derivedGuardsOf } from '../../config/sites/derived-guards.ts'
 import { isHttp, reachedRoutes, routesWithDefault } from '../../config/sites/reach.ts'
 import { namesOf } from '../../config/sites/route-hosts.ts'
+import { changesHosts } from '../../config/sites/rule-effects.ts'
 import { holdsOn, SiteIndex } from '../../config/sites/site-index.ts'
 import { same } from '../../config/values/same.ts'
 
@@ -38,7 +39,7 @@ export function* routesOfSites(
     if (hosts.length === 0) continue
     const all = routesWithDefault(listener)
     const routes =
-      hosts.length > maxFollowedHosts
+      hosts.length > maxFollowedHosts || changesHosts(listener)
         ? all
         : [
             ...hosts.flatMap((host) => reachedRoutes(listener, host.toLowerCase())),

@@ -3,6 +3,7 @@
  * Where the name does not decide a rule, the request is replayed with both results.
  */
 import type { ValueRulePlan } from '../../traffic/proxy/route/plan.ts'
+import type { Rule } from '../../config/schema/rule.ts'
 import type { ValueMatcher } from '../../traffic/proxy/route/rules.ts'
 import type { NameKind } from '../../traffic/proxy/telemetry/replay-tap.ts'
 import { hasName, type SampledRequest } from './model/request.ts'
@@ -10,9 +11,16 @@ import { hasName, type SampledRequest } from './model/request.ts'
 /** The most combinations that are tried for one request. */
 const maxCases = 16
 
+function editsValue({ setHeader, removeHeader, setQuery, setPath }: Rule, where: NameKind, name: string): boolean {
+  if (where === 'query') return setQuery !== undefined || setPath?.value.includes('?') === true
+  return (setHeader?.name ?? removeHeader)?.toLowerCase() === (where === 'cookies' ? 'cookie' : name.toLowerCase())
+}
+
 export class Assumptions {
   /** The names of the values that the last request's routes depend on. */
   readonly names = new Set<string>()
+  /** The rules that have applied so far in one prediction. The sample says nothing about the values that they edit. */
+  readonly applied: Rule[] = []
   #request: SampledRequest | undefined
   #assumed = new Map<string, boolean>()
   #untried: Map<string, boolean>[] = []
@@ -38,8 +46,9 @@ export class Assumptions {
 
   #holds(where: NameKind, { name, kind, value }: ValueRulePlan): boolean {
     const isPresent = hasName(this.#request!, where, name)
-    if (!isPresent || kind === 'present') return isPresent
-    const key = `${where} ${name} ${kind} ${value}`
+    const edits = this.applied.filter((rule) => editsValue(rule, where, name))
+    if (edits.length === 0 && (!isPresent || kind === 'present')) return isPresent
+    const key = `${where} ${name} ${kind} ${value} ${JSON.stringify(edits)}`
     if (!this.#assumed.has(key) && this.#untried.length <= maxCases) {
       this.names.add(name)
       this.#untried.push(new Map(this.#assumed).set(key, true))

@@ -17,13 +17,21 @@ import { sourceHash } from '../../traffic/proxy/http/action.ts'
 import { ascii } from '../../traffic/proxy/http/message/bytes.ts'
 import type { Head } from '../../traffic/proxy/http/message/head.ts'
 import { schedule } from '../../traffic/proxy/pool/balance/schedule.ts'
-import { Matcher, refusedPath, type ClientLocator, type RuleCache } from '../../traffic/proxy/route/matcher.ts'
+import {
+  Matcher,
+  refusedPath,
+  ruleReply,
+  type ClientLocator,
+  type RuleCache,
+} from '../../traffic/proxy/route/matcher.ts'
 import { compileMap } from '../../traffic/proxy/maps/compile.ts'
 import { mapSourceOf } from '../../traffic/proxy/maps/source.ts'
 import { mapSetOf } from '../../traffic/proxy/runtime/maps.ts'
 import { listenerDefaultsOf, routePlanOf, type RoutePlan } from '../../traffic/proxy/route/plan.ts'
 import { mapSteps, type Steps } from '../../base/slices/steps.ts'
+import type { Rule } from '../../config/schema/rule.ts'
 import type { Layer } from '../../config/sites/policy.ts'
+import { maxReroutes } from '../../traffic/proxy/http/message/retarget.ts'
 import type { Policy } from '../../traffic/proxy/route/policy.ts'
 import type { SiteMatcher } from '../../traffic/proxy/route/site-matcher.ts'
 import { doubtsOfLayer, limitOfLayer, ownerOfLayer, settingsAt } from './site-layers.ts'
@@ -34,12 +42,18 @@ import { limitStages, type Chance, type Limit, type Outcome, type Prediction } f
 import type { SampledRequest } from './model/request.ts'
 import { assumedClient } from '../../traffic/proxy/route/assumed-client.ts'
 import { assumeHealthy } from '../../traffic/proxy/route/pool-health.ts'
+import { rulePlansOf } from '../../traffic/proxy/route/rule-plan.ts'
+import type { RuleOutcome } from '../../traffic/proxy/rules/outcome.ts'
+import { RequestRules } from '../../traffic/proxy/rules/request-rules.ts'
+import { errorKinds } from '../../traffic/proxy/shared/error-codes.ts'
 
 export interface PredictorContext extends AssessmentContext {
   readonly pools: ReadonlyMap<string, Pool>
   /** Both documents share these two, so that an unchanged route is compiled once. */
   readonly plans: Map<Route, RoutePlan>
   readonly rules: RuleCache
+  /** Gets the ordered rules that apply during a prediction. */
+  readonly applied: Rule[]
   /** A number for each pool of either document. */
   readonly poolSlots: ReadonlyMap<string, number>
 }
@@ -52,6 +66,8 @@ const recordedVariables: ReadonlySet<string> = new Set([
   'host',
   'hostCapture',
   'path',
+  'raw_path',
+  'var',
   'capture',
   'geo_country',
   'geo_asn',
@@ -81,6 +97,8 @@ export class Predictor {
   readonly #listener: Listener
   readonly #context: PredictorContext
   readonly #matcher: Matcher
+  readonly #rules: RequestRules
+  readonly #hasRules: boolean
   readonly #sites: SiteMatcher | undefined
   readonly #refusalOf: (client: string) => Reply | undefined
   /** By the settings of a filter. */
@@ -127,9 +145,13 @@ export class Predictor {
       return assumeHealthy(rules)
     }
     const routeOf = new Map(routes.map((one, index) => [one, listener.routes[index]]))
+    this.#hasRules = [listener, ...listener.routes].some(({ rules }) => rules !== undefined)
+    this.#rules = new RequestRules({ ...plan, rules: rulePlansOf(listener.rules) }, this.#matcher)
+    this.#rules.onApplied = (index, route) =>
+      void context.applied.push((route ? routeOf.get(route)! : listener).rules![index]!)
     this.#matcher.scope.onRead = (variable, route) => {
       // With the position, because the order of such routes matters too.
-      const settings = [this.#doubts.length, route && routeOf.get(route)]
+      const settings = [this.#doubts.length, route ? routeOf.get(route) : listener.rules]
       if (!recordedVariables.has(variable)) this.#doubts.push({ reason: reviewMessages.unknownVariables(), settings })
     }
   }
@@ -138,29 +160,40 @@ export class Predictor {
     const refusal = this.#refusalOf(request.client)
     if (refusal !== undefined) return refused(request, refusal)
     this.#doubts = []
-    return this.#route(request, head, 0)
+    this.#context.applied.length = 0
+    return this.#route(request, this.#hasRules ? head.retain() : head, 0)
   }
 
   #route(request: SampledRequest, head: Head, reroutes: number, earlier?: Policy): Prediction {
     const client = assumedClient(this.#listener, request.client, '')
-    const index = this.#matcher.match(head, head.buffer, client.address, client)
-    const policy =
-      index === refusedPath ? 'bad-request' : this.#sites?.match(head, this.#matcher, index, client, earlier)
-    if (policy === 'bad-request') return refused(request, { status: 400, cause: reviewMessages.ambiguousPath() })
+    const ofListener = reroutes === 0 ? this.#rules.run(head, client) : undefined
+    const index = ofListener === undefined ? this.#rules.match(head, client) : ruleReply
+    let policy = index === refusedPath ? 'bad-request' : this.#sites?.match(head, this.#matcher, index, client, earlier)
     const route = this.#listener.routes[index]
+    const plan = route && this.#context.plans.get(route)
+    const isUpgraded = this.#listener.redirectToHttps !== undefined && !client.secure
+    const runsRules = plan?.rules !== undefined && !isUpgraded
+    const outcome = runsRules ? this.#rules.run(head, client, plan) : isUpgraded ? undefined : ofListener
+    if (runsRules && outcome === undefined && policy !== 'bad-request')
+      policy = this.#sites?.match(head, this.#matcher, index, client, policy)
+    if (policy === 'bad-request') return refused(request, { status: 400, cause: reviewMessages.ambiguousPath() })
     const matched = { listener: this.#listener, head, secure: client.secure }
     const layers = (this.#layers = predictLayers(this.#context.document, matched, policy))
     this.#doubts.push(...layers.flatMap(doubtsOfLayer))
     const early = this.#judge(beforeRateLimits, route, request)
     this.#matcher.scopeOf(head, client, index)
-    const plan = route && this.#context.plans.get(route)
+    // Only a redirect of the listener's rules, or of a route without rules, comes before these guards.
+    const isLate = runsRules || outcome?.kind === 'respond'
+    const judge = (): Reply | undefined => this.#judge(afterRedirects, route, request)
     const step =
       early ??
       this.#deny() ??
+      (isLate ? judge() : undefined) ??
+      (outcome && this.#stepOf(outcome, route, head, reroutes)) ??
       predictAction<Reply>(
         { ...matched, plan, matcher: this.#matcher, reroutes },
         {
-          afterRedirect: () => this.#judge(afterRedirects, route, request),
+          afterRedirect: () => (isLate ? undefined : judge()),
           beforeRewrite: () => this.#serveFiles(route) ?? this.#limitBody(route, request),
         },
       )
@@ -186,6 +219,18 @@ export class Predictor {
       limited: [],
       doubts: this.#doubts,
     }
+  }
+
+  #stepOf(outcome: RuleOutcome, route: Route | undefined, head: Head, reroutes: number): PredictedAction | Reply {
+    if (outcome.kind === 'error') return { kind: 'error', status: errorKinds[outcome.code].status }
+    if (outcome.kind === 'reroute')
+      return reroutes < maxReroutes
+        ? { kind: 'reroute', head }
+        : { kind: 'error', status: errorKinds['reroute-limit'].status }
+    const cause = reviewMessages.rule({ number: outcome.rule + 1, owner: this.#ownerOf(route) })
+    if (outcome.kind === 'respond') return { ...this.#replyOf({ kind: 'respond', response: outcome }, route)!, cause }
+    const { keepQuery } = (route ?? this.#listener).rules![outcome.rule]!.redirect!
+    return { status: outcome.status, cause, content: `${outcome.location} ${keepQuery}` }
   }
 
   #locate(address: Uint8Array): ReturnType<ClientLocator['ofClient']> {

@@ -49,7 +49,16 @@ export class Replay {
     const poolSlots = new Map([...active.pools, ...draft.pools].map(({ name }, slot) => [name, slot]))
     const contextOf = (document: ConfigurationDocument): Context => {
       const canLocate = same(document.geoDatabases, active.geoDatabases)
-      return { document, services, plans, rules, poolSlots, canLocate, pools: byName(document.pools) }
+      return {
+        document,
+        services,
+        plans,
+        rules,
+        applied: this.#assumptions.applied,
+        poolSlots,
+        canLocate,
+        pools: byName(document.pools),
+      }
     }
     this.#active = contextOf(active)
     this.#draft = contextOf(draft)

@@ -199,7 +199,7 @@ test('a node replays the requests of the others, and names those that are silent
 test('a condition on a variable is assessed only if its value is recorded', async (t) => {
   const deny = (value: string) => route({ match: { values: [{ value, equals: 'POST' }] }, respond })
   t.deepEqual(await review(deny('$method')), ['12 % would get 403 from route r.'])
-  t.regex(String(await review(deny('${cookie.a}'))), /Not assessed for 100 %: routes that use variables/)
+  t.regex(String(await review(deny('${cookie.a}'))), /Not assessed for 100 %: routes and rules that use variables/)
 })
 
 test('a SPIFFE guard that is widened, removed or turned off for a route is reported', async (t) => {
@@ -287,4 +287,25 @@ test('a login callback below a denied path is not predicted to be refused', asyn
   )
   const requests = [...recorded(75, 'GET /.haechi/callback'), ...recorded(25, 'GET /')]
   t.regex((await review(draft, active, requests)).join(), /^25 % would get 403/)
+})
+
+test('ordered rules are replayed, and a header that a rule sets counts as unknown', async (t) => {
+  const move = { setPath: { regex: '^/api', value: '/admin' } }
+  const deny = { paths: ['/admin'], respond }
+  const sites = [{ name: 'all', hosts: [traffic[0].host], paths: [{ path: '/admin', deny: true }] }]
+  const rerouting = { name: 'old', paths: ['/api'], pool: 'a', rules: [{ ...move, next: 'reroute' }] }
+  for (const [draft, expected] of [
+    [site({ rules: [move, deny] }), /^50 % would get 403 from rule 2 of listener web/m],
+    [route({ pool: 'a', rules: [deny, move] }), /^38 % would get 403 from rule 1 of route r/m],
+    [route({ pool: 'a', rules: [move] }, {}, { sites }), /^50 % would get 403 from .*all/m],
+    [site({ routes: [rerouting, { name: 'r', ...deny }] }), /^50 % would get 403 from route r/m],
+  ])
+    t.regex((await review(draft)).join('\n'), expected)
+  const rules = [
+    { setHeader: { name: 'X-Seen', value: '1' } },
+    { match: { headers: [{ name: 'X-Seen', not: true }] }, respond },
+  ]
+  const findings = (await review(site({ rules }))).join('\n')
+  t.regex(findings, /x-seen/i)
+  t.notRegex(findings, /403/)
 })

@@ -15,5 +15,13 @@ export const noMaintenance: MaintenanceScope = { sites: new Set(), pools: new Se
 export const isInMaintenance = (listener: Listener, route?: Route): boolean =>
   route?.passthrough !== true && isEnabled(route?.maintenance ?? listener.maintenance)
 
+/** Whether the rules of a route redirect or refuse all its requests. */
+export const onlyRefusesOrRedirects = (route: Route): boolean =>
+  route.rules !== undefined &&
+  !(route.pool ?? route.pools ?? route.poolMap ?? route.static ?? route.respond ?? route.rewrite?.last) &&
+  route.rules.every((rule) => rule.next !== 'reroute' && (rule.respond === undefined || isDenyRoute(rule)))
+
 /** Whether a route delivers content, as opposed to redirecting or refusing. */
-export const isServing = (route: Route): boolean => route.redirect === undefined && !isDenyRoute(route)
+export const isServing = (route: Route): boolean =>
+  (route.redirect === undefined && !isDenyRoute(route) && !onlyRefusesOrRedirects(route)) ||
+  route.rules?.some(({ next }) => next === 'reroute') === true

@@ -7,6 +7,7 @@
 import type { Steps } from '../../base/slices/steps.ts'
 import type { ConfigurationDocument, Listener, Route } from '../schema/document.ts'
 import { isServing } from '../schema/maintenance.ts'
+import { mayReroute } from '../schema/rule-parts.ts'
 import type { SitePolicy } from '../schema/site.ts'
 import { isEnabled } from '../values/guards.ts'
 import { routeHostsCovering } from '../values/host-patterns.ts'
@@ -16,6 +17,7 @@ import { partsOf, siteGuardsOf } from './policy.ts'
 import { isHttp, listenersByRoutes, reachedRoutes, routesWithDefault, siteNames } from './reach.ts'
 import { coveredHosts, isCatchAll, isUnconditional } from './route-hosts.ts'
 import { RouteServers } from './route-servers.ts'
+import { changesHosts, routedHosts } from './rule-effects.ts'
 import { holdsOn, siteIndexOf, type SiteIndex } from './site-index.ts'
 
 /** A name of no site. */
@@ -82,8 +84,20 @@ const routesForUnknownHosts = perPart((listener: Listener): readonly Route[] => 
       isEnabled(route) &&
       coveredHosts(route, [unknownHost]).length > 0,
   )
-  return routes.slice(0, routes.findIndex(isCatchAll) + 1 || routes.length).filter(isServing)
+  const direct = routes.slice(0, routes.findIndex(isCatchAll) + 1 || routes.length)
+  return [...new Set([...direct, ...routesByRules(listener, unknownHost)])].filter(isServing)
 })
+
+/** The routes that a name reaches because the listener's rules give it another. */
+const routesByRules = (listener: Listener, name: string): Route[] =>
+  routedHosts(listener, name)
+    .slice(1)
+    .flatMap((host) => reachedRoutes(listener, host))
+
+const routesOfName = (listener: Listener, name: string): Route[] =>
+  changesHosts(listener)
+    ? [...reachedRoutes(listener, name), ...routesByRules(listener, name)]
+    : reachedRoutes(listener, name)
 
 type ServerTest = (servers: readonly string[]) => boolean
 
@@ -167,7 +181,7 @@ class Derivation {
         ...(this.#mapped.get(pattern) ?? []),
       ])
       if (homes.length === 0) homes.push(...withPatterns.filter((listener) => hasPatternFor(listener, name)))
-      return homes.length === 0 ? null : homes.flatMap((listener) => reachedRoutes(listener, name))
+      return homes.length === 0 ? null : homes.flatMap((listener) => routesOfName(listener, name))
     }
     const known = keptRoutes(document)
     const names = new Set(listed)
@@ -198,7 +212,7 @@ class Derivation {
       .filter((servers) => servers.size > 0)
     if (site.listeners === undefined && others.some((servers) => servers.isDisjointFrom(first!))) return false
     for (const [listener] of homes)
-      for (const name of site.hosts.map((host) => host.toLowerCase())) this.#claim(name, reachedRoutes(listener, name))
+      for (const name of site.hosts.map((host) => host.toLowerCase())) this.#claim(name, routesOfName(listener, name))
     return true
   }
 
@@ -230,7 +244,7 @@ class Derivation {
   #guardOf(entrance: Entrance, siblings: readonly Entrance[]): DerivedGuard | undefined {
     const { listener, route } = entrance
     // A request that is routed again must pass the guards for its first path too.
-    const sources = route.rewrite?.last === true ? siblings : [entrance]
+    const sources = mayReroute(route) ? siblings : [entrance]
     const sitesOf = (name: string): SitePolicy[] => this.#sites.covering(name, listener.name)
     const owners = sources.flatMap((one) => [...one.owners])
     // A user of a common service is no owner of the default pool, even if that has the same servers.

@@ -4,6 +4,7 @@ import { commonEnds } from '../values/list-edit.ts'
 import { incremental } from '../values/per-part.ts'
 import { same } from '../values/same.ts'
 import { namesOf } from './route-hosts.ts'
+import { changesHosts } from './rule-effects.ts'
 
 type Routing = Pick<ConfigurationDocument, 'listeners' | 'maps'>
 
@@ -22,7 +23,7 @@ function changedNames(before: Routing, after: Routing): string[] | undefined {
   for (const [at, listener] of after.listeners.entries()) {
     const former = before.listeners[at]!
     if (former === listener) continue
-    if (!same(settingsOf(former), settingsOf(listener))) return undefined
+    if (changesHosts(listener) || !same(settingsOf(former), settingsOf(listener))) return undefined
     const { head, tail } = commonEnds(former.routes, listener.routes)
     for (const { routes } of [former, listener]) changed.push(routes.slice(head, routes.length - tail))
   }

@@ -30,7 +30,9 @@ export function reachableGuards({ listeners }: ConfigurationDocument): Problem[]
           if (++comparisons > maxComparisons || problems.length === ProblemList.limit) return problems
           const guard = other === route ? undefined : missingGuard(route, other, listener)
           if (guard === undefined || !reaches(route, path, other)) continue
-          const message = field === 'rewrite' ? rulesMessages.rewriteReachesGuard : rulesMessages.fileReachesGuard
+          const message = field.startsWith('static')
+            ? rulesMessages.fileReachesGuard
+            : rulesMessages.rewriteReachesGuard
           problems.push({
             field: `/listeners/${i}/routes/${j}/${field}`,
             ...coded('message', message({ route: other.name, guard })),
@@ -43,7 +45,7 @@ export function reachableGuards({ listeners }: ConfigurationDocument): Problem[]
   return problems
 }
 
-function destinationsOf({ rewrite, static: files, paths }: Route): Destination[] {
+function destinationsOf({ rewrite, rules = [], static: files, paths }: Route): Destination[] {
   const found = (files?.tryFiles ?? []).flatMap((path, index) =>
     /^\/?\$path/.test(path) ? [] : { field: `static/tryFiles/${index}`, path },
   )
@@ -54,11 +56,15 @@ function destinationsOf({ rewrite, static: files, paths }: Route): Destination[]
       regex && `${/^(\(\?i\))?\^/.test(regex) ? '' : '/$0'}${replacement}${regex.endsWith('$') ? '' : '$0'}`
     found.push({ field: 'rewrite', path: target ?? replaced ?? `${prefix}/$0` })
   }
+  const lastReroute = rules.findLastIndex(({ next }) => next === 'reroute')
+  for (const [index, { setPath, next }] of rules.entries())
+    if (setPath !== undefined && rewrite?.last !== true && (next === 'stop' || index > lastReroute))
+      found.push({ field: `rules/${index}/setPath`, path: setPath.value })
   return found.map(({ field, path }) => ({
     field,
     path: `/${path
       .replace(/(\?|\$is_args).*/, '')
-      .replaceAll('$path', '/$0')
+      .replaceAll(/\$(raw_)?path|\$\{(raw_)?path\}/g, () => '/$0')
       .replaceAll(/\$(\{[^}]*\}|\d|\w+)/g, '$')}`.replaceAll(/\/+/g, '/'),
   }))
 }

@@ -3,12 +3,12 @@ import { rulesMessages } from '../../../messages/en/rules.ts'
 import { coded } from '../../../messages/message.ts'
 import type { ConfigurationDocument, Listener, Problem } from '../schema/document.ts'
 import { isDisabled } from '../schema/effective.ts'
-import { guardsOf, isDenyRoute } from '../values/guards.ts'
+import { guardsOf, isDenyRoute, refusesByRule } from '../values/guards.ts'
 
 function guardKindsOf(listener: Listener): Set<string> {
   const routes = listener.routes.filter((route) => !isDisabled(route))
   const kinds = new Set([listener, ...routes].flatMap((owner) => Object.keys(guardsOf(owner))))
-  if (routes.some(isDenyRoute)) kinds.add('respond')
+  if (routes.some(isDenyRoute) || [listener, ...routes].some(refusesByRule)) kinds.add('respond')
   for (const list of ['allow', 'deny'] as const) if ((listener[list]?.length ?? 0) > 0) kinds.add(list)
   return kinds
 }

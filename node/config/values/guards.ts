@@ -34,7 +34,21 @@ export function isDenyRoute(
   return (route?.respond?.status ?? 0) >= 400
 }
 
+interface RuleVerdict {
+  readonly respond?: { readonly status?: number } | undefined
+  readonly statuses?: readonly string[] | undefined
+}
+
+/** A response rule that replaces only errors is an error page, and no guard. */
+export const isRefusingRule = (rule: RuleVerdict): boolean =>
+  isDenyRoute(rule) && !(rule.statuses?.length && rule.statuses.every((status) => status >= '4'))
+
+export function refusesByRule(owner: object): boolean {
+  const { rules, responseRules } = owner as Readonly<Record<string, readonly RuleVerdict[] | undefined>>
+  return rules?.some(isRefusingRule) === true || responseRules?.some(isRefusingRule) === true
+}
+
 /** Whether a route or listener of a document refuses some requests or all. */
 export function isGuard(owner: object): boolean {
-  return isDenyRoute(owner) || Object.keys(guardsOf(owner)).length > 0
+  return isDenyRoute(owner) || refusesByRule(owner) || Object.keys(guardsOf(owner)).length > 0
 }

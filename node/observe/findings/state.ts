@@ -10,6 +10,7 @@ import type { ListenerPools } from './pools.ts'
 import { withUnchecked } from './unchecked.ts'
 import { vipListeners } from '../../config/schema/vip-listeners.ts'
 import { foldedPools } from '../../base/ipc/services.ts'
+import { mayReroute } from '../../config/schema/rule-parts.ts'
 
 type Pools = ReadonlyMap<string, ListenerPools>
 
@@ -76,4 +77,4 @@ function servesAnything(id: string, evidence: Evidence, pools: Pools): boolean {
 }
 
 const hasLocalRoute = ({ routes }: Listener): boolean =>
-  routes.some((route) => (route.pool ?? route.pools ?? route.poolMap) === undefined && route.rewrite?.last !== true)
+  routes.some((route) => (route.pool ?? route.pools ?? route.poolMap) === undefined && !mayReroute(route))

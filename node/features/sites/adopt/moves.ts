@@ -7,7 +7,7 @@ import { partsOf } from '../../../config/sites/policy.ts'
 import { listenersOf, reachedRoutes } from '../../../config/sites/reach.ts'
 import { hasConditions, isUnconditional, matchesAllPaths, namesOf } from '../../../config/sites/route-hosts.ts'
 import { isBelow, overlaps, prefixOf, startsOf, takesAll } from '../../../config/sites/route-paths.ts'
-import { isDenyRoute, isEnabled, siteGuardNames } from '../../../config/values/guards.ts'
+import { isDenyRoute, isEnabled, refusesByRule, siteGuardNames } from '../../../config/values/guards.ts'
 import { same } from '../../../config/values/same.ts'
 import { isDivided, namesBelow, pathIn, pathKey, wholeEntry } from '../edit/entries.ts'
 import { refusalOf } from '../edit/refusals.ts'
@@ -84,6 +84,10 @@ export class SiteMoves {
     const refusals = this.#placed((route) => isDenyRoute(route) && !isUnconditional(route))
     for (const routes of Map.groupBy(refusals, ({ route }) => prefixesOf(route)?.join()).values())
       this.#addRefusal(routes)
+    for (const { listener, route } of this.#placed(refusesByRule)) {
+      const names = { route: route.name, listener: listener.name }
+      this.kept.push(siteMessages.guardStays({ ...names, guards: ['rules'], cause: siteMessages.causeRouteOnly() }))
+    }
   }
 
   #placed(test: (route: Route) => boolean): Placed[] {
@@ -164,8 +168,9 @@ export class SiteMoves {
     this.#add(['deny'], refusals, ({ routes }) => {
       const at = routes.findIndex((route) => refusals.some((one) => one.route === route))
       if (at < 0) return []
-      const { respond, headers } = routes[at]!
-      if (respond!.body !== '' || respond!.close === true || headers !== undefined) return siteMessages.causeRouteOnly()
+      const { respond, headers, rules, responseRules } = routes[at]!
+      if (respond!.body !== '' || respond!.close === true || (headers ?? rules ?? responseRules) !== undefined)
+        return siteMessages.causeRouteOnly()
       return refusalParts(routes[at]!, routes.slice(0, at)) ?? siteMessages.causeConditions()
     })
   }

@@ -591,3 +591,42 @@ test('bug: a grant cannot make its site an alias of the wildcard site above it',
   t.true(isGranted(shop, before, withRoutes([wild])))
   t.false(isGranted(shop, before, withRoutes([{ ...wild, hosts: ['*.a.test', shop] }])))
 })
+
+const refusingRule = { paths: ['/api/admin'], respond: { status: 403 } }
+
+test('a new name gets the ordered rules of the site, but no redirect to itself', (t) => {
+  const rules = [
+    { hosts: [shop], ...refusingRule },
+    { hosts: ['other.test'], ...refusingRule },
+    { hosts: [shop], paths: ['/old'], redirect: { host: www } },
+  ]
+  const after = edited(withRoutes([{ ...main, rules }], { rules }), { hosts: [shop, www] })
+  for (const owner of [after.listeners[0]!, routesIn(after)[0]!])
+    t.deepEqual(
+      owner.rules!.map(({ hosts }) => hosts),
+      [[shop, www], ['other.test'], [shop]],
+    )
+})
+
+test('a new path inherits refusing rules, but not the rewrite behind them', (t) => {
+  const before = withRoutes([{ ...main, rules: [refusingRule, { setPath: { value: '/app$path' } }] }])
+  const [route] = routesIn(edited(before, { rules: [{ path: '/api', pool: 'old' }] }))
+  t.deepEqual(route!.rules, routesIn(before)[0]!.rules!.slice(0, 1))
+})
+
+test('a new path that a rule of the listener always rewrites is refused', (t) => {
+  const before = withRoutes([main], { rules: [{ setPath: { value: '/app$path' } }] })
+  t.throws(() => edited(before, { rules: [{ path: '/api', pool: 'old' }] }), { message: /site.noEffect/ })
+})
+
+test('a removed site with a refusing rule does not fall through to the default pool', (t) => {
+  const after = removed(withRoutes([{ ...main, rules: [refusingRule] }], { pool: 'shop' }))
+  t.like(routesIn(after)[0], { hosts: [shop], respond: { status: 404 } })
+})
+
+test('a site on a further port keeps the refusing rules of its listener and route', (t) => {
+  const rules = [refusingRule]
+  const before = withRoutes([{ ...main, rules }], { rules })
+  const added = published(before, { certificate: 'wild', httpsPort: 8443, redirect: false }).listeners[1]!
+  for (const owner of [added, added.routes[0]!]) t.deepEqual(owner.rules, before.listeners[0]!.rules)
+})

@@ -1,6 +1,7 @@
 /** Gives a site further host names, which then take the same routes as its present one. Pure. */
 import type { Steps } from '../../../base/slices/steps.ts'
 import type { Listener, Route } from '../../../config/schema/document.ts'
+import { mayReroute } from '../../../config/schema/rule-parts.ts'
 import {
   coveredHosts,
   isCatchAll,
@@ -17,6 +18,7 @@ import { placementOf } from '../publish/placement.ts'
 import type { Claim, SiteDraft } from './draft.ts'
 import { addToEntries } from './entries.ts'
 import { isSameOutcome } from './probes.ts'
+import { rulesWithNames } from './rule-names.ts'
 import { ownCatchAlls } from './split.ts'
 
 /** Reports a guard that a change takes requests away from. The user must confirm that. */
@@ -28,7 +30,12 @@ export function* addNames(draft: SiteDraft, added: readonly string[], bypass: By
   for (const listener of draft.listeners) {
     const isNamed = listener.routes.some((route) => listsAny(route, draft.hosts))
     if (isNamed) yield* checkOtherRoutes(draft, listener, added, bypass)
-    draft.setListener(listener.name, { routes: yield* routesWith(draft, listener, added) })
+    const routes = (yield* routesWith(draft, listener, added)).map((route) =>
+      (route.rules ?? route.responseRules) && coveredHosts(route, added).length > 0
+        ? { ...route, ...rulesWithNames(route, draft.host, added) }
+        : route,
+    )
+    draft.setListener(listener.name, { routes, ...rulesWithNames(listener, draft.host, added) })
     draft.out.steps.push(siteMessages.addsNames({ hosts: added, listener: listener.name }))
   }
 }
@@ -90,7 +97,7 @@ function* routesWith({ host, hosts, out }: SiteDraft, listener: Listener, added:
       })
       out.steps.push(siteMessages.copiesRoute({ route: route.name, hosts: missing }))
     } else routes.push(route)
-    if (coversHost && isCatchAll(route) && route.rewrite?.last !== true) isReachable = false
+    if (coversHost && isCatchAll(route) && !mayReroute(route)) isReachable = false
   }
   return routes
 }

@@ -5,6 +5,7 @@
 import type { Message } from '../../../../messages/message.ts'
 import type { Steps } from '../../../base/slices/steps.ts'
 import type { Listener, Pool, Route } from '../../../config/schema/document.ts'
+import { mayReroute } from '../../../config/schema/rule-parts.ts'
 import { type HttpListener, reachedRoutes, routesWithDefault } from '../../../config/sites/reach.ts'
 import {
   hasConditions,
@@ -16,6 +17,7 @@ import {
 } from '../../../config/sites/route-hosts.ts'
 import { hasPattern, ignoresCase, isBelow, overlaps, prefixOf, takesAll } from '../../../config/sites/route-paths.ts'
 import { RouteServers } from '../../../config/sites/route-servers.ts'
+import { guardingRules, keepsRefusals, setsPath } from '../../../config/sites/rule-effects.ts'
 import { poolAtLevel } from '../../../config/templates/pools.ts'
 import { guardsOf, isDenyRoute } from '../../../config/values/guards.ts'
 import { same } from '../../../config/values/same.ts'
@@ -23,6 +25,7 @@ import { without } from '../../../config/values/fields.ts'
 import type { PathRule } from '../api-schemas.ts'
 import { siteMessages } from '../messages/en.ts'
 import { freeName } from '../publish/findings.ts'
+import { warnOfRules } from '../publish/listeners.ts'
 import { serves } from '../publish/placement.ts'
 import { poolOf } from '../publish/publish.ts'
 import { type Claim, type PlacedRoute, routesFor, type SiteDraft } from './draft.ts'
@@ -130,6 +133,12 @@ function insertRule(draft: SiteDraft, listener: HttpListener, hosts: string[], r
   const isCaseless = old === undefined || isDenyRoute(old) ? keepsServers(draft, anchor, rule) : ignoresCase(old)
   const match = isCaseless && { match: { ignoreCase: true } }
   const route = withPrefix({ ...base, name, hosts, paths: [path], ...match, ...action } as Route, rule)
+  // A redirect has no use for a refusing rule, but a later change could forward the path again.
+  const replaced = action.pool !== undefined ? sources : isReplaced && !isDenyRoute(action) ? [old] : []
+  for (const source of replaced) if (!keepsRefusals(source, route)) bypass(source, listener)
+  if (route.rules?.some(setsPath))
+    draft.out.warnings.push(siteMessages.rulesChangePath({ route: name, listener: listener.name }))
+  warnOfRules(listener, hosts, draft.out)
   const at = listener.routes.includes(anchor) ? rest.findIndex((one) => one.name === anchor.name) : rest.length
   draft.setListener(listener.name, {
     routes: [...front, ...rest.toSpliced(at, 0, route).filter((one) => !isReplaced || one !== old)],
@@ -151,7 +160,12 @@ function keepsServers(
   parent: Route,
   { path, action, replacePrefix = path }: NewRule,
 ): boolean {
-  if (parent.rewrite !== undefined || replacePrefix !== path || !(matchesAllPaths(parent) || ignoresCase(parent)))
+  if (
+    parent.rewrite !== undefined ||
+    parent.rules?.some(setsPath) ||
+    replacePrefix !== path ||
+    !(matchesAllPaths(parent) || ignoresCase(parent))
+  )
     return false
   const servers = new RouteServers(document)
   const own = servers.of(action as Route, '')
@@ -171,8 +185,16 @@ function describeRule(
     out.warnings.push(siteMessages.earlierRoutes({ listener, routes: earlier.slice(0, 10).map(({ name }) => name) }))
 }
 
-function withPrefix(route: Route, { path, replacePrefix: prefix }: NewRule): Route {
-  if (prefix === undefined) return route
+/** Drops the ordered rules that do what `rewrite` does, unless a refusal depends on them. */
+function withoutPathChanges<Part extends Partial<Route>>(route: Part): Part {
+  const guarding = guardingRules(route.rules)
+  const rules = route.rules?.filter((one, at) => at < guarding.length || !(setsPath(one) || one.next === 'reroute'))
+  return rules?.length ? { ...route, rules } : without(route, 'rules')
+}
+
+function withPrefix(given: Route, { path, replacePrefix: prefix }: NewRule): Route {
+  if (prefix === undefined) return given
+  const route = withoutPathChanges(given)
   const rewrite = {
     ...without(route.rewrite ?? {}, 'prefix', 'regex', 'replacement', 'target', 'last'),
     ...(prefixOf(prefix) !== path && { prefix }),
@@ -210,18 +232,21 @@ function resultOf({ path, action: { pool, redirect, respond }, replacePrefix }: 
   return siteMessages.resultRewritten({ path, name: pool, target: `${prefixOf(replacePrefix)}/page` })
 }
 
+const onlyReroutes = (route: Route): boolean =>
+  route.rewrite?.last === true || (mayReroute(route) && poolsOf(route).length === 0)
+
 /**
  * The parent and, unless that is a forwarding route of the site, the routes behind it up to one that is. Their guards
  * were not needed while the parent kept the requests away from the site's servers.
  */
 function sourcesIn(takers: readonly Route[], hosts: readonly string[]): Route[] {
-  const last = takers.findIndex((route) => listsAny(route, hosts) && serves(route) && route.rewrite?.last !== true)
+  const last = takers.findIndex((route) => listsAny(route, hosts) && serves(route) && !onlyReroutes(route))
   return takers.slice(0, last + 1 || takers.length)
 }
 
 function inheritedFrom(sources: readonly Route[], { pool, redirect }: Partial<Route>): Partial<Route> {
   const guards: Partial<Route> = Object.assign({}, ...sources.toReversed().map(guardsOf))
-  if (pool !== undefined) return { ...without(sources.at(-1)!, ...ownFields), ...guards }
+  if (pool !== undefined) return { ...withoutPathChanges(without(sources.at(-1)!, ...ownFields)), ...guards }
   return redirect === undefined
     ? {}
     : Object.fromEntries(Object.entries(guards).filter(([name]) => earlyGuards.has(name)))

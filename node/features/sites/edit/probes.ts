@@ -12,6 +12,8 @@ import { mapSourceOf } from '../../../traffic/proxy/maps/source.ts'
 import { assumedClient } from '../../../traffic/proxy/route/assumed-client.ts'
 import { Matcher, noRoute, RuleCache } from '../../../traffic/proxy/route/matcher.ts'
 import { listenerDefaultsOf, type RoutePlan, routePlanOf } from '../../../traffic/proxy/route/plan.ts'
+import { rulePlansOf } from '../../../traffic/proxy/route/rule-plan.ts'
+import { RequestRules } from '../../../traffic/proxy/rules/request-rules.ts'
 import { mapSetOf } from '../../../traffic/proxy/runtime/maps.ts'
 
 export interface Probe {
@@ -85,8 +87,8 @@ export function isSameOutcome(a: Outcome, b: Outcome): boolean {
   const effectOf = ({ route, pools }: Outcome): unknown =>
     route === undefined || route.respond?.status === 404
       ? 404
-      : [{ ...route, name: '', hosts: [], paths: [], match: undefined }, pools.map(({ members }) => members)].map(
-          (part) => JSON.stringify(part),
+      : [{ ...route, name: '', paths: [], match: undefined }, pools.map(({ members }) => members)].map((part) =>
+          JSON.stringify(part, (key, value: unknown) => (key === 'hosts' ? undefined : value)),
         )
   return (a.route === b.route && same(a.pools, b.pools)) || same(effectOf(a), effectOf(b))
 }
@@ -114,20 +116,25 @@ export class Routers {
       return plan
     })
     for (const map of document.maps ?? []) yield* compileMap(map)
-    const matcher = new Matcher(
-      { routes, normalizePath, ...listenerDefaultsOf(listener, this.#slots) },
-      ascii,
-      undefined,
-      this.#rules,
-    )
+    const plan = {
+      routes,
+      normalizePath,
+      rules: rulePlansOf(listener.rules),
+      ...listenerDefaultsOf(listener, this.#slots),
+    }
+    const matcher = new Matcher(plan, ascii, undefined, this.#rules)
     matcher.scope.maps = mapSourceOf(mapSetOf(document.maps))
+    const rules = new RequestRules(plan, matcher)
     const pools = this.#pools.get(document)!
     return (name, probe) => {
       const host = name.replace('*', unnamed)
       const buffer = Buffer.from(requestText(host, probe))
       if (this.#head.parseRequest(buffer, 0, buffer.length, 100) !== 0) return { route: undefined, pools: [] }
       const client = assumedClient(listener, probe.match?.sources[0]?.split('/')[0] ?? '192.0.2.1', host)
-      const index = matcher.match(this.#head, buffer, client.address, client)
+      const head = plan.rules === undefined ? this.#head : this.#head.retain()
+      // A rule may reply only to this sample client, so the route behind it still counts.
+      rules.run(head, client)
+      const index = rules.match(head, client)
       const route = index === noRoute ? routesWithDefault(listener)[listener.routes.length] : enabled[index]
       return { route, pools: route === undefined ? [] : poolsOf(route).map((pool) => pools.get(pool)!) }
     }

@@ -11,13 +11,18 @@ import { freeName } from '../publish/findings.ts'
 import { placementOf } from '../publish/placement.ts'
 import { routesListing, type SiteDraft } from './draft.ts'
 import { restricts } from '../../../config/sites/derived-guards.ts'
+import { keepsRefusals } from '../../../config/sites/rule-effects.ts'
 import { coveringEntries, namesBelow, removeFromEntries } from './entries.ts'
 import { nestedAt, notFound, routedAround } from './split.ts'
 
 /** Whether `successor` admits requests that `route` refuses. Undefined stands for the listener's default pool. */
 export function losesGuard(route: Route, successor: Route | undefined): boolean {
   const kept: Readonly<Record<string, unknown>> = successor ?? {}
-  return isDenyRoute(route) || Object.entries(guardsOf(route)).some(([field, value]) => !same(value, kept[field]))
+  return (
+    isDenyRoute(route) ||
+    !keepsRefusals(route, successor) ||
+    Object.entries(guardsOf(route)).some(([field, value]) => !same(value, kept[field]))
+  )
 }
 
 /** @param mayFallThrough asked for each listener that would otherwise keep a route with 404 for the names */

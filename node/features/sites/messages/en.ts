@@ -39,6 +39,9 @@ export const siteMessages = defineMessages('site', {
   ordersCertificate: 'Order certificate {{name}} with the {{challenge}} challenge, and renew it automatically.',
   usesCertificate: 'Serve certificate {{name}}.',
   earlierRoutes: 'These routes of listener {{listener}} come first and keep the requests that they match: {{routes}}.',
+  earlierRules:
+    'These rules of listener {{listener}} run before routing, and can rewrite, redirect or refuse the requests: {{numbers}}.',
+  rulesChangePath: 'Route {{route}} of listener {{listener}} keeps rules that can change the path.',
   replacesRoute: 'Route {{route}} of listener {{listener}} no longer gets the requests for this site.',
   replacesPool: 'Pool {{pool}}, the default of listener {{listener}}, no longer gets the requests for this site.',
   guardsStayOnHttp: 'The access restrictions of listener {{listener}} and its routes do not apply to HTTPS requests.',
@@ -165,7 +168,7 @@ export const siteMessages = defineMessages('site', {
   causeDiffers: 'another listener or the site policy has a different setting',
   causeConditions: 'path prefixes cannot express the conditions of the routes',
   causeListener: 'it replaces a setting of the listener, which a site policy cannot do',
-  causeRouteOnly: 'scripts, limit groups and custom responses are not moved',
+  causeRouteOnly: 'rules, scripts, limit groups and custom responses are not moved',
   causeVerdict: 'moving it would change who may request {{url}}',
   causeUnchecked: 'the result is too large to check; adopt one site at a time',
   dividedPolicy: 'the policy of this site holds only on some of its listeners; edit its entries in sites',

@@ -42,6 +42,9 @@ export const site: Translation<typeof siteMessages> = {
   ordersCertificate: '{{challenge}} 챌린지로 {{name}} 인증서를 발급받고 자동으로 갱신합니다.',
   usesCertificate: '{{name}} 인증서를 사용합니다.',
   earlierRoutes: '리스너 {{listener}}의 다음 라우트가 먼저 평가되어 일치하는 요청을 계속 처리합니다: {{routes}}.',
+  earlierRules:
+    '리스너 {{listener}}의 다음 규칙이 라우팅 전에 실행되어 요청을 재작성, 리디렉션 또는 거부할 수 있습니다: {{numbers}}.',
+  rulesChangePath: '리스너 {{listener}}의 라우트 {{route}}에 경로를 바꿀 수 있는 규칙이 남습니다.',
   replacesRoute: '리스너 {{listener}}의 {{route}} 라우트는 더 이상 이 사이트의 요청을 받지 않습니다.',
   replacesPool: '리스너 {{listener}}의 기본 풀인 {{pool}} 풀은 더 이상 이 사이트의 요청을 받지 않습니다.',
   guardsStayOnHttp: '{{listener}} 리스너와 그 라우트의 접근 제한은 HTTPS 요청에 적용되지 않습니다.',
@@ -167,7 +170,7 @@ export const site: Translation<typeof siteMessages> = {
   causeDiffers: '다른 리스너나 사이트 정책의 설정이 다릅니다',
   causeConditions: '라우트의 조건을 경로 접두사로 표현할 수 없습니다',
   causeListener: '리스너의 설정을 대체하며, 사이트 정책으로는 대체할 수 없습니다',
-  causeRouteOnly: '스크립트, 제한 그룹, 사용자 지정 응답은 옮기지 않습니다',
+  causeRouteOnly: '규칙, 스크립트, 제한 그룹, 사용자 지정 응답은 옮기지 않습니다',
   causeVerdict: '옮기면 {{url}}에 요청할 수 있는 대상이 바뀝니다',
   causeUnchecked: '결과가 너무 커서 확인할 수 없습니다. 사이트를 하나씩 옮기세요',
   dividedPolicy: '이 사이트의 정책은 일부 리스너에만 적용됩니다. sites의 항목을 직접 수정하세요',

@@ -3,7 +3,9 @@ import type { Steps } from '../../../base/slices/steps.ts'
 import type { ConfigurationDocument, Listener, Route } from '../../../config/schema/document.ts'
 import { isDisabled } from '../../../config/schema/effective.ts'
 import { isServing } from '../../../config/schema/maintenance.ts'
+import { setsHost } from '../../../config/schema/rule-parts.ts'
 import { isUnconditional, poolsOf } from '../../../config/sites/route-hosts.ts'
+import { rulesFor } from '../../../config/sites/rule-effects.ts'
 import { guardsOf, isGuard } from '../../../config/values/guards.ts'
 import { same } from '../../../config/values/same.ts'
 import { siteMessages } from '../messages/en.ts'
@@ -71,6 +73,7 @@ export function* withSiteRoute(
   for (const [at, route] of bypass.entries())
     if (!bypassed.includes(route)) out.refuse(`/bypass/${at}`, siteMessages.needlessBypass({ route }))
 
+  warnOfRules(listener, hosts, out)
   const [catchAll] = placement.overtaken
   const guards = catchAll === undefined ? {} : guardsOf(catchAll)
   const fields = Object.keys(guards)
@@ -82,6 +85,16 @@ export function* withSiteRoute(
     isServing(copy) ? { ...guards, ...(copy.pool === action.pool && action), ...copy } : copy,
   )
   return inserted(listener, placement, routes, out)
+}
+
+/** Names the listener's rules that can keep requests from a new route. */
+export function warnOfRules({ name: listener, rules = [] }: Target, hosts: readonly string[], out: Findings): void {
+  const own = new Set(hosts.flatMap((host) => rulesFor(rules, host)))
+  const numbers = rules.flatMap((rule, at) =>
+    own.has(rule) && ((rule.respond ?? rule.redirect ?? rule.setPath) || setsHost(rule)) ? String(at + 1) : [],
+  )
+  if (numbers.length > maxNamedRoutes) numbers.splice(maxNamedRoutes, Infinity, '…')
+  if (numbers.length > 0) out.warnings.push(siteMessages.earlierRules({ listener, numbers }))
 }
 
 /** A route has one guard of each kind, and it guards nothing that an earlier route takes. */

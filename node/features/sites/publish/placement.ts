@@ -2,8 +2,9 @@
 import type { Steps } from '../../../base/slices/steps.ts'
 import type { Route } from '../../../config/schema/document.ts'
 import { isDisabled } from '../../../config/schema/effective.ts'
+import { onlyRefusesOrRedirects } from '../../../config/schema/maintenance.ts'
 import { coveredHosts, isUnconditional, poolsOf } from '../../../config/sites/route-hosts.ts'
-import { guardsOf } from '../../../config/values/guards.ts'
+import { guardsOf, refusesByRule } from '../../../config/values/guards.ts'
 import { routeHostCovers } from '../../../config/values/host-patterns.ts'
 
 export interface Placement {
@@ -45,13 +46,14 @@ export function* placementOf(routes: readonly Route[], hosts: readonly string[])
       continue
     }
     overtaken.push(route)
-    const losesGuards = at > index && Object.keys(guardsOf(route)).length > 0
+    const losesGuards = refusesByRule(route) || (at > index && Object.keys(guardsOf(route)).length > 0)
     if (!isCatchAll || losesGuards || denies(route, hasAllowRoute)) bypassed.push(route)
   }
   return { index, earlier, overtaken, bypassed, unmatched: remaining }
 }
 
-export const serves = ({ redirect, respond }: Route): boolean => redirect === undefined && respond === undefined
+export const serves = (route: Route): boolean =>
+  (route.redirect ?? route.respond) === undefined && !onlyRefusesOrRedirects(route)
 
 /** Behind a route that forwards only some requests, any response or redirect refuses the rest. */
 function denies(route: Route, hasAllowRoute: boolean): boolean {

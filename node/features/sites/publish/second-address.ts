@@ -1,11 +1,13 @@
 /** A name that is published on a further address or port takes its guards and path rules with it. Pure. */
 import type { ConfigurationDocument, Listener, Route } from '../../../config/schema/document.ts'
 import { isServing } from '../../../config/schema/maintenance.ts'
+import type { RuleOwner } from '../../../config/schema/rule-parts.ts'
 import type { SitePolicy } from '../../../config/schema/site.ts'
 import { type HttpListener, listenersOf, reachedRoutes } from '../../../config/sites/reach.ts'
 import { isUnconditional, listsAny, matchesAllPaths, namesOf, poolsOf } from '../../../config/sites/route-hosts.ts'
+import { keepsRefusals, rulesFor } from '../../../config/sites/rule-effects.ts'
 import { holdsOn, siteIndexOf } from '../../../config/sites/site-index.ts'
-import { guardNames, guardsOf, isEnabled, isGuard } from '../../../config/values/guards.ts'
+import { guardNames, guardsOf, isEnabled, isGuard, refusesByRule } from '../../../config/values/guards.ts'
 import { routeHostCovers } from '../../../config/values/host-patterns.ts'
 import { same } from '../../../config/values/same.ts'
 import { without } from '../../../config/values/fields.ts'
@@ -28,7 +30,17 @@ const actionFields = ['pool', 'pools', 'poolMap', 'split', 'static', 'respond']
 const restrictionsOf = (owner: Route | Listener): Partial<Route> => ({
   ...(without(guardsOf(owner), 'clientAddress') as Partial<Route>),
   ...(isEnabled(owner.maintenance) && { maintenance: owner.maintenance! }),
+  ...(!('routes' in owner) && refusesByRule(owner) && copiedRules(owner)),
 })
+
+/** A redirect to HTTPS belongs to the old port, and could loop on the new one. */
+function copiedRules({ rules = [], responseRules }: RuleOwner): RuleOwner {
+  const kept = rules.filter((rule) => {
+    const { scheme, host, path, location = '' } = rule.redirect ?? {}
+    return !(scheme === 'https' && (host ?? path) === undefined) && !/^https:\/\/\$[^/]*$/.test(location)
+  })
+  return { ...(kept.length > 0 && { rules: kept }), ...(responseRules && { responseRules }) }
+}
 
 /** Of several listeners, the one with the most guards counts. A new name follows the first known one. */
 export function modelsOf(document: ConfigurationDocument, hosts: readonly string[], target: Target): Model[] {
@@ -112,14 +124,19 @@ export function withListenerGuards(
 ): Target {
   const isNew = !listeners.some(({ name }) => name === target.name)
   let next = target
-  for (const { listener } of models.filter((one) => !bypass.includes(one.listener.name))) {
+  for (const { listener, hosts } of models.filter((one) => !bypass.includes(one.listener.name))) {
     const { name, allow = [], deny = [], tls } = listener
     const clientAuth = tls?.clientAuth.mode === 'none' ? undefined : tls?.clientAuth
-    const needed = { ...(allow.length > 0 && { allow }), ...(deny.length > 0 && { deny }) }
+    const rulesOf = (one: Target): RuleOwner => {
+      const own = new Set(hosts.flatMap((host) => rulesFor(one.rules, host)))
+      return copiedRules({ ...one, rules: one.rules?.filter((rule) => own.has(rule)) ?? [] })
+    }
+    const needed = { ...copiedRules(listener), ...(allow.length > 0 && { allow }), ...(deny.length > 0 && { deny }) }
     if (isNew)
       next = { ...needed, ...(clientAuth && next.protocol === 'https' && { tls: { clientAuth } }), ...next } as Target
     const fields = [
       ...(['allow', 'deny'] as const).filter((field) => field in needed && !same(listener[field], next[field])),
+      ...(keepsRefusals(rulesOf(listener), rulesOf(next)) ? [] : ['rules']),
       ...(clientAuth && !same(clientAuth, next.tls?.clientAuth) ? ['tls.clientAuth'] : []),
     ]
     const copied = [...Object.keys(needed), ...(clientAuth ? ['tls.clientAuth'] : [])]

@@ -4,6 +4,7 @@ import type { Translation } from '../../../../messages/message.ts'
 
 export const exposure: Translation<typeof exposureMessages> = {
   deny: '거부',
+  rule: '거부(규칙 {{key}})',
   condition: '클라이언트 조건',
   access: '허용 목록({{values}})',
   blocked: '차단 목록({{values}})',
@@ -40,6 +41,9 @@ export const exposure: Translation<typeof exposureMessages> = {
   uncheckedScript: '검사하지 않음: 스크립트 {{name}}이(가) 거부하거나 다른 곳으로 보내는 요청.',
   uncheckedPattern:
     '검사하지 않음: 라우트 {{name}}의 패턴이나 조건에 해당하는 모든 요청의 보호 설정. 예시만 확인했습니다.',
+  uncheckedRules: '검사하지 않음: {{name}}의 규칙에 해당하는 모든 요청의 보호 설정. 예시만 확인했습니다.',
+  uncheckedRefusal:
+    '검사하지 않음: {{name}}의 `{{list}}` {{number}}번 규칙이 거부하는 요청이 계속 거부되는지 여부. 이를 결정하는 조건에 맞는 예시 요청이 없습니다.',
   uncheckedServers:
     '검사하지 않음: 사이트 {{name}}의 서버를 알 수 없어 알 수 없는 호스트에는 보호 설정이 적용되지 않습니다. `listeners`를 지정하거나 라우트에 호스트를 지정하십시오.',
   uncheckedSize:
