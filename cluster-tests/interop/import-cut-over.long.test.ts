@@ -8,7 +8,7 @@ import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { convert } from '../../node/import/import.ts'
 import { freePort } from '../../testing/ports.ts'
-import { runHaechi, testOnTransports } from './haechi.ts'
+import { proxyTo, runHaechi, testOnTransports } from './haechi.ts'
 import { startNginx } from './nginx.ts'
 import { accepts, scratchDirectory, startProgram } from './programs.ts'
 
@@ -120,4 +120,16 @@ testOnTransports(['nginx'], 'limit_rate slows plain, compressed and cached respo
   const http2 = check('HTTP/2', () => text(session.request({ ':path': '/', authorization: 'uncached' })))
   await Promise.all([...both('nginx', nginx.port), ...both('miss', port), http2])
   await Promise.all(both('hit', port))
+})
+
+testOnTransports([], 'bug: a cookie from the 304 of a cache revalidation gets its prefix', async (t, transport) => {
+  const member = await startMember(t, ({ headers }, response) => {
+    if (headers['if-none-match'] !== undefined) response.writeHead(304, { ETag: '"a"', 'Set-Cookie': 'ID=1' }).end()
+    else response.writeHead(200, { ETag: '"a"', 'Cache-Control': 'public, max-age=0' }).end('page')
+  })
+  const pool = { persistence: { type: 'prefix-cookie', cookieName: 'ID' } }
+  const { port } = await proxyTo(t, transport, [member], { pool, listener: { cache: {} } })
+  await (await get(port, '/')).text()
+  const response = await get(port, '/')
+  t.deepEqual([await response.text(), response.headers.get('set-cookie')], ['page', 'ID=m0~1'])
 })

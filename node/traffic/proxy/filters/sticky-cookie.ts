@@ -4,8 +4,11 @@ import type { FilterFactory } from '../http/filter.ts'
 export const stickyCookie: FilterFactory = ({ pools, hasOtherPools }) => {
   if (hasOtherPools !== true && !pools.some(({ plan }) => plan.persistence?.type.endsWith('cookie'))) return undefined
   return {
-    onResponseHead({ attempts, client, served }, head) {
+    onResponseHead({ attempts, client, served, member }, head) {
       if (!served) attempts.pool!.persistence?.onResponse(attempts.stick!, attempts.index, head, client.secure)
+      // The cache serves a revalidated response with the cookies of the member's 304.
+      else if (member >= 0 && attempts.pool?.plan.persistence?.type === 'prefix-cookie')
+        attempts.pool.persistence?.onResponse(attempts.stick!, member, head, client.secure)
     },
   }
 }

@@ -51,6 +51,8 @@ export interface FilterExchange {
   readonly action: { readonly matcher: Matcher; readonly serverIdleMs: number }
   /** The pool and the member, once the request has passed all filters. */
   readonly attempts: Attempts
+  /** The pool's member that was tried last, even if a filter has replaced its response; -1: none. */
+  readonly member: number
   /** The request's part of the access-log record; undefined: it is not logged. */
   readonly note: RequestNote | undefined
   /** Takes the reason for a refusal, which operators see under its reference id. */

@@ -76,10 +76,11 @@ test('a subrequest goes to the member of the prefix without it, and leaves the r
     pools,
     listeners: [{ name: 'front', address: '127.0.0.1', port: 80, routes }],
   })
+  proxy.listener.pools.named('copy').persistence = cookie
   proxy.client().receives('GET / HTTP/1.1\r\nHost: a\r\nCookie: ID=s2~1\r\n\r\n')
   for (const connection of proxy.connections) connection.connects()
   t.deepEqual(proxy.connections.map(({ address, sent }) => `${address} ${/ID=\S+/.exec(sent)}`).toSorted(), [
-    '10.0.0.1 ID=s2~1',
-    '10.0.0.2 ID=1',
+    '10.0.0.1:80 ID=s2~1',
+    '10.0.0.2:80 ID=1',
   ])
 })

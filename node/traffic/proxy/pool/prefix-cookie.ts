@@ -85,6 +85,9 @@ export class PrefixCookie implements PoolPersistence {
   }
 
   onResponse(_stick: Stick, index: number, head: Head): void {
+    // After a failed retry, the index may belong to an earlier version of the pool.
+    const prefix = this.#prefixes[index]
+    if (prefix === undefined) return
     const { buffer } = head
     for (let field = head.find(setCookieField); field >= 0; field = head.find(setCookieField, field + 1)) {
       const start = head.valueStart(field)
@@ -93,7 +96,6 @@ export class PrefixCookie implements PoolPersistence {
       head.remove(field)
       if (!head.namedByConnection(buffer, field)) head.add(setCookieName, buffer, start, end)
     }
-    const prefix = this.#prefixes[index]!
     for (let at = head.findAdded(setCookieField); at >= 0; at = head.findAdded(setCookieField, head.addedLineEnd(at))) {
       const start = skipSpace(head.added, at + setCookieField.length + 1, head.addedLength)
       if (!startsWithPair(head.added, start, head.addedLength, this.#name)) continue
