@@ -34,7 +34,7 @@ import type { ListenerPart } from '../../features/feature.ts'
 import { impliedAt, withDefaults } from '../../draft/model/metadata.ts'
 import { FieldGrid } from '../../display/Panel.tsx'
 import { PanelButton } from '../../display/Allowed.tsx'
-import { MatchFields, RedirectFields, RespondFields } from './RouteParts.tsx'
+import { MatchFields, RedirectFields, RespondFields } from './rules/RouteParts.tsx'
 import { RuleLists } from './rules/RuleLists.tsx'
 
 type Retries = NonNullable<Route['retries']>

@@ -19,7 +19,7 @@ import {
 } from '../../../draft/model/rules.ts'
 import { SchemaField } from '../../../draft/SchemaField.tsx'
 import type { Edited } from '../../../features/feature.ts'
-import { MatchFields, RedirectFields, RespondFields } from '../RouteParts.tsx'
+import { MatchFields, RedirectFields, RespondFields } from './RouteParts.tsx'
 
 const groups = ['allOf', 'anyOf'] as const
 

@@ -1,13 +1,13 @@
 /** A route's conditions on the health of pools. */
 import { useTranslation } from 'react-i18next'
 import { Fieldset, Stack } from '@mantine/core'
-import type { Listener } from '../../../../node/api/contract/types.ts'
-import { AddButton, RowAction } from '../../display/Allowed.tsx'
-import { FieldGrid } from '../../display/Panel.tsx'
-import { bindEdited } from '../../draft/bind.ts'
-import { useEditing } from '../../draft/document.tsx'
-import { ChoiceField } from '../../draft/Fields.tsx'
-import { SchemaField } from '../../draft/SchemaField.tsx'
+import type { Listener } from '../../../../../node/api/contract/types.ts'
+import { AddButton, RowAction } from '../../../display/Allowed.tsx'
+import { FieldGrid } from '../../../display/Panel.tsx'
+import { bindEdited } from '../../../draft/bind.ts'
+import { useEditing } from '../../../draft/document.tsx'
+import { ChoiceField } from '../../../draft/Fields.tsx'
+import { SchemaField } from '../../../draft/SchemaField.tsx'
 
 type Rules = NonNullable<NonNullable<Listener['routes'][number]['match']>['poolHealth']>
 
