@@ -41,14 +41,14 @@ const names: Readonly<Record<string, Partial<Record<Consequence, string>>>> = {
   nginx: {
     refuses: `noFiles locationWithoutAction fallbackLost unsupportedVariableInTarget noProxyPass noUsableTarget badMember
       denyWins encodedSlashRefused upgradesRefused wildcardConflict emptyKeyLimited authorizationRemoved
-      onlySniRouting variableTarget largeBodiesRefused noDefaultRoot`,
-    protection: 'oneTlsTarget serverAssumed unsupportedConnectionKey revocationLists chainDepth cookieFlagsLost',
+      onlySniRouting variableTarget largeBodiesRefused noDefaultRoot oldTlsOff ratesCombined limitByAddress
+      connectionLimit`,
+    protection: `oneTlsTarget serverAssumed unsupportedConnectionKey revocationLists chainDepth cookieFlagsLost
+      ratePerLocation ratePerLocationWith429`,
     failure: 'retryConditionsLost retriesLimited checkLost checkTestLost optionOfFirstServer queueNeedsLimit',
     general: 'forwardedNotPassed upgradesPassed hostKeepsCase',
-    minor: `stockFileAssumed staplingAutomatic metricsReplace insideSkippedBlock listenerAccessLog
-      varyAutomatic dryRun hostUnchanged combinedAccessLog jsonAccessLog
-      http2ForAll http3ForAll streamLimitOfDefaultServer oldTlsOff randomTwo wholeAddressHashed weightsScaled
-      alwaysConsistent keysRemapped cookieReissued unusedUpstream redirectIgnoresBody separatePool splitBySource`,
+    minor: `insideSkippedBlock listenerAccessLog varyAutomatic dryRun combinedAccessLog jsonAccessLog http3ForAll
+      randomTwo weightsScaled unusedUpstream redirectIgnoresBody separatePool`,
   },
   bigip: {
     refuses: 'anyProtocol noPool sourceTaken requestRate optionalCertificate',

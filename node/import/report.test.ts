@@ -41,6 +41,8 @@ test('the report has each cause once, the worst first, and hides no unclassified
 })
 
 const proxied = (lines: string): string => `server { listen 80; location / { proxy_pass http://10.0.0.1; ${lines} } }`
+const balanced = (line: string): string => `upstream a { server 10.0.0.1; ${line} } server { listen 80;
+  location / { proxy_pass http://a; } location /b { proxy_pass http://a; proxy_connect_timeout 1s; } }`
 const listen = 'listen a\n bind :80\n server a 10.0.0.1:80'
 const appended =
   'proxy_set_header X-Forwarded-For $proxy_add_x_forwarded_for; proxy_set_header X-Forwarded-Proto $scheme;'
@@ -71,6 +73,13 @@ for (const [difference, format, text, expected] of [
     `${listen} maxconn 5\n server b 10.0.0.2:80\n stick on src`,
     /failed connection.*instead of waiting/s,
   ],
+  ['sessions that end with ip_hash', 'nginx', balanced('ip_hash;'), /cut-over/],
+  ['sessions that end with hash', 'nginx', balanced('hash $cookie_id;'), /cut-over/],
+  ['sessions that end with sticky cookie', 'nginx', balanced('sticky cookie id;'), /cut-over/],
+  ['max_conns that two pools count', 'nginx', balanced('server 10.0.0.2 max_conns=5;'), /max_conns/],
+  ['a status page that monitors lose', 'nginx', proxied('stub_status;'), /status page/],
+  ['a long send_timeout', 'nginx', proxied('send_timeout 10m;'), /clientIdleTimeout/],
+  ['a long proxy_send_timeout', 'nginx', proxied('proxy_send_timeout 10m;'), /serverIdle/],
   ['hash keys that move', 'haproxy', `${listen}\n balance source`, /different members/],
   ['a bandwidth limit from a variable', 'nginx', proxied('limit_rate $arg_a;'), /variable/],
   ['the delay before preemption', 'keepalived', `global_defs {\n router_id lb1\n}\n${master}`, /preemptDelay/],
@@ -101,15 +110,17 @@ test('an ordinary file has nothing to review', (t) => {
   for (const { notes } of results) t.deepEqual(reportOf(notes).filter(needsReview), [])
 })
 
-test('an import for level 8 reports prefix cookies, error file headers and limit_rate, and leaves them out', (t) => {
+test('an import for level 8 reports the settings of level 9, and leaves them out', (t) => {
   const files = { read: (path) => [{ path, text: 'HTTP/1.0 502 No\r\nRefresh: 5\r\n\r\n' }] }
   for (const [format, text, expected] of [
     ['haproxy', `${listen} cookie a\n mode http\n cookie ID prefix`, /sessions end/],
     ['haproxy', `${listen}\n mode http\n errorfile 502 /a`, /Refresh/],
     ['nginx', proxied('limit_rate 1m;'), /responseRate/],
+    ['haproxy', `${listen}\n maxconn 5`, /connectionQueueTimeout/],
+    ['nginx', `limit_req_zone $remote_addr zone=z:1m rate=1r/s; ${proxied('limit_req zone=z burst=5;')}`, /delayAfter/],
   ]) {
     const { notes, yaml } = convert(text, format, files, { level: 8 })
     t.regex(notes.map(({ why }) => why).join(), expected)
-    t.notRegex(yaml, /prefix-cookie|cookiePrefix|Refresh|responseRate/)
+    t.notRegex(yaml, /prefix-cookie|cookiePrefix|Refresh|responseRate|connectionQueueTimeout|delayAfter/)
   }
 })

@@ -164,7 +164,7 @@ function listenerOf(scope: Scope): Part {
     ...(traffic['protocol'] === 'tcp' && rdpWait([...pools], scope)),
     tcpKeepalive: keepaliveField(frontend.keepalive.cli),
     maxConnections: limits.length === 0 ? undefined : Math.min(...limits),
-    connectionQueueTimeout: limits.length === 0 ? undefined : '10m',
+    connectionQueueTimeout: limits.length === 0 ? undefined : queueTimeoutOf(scope),
     proxyProtocol: bind.acceptProxy ? 'accept' : undefined,
     ...transparentOf(
       [...pools].flatMap(({ pool }) => pool.clientSources),
@@ -177,6 +177,13 @@ function listenerOf(scope: Scope): Part {
     clientAddress: clientAddress?.setting ?? traffic['clientAddress'],
     tls: bind.tls && given({ ...bind.tls, alpn: isHttp ? undefined : bind.tls['alpn'] }),
   })
+}
+
+/** HAProxy sets no limit on the wait at `maxconn`. */
+function queueTimeoutOf({ draft, frontend }: Scope): string | undefined {
+  if ((draft.level ?? 9) >= 9) return '10m'
+  const note = importsMessages.fieldNeedsUpgrade({ field: 'connectionQueueTimeout' })
+  return void draft.note('differs', frontend.section.head, note)
 }
 
 /** `inspect-delay` limits the wait for the client's first bytes. */

@@ -151,6 +151,8 @@ function proxyAction(
   const authority = isGrpc ? place : place.replace(new RegExp(`:${usualPort}$`), '')
   const host = hostOf(scope, isSocket ? 'localhost' : authority, context)
   const idleMs = scope.time('proxy_read_timeout')
+  if ((scope.time('proxy_send_timeout') ?? 0) > Math.max(idleMs ?? 0, 60_000))
+    context.draft.note('differs', scope.last('proxy_send_timeout')!, nginxMessages.oneMemberTimeout())
   const upgrades = scope.all('proxy_set_header').some(({ args }) => args[0]?.toLowerCase() === 'upgrade')
   const timeouts = given({
     serverIdle: idleMs && duration(idleMs),

@@ -7,7 +7,7 @@ import { nginxMessages } from '../../../messages/en/nginx.ts'
 import { importsMessages } from '../../../messages/en/imports.ts'
 import { notTranslated } from '../draft/counterparts.ts'
 import type { Draft } from '../draft/draft.ts'
-import { descendants, type Directive } from './lines.ts'
+import { descendants, nginxMs, type Directive } from './lines.ts'
 import { logsToSyslog } from './syslog.ts'
 
 const anyOf = (...names: readonly string[]): RegExp => new RegExp(`^(?:${names.join('|')})$`)
@@ -112,7 +112,9 @@ export function report(directive: Directive, draft: Draft): void {
   // An include that is still here has been reported with its cause, and so has a syslog server.
   if (name === 'include' || logsToSyslog(directive)) return
   const neutral = neutralValues.get(name) ?? 'off'
-  if (withoutEffect.test(name) || first === neutral || automatic.has(`${name} ${first}`)) {
+  if (name === 'send_timeout' && (nginxMs(first) ?? 0) > 60_000) {
+    draft.note('skipped', directive, importsMessages.setByHand({ what: name, field: 'listeners[].clientIdleTimeout' }))
+  } else if (withoutEffect.test(name) || first === neutral || automatic.has(`${name} ${first}`)) {
     draft.note('needless', directive, nginxMessages.notNeeded())
   } else if (/^ssl_stapling(_verify)?$/.test(name)) draft.note('needless', directive, nginxMessages.staplingAutomatic())
   else if (name.startsWith('ssl_stapling')) draft.note('differs', directive, nginxMessages.staplingAutomatic())

@@ -40,6 +40,7 @@ const passSettings = [
   'connect_timeout',
   'socket_keepalive',
   'read_timeout',
+  'send_timeout',
   'next_upstream',
   'next_upstream_tries',
   'ssl_verify',

@@ -75,7 +75,11 @@ function rateOf(directive: Directive, scope: Scope, context: Context): Rate | Me
   if (value !== undefined) draft.note('differs', zone, nginxMessages.emptyKeyLimited())
   const requests = countOf(rate[1], zone, draft, 1, 1_000_000) ?? 1
   const burst = countOf(/burst=(\S+)/.exec(text)?.[1] ?? '0', directive, draft, 0, 999_999) ?? 0
-  const delay = directive.args.includes('nodelay') ? burst : Number(/\bdelay=(\d+)/.exec(text)?.[1] ?? 0)
+  let delay = directive.args.includes('nodelay') ? burst : Number(/\bdelay=(\d+)/.exec(text)?.[1] ?? 0)
+  if (delay < burst && (draft.level ?? 9) < 9) {
+    draft.note('differs', directive, importsMessages.fieldNeedsUpgrade({ field: 'rateLimit.delayAfter' }))
+    delay = burst
+  }
   const status = scope.value('limit_req_status') ?? '503'
   draft.note(
     'differs',

@@ -223,8 +223,7 @@ export class Upstreams {
     else if (cookie !== null) hash = { on: 'cookie', name: cookie[1] }
     else if (templateOf?.(key) !== undefined) hash = { on: 'value', value: templateOf(key) }
     if (hash === undefined) return this.#draft.note('skipped', directive, nginxMessages.unsupportedHashKey({ key }))
-    if (directive.args[1] !== 'consistent') this.#draft.note('differs', directive, nginxMessages.alwaysConsistent())
-    else this.#draft.note('differs', directive, nginxMessages.keysRemapped())
+    this.#draft.note('differs', directive, nginxMessages.keysRemapped())
     Object.assign(pool, { balance: 'hash', hash })
   }
 
@@ -299,7 +298,9 @@ export class Upstreams {
       pool = { members: member === undefined ? [] : [member] }
     }
     const name = this.#draft.fresh('pool', base)
-    if (this.#bases.has(place)) this.#draft.note('differs', source, nginxMessages.separatePool({ name }))
+    const hasState = 'persistence' in pool || (pool['members'] as Part[]).some((member) => member['maxConnections'])
+    const note = hasState ? nginxMessages.separatePoolState : nginxMessages.separatePool
+    if (this.#bases.has(place)) this.#draft.note('differs', source, note({ name }))
     this.#bases.add(place)
     const { directive: upstream, guards = [], checks = [] } = this.#known.get(place) ?? {}
     for (const [line, unknown] of guards) {
