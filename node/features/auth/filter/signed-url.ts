@@ -1,7 +1,8 @@
 /** The guard of signed URLs. */
 import { timingSafeEqual } from 'node:crypto'
 import { ExchangeSlot } from '../../../traffic/proxy/http/exchange-slot.ts'
-import { nameEnd } from '../../../traffic/proxy/route/matcher.ts'
+import { hostNameIn } from '../../../traffic/proxy/route/matcher.ts'
+import { withoutPort } from '../../../traffic/proxy/route/request-scope.ts'
 import { unavailableGuard, type GuardFactory, type Identity } from './core/gate.ts'
 import { urlSignature } from './url-signature.ts'
 import { workerStateOf } from './worker-state.ts'
@@ -21,8 +22,11 @@ export const signedUrlGuard: GuardFactory = ({ runtime }, gate) => {
   return {
     onRequestHead(exchange, head) {
       if (acceptedBy.get(exchange)?.includes(gate.provider) === true) return gate.allow(exchange, head, anonymous)
-      const { buffer, hostStart } = head
-      const target = (head.targetEmpty ? '/' : '') + buffer.toString('latin1', head.targetStart, head.targetEnd)
+      const { buffer, originalHost } = head
+      // The signature is for the URL that the client has, whatever the listener's rules make of it.
+      const arrived = exchange.reroutes === 0 ? head.originalTarget : undefined
+      const target =
+        arrived ?? (head.targetEmpty ? '/' : '') + buffer.toString('latin1', head.targetStart, head.targetEnd)
       const match = parameters.exec(target)
       if (match === null) return gate.deny(exchange, 'missing', refusal)
       const { keys } = slot.current
@@ -31,7 +35,7 @@ export const signedUrlGuard: GuardFactory = ({ runtime }, gate) => {
       const key = keys.get(match[2]!)
       if (key === undefined) return gate.deny(exchange, 'unavailable')
       const method = buffer.toString('latin1', head.start, head.methodEnd)
-      const host = buffer.toString('latin1', hostStart, nameEnd(buffer, hostStart, head.hostEnd)).toLowerCase()
+      const host = originalHost === undefined ? hostNameIn(head) : withoutPort(originalHost)
       const expected = urlSignature(key, method, host, target.slice(0, -match[3]!.length))
       if (!timingSafeEqual(expected, Buffer.from(match[4]!, 'hex'))) return gate.deny(exchange, 'invalid', refusal)
       acceptedBy.set(exchange, [...(acceptedBy.get(exchange) ?? []), gate.provider])

@@ -505,6 +505,24 @@ test('a signed URL stays valid after a reroute, but only for its provider', asyn
   }
 })
 
+test("a URL is signed as the client has it, not as the listener's rules make it", async (t) => {
+  const rules = [{ setPath: { value: '/v2$path' } }, { setHeader: { name: 'Host', value: 'inner' } }]
+  const { status } = start(t, { signedUrl: [{ name: 'p', keys: [{ name: 'k', secret }] }] }, { rules })
+  const target = '/f?expires=4000000000&key=k'
+  const signed = `${target}&signature=${urlSignature(secret, 'GET', 'a.example', target).toString('hex')}`
+  t.deepEqual([await status(get('', signed)), await status(get('', `/x${signed}`))], [200, 403])
+})
+
+test("rules read the identity that a guard has stated, never the client's claim", async (t) => {
+  const copyTo = (name: string): object[] => [{ setHeader: { name, value: '<${header.X-User}>' } }]
+  const { send } = start(t, hmacProvider, {
+    rules: copyTo('A'),
+    routes: [{ name: 'all', pool: 'web', rules: copyTo('B') }],
+  })
+  const { member } = await send(get(`X-User: root\r\n${bearer(await sign({ sub: 'ann' }))}`))
+  t.deepEqual(member.match(/(?<=^(a|b|x-user): ).*/gim), ['<>', '<ann>', 'ann'])
+})
+
 test('a rerouted request needs a token, and has one identity header', async (t) => {
   for (const route of [reroute, { ...reroute, auth: { enabled: false } }]) {
     const { send, status } = start(t, hmacProvider, { routes: [route] })

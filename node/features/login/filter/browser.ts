@@ -21,13 +21,16 @@ export function usesHttps(head: Head, client: Peer): boolean {
 
 /** Scheme, host and port as a browser writes them; undefined: the request has no usable host. */
 export function originOf(head: Head, client: Peer): string | undefined {
-  const host = head.buffer.toString('latin1', head.hostStart, head.hostEnd)
+  const host = head.originalHost ?? head.buffer.toString('latin1', head.hostStart, head.hostEnd)
   return URL.parse(`${usesHttps(head, client) ? 'https' : 'http'}://${host}`)?.origin
 }
 
 /** Path and query as the client sent them. */
 export function targetOf(head: Head): string {
-  return (head.targetEmpty ? '/' : '') + head.buffer.toString('latin1', head.targetStart, head.targetEnd)
+  return (
+    head.originalTarget ??
+    (head.targetEmpty ? '/' : '') + head.buffer.toString('latin1', head.targetStart, head.targetEnd)
+  )
 }
 
 /** A login cookie has to hold it, and a sign-in URL grows to three times its length. */

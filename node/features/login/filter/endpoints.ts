@@ -12,6 +12,7 @@ import {
 import { ascii } from '../../../traffic/proxy/http/message/bytes.ts'
 import { localReply } from '../../../traffic/proxy/http/message/errors.ts'
 import type { Head } from '../../../traffic/proxy/http/message/head.ts'
+import { hostNameIn } from '../../../traffic/proxy/route/matcher.ts'
 import { pathEndOf } from '../../../traffic/proxy/route/path.ts'
 import type { RoutePlan } from '../../../traffic/proxy/route/plan.ts'
 import { same } from '../../../traffic/proxy/route/rules.ts'
@@ -20,7 +21,6 @@ import { isCrossSite, redirectTo, usesHttps } from './browser.ts'
 import { serveCallback, type Candidate } from './callback.ts'
 import { originalRequest, removeLoginCookies } from './cookies.ts'
 import { Providers } from './providers.ts'
-import { hostOf } from './seal.ts'
 import { deleteSessionCookies } from './session-cookies.ts'
 import { partsOf } from '../../../config/sites/policy.ts'
 
@@ -44,14 +44,18 @@ export const loginEndpoints: FilterFactory = (context) => {
   const { route, policy } = context
   const hasScripts = [plan, route, ...(policy?.layers ?? [])].some((owner) => owner?.settings.scripts !== undefined)
   // A second guard, or that of the next route, comes after the cookies were removed.
-  const keepsOriginal = guards > 1 || route?.rewrite?.last === true || hasScripts
+  const keepsOriginal = guards > 1 || route?.rewrite?.last === true || route?.rules !== undefined || hasScripts
   return {
     ...(keepsOriginal && { ...releasing, onReroute: () => releasing }),
     onRequestHead(exchange, head) {
       if (plan.redirectToHttps > 0 && !exchange.client.secure) return Verdict.continue
       const pathEnd = pathEndOf(head.buffer, head.targetStart, head.targetEnd)
+      // The listener's rules may have rewritten every path.
+      const arrived =
+        exchange.reroutes === 0 && head.originalTarget !== undefined ? ascii(head.originalTarget) : undefined
       for (let i = 0; i < paths.length; i++) {
-        if (!same(head.buffer, head.targetStart, pathEnd, paths[i]!)) continue
+        const wasAsked = arrived !== undefined && same(arrived, 0, pathEndOf(arrived, 0, arrived.length), paths[i]!)
+        if (!wasAsked && !same(head.buffer, head.targetStart, pathEnd, paths[i]!)) continue
         const verdict = serve(context, exchange, head, names, paths[i]!.toString('latin1'))
         if (verdict !== Verdict.continue) return verdict
       }
@@ -92,7 +96,7 @@ function serve(
 ): number {
   const candidates = names.flatMap((name) => {
     const provider = Providers.of(context.runtime).get(name)
-    if (provider === undefined || !guardsHost(context, name, hostOf(head))) return []
+    if (provider === undefined || !guardsHost(context, name, hostNameIn(head))) return []
     const layer = context.policy?.layers.find(({ settings }) => settings.auth?.provider === name)
     return [{ provider, gate: new Gate({ ...context, layer }, name, []) }]
   })

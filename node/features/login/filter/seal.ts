@@ -2,6 +2,7 @@
 import { createCipheriv, createDecipheriv, randomBytes } from 'node:crypto'
 import type { Head } from '../../../traffic/proxy/http/message/head.ts'
 import { nameEnd } from '../../../traffic/proxy/route/matcher.ts'
+import { withoutPort } from '../../../traffic/proxy/route/request-scope.ts'
 
 const ivBytes = 12
 const tagBytes = 16
@@ -18,8 +19,9 @@ export interface Unsealed {
   readonly content: Buffer
 }
 
-/** The request's host name in lower case, without port and trailing dot. */
-export function hostOf({ buffer, hostStart, hostEnd }: Head): string {
+/** The host name that the browser asked for, in lower case, without port and trailing dot. */
+export function hostOf({ buffer, hostStart, hostEnd, originalHost }: Head): string {
+  if (originalHost !== undefined) return withoutPort(originalHost)
   return buffer.toString('latin1', hostStart, nameEnd(buffer, hostStart, hostEnd)).toLowerCase()
 }
 

@@ -66,7 +66,11 @@ export class Sessions {
     for (let i = 0; i < maxCandidates && cursor.next(head, start); i++) {
       const session = this.#cache.get(buffer, cursor.start, cursor.end) ?? this.#open(head, start.length)
       if (session === undefined || nowEpochMs >= sessionEndOf(session, plan) || this.hasEnded(session)) continue
-      if (equalsIgnoreCase(buffer, hostStart, nameEnd(buffer, hostStart, head.hostEnd), session.host)) return session
+      const isOwn =
+        head.originalHost === undefined
+          ? equalsIgnoreCase(buffer, hostStart, nameEnd(buffer, hostStart, head.hostEnd), session.host)
+          : ascii(hostOf(head)).equals(session.host)
+      if (isOwn) return session
     }
     return undefined
   }

@@ -25,3 +25,18 @@ for (const [what, first] of Object.entries({ 'an open': {}, 'a guarded': { auth 
     }
   })
 }
+
+test.serial(
+  'a login returns to the URL that the browser asked for, although rules change its path and host',
+  async (t) => {
+    const rules = [{ setPath: { value: '/v2$raw_path' } }, { setHeader: { name: 'Host', value: 'inner' } }]
+    const routes = [
+      { name: 'old', paths: ['/v2/old'], rules: [{ setPath: { value: '/new' }, next: 'reroute' }] },
+      { name: 'app', pool: 'web', auth },
+    ]
+    const { node, jar, logIn } = await setUp(t, {}, { rules, routes })
+    t.is((await logIn('/doc?a')).location, 'http://app/doc?a')
+    t.regex((await node.visit(jar, '/old', api)).seen, /^GET \/new .*Host: inner.*X-User: kim\r\n/s)
+    t.is(await node.status(jar, '/doc', { ...api, host: 'wiki' }), 401)
+  },
+)

@@ -13,7 +13,16 @@ import { Result } from './channel.ts'
 import { FileResponse, type Presentation } from './file-response.ts'
 import { builtInTypes } from '../../../config/values/mime-types.ts'
 import { OtherRoutes, type Access } from './other-routes.ts'
-import { directPathOf, encodePath, filePathOf, hasDotFile, otherFormsOf, queryOf, requestPathOf } from './paths.ts'
+import {
+  arrivedPathOf,
+  directoryUrlOf,
+  directPathOf,
+  encodePath,
+  filePathOf,
+  hasDotFile,
+  otherFormsOf,
+  requestPathOf,
+} from './paths.ts'
 import { StaticFile, type Entry, type Root } from './root.ts'
 import { pathOfStep, stepsOf, type Step } from './steps.ts'
 import { GuardedPaths } from '../../../traffic/proxy/filters/core/guarded-paths.ts'
@@ -139,11 +148,7 @@ export class FileServer {
     const rewriteAddsSlash = search.filePath!.endsWith('/') && this.#context.route!.rewrite?.prefix === undefined
     if (search.requestPath!.endsWith('/') || rewriteAddsSlash) return undefined
     this.#counters[Result.redirect]!++
-    exchange.reply(
-      moved,
-      '',
-      Buffer.from(`Location: ${encodePath(search.requestPath!)}/${queryOf(head)}\r\n`, 'latin1'),
-    )
+    exchange.reply(moved, '', Buffer.from(`Location: ${directoryUrlOf(head, search.requestPath!)}\r\n`, 'latin1'))
     return Verdict.replied
   }
 
@@ -153,7 +158,9 @@ export class FileServer {
       suffix !== undefined &&
       (suffix !== '' || file.hasOtherForms || file.facts.realPath !== prefix + search.filePath!)
     ) {
-      const access = this.#accessTo(file, exchange, head, search)
+      const access = this.#isGuardedByRules(file, exchange, head, search)
+        ? 'guarded'
+        : this.#accessTo(file, exchange, head, search)
       if (access === 'guarded') return this.#refuse(exchange, 'file-forbidden', staticFilesMessages.guarded)
       if (access === 'hidden') return undefined
     }
@@ -195,6 +202,21 @@ export class FileServer {
       }
     }
     return 'open'
+  }
+
+  /** Whether the client would meet a guard if it asked for the file by name, before rules changed its request. */
+  #isGuardedByRules(file: StaticFile, exchange: FilterExchange, head: Head, search: Search): boolean {
+    if (head.beforeRules === undefined) return false
+    const step = this.#steps[search.step]!
+    const arrived = arrivedPathOf(head) ?? search.requestPath!
+    return [...new Set([pathOfStep(step, search.filePath)!, file.facts.realPath])]
+      .flatMap((name) => directPathOf(name, arrived, step.prefix + search.filePath!) ?? [])
+      .flatMap((path) => [path, ...otherFormsOf(path)])
+      .some(
+        (path) =>
+          this.#otherRoutes.isGuardedByRules(path, exchange, head) ||
+          (arrived !== search.requestPath && this.#guardedPaths?.isGuarded(head, ascii(encodePath(path))) === true),
+      )
   }
 
   /** An index name, a suffix or a fallback counts as a rewrite. A link does not keep the request's exceptions. */

@@ -16,12 +16,14 @@ const rootOf = (route: RoutePlan): string | undefined => route.static?.directory
 export class OtherRoutes {
   readonly #plan: ListenerPlan
   readonly #matcher: Matcher
+  readonly #rules: FilterContext['listener']['rules']
   readonly #route: RoutePlan
   readonly #position: number
 
   constructor({ listener, route }: FilterContext) {
     this.#plan = listener.plan
     this.#matcher = listener.matcher
+    this.#rules = listener.rules
     this.#route = route!
     this.#position = listener.plan.routes.indexOf(route!)
   }
@@ -42,6 +44,19 @@ export class OtherRoutes {
     const position = this.#match(path, exchange, head)
     const isEarlier = position >= 0 && position < this.#position
     return isEarlier || position === refusedPath ? this.accessTo(path, exchange, head) : 'open'
+  }
+
+  /** Whether a request that arrived with `path` would be refused, or be led to a guard that this one has not passed. */
+  isGuardedByRules(path: string, { client, earlierRoutes }: FilterExchange, head: Head): boolean {
+    const routes = this.#rules.routesAt(encodePath(path), head, client)
+    this.#matcher.rematch(this.#route, head, client)
+    if (routes === undefined) return true
+    // `routesAt` has tested the rules and responses, so only the other guards remain.
+    return routes.some(
+      (route) =>
+        !earlierRoutes.includes(route) &&
+        skipsGuard(this.#route, route && { ...route, rules: undefined, respond: undefined }, this.#plan.settings),
+    )
   }
 
   #match(path: string, { client }: FilterExchange, head: Head): number {

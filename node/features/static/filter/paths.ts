@@ -19,6 +19,19 @@ export function requestPathOf({ path, pathStart, pathEnd }: Matcher): string | u
   return decodePath(Buffer.from(path.subarray(pathStart, pathEnd)), 0, pathEnd - pathStart)
 }
 
+/** The decoded path that the client asked for, if rules have changed it. */
+export function arrivedPathOf({ originalTarget: target, beforeRules }: Head): string | undefined {
+  if (target === undefined || beforeRules === undefined) return undefined
+  return decodePath(Buffer.from(target, 'latin1'), 0, target.length)
+}
+
+/** The URL of a directory with its final slash. Rules will run again on it. */
+export function directoryUrlOf(head: Head, requestPath: string): string {
+  const arrived = arrivedPathOf(head)
+  if (arrived === undefined || arrived.endsWith('/')) return `${encodePath(requestPath)}/${queryOf(head)}`
+  return `${encodePath(arrived)}/${head.originalTarget!.replace(/^[^?]*/, '')}`
+}
+
 /** With its `?`, or empty. */
 export function queryOf({ buffer, targetStart, targetEnd }: Head): string {
   return buffer.toString('latin1', pathEndOf(buffer, targetStart, targetEnd), targetEnd)

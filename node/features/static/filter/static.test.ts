@@ -247,3 +247,18 @@ test('no index name, suffix, link or fallback leads to a file that a site guards
     for (const path of ['/docs/', '/about']) t.regex(await get(proxy, prefix + path), /^HTTP\/1.1 200/, path)
   }
 })
+
+for (const owner of ['listener', 'route'])
+  test(`a suffix does not pass a refusing rule of the ${owner}, and a directory redirects to the client's path`, async (t) => {
+    const rules = [
+      { match: { headers: [{ name: 'Key', not: true }] }, ...deny },
+      { removeHeader: 'Key' },
+      { paths: ['/v1/secret.html'], ...deny },
+      { setPath: { regex: '^/v1(/.*)', value: '$1' } },
+    ]
+    const route = { static: { directory: writeSite(t), tryFiles: ['$path', '$path.html', '$path/'] } }
+    const proxy = owner === 'route' ? proxyWith([{ ...route, rules }]) : proxyWith([route], { rules })
+    t.regex(await get(proxy, '/v1/secret', 'Key: 1\r\n'), /^HTTP\/1.1 403/)
+    t.regex(await get(proxy, '/v1/docs?q', 'Key: 1\r\n'), /Location: \/v1\/docs\/\?q\r/)
+    t.regex(await get(proxy, '/v1/docs/', 'Key: 1\r\n'), /^HTTP\/1.1 200/)
+  })

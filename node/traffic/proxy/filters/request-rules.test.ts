@@ -1,6 +1,8 @@
 /** Request rules on listeners and routes, and the guards around them. */
 import test from 'ava'
+import { FakeQuicConnection } from '../testing/fake-quic.ts'
 import { FakeProxy } from '../testing/fake-transport.ts'
+import { clientPreface, headers, requestFields } from '../testing/http2-peer.ts'
 
 const deny = { respond: { status: 403 } }
 const strip = { setPath: { regex: '^/v1/(.*)', value: '/$1' } }
@@ -64,7 +66,7 @@ for (const owner of ['listener', 'route']) {
       [{ match: { values: [{ value: '$raw_path', prefix: '/admin/' }] }, ...deny }],
     ]) {
       const proxy = proxyWith(strip, ...guard)
-      for (const path of ['/v1/admin/x', '/v1//%61dmin/x', '/v1/admin%2Fx', '/v1;a/admin;b/x', '/admin\\x'])
+      for (const path of ['/v1/admin/x', '/v1//%61dmin/x', '/v1/admin%2Fx', '/v1/admin;b/x', '/admin\\x'])
         t.is(result(proxy, path), '403', path)
       t.is(result(proxy, '/v1/x/../admin/x'), '400')
       t.is(result(proxy, '/v1/a%2Fb;c'), '/a%2Fb;c')
@@ -82,6 +84,61 @@ for (const owner of ['listener', 'route']) {
     t.is(result(proxyWith(kept, { setPath: { value: '/files/${var.v}' } }), '/?v=../x'), '400')
     t.regex(send(proxyWith(kept, header('A', '${var.v}')), '/?v=1%0d%0aB:2'), /\r\nA: 1%0D%0AB:2\r\n/)
     t.regex(send(proxyWith(kept, { redirect: { location: '/${var.v}' } }), '/?v=/b.example'), /Location: \/b\.example/)
+  })
+
+  test(`${owner}: another spelling does not escape a rewrite`, (t) => {
+    const proxy = proxyWith(strip)
+    t.deepEqual(
+      ['/%761/x', '//v1/x', '/v1%2Fx', '/v1;a/x'].map((path) => result(proxy, path)),
+      ['/x', '/x', '400', '400'],
+    )
+  })
+
+  test(`${owner}: HTTP/2 and HTTP/3 requests get the same edits, also a Host that stays the same`, (t) => {
+    const proxy = proxyWith(
+      strip,
+      header('Host', '$host'),
+      header('Host', 'inner'),
+      { removeHeader: 'A' },
+      header('B', '$http_version'),
+    )
+    proxy.http2Client().receives(clientPreface + headers(1, requestFields([['a', '1']], { ':path': '/v1/x?q' })))
+    proxy.last.connects()
+    t.regex(proxy.last.sent, /^GET \/x\?q HTTP\/1.1\r\nhost: inner\r\nB: 2.0\r\nX-/i)
+    FakeQuicConnection.to(proxy).request('GET /v1/x?q', ['a: 1'], true)
+    proxy.last.connects()
+    t.regex(proxy.last.sent, /^GET \/x\?q HTTP\/1.1\r\nhost: inner\r\nB: 3.0\r\nX-/i)
+  })
+
+  test(`${owner}: a path that is set from the request URI has its query once`, (t) => {
+    t.is(result(proxyWith({ setPath: { value: '$request_uri' } }, strip), '/v1/index.php?a=b'), '/index.php?a=b')
+  })
+
+  test(`${owner}: a site's guards hold for the host and path before and after the rules`, (t) => {
+    const rules = [
+      { paths: ['/v1/gone'], redirect: { path: '/' } },
+      strip,
+      header('Host', 'b.example'),
+      header('A', '1', { append: true }),
+    ]
+    const once = { path: '/once', rateLimit: { requests: 1, per: '1h' } }
+    const proxy = new FakeProxy({
+      haechi: 1,
+      pools: [{ name: 'web', members: [{ name: 'a', address: '192.0.2.10', port: 80 }] }],
+      listeners: [{ name: 'web', address: '127.0.0.1', port: 80, pool: 'web', ...settings(rules) }],
+      sites: [
+        {
+          name: 'a',
+          hosts: ['a.example'],
+          paths: [...['/v1/old', '/v1/gone', '/new'].map((path) => ({ path, deny: true })), once],
+        },
+        { name: 'b', hosts: ['b.example'], paths: [{ path: '/other', deny: true }] },
+      ],
+    })
+    for (const path of ['/v1/old', '/v1/gone', '/v1/NEW;x', '/v1/other']) t.is(result(proxy, path), '403', path)
+    t.regex(send(proxy, '/v1/once'), /^GET \/once .*Z: 1\r\nA: 1\r\nX-/s)
+    t.is(result(proxy, '/v1/once'), '429')
+    t.is(result(proxy, '/v1/open'), '/open')
   })
 
   test(`${owner}: a head grows up to the limits`, (t) => {
@@ -132,4 +189,23 @@ test("a route's rewrite, redirect and headers follow its rules, and its groups s
   })
   t.is(result(proxy, '/a/x?q'), '/inner/x/new?q')
   t.regex(send(proxy, '/b'), /Location: http:\/\/b.example\/b\/new\r\n.*V: \/b\/new b\r\n/s)
+})
+
+test('redirectToHttps keeps the URL that the client sent', (t) => {
+  const proxy = FakeProxy.with(1, { pool: undefined, redirectToHttps: 443, rules: [strip, header('Host', 'inner')] })
+  t.regex(send(proxy, '/v1/x?q'), /Location: https:\/\/a.example\/v1\/x\?q\r/)
+})
+
+test('an ambiguous path does not skip a route whose rule leads to a guard', (t) => {
+  const proxy = FakeProxy.with(1, {
+    routes: [
+      { name: 'images', match: { pathRegex: 'png$' }, pool: 'web' },
+      { name: 'admin', paths: ['/admin'], rules: [{ setPath: { value: '/no' }, next: 'reroute' }] },
+      { name: 'no', paths: ['/no'], ...deny },
+    ],
+  })
+  t.deepEqual(
+    ['/admin', '/admin;png'].map((path) => result(proxy, path)),
+    ['403', '400'],
+  )
 })

@@ -5,7 +5,15 @@ import { maxTargetBytes, type Head } from '../http/message/head.ts'
 import { otherReadings, PathRules, RequestPath } from './path-rules.ts'
 import { isNormal, normalize, pathEndOf, type PathMode } from './path.ts'
 import type { ListenerDefaults, RoutePlan } from './plan.ts'
-import { gainsExclusions, restrictsClients, sharesBackend, skipsGuard, skipsLimit } from './route-guards.ts'
+import {
+  differsInGuards,
+  gainsExclusions,
+  restrictsClients,
+  sharesBackend,
+  skipsGuard,
+  skipsLimit,
+  skipsReroute,
+} from './route-guards.ts'
 import { ClientLookup, RequestTests, type Bytes, type ValuesOf } from './request-tests.ts'
 import { ValueRules } from './rules.ts'
 import type { ListenerPlan } from './table.ts'
@@ -111,6 +119,7 @@ export class Matcher {
   readonly cache: RuleCache
   readonly #bytes: Bytes
   #scope: RequestScope | undefined
+  #hasGuardedRoute: boolean | undefined
   #scratch: Uint8Array = new Uint8Array(0)
   readonly #requestPath = new RequestPath()
   /** The route that each reading of an ambiguous path leads to. */
@@ -165,6 +174,12 @@ export class Matcher {
         (route, index) =>
           !this.#rules[index]!.anyPath || route.rewrite !== undefined || route.redirect?.prefix !== undefined,
       )
+  }
+
+  /** The choice of a route can decide which guards a request meets. */
+  get hasGuardedRoute(): boolean {
+    const { routes, settings } = this.#listener
+    return (this.#hasGuardedRoute ??= routes.some((route) => differsInGuards(route, settings)))
   }
 
   /** Reads the variables of this listener's requests. */
@@ -312,6 +327,7 @@ export class Matcher {
       const route = other === noRoute ? undefined : routes[other]
       if (
         skipsGuard(routes[chosen], route, settings) ||
+        (skipsReroute(routes[chosen], route) && this.hasGuardedRoute) ||
         gainsExclusions(routes[chosen]!, route, this.#listener) ||
         skipsLimit(routes[chosen]!, route, this.#listener, maxBodyBytesOf(head))
       )

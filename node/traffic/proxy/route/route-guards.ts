@@ -9,11 +9,23 @@ export function hasRefusingRule(rules: RoutePlan['rules']): boolean {
   return rules?.some(isDenyRoute) === true
 }
 
+const reroutes = (route: RoutePlan | undefined): boolean =>
+  route?.rules?.some(({ next }) => next === 'reroute') === true
+
 /** Whether no request of a route reaches a member. */
 export function alwaysReplies(route: RoutePlan | undefined): boolean {
-  return (
-    (route?.respond ?? route?.redirect) !== undefined && route?.rules?.some(({ next }) => next === 'reroute') !== true
-  )
+  return (route?.respond ?? route?.redirect) !== undefined && !reroutes(route)
+}
+
+/** Whether a request that takes `chosen` misses a rule of `other` that may lead to the guards of any other route. */
+export function skipsReroute(chosen: RoutePlan | undefined, other: RoutePlan | undefined): boolean {
+  return reroutes(other) && !alwaysReplies(chosen) && !same(other?.rules, chosen?.rules)
+}
+
+/** Whether a route has other guards than its listener. */
+export function differsInGuards(route: RoutePlan, listener: RoutePlan['settings'] | undefined): boolean {
+  if ((route.maxRequestBodyBytes ?? route.wafExclusions) !== undefined) return true
+  return skipsGuard(undefined, route, listener) || skipsGuard(route, undefined, listener)
 }
 
 /**

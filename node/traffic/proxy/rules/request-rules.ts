@@ -7,16 +7,18 @@
  */
 import { isDenyRoute } from '../../../config/values/guards.ts'
 import type { Head } from '../http/message/head.ts'
+import { maxReroutes } from '../http/message/retarget.ts'
 import { maxBodyBytesOf, refusedPath, type Matcher } from '../route/matcher.ts'
 import type { ListenerDefaults, RoutePlan } from '../route/plan.ts'
 import type { ScopeClient } from '../route/request-scope.ts'
 import { Reading } from '../route/request-values.ts'
-import { gainsExclusions, hasRefusingRule, skipsGuard, skipsLimit } from '../route/route-guards.ts'
+import { predictReroute } from '../route/rerouting.ts'
+import { gainsExclusions, hasRefusingRule, skipsGuard, skipsLimit, skipsReroute } from '../route/route-guards.ts'
 import type { RulePlan } from '../route/rule-plan.ts'
 import { maxGrowthBytes } from './actions.ts'
 import { isRefusal, type RuleOutcome } from './outcome.ts'
 import { PreparedRule } from './prepared-rule.ts'
-import { copyOf, otherPaths, stateOf, withPath } from './readings.ts'
+import { beforeRulesAt, copyOf, otherPaths, stateOf, withPath } from './readings.ts'
 import { RequestView, type RequestIds } from './request-view.ts'
 import { IdentityHeaders, type IdentitySettings } from './rule-headers.ts'
 
@@ -30,6 +32,8 @@ interface PreparedList {
   readonly reveal: (head: Head) => void
   /** A guard may depend on the result of the list. */
   readonly checksReadings: boolean
+  /** `routesAt` may be asked about the request. */
+  readonly keepsRequest: boolean
 }
 
 /** A copy of the request on which the rules from `from` on are still to run. */
@@ -53,7 +57,7 @@ export class RequestRules {
   readonly #view: RequestView
   readonly #lists = new Map<readonly RulePlan[], PreparedList>()
   #identity: IdentityHeaders | undefined
-  #hasGuardedRoute: boolean | undefined
+  #servesFiles: boolean | undefined
   #forks: Fork[] = []
 
   constructor(listener: RuledListener, matcher: Matcher) {
@@ -72,6 +76,7 @@ export class RequestRules {
     if (plans === undefined) return undefined
     const list = this.#lists.get(plans) ?? this.#prepare(plans, route)
     const view = this.#view
+    if (list.keepsRequest) head.beforeRules ??= head.buffer.toString('latin1', head.start, head.end)
     list.reveal(head)
     view.use(head, client, route, ids)
     if (list.checksReadings) {
@@ -109,6 +114,41 @@ export class RequestRules {
     return index >= 0 && this.#matcher.follow(routes[index]!, head) ? index : refusedPath
   }
 
+  /**
+   * The routes that the same request would pass, had it arrived with another path. It overwrites the matcher's results.
+   * @param head has `beforeRules`
+   * @returns undefined: it would be refused
+   */
+  routesAt(path: string, head: Head, client: ScopeClient): (RoutePlan | undefined)[] | undefined {
+    const { onApplied } = this
+    const probe = beforeRulesAt(head, path)
+    this.onApplied = undefined
+    const routes = probe && this.#routesOf(probe, client)
+    this.onApplied = onApplied
+    return routes
+  }
+
+  #routesOf(request: Head, client: ScopeClient): (RoutePlan | undefined)[] | undefined {
+    const passed: (RoutePlan | undefined)[] = []
+    const matcher = this.#matcher
+    let head = request
+    let outcome = this.run(head, client)
+    while (outcome === undefined || outcome.kind === 'reroute') {
+      const index = this.match(head, client)
+      if (index === refusedPath || passed.length > maxReroutes) return undefined
+      const route = this.#listener.routes[index]
+      passed.push(route)
+      outcome = route && this.run(head, client, route)
+      if (outcome !== undefined) continue
+      matcher.scopeOf(head, client, index)
+      const next = predictReroute(route?.rewrite, matcher.mode, head, matcher, passed.length - 1)
+      if (typeof next === 'number' || isDenyRoute(route)) return undefined
+      if (next === undefined) break
+      head = next
+    }
+    return isRefusal(outcome) ? undefined : passed
+  }
+
   #routeOf(head: Head, client: ScopeClient): number {
     head.routeGroups = undefined
     return this.#matcher.match(head, head.buffer, client.address, client)
@@ -120,26 +160,24 @@ export class RequestRules {
     const listener = this.#listener
     const other = listener.routes[index]
     if (other === chosen) return false
-    if (skipsGuard(chosen, other, listener.settings)) return true
+    if (skipsGuard(chosen, other, listener.settings) || (skipsReroute(chosen, other) && this.#matcher.hasGuardedRoute))
+      return true
     if (chosen === undefined) return maxBodyBytesOf(head) > (other!.maxRequestBodyBytes || Infinity)
     return gainsExclusions(chosen, other, listener) || skipsLimit(chosen, other, listener, maxBodyBytesOf(head))
   }
 
   #prepare(plans: readonly RulePlan[], route: RoutePlan | undefined): PreparedList {
-    const { routes, settings } = this.#listener
+    const { routes } = this.#listener
     const identity = (this.#identity ??= new IdentityHeaders(this.#listener))
     const isRoutedNext =
       route === undefined || route.rewrite?.last === true || plans.some(({ next }) => next === 'reroute')
-    this.#hasGuardedRoute ??= routes.some(
-      (one) =>
-        skipsGuard(undefined, one, settings) ||
-        skipsGuard(one, undefined, settings) ||
-        (one.maxRequestBodyBytes ?? one.wafExclusions) !== undefined,
-    )
     const list = {
       rules: plans.map((plan, index) => new PreparedRule(plan, index, this.#matcher, identity)),
       reveal: identity.revealerFor(plans),
-      checksReadings: hasRefusingRule(plans) || (isRoutedNext && this.#hasGuardedRoute),
+      checksReadings: hasRefusingRule(plans) || (isRoutedNext && this.#matcher.hasGuardedRoute),
+      keepsRequest:
+        (this.#servesFiles ??= routes.some((one) => one.static !== undefined)) &&
+        (isRoutedNext || route.static !== undefined),
     }
     this.#lists.set(plans, list)
     return list

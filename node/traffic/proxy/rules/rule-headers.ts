@@ -65,10 +65,9 @@ export class IdentityHeaders {
     this.#credentials = auth?.credentialHeaders ?? []
   }
 
-  /** An edit of `name` that neither forges nor undoes an identity. */
+  /** An edit of `name` that leaves an identity alone once a guard has stated it, also on an earlier route. */
   protect(name: string, edit: Action): Action {
-    if (this.#ofListener.has(normalName(name))) return () => false
-    if (!this.#ofSites.some((one) => normalName(one) === normalName(name))) return edit
+    if (![...this.#ofListener, ...this.#ofSites].some((one) => normalName(one) === normalName(name))) return edit
     const spellings = [name.toLowerCase(), normalName(name), normalName(name).replaceAll('-', '_')].map(ascii)
     return (view) => spellings.every((one) => view.head.findAdded(one) < 0) && edit(view)
   }

@@ -30,9 +30,16 @@ export function pathAction({ value, regex, normalize = false }: NonNullable<Rule
     let groups: string[] | undefined
     if (pattern !== undefined) {
       // Finding groups costs much more than a test.
-      if (!normalize && path.isPlain && !pattern.asWritten.test(path.source, path.start, path.end)) return false
-      groups = normalize ? normalizedGroups(pattern, path) : capturesOf(pattern.asWritten, scope.spelledPath(head)!)
-      if (groups === undefined) return normalize && !path.isPlain && evades(pattern, head) && 'bad-request'
+      if (
+        path.isPlain &&
+        pattern.canonical === pattern.asWritten &&
+        !pattern.asWritten.test(path.source, path.start, path.end)
+      )
+        return false
+      if (!normalize) groups = capturesOf(pattern.asWritten, scope.spelledPath(head)!)
+      // Routes match the normal form, so `/%61pi` must not escape a rewrite of `/api`.
+      groups ??= normalizedGroups(pattern, path, normalize)
+      if (groups === undefined) return !path.isPlain && evades(pattern, head) && 'bad-request'
     }
     const pieces = template.pieces(scope, groups)
     const target = targetOf(normalize ? pieces?.map(withMergedSlashes) : pieces, true)
@@ -51,8 +58,13 @@ function evades(pattern: PathPattern, head: Head): boolean {
 }
 
 /** The pattern sees decoded characters, but the groups keep their escapes. */
-function normalizedGroups(pattern: PathPattern, { source, start, end }: RequestPath): string[] | undefined {
-  const text = mergeSlashes(Buffer.from(source.subarray(start, end)).toString('latin1'))
+function normalizedGroups(
+  pattern: PathPattern,
+  { source, start, end }: RequestPath,
+  decodesSlashes: boolean,
+): string[] | undefined {
+  const normal = Buffer.from(source.subarray(start, end)).toString('latin1')
+  const text = decodesSlashes ? mergeSlashes(normal) : normal
   if (!text.includes('%')) return capturesOf(pattern.canonical, text)
   const canonical = new CanonicalPath()
   canonical.read(ascii(text), 0, text.length, 0)

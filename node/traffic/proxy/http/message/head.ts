@@ -235,6 +235,8 @@ export class Head {
   // What rules have done. They work on a copy from `retain`, so a parsed head has none of this.
   /** The client's Host, if a rule has replaced it. */
   originalHost: string | undefined = undefined
+  /** The whole head before the first rule. It is kept only where files are served. */
+  beforeRules: string | undefined = undefined
   /** Rules have added the fields from this index on. */
   ownFrom = maxFields
   variables: Map<string, readonly Piece[]> | undefined = undefined
@@ -445,6 +447,7 @@ export class Head {
     kept.question = this.question
     kept.originalTarget = this.originalTarget
     kept.originalHost = this.originalHost
+    kept.beforeRules = this.beforeRules
     kept.ownFrom = this.ownFrom
     kept.variables = this.variables
     kept.routeGroups = this.routeGroups

@@ -45,6 +45,7 @@ export function retarget(
   next.addLines(head.added.subarray(0, head.addedLength))
   next.originalTarget = head.originalTarget ?? targetOf(head).toString('latin1')
   next.originalHost = head.originalHost
+  next.beforeRules = head.beforeRules
   next.ownFrom = head.ownFrom
   next.variables = head.variables
   next.readings = head.readings?.map((other) => retarget(other, target, host)).filter((other) => other instanceof Head)
