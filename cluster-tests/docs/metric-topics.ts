@@ -49,6 +49,7 @@ export const metricTopics: readonly MetricTopic[] = [
       haechi_listener_first_byte_seconds: ['listener'],
       haechi_listener_duration_seconds: ['listener'],
       haechi_listener_retries_total: ['listener result=sent,refused'],
+      haechi_listener_rule_replies_total: ['listener phase=request,response'],
       haechi_listener_copies_total: ['listener result=sent,skipped'],
     },
   },

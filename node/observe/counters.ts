@@ -85,6 +85,8 @@ export const ListenerCounters = Type.Object({
       copiesSkippedTotal: Type.Number(),
     }),
   ),
+  /** Replies of ordered rules. Absent until there is one, and from older versions. */
+  ruleReplies: Type.Optional(Type.Object({ request: Type.Number(), response: Type.Number() })),
   /** The part of the connections and requests that used HTTP/2. Absent until there is one, and from older versions. */
   http2: Type.Optional(Type.Object({ connectionsTotal: Type.Number(), requestsTotal: Type.Number() })),
   transparent: Type.Optional(TransparentCounters),

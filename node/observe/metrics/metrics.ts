@@ -371,6 +371,13 @@ function listenerMetrics(page: Page, listeners: readonly ListenerCounters[]): vo
     ),
   )
   page.counter(
+    'haechi_listener_rule_replies_total',
+    'Redirects, fixed responses and errors from request rules and response rules.',
+    listeners.flatMap(({ name, ruleReplies }) =>
+      Object.entries(ruleReplies ?? {}).map(([phase, count]): Sample => [{ listener: name, phase }, count]),
+    ),
+  )
+  page.counter(
     'haechi_listener_copies_total',
     'Mirrored requests, sent or skipped.',
     listeners.flatMap(({ name, routing }): Sample[] =>

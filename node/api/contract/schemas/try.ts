@@ -62,6 +62,17 @@ const AppliedLayer = Type.Object({
   applied: Type.Array(Type.String(), { description: 'Its fields that hold for the request.' }),
   excepted: Type.Array(Type.String(), { description: 'Its guards that the `except` of a path lifts.' }),
 })
+const AppliedRule = Type.Object({
+  list: OneOf(['rules', 'responseRules']),
+  route: Type.String({ description: 'The route that has the list. Empty: the listener.' }),
+  index: Type.Integer({ description: 'Its position in the list, from 0.' }),
+  description: Type.String(),
+  action: Type.String({ description: 'The field of its action, such as `setPath`.' }),
+  result: Type.String({
+    description: 'The new request target, the name of the header or variable, or the status. Never a header value.',
+  }),
+  conditional: Type.Boolean({ description: 'Whether it applies depends on the response, which is not known.' }),
+})
 export const RouteTestView = Type.Object({
   outcome: OneOf(['route', 'default', 'none', 'refused', 'malformed'], {
     description:
@@ -92,6 +103,7 @@ export const RouteTestView = Type.Object({
   sites: Type.Optional(
     Type.Array(AppliedLayer, { description: 'The sites that apply, each with its matching paths. Left out: none.' }),
   ),
+  rules: Type.Optional(Type.Array(AppliedRule, { description: 'The rules that apply, in order. Left out: none.' })),
   filters: Type.Array(ActingFilter, { description: 'The access lists, limits and filters that would act, in order.' }),
 })
 export const TryMemberBody = ClosedObject({

@@ -137,6 +137,7 @@ export function addRouteCommands(program: Command, context: CommandContext): voi
           heading +
           maskedText(view) +
           text(terminal, view) +
+          rulesText(terminal, view) +
           sitesText(terminal, view) +
           filtersText(terminal, view, view.client ?? source) +
           (more?.text ?? ''),
@@ -195,6 +196,16 @@ function text(terminal: Terminal, view: RouteTestView): string {
     matches ? (name === view.route ? 'matches' : 'matches, but an earlier route wins') : `no: ${fails.join(', ')}`,
   ])
   return `${rows.length === 0 ? '' : table(terminal, ['ROUTE', ''], rows)}${printable(outcome(view))}\n`
+}
+
+function rulesText(terminal: Terminal, { rules = [] }: RouteTestView): string {
+  const rows = rules.map(({ list, route, index, action, result, conditional, description }) => [
+    `${list}/${index}`,
+    route === '' ? 'listener' : `route ${route}`,
+    printable(`${action} ${result}`.trim()) + (conditional ? ' (depends on the response)' : ''),
+    printable(description),
+  ])
+  return rows.length === 0 ? '' : `\n${table(terminal, ['RULE', 'SET ON', 'ACTION', 'DESCRIPTION'], rows)}`
 }
 
 function sitesText(terminal: Terminal, { sites = [] }: RouteTestView): string {

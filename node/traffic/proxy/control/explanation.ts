@@ -68,6 +68,19 @@ export interface RouteExplanation {
   }[]
   /** Left out: no site applies. */
   readonly sites?: readonly AppliedLayer[]
+  /** Left out: no rule applies. */
+  readonly rules?: readonly AppliedRule[]
+}
+
+/** An ordered rule that acts on a request or its response. The API's schema describes the fields. */
+export interface AppliedRule {
+  readonly list: 'rules' | 'responseRules'
+  readonly route: string
+  readonly index: number
+  readonly description: string
+  readonly action: string
+  readonly result: string
+  readonly conditional: boolean
 }
 
 /** A site, or a path of one, that applies to a request. The API's schema describes the fields. */

@@ -50,9 +50,11 @@ export const ListenerField = {
   http3Requests: 16,
   transparentTimeouts: 17,
   unusableSources: 18,
+  requestRuleReplies: 19,
+  responseRuleReplies: 20,
   /** The first of `quicFields`. */
-  quic: 19,
-  errors: 19 + quicFields.length,
+  quic: 21,
+  errors: 21 + quicFields.length,
 } as const
 /** `answers`, `latencyUs`: only where the pool's balancing asks for them (`PoolRuntime.measures`). */
 export const MemberField = {

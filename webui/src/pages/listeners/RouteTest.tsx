@@ -17,6 +17,7 @@ import { fieldsOf } from '../../draft/model/lines.ts'
 import { Slot } from '../../features/Slot.tsx'
 import { shareOf } from './RouteDetails.tsx'
 import { RouteTestFilters } from './RouteTestFilters.tsx'
+import { RouteTestRules } from './RouteTestRules.tsx'
 import { RouteTestSites } from './RouteTestSites.tsx'
 import { defaultPageSize } from '../../display/paging.ts'
 import { Form, LiteralInput } from '../../display/Form.tsx'
@@ -171,6 +172,7 @@ function Answer({ view, listener }: { readonly view: RouteTestView; readonly lis
   const requests = listener.protocol.startsWith('http')
   // A redirect to HTTPS comes before route matching.
   const redirects = listener.redirectToHttps !== undefined && view.action === 'redirect'
+  const isUnrouted = view.outcome === 'default' && view.action !== 'pools'
   const all = view.pools.reduce((sum, { weight }) => sum + weight, 0)
   const chosen = view.routes.findIndex(({ name }) => view.outcome === 'route' && name === view.route)
   const columns: Column<Tried & { readonly at: number }>[] = [
@@ -221,7 +223,7 @@ function Answer({ view, listener }: { readonly view: RouteTestView; readonly lis
                 ? t('routeTest.bySelf')
                 : view.outcome === 'route'
                   ? t('routeTest.byRoute', { name: view.route })
-                  : t('routeTest.byListener')}
+                  : t(isUnrouted ? 'requests:listener' : 'routeTest.byListener')}
             </Status>
           )}
         </Fact>
@@ -253,6 +255,7 @@ function Answer({ view, listener }: { readonly view: RouteTestView; readonly lis
           </Fact>
         )}
       </dl>
+      {view.rules !== undefined && <RouteTestRules rules={view.rules} />}
       {view.sites !== undefined && <RouteTestSites sites={view.sites} />}
       <RouteTestFilters filters={view.filters} />
       {view.routes.length > 0 && !redirects && view.outcome !== 'refused' && (

@@ -104,6 +104,13 @@ export const requestsEn = {
     allPaths: 'All paths',
     applied: 'Applies',
     excepted: 'Lifted by an exception',
+    rule: 'Rule',
+    action: 'Action',
+    conditional: '(depends on the response)',
+    lists: { rules: 'Request rule {{number}}', responseRules: 'Response rule {{number}}' },
+    actions: {
+      setPath: 'Set path', setQuery: 'Set query', setHeader: 'Set header', removeHeader: 'Remove header', setVariable: 'Set variable', redirect: 'Redirect', respond: 'Fixed response', stop: 'Stop',
+    },
     names: {
       deniedPath: 'Denied path',
       errorPages: 'Error pages',

@@ -107,6 +107,7 @@ export class CounterReader {
       const counted = errorCodes
         .map((code, i): [string, number] => [code, total(ListenerField.errors + i)])
         .filter(([, count]) => count > 0)
+      const ruleReplies = { request: total(ListenerField.requestRuleReplies), response: total(ListenerField.responseRuleReplies) }
       const http2 = {
         connectionsTotal: total(ListenerField.http2Connections),
         requestsTotal: total(ListenerField.http2Requests),
@@ -127,6 +128,7 @@ export class CounterReader {
           copiesTotal: total(ListenerField.copies),
           copiesSkippedTotal: total(ListenerField.copiesSkipped),
         },
+        ...(ruleReplies.request + ruleReplies.response === 0 ? {} : { ruleReplies }),
         ...(http2.connectionsTotal + http2.requestsTotal === 0 ? {} : { http2 }),
         ...(http3 ? { http3: this.#sources.http3.countersOf(name, total) } : {}),
         ...(layer4.transparent ? { transparent: this.#sources.transparent.countersOf(name, total) } : {}),
