@@ -15,5 +15,7 @@ export const refusalMessages = defineMessages('refusal', {
   noMemberUp: 'No member of the pool was up.',
   membersBusy: '{{up}} of {{total}} members were up, but none could take another request.',
   rateLimited: 'The limit was used up. The next request was allowed after {{seconds}} s.',
+  replacedResponse: 'A response rule replaced a response with status {{status}}.',
+  ruleResponse: 'A request rule matched, and gave this response.',
   fixedResponse: 'The route gives this response to every request that it matches.',
 })

@@ -36,6 +36,7 @@ import { replace } from './replace/filter/replace.ts'
 import { requestBuffering } from './buffering/filter/buffering.ts'
 import { responseRate } from './bandwidth/filter/response-rate.ts'
 import { requestId } from '../traffic/proxy/filters/request-id.ts'
+import { responseRules } from '../traffic/proxy/filters/response-rules.ts'
 import { rewriteResponse } from '../traffic/proxy/filters/response-rewrite.ts'
 import { rewrite } from '../traffic/proxy/filters/rewrite.ts'
 import { rewriteLast } from '../traffic/proxy/filters/rewrite-last.ts'
@@ -91,6 +92,8 @@ export const filtersByName = {
   compression,
   scriptResponses,
   stickyCookie,
+  // After header edits for a response, and before the cookies and cache directives that other filters depend on.
+  responseRules,
   setHeaders,
   rewrite,
   rewriteResponse,

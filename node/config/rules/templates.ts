@@ -107,7 +107,7 @@ function faultOf(
     if (/^\/listeners\/\d+\/rules\//.test(field)) return orderedRuleMessages.earlyRequestId()
     return hasRequestIds ? undefined : rulesMessages.requestIdVariable()
   }
-  if ((variable === 'status' || variable === 'response') && !field.includes('/responseRules/'))
+  if (['status', 'static_file', 'response'].includes(variable) && !field.includes('/responseRules/'))
     return orderedRuleMessages.responseVariable()
   if (variable !== 'capture' && variable !== 'hostCapture') return undefined
   const source = variable === 'capture' ? 'pathRegex' : 'hostRegex'

@@ -372,7 +372,7 @@ function listenerMetrics(page: Page, listeners: readonly ListenerCounters[]): vo
   )
   page.counter(
     'haechi_listener_rule_replies_total',
-    'Redirects, fixed responses and errors from request rules and response rules.',
+    'Requests that a request rule replied to, and responses that a response rule replaced.',
     listeners.flatMap(({ name, ruleReplies }) =>
       Object.entries(ruleReplies ?? {}).map(([phase, count]): Sample => [{ listener: name, phase }, count]),
     ),

@@ -14,6 +14,7 @@ import { ruleOf } from '../../../traffic/proxy/filters/core/rule.ts'
 import { abuseMessages } from '../messages/en.ts'
 import { hasPassed } from '../../../traffic/proxy/filters/core/layers.ts'
 import { layerPlanOf } from '../../../traffic/proxy/route/site-table.ts'
+import { originalStatusOf } from '../../../traffic/proxy/filters/response-rules.ts'
 
 export const ban: FilterFactory = (context) => {
   const { runtime, route, layer } = context
@@ -59,8 +60,9 @@ export const ban: FilterFactory = (context) => {
     ...(errors !== undefined && {
       ...protocolStepHooks,
       onFinish(exchange: ObservedExchange) {
-        const { status, client } = exchange
-        if (isAuthenticated(exchange)) confirmChallenge(exchange, list.clients.of(client.addressText), allowance!)
+        const { client } = exchange
+ const status = originalStatusOf(exchange)
+        if (status === exchange.status && isAuthenticated(exchange)) confirmChallenge(exchange, list.clients.of(client.addressText), allowance!)
         if (status < 400 || !rule!.errorStatuses.includes(status)) return
         if (!isForgiven(exchange, list.clients.of(client.addressText), allowance!))
           count(errors, 'errors', client.addressText, performance.now())

@@ -12,6 +12,9 @@ import { suffixStart, weakenEtag } from './entity-tags.ts'
 import { acceptEncoding, elementsOf, hasElement, hasField, negotiate, wildcard } from './fields.ts'
 import { CompressionStream } from './stream.ts'
 
+/** A field that decides whether a response is compressed, or that compression edits. */
+const negotiatedField = /^(content-(type|encoding)|etag|accept-ranges|vary):|^cache-control:.*no-transform/i
+
 const names = {
   acceptRanges: ascii('accept-ranges'),
   cacheControl: ascii('cache-control'),
@@ -58,10 +61,14 @@ export class Compressor {
         (edits.removeResponseMatching?.length ?? 0) > 0 ||
         edits.removeResponse?.some((name) => /^(content-(type|encoding)|vary)$/i.test(name)) ||
         edits.setResponse?.some(({ name, value }) =>
-          /^(content-(type|encoding)|etag|accept-ranges|vary):|^cache-control:.*no-transform/i.test(`${name}:${value}`),
+          negotiatedField.test(`${name}:${value}`),
         ),
     )
-    return interferes || settingsOf(context, 'replace') !== undefined ? undefined : Compressor.of(context)
+    const rules = [context.route, context.listener.plan].flatMap((owner) => owner?.responseRules ?? [])
+    const hasRule = rules.some(({ setHeader, removeHeader }) =>
+      negotiatedField.test(`${setHeader?.name ?? removeHeader}:${setHeader?.value}`),
+    )
+    return interferes || hasRule || settingsOf(context, 'replace') !== undefined ? undefined : Compressor.of(context)
   }
 
   private constructor(settings: SettingsOf<'compression'>, capacity: Capacity) {

@@ -27,6 +27,7 @@ import { StaticFile, type Entry, type Root } from './root.ts'
 import { pathOfStep, stepsOf, type Step } from './steps.ts'
 import { GuardedPaths } from '../../../traffic/proxy/filters/core/guarded-paths.ts'
 import { errorPagesOf } from '../../../traffic/proxy/http/error-pages.ts'
+import { staticFile } from '../../../traffic/proxy/filters/response-rules.ts'
 
 const moved = localReply(301, '', '')
 const allowLine = ascii('Allow: GET, HEAD\r\n')
@@ -175,6 +176,9 @@ export class FileServer {
         : this.#refuse(exchange, 'method-not-allowed', staticFilesMessages.method)
     this.#counters[kind === 'fallback' ? Result.fallback : Result.file]!++
     const type = this.#types.get(file.extension) ?? this.#settings.defaultType
+    const { route, listener } = this.#context
+    if ((route!.responseRules ?? listener.plan.responseRules) !== undefined)
+ staticFile.set(exchange, pathOfStep(this.#steps[search.step]!, search.filePath))
     exchange.serve(new FileResponse(exchange, head, file, type, presentation))
     return Verdict.replied
   }

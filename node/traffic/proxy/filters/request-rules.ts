@@ -3,7 +3,7 @@ import { refusalMessages } from '../../../../messages/en/refusal.ts'
 import { ExchangeSlot } from '../http/exchange-slot.ts'
 import { Verdict, type Filter, type FilterContext, type FilterExchange, type FilterFactory } from '../http/filter.ts'
 import { ascii } from '../http/message/bytes.ts'
-import { localReply, withHeaders, type LocalReply } from '../http/message/errors.ts'
+import { localReplyOf } from '../rules/replies.ts'
 import type { Policy } from '../route/policy.ts'
 import type { RulePlan } from '../route/rule-plan.ts'
 import type { PolicyResult } from '../route/site-matcher.ts'
@@ -15,10 +15,10 @@ import { fieldRule } from './core/rule.ts'
 import { removeOtherSpellings } from './core/spellings.ts'
 import { removeTrailers } from './core/trailers.ts'
 import { responseValuesUpdate } from './header-edits.ts'
+import { ListenerField } from '../shared/memory.ts'
 
 /** The value of `reroutes` with which a request passes its route again, only for further guards. */
 const repeatedPass = new ExchangeSlot<number>()
-const fixedReplies = new WeakMap<RuleReply, LocalReply>()
 const headerFilters = new WeakMap<readonly RulePlan[], Filter | undefined>()
 
 export const listenerRuleRedirect: FilterFactory = (context) => listenerReply(context, 'redirect')
@@ -76,26 +76,16 @@ function bodyLimitOf(policy: Policy | undefined): number {
 
 function send(context: FilterContext, exchange: FilterExchange, reply: RuleReply): number {
   const { status } = reply
-  if (reply.kind === 'redirect') {
-    exchange.reply({
-      ...localReply(status, '', ''),
-      fields: ascii(`Location: ${reply.location}\r\nContent-Length: 0\r\n`),
-    })
-    return Verdict.replied
+  context.runtime.shared.addListener(context.listener.plan.slot, ListenerField.requestRuleReplies, 1)
+  if (reply.kind === 'respond') {
+    const owner = context.route === undefined ? 'listener' : 'route'
+    exchange.trail.explain(fieldRule(context, owner, `rules/${reply.rule}`, `status: ${status}`), refusalMessages.ruleResponse)
   }
-  const owner = context.route === undefined ? 'listener' : 'route'
-  exchange.trail.explain(
-    fieldRule(context, owner, `rules/${reply.rule}`, `status: ${status}`),
-    refusalMessages.fixedResponse,
-  )
-  const prepared =
-    fixedReplies.get(reply) ??
-    withHeaders(localReply(status, reply.body === '' ? '' : reply.contentType, reply.body), reply.headers)
-  if (reply.variables !== true) fixedReplies.set(reply, prepared)
-  if (reply.close === true) exchange.closeWithoutReply(status)
-  else exchange.reply(prepared)
+  if (reply.kind === 'respond' && reply.close === true) exchange.closeWithoutReply(status)
+  else exchange.reply(localReplyOf(reply))
   return Verdict.replied
 }
+
 
 /** As `checkedHeaders`, for the headers that rules read or edit. All routes share the filter of the listener's list. */
 export function ruleHeaders({ listener, route }: FilterContext): Filter[] {

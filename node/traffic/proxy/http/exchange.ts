@@ -37,7 +37,7 @@ import { BodyChain, withRemaining, type EntryPoint, type FilterChain } from './f
 import { Verdict, type FilterExchange } from './filter.ts'
 import { memberHost } from './forwarding.ts'
 import { GrpcCall } from './grpc-call.ts'
-import { logFailure, sendLocalReply } from './local-reply.ts'
+import { filterLocalReply, logFailure, sendLocalReply } from './local-reply.ts'
 import { asksForMember, nameMember } from './member-question.ts'
 import type { LocalReply } from './message/errors.ts'
 import { isIdempotent, Method, type Head } from './message/head.ts'
@@ -744,7 +744,7 @@ export class Exchange implements FilterExchange, UpstreamOwner, QueueOwner, Fini
     this.status = head.status
     for (let i = from; i < hooks.length; i++) {
       hooks[i]!(this, head)
-      if (!this.#open || id !== this.id) return false
+      if (this.hasEnded(id)) return false
     }
     this.#respond(head.status)
     return true
@@ -934,10 +934,16 @@ export class Exchange implements FilterExchange, UpstreamOwner, QueueOwner, Fini
     this.client.done()
   }
 
-  reply(reply: LocalReply, code: ErrorCode | '' = '', lines?: Uint8Array): void {
+  hasEnded(id: number): boolean {
+    return !this.#open || id !== this.id
+  }
+
+  reply(original: LocalReply, code: ErrorCode | '' = '', lines?: Uint8Array): void {
+    const reply = filterLocalReply(this, this.#runtime.replyHead, original, code, lines)
+    if (reply === undefined) return
     this.#respond(reply.status)
     this.#grpc?.onLocalReply(code, reply.status)
-    sendLocalReply(this, this.#router, this.#upstream, reply, code, lines)
+    sendLocalReply(this, this.#router, this.#upstream, reply, code)
     this.abort(code)
     this.client.done()
   }

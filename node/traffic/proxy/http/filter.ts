@@ -56,7 +56,7 @@ export interface FilterExchange {
   /** The request's part of the access-log record; undefined: it is not logged. */
   readonly note: RequestNote | undefined
   /** Takes the reason for a refusal, which operators see under its reference id. */
-  readonly trail: Pick<Trail, 'explain' | 'waive'>
+  readonly trail: Pick<Trail, 'explain' | 'waive' | 'head'>
   /** Set while the request is recorded for export as spans. */
   trace: RequestTrace | undefined
   /** The client's key in rate limits, computed once. */
@@ -187,8 +187,12 @@ export interface Filter {
   readonly onResponseHead?: (exchange: FilterExchange, head: Head) => void
   /** Wraps the response body, or declines. */
   readonly responseBody?: (exchange: FilterExchange, head: Head, next: BodyStream) => BodyFilter | undefined
-  /** A response of Haechi itself: fields can only be added. @param failed it reports an error */
-  readonly onLocalReply?: (exchange: FilterExchange, head: Head, failed: boolean, reply: LocalReply) => void
+  /**
+   * A response of Haechi itself, whose `head` takes added fields. The filter may `reply` instead.
+   * @param failed it reports an error, which is `code`
+   * @returns the same reply with fewer fields, if the filter removes some
+   */
+  readonly onLocalReply?: (exchange: FilterExchange, head: Head, failed: boolean, reply: LocalReply, code: ErrorCode | '') => LocalReply | void
   /** Exactly once per request, however it ends, even if an earlier filter has replied. */
   readonly onFinish?: (exchange: ObservedExchange, code: ErrorCode | '') => void
 }

@@ -7,26 +7,39 @@ import { withMemberRemedy } from '../../../config/values/tls-remedy.ts'
 import { describeRefusal } from './refusal.ts'
 import type { Router } from './router.ts'
 import type { Upstream } from './stream.ts'
+import type { Head } from './message/head.ts'
 
 const referenceName = ascii('X-Haechi-Reference')
 
-/** @param code and `lines` as in `FilterExchange.reply` */
+/**
+ * Fills `head` with the fields of the filters.
+ * @param code and `lines` as in `FilterExchange.reply`
+ * @returns undefined: a filter has sent another reply
+ */
+export function filterLocalReply(exchange: Exchange, head: Head, original: LocalReply, code: ErrorCode | '', lines: Uint8Array | undefined): LocalReply | undefined {
+  const { id, filters } = exchange
+  let reply = original
+  head.clear()
+  head.status = exchange.status = reply.status
+  if (lines !== undefined) head.addLines(lines)
+  for (let i = 0; i < filters.onLocalReply.length; i++) {
+    reply = filters.onLocalReply[i]!(exchange, head, code !== '', reply, code) ?? reply
+    if (exchange.hasEnded(id)) return undefined
+  }
+  return reply
+}
+
+/** @param reply from `filterLocalReply` */
 export function sendLocalReply(
   exchange: Exchange,
   { runtime, listener }: Router,
   upstream: Upstream,
   reply: LocalReply,
   code: ErrorCode | '',
-  lines: Uint8Array | undefined,
 ): void {
   const { replyHead: head, refusals } = runtime
   const { client } = exchange
   const { status } = reply
-  head.clear()
-  head.status = status
-  if (lines !== undefined) head.addLines(lines)
-  const hooks = exchange.filters.onLocalReply
-  for (let i = 0; i < hooks.length; i++) hooks[i]!(exchange, head, code !== '', reply)
   if (status < 400 && code === '' && reply.referenceAt === undefined)
     return client.reply(withoutReplaced(reply, head), head, code)
 

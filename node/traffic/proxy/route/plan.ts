@@ -14,6 +14,7 @@ import type { SiteNeeds } from '../../../config/sites/site-needs.ts'
 import { compact, conditionPlanOf, redirectOf, rulePlansOf, type RulePlan } from './rule-plan.ts'
 import { headerEditsOf } from './header-plan.ts'
 import type { ReplyHeaders } from '../../../config/schema/base/headers.ts'
+import { responseRulePlansOf, type ResponseRulePlan } from './response-rule-plan.ts'
 
 /** The conditions of a route or rule. */
 export interface ConditionPlan {
@@ -67,6 +68,7 @@ export interface RoutePlan extends ConditionPlan {
   readonly wafExclusions?: NonNullable<Route['wafExclusions']>
   readonly respond: RespondPlan | undefined
   readonly rules?: readonly RulePlan[] | undefined
+  readonly responseRules?: readonly ResponseRulePlan[] | undefined
   readonly rewrite: RewritePlan | undefined
   readonly headerEdits: HeaderEditsPlan | undefined
   /** Undefined: those of the listener. */
@@ -175,6 +177,7 @@ export function routePlanOf(route: Route, slot: number, poolSlots: ReadonlyMap<s
     respond: route.respond,
     ...(route.passthrough === true && { passthrough: true, respond: misdirected }),
     static: route.static,
+    ...(route.responseRules?.length ? { responseRules: responseRulePlansOf(route.responseRules) } : {}),
     ...(route.rules?.length ? { rules: rulePlansOf(route.rules) } : {}),
     ...(route.wafExclusions?.length ? { wafExclusions: route.wafExclusions } : {}),
     rewrite:

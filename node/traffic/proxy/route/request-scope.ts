@@ -28,6 +28,7 @@ const hostName = ascii('host')
 /** One per matcher. It is valid until the next `use`. */
 export class RequestScope implements Scope {
   maps: MapSource | undefined = undefined
+  response: ResponseValues | undefined = undefined
   /** Called for each variable that is read. A replay does not know most of them. */
   onRead: ((variable: RequestVariableName, route: RoutePlan | undefined) => void) | undefined = undefined
   /** A value that was read since `use` means different things to different members. */
@@ -64,7 +65,7 @@ export class RequestScope implements Scope {
     this.#client = client
     this.#route = route
     this.#ids = ids
-    this.#rule = undefined
+    this.#rule = this.response = undefined
     this.#values.isAmbiguous = this.#isPathAmbiguous = false
     return this.readAs(0)
   }
@@ -117,6 +118,12 @@ export class RequestScope implements Scope {
         return secure ? 'https' : 'http'
       case 'request_id':
         return this.#ids?.requestId ?? ''
+      case 'status':
+        return String(this.response?.status ?? '')
+      case 'response':
+        return this.response?.values(reference.bytes).join(', ') ?? ''
+      case 'static_file':
+        return utf8(this.response?.staticFile)
       case 'geo_country':
         return this.#locator.ofClient(address).country
       case 'geo_asn':

@@ -40,6 +40,7 @@ export function skipsGuard(
   if (alwaysReplies(chosen)) return false
   if (isDenyRoute(other)) return true
   if (hasRefusingRule(other?.rules) && !same(other?.rules, chosen?.rules)) return true
+  if (hasRefusingRule(other?.responseRules) && !same(other?.responseRules, chosen?.responseRules)) return true
   return guardNames.some((name) => {
     // `clientAddress` is the same for all routes. The limit depends on the request: see `skipsLimit`.
     if (name === 'clientAddress' || name === 'maxRequestBodyBytes') return false

@@ -72,7 +72,7 @@ export function conditionPlanOf({ hosts = [], paths = [], match }: Conditions): 
   }
 }
 
-function valueRuleOf(rule: Omit<ValueRule, 'name'>, name: string): ValueRulePlan {
+export function valueRuleOf(rule: Omit<ValueRule, 'name'>, name: string): ValueRulePlan {
   const { not, equals = rule.secret } = rule
   if (equals !== undefined) return { name, kind: 'equals', value: equals, not }
   if (rule.prefix !== undefined) return { name, kind: 'prefix', value: rule.prefix, not }

@@ -25,6 +25,7 @@ import type { SiteNeeds } from '../../../config/sites/site-needs.ts'
 import type { SitePlan } from './site-plan.ts'
 import type { ListenerGuards } from '../../../config/sites/derived-guards.ts'
 import { headerEditsOf } from './header-plan.ts'
+import { responseRulePlansOf } from './response-rule-plan.ts'
 
 export interface RouteTable {
   readonly revision: number
@@ -56,6 +57,7 @@ export interface ListenerPlan extends FeaturePlans {
   readonly routes: readonly RoutePlan[]
   /** They run before routing. */
   readonly rules: RoutePlan['rules']
+  readonly responseRules: RoutePlan['responseRules']
   /** How routes see a path, and members get it (`path.ts`). */
   readonly normalizePath: 'match' | 'forward' | 'off'
   /** Port of https that everything is redirected to; 0: none. */
@@ -259,6 +261,7 @@ export function listenerPlanOf(
     tls: listenerTlsOf(listener, document, siteNeeds),
     routes,
     rules: rulePlansOf(listener.rules),
+    responseRules: responseRulePlansOf(listener.responseRules),
     normalizePath: listener.normalizePath ?? 'match',
     redirectToHttps: listener.redirectToHttps ?? 0,
     headerEdits: headerEditsOf(listener.headers),

@@ -117,7 +117,7 @@ function valueOf(pieces: readonly Piece[] | undefined): string | undefined {
 }
 
 /** HTTP/2 forbids whitespace around a value. `String.trim` would also take the byte 0xA0 from a UTF-8 character. */
-function trim(text: string): string {
+export function trim(text: string): string {
   let start = 0
   let end = text.length
   while (start < end && text.charCodeAt(start) <= 0x20) start++

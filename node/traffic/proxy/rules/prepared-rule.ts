@@ -62,7 +62,7 @@ function actionOf(plan: RulePlan, index: number, own: Condition | undefined, ide
 }
 
 /** @param own the condition whose path prefix `plan.prefix` replaces */
-function redirectAction(plan: RedirectPlan, rule: number, own: Condition | undefined): Action {
+export function redirectAction(plan: RedirectPlan, rule: number, own: Condition | undefined): Action {
   const plain = new Redirection(plan, false)
   const secure = new Redirection(plan, true)
   return ({ head, client, scope, path }) => {
@@ -78,7 +78,7 @@ function redirectAction(plan: RedirectPlan, rule: number, own: Condition | undef
   }
 }
 
-function respondAction(plan: RespondPlan, rule: number): Action {
+export function respondAction(plan: RespondPlan, rule: number): Action {
   const reply = { ...plan, kind: 'respond', rule } satisfies RuleReply
   if (plan.variables !== true) return () => reply
   const template = new TextTemplate(bodyTemplateOf(plan.body))

@@ -32,7 +32,18 @@ export interface MapSource {
   lookup(name: string, scope: Scope): string | MapValue | undefined
 }
 
+/** What response rules read of the response. */
+export interface ResponseValues {
+  readonly status: number
+  /** Unicode text; empty if the response is not a static file. */
+  readonly staticFile: string
+  /** @param name in lower case */
+  values(name: Uint8Array): readonly string[]
+}
+
 export interface Scope {
+  /** Set while response rules run. */
+  readonly response?: ResponseValues | undefined
   readonly maps: MapSource | undefined
   /** The value that a rule has given to `${var.NAME}`. */
   variable?(name: string): readonly Piece[] | undefined

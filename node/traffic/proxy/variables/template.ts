@@ -34,7 +34,7 @@ export class TextTemplate implements TemplateParts {
     this.parts = template.parts.map((part) => {
       if ('text' in part) return Buffer.from(part.text).toString('latin1')
       const { variable, argument = '', form } = part
-      return { variable, argument, form, bytes: ascii(variable === 'header' ? argument.toLowerCase() : argument) }
+      return { variable, argument, form, bytes: ascii(variable === 'header' || variable === 'response' ? argument.toLowerCase() : argument) }
     })
   }
 
@@ -87,6 +87,10 @@ function expand(
       continue
     } else if (part.variable === 'map') {
       value = scope.maps?.lookup(part.argument, scope)
+      isMapped = true
+    } else if (part.variable === 'response' || (part.variable === 'capture' && captures && scope.response && !map)) {
+      // A member is the operator's own, so its headers are trusted like the values of a map.
+      value = part.variable === 'response' ? scope.read(part) : (captures![Number(part.argument)] ?? '')
       isMapped = true
     } else if (part.variable === 'capture' && captures !== undefined) {
       value = captures[Number(part.argument)] ?? ''
