@@ -100,7 +100,13 @@ export function hasLevel7Variable(text: string): boolean {
   return text.includes('client_cert_der') && variablesIn(text).some(({ variable }) => variable === 'client_cert_der')
 }
 
-const level9Variables: ReadonlySet<RequestVariableName> = new Set(['raw_path', 'var', 'status', 'static_file', 'response'])
+const level9Variables: ReadonlySet<RequestVariableName> = new Set([
+  'raw_path',
+  'var',
+  'status',
+  'static_file',
+  'response',
+])
 
 /** Whether a template has a variable that needs command level 9. */
 export function hasLevel9Variable(text: string): boolean {

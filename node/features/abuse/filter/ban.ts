@@ -61,8 +61,9 @@ export const ban: FilterFactory = (context) => {
       ...protocolStepHooks,
       onFinish(exchange: ObservedExchange) {
         const { client } = exchange
- const status = originalStatusOf(exchange)
-        if (status === exchange.status && isAuthenticated(exchange)) confirmChallenge(exchange, list.clients.of(client.addressText), allowance!)
+        const status = originalStatusOf(exchange)
+        if (status === exchange.status && isAuthenticated(exchange))
+          confirmChallenge(exchange, list.clients.of(client.addressText), allowance!)
         if (status < 400 || !rule!.errorStatuses.includes(status)) return
         if (!isForgiven(exchange, list.clients.of(client.addressText), allowance!))
           count(errors, 'errors', client.addressText, performance.now())

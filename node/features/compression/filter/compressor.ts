@@ -60,9 +60,7 @@ export class Compressor {
       (edits) =>
         (edits.removeResponseMatching?.length ?? 0) > 0 ||
         edits.removeResponse?.some((name) => /^(content-(type|encoding)|vary)$/i.test(name)) ||
-        edits.setResponse?.some(({ name, value }) =>
-          negotiatedField.test(`${name}:${value}`),
-        ),
+        edits.setResponse?.some(({ name, value }) => negotiatedField.test(`${name}:${value}`)),
     )
     const rules = [context.route, context.listener.plan].flatMap((owner) => owner?.responseRules ?? [])
     const hasRule = rules.some(({ setHeader, removeHeader }) =>

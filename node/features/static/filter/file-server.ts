@@ -178,7 +178,7 @@ export class FileServer {
     const type = this.#types.get(file.extension) ?? this.#settings.defaultType
     const { route, listener } = this.#context
     if ((route!.responseRules ?? listener.plan.responseRules) !== undefined)
- staticFile.set(exchange, pathOfStep(this.#steps[search.step]!, search.filePath))
+      staticFile.set(exchange, pathOfStep(this.#steps[search.step]!, search.filePath))
     exchange.serve(new FileResponse(exchange, head, file, type, presentation))
     return Verdict.replied
   }

@@ -10,7 +10,7 @@ import { filtersByName } from '../../../features/filters.ts'
 import { buildAddressSet, inAddressSet } from '../shared/address-set.ts'
 import { isDisabled } from '../../../config/schema/effective.ts'
 import { parseAddress } from '../shared/address.ts'
-import type { ActingFilter, RouteExplanation } from './explanation.ts'
+import type { ActingFilter, AppliedRule, RouteExplanation } from './explanation.ts'
 import { layerOf } from './explain-sites.ts'
 import { keySettings } from './key-settings.ts'
 
@@ -30,6 +30,8 @@ interface Owners {
   readonly layers: readonly Owner[]
   readonly allRoutes: readonly Owner[]
   readonly poolsWithCookie: readonly Owner[]
+  /** The request rule that replies. */
+  readonly replying: AppliedRule | undefined
 }
 
 /** The filters that do not follow the rule of `usual`. */
@@ -45,7 +47,19 @@ const exceptions: Readonly<Record<string, ((owners: Owners) => ActingFilter[]) |
   rateLimit: (owners) => setOnAll(nested(owners).reverse(), 'rateLimit'),
   maintenance: (owners) => (takesDenyRoute(owners) ? nearest : usual)(owners, 'maintenance'),
   waf: (owners) => chosen(owners, 'waf', wafOf),
-  redirect: (owners) => [...setOn(owners.listener, 'redirectToHttps'), ...nearest(owners, 'redirect')].slice(0, 1),
+  redirect: (owners) =>
+    [...setOn(owners.listener, 'redirectToHttps'), ...(hasRules(owners) ? [] : nearest(owners, 'redirect'))].slice(
+      0,
+      1,
+    ),
+  redirectAfterRules: (owners) => (hasRules(owners) ? nearest(owners, 'redirect') : []),
+  // The tester lists rules by themselves. A rule's reply is here too, because it ends the chain.
+  listenerRuleRedirect: ({ listener, replying }) =>
+    replying?.route === '' && replying.action === 'redirect' ? replyOn(listener, replying) : [],
+  listenerRuleResponse: ({ listener, replying }) =>
+    replying?.route === '' && replying.action === 'respond' ? replyOn(listener, replying) : [],
+  routeRules: ({ nearestFirst, replying }) => (replying?.route ? replyOn(nearestFirst[0]!, replying) : []),
+  responseRules: () => [],
   stickyCookie: ({ poolsWithCookie }) => poolsWithCookie.flatMap((pool) => setOn(pool, 'persistence')),
   scripts: (owners) =>
     takesDenyRoute(owners) ? [] : setOnAll([owners.listener, ...owners.layers, owners.nearestFirst.at(-2)], 'scripts'),
@@ -146,7 +160,18 @@ function ownersOf(document: ConfigurationDocument, object: Listener, routing: Ro
     const [scope, name] = path === '' ? (['site', site] as const) : (['path', `${site} ${path}`] as const)
     return layer === undefined ? [] : [{ scope, object: { ...layer.settings, name }, pointer, layer }]
   })
-  return { listener, nearestFirst, layers, allRoutes, poolsWithCookie }
+  const replying = routing.rules?.findLast(
+    ({ list, action }) => list === 'rules' && /^(redirect|respond)$/.test(action),
+  )
+  return { listener, nearestFirst, layers, allRoutes, poolsWithCookie, replying }
+}
+
+const hasRules = ({ nearestFirst }: Owners): boolean =>
+  nearestFirst.length > 1 && isOn(valueOf(nearestFirst[0]!, 'rules'))
+
+function replyOn({ scope, object, pointer }: Owner, { index, action, result }: AppliedRule): ActingFilter[] {
+  const settings = [{ name: 'status', value: result }]
+  return [{ name: action, scope, owner: object.name, field: `${pointer}/rules/${index}/${action}`, settings }]
 }
 
 const valueOf = ({ object }: Owner, name: string): unknown => (object as Record<string, unknown>)[name]

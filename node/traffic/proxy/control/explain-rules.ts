@@ -24,7 +24,8 @@ export function replyOf(outcome: Exclude<RuleOutcome, { kind: 'reroute' }>): Rep
   return { action: outcome.kind, status: outcome.status, location: outcome.kind === 'redirect' ? outcome.location : '' }
 }
 
-export const targetIn = ({ buffer, targetStart, targetEnd }: Head): string => buffer.toString('latin1', targetStart, targetEnd)
+export const targetIn = ({ buffer, targetStart, targetEnd, targetEmpty }: Head): string =>
+  (targetEmpty ? '/' : '') + buffer.toString('latin1', targetStart, targetEnd)
 
 export class RuleTrace {
   readonly applied: AppliedRule[] = []
@@ -39,9 +40,18 @@ export class RuleTrace {
     const owner = route === undefined ? this.#listener : this.#listener.routes.find(({ name }) => name === route.name)!
     const rule: Rule = owner[list]![index]!
     const action = actions.find((name) => rule[name] !== undefined) ?? 'stop'
-    const subject = (rule.setHeader ?? rule.setVariable)?.name ?? rule.removeHeader ?? (rule.redirect ?? rule.respond)?.status
+    const subject =
+      (rule.setHeader ?? rule.setVariable)?.name ?? rule.removeHeader ?? (rule.redirect ?? rule.respond)?.status
     const result = action === 'setPath' || action === 'setQuery' ? targetIn(head) : String(subject ?? '')
-    this.applied.push({ list, route: route?.name ?? '', index, description: rule.description ?? '', action, result, conditional })
+    this.applied.push({
+      list,
+      route: route?.name ?? '',
+      index,
+      description: rule.description ?? '',
+      action,
+      result,
+      conditional,
+    })
   }
 
   /** @param reply its status is 0 if a member or a file responds. @returns the reply after the response rules */
@@ -51,7 +61,10 @@ export class RuleTrace {
     const ofListener = new ResponseRuleList(matcher, responseRulePlansOf(this.#listener.responseRules))
     if (reply.status > 0) return this.#runOnReply(new ResponseRules(ofRoute, ofListener), request, reply)
     let mayBeReplaced = false
-    for (const [list, owner] of [[ofRoute, route], [ofListener, undefined]] as const) {
+    for (const [list, owner] of [
+      [ofRoute, route],
+      [ofListener, undefined],
+    ] as const) {
       let mayHaveEnded = false
       for (const [index, rule] of list.rules.entries()) {
         const applies = rule.predict(request)
@@ -76,7 +89,7 @@ export class RuleTrace {
     const response = new ResponseView()
     let reply = original
     let sent = localReply(reply.status, '', '', reply.location && `Location: ${reply.location}\r\n`)
-    for (let from = 0; ; ) {
+    for (let from = 0; ;) {
       response.use(Object.assign(new Head(0), { status: sent.status }), sent)
       const replacement = rules.run(request, response, from, onApplied)
       if (replacement === undefined) return { ...reply, location: response.values(Buffer.from('location'))[0] ?? '' }

@@ -10,9 +10,9 @@ import { type RouteExplanation, type RouteQuestion, type RouteRuleKind, routeRul
 import { ascii } from '../http/message/bytes.ts'
 import { Head } from '../http/message/head.ts'
 import { normalTarget, rewritesTarget, Rewriting } from '../route/rewriting.ts'
-import { Matcher, noRoute, refusedPath } from '../route/matcher.ts'
+import { Matcher, noRoute, refusedPath, ruleReply } from '../route/matcher.ts'
 import { effectiveListener } from '../../../config/schema/effective.ts'
-import { listenerDefaultsOf, routePlanOf, type RoutePlan } from '../route/plan.ts'
+import { listenerDefaultsOf, routePlanOf, type ListenerDefaults, type RoutePlan } from '../route/plan.ts'
 import { compileMap } from '../maps/compile.ts'
 import { mapSourceOf } from '../maps/source.ts'
 import { mapSetOf } from '../runtime/maps.ts'
@@ -22,6 +22,14 @@ import { assumedClient } from '../route/assumed-client.ts'
 import { TextTemplate } from '../variables/template.ts'
 import { hostOf } from '../variables/url.ts'
 import { assumeHealthy } from '../route/pool-health.ts'
+import { asArrived, maxReroutes } from '../http/message/retarget.ts'
+import type { ScopeClient } from '../route/request-scope.ts'
+import { rulePlansOf } from '../route/rule-plan.ts'
+import type { SiteMatcher } from '../route/site-matcher.ts'
+import type { RuleOutcome } from '../rules/outcome.ts'
+import { RequestRules } from '../rules/request-rules.ts'
+import { errorKinds } from '../shared/error-codes.ts'
+import { replyOf, RuleTrace, targetIn } from './explain-rules.ts'
 
 const nothing: RouteExplanation = {
   outcome: 'malformed',
@@ -72,32 +80,60 @@ function* explainSteps(
   const buffer = requestOf(question)
   if (buffer === undefined || head.parseRequest(buffer, 0, buffer.length, 1000) !== 0) return nothing
   for (const map of document.maps ?? []) yield* compileMap(map)
-  return yield* explainHead(document, listener, question, head, 0)
+  const test = yield* prepareTest(document, listener, question, head.retain())
+  const routing = yield* explainHead(test, 0)
+  const { trace, matcher, client, plans } = test
+  const route = plans.find(({ name }) => name === routing.route)
+  const { action, status, location } = trace.addResponse(matcher, test.head, client, route, routing)
+  return { ...routing, action, status, location, ...(trace.applied.length > 0 && { rules: trace.applied }) }
 }
 
-/** After a rewrite with `last`, the result is that of the route that the request ends on. */
-function* explainHead(
+/** One tested request, with the proxy's own matchers and rules. */
+interface Test {
+  readonly document: ConfigurationDocument
+  readonly listener: Listener
+  readonly client: ScopeClient
+  readonly plans: readonly RoutePlan[]
+  readonly matcherOf: (routes: readonly RoutePlan[]) => Matcher
+  readonly matcher: Matcher
+  readonly sites: SiteMatcher | undefined
+  readonly rules: RequestRules
+  readonly trace: RuleTrace
+  /** After the rules and reroutes so far. */
+  head: Head
+}
+
+function* prepareTest(
   document: ConfigurationDocument,
   listener: Listener,
   question: RouteQuestion,
   head: Head,
-  reroutes: number,
-  earlier?: Policy,
-): Generator<void, RouteExplanation> {
-  const { buffer } = head
+): Generator<void, Test> {
   const maps = mapSourceOf(mapSetOf(document.maps))
   const { secure = listener.protocol !== 'http', poolHealth = assumeHealthy } = question
   const client = { ...assumedClient(listener, question.source, question.host), secure }
   const poolIndex = new Map(document.pools.map((pool, index) => [pool.name, index]))
-  const plans = listener.routes.map((route) => routePlanOf(route, 0, poolIndex))
+  const plans: RoutePlan[] = []
+  for (const route of listener.routes) if (plans.push(routePlanOf(route, 0, poolIndex)) % routesPerSlice === 0) yield
   const normalizePath = listener.normalizePath ?? 'match'
+  const defaults = listenerDefaultsOf(listener, poolIndex)
   const locator = { ofClient: () => ({ country: question.country?.toUpperCase() ?? '', asn: question.asn ?? 0 }) }
-  const takes = (plan: RoutePlan): boolean => {
-    const alone = new Matcher({ routes: [plan], normalizePath }, ascii, locator)
-    alone.scope.maps = maps
-    alone.poolHealth = poolHealth
-    return alone.match(head, buffer, client.address, client) === 0
+  const matcherOf = (routes: readonly RoutePlan[], inherited?: ListenerDefaults): Matcher => {
+    const one = new Matcher({ routes, normalizePath, ...inherited }, ascii, locator)
+    one.scope.maps = maps
+    one.poolHealth = poolHealth
+    return one
   }
+  const sites = yield* siteMatcherOf(document, listener, plans)
+  const matcher = matcherOf(plans, defaults)
+  const rules = new RequestRules({ ...defaults, routes: plans, rules: rulePlansOf(listener.rules) }, matcher)
+  const trace = new RuleTrace(listener)
+  rules.onApplied = (index, route, edited) => trace.add('rules', index, route, edited)
+  return { document, listener, client, plans, matcherOf, matcher, sites, rules, trace, head }
+}
+
+function* testRoutes({ plans, matcherOf, head, client }: Test): Generator<void, RouteExplanation['routes']> {
+  const takes = (plan: RoutePlan): boolean => matcherOf([plan]).match(head, head.buffer, client.address, client) === 0
   const routes: RouteExplanation['routes'][number][] = []
   for (const plan of plans) {
     if (routes.length % routesPerSlice === 0) yield
@@ -107,49 +143,78 @@ function* explainHead(
       fails: requestRuleKinds.filter((kind) => !takes(only(plan, kind))),
     })
   }
-  const sites = yield* siteMatcherOf(document, listener, plans)
-  const matcher = new Matcher(
-    { routes: plans, normalizePath, ...listenerDefaultsOf(listener, poolIndex) },
-    ascii,
-    locator,
-  )
-  matcher.scope.maps = maps
-  matcher.poolHealth = poolHealth
-  const index = matcher.match(head, buffer, client.address, client)
-  const policy = index === refusedPath ? 'bad-request' : sites?.match(head, matcher, index, client, earlier)
+  return routes
+}
+
+/** The rule that ends a request is listed even if it failed, or matched only another reading of the request. */
+function runRules({ rules, trace, head, client }: Test, route?: RoutePlan): RuleOutcome | undefined {
+  const outcome = rules.run(head, client, route)
+  const last = trace.applied.at(-1)
+  if (outcome !== undefined && (last?.index !== outcome.rule || last.route !== (route?.name ?? '')))
+    trace.add('rules', outcome.rule, route, head)
+  return outcome
+}
+
+/** If the route is selected again, the result is that of the route that the request ends on. */
+function* explainHead(test: Test, reroutes: number, earlier?: Policy): Generator<void, RouteExplanation> {
+  const { document, listener, client, plans, matcher, sites, rules, head } = test
+  const { secure } = client
+  let outcome = reroutes === 0 ? runRules(test) : undefined
+  if (outcome?.kind === 'error') return { ...nothing, outcome: 'default', ...replyOf(outcome) }
+  const index = outcome === undefined ? rules.match(head, client) : ruleReply
+  const routes = index === ruleReply ? [] : yield* testRoutes(test)
+  const plan = plans[index]
+  const isUpgraded = listener.redirectToHttps !== undefined && !secure
+  const layersOf = (one: Policy | undefined) => predictLayers(document, { listener, head, secure }, one)
+  let policy = index === refusedPath ? 'bad-request' : sites?.match(head, matcher, index, client, earlier)
+  if (plan?.rules !== undefined && !isUpgraded && policy !== 'bad-request' && !predictDenial(layersOf(policy))) {
+    outcome = runRules(test, plan)
+    if (outcome === undefined) policy = sites?.match(head, matcher, index, client, policy)
+  }
   if (policy === 'bad-request') return { ...nothing, outcome: 'refused', routes }
-  const scope = matcher.scopeOf(head, client, index)
-  const layers = predictLayers(document, { listener, head, secure }, policy)
+  matcher.scopeOf(head, client, index)
+  const layers = layersOf(policy)
   const common = {
     ...nothing,
-    outcome: index === noRoute ? ('default' as const) : ('route' as const),
-    route: index === noRoute ? '' : plans[index]!.name,
+    outcome: plan === undefined ? ('default' as const) : ('route' as const),
+    route: plan?.name ?? '',
     status: 0,
     routes,
     ...(policy && { sites: layers.map((layer) => describeLayer(document, layer)) }),
   }
   const denial = predictDenial(layers)
   if (denial !== undefined) return { ...common, action: 'respond', status: denial.status }
-  const plan = plans[index]
-  const step = predictAction({ listener, plan, matcher, head, secure, reroutes })
+  if (outcome?.kind === 'reroute') {
+    if (reroutes === maxReroutes) return { ...common, status: errorKinds['reroute-limit'].status! }
+    return yield* explainHead(test, reroutes + 1, policy)
+  }
+  if (outcome !== undefined && !isUpgraded) return { ...common, ...replyOf(outcome) }
+  const step = predictAction({ listener, plan, matcher, head: isUpgraded ? asArrived(head) : head, secure, reroutes })
   if (step.kind === 'redirect') {
     const { status, location } = step
     return location === undefined ? { ...common, status: 400 } : { ...common, action: 'redirect', status, location }
   }
   if (step.kind === 'respond') return { ...common, action: 'respond', status: step.response.status }
   if (step.kind === 'error') return { ...common, status: step.status }
-  if (step.kind === 'reroute') {
-    const next = step.head
-    const target = next.buffer.toString('latin1', next.targetStart, next.targetEnd)
-    const host = next.buffer.toString('latin1', next.hostStart, next.hostEnd)
-    return yield* explainHead(document, listener, { ...question, target, host }, next, reroutes + 1, policy)
-  }
-  const rewrite = plan?.rewrite
+  if (step.kind === 'forward') return explainForwarding(test, index, common)
+  test.head = step.head
+  return yield* explainHead(test, reroutes + 1, policy)
+}
+
+function explainForwarding(
+  { listener, plans, matcher, head }: Test,
+  index: number,
+  common: RouteExplanation,
+): RouteExplanation {
+  const { buffer } = head
+  const { scope, mode: normalizePath } = matcher
+  const host = buffer.toString('latin1', head.hostStart, head.hostEnd)
+  const rewrite = plans[index]?.rewrite
   const rewrites = rewrite !== undefined && rewritesTarget(rewrite)
   const memberHost =
-    rewrite === undefined || rewrite.host === '' ? question.host : hostOf(new TextTemplate(rewrite.host).text(scope))
+    rewrite === undefined || rewrite.host === '' ? host : hostOf(new TextTemplate(rewrite.host).text(scope))
   if (memberHost === undefined) return { ...common, status: 400 }
-  let target = question.target
+  let target = targetIn(head)
   if (rewrites) {
     const changed = new Rewriting(rewrite, normalizePath).target(head, buffer, matcher, scope)
     if (typeof changed === 'string') return { ...common, action: 'none', status: changed === 'bad-request' ? 400 : 414 }

@@ -79,13 +79,15 @@ function send(context: FilterContext, exchange: FilterExchange, reply: RuleReply
   context.runtime.shared.addListener(context.listener.plan.slot, ListenerField.requestRuleReplies, 1)
   if (reply.kind === 'respond') {
     const owner = context.route === undefined ? 'listener' : 'route'
-    exchange.trail.explain(fieldRule(context, owner, `rules/${reply.rule}`, `status: ${status}`), refusalMessages.ruleResponse)
+    exchange.trail.explain(
+      fieldRule(context, owner, `rules/${reply.rule}`, `status: ${status}`),
+      refusalMessages.ruleResponse,
+    )
   }
   if (reply.kind === 'respond' && reply.close === true) exchange.closeWithoutReply(status)
   else exchange.reply(localReplyOf(reply))
   return Verdict.replied
 }
-
 
 /** As `checkedHeaders`, for the headers that rules read or edit. All routes share the filter of the listener's list. */
 export function ruleHeaders({ listener, route }: FilterContext): Filter[] {

@@ -2,7 +2,13 @@
 import { refusalMessages } from '../../../../messages/en/refusal.ts'
 import { errorPagesOf } from '../http/error-pages.ts'
 import { ExchangeSlot } from '../http/exchange-slot.ts'
-import { Verdict, type FilterContext, type FilterExchange, type FilterFactory, type ObservedExchange } from '../http/filter.ts'
+import {
+  Verdict,
+  type FilterContext,
+  type FilterExchange,
+  type FilterFactory,
+  type ObservedExchange,
+} from '../http/filter.ts'
 import { withoutReplaced } from '../http/message/errors.ts'
 import { Head } from '../http/message/head.ts'
 import type { Matcher } from '../route/matcher.ts'
@@ -72,12 +78,19 @@ export const responseRules: FilterFactory = (context) => {
 }
 
 /** @param code of a replaced error, which is still counted, logged and explained as that error */
-function replace(context: FilterContext, exchange: FilterExchange, { outcome, position }: Replacement, listenerFrom: number, code: ErrorCode | ''): void {
+function replace(
+  context: FilterContext,
+  exchange: FilterExchange,
+  { outcome, position }: Replacement,
+  listenerFrom: number,
+  code: ErrorCode | '',
+): void {
   const earlier = replaced.get(exchange)
   const count = (earlier?.count ?? 0) + 1
   const next = count < maxReplacements ? position + 1 : Infinity
   replaced.set(exchange, { status: earlier?.status ?? response.status, next, count })
-  if (earlier === undefined) context.runtime.shared.addListener(context.listener.plan.slot, ListenerField.responseRuleReplies, 1)
+  if (earlier === undefined)
+    context.runtime.shared.addListener(context.listener.plan.slot, ListenerField.responseRuleReplies, 1)
   if (code === '') {
     const owner = position < listenerFrom ? 'route' : 'listener'
     const rule = fieldRule(context, owner, `responseRules/${outcome.rule}`)

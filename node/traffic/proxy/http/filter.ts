@@ -192,7 +192,13 @@ export interface Filter {
    * @param failed it reports an error, which is `code`
    * @returns the same reply with fewer fields, if the filter removes some
    */
-  readonly onLocalReply?: (exchange: FilterExchange, head: Head, failed: boolean, reply: LocalReply, code: ErrorCode | '') => LocalReply | void
+  readonly onLocalReply?: (
+    exchange: FilterExchange,
+    head: Head,
+    failed: boolean,
+    reply: LocalReply,
+    code: ErrorCode | '',
+  ) => LocalReply | void
   /** Exactly once per request, however it ends, even if an earlier filter has replied. */
   readonly onFinish?: (exchange: ObservedExchange, code: ErrorCode | '') => void
 }

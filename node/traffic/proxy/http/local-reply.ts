@@ -16,7 +16,13 @@ const referenceName = ascii('X-Haechi-Reference')
  * @param code and `lines` as in `FilterExchange.reply`
  * @returns undefined: a filter has sent another reply
  */
-export function filterLocalReply(exchange: Exchange, head: Head, original: LocalReply, code: ErrorCode | '', lines: Uint8Array | undefined): LocalReply | undefined {
+export function filterLocalReply(
+  exchange: Exchange,
+  head: Head,
+  original: LocalReply,
+  code: ErrorCode | '',
+  lines: Uint8Array | undefined,
+): LocalReply | undefined {
   const { id, filters } = exchange
   let reply = original
   head.clear()

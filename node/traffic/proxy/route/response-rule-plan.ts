@@ -1,7 +1,14 @@
 /** Response rules as the workers need them. Pure. */
 import type { ResponseCondition, ResponseRule } from '../../../config/schema/rule.ts'
 import type { ValueRulePlan } from './plan.ts'
-import { compact, conditionPlanOf, rulePlansOf, valueRuleOf, type GroupedCondition, type RulePlan } from './rule-plan.ts'
+import {
+  compact,
+  conditionPlanOf,
+  rulePlansOf,
+  valueRuleOf,
+  type GroupedCondition,
+  type RulePlan,
+} from './rule-plan.ts'
 
 export interface ResponseConditionPlan extends GroupedCondition {
   readonly statuses: readonly string[]
@@ -18,7 +25,9 @@ export interface ResponseRulePlan extends RulePlan {
 }
 
 /** @returns undefined: there are no rules */
-export function responseRulePlansOf(rules: readonly ResponseRule[] | undefined): readonly ResponseRulePlan[] | undefined {
+export function responseRulePlansOf(
+  rules: readonly ResponseRule[] | undefined,
+): readonly ResponseRulePlan[] | undefined {
   if (rules === undefined || rules.length === 0) return undefined
   return rules.map((rule) => {
     const { hosts, paths, match, statuses, responseHeaders, allOf, anyOf, membersOnly = false, ...action } = rule
@@ -32,7 +41,14 @@ export function responseRulePlansOf(rules: readonly ResponseRule[] | undefined):
   })
 }
 
-function conditionOf({ hosts, paths, match, statuses, responseHeaders, not = false }: ResponseCondition): ResponseConditionPlan {
+function conditionOf({
+  hosts,
+  paths,
+  match,
+  statuses,
+  responseHeaders,
+  not = false,
+}: ResponseCondition): ResponseConditionPlan {
   return {
     ...conditionPlanOf({ hosts, paths, match }),
     statuses: compact(statuses),

@@ -25,7 +25,9 @@ class ResponseCondition {
 
   constructor(plan: ResponseConditionPlan, matcher: Matcher, respond: RespondPlan | undefined) {
     this.plan = plan
-    this.request = plan.testsRequest ? new Condition({ ...plan, not: false }, matcher, plan.not ? undefined : respond) : undefined
+    this.request = plan.testsRequest
+      ? new Condition({ ...plan, not: false }, matcher, plan.not ? undefined : respond)
+      : undefined
     this.#statuses = plan.statuses.map((status) => Number.parseInt(status, 10))
     this.#headers = plan.responseHeaders.map((rule) => ({
       name: ascii(rule.name),
@@ -44,7 +46,8 @@ class ResponseCondition {
     const { values, not } = this.plan
     // An earlier rule may have set a variable from the response.
     const variables = values.flatMap(({ name }) => variablesIn(name))
-    if (variables.some(({ variable }) => variable === 'var' || variable === 'map' || responseVariables.has(variable))) return undefined
+    if (variables.some(({ variable }) => variable === 'var' || variable === 'map' || responseVariables.has(variable)))
+      return undefined
     if (this.request?.holds(request) === false) return not
     return this.#statuses.length + this.#headers.length > 0 ? undefined : !not
   }
@@ -79,7 +82,9 @@ export class PreparedResponseRule {
     this.readsRequest =
       (plan.redirect ?? plan.setVariable) !== undefined ||
       [...this.#allOf, ...this.#anyOf].some(({ request }) => request !== undefined) ||
-      templatesOf(plan).flatMap(variablesIn).some(({ variable }) => !isOfResponse(variable))
+      templatesOf(plan)
+        .flatMap(variablesIn)
+        .some(({ variable }) => !isOfResponse(variable))
   }
 
   apply(request: RequestView, response: ResponseView): ActionResult {

@@ -33,7 +33,10 @@ export class ResponseRuleList {
     this.rules = plans.map((plan, index) => new PreparedResponseRule(plan, index, matcher))
     this.readsRequest = this.rules.some((rule) => rule.readsRequest)
     this.refuses = hasRefusingRule(plans)
-    this.inputs = plans.flatMap(templatesOf).filter((text) => /\$\{(header|cookie|query|map)\./.test(text)).map((text) => new TextTemplate(text))
+    this.inputs = plans
+      .flatMap(templatesOf)
+      .filter((text) => /\$\{(header|cookie|query|map)\./.test(text))
+      .map((text) => new TextTemplate(text))
   }
 }
 
@@ -56,12 +59,23 @@ export class ResponseRules {
   }
 
   /** @returns undefined: the response stays. On a local reply, a rule that cannot be evaluated is skipped. */
-  run(request: RequestView, response: ResponseView, from = 0, onApplied?: (position: number) => void): Replacement | undefined {
-    const refusal = this.#checksReadings && response.reply === undefined ? this.#tryReadings(request, response) : undefined
+  run(
+    request: RequestView,
+    response: ResponseView,
+    from = 0,
+    onApplied?: (position: number) => void,
+  ): Replacement | undefined {
+    const refusal =
+      this.#checksReadings && response.reply === undefined ? this.#tryReadings(request, response) : undefined
     return refusal ?? this.#runFrom(request, response, from, onApplied)
   }
 
-  #runFrom(request: RequestView, response: ResponseView, from: number, onApplied?: (position: number) => void): Replacement | undefined {
+  #runFrom(
+    request: RequestView,
+    response: ResponseView,
+    from: number,
+    onApplied?: (position: number) => void,
+  ): Replacement | undefined {
     const { listenerFrom } = this
     const { head } = response
     const end = listenerFrom + this.#ofListener.rules.length
@@ -90,7 +104,11 @@ export class ResponseRules {
     for (const input of this.#ofListener.inputs) input.pieces(scope)
     const { hasRepeatedValue } = scope
     if (request.path?.isPlain === true && !hasRepeatedValue && head.readings === undefined) return undefined
-    const others: Head[] = [head, ...(head.readings ?? []), ...otherPaths(head).flatMap((path) => withPath(head, path) ?? [])]
+    const others: Head[] = [
+      head,
+      ...(head.readings ?? []),
+      ...otherPaths(head).flatMap((path) => withPath(head, path) ?? []),
+    ]
     const copy = new ResponseView()
     let refusal: Replacement | undefined
     for (const other of others) {

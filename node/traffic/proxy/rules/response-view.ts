@@ -38,7 +38,9 @@ export class ResponseView implements ResponseValues {
   get editedReply(): LocalReply {
     const { added, addedLength } = this.#own
     const reply = this.reply!
-    return addedLength === reply.fields.length ? reply : { ...reply, fields: Buffer.from(added.subarray(0, addedLength)) }
+    return addedLength === reply.fields.length
+      ? reply
+      : { ...reply, fields: Buffer.from(added.subarray(0, addedLength)) }
   }
 
   mayEdit(name: Buffer, appends = false): boolean {

@@ -34,7 +34,12 @@ export class TextTemplate implements TemplateParts {
     this.parts = template.parts.map((part) => {
       if ('text' in part) return Buffer.from(part.text).toString('latin1')
       const { variable, argument = '', form } = part
-      return { variable, argument, form, bytes: ascii(variable === 'header' || variable === 'response' ? argument.toLowerCase() : argument) }
+      return {
+        variable,
+        argument,
+        form,
+        bytes: ascii(variable === 'header' || variable === 'response' ? argument.toLowerCase() : argument),
+      }
     })
   }
 

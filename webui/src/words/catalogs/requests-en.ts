@@ -109,7 +109,14 @@ export const requestsEn = {
     conditional: '(depends on the response)',
     lists: { rules: 'Request rule {{number}}', responseRules: 'Response rule {{number}}' },
     actions: {
-      setPath: 'Set path', setQuery: 'Set query', setHeader: 'Set header', removeHeader: 'Remove header', setVariable: 'Set variable', redirect: 'Redirect', respond: 'Fixed response', stop: 'Stop',
+      setPath: 'Set path',
+      setQuery: 'Set query',
+      setHeader: 'Set header',
+      removeHeader: 'Remove header',
+      setVariable: 'Set variable',
+      redirect: 'Redirect',
+      respond: 'Fixed response',
+      stop: 'Stop',
     },
     names: {
       deniedPath: 'Denied path',

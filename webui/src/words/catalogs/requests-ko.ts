@@ -112,7 +112,14 @@ export const requestsKo: Widen<typeof requestsEn> = {
     conditional: '(응답에 따라 적용)',
     lists: { rules: '요청 규칙 {{number}}', responseRules: '응답 규칙 {{number}}' },
     actions: {
-      setPath: '경로 설정', setQuery: '쿼리 설정', setHeader: '헤더 설정', removeHeader: '헤더 제거', setVariable: '변수 설정', redirect: '리디렉션', respond: '고정 응답', stop: '중지',
+      setPath: '경로 설정',
+      setQuery: '쿼리 설정',
+      setHeader: '헤더 설정',
+      removeHeader: '헤더 제거',
+      setVariable: '변수 설정',
+      redirect: '리디렉션',
+      respond: '고정 응답',
+      stop: '중지',
     },
     names: {
       deniedPath: '거부 경로',

@@ -107,7 +107,10 @@ export class CounterReader {
       const counted = errorCodes
         .map((code, i): [string, number] => [code, total(ListenerField.errors + i)])
         .filter(([, count]) => count > 0)
-      const ruleReplies = { request: total(ListenerField.requestRuleReplies), response: total(ListenerField.responseRuleReplies) }
+      const ruleReplies = {
+        request: total(ListenerField.requestRuleReplies),
+        response: total(ListenerField.responseRuleReplies),
+      }
       const http2 = {
         connectionsTotal: total(ListenerField.http2Connections),
         requestsTotal: total(ListenerField.http2Requests),
