@@ -6,7 +6,7 @@ import test from 'ava'
 import fc from 'fast-check'
 import { compilePattern, maxPatternSize } from './pattern.ts'
 import { randomness } from '../fixture/documents.ts'
-import { Regex } from './regex.ts'
+import { Regex, Threads } from './regex.ts'
 
 function regex(text: string, ignoreCase = false): Regex {
   const compiled = compilePattern(text, ignoreCase)
@@ -149,6 +149,24 @@ test('capture groups agree with RegExp unless an empty match is repeated', (t) =
   )
 })
 
+test("short inputs get the same groups as from Pike's simulation", (t) => {
+  fc.assert(
+    fc.property(pattern, fc.array(input, { minLength: 1, maxLength: 6 }), (text, inputs) => {
+      const compiled = compilePattern(text, false)
+      if (!compiled.ok) return true
+      const [short, long] = [new Regex(compiled.pattern), new Threads(compiled.pattern)].map((engine) =>
+        inputs.map((one) => {
+          const out = new Int32Array(2 * (compiled.pattern.groups + 1))
+          return engine.exec(Buffer.from(`ab${one}ab`, 'latin1'), 2, 2 + one.length, out) && out.join()
+        }),
+      )
+      return short!.join(' ') === long!.join(' ')
+    }),
+    randomness(t, 3000),
+  )
+  t.pass()
+})
+
 test('an oversized DFA is discarded, and results stay correct', (t) => {
   // Needs 2^12 states to be remembered: which of the last 12 bytes were an `a`.
   const engine = regex('a[ab]{11}$')
@@ -247,6 +265,6 @@ test('bug: a pattern still matches after its round counter overflows 32 bits', (
   const compiled = compilePattern('(.*)\\.html')
   if (!compiled.ok) return t.fail()
   const engine = new Regex(compiled.pattern, 2 ** 32 - 5)
-  const input = Buffer.from(`/${'a/'.repeat(20)}index.html`)
+  const input = Buffer.from(`/${'a/'.repeat(300)}index.html`)
   for (let i = 0; i < 3; i++) t.true(engine.exec(input, 0, input.length, new Int32Array(4)))
 })

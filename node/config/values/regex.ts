@@ -1,8 +1,10 @@
 /**
  * Matches a compiled pattern (`pattern.ts`) against bytes, in time linear in the input: no input can make it slow.
  * `test` runs a lazily built DFA, which is discarded when too large; the second time, the rest of that input runs
- * without it (Cox, “Regular Expression Matching in the Wild”). `exec` also finds groups, by Pike's simulation. Pure.
+ * without it (Cox, “Regular Expression Matching in the Wild”). `exec` also finds groups: by Pike's simulation,
+ * or for short inputs by bounded backtracking. Pure.
  */
+import { Backtracker, maxBacktrackedBytes } from './backtracker.ts'
 import { compilePattern, Op, type Pattern } from './pattern.ts'
 
 /** States of one automaton at once: at most 64 KiB of transitions. */
@@ -38,6 +40,8 @@ export class Regex {
   readonly #stack: Int32Array
   /** For `exec`. */
   #threads: Threads | undefined
+  /** False: the pattern is too large for it. */
+  #backtracker: Backtracker | false | undefined
 
   constructor(pattern: Pattern, round = 0) {
     this.#pattern = pattern
@@ -226,13 +230,16 @@ export class Regex {
    * @param out start and end of the whole match and of each group; -1: the group did not participate
    */
   exec(buffer: Uint8Array, start: number, end: number, out: Int32Array): boolean {
+    this.#backtracker ??= Backtracker.of(this.#pattern) ?? false
+    if (this.#backtracker !== false && end - start <= maxBacktrackedBytes)
+      return this.#backtracker.exec(buffer, start, end, out)
     this.#threads ??= new Threads(this.#pattern, this.#round)
     return this.#threads.exec(buffer, start, end, out)
   }
 }
 
 /** Pike's simulation: runs all threads of the program at once, in priority order, each with its capture positions. */
-class Threads {
+export class Threads {
   readonly #pattern: Pattern
   readonly #slots: number
   #now: Int32Array

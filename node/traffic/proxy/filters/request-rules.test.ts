@@ -80,6 +80,7 @@ for (const owner of ['listener', 'route']) {
   })
 
   test(`${owner}: a client's value makes no dot segment, header or redirect to another host`, (t) => {
+    t.is(result(proxyWith({ setPath: { regex: '^/files(.*)', value: '/public/$1' } }), '/files../x'), '400')
     const kept = variable('v', '${query.v}')
     t.is(result(proxyWith(kept, { setPath: { value: '/files/${var.v}' } }), '/?v=../x'), '400')
     t.regex(send(proxyWith(kept, header('A', '${var.v}')), '/?v=1%0d%0aB:2'), /\r\nA: 1%0D%0AB:2\r\n/)
@@ -139,6 +140,18 @@ for (const owner of ['listener', 'route']) {
     t.regex(send(proxy, '/v1/once'), /^GET \/once .*Z: 1\r\nA: 1\r\nX-/s)
     t.is(result(proxy, '/v1/once'), '429')
     t.is(result(proxy, '/v1/open'), '/open')
+  })
+
+  test(`${owner}: short and long paths give the same values`, (t) => {
+    const proxy = proxyWith(
+      { setPath: { regex: '^/v1(x)?/?(.*)', value: '$1$2' } },
+      header('A', '$client_ip,$scheme://$http_host$path'),
+    )
+    for (const rest of ['', 'a', 'a'.repeat(600), 'a'.repeat(3000)])
+      t.regex(
+        send(proxy, `/v1/${rest}?q`),
+        new RegExp(`^GET /${rest}\\?q .*A: 192.0.2.1,http://a.example/${rest}\r`, 's'),
+      )
   })
 
   test(`${owner}: a head grows up to the limits`, (t) => {

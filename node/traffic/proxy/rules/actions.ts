@@ -11,6 +11,7 @@ import type { Piece } from '../variables/scope.ts'
 import { maxTemplateBytes, TextTemplate } from '../variables/template.ts'
 import { hostOf } from '../variables/url.ts'
 import type { RuleError, RuleReply } from './outcome.ts'
+import { PlainTemplate } from './plain-template.ts'
 import type { RequestView } from './request-view.ts'
 
 /** Whether the action applied, or how it ends the request. */
@@ -55,15 +56,16 @@ export function headerAction(settings: SetHeader): Action {
   const name = withWords(ascii(settings.name))
   const lowerName = ascii(settings.name.toLowerCase())
   const template = new TextTemplate(settings.value)
-  const fixed = settings.value.includes('$') ? undefined : trim(Buffer.from(settings.value).toString('latin1'))
-  return ({ head, scope }) => {
-    const value = fixed ?? valueOf(template.pieces(scope))
+  const plain = PlainTemplate.forHeader(template)
+  return (view) => {
+    const { head, scope } = view
+    const value = plain?.write(view) ?? valueOf(template.pieces(scope))
     if (value === undefined) return 'bad-request'
     if (append !== true) {
       deleteFields(head, lowerName)
       head.removeAdded(lowerName)
     }
-    if (value === '' && omitEmpty === true) return true
+    if (value.length === 0 && omitEmpty === true) return true
     if (head.count >= maxFields) return 'head-too-large'
     appendField(head, name, value)
     return true

@@ -1,4 +1,6 @@
 /** The request that rules are working on. Its host and path are read once, until a rule changes them. Pure. */
+import { wordBuffer } from '../../../base/bytes/words.ts'
+import type { ByteText } from '../http/message/edit-head.ts'
 import { maxTargetBytes, type Head } from '../http/message/head.ts'
 import { hostNameIn, type Matcher } from '../route/matcher.ts'
 import { RequestPath } from '../route/path-rules.ts'
@@ -10,6 +12,7 @@ export interface RequestIds {
   readonly requestId: string
 }
 
+const textBytes = 1024
 const slashPath = Uint8Array.of(0x2f)
 
 /** Valid until the next `use`, or the next use of the matcher's scope. */
@@ -21,6 +24,7 @@ export class RequestView {
   ids: RequestIds | undefined
   readonly #mode: PathMode
   readonly #path = new RequestPath()
+  #text: ByteText | undefined
   #hasPath = false
   #host: string | undefined
   #scratch: Uint8Array | undefined
@@ -51,6 +55,19 @@ export class RequestView {
   /** In lower case, without port and trailing dot. */
   get host(): string {
     return (this.#host ??= hostNameIn(this.head))
+  }
+
+  /** Room for one short value. */
+  get text(): ByteText {
+    return (this.#text ??= { bytes: wordBuffer(textBytes), length: 0 })
+  }
+
+  /** The path, if it has only one spelling and needs no escaping. */
+  get normalPath(): RequestPath | undefined {
+    const { path } = this
+    return path?.isPlain === true && (this.#mode !== 'off' || isNormal(path.source, path.start, path.end))
+      ? path
+      : undefined
   }
 
   /** The path as routes read it literally; undefined: it is refused. */

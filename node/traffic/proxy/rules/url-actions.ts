@@ -1,16 +1,17 @@
 /** The actions of request rules that set the path or the query. Pure. */
 import { CanonicalPath } from '../../../config/values/path.ts'
 import { ascii } from '../http/message/bytes.ts'
-import { replaceInTarget } from '../http/message/edit-head.ts'
+import { replaceInTarget, type ByteText } from '../http/message/edit-head.ts'
 import { maxTargetBytes, type Head } from '../http/message/head.ts'
 import { capturesOf } from '../route/captures.ts'
 import { PathPattern, type RequestPath } from '../route/path-rules.ts'
-import { pathEndOf } from '../route/path.ts'
+import { isNormal, pathEndOf } from '../route/path.ts'
 import type { RulePlan } from '../route/rule-plan.ts'
 import type { Piece } from '../variables/scope.ts'
 import { TextTemplate } from '../variables/template.ts'
 import { queryOf, targetOf, withoutEmptyQuery } from '../variables/url.ts'
 import type { Action, ActionResult } from './actions.ts'
+import { PlainTemplate } from './plain-template.ts'
 import { otherPaths } from './readings.ts'
 
 /** `OPTIONS *` is about the server: it has no path. */
@@ -23,19 +24,22 @@ const withMergedSlashes = (piece: Piece): Piece =>
 export function pathAction({ value, regex, normalize = false }: NonNullable<RulePlan['setPath']>): Action {
   const template = new TextTemplate(value)
   const pattern = regex === undefined ? undefined : new PathPattern(regex, 0)
+  const plain = PlainTemplate.forPath(template, pattern !== undefined)
+  const positions = pattern && new Int32Array(2 * (pattern.asWritten.groups + 1))
   return (view) => {
     const { head, scope, path } = view
     if (path === undefined) return 'bad-request'
     if (isAsterisk(head)) return false
+    if (pattern?.canonical === pattern?.asWritten && view.normalPath !== undefined) {
+      if (pattern?.asWritten.exec(path.source, path.start, path.end, positions!) === false) return false
+      const text = plain?.write(view, positions)
+      if (text !== undefined && text.length > 0 && text.bytes[0] === 0x2f && isNormal(text.bytes, 0, text.length)) {
+        view.willChange()
+        return replace(head, head.targetStart, head.targetEmpty ? head.targetStart : path.end, text)
+      }
+    }
     let groups: string[] | undefined
     if (pattern !== undefined) {
-      // Finding groups costs much more than a test.
-      if (
-        path.isPlain &&
-        pattern.canonical === pattern.asWritten &&
-        !pattern.asWritten.test(path.source, path.start, path.end)
-      )
-        return false
       if (!normalize) groups = capturesOf(pattern.asWritten, scope.spelledPath(head)!)
       // Routes match the normal form, so `/%61pi` must not escape a rewrite of `/api`.
       groups ??= normalizedGroups(pattern, path, normalize)
@@ -81,7 +85,7 @@ export function queryAction({ value }: NonNullable<RulePlan['setQuery']>): Actio
   }
 }
 
-function replace(head: Head, start: number, end: number, text: string): ActionResult {
+function replace(head: Head, start: number, end: number, text: string | ByteText): ActionResult {
   if (head.targetEnd - head.targetStart + text.length - (end - start) > maxTargetBytes) return 'target-too-long'
   replaceInTarget(head, start, end, text)
   return true

@@ -10,7 +10,14 @@ const hostName = ascii('Host')
 /** Up to here a loop is cheaper than a native call. */
 const maxLoopBytes = 64
 
-function write(buffer: Buffer, at: number, text: string): number {
+/** The first `length` of `bytes`. */
+export interface ByteText {
+  readonly bytes: Buffer
+  length: number
+}
+
+function write(buffer: Buffer, at: number, text: string | ByteText): number {
+  if (typeof text !== 'string') return copy(buffer, at, text.bytes, 0, text.length)
   if (text.length > maxLoopBytes) buffer.write(text, at, 'latin1')
   else for (let i = 0; i < text.length; i++) buffer[at + i] = text.charCodeAt(i)
   return at + text.length
@@ -24,7 +31,7 @@ function reserve(head: Head, bytes: number): Buffer {
 }
 
 /** Replaces `[start, end)`, and moves the fields from `nextField` on. */
-function splice(head: Head, start: number, end: number, text: string, nextField: number): void {
+function splice(head: Head, start: number, end: number, text: string | ByteText, nextField: number): void {
   const shift = text.length - (end - start)
   write(reserve(head, shift).copyWithin(end + shift, end, head.end), start, text)
   const { fields } = head
@@ -36,12 +43,12 @@ function splice(head: Head, start: number, end: number, text: string, nextField:
 }
 
 /** Replaces `[start, end)` of the target. */
-export function replaceInTarget(head: Head, start: number, end: number, text: string): void {
+export function replaceInTarget(head: Head, start: number, end: number, text: string | ByteText): void {
   head.originalTarget ??=
     (head.targetEmpty ? '/' : '') + head.buffer.toString('latin1', head.targetStart, head.targetEnd)
   splice(head, start, end, text, 0)
   head.targetEnd += text.length - (end - start)
-  head.targetEmpty &&= !text.startsWith('/')
+  head.targetEmpty &&= head.buffer[head.targetStart] !== 0x2f
 }
 
 export function replaceValue(head: Head, field: number, value: string): void {
@@ -59,7 +66,12 @@ export function setHost(head: Head, host: string): void {
 }
 
 /** @param kind one of `FieldKind`. @returns the index of the new field */
-export function appendField(head: Head, name: Uint8Array, value: string, kind: number = FieldKind.keep): number {
+export function appendField(
+  head: Head,
+  name: Uint8Array,
+  value: string | ByteText,
+  kind: number = FieldKind.keep,
+): number {
   if (head.count === head.kinds.length) growFields(head)
   const buffer = reserve(head, name.length + value.length + 4)
   const { fields } = head
