@@ -130,12 +130,15 @@ test('an unreachable rule and a reroute loop get warnings', (t) => {
   t.deepEqual(fieldsOf(warningsOf(document)), ['rules/1', 'routes/0/rules'])
 })
 
-test('a rule cannot change an identity header after authentication', (t) => {
+test('a rule cannot change an identity header of its authentication', (t) => {
   const authProviders = { forward: [{ name: 'sso', pool: 'web', identityHeaders: ['X-User'] }] }
   const [auth, route] = [{ provider: 'sso' }, onRoute({ hosts: ['a.test'], rules: [header('root', 'x_user')] })]
   const onSite = (host: string): string[] =>
     refused(route, { authProviders, sites: [{ name: 's', hosts: [host], auth }] })
   t.deepEqual(refused({ auth, ...route }, { authProviders }), ['routes/0/rules/0/setHeader/name'])
+  t.deepEqual(refused({ rules: [header('root', 'X-User')], ...onRoute({ auth }) }, { authProviders }), [
+    'rules/0/setHeader/name',
+  ])
   t.deepEqual([onSite('*.test'), onSite('b.test')], [['routes/0/rules/0/setHeader/name'], []])
 })
 

@@ -4,6 +4,9 @@ import { patternsOfCheck } from './protocol-check.ts'
 import { patternsOfEdits, patternsOfRoute, patternsOfRules } from './route.ts'
 import { perPart } from '../values/per-part.ts'
 import type { SitePolicy } from '../schema/site.ts'
+import type { Steps } from '../../base/slices/steps.ts'
+import type { ProblemList } from '../schema/complete.ts'
+import { routesToCheck } from './changed-routes.ts'
 
 const inPool = perPart(
   ({ healthCheck, additionalChecks = [] }: Pool) => [healthCheck, ...additionalChecks].flatMap(patternsOfCheck).length,
@@ -21,6 +24,13 @@ const inSite = perPart((site: SitePolicy) =>
     0,
   ),
 )
+
+/** Counts in new routes with rules, so that `countPatterns` does not block the thread. */
+export function* prepareCount({ listeners }: ConfigurationDocument, out: ProblemList): Steps {
+  for (const listener of listeners)
+    for (const [, route] of routesToCheck(listener, out))
+      if ((route.rules ?? route.responseRules) !== undefined) yield void inRoute(route)
+}
 
 export function countPatterns({ pools, listeners, sites = [] }: ConfigurationDocument): number {
   return (

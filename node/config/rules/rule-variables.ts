@@ -58,7 +58,7 @@ export function* checkRuleVariables(document: ConfigurationDocument, out: Proble
       out.add(`/listeners/${index}`, orderedRuleMessages.tooManyVariables({ count, max: ruleLimits.variables }))
   }
   const checkUse = variableChecker(document, out)
-  for (const { text, field } of readersOf(document)) {
+  for (const { text, field } of readersOf(out.hasSameRouting ? { ...document, listeners: [] } : document)) {
     for (const { variable, argument } of variablesIn(text)) if (variable === 'var') checkUse(argument!, field)
     yield
   }

@@ -25,7 +25,7 @@ import { checkListenerHttp2, checkPoolHttp2 } from './http2.ts'
 import { checkListenerHttp3 } from './http3.ts'
 import { checkLayer4, checkPorts, lastPortOf, transportOf } from './layer4.ts'
 import { poolsOfRoutes } from './pool-maps.ts'
-import { countPatterns } from './pattern-count.ts'
+import { countPatterns, prepareCount } from './pattern-count.ts'
 import { checkHeaderEdits, checkRoute, maxPatterns, poolsOfRoute } from './route.ts'
 import { checkAccessLists, checkLimits } from './limits.ts'
 import { checkPersistence } from './persistence.ts'
@@ -46,6 +46,7 @@ type Rule = (document: ConfigurationDocument, out: ProblemList) => Steps | void
 export function* checkSemantics(document: ConfigurationDocument, text: string, out: ProblemList): Steps {
   const rules: readonly Rule[] = [
     uniqueNames,
+    prepareCount,
     () => limits(document, text, out),
     checkVips,
     checkGroups,

@@ -1,4 +1,4 @@
-/** A route's ordered rules run after authentication, so they must not forge or remove its identity headers. Pure. */
+/** Ordered rules must not forge or remove the identity headers of authentication. Pure. */
 import type { ProblemList } from '../../config/schema/complete.ts'
 import type { ConfigurationDocument, Route } from '../../config/schema/document.ts'
 import { sitePartsWith } from '../../config/schema/site-parts.ts'
@@ -27,6 +27,15 @@ export function checkIdentityEdits(document: ConfigurationDocument, out: Problem
     const guards = (provider: string, route: Route): boolean =>
       [route, listener].some(({ auth }) => auth?.provider === provider) ||
       ofSites.get(provider)?.some(({ site }) => holdsOn(site, listener.name) && mayServe(route, site)) === true
+    // Authentication would remove such a header again.
+    const isUsed = ({ provider }: { readonly provider: string }): boolean =>
+      [listener, ...listener.routes].some(({ auth }) => auth?.provider === provider) ||
+      ofSites.get(provider)?.some(({ site }) => holdsOn(site, listener.name)) === true
+    for (const [at, { setHeader }] of listener.rules?.entries() ?? []) {
+      const writer = writers.get(normalHeaderName(setHeader?.name ?? ''))?.find(isUsed)
+      if (writer !== undefined)
+        out.add(`/listeners/${i}/rules/${at}/setHeader/name`, authMessages.identityInRule(writer))
+    }
     for (const [j, route] of entriesWith(listener.routes, 'rules')) {
       for (const [at, { setHeader, removeHeader }] of route.rules!.entries()) {
         const name = normalHeaderName(setHeader?.name ?? removeHeader ?? '')
