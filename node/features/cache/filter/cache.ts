@@ -24,6 +24,8 @@ import { Counter } from './store/blocks.ts'
 import { Time } from './store/entries.ts'
 import { waitLimitMs, type Waited } from './wait-limit.ts'
 import { holderOf, type WorkerCache } from './worker-cache.ts'
+import { asArrived } from '../../../traffic/proxy/http/message/retarget.ts'
+import { ownRuleEffects, ruleEffectsOf } from './rule-effects.ts'
 
 const slot = new ExchangeSlot<Participation>()
 const bypassed: Participation = { onResponseHead: (head) => head.addLines(forwardedStatus.bypass) }
@@ -56,12 +58,18 @@ export const cache: FilterFactory = (context) => {
   const holder = holderOf(context.runtime)
   const settings = settingsOf(context, 'cache')
   const rules = settings === undefined ? undefined : rulesOf(context, settings)
+  const effects = ownRuleEffects(context)
+  const keyedRequest = (exchange: FilterExchange, head: Head): Head =>
+    ruleEffectsOf(exchange, effects)?.changesUrl === true ? asArrived(head) : head
   const onRequestHead = (exchange: FilterExchange, head: Head): number => {
     const { current } = holder
     if (current === undefined) return Verdict.continue
     const isRead = head.method === Method.get || head.method === Method.head
     if (isUnsafe(head.method) && !head.grpc)
-      slot.set(exchange, new Invalidation(current, head, forms, rules && forwardedStatus.method))
+      slot.set(
+        exchange,
+        new Invalidation(current, keyedRequest(exchange, head), forms, rules && forwardedStatus.method),
+      )
     else if (rules !== undefined && isRead && mayUseCache(exchange, head, rules))
       return lookUp(exchange, head, current, rules, undefined)
     else if (rules !== undefined) slot.set(exchange, isRead ? bypassed : otherMethod)

@@ -10,6 +10,7 @@ import { rewritesWithVariables } from '../../../traffic/proxy/route/rewriting.ts
 import type { ListenerPlan } from '../../../traffic/proxy/route/table.ts'
 import { scriptUse } from '../../scripts/filter/exports.ts'
 import type { Additions } from './policy/key.ts'
+import { queryStart, ruleEffectsOf, type RuleEffects } from './rule-effects.ts'
 
 export const identifiesClients = (context: FilterContext): boolean =>
   context.policy?.layers.some((layer) => hasIdentityGuard({ ...context, layer })) === true || hasIdentityGuard(context)
@@ -27,9 +28,6 @@ export function derivedHeaders(context: FilterContext): string[] {
     .map(({ name }) => name)
 }
 
-/** The parts of a template that can begin a query. */
-const queryStart = /\?|\$\{?(is_args|request_uri|map\.)/
-
 export function rewritesQuery(route: RoutePlan | undefined): boolean {
   return route?.rewrite !== undefined && queryStart.test(route.rewrite.target ?? route.rewrite.replacement)
 }
@@ -45,18 +43,29 @@ const impersonalHeader =
  */
 export function additionsOf(
   exchange: FilterExchange,
-  rules: { readonly query: object | undefined; readonly rewritesQuery: boolean },
+  rules: {
+    readonly query: object | undefined
+    readonly rewritesQuery: boolean
+    readonly ruleEffects: RuleEffects | undefined
+  },
 ): Additions | undefined {
   const use = scriptUse.get(exchange)
+  const effects = ruleEffectsOf(exchange, rules.ruleEffects)
   // Comparing with the client's query would not do: a client could have a parameter removed by sending it too.
   const wholeQuery =
     rules.query !== undefined &&
-    (rules.rewritesQuery || use?.usesQuery === true || exchange.earlierRoutes.some(rewritesQuery))
-  if (use === undefined) return wholeQuery ? onlyQuery : undefined
-  const read = [...(use.readHeaders ?? [])].filter((name) => !impersonalHeader.test(name))
-  const headers = [...(use.editedHeaders ?? []), ...read]
-  const cookies = [...(use.readCookies ?? [])]
-  return wholeQuery || headers.length + cookies.length > 0 ? { wholeQuery, headers, cookies } : undefined
+    (rules.rewritesQuery ||
+      effects?.changesQuery === true ||
+      use?.usesQuery === true ||
+      exchange.earlierRoutes.some(rewritesQuery))
+  if (use === undefined && effects === undefined) return wholeQuery ? onlyQuery : undefined
+  const read = [...(use?.readHeaders ?? [])].filter((name) => !impersonalHeader.test(name))
+  const headers = [...(effects?.headers ?? []), ...(use?.editedHeaders ?? []), ...read]
+  const cookies = [...(use?.readCookies ?? [])]
+  const hasUrlRules = effects?.changesUrl === true
+  return wholeQuery || hasUrlRules || headers.length + cookies.length > 0
+    ? { wholeQuery, hasUrlRules, headers, cookies }
+    : undefined
 }
 
 const onlyQuery: Additions = { wholeQuery: true, headers: [], cookies: [] }

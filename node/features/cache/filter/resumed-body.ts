@@ -12,6 +12,7 @@ import { conditionNames } from './policy/conditions.ts'
 import { fieldsOf, valueOf, type FieldLine } from './policy/fields.ts'
 import { describeSameBody, sendAgain } from './refetch.ts'
 import type { CacheRules } from './rules.ts'
+import { additionsOf } from './identity.ts'
 
 export class ResumedBody implements SubrequestHandler {
   readonly #exchange: FilterExchange
@@ -40,7 +41,7 @@ export class ResumedBody implements SubrequestHandler {
   send(request: Head): void {
     if (this.#stored.status !== 200 || !hasStrongValidator(fieldsOf(this.#stored)))
       return this.#exchange.fail('member-closed')
-    this.#rules.query?.removeUnlisted(request)
+    if (additionsOf(this.#exchange, this.#rules)?.wholeQuery !== true) this.#rules.query?.removeUnlisted(request)
     request.removeAll(conditionNames.range)
     request.removeAll(conditionNames.ifRange)
     request.addLines(ascii(`Range: bytes=${this.#start}-${this.#end - 1}\r\n`))

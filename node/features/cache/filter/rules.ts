@@ -11,6 +11,7 @@ import type { KeyRules } from './policy/key.ts'
 import { QueryFilter } from './policy/query.ts'
 import { derivedHeaders, hadUnkeyedIdentity, identifiesClients, rewritesQuery } from './identity.ts'
 import { rewritesWithVariables } from '../../../traffic/proxy/route/rewriting.ts'
+import { ownRuleEffects, type RuleEffects } from './rule-effects.ts'
 
 export interface CacheRules extends KeyRules, FreshnessRules {
   readonly context: FilterContext
@@ -22,6 +23,7 @@ export interface CacheRules extends KeyRules, FreshnessRules {
   readonly allowAuthenticated: boolean
   /** The route's rewrite can set the query. */
   readonly rewritesQuery: boolean
+  readonly ruleEffects: RuleEffects | undefined
   /** Response fields that are never stored, in lower case. */
   readonly unstored: ReadonlySet<string>
 }
@@ -69,6 +71,7 @@ export function rulesOf(context: FilterContext, settings: SettingsOf<'cache'>): 
     headers: lower([...(settings.key?.headers ?? []), ...derivedHeaders(context)]),
     includesRewrite: route?.rewrite !== undefined && rewritesWithVariables(route.rewrite),
     rewritesQuery: rewritesQuery(route),
+    ruleEffects: ownRuleEffects(context),
     cookies: lower(settings.key?.cookies),
     ttl: (settings.ttl ?? []).map(({ statuses, freshFor, override }) => ({
       statuses: statuses.split(',').map((range) => [Number(range.slice(0, 3)), Number(range.slice(-3))] as const),

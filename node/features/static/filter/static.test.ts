@@ -262,3 +262,10 @@ for (const owner of ['listener', 'route'])
     t.regex(await get(proxy, '/v1/docs?q', 'Key: 1\r\n'), /Location: \/v1\/docs\/\?q\r/)
     t.regex(await get(proxy, '/v1/docs/', 'Key: 1\r\n'), /^HTTP\/1.1 200/)
   })
+
+test('response rules act on a static file, and read which one was served', async (t) => {
+  const responseRules = [{ membersOnly: true, setHeader: { name: 'X-File', value: '$static_file' } }]
+  const proxy = proxyWith([{ static: { directory: writeSite(t) }, responseRules }])
+  t.regex(await get(proxy, '/'), /X-File: \/index\.html\r/)
+  t.notRegex(await get(proxy, '/missing'), /X-File/)
+})

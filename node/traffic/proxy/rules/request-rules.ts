@@ -6,7 +6,8 @@
  * copy is refused, so is the request. The copies stay in `Head.readings` for the guards of the routes.
  */
 import { isDenyRoute } from '../../../config/values/guards.ts'
-import type { Head } from '../http/message/head.ts'
+import { ascii } from '../http/message/bytes.ts'
+import { Method, type Head } from '../http/message/head.ts'
 import { maxReroutes } from '../http/message/retarget.ts'
 import { maxBodyBytesOf, refusedPath, type Matcher } from '../route/matcher.ts'
 import type { ListenerDefaults, RoutePlan } from '../route/plan.ts'
@@ -49,6 +50,13 @@ const valueReadings = [Reading.first, Reading.last, Reading.spellings]
 /** A request with more different readings in one list gets 400. */
 const maxReadings = 64
 
+const webdavNames = ['destination', 'if'].map(ascii)
+
+/** The WebDAV filter runs the rules for the URLs in these headers. */
+function namesOtherPaths(head: Head): boolean {
+  return head.method !== Method.get && webdavNames.some((name) => head.find(name) >= 0)
+}
+
 export class RequestRules {
   /** Called after each rule that applied to the literal reading. @param route undefined: a rule of the listener */
   onApplied: ((index: number, route: RoutePlan | undefined, head: Head) => void) | undefined = undefined
@@ -76,7 +84,8 @@ export class RequestRules {
     if (plans === undefined) return undefined
     const list = this.#lists.get(plans) ?? this.#prepare(plans, route)
     const view = this.#view
-    if (list.keepsRequest) head.beforeRules ??= head.buffer.toString('latin1', head.start, head.end)
+    if (list.keepsRequest || namesOtherPaths(head))
+      head.beforeRules ??= head.buffer.toString('latin1', head.start, head.end)
     list.reveal(head)
     view.use(head, client, route, ids)
     if (list.checksReadings) {

@@ -13,7 +13,7 @@ export type IdentitySettings = Partial<Pick<ListenerPlan, 'auth' | 'spiffeHeader
 /** The name as members read it that take `-`, `_` and `.` for the same. */
 export const normalName = (name: string): string => name.toLowerCase().replaceAll(/[_.]/g, '-')
 
-const conditionsOf = ({ when, allOf, anyOf }: RulePlan): ConditionPlan[] => [
+export const conditionsOf = ({ when, allOf, anyOf }: RulePlan): ConditionPlan[] => [
   ...(when ? [when] : []),
   ...allOf,
   ...anyOf,

@@ -12,6 +12,7 @@ import { fieldStride, maxTargetBytes, type Head } from '../../../../traffic/prox
 import type { Peer } from '../../../../traffic/proxy/http/stream.ts'
 import type { Lookup } from '../store/store.ts'
 import type { QueryFilter } from './query.ts'
+import { asArrived } from '../../../../traffic/proxy/http/message/retarget.ts'
 
 export interface KeyRules {
   /** Stands for the listener, the route and their settings. */
@@ -24,10 +25,12 @@ export interface KeyRules {
   readonly includesRewrite?: boolean
 }
 
-/** What scripts and rewrites add to the key of one request. Names are in lower case. */
+/** What scripts, rules and rewrites add to the key of one request. Names are in lower case. */
 export interface Additions {
   /** The member gets all parameters, whatever `KeyRules.query` says. */
   readonly wholeQuery: boolean
+  /** The key begins with the URL that the client asked for, which is the one that operators purge. */
+  readonly hasUrlRules?: boolean
   readonly headers: readonly string[]
   readonly cookies: readonly string[]
 }
@@ -77,6 +80,7 @@ export class RequestKey implements Lookup {
   keyBytes = 0
   #head!: Head
   #client!: Peer
+  #url: Buffer | undefined
 
   /** Names the request for `selectVariant`. */
   use(head: Head, client: Peer): void {
@@ -97,7 +101,8 @@ export class RequestKey implements Lookup {
   ): boolean {
     const { key } = this
     this.use(head, client)
-    let at = (this.urlBytes = writeUrl(key, head, query))
+    const arrived = additions?.hasUrlRules === true ? asArrived(head) : head
+    let at = (this.urlBytes = writeUrl(key, arrived, query))
     if (at < 0) return false
     const limit = at + 3 * maxHostBytes + maxValueBytes
     key[at++] = LF
@@ -117,13 +122,22 @@ export class RequestKey implements Lookup {
     }
     for (const name of headers) at = this.#writeValues(key, at, limit, name)
     for (const name of cookies) at = this.#writeCookies(at, limit, name)
+    if (arrived !== head) at = this.#writeCurrentUrl(at, limit, query)
     if (additions !== undefined) at = this.#writeAdditions(at, limit, additions)
     this.keyBytes = at
     return at <= limit
   }
 
+  /** A rule may have put a cookie into it, so it is a digest too. */
+  #writeCurrentUrl(from: number, limit: number, query: QueryFilter | undefined): number {
+    const url = (this.#url ??= Buffer.alloc(maxTargetBytes + 2 * maxHostBytes))
+    const digest = hash('sha256', url.subarray(0, Math.max(0, writeUrl(url, this.#head, query))), 'buffer')
+    return append(this.key, from, limit, digest, 0, digest.length)
+  }
+
   /** As a digest, because the values may be credentials, and keys are written to disk. */
   #writeAdditions(from: number, limit: number, { wholeQuery, headers, cookies }: Additions): number {
+    if (!wholeQuery && headers.length + cookies.length === 0) return from
     const { key } = this
     const { buffer, target, targetStart, targetEnd } = this.#head
     let at = from

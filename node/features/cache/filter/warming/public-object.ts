@@ -73,6 +73,8 @@ export class AnonymousRequest {
     const { client } = exchange
     // Variables in a rewrite may hold a cookie.
     if (rules.includesRewrite === true || hasDerivedUrl(exchange)) return undefined
+    // The anonymous request would lack the headers that rules have added.
+    if (head.ownFrom < head.count) return undefined
     const key = cache.key.key.subarray(0, cache.key.keyBytes)
     const variant = store.copyOf(stored, key.length, entries.get(stored, Field.variantBytes))
     const names = variant.subarray(0, entries.get(stored, Field.namesBytes))

@@ -1,10 +1,10 @@
 /** Matches the other paths that a request acts on against routes and sites, as if the client had requested them. */
 import { canonicalPath, Reading } from '../../../../config/values/path.ts'
 import { same } from '../../../../config/values/same.ts'
-import type { FilterContext } from '../../http/filter.ts'
+import type { FilterContext, FilterExchange } from '../../http/filter.ts'
 import { ascii } from '../../http/message/bytes.ts'
 import { Method, type Head } from '../../http/message/head.ts'
-import { refusedPath } from '../../route/matcher.ts'
+import { hostNameIn, refusedPath, ruleReply } from '../../route/matcher.ts'
 import { otherReadings } from '../../route/path-rules.ts'
 import type { RoutePlan } from '../../route/plan.ts'
 import { skipsGuard } from '../../route/route-guards.ts'
@@ -12,6 +12,8 @@ import { normalTarget, Rewriting } from '../../route/rewriting.ts'
 import { hostNameOf } from './reference.ts'
 import type { Peer } from '../../http/stream.ts'
 import { addsGuard, GuardedPaths } from '../core/guarded-paths.ts'
+import { conditionsOf } from '../../rules/rule-headers.ts'
+import { RuledRequest } from './ruled-request.ts'
 
 /** A collection that contains more route paths than this is refused, because each takes a match. */
 const maxPathsBelow = 256
@@ -28,16 +30,26 @@ export class OtherPaths {
   readonly #context: FilterContext
   readonly #client: Peer
   readonly #host: string
+  /** With the host from before the rules. */
+  readonly #hosts: readonly string[]
   /** A copy of the request that gets the other targets. */
-  readonly #probe: Head
+  #probe: Head
+  readonly #method: number
+  /** Set if the listener or one of its routes has rules. */
+  readonly #ruled: RuledRequest | undefined
   readonly #headBytes: Buffer
 
-  /** @param host as the client sent it */
-  constructor(context: FilterContext, request: Head, host: string, client: Peer) {
+  /** @param host after rules, and before the route's rewrite */
+  constructor(context: FilterContext, request: Head, host: string, exchange: FilterExchange) {
+    const { rules, routes } = context.listener.plan
+    if (rules !== undefined || routes.some((route) => route.rules !== undefined))
+      this.#ruled = new RuledRequest(context, exchange, request)
+    this.#method = request.method
     const probe = (this.#probe = request.retain())
     this.#context = context
-    this.#client = client
+    this.#client = exchange.client
     this.#host = hostNameOf(host)
+    this.#hosts = [this.#host, hostNameOf(request.originalHost ?? host)]
     this.#headBytes = Buffer.concat([probe.buffer.subarray(0, probe.end), ascii(host)])
     probe.hostStart = probe.end
     probe.hostEnd = probe.targetStart = this.#headBytes.length
@@ -51,19 +63,28 @@ export class OtherPaths {
   translate(target: string): string | undefined {
     const { listener, route: own } = this.#context
     const { plan, matcher } = listener
+    const index = this.#match(target, this.#method)
     const probe = this.#probe
-    const index = this.#match(target, probe.method)
+    if (index === ruleReply || (this.#ruled !== undefined && hostNameIn(probe) !== this.#host)) return undefined
     const route = plan.routes[index]
     if (!this.#passes(index) || (route !== own && !same(this.#backendOf(route), this.#backendOf(own)))) return undefined
     if (addsGuard(this.#context.policy, listener.sites?.match(probe, matcher, index, this.#client))) return undefined
-    return this.#rewritten(target, index)
+    return this.#rewritten(index)
   }
 
-  /** @param index the route that `target` has just matched */
-  #rewritten(target: string, index: number): string | undefined {
+  /** The probe's target, after rules. */
+  get #target(): string {
+    const { buffer, targetStart, targetEnd } = this.#probe
+    return buffer.toString('latin1', targetStart, targetEnd)
+  }
+
+  /** @param index the route that the probe has just matched */
+  #rewritten(index: number): string | undefined {
+    if (index === refusedPath || index === ruleReply) return undefined
     const { plan, matcher } = this.#context.listener
     const probe = this.#probe
     const route = plan.routes[index]
+    const target = this.#target
     if (route?.rewrite === undefined)
       return matcher.pathChanged ? normalTarget(probe, probe.buffer, matcher).toString('latin1') : target
     if (!rewritings.has(route)) rewritings.set(route, new Rewriting(route.rewrite, plan.normalizePath))
@@ -77,11 +98,12 @@ export class OtherPaths {
   mayTransfer(source: string, destination: string): boolean {
     const { listener } = this.#context
     const { routes, settings } = listener.plan
-    const { method } = this.#probe
-    const reader = routes[this.#match(destination, Method.get)]
+    const method = this.#method
+    const reader = this.#match(destination, Method.get)
     const staysProtected = (path: string): boolean => {
       const index = this.#match(path, Method.get)
-      return this.#passes(index) || !skipsGuard(reader, routes[index], settings)
+      if (index === refusedPath) return reader === refusedPath
+      return this.#passes(index) || !skipsGuard(routes[reader], routes[index], settings)
     }
     if (this.#containsGuardedPath(source) || this.#containsGuardedPath(destination)) return false
     return (
@@ -97,7 +119,7 @@ export class OtherPaths {
   #containsGuardedPath(target: string): boolean {
     const guarded = GuardedPaths.of(this.#context)
     if (guarded === undefined) return false
-    const prefixes = [target, this.#rewritten(target, this.#match(target, this.#probe.method)) ?? target].flatMap(
+    const prefixes = [target, this.#rewritten(this.#match(target, this.#method)) ?? target, this.#target].flatMap(
       (one) => prefixesOf(one.replace(/\?.*/, ''), Reading.ignoreCase),
     )
     return guarded.paths.some((path) => {
@@ -109,16 +131,25 @@ export class OtherPaths {
   /** Tests a target and the route paths below it. */
   #everyPath(target: string, holds: (path: string) => boolean): boolean {
     const below = this.#pathsBelow(target.replace(/\?.*/, ''))
+    // Routes and later rules name these paths as earlier rules have rewritten them.
+    const base = target.replace(/\/?(\?.*)?$/, '')
+    for (const rewritten of this.#ruled?.pathsOnTheWay(`${base}/`, this.#method) ?? []) {
+      const depth = canonicalPath(rewritten, 0).split('/').filter(Boolean).length
+      for (const path of this.#pathsBelow(rewritten)) below.add([base, ...path.split('/').slice(depth + 1)].join('/'))
+    }
     return below.size <= maxPathsBelow && [target, ...below].every(holds)
   }
 
   #pathsBelow(collection: string): Set<string> {
     const [exact, lowerCase] = [prefixesOf(collection, 0), prefixesOf(collection, Reading.ignoreCase)]
     const below = new Set<string>()
-    const { routes } = this.#context.listener.plan
-    for (const { exactHosts, hostSuffixes, hostRegex, paths, exactPaths, ignoreCase } of routes) {
-      const hasOnlyExactHosts = exactHosts.length > 0 && hostSuffixes.length === 0 && hostRegex === ''
-      if (hasOnlyExactHosts && !exactHosts.includes(this.#host)) continue
+    const { plan } = this.#context.listener
+    const routes = plan.routes.filter((route) => {
+      const hasOnlyExactHosts = route.exactHosts.length > 0 && route.hostSuffixes.length === 0 && route.hostRegex === ''
+      return !hasOnlyExactHosts || this.#hosts.some((host) => route.exactHosts.includes(host))
+    })
+    const ofRules = [plan, ...routes].flatMap(({ rules = [] }) => rules.flatMap(conditionsOf))
+    for (const { paths, exactPaths, ignoreCase } of [...routes, ...ofRules]) {
       for (const path of [...paths, ...exactPaths]) {
         const canonical = canonicalPath(path, ignoreCase ? Reading.ignoreCase : 0)
         if ((ignoreCase ? lowerCase : exact).some((prefix) => canonical.startsWith(prefix))) below.add(path)
@@ -129,6 +160,11 @@ export class OtherPaths {
 
   /** @returns as `Matcher.match` */
   #match(target: string, method: number): number {
+    if (this.#ruled !== undefined) {
+      const found = this.#ruled.follow(target, method)
+      this.#probe = this.#ruled.head
+      return found
+    }
     const probe = this.#probe
     const own = probe.method
     probe.buffer = Buffer.concat([this.#headBytes, ascii(target)])
@@ -144,7 +180,12 @@ export class OtherPaths {
     const other = listener.plan.routes[index]
     // The guards of the route that it would lead to are not known.
     if (other?.rewrite?.last === true) return false
-    return index !== refusedPath && (other === route || !skipsGuard(route, other, listener.plan.settings))
+    if (index === ruleReply) return true
+    // Its rules have run.
+    return (
+      index !== refusedPath &&
+      (other === route || !skipsGuard(route, other && { ...other, rules: undefined }, listener.plan.settings))
+    )
   }
 
   /** The settings that select the server and its user. @param route undefined: the listener's default */
@@ -153,6 +194,7 @@ export class OtherPaths {
       route === undefined ? this.#context.listener.plan.pool : route.pool,
       route?.pools ?? [],
       route?.poolMap ?? '',
+      route?.rules?.filter(({ setHeader, removeHeader }) => (setHeader ?? removeHeader) !== undefined) ?? [],
       route?.rewrite?.host ?? '',
       route?.headerEdits?.setRequest ?? [],
       route?.headerEdits?.removeRequest ?? [],

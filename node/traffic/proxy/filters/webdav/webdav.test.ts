@@ -118,3 +118,42 @@ test('the resources of an If header are translated and guarded, and its lock tok
   t.is(send(proxy, 'PUT /a', 'If: </office/a> (["1"])'), 'destination-denied')
   t.is(send(proxy, 'PUT /a', `If: ${'</a> (["1"]) '.repeat(65)}`), 'bad-request')
 })
+
+const strip = { setPath: { regex: '^/dav(/.*)', value: '/files$1' } }
+const guards = [
+  { match: { headers: [{ name: 'X-Key', equals: 'k', not: true }] }, ...deny },
+  { removeHeader: 'X-Key' },
+  { paths: ['/files/team/secret'], ...deny },
+  { paths: ['/files/archive'], match: { values: [{ value: '$method', equals: 'PUT' }] }, ...deny },
+  { paths: ['/files/inbox'], match: { methods: ['GET'] }, ...deny },
+  { setHeader: { name: 'Host', value: 'inner' } },
+]
+
+for (const [where, listener] of Object.entries({
+  'the listener': { rules: [strip, ...guards] },
+  'a route': { routes: [{ name: 'dav', hosts: ['dav.test'], pool: 'web', rules: [strip, ...guards] }] },
+  'two routes': {
+    routes: [
+      { name: 'dav', paths: ['/dav'], rules: [{ ...strip, next: 'reroute' }], pool: 'web' },
+      { name: 'files', pool: 'web', rules: guards },
+    ],
+  },
+})) {
+  test(`the rules of ${where} rewrite and guard a Destination`, (t) => {
+    const proxy = proxyWith(listener)
+    const move = (from: string, to: string): string =>
+      send(proxy, `MOVE /dav/${from}`, `Destination: https://dav.test/dav/${to}`, 'X-Key: k')
+    t.is(move('a', 'team/b%20c'), 'Destination: http://inner/files/team/b%20c')
+    t.is(move('inbox/a.part', 'inbox/a'), 'Destination: http://inner/files/inbox/a')
+    t.is(send(proxy, 'PUT /dav/a', 'If: </dav/a> (<urn:t>)', 'X-Key: k'), 'If: </files/a> (<urn:t>)')
+    for (const [from, to] of [
+      ['a', 'team/secret/a'],
+      ['a', 'team/secret;x/a'],
+      ['a', 'archive/a'],
+      ['inbox/a', 'a'],
+      ['team', 'a'],
+      ['a/', 'team/'],
+    ] as const)
+      t.is(move(from, to), 'destination-denied', `${from} ${to}`)
+  })
+}

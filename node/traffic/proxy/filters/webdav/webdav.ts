@@ -20,14 +20,17 @@ const ifPart = /\((?:<[^<>]*>|"[^"]*"|[^()<>"])*\)|<([^<>]*)>/g
 /** Limited, because each resource costs a route match. */
 const maxIfResources = 64
 
+/** Whether a request's host and path decide anything. */
+const isRouted = ({ listener: { plan }, policy }: FilterContext): boolean =>
+  plan.routes.length > 0 || plan.rules !== undefined || policy !== undefined
+
 export const webdav: FilterFactory = (context) => {
   const { plan } = context.listener
   if (context.pools.length === 0) return undefined
   const hasPlainMembers = context.pools.every((pool) => pool.plan.members[0]?.tls === undefined)
   const isPlain =
     plan.tls === undefined && plan.replaceForwarded && plan.filters.clientAddress === undefined && hasPlainMembers
-  if (isPlain && context.policy === undefined && plan.routes.length === 0 && plan.normalizePath !== 'forward')
-    return undefined
+  if (isPlain && !isRouted(context) && plan.normalizePath !== 'forward') return undefined
   const hasTlsMembers = context.pools.every((pool) => pool.plan.members[0]?.tls !== undefined)
   // The pool is chosen later, so with pools of both kinds the client's scheme stays.
   const scheme = plan.keepDestinationScheme ? '' : hasPlainMembers ? 'http' : hasTlsMembers ? 'https' : ''
@@ -60,15 +63,18 @@ class Translation {
   readonly #memberHost: string
   readonly #paths: OtherPaths
 
-  constructor(context: FilterContext, scheme: string, { client }: FilterExchange, head: Head) {
+  constructor(context: FilterContext, scheme: string, exchange: FilterExchange, head: Head) {
+    const { client } = exchange
     const text = (name: Buffer): string => head.firstValue(name) ?? ''
     const host = head.buffer.toString('latin1', head.hostStart, head.hostEnd) || text(hostName)
     this.#head = head
-    this.#hasRoutes = context.listener.plan.routes.length > 0 || context.policy !== undefined
+    this.#hasRoutes = isRouted(context)
     this.#scheme = scheme
-    this.#hostNames = [host, ...(client.replaceForwarded ? [] : [text(forwardedHost)])].map(hostNameOf)
+    this.#hostNames = [host, head.originalHost ?? host, ...(client.replaceForwarded ? [] : [text(forwardedHost)])].map(
+      hostNameOf,
+    )
     this.#memberHost = head.host === undefined ? host : Buffer.from(head.host).toString('latin1')
-    this.#paths = new OtherPaths(context, head, host, client)
+    this.#paths = new OtherPaths(context, head, host, exchange)
   }
 
   editDestination(): ErrorCode | '' {
@@ -77,7 +83,8 @@ class Translation {
     const reference = parseReference(head.valueAt(field))
     if (reference === undefined || head.find(destinationName, field + 1) >= 0) return 'bad-request'
     const url = this.#translate(reference)
-    const source = (head.targetEmpty ? '/' : '') + head.buffer.toString('latin1', head.targetStart, head.targetEnd)
+    const current = (head.targetEmpty ? '/' : '') + head.buffer.toString('latin1', head.targetStart, head.targetEnd)
+    const source = (head.beforeRules && head.originalTarget) ?? current
     if (url === undefined || !this.#paths.mayTransfer(source, reference.target)) return 'destination-denied'
     if (this.#isForwarded(field)) head.add(writtenNames.destination, ascii(url))
     head.remove(field)
