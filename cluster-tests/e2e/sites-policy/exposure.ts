@@ -31,7 +31,7 @@ function rowFor(rows: readonly Row[], path: string, isCovered = covers): Row | u
   return rows.find((row) => concrete(row.path) === path) ?? above.sort((a, b) => b.path.length - a.path.length)[0]
 }
 
-function agrees(row: Row | undefined, visit: Visit, { pools }: ConfigurationDocument): boolean {
+export function agrees(row: Row | undefined, visit: Visit, { pools }: ConfigurationDocument): boolean {
   const { status, reached } = visit
   if (row === undefined) return reached === undefined
   if (row.audience === 'nobody') return status >= 400 || status === 0

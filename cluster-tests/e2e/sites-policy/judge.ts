@@ -13,7 +13,7 @@ import {
 } from './model.ts'
 import type { Guard, Intent, Site, Violation, Visit } from './model.ts'
 import { Rejection, type Stage } from './stage.ts'
-import { begin, starts, type Pick } from './starts.ts'
+import { begin, starts, type Pick, type Start } from './starts.ts'
 import { drawStep, strayHost } from './steps.ts'
 
 const stepsPerSequence = 8
@@ -83,10 +83,10 @@ export class Judge {
   }
 
   /** A sequence depends only on the seed and its number. @returns the model of the revision that stays active */
-  async run(number: number): Promise<Intent> {
+  async run(number: number, kinds: readonly Start[] = starts): Promise<Intent> {
     const [stage, isRelease, counts] = [this.#stage, this.#isRelease, this.counts]
     const pick = seededPick(`${this.#seed} ${number}`)
-    const start = starts[number % starts.length]!
+    const start = kinds[number % kinds.length]!
     const first = await begin(stage, start, pick)
     const history = [{ revision: stage.revision, intent: first }]
     const story = [`sequence ${number}, ${start.name}`]

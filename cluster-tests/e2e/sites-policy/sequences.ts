@@ -3,6 +3,7 @@ import type { ExecutionContext } from 'ava'
 import { checkExposure } from './exposure.ts'
 import { Judge } from './judge.ts'
 import { Stage } from './stage.ts'
+import type { Start } from './starts.ts'
 
 /** Runs the sequences with these numbers, and checks the exposure table at the end of each. */
 export async function checkSequences(
@@ -10,13 +11,14 @@ export async function checkSequences(
   seed: string,
   numbers: readonly number[],
   release?: string,
+  starts?: readonly Start[],
 ): Promise<void> {
   const stage = await Stage.start(t, release)
   const judge = new Judge(stage, seed, release !== undefined)
   const wrongTables: string[] = []
   let tableRequests = 0
   for (const number of numbers) {
-    await judge.run(number)
+    await judge.run(number, starts)
     if (release !== undefined) continue
     const { requests, differences } = await checkExposure(stage)
     tableRequests += requests

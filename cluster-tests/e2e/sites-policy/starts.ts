@@ -5,7 +5,7 @@ import type { Stage } from './stage.ts'
 import { user } from './visitors.ts'
 
 export type Pick = <Item>(items: readonly Item[]) => Item
-type Start = (stage: Stage, sites: Site[], pick: Pick) => Promise<Endpoint[]>
+export type Start = (stage: Stage, sites: Site[], pick: Pick) => Promise<Endpoint[]>
 
 const staff = [office.address, partner.address]
 const common = {
@@ -69,11 +69,19 @@ function applyImport(stage: Stage, text: string, format: 'haproxy' | 'nginx'): P
   return stage.change('PUT', '/config', { ...(result.document as object), ...common })
 }
 
+function applyNginx(stage: Stage, servers: readonly string[]): Promise<void> {
+  const text = `http { ssl_certificate /etc/ssl/all.pem; ssl_certificate_key /etc/ssl/all.key; ${servers.join('\n')} }`
+  return applyImport(stage, text, 'nginx')
+}
+
+const aclOf = ({ name, hosts }: Site): string =>
+  `acl ${name} ${name === 'apps' ? 'hdr_end(host) -i .apps.test' : `hdr(host) -i ${hosts.join(' ')}`}`
+
 const haproxy: Start = async (stage, sites, pick) => {
   const redirects = pick([true, false])
   const plain = `bind 127.0.0.1:${stage.ports[0]!.port}`
   const rules = sites.flatMap((site) => [
-    `acl ${site.name} ${site.name === 'apps' ? 'hdr_end(host) -i .apps.test' : `hdr(host) -i ${site.hosts.join(' ')}`}`,
+    aclOf(site),
     ...maybe(pick, site, noGit, `http-request deny if ${site.name} { path_beg /.git }`),
   ])
   const text = `defaults
@@ -105,8 +113,7 @@ const nginx: Start = async (stage, sites, pick) => {
       ${maybe(pick, site, noGit, 'location /.git { deny all; }').join('')}
     }`
   })
-  const text = `http { ssl_certificate /etc/ssl/all.pem; ssl_certificate_key /etc/ssl/all.key; ${servers.join('\n')} }`
-  await applyImport(stage, text, 'nginx')
+  await applyNginx(stage, servers)
   return endpointsOf(stage, sites, redirects, 'www')
 }
 
@@ -119,6 +126,47 @@ const published: Start = async (stage, sites) => {
 }
 
 export const starts: readonly Start[] = [handWritten, haproxy, nginx, published]
+
+/** The refusals follow a rewrite, so their order matters. */
+const haproxyWithRules: Start = async (stage, sites, pick) => {
+  const isInFrontend = pick([true, false])
+  const rulesOf = (site: Site, acl: string): string[] => {
+    site.guards.push({ ...noGit, isInitial: true })
+    return [
+      `http-request replace-path ^/legacy(/.*) \\1 if ${acl} { path_beg /legacy/ }`,
+      `http-request deny if ${acl} { path_beg -i /.git }`,
+    ]
+  }
+  const lines = [
+    'defaults\nmode http\nfrontend main',
+    `bind 127.0.0.1:${stage.ports[0]!.port}\nbind 127.0.0.1:${stage.ports[1]!.port} ssl crt /etc/ssl/all.pem`,
+    ...sites.map(aclOf),
+    ...(isInFrontend ? sites.flatMap((site) => rulesOf(site, site.name)) : []),
+    ...sites.map(({ name }) => `use_backend ${name} if ${name}`),
+    'default_backend www',
+    ...sites.flatMap((site) => [
+      `backend ${site.name}\nserver a 127.0.0.1:${site.server}`,
+      ...(isInFrontend ? [] : rulesOf(site, '')),
+    ]),
+  ]
+  await applyImport(stage, `${lines.join('\n')}\n`, 'haproxy')
+  return endpointsOf(stage, sites, false, 'www')
+}
+
+const nginxWithRules: Start = async (stage, sites, pick) => {
+  const servers = sites.map((site) => {
+    site.guards.push({ ...noGit, isInitial: true })
+    const rules = 'rewrite ^/legacy(/.*) $1; if ($uri ~* ^/\\.git) { return 403; }'
+    return `upstream ${site.name} { server 127.0.0.1:${site.server}; }
+      server { listen 127.0.0.1:${stage.ports[0]!.port}; listen 127.0.0.1:${stage.ports[1]!.port} ssl;
+      server_name ${site.hosts.join(' ')};
+      ${pick([`${rules} location / {`, `location / { ${rules}`])} proxy_pass http://${site.name}; } }`
+  })
+  await applyNginx(stage, servers)
+  return endpointsOf(stage, sites, false, 'www')
+}
+
+export const startsWithRules: readonly Start[] = [haproxyWithRules, nginxWithRules]
 
 /** Replaces the node's configuration. In some, two sites have the same server. */
 export async function begin(stage: Stage, start: Start, pick: Pick): Promise<Intent> {
