@@ -4,9 +4,9 @@ import type { ConfigurationDocument, Listener, Route } from '../../config/schema
 import { mayReroute } from '../../config/schema/rule-parts.ts'
 import { unknownHost } from '../../config/sites/derived-guards.ts'
 import { partsOf } from '../../config/sites/policy.ts'
-import { isUnconditional } from '../../config/sites/route-hosts.ts'
+import { coveredHosts, isUnconditional } from '../../config/sites/route-hosts.ts'
 import { serversOfPool } from '../../config/sites/route-servers.ts'
-import { changesHosts, guardingRules, setsPath } from '../../config/sites/rule-effects.ts'
+import { guardingRules, hostsSetBy, setsPath } from '../../config/sites/rule-effects.ts'
 import { guardNames } from '../../config/values/guards.ts'
 import { routeHostCovers } from '../../config/values/host-patterns.ts'
 import { commonEnds } from '../../config/values/list-edit.ts'
@@ -14,6 +14,7 @@ import { same } from '../../config/values/same.ts'
 import { endsInspection } from '../../features/assessments.ts'
 import { listenerChanges } from '../effects/predecessors.ts'
 import { listedNames, takesOtherNames, testedNames, type Model } from './model.ts'
+import { withoutUnreadHeaders } from './untried-rules.ts'
 import { defaultRouteOf, type View } from './view.ts'
 
 export interface ViewChange {
@@ -182,6 +183,13 @@ function* changedSiteHosts(before: Model, after: Model, lists: ReadonlySet<strin
   return byListener
 }
 
+function changesRules(former: Listener, { rules, routes }: Listener, { maps }: ConfigurationDocument): boolean {
+  return (
+    !same(former.rules, rules) &&
+    !same(withoutUnreadHeaders(former.rules, maps, routes), withoutUnreadHeaders(rules, maps, routes))
+  )
+}
+
 /** Calls `visit` for each, so that only one pair of matchers exists at a time. */
 export function* visitChangedViews(before: Model, after: Model, visit: (change: ViewChange) => Steps): Steps {
   const lists = new Set(
@@ -206,12 +214,13 @@ export function* visitChangedViews(before: Model, after: Model, visit: (change: 
           ({ poolMap, match, rewrite, rules }) => (poolMap ?? match?.values ?? rewrite ?? rules) !== undefined,
         ),
       )
+    const hostsByRules = hostsSetBy(listener.rules ?? [])
     const affectsAll =
       former === undefined ||
       usesAny(listener, lists) ||
-      !same(former.rules, listener.rules) ||
+      changesRules(former, listener, after.document) ||
       (listener.rules !== undefined && !keepsMaps) ||
-      (routes.length > 0 && changesHosts(listener)) ||
+      routes.some((route) => coveredHosts(route, hostsByRules).length > 0) ||
       (paired !== listener && !same(settingsOf(former), settingsOf(listener))) ||
       routes.some((route) => takesOtherNames(route) || route.hosts.some((host) => host.startsWith('*.')))
     let hosts = [...routes.flatMap(listedNames), ...(siteHosts.get(listener) ?? [])]
