@@ -130,6 +130,21 @@ export const samples: Readonly<Record<string, Sample>> = {
     filters: ['responseHeaderValues'],
     shows: (user) => `x-for=${user}`,
   },
+  rules: {
+    fields: {
+      rules: [
+        { match: { headers: [{ name: 'X-Blocked' }] }, respond: { status: 403 } },
+        { setHeader: { name: 'X-Id-Rule', value: cookie } },
+      ],
+    },
+    filters: ['ruleHeaders', 'listenerRuleRedirect', 'listenerRuleResponse', 'routeRules', 'redirectAfterRules'],
+    shows: (user) => `x-id-rule=${user}`,
+    refuses: { status: 403, headers: { 'x-blocked': '1' } },
+  },
+  responseRules: {
+    fields: { responseRules: [{ setHeader: { name: 'X-For', value: cookie } }] },
+    shows: (user) => `x-for=${user}`,
+  },
   replace: { fields: { replace: { rules: [{ find: 'Hello', with: `Hi ${cookie}` }] } }, shows: (user) => `Hi ${user}` },
   responseRate: { fields: { responseRate: { bytesPerSecond: 1_000_000 } } },
   requestBuffering: { fields: { requestBuffering: { bodies: 'all' } } },

@@ -47,7 +47,12 @@ for (const language of ['en', 'ko'] as const) {
 withBrowser("a site's refusal links to its path, which the route tester shows too", async (t) => {
   await opened({}, async ({ page, fixture, errors }) => {
     const sites = [{ name: 'shop', hosts: ['www.example.com'], paths: [{ path: '/.git', deny: true }] }]
-    fixture.otherApplies((document) => validateDocument({ ...document, sites }).document, 'deny a path')
+    const rules = [{ description: 'Drop the prefix', setPath: { regex: '^/app(/.*)', value: '$1' } }]
+    const responseRules = [{ statuses: ['4xx'], removeHeader: 'X-Haechi-Error' }]
+    fixture.otherApplies((document) => {
+      const listeners = document.listeners.map((one) => (one.name === 'web' ? { ...one, rules, responseRules } : one))
+      return validateDocument({ ...document, listeners, sites }).document
+    }, 'deny a path')
     const record = { ...sampleRefusals()[1]!, setting: 'sites/shop/paths//.git/deny' }
     fixture.services.get(ExplainService).add(record)
     await page.goto('/explain')
@@ -56,10 +61,15 @@ withBrowser("a site's refusal links to its path, which the route tester shows to
     await page.getByTestId('site-access').getByText('/.git').first().waitFor()
 
     await page.goto('/listeners/web')
-    await page.getByTestId('route-test-url').fill('http://www.example.com/.GIT/config')
+    await page.getByTestId('route-test-url').fill('http://www.example.com/app/.GIT/config')
     await page.getByTestId('route-test-run').click()
     await page.getByText('Site shop denies /.git to every client.').waitFor()
     t.regex(await page.getByTestId('route-test-sites').innerText(), /other spelling, or rewritten\)\s+Denied path/)
+    t.regex(
+      await page.getByTestId('route-test-rules').innerText(),
+      /Request rule 1: Drop the prefix.*Set path \/\.GIT.*Response rule 1/s,
+    )
+    await wholePage(page, 'route-test-rules')
     t.deepEqual(errors, [])
   })
 })

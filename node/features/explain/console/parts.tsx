@@ -13,6 +13,8 @@ const wraps = { overflowWrap: 'anywhere' } as const
 /** The section of a listener's, site's or pool's page that has the field. */
 const sections: Readonly<Record<string, string>> = {
   'listeners/routes': 'route-editor',
+  'listeners/rules': 'listener-rules',
+  'listeners/responseRules': 'listener-rules',
   'listeners/rateLimit': 'listener-access',
   'listeners/tls': 'listener-tls',
   'listeners/normalizePath': 'listener-requests',
@@ -29,14 +31,15 @@ const sections: Readonly<Record<string, string>> = {
 }
 
 function hrefOf(setting: string, sites: readonly SitePolicy[] = []): string {
-  const [list, name, field, route] = setting.split('/').map(encodeURIComponent)
+  const [list, name, field, route, routeField] = setting.split('/').map(encodeURIComponent)
   if (list === 'sites') {
     const site = sites.find((one) => one.name === name)
     const section = sections[`sites/${field}`] ?? `site-filters/filter-${field}`
     return site === undefined ? '/sites' : `${policyHref(site)}#${section}`
   }
   const page = `/${list}/${name}`
-  if (field === 'routes' && route !== undefined) return `${page}?search=${route}&route=${route}#route-editor`
+  const ofRoute = routeField === 'rules' || routeField === 'responseRules' ? 'route-editor/route-rules' : 'route-editor'
+  if (field === 'routes' && route !== undefined) return `${page}?search=${route}&route=${route}#${ofRoute}`
   const section = sections[`${list}/${field}`]
   if (section !== undefined) return `${page}#${section}`
   return list === 'listeners' && field !== undefined ? `${page}#listener-filters/filter-${field}` : page

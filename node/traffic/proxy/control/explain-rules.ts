@@ -59,7 +59,9 @@ export class RuleTrace {
     const request = new RequestView(matcher).use(head, client, route)
     const ofRoute = new ResponseRuleList(matcher, route?.responseRules)
     const ofListener = new ResponseRuleList(matcher, responseRulePlansOf(this.#listener.responseRules))
-    if (reply.status > 0) return this.#runOnReply(new ResponseRules(ofRoute, ofListener), request, reply)
+    const rules = new ResponseRules(ofRoute, ofListener)
+    if (reply.status > 0) return this.#runOnReply(rules, request, reply)
+    if (!rules.admits(request)) return this.#runOnReply(rules, request, { action: 'none', status: 400, location: '' })
     let mayBeReplaced = false
     for (const [list, owner] of [
       [ofRoute, route],

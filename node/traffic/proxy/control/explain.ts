@@ -85,7 +85,8 @@ function* explainSteps(
   const { trace, matcher, client, plans } = test
   const route = plans.find(({ name }) => name === routing.route)
   const { action, status, location } = trace.addResponse(matcher, test.head, client, route, routing)
-  return { ...routing, action, status, location, ...(trace.applied.length > 0 && { rules: trace.applied }) }
+  const unsent = status > 0 && { pools: [], target: '', memberHost: '' }
+  return { ...routing, ...unsent, action, status, location, ...(trace.applied.length > 0 && { rules: trace.applied }) }
 }
 
 /** One tested request, with the proxy's own matchers and rules. */

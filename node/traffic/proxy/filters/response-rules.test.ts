@@ -161,3 +161,12 @@ test('growth and the number of replacements are limited', (t) => {
   t.is(fetch({ responseRules: doubling }).status, 400)
   t.is(fetch({ responseRules: Array.from({ length: 20 }, (_, i) => ({ respond: { status: 401 + i } })) }).status, 410)
 })
+
+test('a path that a response rule cannot read is refused before it reaches the member', (t) => {
+  const { status, proxy } = fetch(
+    { responseRules: [{ paths: ['/a'], removeHeader: 'Server' }] },
+    response(200),
+    '/b/../a',
+  )
+  t.deepEqual([status, proxy.connections.length], [400, 0])
+})

@@ -62,7 +62,9 @@ export const responseRules: FilterFactory = (context) => {
     ...(readsRequest && {
       onRequestHead(exchange, head) {
         requests.set(exchange, head.retain())
-        return Verdict.continue
+        if (rules.admits(view.use(head, exchange.client, route, exchange.variables))) return Verdict.continue
+        exchange.fail('bad-request')
+        return Verdict.replied
       },
       onFinish: (exchange) => requests.get(exchange)?.release(),
     }),

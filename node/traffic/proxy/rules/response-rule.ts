@@ -64,6 +64,7 @@ class ResponseCondition {
 export class PreparedResponseRule {
   readonly plan: ResponseRulePlan
   readonly readsRequest: boolean
+  readonly readsPath: boolean
   readonly endsList: boolean
   readonly #allOf: readonly ResponseCondition[]
   readonly #anyOf: readonly ResponseCondition[]
@@ -79,12 +80,18 @@ export class PreparedResponseRule {
     this.#allOf = [...(own === undefined ? [] : [own]), ...plan.allOf.map(prepare)]
     this.#anyOf = plan.anyOf.map(prepare)
     this.#action = actionOf(plan, index, own?.request)
+    const conditions = [...this.#allOf, ...this.#anyOf]
+    const ofRequest = templatesOf(plan)
+      .flatMap(variablesIn)
+      .filter(({ variable }) => !isOfResponse(variable))
+    this.readsPath =
+      conditions.some(
+        ({ plan: { paths, exactPaths, pathRegex } }) => paths.length + exactPaths.length + pathRegex.length > 0,
+      ) || ofRequest.some(({ variable }) => variable === 'path' || variable === 'raw_path')
     this.readsRequest =
       (plan.redirect ?? plan.setVariable) !== undefined ||
-      [...this.#allOf, ...this.#anyOf].some(({ request }) => request !== undefined) ||
-      templatesOf(plan)
-        .flatMap(variablesIn)
-        .some(({ variable }) => !isOfResponse(variable))
+      conditions.some(({ request }) => request !== undefined) ||
+      ofRequest.length > 0
   }
 
   apply(request: RequestView, response: ResponseView): ActionResult {

@@ -25,6 +25,7 @@ export interface Replacement {
 export class ResponseRuleList {
   readonly rules: readonly PreparedResponseRule[]
   readonly readsRequest: boolean
+  readonly readsPath: boolean
   readonly refuses: boolean
   /** The templates that may read a repeated value of the request. */
   readonly inputs: readonly TextTemplate[]
@@ -32,6 +33,7 @@ export class ResponseRuleList {
   constructor(matcher: Matcher, plans: readonly ResponseRulePlan[] = []) {
     this.rules = plans.map((plan, index) => new PreparedResponseRule(plan, index, matcher))
     this.readsRequest = this.rules.some((rule) => rule.readsRequest)
+    this.readsPath = this.rules.some((rule) => rule.readsPath)
     this.refuses = hasRefusingRule(plans)
     this.inputs = plans
       .flatMap(templatesOf)
@@ -56,6 +58,11 @@ export class ResponseRules {
     this.listenerFrom = ofRoute.rules.length
     this.readsRequest = ofRoute.readsRequest || ofListener.readsRequest
     this.#checksReadings = this.readsRequest && (ofRoute.refuses || ofListener.refuses)
+  }
+
+  /** False for a path that the rules cannot read. The request gets 400 before a member acts on it. */
+  admits(request: RequestView): boolean {
+    return !(this.#ofRoute.readsPath || this.#ofListener.readsPath) || request.path !== undefined
   }
 
   /** @returns undefined: the response stays. On a local reply, a rule that cannot be evaluated is skipped. */
