@@ -54,7 +54,8 @@ export class Guard {
     this.rule = ruleOf(context, 'waf', ['mode', 'ruleSet', 'paranoiaLevel', 'anomalyThreshold'])
     this.#place = { listener: listener.plan.name, route: route?.name ?? '' }
     // A pool that is chosen later may not speak gRPC, and would get a body that was not inspected.
-    const hasKnownPools = route?.poolMap === undefined && route?.rewrite?.last !== true
+    const reroutes = route?.rewrite?.last === true || route?.rules?.some(({ next }) => next === 'reroute') === true
+    const hasKnownPools = route?.poolMap === undefined && !reroutes
     this.#servesGrpc = hasKnownPools && pools.every((pool) => pool.plan.protocol !== MemberProtocol.http1)
     this.#worker = WorkerState.of(runtime)
     this.#queue = this.#worker.queueOf(settings.ruleSet ?? '')

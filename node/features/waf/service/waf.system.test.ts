@@ -325,6 +325,8 @@ test.serial('neither a reroute nor the pool of a script gets a body that was not
       { name: 'v1', paths: ['/v1'], rewrite: { prefix: '/', last: true } },
       { name: 'open', paths: ['/open'], rewrite: { prefix: '/', last: true }, waf: { enabled: false } },
       { name: 'call', paths: ['/call'], pool: 'grpc', scripts: ['move'] },
+      { name: 'rule', paths: ['/rule'], pool: 'grpc', rules: [{ setPath: { value: '/plain' }, next: 'reroute' }] },
+      { name: 'plain', paths: ['/plain'], pool: 'web', waf: { enabled: false } },
     ],
   }
   applied = await proxy.test.apply({
@@ -345,7 +347,8 @@ test.serial('neither a reroute nor the pool of a script gets a body that was not
     t.is(await text(post(path, form, 'a=1')), 'a=1')
     t.is(await statusOf(send(path, `a=${attack}`)), 403)
   }
-  t.like(await once(post('/call', 'application/grpc', '\0\0\0\0\0').resume(), 'response'), [{ 'grpc-status': '7' }])
+  for (const path of ['/call', '/rule'])
+    t.like(await once(post(path, 'application/grpc', '\0\0\0\0\0').resume(), 'response'), [{ 'grpc-status': '7' }])
   t.like((await eventAt('/call')).rules, [{ id: 200_102 }])
   await configure({})
 })
