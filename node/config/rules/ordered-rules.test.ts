@@ -148,6 +148,7 @@ test('rules need level 9, and so do their variables in older fields', (t) => {
     valid(onRoute({ responseRules: [deny] })),
     valid(onRoute({ rewrite: { target: '/a$raw_path' } })),
     valid(onRoute({ rewrite: { target: '/a$decoded_path' } })),
+    valid({}, { maps: [{ name: 'm', key: '$static_file' }] }),
     valid({}, { maps: [{ name: 'm', key: '$status' }] }),
   ])
     t.deepEqual([newerFields(document, 8).length, newerFields(document, 9).length], [1, 0])

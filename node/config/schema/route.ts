@@ -214,7 +214,7 @@ export const Route = Type.Object(
     match: Type.Optional(Match),
     pool: Type.Optional(
       NameOf(
-        'Name of the pool where matching requests go. A route has exactly one of `pool`, `pools`, `redirect` and `respond`, unless it has `static`, `poolMap` or `rewrite.last`.',
+        'Name of the pool where matching requests go. A route has exactly one of `pool`, `pools`, `redirect` and `respond`, unless it has `static`, `poolMap`, `rewrite.last` or `rules` that end every request.',
       ),
     ),
     pools: Type.Optional(

@@ -111,7 +111,7 @@ const level9Variables: ReadonlySet<RequestVariableName> = new Set([
 /** Whether a template has a variable that needs command level 9. */
 export function hasLevel9Variable(text: string): boolean {
   return (
-    /\$\{?(raw_|decoded|var|status|response)/.test(text) &&
+    text.includes('$') &&
     variablesIn(text).some(({ variable, form }) => form !== undefined || level9Variables.has(variable))
   )
 }

@@ -16,6 +16,7 @@ import { ValueField } from '../filters/ValueField.tsx'
 import { withDefaults } from '../../../draft/model/metadata.ts'
 import { FieldGrid } from '../../../display/Panel.tsx'
 import { PoolHealthRules } from './PoolHealthRules.tsx'
+import { ReplyHeadersField } from '../../../draft/ReplyHeadersField.tsx'
 
 type Match = NonNullable<Route['match']>
 type Redirect = NonNullable<Route['redirect']>
@@ -234,6 +235,7 @@ export function RespondFields<Owner>({
       <SchemaField {...bind.field('close')} textKey="route.noResponse" />
       <Box style={{ gridColumn: '1 / -1' }}>
         <LongTextField mono rows={4} {...bind.field('body')} textKey="route.body" />
+        <ReplyHeadersField {...bind.field('headers')} />
       </Box>
     </>
   )
