@@ -460,3 +460,9 @@ test('a browser with cookies is not banned for NTLM handshakes, including those 
   })
   t.is(rounds, undefined)
 })
+
+test('a 401 counts as an error although a response rule replaces it', (t) => {
+  const responseRules = [{ statuses: ['401'], redirect: { path: '/open' } }]
+  const { get } = banning({ ban: { errors: 1, per: '24h' }, responseRules })
+  t.deepEqual(get('192.0.2.7', '/denied', 3), ['302', '302', 'client-banned'])
+})

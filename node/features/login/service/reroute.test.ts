@@ -40,3 +40,17 @@ test.serial(
     t.is(await node.status(jar, '/doc', { ...api, host: 'wiki' }), 401)
   },
 )
+
+test.serial('response rules neither remove the cookies of a login nor let a shared cache store them', async (t) => {
+  const responseRules = [{ removeHeader: 'Set-Cookie' }, { setHeader: { name: 'Cache-Control', value: 'max-age=60' } }]
+  const { provider, node, jar, logIn } = await setUp(
+    t,
+    {},
+    { responseRules, routes: [{ name: 'app', pool: 'web', auth }] },
+  )
+  const advance = useClock(t)
+  provider.refreshTokens = 'rotating'
+  t.deepEqual((await logIn('/doc')).text.match(/Cache-Control: .*/g), ['Cache-Control: no-store'])
+  advance(8)
+  t.regex((await node.visit(jar, '/doc', api)).text, /Set-Cookie: .*Cache-Control: private/s)
+})
