@@ -14,6 +14,9 @@ import type { Peer } from '../../http/stream.ts'
 import { addsGuard, GuardedPaths } from '../core/guarded-paths.ts'
 import { conditionsOf } from '../../rules/rule-headers.ts'
 import { RuledRequest } from './ruled-request.ts'
+import { isDenyRoute } from '../../../../config/values/guards.ts'
+import { RequestView } from '../../rules/request-view.ts'
+import { PreparedResponseRule } from '../../rules/response-rule.ts'
 
 /** A collection that contains more route paths than this is refused, because each takes a match. */
 const maxPathsBelow = 256
@@ -38,6 +41,7 @@ export class OtherPaths {
   /** Set if the listener or one of its routes has rules. */
   readonly #ruled: RuledRequest | undefined
   readonly #headBytes: Buffer
+  #refusingRules: readonly PreparedResponseRule[] | undefined
 
   /** @param host after rules, and before the route's rewrite */
   constructor(context: FilterContext, request: Head, host: string, exchange: FilterExchange) {
@@ -100,9 +104,11 @@ export class OtherPaths {
     const { routes, settings } = listener.plan
     const method = this.#method
     const reader = this.#match(destination, Method.get)
+    const refusals = this.#responseRefusals()
     const staysProtected = (path: string): boolean => {
       const index = this.#match(path, Method.get)
       if (index === refusedPath) return reader === refusedPath
+      if (this.#responseRefusals().some((rule) => !refusals.includes(rule))) return false
       return this.#passes(index) || !skipsGuard(routes[reader], routes[index], settings)
     }
     if (this.#containsGuardedPath(source) || this.#containsGuardedPath(destination)) return false
@@ -113,6 +119,16 @@ export class OtherPaths {
         (path) => this.#passes(this.#match(path, method)) && this.#passes(this.#match(path, Method.put)),
       )
     )
+  }
+
+  /** The response rules of the listener and the request's route that may refuse the probe. */
+  #responseRefusals(): PreparedResponseRule[] {
+    const { listener, route } = this.#context
+    const view = new RequestView(listener.matcher).use(this.#probe, this.#client, route)
+    this.#refusingRules ??= [route, listener.plan]
+      .flatMap((owner) => owner?.responseRules?.filter(isDenyRoute) ?? [])
+      .map((plan) => new PreparedResponseRule(plan, 0, listener.matcher))
+    return this.#refusingRules.filter((rule) => rule.predict(view) !== false)
   }
 
   /** Whether a site guards a path below a collection, as the client or the member names it. */
@@ -148,7 +164,9 @@ export class OtherPaths {
       const hasOnlyExactHosts = route.exactHosts.length > 0 && route.hostSuffixes.length === 0 && route.hostRegex === ''
       return !hasOnlyExactHosts || this.#hosts.some((host) => route.exactHosts.includes(host))
     })
-    const ofRules = [plan, ...routes].flatMap(({ rules = [] }) => rules.flatMap(conditionsOf))
+    const ofRules = [plan, ...routes].flatMap(({ rules = [], responseRules = [] }) =>
+      [...rules, ...responseRules.filter(isDenyRoute)].flatMap(conditionsOf),
+    )
     for (const { paths, exactPaths, ignoreCase } of [...routes, ...ofRules]) {
       for (const path of [...paths, ...exactPaths]) {
         const canonical = canonicalPath(path, ignoreCase ? Reading.ignoreCase : 0)

@@ -157,3 +157,10 @@ for (const [where, listener] of Object.entries({
       t.is(move(from, to), 'destination-denied', `${from} ${to}`)
   })
 }
+
+test('a COPY does not take a file out of a path whose responses a rule refuses', (t) => {
+  const proxy = proxyWith({ responseRules: [{ paths: ['/team/private'], statuses: ['200'], ...deny }] })
+  for (const source of ['/team/private/a', '/team/'])
+    t.is(send(proxy, `COPY ${source}`, 'Destination: /b'), 'destination-denied')
+  t.is(send(proxy, 'COPY /team/a', 'Destination: /b'), 'Destination: /b')
+})

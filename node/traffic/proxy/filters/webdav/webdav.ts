@@ -8,6 +8,7 @@ import { FieldKind, Method, type Head } from '../../http/message/head.ts'
 import type { ErrorCode } from '../../shared/error-codes.ts'
 import { OtherPaths } from './other-paths.ts'
 import { destinationName, hostNameOf, isCopyOrMove, parseReference, type Reference } from './reference.ts'
+import { hasRefusingRule } from '../../route/route-guards.ts'
 
 const ifName = ascii('if')
 /** Apache reads it in place of a missing Destination. */
@@ -22,7 +23,7 @@ const maxIfResources = 64
 
 /** Whether a request's host and path decide anything. */
 const isRouted = ({ listener: { plan }, policy }: FilterContext): boolean =>
-  plan.routes.length > 0 || plan.rules !== undefined || policy !== undefined
+  plan.routes.length > 0 || plan.rules !== undefined || hasRefusingRule(plan.responseRules) || policy !== undefined
 
 export const webdav: FilterFactory = (context) => {
   const { plan } = context.listener
