@@ -77,13 +77,11 @@ function writeFiles(directory: string): string {
 
 /**
  * Runs both programs on a file of `cluster-tests/import`, each with its own port in place of `PORT`.
- * @param blocked the lines that the import must report as blocked
  */
 async function startBoth(
   t: ExecutionContext,
   transport: Transport,
   name: string,
-  blocked: readonly string[] = [],
 ): Promise<{ ports: number[]; source: string; directory: string }> {
   const directory = scratchDirectory(t)
   const users = join(import.meta.dirname, '../import/nginx-compared.htpasswd')
@@ -97,10 +95,7 @@ async function startBoth(
   writeFileSync(join(directory, 'nginx.conf'), forNginx!)
   const conversion = convert(forHaechi!, 'nginx', { read: (path) => [{ path, text: readFileSync(path, 'utf8') }] })
   if (typeof conversion === 'string') throw new Error(conversion)
-  t.deepEqual(
-    [...conversion.problems, ...conversion.notes.filter(({ blocks }) => blocks).map((note) => note.text)],
-    blocked,
-  )
+  t.deepEqual([...conversion.problems, ...conversion.notes.filter(({ blocks }) => blocks).map((note) => note.text)], [])
   const nginx = startProgram(t, 'nginx', [
     '-p',
     directory,
@@ -240,7 +235,7 @@ testOnTransports(
   ['nginx'],
   'imported limits and a server-level rewrite admit no more than nginx, and retries and forwarding headers agree',
   async (t, transport) => {
-    const { ports } = await startBoth(t, transport, 'nginx-compared-guards.conf', ['rewrite ^/(.*)$ /public/$1 break;'])
+    const { ports } = await startBoth(t, transport, 'nginx-compared-guards.conf')
     for (const port of ports) {
       const statuses = async (path: string): Promise<string> => {
         const responses = await Promise.all(Array.from({ length: 5 }, () => send(port, { path, host: 'other.test' })))
@@ -259,7 +254,7 @@ testOnTransports(
       ports.map((port) => send(port, { path: '/secret', host: 'confined.test' })),
     )
     t.regex(ofNginx!, /^200 \["a","GET","\/public\/secret"/)
-    t.regex(ofHaechi!, /^403 /)
+    t.is(ofHaechi, ofNginx)
     const headers = {
       'x-forwarded-for': '192.0.2.1',
       'x-forwarded-proto': 'https',

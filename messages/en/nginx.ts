@@ -44,8 +44,6 @@ export const nginxMessages = defineMessages('nginx', {
   unsupportedVariable: 'the variable {{variable}} is not supported',
   fileTestsFail: 'this file test cannot be translated, so the file is assumed not to exist; see `static.tryFiles`',
   flagFile: 'the file is assumed not to exist; to take a site offline, use `maintenance` instead of a file',
-  fileTestSharesRoute:
-    'existing and missing files share one route, with the same response headers and the access rules of both',
   notCombinable: 'this rule and the rules around it cannot be combined into routes',
   denyWins: '`deny` takes precedence, even over an earlier `allow`',
 
@@ -65,11 +63,7 @@ export const nginxMessages = defineMessages('nginx', {
   directoryOnEachNode:
     'the directory must exist on each node; links that lead out of it are not followed, redirects to a directory are relative, and ETags and some media types differ from those of nginx',
   fallbackLost: 'a request that finds no file gets an error instead of going to {{target}}',
-  fallbackSharesRoute:
-    'the files and the fallback {{target}} share one route, so they have the same response headers and authentication',
-  routeSelectedAgain:
-    'the new path is handled like a new request: the rules of the server apply again, and internal locations respond with 404',
-  encodedSlashRefused: 'paths with %2F get 400, because a rule of this server tests the decoded path',
+  fallbackSharesRoute: 'the files and the fallback {{target}} share one route, so the access rules of both apply',
   emptyKeyLimited: 'requests with an empty key are not exempt; they are limited by client address',
   noExpiresHeader: 'Cache-Control is set, but Expires is not',
   noInternalRedirects: 'internal redirects are not supported',
@@ -78,8 +72,8 @@ export const nginxMessages = defineMessages('nginx', {
     'a path that no location matches gets 404; without `root`, nginx serves its built-in directory with the welcome page',
   noFiles: 'the files of this location are not served',
   locationWithoutAction: 'the location has no proxy_pass, return or files that can be served, so it responds with 404',
-  rewriteMayBypass: 'the rewritten path may lead to a rule that depends on `set` or on the original URI',
-  unsupportedRewrite: 'the rewrite uses an unsupported variable, or further rules of its block apply to its result',
+  rewriteMayBypass: 'the service of `auth_request` would get the rewritten URI instead of the original one',
+  unsupportedRewrite: 'the rewrite uses an unsupported variable, or its result does not begin with a slash',
 
   // Proxying and responses.
   badSplitEntry: 'each entry needs a percentage and an upstream',

@@ -40,7 +40,7 @@ const names: Readonly<Record<string, Partial<Record<Consequence, string>>>> = {
   },
   nginx: {
     refuses: `noFiles locationWithoutAction fallbackLost unsupportedVariableInTarget noProxyPass noUsableTarget badMember
-      denyWins encodedSlashRefused upgradesRefused wildcardConflict emptyKeyLimited authorizationRemoved
+      denyWins upgradesRefused wildcardConflict emptyKeyLimited authorizationRemoved
       onlySniRouting variableTarget largeBodiesRefused noDefaultRoot oldTlsOff ratesCombined limitByAddress
       connectionLimit`,
     protection: `oneTlsTarget serverAssumed unsupportedConnectionKey revocationLists chainDepth cookieFlagsLost

@@ -28,12 +28,12 @@ const haproxy = (rules: string, before = '') =>
   imported(`${before}\nlisten f\nmode http\nbind :80\n${rules}\nserver s 10.0.0.1:80`, 'haproxy')
 
 for (const inside of [
-  'rewrite ^/x/(.*)$ /x/public/$1 break;',
+  'rewrite ^/x/(.*)$ /x/$msec/$1 break;',
   'location ~ ^/x/(?<!a)1 { proxy_pass http://10.0.0.2; }',
   'location /x/ { proxy_pass http://10.0.0.2/info?short=1; }',
   'location /x/ { proxy_pass "http://10.0.0.2/a b/"; }',
   ...[
-    'set $args "";',
+    'set $args $msec;',
     'proxy_method GET;',
     'proxy_pass_request_headers off;',
     'some_module_public off;',
@@ -127,7 +127,7 @@ test('add_header and http-response add-header keep the header of the member, unl
   )
   const [a, b] = ['a', 'b'].map((value) => ({ name: 'Link', value, append: true }))
   t.deepEqual(at('/')?.headers?.setResponse, [a, b])
-  t.deepEqual(at('/hidden')?.headers?.setResponse, [{ name: 'Link', value: 'a' }, b])
+  t.like(at('/hidden')?.headers, { setResponse: [a, b], removeResponse: ['link'] })
   const { document } = haproxy('http-response add-header Link a\nhttp-response add-header Link b')
   t.deepEqual(
     document.listeners[0]!.headers?.setResponse,

@@ -81,6 +81,7 @@ export function parseRequestTemplate(value: string): Template<RequestVariableNam
       if (argument !== undefined) return { variable, argument }
     }
     if (name === 'raw_request_uri') return { variable: 'request_uri', form: 'raw' }
+    if (name === 'raw_query') return { variable: 'query', form: 'raw' }
     if (name === 'decoded_path') return { variable: 'path', form: 'decoded' }
     if (/^decoded\.\d$/.test(name)) return { variable: 'capture', argument: name.at(-1)!, form: 'decoded' }
     return named(requestVariableNames, name)

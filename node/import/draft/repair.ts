@@ -83,6 +83,7 @@ function repair(fault: Fault, draft: Draft): boolean {
   }
   draft.block(source, importsMessages.ruleBlocked({ why }))
   if (isRoute) lockRoute(part, source, steps.slice(4))
+  else if (field === 'rules' && item !== undefined) lockRule(item, fault)
   else if (kind === 'pools') lockPool(part, key)
   else lockListener(part, key, draft)
   return true
@@ -108,6 +109,14 @@ function lockRoute(route: Part, { line }: Source, [key, condition = '']: readonl
       respond: { status: 403 },
     }),
   )
+}
+
+/** A listener's rule refuses the requests of its valid conditions. */
+function lockRule(rule: Part, { steps, values }: Fault): void {
+  if (steps[4] === 'allOf' && steps.length > 5) remove(listOf(rule, 'allOf'), values[5])
+  else delete rule[steps[4] ?? '']
+  for (const key of Object.keys(rule)) if (!/^(hosts|paths|match|allOf|anyOf)$/.test(key)) delete rule[key]
+  Object.assign(rule, { description: 'locked', respond: { status: 403 } })
 }
 
 function lockPool(pool: Part, key: string): void {

@@ -2,7 +2,7 @@
 import type { Message } from '../../../messages/message.ts'
 import { nginxMessages } from '../../../messages/en/nginx.ts'
 import { importsMessages } from '../../../messages/en/imports.ts'
-import { given, type Part } from '../draft/draft.ts'
+import { given, type Draft, type Part } from '../draft/draft.ts'
 import { providerFor } from './auth.ts'
 import { clientAddressOf } from './client-address.ts'
 import { always, notCombinable, reachable, within, type Context } from './context.ts'
@@ -10,7 +10,7 @@ import { withResponseHeaders } from './headers.ts'
 import { identityHeaders } from './identity.ts'
 import { withLimits } from './limits.ts'
 import type { Directive } from './lines.ts'
-import { addressFault, forbidden, lock, lockGuards, type Scope } from './scope.ts'
+import { addressFault, forbidden, lock, lockedName, lockGuards, type Scope } from './scope.ts'
 import * as features from '../../features/importers.ts'
 import { networkOf, type Entry } from '../draft/route-match.ts'
 
@@ -105,24 +105,27 @@ function admitted(scope: Scope, content: readonly Entry[], context: Context): En
   const denied =
     (isEither ? authenticated : undefined) ??
     always(scope.last('allow') ? withResponseHeaders(forbidden, scope, context) : forbidden, 'deny')
-  let others = authenticated ?? content
-  const groups: { readonly rule: Directive; readonly sources: string[] }[] = []
+  const rules = addressRules(scope, sourceFault(scope, context), draft)
+  if (rules === undefined) return always(forbidden, lockedName)
+  const listed = rules.flatMap(({ rule, sources }) =>
+    within(sources ? { sources } : {}, rule.name === 'allow' ? allowed : denied, rule, context),
+  )
+  return reachable([...listed, ...(authenticated ?? content)])
+}
+
+/** The `allow` and `deny` lines up to the first `all`, which has no `sources`. undefined: one is reported as a lock. */
+export function addressRules(scope: Scope, fault: Message | undefined, draft: Draft) {
+  const groups: { readonly rule: Directive; readonly sources: string[] | undefined }[] = []
   for (const rule of scope.all('allow')) {
     const [source = ''] = rule.args
     if (source === 'unix:') continue
-    if (source === 'all') {
-      others = rule.name === 'allow' ? allowed : denied
-      break
-    }
+    if (source === 'all') return [...groups, { rule, sources: undefined }]
     const network = networkOf(source)
-    const fault = network === undefined ? nginxMessages.notAnAddress({ source }) : sourceFault(scope, context)
-    if (fault !== undefined) return lock(draft, rule, fault)
+    const why = network === undefined ? nginxMessages.notAnAddress({ source }) : fault
+    if (why !== undefined) return void lock(draft, rule, why)
     const last = groups.at(-1)
-    if (last?.rule.name === rule.name && last.sources.length < maxSources) last.sources.push(network!)
+    if (last?.rule.name === rule.name && last.sources!.length < maxSources) last.sources!.push(network!)
     else groups.push({ rule, sources: [network!] })
   }
-  const listed = groups.flatMap(({ rule, sources }) =>
-    within({ sources }, rule.name === 'allow' ? allowed : denied, rule, context),
-  )
-  return reachable([...listed, ...others])
+  return groups
 }

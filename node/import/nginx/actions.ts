@@ -34,12 +34,12 @@ export interface Arrival {
   readonly regex?: string
   /** The `rewrite` of the route, from a `rewrite` directive. */
   readonly rewrite?: Part
+  /** The rules of the route may have changed the path. */
+  readonly hasRules?: boolean
 }
 
 /** The name of entries whose target could not be imported. */
 export const missingTarget = 'no-target'
-
-const wholeTarget = /\$\{request_uri\}$|\$\{uri\}\$\{is_args\}\$\{(?:args|query_string)\}$/
 
 /** The entries for a `proxy_pass` or `grpc_pass`. @param url its argument, with the variables resolved so far */
 export function passEntries(
@@ -60,22 +60,22 @@ export function passEntries(
   if (locked !== undefined) return locked
   const name = [...expanded.replace(/(:\/\/[^/]*)\/.*/, '$1').matchAll(/\$\{(\w+)\}/g)]
     .map((found) => found[1]!)
-    .find((one) => context.tables.has(one))
+    .find((one) => context.tables.has(one) || one.startsWith('listener__'))
   const table = context.tables.get(name ?? '')
   if (pass.name === 'proxy_pass') noteDefaultHeaders(scope, context)
   const refused = pass.name === 'grpc_pass' ? [] : refusedUpgrades(scope, context)
-  if (table === undefined) {
+  if (name === undefined) {
     const action = proxyAction(expanded, pass, scope, arrival, context)
     return action === undefined ? always({ respond: { status: 502 } }, missingTarget) : [...refused, ...always(action)]
   }
   const withValue = (value: string): string => expanded.replaceAll(`\${${name}}`, () => value)
-  if (table.name === 'split_clients') {
+  if (table?.name === 'split_clients') {
     return [
       ...refused,
       ...always(splitAction(table, (value) => proxyAction(withValue(value), pass, scope, arrival, context), draft)),
     ]
   }
-  const cases = depth > 1 ? nginxMessages.unsupportedCondition() : casesOf(table, context)
+  const cases = depth > 1 ? nginxMessages.unsupportedCondition() : casesOf(name, context)
   if (!Array.isArray(cases)) return lock(draft, pass, cases)
   return cases.flatMap(({ match, value }) => {
     const entries =
@@ -128,11 +128,9 @@ function proxyAction(
   const scope = isGrpc ? outer.forGrpc() : outer
   const url = isGrpc ? written.replace(/^(?:grpc(s?):\/\/)?/i, 'http$1://') : written
   const [, scheme, place = '', path = ''] =
-    /^(https?):\/\/(unix:[^:$]+|[^/$]+):?((?:\/|\$\{(?:request_uri|uri|capture_\d+)\}).*)?$/i.exec(url) ?? []
+    /^(https?):\/\/(unix:[^:$]+|[^/$]+):?((?:\/|\$\{(?:request_uri|uri|capture_\d+|route__\w+)\}).*)?$/i.exec(url) ?? []
   const hasVariables = pass.args[0]?.includes('$') === true
-  const rewrite = hasVariables
-    ? variablePath(path, arrival, context)
-    : (arrival.rewrite ?? prefixRewrite(path, arrival))
+  const rewrite = hasVariables ? variablePath(path, arrival, context) : fixedPath(path, arrival)
   if (scheme === undefined || rewrite === undefined) {
     return void draft.note('skipped', pass, nginxMessages.unsupportedVariableInTarget())
   }
@@ -162,11 +160,10 @@ function proxyAction(
   const orNothing = (part: Part): Part | undefined => (Object.keys(part).length === 0 ? undefined : part)
   return given({
     pool,
-    rewrite: orNothing(
-      given({ ...rewrite, host, decodeSlashes: sendsDecodedPath(path, hasVariables, arrival, context) || undefined }),
-    ),
-    headers: proxyHeaders(scope, context),
-    rewriteResponse: responseRewrites(scope, hasVariables || isGrpc ? undefined : implied, context),
+    rules: arrival.hasRules && !hasVariables ? prefixRules(path, arrival) : undefined,
+    rewrite: orNothing(given({ ...rewrite, host })),
+    headers: proxyHeaders(scope, { ...context, variables: new Map(context.variables).set('proxy_host', authority) }),
+    ...responseRewrites(scope, hasVariables || isGrpc ? undefined : implied, context),
     timeouts: orNothing(timeouts),
     retries: routeRetries(scope, upstreams.serverCount(pool), draft),
     replace: replaceOf(scope, context),
@@ -178,27 +175,48 @@ function proxyAction(
   })
 }
 
-/** Whether nginx builds the member's path from the decoded one, in which `%2F` has become `/`. */
-function sendsDecodedPath(path: string, hasVariables: boolean, { rewrite }: Arrival, { captures }: Context): boolean {
-  if (`${path}${String(rewrite?.['target'])}`.includes('request_uri')) return false
-  if (path === '') return rewrite !== undefined
-  const groups = [...path.matchAll(/\$\{capture_(\d+)\}/g)].map(([, index]) => captures[Number(index)])
-  return !hasVariables || path.includes('${uri}') || groups.some((group) => group?.subject === '$path')
+/** A path in `proxy_pass` replaces the prefix of the location, unless a rewrite has applied. Both merge slashes and decode `%2F`. */
+function fixedPath(path: string, { prefix, rewrite, hasRules }: Arrival): Part {
+  if (rewrite !== undefined) return { ...rewrite, decodeSlashes: true }
+  if (path === '' || hasRules) return {}
+  if (prefix === undefined || path === prefix) return { regex: '^/', replacement: '/', decodeSlashes: true }
+  return { regex: `^${literal(encodedPath(prefix))}`, replacement: path, decodeSlashes: true }
 }
 
-/** A path in `proxy_pass` replaces the prefix of the location. */
-function prefixRewrite(path: string, { prefix }: Arrival): Part {
-  if (path === '' || prefix === undefined || path === prefix) return {}
-  return { regex: `^${literal(encodedPath(prefix))}`, replacement: path }
+/** The same as a last rule, which a rewrite with `break` skips. */
+function prefixRules(path: string, { prefix }: Arrival): Part[] {
+  if (path === '' || prefix === undefined) return []
+  return [{ setPath: { regex: `^${literal(encodedPath(prefix))}(.*)`, value: `${path}$1`, normalize: true } }]
 }
 
 /** In a `proxy_pass` with variables the path replaces the whole target. undefined: it cannot be translated. */
-function variablePath(path: string, { rewrite }: Arrival, context: Context): Part | undefined {
-  if (path === '${request_uri}') return {}
-  if (path.replace(wholeTarget, '') === '') return rewrite ?? {}
-  const target = urlTemplateOf(path, context)
-  return target === undefined ? undefined : { target: /\?|\$request_uri/.test(target) ? target : `${target}?` }
+function variablePath(path: string, arrival: Arrival, context: Context): Part | undefined {
+  const { rewrites } = context.site!
+  if (path === '') return fixedPath(path, arrival)
+  if (context.isRaw ? /^\$\{uri\}($|\$\{is_args)/.test(path) : path === '${request_uri}' && !rewrites) return {}
+  const target = urlTemplateOf(rewrites ? path.replace('{request_uri}', '{raw_request_uri}') : path, context)
+  const subject = context.captures[Number(/capture_(\d+)\}$/.exec(path)?.[1])]?.subject ?? ''
+  return target === undefined ? undefined : { target: /\?|request_uri/.test(target + subject) ? target : `${target}?` }
 }
+
+/** What `poolSettings` reads, after `proxy_` or `grpc_`. */
+export const poolDirectives = [
+  'pass',
+  'bind',
+  'connect_timeout',
+  'socket_keepalive',
+  'next_upstream',
+  'next_upstream_tries',
+  'ssl_verify',
+  'ssl_trusted_certificate',
+  'ssl_certificate',
+  'ssl_certificate_key',
+  'ssl_name',
+  'ssl_server_name',
+  'ssl_session_reuse',
+  'ssl_protocols',
+  'ssl_ciphers',
+]
 
 /** The pool fields that `proxy_*` directives set. @param tlsTarget the target, if members are reached with TLS */
 export function poolSettings(scope: Scope, tlsTarget: string | undefined, draft: Draft): Part {
@@ -276,7 +294,9 @@ export function redirectEntries(
   const parts = /^(?:(https?):\/\/([^/$:]+|\$\{(?:host|http_host)\})(?::(\d+))?)?(\/[!-"%->@-~]*)?(\$\{.*)?$/.exec(url)
   const [, scheme, host = '', port, path, rest] = parts ?? []
   const keepsPath =
-    rest !== undefined && path === undefined && (rest === '${uri}' || rest.replace(wholeTarget, '') === '')
+    rest !== undefined &&
+    path === undefined &&
+    (rest === '${request_uri}' ? !context.site!.rewrites : /^\$\{uri\}($|\$\{is_args\}\$\{args\}$)/.test(rest))
   const isFixedHost = host !== '' && !host.startsWith('$')
   // A redirect can be the only thing between a client and a protected location.
   if (parts === null || url === '' || (rest !== undefined && !keepsPath) || (isFixedHost && !isHost(host))) {

@@ -3,6 +3,7 @@
  * Until then a group is the placeholder `${capture.N}`; one that the route does not have becomes a map. Pure.
  */
 import type { Draft, Part } from '../draft/draft.ts'
+import { decodedPath } from './patterns.ts'
 import type { Variables } from './variables.ts'
 
 export interface Capture {
@@ -51,12 +52,14 @@ export function captureMap({ subject, regex, group }: Capture, draft: Draft, bas
   return `map.${draft.map(base, { key: subject, entries: [{ regex, value: `$${group}` }] })}`
 }
 
-/** Conditions and maps are evaluated without a route, so they get no placeholder. */
-export function captureTemplate(index: number, { captures, draft, depth, reads }: Variables): string | undefined {
+/** Conditions, rules and maps are evaluated without a route, so they get no placeholder. */
+export function captureTemplate(
+  index: number,
+  { captures, draft, depth, reads, isInRule }: Variables,
+): string | undefined {
   const capture = captures[index]
   if (capture === undefined) return undefined
-  if (capture.subject === '$path') reads?.add('uri')
-  return depth === undefined && reads === undefined ? `capture.${index}` : captureMap(capture, draft)
+  return (depth ?? reads ?? isInRule) === undefined ? `capture.${index}` : captureMap(capture, draft)
 }
 
 /** Replaces the placeholders in a route. */
@@ -68,7 +71,8 @@ export function resolveCaptures(route: Part, { captures, draft }: Variables): Pa
     const capture = captures[Number(index)]
     if (capture === undefined) return whole
     const { subject, regex, group } = capture
-    if (subject === '$path' && regex === match?.['pathRegex'] && rewrite?.['regex'] === undefined) return `\${${group}}`
+    if (subject === decodedPath && regex === match?.['pathRegex'] && rewrite?.['regex'] === undefined)
+      return `\${decoded.${group}}`
     if (subject === '$host' && regex === match?.['hostRegex']) return `\${host.${group}}`
     return `\${${captureMap(capture, draft)}}`
   }

@@ -8,7 +8,7 @@ import { withResponseHeaders } from './headers.ts'
 import type { Directive } from './lines.ts'
 import { encodedPath } from './patterns.ts'
 import { lockedName } from './scope.ts'
-import type { State } from './script.ts'
+import type { State } from './steps.ts'
 import { pathBelow, staticFilesOf, type StaticFiles } from './static-files.ts'
 
 /** The entries of a named location, or of the location for a path. undefined: they are not known. */
@@ -25,7 +25,8 @@ interface Miss {
 /** The files behind the `static` settings of an entry. */
 const filesOf = new WeakMap<object, StaticFiles>()
 
-function missOf(tryFiles: Directive | undefined, { scope }: State): Miss | undefined {
+function missOf(tryFiles: Directive | undefined, { scope, file }: State): Miss | undefined {
+  if (file?.step !== undefined) return { source: file.step, target: '@', status: undefined }
   const page = scope.all('error_page').find(({ args }) => args.includes('404'))
   const source = tryFiles === undefined || tryFiles.args.at(-1) === '=404' ? page : tryFiles
   if (source === undefined) return undefined
@@ -94,8 +95,11 @@ function withMiss(files: StaticFiles, miss: Miss, state: State, redirect: Redire
   const { source, status } = miss
   const target = miss.target.replace(/(\?|\$is_args|\$args$).*/, '')
   if (target.startsWith('=')) return always(actionOf(files, { status }), 'files')
+  let base = 'files'
   const withoutFallback = (): Part => {
-    draft.note('skipped', source, nginxMessages.fallbackLost({ target }))
+    // The caller of a file test then assumes that the file does not exist.
+    if (source.name === 'if') base = missingFile
+    else draft.note('skipped', source, nginxMessages.fallbackLost({ target }))
     return actionOf(files, { status })
   }
   const combine = (action: Part): Part => {
@@ -104,31 +108,37 @@ function withMiss(files: StaticFiles, miss: Miss, state: State, redirect: Redire
       respond,
       rewrite,
       headers,
+      rules,
+      responseRules = [],
       compression: _compression,
       ...guards
     } = action as Record<string, Part>
-    if (Number(respond?.['status']) >= 400) return actionOf(files, { status: respond!['status'] })
-    const other = settings && filesOf.get(settings)
+    if (Number(respond?.['status']) >= 400 && rules === undefined)
+      return actionOf(files, { status: respond!['status'] })
+    const other = rules === undefined && settings !== undefined ? filesOf.get(settings) : undefined
     const fallback = other && fallbackOf(files, other, target)
     const isProxied = ('pool' in action || 'pools' in action) && target.startsWith('@') && status === undefined
     if (fallback === undefined && !isProxied) return withoutFallback()
-    const own = (files.action['headers'] as Part | undefined)?.['setResponse']
-    if (textOf(own) !== textOf(headers?.['setResponse']) || 'auth' in action || source.name === 'error_page') {
+    if ('auth' in action || source.name === 'error_page')
       draft.note('differs', source, nginxMessages.fallbackSharesRoute({ target }))
-    }
-    if (fallback !== undefined) return { ...guards, ...actionOf(files, { fallback, status }) }
-    if (
-      settings === undefined &&
-      textOf({ ...rewrite, host: undefined, decodeSlashes: undefined }) === textOf(files.rewrite ?? {})
-    ) {
-      return { ...action, static: files.action.static }
-    }
+    const edits = headersFor(
+      files.action['headers'] as Part | undefined,
+      headers,
+      fallback ?? '',
+      isProxied ? (responseRules as Part[]) : [],
+    )
+    if (fallback !== undefined) return given({ ...guards, ...actionOf(files, { fallback, status }), ...edits })
+    const path = textOf({ ...rewrite, host: undefined, decodeSlashes: undefined })
+    const namesSameFile =
+      path === textOf(files.rewrite ?? {}) ||
+      (!files.rewrite && rewrite?.['regex'] === '^/' && /^\/+$/.test(String(rewrite['replacement'])))
+    if ((settings ?? rules) === undefined && namesSameFile) return { ...action, static: files.action.static, ...edits }
     draft.note('differs', source, nginxMessages.filesFallBack({ location: target }))
     return action
   }
-  const entries = redirect(target)?.flatMap((entry): Entry[] => {
+  const entries = (target === '@' ? state.file?.missing : redirect(target))?.flatMap((entry): Entry[] => {
     if (entry.base.startsWith(lockedName)) return [entry]
-    if (entry.base === missingFile) return [{ ...entry, action: withoutFallback(), base: 'files' }]
+    if (entry.base === missingFile && target !== '@') return [{ ...entry, action: withoutFallback(), base }]
     const { last, target: next } = (entry.action['rewrite'] ?? {}) as Part
     if (last === true && target.startsWith('@') && /^\/[^$]*$/.test(String(next))) {
       return within(
@@ -138,9 +148,22 @@ function withMiss(files: StaticFiles, miss: Miss, state: State, redirect: Redire
         state.context,
       )
     }
-    return [{ ...entry, action: combine(entry.action), base: 'files' }]
+    return [{ ...entry, action: combine(entry.action), base }]
   })
-  return reachable(entries ?? always(withoutFallback(), 'files'))
+  return reachable(entries ?? always(withoutFallback(), base))
+}
+
+/** The response headers of a file, and those of a miss. @param fallback the file for a miss; empty: a member */
+function headersFor(ofFile: Part | undefined, ofMiss: Part | undefined, fallback: string, later: Part[]): Part {
+  if (textOf(ofFile?.['setResponse']) === textOf(ofMiss?.['setResponse'])) return {}
+  const rulesOf = (headers: Part | undefined, not: boolean): Part[] =>
+    ((headers?.['setResponse'] ?? []) as Part[]).map(({ statuses, variables: _variables, ...setHeader }) =>
+      given({ match: { values: [{ value: '$static_file', equals: fallback, not }] }, statuses, setHeader }),
+    )
+  return {
+    headers: { ...ofMiss, setResponse: [] },
+    responseRules: [...rulesOf(ofFile, true), ...rulesOf(ofMiss, false), ...later],
+  }
 }
 
 /** For comparisons; `append` matters only with a member's response. */

@@ -29,16 +29,20 @@ export interface Context {
   readonly countries: ReadonlyMap<string, string>
   /** The request headers that an `if` of the file tests, in lower case. */
   readonly testedHeaders: ReadonlySet<string>
-  /** The variables that an `if` of the file tests, also through `set`, `map` and `geo`. */
-  readonly testedVariables: ReadonlySet<string>
   /** Collects the variables that the `match.values` of this server read. */
   readonly testedValues: Set<string>
   /** Collects the lines that set forwarding headers on this listener. */
   readonly forwarding: [line: Directive, use: Forwarding][]
   readonly captures: Capture[]
   readonly maps: Map<Directive, Translations>
-  /** A rewrite has changed nginx's `$uri` and `$args`, but not their counterparts. */
+  /** Collects the rules of this server, which run before routing. */
+  readonly serverRules: Part[]
+  /** The route changes the path or the query, which its own conditions cannot see. */
   readonly isRewritten?: boolean
+  /** The value is read by a rule. */
+  readonly isInRule?: boolean
+  /** After `rewrite ^ $request_uri`, `$uri` has the client's spelling. */
+  readonly isRaw?: boolean
   /** The listener's `clientAddress`. */
   readonly clientAddress?: Part | undefined
   readonly files: Files
@@ -46,6 +50,15 @@ export interface Context {
   readonly site?: {
     readonly scope: Scope
     readonly locations: readonly { readonly directive: Directive; readonly modifier: string; readonly path: string }[]
+    readonly lines: readonly Directive[]
+    /** A request can reach a location with another target than the client's, and can do so from another location. */
+    readonly rewrites: boolean
+    readonly reroutes: boolean
+    /** The variables that such a location sets for others. */
+    readonly carried: ReadonlySet<string>
+    /** It has `auth_request`, whose service would get the rewritten target. */
+    readonly checksUri: boolean
+    readonly hasInternal: boolean
   }
   readonly secure: boolean
   readonly http3: boolean
@@ -63,6 +76,12 @@ export function expand(text: string, variables: ReadonlyMap<string, string>): st
     const name = (braced ?? plain!).toLowerCase()
     return variables.get(name) ?? `\${${name.startsWith('cookie_') ? (braced ?? plain) : name}}`
   })
+}
+
+/** The names of the variables in the arguments of the lines, in lower case. */
+export function readsOf(lines: readonly Directive[]): Set<string> {
+  const text = lines.flatMap(({ name, args }) => (name === 'set' ? args.slice(1) : args)).join(' ')
+  return new Set([...text.matchAll(/\$\{?(\d|\w+)/g)].map(([, name]) => name!.toLowerCase()))
 }
 
 /** Entries for all requests. */

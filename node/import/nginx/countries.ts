@@ -1,10 +1,11 @@
 /** An `if` that refuses clients by a country variable of `geoip2`, or by a `map` of it, as `geo`. Pure. */
 import { importsMessages } from '../../../messages/en/imports.ts'
 import { countryCodes } from '../../config/values/countries.ts'
-import type { Draft, Part } from '../draft/draft.ts'
+import { patternFault, type Draft, type Part } from '../draft/draft.ts'
 import { conditionOf } from './conditions.ts'
 import type { Context } from './context.ts'
 import type { Directive } from './lines.ts'
+import { matches } from './patterns.ts'
 
 /** The variables that hold the client's country code, each with its value for an unknown address. */
 export function countryVariables(block: readonly Directive[], draft: Draft): Map<string, string> {
@@ -21,6 +22,18 @@ export function countryVariables(block: readonly Directive[], draft: Draft): Map
   return variables
 }
 
+function lookUp({ args, block = [] }: Directive, code: string): string {
+  const patternOf = ({ name }: Directive): string => name.replace(/^~\*/, '~(?i)').slice(1)
+  const patterns = block.filter(({ name }) => name.startsWith('~'))
+  const isWhole = /^\$\{?\w+\}?$/.test(args[0] ?? '') && block.every(({ name }) => name !== 'include')
+  if (!isWhole || patterns.some((one) => patternFault(patternOf(one)))) return '${unknown}'
+  const line =
+    block.find(({ name }) => name.toUpperCase() === code.toUpperCase()) ??
+    patterns.find((one) => code !== '' && matches(patternOf(one), code)) ??
+    block.find(({ name }) => name === 'default')
+  return line?.args[0] ?? ''
+}
+
 /** The `geo` that refuses the same clients as an `if`. undefined: it is no such rule. */
 export function geoOf(step: Directive, context: Context): Part | undefined {
   const { countries, tables, draft } = context
@@ -34,12 +47,9 @@ export function geoOf(step: Directive, context: Context): Part | undefined {
   context.budget.left -= countryCodes.size * (1 + (table?.block?.length ?? 0) / 32)
   if (context.budget.left < 0) return undefined
   const refuses = (code: string): boolean | undefined => {
-    const condition = conditionOf(step, { ...context, variables: new Map(context.variables).set(variable, code) })
-    if (typeof condition === 'boolean') return condition
-    const isConstant =
-      Array.isArray(condition) &&
-      condition.every(({ match, except }) => Object.keys(match).length + except.length === 0)
-    return isConstant ? condition.length > 0 : undefined
+    const value = table === undefined ? code : lookUp(table, code)
+    const condition = conditionOf(step, { ...context, variables: new Map(context.variables).set(subject, value) })
+    return 'code' in condition || value.includes('$') ? undefined : condition.match !== 'never'
   }
   const refusesUnknown = refuses(countries.get(variable)!)
   const verdicts = Map.groupBy(countryCodes, refuses)

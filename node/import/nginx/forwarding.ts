@@ -7,7 +7,7 @@ import type { Context, Forwarding } from './context.ts'
 /** Whether a value is the incoming X-Forwarded-Proto, or a `map` that only gives it a default. */
 function isIncomingScheme(value: string, { tables }: Context): boolean {
   const incoming = '$http_x_forwarded_proto'
-  const variable = /^\$\{(\w+)\}$/.exec(value)?.[1] ?? ''
+  const variable = /^\$\{(?:listener__)?(\w+)\}$/.exec(value)?.[1] ?? ''
   const { args = [], block = [] } = tables.get(variable) ?? {}
   if (args[0] !== incoming) return `$${variable}` === incoming
   const results = new Map(block.map(({ name, args: [result] }) => [name, result]))

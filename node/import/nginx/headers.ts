@@ -5,13 +5,15 @@ import { importsMessages } from '../../../messages/en/imports.ts'
 import { parseTemplate } from '../../config/values/variables.ts'
 import { dropsAltSvc } from '../draft/alt-svc.ts'
 import { notTranslated } from '../draft/counterparts.ts'
-import { given, headerFault, type Part } from '../draft/draft.ts'
+import { given, headerFault, patternFault, type Part } from '../draft/draft.ts'
 import { isHarmlessHeader } from '../draft/lost-headers.ts'
 import type { Entry } from '../draft/route-match.ts'
+import { withOwnGroups } from './captures.ts'
 import { expand, type Context } from './context.ts'
 import { forwardingOf } from './forwarding.ts'
 import { identityHeaders, serviceHeaderIn } from './identity.ts'
 import { nginxMs, type Directive } from './lines.ts'
+import { portable } from './patterns.ts'
 import { templateOf, testedTemplateOf } from './variables.ts'
 import { forbidden, lock, type Scope } from './scope.ts'
 
@@ -78,8 +80,8 @@ function addHeader(edits: Map<string, Part>, name: string, text: string, context
   return undefined
 }
 
-/** The `setResponse` list of `add_header`. @param isKept whether nginx passes on a member's header of that name */
-export function responseHeaders(scope: Scope, context: Context, isKept?: (name: string) => boolean): Part[] {
+/** The `setResponse` list of `add_header`. @param isProxied a member's header of the same name stays */
+export function responseHeaders(scope: Scope, context: Context, isProxied = false): Part[] {
   const entries = expiresOf(scope, context)
   const seen = new Set(entries.map(({ name }) => String(name).toLowerCase()))
   for (const directive of scope.all('add_header')) {
@@ -91,7 +93,7 @@ export function responseHeaders(scope: Scope, context: Context, isKept?: (name: 
     if ('code' in result || value === '') continue
     if (flag !== 'always') result.entry['statuses'] = successes
     const lower = name.toLowerCase()
-    entries.push(seen.has(lower) || isKept?.(lower) === true ? { ...result.entry, append: true } : result.entry)
+    entries.push(seen.has(lower) || isProxied ? { ...result.entry, append: true } : result.entry)
     seen.add(lower)
   }
   return entries
@@ -234,9 +236,10 @@ export function proxyHeaders(scope: Scope, context: Context): Part | undefined {
   }
   for (const name of hiddenByDefault) hidden.add(name)
   for (const { args } of scope.all('proxy_pass_header')) hidden.delete((args[0] ?? '').toLowerCase())
-  const setResponse = responseHeaders(scope, context, (name) => !hidden.has(name))
-  // A hidden header stays hidden at every status.
-  for (const header of setResponse) if (hidden.delete(String(header['name']).toLowerCase())) delete header['statuses']
+  // A hidden header stays hidden at every status, so the new one is added to nothing.
+  const setResponse = responseHeaders(scope, context, true).map((header) =>
+    hidden.has(String(header['name']).toLowerCase()) ? { ...header, append: true } : header,
+  )
   const removeRequest = [...removed].filter((name) => !set.has(name))
   return withoutEmptyLists({ setRequest: [...set.values()], removeRequest, setResponse, removeResponse: [...hidden] })
 }
@@ -275,12 +278,9 @@ function addCookieFlags(scope: Scope, result: Part, { draft }: Context): void {
   result['cookieFlags'] = [...named.values()]
 }
 
-/** The `rewriteResponse` of a route. @param implied what `proxy_redirect default` replaces, if anything */
-export function responseRewrites(
-  scope: Scope,
-  implied: readonly [string, string] | undefined,
-  context: Context,
-): Part | undefined {
+/** `rewriteResponse`, and rules for patterns. @param implied what `proxy_redirect default` replaces, if anything */
+export function responseRewrites(scope: Scope, implied: readonly [string, string] | undefined, context: Context): Part {
+  const rules: Part[] = []
   const lists = { location: [] as Part[], cookieDomain: [] as Part[], cookiePath: [] as Part[] }
   const result: Part = { ...lists }
   const skip = (directive: Directive): void =>
@@ -302,7 +302,11 @@ export function responseRewrites(
   if (scope.last('proxy_redirect') === undefined && implied !== undefined) addRedirect(implied)
   for (const directive of scope.all('proxy_redirect')) {
     const args = directive.args[0] === 'default' ? implied : directive.args
-    if (args !== undefined && args[0] !== 'off' && !addRedirect(args)) skip(directive)
+    const [from = '', to = ''] = directive.args
+    const regex = portable(from.replace(/^~\*/, '~(?i)').slice(1))
+    const value = from[0] === '~' && !patternFault(regex) && templateOf(to, withOwnGroups(context, from))
+    if (value) rules.push({ membersOnly: true, setHeader: { name: 'Location', regex, value }, next: 'stop' })
+    else if (args !== undefined && args[0] !== 'off' && !addRedirect(args)) skip(directive)
   }
   for (const [name, list] of [
     ['proxy_cookie_domain', lists.cookieDomain],
@@ -323,5 +327,5 @@ export function responseRewrites(
     }
   }
   addCookieFlags(scope, result, context)
-  return withoutEmptyLists(result)
+  return { rewriteResponse: withoutEmptyLists(result), responseRules: rules[0] && rules }
 }

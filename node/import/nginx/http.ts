@@ -5,14 +5,14 @@ import { notTranslated } from '../draft/counterparts.ts'
 import { duration, given, Names, patternFault, type Draft, type Part } from '../draft/draft.ts'
 import type { Files } from '../draft/files.ts'
 import { featureGuards, isAuthentication, sourceFault } from './access.ts'
-import { missingTarget } from './actions.ts'
+import { missingTarget, poolDirectives } from './actions.ts'
 import { authDirectives } from './auth.ts'
 import { cacheDirectives, readCachePaths } from './cache.ts'
 import { groupNames, resolveCaptures, withCaptures } from './captures.ts'
 import { clientAddressOf } from './client-address.ts'
 import { subFilterDirectives } from './sub-filter.ts'
 import { templateOf } from './variables.ts'
-import { headersOf, testedVariablesOf } from './conditions.ts'
+import { testedHeadersOf } from './conditions.ts'
 import { always, within, type Context } from './context.ts'
 import { countryVariables } from './countries.ts'
 import { errorPagesOf } from './error-pages.ts'
@@ -24,35 +24,14 @@ import { descendants, type Directive } from './lines.ts'
 import { readListens } from './listen.ts'
 import { serverEntries } from './locations.ts'
 import { portable, widened } from './patterns.ts'
-import { withDefaultNames, withoutRepeats, withPlainPrefixes } from './routes.ts'
+import { withDefaultNames, withPlainPrefixes } from './routes.ts'
 import { forbidden, lock, lockedName, proxyProtocolOf, Scope, transparentFor } from './scope.ts'
 import { certificatesOf, tlsDirectives, tlsOf } from './tls.ts'
 import { Upstreams } from './upstreams.ts'
-import { literal, routeOf, takesWholeSite, type Entry, type RouteMatch } from '../draft/route-match.ts'
+import { and, fieldsOf, literal, routeOf, takesWholeSite, type Entry, type RouteMatch } from '../draft/route-match.ts'
 
 /** Settings that exist as `proxy_NAME` and as `grpc_NAME`. */
-const passSettings = [
-  'pass',
-  'bind',
-  'set_header',
-  'hide_header',
-  'pass_header',
-  'connect_timeout',
-  'socket_keepalive',
-  'read_timeout',
-  'send_timeout',
-  'next_upstream',
-  'next_upstream_tries',
-  'ssl_verify',
-  'ssl_trusted_certificate',
-  'ssl_certificate',
-  'ssl_certificate_key',
-  'ssl_name',
-  'ssl_server_name',
-  'ssl_session_reuse',
-  'ssl_protocols',
-  'ssl_ciphers',
-]
+const passSettings = [...poolDirectives, 'set_header', 'hide_header', 'pass_header', 'read_timeout', 'send_timeout']
 
 /** The directives that the http importer reads. */
 const translated = new Set([
@@ -120,12 +99,6 @@ interface Site extends ListenPair {
   readonly names: readonly string[]
 }
 
-/** The servers of one address. `sources` tells their clients from others when addresses share a listener. */
-interface Group {
-  readonly sites: readonly Site[]
-  readonly sources?: readonly string[]
-}
-
 const workLimit = 500_000
 
 export function readHttp(block: readonly Directive[], files: Files, draft: Draft): void {
@@ -138,14 +111,13 @@ export function readHttp(block: readonly Directive[], files: Files, draft: Draft
   }
   readCachePaths(block, draft)
   const countries = countryVariables(block, draft)
-  const testedVariables = testedVariablesOf(block)
   const shared: Shared = {
     draft,
     upstreams,
     tables,
     countries,
-    testedVariables,
-    testedHeaders: headersOf(testedVariables),
+    testedHeaders: testedHeadersOf(block),
+    serverRules: [],
     captures: [],
     maps: new Map(),
     files,
@@ -161,9 +133,12 @@ export function readHttp(block: readonly Directive[], files: Files, draft: Draft
     .filter(({ name }) => name === 'server')
     .flatMap((server) => sitesOf(server, scope.inner(server.block), draft))
   for (const onPort of Map.groupBy(sites, ({ listen }) => listen.port).values()) {
-    for (const [address, groups] of listenersOf(onPort)) {
-      draft.listeners.push(listenerOf(address, groups, shared, files))
-    }
+    // Haechi's `::` takes IPv4 too, so the two wildcards share a listener.
+    const hasIpv6 = onPort.some(({ listen }) => listen.address === '::')
+    const byAddress = Map.groupBy(onPort, ({ listen: { address } }) =>
+      hasIpv6 && isWildcard(address) ? '::' : address,
+    )
+    for (const [address, own] of byAddress) draft.listeners.push(listenerOf(address, own, shared))
   }
   upstreams.noteUnused()
   noteUnlimitedRedirects(block, draft)
@@ -197,23 +172,16 @@ const defaultOf = (sites: readonly Site[]): Site => sites.find(({ listen }) => l
 const uses = (sites: readonly Site[], option: 'tls' | 'proxyProtocol' | 'dualStack'): boolean =>
   sites.some(({ listen }) => listen[option])
 
-/** The listeners of one port, by address. Haechi's `::` takes IPv4 too, so the two wildcards share a listener. */
-function listenersOf(sites: readonly Site[]): [string, Group[]][] {
-  const byAddress = Map.groupBy(sites, ({ listen }) => listen.address)
-  const [v4, v6] = [byAddress.get('0.0.0.0'), byAddress.get('::')]
-  const others = [...byAddress]
-    .filter(([address]) => v6 === undefined || !isWildcard(address))
-    .map(([address, group]): [string, Group[]] => [address, [{ sites: group }]])
-  return v6 === undefined ? others : [...others, ['::', wildcardGroups(v4, v6)]]
+/** The servers for IPv4 clients, and those for IPv6 clients. They differ only on a listener for both wildcards. */
+function familiesOf(sites: readonly Site[]): (readonly Site[])[] {
+  const [v4, v6] = ['0.0.0.0', '::'].map((address) => sites.filter(({ listen }) => listen.address === address))
+  return v6!.length === 0 || (v4!.length === 0 && uses(v6!, 'dualStack')) ? [sites, sites] : [v4!, v6!]
 }
 
-function wildcardGroups(v4: readonly Site[] | undefined, v6: readonly Site[]): Group[] {
-  const lines = (group: readonly Site[]): Directive[] => [defaultOf(group), ...group].map(({ server }) => server)
-  const isSame =
-    v4 !== undefined && v4.length === v6.length && lines(v4).every((server, at) => server === lines(v6)[at])
-  if (isSame) return [{ sites: [...v4, ...v6] }]
-  if (v4 === undefined && uses(v6, 'dualStack')) return [{ sites: v6 }]
-  return [{ sites: v4 ?? [], sources: ['0.0.0.0/0'] }, { sites: v6 }]
+/** The clients of the families that have a server. */
+function clientsOf(server: Directive, families: readonly (readonly Site[])[]): RouteMatch {
+  const sources = ['0.0.0.0/0', '::/0'].filter((_, at) => families[at]!.some((site) => site.server === server))
+  return sources.length === 1 ? { sources } : {}
 }
 
 interface HostRule {
@@ -256,7 +224,7 @@ function hostRules(site: Site, entries: readonly Entry[], draft: Draft): HostRul
 }
 
 /** The listener fields that a server sets. */
-function settingsOf({ server, scope }: Site, { draft }: Shared, files: Files): Part {
+function settingsOf({ server, scope }: Site, { draft, files }: Shared): Part {
   const time = (name: string, maximumMs?: number): string | undefined => {
     const ms = scope.time(name, maximumMs)
     return ms === undefined ? undefined : duration(ms)
@@ -279,6 +247,7 @@ function siteEntries(site: Site, main: Site, listener: Context): Entry[] {
   const variables = new Map([
     ['scheme', secure ? 'https' : 'http'],
     ['https', secure ? 'on' : ''],
+    ['server_protocol', 'HTTP/${server_http_version}'],
     ['server_port', String(port)],
     ['server_name', (names[0] ?? '').replace(/^\./, '')],
   ])
@@ -301,28 +270,35 @@ function siteEntries(site: Site, main: Site, listener: Context): Entry[] {
   const [pattern = '', ...others] = names.filter((name) => name.startsWith('~') && groupNames(name).length > 0)
   const start: Context = { ...listener, variables, testedValues: new Set() }
   const context = withCaptures(start, pattern, others.length === 0 ? '$host' : undefined, portable(pattern.slice(1)))
-  return withValueGuards(serverEntries(server, scope, context), site, context)
+  const entries = serverEntries(server, scope, context)
+  const testsAddress = [...context.testedValues].some((name) => name.endsWith('remote_addr'))
+  const fault = testsAddress ? sourceFault(scope, context) : undefined
+  return fault === undefined ? entries : lock(draft, server, fault)
 }
 
-/** Refuses the requests for which a tested variable holds something else than in nginx. */
-function withValueGuards(entries: Entry[], { server, scope }: Site, context: Context): Entry[] {
-  const { draft, testedValues } = context
-  const fault = [...testedValues].some((name) => name.endsWith('remote_addr')) ? sourceFault(scope, context) : undefined
-  if (fault !== undefined) return lock(draft, server, fault)
-  if (!testedValues.has('uri') && !testedValues.has('document_uri')) return entries
-  draft.note('differs', server, nginxMessages.encodedSlashRefused())
-  const match = { values: [{ value: '$request_uri', regex: '^[^?]*%2[fF]' }] }
-  return [{ match, action: { respond: { status: 400 } }, base: 'encoded-slash' }, ...entries]
+/** The rules of the servers as one list. Each server's end with `stop` if those of a later one could apply too. */
+function listenerRules(servers: readonly { match: RouteMatch; serverRules: readonly Part[] }[]): Part[] {
+  const withRules = new Set(servers.filter(({ serverRules }) => serverRules.length > 0))
+  return servers.flatMap((server) => {
+    withRules.delete(server)
+    const isContested = [...withRules].some(({ match }) => and(server.match, match) !== 'never')
+    const own = fieldsOf(server.match)
+    return [...server.serverRules, ...(isContested ? [{ stop: true }] : [])].map((rule: Part) =>
+      Object.keys(own).length > 0 && ('hosts' in rule || 'match' in rule)
+        ? { ...rule, allOf: [own, ...((rule['allOf'] ?? []) as Part[])] }
+        : { ...own, ...rule },
+    )
+  })
 }
 
 function hasNoMembers({ action, base }: Entry, { upstreams }: Context): boolean {
   return base.startsWith(missingTarget) || upstreams.isEmpty(action['pool'])
 }
 
-/** The entries of the servers of one address, with their names. */
-function groupEntries({ sites }: Group, main: Site, context: Context): Entry[] {
-  if (sites.length === 0) return always(forbidden, 'ipv6-only')
-  const fallback = defaultOf(sites)
+/** The entries and the rules of the servers of a listener, with their names. */
+function routingOf(sites: readonly Site[], main: Site, context: Context): { entries: Entry[]; rules: Part[] } {
+  const families = familiesOf(sites)
+  const defaults = families.map((family) => (family.length === 0 ? [] : [defaultOf(family)]))
   const servers = [...Map.groupBy(sites, ({ server }) => server).values()].map(([site]) => {
     const title = site!.names.find((name) => /^[a-z0-9]/.test(name))?.slice(0, 22) ?? ''
     const named = ({ base, origin, ...entry }: Entry): Entry => ({
@@ -330,42 +306,41 @@ function groupEntries({ sites }: Group, main: Site, context: Context): Entry[] {
       ...entry,
       base: base.startsWith(lockedName) ? `${base} ${title}` : `${title} ${base}`,
     })
-    const entries = siteEntries(site!, main, context)
+    const serverRules: Part[] = []
+    const entries = siteEntries(site!, main, { ...context, serverRules })
     const whole = entries.find(({ match }) => takesWholeSite(match))
     if (whole !== undefined && hasNoMembers(whole, context)) {
       context.draft.loseService(whole.origin?.()[0] ?? site!.server)
     }
-    return { site: site!, isDefault: site!.server === fallback.server, entries: entries.map(named) }
+    return {
+      site: site!,
+      isDefault: defaults.flat().some(({ server }) => server === site!.server),
+      entries: entries.map(named),
+      serverRules,
+    }
   })
   const rules = servers
     .flatMap((one) => hostRules(one.site, one.entries, context.draft).map((rule) => ({ ...one, ...rule })))
+    .map((rule) => ({ ...rule, match: { ...rule.match, ...clientsOf(rule.site.server, families) } }))
     .toSorted((a, b) => a.order - b.order)
+  const fallbacks = servers.filter(({ isDefault }) => isDefault)
   // The names of the default server need routes of their own only if a later rule could take them.
   const ownNames = new Set(rules.filter(({ isDefault }) => isDefault).flatMap(({ match }) => match.hosts ?? []))
-  const isContested = rules.some(
-    ({ isDefault, order, match }) =>
-      !isDefault && (order > 0 || match.hosts?.some((host) => ownNames.has(host)) !== false),
-  )
-  return [
-    ...rules
-      .filter(({ isDefault }) => isContested || !isDefault)
-      .flatMap(({ site, match, entries }) => within(match, entries, site.server, context)),
-    ...servers.find(({ isDefault }) => isDefault)!.entries,
+  const isContested =
+    fallbacks.length > 1 ||
+    rules.some(
+      ({ isDefault, order, match }) =>
+        !isDefault && (order > 0 || match.hosts?.some((host) => ownNames.has(host)) !== false),
+    )
+  const ordered = [
+    ...rules.filter(({ isDefault }) => isContested || !isDefault),
+    ...fallbacks.map((one) => ({ ...one, match: clientsOf(one.site.server, defaults) })),
   ]
-}
-
-/** The entries of all groups in their final form. The last group takes the clients that the other leaves. */
-function listenerEntries(groups: readonly Group[], main: Site, context: Context): Entry[] {
-  const lists = groups.map((group) => groupEntries(group, main, context))
-  return groups.flatMap(({ sites, sources }, at) => {
-    const entries =
-      sources === undefined
-        ? lists[at]!
-        : within({ sources }, withoutRepeats(lists[at]!, lists.at(-1)!, context), main.server, context)
-    const names = sites.length === 0 ? [] : namesOf(defaultOf(sites))
-    const hosts = names.filter((name) => isName(name.replace(/^\*\./, '')))
-    return withPlainPrefixes(withDefaultNames(entries, hosts))
-  })
+  const own = ordered.flatMap(({ site, match, entries }) => within(match, entries, site.server, context))
+  const entries = withPlainPrefixes(withDefaultNames(own, isContested ? [] : [...ownNames]))
+  if (families[0]!.length === 0)
+    entries.unshift({ match: { sources: ['0.0.0.0/0'] }, action: forbidden, base: 'ipv6-only' })
+  return { entries, rules: listenerRules(ordered) }
 }
 
 /** `$request_id` needs `requestId` on the listener, whose own header no route may edit. */
@@ -375,15 +350,18 @@ function requestIdFor(routes: readonly Part[]): Part {
   return { requestId: /"x-request-id"/i.test(text) ? { header: 'X-Proxy-Request-Id' } : {} }
 }
 
-function listenerOf(address: string, groups: readonly Group[], shared: Shared, files: Files): Part {
-  const { draft } = shared
-  const sites = groups.flatMap((group) => group.sites)
-  const main = defaultOf(groups.at(-1)!.sites)
+function listenerOf(address: string, sites: readonly Site[], shared: Shared): Part {
+  const { draft, files } = shared
+  const families = familiesOf(sites)
+  const main = defaultOf(families[1]!)
   const { port } = main.listen
   const options = { secure: uses(sites, 'tls'), proxyProtocol: uses(sites, 'proxyProtocol') }
   const http3 = servesHttp3(sites, options, draft)
-  // Groups are told apart by the address of the connection.
-  const clientAddress = options.proxyProtocol || groups.length > 1 ? undefined : clientAddressOf(main.scope)
+  // Families are told apart by the address of the connection.
+  const isSplit =
+    sites.some(({ server }) => 'sources' in clientsOf(server, families)) ||
+    defaultOf(families[0]!).server !== main.server
+  const clientAddress = options.proxyProtocol || isSplit ? undefined : clientAddressOf(main.scope)
   const context: Context = {
     ...shared,
     ...options,
@@ -396,19 +374,15 @@ function listenerOf(address: string, groups: readonly Group[], shared: Shared, f
   }
   const names = new Names()
   const lines = (): Directive[] => [main.server, ...sites.flatMap(({ server }) => descendants(server.block))]
-  const routes = listenerEntries(groups, main, context).map(({ match, action, base, origin = lines }) =>
+  const { entries, rules } = routingOf(sites, main, context)
+  const routes = entries.map(({ match, action, base, origin = lines }) =>
     draft.from(origin, { name: names.fresh(base, 'all'), ...resolveCaptures(routeOf(match, action), context) }),
   )
   // nginx refuses TRACE before it selects a location.
-  if (
-    routes.some(
-      (route) =>
-        route['pool'] !== undefined || (route['respond'] ?? route['redirect'] ?? route['static']) === undefined,
-    )
-  )
+  if (routes.some((route) => 'pool' in route || !('respond' in route || 'redirect' in route || 'static' in route)))
     routes.unshift({ name: names.fresh('trace', 'all'), match: { methods: ['TRACE'] }, respond: { status: 405 } })
   const settingsFor = (site: Site): Part => ({
-    ...settingsOf(site, shared, files),
+    ...settingsOf(site, shared),
     ...(clientAddress === undefined
       ? proxyProtocolOf(site.scope, context.proxyProtocol, site.scope.value('real_ip_header'), draft)
       : { clientAddress: clientAddressOf(site.scope) }),
@@ -429,6 +403,7 @@ function listenerOf(address: string, groups: readonly Group[], shared: Shared, f
     port,
     protocol,
     ...given({ http2: http2Of(sites, main, context.secure, draft), http3: http3 || undefined }),
+    ...(rules.length > 0 && { rules }),
     routes,
     ...settings,
     ...forwardedHeadersOf(context),

@@ -18,81 +18,33 @@ interface Token {
   readonly quoted: boolean
 }
 
+/** The braces of `${name}`, and those of a pattern such as `\d{2}`, belong to their word. The bound saves stack. */
+const word = String.raw`(?:\\[^\n]|\$\{[^}]{0,99}\}|(?<=[\])}\w.*+])\{\d+(?:,\d*)?\}|[^\s;{}]){1,1000000}`
+const quotedWord = String.raw`(["'])((?:\\[^]|(?!\1)[^\\]){0,1000000})\1?`
+const controls: Readonly<Record<string, string>> = { t: '\t', r: '\r', n: '\n' }
+
 function tokensOf(text: string): Token[] {
   const tokens: Token[] = []
+  const pattern = new RegExp(String.raw`\s+|#[^\n]*|${quotedWord}|([;{}]|${word})`, 'y')
   let line = 1
-  let word = ''
-  let any = false
-  let wordLine = 1
-  const end = (): void => {
-    if (any) tokens.push({ text: word, line: wordLine, quoted: false })
-    word = ''
-    any = false
-  }
-  for (let i = 0; i < text.length; i++) {
-    const char = text[i]!
-    if (char === '\n') {
-      end()
-      line++
-    } else if (/\s/.test(char)) end()
-    else if (char === '#' && !any) while (i + 1 < text.length && text[i + 1] !== '\n') i++
-    else if ((char === '"' || char === "'") && !any) {
-      const from = line
-      let value = ''
-      for (i++; i < text.length && text[i] !== char; i++) {
-        if (text[i] === '\n') line++
-        if (text[i] === '\\' && (text[i + 1] === char || text[i + 1] === '\\')) i++
-        else if (text[i] === '\\' && /[trn]/.test(text[i + 1] ?? '')) {
-          value += { t: '\t', r: '\r', n: '\n' }[text[++i]!]
-          continue
-        }
-        value += text[i]
+  for (let found = pattern.exec(text); found !== null; found = pattern.exec(text)) {
+    const [, , quoted, plain] = found
+    // Skip a Lua block up to its closing brace.
+    if (
+      plain === '{' &&
+      (tokens.at(-1)?.text.endsWith('_by_lua_block') || tokens.at(-2)?.text === 'set_by_lua_block')
+    ) {
+      for (let depth = 1; pattern.lastIndex < text.length; pattern.lastIndex++) {
+        depth += Number(text[pattern.lastIndex] === '{') - Number(text[pattern.lastIndex] === '}')
+        if (depth === 0) break
       }
-      tokens.push({ text: value, line: from, quoted: true })
-    } else if (char === '\\' && i + 1 < text.length && text[i + 1] !== '\n') {
-      // The character after a backslash is part of the word. The backslash is dropped before a quote or another
-      // backslash.
-      const next = text[++i]!
-      if (!any) wordLine = line
-      word += /["'\\]/.test(next) ? next : `\\${next}`
-      any = true
-    } else if (char === '{' && word.endsWith('$')) {
-      const end = text.indexOf('}', i)
-      const stop = end < 0 || end - i > 100 ? i : end
-      word += text.slice(i, stop + 1)
-      i = stop
-    } else if (char === ';' || char === '}' || char === '{') {
-      // Braces of a regular expression belong to it: `\d{2}` follows a word, and no space.
-      if (char === '{' && any && /[\])}\w.*+\\]$/.test(word) && /^\{\d+(,\d*)?\}/.test(text.slice(i))) {
-        word += char
-        continue
-      }
-      if (char === '}' && any && /\{\d+(,\d*)?$/.test(word)) {
-        word += char
-        continue
-      }
-      const lua =
-        char === '{' &&
-        ((word || tokens.at(-1)?.text || '').endsWith('_by_lua_block') ||
-          tokens.at(any ? -1 : -2)?.text === 'set_by_lua_block')
-      end()
-      tokens.push({ text: char, line, quoted: false })
-      // Skip a Lua block up to its closing brace.
-      if (lua) {
-        for (let depth = 1; i + 1 < text.length; i++) {
-          const next = text[i + 1]!
-          depth += next === '{' ? 1 : next === '}' ? -1 : 0
-          if (depth === 0) break
-          if (next === '\n') line++
-        }
-      }
-    } else {
-      if (!any) wordLine = line
-      word += char
-      any = true
     }
+    const value =
+      quoted?.replace(/\\(["'\\trn])/g, (_, char: string) => controls[char] ?? char) ??
+      plain?.replace(/\\(["'\\])/g, '$1')
+    if (value !== undefined) tokens.push({ text: value, line, quoted: quoted !== undefined })
+    for (let at = found.index; at < pattern.lastIndex; at++) if (text[at] === '\n') line++
   }
-  end()
   return tokens
 }
 

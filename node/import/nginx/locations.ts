@@ -3,16 +3,17 @@ import { nginxMessages } from '../../../messages/en/nginx.ts'
 import { patternFault, type Part } from '../draft/draft.ts'
 import { withAccess } from './access.ts'
 import type { Arrival } from './actions.ts'
-import { withCaptures } from './captures.ts'
+import { groupNames, withCaptures } from './captures.ts'
 import { contentEntries } from './content.ts'
-import { always, notCombinable, reachable, within, type Context } from './context.ts'
+import { always, reachable, within, type Context } from './context.ts'
 import { reportBlock } from './directives.ts'
-import { doubledSlash } from './file-tests.ts'
 import { withResponseHeaders } from './headers.ts'
 import { descendants, headOf, nginxMs, passOf, type Directive } from './lines.ts'
-import { encodedPath, intersect, matches, pathPattern, widened } from './patterns.ts'
+import { decodedPath, encodedPath, intersect, matches, pathPattern, widened } from './patterns.ts'
+import { isSet } from './rules.ts'
 import { lock, lockedName, type Scope } from './scope.ts'
-import { runScript, type State } from './script.ts'
+import { runScript, runServer } from './script.ts'
+import { changesTarget, reroutes, stepsOf, type State } from './steps.ts'
 import { ignoringCase, type Entry, type RouteMatch } from '../draft/route-match.ts'
 
 interface Location {
@@ -48,32 +49,45 @@ const isRegex = ({ modifier }: { readonly modifier: string }): boolean => modifi
 /** What a server does with its requests, without the rule for its names. */
 export function serverEntries(server: Directive, scope: Scope, context: Context): Entry[] {
   const all = descendants(server.block)
-  context.budget.left -= all.length + scope.size
+  context.budget.left -= all.length + scope.lines.length
   if (context.budget.left < 0 || all.filter(({ name }) => name === 'location').length > maxLocations) {
     return lock(context.draft, server, tooLarge)
   }
   const locations = (server.block ?? []).filter(({ name }) => name === 'location')
   const named = new Map(locations.filter(({ args }) => args[0]?.startsWith('@')).map((one) => [one.args[0]!, one]))
-  // A route that is selected again has lost the results of `set`, and its forward auth sees the new target.
-  const needsHistory = [...scope.guards, ...all].some(
-    ({ name, args: [first = ''] }) =>
-      name === 'auth_request' || (name === 'set' && context.testedVariables.has(first.slice(1).toLowerCase())),
-  )
-  const known = new Map<string, Entry[]>()
-  const site = { scope, locations: locations.map((directive) => ({ directive, ...headOf(directive) })) }
-  const start: State = { scope, context: { ...context, site }, arrival: undefined, pass: undefined, needsHistory }
-  const entries = runScript(server.block, start, (state) => {
-    const key = JSON.stringify([state.testsFiles, ...state.context.variables])
-    if (!known.has(key))
-      known.set(key, locationEntries(server, { directive: server, state: { ...state, scope }, named }))
-    return known.get(key)!
-  })
-  if (known.size === 0) {
-    for (const location of locations) {
-      context.draft.note('needless', location, nginxMessages.locationsUnreachable())
-    }
+  const leaving = all.filter((one) => one.name === 'location' && reroutes(one))
+  const site = {
+    scope,
+    lines: all,
+    locations: locations.map((directive) => ({ directive, ...headOf(directive) })),
+    rewrites: all.some(changesTarget),
+    reroutes: leaving.length > 0,
+    carried: new Set(leaving.flatMap((one) => [one, ...descendants(stepsOf(one.block))]).flatMap(namesOf)),
+    hasInternal: all.some(({ name }) => name === 'internal'),
+    checksUri: [...scope.guards, ...all].some(({ name }) => name === 'auth_request'),
   }
+  // A variable of the file is empty until it is set.
+  const assigned = all.filter(({ name }) => name === 'set').flatMap(namesOf)
+  const unset = assigned.filter((name) => !context.tables.has(name) && !/^(args$|(arg|http|cookie)_)/.test(name))
+  const initial = new Map([...unset.map((name) => [name, ''] as const), ...context.variables])
+  const start: State = { scope, context: { ...context, site, variables: initial }, arrival: undefined, pass: undefined }
+  let known: Entry[] | undefined
+  const entries = runServer(server.block, start, (state) => {
+    const variables = new Map(state.context.variables)
+    for (const name of site.carried) variables.set(name, `\${listener__${name}}`)
+    const inside = { ...state, scope, context: { ...state.context, variables } }
+    return (known ??= locationEntries(server, { directive: server, state: inside, named }))
+  })
+  for (const location of known ? [] : locations)
+    context.draft.note('needless', location, nginxMessages.locationsUnreachable())
   return entries
+}
+
+/** The variables that a line sets. */
+function namesOf({ name, args }: Directive): string[] {
+  return name === 'set'
+    ? [(args[0] ?? '').slice(1).toLowerCase()]
+    : groupNames(args.join(' ')).flatMap((one) => one ?? [])
 }
 
 function locationEntries(block: Directive, server: Server): Entry[] {
@@ -90,7 +104,10 @@ function locationEntries(block: Directive, server: Server): Entry[] {
   return reachable([
     ...exact.flatMap(own),
     ...slashRedirects(fixed, context),
-    ...[...early].flatMap((one) => [...one.regexes.flatMap((regex) => regexWithin(one, regex, context)), ...own(one)]),
+    ...[...early].flatMap((one) => [
+      ...within(one.match, one.regexes.flatMap(own), one.directive, context),
+      ...own(one),
+    ]),
     ...regexes.flatMap(own),
     ...prefixes.filter((one) => !early.has(one)).flatMap(own),
     ...(prefixes.some(({ path }) => path === '/')
@@ -120,14 +137,6 @@ function entriesOf({ directive, match, path, entries }: Location, context: Conte
     ...entry,
     base: `${entry.base}-${label}`,
   }))
-}
-
-/** The entries of a regex location for the paths under a prefix. */
-function regexWithin(prefix: Location, regex: Location, context: Context): Entry[] {
-  const match = intersect(prefix.match, regex.match)
-  if (match === 'never') return []
-  if (match !== undefined) return entriesOf({ ...regex, match }, context)
-  return within(prefix.match, lock(context.draft, regex.directive, notCombinable), regex.directive, context)
 }
 
 /** Reads the locations in a block. Nested exact and prefix locations are part of `fixed`. */
@@ -173,23 +182,11 @@ function readRegex(head: Pick<Location, 'directive' | 'modifier' | 'path' | 'sco
     const entries = lock(context.draft, directive, fault)
     return [{ ...head, match: wide === undefined ? {} : { pathRegex: wide }, entries, regexes: [] }]
   }
-  const inner = { ...server, state: { ...server.state, context: withCaptures(context, path, '$path', regex) } }
-  const own = {
-    ...head,
-    match: { pathRegex: regex },
-    entries: handle(directive, scope, { regex }, inner, 0),
-    regexes: [],
-  }
-  const nested = readLocations(directive, scope, [], inner)
-  return [
-    {
-      ...own,
-      entries: [
-        ...[...nested.fixed, ...nested.regexes].flatMap((one) => regexWithin(own, one, context)),
-        ...own.entries,
-      ],
-    },
-  ]
+  const inner = { ...server, state: { ...server.state, context: withCaptures(context, path, decodedPath, regex) } }
+  const own = handle(directive, scope, { regex }, inner, 0)
+  const { fixed, regexes } = readLocations(directive, scope, [], inner)
+  const entries = [...[...fixed, ...regexes].flatMap((one) => entriesOf(one, context)), ...own]
+  return [{ ...head, match: { pathRegex: regex }, entries, regexes: [] }]
 }
 
 /** Whether a client timeout repeats the value that its server has, or nginx's default. */
@@ -202,7 +199,7 @@ function handle(location: Directive, scope: Scope, arrival: Arrival, server: Ser
   const { context } = server.state
   const { draft } = context
   const { block = [] } = location
-  context.budget.left -= locationCost + block.length + scope.size
+  context.budget.left -= locationCost + block.length + scope.lines.length
   if (context.budget.left < 0) return lock(draft, location, tooLarge)
   const pass = passOf(block)
   for (const directive of block) {
@@ -216,23 +213,29 @@ function handle(location: Directive, scope: Scope, arrival: Arrival, server: Ser
   const internal = scope.last('internal')
   if (internal !== undefined && redirects === 0) {
     const path = headOf(location).path
-    const isSubrequest = (context.site?.locations ?? [])
-      .flatMap(({ directive }) => descendants(directive.block))
-      .concat(server.state.scope.guards, scope.all('auth_jwt_key_request'))
-      .some(({ name, args }) => /^auth_(request|jwt_key_request)$/.test(name) && args[0] === path)
+    const { lines } = context.site!
+    const notFound = always({ respond: { status: 404 } }, 'internal')
+    if (
+      lines.some(
+        (line) => changesTarget(line) && line.args[2] !== 'break' && line.args[1]?.replace('$', '/').startsWith(path),
+      )
+    )
+      return [
+        ...within(isSet('is-internal', '1'), handle(location, scope, arrival, server, 1), internal, context),
+        ...notFound,
+      ]
+    const isSubrequest = [...lines, ...server.state.scope.guards, ...scope.all('auth_jwt_key_request')].some(
+      ({ name, args }) => /^auth_(request|jwt_key_request)$/.test(name) && args[0] === path,
+    )
     if (!isSubrequest) draft.note('differs', internal, nginxMessages.noAccelRedirect())
-    if (pass === undefined || isSubrequest) return always({ respond: { status: 404 } }, 'internal')
+    if (pass === undefined || isSubrequest) return notFound
     lock(draft, internal, nginxMessages.noInternalRedirects())
     return always({ respond: { status: 404 } }, lockedName)
   }
-  const start: State = {
-    ...server.state,
-    scope,
-    arrival,
-    pass,
-    ...(redirects < maxInternalRedirects && { redirects: redirectsOf(server) }),
-  }
-  const usual = runScript(block, start, (state) =>
+  const withDoubledSlash = (changed: Context): Entry[] | undefined =>
+    doubledSlashEntries({ ...server, state: { ...server.state, context: changed } })
+  const start: State = { ...server.state, scope, arrival, pass, withDoubledSlash }
+  const usual = runScript(stepsOf(block), start, (state) =>
     withAccess(state.scope, content(location, state, server, redirects), state.context),
   )
   const limit = find(block, 'limit_except')
@@ -249,14 +252,6 @@ function handle(location: Directive, scope: Scope, arrival: Arrival, server: Ser
   ]
 }
 
-function redirectsOf(server: Server): NonNullable<State['redirects']> {
-  const changed = (more: Partial<State>): Server => ({ ...server, state: { ...server.state, ...more } })
-  return {
-    toFile: (path) => entriesAt(path, changed({ file: { kind: 'f', exists: true } })),
-    withDoubledSlash: (context) => doubledSlashEntries(changed({ context })),
-  }
-}
-
 /** The entries for a path that begins with `//`, if only a plain, proxied `location /` can take it. */
 function doubledSlashEntries(server: Server): Entry[] | undefined {
   const { scope, context } = server.state
@@ -270,16 +265,23 @@ function doubledSlashEntries(server: Server): Entry[] | undefined {
   const hasRules = block.some(({ name }) => /^(if|rewrite|location|try_files)$/.test(name))
   if (hasRules || !/^\w+:\/\/[^/$]+\/?$/.test(passOf(block)?.args[0] ?? '')) return undefined
   return handle(root.directive, scope.inner(block), { prefix: '/' }, server, maxInternalRedirects).map((entry) => {
-    const rewrite = { ...(entry.action['rewrite'] as Part | undefined), ...doubledSlash }
+    const rewrite = {
+      ...(entry.action['rewrite'] as Part | undefined),
+      regex: '^/',
+      replacement: '//',
+      decodeSlashes: true,
+    }
     return 'pool' in entry.action ? { ...entry, action: { ...entry.action, rewrite } } : entry
   })
 }
 
 function content(location: Directive, state: State, server: Server, redirects: number): Entry[] {
   const inner = { ...server, state: { ...server.state, context: state.context, testsFiles: state.testsFiles } }
+  const file = state.file && { kind: 'f', exists: true }
   const redirect = (target: string): Entry[] | undefined => {
     const named = server.named.get(target)
-    if (named === undefined) return /^\/[^$]*$/.test(target) ? entriesAt(target, inner) : undefined
+    if (named === undefined)
+      return /^\/[^$]*$/.test(target) ? entriesAt(target, { ...inner, state: { ...inner.state, file } }) : undefined
     const rewrite = state.arrival?.rewrite === undefined ? {} : { rewrite: state.arrival.rewrite }
     return handle(named, server.state.scope.inner(named.block), rewrite, inner, redirects + 1)
   }

@@ -3,7 +3,7 @@ import { given, patternFault, type Part } from '../draft/draft.ts'
 import { ignoringCase, networkOf } from '../draft/route-match.ts'
 import { withOwnGroups } from './captures.ts'
 import type { Directive } from './lines.ts'
-import { encodedPath, matches, pathPattern, portable } from './patterns.ts'
+import { decodedPath, encodedPath, matches, pathPattern, portable } from './patterns.ts'
 import type { Variables } from './variables.ts'
 
 /** The maps made from one block. They differ by what its variables hold where it is used. */
@@ -42,7 +42,7 @@ export function mapOf(table: Directive, outer: Variables, templateOf: TemplateOf
 
 /** The keys for one line of a `map`; undefined: its pattern is not supported. */
 function keysOf(written: string, subject: string, hostnames: boolean): Part[] | undefined {
-  const hasPath = /\$\{?path\b/.test(subject)
+  const hasPath = subject.includes('decoded_path')
   const [, flag, pattern] = /^~(\*?)([^]*)$/.exec(written) ?? []
   if (pattern !== undefined) {
     const plain = (hasPath ? pathPattern(pattern) : portable(pattern)) || '^'
@@ -53,7 +53,7 @@ function keysOf(written: string, subject: string, hostnames: boolean): Part[] | 
   if (hostnames && key.startsWith('*.')) return [{ suffix: key.slice(1) }]
   if (hostnames && key.startsWith('.')) return [{ exact: key.slice(1) }, { suffix: key }]
   if (hostnames && key.endsWith('.*')) return [{ prefix: key.slice(0, -1) }]
-  return [{ exact: subject === '$path' ? encodedPath(key) : key }]
+  return [{ exact: subject === decodedPath ? encodedPath(key) : key }]
 }
 
 function settingsOf(table: Directive, context: Variables, templateOf: TemplateOf): Part | undefined {

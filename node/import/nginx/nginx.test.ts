@@ -214,9 +214,9 @@ test('units are converted, and invalid or out-of-range values are reported', (t)
   }
 })
 
-test('conditions with too many combinations lock the server', (t) => {
-  const steps = Array.from({ length: 60 }, (_, n) => `if ($http_x${n}) { set $v${n} 1; }`)
-  const result = convert(`server { ${steps.join(' ')} location / { return 204; } }`, 'nginx')
+test('conditions with too many combinations of settings lock their location', (t) => {
+  const steps = Array.from({ length: 60 }, (_, n) => `if ($http_x${n}) { add_header X ${n}; }`)
+  const result = convert(`server { location / { ${steps.join(' ')} return 204; } }`, 'nginx')
   t.true(typeof result !== 'string' && result.notes[0]!.blocks)
 })
 
@@ -226,12 +226,12 @@ test('a final negative look-ahead for fixed words is translated', (t) => {
   t.deepEqual([...paths.map((path) => at(path)), blocks], ['410', 'b', '410', 'b', '410', 0])
 })
 
-test('the methods of a map share their routes', (t) => {
+test('a condition on a map needs one route', (t) => {
   const map = 'map $request_method $no { default 1; GET 0; post 0; }'
   const { listeners } = imported(`${upstreams} ${map} server { if ($no) { return 405; } location / { ${pass} } }`)
   t.like(listeners[0]!.routes.slice(1), [
-    { match: { methods: ['GET', 'POST'] }, pool: 'a' },
-    { respond: { status: 405 } },
+    { match: { values: [{ value: '${map.no}' }] }, respond: { status: 405 } },
+    { pool: 'a' },
   ])
 })
 
@@ -333,10 +333,10 @@ test('a fallback file is served only if its own location serves it', (t) => {
   ])
 })
 
-test('a rewrite locks if the next location tests a variable that it would lose', (t) => {
+test('the location after a rewrite sees the variables of the one before', (t) => {
   const { at, blocks } = site(`set $guest 0; location /x { set $guest 1; rewrite ^ /y last; }
     location /y { if ($guest) { return 403; } ${pass} }`)
-  t.deepEqual([at('/x'), at('/y'), blocks], ['403', 'a', 1])
+  t.deepEqual([at('/x'), at('/y'), blocks], ['403', 'a', 0])
 })
 
 test('a map that refuses paths also covers encoded slashes, and locks if it is invalid', (t) => {
@@ -345,8 +345,8 @@ test('a map that refuses paths also covers encoded slashes, and locks if it is i
       server { if ($no) { return 410; } location / { ${pass} } }`)
     return ['/a/b', '/a%2fb', '/c'].map((path) => at(path, undefined, 'A.test.'))
   }
-  t.deepEqual(of('~^a.test/a/b 1;'), ['410', '400', 'a'])
-  t.deepEqual(of('~^a.test/a/b "1\\n";'), ['403', '400', '403'])
+  t.deepEqual(of('~^a.test/a/b 1;'), ['410', '410', 'a'])
+  t.deepEqual(of('~^a.test/a/b "1\\n";'), ['403', '403', '403'])
 })
 
 test('a fragment of locations is read, with the given environment variables', (t) => {

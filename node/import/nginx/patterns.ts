@@ -3,14 +3,14 @@ import { encodeNonAsciiInPattern } from '../../config/values/path.ts'
 import { compilePattern } from '../../config/values/pattern.ts'
 import { Regex } from '../../config/values/regex.ts'
 import { patternFault } from '../draft/draft.ts'
-import { and, literal, type RouteMatch } from '../draft/route-match.ts'
+import { and, literal, oneOf, type RouteMatch } from '../draft/route-match.ts'
 
 /** An escape, a character class, the start of a group, a counted quantifier, or one character. */
 const token = /\\x[0-9a-fA-F]{2}|\\[^]|\[\^?\]?(?:\\[^]|[^\]\\])*\]|\(\?(?:i\)|<?[=!]|:)|\{\d+,?\d*\}|[^]/g
 const tokensOf = (pattern: string): string[] => pattern.slice(0, 2000).match(token) ?? []
-const isQuantifier = (text: string | undefined): boolean => /^[?*+{]/.test(text ?? '')
-const flagOf = (pattern: string): string => (pattern.startsWith('(?i)') ? '(?i)' : '')
-const bare = (pattern: string): string => pattern.slice(flagOf(pattern).length)
+
+/** nginx's `$uri` as a template. */
+export const decodedPath = '$decoded_path'
 
 /** The same pattern without named groups, and without a final negative look-ahead for fixed words. */
 export function portable(pattern: string): string {
@@ -72,67 +72,31 @@ export function pathPattern(pattern: string): string {
   return encodeNonAsciiInPattern(encoded.join(''))
 }
 
-function withoutFlag(pattern: string): string {
-  if (flagOf(pattern) === '') return pattern
-  return tokensOf(bare(pattern))
-    .map((part) => {
-      if (/^[a-z]$/i.test(part)) return `[${part.toLowerCase()}${part.toUpperCase()}]`
-      if (!part.startsWith('[')) return part
-      return part.replace(/\\.|[a-z](?:-[a-z])?/gi, (text) =>
-        text[0] === '\\' ? text : text.toLowerCase() + text.toUpperCase(),
-      )
-    })
-    .join('')
+/** The text that every match of a pattern begins with. */
+function startOf(pattern: string): string {
+  const hasAlternatives = pattern
+    .replace(/\\.|\[[^\]]*\]/g, '')
+    .replace(/\([^()]*\)/g, '')
+    .includes('|')
+  return hasAlternatives ? '' : (/^\^((?:(?:[\w/-]|\\[./-])(?![?*{]))*)/.exec(pattern)?.[1] ?? '').replaceAll('\\', '')
 }
 
-/** The paths that start with `prefix` and match `pattern`; undefined: no single rule expresses that. */
-function underPrefix(prefix: string, pattern: string): RouteMatch | 'never' | undefined {
-  const tokens = tokensOf(bare(pattern).replace(/^\^?\.\*(?![?+])/, ''))
-  let depth = 0
-  for (const part of tokens) {
-    depth += part.startsWith('(') ? 1 : part === ')' ? -1 : 0
-    if (part === '|' && depth === 0) return undefined
-  }
-  const isAnchored = tokens[0] === '^'
-  const body = tokens.slice(isAnchored ? 1 : 0)
-  const stop = body.findIndex(
-    (part, index) => !/^(?:\\\W|[^\\.^$()[|?*+{])$/.test(part) || isQuantifier(body[index + 1]),
-  )
-  const fold = (text: string): string => (flagOf(pattern) === '' ? text : text.toLowerCase())
-  const head = fold((stop < 0 ? body : body.slice(0, stop)).map((part) => part.at(-1)).join(''))
-  const tail = stop < 0 ? '' : body.slice(stop).join('')
-  const start = fold(prefix)
-  if (start.startsWith(head) && /^(?:(?:\/\?)?\(?\/?\.\*\)?\$?)?$/.test(tail) && !/^\(?\/\./.test(tail)) {
-    return { prefixes: [prefix] }
-  }
-  const fits = (text: string): boolean => text.startsWith(head) || head.startsWith(text)
-  const rest = withoutFlag(flagOf(pattern) + body.join(''))
-  if (isAnchored) {
-    if (!fits(start)) return 'never'
-    const words = /^\((?:\?:)?([\w/|-]+)\)(?![?*{])/
-      .exec(tail)?.[1]
-      ?.split('|')
-      .map((word) => head + fold(word))
-    if (words?.every((word) => !word.startsWith(start) && !start.startsWith(word))) return 'never'
-    if (!head.startsWith(start)) return undefined
-    const after = withoutFlag(flagOf(pattern) + body.slice(prefix.length).join(''))
-    return { pathRegex: flagOf(pattern) === '' ? pattern : `^${literal(prefix)}${after}` }
-  }
-  // A match that begins inside the prefix is only expressible at its final slash.
-  const overlaps = [...start].map((_, index) => index).filter((index) => fits(start.slice(index)))
-  if (overlaps.length === 0) return { pathRegex: `^${literal(prefix)}.*${rest}` }
-  const isAtSlash = overlaps[0] === prefix.length - 1 && prefix.endsWith('/') && head.startsWith('/')
-  return isAtSlash ? { pathRegex: `^${literal(prefix.slice(0, -1))}(?:/.*)?${rest}` } : undefined
+/** The same requests, with the prefix or pattern of the path as a condition on nginx's reading of it. */
+export function pathAsValue({ prefixes, pathRegex, values = [], ...others }: RouteMatch): RouteMatch {
+  const test = prefixes === undefined ? pathRegex && { regex: pathRegex } : { prefix: prefixes[0] }
+  const all = test ? [...values, { value: decodedPath, ...test }] : values
+  return all.length === 0 ? others : { ...others, values: all }
 }
 
-/** `and`, which also joins one prefix with a pattern. */
+/** `and`, also for two conditions on the path or the host, of which a route has only one. */
 export function intersect(a: RouteMatch, b: RouteMatch): RouteMatch | 'never' | undefined {
   const direct = and(a, b)
-  const { prefixes, ...outer } = a
-  const { pathRegex, ...inner } = b
-  if (direct !== undefined || prefixes?.length !== 1 || pathRegex === undefined) return direct
-  const path = underPrefix(prefixes[0]!, pathRegex)
-  if (path === undefined || path === 'never') return path
-  if (path.pathRegex !== undefined && patternFault(path.pathRegex) !== undefined) return undefined
-  return and({ ...outer, ...path }, inner)
+  if (direct !== undefined) return direct
+  const { hosts, hostRegex = hosts && `^${oneOf(hosts)}$`, values = [], ...rest } = b
+  if (hostRegex !== undefined)
+    return intersect(a, { ...rest, values: [...values, { value: '$host', regex: hostRegex }] })
+  const [outer = '', inner = ''] = [a, b].map(({ prefixes, pathRegex = '' }) => prefixes?.[0] ?? startOf(pathRegex))
+  if (!outer.startsWith(inner) && !inner.startsWith(outer)) return 'never'
+  const { prefixes, ...others } = a
+  return and(prefixes !== undefined && inner.startsWith(outer) ? others : pathAsValue(a), b)
 }

@@ -1,30 +1,7 @@
 /** Shorter and plainer forms of a list of entries, in which every request keeps its action. Pure. */
 import type { Entry, RouteMatch } from '../draft/route-match.ts'
-import type { Context } from './context.ts'
-import { intersect } from './patterns.ts'
 
-/** Comparisons take quadratic time, so they stop while most of the budget is left for the translation. */
-const reservedBudget = 400_000
 const maxHosts = 256
-
-const keyOf = ({ match, action }: Entry): string => JSON.stringify([match, action])
-
-/** `special` without the entries whose requests get the same action if they fall through to `usual`. */
-export function withoutRepeats(special: readonly Entry[], usual: readonly Entry[], { budget }: Context): Entry[] {
-  if (budget.left < reservedBudget) return [...special]
-  const positions = new Map(usual.map((entry, at) => [keyOf(entry), at]))
-  const earlier = new Set(special.map(({ match }) => JSON.stringify(match)))
-  const kept: Entry[] = []
-  for (const entry of special.toReversed()) {
-    earlier.delete(JSON.stringify(entry.match))
-    const cannotTake = ({ match }: Entry): boolean =>
-      budget.left-- >= reservedBudget &&
-      (earlier.has(JSON.stringify(match)) || intersect(entry.match, match) === 'never')
-    const twin = positions.get(keyOf(entry))
-    if (twin === undefined || !kept.every(cannotTake) || !usual.slice(0, twin).every(cannotTake)) kept.push(entry)
-  }
-  return kept.toReversed()
-}
 
 /**
  * Writes the prefix `/api/` as `paths: [/api]`. That also matches `/api` itself, so an earlier entry must take that
@@ -51,8 +28,7 @@ export function withPlainPrefixes(entries: readonly Entry[]): Entry[] {
  * one route, with one set of guards, serves both. The result cannot be intersected any more.
  */
 export function withDefaultNames(entries: readonly Entry[], names: readonly string[]): Entry[] {
-  const routed = new Set(entries.flatMap(({ match }) => (Object.keys(match).length === 1 ? (match.hosts ?? []) : [])))
-  const hosts = [...new Set(names)].filter((name) => !routed.has(name)).slice(0, maxHosts)
+  const hosts = [...new Set(names)].slice(0, maxHosts)
   return entries.map((entry) =>
     hosts.length === 0 || (entry.match.hosts ?? entry.match.hostRegex) !== undefined
       ? entry

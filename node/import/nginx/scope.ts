@@ -60,12 +60,10 @@ export class Scope {
     return scope
   }
 
-  /** The number of settings that apply: a measure of the work to translate one location. */
-  get size(): number {
-    const lists = [...this.#settings].filter(
-      ([name]) => !/^(server|location|upstream|map|geo|if|set|rewrite)$/.test(name),
-    )
-    return lists.reduce((sum, [, list]) => sum + list.length, 0)
+  /** The settings that apply, without blocks and steps. Their number measures the work to translate a location. */
+  get lines(): Directive[] {
+    const others = /^(server|location|upstream|map|geo|if|set|rewrite)$/
+    return [...this.#settings].flatMap(([name, list]) => (others.test(name) ? [] : list))
   }
 
   /** `allow` gives the `allow` and `deny` rules in their order, and `modsecurity_rules` those of all three forms. */

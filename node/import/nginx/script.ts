@@ -1,247 +1,173 @@
-/** The rewrite phase of nginx (`if`, `set`, `rewrite`, `return`, `break`), run for all requests at once. Pure. */
-import { nginxMessages } from '../../../messages/en/nginx.ts'
-import { importsMessages } from '../../../messages/en/imports.ts'
-import type { Message } from '../../../messages/message.ts'
-import { patternFault } from '../draft/draft.ts'
+/** The rewrite phase of nginx. Steps that select a response or settings become routes, and the others rules. Pure. */
+import { same } from '../../config/values/same.ts'
+import type { Part } from '../draft/draft.ts'
+import type { Entry, RouteMatch } from '../draft/route-match.ts'
 import { sourceFault, withFilter, withInspection } from './access.ts'
-import { redirectEntries, returnEntries, type Arrival } from './actions.ts'
-import { groupNames, withCaptures, withOwnGroups } from './captures.ts'
-import { testedTemplateOf, urlTemplateOf } from './variables.ts'
-import { conditionOf, wordsOf } from './conditions.ts'
-import { always, expand, notCombinable, reachable, type Context } from './context.ts'
+import { withOwnGroups } from './captures.ts'
+import { conditionOf, fileTestOf } from './conditions.ts'
+import { always, expand, notCombinable, within } from './context.ts'
 import { geoOf } from './countries.ts'
-import { isGuard, isHandler, reportBlock } from './directives.ts'
-import { fileTestOf, joinOutcomes, type FileTest } from './file-tests.ts'
-import { passOf, type Directive } from './lines.ts'
-import { encodedPath, intersect, matches, pathPattern, portable, widened } from './patterns.ts'
-import { withoutRepeats } from './routes.ts'
-import { lock, type Scope } from './scope.ts'
-import { ignoringCase, inFront, type Branch, type Entry } from '../draft/route-match.ts'
+import { withResponseHeaders } from './headers.ts'
+import { descendants, passOf, type Directive } from './lines.ts'
+import { RuleList } from './rules.ts'
+import { lock, lockedName } from './scope.ts'
+import { changesTarget, hasSettings, replyOf, rewriteOf, skipCondition, stepsOf, withVariable } from './steps.ts'
+import type { State } from './steps.ts'
+import { readsTarget } from './variables.ts'
 
-/** The state of a request after the directives so far. */
-export interface State {
-  readonly scope: Scope
-  readonly context: Context
-  /** Undefined at the level of the server. */
-  readonly arrival: Arrival | undefined
-  /** The `proxy_pass` or `grpc_pass` that applies; an `if` can have its own. */
-  readonly pass: Directive | undefined
-  /** A rule of the server depends on something that is lost when the route is selected again. */
-  readonly needsHistory: boolean
-  /** An `if` has been decided as if the requested file did not exist, so the file must not be served. */
-  readonly testsFiles?: boolean | undefined
-  /** The outcome of a test of the requested file that is being followed. */
-  readonly file?: { readonly kind: string; readonly exists: boolean } | undefined
-  /** Internal redirects of a location. Each gives undefined if its entries are not known. */
-  readonly redirects?: {
-    readonly toFile: (path: string) => Entry[] | undefined
-    readonly withDoubledSlash: (context: Context) => Entry[] | undefined
-  }
-}
-
+/** The entries for the requests that a block neither redirects nor responds to. */
 type Finish = (state: State) => Entry[]
-type Next = (state: State, first?: readonly Directive[]) => Entry[]
 
-const stepNames = new Set(['if', 'set', 'rewrite', 'return', 'break'])
-const maxSteps = 200
-const maxEntries = 1024
+const maxSteps = 1000
+const hasPath = ({ pass }: State): boolean => /^\w+:\/\/(?!unix:[^:]*:?$)[^/$]*\/[^$]*$/.test(pass?.args[0] ?? '')
 
-const stepsOf = (block: readonly Directive[] | undefined): Directive[] =>
-  (block ?? []).filter(({ name }) => stepNames.has(name))
-
-/** @param finish the entries for the requests that the block neither redirects nor responds to */
-export function runScript(block: readonly Directive[] | undefined, state: State, finish: Finish): Entry[] {
-  return run(stepsOf(block), state, finish, 0)
+/** The steps of a server. If they need rules, those go to `context.serverRules`. */
+export function runServer(block: readonly Directive[] | undefined, start: State, finish: Finish): Entry[] {
+  const { context, scope } = start
+  const all = stepsOf(block)
+  const filters = all.map((step) => (sourceFault(scope, context) === undefined ? geoOf(step, context) : undefined))
+  const steps = all.filter((_, at) => filters[at] === undefined)
+  const state = { ...start, testsFiles: steps.some((step) => fileTestOf(step, context)?.isFixed === false) }
+  // Routes are tested again after the rewrite of a location, but nginx runs these steps once.
+  const needsRule = (step: Directive): boolean =>
+    changesTarget(step) ||
+    (step.name === 'if' && stepsOf(step.block).some(({ name }) => name === 'set' || name === 'break')) ||
+    (context.site!.reroutes && (/^(rewrite|set)$/.test(step.name) || readsTarget([step], context)))
+  if (!descendants(steps).some(needsRule)) return runScript(all, state, finish)
+  const list = new RuleList(steps, state)
+  if (list.locked !== undefined) return list.locked
+  context.serverRules.push(...list.rules)
+  const entries = [...list.replies, ...(list.isOpen ? finish(list.state) : always({ respond: { status: 404 } }))]
+  return filters.reduce<Entry[]>(
+    (own, geo, at) => (geo ? withFilter(own, 'geo', geo, all[at]!, context) : own),
+    entries,
+  )
 }
 
-function run(steps: readonly Directive[], state: State, finish: Finish, depth: number): Entry[] {
+export function runScript(steps: readonly Directive[], state: State, finish: Finish): Entry[] {
   const [step, ...rest] = steps
   if (step === undefined || step.name === 'break') return finish(state)
-  const { context, scope } = state
-  context.budget.left -= steps.length
-  if (depth > maxSteps || context.budget.left < 0) return lock(context.draft, step, notCombinable)
-  const next = (changed: State, first: readonly Directive[] = []): Entry[] =>
-    run([...first, ...rest], changed, finish, depth + 1)
-  if (step.name === 'if') return conditional(step, state, next)
-  if (step.name === 'rewrite') return rewrite(step, state, rest, next, finish)
-  if (setsQuery(step)) return lock(context.draft, step, importsMessages.unsupported({ what: 'set $args' }))
-  if (step.name === 'set') return next(withVariable(state, step, expand(step.args[1] ?? '', context.variables)))
-  const entries = returnEntries(step, scope, context)
-  // A redirect gives nothing away, whatever an untranslated rule would have done first.
-  if (entries[0]!.action['respond'] === undefined) return entries
-  return withInspection(scope, entries, context)
-}
-
-/** Replacing the query can be a guard: it may remove parameters that clients must not send. */
-function setsQuery({ name, args }: Directive): boolean {
-  return name === 'set' && args[0]?.toLowerCase() === '$args'
-}
-
-function withVariable(state: State, set: Directive, value: string): State {
-  const name = (set.args[0] ?? '').slice(1).toLowerCase()
-  if (name === 'limit_rate') state.context.draft.note('skipped', set, importsMessages.unsupported({ what: `$${name}` }))
-  const variables = new Map(state.context.variables).set(name, value.length > 2048 ? '${unknown}' : value)
-  const needsHistory = state.needsHistory || state.arrival !== undefined
-  return { ...state, needsHistory, context: { ...state.context, variables } }
-}
-
-function branch(
-  branches: readonly Branch[],
-  then: Entry[],
-  otherwise: Entry[],
-  source: Directive,
-  { context, scope }: State,
-): Entry[] {
-  const rules = branches.flatMap(({ match, except }) => [match, ...except])
-  const fault = rules.some(({ sources }) => sources !== undefined) ? sourceFault(scope, context) : undefined
-  if (fault !== undefined) return lock(context.draft, source, fault)
-  // An exception gets a copy of the later entries in any case.
-  const own = branches.some(({ except }) => except.length > 0) ? then : withoutRepeats(then, otherwise, context)
-  let entries: Entry[] | undefined = otherwise
-  for (const one of branches.toReversed()) {
-    context.budget.left -= (one.except.length + 1) * entries.length
-    entries = context.budget.left < 0 ? undefined : inFront([one], own, entries, context.secure)
-    if (entries !== undefined) entries = reachable(entries)
-    if (entries === undefined || entries.length > maxEntries) return lock(context.draft, source, notCombinable)
-  }
-  return entries
-}
-
-/** The states in which the pattern of an `if` has matched, and has not. Both replace the numbered groups. */
-function afterTest(step: Directive, state: State): [then: State, otherwise: State] {
-  const [subject = '', operator = '', written = ''] = wordsOf(step)
-  if (!operator.includes('~')) return [state, state]
-  const template =
-    groupNames(written).length === 0
-      ? undefined
-      : testedTemplateOf(subject, { ...state.context, testedValues: new Set() })
-  const plain = template === '$path' ? pathPattern(written) : portable(written)
-  const context = withCaptures(state.context, written, template, operator.endsWith('*') ? ignoringCase(plain) : plain)
-  const [matched, failed] = [
-    { ...state, context },
-    { ...state, context: withOwnGroups(state.context, '') },
-  ]
-  return operator.startsWith('!') ? [failed, matched] : [matched, failed]
-}
-
-/** An `if` that tests a file. Where routes cannot follow both outcomes, the file is assumed not to exist. */
-function fileConditional(step: Directive, test: FileTest, state: State, next: Next): Entry[] {
-  const { context, scope, file, redirects } = state
-  const { kind, subject, isNegated } = test
-  const body = step.block ?? []
-  const follow = (exists: boolean, more: Partial<State> = {}): Entry[] =>
-    exists === isNegated
-      ? next({ ...state, ...more })
-      : next({ ...state, ...more, scope: scope.inner(body), pass: passOf(body) ?? state.pass }, stepsOf(body))
-  const isSupported = subject === 'requested' && (kind === 'f' || kind === 'e')
-  if (isSupported && file !== undefined && (file.kind === kind || file.kind === (file.exists ? 'f' : 'e')))
-    return follow(file.exists)
-  const splits = isSupported && file === undefined && redirects !== undefined
-  const missing = follow(false, {
-    testsFiles: state.testsFiles || subject !== 'fixed',
-    file: splits ? { kind, exists: false } : file,
-  })
-  if (splits) {
-    const found = follow(true, { file: { kind, exists: true } })
-    const joined = joinOutcomes({ found, missing, entriesAt: redirects.toFile }, test, step, context)
-    if (joined !== undefined) return joined
-  }
-  const refuses = body.some(({ name, args }) => name === 'return' && /^4\d\d$/.test(args[0] ?? ''))
-  if (refuses && !isNegated) return lock(context.draft, step, nginxMessages.unsupportedCondition())
-  context.draft.note('differs', step, subject === 'fixed' ? nginxMessages.flagFile() : nginxMessages.fileTestsFail())
-  return missing
-}
-
-function conditional(step: Directive, state: State, next: Next): Entry[] {
-  const test = fileTestOf(step, state.context)
-  if (test !== undefined) return fileConditional(step, test, state, next)
   const { context } = state
-  const body = step.block ?? []
-  const geo = sourceFault(state.scope, context) === undefined ? geoOf(step, context) : undefined
-  if (geo !== undefined) return withFilter(next(state), 'geo', geo, step, context)
+  context.budget.left -= 20 + steps.length / 10
+  if (steps.length > maxSteps || context.budget.left < 0) return lock(context.draft, step, notCombinable)
+  if (step.name === 'return') return replyOf(step, state)
+  if (state.arrival !== undefined && beginsRules(steps, state)) return withRules(steps, state, finish)
+  if (step.name === 'if') return conditional(step, rest, state, finish)
+  if (step.name === 'rewrite') return rewrite(step, rest, state, finish)
+  return runScript(rest, withVariable(state, step, expand(step.args[1] ?? '', context.variables)), finish)
+}
+
+/** Whether later steps of a location work on the result of the first. */
+function beginsRules(steps: readonly Directive[], { context, scope, pass }: State): boolean {
+  const [step, following] = steps as [Directive, Directive?]
+  if (step.name === 'set') return changesTarget(step)
+  if (step.name === 'rewrite') {
+    const continues = step.args[2] === undefined && following !== undefined && following.name !== 'break'
+    return changesTarget(step) && (continues || step.args[1] === '$request_uri')
+  }
+  // The pool, the directory and the guards of a route are settled before its rules run.
+  const selectsRoute =
+    scope.guards.length + scope.all('limit_req').length > 0 ||
+    [pass, scope.last('root')].some((line) => line?.args[0]?.includes('$')) ||
+    descendants(steps).some((one) => hasSettings(one) || one.name === 'rewrite' || fileTestOf(one, context))
+  return !selectsRoute && stepsOf(step.block).at(-1)?.name === 'set'
+}
+
+function withRules(steps: readonly Directive[], before: State, finish: Finish): Entry[] {
+  const { context, scope, arrival } = before
+  if (arrival!.rewrite !== undefined) return lock(context.draft, steps[0]!, notCombinable)
+  const testsFiles = before.testsFiles || steps.some((step) => fileTestOf(step, context)?.isFixed === false)
+  const { rules, isOpen, locked, state } = new RuleList(steps, { ...before, testsFiles })
+  if (locked !== undefined) return locked
+  const rewrites = rules.some((rule) => 'setPath' in rule)
+  // `break` would skip the rule for the path of `proxy_pass`.
+  if (rewrites && hasPath(state) && rules.some(({ stop }) => stop)) return lock(context.draft, steps[0]!, notCombinable)
+  const entries = isOpen
+    ? finish({ ...state, arrival: { ...arrival, hasRules: rewrites } })
+    : withInspection(scope, always(withResponseHeaders({}, scope, state.context)), context)
+  return entries.map(({ action, ...entry }) => ({
+    ...entry,
+    action: entry.base.startsWith(lockedName)
+      ? action
+      : { ...action, rules: rules.concat((action['rules'] ?? []) as Part[]) },
+  }))
+}
+
+/** `then` for the requests that match, before the entries of the other requests. */
+function inFront(match: RouteMatch, then: Entry[], otherwise: () => Entry[], step: Directive, state: State): Entry[] {
+  const entries = within(match, then, step, state.context)
+  return same(entries.at(-1)?.match, {}) ? entries : [...entries, ...otherwise()]
+}
+
+function conditional(step: Directive, rest: readonly Directive[], state: State, finish: Finish): Entry[] {
+  const { context, scope, file } = state
+  const follow = (holds: boolean, more: Partial<State> = {}): Entry[] => {
+    if (!holds) return runScript(rest, { ...state, ...more }, finish)
+    const inside = { ...state, ...more, scope: scope.inner(step.block), pass: passOf(step.block) ?? state.pass }
+    return runScript([...stepsOf(step.block), ...rest], inside, finish)
+  }
+  const test = fileTestOf(step, context)
+  if (test?.isRequested && state.arrival !== undefined) {
+    const { kind, isNegated } = test
+    if (file?.kind === kind || file?.kind === (file?.exists ? 'f' : 'e')) return follow(file.exists !== isNegated)
+    if (file === undefined && scope.last('try_files') === undefined) {
+      const missing = follow(isNegated, { testsFiles: true, file: { kind, exists: false } })
+      const found = follow(!isNegated, { file: { kind, exists: true, step, missing } })
+      if (found.every(({ base }) => /^(files|deny|locked)/.test(base)) || same(found, missing)) return found
+    }
+  }
+  const geo = sourceFault(scope, context) === undefined ? geoOf(step, context) : undefined
+  if (geo !== undefined) return withFilter(follow(false), 'geo', geo, step, context)
   const condition = conditionOf(step, context)
-  if (typeof condition !== 'boolean' && !Array.isArray(condition)) {
-    const isHarmless = (inner: Directive): boolean =>
-      /^(set|add_header|access_log|gzip)$/.test(inner.name)
-        ? !setsQuery(inner)
-        : !isGuard(inner) && !isHandler(inner) && inner.name !== 'root'
-    reportBlock(step, context.draft, condition)
-    if (!body.every(isHarmless)) return lock(context.draft, step, condition)
-    return next(
-      body.filter(({ name }) => name === 'set').reduce((before, set) => withVariable(before, set, '${unknown}'), state),
-    )
+  if ('code' in condition) {
+    const skipped = skipCondition(step, condition, state)
+    return Array.isArray(skipped) ? skipped : runScript(rest, skipped, finish)
   }
-  const [inside, outside] = afterTest(step, state)
-  if (condition === false) return next(outside)
-  const pass = passOf(body) ?? state.pass
-  const then = next({ ...inside, scope: state.scope.inner(body), pass }, stepsOf(body))
-  if (condition === true) return then
-  return branch(condition, then, next(outside), step, state)
+  const { match, matched, unmatched } = condition
+  const testsFiles = state.testsFiles || test?.isFixed === false
+  const otherwise = (): Entry[] => follow(false, { context: unmatched, testsFiles })
+  if (match === 'never') return otherwise()
+  // Requests that none of these rewrites matches need no copy of the later routes.
+  const leaves = step.block?.every((one) => one.name === 'rewrite' && (!changesTarget(one) || one.args[2] === 'last'))
+  const inside = { ...state, context: matched, testsFiles }
+  return inFront(
+    match,
+    leaves ? runScript(step.block!, inside, () => []) : follow(true, inside),
+    otherwise,
+    step,
+    state,
+  )
 }
 
-function matchesAll(pattern: string): boolean {
-  return /^\^?\/?(\(?\.[*+]\)?\$?)?$/.test(pattern) && matches(pattern, '/')
-}
-
-function rewrite(step: Directive, state: State, rest: readonly Directive[], next: Finish, finish: Finish): Entry[] {
+/** A rewrite that ends the steps for the paths that it matches. */
+function rewrite(step: Directive, rest: readonly Directive[], state: State, finish: Finish): Entry[] {
   const { context, arrival, scope } = state
-  const { draft } = context
-  const [written = '', text = '', flag = ''] = step.args
-  const regex = pathPattern(written)
-  const matched = withCaptures(context, written, '$path', regex)
-  const target = expand(text, matched.variables)
-  const bare = target.replace(/\?$/, '')
-  const where = (pattern: string | undefined, then: Entry[]): Entry[] => {
-    if (pattern === undefined || matchesAll(pattern) || arrival?.regex === `${pattern}$`) return then
-    const around =
-      arrival?.regex === undefined ? { prefixes: [encodedPath(arrival?.prefix ?? '/')] } : { pathRegex: arrival.regex }
-    // A route has one rule for the path, which the location may need.
-    const fits = intersect(around, { pathRegex: pattern }) !== undefined
-    if (!fits) context.testedValues.add('uri')
-    const match = fits ? { pathRegex: pattern } : { values: [{ value: '$path', regex: pattern }] }
-    return branch([{ match, except: [] }], then, next({ ...state, context: withOwnGroups(context, '') }), step, state)
-  }
-  const refuse = (pattern: string | undefined, why: Message): Entry[] => where(pattern, lock(draft, step, why))
-  const fault = patternFault(regex)
-  if (fault !== undefined) return refuse(widened(regex), fault)
-  if (arrival?.rewrite !== undefined) return lock(draft, step, nginxMessages.unsupportedRewrite())
-  if (/^https?:\/\//.test(target) || flag === 'redirect' || flag === 'permanent') {
-    // The whole path goes along: `^(.*)$ https://host$1`, `^/(.*)$ https://host/$1`.
-    const group = matched.variables.get('1')
-    const kept = /^\^?\(\/?\.\*\)\$?$/.test(regex) ? group : /^\^?\/\(\.\*\)\$?$/.test(regex) ? `/${group}` : undefined
-    const url = kept !== undefined && bare.endsWith(kept) ? `${bare.slice(0, -kept.length)}\${uri}` : bare
-    return where(regex, redirectEntries(url, flag === 'permanent' ? 301 : 302, step, scope, matched, bare === target))
-  }
-  const own = withOwnGroups(context, written)
-  const url = expand(text, own.variables).replace(/(\?.*)\?$/, '$1')
-  const template = urlTemplateOf(url, own, bare === target && url.includes('?'))
-  const stays = arrival !== undefined && (flag === 'break' || (flag === '' && rest[0]?.name === 'break'))
-  // Without the rewrite, clients would reach paths of the member that nginx never asks for.
-  if (template === undefined || !/^[/$]/.test(template)) return refuse(regex, nginxMessages.unsupportedRewrite())
-  if (stays) {
-    const then = finish({
-      ...state,
-      context: { ...matched, isRewritten: true },
-      arrival: { ...arrival, rewrite: { regex, target: template } },
-    })
-    // Haechi's rewrite leaves other paths alone, so one route is enough if nothing else would happen to them.
-    return rest.length === 0 && !/^\w+:\/\/[^/]*\//.test(state.pass?.args[0] ?? '') ? then : where(regex, then)
+  const { match, matched, regex, target, flag } = rewriteOf(step, state)
+  const otherwise = (): Entry[] => runScript(rest, { ...state, context: withOwnGroups(context, '') }, finish)
+  const where = (then: Entry[]): Entry[] =>
+    [regex, `${regex}$`].includes(arrival?.regex ?? '') ? then : inFront(match, then, otherwise, step, state)
+  if (arrival?.rewrite !== undefined || arrival?.hasRules) return lock(context.draft, step, notCombinable)
+  if (typeof target !== 'string') return where(target)
+  if (flag === 'break' || (flag === '' && rest.length > 0)) {
+    // Header values see the result of rules, but not that of `rewrite`.
+    const then = readsTarget(
+      scope.lines.filter(({ name }) => /_(header|pass)$/.test(name)),
+      context,
+    )
+      ? withRules([{ ...step, args: [...step.args.slice(0, 2), 'break'] }], state, finish)
+      : finish({
+          ...state,
+          context: { ...matched, isRewritten: true },
+          arrival: { ...arrival, rewrite: { regex, target } },
+        })
+    // Other paths stay as they are, so one route is enough if nothing else would happen to them.
+    return rest.length === 0 && !hasPath(state) ? then : where(then)
   }
   // nginx does not merge slashes again, so the request leaves its location. Selecting the route again would loop.
-  if (flag === 'last' && arrival !== undefined && /^\^?\(\.[*+]\)\$?$/.test(regex) && text === '/$1') {
-    const entries = state.redirects?.withDoubledSlash(context)
-    return entries ? withInspection(scope, entries, context) : refuse(regex, nginxMessages.unsupportedRewrite())
-  }
-  if (state.needsHistory) return refuse(regex, nginxMessages.rewriteMayBypass())
-  // The rules of the server run again for the new path; the remaining rules of a location do not.
-  const isExpressible =
-    arrival === undefined
-      ? !matches(regex, bare.replace(/\$\{\w+\}/g, 'x').split('?')[0]!)
-      : flag !== '' || rest.length === 0
-  if (!isExpressible) return refuse(regex, nginxMessages.unsupportedRewrite())
-  draft.note('differs', step, nginxMessages.routeSelectedAgain())
-  return where(
-    regex,
-    withInspection(scope, always({ rewrite: { regex, target: template, last: true } }, 'rewrite'), context),
-  )
+  if (/^\^?\(\.[*+]\)\$?$/.test(regex) && target === '/$1')
+    return withInspection(scope, state.withDoubledSlash?.(context) ?? lock(context.draft, step, notCombinable), context)
+  const rules = context.site!.carried.size === 0 ? [] : new RuleList([], { ...state, context: matched }).rules
+  if (context.site!.hasInternal) rules.push({ setVariable: { name: 'is-internal', value: '1' } })
+  const action = { rewrite: { regex, target, decodeSlashes: true, last: true }, ...(rules.length > 0 && { rules }) }
+  return where(withInspection(scope, always(action, 'rewrite'), context))
 }

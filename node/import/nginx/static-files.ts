@@ -8,7 +8,7 @@ import { expand } from './context.ts'
 import { withResponseHeaders } from './headers.ts'
 import { descendants, headOf, type Directive } from './lines.ts'
 import { encodedPath } from './patterns.ts'
-import type { State } from './script.ts'
+import type { State } from './steps.ts'
 import { replaceOf } from './sub-filter.ts'
 import { templateOf } from './variables.ts'
 import { responseRateOf } from './limits.ts'
@@ -33,11 +33,9 @@ function rootOf(line: Directive, { context, arrival }: State): Root | undefined 
   if (!path.startsWith('/')) return undefined
   if (line.name === 'root')
     return path.includes('$') ? undefined : { directory: withoutSlash(path), rewrite: arrival?.rewrite }
-  const owner = descendants(context.site?.locations.map(({ directive }) => directive)).find(({ block }) =>
-    block?.includes(line),
-  )
+  const owner = context.site!.lines.find(({ block }) => block?.includes(line))
   // nginx refuses an alias after `rewrite … break`.
-  if (owner === undefined || arrival?.rewrite !== undefined) return undefined
+  if (owner === undefined || arrival?.rewrite !== undefined || arrival?.hasRules) return undefined
   const { modifier, path: prefix } = headOf(owner)
   const isFile = /\.\w+$/.test(path) && /[^/]\.\w+$/.test(prefix)
   if (modifier === '=' || modifier.startsWith('~') || isFile) {
@@ -100,7 +98,8 @@ export function staticFilesOf(tryFiles: Directive | undefined, state: State): St
   if (line === undefined || scope.hasHandler || state.pass !== undefined || state.testsFiles) return undefined
   const root = rootOf(line, state)
   if (root === undefined) return void context.draft.note('skipped', line, nginxMessages.unsupportedRoot())
-  const candidates = tryFiles && candidatesOf(tryFiles, root, state)
+  const tested = state.file && (state.file.kind === 'e' ? ['$path', '$path/'] : ['$path'])
+  const candidates = tryFiles === undefined ? tested : candidatesOf(tryFiles, root, state)
   if (candidates?.length === 0) return undefined
   context.draft.note('differs', line, nginxMessages.directoryOnEachNode())
   const index = scope.all('index').flatMap((directive) =>

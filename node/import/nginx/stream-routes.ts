@@ -2,25 +2,29 @@
 import { nginxMessages } from '../../../messages/en/nginx.ts'
 import type { Message } from '../../../messages/message.ts'
 import { addressOf, type Part } from '../draft/draft.ts'
-import { fieldsOf } from '../draft/route-match.ts'
-import { geoCases, type Case } from './conditions.ts'
+import { fieldsOf, networkOf } from '../draft/route-match.ts'
+import type { Case } from './conditions.ts'
 import type { Directive } from './lines.ts'
 import type { Listen } from './listen.ts'
 
 export const testsSource = ({ name, args }: Directive): boolean => name === 'geo' || args[0] === '$remote_addr'
 
-function mapCases(map: Directive): Case[] | Message {
+/** In a `geo` the longest prefix counts, and of equal ones the last. */
+function casesOf(table: Directive): Case[] | Message {
+  const isGeo = table.name === 'geo'
+  if (isGeo && table.args.length > 1 && table.args[0] !== '$remote_addr') return nginxMessages.unsupportedCondition()
   const cases: Case[] = []
   let otherwise = ''
-  for (const {
-    name,
-    args: [value = ''],
-  } of map.block ?? []) {
+  for (const { name, args } of table.block ?? []) {
+    const value = args[0] ?? ''
+    const source = isGeo || addressOf(name) === name ? networkOf(name) : undefined
     if (name === 'default') otherwise = value
-    else if (testsSource(map) && addressOf(name) === name) cases.push({ match: { sources: [name] }, value })
-    else if (!testsSource(map) && /^\d+$/.test(name)) cases.push({ match: { ports: [Number(name)] }, value })
+    else if (testsSource(table) && source !== undefined) cases.push({ match: { sources: [source] }, value })
+    else if (!testsSource(table) && /^\d+$/.test(name)) cases.push({ match: { ports: [Number(name)] }, value })
     else return nginxMessages.unsupportedCondition()
   }
+  const bitsOf = ({ match }: Case): number => Number(match.sources![0]!.split('/')[1] ?? 128)
+  if (isGeo) cases.reverse().sort((a, b) => bitsOf(b) - bitsOf(a))
   return [...cases, { match: {}, value: otherwise }]
 }
 
@@ -33,7 +37,7 @@ export function byEndpoint(
   routes: Part[],
   poolOf: (target: string) => string | undefined,
 ): string | undefined | Message {
-  const cases = table.name === 'geo' ? geoCases(table) : mapCases(table)
+  const cases = casesOf(table)
   if (!Array.isArray(cases)) return cases
   for (const { match, value } of cases) {
     const pool = value === '' ? undefined : poolOf(value)

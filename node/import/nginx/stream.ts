@@ -3,7 +3,8 @@ import { nginxMessages } from '../../../messages/en/nginx.ts'
 import type { Message } from '../../../messages/message.ts'
 import { isWildcard } from '../../config/values/address.ts'
 import { duration, given, type Draft, type Part } from '../draft/draft.ts'
-import { poolSettings } from './actions.ts'
+import { addressRules } from './access.ts'
+import { poolDirectives, poolSettings } from './actions.ts'
 import { reportBlock } from './directives.ts'
 import { healthCheckDirectives, readHealthChecks } from './health-checks.ts'
 import { connectionLimitOf, listenerConnectionLimit, zonesOf } from './limits.ts'
@@ -12,7 +13,6 @@ import { readListens, type Listen } from './listen.ts'
 import { addressFault, countOf, lock, lockGuards, proxyProtocolOf, Scope, transparentFor } from './scope.ts'
 import { certificatesOf, tlsDirectives, tlsOf } from './tls.ts'
 import { Upstreams } from './upstreams.ts'
-import { networkOf } from '../draft/route-match.ts'
 import { perDatagram } from '../draft/layer4.ts'
 import { byHello, routesWithoutTls, testsHello } from './preread.ts'
 import { byEndpoint, routesOn, testsSource } from './stream-routes.ts'
@@ -32,26 +32,12 @@ const translated = new Set([
   'limit_conn_dry_run',
   'access_log',
   'ssl_preread',
-  'proxy_pass',
-  'proxy_bind',
   'proxy_timeout',
-  'proxy_connect_timeout',
-  'proxy_socket_keepalive',
   'proxy_responses',
   'proxy_requests',
   'proxy_protocol',
-  'proxy_next_upstream',
-  'proxy_next_upstream_tries',
   'proxy_ssl',
-  'proxy_ssl_verify',
-  'proxy_ssl_name',
-  'proxy_ssl_server_name',
-  'proxy_ssl_trusted_certificate',
-  'proxy_ssl_certificate',
-  'proxy_ssl_certificate_key',
-  'proxy_ssl_session_reuse',
-  'proxy_ssl_protocols',
-  'proxy_ssl_ciphers',
+  ...poolDirectives.map((name) => `proxy_${name}`),
   ...tlsDirectives,
   ...healthCheckDirectives,
 ])
@@ -127,16 +113,11 @@ function readServer(
   if (map === undefined && place.includes('$')) {
     return draft.note('skipped', target, nginxMessages.variableTarget())
   }
-  const { fallback, isComplete } =
-    map === undefined
-      ? { fallback: upstreams.use(place, target, pool), isComplete: true }
-      : (/^\$ssl_(preread_)?server_name$/.test(map.args[0] ?? '') && !testsSource(map) ? byName : byConnection)(
-          map,
-          pool,
-          routes,
-          draft,
-          upstreams,
-        )
+  const poolOf = (name: string, line = map ?? target): string | undefined => upstreams.use(name, line, pool)
+  const result = map === undefined ? poolOf(place) : routerFor(map)(map, routes, poolOf, draft)
+  if (typeof result === 'object') lock(draft, map!, result)
+  const fallback = typeof result === 'string' ? result : undefined
+  const isComplete = typeof result !== 'object'
   if (map === undefined && upstreams.isEmpty(fallback)) draft.loseService(target)
   const isLocked = Array.isArray(connectionLimitOf(scope, { draft, zones })) || !isComplete
   const logs = scope.all('access_log').filter(({ args }) => args[0] !== 'off')
@@ -209,72 +190,39 @@ function udpBalanceOf(scope: Scope, pool: string | undefined, draft: Draft): Par
   return {}
 }
 
-/** Routes by client address, server port, ALPN or the use of TLS. */
-const byConnection: typeof byName = (table, pool, routes, draft, upstreams) => {
-  const fallback = (testsHello(table) ? byHello : byEndpoint)(
-    table,
-    routes,
-    (target) => upstreams.use(target, table, pool),
-    draft,
-  )
-  if (typeof fallback !== 'object') return { fallback, isComplete: true }
-  lock(draft, table, fallback)
-  return { fallback: undefined, isComplete: false }
+function routerFor(table: Directive): typeof byName {
+  if (/^\$ssl_(preread_)?server_name$/.test(table.args[0] ?? '') && !testsSource(table)) return byName
+  return testsHello(table) ? byHello : byEndpoint
 }
 
-/**
- * Routes by server name, exact ones first.
- * @returns the pool of all others, and whether every name was translated: a lost one would reach that pool
- */
+/** Adds routes by server name, exact ones first. @returns the default pool, or why a lost name would reach it */
 function byName(
   map: Directive,
-  pool: Part,
   routes: Part[],
+  poolOf: (target: string, line?: Directive) => string | undefined,
   draft: Draft,
-  upstreams: Upstreams,
-): { fallback: string | undefined; isComplete: boolean } {
-  const entries = map.block ?? []
-  const wildcards = entries.some(({ name, args }) => name === 'hostnames' && args.length === 0)
-  const otherwise = entries.find(({ name }) => name === 'default')?.args[0]
+): string | undefined | Message {
+  const { block = [] } = map
+  const wildcards = block.some(({ name, args }) => name === 'hostnames' && args.length === 0)
+  const otherwise = block.find(({ name }) => name === 'default')?.args[0]
+  const orderOf = ({ name }: Directive): number => (/^\*?\./.test(name) ? 1000 - name.replace('*', '').length : 0)
   let fallback: string | undefined
-  let isComplete = true
-  const lose = (entry: Directive, why: Message): void => {
-    if (otherwise === undefined || entry.args[0] === otherwise) return draft.note('skipped', entry, why)
-    lock(draft, entry, why)
-    isComplete = false
-  }
-  const found: { hosts: string[]; pool: string; order: number }[] = []
-  for (const entry of entries) {
-    if (entry.args.length === 0 && (entry.name === 'hostnames' || entry.name === 'volatile')) continue
+  let fault: Message | undefined
+  for (const entry of block.filter(({ args }) => args.length > 0).toSorted((a, b) => orderOf(a) - orderOf(b))) {
     const name = entry.name.replace(/^\\/, '').toLowerCase()
-    const isWild = name.startsWith('*.') || name.startsWith('.')
-    const bare = name.replace(/^\*?\./, '')
-    if (
-      entry.name !== 'default' &&
-      entry.name !== '' &&
-      (!/^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$/.test(bare) || (isWild && !wildcards))
-    ) {
-      lose(entry, nginxMessages.unsupportedServerName())
-      continue
-    }
-    if (entry.name === '') {
-      lose(entry, nginxMessages.noSniUsesDefault())
-      continue
-    }
-    const to = upstreams.use(entry.args[0] ?? '', entry, pool)
-    if (to === undefined) lose(entry, nginxMessages.badMember())
-    else if (entry.name === 'default') fallback = to
-    else
-      found.push({
-        hosts: name.startsWith('.') ? [bare, `*.${bare}`] : [name],
-        pool: to,
-        order: isWild ? 1000 - bare.length : 0,
-      })
+    const bare = wildcards ? name.replace(/^\*?\./, '') : name
+    const isName = /^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$/.test(bare)
+    const pool = isName ? poolOf(entry.args[0]!, entry) : undefined
+    if (pool === undefined) {
+      const badName = name === '' ? nginxMessages.noSniUsesDefault() : nginxMessages.unsupportedServerName()
+      const why = isName ? nginxMessages.badMember() : badName
+      draft.note('skipped', entry, why)
+      if (otherwise !== undefined && entry.args[0] !== otherwise) fault = why
+    } else if (entry.name === 'default') fallback = pool
+    else routes.push({ name: `name-${routes.length + 1}`, hosts: name[0] === '.' ? [bare, `*${name}`] : [name], pool })
   }
-  for (const [index, { hosts, pool: to }] of found.toSorted((a, b) => a.order - b.order).entries())
-    routes.push({ name: `name-${index + 1}`, hosts, pool: to })
   routes.push(...routesWithoutTls(map, fallback, draft))
-  return { fallback, isComplete }
+  return fault ?? fallback
 }
 
 const everybody = ['0.0.0.0/0', '::/0']
@@ -284,25 +232,14 @@ function accessOf(scope: Scope, listen: Listen, name: string, draft: Draft): Par
   if (lockGuards(draft, scope.guards) !== undefined) return undefined
   const allow: string[] = []
   const deny = listen.address === '::' && !listen.dualStack ? ['0.0.0.0/0'] : []
-  let closed = false
-  for (const rule of scope.all('allow')) {
-    const [source = ''] = rule.args
-    if (source === 'unix:') continue
-    if (source === 'all') {
-      closed = rule.name === 'deny'
-      break
-    }
-    const network = networkOf(source)
-    const fault =
-      network === undefined
-        ? nginxMessages.notAnAddress({ source })
-        : addressFault(scope, listen.proxyProtocol, 'proxy_protocol')
-    if (fault !== undefined) return void lock(draft, rule, fault)
-    if (rule.name === 'deny' && allow.length > 0) {
+  const rules = addressRules(scope, addressFault(scope, listen.proxyProtocol, 'proxy_protocol'), draft)
+  if (rules === undefined) return undefined
+  const closed = rules.some(({ rule, sources }) => rule.name === 'deny' && sources === undefined)
+  for (const { rule, sources = [] } of rules) {
+    if (rule.name === 'deny' && sources.length > 0 && allow.length > 0)
       draft.note('differs', rule, nginxMessages.denyWins())
-    }
-    if (rule.name === 'allow') allow.push(network!)
-    else deny.push(network!)
+    if (rule.name === 'allow') allow.push(...sources)
+    else deny.push(...sources)
   }
   if (closed && allow.length === 0) return { deny: [draft.accessList(`${name}-deny`, everybody)] }
   return {

@@ -1,11 +1,12 @@
 /** Values with nginx's variables as templates. Pure. */
 import { captureMap, captureTemplate } from './captures.ts'
-import { expand, type Context } from './context.ts'
+import { expand, readsOf, type Context } from './context.ts'
+import type { Directive } from './lines.ts'
 import { mapOf } from './maps.ts'
 
 export type Variables = Pick<
   Context,
-  'draft' | 'tables' | 'variables' | 'captures' | 'maps' | 'budget' | 'isRewritten'
+  'draft' | 'tables' | 'variables' | 'captures' | 'maps' | 'budget' | 'isRewritten' | 'isInRule' | 'isRaw'
 > & {
   /** Collects the names of the variables that are read, also through maps. */
   readonly reads?: Set<string> | undefined
@@ -23,27 +24,47 @@ const counterparts = new Map(
     http_host: 'http_host',
     scheme: 'scheme',
     server_addr: 'server_ip',
+    server_http_version: 'http_version',
     server_port: 'port',
     request_id: 'request_id',
     request_method: 'method',
     request_uri: 'request_uri',
-    uri: 'path',
-    document_uri: 'path',
+    raw_request_uri: 'raw_request_uri',
+    uri: 'decoded_path',
+    document_uri: 'decoded_path',
     args: 'query',
     is_args: 'is_args',
     query_string: 'query',
     content_type: 'header.content-type',
+    content_length: 'header.content-length',
     ssl_protocol: 'tls_version',
     ssl_server_name: 'tls_server_name',
     ssl_alpn_protocol: 'tls_alpn',
   }),
 )
 
+const ofTarget = /^((document_)?uri|(is_)?args|query_string|arg_.*)$/
+
+/** Whether an expanded value stays the same while a request is rewritten. */
+export const isStable = (value: string): boolean =>
+  !/\$\{(?!host\}|(?:http|cookie|remote|request|server|ssl)_)/.test(value)
+
+/** Whether one of the lines reads the path or the query, also through a map. */
+export function readsTarget(lines: readonly Directive[], { tables }: Variables): boolean {
+  const names = readsOf(lines)
+  // The loop also visits the names that it adds.
+  for (const name of names) {
+    const table = tables.get(name)
+    if (table !== undefined) for (const input of readsOf([table, ...(table.block ?? [])])) names.add(input)
+  }
+  return [...names].some((name) => ofTarget.test(name))
+}
+
 /** Unlike `${query.NAME}` and `${cookie.NAME}`, nginx ignores the case of the name and does not decode the value. */
-export function namedValue(kind: 'arg' | 'cookie', name: string, draft: Context['draft']): string {
+function namedValue(kind: 'arg' | 'cookie', name: string, { draft, reads }: Variables): string {
   const [subject, regex] =
     kind === 'arg'
-      ? ['$query', `(?i)(?:^|&)${name}=([^&]*)`]
+      ? [reads === undefined ? '$raw_query' : '$query', `(?i)(?:^|&)${name}=([^&]*)`]
       : ['${header.cookie}', `(?i)(?:^|[;,]) *${name} *= *([^;]*)`]
   return captureMap({ subject, regex, group: 1 }, draft, `${kind}_${name}`)
 }
@@ -53,7 +74,11 @@ function variableOf(name: string, context: Variables): string | undefined {
   const { draft, tables } = context
   context.reads?.add(name)
   if (tables.has(name)) return mapOf(tables.get(name)!, context, templateOf)
-  if (context.isRewritten && /^((document_)?uri|(is_)?args|query_string|arg_.*)$/.test(name)) return undefined
+  // A route is selected before its rules run.
+  const isTooEarly = context.reads !== undefined && context.isInRule !== true
+  if (isTooEarly && (name.startsWith('route__') || (context.isRewritten && ofTarget.test(name)))) return undefined
+  if (/^(route|listener)__/.test(name)) return name.replace(/^[a-z]+__/, 'var.')
+  if (name === 'uri' && context.isRaw) return 'raw_path'
   if (counterparts.has(name)) return counterparts.get(name)
   if (name === 'proxy_add_x_forwarded_for') {
     const key = '${header.x-forwarded-for}'
@@ -66,9 +91,9 @@ function variableOf(name: string, context: Variables): string | undefined {
     case 'http':
       return `header.${field.replaceAll('_', '-')}`
     case 'cookie':
-      return context.reads === undefined ? `cookie.${field}` : namedValue(kind, field, draft)
+      return context.reads === undefined ? `cookie.${field}` : namedValue(kind, field, context)
     case 'arg':
-      return namedValue(kind, field, draft)
+      return namedValue(kind, field, context)
     case 'group':
       return /^\d$/.test(field) ? field : undefined
     case 'capture':
@@ -103,6 +128,8 @@ export function testedTemplateOf(text: string, context: Context): string | undef
 
 /** `templateOf` for an expanded URL or path. @param keepsQuery the query is appended, as `rewrite` does */
 export function urlTemplateOf(url: string, context: Variables, keepsQuery = false): string | undefined {
-  const plain = url.replace(/\$\{is_args\}\$\{(?:args|query_string)\}$/, '?${args}')
+  const plain = url
+    .replace(/\$\{is_args\}\$\{(?:args|query_string)\}$/, '?${args}')
+    .replace(/(?<=\?.*)\$\{request_uri\}/, '${raw_request_uri}')
   return templateOf(keepsQuery ? `${plain}${plain.includes('?') ? '&' : '?'}\${args}` : plain, context)
 }

@@ -6,6 +6,7 @@ import type { Head } from '../http/message/head.ts'
 import type { ConnectionFacts, Endpoints } from '../transport/transport.ts'
 import { clientSvidOf } from '../transport/client-svid.ts'
 import type { MapSource, Piece, ResponseValues, Scope, VariableReference } from '../variables/scope.ts'
+import { withDecodedSlashes } from '../variables/escape.ts'
 import { capturesOf, pathGroups } from './captures.ts'
 import { isNormal, normalize, pathEndOf, type PathMode } from './path.ts'
 import type { ConditionPlan, RoutePlan } from './plan.ts'
@@ -151,7 +152,7 @@ export class RequestScope implements Scope {
     }
   }
 
-  #readHead({ variable, argument, bytes }: VariableReference, head: Head): string | undefined {
+  #readHead({ variable, argument, bytes, form }: VariableReference, head: Head): string | undefined {
     const { buffer, targetStart, targetEnd } = head
     switch (variable) {
       case 'method':
@@ -181,6 +182,7 @@ export class RequestScope implements Scope {
       case 'parameter':
         return this.#values.parameter(head, bytes)
       case 'capture':
+        if (form === 'decoded') return this.#decodedCapture(head, Number(argument))
         this.#captures ??= this.#pathCaptures(head)
         return this.#captures && (this.#captures[Number(argument)] ?? '')
       case 'hostCapture':
@@ -222,14 +224,21 @@ export class RequestScope implements Scope {
     return path.replace(/\/{2,}/g, '/')
   }
 
-  #pathCaptures(head: Head): readonly string[] | undefined {
+  /** The pattern sees the decoded path, unless only another reading matches it. */
+  #decodedCapture(head: Head, group: number): string | undefined {
+    const decoded = this.#pathCaptures(head, true)
+    const captures = decoded?.length === 0 ? this.#pathCaptures(head) : decoded
+    return captures && (captures[group] ?? '')
+  }
+
+  #pathCaptures(head: Head, decodes = false): readonly string[] | undefined {
     const route = this.#rule?.pathRegex ? this.#rule : this.#route
     if (route === undefined || route.pathRegex === '') return []
     if (route === this.#route && head.routeGroups !== undefined) return head.routeGroups.path
     const path = this.#path(head)
     if (path === undefined) return undefined
     if (!this.#pathPatterns.has(route)) this.#pathPatterns.set(route, pathGroups(route, this.#mode))
-    return this.#pathPatterns.get(route)!(path)
+    return this.#pathPatterns.get(route)!(decodes ? withDecodedSlashes(path) : path)
   }
 
   #hostCaptures(head: Head): readonly string[] | undefined {

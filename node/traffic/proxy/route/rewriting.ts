@@ -133,9 +133,10 @@ export class Rewriting {
     }
     const built = targetOf(pieces)
     if (built === undefined) return 'bad-request'
-    const target = built.includes('?')
-      ? withoutEmptyQuery(built)
-      : built + buffer.toString('latin1', matcher.queryStart, head.targetEnd)
+    const target =
+      built.includes('?') || pieces!.some(({ isRaw, kind }) => isRaw && kind === 'target')
+        ? withoutEmptyQuery(built)
+        : built + buffer.toString('latin1', matcher.queryStart, head.targetEnd)
     return target.length > maxTargetBytes ? 'target-too-long' : ascii(target)
   }
 }

@@ -6,6 +6,11 @@ export function percentEncode(char: string): string {
   return `%${char.charCodeAt(0).toString(16).toUpperCase().padStart(2, '0')}`
 }
 
+/** A normalized path as nginx reads it. */
+export function withDecodedSlashes(path: string): string {
+  return path.replace(/\/?(?:%2F\/?)+/gi, '/')
+}
+
 const unsafeInField = /[^\t -~\x80-\xff]/g
 /** All but `cookie-octet` (RFC 6265 §4.1.1). */
 const unsafeInCookie = /[^!-~]|[",;\\]/g

@@ -1,7 +1,8 @@
 /** A validated template, prepared once and evaluated for each request. Values are never truncated. */
 import { parseRequestTemplate, type RequestVariableName } from '../../../config/values/variables.ts'
 import { ascii } from '../http/message/bytes.ts'
-import type { MapValue, Piece, PieceKind, Scope, TemplateParts } from './scope.ts'
+import { withDecodedSlashes } from './escape.ts'
+import type { MapValue, Piece, PieceKind, Scope, TemplateParts, VariableReference } from './scope.ts'
 
 /** The size limit of an evaluated template. */
 export const maxTemplateBytes = 64 * 1024
@@ -107,8 +108,8 @@ function expand(
     if (value === undefined) return -1
     if (typeof value !== 'string') left = expand(value.template, scope, value.captures, value, out, left - 1)
     else {
-      const form = typeof part === 'string' ? undefined : part.form
-      const text = form === 'decoded' ? value.replace(/\/?(?:%2F\/?)+/gi, '/') : value
+      const form = formOf(part, map)
+      const text = form === 'decoded' ? withDecodedSlashes(value) : value
       out.push({
         text,
         kind,
@@ -121,6 +122,14 @@ function expand(
   return left
 }
 
+/** The groups of a map have the form of its key, if that is one variable. */
+function formOf(part: string | VariableReference | undefined, map?: MapValue): VariableReference['form'] {
+  if (typeof part !== 'object') return undefined
+  return (
+    part.form ?? (part.variable === 'capture' && map?.key?.parts.length === 1 ? formOf(map.key.parts[0]) : undefined)
+  )
+}
+
 /** A capture is trusted no more than the least trusted variable of the key. */
 function captureKind(key: TemplateParts | undefined): PieceKind {
   if (key === undefined) return 'path'
@@ -128,7 +137,7 @@ function captureKind(key: TemplateParts | undefined): PieceKind {
   for (const part of key.parts) {
     const kind = typeof part === 'string' ? 'literal' : kinds[part.variable]
     if (kind === undefined) return 'data'
-    if (kind === 'target') found = kind
+    if (kind === 'target' || (formOf(part) === 'raw' && key.parts.length === 1)) found = kind
     else if (found === 'host' && (kind === 'path' || kind === 'query')) found = 'path'
   }
   return found

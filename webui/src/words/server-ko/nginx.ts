@@ -40,8 +40,6 @@ export const nginx: Translation<typeof nginxMessages> = {
   unsupportedVariable: '변수 {{variable}}은(는) 지원하지 않습니다.',
   fileTestsFail: '이 파일 검사는 변환할 수 없어 파일이 없다고 가정합니다. `static.tryFiles`를 참고하세요.',
   flagFile: '파일이 없다고 가정합니다. 사이트를 점검 상태로 바꾸려면 파일 대신 `maintenance`를 사용하세요.',
-  fileTestSharesRoute:
-    '파일이 있을 때와 없을 때 같은 라우트를 사용하므로 응답 헤더가 같고 양쪽의 접근 규칙이 모두 적용됩니다.',
   notCombinable: '이 규칙과 주변 규칙을 라우트로 합칠 수 없습니다.',
   denyWins: '앞에서 허용했더라도 여기서 차단하면 차단됩니다.',
 
@@ -59,10 +57,7 @@ export const nginx: Translation<typeof nginxMessages> = {
   directoryOnEachNode:
     '디렉터리가 각 노드에 있어야 하며, 디렉터리 밖으로 향하는 링크는 따라가지 않습니다. 디렉터리로의 리디렉션은 상대 경로이며, ETag와 일부 미디어 유형은 nginx와 다릅니다.',
   fallbackLost: '파일을 찾지 못한 요청은 {{target}} 대신 오류 응답을 받습니다',
-  fallbackSharesRoute: '파일과 대체 대상({{target}})이 하나의 라우트를 사용하므로 응답 헤더와 인증이 같습니다',
-  routeSelectedAgain:
-    '새 경로는 새 요청처럼 처리됩니다. 서버의 규칙이 다시 적용되고 internal location은 404로 응답합니다',
-  encodedSlashRefused: '이 서버의 규칙이 디코딩된 경로를 검사하므로 %2F가 있는 경로에는 400으로 응답합니다',
+  fallbackSharesRoute: '파일과 대체 대상({{target}})이 하나의 라우트를 사용하므로 양쪽의 접근 규칙이 모두 적용됩니다',
   emptyKeyLimited: '키가 비어 있는 요청도 제외되지 않고 클라이언트 주소별로 제한됩니다',
   noExpiresHeader: 'Cache-Control만 설정하고 Expires는 설정하지 않습니다',
   noInternalRedirects: '내부 리디렉션은 지원하지 않습니다.',
@@ -71,8 +66,8 @@ export const nginx: Translation<typeof nginxMessages> = {
     '어느 location과도 일치하지 않는 경로는 404를 받습니다. nginx는 `root`가 없으면 환영 페이지가 있는 기본 디렉터리를 제공합니다',
   noFiles: '이 location의 파일은 제공하지 않습니다',
   locationWithoutAction: 'location에 proxy_pass, return 또는 제공할 수 있는 파일이 없어 404로 응답합니다',
-  rewriteMayBypass: '재작성된 경로가 `set`이나 원래 URI에 의존하는 규칙으로 이어질 수 있습니다',
-  unsupportedRewrite: 'rewrite가 지원하지 않는 변수를 사용하거나, 그 결과에 같은 블록의 규칙이 더 적용됩니다',
+  rewriteMayBypass: '`auth_request`의 서비스가 원래 URI 대신 재작성된 URI를 받게 됩니다',
+  unsupportedRewrite: 'rewrite가 지원하지 않는 변수를 사용하거나, 그 결과가 슬래시로 시작하지 않습니다',
 
   badSplitEntry: '비율에는 백분율과 upstream이 필요합니다.',
   splitBySource: '비율은 같지만 속하는 클라이언트가 달라집니다.',
