@@ -22,6 +22,15 @@ export function warmUpTable(traits: Partial<Traits> = { plain: true }): RouteTab
     address,
     pool: name,
     ...(traits.routes && { routes }),
+    ...(traits.rules && {
+      rules: [
+        { paths: ['/private'], respond: { status: 403 } },
+        { setPath: { regex: '^/api/(.*)', value: '/api/v1/$1' } },
+        { setHeader: { name: 'X-Real-IP', value: '$client_ip' } },
+        { removeHeader: 'Priority' },
+      ],
+      responseRules: [{ setHeader: { name: 'X-Frame-Options', value: 'DENY' } }],
+    }),
     ...(traits.rateLimit && { rateLimit: { requests: 100_000, per: '1s' } }),
     ...(traits.requestId && { requestId: {} }),
     ...(traits.logFormat && { accessLog: { format: traits.logFormat } }),

@@ -47,7 +47,7 @@ export const routeRules: FilterFactory = (context) => {
     onRequestHead(exchange, arrived) {
       if (repeatedPass.get(exchange) === exchange.reroutes) return Verdict.continue
       const { client, variables } = exchange
-      const head = exchange.retainHead(arrived)
+      const head = exchange.editableHead(arrived)
       const outcome = rules.run(head, client, route, variables)
       if (outcome?.kind === 'reroute') return exchange.reenter(head)
       if (setsHost) variables?.updateHost(head)

@@ -133,8 +133,10 @@ export class Exchange implements FilterExchange, UpstreamOwner, QueueOwner, Fini
   /** Set if the current or last request is a gRPC call. */
   #grpc: GrpcCall | undefined
   #reusedGrpc: GrpcCall | undefined
-  /** A copy of the request head; only while a filter has paused it, or for `onForwarded`. */
+  /** A copy of the request head; only for rules, once a filter has paused it, or for `onForwarded`. */
   #retained: Head | undefined
+  /** Only rules have needed the copy, so it is released as soon as the member's codec has the request. */
+  #isOnlyEdited = false
   #upgrade = false
   /** The response names the member (`member-question.ts`). */
   #namesMember = false
@@ -214,7 +216,7 @@ export class Exchange implements FilterExchange, UpstreamOwner, QueueOwner, Fini
       return this.reply(challenge)
     }
     const { matcher, sites, rules, plan } = this.#listener
-    const current = plan.rules === undefined ? head : (this.#retained = head.retain())
+    const current = plan.rules === undefined ? head : this.editableHead(head)
     const outcome = plan.rules && rules.run(current, this.client)
     if (outcome?.kind === 'error') return this.#refuseAtSite(outcome.code, head)
     this.ruleReply = outcome?.kind === 'reroute' ? undefined : outcome
@@ -353,9 +355,22 @@ export class Exchange implements FilterExchange, UpstreamOwner, QueueOwner, Fini
 
   /** After an earlier pause `head` is already the copy, but a rewritten target is in a shared buffer. */
   retainHead(head: Head): Head {
+    this.#isOnlyEdited = false
     if (this.#retained === undefined) this.trail.head = this.#retained = head.retain()
     else if (head.target !== undefined) head.target = Buffer.from(head.target)
     return this.#retained
+  }
+
+  editableHead(head: Head): Head {
+    if (this.#retained !== undefined) return this.#retained
+    this.#isOnlyEdited = true
+    return (this.trail.head = this.#retained = head.retain())
+  }
+
+  #releaseHead(): void {
+    this.#retained?.release()
+    this.#retained = undefined
+    this.#isOnlyEdited = false
   }
 
   pausedHead(id: number): Head | undefined {
@@ -436,6 +451,7 @@ export class Exchange implements FilterExchange, UpstreamOwner, QueueOwner, Fini
     upstream.head(head, !this.hasBody)
     this.trail.head = undefined
     action.budget?.request(this.#runtime.nowMs)
+    if (acquired && this.#isOnlyEdited) this.#releaseHead()
     if (acquired) return this.#firstAttempt()
     this.phase = Phase.connecting
     client.pauseRequest()
@@ -1035,9 +1051,9 @@ export class Exchange implements FilterExchange, UpstreamOwner, QueueOwner, Fini
     if (counted === '' && this.client.holdRecord?.(this.#observer) === true) this.note = undefined
     else this.#observer.finished(this, counted, this.client.connection, this.client.address, performance.now())
     if (this.note !== undefined) releaseNote(this.note)
-    this.#retained?.release()
+    this.#releaseHead()
     this.trail.end()
-    this.note = this.reference = this.#retained = this.#requestChain = this.#responseChain = this.#collected = undefined
+    this.note = this.reference = this.#requestChain = this.#responseChain = this.#collected = undefined
     this.served = this.#readsAhead = this.#isAbandoned = this.#hasStalled = false
     if (this.slots !== undefined) for (let i = 0; i < this.slots.length; i++) this.slots[i] = undefined
     this.action = this.#router.actionOf(-1)

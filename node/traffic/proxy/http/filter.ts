@@ -72,6 +72,8 @@ export interface FilterExchange {
   pausedHead(id: number): Head | undefined
   /** The same head, for a filter that is about to return `Verdict.pause`. */
   retainHead(head: Head): Head
+  /** The head as a copy whose bytes rules may edit. Without a pause, it is valid only until it is forwarded. */
+  editableHead(head: Head): Head
   /** Continues with the next filter, in a later turn than the pause. Does nothing if that exchange has ended. */
   resume(id: number): void
   /**
@@ -120,11 +122,11 @@ export interface FilterExchange {
    */
   reroute(head: Head, target: Uint8Array | undefined, host?: Uint8Array): number
   /**
-   * The same for the head from `retainHead`, once rules have edited it.
+   * The same for the head from `editableHead`, once rules have edited it.
    * @param route the request keeps this route, whose filters run again for the guards that its site now adds
    */
   reenter(head: Head, route?: RoutePlan): number
-  /** The later filters get the head from `retainHead`. Return the result from `onRequestHead`. */
+  /** The later filters get the head from `editableHead`. Return the result from `onRequestHead`. */
   continueWith(head: Head): number
   /** The reply of a listener's rule. It is sent once the guards have passed. */
   readonly ruleReply: RuleReply | undefined

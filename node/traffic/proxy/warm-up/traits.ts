@@ -7,6 +7,7 @@ export interface Traits {
   readonly tls: boolean
   readonly http2: boolean
   readonly routes: boolean
+  readonly rules: boolean
   readonly sites: boolean
   readonly rateLimit: boolean
   readonly requestId: boolean
@@ -23,6 +24,9 @@ export function traitsOf(table: RouteTable): Traits {
     tls: listeners.some(({ tls }) => tls !== undefined),
     http2: listeners.some(({ tls }) => tls?.alpn.includes('h2')),
     routes: listeners.some(({ routes }) => routes.length > 0),
+    rules: listeners.some((listener) =>
+      [listener, ...listener.routes].some((owner) => (owner.rules ?? owner.responseRules) !== undefined),
+    ),
     sites: sites.length > 0,
     rateLimit:
       sites.some(({ layers }) => layers.some(({ rate }) => rate !== undefined)) ||

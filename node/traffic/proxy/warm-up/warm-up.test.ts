@@ -19,6 +19,7 @@ const everything = {
   tls: true,
   http2: true,
   routes: true,
+  rules: true,
   sites: true,
   rateLimit: true,
   requestId: true,
