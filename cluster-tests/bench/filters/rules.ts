@@ -64,7 +64,7 @@ const server = `frontend server
   bind 127.0.0.1:${backendPort}
   http-request return status 200 content-type text/plain lf-string "%[url] %[hdr(x-version)] %[hdr(x-real-ip)]" hdr X-Powered-By x
 `
-/** Haechi always sends the two forwarding headers. HAProxy sends only X-Forwarded-For. */
+/** As in the other benchmarks, it adds the two forwarding headers that Haechi always sends. */
 const peer = `  option forwardfor
 frontend plain
   bind ${addresses.haproxy}:${ports.plain}
@@ -75,6 +75,7 @@ frontend rules
   http-response ${Object.keys(responseRules).join('\n  http-response ')}
   default_backend web
 backend web
+  http-request set-header X-Forwarded-Proto http
   server a 127.0.0.1:${backendPort}
 `
 

@@ -1,5 +1,5 @@
 import test from 'ava'
-import { copy, skipPrintable, withWords } from './words.ts'
+import { copy, move, skipPrintable, withWords } from './words.ts'
 
 /** A buffer with a non-zero byte offset. */
 const numbered = (first: number): Buffer => Buffer.from(Array.from({ length: 163 }, (_, i) => first + i)).subarray(3)
@@ -17,6 +17,15 @@ test('copy writes exactly its range, at every length, with and without words', (
         t.is(copy(target, at, source, source.length - length, source.length), at + length)
         t.true(target.equals(expected), `${length} bytes`)
       }
+})
+
+test('move agrees with copyWithin, in both directions and with overlap', (t) => {
+  for (let length = 0; length <= 130; length++)
+    for (let at = 0; at <= 10; at++) {
+      const bytes = withWords(numbered(0))
+      move(bytes, at, 5, 5 + length)
+      t.true(bytes.equals(numbered(0).copyWithin(at, 5, 5 + length)))
+    }
 })
 
 test('skipPrintable stops at the first other byte, for every pair of bytes at every position in a word', (t) => {

@@ -39,6 +39,21 @@ export function copy(target: Bytes, at: number, source: Bytes, start: number, en
   return at + length
 }
 
+/** As `copyWithin`, for ranges that exist. */
+export function move(bytes: Bytes, at: number, start: number, end: number): void {
+  const { words } = bytes
+  const length = end - start
+  if (words === undefined || length > maxWordLoopBytes) return void bytes.copyWithin(at, start, end)
+  let i = at < start ? 0 : length
+  if (at < start) {
+    for (; i + 4 <= length; i += 4) words.setInt32(at + i, words.getInt32(start + i, true), true)
+    for (; i < length; i++) bytes[at + i] = bytes[start + i]!
+  } else {
+    for (; i >= 4; i -= 4) words.setInt32(at + i - 4, words.getInt32(start + i - 4, true), true)
+    while (--i >= 0) bytes[at + i] = bytes[start + i]!
+  }
+}
+
 /**
  * Skips bytes from 0x20 to 0x7e in `[start, end)`. It may stop early, so the caller goes on byte by byte.
  * @returns a position before which all bytes are printable

@@ -9,10 +9,19 @@ export const maxBacktrackedBytes = 512
 const maxSplits = 32
 const maxInstructions = 256
 
+/** Whether the split at `pc` is that of a `.*` after which only the end of the pattern follows. */
+function takesRest({ ops, x, y, sets }: Pattern, pc: number): boolean {
+  const isLoop = x[pc] === pc + 1 && ops[pc + 1] === Op.set && ops[pc + 2] === Op.jump && x[pc + 2] === pc
+  if (!isLoop || sets[x[pc + 1]!]!.includes(0)) return false
+  return ops.subarray(y[pc]).every((op) => op === Op.save || op === Op.end || op === Op.match)
+}
+
 export class Backtracker {
   readonly #pattern: Pattern
   /** For each split instruction, its bit in `#tried`. */
   readonly #bits: Int32Array
+  /** The instruction that takes the rest of the input; -1: none. */
+  readonly #rest: number
   /** For each position of the input. */
   #tried = new Int32Array(0)
   /** Pairs of an instruction and a position. A negative instruction (-1 - slot) restores that slot. */
@@ -30,12 +39,14 @@ export class Backtracker {
   private constructor(pattern: Pattern, bits: Int32Array) {
     this.#pattern = pattern
     this.#bits = bits
+    this.#rest = pattern.ops.findIndex((op, pc) => op === Op.split && takesRest(pattern, pc))
   }
 
   /** As `Regex.exec`. */
   exec(buffer: Uint8Array, start: number, end: number, out: Int32Array): boolean {
     if (this.#tried.length <= end - start) this.#tried = new Int32Array(end - start + 32)
-    for (let i = 0; i <= end - start; i++) this.#tried[i] = 0
+    const tried = this.#tried
+    for (let i = 0; i <= end - start; i++) tried[i] = 0
     for (let i = 0; i < out.length; i++) out[i] = -1
     const last = this.#pattern.ops[1] === Op.begin && this.#pattern.ops[0] === Op.save ? start : end
     for (let from = start; from <= last; from++) if (this.#matchFrom(from, buffer, start, end, out)) return true
@@ -53,6 +64,9 @@ export class Backtracker {
       if (op === Op.set && at < end && sets[x[pc]!]![classes[buffer[at]!]!] === 1) {
         pc++
         at++
+      } else if (pc === this.#rest) {
+        at = end
+        pc = y[pc]!
       } else if (op === Op.split && (tried[at - start]! & bits[pc]!) === 0) {
         tried[at - start]! |= bits[pc]!
         stack[depth++] = y[pc]!

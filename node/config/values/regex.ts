@@ -64,16 +64,18 @@ export class Regex {
     let state = 0
     let renewals = 0
     for (let at = start; ; at++) {
+      const transitions = this.#next
+      // Without a call in it, this loop reads the arrays' addresses only once.
+      for (const all = this.#flags; at < end && (all[state]! & (accepts | dead)) === 0; at++) {
+        const known = transitions[state * classCount + classes[buffer[at]!]!]!
+        if (known === unknown) break
+        state = known
+      }
       const flags = this.#flags[state]!
       if ((flags & accepts) !== 0) return true
       if (at === end) return (flags & acceptsAtEnd) !== 0
       if ((flags & dead) !== 0) return false
       const class_ = classes[buffer[at]!]!
-      const next = this.#next[state * classCount + class_]!
-      if (next !== unknown) {
-        state = next
-        continue
-      }
       // The DFA does not speed up an input that keeps creating new states.
       if (this.#states.length >= maxStates && renewals++ > 0)
         return this.#simulate(this.#states[state]!, buffer, at, end)

@@ -9,7 +9,6 @@ import type { RulePlan } from '../route/rule-plan.ts'
 import type { PolicyResult } from '../route/site-matcher.ts'
 import type { RuleReply } from '../rules/outcome.ts'
 import { editedHeaders, normalName, readHeaders, templatesOf } from '../rules/rule-headers.ts'
-import { noteRequestLine } from '../telemetry/request-note.ts'
 import { addsGuard } from './core/guarded-paths.ts'
 import { fieldRule } from './core/rule.ts'
 import { removeOtherSpellings } from './core/spellings.ts'
@@ -42,8 +41,6 @@ export const routeRules: FilterFactory = (context) => {
   const changesUrl = setsHost || route.rules.some(({ setPath, setQuery }) => (setPath ?? setQuery) !== undefined)
   return {
     usesVariables: route.rules.flatMap(templatesOf).some((text) => /request_id|\{map\./.test(text)),
-    // Logs and explanations show what the client asked for.
-    ...(changesUrl && { onArrival: (exchange, head) => void (exchange.note ??= noteRequestLine(head)) }),
     onRequestHead(exchange, arrived) {
       if (repeatedPass.get(exchange) === exchange.reroutes) return Verdict.continue
       const { client, variables } = exchange

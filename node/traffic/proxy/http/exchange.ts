@@ -285,7 +285,6 @@ export class Exchange implements FilterExchange, UpstreamOwner, QueueOwner, Fini
     this.sampleWeight = tap.sample()
     if (head !== undefined && (observer.notes || this.sampleWeight > 0 || tap.isWatched))
       this.note = noteRequest(head, observer.sampled())
-    else if ((current?.originalTarget ?? current?.originalHost) !== undefined) this.note = noteRequestLine(head)
     this.#enter(action.filters, current)
   }
 
@@ -449,7 +448,7 @@ export class Exchange implements FilterExchange, UpstreamOwner, QueueOwner, Fini
     if (this.hasBody) this.#beginBody(head)
     if (this.filters.onForwarded.length > 0) this.retainHead(head)
     upstream.head(head, !this.hasBody)
-    this.trail.head = undefined
+    this.trail.leaveHead(head)
     action.budget?.request(this.#runtime.nowMs)
     if (acquired && this.#isOnlyEdited) this.#releaseHead()
     if (acquired) return this.#firstAttempt()

@@ -85,6 +85,25 @@ for (const protocol of ['http1', 'http2'])
       t.notRegex(JSON.stringify(records), /secret/)
     })
 
+test('a refusal and a late failure show the request as it was before rules', (t) => {
+  const rules = [
+    { setPath: { value: '/inner$path' } },
+    { setHeader: { name: 'Host', value: 'inner' } },
+    { paths: ['/inner/no'], respond: { status: 403 } },
+  ]
+  for (const listener of [{ rules }, { routes: [{ name: 'app', pool: 'web', rules }] }]) {
+    const { proxy, records, send } = start(1, listener, { connectTimeout: '1s' })
+    send(get('/a'))
+    send(get('/no'))
+    proxy.passes(1000)
+    t.deepEqual(
+      records.map(({ host, path }) => host + path),
+      ['shop.example/no', 'shop.example/a'],
+    )
+    t.regex(records[0]!.setting, /rules\/2$/)
+  }
+})
+
 test('every attempt is listed with its result', (t) => {
   const route = { name: 'all', pool: 'web', retries: { attempts: 2, statuses: [503] }, timeouts: { request: '3s' } }
   const { proxy, records, send } = start(3, { routes: [route] }, { connectTimeout: '1s' })

@@ -22,7 +22,8 @@ export function describeRefusal(
   shared: Shared,
 ): Omit<RefusalRecord, 'id' | 'time' | 'node' | 'status'> {
   const { trail } = exchange
-  const { method, host, target } = requestLineOf(exchange, upstream)
+  const { method, ...line } = requestLineOf(exchange, upstream)
+  const { originalHost: host = line.host, originalTarget: target = line.target } = exchange.trail.head ?? exchange.trail
   const filters = filterStepsOf(exchange)
   const refusing = filters.find(({ verdict }) => verdict === 'refused')
   const cause = refusing === undefined ? causeOf(exchange, code, listener, shared) : { ...refusing, detail: undefined }

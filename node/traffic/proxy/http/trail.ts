@@ -19,6 +19,9 @@ interface FailedAttempt {
 export class Trail {
   /** The request head while it is valid. Afterwards the member's codec has the request. */
   head: Head | undefined = undefined
+  /** From the head once it is gone: what the client asked for, where that has been changed. */
+  originalTarget: string | undefined = undefined
+  originalHost: string | undefined = undefined
   revision = 0
   /** Why the head could not be parsed: one of `Fault`. */
   fault = 0
@@ -35,6 +38,13 @@ export class Trail {
     this.head = head
     this.revision = revision
     this.nextFilter = this.fault = 0
+  }
+
+  /** The member's codec has taken the request. */
+  leaveHead({ originalTarget, originalHost }: Head): void {
+    this.head = undefined
+    this.originalTarget = originalTarget
+    this.originalHost = originalHost
   }
 
   /** A filter's pause has ended; its time does not count towards the first attempt. @returns the next filter */
@@ -65,6 +75,7 @@ export class Trail {
   }
 
   end(): void {
+    this.originalTarget = this.originalHost = undefined
     this.head = this.rule = this.detail = this.failures = this.waivedRule = undefined
   }
 }

@@ -57,9 +57,10 @@ export function headerAction(settings: SetHeader): Action {
   const lowerName = ascii(settings.name.toLowerCase())
   const template = new TextTemplate(settings.value)
   const plain = PlainTemplate.forHeader(template)
+  const fixed = plain?.constant
   return (view) => {
     const { head, scope } = view
-    const value = plain?.write(view) ?? valueOf(template.pieces(scope))
+    const value = fixed ?? plain?.write(view) ?? valueOf(template.pieces(scope))
     if (value === undefined) return 'bad-request'
     if (append !== true) {
       deleteFields(head, lowerName)

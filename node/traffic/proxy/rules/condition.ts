@@ -1,6 +1,6 @@
 /** One set of `hosts`, `paths` and `match` in a rule, tested on one reading of a request. Pure. */
 import { regexOf, type Regex } from '../../../config/values/regex.ts'
-import { ascii } from '../http/message/bytes.ts'
+import { ascii, equalsIgnoreCase } from '../http/message/bytes.ts'
 import { hasSuffix, nameEnd, type Matcher } from '../route/matcher.ts'
 import { PathRules } from '../route/path-rules.ts'
 import type { ConditionPlan, RespondPlan } from '../route/plan.ts'
@@ -18,6 +18,8 @@ export class Condition {
   readonly #not: boolean
   /** Undefined: every host. */
   readonly #hosts: ReadonlySet<string> | undefined
+  /** A single name is compared in place. */
+  readonly #onlyHost: Uint8Array | undefined
   readonly #hostRegex: Regex | undefined
   readonly #paths: PathRules | undefined
   readonly #tests: RequestTests | undefined
@@ -32,6 +34,8 @@ export class Condition {
     this.#matcher = matcher
     this.#not = plan.not === true
     this.#hosts = exactHosts.length + hostSuffixes.length + hostRegex.length === 0 ? undefined : new Set(exactHosts)
+    this.#onlyHost =
+      exactHosts.length === 1 && hostSuffixes.length + hostRegex.length === 0 ? ascii(exactHosts[0]!) : undefined
     this.#hostRegex = hostRegex === '' ? undefined : regexOf(hostRegex, true)
     const paths = new PathRules({ ...plan, respond: this.#not ? undefined : respond }, matcher.mode, ascii)
     this.#paths = paths.matchesAll ? undefined : paths
@@ -55,7 +59,11 @@ export class Condition {
     return typeof matches === 'string' ? matches : matches !== not
   }
 
-  #matchesHost({ host, head: { buffer, hostStart, hostEnd } }: RequestView): boolean {
+  #matchesHost(view: RequestView): boolean {
+    const { buffer, hostStart, hostEnd } = view.head
+    if (this.#onlyHost !== undefined)
+      return equalsIgnoreCase(buffer, hostStart, nameEnd(buffer, hostStart, hostEnd), this.#onlyHost)
+    const { host } = view
     if (this.#hosts!.has(host) || hasSuffix(host, this.#plan.hostSuffixes)) return true
     return this.#hostRegex?.test(buffer, hostStart, nameEnd(buffer, hostStart, hostEnd)) === true
   }

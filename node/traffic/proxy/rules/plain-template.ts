@@ -6,13 +6,14 @@ import type { ByteText } from '../http/message/edit-head.ts'
 import type { TextTemplate } from '../variables/template.ts'
 import type { RequestView } from './request-view.ts'
 
+const nothing = withWords(ascii(''))
 const http = ascii('http')
 const https = ascii('https')
 
 interface Part {
   readonly variable: RequestVariableName | undefined
   readonly group: number
-  readonly bytes: Uint8Array
+  readonly bytes: Buffer
 }
 
 export class PlainTemplate {
@@ -53,8 +54,16 @@ export class PlainTemplate {
     this.#parts = parts.map((part) =>
       typeof part === 'string'
         ? { variable: undefined, group: 0, bytes: withWords(ascii(part)) }
-        : { variable: part.variable, group: Number(part.argument), bytes: part.bytes },
+        : { variable: part.variable, group: Number(part.argument), bytes: nothing },
     )
+  }
+
+  /** The value, if it is the same for every request. */
+  get constant(): ByteText | undefined {
+    const [part, ...rest] = this.#parts
+    return part === undefined || part.variable !== undefined || rest.length > 0
+      ? undefined
+      : { bytes: part.bytes, length: part.bytes.length }
   }
 
   /**

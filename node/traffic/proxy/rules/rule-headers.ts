@@ -52,6 +52,11 @@ export function editedHeaders(rules: readonly RulePlan[]): string[] {
 /** Rules read these as the client sent them. The guards of a later route need the credentials again. */
 const readAsSent = /^(host|cookie|(proxy-)?authorization|proxy-connection|http2-settings|content-length|expect)$/
 
+function hasEdits({ addedLength, kinds, count }: Head): boolean {
+  for (let i = 0; i < count; i++) if (kinds[i] === FieldKind.hopByHop) return true
+  return addedLength > 0
+}
+
 /** The headers in which authentication states who the client is. */
 export class IdentityHeaders {
   readonly #ofListener: ReadonlySet<string>
@@ -77,7 +82,9 @@ export class IdentityHeaders {
     const headers = readHeaders(rules)
       .filter((name) => !readAsSent.test(name) && !this.#credentials.includes(name))
       .map((name) => ({ name: ascii(name), isIdentity: this.#ofListener.has(normalName(name)) }))
+    const readsIdentity = headers.some(({ isIdentity }) => isIdentity)
     return (head) => {
+      if (headers.length === 0 || (!readsIdentity && !hasEdits(head))) return
       for (const { name, isIdentity } of headers) {
         for (let field = head.find(name); field >= 0; field = head.find(name, field + 1))
           if (isIdentity || head.kinds[field] === FieldKind.hopByHop) deleteField(head, field--)

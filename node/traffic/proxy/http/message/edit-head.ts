@@ -2,7 +2,7 @@
  * Edits the bytes of a request head that owns its buffer, such as a copy from `Head.retain`. Unlike the overlay, the
  * result is what routes, guards and the cache read. Callers make sure that names and values are valid.
  */
-import { wordBuffer } from '../../../../base/bytes/words.ts'
+import { move, wordBuffer } from '../../../../base/bytes/words.ts'
 import { ascii, copy } from './bytes.ts'
 import { FieldKind, fieldStride, type Head } from './head.ts'
 
@@ -33,9 +33,11 @@ function reserve(head: Head, bytes: number): Buffer {
 /** Replaces `[start, end)`, and moves the fields from `nextField` on. */
 function splice(head: Head, start: number, end: number, text: string | ByteText, nextField: number): void {
   const shift = text.length - (end - start)
-  write(reserve(head, shift).copyWithin(end + shift, end, head.end), start, text)
-  const { fields } = head
-  for (let i = nextField * fieldStride; i < head.count * fieldStride; i++) fields[i]! += shift
+  const buffer = reserve(head, shift)
+  move(buffer, end + shift, end, head.end)
+  write(buffer, start, text)
+  const { fields, count } = head
+  for (let i = nextField * fieldStride; i < count * fieldStride; i++) fields[i]! += shift
   head.end += shift
   if (head.hostStart < end) return
   head.hostStart += shift

@@ -277,16 +277,24 @@ export class Head {
   /** The first field of that name from `from` on, even a removed one; -1: none. @param name in lower case */
   find(name: Uint8Array, from = 0): number {
     const { buffer, fields, count } = this
-    for (let i = from; i < count; i++)
-      if (equalsIgnoreCase(buffer, fields[i * fieldStride]!, fields[i * fieldStride + 1]!, name)) return i
+    const { length } = name
+    for (let i = from; i < count; i++) {
+      const start = fields[i * fieldStride]!
+      if (fields[i * fieldStride + 1] === start + length && equalsIgnoreCase(buffer, start, start + length, name))
+        return i
+    }
     return -1
   }
 
   /** As `find`, but `-`, `_` and `.` in a name are all the same, as they are to many members. */
   findAnySpelling(name: Uint8Array, from = 0): number {
     const { buffer, fields, count } = this
-    for (let i = from; i < count; i++)
-      if (headerNameMatches(buffer, fields[i * fieldStride]!, fields[i * fieldStride + 1]!, name)) return i
+    const { length } = name
+    for (let i = from; i < count; i++) {
+      const start = fields[i * fieldStride]!
+      if (fields[i * fieldStride + 1] === start + length && headerNameMatches(buffer, start, start + length, name))
+        return i
+    }
     return -1
   }
 
@@ -358,6 +366,7 @@ export class Head {
 
   /** Removes added fields. @param name in lower case */
   removeAdded(name: Uint8Array): void {
+    if (this.addedLength === 0) return
     for (let at = this.findAdded(name); at >= 0; at = this.findAdded(name, at)) {
       const end = this.addedLineEnd(at)
       this.added.copyWithin(at, end, this.addedLength)
@@ -415,11 +424,12 @@ export class Head {
 
   /** Property by property, because `Object.assign` takes microseconds. */
   #copyTo(kept: Head): void {
-    const { start, count } = this
+    const { start, count, fields, kinds } = this
     kept.start = 0
     kept.end = copy(kept.buffer, 0, this.buffer, start, this.end)
-    for (let i = 0; i < count * fieldStride; i++) kept.fields[i] = this.fields[i]! - start
-    for (let i = 0; i < count; i++) kept.kinds[i] = this.kinds[i]!
+    const { fields: keptFields, kinds: keptKinds } = kept
+    for (let i = 0; i < count * fieldStride; i++) keptFields[i] = fields[i]! - start
+    for (let i = 0; i < count; i++) keptKinds[i] = kinds[i]!
     kept.methodEnd = Math.max(0, this.methodEnd - start)
     kept.targetStart = Math.max(0, this.targetStart - start)
     kept.targetEnd = Math.max(0, this.targetEnd - start)
