@@ -7,7 +7,6 @@ import { clientMatcher } from './core/client-networks.ts'
 import { settingsOf } from './core/settings.ts'
 import { fieldRule } from './core/rule.ts'
 import { scopeOf } from '../http/variables.ts'
-import type { RequestScope } from '../route/request-scope.ts'
 import { alternativeReadings } from '../route/request-values.ts'
 import { TextTemplate } from '../variables/template.ts'
 import { hasPassed, isCountedByGroup } from './core/layers.ts'
@@ -83,7 +82,7 @@ export const rateLimit: FilterFactory = (context) => {
         let waitMs = 0
         if (template === undefined) waitMs = admission.take(limits[i]!, head, source, exchange.chosenMs)
         else {
-          for (const key of keysOf(template, scopeOf(exchange, head))) {
+          for (const key of keysOf(template, exchange, head)) {
             if (key === undefined) {
               exchange.fail('bad-request')
               return Verdict.replied
@@ -104,10 +103,12 @@ export const rateLimit: FilterFactory = (context) => {
 }
 
 /** Every key that a member could read, so that a client cannot escape a limit by repeating a value. */
-function keysOf(template: TextTemplate, scope: RequestScope): (string | undefined)[] {
+function keysOf(template: TextTemplate, exchange: FilterExchange, head: Head): (string | undefined)[] {
+  const scope = scopeOf(exchange, head)
   const keys = [template.text(scope)]
-  if (!scope.isAmbiguous) return keys
+  if (!scope.isAmbiguous && head.readings === undefined) return keys
   for (const reading of alternativeReadings) keys.push(template.text(scope.readAs(reading)))
+  for (const other of head.readings ?? []) keys.push(template.text(scopeOf(exchange, other)))
   return [...new Set(keys)]
 }
 

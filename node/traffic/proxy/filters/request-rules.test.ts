@@ -1,5 +1,6 @@
 /** Request rules on listeners and routes, and the guards around them. */
 import test from 'ava'
+import { Verdict, type FilterFactory } from '../http/filter.ts'
 import { FakeQuicConnection } from '../testing/fake-quic.ts'
 import { FakeProxy } from '../testing/fake-transport.ts'
 import { clientPreface, headers, requestFields } from '../testing/http2-peer.ts'
@@ -221,4 +222,31 @@ test('an ambiguous path does not skip a route whose rule leads to a guard', (t) 
     ['/admin', '/admin;png'].map((path) => result(proxy, path)),
     ['403', '400'],
   )
+})
+
+test('a repeated value does not escape a rate limit whose key is a variable', (t) => {
+  const rateLimit = { requests: 1, per: '1h', key: 'value', value: '${var.user}' }
+  const proxy = FakeProxy.with(1, { rules: [variable('user', '${query.u}')], rateLimit })
+  t.deepEqual(
+    ['/?u=a', '/?u=b&u=a', '/?u=c'].map((target) => result(proxy, target)),
+    ['/?u=a', '429', '/?u=c'],
+  )
+})
+
+test('requests that pause after their rules keep their own edits', (t) => {
+  const resumes: (() => void)[] = []
+  const pause: FilterFactory = () => ({
+    onRequestHead(exchange) {
+      resumes.push(() => exchange.resume(exchange.id))
+      return Verdict.pause
+    },
+  })
+  const routes = [{ name: 'all', pool: 'web', rules: [header('A', '${var.v}')] }]
+  const proxy = FakeProxy.with(1, { rules: [strip, variable('v', '$path')], routes }, {}, [pause])
+  for (const at of [0, 1, 2]) proxy.client().receives(`GET /v1/${at} HTTP/1.1\r\nHost: a\r\n\r\n`)
+  for (const at of [1, 0, 2]) {
+    resumes[at]!()
+    proxy.last.connects()
+    t.true(proxy.last.sent.startsWith(`GET /${at} HTTP/1.1\r\nHost: a\r\nA: /${at}\r\n`))
+  }
 })

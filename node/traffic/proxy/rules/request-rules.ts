@@ -180,10 +180,12 @@ export class RequestRules {
     const identity = (this.#identity ??= new IdentityHeaders(this.#listener))
     const isRoutedNext =
       route === undefined || route.rewrite?.last === true || plans.some(({ next }) => next === 'reroute')
+    // The key of a rate limit, or a response rule, may read a variable.
+    const setsVariable = plans.some(({ setVariable }) => setVariable !== undefined)
     const list = {
       rules: plans.map((plan, index) => new PreparedRule(plan, index, this.#matcher, identity)),
       reveal: identity.revealerFor(plans),
-      checksReadings: hasRefusingRule(plans) || (isRoutedNext && this.#matcher.hasGuardedRoute),
+      checksReadings: hasRefusingRule(plans) || setsVariable || (isRoutedNext && this.#matcher.hasGuardedRoute),
       keepsRequest:
         (this.#servesFiles ??= routes.some((one) => one.static !== undefined)) &&
         (isRoutedNext || route.static !== undefined),
