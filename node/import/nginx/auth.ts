@@ -12,8 +12,8 @@ import { httpPoolSettings } from './actions.ts'
 import type { Context } from './context.ts'
 import { hostOf } from './headers.ts'
 import { identityHeaders, serviceHeaderIn } from './identity.ts'
-import { passOf, type Directive } from './lines.ts'
-import { matches, portable } from './patterns.ts'
+import { headOf, passOf, type Directive } from './lines.ts'
+import { isRegex, locate } from './patterns.ts'
 import type { Scope } from './scope.ts'
 
 export const authDirectives = [
@@ -82,24 +82,18 @@ interface Subrequest {
 
 /** Where a subrequest goes, if its location does nothing but proxy it. */
 function subrequestTo(uri: string, { site }: Context): Subrequest | undefined {
-  const heads = site?.locations ?? []
-  const fixed = heads
-    .filter(({ modifier, path }) =>
-      modifier === '=' ? uri.split('?')[0] === path : !modifier.startsWith('~') && uri.startsWith(path),
-    )
-    .toSorted((a, b) => Number(b.modifier === '=') - Number(a.modifier === '=') || b.path.length - a.path.length)[0]
-  if (site === undefined || fixed === undefined || !/^\/[!"%-~]*$/.test(uri)) return undefined
-  const mayLose = ({ modifier, path }: (typeof heads)[number]): boolean =>
-    modifier.startsWith('~') && matches(`(?i)${portable(path)}`, uri.split('?')[0]!)
-  const { block = [] } = fixed.directive
+  const locations = site!.locations.map(({ directive }) => directive)
+  const [location] = locate(uri.split('?')[0]!, locations)
+  if (location === undefined || isRegex(headOf(location)) || !/^\/[!"%-~]*$/.test(uri)) return undefined
+  const { block = [] } = location
   const pass = passOf(block)
   const [, scheme, place, path] = /^(https?):\/\/([^/$]+)(\/[!"%-~]*)?$/.exec(pass?.args[0] ?? '') ?? []
   const isPlain = block.every(
     ({ name }) => !/^(if|rewrite|return|location|try_files|proxy_method|\w+_lua\w*)$/.test(name),
   )
-  if (scheme === undefined || !isPlain || (fixed.modifier === '' && heads.some(mayLose))) return undefined
-  const target = path === undefined ? uri : path + uri.slice(fixed.path.length)
-  return { pass: pass!, scope: site.scope.inner(block), scheme, place: place!, path: target }
+  if (scheme === undefined || !isPlain) return undefined
+  const target = path === undefined ? uri : path + uri.slice(headOf(location).path.length)
+  return { pass: pass!, scope: site!.scope.inner(block), scheme, place: place!, path: target }
 }
 
 /** The target of `error_page 401`: a path, or a named location that redirects. */

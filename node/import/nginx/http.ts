@@ -208,13 +208,7 @@ function hostRules(site: Site, entries: readonly Entry[], draft: Draft): HostRul
       }
       const isPattern = name.startsWith('~')
       const regex = isPattern ? portable(name.slice(1)) : `^${literal(name).replace('\\*', '.+')}$`
-      const order = isPattern
-        ? 1000
-        : name.endsWith('*')
-          ? 900 - name.length
-          : name.startsWith('*')
-            ? 500 - name.length
-            : 0
+      const order = isPattern ? 1000 : name.includes('*') ? (name.endsWith('*') ? 900 : 500) - name.length : 0
       const fault = patternFault(regex)
       if (fault === undefined) return [{ match: { hostRegex: regex }, order, entries }]
       // Its requests must not fall through to the default server.

@@ -9,7 +9,7 @@ import { always, reachable, within, type Context } from './context.ts'
 import { reportBlock } from './directives.ts'
 import { withResponseHeaders } from './headers.ts'
 import { descendants, headOf, nginxMs, passOf, type Directive } from './lines.ts'
-import { decodedPath, encodedPath, intersect, matches, pathPattern, widened } from './patterns.ts'
+import { decodedPath, encodedPath, intersect, isRegex, locate, pathPattern, widened } from './patterns.ts'
 import { isSet } from './rules.ts'
 import { lock, lockedName, type Scope } from './scope.ts'
 import { runScript, runServer } from './script.ts'
@@ -41,10 +41,6 @@ const maxInternalRedirects = 3
 const locationCost = 40
 /** The most routes of one listener. */
 const maxLocations = 1024
-
-const find = (block: readonly Directive[] | undefined, name: string): Directive | undefined =>
-  block?.find((one) => one.name === name)
-const isRegex = ({ modifier }: { readonly modifier: string }): boolean => modifier.startsWith('~')
 
 /** What a server does with its requests, without the rule for its names. */
 export function serverEntries(server: Directive, scope: Scope, context: Context): Entry[] {
@@ -238,7 +234,7 @@ function handle(location: Directive, scope: Scope, arrival: Arrival, server: Ser
   const usual = runScript(stepsOf(block), start, (state) =>
     withAccess(state.scope, content(location, state, server, redirects), state.context),
   )
-  const limit = find(block, 'limit_except')
+  const limit = block.find(({ name }) => name === 'limit_except')
   if (limit === undefined) return usual
   // For the other methods nginx uses the inner block in place of the location, and keeps only its proxy_pass.
   const inner = scope.inner(limit.block)
@@ -282,36 +278,17 @@ function content(location: Directive, state: State, server: Server, redirects: n
     const named = server.named.get(target)
     if (named === undefined)
       return /^\/[^$]*$/.test(target) ? entriesAt(target, { ...inner, state: { ...inner.state, file } }) : undefined
-    const rewrite = state.arrival?.rewrite === undefined ? {} : { rewrite: state.arrival.rewrite }
+    const { prefix: _prefix, regex: _regex, ...rewrite } = state.arrival ?? {}
     return handle(named, server.state.scope.inner(named.block), rewrite, inner, redirects + 1)
   }
   return contentEntries(location, state, redirects < maxInternalRedirects ? redirect : undefined)
-}
-
-/** The location that nginx chooses for a path, after those around it. An unsupported pattern counts as a match. */
-function locate(uri: string, block: Directive): Directive[] {
-  const heads = (block.block ?? [])
-    .filter(({ name }) => name === 'location')
-    .map((directive) => ({ directive, ...headOf(directive) }))
-  const exact = heads.find(({ modifier, path }) => modifier === '=' && path === uri)
-  if (exact !== undefined) return [exact.directive]
-  const [prefix] = heads
-    .filter((one) => !isRegex(one) && one.modifier !== '=' && uri.startsWith(one.path))
-    .toSorted((a, b) => b.path.length - a.path.length)
-  const found = prefix === undefined ? [] : [prefix.directive, ...locate(uri, prefix.directive)]
-  if (prefix?.modifier === '^~' || found.some((one) => /^[=~]/.test(headOf(one).modifier))) return found
-  const regex = heads.filter(isRegex).find(({ modifier, path }) => {
-    const pattern = widened(modifier === '~*' ? ignoringCase(pathPattern(path)) : pathPattern(path))
-    return pattern === undefined || matches(pattern, encodedPath(uri))
-  })
-  return regex === undefined ? found : [regex.directive, ...locate(uri, regex.directive)]
 }
 
 /** What a server does after an internal redirect to a fixed path. The entries have no rule about the path. */
 function entriesAt(uri: string, server: Server): Entry[] {
   const { scope, context } = server.state
   context.budget.left -= context.site?.locations.length ?? 0
-  const chain = locate(uri, server.directive)
+  const chain = locate(uri, server.directive.block)
   const innermost = chain.reduce((outer, { block }) => outer.inner(block), scope)
   const location = chain.at(-1) ?? { ...server.directive, block: [] }
   const entries = handle(location, innermost, {}, server, maxInternalRedirects)

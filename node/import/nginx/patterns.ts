@@ -1,9 +1,10 @@
-/** PCRE patterns of nginx as patterns of the document, and their intersection with location prefixes. Pure. */
+/** PCRE patterns of nginx as patterns of the document, and the paths and locations that they select. Pure. */
 import { encodeNonAsciiInPattern } from '../../config/values/path.ts'
 import { compilePattern } from '../../config/values/pattern.ts'
 import { Regex } from '../../config/values/regex.ts'
 import { patternFault } from '../draft/draft.ts'
-import { and, literal, oneOf, type RouteMatch } from '../draft/route-match.ts'
+import { and, ignoringCase, literal, oneOf, type RouteMatch } from '../draft/route-match.ts'
+import { headOf, type Directive } from './lines.ts'
 
 /** An escape, a character class, the start of a group, a counted quantifier, or one character. */
 const token = /\\x[0-9a-fA-F]{2}|\\[^]|\[\^?\]?(?:\\[^]|[^\]\\])*\]|\(\?(?:i\)|<?[=!]|:)|\{\d+,?\d*\}|[^]/g
@@ -99,4 +100,25 @@ export function intersect(a: RouteMatch, b: RouteMatch): RouteMatch | 'never' | 
   if (!outer.startsWith(inner) && !inner.startsWith(outer)) return 'never'
   const { prefixes, ...others } = a
   return and(prefixes !== undefined && inner.startsWith(outer) ? others : pathAsValue(a), b)
+}
+
+export const isRegex = ({ modifier }: { readonly modifier: string }): boolean => modifier.startsWith('~')
+
+/** The location that nginx chooses for a path, after those around it. An unsupported pattern counts as a match. */
+export function locate(uri: string, block: readonly Directive[] = []): Directive[] {
+  const heads = block
+    .filter(({ name }) => name === 'location')
+    .map((directive) => ({ directive, ...headOf(directive) }))
+  const exact = heads.find(({ modifier, path }) => modifier === '=' && path === uri)
+  if (exact !== undefined) return [exact.directive]
+  const [prefix] = heads
+    .filter((one) => !isRegex(one) && one.modifier !== '=' && uri.startsWith(one.path))
+    .toSorted((a, b) => b.path.length - a.path.length)
+  const found = prefix === undefined ? [] : [prefix.directive, ...locate(uri, prefix.directive.block)]
+  if (prefix?.modifier === '^~' || found.some((one) => /^[=~]/.test(headOf(one).modifier))) return found
+  const regex = heads.filter(isRegex).find(({ modifier, path }) => {
+    const pattern = widened(modifier === '~*' ? ignoringCase(pathPattern(path)) : pathPattern(path))
+    return pattern === undefined || matches(pattern, encodedPath(uri))
+  })
+  return regex === undefined ? found : [regex.directive, ...locate(uri, regex.directive.block)]
 }

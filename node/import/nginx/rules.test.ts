@@ -72,6 +72,11 @@ const cases: [title: string, server: string, results: Record<string, string>][] 
     `location / { if ($request_uri ~ /r/(.*)) { ${pass}/$1; } }`,
     { '/r/a/%2F?x=1': '/a/%2F?x=1' },
   ],
+  [
+    'a request that leaves the rules early keeps the variables that were set before',
+    `set $closed 1; rewrite ^/a /b last; set $closed 0; location / { if ($closed) { return 403; } ${pass}; }`,
+    { '/a': '403', '/b': '/b' },
+  ],
   ['a path in proxy_pass merges slashes', `location / { ${pass}/; }`, { '/a//b%2Fc': '/a/b/c' }],
 ]
 

@@ -63,12 +63,16 @@ export class RuleList {
     const before =
       context.variables.get(name) ?? (/^(arg|http|cookie)_/.test(name) || context.tables.has(name) ? `$${name}` : '')
     const templateFor = (text: string): string | undefined => templateOf(text, { ...context, isInRule: true })
-    const [template, initial] = [templateFor(value), when.length === 0 ? '' : templateFor(before)]
-    const isKnown = when.flatMap(Object.keys).length === 0 && isStable(value) && value.length <= 2048
+    const exit = this.rules.findIndex((rule) => 'stop' in rule || ('setPath' in rule && rule['next'] === 'stop'))
+    const isCertain = exit < 0 && when.flatMap(Object.keys).length === 0
+    const [template, initial] = [templateFor(value), isCertain ? '' : templateFor(before)]
+    const isKnown = isCertain && isStable(value) && value.length <= 2048
     let result = isKnown ? value : `\${${arrival === undefined ? 'listener' : 'route'}__${name}}`
     if (template === undefined || initial === undefined) result = isKnown ? value : '${unknown}'
     else if (!isKnown || context.site!.carried.has(name)) {
-      if (when.length > 0 && initial !== `\${var.${name}}`) this.#mark(name, initial, [])
+      // Requests that leave the list early need the previous value too.
+      if (!isCertain && initial !== `\${var.${name}}`)
+        this.rules.splice(exit < 0 ? Infinity : exit, 0, { setVariable: { name, value: initial } })
       this.#mark(name, template, when)
     }
     this.#update({ variables: new Map(context.variables).set(name, result) })

@@ -138,17 +138,11 @@ export function lock(draft: Draft, source: Source, why: Message): Entry[] {
 
 /** `lock` for each guard. @returns undefined when there is none */
 export function lockGuards(draft: Draft, guards: readonly Directive[]): Entry[] | undefined {
-  const lockGuard = (guard: Directive): Entry[] =>
-    guard.name === 'include'
-      ? lock(
-          draft,
-          guard,
-          wildcard.test(guard.args[0] ?? '')
-            ? nginxMessages.includedDirectoryMissing()
-            : nginxMessages.includeMayControlAccess(),
-        )
-      : lock(draft, guard, nginxMessages.mayControlAccess({ name: guard.name }))
-  return guards.map(lockGuard)[0]
+  const causeOf = ({ name, args: [path = ''] }: Directive): Message => {
+    if (name !== 'include') return nginxMessages.mayControlAccess({ name })
+    return wildcard.test(path) ? nginxMessages.includedDirectoryMissing() : nginxMessages.includeMayControlAccess()
+  }
+  return guards.map((guard) => lock(draft, guard, causeOf(guard)))[0]
 }
 
 /** Why rules about client addresses would see another address than in nginx; undefined: they see the same. */
