@@ -85,6 +85,10 @@ export const nginxMessages = defineMessages('nginx', {
   retryConditionsLost: 'requests are not retried for {{conditions}}',
   retriesLimited: 'a request is retried on at most {{limit}} other members',
   oneMemberTimeout: 'the shorter read timeout also applies while a request is sent; see `timeouts.serverIdle`',
+  indexHeaders:
+    'an index file that is requested by its directory gets the headers of the directory’s location instead of these',
+  redirectEncodes: 'header and cookie values in a redirect are percent-encoded',
+  cookieNameCase: 'outside conditions, the cookie name must have the letter case that clients send; nginx ignores it',
   variableServerName: 'the TLS server name cannot depend on the request',
   statusOutOfRange: 'the response status must be from 200 to 599',
   respondsWith403: 'Haechi responds with 403 instead',

@@ -129,6 +129,18 @@ export function report(directive: Directive, draft: Draft): void {
   } else reportBlock(directive, draft, notTranslated(name))
 }
 
+/** Reports translated directives that differ only for some requests. */
+export function noteEdgeCases(block: readonly Directive[], draft: Draft): void {
+  for (const line of descendants(block)) {
+    const text = `${line.name} ${line.args.join(' ')}`
+    if (/^(?!if |log_format ).*\$\{?cookie_/.test(text)) draft.note('differs', line, nginxMessages.cookieNameCase())
+    if (/^return (30|http).*\$\{?(cookie_|http_(?!host|x_forwarded))/.test(text))
+      draft.note('differs', line, nginxMessages.redirectEncodes())
+    if (/^location .*htm/.test(text) && line.block?.some(({ name }) => name === 'add_header' || name === 'expires'))
+      draft.note('differs', line, nginxMessages.indexHeaders())
+  }
+}
+
 /** Reports a directive and everything inside it. */
 export function reportBlock(directive: Directive, draft: Draft, why: Message): void {
   draft.note('skipped', directive, why)

@@ -15,6 +15,7 @@ import { templateOf } from './variables.ts'
 import { testedHeadersOf } from './conditions.ts'
 import { always, within, type Context } from './context.ts'
 import { countryVariables } from './countries.ts'
+import { noteEdgeCases } from './directives.ts'
 import { errorPagesOf } from './error-pages.ts'
 import { forwardedHeadersOf } from './forwarding.ts'
 import { healthCheckDirectives, readHealthChecks } from './health-checks.ts'
@@ -141,6 +142,7 @@ export function readHttp(block: readonly Directive[], files: Files, draft: Draft
     for (const [address, own] of byAddress) draft.listeners.push(listenerOf(address, own, shared))
   }
   upstreams.noteUnused()
+  noteEdgeCases(block, draft)
   noteUnlimitedRedirects(block, draft)
   // Guards are reported where they lock a route. One that locks none must be in the report too.
   const reported = new Set(draft.notes.map(({ file, line }) => `${file} ${line}`))

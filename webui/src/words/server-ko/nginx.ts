@@ -78,6 +78,10 @@ export const nginx: Translation<typeof nginxMessages> = {
   retryConditionsLost: '{{conditions}} 조건에서는 요청을 재시도하지 않습니다.',
   retriesLimited: '요청은 최대 {{limit}}개의 다른 멤버에서 재시도합니다.',
   oneMemberTimeout: '요청을 보내는 동안에도 더 짧은 읽기 제한 시간이 적용됩니다. `timeouts.serverIdle`을 참고하십시오.',
+  indexHeaders: '디렉터리 경로로 요청한 인덱스 파일에는 이 헤더 대신 그 디렉터리 location의 헤더가 붙습니다.',
+  redirectEncodes: '리디렉션에 넣는 헤더와 쿠키 값은 퍼센트 인코딩됩니다.',
+  cookieNameCase:
+    '조건 밖에서는 쿠키 이름의 대소문자가 클라이언트가 보내는 것과 같아야 합니다. nginx는 구분하지 않습니다.',
   variableServerName: '서버 이름은 요청에 따라 달라질 수 없습니다.',
   statusOutOfRange: '응답 상태 코드는 200~599입니다.',
   respondsWith403: '403으로 응답합니다.',
