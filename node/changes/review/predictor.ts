@@ -222,11 +222,11 @@ export class Predictor {
   }
 
   #stepOf(outcome: RuleOutcome, route: Route | undefined, head: Head, reroutes: number): PredictedAction | Reply {
-    if (outcome.kind === 'error') return { kind: 'error', status: errorKinds[outcome.code].status }
+    if (outcome.kind === 'error') return { kind: 'error', status: errorKinds[outcome.code].status! }
     if (outcome.kind === 'reroute')
       return reroutes < maxReroutes
         ? { kind: 'reroute', head }
-        : { kind: 'error', status: errorKinds['reroute-limit'].status }
+        : { kind: 'error', status: errorKinds['reroute-limit'].status! }
     const cause = reviewMessages.rule({ number: outcome.rule + 1, owner: this.#ownerOf(route) })
     if (outcome.kind === 'respond') return { ...this.#replyOf({ kind: 'respond', response: outcome }, route)!, cause }
     const { keepQuery } = (route ?? this.#listener).rules![outcome.rule]!.redirect!
