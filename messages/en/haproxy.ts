@@ -71,7 +71,6 @@ export const haproxyMessages = defineMessages('haproxy', {
   listChanges: 'rules change the list {{path}} while HAProxy runs',
   hostInsteadOfSni: 'the Host header is compared, not the SNI name',
   hostPortIgnored: 'the port in the Host header is not compared',
-  queryIgnored: 'only the path is compared, not the query',
   patternSpansCommas: 'a match of the regular expression can span commas',
   domainMatch: 'only this domain and its subdomains match',
 
@@ -82,7 +81,7 @@ export const haproxyMessages = defineMessages('haproxy', {
     'users are balanced round-robin and then kept in the session table, so a user may get another server than the hash gave',
   logForwarded: 'datagrams are forwarded unchanged, to one server each, without health checks',
   inspectDelay: 'Haechi waits for the ClientHello or the request without this setting',
-  laterRuleDepends: 'a later rule depends on what this rule changes',
+  orderNotKept: 'the rule depends on its order beside another rule, and Haechi cannot keep that order',
   unknownBackend: 'there is no backend {{name}} with servers',
   mixedModes: 'one listener cannot have both HTTP and TCP backends',
   refusedAtOnce: 'an HTTP request is refused at once, with an error status',
@@ -93,12 +92,9 @@ export const haproxyMessages = defineMessages('haproxy', {
   captureNotTruncated: 'the captured value is not truncated',
   everySourceTrusted:
     'every client can choose its address with this header; list your proxies in `clientAddress.trusted`',
-  redirectOfOriginalPath: 'the redirect uses the original path, not the rewritten one',
   untrustedHeaderRemoved: '{{header}} is removed from the requests of all other sources',
   invalidAddressRefused: 'a request whose header holds no valid address gets status 400',
   patternNeedsSpace: 'the pattern requires a space, so it matches no path',
-  afterResponseVariable:
-    'this rule reads a variable, so the redirects and denials of its section get no `http-after-response` headers',
   serverPool:
     'the rule selects the pool {{pool}}, which has no persistence, counts connections separately and retries on no other server',
   serverWithoutFallback: 'while this server is down, its clients are refused instead of being sent to another server',

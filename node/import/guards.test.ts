@@ -58,7 +58,7 @@ for (const [rules, before] of [
   ['http-request add-header X-Verdict %[req.fhdr(X-Verdict,-1)]bad unless { path /shop }'],
   ['http-request set-header X-Verdict bad if { rand(2) 0 }'],
   ['http-request set-header X-User %[ssl_c_s_dn]', 'backend b\nhttp-request deny if { hdr(x-user) eve }'],
-  ['http-request replace-header Cookie admin=.* x'],
+  ['http-request replace-header Cookie admin=(?!0) x'],
   ['http-request add-acl(bad.lst) %[src] if { path /trap }\nhttp-request deny if { src -f bad.lst }'],
   ['rate-limit sessions 10'],
   ['', 'global\nnew-setting on'],

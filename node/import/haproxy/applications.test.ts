@@ -71,9 +71,7 @@ test('`option forwarded` and an optional client certificate become headers', (t)
   )
   t.like(listeners[0], {
     headers: { setRequest: [{ name: 'Forwarded', value: 'proto=${scheme};for=${map.forwarded-node}' }] },
-    routes: [
-      { match: { values: [{ equals: 'SUCCESS' }] }, headers: { setRequest: [{ value: ':${client_cert_der}:' }] } },
-    ],
+    rules: [{ match: { values: [{ equals: 'SUCCESS' }] }, setHeader: { value: ':${client_cert_der}:' } }],
   })
   t.like(maps![0], { default: '${client_ip}', entries: [{ value: '"[${client_ip}]"' }] })
 })

@@ -2,8 +2,8 @@
 import { haproxyMessages } from '../../../messages/en/haproxy.ts'
 import type { Part } from '../draft/draft.ts'
 import { alternativesOf, readCondition, testsOf } from './conditions.ts'
-import { isFailure, type Rule, type Scope } from './model.ts'
-import { isChangedBefore, rulesBefore } from './order.ts'
+import { branchesOf } from './join.ts'
+import { isFailure, phases, type Rule, type Scope } from './model.ts'
 
 function readsSource({ action, condition }: Rule, scope: Scope): boolean {
   const tests = alternativesOf(condition.slice(1))
@@ -22,10 +22,16 @@ export function clientAddressOf(scope: Scope): { readonly rule: Rule; readonly s
   // `v6only` becomes an access list, which would test the address in the header.
   if (rule === undefined || header === undefined || scope.bind.isV6Only) return undefined
   const lower = header.toLowerCase()
-  if (lower === 'forwarded' || isChangedBefore(`header:${lower}`, rule.line, scope)) return undefined
-  if (rulesBefore(rule.line, scope).some((one) => one.action[0] === 'allow' || readsSource(one, scope)))
+  const all = phases.flatMap((phase) => scope.frontend.rules[phase])
+  const interferes = ({ action: [kind, name, flag] }: Rule): boolean =>
+    kind === 'allow' || name?.toLowerCase() === lower || flag === '-m'
+  if (
+    lower === 'forwarded' ||
+    all.slice(0, all.indexOf(rule)).some((one) => interferes(one) || readsSource(one, scope))
+  )
     return undefined
-  const { must, why } = readCondition(rule.condition, { ...scope, decidesAccess: true }, rule.line)
+  const { must: when, why } = readCondition(rule.condition, { ...scope, decidesAccess: true }, rule.line)
+  const must = branchesOf(when, scope.budget) ?? []
   const isPresence = (test: Part): boolean => JSON.stringify(test).toLowerCase() === JSON.stringify({ name: lower })
   const isBySource = must.every(
     ({ match: { sources: _sources, headers = [], ...rest }, except }) =>

@@ -92,7 +92,7 @@ function takeRule(proxy: Proxy, line: Line, { draft }: Context): boolean {
   const [keyword = '', first = ''] = line.words
   const add = (phase: Phase, words: readonly string[]): true => {
     const isForHttp =
-      ['monitor', 'request', 'legacy', 'redirect', 'response'].includes(phase) && keyword !== 'tcp-response'
+      ['monitor', 'request', 'legacy', 'redirect', 'response', 'after'].includes(phase) && keyword !== 'tcp-response'
     if (isForHttp && !proxy.hasMode && /^(deny|tarpit|reject|silent-drop|auth)$/.test(words[0] ?? '')) {
       block(draft, line, haproxyMessages.modeUnknown())
       proxy.blockedBy ??= line
@@ -105,7 +105,11 @@ function takeRule(proxy: Proxy, line: Line, { draft }: Context): boolean {
       return add('request', line.words.slice(1))
     case 'http-response':
     case 'http-after-response':
-      return add('response', line.words.slice(1))
+      return add(keyword === 'http-response' ? 'response' : 'after', line.words.slice(1))
+    case 'capture':
+      if (isHttp && first === 'request')
+        rules.monitor.unshift({ line, action: [keyword, `req.fhdr(${line.words[3]})`], condition: [] })
+      return false
     case 'redirect':
       return add('redirect', line.words)
     case 'use-server':

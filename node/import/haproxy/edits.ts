@@ -2,24 +2,18 @@
 import { haproxyMessages } from '../../../messages/en/haproxy.ts'
 import { importsMessages } from '../../../messages/en/imports.ts'
 import type { Message } from '../../../messages/message.ts'
-import { constantOf, escapeDollars } from '../draft/templates.ts'
+import { escapeDollars } from '../draft/templates.ts'
 import { dropsAltSvc } from '../draft/alt-svc.ts'
 import { groupsOf, headerFault, patternFault, type Part } from '../draft/draft.ts'
 import { isHarmlessHeader } from '../draft/lost-headers.ts'
-import { cookieFlagsOf } from './cookie-flags.ts'
-import { readFormat } from './expressions.ts'
-import { includesHeader, removedPattern } from './header-patterns.ts'
+import { readFormat, targetOf } from './expressions.ts'
+import { matching } from './formula.ts'
 import { conditional, type Line } from './lines.ts'
-import {
-  isFailure,
-  noteUnsupported,
-  unsupported,
-  type Change,
-  type Effect,
-  type HeaderEdit,
-  type Outcome,
-  type Scope,
-} from './model.ts'
+import { withGroups } from './maps.ts'
+import { isFailure, noteUnsupported, unsupported, type Change, type Effect, type Scope } from './model.ts'
+import { patternsOf } from './patterns.ts'
+import { callsOf } from './sample.ts'
+import { overlap } from './subjects.ts'
 
 const uniqueId = /^%(ID|\[unique-id\]|\[uuid(\(4?\))?\])$/
 
@@ -36,198 +30,164 @@ function onlyDescribes(format: string, line: Line): boolean {
   return [...format.matchAll(/\[([^[\]]*)\]/g)].every(([, expression]) => descriptive.test(expression!))
 }
 
-/** A log-format string as a header value. undefined: it has an expression that Haechi has no variable for. */
-export function valueOf(format: string, line: Line, scope: Scope): Pick<HeaderEdit, 'value' | 'variables'> | undefined {
+/** A log-format string as a template. undefined: it has an expression that Haechi has no variable for. */
+export function valueOf(format: string, line: Line, scope: Scope): string | undefined {
   const sample = readFormat(format, scope, line)
-  if (line.hasVariables === true || isFailure(sample)) return undefined
-  const value = constantOf(sample.template)
-  return value === undefined ? { value: sample.template, variables: true } : { value }
-}
-
-/** Request rules apply last to first, response rules first to last; in both the last one wins, unless it appends. */
-export function withEdit(outcome: Outcome, edit: HeaderEdit): Outcome {
-  const edits = outcome.edits ?? []
-  const covers = (one: HeaderEdit, other: HeaderEdit): boolean =>
-    one.side === other.side &&
-    other.isPattern !== true &&
-    includesHeader(one.isPattern ? `headers:${one.name}` : `header:${one.name.toLowerCase()}`)(other.name)
-  // `http-after-response` of a backend follows `http-response` of its frontend.
-  const later = edits.filter((one) => edit.side === 'Request' || (edit.membersOnly && !one.membersOnly))
-  if (later.some((one) => (one.append ?? one.statuses) === undefined && covers(one, edit))) return outcome
-  // Of the entries that replace a header for a status, Haechi applies the first.
-  if (edit.side === 'Request' || (edit.statuses !== undefined && edit.append !== true))
-    return { ...outcome, edits: [edit, ...edits] }
-  const kept = edits.filter((one) => edit.append === true || later.includes(one) || !covers(edit, one))
-  return { ...outcome, edits: [...kept, edit] }
+  return line.hasVariables === true || isFailure(sample) ? undefined : sample.template
 }
 
 export const setByHaechi = (name: string): Message => haproxyMessages.headerSetByHaechi({ name })
 
-const unchanged = (outcome: Outcome): Outcome => outcome
+const edit = (action: Part): Effect => ({ kind: 'edit', actions: [action] })
 
-/** An action that is not carried out, although later conditions would see its result. */
-export function omitted(subject: string): Change {
-  return { kind: 'change', subject, apply: unchanged, fallback: unchanged }
+/** An action that is not carried out, although later rules would see its result. */
+export function omitted(subject: string, { flow }: Scope): Effect {
+  flow.lost.add(subject)
+  return { kind: 'none' }
+}
+
+/** The pattern of `del-header NAME -m METHOD`. undefined: it is another action, or cannot be translated. */
+export function removedPattern([kind, name = '', flag, how = '', ...more]: readonly string[]): string | undefined {
+  if (kind !== 'del-header' || flag !== '-m' || more.length > 0 || !/^(beg|end|sub|reg)$/.test(how)) return undefined
+  const [pattern = ''] = patternsOf({ how, values: [name], ignoresCase: false })!
+  return patternFault(pattern) === undefined ? pattern : undefined
+}
+
+/** Only routes remove headers by pattern, and they keep those that rules set. So a rule removes each of these. */
+export function patternEffects(pattern: string, line: Line, { flow, draft, isResponse }: Scope): Effect[] {
+  const matches = (name: string): boolean => overlap([`header.${name}`], new Set([`headers.${pattern}`]))
+  const [family, field] = isResponse ? ['response.', 'removeResponseMatching'] : ['header.', 'removeRequestMatching']
+  const earlier = [...flow.changed].filter((one) => one.startsWith(family)).map((one) => one.slice(family.length))
+  if (!isResponse) {
+    flow.lost.add(`headers.${pattern}`)
+    for (const own of ['X-Forwarded-For', 'X-Forwarded-Proto'].filter(matches))
+      draft.note('differs', line, setByHaechi(own))
+  }
+  const apply: Change['apply'] = ({ headers, ...outcome }) => ({
+    ...outcome,
+    headers: { ...headers, [field]: [pattern, ...(headers?.[field] ?? [])] },
+  })
+  return [{ kind: 'change', apply }, ...earlier.filter(matches).map((removeHeader) => edit({ removeHeader }))]
+}
+
+function forwardingEffect(name: string, value: string | undefined, line: Line, scope: Scope): Effect {
+  const isAddress = name.toLowerCase() === 'x-forwarded-for'
+  const isSame = value === '' || value === (isAddress ? '${client_ip}' : scope.bind.tls ? 'https' : 'http')
+  if (isSame || isAddress) scope.draft.note(isSame ? 'needless' : 'skipped', line, setByHaechi(name))
+  // Another value is reported only if a request with it reaches a member; many are redirected.
+  if (!isAddress) scope.flow.otherProto = isSame ? undefined : line
+  return omitted(`header.${name.toLowerCase()}`, scope)
 }
 
 /** `set-header`, `add-header` and `del-header`. */
 export function headerEffect([kind = '', name = '', ...rest]: readonly string[], line: Line, scope: Scope): Effect {
   const { draft, isResponse, bind, listener, marks } = scope
-  const side = isResponse ? 'Response' : 'Request'
   const lower = name.toLowerCase()
-  const subject = isResponse ? '' : `header:${lower}`
+  const subject = `${isResponse ? 'response' : 'header'}.${lower}`
   const format = rest.join(' ')
   const isRemoval = kind === 'del-header'
-  const isAfterResponse = line.words[0] === 'http-after-response'
-  const membersOnly = (isResponse && !isAfterResponse) || undefined
-  const reach = isAfterResponse ? { coversReplies: true as const } : {}
-  const pattern = line.hasVariables === true ? undefined : removedPattern([kind, name, ...rest])
-  if (pattern !== undefined) {
-    const apply = (outcome: Outcome): Outcome =>
-      withEdit(outcome, { side, name: pattern, isPattern: true, membersOnly })
-    if (isResponse) return { kind: 'change', apply, fallback: unchanged, ...reach }
-    for (const own of ['X-Forwarded-For', 'X-Forwarded-Proto'].filter(includesHeader(`headers:${pattern}`)))
-      draft.note('differs', line, setByHaechi(own))
-    return { kind: 'change', subject: `headers:${pattern}`, apply }
-  }
-  if (isRemoval && rest.length > 0 && format !== '-m str') {
-    if (!isResponse) return { kind: 'block', why: unsupported(`${kind} ${format}`) }
-    noteUnsupported(draft, line, `${kind} ${format}`)
+  if (kind === 'set-header' && /^(host|upgrade|connection) %\[(req\.)?f?hdr\(\1\)\]$/i.test(`${name} ${format}`))
     return { kind: 'none' }
-  }
+  if (isRemoval && rest.length > 0 && format !== '-m str') return lostEdit(`${kind} ${format}`, line, scope)
   if (!isResponse && !isRemoval && uniqueId.test(format)) listener.requestId ??= name
   if (!isResponse && lower === listener.requestId?.toLowerCase()) {
     draft.note('differs', line, haproxyMessages.requestIdFormat())
-    return omitted(subject)
+    return omitted(subject, scope)
   }
-  const value = isRemoval ? {} : valueOf(format.trim(), line, scope)
-  if (!isResponse && (lower === 'x-forwarded-for' || lower === 'x-forwarded-proto')) {
-    const written = lower === 'x-forwarded-for' ? '${client_ip}' : bind.tls === undefined ? 'http' : 'https'
-    const isSame = isRemoval || value?.value === written
-    if (isSame || lower === 'x-forwarded-for') draft.note(isSame ? 'needless' : 'skipped', line, setByHaechi(name))
-    if (lower === 'x-forwarded-for') return omitted(subject)
-    // Another value is reported only if a request with it reaches a member; many are redirected.
-    return {
-      kind: 'change',
-      subject,
-      apply: (outcome) => ({ forwardedProto: { line, isSame }, ...outcome }),
-      fallback: unchanged,
-    }
+  const value = isRemoval ? '' : valueOf(format.trim(), line, scope)
+  if (/^header\.x-forwarded-(for|proto)$/.test(subject)) return forwardingEffect(name, value, line, scope)
+  if (subject === 'header.host' && !isRemoval) {
+    // The Host header selects a site of the member, so a client must not choose it where HAProxy fixed it.
+    const isHost = /^\w([\w.-]{0,251}\w)?(:[1-9]\d{0,4})?$/.test(value?.replace(/\$\{[^}]*\}/g, '1') ?? '')
+    return isHost ? edit({ setHeader: { name, value } }) : lostEdit(`${kind} ${name} ${format}`, line, scope)
   }
-  if (!isResponse && lower === 'host' && !isRemoval) return hostEffect(value ?? {}, line)
-  if (isResponse && value?.value !== undefined) {
+  if (isResponse && value) {
     // Clients ignore Alt-Svc for HTTP/3 on a cleartext bind, which often shares its frontend with the TLS bind.
     const isIgnored = lower === 'alt-svc' && bind.tls === undefined && scope.frontend.binds.some(({ isQuic }) => isQuic)
     const own = { port: bind.port, http3: bind.http3 === true }
-    if (isIgnored || dropsAltSvc({ name, value: value.value }, own, line, draft)) return { kind: 'none' }
+    if (isIgnored || dropsAltSvc({ name, value }, own, line, draft)) return { kind: 'none' }
   }
-  const fault = headerFault(name, value?.value, isResponse ? 'response' : 'request')
+  const fault = headerFault(name, value, isResponse ? 'response' : 'request')
   const isTested = !isResponse && marks.isTested(lower, line)
   const mayBeLost = isResponse || (!isTested && (isRemoval || isHarmlessHeader(lower) || onlyDescribes(format, line)))
-  if (!mayBeLost && (fault !== undefined || value === undefined)) {
-    return { kind: 'block', why: importsMessages.headerMayBeMark({ name }) }
-  }
-  if (fault !== undefined) {
-    draft.note('skipped', line, fault)
-    return omitted(subject)
-  }
   // Members trust a header that the proxy overwrites, so the client's own must never reach them.
-  const isGuard = !isResponse && kind !== 'add-header'
-  const fallback = isGuard ? (outcome: Outcome): Outcome => withEdit(outcome, { side, name }) : unchanged
-  if (value === undefined) {
-    noteUnsupported(draft, line, format)
-    return { kind: 'change', subject, apply: fallback, fallback }
+  const fallback = isResponse || kind === 'add-header' || fault !== undefined ? [] : [{ removeHeader: name }]
+  if (fault !== undefined || value === undefined) {
+    if (!mayBeLost) return { kind: 'block', why: importsMessages.headerMayBeMark({ name }) }
+    draft.note('skipped', line, fault ?? unsupported(format))
+    const none = omitted(subject, scope)
+    return fallback.length === 0 ? none : { kind: 'edit', actions: fallback, fallback }
   }
-  const append = kind === 'add-header' ? { append: true as const } : {}
-  const apply: Change['apply'] = (outcome) =>
-    withEdit(outcome, { side, name, ...value, ...append, statuses: scope.statuses, membersOnly })
-  return { kind: 'change', subject, apply, ...reach, ...(mayBeLost ? { fallback } : {}) }
+  const setHeader = kind === 'add-header' ? { name, value, append: true } : { name, value }
+  return { ...edit(isRemoval ? { removeHeader: name } : { setHeader }), fallback: mayBeLost ? fallback : undefined }
 }
 
-function hostEffect({ value: host, variables }: Pick<HeaderEdit, 'value' | 'variables'>, line: Line): Effect {
-  if (host === '${http_host}') return { kind: 'none' }
-  // The Host header selects a site of the member, so a client must not choose it where HAProxy fixed it.
-  if (
-    host === undefined ||
-    !/^[A-Za-z0-9]([A-Za-z0-9.-]{0,251}[A-Za-z0-9])?(:[1-9][0-9]{0,4})?$/.test(
-      variables ? host.replace(/\$\{[^}]*\}/g, '1') : host,
-    )
-  ) {
-    return { kind: 'block', why: unsupported(line.words.slice(1, 4).join(' ')) }
-  }
-  return {
-    kind: 'change',
-    subject: 'header:host',
-    apply: (outcome) => ({ ...outcome, rewrite: { host, ...outcome.rewrite } }),
-  }
+/** An edit of a request can confine clients to a part of a site, so a lost one blocks. */
+function lostEdit(what: string, line: Line, { draft, isResponse }: Scope): Effect {
+  if (!isResponse) return { kind: 'block', why: unsupported(what) }
+  noteUnsupported(draft, line, what)
+  return { kind: 'none' }
 }
 
-/** The usual forms of `http-response replace-header`: a new prefix of Location, and flags for cookies. */
-export function responseRewrite(
-  [, name = '', from = '', to = '']: readonly string[],
-  level: number | undefined,
-): Change | undefined {
-  const change = (make: (old: Outcome['rewriteResponse']) => Part): Change => ({
-    kind: 'change',
-    apply: (outcome) => ({
-      ...outcome,
-      rewriteResponse: { ...outcome.rewriteResponse, ...make(outcome.rewriteResponse) },
-    }),
-    fallback: unchanged,
-  })
-  const [, oldPrefix] = /^\^?((?:[\w:/.-]|\\[./])+)\(\.\*\)\$?$/.exec(from) ?? []
-  const [, newPrefix] = /^([\w:/.-]*)\\1$/.exec(to) ?? []
-  if (name.toLowerCase() === 'location' && oldPrefix !== undefined && newPrefix !== undefined) {
-    return change((old) => ({
-      location: [...(old?.location ?? []), { from: oldPrefix.replaceAll('\\', ''), to: newPrefix }],
-    }))
-  }
-  const flags = name.toLowerCase() === 'set-cookie' ? cookieFlagsOf(from, to, level) : undefined
-  return flags && change(flags)
+/** A pattern with its replacement, in which a group that the pattern lacks is empty. */
+function replacing(
+  regex: string,
+  template: string | undefined,
+  shift = 0,
+): { regex: string; value: string } | undefined {
+  if (template === undefined || patternFault(regex) !== undefined) return undefined
+  const kept = (text: string): string => (Number(text[1]) > groupsOf(regex) ? '' : text)
+  return { regex, value: withGroups(template, shift).replace(/\$[$\d]/g, kept) }
 }
 
-const asReplacement = (text: string): string => escapeDollars(text).replace(/\\(\d)/g, '$$$1')
-
-function pathRewrite(kind: string, from: string, to: string): { regex: string; replacement: string } | undefined {
-  // The whole path is replaced, wherever the expression matched.
-  if (kind !== 'set-path') {
-    return to.includes('%[') ? undefined : { regex: `^.*?(?:${from}).*$`, replacement: asReplacement(to) }
-  }
-  const prefixed = /^(\/[^%]*)(%\[path\])?$/.exec(from)
-  if (prefixed !== null) {
-    return { regex: '^(/.*)$', replacement: asReplacement(prefixed[1]!) + (prefixed[2] ? '$1' : '') }
-  }
-  const call = /^%\[path,regsub\((?:"([^"]*)"|'([^']*)'|([^,()]*)),["']?([^,()"']*)["']?(?:,(g?i?))?\)\]$/.exec(from)
-  const pattern = call?.[1] ?? call?.[2] ?? call?.[3]
-  if (call === null || pattern === undefined || (call[5]?.includes('g') === true && !pattern.startsWith('^'))) {
-    return undefined
-  }
-  const flags = call[5]?.includes('i') === true ? '(?i)' : ''
-  if (call[4] !== '') return { regex: flags + pattern, replacement: asReplacement(call[4]!) }
-  // A replacement cannot be empty, so the rest of the path is matched and put back.
-  return { regex: `${flags}(?:${pattern})(.*)$`, replacement: `$${groupsOf(pattern) + 1}` }
+/** `replace-header`, and `replace-value` for headers that are no lists. */
+export function replaceEffect(
+  [kind = '', name = '', from = '', to = '']: readonly string[],
+  line: Line,
+  scope: Scope,
+): Effect {
+  // This look-ahead finds the cookies that lack a flag. A repeated flag does no harm.
+  const flag = /^\(\^\(\(\?!(?:\(\?i\))?(\w+)\)\.\)\*\$\)$/.exec(from)?.[1]
+  const addsFlag = to.replace(/^\\1; ?|;$/g, '').toLowerCase() === flag?.toLowerCase()
+  const change = replacing(addsFlag ? '(.*)' : from, valueOf(to, line, scope))
+  const fault = /^host$/i.test(name)
+    ? undefined
+    : headerFault(name, change?.value, scope.isResponse ? 'response' : 'request')
+  const isList = kind === 'replace-value' && !/^(host|location|origin|referer|destination|(set-)?cookie)$/i.test(name)
+  if (change === undefined || fault !== undefined || isList) return lostEdit(kind, line, scope)
+  return { ...edit({ setHeader: { name, ...change } }), fallback: scope.isResponse ? [] : undefined }
 }
 
-/** A route has one rewrite of its target. */
-function rewriting(rewrite: Part): Change {
-  const apply = (outcome: Outcome): Outcome | undefined =>
-    (outcome.rewrite?.['regex'] ?? outcome.rewrite?.['target']) === undefined
-      ? { ...outcome, rewrite: { ...outcome.rewrite, ...rewrite } }
-      : undefined
-  return { kind: 'change', subject: 'path', apply }
+/** `%[path,regsub(…)]` as a pattern for the whole path, if it replaces at most once. */
+function substitution(kind: string, format: string): ReturnType<typeof replacing> {
+  const [fetch, call, ...more] = callsOf(/^%\[(.*)\]$/.exec(format)?.[1] ?? '') ?? []
+  const [pattern = '', text = '', flags = ''] = call?.args ?? []
+  // A literal prefix of the target lies within the path.
+  const isOfPath =
+    kind === 'set-path' ? fetch?.name === 'path' : /^(url|pathq) \^[\w/?-]+$/.test(`${fetch?.name} ${pattern}`)
+  if (!isOfPath || call?.name !== 'regsub' || more.length > 0) return undefined
+  const isAnchored = /^\^[^|]*$/.test(pattern) && !text.includes('\\0')
+  if (flags.includes('g') && !isAnchored) return undefined
+  const regex = `${flags.includes('i') ? '(?i)' : ''}${isAnchored ? pattern : `^(.*?)(${pattern})`}(.*)$`
+  return replacing(regex, `${isAnchored ? '' : '$1'}${escapeDollars(text)}$${groupsOf(regex)}`, isAnchored ? 0 : 2)
 }
 
-/** A rewrite whose result is a log-format string. */
-function targetRewrite(kind: string, from: string, to: string, line: Line, scope: Scope): Change | undefined {
-  const isReplacement = kind === 'replace-path'
-  const sample = readFormat(isReplacement ? to : from, scope, line)
-  if (kind === 'replace-uri' || isFailure(sample)) return undefined
-  const template = kind === 'set-query' ? `\${path}?${sample.template}` : sample.template
-  const hasQuery = /\?|\$\{request_uri\}/.test(template)
-  if (!/^(\/|\\\d|\$\{(path|request_uri|map\.))[!-"$-~]*$/.test(template)) return undefined
-  if (!kind.endsWith('-path')) return rewriting({ target: hasQuery ? template : `${template}?` })
-  if (hasQuery || (isReplacement && patternFault(from) !== undefined)) return undefined
-  return rewriting(isReplacement ? { regex: from, target: template.replace(/\\(\d)/g, '$$$1') } : { target: template })
+function newPath(kind: string, from: string, to: string, line: Line, scope: Scope): { value: string } | undefined {
+  const isReplacement = kind.startsWith('replace-')
+  const value = valueOf(isReplacement ? to : from, line, scope)
+  if (kind.endsWith('-path') && /\?|\$\{(request_uri|is_args)\}/.test(value ?? '')) return undefined
+  if (isReplacement) {
+    // These see the query too; the result is the same only if the last group carries it to the end.
+    const keepsQuery =
+      /\(\/?\.[*+]\)\??\$?$/.test(from) && to.endsWith(`\\${groupsOf(from)}`) && !/\\\?|\[\?/.test(from)
+    return kind === 'replace-path' || (keepsQuery && !to.includes('?')) ? replacing(from, value) : undefined
+  }
+  const target = value
+    ?.replace(/^https?:\/\/\$\{http_host\}/, '')
+    .replace(targetOf(scope), '${raw_path}?${query}')
+    .replace('${is_args}', '?')
+  const dropsQuery = kind !== 'set-path' && !/\?|\$\{request_uri\}/.test(target ?? '')
+  return substitution(kind, from) ?? (target === undefined ? undefined : { value: dropsQuery ? `${target}?` : target })
 }
 
 /** Whether every match has a space, as with a pattern for the request line that was carried over from `reqrep`. */
@@ -240,31 +200,29 @@ function needsSpace(pattern: string): boolean {
   return !/[|()]/.test(outer) && / (?![*?{])/.test(outer)
 }
 
-/**
- * An action that sets the path or the query. A rewrite can confine clients to a part of a site, so a lost one
- * blocks.
- */
+/** An action that sets the path or the query. */
 export function pathEffect(
   [kind = '', from = '', to = '', ...more]: readonly string[],
   line: Line,
   scope: Scope,
 ): Effect {
-  const lost = { kind: 'block', why: unsupported(`${kind} ${from}`) } as const
+  const lost = lostEdit(`${kind} ${from}`, line, scope)
   if (more.length > 0 || line.hasVariables === true) return lost
   if (kind.startsWith('replace-') && needsSpace(from)) {
     scope.draft.note('needless', line, haproxyMessages.patternNeedsSpace())
     return { kind: 'none' }
   }
-  const rewrite = /^set-(pathq|query|uri)$/.test(kind) ? undefined : pathRewrite(kind, from, to)
-  if (rewrite === undefined) return targetRewrite(kind, from, to, line, scope) ?? lost
-  const fault = patternFault(rewrite.regex)
-  if (fault !== undefined) return { kind: 'block', why: fault }
-  const groups = groupsOf(rewrite.regex)
-  const hasBadGroup = [...rewrite.replacement.matchAll(/\$(\d)/g)].some(([, group]) => Number(group) > groups)
-  if (hasBadGroup || !/^[/$][!-"$->@-~]*$/.test(rewrite.replacement)) return lost
-  // `replace-uri` sees the query too; the result is the same only if the last group carries it to the end.
-  if (kind === 'replace-uri' && !(/\(\/?\.\*\)\??\$?$/.test(from) && to.endsWith(`\\${groups}`))) return lost
-  return rewriting(rewrite)
+  if (kind === 'set-query') {
+    const value = valueOf(from, line, scope)
+    return value !== undefined && /^[!-"$-~]*$/.test(value) ? edit({ setQuery: { value } }) : lost
+  }
+  // A fixed replacement of the whole target.
+  if (/^replace-(uri|pathq)$/.test(kind) && /^\/[\w/.?&=-]*$/.test(to) && patternFault(from) === undefined) {
+    const onlyFor = matching({ values: [{ value: '${path}${is_args}${query}', regex: from }] })
+    return { ...edit({ setPath: { value: to.includes('?') ? to : `${to}?` } }), onlyFor }
+  }
+  const setPath = newPath(kind, from, to, line, scope)
+  return /^[/$][!-"$-~]*$/.test(setPath?.value ?? '') ? edit({ setPath }) : lost
 }
 
 /** Converts the `req…` and `rsp…` directives of HAProxy 1 to current actions. undefined: there is no equivalent. */

@@ -7,31 +7,31 @@ import type { Source } from '../draft/draft.ts'
 import { literal } from '../draft/route-match.ts'
 import { extract, extractField, lookUp, substitute } from './maps.ts'
 import { isFailure, unsupported, type Scope } from './model.ts'
-import { isChangedBefore, rulesBefore } from './order.ts'
-import { absent, callsOf, normalized, type Call, type Sample } from './sample.ts'
+import { callsOf, normalized, type Call, type Sample } from './sample.ts'
 import { refuseOtherSpellings } from './spellings.ts'
-import { scopeOfSetter, settersOf } from './variables.ts'
+import { overlap, subjectsIn } from './subjects.ts'
 
-/** The template of each fetch without arguments, and the subjects (see `Change`) that it reads. */
-const plainFetches: ReadonlyMap<string, readonly string[]> = new Map(
+/** The template of each fetch without arguments. */
+const plainFetches: ReadonlyMap<string, string> = new Map(
   Object.entries({
-    src: ['${client_ip}', 'source'],
-    src_port: ['${client_port}'],
-    dst: ['${server_ip}'],
-    dst_port: ['${port}'],
-    method: ['${method}'],
-    'req.ver': ['${http_version}', 'version'],
-    req_ver: ['${http_version}', 'version'],
-    path: ['${path}', 'path'],
-    pathq: ['${request_uri}', 'path'],
-    url: ['${request_uri}', 'path'],
-    query: ['${query}', 'path'],
-    base: ['${http_host}${path}', 'path', 'header:host'],
-    'capture.req.uri': ['${request_uri}'],
-    'capture.req.method': ['${method}'],
-    ssl_fc_sni: ['${tls_server_name}'],
-    ssl_fc_protocol: ['${tls_version}'],
-    ssl_fc_alpn: ['${tls_alpn}'],
+    src: '${client_ip}',
+    src_port: '${client_port}',
+    dst: '${server_ip}',
+    dst_port: '${port}',
+    method: '${method}',
+    'req.ver': '${http_version}',
+    req_ver: '${http_version}',
+    path: '${raw_path}',
+    query: '${query}',
+    // Only for `%HQ`.
+    'query.marked': '${is_args}${query}',
+    base: '${http_host}${raw_path}',
+    'capture.req.uri': '${request_uri}',
+    'capture.req.method': '${method}',
+    status: '${status}',
+    ssl_fc_sni: '${tls_server_name}',
+    ssl_fc_protocol: '${tls_version}',
+    ssl_fc_alpn: '${tls_alpn}',
   }),
 )
 
@@ -46,6 +46,8 @@ const aliases: ReadonlyMap<string, string> = new Map(
     '%HU': 'capture.req.uri',
     '%HP': 'path',
     '%HPO': 'path',
+    '%HQ': 'query.marked',
+    '%ST': 'status',
     '%ID': 'unique-id',
     '%sslv': 'ssl_fc_protocol',
   }),
@@ -54,7 +56,8 @@ const aliases: ReadonlyMap<string, string> = new Map(
 const isName = (name: string): boolean => /^[\w-]{1,128}$/.test(name)
 const text = (value: string): Sample => ({ template: escapeDollars(value) })
 
-function header(name: string): Sample {
+function header(name: string, { isResponse }: Scope): Sample {
+  if (isResponse) return { template: `\${response.${name}}`, isOptional: true }
   return name === 'host' ? { template: '${http_host}' } : { template: `\${header.${name}}`, isOptional: true }
 }
 
@@ -63,45 +66,33 @@ function readVariable(
   scope: Scope,
   source: Source,
 ): Sample | Message | undefined {
-  const setters = scope.setters?.has(name) === true ? [scope.setters.get(name)] : settersOf(name, source, scope)
-  if (setters?.length !== 1) return undefined
-  const [setter] = setters
-  const [kind = '', value = ''] = setter?.action ?? []
-  if (!setter || kind.startsWith('unset')) return otherwise === undefined ? absent : text(otherwise)
-  if (setter.line.hasVariables === true) return haproxyMessages.variablesNotRead()
-  const read = kind.startsWith('set-var-fmt') ? readFormat : readExpression
-  const sample = read(value, scopeOfSetter(setter, scope), setter.line)
-  return otherwise !== undefined && !isFailure(sample) && sample.isOptional === true ? undefined : sample
+  const { flow, isResponse, marks, draft } = scope
+  if (marks.hasHiddenSetter(name) || (isResponse && name.startsWith('req.'))) return undefined
+  const alias = isResponse ? undefined : flow.aliases.get(name)
+  const sample = alias === undefined ? flow.variables.get(name) : readExpression(alias.expression, scope, source)
+  if (sample === undefined || isFailure(sample)) return sample
+  for (const [kind, input] of sample.inputs ?? []) refuseOtherSpellings(kind, input, true, scope)
+  if (otherwise === undefined) return sample
+  const key = scope.decidesAccess === true ? normalized(sample, []).template : sample.template
+  const map = draft.map(name, { key, default: otherwise, entries: [{ regex: '^(.+)$', value: '$1' }] })
+  return { template: `\${map.${map}}`, isLowered: sample.isLowered, values: sample.values?.concat(otherwise) }
 }
 
-/** `capture.req.hdr(N)`. Slots are numbered in the order of the lines that declare them. */
-function readCapture(slot: number, scope: Scope, source: Source): Sample | Message | undefined {
-  const { lines } = scope.frontend.section
-  scope.budget.steps -= lines.length
-  const declares = /^((declare )?capture request|(http-request|tcp-request content) capture \S+ len) /
-  const line = lines.filter(({ words }) => declares.test(words.join(' ')))[slot]
-  if (line === undefined || scope.decidesAccess === true || (scope.depth ?? 0) > 2) return undefined
-  const earlier = rulesBefore(source, scope)
-  if (earlier.some(({ action }) => action[0] === 'capture' && action[2] === 'id')) return undefined
-  scope.draft.note('differs', line, haproxyMessages.captureNotTruncated())
-  const name = line.words[3]?.toLowerCase() ?? ''
-  if (line.words[0] === 'capture') return isName(name) ? header(name) : undefined
-  const rule = earlier.find((one) => one.line === line || one.action[0] === 'allow')
-  if (rule?.line !== line || rule.condition.length > 0) return undefined
-  return readExpression(rule.action[1] ?? '', scopeOfSetter(rule, scope), line)
+/** The path and query as the rules so far have left them. */
+export function targetOf({ flow }: Scope): string {
+  return flow.changed.has('path') ? '${raw_path}${is_args}${query}' : '${request_uri}'
 }
 
 function readFetch({ name, args }: Call, scope: Scope, source: Source): Sample | Message | undefined {
   const [first = '', second] = args
   // The request is gone when HAProxy evaluates response rules.
-  const canRead = (subject: string): boolean =>
-    (!scope.isResponse || subject === 'source') && !isChangedBefore(subject, source, scope)
-  const [template, ...subjects] = plainFetches.get(name) ?? []
-  if (template !== undefined) {
-    return args.length === 0 && subjects.every(canRead)
-      ? { template, isOptional: /^(query|ssl)/.test(name) }
-      : undefined
-  }
+  if ((scope.isResponse ? /^(path|url|query|base|req[._]|cook)/ : /^(res\.|status)/).test(name)) return undefined
+  if (name === 'url' || name === 'pathq') return { template: targetOf(scope) }
+  // After a rewrite, the original target has no normalized form.
+  if (name === 'capture.req.uri' && (scope.isResponse || scope.flow.changed.has('path')))
+    return scope.decidesAccess === true ? undefined : { template: '${request_uri}', compared: '$request_uri' }
+  const template = plainFetches.get(name)
+  if (template !== undefined) return args.length === 0 ? { template, isOptional: /^(query|ssl)/.test(name) } : undefined
   switch (name) {
     case 'str':
     case 'int':
@@ -120,31 +111,36 @@ function readFetch({ name, args }: Call, scope: Scope, source: Source): Sample |
     case 'env':
       return scope.environment.has(first) ? text(scope.environment.get(first)!) : haproxyMessages.variablesNotRead()
     case 'unique-id':
+      // The rules of a listener run before a request has its id.
+      if (!scope.isResponse && scope.proxy === scope.frontend && /\s(if|unless|capture|set-var\S*)\s/.test(source.text))
+        return undefined
       return scope.listener.requestId === undefined ? undefined : { template: '${request_id}' }
     case 'ssl_c_s_dn':
       return args.join().toLowerCase() === 'cn' ? { template: '${client_cert_cn}', isOptional: true } : undefined
     case 'var':
       return readVariable(args, scope, source)
     case 'capture.req.hdr':
-      return readCapture(Number(first), scope, source)
+      if (scope.decidesAccess === true) return undefined
+      scope.draft.note('differs', source, haproxyMessages.captureNotTruncated())
+      return readVariable([`capture.${first}`], scope, source)
+    case 'res.hdr':
+    case 'res.fhdr':
     case 'hdr':
     case 'req.hdr':
     case 'req.fhdr': {
       const lower = first.toLowerCase()
-      if (!isName(first) || !canRead(`header:${lower}`) || !/^-?1$/.test(second ?? '1')) return undefined
-      if (name === 'req.fhdr' || lower === 'host') return second === undefined ? header(lower) : undefined
+      if (!isName(first) || !/^-?1$/.test(second ?? '1')) return undefined
+      if (name.endsWith('fhdr') || lower === 'host') return second === undefined ? header(lower, scope) : undefined
       // One of the comma-separated values; by default the last.
-      return extract(header(lower), lower, second === '1' ? '^([^,]*?) *(?:,|$)' : '(?:^|,) *([^,]*)$', scope)
+      return extract(header(lower, scope), lower, second === '1' ? '^([^,]*?) *(?:,|$)' : '(?:^|,) *([^,]*)$', scope)
     }
     case 'cook':
     case 'req.cook':
       if (isName(first)) refuseOtherSpellings('cookie', first, true, scope)
-      return isName(first) && canRead('header:cookie')
-        ? { template: `\${cookie.${first}}`, isOptional: true }
-        : undefined
+      return isName(first) ? { template: `\${cookie.${first}}`, isOptional: true } : undefined
     case 'urlp':
     case 'url_param':
-      if (!isName(first) || second !== undefined || !canRead('path')) return undefined
+      if (!isName(first) || second !== undefined) return undefined
       refuseOtherSpellings('query', first, true, scope)
       // HAProxy does not decode the value. Routes do, so an access rule must too.
       if (scope.decidesAccess === true) return { template: `\${query.${first}}`, isOptional: true }
@@ -157,15 +153,28 @@ function readFetch({ name, args }: Call, scope: Scope, source: Source): Sample |
 function convert(input: Sample, call: Call, scope: Scope): Sample | Message {
   const { name, args } = call
   const constant = constantOf(input.template)
-  if (input === absent) return absent
   const dropsPort = name === 'host_only' || (/^(field|word)$/.test(name) && args.join() === '1,:')
   if (dropsPort && input.template === '${http_host}') return { template: '${host}' }
   if (name === 'lower' && constant !== undefined) return text(constant.toLowerCase())
   if (name === 'lower') return input.template === '${host}' ? input : { ...input, isLowered: true, values: undefined }
   if (name === 'iif' && (constant === '0' || constant === '1')) return text(args[1 - Number(constant)] ?? '')
-  const whole = scope.decidesAccess === true ? normalized(input, args) : input
-  if (name === 'field' || name === 'word') return extractField(whole, call, scope)
-  if (name === 'regsub') return substitute(whole, call, scope)
+  const cut = name === 'regsub' ? substitute : /^(field|word)$/.test(name) ? extractField : undefined
+  if (cut !== undefined) {
+    const compared = cut(normalized(input, args), call, scope)
+    if (scope.decidesAccess === true || isFailure(compared)) return compared
+    // A redirect or rewrite would escape a `?` in the result, so the query is left out of the replacement.
+    const keepsQuery =
+      name === 'regsub' &&
+      /^\$\{(request_uri|raw_path\}\$\{is_args\}\$\{query)\}$/.test(input.template) &&
+      !/\\\?|[=&$]|\.[*+]/.test(args[0] ?? '')
+    const result = cut(keepsQuery ? { template: '${raw_path}' } : input, call, scope)
+    if (isFailure(result)) return result
+    return {
+      ...result,
+      template: result.template + (keepsQuery ? '${is_args}${query}' : ''),
+      compared: compared.template,
+    }
+  }
   return name.startsWith('map') ? lookUp(input, call, scope) : unsupported(name)
 }
 
@@ -174,10 +183,15 @@ export function readExpression(expression: string, scope: Scope, source: Source)
   const [fetch, ...converters] = callsOf(expression) ?? []
   if (fetch === undefined || !scope.isHttp) return unsupported(expression)
   if (expression === 'ssl_c_der,base64') return { template: '${client_cert_der}', isOptional: true }
-  return converters.reduce(
-    (sample, call) => (isFailure(sample) ? sample : convert(sample, call, scope)),
-    readFetch(fetch, scope, source) ?? unsupported(expression),
+  const input = readFetch(fetch, scope, source) ?? unsupported(expression)
+  if (isFailure(input)) return input
+  if (overlap(subjectsIn(input.template, scope.draft), scope.flow.lost)) return haproxyMessages.orderNotKept()
+  const result = converters.reduce<Sample | Message>(
+    (one, call) => (isFailure(one) ? one : convert(one, call, scope)),
+    input,
   )
+  const kind = fetch.name.endsWith('cook') ? 'cookie' : /^url(p|_param)$/.test(fetch.name) ? 'query' : undefined
+  return isFailure(result) ? result : { ...result, inputs: kind ? [[kind, fetch.args[0]!]] : input.inputs }
 }
 
 /** The texts and expressions of a log-format string, or why one cannot be translated. */
@@ -198,7 +212,12 @@ export function readParts(format: string, scope: Scope, source: Source): Sample[
 export function readFormat(format: string, scope: Scope, source: Source): Sample | Message {
   const parts = readParts(format, scope, source)
   if (isFailure(parts)) return parts
-  if (parts.some(({ isLowered }) => isLowered)) return unsupported('lower')
+  // The case of a host has no meaning.
+  if (parts.some(({ isLowered, template }) => isLowered && template !== '${http_host}')) return unsupported('lower')
   const template = parts.map((part) => part.template).join('')
-  return template.split('${').length > maxVariablesPerValue + 1 ? unsupported(format.slice(0, 100)) : { template }
+  const compared = parts.map((part) => part.compared ?? part.template).join('')
+  const inputs = parts.flatMap((part) => part.inputs ?? [])
+  return template.split('${').length > maxVariablesPerValue + 1
+    ? unsupported(format.slice(0, 100))
+    : { template, compared, inputs }
 }

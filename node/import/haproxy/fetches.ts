@@ -4,8 +4,9 @@ import type { Part, Source } from '../draft/draft.ts'
 import { isFailure, readList, unsupported, type Scope } from './model.ts'
 import { checked, compare, constant, groups, patternsOf, type Test, type Tested } from './patterns.ts'
 import { refuseOtherSpellings } from './spellings.ts'
-import { valueTest, variableTest } from './value-tests.ts'
-import { everything, maskedNetworkOf, networkOf, type RouteMatch } from '../draft/route-match.ts'
+import { valueTest } from './value-tests.ts'
+import { everything, maskedNetworkOf, networkOf } from '../draft/route-match.ts'
+import { chunks, type Match } from './formula.ts'
 import { helloTest } from './hello-tests.ts'
 import { healthTest } from './health.ts'
 
@@ -41,23 +42,26 @@ export function readTest(words: readonly string[], scope: Scope, source: Source)
   scope.budget.steps -= values.length
   if (scope.budget.steps < 0) return haproxyMessages.tooManyRules()
   const asWritten = { how, values, ignoresCase }
-  if (name === 'var') {
-    const testFetch = (fetch: string, where: Scope, line: Source): Tested =>
-      readTest([fetch, ...words.slice(1)], where, line)
-    const hasMethod = words.includes('-m') || converters !== ''
-    return (hasMethod ? variableTest(written, asWritten, scope, source, testFetch) : undefined) ?? unknown
-  }
-  if (!isPlain || /^(base|query|pathq|env|str|req[._]ver|capture\.req\.\w+)$/.test(name)) {
+  if (name === 'var' && !words.includes('-m') && converters === '') return unknown
+  const alias = name === 'var' && !scope.isResponse ? scope.flow.aliases.get(argument)?.expression : undefined
+  // Routes have conditions of their own for these, which also cover other spellings of a path and empty values.
+  const direct = how === 'found' ? /^(req\.)?(f?hdr|cook)\([\w-]+\)$/ : /^(path|method|src|(req\.)?hdr\(host\))(,|$)/i
+  if (alias !== undefined && direct.test(alias + converters))
+    return readTest([alias + converters, ...words.slice(1)], scope, source)
+  const fixed = /^(req\.f?)?hdr$/.test(name) && !scope.isResponse && scope.flow.aliases.get(argument.toLowerCase())
+  if (fixed) return valueTest(fixed.expression + converters, asWritten, scope, source) ?? unknown
+  const readsQuery =
+    name === 'url' && !scope.isResponse && (how !== 'beg' || values.some((value) => value.includes('?')))
+  if (!isPlain || readsQuery || /^(var|base|query|pathq|env|str|req[._]ver|capture\.req\.\w+)$/.test(name)) {
     return valueTest(`${name}${argument && `(${argument})`}${converters}`, asWritten, scope, source) ?? unknown
   }
   if (name === 'nbsrv' || name === 'srv_is_up') return healthTest(name, argument, asWritten, scope) ?? unknown
   const test = { how, values, ignoresCase: ignoresCase || converters !== '' }
+  const httpTest = scope.isResponse && name !== 'method' ? responseTest : requestTest
   return (
     helloTest(name, argument, test, scope, source) ??
     connectionTest(name, test, scope, source) ??
-    (scope.isHttp && !scope.isResponse
-      ? requestTest(isHost ? 'host' : name, argument, test, scope, source)
-      : undefined) ??
+    (scope.isHttp ? httpTest(isHost ? 'host' : name, argument, test, scope, source) : undefined) ??
     unknown
   )
 }
@@ -118,7 +122,7 @@ function ports(values: readonly string[], { bind, isPassthrough, budget }: Scope
   budget.steps -= candidates.length * values.length
   if (budget.steps < 0) return undefined
   const found = candidates.filter((port) => compare(port, values)!.length > 0)
-  return Array.from({ length: Math.ceil(found.length / 64) }, (_, i) => ({ ports: found.slice(64 * i, 64 * (i + 1)) }))
+  return chunks(found, 64).map((part) => ({ ports: part }))
 }
 
 /** Also reads a netmask: `10.0.0.0/255.0.0.0`. */
@@ -126,6 +130,30 @@ function network(text: string): string | undefined {
   if (text === 'localhost') return '127.0.0.1'
   const [, address, mask] = /^([\d.]+)\/(\d+\.\d+\.\d+\.\d+)$/.exec(text) ?? []
   return mask === undefined ? networkOf(text) : maskedNetworkOf(address!, mask)
+}
+
+function responseTest(name: string, argument: string, test: Test, { budget }: Scope): Tested | undefined {
+  if (/^(res\.f?hdr|shdr)$/.test(name)) return named('responseHeaders', argument, test, name !== 'res.fhdr')
+  if (/^(res\.f?hdr|shdr)_cnt$/.test(name)) return counted('responseHeaders', argument, test, false)
+  // The request is gone when HAProxy evaluates response rules, so a test of it never holds.
+  if (/^(path|url|host|hdr|req\.f?hdr)$/.test(name)) return []
+  budget.steps -= 400 * test.values.length
+  if (name !== 'status' || budget.steps < 0 || compare(0, test.values) === undefined) return undefined
+  const passing = Array.from({ length: 500 }, (_, i) => 100 + i).filter((one) => compare(one, test.values)!.length > 0)
+  const all = [...Map.groupBy(passing.map(String), (status) => status[0])].flatMap(([digit, list]) =>
+    list.length === 100 ? [`${digit}xx`] : list,
+  )
+  return chunks(all, 32).map((statuses) => ({ statuses }))
+}
+
+/** A count that tells none, one and several apart. @param isList each comma-separated value of a request counts */
+function counted(list: keyof Match, name: string, { values }: Test, isList: boolean): Tested | undefined {
+  const count = isName(name) ? values.join(' ') : ''
+  if (/^(0|eq 0|lt 1|le 0)$/.test(count)) return [{ [list]: [{ name, not: true }] }]
+  if (/^(gt 0|ge 1)$/.test(count)) return [{ [list]: [{ name }] }]
+  const regex = /^(gt 1|ge 2)$/.test(count) ? ',' : /^(eq )?1$/.test(count) ? '^[^,]*$' : undefined
+  const value = `\${header.${name.toLowerCase()}}`
+  return isList && regex ? [{ headers: [{ name }], values: [{ value, regex }] }] : undefined
 }
 
 function requestTest(name: string, argument: string, test: Test, scope: Scope, source: Source): Tested | undefined {
@@ -139,13 +167,6 @@ function requestTest(name: string, argument: string, test: Test, scope: Scope, s
       }
       return hosts(test)
     case 'url':
-      if (values.some((value) => value.includes('?'))) return undefined
-      if (scope.decidesAccess === true && ['end', 'dir', 'dom'].includes(how)) return undefined
-      if (how !== 'beg') scope.draft.note('differs', source, haproxyMessages.queryIgnored())
-      // A rule that searches the query must not be reduced to the path.
-      return how === 'sub' || (how === 'reg' && !values.every((value) => /^\^[\w/\\-]+$/.test(value)))
-        ? undefined
-        : paths(test)
     case 'path':
       return paths(test)
     case 'method':
@@ -161,12 +182,8 @@ function requestTest(name: string, argument: string, test: Test, scope: Scope, s
       return named('headers', argument, test, false)
     case 'hdr_cnt':
     case 'req.hdr_cnt':
-    case 'req.fhdr_cnt': {
-      const count = values.join(' ')
-      const isAbsent = /^(0|eq 0|lt 1|le 0)$/.test(count)
-      if (!isName(argument) || (!isAbsent && !/^(gt 0|ge 1)$/.test(count))) return undefined
-      return [{ headers: [{ name: argument, ...(isAbsent ? { not: true } : {}) }] }]
-    }
+    case 'req.fhdr_cnt':
+      return counted('headers', argument, test, name !== 'req.fhdr_cnt')
     case 'cook':
     case 'req.cook':
       if (isName(argument)) refuseOtherSpellings('cookie', argument, how !== 'found', scope)
@@ -211,8 +228,12 @@ function paths(test: Test): Tested | undefined {
   const { how, values } = test
   if (values.length === 0) return []
   if (how === 'beg' && values.includes('/')) return [everything]
+  const patterns = patternsOf(test)
   // Routes see a normalized path, in which these spellings do not occur.
-  if (values.some((value) => /\/\/|%(2[de]|3\d|[46][1-9a-f]|[57][0-9a]|5f|7e)/i.test(value))) return undefined
+  if (values.some((value) => /\/\/|%(2[de]|3\d|[46][1-9a-f]|[57][0-9a]|5f|7e)/i.test(value))) {
+    const spelled = patterns && checked(patterns, (regex) => ({ values: [{ value: '${raw_path}', regex }] }))
+    return values.length === 1 && how !== 'reg' ? spelled : undefined
+  }
   const hasCase = test.ignoresCase && values.some((value) => /[a-z]/i.test(value))
   if (!hasCase && values.every((value) => /^[!-"$->@-~]{1,200}$/.test(value))) {
     if (how === 'str' && values.every((value) => value.startsWith('/'))) return [{ pathsExact: values }]
@@ -220,15 +241,14 @@ function paths(test: Test): Tested | undefined {
     if (how === 'beg') return groups(values).map((prefixes) => ({ prefixes }))
     if (how === 'end') return groups(values).map((suffixes) => ({ suffixes }))
   }
-  const patterns = patternsOf(test)
   return patterns && checked(patterns, (pathRegex) => ({ pathRegex }))
 }
 
 /** @param isList each comma-separated part of the value is compared, as `hdr()` does */
-function named(list: 'headers' | 'cookies' | 'query', name: string, test: Test, isList: boolean): Tested | undefined {
+function named(list: keyof Match, name: string, test: Test, isList: boolean): Tested | undefined {
   if (!isName(name)) return undefined
   const { how, values, ignoresCase } = test
-  const rule = (part: Part): RouteMatch => ({ [list]: [{ name, ...part }] })
+  const rule = (part: Part): Match => ({ [list]: [{ name, ...part }] })
   if (how === 'found') return [rule({})]
   if (!isList && !ignoresCase && values.length === 1 && /^[ -~]{1,1024}$/.test(values[0]!)) {
     if (how === 'str') return [rule({ equals: values[0] })]

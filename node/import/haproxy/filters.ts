@@ -32,14 +32,17 @@ export function cacheEffect({ line, action: [, name = ''], condition }: Rule, sc
     return { kind: 'none' }
   }
   const key = isResponse ? 'storesIn' : 'readsFrom'
-  return { kind: 'change', apply: (outcome) => ({ ...outcome, [key]: name }), fallback: (outcome) => outcome }
+  return { kind: 'change', apply: (outcome) => ({ ...outcome, [key]: name }), fallback: [] }
 }
 
-export function cacheOf({ readsFrom, storesIn, edits = [] }: Outcome): Part | undefined {
+/** @param later the response rules of the listener */
+export function cacheOf(
+  { readsFrom, storesIn, responseRules = [] }: Outcome,
+  later: readonly Part[],
+): Part | undefined {
   // HAProxy's cache sees the edited response, and Haechi's sees that of the member.
-  const isForbidden = edits.some(
-    ({ side, name, value = '' }) =>
-      side === 'Response' && /^cache-control$/i.test(name) && /private|no-store|no-cache|age=0/i.test(value),
+  const isForbidden = [...responseRules, ...later].some(({ setHeader = {} }) =>
+    /"cache-control".*(private|no-store|no-cache|age=0)/i.test(JSON.stringify(setHeader)),
   )
   return readsFrom === undefined || readsFrom !== storesIn || isForbidden ? undefined : { staleIfError: '0s' }
 }

@@ -4,8 +4,7 @@ import { importsMessages } from '../../../messages/en/imports.ts'
 import type { Part } from '../draft/draft.ts'
 import { networkOf } from '../draft/route-match.ts'
 import { valueAfter, type Line } from './lines.ts'
-import { withEdit } from './edits.ts'
-import { removedPattern } from './header-patterns.ts'
+import { removedPattern } from './edits.ts'
 import { noteUnsupported, type Effect, type Proxy, type Rule, type Scope } from './model.ts'
 
 /** An IPv6 address needs brackets, and any value with a colon needs quotes. */
@@ -32,10 +31,7 @@ export function forwardedEffect({ line, action }: Rule, scope: Scope): Effect {
   ]
     .filter((part) => part !== false)
     .join(';')
-  return {
-    kind: 'change',
-    apply: (outcome) => withEdit(outcome, { side: 'Request', name: 'Forwarded', value, variables: true }),
-  }
+  return { kind: 'edit', actions: [{ setHeader: { name: 'Forwarded', value } }] }
 }
 
 /** Whether a rule adds a forwarding header depending on the client's own, which must then reach the member. */

@@ -32,7 +32,9 @@ function imported(text: string, disk: Record<string, string> = {}): Imported {
       ...more,
     })
     const route = listener.routes.find(({ name }) => name === view.route)
-    return route === undefined ? listener.pool! : (route.pool ?? String((route.respond ?? route.redirect)!.status))
+    return route === undefined
+      ? listener.pool!
+      : (route.pool ?? String((route.respond ?? route.redirect)?.status ?? view.pools[0]?.pool))
   }
   return {
     ...document,
@@ -78,7 +80,7 @@ for (const rule of [
   'filter spoe engine waf config waf.conf',
   'new-directive on',
   '.if defined(OPEN)',
-  'http-response deny if { status 500 }',
+  'http-response lua.check',
 ]) {
   test(`an untranslated rule refuses every request: ${rule}`, (t) => {
     const { to, blocks } = web(rule)
@@ -98,9 +100,9 @@ test('an untranslated allow rule exempts no request from a later deny', (t) => {
   t.is(web('http-request allow if { ssl_c_s_dn(CN) admin }\nhttp-request deny').to('/'), '403')
 })
 
-test('a condition that would see a rewritten path is not tested against the original one', (t) => {
+test('a condition after a rewrite tests the rewritten path', (t) => {
   const { to, blocks } = web('http-request replace-path /v1(.*) \\1\nhttp-request deny if { path_beg /admin }')
-  t.deepEqual([to('/v1/admin'), blocks], ['403', [5]])
+  t.deepEqual([to('/v1/admin'), to('/v1/shop'), blocks], ['403', 'a', []])
 })
 
 test('a header whose value cannot be translated is removed, so that a client cannot supply it', (t) => {
@@ -301,14 +303,36 @@ test('another X-Forwarded-Proto is reported, unless its requests are redirected'
   t.deepEqual(skipped('http-request redirect scheme https\nhttp-request set-header X-Forwarded-Proto https'), [])
 })
 
-test('rules with too many combinations refuse traffic, and the import finishes', (t) => {
+test('denials with too many combinations for routes become one rule each', (t) => {
   const rules = Array.from(
     { length: 300 },
     (_, i) => `http-request deny if { hdr(x${i}) a } !{ src 10.0.0.${i % 256} } !{ method PUT }`,
   )
   const draft = importHaproxy(`listen l\nmode http\nbind :80\n${rules.join('\n')}\nserver s 127.0.0.1:81`)
-  t.true(draft.notes.some(({ blocks }) => blocks))
-  t.is(draft.listeners.length, 1)
+  t.false(draft.notes.some(({ blocks }) => blocks))
+  t.is((draft.listeners[0]!['rules'] as unknown[]).length, 300)
+})
+
+test('a section with too many rules refuses traffic', (t) => {
+  const { to, blocks } = web('http-request add-header A b\n'.repeat(3000))
+  t.deepEqual([to('/'), blocks.length], ['403', 1])
+})
+
+test('a file in which order does not matter gets no rules', (t) => {
+  const [listener] = web(`http-request set-var(txn.host) hdr(host)\nhttp-request deny if { path /x }
+    http-request set-header X-Real-IP %[src]\nuse_backend b if { var(txn.host) -m str -i b.test }`).listeners
+  t.like(listener, {
+    rules: undefined,
+    headers: { setRequest: [{ name: 'X-Real-IP' }] },
+    routes: [{ respond: { status: 403 } }, { hosts: ['b.test'], pool: 'b' }],
+  })
+})
+
+test('a login that tests a path which its backend has rewritten blocks', (t) => {
+  const { to, blocks } = web(`default_backend c\nuserlist staff\nuser ann insecure-password secret\nbackend c
+    http-request set-path /admin%[path]\nhttp-request auth if { path_beg /admin } !{ http_auth(staff) }
+    server s 127.0.0.4:80`)
+  t.deepEqual([to('/'), blocks], ['403', [10]])
 })
 
 test('a connection rule behind accept-proxy tests the peer, which access lists cannot, so it blocks', (t) => {
@@ -354,8 +378,8 @@ test('a variable of a content rule reaches the HTTP rules', (t) => {
 })
 
 test('a header that an earlier rule replaced is not read from the client', (t) => {
-  const { to, blocks } = web('http-request set-header X-Pool a\nuse_backend %[req.fhdr(x-pool)]')
-  t.deepEqual([to('/'), blocks], ['403', [6]])
+  const { to, blocks } = web('http-request set-header X-Pool b\nuse_backend %[req.fhdr(x-pool)]')
+  t.deepEqual([to('/'), blocks], ['b', []])
 })
 
 test('another spelling of a host or path does not pass a deny rule with an expression', (t) => {
@@ -421,7 +445,9 @@ test('a socket lies in the chroot, and a certificate name is verified only if on
 })
 
 test('reqirep of the Host header sets the host', (t) => {
-  t.like(web('reqirep ^Host:.* Host:\\ app.test').listeners[0]!.routes, [{ rewrite: { host: 'app.test' } }])
+  t.like(web('reqirep ^Host:.* Host:\\ app.test').listeners[0]!.rules, [
+    { setHeader: { name: 'Host', value: 'app.test' } },
+  ])
 })
 
 test('a path after the port of a server is ignored', (t) => {

@@ -4,7 +4,6 @@ import { Draft } from '../draft/draft.ts'
 import { noFiles, type Files } from '../draft/files.ts'
 import { foldJwtRules, readUserlists } from './auth.ts'
 import { readBind } from './bind.ts'
-import { conditionOfSetter } from './conditions.ts'
 import { readDirective } from './directives.ts'
 import { readCaches } from './filters.ts'
 import { readGlobals, readResolvers } from './global.ts'
@@ -55,7 +54,6 @@ export function importHaproxy(text: string, files: Files = noFiles, level?: numb
     userlists: readUserlists(sections, draft),
     caches: readCaches(sections, draft),
     marks: new Marks(sections),
-    isExact: (setter, scope) => setter.line.hasVariables !== true && conditionOfSetter(setter, scope).why === undefined,
     backends: new Map(),
     budget: { steps: maxSteps },
   }
@@ -151,6 +149,7 @@ function readProxy(
       redirect: [],
       server: [],
       response: [],
+      after: [],
       backend: [],
     },
     isHttp: last('mode')?.words[1] === 'http',

@@ -1,9 +1,10 @@
 /** HAProxy rules that deny by a counter or a size, as rate, connection and body limits. Pure. */
 import { haproxyMessages } from '../../../messages/en/haproxy.ts'
 import { banChange } from './bans.ts'
-import { alternativesOf, always, readAlternatives, testsOf, type Condition, type Term } from './conditions.ts'
+import { alternativesOf, readAlternatives, testsOf, type Term } from './conditions.ts'
+import { always, never } from './formula.ts'
 import { timeMs, valueAfter } from './lines.ts'
-import { isFailure, phases, type Change, type Rate, type Rule, type Scope } from './model.ts'
+import { isFailure, phases, type Change, type Condition, type Rate, type Rule, type Scope } from './model.ts'
 
 export interface Limit {
   readonly change: Change
@@ -14,7 +15,7 @@ export interface Limit {
 /** A limit of the listener, which changes no route. */
 const onListener: Limit = {
   change: { kind: 'change', apply: (outcome) => outcome },
-  condition: { may: [], must: [], why: undefined },
+  condition: { may: never, must: never },
 }
 
 const counterForm = /^(?:sc(\d?)_|(src)_)(http_req_rate|conn_rate|conn_cur)(?:\(([^)]*)\))? (?:-m int )?(gt|ge) (\d+)$/
@@ -30,7 +31,7 @@ export function limitsOf(rule: Rule, scope: Scope): { limits: Limit[]; rest: Ter
   const rest = alternativesOf(rule.condition.slice(1)).filter((terms) => {
     const change = banChange(terms, rule.line, scope)
     if (change !== undefined) {
-      limits.push({ change, condition: { may: always, must: always, why: undefined } })
+      limits.push({ change, condition: { may: always, must: always } })
       return false
     }
     for (const term of terms) {

@@ -10,21 +10,21 @@ import { accessOf, denyAll, testsOnlySources, type Access } from './access.ts'
 import { banOf } from './bans.ts'
 import { bindsWithHttp3, withoutTwins } from './bind.ts'
 import { clientAddressOf } from './client-address.ts'
-import { cannotCombine } from './conditions.ts'
 import { setByHaechi } from './edits.ts'
 import { cacheOf, compressionOf } from './filters.ts'
 import { forwardingFields } from './forwarded.ts'
 import { listenerHttp2Of } from './http2.ts'
-import { isEverything } from './join.ts'
+import { inParts } from './formula.ts'
+import { cannotCombine } from './join.ts'
 import { timeMs, type Line } from './lines.ts'
 import {
   block,
   boundedTime,
+  flowAfter,
   keepaliveField,
   noteUnsupported,
   type Context,
   type Entry,
-  type HeaderEdit,
   type Outcome,
   type Page,
   type Phase,
@@ -34,10 +34,13 @@ import {
   type Bind,
 } from './model.ts'
 import { backendWithoutTls, readsHello } from './passthrough.ts'
-import { entriesOf, only, withPhases } from './routes.ts'
-import { variableSetBy } from './variables.ts'
-import { routeOf, takesWholeSite, type RouteMatch } from '../draft/route-match.ts'
 import { pageFields } from './replies.ts'
+import { asRoutes, entriesOf, only } from './routes.ts'
+import { RuleList } from './rule-list.ts'
+import { simplify } from './simplify.ts'
+import { stepsOf } from './steps.ts'
+import { variableSetBy } from './variables.ts'
+import { routeOf, takesWholeSite } from '../draft/route-match.ts'
 
 /** `option http-buffer-request` waits only for as much as fits HAProxy's buffer. */
 const oneBuffer = { bodies: 'all', maxBytes: 16_384, oversizedBody: 'stream' }
@@ -99,21 +102,23 @@ export function emitListeners(proxy: Proxy, context: Context): void {
     const isPassthrough = needsHello && bind.tls === undefined
     const listener = proxy.requestId === undefined || !isHttp ? {} : { requestId: proxy.requestId }
     const scope = { ...context, frontend: proxy, proxy, bind, isHttp, isPassthrough, isResponse: false, listener }
-    draft.listeners.push(draft.from(() => linesOf([proxy, ...backendsOf(proxy, context)]), listenerOf(scope)))
+    draft.listeners.push(
+      draft.from(() => linesOf([proxy, ...backendsOf(proxy, context)]), listenerOf({ ...scope, flow: flowAfter() })),
+    )
   }
 }
 
 /** The leading `tcp-request` rule sets that test nothing but the source. They become access lists. */
 function sourcePhases(scope: Scope, draft: Draft): Phase[] {
-  const trial = { ...scope, draft, listener: {} }
+  const trial = { ...scope, draft, listener: {}, flow: flowAfter() }
   const all: Phase[] = ['connection', 'session', 'content']
   const end = all.findIndex(
     (phase) =>
       // Later rules test the address that `set-src` gives, and variables.
       scope.proxy.rules[phase].some(
-        (rule) => rule.action[0] === 'set-src' || (scope.isHttp && variableSetBy(rule) !== undefined),
+        (rule) => rule.action[0] === 'set-src' || variableSetBy(rule, scope) !== undefined,
       ) ||
-      !withPhases([phase], only({ base: '', backend: scope.proxy }), trial).every(
+      !asRoutes(stepsOf([phase], trial), only({ base: '', backend: scope.proxy }), trial).every(
         (entry) => testsOnlySources(entry) && (entry.outcome.rate ?? entry.outcome.ban) === undefined,
       ),
   )
@@ -126,7 +131,8 @@ function listenerOf(scope: Scope): Part {
   // The trial must leave no notes: its rules are translated again below.
   const guards = sourcePhases(scope, new Draft())
   const clientAddress = clientAddressOf(scope)
-  const entries = entriesOf({ ...scope, addressRule: clientAddress?.rule.line }, guards)
+  const lists = isHttp ? { request: new RuleList('frontend'), response: new RuleList('response') } : undefined
+  const entries = entriesOf({ ...scope, lists, addressRule: clientAddress?.rule.line }, guards)
   for (const { match, outcome } of entries) {
     if (!frontend.isDisabled && outcome.lostBackend !== undefined && takesWholeSite(match))
       draft.loseService(outcome.lostBackend.section.head)
@@ -136,12 +142,15 @@ function listenerOf(scope: Scope): Part {
   if (notTls !== undefined) pools.add(notTls)
   const isBySource = !isHttp && notTls === undefined && pools.size <= 1 && entries.every(testsOnlySources)
   const admitted = isBySource ? entries : only({ base: '', backend: frontend })
-  const access = accessOf(withPhases(guards, admitted, { ...scope, isAccessList: true }), scope.budget)
+  const access = accessOf(
+    asRoutes(stepsOf(guards, { ...scope, flow: flowAfter(), isAccessList: true }), admitted, scope),
+    scope.budget,
+  )
   if (access === undefined) block(draft, section.head, haproxyMessages.tooManyRules())
   const served = entries.findLast(({ outcome }) => outcome.backend !== undefined)?.outcome
   const tunnelTimeout = tunnelOf(served?.backend, scope)
   const traffic = isHttp
-    ? httpFields(entries, tunnelTimeout, scope)
+    ? httpFields(entries, tunnelTimeout, { ...scope, lists })
     : tcpFields(isBySource && served !== undefined ? only(served) : entries, notTls, tunnelTimeout, scope)
   const refusesAll =
     bind.isBlocked ||
@@ -234,16 +243,6 @@ function rateLimitOf(rate: Rate | undefined): Part | undefined {
   return rate && { requests: rate.requests, per: duration(rate.perMs, 24 * 3600_000, 100) }
 }
 
-/** A route has at most 256 values in a list; a longer one becomes several routes. */
-function inParts(match: RouteMatch): RouteMatch[] {
-  const key = (['hosts', 'sources', 'pathsExact'] as const).find((name) => (match[name]?.length ?? 0) > 256)
-  if (key === undefined) return [match]
-  const list = match[key]!
-  return Array.from({ length: Math.ceil(list.length / 256) }, (_, i) => list.slice(256 * i, 256 * (i + 1))).flatMap(
-    (part) => inParts({ ...match, [key]: part }),
-  )
-}
-
 /** What the routes of a tcp listener can test. */
 const tcpTests = new Set(['hosts', 'sources', 'ports', 'poolHealth', 'alpn'])
 
@@ -285,27 +284,6 @@ function tcpFields(
   return { protocol: 'tls-passthrough', routes, pool, rateLimit, ...(notTls && inspectDelayOf([frontend])) }
 }
 
-function headersOf(edits: readonly HeaderEdit[]): Part | undefined {
-  const lists = (['Request', 'Response'] as const).flatMap((side) => {
-    const own = edits.filter((edit) => edit.side === side)
-    const set = own
-      .filter(({ value }) => value !== undefined)
-      .map(({ name, value, variables, append, statuses, membersOnly }) =>
-        given({ name, value, variables, append, statuses, membersOnly }),
-      )
-    const removed = (byPattern: boolean): string[] =>
-      own
-        .filter(({ value, isPattern = false }) => value === undefined && isPattern === byPattern)
-        .map(({ name }) => name)
-    return [
-      [`set${side}`, set],
-      [`remove${side}`, removed(false)],
-      [`remove${side}Matching`, removed(true)],
-    ] as const
-  })
-  return edits.length === 0 ? undefined : Object.fromEntries(lists.filter(([, list]) => list.length > 0))
-}
-
 function httpFields(entries: readonly Entry[], tunnelTimeout: string | undefined, scope: Scope): Part {
   const { draft, frontend, bind, listener } = scope
   // Settings that all forwarded requests share are set once, on the listener.
@@ -314,46 +292,38 @@ function httpFields(entries: readonly Entry[], tunnelTimeout: string | undefined
   const model = served[0] ?? entries.at(-1)!.outcome
   const shared = <Key extends keyof Outcome>(key: Key): Outcome[Key] | undefined =>
     served.every((outcome) => same(outcome[key], model[key])) ? model[key] : undefined
-  // The edits of one header stay together, because a route that sets it overrides the listener.
-  const editsOf = ({ edits: all = [] }: Outcome, { side, name }: HeaderEdit): HeaderEdit[] =>
-    all.filter((one) => one.side === side && one.name.toLowerCase() === name.toLowerCase())
-  const outcomes = entries.map(({ outcome }) => outcome)
-  const reachesReplies = ({ side, membersOnly }: HeaderEdit): boolean => side === 'Response' && membersOnly !== true
-  const edits = (served[0]?.edits ?? []).filter((edit) =>
-    (editsOf(model, edit).some(reachesReplies) ? outcomes : served).every((other) =>
-      same(editsOf(other, edit), editsOf(model, edit)),
-    ),
-  )
   const [rate, maxRequestBodyBytes] = [shared('rate'), shared('maxRequestBodyBytes')]
   const ban = shared('ban')
   const names = new Names()
   const routes: Part[] = []
-  let pool: unknown
+  const own = { rules: scope.lists!.request.rules, responseRules: scope.lists!.response.rules }
   for (const { match, outcome } of entries) {
-    const { auth, backend, respond, redirect, rewrite, rewriteResponse, forwardedProto } = outcome
-    if (forwardedProto?.isSame === false) draft.note('skipped', forwardedProto.line, setByHaechi('X-Forwarded-Proto'))
+    const { auth, backend, respond, redirect, rules, responseRules = [], afterRules = [], otherProto } = outcome
+    if (otherProto !== undefined) draft.note('skipped', otherProto, setByHaechi('X-Forwarded-Proto'))
     const action = given({
       ...(backend && poolFields(backend, tunnelTimeout, scope)),
       ...(outcome.poolMap && { pool: undefined, poolMap: outcome.poolMap }),
       respond,
       redirect,
-      rewrite,
-      rewriteResponse,
+      rules,
+      responseRules: [...responseRules, ...afterRules].filter((rule) => backend ?? rule['membersOnly'] !== true),
       auth: auth && { provider: auth.provider, claims: auth.claims },
       ban: ban === undefined ? banOf(outcome.ban) : undefined,
       requestBuffering: backend?.buffersRequests && !frontend.buffersRequests ? oneBuffer : undefined,
-      cache: backend && cacheOf(outcome),
+      cache: backend && cacheOf(outcome, own.responseRules),
       compression: backend && compressionOf(backend, scope),
-      headers: headersOf((outcome.edits ?? []).filter((edit) => !edits.some((one) => same(one, edit)))),
+      headers: outcome.headers,
       rateLimit: rate === undefined ? rateLimitOf(outcome.rate) : undefined,
       maxRequestBodyBytes: maxRequestBodyBytes === undefined ? outcome.maxRequestBodyBytes : undefined,
     })
     const lines = (): Line[] => linesOf(backend === undefined ? [frontend] : [frontend, backend])
-    if (isEverything(match) && Object.keys(action).join() === 'pool') pool = action['pool']
-    else
-      for (const part of inParts(match))
-        routes.push(draft.from(lines, { name: names.fresh(outcome.base, 'route'), ...routeOf(part, action) }))
+    for (const part of inParts(match))
+      routes.push(
+        draft.from(lines, { name: names.fresh(outcome.base, 'route'), ...routeOf(part, structuredClone(action)) }),
+      )
   }
+  simplify(own, routes, draft)
+  const pool = Object.keys(routes.at(-1)!).join() === 'name,pool' ? routes.pop()!['pool'] : undefined
   const { timeouts } = frontend.pool
   const client = timeouts.get('client')
   const head = timeouts.get('http-request')
@@ -366,6 +336,7 @@ function httpFields(entries: readonly Entry[], tunnelTimeout: string | undefined
     ),
     http3: bind.http3,
     ...forwardingFields([...new Set([frontend, ...served.map(({ backend }) => backend!)])], scope),
+    ...own,
     routes: routes.length === 0 ? undefined : routes,
     pool,
     requestHeadTimeout: head
@@ -378,7 +349,6 @@ function httpFields(entries: readonly Entry[], tunnelTimeout: string | undefined
     ban: banOf(ban),
     requestBuffering: frontend.buffersRequests ? oneBuffer : undefined,
     maxRequestBodyBytes,
-    headers: headersOf(edits),
     errorPages: errorPagesOf(served, scope),
   }
 }

@@ -19,9 +19,9 @@ function patternOf(how: string, key: string): string {
   return `(?:^|${delimiter})${literal(word)}(?:${delimiter}|$)`
 }
 
-/** `\1` as `$1`. @param shift the number of groups that precede those of the pattern */
-function replacementOf(text: string, shift = 0): string {
-  return escapeDollars(text).replace(/\\(\d)/g, (_, group: string) => `$${Number(group) + shift}`)
+/** `\1` in a template as `$1`, and `\/` as `/`. @param shift the number of groups that precede those of the pattern */
+export function withGroups(template: string, shift = 0): string {
+  return template.replace(/\\([^x])/g, (_, next: string) => (/\d/.test(next) ? `$${Number(next) + shift}` : next))
 }
 
 function entryOf(how: string, key: string, value: string, isLowered: boolean): Part | undefined {
@@ -35,7 +35,7 @@ function entryOf(how: string, key: string, value: string, isLowered: boolean): P
   const regex = isLowered ? ignoringCase(pattern) : pattern
   const hasCapitals = /[A-Z]/.test(pattern.replace(/\\.|a-zA-Z|A-Za-z/g, ''))
   if (patternFault(regex) !== undefined || (isLowered && hasCapitals)) return undefined
-  return { regex, value: how === 'regm' ? replacementOf(value) : escapeDollars(value) }
+  return { regex, value: how === 'regm' ? withGroups(escapeDollars(value)) : escapeDollars(value) }
 }
 
 function readMap(input: Sample, { name, args: [path = '', otherwise] }: Call, scope: Scope): Sample | Message {
@@ -92,7 +92,7 @@ const readMaps = new WeakMap<Draft, Map<string, Sample | Message>>()
 /** A `map…` converter. A large file is converted once, however many rules and binds use it. */
 export function lookUp(input: Sample, call: Call, scope: Scope): Sample | Message {
   const known = readMaps.get(scope.draft) ?? readMaps.set(scope.draft, new Map()).get(scope.draft)!
-  const key = JSON.stringify([input.template, input.isOptional, input.isLowered, call])
+  const key = JSON.stringify([input.template, input.compared, input.isOptional, input.isLowered, call])
   return known.get(key) ?? known.set(key, readMap(input, call, scope)).get(key)!
 }
 
@@ -125,7 +125,7 @@ export function substitute(input: Sample, { name, args }: Call, { draft }: Scope
   const repeats = flags.includes('g') && (!pattern.startsWith('^') || pattern.includes('|'))
   if (repeats || last > 9 || input.isLowered === true) return unsupported(name)
   const entries = [
-    { regex, value: `$1${replacementOf(replacement, 2)}$${last}` },
+    { regex, value: `$1${withGroups(escapeDollars(replacement), 2)}$${last}` },
     { regex: '^(.*)$', value: '$1' },
   ]
   return { template: `\${map.${draft.map(name, { key: input.template, entries })}}`, isOptional: input.isOptional }

@@ -9,7 +9,6 @@ export class Marks {
   readonly #readers = new Map<string, Set<Line>>()
   readonly #changingLists = new Set<string>()
   readonly #hiddenSetters = new Set<string>()
-  readonly #settingBackends = new Map<string, Set<Section>>()
 
   constructor(sections: readonly Section[]) {
     const add = (lines: Map<string, Set<Line>>, name: string, line: Line): void =>
@@ -25,41 +24,26 @@ export class Marks {
       for (const [, header] of text.matchAll(/(?<!res\.)\bf?hdr\w{0,10}\(([^,)]{1,128})/g))
         add(this.#readers, header!, line)
       if (/\bcook/.test(text)) add(this.#readers, 'cookie', line)
-    }
-    for (const section of sections) for (const line of section.lines) this.#readSetters(line, section)
-  }
-
-  #readSetters({ words }: Line, section: Section): void {
-    const actionAt = words[0] === 'http-request' ? 1 : words[0] === 'tcp-request' && words[1] === 'content' ? 2 : -1
-    for (const [at, word] of words.entries()) {
-      for (const [call, name = ''] of word.matchAll(/(?:un)?set-var(?:-fmt)?\(([\w.]+)\)?/g)) {
-        if (at !== actionAt || call !== word || section.kind === 'defaults') this.#hiddenSetters.add(name)
-        if (section.kind === 'frontend') continue
-        this.#settingBackends.set(name, (this.#settingBackends.get(name) ?? new Set<Section>()).add(section))
-      }
+      const actionAt = keyword?.startsWith('http-') ? 1 : keyword === 'tcp-request' && action[1] === 'content' ? 2 : -1
+      for (const [at, word] of line.words.entries())
+        for (const [call, name = ''] of word.matchAll(/(?:un)?set-var(?:-fmt)?\(([\w.]+)\)?/g))
+          if (at !== actionAt || call !== word) this.#hiddenSetters.add(name)
     }
   }
 
-  /** Whether something other than a plain request rule sets a variable: a converter or a response rule, for example. */
+  /** Whether something other than a plain rule sets a variable, such as a converter. */
   hasHiddenSetter(variable: string): boolean {
     return this.#hiddenSetters.has(variable)
   }
 
-  isSetInBackend(variable: string, frontend: Section): boolean {
-    return hasOther(this.#settingBackends.get(variable), frontend)
-  }
-
   /** Whether a line other than `own` tests a request header. */
   isTested(name: string, own: Line): boolean {
-    return hasOther(this.#readers.get(name), own)
+    const lines = this.#readers.get(name)
+    return lines !== undefined && lines.size > Number(lines.has(own))
   }
 
   /** Whether rules change a list or map while HAProxy runs, so that its file is not the whole list. */
   changesAtRunTime(path: string): boolean {
     return this.#changingLists.has(path)
   }
-}
-
-function hasOther<Item>(items: ReadonlySet<Item> | undefined, own: Item): boolean {
-  return items !== undefined && items.size > Number(items.has(own))
 }

@@ -6,7 +6,10 @@ import { notTranslated } from '../draft/counterparts.ts'
 import { duration, type Draft, type Part, type Source } from '../draft/draft.ts'
 import { cannotRead, type Files, type IncludedFile } from '../draft/files.ts'
 import type { Line, Section } from './lines.ts'
+import type { Formula } from './formula.ts'
 import type { Marks } from './marks.ts'
+import type { RuleList } from './rule-list.ts'
+import type { Sample } from './sample.ts'
 import type { RouteMatch } from '../draft/route-match.ts'
 
 /** The rule sets of a proxy, in the order in which HAProxy evaluates them. `allow` and `accept` end only their own. */
@@ -20,7 +23,7 @@ export const phases = [
   'redirect',
   'server',
 ] as const
-export type Phase = (typeof phases)[number] | 'response' | 'backend'
+export type Phase = (typeof phases)[number] | 'response' | 'after' | 'backend'
 
 export interface Rule {
   readonly line: Line
@@ -33,12 +36,34 @@ export interface Rule {
   readonly jwtProvider?: string
 }
 
-export interface PlacedRule extends Rule {
-  readonly proxy: Proxy
+/** A test that cannot be translated is neither true nor false, so a condition has two bounds. */
+export interface Condition {
+  /** Includes every request for which the condition holds. */
+  readonly may: Formula
+  /** Has only requests for which it holds. */
+  readonly must: Formula
+  /** Why the two differ. undefined: the translation is exact. */
+  readonly why?: Message | undefined
 }
 
-/** The rule that set a variable last; null: none did. */
-export type Setter = PlacedRule | null
+/** What the rules that were read so far have done. */
+export interface Flow {
+  /** Subjects (see subjects.ts) that a rule may have changed. */
+  readonly changed: Set<string>
+  /** Subjects whose change later rules would not see, so reading them cannot be translated. */
+  readonly lost: Set<string>
+  /** Variables that still equal an expression. Testing that instead keeps routes plain. */
+  readonly aliases: Map<string, { readonly expression: string; readonly reads: ReadonlySet<string> }>
+  /** Each variable, or why it is unknown. Response rules read those of all backends, so a listener has one map. */
+  readonly variables: Map<string, Sample | Message>
+  /** The rule that sets X-Forwarded-Proto last, if Haechi sends another value. */
+  otherProto?: Line | undefined
+}
+
+/** The flow at the start of a frontend, or of a backend after that frontend. */
+export function flowAfter({ changed, lost, aliases, variables = new Map(), otherProto }: Partial<Flow> = {}): Flow {
+  return { changed: new Set(changed), lost: new Set(lost), aliases: new Map(aliases), variables, otherProto }
+}
 
 export interface Page {
   readonly line: Line
@@ -194,8 +219,6 @@ export interface Context {
   /** The names of the `cache` sections. */
   readonly caches: ReadonlySet<string>
   readonly marks: Marks
-  /** Whether the condition of a `set-var` rule can be translated. Conditions and variables refer to each other. */
-  readonly isExact: (setter: Rule, scope: Scope) => boolean
   readonly backends: Map<string, Proxy>
   /** Steps left for combining rules. It bounds the time that a file can take; what remains then is blocked. */
   readonly budget: { steps: number }
@@ -216,30 +239,13 @@ export interface Scope extends Context {
   readonly isAccessList?: true
   /** The condition decides on access, so a test that is only approximated counts as not translated. */
   readonly decidesAccess?: boolean
-  /** The rule that is assumed to have set each variable. */
-  readonly setters?: ReadonlyMap<string, Setter> | undefined
-  /** The number of variables through which the expression was reached. */
-  readonly depth?: number
+  readonly flow: Flow
+  /** The ordered rules of an HTTP listener. */
+  readonly lists?: { readonly request: RuleList; readonly response: RuleList } | undefined
   /** The `set-src` rule that became the listener's `clientAddress`. */
   readonly addressRule?: Line | undefined
-  /** The response rule applies only to these statuses. */
-  readonly statuses?: readonly string[] | undefined
   /** Fields of the listener that rules set. */
   readonly listener: { maxConnectionsPerSource?: number; requestId?: string; connectionRate?: Rate }
-}
-
-/** A header is set, or without `value` removed. */
-export interface HeaderEdit {
-  readonly side: 'Request' | 'Response'
-  readonly name: string
-  readonly value?: string
-  readonly variables?: true
-  readonly append?: true
-  /** `name` is a regular expression for the headers to remove. */
-  readonly isPattern?: true
-  /** From `http-response`, which does not apply to HAProxy's own responses. */
-  readonly membersOnly?: true | undefined
-  readonly statuses?: readonly string[] | undefined
 }
 
 export interface Rate {
@@ -265,8 +271,14 @@ export interface Outcome {
   readonly lostBackend?: Proxy
   readonly respond?: Part
   readonly redirect?: Part
-  readonly rewrite?: Part
-  readonly edits?: readonly HeaderEdit[]
+  /** A response that does not depend on edits of the request. */
+  readonly isFinal?: true
+  readonly rules?: readonly Part[]
+  readonly responseRules?: readonly Part[]
+  /** From `http-after-response` of the backend. */
+  readonly afterRules?: readonly Part[]
+  /** The lists of `headers` that remove by pattern. */
+  readonly headers?: Readonly<Record<string, readonly string[]>>
   readonly rate?: Rate
   readonly ban?: Ban
   readonly auth?: { readonly list: string; readonly provider: string; readonly claims: readonly Part[] }
@@ -274,9 +286,7 @@ export interface Outcome {
   readonly readsFrom?: string
   readonly storesIn?: string
   readonly maxRequestBodyBytes?: number
-  readonly rewriteResponse?: { readonly location?: readonly Part[] } & Part
-  /** The rule that sets X-Forwarded-Proto last, and whether Haechi sends the same value. */
-  readonly forwardedProto?: { readonly line: Line; readonly isSame: boolean }
+  readonly otherProto?: Line | undefined
 }
 
 /** An entry of an ordered list in which the first match decides. */
@@ -285,25 +295,27 @@ export interface Entry {
   readonly outcome: Outcome
 }
 
-/** An edit of a request before it is forwarded. */
+/** A setting of a route, such as a filter. */
 export interface Change {
   readonly kind: 'change'
   /** Gets the outcome of the later rules. undefined: the two cannot be combined. */
   readonly apply: (outcome: Outcome) => Outcome | undefined
   /** It also applies to requests that get a fixed response or a redirect. */
   readonly coversReplies?: true
-  /** What later conditions see changed: `path`, `method`, `source`, or `header:` and a name in lower case, or `headers:` and a pattern. */
-  readonly subject?: string
-  /** What is done to all traffic if the condition cannot be translated. Left out: the traffic is refused. */
-  readonly fallback?: (outcome: Outcome) => Outcome
 }
 
 /** What an action does. `none`: nothing, and a note says so. `block`: it cannot be translated and may deny. */
-export type Effect =
+export type Effect = (
   | { readonly kind: 'none' | 'allow' }
-  | { readonly kind: 'reply'; readonly outcome: Outcome; readonly onlyFor?: readonly RouteMatch[] }
+  | { readonly kind: 'edit'; readonly actions: readonly Part[] }
+  | { readonly kind: 'reply'; readonly outcome: Outcome }
   | { readonly kind: 'block'; readonly why: Message }
   | Change
+) & {
+  readonly onlyFor?: Formula
+  /** The actions for all traffic if the condition cannot be translated. Left out: the traffic is refused. */
+  readonly fallback?: readonly Part[] | undefined
+}
 
 /** Reports a rule that cannot be translated, and returns the refusal that takes its place. */
 export function block(draft: Draft, source: Source, why: Message): Outcome {
@@ -312,7 +324,7 @@ export function block(draft: Draft, source: Source, why: Message): Outcome {
 }
 
 export function blocked({ line }: Source): Outcome {
-  return { base: `blocked-line-${line}`, respond: { status: 403 } }
+  return { base: `blocked-line-${line}`, respond: { status: 403 }, isFinal: true }
 }
 
 /** Whether a function returned a failure message instead of its result. */

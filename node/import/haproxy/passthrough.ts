@@ -2,7 +2,7 @@
 import { haproxyMessages } from '../../../messages/en/haproxy.ts'
 import { alternativesOf, testsOf } from './conditions.ts'
 import { helloFetch } from './hello-tests.ts'
-import { isEverything } from './join.ts'
+import { isEverything } from './formula.ts'
 import { isFailure, type Phase, type Proxy, type Scope } from './model.ts'
 import { entriesOf } from './routes.ts'
 

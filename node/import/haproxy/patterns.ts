@@ -2,10 +2,11 @@
 import { haproxyMessages } from '../../../messages/en/haproxy.ts'
 import type { Message } from '../../../messages/message.ts'
 import { patternFault } from '../draft/draft.ts'
-import { everything, ignoringCase, literal, oneOf, type RouteMatch } from '../draft/route-match.ts'
+import { everything, ignoringCase, literal, oneOf } from '../draft/route-match.ts'
+import type { Match } from './formula.ts'
 
 /** Alternatives, of which an empty list matches nothing; or why the test cannot be translated. */
-export type Tested = readonly RouteMatch[] | Message
+export type Tested = readonly Match[] | Message
 
 export interface Test {
   /** The match method: `str`, `beg`, `reg` and so on. */
@@ -14,10 +15,10 @@ export interface Test {
   readonly ignoresCase: boolean
 }
 
-export const constant = (holds: boolean): readonly RouteMatch[] => (holds ? [everything] : [])
+export const constant = (holds: boolean): readonly Match[] => (holds ? [everything] : [])
 
 /** Compares a number as HAProxy does: with an operator, or with a list of values and ranges. */
-export function compare(number: number, values: readonly string[]): readonly RouteMatch[] | undefined {
+export function compare(number: number, values: readonly string[]): readonly Match[] | undefined {
   const [, operator, limit] = /^(eq|ge|gt|le|lt) (\d+)$/.exec(values.join(' ')) ?? []
   const n = Number(limit)
   if (operator !== undefined) {
@@ -44,7 +45,7 @@ export function groups(texts: readonly string[]): string[][] {
   return result
 }
 
-export function checked(patterns: readonly string[], make: (pattern: string) => RouteMatch): Tested {
+export function checked(patterns: readonly string[], make: (pattern: string) => Match): Tested {
   if (patterns.length > 256) return haproxyMessages.tooManyRules()
   const fault = patterns.map(patternFault).find((one) => one !== undefined)
   return fault ?? patterns.map(make)

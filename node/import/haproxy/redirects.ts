@@ -1,38 +1,37 @@
 /** `redirect` and `http-request redirect`. Pure. */
-import { haproxyMessages } from '../../../messages/en/haproxy.ts'
 import { constantOf, escapeDollars } from '../draft/templates.ts'
 import { given, headerFault, type Part } from '../draft/draft.ts'
-import { readFormat } from './expressions.ts'
+import { readFormat, targetOf } from './expressions.ts'
+import { matching } from './formula.ts'
 import type { Line } from './lines.ts'
-import { isFailure, noteUnsupported, unsupported, type Effect, type HeaderEdit, type Scope } from './model.ts'
-import { isChangedBefore } from './order.ts'
+import { isFailure, noteUnsupported, unsupported, type Effect, type Scope } from './model.ts'
 
 const plainForm = new RegExp(
-  String.raw`^(?:(https?)://(?:([a-z0-9](?:[a-z0-9.-]*[a-z0-9])?(?::[1-9]\d{0,4})?)|\$\{http_host\}))?` +
-    String.raw`(?:(/(?!/)[!"%->@-~]*)|\$\{(request_uri|path)\})$`,
+  String.raw`^(https?)://(?:([a-z0-9](?:[a-z0-9.-]*[a-z0-9])?(?::[1-9]\d{0,4})?)|\$\{http_host\})` +
+    String.raw`(?:(/(?!/)[!"%->@-~]*)|\$\{(request_uri)\})$`,
 )
 
 /** The fields of a redirect. Those for scheme, host and path are preferred, because they are easier to edit. */
-function fieldsOf(location: string): Part {
-  const [found, scheme, host, path, kept] = plainForm.exec(location) ?? []
-  if (found === undefined || (scheme ?? path) === undefined) return { location, keepQuery: false }
+function fieldsOf(location: string, { flow }: Scope): Part {
+  const [, scheme, host, path, kept] = plainForm.exec(location) ?? []
+  if (scheme === undefined || flow.changed.has('path')) return { location, keepQuery: false }
   return given({ scheme, host, path, keepQuery: kept === 'request_uri' ? undefined : false })
 }
 
 /** The part of the request that `prefix` and `scheme` keep. */
-function keptTarget(options: ReadonlySet<string>, { draft }: Scope): string {
-  const kept = options.has('drop-query') ? '${path}' : '${request_uri}'
+function keptTarget(options: ReadonlySet<string>, scope: Scope): string {
+  const kept = options.has('drop-query') ? '${raw_path}' : targetOf(scope)
   if (!options.has('append-slash')) return kept
   // HAProxy appends the slash to the whole location, even after a query.
   const entries = [{ suffix: '/', value: '' }]
-  return `${kept}\${map.${draft.map('missing-slash', { key: kept, default: '/', entries })}}`
+  return `${kept}\${map.${scope.draft.map('missing-slash', { key: kept, default: '/', entries })}}`
 }
 
 /** @param args the words after `redirect` */
 export function redirectEffect(args: readonly string[], line: Line, scope: Scope): Effect {
   let [kind, value, status] = ['', '', 302]
   const options = new Set<string>()
-  const edits: HeaderEdit[] = []
+  const responseRules: Part[] = []
   for (let i = 0; i < args.length; i++) {
     const word = args[i]!
     if (['location', 'prefix', 'scheme'].includes(word)) [kind, value] = [word, args[++i] ?? '']
@@ -41,7 +40,7 @@ export function redirectEffect(args: readonly string[], line: Line, scope: Scope
     else if (word === 'set-cookie' || word === 'clear-cookie') {
       const cookie = `${args[++i]}; path=/;${word === 'set-cookie' ? '' : ' Max-Age=0;'}`
       if (headerFault('Set-Cookie', cookie, 'response') !== undefined) noteUnsupported(scope.draft, line, word)
-      else edits[0] = { side: 'Response', name: 'Set-Cookie', value: cookie }
+      else responseRules[0] = { setHeader: { name: 'Set-Cookie', value: escapeDollars(cookie) } }
     } else return { kind: 'block', why: unsupported(word) }
   }
   const lost = { kind: 'block', why: unsupported(['redirect', kind, value].join(' ')) } as const
@@ -55,10 +54,8 @@ export function redirectEffect(args: readonly string[], line: Line, scope: Scope
   const start = kind === 'scheme' ? `${template}://\${http_host}` : template === '/' ? '' : template
   const location = kind === 'location' ? template : start + keptTarget(options, scope)
   if (location === '') return options.has('ignore-empty') ? { kind: 'none' } : lost
-  if (kind !== 'location' && isChangedBefore('path', line, scope)) {
-    scope.draft.note('differs', line, haproxyMessages.redirectOfOriginalPath())
-  }
-  const outcome = { base: `redirect-${line.line}`, redirect: { status, ...fieldsOf(location) }, edits }
+  if (!/^([/$?]|[a-z][a-z0-9+.-]*:\/\/)[!-~]*$/.test(location)) return lost
+  const outcome = { base: `redirect-${line.line}`, redirect: { status, ...fieldsOf(location, scope) }, responseRules }
   const mayBeEmpty = options.has('ignore-empty') && constantOf(location) === undefined
-  return { kind: 'reply', outcome, ...(mayBeEmpty ? { onlyFor: [{ values: [{ value: location }] }] } : {}) }
+  return { kind: 'reply', outcome, ...(mayBeEmpty ? { onlyFor: matching({ values: [{ value: location }] }) } : {}) }
 }

@@ -5,6 +5,7 @@ import type { Message } from '../../../messages/message.ts'
 import { isReservedInReply } from '../../config/rules/reply-headers.ts'
 import { bodyPattern } from '../../config/schema/base/health.ts'
 import { given, headerFault, type Part } from '../draft/draft.ts'
+import { constantOf } from '../draft/templates.ts'
 import { valueOf } from './edits.ts'
 import type { Line } from './lines.ts'
 import {
@@ -14,7 +15,6 @@ import {
   unsupported,
   type Context,
   type Effect,
-  type HeaderEdit,
   type Page,
   type Scope,
 } from './model.ts'
@@ -64,11 +64,11 @@ export function errorResponse(status: number, { proxy, frontend }: Scope): Part 
  */
 export function replyEffect([kind = '', ...args]: readonly string[], line: Line, scope: Scope): Effect {
   const { draft } = scope
-  let status = kind === 'return' ? 200 : kind === 'tarpit' ? 500 : 403
+  let status = kind === 'return' ? 200 : kind === 'tarpit' ? 500 : scope.isResponse ? 502 : 403
   let contentType: string | undefined
   let body: string | undefined
   let variables: true | undefined
-  const edits: HeaderEdit[] = []
+  const responseRules: Part[] = []
   for (let i = 0; i < args.length; i++) {
     const word = args[i]!
     if (word === 'default-errorfiles') continue
@@ -82,16 +82,16 @@ export function replyEffect([kind = '', ...args]: readonly string[], line: Line,
       else {
         const content = valueOf(file.text, line, scope)
         if (content === undefined) noteUnsupported(draft, line, `${word} ${value}`)
-        body = content?.value
-        variables = content?.variables
+        body = content && (constantOf(content) ?? content)
+        variables = constantOf(content ?? '') === undefined || undefined
       }
     } else if (word === 'hdr') {
       const text = args[++i] ?? ''
       const content = valueOf(text, line, scope)
-      const fault = content === undefined ? unsupported(text) : headerFault(value, content.value, 'response')
+      const fault = content === undefined ? unsupported(text) : headerFault(value, content, 'response')
       if (fault !== undefined) draft.note('skipped', line, fault)
       else if (value.toLowerCase() === 'content-type') contentType = text
-      else edits.push({ side: 'Response', name: value, ...content })
+      else responseRules.push({ setHeader: { name: value, value: content, append: true } })
     } else noteUnsupported(draft, line, `${word} ${value}`)
   }
   if (body !== undefined && !fits(body, maxReplyBytes)) {
@@ -102,5 +102,8 @@ export function replyEffect([kind = '', ...args]: readonly string[], line: Line,
     body === undefined && kind !== 'return'
       ? errorResponse(status, scope)
       : given({ status, contentType, body, variables })
-  return { kind: 'reply', outcome: { base: `${kind === 'return' ? 'respond' : 'deny'}-${line.line}`, respond, edits } }
+  return {
+    kind: 'reply',
+    outcome: { base: `${kind === 'return' ? 'respond' : 'deny'}-${line.line}`, respond, responseRules },
+  }
 }

@@ -1,303 +1,269 @@
 /**
- * The rules of a frontend and its backends as one ordered list of entries. The list is built from the last rule to the
- * first, and ends in an entry that matches everything. Pure.
+ * A frontend and its backends as ordered rules and a list of entries, which become routes. Edits are always rules, and
+ * filters such as authentication always need routes. Denials, redirects and fixed responses are routes unless their
+ * order among the edits matters. Entries are built from last to first, and the last one matches everything. Pure.
  */
 import { haproxyMessages } from '../../../messages/en/haproxy.ts'
-import { importsMessages } from '../../../messages/en/imports.ts'
 import type { Message } from '../../../messages/message.ts'
-import { loginsOf } from './auth.ts'
+import { given, type Part } from '../draft/draft.ts'
+import { everything } from '../draft/route-match.ts'
 import { choicesOf, rulesBySni } from './backend-names.ts'
-import {
-  cannotCombine,
-  conditionOfSetter,
-  narrowed,
-  readAlternatives,
-  readCondition,
-  type Condition,
-} from './conditions.ts'
-import { includesHeader } from './header-patterns.ts'
-import { inFront, withoutHost, withoutPath } from './join.ts'
-import { limitsOf } from './limits.ts'
+import { readCondition } from './conditions.ts'
+import { allOf, always, matching, never, not, partsOf, type Formula } from './formula.ts'
+import { branchesOf, cannotCombine, inFront } from './join.ts'
 import type { Line } from './lines.ts'
-import {
-  block,
-  blocked,
-  isFailure,
-  noteUnsupported,
-  phases,
-  type Change,
-  type Entry,
-  type Outcome,
-  type Phase,
-  type Proxy,
-  type Rule,
-  type Scope,
-} from './model.ts'
+import { block, blocked, flowAfter, isFailure, noteUnsupported, phases } from './model.ts'
+import type { Condition, Entry, Outcome, Phase, Proxy, Rule, Scope } from './model.ts'
 import { errorResponse } from './replies.ts'
-import { denials, effectOf } from './rules.ts'
-import { byStatus } from './statuses.ts'
+import { RuleList } from './rule-list.ts'
+import { stepsOf, type Step } from './steps.ts'
+import { overlap, subjectsIn } from './subjects.ts'
 import { selectedServer } from './use-server.ts'
-import { casesOf, placeholdersOf, readsVariable, resolved, variableSetBy } from './variables.ts'
-import { everything, type Branch, type RouteMatch } from '../draft/route-match.ts'
 
 type Entries = readonly Entry[]
 
+/** Each negated test repeats the routes after it, so a section with more of them gets rules. */
+const maxExceptions = 4
+
 export const only = (outcome: Outcome): Entries => [{ match: everything, outcome }]
 
-/** Refuses at least the requests in `branches`. */
-function refuse(
-  branches: readonly Branch[],
+const changing = (entries: Entries, change: (outcome: Outcome) => Outcome): Entries =>
+  entries.map(({ match, outcome }) => ({ match, outcome: change(outcome) }))
+
+/** Sends the requests of a formula to `then`. A rule of the listener evaluates what routes cannot express. */
+function place(when: Formula, then: Entries, rest: Entries, line: Line, { budget, draft, lists }: Scope): Entries {
+  return (
+    inFront(when, then, rest, budget) ??
+    (lists && inFront(lists.request.flag(when, line), then, rest, budget)) ??
+    only(block(draft, line, cannotCombine))
+  )
+}
+
+/** As `place`, but refuses the requests for which the condition or the target is not known. */
+function choose(
+  { may, must, why }: Condition,
+  then: Entries | Message,
   rest: Entries,
   line: Line,
-  why: Message,
-  { draft, budget }: Scope,
+  scope: Scope,
 ): Entries {
-  const refusal = only(block(draft, line, why))
-  const wider = branches.map(({ match }) => ({ match, except: [] }))
-  return inFront(branches, refusal, rest, budget) ?? inFront(wider, refusal, rest, budget) ?? refusal
+  const refuse = (reason: Message): Entries => place(may, only(block(scope.draft, line, reason)), rest, line, scope)
+  return isFailure(then) ? refuse(then) : place(must, then, why === undefined ? rest : refuse(why), line, scope)
 }
 
-/** Sends the requests of a condition to `then`. Those for which it is not known whether it holds are refused. */
-function place({ may, must, why }: Condition, then: Entries, rest: Entries, line: Line, scope: Scope): Entries {
-  const behind = why === undefined ? rest : refuse(may, rest, line, why, scope)
-  return inFront(must, then, behind, scope.budget) ?? refuse(may, rest, line, cannotCombine, scope)
+function withRules(rules: readonly Part[], entries: Entries): Entries {
+  const setters = rules.filter((rule) => 'setVariable' in rule)
+  return changing(entries, (one) => ({ ...one, rules: [...(one.isFinal ? setters : rules), ...(one.rules ?? [])] }))
 }
 
-/** The match without its tests of a subject. */
-function without(match: RouteMatch, subject: string | undefined, includes: (header: string) => boolean): RouteMatch {
-  if (subject === 'path') {
-    const { values: all = [], ...others } = withoutPath(match)
-    const values = all.filter(({ value }) => value !== '${path}')
-    return values.length === 0 ? others : { ...others, values }
-  }
-  const { sources: _sources, cookies: _cookies, ...rest } = includes('host') ? withoutHost(match) : match
-  const headers = match.headers?.filter(({ name }) => !includes(String(name)))
-  const kept = {
-    ...rest,
-    sources: subject === 'source' ? undefined : match.sources,
-    cookies: includes('cookie') ? undefined : match.cookies,
-    headers: headers?.length === 0 ? undefined : headers,
-  }
-  return Object.fromEntries(Object.entries(kept).filter(([, value]) => value !== undefined))
+function withResponseRules(rules: readonly Part[], entries: Entries): Entries {
+  return changing(entries, (one) => ({ ...one, responseRules: [...(one.responseRules ?? []), ...rules] }))
 }
 
-const testCount = (match: RouteMatch): number => Object.keys(match).length + (match.headers?.length ?? 0)
-
-function withChange(change: Change, condition: Condition, rest: Entries, line: Line, scope: Scope): Entries {
-  const { draft, budget } = scope
-  const refusal = blocked(line)
-  const includes = includesHeader(change.subject)
-  // Routes see the request as it came, so a later test of what this rule changes cannot be made.
-  const changed = (apply: Change['apply']): Entries =>
-    rest.map(({ match, outcome }) => {
-      const wider = without(match, change.subject, includes)
-      if (testCount(wider) < testCount(match)) return { match: wider, outcome: refusal }
-      return {
-        match,
-        outcome: (outcome.backend ?? change.coversReplies) === undefined ? outcome : (apply(outcome) ?? refusal),
-      }
-    })
-  let result = condition.why === undefined ? inFront(condition.may, changed(change.apply), rest, budget) : undefined
-  if (result === undefined) {
-    const why = condition.why ?? cannotCombine
-    if (change.fallback === undefined || budget.steps < 0) return refuse(condition.may, rest, line, why, scope)
-    draft.note('skipped', line, line.words[1] === 'cache-use' ? importsMessages.notCached() : why)
-    result = inFront([{ match: everything, except: [] }], changed(change.fallback), rest, budget) ?? only(refusal)
-  }
-  if (result.some(({ outcome }) => outcome === refusal)) {
-    block(draft, line, haproxyMessages.laterRuleDepends())
-  }
-  return result
+/** Puts steps in front of `last` as routes. Edits become rules of the routes after them. */
+export function asRoutes(steps: readonly Step[], last: Entries, scope: Scope): Entries {
+  const list = new RuleList(`${scope.proxy.section.kind}-edit`)
+  let afterPhase = last
+  return steps.reduceRight((rest, { line, phase, when, effect }, index) => {
+    if (phase !== steps[index + 1]?.phase) afterPhase = rest
+    if (effect.kind === 'allow') return rest === afterPhase ? rest : place(when, afterPhase, rest, line, scope)
+    if (effect.kind === 'reply') return place(when, only({ ...effect.outcome, isFinal: true }), rest, line, scope)
+    scope.budget.steps -= rest.length
+    if (effect.kind === 'edit') for (const action of effect.actions) list.add(when, action, line)
+    if (effect.kind !== 'change') return withRules(list.rules.splice(0), rest)
+    const apply = (one: Outcome): Outcome =>
+      (one.backend ?? effect.coversReplies) ? (effect.apply(one) ?? block(scope.draft, line, cannotCombine)) : one
+    return place(when, changing(rest, apply), rest, line, scope)
+  }, last)
 }
 
-function withSetter(rule: Rule, rest: Entries, scope: Scope): Entries {
-  if (rest.every(({ match }) => placeholdersOf(match, variableSetBy(rule)).length === 0)) return rest
-  const condition = conditionOfSetter(rule, scope)
-  const then = resolved(rest, rule, scope)
-  return then === undefined
-    ? refuse(condition.may, rest, rule.line, cannotCombine, scope)
-    : place(condition, then, rest, rule.line, scope)
+/**
+ * Writes steps as rules, and returns those that need routes.
+ * @param replies gets the rules for the headers of fixed responses
+ */
+function asRules(steps: readonly Step[], list: RuleList, replies: RuleList, scope: Scope): Step[] {
+  const left: Step[] = []
+  let isReached = always
+  let isGuarded = false
+  for (const [index, step] of steps.entries()) {
+    const { line, phase, effect, reads, changes } = step
+    if (phase !== steps[index - 1]?.phase) isReached = always
+    const when = allOf([step.when, isReached])
+    const reach = given({ membersOnly: phase === 'response' || undefined })
+    if (effect.kind === 'allow') isReached = allOf([isReached, not(list.flag(step.when, line))])
+    else if (effect.kind === 'edit' && !(isGuarded && changes.includes('header.authorization'))) {
+      // The first of several actions may change what the condition tests.
+      const held = changes.length > 1 && overlap(reads, new Set(changes)) ? list.flag(when, line) : when
+      for (const action of effect.actions) list.add(held, { ...reach, ...action }, line)
+    } else if (effect.kind === 'reply' && !isGuarded && (when !== always || list !== scope.lists?.request)) {
+      const { base, respond, redirect, responseRules = [] } = effect.outcome
+      const held = responseRules.length === 0 ? when : list.flag(when, line)
+      list.add(held, given({ description: base, ...reach, respond, redirect }), line)
+      for (const action of responseRules) replies.add(held, action, line)
+    } else {
+      // Routes see the request after all rules of the listener.
+      const later = changesOf(steps.slice(index + 1), scope)
+      const isStale = effect.kind === 'reply' && overlap(subjectsIn(effect.outcome, scope.draft), later)
+      const holds = overlap(reads, later) ? list.flag(when, line) : when
+      // A redirect reveals nothing that a filter protects.
+      if (isStale && effect.outcome.redirect) list.add(when, { redirect: effect.outcome.redirect }, line)
+      else left.push({ ...(isStale ? refused(step, scope) : step), when: holds })
+      isGuarded ||= effect.kind === 'change' && effect.coversReplies === true
+    }
+  }
+  return left
 }
 
-/** @param after where `allow` goes on */
-function withRule(rule: Rule, rest: Entries, after: Entries, scope: Scope): Entries {
-  const { line, action } = rule
-  if (line === scope.addressRule || line.words[0] === 'use-server') return rest
-  if (variableSetBy(rule) !== undefined) return withSetter(rule, rest, scope)
-  const logins = loginsOf(rule, scope)
-  if (logins !== undefined) {
-    return logins.reduce((later, { change, condition }) => withChange(change, condition, later, line, scope), rest)
-  }
-  if (line.text.includes('jwt_verify')) scope.draft.note('skipped', line, importsMessages.jwtByHand())
-  const limited = denials.has(action[0] ?? '') && !scope.isResponse ? limitsOf(rule, scope) : undefined
-  let result = rest
-  for (const { change, condition } of limited?.limits ?? []) result = withChange(change, condition, result, line, scope)
-  const strict = {
-    ...scope,
-    decidesAccess:
-      denials.has(action[0] ?? '') ||
-      /^(allow|accept|auth|cache-use)$/.test(action[0] ?? '') ||
-      /^return\b.* status [45]/.test(action.join(' ')),
-  }
-  const { statuses, rest: terms = limited?.rest } = byStatus(rule, scope) ?? {}
-  const written =
-    terms === undefined ? readCondition(rule.condition, strict, line) : readAlternatives(terms, strict, line)
-  const condition = rule.path === undefined ? written : narrowed(written, [{ pathsExact: [rule.path] }], scope)
-  return casesOf(rule, scope).reduce(
-    (later, { match, setters }) =>
-      withAction(rule, narrowed(condition, [match], scope), later, after, { ...scope, setters, statuses }),
-    result,
+function changesOf(steps: readonly Step[], { budget }: Scope): Set<string> {
+  budget.steps -= steps.length / 4
+  return new Set(steps.flatMap(({ changes }) => changes))
+}
+
+function refused(step: Step, { draft }: Scope): Step {
+  const outcome = block(draft, step.line, haproxyMessages.orderNotKept())
+  return { ...step, effect: { kind: 'reply', outcome } }
+}
+
+/** Whether routes do for all steps but the edits. @param crossed the steps whose edits would change sides with a step */
+function fitRoutes(steps: readonly Step[], crossed: (index: number) => readonly Step[], scope: Scope): boolean {
+  let exceptions = 0
+  return steps.every(({ effect, when, reads }, index) => {
+    if (effect.kind === 'edit') return true
+    exceptions += branchesOf(when, scope.budget)?.filter(({ except }) => except.length > 0).length ?? Infinity
+    return exceptions <= maxExceptions && !overlap(reads, changesOf(crossed(index), scope))
+  })
+}
+
+/** Writes response rules. A filter among them, such as the cache, applies to the entries. */
+function withResponses(phase: Phase, list: RuleList, entries: Entries, outer: Scope): Entries {
+  const scope = { ...outer, isResponse: true }
+  const steps = stepsOf([phase], scope)
+  // A request is not forwarded if its response is always refused, or cannot be checked.
+  const lock = steps.find(({ effect, when }) =>
+    effect.kind === 'reply' ? !scope.isHttp || (when === always && effect.outcome.base.startsWith('blocked')) : false,
   )
+  if (lock !== undefined) return only(blocked(lock.line))
+  const filters = asRules(steps, list, list, scope).map((step) => ({ ...step, when: always }))
+  return asRoutes(filters, entries, scope)
 }
 
-function withAction(rule: Rule, condition: Condition, result: Entries, after: Entries, scope: Scope): Entries {
-  const { line } = rule
-  if (condition.may.length === 0) return result
-  const effect = effectOf(rule, scope)
-  switch (effect.kind) {
-    case 'none':
-      return result
-    case 'allow':
-      // With no effective rule after it, it makes no difference whether it holds.
-      return result === after ? result : place(condition, after, result, line, scope)
-    case 'reply':
-      return place(
-        narrowed(condition, effect.onlyFor ?? [everything], scope),
-        only(effect.outcome),
-        result,
-        line,
-        scope,
-      )
-    case 'block':
-      return refuse(condition.may, result, line, effect.why, scope)
-    default:
-      return withChange(effect, condition, result, line, scope)
-  }
-}
-
-/** Puts these rule sets of `scope.proxy` in front of `rest`. */
-export function withPhases(list: readonly Phase[], rest: Entries, scope: Scope): Entries {
-  return list.reduceRight(
-    (after, phase) => scope.proxy.rules[phase].reduceRight((later, rule) => withRule(rule, later, after, scope), after),
-    rest,
-  )
-}
-
-/** Applies the rules of `scope.proxy`, except the sets in `done`. */
-function withRules(rest: Entries, scope: Scope, done: readonly Phase[] = []): Entries {
-  const { proxy } = scope
-  const responses = { ...scope, isResponse: true }
-  const respond = (rules: readonly Rule[], entries: Entries): Entries =>
-    rules.reduce((result, rule) => withRule(rule, result, result, responses), entries)
-  const after = proxy.rules.response.filter(({ line }) => line.words[0] === 'http-after-response')
-  // Request rules resolve variables, so a rule that reads one must be applied before them.
-  const reader = after.find((rule) => readsVariable(rule, proxy))
-  if (reader !== undefined) scope.draft.note('differs', reader.line, haproxyMessages.afterResponseVariable())
-  const edited = respond(
-    proxy.rules.response.filter((rule) => !after.includes(rule)),
-    rest,
-  )
-  const routed = withPhases(
-    phases.filter((phase) => !done.includes(phase)),
-    reader === undefined ? edited : respond(after, edited),
-    scope,
-  )
-  const all = reader === undefined ? respond(after, routed) : routed
-  return proxy.blockedBy === undefined ? all : only(blocked(proxy.blockedBy))
-}
-
-/** The pool of `scope.proxy`, behind its `use-server` rules. */
-function toServers(scope: Scope): Entries {
-  const { proxy } = scope
-  const rules = proxy.rules.server.filter(({ line }) => line.words[0] === 'use-server')
-  return rules.reduceRight(
+/** The pool of `scope.proxy`, behind its `use-server` rules. @param changed by rules that run after routing */
+function toServers(changed: ReadonlySet<string>, scope: Scope): Entries {
+  const { proxy, draft } = scope
+  if (!proxy.pool.hasMembers) return toNoBackend(scope, proxy.pool.hasServerLines ? { lostBackend: proxy } : {})
+  const flow = { ...scope.flow, lost: new Set([...scope.flow.lost, ...changed]) }
+  return proxy.rules.server.reduceRight(
     (later, rule) => {
-      const selected = selectedServer(rule, scope)
-      if (selected === undefined) return later
-      const condition = readCondition(rule.condition, scope, rule.line)
-      if (isFailure(selected)) return refuse(condition.may, later, rule.line, selected, scope)
-      return place(narrowed(condition, [selected.match], scope), only(selected.outcome), later, rule.line, scope)
+      const server = rule.line.words[0] === 'use-server' ? selectedServer(rule, scope) : undefined
+      if (server === undefined) return later
+      const { match, outcome } = isFailure(server) ? only(block(draft, rule.line, server))[0]! : server
+      const { may, must, why } = readCondition(rule.condition, { ...scope, flow }, rule.line)
+      return choose({ may, must: allOf([must, matching(match)]), why }, only(outcome), later, rule.line, scope)
     },
-    only({ base: proxy.section.name, backend: proxy }),
+    only({ base: proxy.section.name, backend: proxy, otherProto: flow.otherProto }),
   )
+}
+
+function toNoBackend(scope: Scope, more: Partial<Outcome> = {}): Entries {
+  return only({ base: 'no-backend', respond: errorResponse(503, scope), ...more })
+}
+
+/** The rules of a backend run after the filters of its routes, so the steps up to its last filter are routes. */
+function withBackendRules(scope: Scope): Entries {
+  const steps = stepsOf(phases, scope)
+  const before = (index: number): Step[] => steps.slice(0, index)
+  const isPlain = !scope.isHttp || fitRoutes(steps, before, scope)
+  const end = isPlain ? steps.length : steps.findLastIndex(({ effect }) => effect.kind === 'change') + 1
+  const routed = before(end).map((step, index) => {
+    const changed = step.effect.kind === 'edit' ? new Set<string>() : changesOf(before(index), scope)
+    if (!overlap(step.reads, changed)) return step
+    const known = partsOf('all', step.when).filter((test) => !overlap(subjectsIn(test, scope.draft), changed))
+    return { ...refused(step, scope), when: allOf(known) }
+  })
+  const [request, response] = [new RuleList('backend'), new RuleList('backend-response')]
+  // An `allow` among the routes skips only the rules of its own set.
+  const ruled = [...Map.groupBy(steps.slice(end), ({ phase }) => phase).values()].map((group): Step => {
+    asRules(group, request, response, scope)
+    return { ...group[0]!, when: always, effect: { kind: 'edit', actions: request.rules.splice(0) } }
+  })
+  let entries = asRoutes([...routed, ...ruled], toServers(changesOf(steps, scope), scope), scope)
+  entries = withResponses('response', response, entries, scope)
+  entries = withResponseRules(response.rules.splice(0), entries)
+  return changing(withResponses('after', response, entries, scope), (one) => ({ ...one, afterRules: response.rules }))
 }
 
 function toBackend(name: string, line: Line, scope: Scope): Entries {
   const backend = scope.backends.get(name)
-  const none = (proxy: Proxy): Entries =>
-    only({
-      base: 'no-backend',
-      respond: errorResponse(503, { ...scope, proxy }),
-      ...(proxy === backend && proxy.pool.hasServerLines ? { lostBackend: proxy } : {}),
-    })
   if (backend === undefined) {
     scope.draft.note('skipped', line, haproxyMessages.unknownBackend({ name }))
-    return none(scope.frontend)
+    return toNoBackend(scope)
   }
   if (scope.budget.steps < 0) return only(block(scope.draft, line, haproxyMessages.tooManyRules()))
   scope.budget.steps -= backend.section.lines.length
-  if (backend.isHttp && !scope.isHttp) {
-    return only(block(scope.draft, line, haproxyMessages.mixedModes()))
-  }
-  const served = backend.pool.hasMembers ? toServers({ ...scope, proxy: backend }) : none(backend)
+  if (backend.isHttp && !scope.isHttp) return only(block(scope.draft, line, haproxyMessages.mixedModes()))
   // The rules of a listen section are applied once, as those of its frontend.
-  return backend === scope.frontend ? served : withRules(served, { ...scope, proxy: backend })
+  if (backend === scope.frontend) return toServers(new Set(), scope)
+  return unlessBlocked(backend, withBackendRules({ ...scope, proxy: backend, flow: flowAfter(scope.flow) }))
 }
+
+const unlessBlocked = ({ blockedBy }: Proxy, entries: Entries): Entries =>
+  blockedBy === undefined ? entries : only(blocked(blockedBy))
 
 /** Where requests go for which no `use_backend` rule names a backend. */
 function toDefaultBackend(scope: Scope): Entries {
   const { defaultBackend, section } = scope.frontend
   const last = defaultBackend ?? (section.kind === 'listen' ? { name: section.name, line: section.head } : undefined)
-  return last === undefined
-    ? only({ base: 'no-backend', respond: errorResponse(503, scope) })
-    : toBackend(last.name, last.line, scope)
+  return last === undefined ? toNoBackend(scope) : toBackend(last.name, last.line, scope)
 }
 
 /** A computed name that is no backend selects the default one, not a later rule. */
 function toComputedBackend(rule: Rule, scope: Scope): Entries | Message {
   if (!scope.isHttp) {
     const rules = rulesBySni(rule, scope)
-    if (isFailure(rules)) return rules
-    return rules.reduceRight((later, one) => withBackendRule(one, later, scope), toDefaultBackend(scope))
+    return isFailure(rules) ? rules : toBackends(rules, scope)
   }
   const choices = choicesOf(rule, scope)
   if (isFailure(choices)) return choices
   return choices.reduceRight((later, { match, name, poolMap }) => {
-    const branches = [{ match, except: [] }]
-    const then = toBackend(name, rule.line, scope).map((entry) =>
-      poolMap && entry.outcome.backend ? { ...entry, outcome: { ...entry.outcome, base: poolMap, poolMap } } : entry,
-    )
-    return place({ may: branches, must: branches, why: undefined }, then, later, rule.line, scope)
+    const mapped = (one: Outcome): Outcome => (poolMap && one.backend ? { ...one, base: poolMap, poolMap } : one)
+    return place(matching(match), changing(toBackend(name, rule.line, scope), mapped), later, rule.line, scope)
   }, toDefaultBackend(scope))
 }
 
-function withBackendRule(rule: Rule, rest: Entries, scope: Scope): Entries {
-  const {
-    line,
-    action: [name = ''],
-  } = rule
-  const condition = readCondition(rule.condition, scope, line)
-  if (condition.may.length === 0) return rest
-  // Haechi is not a forward proxy and refuses this method.
-  if (condition.may.some(({ match }) => match.methods?.includes('CONNECT'))) {
-    noteUnsupported(scope.draft, line, 'CONNECT')
-  }
-  if (!name.includes('%')) return place(condition, toBackend(name, line, scope), rest, line, scope)
-  return casesOf(rule, scope).reduce((later, { match, setters }) => {
-    const then = toComputedBackend(rule, { ...scope, setters })
-    const own = narrowed(condition, [match], scope)
-    return isFailure(then) ? refuse(own.may, later, line, then, scope) : place(own, then, later, line, scope)
-  }, rest)
+function toBackends(rules: readonly Rule[], scope: Scope): Entries {
+  return rules.reduceRight((rest, rule) => {
+    const [name = ''] = rule.action
+    const condition = readCondition(rule.condition, scope, rule.line)
+    if (condition.may === never) return rest
+    // Haechi is not a forward proxy and refuses this method.
+    if (branchesOf(condition.may, scope.budget)?.some(({ match }) => match.methods?.includes('CONNECT')))
+      noteUnsupported(scope.draft, rule.line, 'CONNECT')
+    const then = name.includes('%') ? toComputedBackend(rule, scope) : toBackend(name, rule.line, scope)
+    return choose(condition, then, rest, rule.line, scope)
+  }, toDefaultBackend(scope))
 }
 
-/** The ordered entries for all traffic of a bind. `done`: rule sets that became access lists. */
+/** The entries for all traffic of a bind; its rules go into `scope.lists`. `done`: rule sets that became access lists. */
 export function entriesOf(scope: Scope, done: readonly Phase[]): Entries {
-  const { section, rules } = scope.frontend
-  const routed = rules.backend.reduceRight(
-    (later, rule) => withBackendRule(rule, later, scope),
-    toDefaultBackend(scope),
+  const { request, response } = scope.lists ?? { request: new RuleList(''), response: new RuleList('') }
+  const steps = stepsOf(
+    phases.filter((phase) => !done.includes(phase)),
+    scope,
   )
-  return (
-    resolved(withRules(routed, scope, done), undefined, scope) ?? only(block(scope.draft, section.head, cannotCombine))
-  )
+  const after = (index: number): Step[] => steps.slice(index + 1)
+  const isEdit = ({ effect }: Step): boolean => effect.kind === 'edit'
+  const skipsEdit = ({ effect, phase }: Step, index: number): boolean =>
+    effect.kind === 'allow' && after(index).some((step) => step.phase === phase && isEdit(step))
+  const isPlain =
+    !scope.isHttp ||
+    (fitRoutes(steps, after, scope) && !steps.some(skipsEdit) && !changesOf(steps, scope).has('header.authorization'))
+  const left = asRules(isPlain ? steps.filter(isEdit) : steps, request, response, scope)
+  let entries = toBackends(scope.frontend.rules.backend, scope)
+  entries = asRoutes(isPlain ? steps.filter((step) => !isEdit(step)) : left, entries, scope)
+  const start = response.rules.length
+  entries = withResponses('response', response, entries, scope)
+  // `http-response` of the frontend precedes `http-after-response` of a backend.
+  if (entries.some(({ outcome }) => outcome.afterRules?.length))
+    entries = withResponseRules(response.rules.splice(start), entries)
+  return unlessBlocked(scope.frontend, withResponses('after', response, entries, scope))
 }

@@ -5,7 +5,7 @@ import { clauses } from '../../../messages/en/common.ts'
 import { haproxyMessages } from '../../../messages/en/haproxy.ts'
 import { importsMessages } from '../../../messages/en/imports.ts'
 import * as features from '../../features/importers.ts'
-import { headerEffect, omitted, pathEffect, responseRewrite } from './edits.ts'
+import { headerEffect, omitted, pathEffect, replaceEffect } from './edits.ts'
 import { cacheEffect } from './filters.ts'
 import { forwardedEffect } from './forwarded.ts'
 import { wordSet } from './lines.ts'
@@ -45,14 +45,13 @@ export function effectOf(rule: Rule, scope: Scope): Effect {
     if (kind !== 'track-sc') noteHarmless(draft, line, kind)
     return { kind: 'none' }
   }
-  const isLostEdit = kind === 'replace-header' || kind === 'replace-value'
-  const rewrite = isResponse && isLostEdit ? responseRewrite(action, draft.level) : undefined
-  if (rewrite !== undefined) return rewrite
-  if (neverDeny.has(kind) || (isResponse && (isLostEdit || kind === 'set-status' || kind === 'allow'))) {
+  if (kind === 'replace-header' || kind === 'replace-value') return replaceEffect(action, line, scope)
+  if (neverDeny.has(kind) || (isResponse && kind === 'set-status')) {
     noteUnsupported(draft, line, kind)
     return { kind: 'none' }
   }
-  if (isResponse) return { kind: 'block', why: unsupported(`${line.words[0]} ${written}`) }
+  if (isResponse && !/^(allow|deny|return|redirect)$/.test(kind))
+    return { kind: 'block', why: unsupported(`${line.words[0]} ${written}`) }
   if (denials.has(kind) && kind !== 'deny' && scope.isHttp && scope.isAccessList !== true) {
     draft.note('differs', line, haproxyMessages.refusedAtOnce())
   }
@@ -70,6 +69,7 @@ export function effectOf(rule: Rule, scope: Scope): Effect {
       return redirectEffect(action.slice(1), line, scope)
     case 'set-path':
     case 'replace-path':
+    case 'replace-pathq':
     case 'replace-uri':
     case 'set-pathq':
     case 'set-query':
@@ -77,7 +77,7 @@ export function effectOf(rule: Rule, scope: Scope): Effect {
       return pathEffect(action, line, scope)
     case 'set-src':
       noteUnsupported(draft, line, kind)
-      return omitted('source')
+      return omitted('source', scope)
     case 'send-spoe-group':
       return { kind: 'block', why: noSpoe }
     case 'use-service':

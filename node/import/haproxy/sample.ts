@@ -7,6 +7,10 @@ export interface Sample {
   readonly isOptional?: boolean | undefined
   /** `lower` is still to be applied. Only a comparison or a lookup can do that. */
   readonly isLowered?: boolean | undefined
+  /** The template for comparisons, if it is another: see `normalized`. */
+  readonly compared?: string | undefined
+  /** The cookies and parameters that it comes from. */
+  readonly inputs?: readonly (readonly [kind: 'cookie' | 'query', name: string])[] | undefined
   /** All values that it can have, if they are known. */
   readonly values?: readonly string[] | undefined
 }
@@ -16,8 +20,6 @@ export interface Call {
   readonly args: readonly string[]
 }
 
-export const absent: Sample = { template: '', isOptional: true }
-
 /**
  * A sample in the form in which routes see the request. Otherwise another spelling of a host or path could pass a deny
  * rule and still match the route behind it.
@@ -25,7 +27,9 @@ export const absent: Sample = { template: '', isOptional: true }
  */
 export function normalized(sample: Sample, texts: readonly string[]): Sample {
   const keepsPort = texts.some((text) => /^[^/]*(?<!\(\??|\|):/.test(text))
-  const template = sample.template.replaceAll('${request_uri}', '${path}${is_args}${query}')
+  const template = ((keepsPort ? undefined : sample.compared) ?? sample.template)
+    .replaceAll('${request_uri}', '${path}${is_args}${query}')
+    .replaceAll('${raw_path}', '${path}')
   return { ...sample, template: keepsPort ? template : template.replaceAll('${http_host}', '${host}') }
 }
 

@@ -5,8 +5,7 @@ import type { RouteMatch } from '../draft/route-match.ts'
 import { readExpression } from './expressions.ts'
 import { isFailure, type Scope } from './model.ts'
 import { checked, compare, constant, patternsOf, type Test, type Tested } from './patterns.ts'
-import { absent, normalized, type Sample } from './sample.ts'
-import { scopeOfSetter, setBy, settersOf } from './variables.ts'
+import { normalized, type Sample } from './sample.ts'
 
 function testText(text: string, { how, values, ignoresCase }: Test): Tested | undefined {
   const number = /^\d+$/.test(text) ? Number(text) : undefined
@@ -23,7 +22,6 @@ function testSample(sample: Sample, test: Test): Tested | undefined {
   const { template: value, isOptional = false, isLowered = false } = normalized(sample, test.values)
   const { how, values } = test
   const text = constantOf(value)
-  if (sample === absent) return []
   if (text !== undefined) return testText(text, test)
   const rule = (...parts: Part[]): RouteMatch => ({ values: parts.map((part) => ({ value, ...part })) })
   if (how === 'found') return isOptional ? [rule({})] : constant(true)
@@ -48,33 +46,4 @@ export function valueTest(expression: string, test: Test, scope: Scope, source: 
   // An ACL tries every occurrence, but a template holds one.
   const hasOccurrences = /^(req\.)?(f?hdr(?!\(host\))|cook|urlp|url_param)\([^,)]*\)/i.test(expression)
   return hasOccurrences && scope.decidesAccess === true ? undefined : testSample(sample, test)
-}
-
-/** @param testFetch translates the same test for another expression */
-export function variableTest(
-  expression: string,
-  test: Test,
-  scope: Scope,
-  source: Source,
-  testFetch: (expression: string, scope: Scope, source: Source) => Tested,
-): Tested | undefined {
-  const [, variable = '', otherwise, converters = ''] = /^var\(([\w.]+)(,[^)]*)?\)(.*)$/.exec(expression) ?? []
-  const setters = settersOf(variable, source, scope)
-  if (setters === undefined) return undefined
-  const matches: RouteMatch[] = []
-  for (const setter of setters) {
-    if (setter !== null && !scope.isExact(setter, scopeOfSetter(setter, scope))) return undefined
-    const fetch = setter?.action[0]!.startsWith('set-var(') === true ? `${setter.action[1]}${converters}` : ''
-    // Routes have conditions of their own for these, which also cover other spellings of a path and empty values.
-    const isDirect = (
-      test.how === 'found' ? /^(req\.)?(f?hdr|cook)\([\w-]+\)$/ : /^(path|method|src|(req\.)?hdr\(host\))(,|$)/i
-    ).test(fetch)
-    const tested =
-      isDirect && otherwise === undefined
-        ? testFetch(fetch, scopeOfSetter(setter!, scope), setter!.line)
-        : valueTest(expression, test, { ...scope, setters: new Map([[variable, setter]]) }, source)
-    if (tested === undefined || isFailure(tested)) return tested
-    matches.push(...tested.map((match) => setBy(variable, setter, match)))
-  }
-  return matches
 }

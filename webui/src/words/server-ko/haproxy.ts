@@ -68,7 +68,6 @@ export const haproxy: Translation<typeof haproxyMessages> = {
   listChanges: 'HAProxy가 실행되는 동안 규칙이 {{path}} 목록을 바꿉니다.',
   hostInsteadOfSni: 'SNI 이름 대신 Host 헤더를 비교합니다.',
   hostPortIgnored: 'Host 헤더의 포트는 비교하지 않습니다.',
-  queryIgnored: '경로만 비교하고 쿼리는 비교하지 않습니다.',
   patternSpansCommas: '정규식이 쉼표로 구분된 여러 값에 걸쳐 일치할 수 있습니다.',
   domainMatch: '이 도메인과 하위 도메인만 일치합니다.',
 
@@ -78,7 +77,7 @@ export const haproxy: Translation<typeof haproxyMessages> = {
   rdpCookieTable: '사용자를 round-robin으로 분산한 뒤 세션 테이블에 기억하므로 해시와 다른 서버에 배정될 수 있습니다.',
   logForwarded: '데이터그램을 바꾸지 않고 각각 서버 하나로 전달하며 상태 검사는 하지 않습니다.',
   inspectDelay: '이 설정 없이도 ClientHello나 요청을 기다립니다.',
-  laterRuleDepends: '이 규칙이 바꾼 값에 뒤의 규칙이 의존합니다.',
+  orderNotKept: '이 규칙은 다른 규칙과의 순서에 의존하지만 Haechi는 그 순서를 유지할 수 없습니다.',
   unknownBackend: '서버가 있는 backend {{name}}이(가) 없습니다.',
   mixedModes: '한 리스너에서 HTTP 백엔드와 TCP 백엔드를 함께 사용할 수 없습니다.',
   refusedAtOnce: 'HTTP 요청은 오류 상태 코드로 즉시 거부합니다.',
@@ -89,12 +88,9 @@ export const haproxy: Translation<typeof haproxyMessages> = {
   captureNotTruncated: '캡처한 값을 자르지 않습니다.',
   everySourceTrusted:
     '모든 클라이언트가 이 헤더로 자신의 주소를 정할 수 있습니다. `clientAddress.trusted`에 프록시를 지정하세요.',
-  redirectOfOriginalPath: '리디렉션은 재작성된 경로가 아닌 원래 경로를 사용합니다.',
   untrustedHeaderRemoved: '그 밖의 출발지에서 온 요청에서는 {{header}} 헤더를 삭제합니다.',
   invalidAddressRefused: '헤더의 주소가 올바르지 않은 요청에는 상태 400으로 응답합니다.',
   patternNeedsSpace: '패턴에 공백이 필요하므로 어떤 경로와도 일치하지 않습니다.',
-  afterResponseVariable:
-    '이 규칙이 변수를 읽으므로 이 섹션의 리디렉션과 거부 응답에는 `http-after-response` 헤더가 붙지 않습니다.',
   serverPool:
     '이 규칙은 풀 {{pool}}에 트래픽을 보냅니다. 이 풀은 세션을 유지하지 않고, 연결 수를 따로 세며, 다른 서버로 재시도하지 않습니다.',
   serverWithoutFallback: '이 서버가 다운된 동안에는 클라이언트를 다른 서버로 보내지 않고 거부합니다.',
