@@ -273,7 +273,20 @@ function siteEntries(site: Site, main: Site, listener: Context): Entry[] {
 }
 
 /** The rules of the servers as one list. Each server's end with `stop` if those of a later one could apply too. */
-function listenerRules(servers: readonly { match: RouteMatch; serverRules: readonly Part[] }[]): Part[] {
+function listenerRules(all: readonly { match: RouteMatch; serverRules: readonly Part[] }[]): Part[] {
+  // Servers with exact names and equal rules share them, up to 256 names. A name in two servers depends on the order.
+  const claims = Map.groupBy(
+    all.flatMap(({ match }) => match.hosts ?? []),
+    (host) => host,
+  )
+  const isOwn = (host: string): boolean => isName(host) && claims.get(host)!.length === 1
+  const groups = Map.groupBy(all, ({ match: { hosts, sources }, serverRules }, at) =>
+    hosts?.every(isOwn) && hosts.length <= 4 ? JSON.stringify([sources, serverRules, Math.floor(at / 64)]) : at,
+  )
+  const servers = [...groups.values()].map(([first, ...others]) => {
+    const hosts = first!.match.hosts?.concat(others.flatMap(({ match }) => match.hosts!))
+    return hosts === undefined ? first! : { ...first!, match: { ...first!.match, hosts } }
+  })
   const withRules = new Set(servers.filter(({ serverRules }) => serverRules.length > 0))
   return servers.flatMap((server) => {
     withRules.delete(server)

@@ -105,6 +105,15 @@ test('a rule with an invalid value locks only its server', (t) => {
   t.deepEqual([at('/x'), at('/x', 'b.test')], ['/x', '403'])
 })
 
+test('servers with the same rules share them', (t) => {
+  const servers = ['a', 'b'].map((name) => `server { server_name ${name}.test; rewrite ^ /new; ${root} }`)
+  const { listener } = imported(`server { ${root} } ${servers.join('')}`)
+  t.deepEqual(
+    listener.rules!.map(({ hosts }) => hosts),
+    [['a.test', 'b.test']],
+  )
+})
+
 test('expires skips errors, also if the Cache-Control of the member is hidden', (t) => {
   const { listener } = imported(`server { expires 30d; proxy_hide_header Cache-Control; ${root} }`)
   const { setResponse, removeResponse } = listener.routes.at(-1)!.headers!
