@@ -17,7 +17,7 @@ import { Model } from './model.ts'
 import { addLoss, guardKeyOf, type Opening } from './openings.ts'
 import { describeGuard, exampleOf, ownerOf, shortList } from './texts.ts'
 import { checksAddress, hidesRequests, nameOf, ownersOfOpaqueRules, unlimitedTrustIn } from './unchecked.ts'
-import { untriedRefusal } from './untried-rules.ts'
+import { untriedRefusal, waysOfRoutes, type Way } from './untried-rules.ts'
 import { clientConditionsOf, hasGuards, isServed, type Trace, type View } from './view.ts'
 import { samplesFor, WaysAround } from './ways-around.ts'
 
@@ -247,10 +247,11 @@ class Assessment {
   }
 
   /** @param ways one served request for each pair of old and new routes */
-  *#noteRules(former: View, view: View, ways: Iterable<readonly [Trace, Trace]>): Steps {
+  *#noteRules(former: View, view: View, ways: Iterable<readonly [Way, Way]>): Steps {
     for (const rule of former.appliedRules) this.#tried.add(rule)
-    for (const [old, next] of ways) {
+    for (const [old, next] of [...ways, ...waysOfRoutes(former, view)]) {
       const rule = yield* untriedRefusal(old, next)
+      yield
       if (rule === undefined) continue
       for (const owner of [former.listener, ...old.passed])
         for (const list of ['rules', 'responseRules'] as const) {

@@ -141,3 +141,10 @@ test('removing a response rule is hard if it refuses, but not if it is an error 
   t.is(effects(withRule({ responseHeaders: [{ name: 'X-Internal' }] }), { routes: [shop] }), 'not-assessed!')
   t.is(effects(withRule({ statuses: ['5xx'] }), { routes: [shop] }), '')
 })
+
+test('bug: removing a refusal from a route that no sample reaches is hard', (t) => {
+  const rare = { ...shop, name: 'rare', match: { values: [{ value: '${header.A}:${header.B}', equals: '1:2' }] } }
+  const before = { routes: [{ ...rare, rules: [deny] }, shop] }
+  for (const routes of [[rare, shop], [shop]]) t.is(effects(before, { routes }), 'not-assessed!')
+  t.is(effects(before, { routes: [{ ...rare, name: 'renamed', rules: [deny] }, shop] }), '')
+})

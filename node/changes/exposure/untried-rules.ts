@@ -1,14 +1,18 @@
 /** Finds the refusing rules that a change may weaken in a way that no sample request shows. Pure. */
 import type { Steps } from '../../base/slices/steps.ts'
 import type { ConfigurationDocument, Route } from '../../config/schema/document.ts'
+import { isServing } from '../../config/schema/maintenance.ts'
 import { setsHost } from '../../config/schema/rule-parts.ts'
 import type { Rule } from '../../config/schema/rule.ts'
-import { guardingRules } from '../../config/sites/rule-effects.ts'
-import { isRefusingRule } from '../../config/values/guards.ts'
+import { guardingRules, keepsRefusals } from '../../config/sites/rule-effects.ts'
+import { isRefusingRule, refusesByRule } from '../../config/values/guards.ts'
 import { perPart } from '../../config/values/per-part.ts'
 import { same } from '../../config/values/same.ts'
 import { normalName } from '../../traffic/proxy/rules/rule-headers.ts'
-import type { Trace } from './view.ts'
+import type { Trace, View } from './view.ts'
+
+/** The routes of a request, whose rules it passes. */
+export type Way = Pick<Trace, 'view' | 'passed'>
 
 const textOf = perPart(({ description: _description, ...rule }: Rule): string =>
   JSON.stringify({ ...rule, respond: isRefusingRule(rule) }),
@@ -31,7 +35,7 @@ export function withoutUnreadHeaders(
 }
 
 /** The refusals on a request's way, and the rules that can affect them. */
-function chainOf({ view, passed }: Trace): Rule[] {
+function chainOf({ view, passed }: Way): Rule[] {
   const rules = guardingRules([
     ...view.listenerRules,
     ...passed.flatMap((route) => view.rulesOf(route)),
@@ -42,8 +46,23 @@ function chainOf({ view, passed }: Trace): Rule[] {
   )
 }
 
-/** Call it after all samples, for two traces of one request. @returns a rule of `old` */
-export function* untriedRefusal(old: Trace, next: Trace): Steps<Rule | undefined> {
+/** Each route with a refusing rule and its successor, because no sample may get that far. */
+export function waysOfRoutes(former: View, view: View): (readonly [Way, Way])[] {
+  const byName = new Map(view.routes.map((route) => [route.name, route]))
+  return former.routes.filter(refusesByRule).flatMap((route) => {
+    const next = byName.get(route.name) ?? view.routes.find((one) => keepsRefusals(route, one))
+    if (next === undefined ? former.servers.isDisjointFrom(view.servers) : !isServing(next)) return []
+    return [
+      [
+        { view: former, passed: [route] },
+        { view, passed: next === undefined ? [] : [next] },
+      ] as const,
+    ]
+  })
+}
+
+/** Call it after all samples, for the old and new way of one request. @returns a rule of `old` */
+export function* untriedRefusal(old: Way, next: Way): Steps<Rule | undefined> {
   const [before, after] = [chainOf(old), chainOf(next)]
   if (same(before, after)) return undefined
   const tried = new Set([...old.view.appliedRules, ...next.view.appliedRules].map(textOf))
