@@ -237,50 +237,6 @@ export function takesWholeSite(match: RouteMatch): boolean {
   return Object.keys(match).every((key) => key === 'hosts' || key === 'hostRegex')
 }
 
-/**
- * Puts a rule in front of later rules.
- * @param then the entries that are tried in order for a request that the rule matches
- * @param rest the entries of the later rules
- * @returns undefined: routes cannot express it
- */
-export function inFront(
-  branches: readonly Branch[],
-  then: readonly Entry[],
-  rest: readonly Entry[],
-  secure: boolean,
-): Entry[] | undefined {
-  let result: Entry[] = [...rest]
-  for (const { match, except } of branches.toReversed()) {
-    const here = forListener(match, secure)
-    if (here === undefined) continue
-    const carved: Entry[] = []
-    for (const exception of except) {
-      const taken = forListener(exception, secure)
-      const within = taken === undefined ? 'never' : and(here, taken)
-      if (within === undefined) return undefined
-      if (within === 'never') continue
-      if (!narrow(within, result, carved)) return undefined
-    }
-    const own: Entry[] = []
-    if (!narrow(here, then, own)) return undefined
-    result = [...carved, ...own, ...result]
-  }
-  return result
-}
-
-/** Adds those parts of `list` that are within `match`. */
-function narrow(match: RouteMatch, list: readonly Entry[], out: Entry[]): boolean {
-  for (const entry of list) {
-    const part = and(match, entry.match)
-    if (part === undefined) return false
-    if (part === 'never') continue
-    out.push({ ...entry, match: part })
-    // This entry matches every request in `match`, so later entries are unreachable.
-    if (Object.keys(entry.match).length === 0 || JSON.stringify(part) === JSON.stringify(match)) break
-  }
-  return true
-}
-
 /** Resolves the TLS condition for a listener. undefined: the rule never matches there. */
 export function forListener(match: RouteMatch, secure: boolean): RouteMatch | undefined {
   const { secure: wanted, ...rest } = match

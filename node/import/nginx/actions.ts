@@ -69,12 +69,8 @@ export function passEntries(
     return action === undefined ? always({ respond: { status: 502 } }, missingTarget) : [...refused, ...always(action)]
   }
   const withValue = (value: string): string => expanded.replaceAll(`\${${name}}`, () => value)
-  if (table?.name === 'split_clients') {
-    return [
-      ...refused,
-      ...always(splitAction(table, (value) => proxyAction(withValue(value), pass, scope, arrival, context), draft)),
-    ]
-  }
+  const actionFor = (value: string): Part | undefined => proxyAction(withValue(value), pass, scope, arrival, context)
+  if (table?.name === 'split_clients') return [...refused, ...always(splitAction(table, actionFor, draft))]
   const cases = depth > 1 ? nginxMessages.unsupportedCondition() : casesOf(name, context)
   if (!Array.isArray(cases)) return lock(draft, pass, cases)
   return cases.flatMap(({ match, value }) => {
@@ -104,10 +100,7 @@ function splitAction(table: Directive, actionFor: (value: string) => Part | unde
   }
   if (rest === 1000) return { respond: { status: 502 } }
   const bySource = /^\$\{?(binary_)?remote_addr\}?\w*$/.test(table.args[0] ?? '')
-  if (bySource) draft.note('differs', table, nginxMessages.splitBySource())
-  else {
-    draft.note('differs', table, nginxMessages.splitPerRequest())
-  }
+  draft.note('differs', table, bySource ? nginxMessages.splitBySource() : nginxMessages.splitPerRequest())
   return {
     pools: [...shares].map(([pool, weight]) => ({ pool, weight })),
     ...(bySource ? { split: 'source' } : {}),
@@ -165,7 +158,7 @@ function proxyAction(
     headers: proxyHeaders(scope, { ...context, variables: new Map(context.variables).set('proxy_host', authority) }),
     ...responseRewrites(scope, hasVariables || isGrpc ? undefined : implied, context),
     timeouts: orNothing(timeouts),
-    retries: routeRetries(scope, upstreams.serverCount(pool), draft),
+    retries: routeRetries(scope, upstreams.serverCount(pool)!, draft),
     replace: replaceOf(scope, context),
     cache: cacheOf(scope, context),
     requestBuffering: isGrpc ? undefined : requestBufferingOf(scope, draft),

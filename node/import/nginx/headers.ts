@@ -20,6 +20,7 @@ import { forbidden, lock, type Scope } from './scope.ts'
 /** Without `always`, nginx adds headers only to these. */
 const successes = ['200', '201', '204', '206', '301', '302', '303', '304', '307', '308']
 const unknownVariable = nginxMessages.unsupportedVariableInValue()
+const ownHeaders = /^(host|x-forwarded-(for|proto)|upgrade|connection)$/
 const maxEdits = 32
 /** Variables that describe the request, the connection or the user, and hold no verdict. */
 const descriptiveVariable = new RegExp(
@@ -151,22 +152,11 @@ export function refusedUpgrades(scope: Scope, context: Context): Entry[] {
 function isOwnHeader(directive: Directive, value: string, context: Context): boolean {
   const { draft, forwarding } = context
   const name = directive.args[0]?.toLowerCase()
-  switch (name) {
-    case 'host':
-      return true
-    case 'x-forwarded-for':
-    case 'x-forwarded-proto':
-      forwarding.push([directive, forwardingOf(name, value, context)])
-      return true
-    case 'upgrade':
-      if (passesUpgrades(value)) draft.note('needless', directive, nginxMessages.upgradesAutomatic())
-      return true
-    case 'connection':
-      draft.note('needless', directive, nginxMessages.upgradesAutomatic())
-      return true
-    default:
-      return false
-  }
+  if (name === 'x-forwarded-for' || name === 'x-forwarded-proto')
+    forwarding.push([directive, forwardingOf(name, value, context)])
+  if (name === 'connection' || (name === 'upgrade' && passesUpgrades(value)))
+    draft.note('needless', directive, nginxMessages.upgradesAutomatic())
+  return ownHeaders.test(name ?? '')
 }
 
 /** Whether a `proxy_set_header` value is the client's own header. */
@@ -188,7 +178,7 @@ export function headerLock(scope: Scope, context: Context): Entry[] | undefined 
       if (isKnown || templateOf(value, context) !== undefined) continue
       return lock(context.draft, directive, unknownVariable)
     }
-    if (isPassedOn(lower, value) || /^(x-forwarded-(for|proto)|upgrade|connection)$/.test(lower)) continue
+    if (isPassedOn(lower, value) || ownHeaders.test(lower)) continue
     if (addHeader(set, name, text, context) === undefined) continue
     const isHarmless =
       isHarmlessHeader(lower) ||

@@ -91,7 +91,7 @@ const translated = new Set([
   'geoip2',
 ])
 
-type Shared = Omit<Context, 'secure' | 'http3' | 'port' | 'proxyProtocol' | 'variables' | 'testedValues' | 'forwarding'>
+type Shared = Omit<Context, 'secure' | 'http3' | 'port' | 'proxyProtocol' | 'forwarding'>
 
 /** A server on one of its addresses. */
 interface Site extends ListenPair {
@@ -119,6 +119,8 @@ export function readHttp(block: readonly Directive[], files: Files, draft: Draft
     countries,
     testedHeaders: testedHeadersOf(block),
     serverRules: [],
+    variables: new Map(),
+    testedValues: new Set(),
     captures: [],
     maps: new Map(),
     files,
@@ -126,7 +128,7 @@ export function readHttp(block: readonly Directive[], files: Files, draft: Draft
     budget: { left: workLimit },
   }
   for (const upstream of block.filter(({ name }) => name === 'upstream')) {
-    upstreams.read(upstream, (key) => templateOf(key, { ...shared, variables: new Map() }))
+    upstreams.read(upstream, (key) => templateOf(key, shared))
   }
   const scope = new Scope(draft, translated, block)
   readHealthChecks(block, scope, upstreams, draft)
@@ -146,14 +148,11 @@ export function readHttp(block: readonly Directive[], files: Files, draft: Draft
   noteUnlimitedRedirects(block, draft)
   // Guards are reported where they lock a route. One that locks none must be in the report too.
   const reported = new Set(draft.notes.map(({ file, line }) => `${file} ${line}`))
-  const inspect = (directives: readonly Directive[]): void => {
-    for (const guard of scope.inner(directives).guards) {
-      if (reported.has(`${guard.file} ${guard.line}`)) continue
-      if (isAuthentication(guard)) draft.note('needless', guard, nginxMessages.authenticationUnused())
-      else draft.note('skipped', guard, notTranslated(guard.name))
-    }
+  for (const guard of scope.inner(descendants(block.filter(({ name }) => name === 'server'))).guards) {
+    if (reported.has(`${guard.file} ${guard.line}`)) continue
+    if (isAuthentication(guard)) draft.note('needless', guard, nginxMessages.authenticationUnused())
+    else draft.note('skipped', guard, notTranslated(guard.name))
   }
-  inspect(descendants(block.filter(({ name }) => name === 'server')))
 }
 
 function sitesOf(server: Directive, scope: Scope, draft: Draft): Site[] {
@@ -301,7 +300,7 @@ function listenerRules(all: readonly { match: RouteMatch; serverRules: readonly 
 }
 
 function hasNoMembers({ action, base }: Entry, { upstreams }: Context): boolean {
-  return base.startsWith(missingTarget) || upstreams.isEmpty(action['pool'])
+  return base.startsWith(missingTarget) || upstreams.serverCount(action['pool']) === 0
 }
 
 /** The entries and the rules of the servers of a listener, with their names. */
@@ -371,16 +370,7 @@ function listenerOf(address: string, sites: readonly Site[], shared: Shared): Pa
     sites.some(({ server }) => 'sources' in clientsOf(server, families)) ||
     defaultOf(families[0]!).server !== main.server
   const clientAddress = options.proxyProtocol || isSplit ? undefined : clientAddressOf(main.scope)
-  const context: Context = {
-    ...shared,
-    ...options,
-    port,
-    http3,
-    clientAddress,
-    variables: new Map(),
-    testedValues: new Set(),
-    forwarding: [],
-  }
+  const context: Context = { ...shared, ...options, port, http3, clientAddress, forwarding: [] }
   const names = new Names()
   const lines = (): Directive[] => [main.server, ...sites.flatMap(({ server }) => descendants(server.block))]
   const { entries, rules } = routingOf(sites, main, context)
@@ -404,7 +394,8 @@ function listenerOf(address: string, sites: readonly Site[], shared: Shared): Pa
     draft.note('differs', site.server, nginxMessages.settingsOfDefaultServer({ line: main.server.line }))
   }
   const protocol = context.secure ? 'https' : 'http'
-  const certificates = (): string[] => [main, ...sites].flatMap(({ scope }) => tlsOf(scope, draft).certificates)
+  const tls = context.secure ? [main, ...sites].map(({ scope }) => tlsOf(scope, draft)) : []
+  const certificates = tls.flatMap((one) => one.certificates)
   const scopes = sites.map(({ scope }) => scope)
   return draft.from(lines, {
     name: draft.fresh('listener', `${protocol}-${port}`),
@@ -420,13 +411,8 @@ function listenerOf(address: string, sites: readonly Site[], shared: Shared): Pa
     ...given({ tcpKeepalive: sites.find(({ listen }) => listen.tcpKeepalive)?.listen.tcpKeepalive }),
     ...requestIdFor(routes),
     ...transparentFor(sites, draft),
-    ...(context.secure
-      ? {
-          tls: {
-            certificates: certificatesOf(certificates(), main.listen.source, draft),
-            ...tlsOf(main.scope, draft).settings,
-          },
-        }
-      : {}),
+    ...(tls[0] && {
+      tls: { certificates: certificatesOf(certificates, main.listen.source, draft), ...tls[0].settings },
+    }),
   })
 }

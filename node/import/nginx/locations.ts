@@ -31,7 +31,6 @@ interface Location {
 interface Server {
   readonly directive: Directive
   readonly state: State
-  readonly named: ReadonlyMap<string, Directive>
 }
 
 const tooLarge = nginxMessages.tooLarge()
@@ -50,7 +49,6 @@ export function serverEntries(server: Directive, scope: Scope, context: Context)
     return lock(context.draft, server, tooLarge)
   }
   const locations = (server.block ?? []).filter(({ name }) => name === 'location')
-  const named = new Map(locations.filter(({ args }) => args[0]?.startsWith('@')).map((one) => [one.args[0]!, one]))
   const leaving = all.filter((one) => one.name === 'location' && reroutes(one))
   const site = {
     scope,
@@ -72,7 +70,7 @@ export function serverEntries(server: Directive, scope: Scope, context: Context)
     const variables = new Map(state.context.variables)
     for (const name of site.carried) variables.set(name, `\${listener__${name}}`)
     const inside = { ...state, scope, context: { ...state.context, variables } }
-    return (known ??= locationEntries(server, { directive: server, state: inside, named }))
+    return (known ??= locationEntries(server, { directive: server, state: inside }))
   })
   for (const location of known ? [] : locations)
     context.draft.note('needless', location, nginxMessages.locationsUnreachable())
@@ -275,8 +273,8 @@ function content(location: Directive, state: State, server: Server, redirects: n
   const inner = { ...server, state: { ...server.state, context: state.context, testsFiles: state.testsFiles } }
   const file = state.file && { kind: 'f', exists: true }
   const redirect = (target: string): Entry[] | undefined => {
-    const named = server.named.get(target)
-    if (named === undefined)
+    const named = server.directive.block?.find(({ name, args }) => name === 'location' && args[0] === target)
+    if (named === undefined || !target.startsWith('@'))
       return /^\/[^$]*$/.test(target) ? entriesAt(target, { ...inner, state: { ...inner.state, file } }) : undefined
     const { prefix: _prefix, regex: _regex, ...rewrite } = state.arrival ?? {}
     return handle(named, server.state.scope.inner(named.block), rewrite, inner, redirects + 1)

@@ -117,9 +117,8 @@ function readServer(
   const result = map === undefined ? poolOf(place) : routerFor(map)(map, routes, poolOf, draft)
   if (typeof result === 'object') lock(draft, map!, result)
   const fallback = typeof result === 'string' ? result : undefined
-  const isComplete = typeof result !== 'object'
-  if (map === undefined && upstreams.isEmpty(fallback)) draft.loseService(target)
-  const isLocked = Array.isArray(connectionLimitOf(scope, { draft, zones })) || !isComplete
+  if (map === undefined && upstreams.serverCount(fallback) === 0) draft.loseService(target)
+  const isLocked = Array.isArray(connectionLimitOf(scope, { draft, zones })) || typeof result === 'object'
   const logs = scope.all('access_log').filter(({ args }) => args[0] !== 'off')
   for (const log of logs) draft.note('differs', log, nginxMessages.jsonAccessLog())
   const responses = scope.last('proxy_responses')

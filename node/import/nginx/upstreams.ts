@@ -73,7 +73,6 @@ export class Upstreams {
    */
   readonly #made = new Map<string, string>()
   readonly #serverCounts = new Map<unknown, number>()
-  readonly #bases = new Set<string>()
 
   constructor(draft: Draft) {
     this.#draft = draft
@@ -85,8 +84,7 @@ export class Upstreams {
     const pool: Part = { members }
     const names = new Names()
     const guards: [Directive, string][] = []
-    let failures: number | undefined
-    let ejectMs: number | undefined
+    const passive: Record<string, number | undefined> = {}
     for (const directive of upstream.block ?? []) {
       const [first = '', ...options] = directive.args
       switch (directive.name) {
@@ -110,15 +108,13 @@ export class Upstreams {
             else if (key === 'max_conns') {
               member['maxConnections'] = countOf(value, directive, this.#draft, 0, 1_000_000) ?? 0
             } else if (key === 'max_fails' || key === 'fail_timeout') {
-              const said =
+              const amount =
                 key === 'max_fails'
                   ? countOf(value, directive, this.#draft, 0, 1000)
                   : timeOf(value, directive, this.#draft, 24 * 3600_000, 100)
-              const before = key === 'max_fails' ? failures : ejectMs
-              if (before !== undefined && before !== said)
+              passive[key] ??= amount
+              if (passive[key] !== amount)
                 this.#draft.note('differs', directive, nginxMessages.optionOfFirstServer({ option: key }))
-              else if (key === 'max_fails') failures = said
-              else ejectMs = said
             } else if (key === 'slow_start') {
               pool['slowStart'] = duration(timeOf(value, directive, this.#draft, 3600_000, 0) ?? 0, 3600_000, 0)
             } else if (harmlessOptions.has(key!)) {
@@ -184,10 +180,10 @@ export class Upstreams {
       this.#draft.note('differs', upstream, nginxMessages.queueNeedsLimit())
     }
     // nginx ejects a member after one failed attempt for ten seconds, unless it is told otherwise.
-    const ejection = duration(ejectMs ?? 10_000, 24 * 3600_000, 100)
-    if (failures !== 0 && members.length > 1)
+    const ejection = duration(passive['fail_timeout'] ?? 10_000, 24 * 3600_000, 100)
+    if (passive['max_fails'] !== 0 && members.length > 1)
       pool['passiveHealth'] = {
-        failures: failures ?? 1,
+        failures: passive['max_fails'] ?? 1,
         statuses: '599',
         ejectionTime: ejection,
         maxEjectionTime: ejection,
@@ -250,14 +246,9 @@ export class Upstreams {
       if (!this.#used.has(name)) this.#draft.note('skipped', directive, nginxMessages.unusedUpstream())
   }
 
-  /** Whether a pool that `use` returned has no members. */
-  isEmpty(pool: unknown): boolean {
-    return this.#serverCounts.get(pool) === 0
-  }
-
   /** The number of servers that a request can try in a pool that `use` returned. */
-  serverCount(pool: string): number {
-    return this.#serverCounts.get(pool) ?? 0
+  serverCount(pool: unknown): number | undefined {
+    return this.#serverCounts.get(pool)
   }
 
   /** Adds an active check, before the first `use`. @returns false: there is no such upstream, or it has too many */
@@ -284,8 +275,7 @@ export class Upstreams {
     const made = this.#made.get(key)
     if (made !== undefined) return made
     let pool = this.#known.get(place)?.pool
-    this.#used.add(place)
-    let base = place
+    const base = pool === undefined ? `to-${place}` : place
     if (pool === undefined) {
       const member =
         hostAndPort(place).port === undefined && !place.startsWith('unix:') ? undefined : memberOf(place, new Names())
@@ -294,14 +284,13 @@ export class Upstreams {
         // The routes to a socket with a relative path are kept, so that only the member has to be added.
         if (!place.startsWith('unix:')) return undefined
       }
-      base = `to-${place}`
       pool = { members: member === undefined ? [] : [member] }
     }
     const name = this.#draft.fresh('pool', base)
     const hasState = 'persistence' in pool || (pool['members'] as Part[]).some((member) => member['maxConnections'])
     const note = hasState ? nginxMessages.separatePoolState : nginxMessages.separatePool
-    if (this.#bases.has(place)) this.#draft.note('differs', source, note({ name }))
-    this.#bases.add(place)
+    if (this.#used.has(place)) this.#draft.note('differs', source, note({ name }))
+    this.#used.add(place)
     const { directive: upstream, guards = [], checks = [] } = this.#known.get(place) ?? {}
     for (const [line, unknown] of guards) {
       this.#draft.block(line, importsMessages.ruleBlocked({ why: nginxMessages.membersDisabled({ name: unknown }) }))
