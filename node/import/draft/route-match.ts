@@ -237,12 +237,6 @@ export function takesWholeSite(match: RouteMatch): boolean {
   return Object.keys(match).every((key) => key === 'hosts' || key === 'hostRegex')
 }
 
-/** Resolves the TLS condition for a listener. undefined: the rule never matches there. */
-export function forListener(match: RouteMatch, secure: boolean): RouteMatch | undefined {
-  const { secure: wanted, ...rest } = match
-  return wanted === undefined || wanted === secure ? rest : undefined
-}
-
 /**
  * The conditions of a route with its action. A guard gets `ignoreCase` in place of `(?i)`, so that it also covers the
  * non-ASCII letters that some members fold. Other routes must not admit more paths than the file does, and `ignoreCase`
