@@ -5,11 +5,11 @@ import { alternativesOf, readCondition, testsOf } from './conditions.ts'
 import { branchesOf } from './join.ts'
 import { isFailure, phases, type Rule, type Scope } from './model.ts'
 
-function readsSource({ action, condition }: Rule, scope: Scope): boolean {
+function reads(fetch: RegExp, { action, condition }: Rule, scope: Scope): boolean {
   const tests = alternativesOf(condition.slice(1))
     .flat()
     .map((term) => testsOf(term, scope))
-  return tests.some(isFailure) || /\bsrc|%ci/.test(JSON.stringify([action, tests]))
+  return tests.some(isFailure) || fetch.test(JSON.stringify([action, tests]))
 }
 
 /**
@@ -20,14 +20,14 @@ export function clientAddressOf(scope: Scope): { readonly rule: Rule; readonly s
   const rule = scope.frontend.rules.request.find(({ action }) => action[0] === 'set-src')
   const header = /^(?:req\.)?hdr(?:_ip)?\(([\w-]+)(?:,-1)?\)$/.exec(rule?.action[1] ?? '')?.[1]
   // `v6only` becomes an access list, which would test the address in the header.
-  if (rule === undefined || header === undefined || scope.bind.isV6Only) return undefined
+  if (rule === undefined || header === undefined || scope.bind.isV6Only || reads(/var\(/, rule, scope)) return undefined
   const lower = header.toLowerCase()
   const all = phases.flatMap((phase) => scope.frontend.rules[phase])
   const interferes = ({ action: [kind, name, flag] }: Rule): boolean =>
     kind === 'allow' || name?.toLowerCase() === lower || flag === '-m'
   if (
     lower === 'forwarded' ||
-    all.slice(0, all.indexOf(rule)).some((one) => interferes(one) || readsSource(one, scope))
+    all.slice(0, all.indexOf(rule)).some((one) => interferes(one) || reads(/\bsrc|%ci/, one, scope))
   )
     return undefined
   const { must: when, why } = readCondition(rule.condition, { ...scope, decidesAccess: true }, rule.line)

@@ -7,7 +7,7 @@ import type { Source } from '../draft/draft.ts'
 import { literal } from '../draft/route-match.ts'
 import { extract, extractField, lookUp, substitute } from './maps.ts'
 import { isFailure, unsupported, type Scope } from './model.ts'
-import { callsOf, normalized, type Call, type Sample } from './sample.ts'
+import { absent, callsOf, normalized, type Call, type Sample } from './sample.ts'
 import { refuseOtherSpellings } from './spellings.ts'
 import { overlap, subjectsIn } from './subjects.ts'
 
@@ -67,10 +67,15 @@ function readVariable(
   source: Source,
 ): Sample | Message | undefined {
   const { flow, isResponse, marks, draft } = scope
-  if (marks.hasHiddenSetter(name) || (isResponse && name.startsWith('req.'))) return undefined
+  if (!(marks.isPlainVariable(name) || name.startsWith('capture.')) || (isResponse && name.startsWith('req.')))
+    return undefined
   const alias = isResponse ? undefined : flow.aliases.get(name)
-  const sample = alias === undefined ? flow.variables.get(name) : readExpression(alias.expression, scope, source)
-  if (sample === undefined || isFailure(sample)) return sample
+  const known =
+    alias === undefined ? (flow.variables.get(name) ?? absent) : readExpression(alias.expression, scope, source)
+  if (isFailure(known)) return known
+  // The setter may be in a backend that the request has not passed.
+  const sample = isResponse || flow.changed.has(`var.${name}`) ? known : absent
+  if (sample === absent) return otherwise === undefined ? absent : text(otherwise)
   for (const [kind, input] of sample.inputs ?? []) refuseOtherSpellings(kind, input, true, scope)
   if (otherwise === undefined) return sample
   const key = scope.decidesAccess === true ? normalized(sample, []).template : sample.template
@@ -153,6 +158,7 @@ function readFetch({ name, args }: Call, scope: Scope, source: Source): Sample |
 function convert(input: Sample, call: Call, scope: Scope): Sample | Message {
   const { name, args } = call
   const constant = constantOf(input.template)
+  if (input === absent) return absent
   const dropsPort = name === 'host_only' || (/^(field|word)$/.test(name) && args.join() === '1,:')
   if (dropsPort && input.template === '${http_host}') return { template: '${host}' }
   if (name === 'lower' && constant !== undefined) return text(constant.toLowerCase())

@@ -313,6 +313,13 @@ test('denials with too many combinations for routes become one rule each', (t) =
   t.is((draft.listeners[0]!['rules'] as unknown[]).length, 300)
 })
 
+test('a variable is missing until its rule has run', (t) => {
+  const { to, blocks } =
+    web(`http-request deny if { var(txn.a) -m found }\nhttp-request set-var(txn.a) int(1) if { path /a }
+    http-request deny unless { var(txn.a) -m found }`)
+  t.deepEqual([to('/a'), to('/b'), blocks], ['a', '403', []])
+})
+
 test('a section with too many rules refuses traffic', (t) => {
   const { to, blocks } = web('http-request add-header A b\n'.repeat(3000))
   t.deepEqual([to('/'), blocks.length], ['403', 1])
@@ -421,6 +428,12 @@ test('set-src is not moved in front of a rule that tests the address of the conn
   const rule = 'http-request set-src hdr(x-client) if { src 10.0.0.0/8 }'
   t.like(web(rule).listeners[0]!.clientAddress, { header: 'x-client', trusted: ['10.0.0.0/8'], recursive: false })
   t.is(web(`http-request deny if { src 10.0.0.9 }\n${rule}`).listeners[0]!.clientAddress, undefined)
+})
+
+test('set-src that depends on a variable trusts no header', (t) => {
+  const { listeners } = web(`http-request set-var(txn.a) int(1) if { path /a }
+    http-request set-src hdr(x-client) unless { var(txn.a) -m found }`)
+  t.is(listeners[0]!.clientAddress, undefined)
 })
 
 test('port ranges, a connection rate, and a specific bind beside the wildcard are imported', (t) => {

@@ -3,21 +3,14 @@ import { haproxyMessages } from '../../../messages/en/haproxy.ts'
 import type { Message } from '../../../messages/message.ts'
 import { escapeDollars } from '../draft/templates.ts'
 import { given, groupsOf, patternFault, type Draft, type Part } from '../draft/draft.ts'
-import { ignoringCase, literal, networkOf } from '../draft/route-match.ts'
+import { ignoringCase, networkOf } from '../draft/route-match.ts'
 import { isFailure, readList, unsupported, type Scope } from './model.ts'
+import { patternsOf } from './patterns.ts'
 import { normalized, type Call, type Sample } from './sample.ts'
 
 /** The schema's limit for the entries of all maps together. */
 const maxEntries = 150_000
 const maxPatterns = 1000
-
-/** The pattern for a key with each match method that needs one. */
-function patternOf(how: string, key: string): string {
-  const delimiter = { dir: '[/?]', dom: '[/?.:]' }[how]
-  if (delimiter === undefined) return how === 'sub' ? literal(key) : key
-  const word = key.replace(new RegExp(`^${delimiter}|${delimiter}$`, 'g'), '')
-  return `(?:^|${delimiter})${literal(word)}(?:${delimiter}|$)`
-}
 
 /** `\1` in a template as `$1`, and `\/` as `/`. @param shift the number of groups that precede those of the pattern */
 export function withGroups(template: string, shift = 0): string {
@@ -31,7 +24,7 @@ function entryOf(how: string, key: string, value: string, isLowered: boolean): P
   // A text is read as a number up to its first other character.
   if (how === 'int')
     return /^[1-9]\d*$/.test(key) ? { regex: `^\\+?0*${key}(?:\\D|$)`, value: escapeDollars(value) } : undefined
-  const pattern = patternOf(how, key)
+  const pattern = how.startsWith('reg') ? key : patternsOf({ how, values: [key], ignoresCase: false })![0]!
   const regex = isLowered ? ignoringCase(pattern) : pattern
   const hasCapitals = /[A-Z]/.test(pattern.replace(/\\.|a-zA-Z|A-Za-z/g, ''))
   if (patternFault(regex) !== undefined || (isLowered && hasCapitals)) return undefined

@@ -8,7 +8,7 @@ export class Marks {
   /** By header name in lower case. */
   readonly #readers = new Map<string, Set<Line>>()
   readonly #changingLists = new Set<string>()
-  readonly #hiddenSetters = new Set<string>()
+  readonly #plainVariables = new Map<string, boolean>()
 
   constructor(sections: readonly Section[]) {
     const add = (lines: Map<string, Set<Line>>, name: string, line: Line): void =>
@@ -27,13 +27,13 @@ export class Marks {
       const actionAt = keyword?.startsWith('http-') ? 1 : keyword === 'tcp-request' && action[1] === 'content' ? 2 : -1
       for (const [at, word] of line.words.entries())
         for (const [call, name = ''] of word.matchAll(/(?:un)?set-var(?:-fmt)?\(([\w.]+)\)?/g))
-          if (at !== actionAt || call !== word) this.#hiddenSetters.add(name)
+          this.#plainVariables.set(name, at === actionAt && call === word && this.#plainVariables.get(name) !== false)
     }
   }
 
-  /** Whether something other than a plain rule sets a variable, such as a converter. */
-  hasHiddenSetter(variable: string): boolean {
-    return this.#hiddenSetters.has(variable)
+  /** Whether rules set a variable of the request, and nothing else does. One that no line sets may come from Lua. */
+  isPlainVariable(name: string): boolean {
+    return /^(txn|req|res)\..{1,50}$/.test(name) && this.#plainVariables.get(name) === true
   }
 
   /** Whether a line other than `own` tests a request header. */

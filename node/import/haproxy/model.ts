@@ -47,7 +47,7 @@ export interface Condition {
 }
 
 /** What the rules that were read so far have done. */
-export interface Flow {
+interface Flow {
   /** Subjects (see subjects.ts) that a rule may have changed. */
   readonly changed: Set<string>
   /** Subjects whose change later rules would not see, so reading them cannot be translated. */

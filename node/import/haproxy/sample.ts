@@ -20,6 +20,8 @@ export interface Call {
   readonly args: readonly string[]
 }
 
+export const absent: Sample = { template: '', isOptional: true, values: [] }
+
 /**
  * A sample in the form in which routes see the request. Otherwise another spelling of a host or path could pass a deny
  * rule and still match the route behind it.

@@ -87,7 +87,9 @@ export function stepsOf(list: readonly Phase[], scope: Scope): Step[] {
         const outcome = block(draft, line, haproxyMessages.tooManyRules())
         return [{ line, phase, when: always, effect: { kind: 'reply', outcome }, reads: new Set(), changes: [] }]
       }
-      const effects = effectsOf(rule, mayBeSkipped, scope).flatMap((one) => exactly(...one, line, scope))
+      const effects: [Effect, Formula][] = effectsOf(rule, mayBeSkipped, scope).flatMap((one) =>
+        exactly(...one, line, scope),
+      )
       for (const [effect, holds] of effects) {
         const when = allOf([holds, effect.onlyFor ?? always, path ? matching({ pathsExact: [path] }) : always])
         const changes = effect.kind === 'edit' ? effect.actions.map((action) => subjectOf(action, isResponse)) : []

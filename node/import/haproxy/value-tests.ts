@@ -5,7 +5,7 @@ import type { RouteMatch } from '../draft/route-match.ts'
 import { readExpression } from './expressions.ts'
 import { isFailure, type Scope } from './model.ts'
 import { checked, compare, constant, patternsOf, type Test, type Tested } from './patterns.ts'
-import { normalized, type Sample } from './sample.ts'
+import { absent, normalized, type Sample } from './sample.ts'
 
 function testText(text: string, { how, values, ignoresCase }: Test): Tested | undefined {
   const number = /^\d+$/.test(text) ? Number(text) : undefined
@@ -22,6 +22,7 @@ function testSample(sample: Sample, test: Test): Tested | undefined {
   const { template: value, isOptional = false, isLowered = false } = normalized(sample, test.values)
   const { how, values } = test
   const text = constantOf(value)
+  if (value === absent.template && isOptional) return []
   if (text !== undefined) return testText(text, test)
   const rule = (...parts: Part[]): RouteMatch => ({ values: parts.map((part) => ({ value, ...part })) })
   if (how === 'found') return isOptional ? [rule({})] : constant(true)

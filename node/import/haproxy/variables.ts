@@ -25,10 +25,9 @@ export function setterEffect(name: string, rule: Rule, when: Condition, mayBeSki
   const [kind = '', expression = ''] = rule.action
   const isUnset = kind.startsWith('unset')
   const read = kind.startsWith('set-var-fmt') ? readFormat : readExpression
-  const sample: Sample | Message =
-    when.why ?? (isUnset || when.may === never ? { template: '' } : read(expression, scope, rule.line))
+  const sample: Sample | Message = when.why ?? (isUnset ? { template: '' } : read(expression, scope, rule.line))
   const old = variables.get(name)
-  if (when.may === never && old !== undefined) return { kind: 'none' }
+  if (when.may === never) return { kind: 'none' }
   aliases.delete(name)
   if (isFailure(sample) || (old !== undefined && isFailure(old)) || rule.line.hasVariables === true) {
     variables.set(name, isFailure(sample) ? sample : unsupported(`var(${name})`))
@@ -37,7 +36,7 @@ export function setterEffect(name: string, rule: Rule, when: Condition, mayBeSki
   const { template } = sample
   // An expression without a value leaves the variable unchanged.
   const keepsOld = old !== undefined && sample.isOptional === true
-  const isKnown = !expression.includes('var(') && !scope.marks.hasHiddenSetter(name)
+  const isKnown = !expression.includes('var(') && scope.marks.isPlainVariable(name)
   if (!keepsOld && kind.startsWith('set-var(') && when.must === always && !mayBeSkipped && isKnown)
     aliases.set(name, { expression, reads: subjectsIn(template, scope.draft) })
   const compared = normalized(sample, []).template
