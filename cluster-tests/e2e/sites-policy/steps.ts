@@ -137,9 +137,11 @@ const addListener: Draw = (situation) => {
   const { stage, intent, site, pick, history } = situation
   if (sparePorts(situation).length === 0) return undefined
   const [port, isCopy, original] = [pick(sparePorts(situation)), pick([true, false]), intent.endpoints[1]!]
-  const { pool, routes } = isCopy ? listenerAt(situation, original) : { pool: poolOf(situation), routes: [] }
+  const { pool, routes, rules }: Partial<Listener> = isCopy
+    ? listenerAt(situation, original)
+    : { pool: poolOf(situation), routes: [] }
   intent.endpoints.push({ ...(isCopy ? structuredClone(original) : { sites: [], fallback: site.name }), ...port })
-  const listener = { name: `extra-${history.length}`, address: port.address, port: port.port, pool, routes }
+  const listener = { name: `extra-${history.length}`, address: port.address, port: port.port, pool, routes, rules }
   return {
     title: `${isCopy ? 'copied listener' : 'default pool'} on ${port.address}:${port.port}`,
     isRisky: !isCopy && ownersOf(situation).some((one) => hasRouteGuards(situation, one)),

@@ -77,6 +77,8 @@ export const haproxy: Format = {
       `bind ${bind}`,
       // The default backlog is `maxconn`, beyond which clients would wait for their SYN's retransmission.
       ...draw.oneOf([[], [], ['maxconn 5', 'backlog 100']]),
+      // The import blocks a refusal on a variable that no rule sets, because a script may set it.
+      'http-request set-var(txn.zone) str(inner) if { urlp(n) -m found }',
       ...rules(draw, 5),
       `use_backend ${name}-blue ${condition(draw)}`,
       `default_backend ${name}-red`,

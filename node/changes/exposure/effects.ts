@@ -178,6 +178,7 @@ class Assessment {
     if (former?.hasGuards) yield* this.#compare(former, view, focus)
     if (isRerouted)
       for (const loss of yield* this.#ways.added(view, former, focus)) yield this.#add('guard-bypassed', loss)
+    if (view.isListed && former?.isListed !== true) yield* this.#noteOtherListeners(view)
     if (this.#ways.incomplete.delete(view)) this.#noteLimit(view)
     if (view.host === unknownHost) yield* this.#noteDerived(former, view)
   }
@@ -244,6 +245,22 @@ class Assessment {
           exposureMessages.uncheckedPattern({ name: `${view.listener.name}/${route.name}` }),
         )
       }
+  }
+
+  /** A name on a further listener also needs the refusing rules that no sample triggers. */
+  *#noteOtherListeners(view: View): Steps {
+    for (const listener of this.#before.homesOf(view.host)) {
+      const home = this.#before.view(listener, view.host)
+      if (home.servers.isDisjointFrom(view.servers) || ![listener, ...home.routes].some(refusesByRule)) continue
+      for (const [probe, client] of (yield* samplesFor([home, view])).requests)
+        for (const one of [home, view]) yield void one.trace(probe, client)
+      yield* this.#noteRules(home, view, [
+        [
+          { view: home, passed: [] },
+          { view, passed: [] },
+        ],
+      ])
+    }
   }
 
   /** @param ways one served request for each pair of old and new routes */

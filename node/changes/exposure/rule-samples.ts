@@ -49,8 +49,8 @@ const emptyMatch: Match = { pathsExact: [], methods: [], headers: [], cookies: [
 
 function pathsOf({ paths = [], match = emptyMatch }: RuleCondition): Route[] {
   const { pathsExact, pathRegex, values = [] } = match
-  const tests = values.filter(({ value }) => /^\$\{?(raw_path|path|request_uri)\b/.test(value))
-  const literals = tests.flatMap(({ equals, prefix }) => equals ?? prefix ?? []).filter((one) => one.startsWith('/'))
+  const tests = values.filter(({ value }) => /^\$\{?(raw_|decoded_)?(path|request_uri)\b/.test(value))
+  const literals = tests.flatMap(({ equals, prefix }) => equals ?? prefix ?? []).filter((one) => /^\/[^?]*$/.test(one))
   return [
     asRoute({ paths: [...paths, ...pathsExact, ...literals] }),
     ...[pathRegex, ...tests.map(({ regex }) => regex)].flatMap(withPattern),
@@ -79,14 +79,15 @@ export function ruleSamples(
   rules: readonly Rule[],
   routes: readonly Route[],
 ): { routes: Route[]; isComplete: boolean } {
-  if (rules.length === 0) return { routes: [], isComplete: true }
+  const ofValues = routes.filter(({ match }) => match?.values !== undefined).flatMap(pathsOf)
+  if (rules.length === 0) return { routes: ofValues, isComplete: true }
   const refusing = distinct(rules.filter(isRefusingRule).flatMap(matchesOf))
   const others = distinct(rules.filter((rule) => !isRefusingRule(rule)).flatMap(matchesOf))
   const partners = distinct([...others, ...requestPartsOf(routes)])
   const pairs = refusing.values().flatMap((one) => partners.map((other) => both(one, other)))
   const matches = [...refusing, ...others, ...pairs.take(maxPairs)]
   return {
-    routes: [...rules.flatMap(pathSamplesOf), ...matches.map((match) => asRoute({ match }))],
+    routes: [...ofValues, ...rules.flatMap(pathSamplesOf), ...matches.map((match) => asRoute({ match }))],
     isComplete: refusing.length * partners.length <= maxPairs,
   }
 }

@@ -148,3 +148,19 @@ test('bug: removing a refusal from a route that no sample reaches is hard', (t) 
   for (const routes of [[rare, shop], [shop]]) t.is(effects(before, { routes }), 'not-assessed!')
   t.is(effects(before, { routes: [{ ...rare, name: 'renamed', rules: [deny] }, shop] }), '')
 })
+
+test('bug: a further listener without a refusal is hard, also if only a variable describes the path', (t) => {
+  for (const [value, kind] of [
+    ['$decoded_path', 'guard-bypassed'],
+    ['${header.A}$path', 'not-assessed'],
+  ]) {
+    const active = documentOf(onListener({ match: { values: [{ value, regex: '^/admin' }] }, ...refuse }))
+    const hardWith = (settings: object): string[] => {
+      const listeners = [...active.listeners, { ...active.listeners[0]!, name: 'more', port: 81, ...settings }]
+      return atOnce(exposureHazards(active, { ...active, listeners }, [])).flatMap((one) =>
+        one.isHard ? one.kind : [],
+      )
+    }
+    t.deepEqual([hardWith({ rules: [] }), hardWith({})], [[kind], []])
+  }
+})

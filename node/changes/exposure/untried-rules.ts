@@ -4,7 +4,8 @@ import type { ConfigurationDocument, Route } from '../../config/schema/document.
 import { isServing } from '../../config/schema/maintenance.ts'
 import { setsHost } from '../../config/schema/rule-parts.ts'
 import type { Rule } from '../../config/schema/rule.ts'
-import { guardingRules, keepsRefusals } from '../../config/sites/rule-effects.ts'
+import { coveredHosts } from '../../config/sites/route-hosts.ts'
+import { asRoute, guardingRules, keepsRefusals } from '../../config/sites/rule-effects.ts'
 import { isRefusingRule, refusesByRule } from '../../config/values/guards.ts'
 import { perPart } from '../../config/values/per-part.ts'
 import { same } from '../../config/values/same.ts'
@@ -14,9 +15,15 @@ import type { Trace, View } from './view.ts'
 /** The routes of a request, whose rules it passes. */
 export type Way = Pick<Trace, 'view' | 'passed'>
 
-const textOf = perPart(({ description: _description, ...rule }: Rule): string =>
-  JSON.stringify({ ...rule, respond: isRefusingRule(rule) }),
-)
+/** Makes a function whose text is equal for rules that act alike. Of `hosts`, only the views' own name counts. */
+function ruleTexts(views: readonly View[]): (rule: Rule) => string {
+  const keepsHost = !views.some(({ rules }) => rules.some(setsHost))
+  const replace = (key: string, value: string[]): unknown =>
+    key === 'hosts' && keepsHost ? coveredHosts(asRoute({ hosts: value }), [views[0]!.host]) : value
+  return perPart((rule: Rule) =>
+    JSON.stringify({ ...rule, description: undefined, respond: isRefusingRule(rule) }, replace),
+  )
+}
 
 const readBy = perPart(({ match, rules, rewrite }: Route): string => JSON.stringify([match, rules, rewrite]))
 
@@ -65,6 +72,7 @@ export function waysOfRoutes(former: View, view: View): (readonly [Way, Way])[] 
 export function* untriedRefusal(old: Way, next: Way): Steps<Rule | undefined> {
   const [before, after] = [chainOf(old), chainOf(next)]
   if (same(before, after)) return undefined
+  const textOf = ruleTexts([old.view, next.view])
   const tried = new Set([...old.view.appliedRules, ...next.view.appliedRules].map(textOf))
   const stepsBefore = (chain: readonly Rule[], end: number): string[] =>
     chain.slice(0, end).flatMap((rule) => (isRefusingRule(rule) ? [] : textOf(rule)))

@@ -1,6 +1,6 @@
 /** What ordered rules can do to the requests for a host, read without running them. Hosts are in lower case. Pure. */
 import type { Listener, Route } from '../schema/document.ts'
-import { setsHost, type RuleOwner } from '../schema/rule-parts.ts'
+import { alwaysApplies, setsHost, type RuleOwner } from '../schema/rule-parts.ts'
 import type { Rule, RuleCondition } from '../schema/rule.ts'
 import { isRefusingRule } from '../values/guards.ts'
 import { perPart } from '../values/per-part.ts'
@@ -25,15 +25,18 @@ function mayHold(condition: RuleCondition, host: string): boolean {
   return condition.not === true ? !(isCovered && isUnconditional(route)) : isCovered
 }
 
-/** Leaves out the rules that apply only to other hosts. */
+/** Leaves out the rules that apply only to other hosts, and those from a `stop` for the whole host on. */
 export function rulesFor<One extends Rule>(rules: readonly One[] | undefined, host: string): One[] {
   let isHostKnown = true
   const holds = (condition: RuleCondition): boolean => !isHostKnown || mayHold(condition, host)
-  return (rules ?? []).filter((rule) => {
-    const mayApply = holds(rule) && rule.allOf?.every(holds) !== false && rule.anyOf?.some(holds) !== false
-    if (mayApply && setsHost(rule)) isHostKnown = false
-    return mayApply
-  })
+  const found: One[] = []
+  for (const rule of rules ?? []) {
+    if (!holds(rule) || rule.allOf?.every(holds) === false || rule.anyOf?.some(holds) === false) continue
+    if (isHostKnown && rule.stop === true && alwaysApplies({ ...rule, hosts: [] })) break
+    found.push(rule)
+    if (setsHost(rule)) isHostKnown = false
+  }
+  return found
 }
 
 /** The names that rules put into the Host header. One with a `$` depends on the request. */

@@ -630,3 +630,8 @@ test('a site on a further port keeps the refusing rules of its listener and rout
   const added = published(before, { certificate: 'wild', httpsPort: 8443, redirect: false }).listeners[1]!
   for (const owner of [added, added.routes[0]!]) t.deepEqual(owner.rules, before.listeners[0]!.rules)
 })
+
+test('bug: a removed name that skips the rules of the default server does not fall through to it', (t) => {
+  const after = removed(withRoutes([main], { pool: 'old', rules: [{ hosts: [shop], stop: true }, refusingRule] }))
+  t.like(routesIn(after)[0], { hosts: [shop], respond: { status: 404 } })
+})

@@ -10,8 +10,8 @@ import { siteMessages } from '../messages/en.ts'
 import { freeName } from '../publish/findings.ts'
 import { placementOf } from '../publish/placement.ts'
 import { routesListing, type SiteDraft } from './draft.ts'
-import { restricts } from '../../../config/sites/derived-guards.ts'
-import { keepsRefusals } from '../../../config/sites/rule-effects.ts'
+import { restricts, unknownHost } from '../../../config/sites/derived-guards.ts'
+import { keepsRefusals, rulesFor } from '../../../config/sites/rule-effects.ts'
 import { coveringEntries, namesBelow, removeFromEntries } from './entries.ts'
 import { nestedAt, notFound, routedAround } from './split.ts'
 
@@ -53,7 +53,10 @@ export function* withdrawNames(
       // The guards on HTTPS count for HTTP too, if its requests would reach the same servers.
       const hasSameServers = all.some((route) => poolsOf(route).some((pool) => pools.includes(pool)))
       return (
-        hasPolicy || redirectsOthers(own) || (hasSameServers ? all : own).some((route) => losesGuard(route, successor))
+        hasPolicy ||
+        skipsRefusals(listener, hosts) ||
+        redirectsOthers(own) ||
+        (hasSameServers ? all : own).some((route) => losesGuard(route, successor))
       )
     })
     if (isOpened && !mayFallThrough(name)) {
@@ -74,6 +77,10 @@ export function* withdrawNames(
     holds: ({ after: { route } }) => route === undefined || isDenyRoute(route) || !listsAny(route, hosts),
   })
 }
+
+/** Whether the listener's rules exempt a name from refusals that protect the routes for unknown hosts. */
+const skipsRefusals = ({ rules }: Listener, hosts: readonly string[]): boolean =>
+  hosts.some((host) => !keepsRefusals({ rules: rulesFor(rules, unknownHost) }, { rules: rulesFor(rules, host) }))
 
 /** A site below a wildcard may rely on the wildcard's routes for some of its paths. */
 function keepNestedSites(draft: SiteDraft, listener: HttpListener, hosts: readonly string[]): void {
