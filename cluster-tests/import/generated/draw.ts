@@ -10,7 +10,7 @@ export interface PoolMembers {
   readonly failing: string
 }
 
-export interface Place {
+interface Place {
   /** Unique in the file. */
   readonly name: string
   readonly bind: string

@@ -6,13 +6,13 @@ import { freePort } from '../../../testing/ports.ts'
 import type { Owner } from '../../lab/program.ts'
 import { folders, officeAddress } from './draw.ts'
 
-export interface Endpoint {
+interface Endpoint {
   readonly host: string
   readonly port: number
 }
 
 /** A text for each request or group of requests. It starts with the status, and has `pool=` if a member responded. */
-export type Results = Map<string, string>
+type Results = Map<string, string>
 
 const burstSize = 20
 
