@@ -24,7 +24,7 @@ export const importsMessages = defineMessages('imports', {
 
   // Notes that apply to several formats.
   generalDifferences:
-    'In every HTTP import: requests are parsed strictly, so malformed or ambiguous ones and paths with `..` get 400. A client’s own X-Forwarded-For, -Proto and similar headers are replaced or removed; behind another proxy, set `forwardedHeaders: append`. Hosts match without port or letter case, and reach members as sent. WebSocket upgrades reach members. Limits and timeouts that the file does not set may differ.',
+    'In every HTTP import: requests are parsed strictly, so malformed or ambiguous ones and paths with `..` get 400. A client’s own X-Forwarded-For, -Proto and similar headers are replaced or removed; behind another proxy, set `forwardedHeaders: append`. Hosts match without port or letter case, and reach members as sent. Limits and timeouts that the file does not set may differ.',
   unsupported: 'the import does not translate `{{what}}`',
   setByHand: 'the import does not translate `{{what}}`; set `{{field}}` instead',
   valueRefused: 'the value for `{{field}}` is not accepted: {{cause}}',

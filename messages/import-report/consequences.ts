@@ -44,9 +44,9 @@ const names: Readonly<Record<string, Partial<Record<Consequence, string>>>> = {
       onlySniRouting variableTarget largeBodiesRefused noDefaultRoot oldTlsOff ratesCombined limitByAddress
       connectionLimit`,
     protection: `oneTlsTarget serverAssumed unsupportedConnectionKey revocationLists chainDepth cookieFlagsLost
-      ratePerLocation ratePerLocationWith429`,
+      ratePerLocation ratePerLocationWith429 upgradesPassed`,
     failure: 'retryConditionsLost retriesLimited checkLost checkTestLost optionOfFirstServer queueNeedsLimit',
-    general: 'forwardedNotPassed upgradesPassed hostKeepsCase',
+    general: 'forwardedNotPassed hostKeepsCase',
     minor: `insideSkippedBlock listenerAccessLog varyAutomatic dryRun combinedAccessLog jsonAccessLog http3ForAll
       randomTwo weightsScaled unusedUpstream redirectIgnoresBody separatePool`,
   },

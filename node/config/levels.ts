@@ -25,6 +25,7 @@ import { hasLevel7Variable, hasLevel9Variable, hasNamedVariables, hasRequestVari
 export type { FieldLevel }
 
 const isVia = (name: unknown): boolean => String(name).toLowerCase() === 'via'
+const isUpgrade = (name: unknown): boolean => String(name).toLowerCase() === 'upgrade'
 const hasUnderscoreOrBracket = (host: unknown): boolean => /[_[]/.test(String(host))
 
 const isLongerThan =
@@ -128,6 +129,9 @@ export const fieldLevels: readonly FieldLevel[] = [
   { field: '', when: (document) => hasBothWildcards(document as ConfigurationDocument), level: 7 },
   { field: '', when: hasTemplate(hasLevel7Variable), level: 7 },
   { field: '', when: hasTemplate(hasLevel9Variable), level: 9 },
+  ...schemaFields()
+    .filter(({ path }) => path.endsWith('/headers/removeRequest'))
+    .map(({ path }) => ({ field: `${path}/[]`, when: isUpgrade, level: 9 })),
   { field: '/pools/[]/hash/on', value: 'value', level: 6 },
   { field: '/listeners/[]/routes/[]/rewrite/replacement', when: (text) => hasNamedVariables(String(text)), level: 6 },
   { field: '/listeners/[]/routes/[]/rewrite/host', when: (text) => String(text).includes('$'), level: 6 },

@@ -139,7 +139,7 @@ test('nginx: the oauth2-proxy recipe becomes forward auth', (t) => {
     forward: [{ path: '/oauth2/auth', identityHeaders: ['x-user'], signInUrl: '/oauth2/sign_in' }],
   })
   t.is(at('/app/')?.auth?.provider, authProviders!.forward[0]!.name)
-  t.deepEqual(at('/app/')?.headers?.removeRequest ?? [], [])
+  t.deepEqual(at('/app/')?.headers?.removeRequest, ['upgrade'])
   t.is(at('/app%2Fx'), at('/app/'))
 })
 

@@ -49,7 +49,6 @@ const appended =
 const master = 'vrrp_instance a {\n state MASTER\n virtual_ipaddress {\n 10.0.0.9\n }\n}'
 
 for (const [difference, format, text, expected] of [
-  ['upgrades that nginx does not pass on', 'nginx', proxied(''), /WebSocket upgrades reach/],
   ['forwarding headers that nginx passes on by default', 'nginx', proxied(''), /own X-Forwarded-For/],
   ['an X-Forwarded-For that is replaced instead of extended', 'nginx', proxied(appended), /X-Forwarded-For/],
   ['the letter case of $host', 'nginx', proxied('proxy_set_header Host $host;'), /letter case/],

@@ -35,6 +35,7 @@ export const keptRequestNames = new Set([
   'x-client-cert-subject',
   'x-client-cert-fingerprint',
 ])
+const unremovableRequestNames = new Set([...keptRequestNames].filter((name) => name !== 'upgrade'))
 export const keptResponseNames = new Set(framingHeaders)
 
 type Refer = (name: string, field: string) => void
@@ -263,7 +264,7 @@ export function checkHeaderEdits(edits: HeaderEdits, field: string, out: Problem
     '/name',
     keptRequestNames,
   )
-  check(edits.removeRequest, 'removeRequest', '', keptRequestNames)
+  check(edits.removeRequest, 'removeRequest', '', unremovableRequestNames)
   check(
     edits.setResponse.map(({ name }) => name),
     'setResponse',

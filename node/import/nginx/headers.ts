@@ -127,7 +127,7 @@ export function noteDefaultHeaders(scope: Scope, { draft }: Context): void {
   const pass = scope.last('proxy_pass')
   if (pass === undefined) return
   const names = new Set(scope.all('proxy_set_header').map(({ args }) => args[0]?.toLowerCase()))
-  if (!names.has('upgrade')) draft.note('differs', pass, nginxMessages.upgradesPassed())
+  if (!names.has('upgrade') && (draft.level ?? 9) < 9) draft.note('differs', pass, nginxMessages.upgradesPassed())
   if (!names.has('x-forwarded-for')) draft.note('differs', pass, nginxMessages.forwardedNotPassed())
   for (const directive of scope.all('proxy_set_header'))
     if (/\$\{?host\b/.test(directive.args[1] ?? '')) draft.note('differs', directive, nginxMessages.hostKeepsCase())
@@ -135,7 +135,7 @@ export function noteDefaultHeaders(scope: Scope, { draft }: Context): void {
 
 const passesUpgrades = (value: string): boolean => /^(\$\{http_upgrade\}|[^$]+)$/.test(value)
 
-/** Refuses the upgrades for which nginx empties the Upgrade header. A route cannot remove that header. */
+/** Refuses the upgrades for which nginx empties the Upgrade header. */
 export function refusedUpgrades(scope: Scope, context: Context): Entry[] {
   const directive = scope.all('proxy_set_header').findLast(({ args }) => args[0]?.toLowerCase() === 'upgrade')
   const text = expand(directive?.args[1] ?? '', context.variables)
@@ -217,6 +217,8 @@ export function proxyHeaders(scope: Scope, context: Context): Part | undefined {
     )
       removed.add(lower)
   }
+  const setsUpgrade = scope.all('proxy_set_header').some(({ args }) => args[0]?.toLowerCase() === 'upgrade')
+  if (!setsUpgrade && (draft.level ?? 9) >= 9) removed.add('upgrade')
   const hidden = new Set<string>()
   for (const directive of scope.all('proxy_hide_header')) {
     const name = (directive.args[0] ?? '').toLowerCase()

@@ -162,6 +162,7 @@ test('servers on different addresses of one port keep their own clients', (t) =>
 test('a header that cannot be set is removed, so that a client cannot forge it', (t) => {
   t.deepEqual(site('proxy_set_header X-User $ssl_client_s_dn;').listeners[0]!.routes[1]!.headers!.removeRequest, [
     'x-user',
+    'upgrade',
   ])
 })
 
@@ -240,7 +241,7 @@ test('a Unix socket becomes a member', (t) => {
   t.like(listeners[0]!.routes.slice(1), [{ pool: pools[0]!.name, rewrite: { replacement: '/v1/', host: 'localhost' } }])
   t.deepEqual(
     [pools[0]!.members.map(({ address }) => address), notes.map(({ whyCoded }) => whyCoded?.code)],
-    [['unix:/run/app.sock'], ['nginx.upgradesPassed', 'nginx.forwardedNotPassed']],
+    [['unix:/run/app.sock'], ['nginx.forwardedNotPassed']],
   )
 })
 

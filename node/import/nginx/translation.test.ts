@@ -30,7 +30,7 @@ test('proxy_next_upstream sets the retried statuses, which also count as failure
   t.like(of('error http_503 http_404; proxy_next_upstream_tries 2'), {
     pool: { passiveHealth: { statuses: '503' } },
     routes: [{ retries: { attempts: 1, statuses: [503] } }],
-    codes: ['nginx.upgradesPassed', 'nginx.forwardedNotPassed', 'nginx.retryConditionsLost'],
+    codes: ['nginx.forwardedNotPassed', 'nginx.retryConditionsLost'],
   })
   t.like(of('off'), { pool: { retries: 0 }, routes: [{ retries: undefined }] })
 })
@@ -54,7 +54,7 @@ test('health checks apply to their upstream, also from a named location, and a l
       },
     ],
   })
-  t.deepEqual(codes, ['nginx.upgradesPassed', 'nginx.forwardedNotPassed', 'nginx.checkTestLost'])
+  t.deepEqual(codes, ['nginx.forwardedNotPassed', 'nginx.checkTestLost'])
 })
 
 test('stream and gRPC health checks keep their protocol', (t) => {
@@ -80,7 +80,7 @@ test('the user of auth_request reaches the header that a named location sets', (
     location = /check { internal; ${pass} } location / { try_files $uri @app; }
     location @app { proxy_set_header X-Who $who; ${pass} }`)
   t.deepEqual(document.authProviders!.forward[0]!.renamedHeaders, [{ from: 'x-login', to: 'X-Who' }])
-  t.deepEqual(routes.at(-1)!.headers!.removeRequest, [])
+  t.deepEqual(routes.at(-1)!.headers!.removeRequest, ['upgrade'])
 })
 
 test('the default server keeps its names, and the same route serves other hosts', (t) => {

@@ -81,7 +81,12 @@ const NamePatterns = (subject: string) =>
 export const HeaderEdits = Type.Object(
   {
     setRequest: Type.Array(SetHeader, { maxItems: 32, default: [], description: 'Request headers to set.' }),
-    removeRequest: Type.Array(FieldName(''), { maxItems: 32, default: [], description: 'Request headers to remove.' }),
+    removeRequest: Type.Array(FieldName(''), {
+      maxItems: 32,
+      default: [],
+      description:
+        'Request headers to remove. Of the reserved names, Upgrade is allowed: members then get a WebSocket handshake as an ordinary request.',
+    }),
     setResponse: Type.Array(SetResponseHeader, {
       maxItems: 32,
       default: [],

@@ -97,16 +97,23 @@ export const setHeaders: FilterFactory = (context) => {
 
 /** Removes the fields that arrived under a name that is removed or set. */
 export const removeHeaders: FilterFactory = (context) => {
-  const { remove: ofRequest } = editsOf(context, 'Request')
+  const { remove: listed } = editsOf(context, 'Request')
+  const ofRequest = listed.filter((name) => name.toString() !== 'upgrade')
+  const removesUpgrade = ofRequest.length < listed.length
   const { remove: ofResponse } = editsOf(context, 'Response')
   const requestPatterns = patternsOf(context, 'Request')
   const responsePatterns = patternsOf(context, 'Response')
   const editsRequest = ofRequest.length + requestPatterns.length > 0
   const editsResponse = ofResponse.length + responsePatterns.length > 0
-  if (!editsRequest && !editsResponse) return undefined
+  if (!editsRequest && !editsResponse && !removesUpgrade) return undefined
   const namesFor = byStatus(context, 'member', ({ remove }) => remove)
+  const onRequestHead = (_exchange: FilterExchange, head: Head): number => {
+    // The codecs then leave the header out, and the exchange accepts no 101.
+    if (removesUpgrade) head.upgrade = false
+    return editsRequest ? removeFields(head, ofRequest, requestPatterns) : Verdict.continue
+  }
   return {
-    ...(editsRequest && { onRequestHead: (_exchange, head) => removeFields(head, ofRequest, requestPatterns) }),
+    ...((editsRequest || removesUpgrade) && { onRequestHead }),
     ...(editsRequest && { requestBody: removeTrailers(ofRequest, requestPatterns) }),
     ...(editsResponse && {
       onResponseHead: (_exchange, head) => removeFields(head, namesFor(head.status), responsePatterns),

@@ -25,7 +25,7 @@ export const imports: Translation<typeof importsMessages> = {
 
   // Notes that apply to several formats.
   generalDifferences:
-    '모든 HTTP 가져오기에 공통: 요청을 엄격하게 해석하므로 형식이 잘못되었거나 모호한 요청과 `..`이 있는 경로에는 400을 반환합니다. 클라이언트가 보낸 X-Forwarded-For, -Proto 등의 헤더는 교체하거나 제거합니다. 다른 프록시 뒤에서는 `forwardedHeaders: append`를 설정하십시오. 호스트는 포트와 대소문자를 무시하고 비교하며 멤버에는 받은 그대로 전달합니다. WebSocket 업그레이드는 멤버에 전달합니다. 파일에 없는 제한과 타임아웃은 다를 수 있습니다.',
+    '모든 HTTP 가져오기에 공통: 요청을 엄격하게 해석하므로 형식이 잘못되었거나 모호한 요청과 `..`이 있는 경로에는 400을 반환합니다. 클라이언트가 보낸 X-Forwarded-For, -Proto 등의 헤더는 교체하거나 제거합니다. 다른 프록시 뒤에서는 `forwardedHeaders: append`를 설정하십시오. 호스트는 포트와 대소문자를 무시하고 비교하며 멤버에는 받은 그대로 전달합니다. 파일에 없는 제한과 타임아웃은 다를 수 있습니다.',
   unsupported: '`{{what}}`은(는) 변환하지 않습니다.',
   setByHand: '`{{what}}`은(는) 변환하지 않습니다. 대신 `{{field}}`을(를) 설정하십시오.',
   valueRefused: '`{{field}}`에 쓸 수 없는 값입니다: {{cause}}',

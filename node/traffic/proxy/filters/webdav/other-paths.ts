@@ -215,7 +215,7 @@ export class OtherPaths {
       route?.rules?.filter(({ setHeader, removeHeader }) => (setHeader ?? removeHeader) !== undefined) ?? [],
       route?.rewrite?.host ?? '',
       route?.headerEdits?.setRequest ?? [],
-      route?.headerEdits?.removeRequest ?? [],
+      route?.headerEdits?.removeRequest.filter((name) => name.toLowerCase() !== 'upgrade') ?? [],
       route?.headerEdits?.removeRequestMatching ?? [],
     ]
   }

@@ -1,0 +1,51 @@
+/** What members and clients get through an imported nginx file. The expected values are those of nginx 1.22. */
+import test from 'ava'
+import { newerFields } from '../../config/levels.ts'
+import type { ConfigurationDocument } from '../../config/schema/document.ts'
+import { FakeProxy } from '../../traffic/proxy/testing/fake-transport.ts'
+import { noFiles } from '../draft/files.ts'
+import { convert } from '../import.ts'
+
+const pass = 'proxy_pass http://192.0.2.10;'
+const handshake = 'Connection: Upgrade\r\nUpgrade: websocket\r\n'
+
+function imported(server: string, level?: number) {
+  const result = convert(`server { ${server} }`, 'nginx', noFiles, { level })
+  if (typeof result === 'string' || result.problems.length > 0) throw new Error(JSON.stringify(result))
+  return {
+    document: result.document as ConfigurationDocument,
+    codes: result.notes.map(({ whyCoded }) => whyCoded?.code),
+  }
+}
+
+function send(server: string, target: string, fields = '', host = 'a.test') {
+  const proxy = new FakeProxy(imported(server).document)
+  const client = proxy.client()
+  client.receives(`GET ${target} HTTP/1.1\r\nHost: ${host}\r\n${fields}\r\n`)
+  const member = proxy.last
+  if (client.sent === '') member.connects()
+  return { client, member }
+}
+
+test('bug: only a location that sets Upgrade opens a tunnel to its member', (t) => {
+  const server = `location / { ${pass} }
+    location /ws { ${pass} proxy_set_header Upgrade $http_upgrade; proxy_set_header Connection upgrade; }`
+  for (const [path, upgrades, status] of [
+    ['/', false, '502'],
+    ['/ws', true, '101'],
+  ] as const) {
+    const { client, member } = send(server, path, handshake)
+    t.true(member.sent.startsWith(`GET ${path} `))
+    t.is(/upgrade/i.test(member.sent), upgrades)
+    member.receives(`HTTP/1.1 101 Switching Protocols\r\n${handshake}\r\n`)
+    t.is(client.sent.slice(9, 12), status)
+  }
+})
+
+test('removing Upgrade needs level 9, and an import for an older cluster reports that it stays', (t) => {
+  const server = `location / { ${pass} }`
+  t.like(newerFields(imported(server).document, 8), [{ field: '/listeners/0/routes/1/headers/removeRequest/0' }])
+  const older = imported(server, 8)
+  t.deepEqual(newerFields(older.document, 8), [])
+  t.true(older.codes.includes('nginx.upgradesPassed'))
+})
