@@ -410,3 +410,17 @@ test('bug: rapid health changes in a large pool do not rebuild the weights at ev
   await until('the other member is picked', () => pool.pick([], 0) === 1)
   t.pass()
 })
+
+for (const balance of ['least-connections', 'least-response-time']) {
+  test(`bug: ${balance} shares ties evenly while members are down`, (t) => {
+    const { pool, shared, slot } = poolOf([{}, {}, {}, {}, {}], { balance })
+    for (const member of [0, 1]) shared.setHealth(slot(member), 'down')
+    const counts = [0, 0, 0, 0, 0]
+    for (let i = 0; i < 30; i++) {
+      const member = pool.pick([], 0)
+      counts[member]!++
+      pool.release(member)
+    }
+    t.deepEqual(counts, [0, 0, 10, 10, 10])
+  })
+}

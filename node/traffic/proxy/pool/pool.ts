@@ -265,8 +265,9 @@ export class PoolRuntime {
         return roundRobin(this.#order, this.#weights, this.#shared.nextCursor(slot), excluded, this.#take)
       case 'least-connections':
       case 'least-response-time': {
-        const cursor =
-          (excluded.length > 0 ? this.#retryCursor++ : this.#shared.nextCursor(slot)) % Math.max(1, members.length)
+        const turn = excluded.length > 0 ? this.#retryCursor++ : this.#shared.nextCursor(slot)
+        // Ties rotate over eligible members only. Otherwise the turns of the others all go to the next one.
+        const cursor = this.#order[turn % Math.max(1, this.#order.length)] ?? 0
         for (;;) {
           const index =
             balance === 'least-connections'
@@ -394,6 +395,8 @@ export class PoolRuntime {
     this.#adaptive?.setWeights(weights)
     this.#totalWeight = weights.reduce((sum, weight) => sum + weight, 0)
     this.#resolved = nothing
+    if (balance === 'least-connections' || balance === 'least-response-time')
+      this.#order = Uint32Array.from(weights.keys()).filter((member) => weights[member] !== 0)
     if (balance !== 'round-robin' && balance !== 'random-two-choices') return
     const factored = weights.some((weight, member) => weight !== 0 && weight !== members[member]!.weight * sixteenths)
     this.#order = factored
