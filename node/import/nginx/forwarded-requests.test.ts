@@ -1,4 +1,4 @@
-/** What members and clients get through an imported nginx file. The expected values are those of nginx 1.22. */
+/** What members and clients get through an imported nginx file. */
 import test from 'ava'
 import { newerFields } from '../../config/levels.ts'
 import type { ConfigurationDocument } from '../../config/schema/document.ts'
@@ -18,12 +18,12 @@ function imported(server: string, level?: number) {
   }
 }
 
-function send(server: string, target: string, fields = '', host = 'a.test') {
+function send(server: string, target: string, fields: string) {
   const proxy = new FakeProxy(imported(server).document)
   const client = proxy.client()
-  client.receives(`GET ${target} HTTP/1.1\r\nHost: ${host}\r\n${fields}\r\n`)
+  client.receives(`GET ${target} HTTP/1.1\r\nHost: a.test\r\n${fields}\r\n`)
   const member = proxy.last
-  if (client.sent === '') member.connects()
+  member.connects()
   return { client, member }
 }
 
@@ -48,4 +48,15 @@ test('removing Upgrade needs level 9, and an import for an older cluster reports
   const older = imported(server, 8)
   t.deepEqual(newerFields(older.document, 8), [])
   t.true(older.codes.includes('nginx.upgradesPassed'))
+})
+
+test('bug: `Host $host` does not refuse an HTTP/1.0 request without Host', (t) => {
+  for (const host of ['$host', '$host:$server_port']) {
+    const proxy = new FakeProxy(imported(`listen 8080; location / { ${pass} proxy_set_header Host ${host}; }`).document)
+    const client = proxy.client()
+    client.receives('GET /up HTTP/1.0\r\n\r\n')
+    t.is(client.sent, '')
+    proxy.last.connects()
+    t.regex(proxy.last.sent, /^GET \/up .*\r\nHost: 192\.0\.2\.10\b/s)
+  }
 })

@@ -23,6 +23,7 @@ export const rewrite: FilterFactory = (context) => {
   const normalizes = listener.plan.normalizePath === 'forward'
   const fixedHost = ascii(plan?.host ?? '')
   const hostTemplate = plan?.host.includes('$') === true ? new TextTemplate(plan.host) : undefined
+  const repeatsHost = /^\$\{?host\}?(:|$)/.test(plan?.host ?? '')
   if (rewriting === undefined && !normalizes && fixedHost.length === 0) return undefined
   // The policy covers the predicted target, but filters may have changed a variable since.
   const isPredicted = plan === undefined || (plan.last !== true && !rewritesWithVariables(plan))
@@ -33,7 +34,8 @@ export const rewrite: FilterFactory = (context) => {
     onRequestHead(exchange, head) {
       const host =
         hostTemplate === undefined ? fixedHost : ascii(hostOf(hostTemplate.text(scopeOf(exchange, head))) ?? '')
-      if (hostTemplate !== undefined && host.length === 0) {
+      // An HTTP/1.0 health check may have no host to repeat. It gets the member's address, as without a rewrite.
+      if (hostTemplate !== undefined && host.length === 0 && !(repeatsHost && head.hostField < 0)) {
         exchange.fail('bad-request')
         return Verdict.replied
       }
