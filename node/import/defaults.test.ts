@@ -4,6 +4,7 @@ import type { ConfigurationDocument } from '../config/schema/document.ts'
 import { validateDocument } from '../config/validate.ts'
 import { newerFields } from '../config/levels.ts'
 import { explainRoute } from '../traffic/proxy/control/explain.ts'
+import { FakeProxy } from '../traffic/proxy/testing/fake-transport.ts'
 import { noFiles } from './draft/files.ts'
 import { convert, formatOf } from './import.ts'
 
@@ -138,4 +139,19 @@ test('bug: an nginx import for a cluster below level 8 has no newer field, and r
     t.true(codes.includes(code), code)
   }
   t.deepEqual(imported(location(auth), 7).listener.routes.at(-1)!.headers?.removeRequest, ['x-login'])
+})
+
+test('bug: `monitor-uri` leaves a request with a query to the members', (t) => {
+  for (const [fail, status] of [
+    ['', '200'],
+    ['monitor fail if TRUE', '503'],
+  ] as const) {
+    const { document } = imported(web('monitor-uri /up', fail).replace(/ check$/, ''))
+    const localStatuses = ['/up', '/up?full=1'].map((target) => {
+      const client = new FakeProxy(document).client()
+      client.receives(`GET ${target} HTTP/1.1\r\nHost: a.test\r\n\r\n`)
+      return client.sent.slice(9, 12)
+    })
+    t.deepEqual(localStatuses, [status, ''])
+  }
 })

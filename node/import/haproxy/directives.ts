@@ -146,6 +146,10 @@ function takeRule(proxy: Proxy, line: Line, { draft }: Context): boolean {
         'path',
         first,
         '}',
+        '{',
+        'pathq',
+        first,
+        '}',
       ])
     case 'tcp-request':
     case 'tcp-response':

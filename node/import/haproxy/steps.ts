@@ -91,7 +91,11 @@ export function stepsOf(list: readonly Phase[], scope: Scope): Step[] {
         exactly(...one, line, scope),
       )
       for (const [effect, holds] of effects) {
-        const when = allOf([holds, effect.onlyFor ?? always, path ? matching({ pathsExact: [path] }) : always])
+        const when = allOf([
+          holds,
+          effect.onlyFor ?? always,
+          path ? matching({ pathsExact: [path], values: [{ value: '${is_args}', equals: '' }] }) : always,
+        ])
         const changes = effect.kind === 'edit' ? effect.actions.map((action) => subjectOf(action, isResponse)) : []
         if (when === never) continue
         const reads = subjectsIn([when, effect.kind === 'reply' && effect.outcome], draft)
