@@ -1,4 +1,5 @@
 /** Delays, or replies 429 to, a request that exceeds a rate limit of its path, route, site or listener. */
+import { PrefixCookie } from '../pool/prefix-cookie.ts'
 import { refusalMessages } from '../../../../messages/en/refusal.ts'
 import type { Message } from '../../../../messages/message.ts'
 import { Verdict, type FilterContext, type FilterExchange, type FilterFactory } from '../http/filter.ts'
@@ -49,6 +50,13 @@ export const rateLimit: FilterFactory = (context) => {
   const limits = owned.map(({ limit }) => limit)
   const rules = owned.map(({ limit, owner }) => fieldRule(context, owner, 'rateLimit', limit.plan.values))
   const templates = limits.map(({ plan: { value } }) => (value === undefined ? undefined : new TextTemplate(value)))
+  // A client can choose any prefix, so the key is the value that the member gets.
+  const prefixed = context.pools.find(
+    ({ plan: { persistence } }) =>
+      persistence?.type === 'prefix-cookie' &&
+      limits.some(({ plan }) => plan.value?.includes(`{cookie.${persistence.cookieName}}`)),
+  )
+  const cookie = prefixed && new PrefixCookie(prefixed.plan)
   const exemptions = owned.map(({ owner }) =>
     owner === 'listener'
       ? undefined
@@ -82,7 +90,7 @@ export const rateLimit: FilterFactory = (context) => {
         let waitMs = 0
         if (template === undefined) waitMs = admission.take(limits[i]!, head, source, exchange.chosenMs)
         else {
-          for (const key of keysOf(template, exchange, head)) {
+          for (const key of keysOf(template, exchange, cookie?.withoutPrefix(head) ?? head)) {
             if (key === undefined) {
               exchange.fail('bad-request')
               return Verdict.replied

@@ -250,3 +250,19 @@ test('requests that pause after their rules keep their own edits', (t) => {
     t.true(proxy.last.sent.startsWith(`GET /${at} HTTP/1.1\r\nHost: a\r\nA: /${at}\r\n`))
   }
 })
+
+test('another member prefix does not escape a rate limit whose key is the cookie', (t) => {
+  const rateLimit = { requests: 1, per: '1h', key: 'value', value: '${cookie.ID}' }
+  const proxy = FakeProxy.with(1, { rateLimit }, { persistence: { type: 'prefix-cookie', cookieName: 'ID' } })
+  t.deepEqual(
+    ['a~1', 'b~1', 'a~2'].map((value) => result(proxy, '/', `Cookie: ID=${value}\r\n`)),
+    ['/', '429', '/'],
+  )
+})
+
+test('an ambiguous request whose readings exceed 128 KiB gets 400', (t) => {
+  const proxy = FakeProxy.with(1, { rules: [variable('v', '${header.big}'.repeat(6))] })
+  const big = `Big: ${'x'.repeat(10_000)}\r\n`
+  const path = '/a;x/b%2Fc'
+  t.deepEqual([result(proxy, path), result(proxy, '/a', big), result(proxy, path, big)], [path, '/a', '400'])
+})

@@ -37,6 +37,17 @@ export class PrefixCookie implements PoolPersistence {
 
   read(stick: Stick, head: Head, buffer: Buffer): void {
     stick.reset()
+    this.#stripAll(stick, head, buffer)
+  }
+
+  /** A copy of the request with the cookie that a member gets. */
+  withoutPrefix(head: Head): Head {
+    const copy = head.retain()
+    this.#stripAll({ named: -1 }, copy, copy.buffer)
+    return copy
+  }
+
+  #stripAll(stick: Pick<Stick, 'named'>, head: Head, buffer: Buffer): void {
     for (let field = head.find(cookieField); field >= 0; field = head.find(cookieField, field + 1)) {
       const oldEnd = head.valueEnd(field)
       const end = this.#strip(stick, buffer, head.valueStart(field), oldEnd)
@@ -57,7 +68,7 @@ export class PrefixCookie implements PoolPersistence {
    * Removes the prefixes from a list of cookies in place. An unknown prefix is removed too: its member may have left,
    * and the others may share its sessions. @returns the new end
    */
-  #strip(stick: Stick, buffer: Buffer, start: number, end: number): number {
+  #strip(stick: Pick<Stick, 'named'>, buffer: Buffer, start: number, end: number): number {
     let to = start
     let from = start
     for (let at = start; at < end; at++) {

@@ -49,6 +49,8 @@ interface Fork {
 const valueReadings = [Reading.first, Reading.last, Reading.spellings]
 /** A request with more different readings in one list gets 400. */
 const maxReadings = 64
+/** The copies stay in memory while the request waits. */
+const maxReadingBytes = 128 * 1024
 
 const webdavNames = ['destination', 'if'].map(ascii)
 
@@ -250,6 +252,7 @@ export class RequestRules {
     const { head: request, client, route, ids } = view
     const started = new Set<string>()
     const results = new Map<string, Head>()
+    let keptBytes = 0
     // A fork may append further ones.
     for (const { head, from, reading } of this.#forks) {
       const refusal = { kind: 'error', rule: Math.min(from, list.rules.length - 1), code: 'bad-request' } as const
@@ -264,7 +267,12 @@ export class RequestRules {
         if (this.#skips(route, this.#routeOf(head, client), request)) return refusal
       } else if (outcome === undefined && isDenyRoute(route)) {
         if (literal?.kind === 'reroute') return refusal
-      } else if (outcome?.kind === literal?.kind) results.set(stateOf(head), head)
+      } else if (outcome?.kind === literal?.kind) {
+        const state = stateOf(head)
+        if (!results.has(state)) keptBytes += state.length
+        if (keptBytes > maxReadingBytes) return refusal
+        results.set(state, head)
+      }
     }
     request.readings = [...results.values()]
     return literal

@@ -65,6 +65,8 @@ export class PreparedResponseRule {
   readonly plan: ResponseRulePlan
   readonly readsRequest: boolean
   readonly readsPath: boolean
+  /** It reads a map or a rule's variable, which may stand for any property of the request. */
+  readonly readsDerivedValue: boolean
   readonly endsList: boolean
   readonly #allOf: readonly ResponseCondition[]
   readonly #anyOf: readonly ResponseCondition[]
@@ -84,6 +86,7 @@ export class PreparedResponseRule {
     const ofRequest = templatesOf(plan)
       .flatMap(variablesIn)
       .filter(({ variable }) => !isOfResponse(variable))
+    this.readsDerivedValue = ofRequest.some(({ variable }) => variable === 'var' || variable === 'map')
     this.readsPath =
       conditions.some(
         ({ plan: { paths, exactPaths, pathRegex } }) => paths.length + exactPaths.length + pathRegex.length > 0,

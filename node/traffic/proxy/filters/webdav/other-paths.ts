@@ -108,7 +108,7 @@ export class OtherPaths {
     const staysProtected = (path: string): boolean => {
       const index = this.#match(path, Method.get)
       if (index === refusedPath) return reader === refusedPath
-      if (this.#responseRefusals().some((rule) => !refusals.includes(rule))) return false
+      if (this.#responseRefusals().some((rule) => rule.readsDerivedValue || !refusals.includes(rule))) return false
       return this.#passes(index) || !skipsGuard(routes[reader], routes[index], settings)
     }
     if (this.#containsGuardedPath(source) || this.#containsGuardedPath(destination)) return false

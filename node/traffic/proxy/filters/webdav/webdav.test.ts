@@ -164,3 +164,11 @@ test('a COPY does not take a file out of a path whose responses a rule refuses',
     t.is(send(proxy, `COPY ${source}`, 'Destination: /b'), 'destination-denied')
   t.is(send(proxy, 'COPY /team/a', 'Destination: /b'), 'Destination: /b')
 })
+
+test('a COPY is refused where a refusing response rule depends on a variable', (t) => {
+  const proxy = proxyWith({
+    rules: [{ paths: ['/private'], setVariable: { name: 'private', value: '1' } }],
+    responseRules: [{ match: { values: [{ value: '${var.private}' }] }, statuses: ['200'], ...deny }],
+  })
+  t.is(send(proxy, 'COPY /private/a', 'Destination: /b'), 'destination-denied')
+})
