@@ -204,24 +204,6 @@ function expression(pattern: string, flags: string): RegExp | undefined {
   }
 }
 
-/** Negates conditions. undefined: routes cannot express the result. */
-export function not(branches: readonly Branch[]): Branch[] | undefined {
-  let result: Branch[] = [{ match: everything, except: [] }]
-  for (const branch of branches) {
-    const next: Branch[] = result.map(({ match, except }) => ({ match, except: [...except, branch.match] }))
-    for (const exception of branch.except) {
-      for (const { match, except } of result) {
-        const inner = and(branch.match, exception)
-        const here = inner === undefined || inner === 'never' ? inner : and(match, inner)
-        if (here === undefined) return undefined
-        if (here !== 'never') next.push({ match: here, except })
-      }
-    }
-    result = next
-  }
-  return result
-}
-
 /** An entry of an ordered list: the first that matches decides. */
 export interface Entry {
   readonly match: RouteMatch
