@@ -383,6 +383,11 @@ export class View {
     const rules = new RequestRules({ ...plan, rules: rulePlansOf(this.listenerRules) }, matcher)
     rules.onApplied = (index, route) =>
       void this.appliedRules.add((route ? this.routes[plans.indexOf(route)]!.rules! : this.listenerRules)[index]!)
-    return { plans, matcher, rules, sites: new SiteMatcher({ ...plan, derivedGuards }, model.sites) }
+    return {
+      plans,
+      matcher,
+      rules,
+      sites: new SiteMatcher({ ...plan, derivedGuards, rules: listener.rules }, model.sites),
+    }
   }
 }

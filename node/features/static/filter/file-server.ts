@@ -212,9 +212,15 @@ export class FileServer {
   #isGuardedByRules(file: StaticFile, exchange: FilterExchange, head: Head, search: Search): boolean {
     if (head.beforeRules === undefined) return false
     const step = this.#steps[search.step]!
-    const arrived = arrivedPathOf(head) ?? search.requestPath!
-    return [...new Set([pathOfStep(step, search.filePath)!, file.facts.realPath])]
-      .flatMap((name) => directPathOf(name, arrived, step.prefix + search.filePath!) ?? [])
+    const found = pathOfStep(step, search.filePath)!
+    const known = head.originalTarget === undefined ? search.requestPath : arrivedPathOf(head)
+    // Without the client's path, the name that it would use for a suffix or link cannot be checked.
+    const asked = step.prefix + search.filePath!
+    if (known === undefined && (found !== file.facts.realPath || (found !== asked && found.startsWith(asked))))
+      return true
+    const arrived = known ?? search.requestPath!
+    return [...new Set([found, file.facts.realPath])]
+      .flatMap((name) => directPathOf(name, arrived, asked) ?? [])
       .flatMap((path) => [path, ...otherFormsOf(path)])
       .some(
         (path) =>

@@ -269,3 +269,13 @@ test('response rules act on a static file, and read which one was served', async
   t.regex(await get(proxy, '/'), /X-File: \/index\.html\r/)
   t.notRegex(await get(proxy, '/missing'), /X-File/)
 })
+
+test('an encoded slash before a rewrite does not reach a refused file through a suffix', async (t) => {
+  const rules = [
+    { paths: ['/v1/secret.html'], ...deny },
+    { setPath: { regex: '^/v1(/.*)', value: '$1', normalize: true } },
+  ]
+  const proxy = proxyWith([{ static: { directory: writeSite(t), tryFiles: ['$path', '$path.html'] } }], { rules })
+  t.regex(await get(proxy, '/v1%2Fsecret'), /^HTTP\/1.1 403/)
+  t.regex(await get(proxy, '/v1%2Findex.html'), /^HTTP\/1.1 200/)
+})

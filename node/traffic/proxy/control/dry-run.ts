@@ -20,12 +20,12 @@ import { SiteMatcher } from '../route/site-matcher.ts'
 /** Undefined: the document has no sites. @param routes the plans of the listener's enabled routes */
 export function* siteMatcherOf(
   document: ConfigurationDocument,
-  { name, normalizePath = 'match' }: Listener,
+  { name, rules, normalizePath = 'match' }: Listener,
   routes: readonly RoutePlan[],
 ): Steps<SiteMatcher | undefined> {
   if (document.sites === undefined) return undefined
   const derivedGuards = (yield* derivedGuardsOf(effectiveDocument(document))).byListener.get(name)
-  return new SiteMatcher({ name, routes, normalizePath, derivedGuards }, siteIndexOf(document.sites))
+  return new SiteMatcher({ name, routes, rules, normalizePath, derivedGuards }, siteIndexOf(document.sites))
 }
 
 /** The layers of a policy. The callback and logout paths of an OIDC login come before `deny` and `maintenance`. */

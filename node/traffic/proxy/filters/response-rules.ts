@@ -66,6 +66,11 @@ export const responseRules: FilterFactory = (context) => {
         exchange.fail('bad-request')
         return Verdict.replied
       },
+      onReroute(exchange) {
+        requests.get(exchange)?.release()
+        requests.set(exchange, undefined)
+        return undefined
+      },
       onFinish: (exchange) => requests.get(exchange)?.release(),
     }),
     onResponseHead(exchange, head) {

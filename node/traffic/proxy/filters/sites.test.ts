@@ -281,3 +281,9 @@ test('a site with a client CA on a path does not advertise HTTP/3, and refuses i
   client.receives('GET /a HTTP/1.1\r\nHost: shop.test\r\n\r\n')
   t.regex(client.sent, /^HTTP\/1.1 421/)
 })
+
+test('a reroute from a host without a site is judged by its new path', (t) => {
+  const moved = route('admin', { hosts: ['old.test'], rewrite: { prefix: '/', host: 'shop.test', last: true } })
+  const { statuses } = start(admin, { routes: [moved, route('all', { paths: [] })] })
+  t.is(statuses('/admin/public /admin/admin', { host: 'old.test' }), 'ok 403')
+})

@@ -276,6 +276,7 @@ export class Listening {
     })
     const entry = this.#add(queued, tracked)
     this.#queue!.add(queued)
+    this.runtime.handshakes?.shed()
   }
 
   #start(port: number, connection: Connection, announced: boolean, sourceSlot: number, tracked?: Tracked): void {

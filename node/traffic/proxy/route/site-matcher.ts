@@ -21,6 +21,8 @@ export type PolicyResult = Policy | undefined | 'bad-request'
 export interface PolicyListener {
   readonly name: string
   readonly routes: readonly RoutePlan[]
+  /** With rules, a request can change before its first route. */
+  readonly rules?: readonly unknown[] | undefined
   readonly normalizePath: PathMode
   readonly derivedGuards?: ListenerGuards | undefined
 }
@@ -127,7 +129,7 @@ export class SiteMatcher {
     // Derived guards are for the names that clients ask for, not for one that a rule gives to the member.
     const asked = originalHost === undefined ? host : withoutPort(originalHost)
     let policy: PolicyResult = earlier
-    if (earlier === undefined && originalTarget !== undefined) {
+    if (earlier === undefined && originalTarget !== undefined && this.#listener.rules !== undefined) {
       const target = ascii(originalTarget)
       policy = this.policyAt(asked, this.#listener.routes[routeIndex], target, 0, target.length, isRouted)
     }
