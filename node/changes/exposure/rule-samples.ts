@@ -84,8 +84,10 @@ export function ruleSamples(
   const refusing = distinct(rules.filter(isRefusingRule).flatMap(matchesOf))
   const others = distinct(rules.filter((rule) => !isRefusingRule(rule)).flatMap(matchesOf))
   const partners = distinct([...others, ...requestPartsOf(routes)])
-  const pairs = refusing.values().flatMap((one) => partners.map((other) => both(one, other)))
-  const matches = [...refusing, ...others, ...pairs.take(maxPairs)]
+  const pairs = refusing
+    .slice(0, maxPairs)
+    .flatMap((one) => partners.slice(0, maxPairs).map((other) => both(one, other)))
+  const matches = [...refusing, ...others, ...pairs.slice(0, maxPairs)]
   return {
     routes: [...ofValues, ...rules.flatMap(pathSamplesOf), ...matches.map((match) => asRoute({ match }))],
     isComplete: refusing.length * partners.length <= maxPairs,
