@@ -23,6 +23,7 @@ import type { ExternalAccounts } from './accounts.ts'
 import type { Peers } from './peers.ts'
 import type { Services } from './services.ts'
 import type { Steps } from '../base/slices/steps.ts'
+import type { Dependency } from '../observe/dependencies/dependency.ts'
 import type { Finding } from '../observe/findings/finding.ts'
 
 export interface ServiceCluster {
@@ -192,6 +193,8 @@ export interface Service {
   troubles?(): readonly NodeTrouble[]
   /** Findings without an alarm that follow from the replicated state, so that no node needs to report them. */
   advisories?(): readonly Finding[]
+  /** What it uses that expires, and the outside services that it needs. Called every second. */
+  dependencies?(): readonly Dependency[]
   /** Its fields of this node's status report. */
   report?(): Partial<NodeReport>
   metrics?(page: Page): void

@@ -1,0 +1,31 @@
+/** An entry of the register: something that expires, or an outside service that can fail. Pure. */
+import type { Reason } from '../../../messages/reason.ts'
+import type { Scope } from '../findings/finding.ts'
+import type { DependencyKind } from './kinds.ts'
+
+export interface Dependency {
+  readonly kind: DependencyKind
+  /** Unique within its kind, and the same on every node. */
+  readonly name: string
+  /** What breaks without it. It is called only when the entry is shown. */
+  readonly affects?: () => Scope
+  readonly deadline?: Deadline | undefined
+  /** Only for an outside service. */
+  readonly contact?: Contact | undefined
+}
+
+export interface Deadline {
+  /** The start of its lifetime, if that is known. */
+  readonly startEpochMs?: number | undefined
+  readonly endEpochMs: number
+  /** When it should have renewed itself. Undefined: a person renews it. */
+  readonly renewalDueEpochMs?: number | undefined
+}
+
+/** This node's attempts to use an outside service. */
+export interface Contact {
+  readonly lastSuccessEpochMs?: number | undefined
+  readonly lastFailure?: { readonly atEpochMs: number; readonly cause: Reason } | undefined
+  /** The failures have lasted long enough for a finding. */
+  readonly isFailing: boolean
+}

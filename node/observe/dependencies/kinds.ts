@@ -1,0 +1,34 @@
+/** The kinds of entries in the register. Pure. */
+
+/** What has a date, and is no outside service. */
+export const deadlineKinds = [
+  'certificate',
+  'authority',
+  'revocation-list',
+  'cluster-certificate',
+  'api-token',
+] as const
+
+/** Outside services. They can also have a date, such as that of their secret. */
+export const serviceKinds = [
+  'oidc',
+  'jwks',
+  'ldap',
+  'radius',
+  'forward-auth',
+  'acme',
+  'dns-provider',
+  'ocsp',
+  'list-url',
+  'dns',
+  'consul',
+  'kubernetes',
+  'backup',
+  'webhook',
+  'mail',
+  'syslog',
+  'tracing',
+  'outbound-proxy',
+] as const
+
+export type DependencyKind = (typeof deadlineKinds | typeof serviceKinds)[number]
