@@ -18,6 +18,7 @@ import { PacketProber } from '../traffic/health/vip/prober.ts'
 import { Forwarding } from '../traffic/forward/nat/forwarding.ts'
 import { commit } from '../traffic/forward/nat/kernel.ts'
 import { RequestSamples } from '../changes/review/sample/service.ts'
+import { ProviderWatch } from '../api/auth/provider-watch.ts'
 import { HostService } from '../services/host/service.ts'
 import { ClientResets } from '../cluster/client-resets/service.ts'
 import { ClusterSessions } from '../state/sessions/cluster.ts'
@@ -88,6 +89,7 @@ export function createClusterPlane(options: Options) {
       RequestSamples,
       VipPlacement,
       WatchService,
+      ProviderWatch,
       WildcardClients,
       ...Object.values(features),
     ],

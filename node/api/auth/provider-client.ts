@@ -2,12 +2,15 @@
 import * as oidc from 'openid-client'
 import { usersMessages } from '../../../messages/en/users.ts'
 import { MessageError } from '../../../messages/message.ts'
+import type { Reason } from '../../../messages/reason.ts'
 import { secretAuthentication } from '../../base/http-client/client-secret.ts'
 import { isComplete, isRoleClaimOmitted, userNameOf } from './provider-claims.ts'
-import type { ProviderSettings } from '../contract/types.ts'
+import { type Access, reasonOf } from './provider-access.ts'
 import { sendOutbound } from '../../base/http-client/outbound.ts'
 import { readBody } from '../../base/http-client/send.ts'
 import { describeOAuthError } from '../../base/http-client/oauth-error.ts'
+import { redeemUnknownCode, refusesClient, statusOf } from '../../base/http-client/token-endpoint.ts'
+import type { TokenCheck } from '../../observe/dependencies/token-contact.ts'
 
 /** The timeout of one request to the provider. */
 const timeoutS = 10
@@ -23,13 +26,8 @@ export interface PendingSignIn {
   readonly redirectUri: string
 }
 
-export interface Access {
-  readonly settings: ProviderSettings
-  /** The client secret in clear text; empty for a public client. */
-  readonly secret: string
-  /** PEM of the authorities to trust instead of the system's. */
-  readonly authorities: string | undefined
-}
+/** The provider has refused Haechi's own credential. */
+export class ClientRefusal extends Error {}
 
 export class ProviderClient {
   #known:
@@ -72,7 +70,8 @@ export class ProviderClient {
       })
       .catch((error: unknown) => {
         const refusal = describeOAuthError(error, [access.secret, verifier, new URLSearchParams(query).get('code')])
-        throw refusal === undefined ? error : new Error(refusal)
+        if (refusal === undefined) throw error
+        throw refusesClient(error) ? new ClientRefusal(refusal) : new Error(refusal)
       })
     const claims = tokens.claims()
     if (claims === undefined) throw new Error('the provider gave no ID token')
@@ -101,6 +100,30 @@ export class ProviderClient {
       if (this.#known === known) this.#known = undefined
     })
     return configuration
+  }
+}
+
+/** Why the provider's metadata cannot be read, if it cannot. Never rejects. @param open may throw */
+export async function checkMetadata(open: () => Access): Promise<Reason | undefined> {
+  try {
+    await discover(open())
+    return undefined
+  } catch (error) {
+    return reasonOf(error)
+  }
+}
+
+/** Asks the token endpoint without a user. Never rejects. @param open may throw */
+export async function checkTokenEndpoint(open: () => Access): Promise<TokenCheck> {
+  try {
+    const access = open()
+    const error = await redeemUnknownCode(await discover(access))
+    const status = statusOf(error)
+    const cause = describeOAuthError(error, [access.secret]) ?? reasonOf(error)
+    if (refusesClient(error)) return { result: 'refused', status, cause }
+    return { result: error !== undefined && status === 0 ? 'unreachable' : 'responded', status, cause }
+  } catch (error) {
+    return { result: 'unreachable', status: 0, cause: reasonOf(error) }
   }
 }
 

@@ -16,7 +16,7 @@ export function describeOAuthError(
   error: unknown,
   secrets: readonly (string | null | undefined)[],
 ): string | undefined {
-  const { error: code, error_description: description } = fieldsOf(error)
+  const { error: code, error_description: description } = oauthFieldsOf(error)
   if (typeof code !== 'string') return undefined
   let text = typeof description === 'string' ? `${code}: ${description}` : code
   for (const secret of secrets)
@@ -28,7 +28,7 @@ export function describeOAuthError(
   return remedies.has(code) ? `${quote}; ${remedies.get(code)}` : quote
 }
 
-function fieldsOf(error: unknown): { readonly error?: unknown; readonly error_description?: unknown } {
+export function oauthFieldsOf(error: unknown): { readonly error?: unknown; readonly error_description?: unknown } {
   if (error instanceof oidc.ResponseBodyError || error instanceof oidc.AuthorizationResponseError) return error
   if (!(error instanceof oidc.WWWAuthenticateChallengeError)) return {}
   const [challenge] = error.cause

@@ -12,8 +12,10 @@ export const deadlineKinds = [
 /** Outside services. They can also have a date, such as that of their secret. */
 export const serviceKinds = [
   'oidc',
+  'console-oidc',
   'jwks',
   'ldap',
+  'console-ldap',
   'radius',
   'forward-auth',
   'acme',
@@ -29,6 +31,7 @@ export const serviceKinds = [
   'syslog',
   'tracing',
   'outbound-proxy',
+  'gslb-site',
 ] as const
 
 export type DependencyKind = (typeof deadlineKinds | typeof serviceKinds)[number]

@@ -12,11 +12,12 @@ import { providerVersion } from '../../../state/accounts/provider.ts'
 import { submitAsCaller } from '../../core/change.ts'
 import type { NodeContext } from '../../core/context.ts'
 import { invalidField, problem } from '../../contract/problems.ts'
+import { reasonOf } from '../../auth/provider-access.ts'
 import { isIssuer, ProviderClient } from '../../auth/provider-client.ts'
 import type { RouteOptions, Routes } from '../../core/route-kit.ts'
 import { ProviderBody, ProviderView } from '../../contract/schemas/users.ts'
 import type { ProviderSettings, ProviderView as ProviderViewType } from '../../contract/types.ts'
-import { type ConfiguredProvider, reasonOf, signInPath } from './provider-access.ts'
+import { type ConfiguredProvider, signInPath } from './provider-access.ts'
 
 const versionHeaders = {
   type: 'object',

@@ -12,14 +12,16 @@ import type { StoredUser } from '../../../state/types.ts'
 import { clientAddress } from '../../auth/guard.ts'
 import { problem } from '../../contract/problems.ts'
 import { isRoleClaimOmitted, levelOfName, roleOf, userNameOf, valuesOf } from '../../auth/provider-claims.ts'
-import { type PendingSignIn, ProviderClient } from '../../auth/provider-client.ts'
+import { ClientRefusal, type PendingSignIn, ProviderClient } from '../../auth/provider-client.ts'
+import { reasonOf } from '../../auth/provider-access.ts'
+import { ProviderWatch } from '../../auth/provider-watch.ts'
 import { type RouteOptions, type Routes, routesOf } from '../../core/route-kit.ts'
 import { ProviderBeginQuery, ProviderOffer } from '../../contract/schemas/users.ts'
 import { SessionStart } from './session.ts'
 import type { ProviderOffer as ProviderOfferType, ProviderSettings } from '../../contract/types.ts'
 import { same } from '../../../config/values/same.ts'
 import { grantedGroups, grantsLevel } from '../../../state/accounts/grants.ts'
-import { type ConfiguredProvider, configuredProvider, reasonOf, signInPath } from './provider-access.ts'
+import { type ConfiguredProvider, configuredProvider, signInPath } from './provider-access.ts'
 import { addProviderSettingsRoutes } from './provider-settings.ts'
 
 const cookie = 'haechi_provider'
@@ -96,6 +98,7 @@ function addBeginRoute(
         })
         url = begun.url
       } catch (error) {
+        context.services.get(ProviderWatch).metadata.checkSoon()
         return refuse(log, reply, 'failed', error)
       }
       return reply.redirect(url)
@@ -133,12 +136,16 @@ function addCallbackRoute(
           'cancelled',
           new Error(`access_denied ${parameters.get('error_description') ?? ''}`.trim()),
         )
+      const { tokens } = context.services.get(ProviderWatch)
       let claims
       try {
         claims = await runExchange(() => client.finish(accessOf(provider), pending, query))
       } catch (error) {
+        if (error instanceof ClientRefusal) tokens.refused(error.message)
+        else tokens.checkSoon()
         return refuse(log, reply, 'failed', error)
       }
+      tokens.succeeded()
       return signIn(reply, options, provider, claims, pending.to)
     },
   )

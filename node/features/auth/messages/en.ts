@@ -27,6 +27,7 @@ export const authMessages = defineMessages('auth', {
   forbidden:
     'Only administrators can change `authProviders`. Send it as GET /api/v1/config returns it, with its secrets still encrypted.',
   scheduleForbidden: 'only administrators can change `authProviders`',
+  noUsableKey: 'the key set has no usable signature key',
   noCredentials: 'The request had no credentials or session that the provider accepts.',
   wrongCredentials: 'The credentials were wrong.',
   notPermitted: 'The provider did not permit this request.',

@@ -28,6 +28,7 @@ export const auth: Translation<typeof authMessages> = {
   forbidden:
     '`authProviders`는 관리자만 변경할 수 있습니다. GET /api/v1/config가 반환한 그대로(비밀 값은 암호화된 상태로) 보내십시오.',
   scheduleForbidden: '`authProviders`는 관리자만 변경할 수 있습니다.',
+  noUsableKey: '키 집합에 사용할 수 있는 서명 키가 없습니다',
   noCredentials: '요청에 제공자가 받아들이는 자격 증명이나 세션이 없었습니다.',
   wrongCredentials: '자격 증명이 올바르지 않았습니다.',
   notPermitted: '제공자가 이 요청을 허용하지 않았습니다.',

@@ -1,10 +1,13 @@
 /** The keys of one JWKS URL: fetched regularly and for unknown keys, and kept for a while if it is unreachable. */
 import { causeOf, textOf } from '../../../../messages/message.ts'
+import type { Reason } from '../../../../messages/reason.ts'
 import type { JwtProvider } from '../schema.ts'
 import { durationMs } from '../../../config/values/duration.ts'
 import { sendRequest } from '../../../base/http-client/request.ts'
+import { ContactRecord } from '../../../observe/dependencies/contact.ts'
 import type { Log } from '../../../observe/node-log/log.ts'
 import type { VerificationKey } from '../filter/channel.ts'
+import { authMessages } from '../messages/en.ts'
 import { readKeySet } from './keys.ts'
 
 /** Between two fetches that clients cause, and after a failure. */
@@ -26,6 +29,7 @@ export class KeySet {
   provider: JwtProvider
   keys: readonly VerificationKey[] = []
   readonly fetches = { success: 0, failure: 0 }
+  readonly contact = new ContactRecord()
   readonly #options: KeySetOptions
   readonly #abort = new AbortController()
   #text = ''
@@ -48,7 +52,7 @@ export class KeySet {
       this.#options.log('error', `JWT provider ${this.provider.name}: the keys are too old, so tokens are refused`)
       this.#use('', [])
     }
-    if (nowMs >= (this.#fault === '' ? dueMs : this.#triedMs + refetchMs)) await this.#fetch()
+    if (nowMs >= (this.#fault === '' && this.keys.length > 0 ? dueMs : this.#triedMs + refetchMs)) await this.#fetch()
   }
 
   /** The CAs have changed, which may end a failure. */
@@ -72,7 +76,7 @@ export class KeySet {
   #fetch(): Promise<void> {
     return (this.#fetching ??= this.#download()
       .then((text) => this.#succeed(text))
-      .catch((error: unknown) => this.#fail(textOf(causeOf(error))))
+      .catch((error: unknown) => this.#fail(causeOf(error)))
       .finally(() => {
         this.#triedMs = this.#options.nowMs()
         this.#fetching = undefined
@@ -106,10 +110,14 @@ export class KeySet {
     this.#fault = ''
     this.#fetchedMs = nowMs()
     this.fetches.success++
+    if (this.keys.length > 0) this.contact.succeeded(Date.now())
+    else this.contact.failed(Date.now(), authMessages.noUsableKey())
   }
 
-  #fail(cause: string): void {
+  #fail(reason: Reason): void {
     if (this.#abort.signal.aborted) return
+    this.contact.failed(Date.now(), reason)
+    const cause = textOf(reason)
     if (cause !== this.#fault)
       this.#options.log('warn', `JWT provider ${this.provider.name}: the keys cannot be fetched`, { cause })
     this.#fault = cause

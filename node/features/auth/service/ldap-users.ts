@@ -1,7 +1,7 @@
 /** Checks the credentials of Basic authentication against the directory of an LDAP provider. */
 import { isUtf8 } from 'node:buffer'
 import { normalizeDn } from '../../directory/exports.ts'
-import { LdapDirectory } from '../../directory/service/exports.ts'
+import { DirectoryContact, LdapDirectory } from '../../directory/service/exports.ts'
 import type { PasswordResult } from '../filter/channel.ts'
 import type { LdapProvider } from '../schema.ts'
 import type { StateContext } from './provider-states.ts'
@@ -18,16 +18,29 @@ const logIntervalMs = 10_000
 export class LdapUsers {
   /** Counts of the directory's results. */
   readonly checks = { accepted: 0, rejected: 0, unavailable: 0 }
+  readonly contact: DirectoryContact
   readonly #provider: LdapProvider
   readonly #context: LdapContext
   readonly #requiredGroups: ReadonlySet<string | undefined>
   #client: { readonly ca: string | undefined; readonly directory: LdapDirectory } | undefined
   #loggedMs = -Infinity
 
-  constructor(provider: LdapProvider, context: LdapContext) {
+  /** @param contact the record under the previous settings */
+  constructor(provider: LdapProvider, context: LdapContext, contact = new DirectoryContact('ldap')) {
+    this.contact = contact
     this.#provider = provider
     this.#context = context
     this.#requiredGroups = new Set(provider.requiredGroups.map(normalizeDn))
+    contact.settingsChanged()
+  }
+
+  /** Call once a second. */
+  checkIfDue(): void {
+    this.contact.checkIfDue(async () => {
+      const record = this.contact.recorder()
+      const steps = await this.#directory()?.probe()
+      if (steps !== undefined) record.probe(steps)
+    })
   }
 
   /** @param credentials `USER:PASSWORD` in base64 */
@@ -37,8 +50,10 @@ export class LdapUsers {
     const { name, password } = decoded
     if (name.length > maxNameBytes || ![name, password].every((part) => part.length > 0 && isUtf8(part)))
       return 'invalid'
+    const record = this.contact.recorder()
     const check = await this.#directory()?.check(name.toString(), password.toString())
     if (check === undefined) return 'unavailable'
+    record.signIn(check)
     this.checks[check.result]++
     if (check.result === 'accepted') {
       const { name: sub, groups } = check.user
@@ -57,16 +72,21 @@ export class LdapUsers {
   #directory(): LdapDirectory | undefined {
     const { authority, bindPassword: sealed } = this.#provider
     const ca = authority === undefined ? undefined : this.#context.authority(authority)
-    if (authority !== undefined && ca === undefined) return this.#logFailure(`there is no CA named ${authority}`)
+    if (authority !== undefined && ca === undefined) return this.#unusable(`there is no CA named ${authority}`)
     if (this.#client !== undefined && this.#client.ca === ca) return this.#client.directory
     const bindPassword = sealed === undefined ? undefined : this.#context.open(sealed)
     if (sealed !== undefined && bindPassword === undefined)
-      return this.#logFailure('bindPassword was encrypted by another cluster; enter it again')
+      return this.#unusable('bindPassword was encrypted by another cluster; enter it again')
     this.#client = { ca, directory: new LdapDirectory(this.#provider, { bindPassword, ca }) }
     return this.#client.directory
   }
 
-  #logFailure(problem: string): undefined {
+  #unusable(problem: string): undefined {
+    this.contact.failed(problem)
+    this.#logFailure(problem)
+  }
+
+  #logFailure(problem: string): void {
     if (performance.now() - this.#loggedMs < logIntervalMs) return
     this.#loggedMs = performance.now()
     this.#context.complain(problem)

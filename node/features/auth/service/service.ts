@@ -5,6 +5,7 @@ import { openPassword } from '../../../traffic/certificates/passwords.ts'
 import type { ConfigurationDocument } from '../../../config/schema/document.ts'
 import { providersOf } from '../schema-providers.ts'
 import type { BasicProvider, JwtProvider, LdapProvider, SignedUrlProvider } from '../schema.ts'
+import type { Dependency } from '../../../observe/dependencies/dependency.ts'
 import type { Page } from '../../../observe/metrics/metrics.ts'
 import type { ServiceChannel } from '../../../traffic/proxy/control/channels.ts'
 import {
@@ -17,6 +18,7 @@ import {
 import { resultsChannel } from '../filter/core/results.ts'
 import type { TlsMaterial } from '../../../traffic/proxy/tls/material.ts'
 import type { ServiceContext, Service } from '../../../services/context.ts'
+import { providerDependency } from './dependency.ts'
 import { Hasher } from './hasher.ts'
 import { KeySet, refetchMs } from './key-set.ts'
 import { LdapUsers } from './ldap-users.ts'
@@ -59,6 +61,7 @@ export class AuthService implements Service {
   readonly #hasher: Hasher
   /** By worker index. The successor of a worker must not get the result of a check that it did not ask for. */
   readonly #generations = new Map<number, number>()
+  #document: ConfigurationDocument | undefined
   #providers: ConfigurationDocument['authProviders']
   #jwt = new Map<string, JwtEntry>()
   #basic = new Map<string, BasicEntry>()
@@ -83,6 +86,7 @@ export class AuthService implements Service {
 
   configure(document: ConfigurationDocument): void {
     const { authProviders: providers } = document
+    this.#document = document
     if (providers === this.#providers) return
     this.#providers = providers
     this.#counters.configure(providersOf(document))
@@ -109,6 +113,16 @@ export class AuthService implements Service {
     this.#counters.collect()
     this.#hasher.stopIfIdle()
     for (const keySet of this.#keySets()) void keySet.tick()
+    for (const { users } of this.#ldap.values()) users.checkIfDue()
+  }
+
+  dependencies(): Dependency[] {
+    return [
+      ...this.#keySets().map(({ provider, contact }) =>
+        providerDependency(this.#document!, 'jwks', provider.name, contact),
+      ),
+      ...[...this.#ldap].map(([name, { users }]) => providerDependency(this.#document!, 'ldap', name, users.contact)),
+    ]
   }
 
   metrics(page: Page): void {
@@ -193,7 +207,8 @@ export class AuthService implements Service {
 
   #ldapEntry(provider: LdapProvider): LdapEntry {
     const context = this.#stateContext(provider.name)
-    const users = new LdapUsers(provider, { ...context, authority: (name) => this.#authority(name) })
+    const contact = this.#ldap.get(provider.name)?.users.contact
+    const users = new LdapUsers(provider, { ...context, authority: (name) => this.#authority(name) }, contact)
     return { provider, state: ldapState(provider, context), users }
   }
 

@@ -1,5 +1,6 @@
 /** The result of asking a directory about a user. */
 import type { Message } from '../../../../messages/message.ts'
+import { directoryMessages } from '../messages/en.ts'
 
 export interface Step {
   /** Empty for a step that involves no server. */
@@ -23,3 +24,12 @@ export type Check = { readonly steps: readonly Step[] } & (
   | { readonly result: 'accepted'; readonly user: DirectoryUser }
   | { readonly result: 'rejected' | 'unavailable' }
 )
+
+export const failuresOf = (steps: readonly Step[]): Message[] =>
+  steps
+    .filter(({ ok }) => !ok)
+    .slice(-4)
+    .map(({ server, step, detail }) => directoryMessages.stepFailed({ place: `${server} ${step}`.trim(), detail }))
+
+/** Nobody has this name, so a request for it cannot lock an account. */
+export const unknownUser = 'haechi-check-no-such-user'

@@ -1,2 +1,3 @@
 /** What the services of other features may use. */
+export { DirectoryContact } from './contact.ts'
 export { LdapDirectory } from './ldap-directory.ts'

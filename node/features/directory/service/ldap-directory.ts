@@ -2,7 +2,7 @@
 import { durationMs } from '../../../config/values/duration.ts'
 import { directoryMessages } from '../messages/en.ts'
 import type { LdapSettings } from '../schema.ts'
-import type { Check, DirectoryUser, Step } from './check.ts'
+import { type Check, type DirectoryUser, type Step, unknownUser } from './check.ts'
 import type { LdapConnection } from './ldap-connection.ts'
 
 /** For this long, a server that has failed is tried last. */
@@ -65,6 +65,22 @@ export class LdapDirectory {
       }
     })
     return check ?? { result: 'unavailable', steps }
+  }
+
+  /** Runs the searches of a sign-in for a user who does not exist. Never rejects. The last step tells the result. */
+  async probe(): Promise<Step[]> {
+    const { findAccount, findGroups, Rejection } = await import('./ldap-queries.ts')
+    const steps: Step[] = []
+    const account = { dn: `cn=${unknownUser},${this.#settings.baseDn}`, name: unknownUser, id: '', uids: [] }
+    const allowRejection = (error: unknown): void => {
+      if (!(error instanceof Rejection)) throw error
+    }
+    await this.#withServer(steps, async (connection) => {
+      const { client } = connection
+      await connection.step('search', () => findAccount(client, this.#settings, unknownUser).catch(allowRejection))
+      await connection.step('groups', () => findGroups(client, this.#settings, account))
+    })
+    return steps
   }
 
   /**

@@ -1,10 +1,11 @@
 /** Checks a password with PAP at the first RADIUS server that responds. */
 import { isUtf8 } from 'node:buffer'
+import { randomUUID } from 'node:crypto'
 import { formatHostPort } from '../../../../consensus/transport/address.ts'
 import { durationMs } from '../../../config/values/duration.ts'
 import { radiusMessages } from '../messages/radius-en.ts'
 import type { Directory } from '../schema.ts'
-import type { Check, Step } from './check.ts'
+import { type Check, type Step, unknownUser } from './check.ts'
 import { exchange } from './radius-exchange.ts'
 import { accessRequest, AttributeType, canEncode, Code, type RadiusResponse } from '../../../base/radius/packet.ts'
 
@@ -68,6 +69,15 @@ export class RadiusDirectory {
       return { ...check, steps: [...steps, ...check.steps] }
     }
     return { result: 'unavailable', steps }
+  }
+
+  /**
+   * Asks about a user who does not exist, because not all servers know Status-Server (RFC 5997). Never rejects. The last
+   * step tells the result.
+   */
+  async probe(): Promise<Step[]> {
+    const { steps } = await this.check(unknownUser, randomUUID())
+    return steps.filter(({ step }) => step === 'request')
   }
 
   #serversInOrder(): Server[] {

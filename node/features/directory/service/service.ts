@@ -6,6 +6,7 @@ import { isDeepStrictEqual } from 'node:util'
 import { type Message, textOf } from '../../../../messages/message.ts'
 import { usersMessages } from '../../../../messages/en/users.ts'
 import { durationMs } from '../../../config/values/duration.ts'
+import type { Dependency } from '../../../observe/dependencies/dependency.ts'
 import type { Page } from '../../../observe/metrics/metrics.ts'
 import type { ExternalAccounts, SignInResult } from '../../../services/accounts.ts'
 import type { ClusterServiceContext, Service } from '../../../services/context.ts'
@@ -13,22 +14,18 @@ import type { StoredUser } from '../../../state/types.ts'
 import { directoryMessages } from '../messages/en.ts'
 import { accountOf, userNameOf } from '../names.ts'
 import type { Directory } from '../schema.ts'
-import type { Step } from './check.ts'
+import { failuresOf, type Step } from './check.ts'
+import { DirectoryContact } from './contact.ts'
 import { identityConflict } from './identity.ts'
 import { type Authentication, externalPrefix, Source } from './source.ts'
 import { matches, storeUser } from './users.ts'
 
 const maxConcurrentSignIns = 16
 
-const failuresOf = (steps: readonly Step[]): Message[] =>
-  steps
-    .filter(({ ok }) => !ok)
-    .slice(-4)
-    .map(({ server, step, detail }) => directoryMessages.stepFailed({ place: `${server} ${step}`.trim(), detail }))
-
 export class DirectoryService implements Service, ExternalAccounts {
   readonly #context: ClusterServiceContext
   readonly #signIns = { accepted: 0, rejected: 0, unavailable: 0 }
+  readonly #contacts = { ldap: new DirectoryContact('ldap'), radius: new DirectoryContact('radius') }
   #source: Source | undefined
   #pendingSignIns = 0
   #isRechecking = false
@@ -83,6 +80,10 @@ export class DirectoryService implements Service, ExternalAccounts {
 
   everySecond(): void {
     const source = this.#currentSource()
+    if (source !== undefined && !this.#context.cluster.state().isPassive) {
+      const contact = this.#contactOf(source)
+      contact.checkIfDue(async () => contact.recorder().probe(await source.probe()))
+    }
     if (source?.settings.ldap === undefined || this.#isRechecking) return
     if (performance.now() - this.#recheckedMs < durationMs(source.settings.recheckInterval)) return
     this.#isRechecking = true
@@ -92,8 +93,15 @@ export class DirectoryService implements Service, ExternalAccounts {
       .finally(() => (this.#isRechecking = false))
   }
 
+  /** A directory that fails altogether has a finding of its own. */
   problems(): readonly Message[] {
-    return this.#failure === undefined ? [] : [this.#failure]
+    return this.#failure === undefined || this.#contacts.ldap.isFailing ? [] : [this.#failure]
+  }
+
+  dependencies(): Dependency[] {
+    if (this.#source === undefined) return []
+    const kind = this.#source.settings.ldap === undefined ? 'radius' : 'console-ldap'
+    return [{ kind, name: 'console', contact: this.#contactOf(this.#source) }]
   }
 
   metrics(page: Page): void {
@@ -120,7 +128,10 @@ export class DirectoryService implements Service, ExternalAccounts {
     const { cluster, log, nodeId } = this.#context
     const source = this.#currentSource()
     if (source === undefined) return { result: 'rejected' }
-    const { result, steps, grant } = await source.authenticate(name, password)
+    const record = this.#contactOf(source).recorder()
+    const authentication = await source.authenticate(name, password)
+    record.signIn(authentication)
+    const { result, steps, grant } = authentication
     if (result === 'unavailable' || source !== this.#currentSource()) {
       log('warn', 'the directory is unavailable', { reason: textOf(failuresOf(steps)) })
       const wasTried = steps.some(({ step }) => step === 'password' || step === 'request')
@@ -148,6 +159,8 @@ export class DirectoryService implements Service, ExternalAccounts {
     const grants = await source.lookUp(users, steps)
     if (source !== this.#currentSource()) return
     const isComplete = grants.size === users.length
+    if (grants.size > 0) this.#contacts.ldap.succeeded()
+    else if (!isComplete) this.#contacts.ldap.recorder().signIn({ result: 'unavailable', steps })
     this.#failure = isComplete ? undefined : directoryMessages.recheckFailed({ cause: failuresOf(steps) })
     for (const { name } of grants.keys()) {
       this.#userVerifiedMs.set(name, performance.now())
@@ -176,8 +189,13 @@ export class DirectoryService implements Service, ExternalAccounts {
         settings && new Source(settings, ca, this.#context.sealer, () => this.#context.cluster.accessState().grants)
       this.#recheckedMs = -Infinity
       this.#failure = undefined
+      for (const contact of Object.values(this.#contacts)) contact.settingsChanged()
     }
     return this.#source
+  }
+
+  #contactOf({ settings }: Source): DirectoryContact {
+    return this.#contacts[settings.ldap === undefined ? 'radius' : 'ldap']
   }
 
   #caOf({ ldap }: Directory): string | undefined {

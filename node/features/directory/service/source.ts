@@ -74,6 +74,11 @@ export class Source {
     return { ...check, steps: [...check.steps, failed('role', cause)] }
   }
 
+  /** Checks the directory without a user. Never rejects. The last step tells the result. */
+  async probe(): Promise<Step[]> {
+    return 'step' in this.#client ? [this.#client] : this.#client.probe()
+  }
+
   /** The current grants; undefined: no access. A user for whom LDAP gave no result is missing, and `steps` says why. */
   async lookUp(users: readonly StoredUser[], steps: Step[]): Promise<Map<StoredUser, Grant | undefined>> {
     const grants = new Map<StoredUser, Grant | undefined>()

@@ -117,7 +117,7 @@ class Callback {
       if (outcome.result === 'allowed') this.#createSession(outcome.session)
       // The login's cookie stays, so that reloading the page tries again.
       else if (outcome.result === 'unavailable') this.#gate.deny(exchange, 'unavailable')
-      else this.#fail(outcome.result)
+      else this.#fail(outcome.result === 'invalid' ? 'unconfirmed' : 'forbidden')
     })
   }
 
@@ -143,11 +143,12 @@ class Callback {
 
   #fail(failure: LoginFailure): number {
     const gate = this.#gate
-    const fields = (failure === 'invalid' ? challengeOf(gate) : '') + this.#endLogin
+    const refusal = failure === 'forbidden' ? 'forbidden' : 'invalid'
+    const fields = (refusal === 'invalid' ? challengeOf(gate) : '') + this.#endLogin
     const hasOwnPage = errorPagesOf(this.#context).customPage(statusOf(failure)) !== undefined
     const page = hasOwnPage
-      ? gate.reply(failure, fields)
+      ? gate.reply(refusal, fields)
       : failurePage(failure, this.#url.origin + this.#target, fields)
-    return gate.deny(this.#exchange, failure, page)
+    return gate.deny(this.#exchange, refusal, page)
   }
 }

@@ -2,6 +2,25 @@
 import type { ForwardProvider } from '../schema.ts'
 import type { Claims } from '../../auth/filter/exports.ts'
 
+/** Failures of a subrequest that its client cannot cause. A timeout or a 500 may be due to what the client sent. */
+export const forwardFaults: readonly string[] = [
+  'no-member-available',
+  'member-connect-failed',
+  'member-connect-timeout',
+  'member-tls-failed',
+  'status 502',
+  'status 503',
+  'status 504',
+]
+
+/** Positions in `ForwardPlan.counters`. `hasVerdict`: 0 or 1. `lastFault`: a position in `forwardFaults`, plus one. */
+export const ForwardCounter = { hasVerdict: 0, lastFault: 1 } as const
+
+export interface ForwardPlan extends ForwardProvider {
+  /** Shared memory, which the service reads and resets every second. */
+  readonly counters: Uint32Array
+}
+
 export interface OidcPlan {
   readonly callbackPath: string
   readonly logoutPath: string
@@ -87,7 +106,7 @@ export type Outcome =
 export interface LoginChannel {
   /** By the name of the provider. */
   readonly state: {
-    readonly forward: ReadonlyMap<string, ForwardProvider>
+    readonly forward: ReadonlyMap<string, ForwardPlan>
     readonly oidc: ReadonlyMap<string, OidcPlan>
     /** `Notices` with the ids of ended sessions. Always the same memory. */
     readonly ended: SharedArrayBuffer

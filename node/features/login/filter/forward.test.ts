@@ -31,7 +31,7 @@ function proxyWith(provider: object = {}, listener: object = {}): FakeProxy {
   const checked = validateDocument(documentOf(provider, listener))
   if (!checked.ok) throw new Error(JSON.stringify(checked.problems))
   const proxy = new FakeProxy(documentOf(provider, listener))
-  const forward = new Map([['sso', checked.document.authProviders!.forward[0]]])
+  const forward = new Map([['sso', { ...checked.document.authProviders!.forward[0], counters: new Uint32Array(2) }]])
   proxy.runtime.channels.setState(loginChannel, { forward, oidc: new Map() })
   proxy.listener.onUpdate!()
   return proxy
@@ -277,7 +277,9 @@ test('the providers of a site and a listener are both asked, and the client gets
   })
   if (!checked.ok) throw new Error(JSON.stringify(checked.problems))
   const proxy = new FakeProxy(checked.document)
-  const forward = new Map(checked.document.authProviders!.forward.map((one) => [one.name, one]))
+  const forward = new Map(
+    checked.document.authProviders!.forward.map((one) => [one.name, { ...one, counters: new Uint32Array(2) }]),
+  )
   proxy.runtime.channels.setState(loginChannel, { forward, oidc: new Map() })
   const { client } = ask(proxy, request())
   for (const name of ['outer', 'sso']) {

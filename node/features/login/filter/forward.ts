@@ -1,5 +1,4 @@
 /** The guard of forward auth: a subrequest to a pool decides about each request, as with nginx's `auth_request`. */
-import type { ForwardProvider } from '../schema.ts'
 import { durationMs } from '../../../config/values/duration.ts'
 import { ExchangeSlot } from '../../../traffic/proxy/http/exchange-slot.ts'
 import { Verdict, type FilterContext, type FilterExchange } from '../../../traffic/proxy/http/filter.ts'
@@ -13,7 +12,7 @@ import type { Runtime } from '../../../traffic/proxy/runtime/runtime.ts'
 import type { ErrorCode } from '../../../traffic/proxy/shared/error-codes.ts'
 import { unavailableGuard, type Gate, type GuardFactory } from '../../auth/filter/exports.ts'
 import { isNavigation, originOf, redirectTo, returnTargetOf } from './browser.ts'
-import { loginChannel, type LoginChannel } from './channel.ts'
+import { ForwardCounter, forwardFaults, loginChannel, type ForwardPlan, type LoginChannel } from './channel.ts'
 import { startOf, subrequestHead } from './forward-request.ts'
 
 /** Subrequests of one worker to one provider. */
@@ -48,7 +47,7 @@ const loads = new WeakMap<Runtime, Map<string, { checks: number }>>()
 interface Guard {
   readonly context: FilterContext
   readonly gate: Gate
-  readonly provider: ForwardProvider
+  readonly provider: ForwardPlan
   readonly identityNames: readonly Uint8Array[]
   /** `from` is in lower case, and `lead` is the new name with its colon. */
   readonly renamed: readonly { readonly from: Uint8Array; readonly lead: Uint8Array }[]
@@ -106,6 +105,8 @@ function loadOf(runtime: Runtime, provider: string): { checks: number } {
 }
 
 function unavailable({ context, gate, provider }: Guard, exchange: FilterExchange, cause: string): number {
+  const fault = forwardFaults.indexOf(cause) + 1
+  if (fault > 0) Atomics.store(provider.counters, ForwardCounter.lastFault, fault)
   context.runtime.failures.add(`auth-unavailable from provider ${provider.name}, pool ${provider.pool}: ${cause}`)
   return gate.deny(exchange, 'unavailable')
 }
@@ -191,7 +192,8 @@ class Check implements SubrequestHandler {
     if (code !== '') return this.#fail(code)
     this.close()
     const exchange = this.#exchange
-    const { gate } = this.#guard
+    const { gate, provider } = this.#guard
+    Atomics.store(provider.counters, ForwardCounter.hasVerdict, 1)
     const head = exchange.pausedHead(this.#id)
     if (head === undefined) return
     if (this.#status >= 300) gate.deny(exchange, this.#status === 403 ? 'forbidden' : 'missing', this.#refusal(head))

@@ -39,6 +39,11 @@ const failures = {
     code: 'auth-required',
     text: 'The login could not be completed. Check that your browser accepts cookies from this site.',
   },
+  unconfirmed: {
+    status: 401,
+    code: 'auth-required',
+    text: 'The identity provider did not confirm the login. If this happens again, tell the operator of this site.',
+  },
   forbidden: {
     status: 403,
     code: 'auth-forbidden',

@@ -11,6 +11,8 @@ export const loginMessages = defineMessages('login', {
   scopeText: 'one scope, without spaces, quotation marks or backslashes',
   clientIdText: '1 to 255 printable ASCII characters',
 
+  subrequestsFail: 'subrequests to pool {{pool}} fail: {{cause}}',
+
   invalidUrl: 'is not a valid URL',
   issuer: 'must be an https URL without a query; http is allowed only on a loopback address',
   belowSessionLifetime: 'must not be shorter than `sessionLifetime`',

@@ -11,6 +11,8 @@ export const login: Translation<typeof loginMessages> = {
   scopeText: '공백, 따옴표, 백슬래시가 없는 스코프 하나',
   clientIdText: '출력 가능한 ASCII 문자 1~255자',
 
+  subrequestsFail: '{{pool}} 풀로 보내는 하위 요청이 실패합니다: {{cause}}',
+
   invalidUrl: '올바른 URL이 아닙니다',
   issuer: '쿼리가 없는 https URL이어야 합니다. http는 루프백 주소에서만 허용됩니다',
   belowSessionLifetime: '`sessionLifetime`보다 짧을 수 없습니다',

@@ -7,6 +7,8 @@ import { sendRequest } from '../../../base/http-client/request.ts'
 import { satisfies, type Claims } from '../../auth/filter/exports.ts'
 import type { Callback, Refresh } from '../filter/channel.ts'
 import { describeOAuthError } from '../../../base/http-client/oauth-error.ts'
+import { redeemUnknownCode, refusesClient, statusOf } from '../../../base/http-client/token-endpoint.ts'
+import type { TokenCheck } from '../../../observe/dependencies/token-contact.ts'
 import type { Grant } from './grants.ts'
 
 /** Of each request to the provider. */
@@ -26,6 +28,8 @@ export interface Access extends Pick<OidcProvider, 'issuer' | 'clientId' | 'scop
 interface Refused {
   readonly result: 'invalid' | 'forbidden' | 'unavailable'
   readonly cause: string
+  /** The provider has refused Haechi's own credential, which is no verdict on the user. */
+  readonly isClientRefused?: boolean
 }
 
 export type Redeemed = Refused | (Grant & { readonly result: 'allowed'; readonly claims: Claims })
@@ -80,7 +84,7 @@ export class OidcClient {
       const more = hasAll(claims, wanted) ? {} : await this.#userInfo(tokens.access_token, claims.sub)
       return { result: 'allowed', claims: { ...more, ...claims }, ...grantOf(tokens) }
     } catch (error) {
-      return { result: refusalOf(error), cause: describe(error, secrets) }
+      return { result: refusalOf(error), cause: describe(error, secrets), isClientRefused: refusesClient(error) }
     }
   }
 
@@ -103,8 +107,16 @@ export class OidcClient {
     } catch (error) {
       // A response without an OAuth error, such as a 404 from the provider's proxy, is no verdict on the user.
       const isVerdict = isOAuthError(error) || statusOf(error) === 0
-      return { result: isVerdict ? refusalOf(error) : 'unavailable', cause: describe(error, [this.#secret, token]) }
+      const cause = describe(error, [this.#secret, token])
+      return { result: isVerdict ? refusalOf(error) : 'unavailable', cause, isClientRefused: refusesClient(error) }
     }
+  }
+
+  /** Asks the token endpoint without a user. Never rejects. */
+  async check(): Promise<TokenCheck> {
+    const error = await redeemUnknownCode(this.#configuration)
+    const result = refusesClient(error) ? 'refused' : isUnreachable(error) ? 'unreachable' : 'responded'
+    return { result, status: statusOf(error), cause: describe(error, [this.#secret]) }
   }
 
   /** Revokes a refresh token, if the provider can (RFC 7009). @returns why it failed, if it did */
@@ -151,17 +163,12 @@ function chainOf(error: unknown): Error[] {
 const isOAuthError = (error: unknown): error is oidc.ResponseBodyError | oidc.WWWAuthenticateChallengeError =>
   error instanceof oidc.ResponseBodyError || error instanceof oidc.WWWAuthenticateChallengeError
 
-/** Of the provider's response; 0: the error has none. */
-function statusOf(error: unknown): number {
-  if (isOAuthError(error)) return error.status
-  const response = chainOf(error).at(-1)?.cause
-  return response instanceof Response ? response.status : 0
-}
+const isUnreachable = (error: unknown): boolean => chainOf(error).some((cause) => cause instanceof MessageError)
 
 function refusalOf(error: unknown): 'invalid' | 'forbidden' | 'unavailable' {
   if (error instanceof oidc.AuthorizationResponseError) return error.error === 'access_denied' ? 'forbidden' : 'invalid'
-  const isUnreachable = chainOf(error).some((cause) => cause instanceof MessageError)
-  return isUnreachable || statusOf(error) >= 500 || statusOf(error) === 429 ? 'unavailable' : 'invalid'
+  const status = statusOf(error)
+  return isUnreachable(error) || refusesClient(error) || status >= 500 || status === 429 ? 'unavailable' : 'invalid'
 }
 
 /** For the log. Of a response body, which may hold tokens, it quotes only the OAuth error. */

@@ -1,4 +1,7 @@
 /** A node's connection to one OpenID provider: it keeps the metadata current, and bounds the token exchanges. */
+import { ContactRecord } from '../../../observe/dependencies/contact.ts'
+import type { Contact } from '../../../observe/dependencies/dependency.ts'
+import { TokenContact } from '../../../observe/dependencies/token-contact.ts'
 import type { Callback, Refresh } from '../filter/channel.ts'
 import type { Access, OidcClient, Redeemed, Refreshed } from './client.ts'
 
@@ -21,6 +24,8 @@ export class Connection {
   client: OidcClient | undefined
   /** Why the last discovery failed; empty if it did not. */
   failure = ''
+  readonly #metadata: ContactRecord
+  readonly #tokens: TokenContact
   readonly #onChange: () => void
   readonly #closed = new AbortController()
   /** The client address of each exchange in progress. */
@@ -29,19 +34,35 @@ export class Connection {
   #discovery: Promise<void> | undefined
   #discoveredMs = -Infinity
 
-  /** @param access a text says why the provider cannot be used. @param onChange called after each discovery */
-  constructor(access: Access | string, onChange: () => void) {
+  /**
+   * @param access a text says why the provider cannot be used
+   * @param onChange called after each discovery
+   * @param before the connection under the previous settings, whose records continue
+   */
+  constructor(access: Access | string, onChange: () => void, before?: Connection) {
     this.access = access
     this.#onChange = onChange
+    this.#metadata = before === undefined ? new ContactRecord() : before.#metadata
+    this.#tokens = before === undefined ? new TokenContact() : before.#tokens
+    this.#tokens.settingsChanged()
+  }
+
+  get contact(): Contact {
+    return this.#tokens.withMetadata(this.#metadata)
   }
 
   get isUp(): boolean {
     return this.client !== undefined && this.failure === ''
   }
 
-  /** Begins a discovery if one is due. */
+  /** Begins a discovery or a check of the token endpoint, if one is due. */
   poll(): void {
     if (performance.now() - this.#discoveredMs >= (this.isUp ? refreshMs : retryMs)) void this.discover()
+    if (!this.isUp) return
+    this.#tokens.checkIfDue(async () => {
+      const check = await this.client!.check()
+      if (!this.#closed.signal.aborted) this.#tokens.checked(check)
+    })
   }
 
   /** Concurrent calls share one discovery. Never rejects. */
@@ -60,7 +81,7 @@ export class Connection {
     if (this.client === undefined) await this.discover()
     const redeemed = await this.client?.redeem(callback, wanted)
     exchanges.splice(exchanges.indexOf(callback.client), 1)
-    if (redeemed?.result === 'unavailable') void this.discover()
+    if (redeemed !== undefined) this.#record(redeemed)
     return redeemed ?? { result: 'unavailable', cause: this.failure }
   }
 
@@ -72,7 +93,7 @@ export class Connection {
     this.#tokenRequests++
     const refreshed = await this.client!.refresh(refresh, wanted)
     this.#tokenRequests--
-    if (refreshed.result === 'unavailable') void this.discover()
+    this.#record(refreshed)
     return refreshed
   }
 
@@ -89,6 +110,16 @@ export class Connection {
     this.#closed.abort()
   }
 
+  #record(outcome: Redeemed | Refreshed): void {
+    if (this.#closed.signal.aborted) return
+    if (outcome.result === 'allowed') this.#tokens.succeeded()
+    else if (outcome.isClientRefused === true) this.#tokens.refused(outcome.cause)
+    else if (outcome.result === 'unavailable') {
+      this.#tokens.checkSoon()
+      void this.discover()
+    }
+  }
+
   async #readMetadata(): Promise<void> {
     const { signal } = this.#closed
     const found = await discoverWith(this.access, signal).catch((error: unknown) => ({ cause: String(error) }))
@@ -96,7 +127,10 @@ export class Connection {
     this.#discoveredMs = performance.now()
     this.failure = 'cause' in found ? found.cause : ''
     if (!('cause' in found)) this.client = found
-    if (!signal.aborted) this.#onChange()
+    if (signal.aborted) return
+    if ('cause' in found) this.#metadata.failed(Date.now(), found.cause)
+    else this.#metadata.succeeded(Date.now())
+    this.#onChange()
   }
 }
 

@@ -2,8 +2,9 @@
 import { createHmac } from 'node:crypto'
 import { openPassword } from '../../../traffic/certificates/passwords.ts'
 import type { ConfigurationDocument } from '../../../config/schema/document.ts'
-import { impliedMaxSessionLifetime, type ForwardProvider, type OidcProvider } from '../schema.ts'
+import { impliedMaxSessionLifetime, type OidcProvider } from '../schema.ts'
 import { durationMs } from '../../../config/values/duration.ts'
+import type { Dependency } from '../../../observe/dependencies/dependency.ts'
 import type { Page } from '../../../observe/metrics/metrics.ts'
 import type { ServiceChannel } from '../../../traffic/proxy/control/channels.ts'
 import { type LoginChannel, loginChannel, type OidcPlan, type Outcome, type Question } from '../filter/channel.ts'
@@ -11,8 +12,10 @@ import { allocateNotices, Notices } from '../../../traffic/proxy/shared/notices.
 import { FailureLog } from '../../../traffic/proxy/telemetry/failure-log.ts'
 import type { TlsMaterial } from '../../../traffic/proxy/tls/material.ts'
 import type { ServiceContext, Service } from '../../../services/context.ts'
+import { providerDependency } from '../../auth/service/exports.ts'
 import type { Access } from './client.ts'
 import { Connection } from './connection.ts'
+import { ForwardContact } from './forward-contact.ts'
 import { ProviderSessions, type Counters, type ProviderParts } from './provider-sessions.ts'
 import { Refresher } from './refresher.ts'
 import { policyOf } from './session-policy.ts'
@@ -42,7 +45,8 @@ export class LoginService implements Service {
   readonly #optionalWaitMs: number
   /** Whether the cluster has reached `restartAndRefreshLevel`. */
   #isUpgraded: boolean
-  #forward: readonly ForwardProvider[] = []
+  #document: ConfigurationDocument | undefined
+  #forward = new Map<string, ForwardContact>()
   #oidc = new Map<string, Provider>()
   #authorities: TlsMaterial['authorities'] = []
 
@@ -64,7 +68,14 @@ export class LoginService implements Service {
 
   configure(document: ConfigurationDocument): void {
     const before = this.#oidc
-    this.#forward = document.authProviders?.forward ?? []
+    this.#document = document
+    this.#forward = new Map(
+      document.authProviders?.forward.map((provider) => {
+        const known = this.#forward.get(provider.name) ?? new ForwardContact(provider)
+        known.provider = provider
+        return [provider.name, known]
+      }),
+    )
     this.#oidc = new Map()
     for (const settings of document.authProviders?.oidc ?? []) {
       const old = before.get(settings.name)
@@ -99,7 +110,19 @@ export class LoginService implements Service {
 
   everySecond(): void {
     for (const { connection } of this.#oidc.values()) connection.poll()
+    for (const forward of this.#forward.values()) forward.collect()
     this.#failures.flush(performance.now(), ({ text, count }) => this.#context.log('warn', text, { count }))
+  }
+
+  dependencies(): Dependency[] {
+    return [
+      ...[...this.#oidc].map(([name, { connection }]) =>
+        providerDependency(this.#document!, 'oidc', name, connection.contact),
+      ),
+      ...[...this.#forward].map(([name, { contact, provider }]) =>
+        providerDependency(this.#document!, 'forward-auth', name, contact, provider.pool),
+      ),
+    ]
   }
 
   metrics(page: Page): void {
@@ -130,7 +153,7 @@ export class LoginService implements Service {
     const access = this.#accessOf(settings)
     if (before !== undefined && JSON.stringify(before.access) === JSON.stringify(access)) return before
     before?.close()
-    return new Connection(access, () => this.#discovered(settings.name))
+    return new Connection(access, () => this.#discovered(settings.name), before)
   }
 
   /** @returns a text if the provider cannot be used */
@@ -160,7 +183,9 @@ export class LoginService implements Service {
   }
 
   #publish(): void {
-    const forward = new Map(this.#forward.map((provider) => [provider.name, provider]))
+    const forward = new Map(
+      [...this.#forward].map(([name, { provider, counters }]) => [name, { ...provider, counters }]),
+    )
     const oidc = new Map([...this.#oidc].map(([name, provider]) => [name, this.#planOf(provider)]))
     this.#channel.publish(forward.size + oidc.size === 0 ? undefined : { forward, oidc, ended: this.#ended.memory })
   }

@@ -19,6 +19,8 @@ export class ScriptedProvider {
   userInfo: object | number = {}
   /** Resets every connection. */
   isDown = false
+  /** Every token request gets this OAuth error. */
+  refusal: { readonly status: number; readonly error: string; readonly error_description?: string } | undefined
   /** Token requests wait for this. */
   hold: Promise<void> | undefined
   tokenRequests = 0
@@ -59,6 +61,10 @@ export class ScriptedProvider {
 
   async #serve(request: IncomingMessage, response: ServerResponse): Promise<void> {
     if (this.isDown) return void request.socket.destroy()
+    if (request.url === '/token' && this.refusal !== undefined) {
+      const { status, ...body } = this.refusal
+      return void response.writeHead(status, { 'content-type': 'application/json' }).end(JSON.stringify(body))
+    }
     const result = await this.#resultOf(request)
     if (result === 404) return void response.writeHead(404).end('no such page')
     response.writeHead(typeof result === 'number' ? result : 200, { 'content-type': 'application/json' })

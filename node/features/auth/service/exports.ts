@@ -1,0 +1,2 @@
+/** What the services of other features may use. */
+export { providerDependency } from './dependency.ts'
