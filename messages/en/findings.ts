@@ -55,6 +55,7 @@ export const findingsMessages = defineMessages('findings', {
   releaseGivenUp: 'Node {{object}} was rolled back to its previous release',
   changeFailed: 'The change in revision {{object}} failed',
   scheduleRefused: 'The scheduled change {{object}} was not applied',
+  wafRulesOutdated: 'The WAF uses Core Rule Set 3, which is past its end of support',
   guardBypassable: 'Listener {{object}} has a way around a guard',
   secretUnreadable: 'The secret {{object}} cannot be decrypted',
   kubernetesFailing: 'The Kubernetes controller of {{object}} is failing',

@@ -76,6 +76,8 @@ export const remediesMessages = defineMessages('remedies', {
     'If it was not rolled back, correct it. Then dismiss the alarm in the console, or with haechi config dismiss.',
   scheduleRefused:
     'Load it into the draft (console: Revisions), review it against later changes and apply it. Then remove the scheduled change there, or with haechi schedule cancel.',
+  wafRulesOutdated:
+    'Upload a release of version 4 with `haechi files put crs4 FILE`. Set `ruleSet: crs4` and `mode: detect` in each `waf`. After ordinary use, run `haechi waf review HOST`, and block again with `--accept IDS --block`. Your own rule files, and the plugins for profiles such as `wordpress`, must be in the archive.',
   guardBypassable:
     'Run `haechi site exposure`. Move the guard to the site with `haechi site adopt`, or accept the way if it is intended.',
   secretUnreadable:

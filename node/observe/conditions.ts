@@ -99,6 +99,7 @@ export const advisories = [
   'software-missing',
   'secret-unreadable',
   'guard-bypassable',
+  'waf-rules-outdated',
   'cluster-passive',
 ] as const
 export type Advisory = (typeof advisories)[number]

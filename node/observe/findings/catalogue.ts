@@ -86,6 +86,7 @@ export const catalogue: Readonly<Record<Condition, AlarmEntry> & Record<Advisory
   'schedule-refused': alarm('change', 0, 0),
   'secret-unreadable': advisory('change'),
   'guard-bypassable': advisory('listener'),
+  'waf-rules-outdated': advisory('cluster'),
   'kubernetes-failing': alarm('kubernetes', 30, 30),
   'kubernetes-refused': alarm('kubernetes', 60, 30),
   'backup-failing': alarm('backup', 0, 0),

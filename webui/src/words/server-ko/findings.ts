@@ -56,6 +56,7 @@ export const findings: Translation<typeof findingsMessages> = {
   releaseGivenUp: '노드 {{object}}이(가) 이전 릴리스로 돌아갔습니다.',
   changeFailed: '리비전 {{object}}의 변경이 실패했습니다.',
   scheduleRefused: '예약된 변경 {{object}}이(가) 적용되지 않았습니다.',
+  wafRulesOutdated: 'WAF가 지원이 종료된 Core Rule Set 3을 사용합니다.',
   guardBypassable: '리스너 {{object}}에 보호 설정을 우회하는 경로가 있습니다.',
   secretUnreadable: '비밀 값 {{object}}을(를) 복호화할 수 없습니다.',
   kubernetesFailing: '{{object}}의 Kubernetes 컨트롤러에 오류가 있습니다.',

@@ -63,6 +63,8 @@ export const remedies: Translation<typeof remediesMessages> = {
   releaseGivenUp: '서비스는 정상입니다. 로그에서 원인을 확인한 뒤 다시 업데이트하십시오.',
   changeFailed: '롤백되지 않았다면 직접 수정하십시오. 그런 다음 배너에서 경보를 해제하십시오.',
   scheduleRefused: '리비전 페이지에서 변경을 초안으로 가져와 비교한 뒤 적용하고, 이 예약은 목록에서 삭제하십시오.',
+  wafRulesOutdated:
+    '`haechi files put crs4 FILE`로 버전 4 릴리스를 업로드하십시오. 각 `waf`에 `ruleSet: crs4`와 `mode: detect`를 설정하십시오. 평소대로 사용한 뒤 `haechi waf review HOST`를 실행하고 `--accept IDS --block`으로 다시 차단하십시오. 직접 작성한 규칙 파일과 `wordpress` 같은 프로필의 플러그인은 아카이브에 넣어야 합니다.',
   guardBypassable:
     '`haechi site exposure`를 실행하십시오. `haechi site adopt`로 보호 설정을 사이트로 옮기거나, 의도한 경로이면 수락하십시오.',
   secretUnreadable:
