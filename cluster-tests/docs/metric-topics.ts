@@ -264,6 +264,7 @@ export const metricTopics: readonly MetricTopic[] = [
   {
     title: 'Certificates',
     metrics: {
+      haechi_expiry_seconds: ['kind name renewed_by=haechi,operator'],
       haechi_certificate_expiry_seconds: ['name kind=key-pair,authority'],
       haechi_certificate_lifetime_seconds: [
         'name kind=key-pair,authority',

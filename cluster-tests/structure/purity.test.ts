@@ -37,6 +37,7 @@ const pure = [
   'node/traffic/proxy/pool/balance/*.ts',
   'node/observe/{counters,vip-errors}.ts',
   'node/observe/chart-events/events.ts',
+  'node/observe/dependencies/{combine,contact,dependency,entry,filter-scope,impact,kinds,warning}.ts',
   'node/observe/findings/*.ts',
   'node/observe/gossip/deltas.ts',
   'node/observe/history/series.ts',

@@ -57,10 +57,17 @@ export const remediesMessages = defineMessages('remedies', {
   http3Failing: 'Clients use TCP meanwhile. Fix the cause, or turn HTTP/3 off.',
   acmeFailing:
     'The current certificate, if any, stays in use. Fix the cause, then run haechi acme renew or wait for the next attempt.',
-  certificateExpired: 'Clients reject it. Replace it with a new certificate.',
+  certificateExpired: 'Connections that need it fail. Replace the certificate or revocation list.',
   chainIncomplete:
     'Clients that lack it refuse the connection. Upload the certificate again with its intermediate. If the issuer is your own root CA, add that to the certificate store.',
-  certificateExpiring: 'Replace it with a renewed certificate; no connection is interrupted.',
+  certificateExpiring: 'Replace the certificate or revocation list; no connection is interrupted.',
+  dependencyFailing:
+    'A failover does not help if all nodes are affected. Check the service, the way to it, and the credential that Haechi uses.',
+  dependencyExpiring:
+    'Replace it before then. Revoke a replaced API token, and note the new date of a replaced secret.',
+  dependencyExpired: 'Replace it. Revoke a replaced API token, and note the new date of a replaced secret.',
+  secretDateUnmatched:
+    'Its object may have been renamed or removed. Correct or remove the entry in secretDates; until then its date still warns.',
   monitorFailing:
     'Clients may be affected even if all members are healthy. Fix the cause, then check with haechi monitor run.',
   outageSuspected: 'If this lasts, another finding names the cause within seconds.',

@@ -262,6 +262,8 @@ test('the routes and their required roles match the expected list', async (t) =>
     'GET /api/v1/drills/:id viewer',
     'GET /api/v1/drills/:id/page viewer',
     'GET /api/v1/events viewer',
+    'GET /api/v1/expiry viewer',
+    'GET /api/v1/expiry/secrets viewer',
     'GET /api/v1/exposure viewer',
     'GET /api/v1/files viewer',
     'GET /api/v1/findings viewer',

@@ -41,6 +41,7 @@ import { signingRequestRoutes } from './routes/config/signing-requests.ts'
 import { certificateRoutes } from './routes/config/certificates.ts'
 import { authorityRoutes } from './routes/cluster/authority.ts'
 import { clusterRoutes, metricsRoute } from './routes/cluster/cluster.ts'
+import { expiryRoutes } from './routes/cluster/expiry.ts'
 import { configRoutes } from './routes/config/config.ts'
 import { externalRefusal } from './auth/external-accounts.ts'
 import { limitConnections } from './core/connections.ts'
@@ -270,6 +271,7 @@ export async function build(
       signInRoutes,
       providerRoutes,
       clusterRoutes,
+      expiryRoutes,
       authorityRoutes,
       handOverRoutes,
       quorumRoutes,

@@ -19,6 +19,7 @@ import { Forwarding } from '../traffic/forward/nat/forwarding.ts'
 import { commit } from '../traffic/forward/nat/kernel.ts'
 import { RequestSamples } from '../changes/review/sample/service.ts'
 import { ProviderWatch } from '../api/auth/provider-watch.ts'
+import { ExpiryService } from '../services/expiry/service.ts'
 import { HostService } from '../services/host/service.ts'
 import { ClientResets } from '../cluster/client-resets/service.ts'
 import { ClusterSessions } from '../state/sessions/cluster.ts'
@@ -85,6 +86,7 @@ export function createClusterPlane(options: Options) {
     clusterServices: [
       AuthorityService,
       ClientResets,
+      ExpiryService,
       HostService,
       RequestSamples,
       VipPlacement,

@@ -19,6 +19,7 @@ import { ChartEvents } from '../observe/chart-events/events.ts'
 import { type Assessment, assessSteps } from '../observe/findings/assess.ts'
 import type { Evidence } from '../observe/findings/finding.ts'
 import { ThresholdWatch } from '../observe/findings/thresholds.ts'
+import { ExpiryService } from '../services/expiry/service.ts'
 import type { ClusterPlane } from './cluster-plane.ts'
 import type { Parts } from './parts.ts'
 import { type Service, servicesOf } from './placement/services.ts'
@@ -142,6 +143,7 @@ export class Monitoring {
         .map(({ peer }) => peer.id),
       clocks: this.#clocks,
       certificates: plane.certificates.served,
+      dependencies: plane.services.get(ExpiryService).entries(),
       exceeded: this.#thresholds.exceeded,
       advisories: plane.services.call('advisories').flat(),
     })

@@ -27,7 +27,14 @@ export const level8Conditions = [
 ] as const
 
 /** The same for command level 9. */
-export const level9Conditions = ['clients-missing', 'storage-damaged', 'history-forked'] as const
+export const level9Conditions = [
+  'clients-missing',
+  'storage-damaged',
+  'history-forked',
+  'dependency-failing',
+  'dependency-expiring',
+  'dependency-expired',
+] as const
 
 /** The findings that raise an alarm when they last. */
 export const conditions = [
@@ -98,6 +105,7 @@ export const advisories = [
   'io-uring-unavailable',
   'software-missing',
   'secret-unreadable',
+  'secret-date-unmatched',
   'guard-bypassable',
   'waf-rules-outdated',
   'cluster-passive',
@@ -121,6 +129,7 @@ export const objectKinds = [
   'backup',
   'syslog',
   'destination',
+  'dependency',
   'cluster',
 ] as const
 export type ObjectKind = (typeof objectKinds)[number]

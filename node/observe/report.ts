@@ -95,6 +95,28 @@ export const Person = Type.Object({
 })
 export type Person = Shape<typeof Person>
 
+const Names = Type.Optional(List(Type.String()))
+
+/** See `dependencies/dependency.ts`. A later release may have other kinds. */
+const ReportedDependency = Type.Object({
+  kind: Type.String(),
+  name: Type.String(),
+  affects: Type.Optional(Type.Object({ sites: Names, listeners: Names, pools: Names })),
+  deadline: Type.Optional(
+    Type.Object({
+      startEpochMs: Type.Optional(EpochMs),
+      endEpochMs: EpochMs,
+      renewalDueEpochMs: Type.Optional(EpochMs),
+      silence: Type.Optional(OneOf(['unused', 'own-finding'])),
+    }),
+  ),
+  lastSuccessEpochMs: Type.Optional(EpochMs),
+  lastFailure: Type.Optional(Type.Object({ atEpochMs: EpochMs, cause: Type.String(), causeCoded: CodedMessage })),
+  isFailing: Type.Boolean(),
+  ownFinding: Type.Optional(AlarmCondition),
+})
+export type ReportedDependency = Shape<typeof ReportedDependency>
+
 /** Gossiped every second (`gossip/`). */
 export const NodeReport = Type.Object({
   id: Type.String(),
@@ -114,12 +136,16 @@ export const NodeReport = Type.Object({
         detail: Type.String(),
         detailCoded: CodedMessage,
         sites: Type.Optional(List(Type.String({ description: 'An affected host name, in lower case.' }))),
+        listeners: Type.Optional(List(Type.String({ description: 'An affected listener.' }))),
+        pools: Type.Optional(List(Type.String({ description: 'An affected pool.' }))),
         isSecondary: Type.Optional(
           Type.Boolean({ description: 'It only repeats problems of VIPs, listeners or pools.' }),
         ),
       }),
     ),
   ),
+  /** Its entries of the register that other nodes may lack. Absent: none. */
+  dependencies: Type.Optional(List(ReportedDependency)),
   /** Signs of an outage that are too new to move VIPs or raise alarms. Absent without any. */
   earlySigns: Type.Optional(
     Type.Object({

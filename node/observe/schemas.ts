@@ -348,6 +348,7 @@ export const trafficReasons = [
   'listener-down',
   'listener-errors',
   'pool-slow',
+  'dependency-failing',
 ] as const
 export const redundancyReasons = [
   'history-forked',

@@ -195,6 +195,8 @@ export interface Service {
   advisories?(): readonly Finding[]
   /** What it uses that expires, and the outside services that it needs. Called every second. */
   dependencies?(): readonly Dependency[]
+  /** When it is due to renew a key pair, or an authority's revocation lists, in the store. Undefined: it does not. */
+  renewalDue?(kind: 'certificate' | 'revocation-list', name: string): number | undefined
   /** Its fields of this node's status report. */
   report?(): Partial<NodeReport>
   metrics?(page: Page): void

@@ -9,9 +9,7 @@ demand('whole-core')
 function addProblems(node): void {
   const original = node.overview.bind(node)
   const changes = { 'api/0': { latencyMs: 4000 }, 'shop/2': { standby: true } }
-  const expiring = [
-    { name: 'legacy', kind: 'key-pair', state: 'expired', notAfterEpochMs: Date.now(), what: 'CN=legacy' },
-  ]
+  const dependencies = [{ kind: 'certificate', name: 'legacy', deadline: { endEpochMs: 1, what: 'CN=legacy' } }]
   node.overview = (history) => {
     const overview = original(history)
     const pools = overview.pools.map((pool) => ({
@@ -19,7 +17,7 @@ function addProblems(node): void {
       severity: undefined,
       members: pool.members.map((one, at) => ({ ...one, ...changes[`${pool.name}/${at}`] })),
     }))
-    return assess({ overview: { ...overview, pools, expiring }, document: node.current.document }).overview
+    return assess({ overview: { ...overview, pools }, dependencies, document: node.current.document }).overview
   }
 }
 

@@ -447,6 +447,12 @@ export const koreanAlarms: Readonly<Record<Condition, readonly [title: (object: 
     (object) => `인증서 ${object}이(가) 만료되었습니다`,
     '클라이언트가 거부합니다. 새 인증서로 교체하십시오.',
   ],
+  'dependency-failing': [
+    (object) => `외부 서비스 ${object}에 장애가 있습니다`,
+    '서비스와 네트워크, 자격 증명을 확인하십시오.',
+  ],
+  'dependency-expiring': [(object) => `${object}이(가) 곧 만료됩니다`, '만료 전에 교체하십시오.'],
+  'dependency-expired': [(object) => `${object}이(가) 만료되었습니다`, '교체하십시오.'],
   'acme-failing': [
     (object) => `인증서 ${object}을(를) ACME로 발급받지 못했습니다`,
     '기존 인증서를 계속 사용합니다. 원인을 해결한 뒤 다시 갱신하십시오.',

@@ -46,6 +46,7 @@ const narrowSections = new Set([
   'console',
   'directory',
   'monitors',
+  'secretDates',
   'snmp',
   'syslog',
   'xds',

@@ -73,6 +73,7 @@ export function* coverageOf(active: ConfigurationDocument, draft: ConfigurationD
     'accessLists',
     'alarms',
     'monitors',
+    'secretDates',
     'servers',
     'sites',
     ...sections,

@@ -25,6 +25,7 @@ const reasons: Readonly<Record<Part['reasons'][number]['code'], string>> = {
   'pool-down': 'pool % has no available member',
   'pool-errors': 'pool % returns errors',
   'pool-slow': 'pool % still serves, but its health checks time out',
+  'dependency-failing': 'outside service % is failing',
   'holder-fault': 'holder %',
   'node-fault': '%',
   'network-down': '%',

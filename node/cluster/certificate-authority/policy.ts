@@ -1,6 +1,7 @@
 /** When the cluster's certificates are renewed, and which alarms their dates raise. */
 import { certificatesMessages } from '../../../messages/en/certificates.ts'
 import { coded, type Message } from '../../../messages/message.ts'
+import type { Dependency } from '../../observe/dependencies/dependency.ts'
 import type { NodeTrouble } from '../../observe/report.ts'
 import { authorityRecordsLevel } from '../../state/records.ts'
 import type { AuthorityView } from './schemas.ts'
@@ -23,6 +24,20 @@ export function renewalObstacle(level: number, voterClocks: readonly (number | u
 /** The members whose date is before the CA's first day. They are reported even if most clocks agree with them. */
 export function resetClocks({ nodes, notBeforeEpochMs }: AuthorityView, nowEpochMs: number): AuthorityView['nodes'] {
   return nodes.filter(({ clockAheadMs }) => clockAheadMs !== null && nowEpochMs + clockAheadMs < notBeforeEpochMs)
+}
+
+/** The dates for the register. `authorityTroubles` warns about them. */
+export function authorityDeadlines({ notAfterEpochMs, replacedNotAfterEpochMs, nodes }: AuthorityView): Dependency[] {
+  const entry = (name: string, endEpochMs: number | null, renewsItself: boolean): Dependency[] => {
+    if (endEpochMs === null) return []
+    const renewalDueEpochMs = renewsItself ? endEpochMs - renewBeforeMs : undefined
+    return [{ kind: 'cluster-certificate', name, deadline: { endEpochMs, renewalDueEpochMs, silence: 'own-finding' } }]
+  }
+  return [
+    ...entry('ca', notAfterEpochMs, true),
+    ...entry('previous-ca', replacedNotAfterEpochMs, false),
+    ...nodes.flatMap((node) => entry(`node:${node.id}`, node.notAfterEpochMs, true)),
+  ]
 }
 
 /** `obstacle`: the result of `renewalObstacle`. */

@@ -8,13 +8,14 @@ import { holdText, readHeld, readHeldIfPresent } from '../../../consensus/storag
 import { certificatesMessages } from '../../../messages/en/certificates.ts'
 import { coded, type Message, messageAt, textOf } from '../../../messages/message.ts'
 import type { CertificateAnnouncement, MemberCertificates } from '../../base/ipc/link.ts'
+import type { Dependency } from '../../observe/dependencies/dependency.ts'
 import type { Page } from '../../observe/metrics/metrics.ts'
 import type { NodeTrouble } from '../../observe/report.ts'
 import type { ClusterServiceContext, Service } from '../../services/context.ts'
 import { authorityRecordsLevel, type StoredRecord } from '../../state/records.ts'
 import type { Actor } from '../../state/types.ts'
 import { type Announced, Announcements } from './announcements.ts'
-import { authorityTroubles, renewalObstacle, renewBeforeMs, resetClocks } from './policy.ts'
+import { authorityDeadlines, authorityTroubles, renewalObstacle, renewBeforeMs, resetClocks } from './policy.ts'
 import type { AuthorityView } from './schemas.ts'
 
 const retryMs = 10_000
@@ -153,6 +154,11 @@ export class AuthorityService implements Service {
   troubles(): NodeTrouble[] {
     const view = this.view()
     return view === undefined ? [] : authorityTroubles(view, this.#obstacle(), Date.now())
+  }
+
+  dependencies(): Dependency[] {
+    const view = this.view()
+    return view === undefined ? [] : authorityDeadlines(view)
   }
 
   metrics(page: Page): void {

@@ -37,6 +37,7 @@ import { checkListenersOfUnixMembers, checkUnixMember } from './unix-members.ts'
 import { checkCombinedChecks, checkHealthReferences } from './combined-checks.ts'
 import { checkSites } from './sites.ts'
 import { siteRuleMessages } from '../../../messages/en/site-rules.ts'
+import { checkUnique } from './unique-names.ts'
 import { checkRuleVariables } from './rule-variables.ts'
 
 /** A validation rule. A slow one is a generator, so that a large document does not block the event loop. */
@@ -72,6 +73,7 @@ export function* checkSemantics(document: ConfigurationDocument, text: string, o
     checkDiscovery,
     checkDns,
     checkAlarms,
+    () => checkUnique(document.secretDates ?? [], '/secretDates', 'path', out),
   ]
   for (const rule of rules) {
     yield* rule(document, out) ?? []

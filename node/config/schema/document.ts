@@ -68,6 +68,7 @@ import {
 import { secretPatternText } from './base/secret.ts'
 import { connectionPatternText } from './base/connection.ts'
 import type { DurationLimits } from './base/feature.ts'
+import { documentSecretDateFields, secretDatePatternText } from './secret-dates.ts'
 import { documentSiteFields } from './site.ts'
 import { filterFields, ofFeatures } from './feature-fields.ts'
 import { clientAddressFields } from './base/client-address.ts'
@@ -99,6 +100,7 @@ export const patternText: Readonly<Record<string, Message>> = {
   ...dnsPatternText,
   ...alarmPatternText,
   ...secretPatternText,
+  ...secretDatePatternText,
   ...ofFeatures('patternText'),
 }
 
@@ -474,6 +476,7 @@ export const ConfigurationDocument = Type.Object(
       { level: 7 },
     ),
     ...documentSiteFields,
+    ...documentSecretDateFields,
   },
   { ...closed, $id: 'ConfigurationDocument', title: 'Haechi configuration document' },
 )

@@ -1,5 +1,5 @@
 /** The secrets of a document: the texts with the annotation `secret`. Pure. */
-import { textFinder, textMapper } from './annotated-texts.ts'
+import { type AnnotatedText, namedPath, textFinder, textMapper } from './annotated-texts.ts'
 import type { Annotations } from './base/parts.ts'
 import type { ConfigurationDocument } from './document.ts'
 
@@ -7,6 +7,12 @@ const mapSecrets = textMapper(({ secret }) => secret !== undefined)
 
 /** The fields that are secret as a whole, which excludes URLs. */
 export const secretFieldsOf = textFinder(({ secret, secretPart }) => secret !== undefined && secretPart === undefined)
+
+const findSecrets = textFinder(({ secret }) => secret !== undefined)
+
+/** All secrets, by the path that `secretDates` uses. */
+export const secretsByPath = (document: ConfigurationDocument): ReadonlyMap<string, AnnotatedText> =>
+  new Map(findSecrets(document).map((found) => [namedPath(document, found.field), found]))
 
 /** The document with each secret replaced by the result of `change`. */
 export function withSecrets(

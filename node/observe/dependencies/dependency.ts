@@ -1,7 +1,12 @@
 /** An entry of the register: something that expires, or an outside service that can fail. Pure. */
 import type { Reason } from '../../../messages/reason.ts'
-import type { Scope } from '../findings/finding.ts'
+import type { Condition } from '../conditions.ts'
 import type { DependencyKind } from './kinds.ts'
+
+/** Objects by name. A member is `pool/member`, and a server `address:port`. */
+export type Scope = {
+  readonly [Kind in 'sites' | 'listeners' | 'pools' | 'members' | 'servers']?: readonly string[] | undefined
+}
 
 export interface Dependency {
   readonly kind: DependencyKind
@@ -12,6 +17,8 @@ export interface Dependency {
   readonly deadline?: Deadline | undefined
   /** Only for an outside service. */
   readonly contact?: Contact | undefined
+  /** The finding that reports its failures already, in place of `dependency-failing`. */
+  readonly ownFinding?: Condition | undefined
 }
 
 export interface Deadline {
@@ -20,6 +27,10 @@ export interface Deadline {
   readonly endEpochMs: number
   /** When it should have renewed itself. Undefined: a person renews it. */
   readonly renewalDueEpochMs?: number | undefined
+  /** The part that ends, such as the subject of an intermediate certificate. */
+  readonly what?: Reason | undefined
+  /** Why the register does not warn: nothing needs it, or its owner has a finding for the date. */
+  readonly silence?: 'unused' | 'own-finding' | undefined
 }
 
 /** This node's attempts to use an outside service. */

@@ -1,6 +1,6 @@
 /** What breaks where the settings of a filter are. Pure. */
 import type { FilterPlace } from '../../config/schema/filter-settings.ts'
-import type { Scope } from '../findings/finding.ts'
+import type { Scope } from './dependency.ts'
 
 /** A listener stands for all its sites, so it is named only where no host name narrows the settings. */
 export function scopeOfPlaces(places: readonly FilterPlace[]): Scope {

@@ -7,6 +7,8 @@ export const deadlineKinds = [
   'revocation-list',
   'cluster-certificate',
   'api-token',
+  'ocsp-response',
+  'secret',
 ] as const
 
 /** Outside services. They can also have a date, such as that of their secret. */

@@ -4,6 +4,7 @@ import type { ClusterOverview } from '../schemas.ts'
 import { withTakeovers } from '../takeover/takeovers.ts'
 import { incidentsOf } from './causes.ts'
 import { checkCertificates } from './certificates.ts'
+import { checkDependencies } from './dependencies.ts'
 import { checkEarlySigns, checkFaults } from './faults.ts'
 import { type Evidence, finding, type Incident } from './finding.ts'
 import { checkFork } from './fork.ts'
@@ -18,7 +19,7 @@ import { withIsolation } from './isolation.ts'
 
 const maxInOverview = 50
 
-export interface Assessment extends Pick<Evidence, 'document'> {
+export interface Assessment extends Pick<Evidence, 'document' | 'dependencies'> {
   readonly overview: ClusterOverview
   /** The incidents, the most severe first. */
   readonly incidents: readonly Incident[]
@@ -42,6 +43,7 @@ export function* assessSteps(input: Evidence): Steps<Assessment> {
     ...checkVips(evidence),
     ...checkListeners(evidence, pools.byListener),
     ...checkCertificates(evidence),
+    ...checkDependencies(evidence),
     ...checkSecrets(evidence),
     ...(evidence.advisories ?? []),
     ...pools.findings,
@@ -63,5 +65,5 @@ export function* assessSteps(input: Evidence): Steps<Assessment> {
     listeners: withSeverities(listeners, 'listeners', findings),
     pools: withSeverities(overview.pools, 'pools', findings),
   }
-  return { overview: { ...overview, ...rows, state, ...shown }, document, incidents }
+  return { overview: { ...overview, ...rows, state, ...shown }, document, incidents, dependencies: input.dependencies }
 }

@@ -53,6 +53,8 @@ export const catalogue: Readonly<Record<Condition, AlarmEntry> & Record<Advisory
   // Servers and pools. The 45 s ignore one burst of failed or slow requests, which stays in the figures for 30 s.
   'server-network-down': alarm('network', 10, 60),
   'server-down': alarm('server', 10, 60),
+  'dependency-expired': alarm('dependency', 0, 0),
+  'dependency-failing': alarm('dependency', 5, 60),
   'discovery-failing': alarm('member', 15, 60),
   'pool-empty': alarm('pool', 3, 30),
   'standby-lost': alarm('pool', 10, 60),
@@ -73,6 +75,7 @@ export const catalogue: Readonly<Record<Condition, AlarmEntry> & Record<Advisory
   'certificate-expired': alarm('certificate', 0, 0),
   'chain-incomplete': alarm('certificate', 0, 0),
   'certificate-expiring': alarm('certificate', 0, 0),
+  'dependency-expiring': alarm('dependency', 0, 0),
   'monitor-failing': alarm('monitor', 5, 10),
   // Operation.
   'cluster-passive': advisory('cluster'),
@@ -85,6 +88,7 @@ export const catalogue: Readonly<Record<Condition, AlarmEntry> & Record<Advisory
   'change-failed': alarm('change', 0, 0),
   'schedule-refused': alarm('change', 0, 0),
   'secret-unreadable': advisory('change'),
+  'secret-date-unmatched': advisory('dependency'),
   'guard-bypassable': advisory('listener'),
   'waf-rules-outdated': advisory('cluster'),
   'kubernetes-failing': alarm('kubernetes', 30, 30),

@@ -3,13 +3,12 @@ import type { Reason } from '../../../messages/reason.ts'
 import type { FaultKind } from '../../base/ipc/measurements.ts'
 import type { ConfigurationDocument } from '../../config/schema/document.ts'
 import type { FindingCode, Severity } from '../conditions.ts'
+import type { Scope } from '../dependencies/dependency.ts'
+import type { Entry } from '../dependencies/entry.ts'
 import type { ClusterOverview, OverviewState } from '../schemas.ts'
 import type { Measured } from '../takeover/takeovers.ts'
 
-/** Objects by name. A member is `pool/member`, and a server `address:port`. */
-export type Scope = {
-  readonly [Kind in 'sites' | 'listeners' | 'pools' | 'members' | 'servers']?: readonly string[] | undefined
-}
+export type { Scope }
 
 export interface Finding extends Scope {
   readonly code: FindingCode
@@ -61,6 +60,8 @@ export interface Evidence {
     /** The issuers that are known not to be root CAs. */
     readonly intermediates?: ReadonlySet<string>
   }
+  /** The register of deadlines and outside services. */
+  readonly dependencies?: readonly Entry[] | undefined
   /** The paths of the stored secrets that cannot be decrypted. */
   readonly unreadableSecrets?: readonly string[]
   /** What the services' `advisories` hooks return. */

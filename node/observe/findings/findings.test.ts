@@ -124,22 +124,6 @@ const cases: readonly (readonly [what: string, more: Partial<ClusterOverview>, e
 ]
 for (const [what, more, expected] of cases) test(what, (t) => t.deepEqual(found(more), expected))
 
-test('a certificate alarm escalates a month, a week and a day before expiry', (t) => {
-  const day = 86_400_000
-  const one = (days: number, state: 'soon' | 'urgent' | 'expired') =>
-    found({
-      expiring: [
-        { name: 'site', kind: 'key-pair', state, notAfterEpochMs: 1_790_000_000_000 + days * day, what: 'CN=a' },
-      ],
-    })
-  t.deepEqual([one(29, 'soon'), one(6, 'urgent'), one(0.5, 'urgent'), one(-1, 'expired')].flat(), [
-    'info certificate-expiring site 30',
-    'warning certificate-expiring site 7',
-    'critical certificate-expiring site 1',
-    'critical certificate-expired site',
-  ])
-})
-
 test('a clock difference names both of two nodes, but only the outlier of three', (t) => {
   t.deepEqual(found({}, { n2: -5000 }), ['warning clock-off n1 n2'])
   t.deepEqual(found({}, { n2: 10, n3: 5000 }), ['warning clock-off n3'])

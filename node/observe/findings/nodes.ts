@@ -103,19 +103,19 @@ function* checkReport(id: string, report: NodeReport, { document }: Evidence): G
   if (troubles === undefined && report.degraded !== '')
     yield finding('warning', 'node-degraded', id, { detail: messageAt(report, 'degraded'), stage: 'warning' })
   for (const trouble of troubles?.filter(({ condition }) => isCondition(condition)) ?? []) {
-    const { severity, condition, object, sites, isSecondary } = trouble
+    const { severity, condition, object, sites, listeners, pools, isSecondary } = trouble
     // A monitor fails while its site is out of service.
     const monitored = condition === 'monitor-failing' ? (sites ?? []) : []
     const outages = monitored
       .flatMap((site) => usageOf(document).of('site', site))
       .flatMap(({ listener, pool }) => [`outage/${listener}`, `pool-empty/${pool}`])
-    const dueTo = isSecondary === true ? [`node/${id}`] : outages
+    const dueTo = isSecondary === true ? [`node/${id}`] : [...outages, ...monitored.map((site) => `site/${site}`)]
     const explains = condition === 'workers-missing' || condition === 'node-degraded' ? [`node/${id}`] : []
     // A collector that several nodes cannot reach is one cause.
     if (condition === 'syslog-failing')
       for (const topics of [dueTo, explains]) topics.push(`collector/${object.slice(id.length + 1)}`)
     const detail = messageAt(trouble, 'detail')
-    const more = { detail, stage: severity, sites, dueTo, explains }
+    const more = { detail, stage: severity, sites, listeners, pools, dueTo, explains }
     if (condition !== 'clients-missing') yield finding(severity, condition, object, more)
     else {
       const traffic = [{ code: 'holder-fault', object, ...coded('detail', detail) }] as const

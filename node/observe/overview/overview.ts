@@ -342,7 +342,9 @@ function routeViews(listener: Listener, rates: Rates): RouteView[] {
  */
 export function withoutCounters(overview: ClusterOverview): ClusterOverview {
   const nodes = overview.nodes.map((node) =>
-    node.report === null ? node : { ...node, report: { ...node.report, listeners: [], members: [], services: [] } },
+    node.report === null
+      ? node
+      : { ...node, report: { ...node.report, listeners: [], members: [], services: [], dependencies: [] } },
   )
   return { ...overview, nodes }
 }

@@ -1,6 +1,6 @@
 /** Describes stored certificates for the API and metrics: names, issuer, validity. Each is parsed once. */
 import { summariesOf } from '../../base/x509/summary.ts'
-import { pemBlocks, certificatesOf, factsOf, nextUpdateOf, type CertificateFacts } from './facts.ts'
+import { pemBlocks, certificatesOf, factsOf, revocationPeriodOf, type CertificateFacts } from './facts.ts'
 import { daysLeft, expiryOf, type ExpiryState, type Validity } from './expiry.ts'
 import { ocspFactsOf, type OcspFacts } from './ocsp.ts'
 import type { StoredCertificate } from '../../state/types.ts'
@@ -44,7 +44,8 @@ export function describe(stored: StoredCertificate): Description {
         ? Math.min(...certificates.map(({ notAfterEpochMs }) => notAfterEpochMs))
         : Math.max(...certificates.map(({ notAfterEpochMs }) => notAfterEpochMs)),
     revocationLists: stored.kind === 'authority' ? pemBlocks(stored.revocations).length : 0,
-    revocationsNextUpdateEpochMs: stored.kind === 'authority' ? nextUpdateOf(stored.revocations) : undefined,
+    revocationsNextUpdateEpochMs:
+      stored.kind === 'authority' ? revocationPeriodOf(stored.revocations)?.nextUpdateEpochMs : undefined,
     ocsp: stored.kind === 'key-pair' && stored.ocspResponse.length > 0 ? ocspFactsOf(stored.ocspResponse) : undefined,
   }
   known.set(stored, description)

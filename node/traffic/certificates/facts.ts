@@ -92,23 +92,30 @@ export function keyTypeOf(key: KeyObject): string {
   }
 }
 
-/** The earliest next update of the revocation lists, in epoch milliseconds; undefined if none has one. */
-export function nextUpdateOf(revocations: string): number | undefined {
-  const times = pemBlocks(revocations).flatMap(({ text }) => revocationTimes(text)?.nextUpdateEpochMs ?? [])
-  return times.length === 0 ? undefined : Math.min(...times)
+interface ListPeriod {
+  readonly thisUpdateEpochMs: number
+  readonly nextUpdateEpochMs: number
 }
 
-/** Times of a revocation list (RFC 5280 §5.1.2); undefined if it is not one. A list may lack `nextUpdateEpochMs`. */
-function revocationTimes(
-  pem: string,
-): { readonly thisUpdateEpochMs: number; readonly nextUpdateEpochMs: number | undefined } | undefined {
+/** The period of the first issuer that is left without a current list. Undefined if no list has a next update. */
+export function revocationPeriodOf(revocations: string): ListPeriod | undefined {
+  const lists = pemBlocks(revocations).flatMap(({ text }) => revocationTimes(text) ?? [])
+  const byEnd = lists.toSorted((a, b) => Math.sign(a.nextUpdateEpochMs - b.nextUpdateEpochMs) || 0)
+  const latest = new Map(byEnd.map((list) => [list.issuer, list]))
+  return byEnd.find((list) => latest.get(list.issuer) === list && list.nextUpdateEpochMs < Infinity)
+}
+
+/** Times of a revocation list (RFC 5280 §5.1.2); undefined if it is not one. Without a next update, that is Infinity. */
+function revocationTimes(pem: string): (ListPeriod & { readonly issuer: string }) | undefined {
   const outer = inside(rootOf(pem), tags.sequence)
   const list = inside(outer?.[0], tags.sequence)
   if (list === undefined) return undefined
   // TBSCertList: version (optional), signature, issuer, thisUpdate, nextUpdate (optional), …
   const at = list.findIndex(({ tag }) => tag === tags.utcTime || tag === tags.generalizedTime)
   const thisUpdateEpochMs = readTime(list[at])
-  return thisUpdateEpochMs === undefined ? undefined : { thisUpdateEpochMs, nextUpdateEpochMs: readTime(list[at + 1]) }
+  if (thisUpdateEpochMs === undefined) return undefined
+  const issuer = Buffer.from(list[at - 1]?.whole ?? []).toString('hex')
+  return { issuer, thisUpdateEpochMs, nextUpdateEpochMs: readTime(list[at + 1]) ?? Infinity }
 }
 
 function rootOf(pem: string): { tag: number; content: Uint8Array; whole: Uint8Array } | undefined {

@@ -5,7 +5,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import test, { type ExecutionContext } from 'ava'
-import { certificatesOf, factsOf, nextUpdateOf } from './facts.ts'
+import { certificatesOf, factsOf, revocationPeriodOf } from './facts.ts'
 import { importCertificate } from './import.ts'
 import { readCertificate, type KeyPairInput, type ReadResult } from './read.ts'
 import { dayMs, makeCertificate, makeRevocations, type KeyType } from './testing/chain.ts'
@@ -252,7 +252,7 @@ test('several CA certificates are read with their revocation lists', async (t) =
     warnings,
     warningsCoded: [{ code: 'certificates.listMissing', params: { subject: 'CN=Middle' }, text: warnings[0] }],
   })
-  t.true(Math.abs(nextUpdateOf(list)! - (Date.now() + 7 * dayMs)) < 60_000)
+  t.true(Math.abs(revocationPeriodOf(list)!.nextUpdateEpochMs - (Date.now() + 7 * dayMs)) < 60_000)
   t.deepEqual(
     await authority(root.pem + middle.pem, list.replaceAll('X509 CRL', 'CRL')),
     result,

@@ -22,6 +22,7 @@ const pages: Readonly<Record<FindingView['kind'], string>> = {
   backup: '/backup',
   syslog: '/logs',
   destination: '/alarms',
+  dependency: '/expiry',
   change: '/revisions',
 }
 

@@ -5,6 +5,8 @@ import type { ClusterServiceContext, Service, ServiceCluster } from '../../../se
 import { ChallengeFeed } from './challenge-feed.ts'
 import { AcmeManager } from './manager.ts'
 import { createOutside } from './outside.ts'
+import { plansOf } from './plan.ts'
+import { standingOf } from './schedule.ts'
 import { AcmeRecords, type NodeChallenges } from './records.ts'
 import { acmeMetrics, AcmeTroubles } from './status.ts'
 
@@ -41,6 +43,11 @@ export class AcmeService implements Service {
 
   troubles(): NodeTrouble[] {
     return this.#cluster.isCurrent() && !this.#cluster.state().isPassive ? this.#troubles.check(Date.now()) : []
+  }
+
+  renewalDue(kind: string, name: string): number | undefined {
+    const plan = kind === 'certificate' ? plansOf(this.#cluster.state().document).get(name) : undefined
+    return plan && standingOf(plan, this.#records, Date.now()).renewal?.atEpochMs
   }
 
   report(): Partial<NodeReport> {

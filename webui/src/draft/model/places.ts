@@ -14,6 +14,7 @@ export interface Place {
 const corePlaces: Readonly<Record<string, string>> = {
   accessLists: '/listeners',
   alarms: '/alarms',
+  secretDates: '/expiry',
   sites: '/sites',
   discovery: '/pools',
   console: '/nodes',

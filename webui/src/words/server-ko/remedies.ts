@@ -50,10 +50,16 @@ export const remedies: Translation<typeof remediesMessages> = {
   memberExcluded: '리스너 페이지의 멤버 설정을 확인하십시오.',
   http3Failing: '클라이언트는 TCP를 사용합니다. 원인을 해결하거나 HTTP/3을 끄십시오.',
   acmeFailing: '원인을 해결한 뒤 다시 갱신하십시오.',
-  certificateExpired: '클라이언트가 거부합니다. 새 인증서로 교체하십시오.',
+  certificateExpired: '이를 사용하는 연결이 실패합니다. 인증서 또는 폐기 목록을 교체하십시오.',
   chainIncomplete:
     '중간 인증서를 포함하여 다시 업로드하십시오. 발급자가 자체 루트 CA라면 인증서 저장소에 추가하십시오.',
-  certificateExpiring: '갱신한 인증서로 교체하십시오. 연결은 끊기지 않습니다.',
+  certificateExpiring: '인증서 또는 폐기 목록을 교체하십시오. 연결은 끊기지 않습니다.',
+  dependencyFailing:
+    '모든 노드가 영향을 받으면 페일오버로 해결되지 않습니다. 서비스와 네트워크 경로, Haechi가 사용하는 자격 증명을 확인하십시오.',
+  dependencyExpiring: '만료 전에 교체하십시오. 교체한 API 토큰은 폐기하고, 교체한 비밀 값은 새 만료일을 기록하십시오.',
+  dependencyExpired: '교체하십시오. 교체한 API 토큰은 폐기하고, 교체한 비밀 값은 새 만료일을 기록하십시오.',
+  secretDateUnmatched:
+    '오브젝트의 이름이 바뀌었거나 삭제되었을 수 있습니다. secretDates의 항목을 수정하거나 삭제하십시오. 그때까지는 기록된 날짜로 계속 경고합니다.',
   monitorFailing: '원인을 해결한 뒤 모니터를 다시 실행하십시오.',
   outageSuspected: '계속되면 몇 초 안에 원인이 표시됩니다.',
   nodeLagging: '디스크와 네트워크, 해당 노드의 로그를 확인하십시오.',
