@@ -79,6 +79,7 @@ export const certificatesMessages = defineMessages('certificates', {
 
   // Problems of a node.
   notInUse: 'certificates are not in use: {{reason}}',
+  ocspFailed: 'the response for certificate {{name}} {{cause}}',
   keyNotOpened: "certificate {{name}}: its key cannot be decrypted with this node's ca.key",
   ticketKeysNotOpened: "the keys of TLS session tickets cannot be decrypted with this node's ca.key",
   blockedAddress: '{{host}} is a local, link-local, reserved or cluster address, which is not allowed as a destination',

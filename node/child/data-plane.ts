@@ -104,6 +104,8 @@ export function createDataPlane(options: Options) {
     health,
     members,
     dns,
+    /** The DNS resolvers and the connections of the discovery sources. */
+    dependencies: () => [...dnsWatcher.dependencies(dns.contact), ...sourceWatcher.dependencies()],
     start: async (): Promise<void> => {
       await proxy.start()
       services.call('start')

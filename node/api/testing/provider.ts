@@ -26,7 +26,11 @@ export interface TestProvider {
   readonly accounts: Map<string, TestAccount>
   /** The number of grants that have been revoked. */
   revokedGrants: number
+  /** Replaces the client's secret at the provider. */
+  setSecret(secret: string): Promise<void>
   close(): Promise<void>
+  /** Listens again at the same port, after `close`. */
+  reopen(): Promise<void>
 }
 
 export const testClient = { id: 'haechi', secret: 'the secret of the client' }
@@ -151,6 +155,9 @@ export async function startTestProvider(
     refreshes: [],
     accounts,
     revokedGrants: 0,
+    setSecret: async (clientSecret) =>
+      void Object.assign((await provider.Client.find(testClient.id))!, { clientSecret }),
+    reopen: () => new Promise((resolve) => server.listen(Number(new URL(issuer).port), '127.0.0.1', resolve)),
     close: async () => {
       server.closeAllConnections()
       await new Promise((resolve) => server.close(resolve))

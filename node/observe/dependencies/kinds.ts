@@ -31,6 +31,7 @@ export const serviceKinds = [
   'webhook',
   'mail',
   'syslog',
+  'alarm-syslog',
   'tracing',
   'outbound-proxy',
   'gslb-site',

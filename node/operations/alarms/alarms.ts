@@ -2,6 +2,7 @@
  * A node's alarm service. Every node watches the whole cluster, but only the leader notifies the destinations. Its
  * status report lists what it has sent, so that the next leader continues from there.
  */
+import type { Dependency } from '../../observe/dependencies/dependency.ts'
 import { alarmsMessages } from '../../../messages/en/alarms.ts'
 import { coded, messageAt } from '../../../messages/message.ts'
 import { parseHostPort } from '../../../consensus/transport/address.ts'
@@ -299,6 +300,11 @@ export class Alarms {
         ? []
         : [{ condition: 'destination-failing', object, severity: 'warning', ...coded('detail', problem) } as const],
     )
+  }
+
+  /** The destinations, for the register. Like `troubles`, they come from the node that sends. */
+  dependencies(): Dependency[] {
+    return this.#leadsSinceMs === undefined ? [] : [...this.#destinations.values()].map(({ dependency }) => dependency)
   }
 
   // For the API

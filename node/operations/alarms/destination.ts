@@ -4,6 +4,7 @@ import { messageAt } from '../../../messages/message.ts'
 import type { Reason } from '../../../messages/reason.ts'
 import type { AlarmSettings, AlarmWebhook, WebhookFormat } from '../../config/schema/alarm.ts'
 import type { Severity } from '../../observe/conditions.ts'
+import type { Contact, Dependency } from '../../observe/dependencies/dependency.ts'
 import { type Answer, answerOf, type Deliver } from './connection.ts'
 import { Heartbeat, heartbeatKey } from './heartbeat.ts'
 import { mail } from './mail.ts'
@@ -82,6 +83,7 @@ const maxRetryMs = 600_000
 /** Consecutive failures after which the destination gets its own alarm. */
 const failuresBeforeAlarm = 3
 
+type Delivery = Answer & { readonly atEpochMs: number }
 type Send = (plan: DestinationPlan, notices: readonly Notice[]) => Promise<Answer>
 
 export class Destination {
@@ -93,8 +95,8 @@ export class Destination {
   #repeatedMs = -Infinity
   /** The heartbeat exists only on the node that sends. */
   #heartbeat: Heartbeat | undefined
-  /** The result of the last delivery; undefined if there has been none since the start. */
-  last: (Answer & { readonly atEpochMs: number }) | undefined
+  #last: Delivery | undefined
+  #history: Omit<Contact, 'isFailing'> = {}
 
   constructor(plan: DestinationPlan) {
     this.plan = plan
@@ -108,6 +110,23 @@ export class Destination {
     this.#failures = 0
     this.#retryAtMs = -Infinity
     this.#heartbeat = undefined
+  }
+
+  /** The result of the last delivery; undefined if there has been none since the start. */
+  get last(): Delivery | undefined {
+    return this.#last
+  }
+
+  set last(delivery: Delivery) {
+    const { ok, atEpochMs } = (this.#last = delivery)
+    const lastFailure = { atEpochMs, cause: messageAt(delivery, 'text') }
+    this.#history = { ...this.#history, ...(ok ? { lastSuccessEpochMs: atEpochMs } : { lastFailure }) }
+  }
+
+  get dependency(): Dependency {
+    const { kind, name } = this.plan
+    const contact = { ...this.#history, isFailing: this.problem !== '' }
+    return { kind: kind === 'syslog' ? 'alarm-syslog' : kind, name, contact, ownFinding: 'destination-failing' }
   }
 
   get told(): DeliveryState {

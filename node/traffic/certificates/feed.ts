@@ -10,6 +10,7 @@ import { parseHostPort } from '../../../consensus/transport/address.ts'
 import type { StoredCertificate, StoredTicketKeys, Submission, SubmitResult } from '../../state/types.ts'
 import type { ConfigurationDocument } from '../../config/schema/document.ts'
 import { certificateNamesOf, issuedKeyPairsOf } from '../../config/schema/certificate-names.ts'
+import type { Dependency } from '../../observe/dependencies/dependency.ts'
 import type { Log } from '../../observe/node-log/log.ts'
 import type { AuthorityMaterial, KeyPairMaterial, TlsMaterial } from '../proxy/tls/material.ts'
 import { certificateLevel } from '../../state/certificates.ts'
@@ -91,6 +92,7 @@ export class CertificateFeed {
   #proposing = false
   readonly #ocsp: OcspAsker
   #asked = -Infinity
+  #isLeader = false
   #retryAtMs = -Infinity
 
   constructor(options: FeedOptions) {
@@ -147,9 +149,15 @@ export class CertificateFeed {
     if (this.#described !== state.certificates && describeSome(state.certificates, describedPerTick))
       this.#described = state.certificates
     if (this.#described === state.certificates) this.#updateServed(state)
+    this.#isLeader = leader
     if (!leader || state.level < certificateLevel || this.#fed === undefined) return
     void this.#rotate(state)
     if (state.isPassive !== true && this.#nowMs() - this.#asked >= ocspEveryMs) this.#askForOcsp(state)
+  }
+
+  /** The OCSP responders, which only the leader contacts. */
+  responders(): Dependency[] {
+    return this.#isLeader ? this.#ocsp.dependencies((name) => this.served.hosts.get(name) ?? []) : []
   }
 
   #updateServed(state: CertificateState): void {

@@ -3,6 +3,10 @@
  * response is verified, replicated, and refreshed after half of its validity.
  */
 import { X509Certificate } from 'node:crypto'
+import { certificatesMessages } from '../../../messages/en/certificates.ts'
+import { combineContacts } from '../../observe/dependencies/combine.ts'
+import { ContactRecord } from '../../observe/dependencies/contact.ts'
+import type { Dependency } from '../../observe/dependencies/dependency.ts'
 import type { Log } from '../../observe/node-log/log.ts'
 import type { StoredCertificate } from '../../state/types.ts'
 import { summariesOf } from '../../base/x509/summary.ts'
@@ -39,11 +43,14 @@ const unlimitedMs = 12 * 3600_000
 interface Schedule {
   /** Undefined: the certificate has no responder. */
   readonly url: string | undefined
+  /** The responder's name in the register. */
+  readonly host: string | undefined
   readonly dueEpochMs: number
 }
 
 interface Attempt {
   readonly of: KeyPair
+  readonly contact: ContactRecord
   asking: boolean
   failures: number
   againMs: number
@@ -58,16 +65,18 @@ function scheduleOf({ chain, ocspResponse }: KeyPair): Schedule {
     leaf?.hasAuthorityInfoAccess === true && issuer !== undefined
       ? responderOf(new X509Certificate(leaf.der))
       : undefined
+  const host = url === undefined ? undefined : (URL.parse(url)?.host ?? url)
   const facts = ocspResponse.length === 0 ? undefined : ocspFactsOf(ocspResponse)
-  if (facts === undefined) return { url, dueEpochMs: -Infinity }
+  if (facts === undefined) return { url, host, dueEpochMs: -Infinity }
   const { thisUpdateEpochMs, nextUpdateEpochMs = thisUpdateEpochMs + 2 * unlimitedMs } = facts
-  return { url, dueEpochMs: (thisUpdateEpochMs + nextUpdateEpochMs) / 2 }
+  return { url, host, dueEpochMs: (thisUpdateEpochMs + nextUpdateEpochMs) / 2 }
 }
 
 export class OcspAsker {
   readonly #options: OcspAskerOptions
   readonly #attempts = new Map<string, Attempt>()
   readonly #schedules = new WeakMap<KeyPair, Schedule>()
+  #pairs: readonly KeyPair[] = []
   #asking = 0
 
   constructor(options: OcspAskerOptions) {
@@ -76,6 +85,7 @@ export class OcspAsker {
 
   /** Starts the fetches that are due, without waiting. `own`: the cluster's hosts, which are refused as responders. */
   look(pairs: readonly KeyPair[], own: readonly string[] = []): void {
+    this.#pairs = pairs
     const names = new Set(pairs.map(({ name }) => name))
     for (const name of this.#attempts.keys()) if (!names.has(name)) this.#attempts.delete(name)
     const nowEpochMs = this.#options.nowEpochMs()
@@ -93,11 +103,27 @@ export class OcspAsker {
       const attempt =
         known !== undefined && (known.asking || known.of.index === pair.index)
           ? known
-          : { of: pair, asking: false, failures: 0, againMs: -Infinity, said: '' }
+          : { of: pair, contact: new ContactRecord(), asking: false, failures: 0, againMs: -Infinity, said: '' }
       this.#attempts.set(pair.name, attempt)
       if (attempt.asking || this.#options.nowMs() < attempt.againMs) continue
       void this.#ask(pair, url, attempt, own)
     }
+  }
+
+  /** The responders of the last `look`. @param hostsOf the sites of a certificate */
+  dependencies(hostsOf: (certificate: string) => readonly string[]): Dependency[] {
+    const byHost = Map.groupBy(this.#pairs, (pair) => this.#schedules.get(pair)?.host)
+    byHost.delete(undefined)
+    const contactOf = ({ name, index }: KeyPair): ContactRecord[] => {
+      const attempt = this.#attempts.get(name)
+      return attempt?.of.index === index ? [attempt.contact] : []
+    }
+    return [...byHost].map(([host, pairs]) => ({
+      kind: 'ocsp',
+      name: host!,
+      contact: combineContacts(pairs.flatMap(contactOf)),
+      affects: () => ({ sites: pairs.flatMap(({ name }) => hostsOf(name)) }),
+    }))
   }
 
   async #ask(pair: KeyPair, url: string, attempt: Attempt, own: readonly string[]): Promise<void> {
@@ -120,6 +146,8 @@ export class OcspAsker {
       if (said !== '' && said !== attempt.said)
         log('warn', `certificate ${pair.name}: the OCSP response of ${url} ${said}`, { certificate: pair.name })
       attempt.said = said
+      if (check.ok) attempt.contact.succeeded(nowEpochMs())
+      else attempt.contact.failed(nowEpochMs(), certificatesMessages.ocspFailed({ name: pair.name, cause: said }))
     } catch (error) {
       // This is a bug, but traffic does not depend on OCSP, so the node must not crash.
       log('error', `certificate ${pair.name}: the OCSP response of ${url} could not be asked for`, {

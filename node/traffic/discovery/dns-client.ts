@@ -5,6 +5,7 @@ import { discoveryMessages } from '../../../messages/en/discovery.ts'
 import type { Message } from '../../../messages/message.ts'
 import { exchangeDns, serverText, type DnsServer } from '../../base/dns/exchange.ts'
 import { encodeQuery, readResponse, responseCodes } from '../../base/dns/message.ts'
+import { ContactRecord } from '../../observe/dependencies/contact.ts'
 import { readRecords, type DnsResponse, type QueryType, type Question } from './dns-message.ts'
 
 /** A response that has records or says that there are none; else why no server gave one. */
@@ -13,6 +14,8 @@ export type QueryResult = DnsResponse | { readonly error: Message }
 const attemptsPerServer = 2
 
 export class DnsClient {
+  /** Of all servers together. A name that does not exist is a success. */
+  readonly contact = new ContactRecord(0)
   /** The server that responded last is asked first, so that a dead one does not delay every query. */
   #preferred = ''
 
@@ -26,12 +29,15 @@ export class DnsClient {
         const result = await ask(server, { id: randomInt(0x10000), name, type }, timeoutMs)
         if (!('error' in result)) {
           this.#preferred = serverText(server)
+          this.contact.succeeded(Date.now())
           return result
         }
         errors.set(server, result.error)
       }
     }
-    return { error: clauses(servers.map((server) => errors.get(server) ?? '')) }
+    const error = clauses(servers.map((server) => errors.get(server) ?? ''))
+    this.contact.failed(Date.now(), error)
+    return { error }
   }
 }
 

@@ -5,6 +5,7 @@ import { familyOf, kindOf, readAddress } from '../../config/values/address.ts'
 import { discoveryLimits, type Dns } from '../../config/schema/dns.ts'
 import { durationMs } from '../../config/values/duration.ts'
 import { isHostName, isServiceName, readHost } from '../../config/values/host-name.ts'
+import type { Contact } from '../../observe/dependencies/dependency.ts'
 import type { Endpoint } from '../../state/discovery.ts'
 import { DnsClient, type QueryResult } from './dns-client.ts'
 import type { QueryType } from './dns-message.ts'
@@ -46,6 +47,10 @@ export class DnsLookup {
 
   constructor(hostsPath = '/etc/hosts') {
     this.#hosts = new SystemFile(hostsPath, parseHosts)
+  }
+
+  get contact(): Contact {
+    return this.#client.contact
   }
 
   /** `previous`: the last endpoints of this name; an SRV target that fails or has no records keeps its addresses. */

@@ -1,8 +1,9 @@
 /** Looks up the DNS names of a document again and again, and publishes each result that differs from the stored one. */
-import { dnsKey, hostNamesOf } from '../../config/rules/dns.ts'
+import { dnsKey, hasNamedMembers, hostNamesOf } from '../../config/rules/dns.ts'
 import { defaultDns, type Dns } from '../../config/schema/dns.ts'
 import { same } from '../../config/values/same.ts'
 import type { ConfigurationDocument } from '../../config/schema/document.ts'
+import type { Contact, Dependency } from '../../observe/dependencies/dependency.ts'
 import { maxDiscoveryUpdates, type DiscoveryResults, type DiscoveryUpdate } from '../../state/discovery.ts'
 import { ObsoleteHold } from './dns-hold.ts'
 import type { DnsLookup } from './dns-lookup.ts'
@@ -70,6 +71,22 @@ export class DnsWatcher {
     this.#startLookups()
     // A revision in between may have dropped the stored result of a name that is still watched.
     this.#publishIn(0)
+  }
+
+  /** The resolvers fail only while no name resolves, so that one broken zone does not count against them. */
+  dependencies({ lastSuccessEpochMs, lastFailure, isFailing }: Contact): Dependency[] {
+    if (this.#watched.size === 0) return []
+    const failsAll = isFailing && [...this.#watched.values()].every(({ latest }) => latest?.error !== '')
+    const { pools } = this.#document!
+    return [
+      {
+        kind: 'dns',
+        name: 'resolvers',
+        contact: { lastSuccessEpochMs, lastFailure, isFailing: failsAll },
+        ownFinding: 'discovery-failing',
+        affects: () => ({ pools: pools.filter(hasNamedMembers).map(({ name }) => name) }),
+      },
+    ]
   }
 
   #startLookups(): void {

@@ -8,6 +8,8 @@ import { sourceDefaults, type DiscoverySource } from '../../config/schema/discov
 import type { ConfigurationDocument } from '../../config/schema/document.ts'
 import { durationMs } from '../../config/values/duration.ts'
 import { same } from '../../config/values/same.ts'
+import { ContactRecords } from '../../observe/dependencies/contact-records.ts'
+import type { Dependency } from '../../observe/dependencies/dependency.ts'
 import type { Log } from '../../observe/node-log/log.ts'
 import {
   maxDiscoveryUpdates,
@@ -38,6 +40,7 @@ interface Latest {
 }
 
 interface Watched {
+  readonly pool: string
   settings: DiscoverySource
   /** Hash of the connection and its credentials. */
   readonly digest: string
@@ -72,6 +75,7 @@ const isSameQuery = (a: DiscoverySource, b: DiscoverySource): boolean =>
 export class SourceWatcher {
   readonly #options: SourceWatcherOptions
   readonly #watched = new Map<string, Watched>()
+  readonly #contacts = new ContactRecords()
   /** Starts and stops of sources, in order. */
   readonly #tasks: (() => void)[] = []
   #nextTasks: NodeJS.Immediate | undefined
@@ -110,7 +114,7 @@ export class SourceWatcher {
           obsolete.delete(key)
           continue
         }
-        const watched = { settings, digest, controller: new AbortController() }
+        const watched = { pool: pool.name, settings, digest, controller: new AbortController() }
         this.#watched.set(key, watched)
         this.#tasks.push(() => void this.#run(watched, source, pool.name, settings))
       }
@@ -126,6 +130,27 @@ export class SourceWatcher {
       this.watch(this.#document)
       this.#publishSoon()
     }, checkEveryMs).unref()
+  }
+
+  /** A connection fails if all its sources fail. It works for as long as one of them has its list. */
+  dependencies(): Dependency[] {
+    const remote = [...this.#watched.values()].filter(({ settings }) => settings.connection !== undefined)
+    const byConnection = Map.groupBy(remote, ({ settings }) => `${settings.type} ${settings.connection}`)
+    this.#contacts.retain([...byConnection.keys()])
+    return [...byConnection].map(([key, sources]) => {
+      const { settings, latest } = sources[0]!
+      const contact = this.#contacts.of(key)
+      if (sources.every((source) => source.latest?.endpoints === null))
+        contact.failed(Date.now(), latest!.problem ?? '')
+      else if (sources.some((source) => source.latest?.endpoints)) contact.succeeded(Date.now())
+      return {
+        kind: settings.type === 'consul' ? 'consul' : 'kubernetes',
+        name: settings.connection!,
+        contact,
+        ownFinding: 'discovery-failing',
+        affects: () => ({ pools: sources.map(({ pool }) => pool) }),
+      }
+    })
   }
 
   #runTasks(): void {

@@ -4,13 +4,14 @@ import { MessageError } from '../../../../messages/message.ts'
 import { openPassword } from '../../../traffic/certificates/passwords.ts'
 import { collectorRule } from '../../../base/http-client/responder-address.ts'
 import { parseResolverConfiguration, SystemFile } from '../../../traffic/discovery/system-files.ts'
+import type { AcmeContacts } from './contacts.ts'
 import { createDnsProvider } from './dns/provider.ts'
-import type { ProviderSettings } from './dns/types.ts'
+import type { DnsResult, ProviderSettings } from './dns/types.ts'
 import { createAcmeClient } from './protocol/client.ts'
 import type { AcmeRecords } from './records.ts'
 import type { Outside } from './session.ts'
 
-export function createOutside({ state, sealer }: AcmeRecords): Outside {
+export function createOutside({ state, sealer }: AcmeRecords, contacts: AcmeContacts): Outside {
   const system = new SystemFile('/etc/resolv.conf', parseResolverConfiguration)
   // Only administrators set these addresses, and a private CA or a name server may run on the node itself.
   const allowed = collectorRule
@@ -27,8 +28,14 @@ export function createOutside({ state, sealer }: AcmeRecords): Outside {
   }
   return {
     openSecret,
-    client: ({ directory, authority }, signal) =>
-      createAcmeClient({ directoryUrl: directory, authorities: authoritiesOf(authority), allowed, signal }),
+    client: ({ name, directory, authority }, signal) =>
+      createAcmeClient({
+        directoryUrl: directory,
+        authorities: authoritiesOf(authority),
+        allowed,
+        signal,
+        onResult: (result) => contacts.caResponded(name, result),
+      }),
     dnsProvider: async ({ type, server = '', port, zone, keyName = '', algorithm, url = '', ...rest }, signal) => {
       const secret = openSecret(rest.secret)
       const settings: ProviderSettings =
@@ -37,7 +44,16 @@ export function createOutside({ state, sealer }: AcmeRecords): Outside {
           : { type, url, secret, authorities: authoritiesOf(rest.authority) }
       const configured = state().document.dns?.resolvers ?? []
       const resolvers = configured.length > 0 ? configured : (await system.read()).servers
-      return createDnsProvider(settings, { resolvers, allowed, signal })
+      const provider = createDnsProvider(settings, { resolvers, allowed, signal })
+      const recorded = (result: DnsResult): DnsResult => {
+        if (!signal.aborted) contacts.providerResponded(rest.name, result)
+        return result
+      }
+      return {
+        ...provider,
+        add: (record) => provider.add(record).then(recorded),
+        remove: (record) => provider.remove(record).then(recorded),
+      }
     },
   }
 }

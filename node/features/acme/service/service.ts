@@ -1,8 +1,10 @@
 /** Connects managed certificates to the replicated state, the proxy and the node's report. */
+import type { Dependency } from '../../../observe/dependencies/dependency.ts'
 import type { Page } from '../../../observe/metrics/metrics.ts'
 import type { NodeReport, NodeTrouble } from '../../../observe/report.ts'
 import type { ClusterServiceContext, Service, ServiceCluster } from '../../../services/context.ts'
 import { ChallengeFeed } from './challenge-feed.ts'
+import { AcmeContacts } from './contacts.ts'
 import { AcmeManager } from './manager.ts'
 import { createOutside } from './outside.ts'
 import { plansOf } from './plan.ts'
@@ -14,6 +16,7 @@ export class AcmeService implements Service {
   readonly #cluster: ServiceCluster
   readonly #records: AcmeRecords
   readonly #challenges: ChallengeFeed
+  readonly #contacts = new AcmeContacts()
   readonly #manager: AcmeManager
   readonly #troubles: AcmeTroubles
 
@@ -24,7 +27,7 @@ export class AcmeService implements Service {
       await services.wait('setDnsChallenges', dns)
     }
     const { systemActor: actor, submit, isLeader: leads } = cluster
-    const outside = createOutside(records)
+    const outside = createOutside(records, this.#contacts)
     this.#cluster = cluster
     this.#records = records
     this.#challenges = new ChallengeFeed(records, serve, cluster.reportChanged)
@@ -48,6 +51,10 @@ export class AcmeService implements Service {
   renewalDue(kind: string, name: string): number | undefined {
     const plan = kind === 'certificate' ? plansOf(this.#cluster.state().document).get(name) : undefined
     return plan && standingOf(plan, this.#records, Date.now()).renewal?.atEpochMs
+  }
+
+  dependencies(): Dependency[] {
+    return this.#contacts.dependencies(this.#cluster.state().document)
   }
 
   report(): Partial<NodeReport> {

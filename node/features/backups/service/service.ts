@@ -2,6 +2,7 @@
 import { hash } from 'node:crypto'
 import { rm } from 'node:fs/promises'
 import { coded, textOf } from '../../../../messages/message.ts'
+import type { Dependency } from '../../../observe/dependencies/dependency.ts'
 import type { Page } from '../../../observe/metrics/metrics.ts'
 import type { NodeTrouble } from '../../../observe/report.ts'
 import type { ClusterServiceContext, Service } from '../../../services/context.ts'
@@ -157,6 +158,19 @@ export class BackupService implements Service {
         severity: 'warning',
         ...coded('detail', run.error),
       }))
+  }
+
+  dependencies(): Dependency[] {
+    return this.#entries().map(({ schedule, run: { last, error, endEpochMs } }) => ({
+      kind: 'backup',
+      name: schedule.name,
+      ownFinding: 'backup-failing',
+      contact: {
+        lastSuccessEpochMs: last?.atEpochMs,
+        lastFailure: error === '' ? undefined : { atEpochMs: endEpochMs, cause: error },
+        isFailing: error !== '',
+      },
+    }))
   }
 
   metrics(page: Page): void {

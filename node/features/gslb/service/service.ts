@@ -8,6 +8,8 @@ import type { Gslb } from '../schema.ts'
 import { same } from '../../../config/values/same.ts'
 import type { ServiceContext, Service } from '../../../services/context.ts'
 import type { ListenerCounters } from '../../../observe/counters.ts'
+import { ContactRecords } from '../../../observe/dependencies/contact-records.ts'
+import type { Dependency } from '../../../observe/dependencies/dependency.ts'
 import type { Page } from '../../../observe/metrics/metrics.ts'
 import { GeoService } from '../../geo/service/exports.ts'
 import { DnsServer } from './server/server.ts'
@@ -34,6 +36,7 @@ export class GslbService implements Service {
   readonly #geo: GeoService
   readonly #rttSampler: RttSampler | undefined
   readonly #local: LocalListeners
+  readonly #contacts = new ContactRecords()
   readonly #firstChecks = new FirstChecks()
   #gslb: Gslb | undefined
   #vips: ConfigurationDocument['vips'] = []
@@ -144,6 +147,18 @@ export class GslbService implements Service {
 
   sites(): SiteView[] {
     return [...this.#siteViews.values()]
+  }
+
+  dependencies(): Dependency[] {
+    const remote = this.sites().filter(({ isLocal }) => !isLocal)
+    this.#contacts.retain(remote.map(({ name }) => name))
+    return remote.map(({ name, isReachable, isChecking, error }) => {
+      const contact = this.#contacts.of(name)
+      if (isReachable) contact.succeeded(Date.now())
+      else if (!isChecking) contact.failed(Date.now(), error ?? '')
+      const affects = () => ({ sites: this.#targets.filter(({ site }) => site === name).map((target) => target.name) })
+      return { kind: 'gslb-site', name, contact, affects }
+    })
   }
 
   targets(): (NamedTarget & TargetView)[] {

@@ -4,6 +4,9 @@ import { useOutboundSender } from '../../../base/http-client/outbound.ts'
 import { collectorRule } from '../../../base/http-client/responder-address.ts'
 import { type Received, send, type SendOptions } from '../../../base/http-client/send.ts'
 import type { ConfigurationDocument } from '../../../config/schema/document.ts'
+import { same } from '../../../config/values/same.ts'
+import { CheckedContact } from '../../../observe/dependencies/checked-contact.ts'
+import type { Dependency } from '../../../observe/dependencies/dependency.ts'
 import type { Page } from '../../../observe/metrics/metrics.ts'
 import type { Service, ServiceContext } from '../../../services/context.ts'
 import { openPassword } from '../../../traffic/certificates/passwords.ts'
@@ -11,11 +14,17 @@ import type { OutboundTest } from '../api-schemas.ts'
 import { isException } from '../exceptions.ts'
 import { outboundMessages } from '../messages/en.ts'
 import type { OutboundProxy } from '../schema.ts'
-import { type ProxyServer, sendViaProxy } from './via-proxy.ts'
+import { ProxyFailure, ProxyRefusal, type ProxyServer, sendViaProxy } from './via-proxy.ts'
+
+/** The proxy's user may be an account of a directory, which repeated refusals would lock. */
+const refusedPauseMs = 4 * 3600_000
 
 export class OutboundService implements Service {
   readonly #context: ServiceContext
   #configured: OutboundProxy | undefined
+  /** Checks run only after a failure, to see the repair. They ask for the origin whose request has failed. */
+  #contact = new CheckedContact(Infinity)
+  #failedOrigin: URL | undefined
   #requestsTotal = 0
   #failuresTotal = 0
 
@@ -25,7 +34,24 @@ export class OutboundService implements Service {
   }
 
   configure({ outboundProxy }: ConfigurationDocument): void {
+    if (!same(outboundProxy, this.#configured)) this.#contact.settingsChanged()
     this.#configured = outboundProxy
+  }
+
+  everySecond(): void {
+    const origin = this.#failedOrigin
+    if (origin === undefined || this.#context.cluster?.state().isPassive === true) return
+    this.#contact.checkIfDue(async () => {
+      if (this.#proxyFor(origin) !== undefined) return void (await this.test(origin))
+      this.#failedOrigin = undefined
+      this.#contact = new CheckedContact(Infinity)
+    })
+  }
+
+  dependencies(): Dependency[] {
+    const settings = this.#settings
+    if (settings === undefined) return []
+    return [{ kind: 'outbound-proxy', name: URL.parse(settings.url)?.host ?? '', contact: this.#contact }]
   }
 
   /** ACME, OCSP and alarms follow the replicated state, which is ahead of `configure`. */
@@ -49,17 +75,25 @@ export class OutboundService implements Service {
       return await sendViaProxy(this.#serverOf(proxy), url, options)
     } catch (error) {
       this.#failuresTotal++
+      if (error instanceof ProxyFailure) this.#failedOrigin = new URL(url.origin)
+      if (error instanceof ProxyRefusal) this.#contact.refused(error.coded, refusedPauseMs)
+      else if (error instanceof ProxyFailure) this.#contact.failed(error.coded)
       throw error
     }
   }
 
   #serverOf({ url, user, password, allowUnresolved = false }: OutboundProxy): ProxyServer {
-    if (password === undefined) return { url: new URL(url), allowUnresolved, headers: {} }
+    const onAccepted = (): void => {
+      this.#failedOrigin = undefined
+      this.#contact.succeeded()
+    }
+    if (password === undefined) return { url: new URL(url), allowUnresolved, onAccepted, headers: {} }
     const clear = openPassword(password, this.#context.sealer, 'outbound-proxy-password')
-    if (clear === undefined) throw new MessageError(outboundMessages.secretUnreadable())
+    if (clear === undefined) throw new ProxyRefusal(outboundMessages.secretUnreadable())
     return {
       url: new URL(url),
       allowUnresolved,
+      onAccepted,
       headers: { 'proxy-authorization': `Basic ${Buffer.from(`${user}:${clear}`).toString('base64')}` },
     }
   }

@@ -18,7 +18,14 @@ export interface ProxyServer {
   /** Its credentials, if any. */
   readonly headers: OutgoingHttpHeaders
   readonly allowUnresolved: boolean
+  /** The proxy has responded without refusing the credentials, whatever became of the destination. */
+  readonly onAccepted: () => void
 }
+
+/** The proxy itself fails, whatever the destination. */
+export class ProxyFailure extends MessageError {}
+/** It refuses Haechi's user or password. */
+export class ProxyRefusal extends ProxyFailure {}
 
 const maxConnectMs: number = 10_000
 
@@ -42,6 +49,7 @@ export async function sendViaProxy(proxy: ProxyServer, url: URL, options: SendOp
       createConnection: () => socket,
     })
     if (response.status === 407) throw refusal(proxy, url, 407)
+    proxy.onAccepted()
     return response
   } catch (error) {
     socket.destroy()
@@ -58,13 +66,16 @@ async function open(proxy: ProxyServer, url: URL, options: SendOptions): Promise
   checkHost(host, collectorRule)
   const socket = connect({ host, port: Number(proxy.url.port || 80), lookup: ruledLookup(collectorRule) })
   socket.on('error', () => {})
+  let isConnected = false
   try {
     await once(socket, 'connect', { signal })
+    isConnected = true
     if (url.protocol !== 'https:') return socket
     const path = `${url.hostname}:${url.port || 443}`
     const headers = { host: path, connection: 'keep-alive', 'user-agent': 'haechi', ...proxy.headers }
     const tunnel = request({ method: 'CONNECT', path, headers, createConnection: () => socket }).on('error', () => {})
     const [{ statusCode = 0 }] = (await once(tunnel.end(), 'connect', { signal })) as [IncomingMessage]
+    if (!refusesCredentials(statusCode)) proxy.onAccepted()
     if (statusCode < 200 || statusCode > 299) throw refusal(proxy, url, statusCode)
     return socket
   } catch (error) {
@@ -73,15 +84,18 @@ async function open(proxy: ProxyServer, url: URL, options: SendOptions): Promise
     options.signal?.throwIfAborted()
     const { code, message } = error as NodeJS.ErrnoException
     const cause = expired.aborted ? outboundMessages.timeout({ seconds: limitMs / 1000 }) : (code ?? message)
-    throw new MessageError(outboundMessages.unreachable({ proxy: proxy.url.host, cause }))
+    // A tunnel may fail because of its destination.
+    throw new (isConnected ? MessageError : ProxyFailure)(
+      outboundMessages.unreachable({ proxy: proxy.url.host, cause }),
+    )
   }
 }
 
+/** Some proxies respond to a wrong password with 401. */
+const refusesCredentials = (status: number): boolean => status === 407 || status === 401
+
 function refusal({ url: { host: proxy } }: ProxyServer, { host }: URL, status: number): MessageError {
-  // Some proxies respond to a wrong password with 401.
-  return new MessageError(
-    status === 407 || status === 401
-      ? outboundMessages.credentialsRefused({ proxy, status })
-      : outboundMessages.refused({ proxy, host, status }),
-  )
+  return refusesCredentials(status)
+    ? new ProxyRefusal(outboundMessages.credentialsRefused({ proxy, status }))
+    : new MessageError(outboundMessages.refused({ proxy, host, status }))
 }

@@ -1,6 +1,8 @@
 /** Applies `syslog`, and reports the collectors' state to the API, the metrics and the alarms. */
 import { coded, messageAt } from '../../../../messages/message.ts'
 import type { ConfigurationDocument } from '../../../config/schema/document.ts'
+import { ContactRecords } from '../../../observe/dependencies/contact-records.ts'
+import type { Dependency } from '../../../observe/dependencies/dependency.ts'
 import type { Page } from '../../../observe/metrics/metrics.ts'
 import type { NodeTrouble } from '../../../observe/report.ts'
 import type { Service, ServiceContext } from '../../../services/context.ts'
@@ -24,6 +26,7 @@ export class SyslogService implements Service {
   /** The lines from before the first configuration, which tell why the node has started. */
   #early: string[] | undefined = []
   #failing: readonly string[] = []
+  readonly #contacts = new ContactRecords()
 
   constructor(context: ServiceContext) {
     this.#context = context
@@ -63,6 +66,21 @@ export class SyslogService implements Service {
       if (error === '' && wasFailing) log('info', 'syslog forwarding works again', { collector })
     }
     this.#failing = statuses.filter(({ error }) => error !== '').map(({ name }) => name)
+    this.#contacts.retain(statuses.map(({ name }) => name))
+    for (const status of statuses) {
+      const contact = this.#contacts.of(status.name)
+      if (status.error !== '') contact.failed(Date.now(), messageAt(status, 'error'))
+      else if (status.state === 'sending') contact.succeeded(Date.now())
+    }
+  }
+
+  dependencies(): Dependency[] {
+    return this.#collectors.map(({ name }) => ({
+      kind: 'syslog',
+      name,
+      contact: this.#contacts.of(name),
+      ownFinding: 'syslog-failing',
+    }))
   }
 
   #statuses(): CollectorStatus[] {

@@ -2,6 +2,7 @@
 import { Thread } from '../../../base/threads/thread.ts'
 import { openPassword } from '../../../traffic/certificates/passwords.ts'
 import type { ConfigurationDocument } from '../../../config/schema/document.ts'
+import type { Contact, Dependency } from '../../../observe/dependencies/dependency.ts'
 import type { Page } from '../../../observe/metrics/metrics.ts'
 import type { Tracing } from '../schema.ts'
 import {
@@ -20,6 +21,8 @@ import type { Service, ServiceContext } from '../../../services/context.ts'
 /** How long the last export may delay a shutdown. */
 const flushMs = 2000
 const restartMs = 5000
+/** A shorter failure loses no spans, and causes no finding. */
+const toleratedMs = 10_000
 
 export class TraceExport implements Service {
   readonly #context: ServiceContext
@@ -30,6 +33,12 @@ export class TraceExport implements Service {
   #material: TlsMaterial | undefined
   #thread: Thread<ToExporter, FromExporter> | undefined
   #restart: NodeJS.Timeout | undefined
+  /** Why exports fail now, and since when. */
+  #failure: { readonly cause: string; readonly sinceMs: number } | undefined
+  #contact: Omit<Contact, 'isFailing'> = {}
+  /** The names of the listeners that record spans. */
+  #traced: readonly string[] = []
+  #seen = { exported: 0, failed: 0 }
 
   constructor(context: ServiceContext) {
     this.#context = context
@@ -55,12 +64,34 @@ export class TraceExport implements Service {
       if (!this.#plans.has(plan)) this.#plans.set(plan, { ...plan, filters: { ...plan.filters, spans } })
       return this.#plans.get(plan)!
     })
+    this.#traced = listeners.filter(({ filters }) => filters.traceShare !== undefined).map(({ name }) => name)
     return { ...table, listeners }
   }
 
   useCertificates(material: TlsMaterial): void {
     this.#material = material
     this.#update()
+  }
+
+  everySecond(): void {
+    if (this.#active === undefined) return
+    const { exportedTotal: exported, droppedTotal } = this.#counters!.report()
+    const failed = droppedTotal['export-failed']
+    if (exported > this.#seen.exported) this.#contact = { ...this.#contact, lastSuccessEpochMs: Date.now() }
+    if (failed > this.#seen.failed && this.#failure !== undefined) this.#noteFailure(this.#failure.cause)
+    this.#seen = { exported, failed }
+  }
+
+  dependencies(): Dependency[] {
+    if (this.#active === undefined) return []
+    const isFailing = this.#failure !== undefined && performance.now() - this.#failure.sinceMs >= toleratedMs
+    const affects = () => ({ listeners: this.#traced })
+    return [{ kind: 'tracing', name: 'collector', contact: { ...this.#contact, isFailing }, affects }]
+  }
+
+  #noteFailure(cause: string): void {
+    this.#failure = { cause, sinceMs: this.#failure?.sinceMs ?? performance.now() }
+    this.#contact = { ...this.#contact, lastFailure: { atEpochMs: Date.now(), cause } }
   }
 
   metrics(page: Page): void {
@@ -108,6 +139,8 @@ export class TraceExport implements Service {
       name: 'trace-export',
       resourceLimits: { maxOldGenerationSizeMb: 128, maxYoungGenerationSizeMb: 16 },
       onMessage: ({ failure }) => {
+        if (failure === '') this.#failure = undefined
+        else this.#noteFailure(failure)
         if (failure === '') log('info', 'trace export works again')
         else log('warn', 'trace export fails', { cause: failure })
       },
@@ -118,6 +151,7 @@ export class TraceExport implements Service {
         this.#restart = setTimeout(() => this.#update(), restartMs).unref()
       },
     })
+    this.#failure = undefined
     this.#thread = thread
   }
 

@@ -73,6 +73,7 @@ export const certificates: Translation<typeof certificatesMessages> = {
   ocspExpired: '{{time}}까지 갱신해야 했습니다.',
 
   notInUse: '인증서를 적용하지 못했습니다: {{reason}}',
+  ocspFailed: '{{name}} 인증서의 OCSP 응답을 사용할 수 없습니다: {{cause}}',
   keyNotOpened: '인증서 {{name}}의 키를 이 노드의 ca.key로 열 수 없습니다.',
   ticketKeysNotOpened: 'TLS 세션 티켓 키를 이 노드의 ca.key로 열 수 없습니다.',
   blockedAddress: '{{host}}은(는) 이 장비, 같은 링크 또는 클러스터의 주소이므로 요청하지 않습니다.',

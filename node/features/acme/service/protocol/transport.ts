@@ -61,6 +61,12 @@ export class Transport {
   }
 
   async #send(url: string, request: Omit<HttpRequest, 'url'>): Promise<Result<HttpResponse>> {
+    const result = await this.#exchange(url, request)
+    if (this.#settings.signal?.aborted !== true) this.#settings.onResult?.(result)
+    return result
+  }
+
+  async #exchange(url: string, request: Omit<HttpRequest, 'url'>): Promise<Result<HttpResponse>> {
     if (urlOf(url) === undefined) return failure('rejected', acmeProtocolMessages.notHttps({ url: quoted(url) }))
     const target = new URL(url)
     if (!this.#isListed(target)) return failure('rejected', acmeProtocolMessages.foreignUrl({ url: quoted(url) }))

@@ -13,6 +13,8 @@ export interface ClientSettings {
   readonly timeoutMs?: number | undefined
   /** Ends the requests in flight and fails all later ones, for example when the node stops leading. */
   readonly signal?: AbortSignal | undefined
+  /** Gets the result of each request to the CA. */
+  readonly onResult?: ((result: Result<unknown>) => void) | undefined
 }
 
 /**

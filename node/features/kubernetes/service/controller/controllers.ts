@@ -1,6 +1,8 @@
 /** Runs the configured controllers on the leader, one pass at a time, and stores their status. */
+import { ContactRecords } from '../../../../observe/dependencies/contact-records.ts'
+import type { Dependency } from '../../../../observe/dependencies/dependency.ts'
 import { discoveryMessages } from '../../../../../messages/en/discovery.ts'
-import { causeOf, MessageError, textOf, type Message } from '../../../../../messages/message.ts'
+import { causeOf, MessageError, textOf, type Message, messageAt } from '../../../../../messages/message.ts'
 import { openPassword } from '../../../../traffic/certificates/passwords.ts'
 import type { Sealer } from '../../../../traffic/certificates/seal.ts'
 import { controllersOf, isManagedCertificate } from '../../../../config/change/managed.ts'
@@ -23,7 +25,7 @@ import { commit, Controller, controllerActor, type Host } from './controller.ts'
 import { logHardEffects } from './effects.ts'
 import { Pacing } from './pacing.ts'
 import { statusWrites, type PassResult } from './status-writes.ts'
-import { kubernetesMetrics, kubernetesTroubles, statusOf, storedStatus, withError } from './status.ts'
+import { kubernetesMetrics, kubernetesStatus, kubernetesTroubles, statusOf, storedStatus, withError } from './status.ts'
 
 /** A pass for a change of Haechi's own state, which is mostly the controller's last revision, waits for a pause. */
 const quietMs = 1000
@@ -35,6 +37,7 @@ export class KubernetesControllers implements Service {
   readonly #context: ClusterServiceContext
   readonly #host: Host
   readonly #running = new Map<string, { readonly controller: Controller; readonly access: KubernetesAccess }>()
+  readonly #contacts = new ContactRecords()
   readonly #pacing = new Pacing()
   #isActive = false
   #isDirty = false
@@ -83,6 +86,18 @@ export class KubernetesControllers implements Service {
 
   troubles(): NodeTrouble[] {
     return this.#context.cluster.state().isPassive ? [] : kubernetesTroubles(this.#host.state())
+  }
+
+  /** Only the leader contacts Kubernetes. Its watches are open for as long as the status has no error. */
+  dependencies(): Dependency[] {
+    const statuses = this.#context.cluster.isLeader() ? kubernetesStatus(this.#host.state()).controllers : []
+    this.#contacts.retain(statuses.map(({ connection }) => connection))
+    return statuses.map((status) => {
+      const contact = this.#contacts.of(status.connection)
+      if (status.error === '') contact.succeeded(Date.now())
+      else contact.failed(Date.now(), messageAt(status, 'error'))
+      return { kind: 'kubernetes', name: status.connection, contact, ownFinding: 'kubernetes-failing' }
+    })
   }
 
   metrics(page: Page): void {
