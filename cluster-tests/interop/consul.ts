@@ -1,9 +1,8 @@
 /** A real Consul agent in development mode, with ACLs that deny by default, on a loopback address of its own. */
 import { existsSync } from 'node:fs'
 import { delimiter, join } from 'node:path'
-import type { ExecutionContext } from 'ava'
 import { fetchOnce, until } from '../e2e/dev-cluster.ts'
-import { startProgram } from './programs.ts'
+import { type Owner, startProgram } from './programs.ts'
 
 /** For `testWith`: from `$HAECHI_DISCOVERY_PROGRAMS` or `PATH`. */
 export const consulProgram =
@@ -30,11 +29,7 @@ export interface ConsulAgent {
 }
 
 /** The node is `agent` in the datacenter `dc1`. HTTP is on port 8500; `hcl` adds settings. */
-export async function startConsul(
-  t: ExecutionContext,
-  address: string,
-  hcl: readonly string[] = [],
-): Promise<ConsulAgent> {
+export async function startConsul(t: Owner, address: string, hcl: readonly string[] = []): Promise<ConsulAgent> {
   const settings = [
     'disable_update_check = true',
     'ports { dns = -1, grpc = -1, serf_wan = -1 }',

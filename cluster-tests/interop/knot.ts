@@ -17,6 +17,8 @@ export interface KnotOptions {
   /** Lines of a zone file by zone, such as `{ 'example.test': ['shop A 127.0.0.5'] }`. SOA and NS are added. */
   readonly zones: Readonly<Record<string, readonly string[]>>
   readonly algorithm?: TsigAlgorithm
+  /** Of the key, in base64. Left out: a random one. */
+  readonly secret?: string
 }
 
 export interface Knot extends Program {
@@ -33,7 +35,7 @@ export interface Knot extends Program {
 export async function startKnot(owner: Owner, options: KnotOptions): Promise<Knot> {
   const { address = '127.0.0.1', port = await freePort(), algorithm = 'hmac-sha256' } = options
   const directory = scratchDirectory(owner)
-  const key = { keyName: 'acme-key', algorithm, secret: randomBytes(32).toString('base64') }
+  const key = { keyName: 'acme-key', algorithm, secret: options.secret ?? randomBytes(32).toString('base64') }
   const zones = Object.keys(options.zones)
   for (const [zone, lines] of Object.entries(options.zones)) {
     const head = [`$ORIGIN ${zone}.`, '$TTL 1', '@ SOA ns hostmaster 1 60 60 600 1', '@ NS ns', `ns A ${address}`]

@@ -11,6 +11,8 @@ import { accepts, type Owner, type Program, scratchDirectory, startProgram } fro
 
 export const baseDn = 'dc=example,dc=com'
 export const serviceAccount = { bindDn: `cn=haechi,${baseDn}`, bindPassword: 'service password' }
+/** An entry of this name may read all others. Unlike that of `serviceAccount`, its password can change. */
+export const readerDn = `uid=reader,${baseDn}`
 
 export const passwordOf = (name: string): string => `Pässword 1 of ${name.length}${name.slice(0, 2)}`
 
@@ -65,7 +67,7 @@ export async function startSlapd(t: Owner, entries: readonly string[], hasTls = 
     `directory ${directory}`,
     'dbnosync',
     'index objectClass,uid,member,uniqueMember,memberUid eq',
-    'access to * by * auth',
+    `access to * by dn.exact="${readerDn}" read by * auth`,
   ]
   writeFileSync(config, `${lines.join('\n')}\n`)
   writeFileSync(data, `${[`dn: ${baseDn}\nobjectClass: domain\ndc: example`, ...entries].join('\n\n')}\n`)

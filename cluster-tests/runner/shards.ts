@@ -92,6 +92,7 @@ export const shards: readonly Shard[] = [
   { name: 'kubernetes', files: named('kubernetes,gateway-api,ingress') },
   { name: 'discovery', files: named('consul,discovery,dns,gslb,spiffe,xds') },
   { name: 'guards', files: named('abuse,active-directory,auth,ldap,login,maps,paths,radius,scripts,waf') },
+  { name: 'outside-services', files: named('outside-services') },
   { name: 'import', files: ['{node,cluster-tests}/import/**', ...named('import,haproxy-import,compare')] },
   { name: 'site-policies', files: ['cluster-tests/e2e/sites-policy/**'] },
   { name: 'changes', files: named('automation,guarded-apply,review,sites,terraform,writers') },

@@ -1,0 +1,70 @@
+/**
+ * One outside service can fail many objects, each of which has a finding of its own. These findings get the service's
+ * name and a common topic, so that they form one incident. Pure.
+ */
+import { about } from '../../../messages/en/common.ts'
+import type { ConfigurationDocument } from '../../config/schema/document.ts'
+import { isHostName } from '../../config/values/host-name.ts'
+import { type Entry, nameOf } from '../dependencies/entry.ts'
+import type { DependencyKind } from '../dependencies/kinds.ts'
+import { type Evidence, type Finding, keyOf } from './finding.ts'
+
+/** Their requests go through the outbound proxy, like those of backups to S3. */
+const proxiedKinds: ReadonlySet<DependencyKind> = new Set([
+  'oidc',
+  'console-oidc',
+  'jwks',
+  'ocsp',
+  'list-url',
+  'acme',
+  'webhook',
+] as const)
+
+/** The keys of the findings that a failing service causes. */
+function consequencesOf(entry: Entry, findings: readonly Finding[], { pools }: ConfigurationDocument): string[] {
+  const { kind, name } = entry
+  if (kind === 'acme' || kind === 'dns-provider') {
+    const hosts = new Set(entry.affects?.().sites)
+    return findings.filter(({ code, sites }) => code === 'acme-failing' && hosts.has(sites?.[0] ?? '')).map(keyOf)
+  }
+  if (kind !== 'dns' && kind !== 'consul' && kind !== 'kubernetes') return []
+  const keys = kind === 'kubernetes' ? [`kubernetes-failing/${name}`] : []
+  for (const pool of pools) {
+    const sources =
+      kind === 'dns'
+        ? pool.members.filter(({ address }) => isHostName(address))
+        : (pool.discover ?? []).filter(({ type, connection }) => type === kind && connection === name)
+    for (const source of sources) keys.push(`discovery-failing/${pool.name}/${source.name}`)
+  }
+  return keys
+}
+
+/** Makes a failing outbound proxy the cause of the failures behind it. */
+function withProxyFirst(findings: Finding[], failing: readonly Entry[], document: ConfigurationDocument): Finding[] {
+  const entry = failing.find(({ kind }) => kind === 'outbound-proxy')
+  const proxy = entry && findings.find((one) => keyOf(one) === `dependency-failing/${nameOf(entry)}`)
+  if (proxy === undefined) return findings
+  const keys = new Set(document.backups?.filter(({ s3 }) => s3).map(({ name }) => `backup-failing/${name}`))
+  for (const one of failing.filter(({ kind }) => proxiedKinds.has(kind))) {
+    keys.add(one.kind === 'webhook' ? `destination-failing/${one.name}` : `dependency-failing/${nameOf(one)}`)
+    for (const key of consequencesOf(one, findings, document)) keys.add(key)
+  }
+  // Among findings of one code, only the most severe can be the cause of the others.
+  const isCritical = findings.some((one) => one.severity === 'critical' && keys.has(keyOf(one)))
+  const cause = { ...proxy, ...(isCritical && ({ severity: 'critical', stage: 'critical' } as const)), explains: [...keys] }
+  return [cause, ...findings.filter((one) => one !== proxy)]
+}
+
+export function withSharedCauses(findings: Finding[], { dependencies = [], document }: Evidence): Finding[] {
+  const failing = dependencies.filter(({ failingNodes }) => failingNodes?.length)
+  if (failing.length === 0) return findings
+  const serviceOf = new Map<string, string>()
+  for (const entry of failing) for (const key of consequencesOf(entry, findings, document)) serviceOf.set(key, nameOf(entry))
+  return withProxyFirst(findings, failing, document).map((one) => {
+    const service = serviceOf.get(keyOf(one))
+    if (service === undefined) return one
+    const topic = `service/${service}`
+    const { detail = '', dueTo = [], explains = [] } = one
+    return { ...one, detail: about(service, detail), dueTo: [...dueTo, topic], explains: [...explains, topic] }
+  })
+}
