@@ -175,6 +175,7 @@ export function createClusterPlane(options: Options) {
     healthOf: (pool, member) => plane.health.healthOf(pool, member) ?? 'checking',
   })
   const certificates = new CertificateFeed({ sealer, nodeId, log, submit, use: plane.useCertificates })
+  plane.services.get(ExpiryService).addSource(() => [...plane.dependencies(), ...certificates.responders()])
   const address = parseHostPort(identity.address)?.host ?? ''
   const peerLost = (node: string): void => void plane.services.wait('peerLost', node)
   const activeActive = new ActiveActive({ nodeId, address, directory, sealer, log, changed, peerLost, leaseMap })

@@ -80,6 +80,7 @@ export class Monitoring {
       assessment: () => this.#recorded ?? atOnce(this.#build(this.#overviewInput(false))),
       told: () => void reports.publish(),
     })
+    options.plane.services.get(ExpiryService).addSource(() => this.alarms.dependencies())
   }
 
   /** The recorded series, with the events of each range. */

@@ -15,6 +15,7 @@ import { checkDrains, checkRedundancy } from './redundancy.ts'
 import { stateOf } from './state.ts'
 import { findingsView, withSeverities } from './views.ts'
 import { checkSecrets } from './secrets.ts'
+import { withSharedCauses } from './shared-causes.ts'
 import { withIsolation } from './isolation.ts'
 
 const maxInOverview = 50
@@ -52,7 +53,7 @@ export function* assessSteps(input: Evidence): Steps<Assessment> {
   ]
   if (findings.every(({ traffic = [] }) => traffic.length === 0)) findings.push(...checkEarlySigns(evidence))
   yield
-  const incidents = withIsolation(incidentsOf(findings), evidence)
+  const incidents = withIsolation(incidentsOf(withSharedCauses(findings, evidence)), evidence)
   yield
   const state = stateOf(findings, evidence, pools.byListener, redundancy.survivesFailure)
   const listeners = overview.listeners.map((view) => ({

@@ -51,7 +51,11 @@ function withProxyFirst(findings: Finding[], failing: readonly Entry[], document
   }
   // Among findings of one code, only the most severe can be the cause of the others.
   const isCritical = findings.some((one) => one.severity === 'critical' && keys.has(keyOf(one)))
-  const cause = { ...proxy, ...(isCritical && ({ severity: 'critical', stage: 'critical' } as const)), explains: [...keys] }
+  const cause = {
+    ...proxy,
+    ...(isCritical && ({ severity: 'critical', stage: 'critical' } as const)),
+    explains: [...keys],
+  }
   return [cause, ...findings.filter((one) => one !== proxy)]
 }
 
@@ -59,7 +63,8 @@ export function withSharedCauses(findings: Finding[], { dependencies = [], docum
   const failing = dependencies.filter(({ failingNodes }) => failingNodes?.length)
   if (failing.length === 0) return findings
   const serviceOf = new Map<string, string>()
-  for (const entry of failing) for (const key of consequencesOf(entry, findings, document)) serviceOf.set(key, nameOf(entry))
+  for (const entry of failing)
+    for (const key of consequencesOf(entry, findings, document)) serviceOf.set(key, nameOf(entry))
   return withProxyFirst(findings, failing, document).map((one) => {
     const service = serviceOf.get(keyOf(one))
     if (service === undefined) return one
