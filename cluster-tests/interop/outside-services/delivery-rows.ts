@@ -1,6 +1,7 @@
 /** The services to which Haechi sends backups, alarms, logs and spans, and the proxy on the way. */
 import { once } from 'node:events'
 import { renameSync, writeFileSync } from 'node:fs'
+import type { RequestListener } from 'node:http'
 import { join } from 'node:path'
 import { createServer } from 'node:tls'
 import { mailReceiver } from '../../../node/operations/alarms/testing/receivers.ts'
@@ -103,6 +104,23 @@ export const mail: Row = {
   },
 }
 
+export const oauthMail: Row = {
+  ...destinationRow('office'),
+  async start(stage) {
+    const [user, token] = ['haechi@example.com', 'an-access-token']
+    const server = await mailReceiver({ keys: stage.publicKeys, login: `user=${user}\x01auth=Bearer ${token}\x01\x01` })
+    stage.teardown(server.close)
+    const body = JSON.stringify({ token_type: 'Bearer', access_token: token, expires_in: 1 })
+    const serve: RequestListener = (_request, response) =>
+      void response.writeHead(200, { 'content-type': 'application/json' }).end(body)
+    const { url, revoke, stop } = await startHttp(stage, serve, '127.0.0.1', stage.publicKeys)
+    const oauth = { tokenUrl: `${url}/token`, clientId: 'haechi', clientSecret: 'a client secret' }
+    const account = { user, oauth, from: user, to: ['ops@example.com'] }
+    const destination = { name: 'office', host: '127.0.0.1', port: server.port, security: 'starttls', ...account }
+    return { settings: { alarms: { mail: [destination] } }, use: testOf(stage, 'office'), revoke, stop }
+  },
+}
+
 function startRsyslog(stage: Stage, host: string): { readonly rsyslog: Rsyslog; readonly stop: Fault } {
   const rsyslog = new Rsyslog(host)
   rsyslog.start()
@@ -193,7 +211,11 @@ export const outboundProxy: Row = {
       return port
     }
     const relay = await startRelay(stage, await startProxy('right'))
-    const site = jwtSite('remote', (await startHttp(stage, serveKeys, testNetwork.proxied)).url)
+    const issuer = await makeCertificate('Remote CA', { ca: true })
+    const leaf = await makeCertificate('remote', { issuer, names: [testNetwork.proxied] })
+    await putAuthority(stage, 'remote-ca', issuer.pem)
+    const { url } = await startHttp(stage, serveKeys, testNetwork.proxied, { cert: leaf.pem, key: leaf.keyPem })
+    const site = jwtSite('remote', url, 'remote-ca')
     const proxy = { url: `http://127.0.0.1:${relay.port}`, user: 'haechi', password: 'right' }
     return {
       ...site,

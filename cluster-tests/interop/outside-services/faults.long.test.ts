@@ -3,16 +3,18 @@
  * and its sites, and clear after the repair. The services fail at the same time, so no finding may hide another.
  */
 import { execFileSync } from 'node:child_process'
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { isDeepStrictEqual } from 'node:util'
 import test from 'ava'
 import type { ExpiryView } from '../../../node/observe/expiry-schemas.ts'
-import { appendFileSync } from 'node:fs'
 import type { FindingsView, FindingView } from '../../../node/observe/finding-schemas.ts'
+import { makeCertificate } from '../../../node/traffic/certificates/testing/chain.ts'
 import { findProgram } from '../../../testing/find-program.ts'
 import { skipIf } from '../../../vip/testing/prerequisites.ts'
 import { LoopbackCluster } from '../../e2e/loopback-cluster.ts'
-import { Teardowns } from '../../lab/program.ts'
+import { scratchDirectory, Teardowns } from '../../lab/program.ts'
 import { apply } from '../snmp.ts'
 import { front, type Row, type Running, sitesPort, type Stage, testNetwork } from './stage.ts'
 import { table } from './table.ts'
@@ -75,7 +77,6 @@ async function settle(check: () => Promise<string[][]>): Promise<string[]> {
   for (const endMs = performance.now() + limitMs; ; await sleep(1000)) {
     const wrong = (await check()).flat()
     if (wrong.length === 0 || performance.now() > endMs) return wrong
-    if (process.env['DBG']) appendFileSync(process.env['DBG'], `${new Date().toISOString()} ${JSON.stringify(wrong)}\n`)
   }
 }
 
@@ -89,11 +90,19 @@ for (const [title, rows] of [
     t.teardown(() => owner.end())
     execFileSync('ip', ['route', 'replace', 'local', testNetwork.prefix, 'dev', 'lo'])
     owner.teardown(() => execFileSync('ip', ['route', 'delete', 'local', testNetwork.prefix, 'dev', 'lo']))
-    const cluster = new LoopbackCluster(front, ['node1'], { workers: 2 })
+    const issuer = await makeCertificate('Public CA', { ca: true })
+    const leaf = await makeCertificate('public', { issuer, names: ['127.0.0.1'] })
+    const env = { NODE_EXTRA_CA_CERTS: join(scratchDirectory(owner), 'ca.pem') }
+    writeFileSync(env.NODE_EXTRA_CA_CERTS, issuer.pem)
+    const cluster = new LoopbackCluster(front, ['node1'], { workers: 2, env })
     owner.teardown(() => cluster.destroy())
     await cluster.create()
     await apply(cluster, 'node1', { haechi: 1 })
-    const stage: Stage = { cluster, teardown: (action) => owner.teardown(action) }
+    const stage: Stage = {
+      cluster,
+      publicKeys: { cert: leaf.pem, key: leaf.keyPem },
+      teardown: (action) => owner.teardown(action),
+    }
     const results = await Promise.allSettled(rows.map(async (row) => ({ ...row, ...(await row.start(stage)) })))
     const started: Started[] = results.map((result) => {
       if (result.status === 'rejected') throw result.reason

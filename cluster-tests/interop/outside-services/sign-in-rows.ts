@@ -86,7 +86,7 @@ export const consoleOidc: Row = {
     const url = `http://${stage.cluster.apiAddress('node1')}`
     const provider = await startTestProvider([`${url}/api/v1/session/provider/callback`])
     stage.teardown(provider.close)
-    const client = { issuer: provider.issuer, clientId: testClient.id, clientSecret: testClient.secret }
+    const client = { issuer: provider.issuer, clientId: testClient.id, secret: testClient.secret }
     return {
       prepare: () => call(stage, 'PUT', '/provider', { label: 'SSO', url, ...client, roles: { viewer: ['staff'] } }),
       ...providerFaults(provider, `${url}/api/v1/session/provider/begin`),
@@ -100,10 +100,10 @@ const keySet = JSON.stringify({
 export const serveKeys: RequestListener = (_request, response) => void response.end(keySet)
 
 /** A JWT provider with a site, and a request whose unknown key makes Haechi fetch the keys again. */
-export function jwtSite(name: string, url: string): Pick<Running, 'settings' | 'routes' | 'use'> {
+export function jwtSite(name: string, url: string, authority?: string): Pick<Running, 'settings' | 'routes' | 'use'> {
   const part = (value: object): string => Buffer.from(JSON.stringify(value)).toString('base64url')
   const token = `${part({ alg: 'ES256', kid: 'new' })}.${part({})}.${'A'.repeat(86)}`
-  const jwt = [{ name, jwksUrl: `${url}/keys`, jwksRefresh: '1m', issuer: url, audiences: ['api'] }]
+  const jwt = [{ name, jwksUrl: `${url}/keys`, authority, jwksRefresh: '1m', issuer: url, audiences: ['api'] }]
   return {
     settings: { authProviders: { jwt } },
     routes: [siteOf(`${name}.test`, { auth: { provider: name } })],

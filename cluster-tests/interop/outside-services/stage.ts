@@ -1,8 +1,10 @@
 /** What the rows of the table share: the form of a row, the node under test, and ways to make a service fail. */
 import { once } from 'node:events'
 import { createServer as createHttpServer, type RequestListener } from 'node:http'
+import { createServer as createHttpsServer } from 'node:https'
 import { connect, createServer, type Socket } from 'node:net'
 import type { FindingCode } from '../../../node/observe/conditions.ts'
+import type { Keys } from '../../../node/operations/alarms/testing/receivers.ts'
 import { freePort } from '../../../testing/ports.ts'
 import { type Answer, fetchOnce } from '../../e2e/dev-cluster.ts'
 import type { LoopbackCluster } from '../../e2e/loopback-cluster.ts'
@@ -15,6 +17,8 @@ export const testNetwork = { prefix: '198.18.71.0/24', direct: '198.18.71.1', pr
 
 export interface Stage extends Owner {
   readonly cluster: LoopbackCluster
+  /** For HTTPS servers at 127.0.0.1. The node trusts its CA like a public one. */
+  readonly publicKeys: Keys
 }
 
 /** Causes a fault, and returns its repair. */
@@ -123,12 +127,14 @@ export async function startHttp(
   owner: Owner,
   serve: RequestListener = (request, response) => void request.resume().on('end', () => response.end()),
   host = '127.0.0.1',
+  keys?: Keys,
 ): Promise<{ readonly url: string; readonly port: number; readonly revoke: Fault; readonly stop: Fault }> {
   let isRevoked = false
-  const server = createHttpServer((request, response) => {
+  const listener: RequestListener = (request, response) => {
     if (isRevoked) request.resume().on('end', () => response.writeHead(401).end())
     else serve(request, response)
-  })
+  }
+  const server = keys === undefined ? createHttpServer(listener) : createHttpsServer(keys, listener)
   const port = await freePort()
   const open = (): Promise<unknown> => once(server.listen(port, host), 'listening')
   const close = (): void => server.close().closeAllConnections()
@@ -136,7 +142,7 @@ export async function startHttp(
   await open()
   owner.teardown(close)
   return {
-    url: `http://${host}:${port}`,
+    url: `${keys === undefined ? 'http' : 'https'}://${host}:${port}`,
     port,
     revoke: faultOf(setRevoked(true), setRevoked(false)),
     stop: faultOf(close, open),

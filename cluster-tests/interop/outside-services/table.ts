@@ -3,10 +3,10 @@
  * `structure/outside-services.test.ts` compares it with the schema.
  */
 import type { serviceKinds } from '../../../node/observe/dependencies/kinds.ts'
-import { alarmSyslog, mail, outboundProxy, s3, sftp, syslog, tracing, webhook } from './delivery-rows.ts'
+import { alarmSyslog, mail, oauthMail, outboundProxy, s3, sftp, syslog, tracing, webhook } from './delivery-rows.ts'
 import { consoleLdap, consoleOidc, forwardAuth, jwks, ldap, oidc, radius } from './sign-in-rows.ts'
 import type { Row } from './stage.ts'
-import { acme, consul, dns, dnsProvider, gslbSite, kubernetes, ocsp } from './update-rows.ts'
+import { acme, consul, dns, dnsProvider, gslbSite, kubernetes, listUrl, ocsp } from './update-rows.ts'
 
 interface Service {
   /** The fields of the document that name it, or that hold Haechi's credential for it. */
@@ -27,7 +27,7 @@ export const table: Readonly<Record<(typeof serviceKinds)[number], Service>> = {
   acme: { fields: under('acme.accounts', 'directory externalAccount.hmacKey'), rows: [acme] },
   'dns-provider': { fields: under('acme.dnsProviders', 'server url secret'), rows: [dnsProvider] },
   ocsp: { fields: [], rows: [ocsp] },
-  'list-url': { fields: [], rows: [] },
+  'list-url': { fields: [], rows: [listUrl] },
   dns: { fields: ['dns.resolvers.address'], rows: [dns] },
   consul: { fields: under('discovery.consul', 'url token'), rows: [consul] },
   kubernetes: { fields: under('discovery.kubernetes', 'url token'), rows: [kubernetes] },
@@ -36,7 +36,7 @@ export const table: Readonly<Record<(typeof serviceKinds)[number], Service>> = {
     rows: [sftp, s3],
   },
   webhook: { fields: under('alarms.webhooks', 'url routingKey secret'), rows: [webhook] },
-  mail: { fields: under('alarms.mail', 'host password'), rows: [mail] },
+  mail: { fields: under('alarms.mail', 'host password'), rows: [mail, oauthMail] },
   syslog: { fields: ['syslog.collectors.host'], rows: [syslog] },
   'alarm-syslog': { fields: ['alarms.syslog.host'], rows: [alarmSyslog] },
   tracing: { fields: under('tracing', 'endpoint headers.secret'), rows: [tracing] },

@@ -1,5 +1,6 @@
 /** The services from which Haechi gets certificates, members and the state of other sites. */
 import { randomBytes, randomUUID, X509Certificate } from 'node:crypto'
+import type { RequestListener } from 'node:http'
 import { buffer } from 'node:stream/consumers'
 import { makeCertificate } from '../../../node/traffic/certificates/testing/chain.ts'
 import { respond } from '../../../node/traffic/certificates/testing/responder.ts'
@@ -139,6 +140,27 @@ export const ocsp: Row = {
         await upload()
         return repair
       },
+    }
+  },
+}
+
+export const listUrl: Row = {
+  name: 'access-list/cdn',
+  finding: 'dependency-failing',
+  names: /^list-url\/access-list\/cdn /,
+  sites: ['cdn.test'],
+  programs: [],
+  async start(stage) {
+    const serve: RequestListener = (_request, response) => void response.end('192.0.2.0/24\n')
+    const { url, revoke, stop } = await startHttp(stage, serve, '127.0.0.1', stage.publicKeys)
+    return {
+      settings: {
+        accessLists: [{ name: 'cdn', prefixes: ['127.0.0.0/8'] }],
+        listSources: [{ accessList: 'cdn', urls: [`${url}/ranges`], refreshInterval: '2s' }],
+      },
+      routes: [siteOf('cdn.test', { access: { allowLists: ['cdn'] } })],
+      revoke,
+      stop,
     }
   },
 }

@@ -49,7 +49,8 @@ export async function sendViaProxy(proxy: ProxyServer, url: URL, options: SendOp
       createConnection: () => socket,
     })
     if (response.status === 407) throw refusal(proxy, url, 407)
-    proxy.onAccepted()
+    // A 401 may come from the proxy or from the destination.
+    if (!refusesCredentials(response.status)) proxy.onAccepted()
     return response
   } catch (error) {
     socket.destroy()
