@@ -381,6 +381,7 @@ export class Alarms {
         stage: '',
       },
     ])
+    destination.record({ ...answer, atEpochMs: this.#nowEpochMs() })
     if (answer.ok && destination.plan === plan) destination.use(plan)
     return answer
   }

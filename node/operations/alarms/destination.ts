@@ -118,7 +118,13 @@ export class Destination {
   }
 
   set last(delivery: Delivery) {
-    const { ok, atEpochMs } = (this.#last = delivery)
+    this.#last = delivery
+    this.record(delivery)
+  }
+
+  /** For the register, where a test counts too. */
+  record(delivery: Delivery): void {
+    const { ok, atEpochMs } = delivery
     const lastFailure = { atEpochMs, cause: messageAt(delivery, 'text') }
     this.#history = { ...this.#history, ...(ok ? { lastSuccessEpochMs: atEpochMs } : { lastFailure }) }
   }

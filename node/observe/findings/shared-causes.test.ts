@@ -1,0 +1,29 @@
+import test from 'ava'
+import { validateDocument } from '../../config/validate.ts'
+import { assessed, poolOf } from '../../operations/alarms/testing/overview.ts'
+
+const source = (connection) => [{ name: 'app', type: 'consul', connection, service: 'web' }]
+const { document } = validateDocument({
+  haechi: 1,
+  discovery: { consul: ['east', 'west'].map((name) => ({ name, url: `https://${name}.test` })) },
+  pools: ['east', 'east', 'west'].map((connection, at) => ({ name: `p${at}`, discover: source(connection) })),
+})
+const failing = (kind, name, more = {}) => ({ kind, name, failingNodes: ['n1'], ...more })
+const summaryOf = ({ incidents }) =>
+  incidents
+    .filter(({ cause }) => cause.code.endsWith('-failing'))
+    .map(({ cause, consequences }) => [cause, ...consequences].filter(({ code }) => code.endsWith('-failing')))
+    .map((findings) => findings.map(({ object }) => object).join(' < '))
+
+test('the pools of one failing connection share a finding, and another connection keeps its own', (t) => {
+  const discovery = [{ member: 'app', state: 'failing', members: 1, error: 'refused' }]
+  const pools = document.pools.map(({ name }) => ({ ...poolOf(name), discovery }))
+  const dependencies = [failing('consul', 'east', { ownFinding: 'discovery-failing' })]
+  t.deepEqual(summaryOf(assessed({ pools }, { document, dependencies })), ['p0/app < p1/app', 'p2/app'])
+})
+
+test('a failing outbound proxy is the cause of a critical failure behind it, but not of a directory’s', (t) => {
+  const affects = () => ({ sites: ['a.test'] })
+  const dependencies = [failing('oidc', 'sso', { affects }), failing('ldap', 'staff'), failing('outbound-proxy', 'p')]
+  t.deepEqual(summaryOf(assessed({}, { dependencies })), ['outbound-proxy/p < oidc/sso', 'ldap/staff'])
+})
