@@ -17,6 +17,7 @@ export const featureTests: Readonly<Record<string, string>> = {
   consul: example('consul'),
   cors: example('authentication'),
   directory: interop('ldap'),
+  expiry: 'node/features/expiry/expiry.test.ts',
   explain: 'cluster-tests/e2e/explain.long.test.ts',
   files: example('geo'),
   forecast: example('forecast'),

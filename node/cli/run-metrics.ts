@@ -1,4 +1,7 @@
 /** The HTTP server of `haechi run --metrics`: `/metrics`, `/health` and `/explain/ID`. Loaded only with that option. */
+import type { Dependency } from '../observe/dependencies/dependency.ts'
+import { expiryMetric } from '../observe/metrics/expiry-metric.ts'
+import { revocationPeriodOf } from '../traffic/certificates/facts.ts'
 import { once } from 'node:events'
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http'
 import type { AddressInfo } from 'node:net'
@@ -137,7 +140,22 @@ function* metricsOf(options: Sources): Generator<string> {
     discovery,
     certificates: certificates === undefined ? [] : expiriesOf(certificates),
   }).pieces()
-  yield* plane.services.metrics().pieces()
+  const page = plane.services.metrics()
+  const loaded = certificates === undefined ? [] : deadlinesOf(certificates)
+  expiryMetric(page, [...plane.services.call('dependencies').flat(), ...loaded], Date.now())
+  yield* page.pieces()
+}
+
+const listPeriods = new WeakMap<object, ReturnType<typeof revocationPeriodOf>>()
+
+function* deadlinesOf(material: TlsMaterial): Generator<Dependency> {
+  for (const { name, kind, notAfterEpochMs: endEpochMs } of expiriesOf(material))
+    yield { kind: kind === 'authority' ? kind : 'certificate', name, deadline: { endEpochMs } }
+  for (const authority of material.authorities) {
+    if (!listPeriods.has(authority)) listPeriods.set(authority, revocationPeriodOf(authority.revocations))
+    const endEpochMs = listPeriods.get(authority)?.nextUpdateEpochMs
+    if (endEpochMs !== undefined) yield { kind: 'revocation-list', name: authority.name, deadline: { endEpochMs } }
+  }
 }
 
 /** Parsed once for each reload, not for each scrape. By key pair or authority. */

@@ -24,6 +24,7 @@ export class ExpiryService implements Service {
   readonly #sources: (() => readonly Dependency[])[] = []
   /** From the replicated state, so no node reports them. */
   #stored: readonly Dependency[] = []
+  #tokens: readonly Dependency[] = []
   #secrets: SecretDates = { entries: [], unmatched: [] }
   #read: (Store & { readonly atEpochMs: number }) | undefined
   #isReading = false
@@ -48,14 +49,14 @@ export class ExpiryService implements Service {
   everySecond(): void {
     const { nodeId, cluster, services, reports } = this.#context
     const nowEpochMs = Date.now()
-    this.#readStore(nowEpochMs)
+    // While the log is replayed, the state has certificates and tokens that were replaced long ago.
+    if (cluster.isCurrent()) {
+      this.#readStore(nowEpochMs)
+      this.#tokens = tokenEntries(cluster.state().apiTokens, nowEpochMs)
+    }
     const collected = [...services.call('dependencies'), ...this.#sources.map((source) => source())].flat()
     const own = withKnownSuccesses(collected, this.#entries)
-    const replicated = [
-      ...this.#stored,
-      ...this.#secrets.entries,
-      ...tokenEntries(cluster.state().apiTokens, nowEpochMs),
-    ]
+    const replicated = [...this.#stored, ...this.#secrets.entries, ...this.#tokens]
     this.#entries = mergeEntries(nodeId, [...own, ...replicated], reports(), nowEpochMs)
     const failing = this.#entries.filter(({ failingNodes }) => failingNodes?.length)
     const key = failing.map((entry) => `${nameOf(entry)} ${entry.failingNodes!.join()}`).join()

@@ -1,4 +1,4 @@
-/** Edits a list of objects in a section for administrators: one grid of fields per entry. */
+/** Edits a list of objects: one grid of fields per entry. */
 import type { ReactNode } from 'react'
 import { itemOf } from './bind.ts'
 import { RemoveButton } from './Fields.tsx'
@@ -12,6 +12,8 @@ interface Props<Entry> extends Edited<Entry[]> {
   readonly create: () => NoInfer<Entry>
   readonly addLabel: string
   readonly addTestId: string
+  /** Left out: administrator. */
+  readonly addRole?: 'operator'
   readonly removeLabel: (entry: Entry) => string
   readonly children: (entry: Edited<Entry>, at: number) => ReactNode
 }
@@ -33,7 +35,7 @@ export function EntryList<Entry>(props: Props<Entry>) {
         </FieldGrid>
       ))}
       <Group>
-        <AddButton compact role="administrator" onClick={add} testId={props.addTestId}>
+        <AddButton compact role={props.addRole ?? 'administrator'} onClick={add} testId={props.addTestId}>
           {props.addLabel}
         </AddButton>
       </Group>

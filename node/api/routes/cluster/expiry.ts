@@ -5,7 +5,7 @@ import { jsonBody } from '../../../base/slices/json.ts'
 import { inSlices } from '../../../base/slices/slices.ts'
 import { providerSecretPath } from '../../../config/schema/secret-dates.ts'
 import { secretsByPath } from '../../../config/schema/secrets.ts'
-import { ExpiryQuery, ExpiryView } from '../../../observe/expiry-schemas.ts'
+import { ExpiryQuery, ExpiryView } from '../../../observe/dependencies/schemas.ts'
 import { expiryView } from '../../../observe/findings/expiry-view.ts'
 import { type RouteOptions, routesOf } from '../../core/route-kit.ts'
 

@@ -5,6 +5,7 @@ import { blocksOf } from '../../../traffic/certificates/forms.ts'
 import { textOfFile } from '../../../traffic/certificates/file-text.ts'
 import type { CommandContext } from '../../core/context.ts'
 import {
+  duration,
   type Colour,
   confirm,
   confirmationRequired,
@@ -229,6 +230,17 @@ function leftText(terminal: Terminal, { state, notAfterEpochMs }: CertificateVie
   return colour === undefined ? text : paint(terminal, colour, text)
 }
 
+/** When its revocation list expires, if that comes before the authority does. */
+const listEndOf = ({ revocationsNextUpdateEpochMs: end, notAfterEpochMs }: CertificateView): number | undefined =>
+  end !== null && end < notAfterEpochMs ? end : undefined
+
+function listLeftText(terminal: Terminal, view: CertificateView): string | undefined {
+  const endEpochMs = listEndOf(view)
+  if (endEpochMs === undefined) return undefined
+  const leftMs = endEpochMs - Date.now()
+  return leftMs > 0 ? `${duration(leftMs)} (revocation list)` : paint(terminal, 'red', 'revocation list expired')
+}
+
 const severities = { ok: 0, 'not-yet-valid': 1, soon: 1, urgent: 2, expired: 3 } as const
 
 function listText(terminal: Terminal, all: readonly CertificateView[], pager: Pager): string {
@@ -237,7 +249,7 @@ function listText(terminal: Terminal, all: readonly CertificateView[], pager: Pa
     rows: all,
     searchText: ({ name, certificates: [first] }) =>
       [name, first?.subject, first?.issuer, ...(first?.names ?? [])].join(' '),
-    severity: ({ state }) => severities[state],
+    severity: (one) => ((listEndOf(one) ?? Infinity) <= Date.now() ? severities.expired : severities[one.state]),
   })
   return table(
     terminal,
@@ -254,8 +266,8 @@ function listText(terminal: Terminal, all: readonly CertificateView[], pager: Pa
         one.kind,
         printable(shown.length > 1 ? `${shown[0]} (+${shown.length - 1})` : (shown[0] ?? '-')),
         printable(first?.issuer ?? '-'),
-        localTime(one.notAfterEpochMs).slice(0, 10),
-        leftText(terminal, one),
+        localTime(listEndOf(one) ?? one.notAfterEpochMs).slice(0, 10),
+        listLeftText(terminal, one) ?? leftText(terminal, one),
         one.usedBy.length === 0 ? '-' : String(one.usedBy.length),
       ]
     }),

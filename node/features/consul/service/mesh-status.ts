@@ -1,6 +1,7 @@
 /** The states, alarms and metrics of Consul Connect. Pure. */
 import { coded, type Message } from '../../../../messages/message.ts'
 import { meshCertificateName } from '../../../config/rules/discovery.ts'
+import type { Dependency } from '../../../observe/dependencies/dependency.ts'
 import type { Page } from '../../../observe/metrics/metrics.ts'
 import type { NodeTrouble } from '../../../observe/report.ts'
 import type { MeshView } from '../api-schemas.ts'
@@ -46,6 +47,15 @@ export function meshTroubles({ connection, state, certificate }: MeshView, nowEp
   const severity = shareLeft(certificate, nowEpochMs) < overdueShare ? 'critical' : 'warning'
   const detail = coded('detail', expiryMessage(state, certificate))
   return [{ condition: `certificate-${state}`, object: meshCertificateName(connection), severity, ...detail }]
+}
+
+/** For the register. `meshTroubles` warns about it. */
+export function meshDeadlines({ connection, certificate }: MeshView): Dependency[] {
+  if (certificate === null) return []
+  const { notBeforeEpochMs: startEpochMs, notAfterEpochMs: endEpochMs } = certificate
+  const renewalDueEpochMs = endEpochMs - overdueShare * (endEpochMs - startEpochMs)
+  const deadline = { startEpochMs, endEpochMs, renewalDueEpochMs, silence: 'own-finding' } as const
+  return [{ kind: 'certificate', name: meshCertificateName(connection), deadline }]
 }
 
 export function meshMetrics(page: Page, views: readonly MeshView[]): void {

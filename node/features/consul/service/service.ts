@@ -1,4 +1,6 @@
 /** Provides the Consul source. The code of Consul Connect is loaded when the first source uses it. */
+import type { Dependency } from '../../../observe/dependencies/dependency.ts'
+import { meshDeadlines } from './mesh-status.ts'
 import type { ConfigurationDocument } from '../../../config/schema/document.ts'
 import type { Sources } from '../../../traffic/discovery/source/source.ts'
 import type { Page } from '../../../observe/metrics/metrics.ts'
@@ -31,6 +33,7 @@ export class ConsulService implements Service {
   everySecond = (): void => this.#connect?.everySecond()
   meshes = (): MeshView[] => this.#connect?.views() ?? []
   troubles = (): NodeTrouble[] => this.#connect?.troubles() ?? []
+  dependencies = (): Dependency[] => this.meshes().flatMap(meshDeadlines)
   poolFault: Connect['poolFault'] = (pool, cause) => this.#connect?.poolFault(pool, cause)
   metrics = (page: Page): void => this.#connect?.metrics(page)
   stop = (): void => this.#connect?.stop()

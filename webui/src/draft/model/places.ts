@@ -14,7 +14,6 @@ export interface Place {
 const corePlaces: Readonly<Record<string, string>> = {
   accessLists: '/listeners',
   alarms: '/alarms',
-  secretDates: '/expiry',
   sites: '/sites',
   discovery: '/pools',
   console: '/nodes',

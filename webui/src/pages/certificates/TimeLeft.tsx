@@ -1,7 +1,9 @@
 /** How long a certificate remains valid. */
 import { useTranslation } from 'react-i18next'
 import type { CertificateView } from '../../../../node/api/contract/types.ts'
+import { useFormat } from '../../display/format.ts'
 import { Status, type StatusKind } from '../../display/Status.tsx'
+import { Hint } from '../../display/Text.tsx'
 
 const dayMs = 86_400_000
 const kinds: Readonly<Record<CertificateView['state'], StatusKind>> = {
@@ -20,6 +22,8 @@ export function TimeLeft({
   readonly now: number
 }) {
   const { t } = useTranslation()
+  const format = useFormat()
+  const listLeftMs = (revocationsNextUpdateEpochMs ?? Infinity) - now
   const days = Math.floor((notAfterEpochMs - now) / dayMs)
   const text =
     state === 'expired'
@@ -34,6 +38,9 @@ export function TimeLeft({
       </span>
       {revocationsNextUpdateEpochMs !== null && revocationsNextUpdateEpochMs <= now && (
         <Status kind="bad">{t('certificate.listOld')}</Status>
+      )}
+      {listLeftMs > 0 && listLeftMs < notAfterEpochMs - now && (
+        <Hint>{t('certificate.listLeft', { span: format.span(listLeftMs) })}</Hint>
       )}
     </>
   )

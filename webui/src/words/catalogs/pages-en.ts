@@ -616,6 +616,7 @@ export const pagesEn = {
     days_other: '{{count}} days',
     expired: 'Expired',
     notYet: 'Not valid yet',
+    listLeft: 'Revocation list: {{span}}',
     listOld: 'Revocation list has expired',
     warnings: 'Warnings',
     replace: 'Replace',

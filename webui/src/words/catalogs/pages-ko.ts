@@ -614,6 +614,7 @@ export const pagesKo: WithoutSingular<typeof pagesEn> = {
     days_other: '{{count}}일',
     expired: '만료됨',
     notYet: '아직 유효하지 않음',
+    listLeft: '폐기 목록: {{span}}',
     listOld: '폐기 목록 갱신 기한이 지남',
     warnings: '경고',
     replace: '교체',

@@ -1,8 +1,8 @@
 /** Schemas of the register of deadlines and outside services, as the API reports it. */
 import { Type } from 'typebox'
-import { deadlineKinds, serviceKinds } from './dependencies/kinds.ts'
-import { Affected } from './finding-schemas.ts'
-import { ClosedObject, CodedMessage, EpochMs, Nullable, OneOf, type Shape } from './schema-kit.ts'
+import { deadlineKinds, serviceKinds } from './kinds.ts'
+import { Affected } from '../finding-schemas.ts'
+import { ClosedObject, CodedMessage, EpochMs, Nullable, OneOf, type Shape } from '../schema-kit.ts'
 
 export const defaultExpiryLimit = 500
 
