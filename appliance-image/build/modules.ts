@@ -4,6 +4,7 @@ import { cp, readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { Material } from './materials.ts'
 import { repository, runtimeFolder, runtimePackage } from './places.ts'
+import { ruleSetMaterials } from './rule-set.ts'
 
 type Versions = Readonly<Record<string, string>>
 
@@ -41,12 +42,13 @@ export async function productionModules(runtime: string = runtimeFolder): Promis
     }))
 }
 
-/** The production modules, and the libraries and fonts that Vite has built into the console. */
+/** The production modules, a bundled rule set, and the libraries and fonts that Vite has built into the console. */
 export async function shippedModules(): Promise<readonly Material[]> {
   const text = await readFile(join(repository, 'webui/dist/.vite/licenses.json'), 'utf8')
   const libraries = JSON.parse(text) as { name: string; version: string; identifier?: string }[]
   return [
     ...(await productionModules()),
+    ...(await ruleSetMaterials()),
     ...libraries.map(({ name, version, identifier }) => ({ name, version, licence: identifier })),
   ]
 }

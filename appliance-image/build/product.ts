@@ -8,6 +8,7 @@ import { copyModule, productionModules } from './modules.ts'
 import { repository, runtimeFolder, runtimePackage } from './places.ts'
 import { BuildFailure, run } from './programs.ts'
 import type { Release } from './release.ts'
+import { addRuleSet } from './rule-set.ts'
 
 /** Binaries for other processors and runtimes, for musl, and for particular versions of Node.js. */
 const ofOtherMachines = new RegExp(
@@ -36,6 +37,8 @@ export const addons = [
 export async function addProduct(tree: string, release: Release, flags: readonly string[] = []): Promise<void> {
   const product = join(tree, 'usr/lib/haechi')
   await mkdir(join(product, 'bin'), { recursive: true })
+
+  await addRuleSet(tree)
 
   // Copy only files that git tracks.
   const sources = await run('git', ['-C', repository, 'ls-files', '-z', '--', ...sourceFolders])

@@ -14,3 +14,6 @@ export const wafHostPattern = '^([A-Za-z0-9_]([A-Za-z0-9._-]{0,251}[A-Za-z0-9_])
 
 /** Of `wafEngine`, also for a document without it. */
 export const wafEngineDefaults = { processes: 2, maxQueuedRequests: 1024, maxQueuedBytes: 32 * 1024 * 1024 } as const
+
+/** Where a build puts a Core Rule Set archive. No engine reads it: it takes effect only as an upload. */
+export const bundledRuleSet = '/usr/lib/haechi/crs4.tar.gz'
