@@ -22,12 +22,12 @@ export interface Allowance {
 const rules = {
   method: [911_100],
   contentType: [920_420],
-  missingType: [920_340, 920_341],
+  missingType: [920_340, 920_341, 920_640],
   charset: [920_480],
   fileSize: [920_400],
   bodySyntax: [200_002, 200_003, 200_004],
   extension: [920_440, 920_500],
-  restrictedFile: [930_130],
+  restrictedFile: [930_130, 930_140],
   percentSign: [920_220, 920_221],
   missingAccept: [920_300],
 }
@@ -120,7 +120,7 @@ const rest: Allowance[] = [
  */
 export const rawCopyAllowance: Allowance = {
   type: /^application\/(?:x-www-form-urlencoded|json)(?:; ?charset=utf-8)?$/i,
-  actions: [921_110, ...[100, 110, 120, 130, 200, 210, 240, 250, 300].map((id) => 944_000 + id)].map(
+  actions: [921_110, ...[100, 110, 120, 130, 200, 210, 240, 250, 260, 300].map((id) => 944_000 + id)].map(
     (id) => `ctl:ruleRemoveTargetById=${id};REQUEST_BODY`,
   ),
 }

@@ -5,7 +5,18 @@ export type Field = RequestShape['fields'][number]
 
 /** The type of the body is not allowed, or the body cannot be parsed. */
 const unreadableBody = [920_420, 200_002]
-const bodyFormat = new Set([...unreadableBody, 920_240, 920_340, 920_341, 920_450, 920_480, 200_003, 200_004, 200_007])
+const bodyFormat = new Set([
+  ...unreadableBody,
+  920_240,
+  920_340,
+  920_341,
+  920_450,
+  920_480,
+  920_640,
+  200_003,
+  200_004,
+  200_007,
+])
 /** A type that the engine parses and the `rest` profile allows. git and registries have their own profiles. */
 const apiType = /^application\/(?!x-www|json|xml|vnd\.(?:git-lfs|docker|oci))[a-z\d.-]+\+(?:json|xml)$/
 const bodyPart = /^(?:arg|ARGS|REQUEST_BODY|XML|FILES|MULTIPART)/
@@ -16,7 +27,7 @@ export const familyOf = (rule: number): number => Math.floor(rule / 1000)
 
 /** Whether a rule looks for injected text or for a sensitive file. Uploaded rules count too. */
 const isAttackRule = (rule: number): boolean =>
-  ![200, 911, 920, 922].includes(familyOf(rule)) || [920_270, 920_440, 920_500].includes(rule)
+  ![200, 911, 920, 922].includes(familyOf(rule)) || [920_270, 920_440, 920_500, 920_540].includes(rule)
 
 /** These rules match a session id in a parameter if the Referer is foreign or absent. Its text is not the cause. */
 export const sessionRules: readonly number[] = [943_110, 943_120]
@@ -63,5 +74,13 @@ export function originalFields({ fields }: RequestShape): Field[] {
     .filter(({ rules }) => rules.length > 0)
 }
 
-export const attackedFields = (shape: RequestShape): Field[] =>
-  originalFields(shape).filter(({ rules }) => rules.some(isAttackRule))
+export const restrictedFileRules: readonly number[] = [930_130, 930_140]
+
+/** Whether git asks for a repository such as `app.git`. Version 4 takes that name for a work tree's `.git`. */
+export const isGitRepository = ({ path }: RequestShape): boolean =>
+  !path.includes('/.') && /\.git\/(?:info\/refs$|info\/lfs\/|git-(?:upload|receive)-pack$)/.test(path)
+
+export function attackedFields(shape: RequestShape): Field[] {
+  const isAttack = (rule: number): boolean => isAttackRule(rule) && !(rule === 930_130 && isGitRepository(shape))
+  return originalFields(shape).filter(({ rules }) => rules.some(isAttack))
+}

@@ -2,25 +2,37 @@
 import type { RequestShape } from '../filter/protocol.ts'
 import { scopeOf } from '../generalize.ts'
 import type { WafExclusion } from '../schema.ts'
-import { hasFile, isAmbient, isRead, originalFields, sessionRules, type Field } from './matches.ts'
+import {
+  hasFile,
+  isAmbient,
+  isGitRepository,
+  isRead,
+  originalFields,
+  restrictedFileRules,
+  sessionRules,
+  type Field,
+} from './matches.ts'
 
-/** Warnings and notices: one of them stays below the default threshold. */
+/** Warnings and notices in versions 3 and 4: one of them stays below the default threshold. */
 const minorRules = new Set(
-  [100, 180, 190, 210, 220, 230, 240, 250, 260, 280, 290, 300, 310, 311, 320, 330, 340, 350].map((n) => 920_000 + n),
+  [100, 180, 190, 210, 220, 230, 240, 250, 260, 300, 310, 311, 320, 330, 350, 660].map((n) => 920_000 + n),
 )
+/** The body has no type. This is a notice in version 3. Version 4 makes it critical, and also matches 920640. */
+const missingType = 920_340
 /** Chains that read a header, but report another variable or cannot skip one. */
-const chains = new Set([920_170, 920_171, 920_180, 920_340, 920_420, 920_450, 920_480, 200_100, 200_101])
+const chains = new Set([920_170, 920_171, 920_180, 920_340, 920_420, 920_450, 920_480, 920_640, 200_100, 200_101])
 /** What the profiles allow besides uploads. */
 const profileRules = {
-  git: [920_300, 930_130],
+  git: [920_300, ...restrictedFileRules],
   registry: [920_300, 920_420, 920_440],
-  s3: [920_220, 920_300, 920_420, 920_440, 920_450, 920_480, 920_500, 930_130],
+  s3: [920_220, 920_300, 920_420, 920_440, 920_450, 920_480, 920_500, ...restrictedFileRules],
 }
 
 /** The profile of the protocol that the request belongs to. */
-export function profileOf({ path, contentType, isS3 }: RequestShape): 'git' | 'registry' | 's3' | undefined {
+export function profileOf(shape: RequestShape): 'git' | 'registry' | 's3' | undefined {
+  const { path, contentType, isS3 } = shape
   if (/\/git-(?:upload|receive)-pack$/.test(path) && contentType.startsWith('application/x-git-')) return 'git'
-  if (path.includes('/info/lfs/')) return 'git'
+  if (path.includes('/info/lfs/') || (path.endsWith('/info/refs') && isGitRepository(shape))) return 'git'
   if (/^\/v2\/.+\/(?:blobs\/uploads|manifests)\//.test(path)) return 'registry'
   return isS3 ? 's3' : undefined
 }
@@ -30,7 +42,8 @@ export function needsOf(shape: RequestShape): WafExclusion[] | undefined {
   if (!shape.isPathUsable || (hasFile(shape) && isRead(shape))) return undefined
   const profile = profileOf(shape)
   const matches = originalFields(shape).flatMap((field) => field.rules.map((rule) => ({ field, rule })))
-  const major = matches.filter(({ rule }) => !minorRules.has(rule))
+  const isTypeCritical = matches.some(({ rule }) => rule === 920_640)
+  const major = matches.filter(({ rule }) => (rule === missingType ? isTypeCritical : !minorRules.has(rule)))
   const isMinorHarmless = matches.length - major.length === 1 && (major.length > 0 || hasFile(shape))
   const needs = (isMinorHarmless ? major : matches).map(({ field, rule }): WafExclusion => {
     if (profile !== undefined && profileRules[profile].includes(rule)) return { profile }

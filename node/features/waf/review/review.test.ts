@@ -83,6 +83,33 @@ test('bug: a WebSocket with a session id and no Referer gets its rule excluded, 
   t.deepEqual(proposed(store), [{ rule: 943_120, pathPattern: '/kernels/*/channels' }])
 })
 
+test('bug: with Core Rule Set 4, an anonymous clone proposes the git profile, and a work tree does not', (t) => {
+  const restricted = { REQUEST_FILENAME: 930_130 }
+  const anonymous = { hasCredentials: false, origin: 'none' }
+  const pack = { ...anonymous, contentType: 'application/x-git-upload-pack-request' }
+  const clone = [
+    request('GET /team/app.git/info/refs', restricted, anonymous),
+    request('POST /team/app.git/git-upload-pack', { ...restricted, TX: 920_420 }, pack),
+  ]
+  t.deepEqual(proposed(visit(clone, { passed: 1 })), [{ profile: 'git' }])
+  for (const path of ['/.git/info/refs', '/app/.git/info/refs', '/app.git/config'])
+    t.deepEqual(proposed(visit([request(`GET ${path}`, restricted, anonymous)])), [], path)
+})
+
+test('bug: with Core Rule Set 4, a body without a type needs both rules excluded, and a file neither', (t) => {
+  const untyped = { 'header:content-type': 920_340, 'header:content-length': 920_640 }
+  const rules = proposed(visit([request('POST /hook', untyped, { contentType: '' })])).map(({ rule }) => rule)
+  t.deepEqual(new Set(rules), new Set([920_340, 920_640]))
+  t.deepEqual(proposed(visit([request('PUT /up/7', untyped, { contentType: '' })])), [
+    { files: true, pathPattern: '/up/*' },
+  ])
+})
+
+test('bug: with Core Rule Set 4, a Unicode escape from an anonymous client opens no field', (t) => {
+  const escape = request('POST /a', { 'arg:q': 920_540 }, { hasCredentials: false, origin: 'none', status: 201 })
+  t.deepEqual(proposed(visit([escape])), [])
+})
+
 const probe = (more?: object) => request('POST /search', { 'arg:q': sqli }, more)
 const eachKind = (line: string) => [xss, sqli, traversal].map((rule) => request(line, { 'arg:q': rule }))
 for (const [title, reason, requests, passed] of [
@@ -90,6 +117,11 @@ for (const [title, reason, requests, passed] of [
   ['uploads without credentials', 'anonymous', [request('PUT /a', {}, { body: 'oversized', hasCredentials: false })]],
   ['only attacks', 'no-ordinary-use', [probe()], 0],
   ['asks for a secret file', 'probing', [probe(), request('GET /.env', { REQUEST_FILENAME: 930_130 })]],
+  [
+    'asks for the files of a coding tool',
+    'probing',
+    [probe(), request('GET /.claude/a', { REQUEST_FILENAME: 930_140 })],
+  ],
   ['tries each kind of attack in a query', 'scanning', eachKind('GET /')],
   ['tries each kind of attack in two forms', 'scanning', ['POST /a', 'POST /b'].flatMap(eachKind)],
   ['tries field after field', 'scanning', [1, 2, 3, 4, 5, 6].map((i) => request('POST /a', { [`arg:f${i}`]: xss }))],

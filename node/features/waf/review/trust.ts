@@ -3,7 +3,7 @@
  * prove nothing alone, so a client is judged by all that it has sent to the site.
  */
 import type { RequestShape } from '../filter/protocol.ts'
-import { attackedFields, familyOf, isAmbient, isRead, type Field } from './matches.ts'
+import { attackedFields, familyOf, isAmbient, isRead, restrictedFileRules, type Field } from './matches.ts'
 import { profileOf } from './needs.ts'
 import type { Group, Reason, Source } from './views.ts'
 
@@ -32,7 +32,7 @@ function isProbe(shape: RequestShape): boolean {
   return aimedFields(shape).some(({ target, rules }) => {
     if (target === 'header:user-agent' || rules.includes(913_110)) return true
     if (!/^REQUEST_(?:URI|FILENAME)/.test(target)) return false
-    if (rules.includes(930_130) && /^\/(?:\.|[^/]*$)/.test(shape.path)) return true
+    if (rules.some((rule) => restrictedFileRules.includes(rule)) && /^\/(?:\.|[^/]*$)/.test(shape.path)) return true
     return rules.some((rule) => rule === 930_100 || rule === 930_110 || familyOf(rule) === 941)
   })
 }
