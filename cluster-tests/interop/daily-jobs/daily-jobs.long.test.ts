@@ -43,7 +43,7 @@ const screenResults: { screened: number; requests: number }[] = []
 async function startFront(): Promise<Front> {
   const front = await Front.start(shared)
   await front.publish(neighbour, (await startNginx(shared, 'return 200;')).port)
-  await protect(front)
+  await protect(shared, front)
   await acceptReview(front, neighbour)
   return front
 }

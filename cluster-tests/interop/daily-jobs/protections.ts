@@ -1,9 +1,12 @@
 /** The operator's side: turns the protections on, tunes the WAF, and reads what it has done. */
+import { writeFileSync } from 'node:fs'
 import { isDeepStrictEqual } from 'node:util'
 import type { ConfigView } from '../../../node/api/contract/types.ts'
 import type { WafEventsView, WafReviewView, WafStatusView } from '../../../node/features/waf/api-schemas.ts'
 import type { WafScreenStatus } from '../../../node/features/waf/service/views.ts'
 import { untilWith } from '../../../testing/until.ts'
+import { scratchDirectory, type Owner } from '../programs.ts'
+import { chosenRuleSet } from '../waf/rule-set.ts'
 import { hostOf, type Front } from './front.ts'
 
 /** Engines report their counts once a second. */
@@ -15,7 +18,6 @@ const listener: string = 'https'
 export const neighbour: string = hostOf('neighbour')
 
 const protections: object = {
-  waf: { mode: 'detect' },
   cache: {},
   compression: {},
   requestBuffering: { maxBytes: 4 * 2 ** 30 },
@@ -24,10 +26,21 @@ const protections: object = {
   ban: { requests: 600, errors: 20, errorStatuses: [401, 403, 404, 429], per: '1m', banTime: '10m' },
 }
 
+/** Uploads the rule set that HAECHI_CRS names, and returns its name. */
+async function uploadRuleSet(owner: Owner, front: Front): Promise<string | undefined> {
+  const archive = chosenRuleSet()
+  if (archive === undefined) return undefined
+  const file = `${scratchDirectory(owner)}/crs.tar.gz`
+  writeFileSync(file, archive)
+  await front.haechi('files', 'put', 'crs', file)
+  return 'crs'
+}
+
 /** Turns every protection on for the listener. Its WAF detects, until a review switches a site to blocking. */
-export async function protect(front: Front): Promise<void> {
+export async function protect(owner: Owner, front: Front): Promise<void> {
+  const waf = { mode: 'detect', ruleSet: await uploadRuleSet(owner, front) }
   const { document } = await front.api<ConfigView>('GET', '/config')
-  const listeners = document.listeners.map((one) => (one.name === listener ? { ...one, ...protections } : one))
+  const listeners = document.listeners.map((one) => (one.name === listener ? { ...one, ...protections, waf } : one))
   await front.change('PUT', '/config', { ...document, listeners })
   await screenCounts(front)
 }

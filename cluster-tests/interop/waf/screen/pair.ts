@@ -1,5 +1,5 @@
 /** The screen and the library, with the same rules, in this process. */
-import { closeSync, readFileSync } from 'node:fs'
+import { closeSync } from 'node:fs'
 import { memoryFile } from '../../../../node/features/waf/service/engine/isolation.ts'
 import { loadModSecurity, type Transaction } from '../../../../node/features/waf/service/library/library.ts'
 import { compileRules } from '../../../../node/features/waf/service/rules/compile.ts'
@@ -8,6 +8,7 @@ import { readReport } from '../../../../node/features/waf/service/rules/report.t
 import { readInstalled, readUpload, type RuleFiles } from '../../../../node/features/waf/service/rules/source.ts'
 import { Screen, type LoadedRules } from '../../../../node/features/waf/service/screen/screen.ts'
 import { createTransformations } from '../../../../node/features/waf/service/screen/transformations.ts'
+import { chosenRuleSet } from '../rule-set.ts'
 
 export interface Pair {
   readonly screen: Screen
@@ -23,10 +24,10 @@ interface Options {
   readonly broken?: string
 }
 
-/** The installed Core Rule Set, or the archive that HAECHI_WAF_RULES names. */
+/** The installed Core Rule Set, or the folder that HAECHI_CRS names. */
 export async function coreRuleSet(): Promise<RuleFiles> {
-  const archive = process.env['HAECHI_WAF_RULES']
-  return archive === undefined ? readInstalled() : readUpload(readFileSync(archive))
+  const archive = chosenRuleSet()
+  return archive === undefined ? readInstalled() : readUpload(archive)
 }
 
 export const ownRules = (text: string): RuleFiles => new Map([['rules/own.conf', text]])

@@ -1,6 +1,6 @@
 /** Profiles, free text and files with the real library: what passes, what stays blocked, and that the screen agrees. */
 import { builtInAllowances, requestMatcher } from '../../../../node/features/waf/allowances.ts'
-import { standardProfiles } from '../../../../node/features/waf/profiles.ts'
+import { installedProfiles, standardProfiles } from '../../../../node/features/waf/profiles.ts'
 import type { WafExclusion } from '../../../../node/features/waf/schema.ts'
 import { preparePolicy, transactionOf } from '../../../../node/features/waf/service/engine/transaction.ts'
 import type { Transaction } from '../../../../node/features/waf/service/library/library.ts'
@@ -8,6 +8,7 @@ import { actionListsOf } from '../../../../node/features/waf/service/rules/exclu
 import { paranoiaLevelOf } from '../../../../node/features/waf/service/rules/own-rules.ts'
 import { compileRules } from '../../../../node/features/waf/service/rules/compile.ts'
 import { redundantProfile } from '../../../../node/features/waf/service/rules/rule-set-profiles.ts'
+import { readInstalled } from '../../../../node/features/waf/service/rules/source.ts'
 import { wafTest } from '../../../../node/features/waf/service/testing.ts'
 import { compare } from './differential.ts'
 import { form, json, percentEncoded, requestOf, type Inputs, type Parts } from './inputs.ts'
@@ -24,6 +25,9 @@ const headerEntries = ['header', 'header:host', 'header:content-type'].map((targ
 const exclusions = [...new Set([...entries, ...headerEntries].flatMap(actionListsOf))]
 let loaded: Pair | undefined
 const sharedPair = async (): Promise<Pair> => (loaded ??= loadPair(await coreRuleSet(), { exclusions }))
+let installed: Pair | undefined
+/** For the profiles that only Core Rule Set 3 includes. */
+const installedPair = (): Pair => (installed ??= loadPair(readInstalled(), { exclusions }))
 
 /** Prepares a request as a worker and an engine do. */
 function tuned(request: Transaction, ...list: WafExclusion[]): Transaction {
@@ -89,7 +93,7 @@ const cases: [entry: WafExclusion, passed: Parts[], blocked: Parts[]][] = [
       call('PUT /bucket/dump.sql?partNumber=1&uploadId=1--', '', text, { 'content-encoding': 'aws-chunked' }),
       call('POST /bucket/dump.sql?uploads', 'text/plain; charset=us-ascii'),
       call('POST /bucket/dump.sql?uploadId=1', '', '<Part><ETag>"a"</ETag></Part>'),
-      ...['.git/config', '100%25.bak', 'a%20(1)(2).log', '?prefix=.ssh/id_rsa'].map((key) =>
+      ...['.git/config', '.claude/settings.json', '100%25.bak', 'a%20(1)(2).log', '?prefix=.ssh/id_rsa'].map((key) =>
         call(`GET /bucket/${key}`),
       ),
     ],
@@ -116,7 +120,7 @@ const cases: [entry: WafExclusion, passed: Parts[], blocked: Parts[]][] = [
 
 for (const [entry, passed, blocked] of cases)
   wafTest(`${JSON.stringify(entry)} passes and screens its own requests, and no others`, async (t) => {
-    const pair = await sharedPair()
+    const pair = installedProfiles.includes(entry.profile ?? '') ? installedPair() : await sharedPair()
     for (const parts of passed) {
       const request = tuned(requestOf(parts), entry)
       t.deepEqual([pair.matchedRules(request), pair.screen.check(request)], [[], undefined], JSON.stringify(parts))
@@ -128,7 +132,7 @@ for (const [entry, passed, blocked] of cases)
   })
 
 wafTest("bug: a field that a rule set's profile exempts is not matched in the raw body", async (t) => {
-  const pair = await sharedPair()
+  const pair = installedPair()
   const rulesOf = (parts: Parts): number[] =>
     pair.matchedRules(tuned(requestOf({ ...parts, target: '/wp-json/wp/v2/posts/12' }), { profile: 'wordpress' }))
   for (const send of [
@@ -151,7 +155,7 @@ wafTest('the profile rest inspects JSON that is sent as text/plain, and allows n
 })
 
 const paths =
-  '/ /wp-login.php /wp-admin/post.php /wp-json/wp/v2/posts/1 /doku.php /remote.php/dav/files/a /v2/a/blobs/uploads/1 /a.git/info/refs'.split(
+  '/ /wp-login.php /wp-admin/post.php /wp-json/wp/v2/posts/1 /doku.php /remote.php/dav/files/a /v2/a/blobs/uploads/1 /a/info/refs'.split(
     ' ',
   )
 
