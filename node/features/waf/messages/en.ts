@@ -18,6 +18,7 @@ export const wafMessages = defineMessages('waf', {
   oneWildcard: 'can have only one "*" between dots or brackets',
   notFreeText: 'this header decides how the request is read, so it cannot be free text',
   profileMissing: 'the rule set has no profile "{{name}}"; available: {{available}}',
+  bundled: 'version 4 is on this node as {{path}}',
   pluginAlwaysOn:
     'the plugin "{{name}}" runs for every site; to limit it to the sites with its profile, set {{variable}}=0 in its configuration file',
   pathOnly: 'must be a path without a query or fragment',

@@ -19,6 +19,7 @@ export const waf: Translation<typeof wafMessages> = {
   oneWildcard: '점이나 대괄호 사이에는 "*"를 하나만 쓸 수 있습니다',
   notFreeText: '요청을 해석하는 방법을 정하는 헤더이므로 자유 텍스트로 지정할 수 없습니다',
   profileMissing: '규칙 세트에 "{{name}}" 프로필이 없습니다. 사용 가능: {{available}}',
+  bundled: '버전 4가 이 노드의 {{path}}에 있습니다',
   pluginAlwaysOn:
     '"{{name}}" 플러그인이 모든 사이트에서 실행됩니다. 프로필을 지정한 사이트로 제한하려면 플러그인 설정 파일에서 {{variable}}=0으로 설정하십시오',
   pathOnly: '쿼리나 프래그먼트가 없는 경로여야 합니다',

@@ -48,6 +48,8 @@ export class EnginePool {
   failures = 0
   /** Since the pool was created. */
   readonly screenTotals = { screened: 0, referred: 0, disagreements: 0 }
+  /** Of the rules that loaded last. It stays while engines restart. */
+  version = ''
   readonly #name: string
   readonly #log: Log
   readonly #onChange: () => void
@@ -248,6 +250,7 @@ export class EnginePool {
     if (!this.#current.has(engine)) return
     this.#enforceScreenOff()
     const { version, pid, warning } = engine
+    this.version = version
     if (warning !== undefined && warning.text !== this.#loggedWarning)
       this.#log('warn', warning.text, { wafRuleSet: this.#name })
     this.#loggedWarning = warning?.text

@@ -9,6 +9,7 @@ import { wildcardExclusions } from '../rules.ts'
 import type { ConfigurationDocument } from '../../../config/schema/document.ts'
 import { listenersUsing, usesOf } from '../../../config/schema/filter-settings.ts'
 import { wafEngineDefaults } from '../values.ts'
+import type { Finding } from '../../../observe/findings/finding.ts'
 import type { Page } from '../../../observe/metrics/metrics.ts'
 import type { ServiceChannel } from '../../../traffic/proxy/control/channels.ts'
 import type { WafChannel } from '../filter/protocol.ts'
@@ -21,6 +22,7 @@ import type { WafExclusion } from '../schema.ts'
 import { Activity } from './activity.ts'
 import { EnginePool, type Program } from './engine-pool.ts'
 import { WafEvents } from './events.ts'
+import { outdatedRules } from './outdated.ts'
 import { actionListsOf } from './rules/exclusions.ts'
 import { WafEvent, WafRuleSetStatus, type WafEventFilter } from './views.ts'
 
@@ -139,6 +141,10 @@ export class WafService implements Service {
     return this.#poolsInUse().flatMap(({ fault, screenFault, status: { name } }) =>
       [fault, screenFault].flatMap((one) => (one === undefined ? [] : [aboutRuleSet(name, one)])),
     )
+  }
+
+  advisories(): Finding[] {
+    return outdatedRules(this.#poolsInUse().map(({ version }) => version))
   }
 
   failedListeners(): Map<string, Message> {
