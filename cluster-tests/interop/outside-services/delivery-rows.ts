@@ -73,7 +73,7 @@ const testOf = (stage: Stage, destination: string) =>
 export const webhook: Row = {
   ...destinationRow('chat'),
   async start(stage) {
-    const { url, revoke, stop } = await startHttp(stage)
+    const { url, revoke, stop } = await startHttp(stage, undefined, testNetwork.direct)
     const webhooks = [{ name: 'chat', url: `${url}/hook`, secret: 'a long random text' }]
     return { settings: { alarms: { webhooks } }, use: testOf(stage, 'chat'), revoke, stop }
   },
@@ -82,18 +82,15 @@ export const webhook: Row = {
 export const mail: Row = {
   ...destinationRow('on-call'),
   async start(stage) {
-    const issuer = await makeCertificate('Mail CA', { ca: true })
-    const leaf = await makeCertificate('mail', { issuer, names: ['127.0.0.1'] })
-    await putAuthority(stage, 'mail-ca', issuer.pem)
     const [own, stranger] = await Promise.all(
       ['its password', 'another password'].map(async (password) => {
-        const server = await mailReceiver({ keys: { cert: leaf.pem, key: leaf.keyPem }, login: `haechi\0${password}` })
+        const server = await mailReceiver({ keys: stage.publicKeys, login: `haechi\0${password}` })
         stage.teardown(server.close)
         return server.port
       }),
     )
-    const relay = await startRelay(stage, own!)
-    const server = { host: '127.0.0.1', port: relay.port, security: 'starttls', authority: 'mail-ca' }
+    const relay = await startRelay(stage, own!, '127.0.0.1', testNetwork.direct)
+    const server = { host: testNetwork.direct, port: relay.port, security: 'starttls' }
     const account = { user: 'haechi', password: 'its password', from: 'haechi@example.com', to: ['ops@example.com'] }
     return {
       settings: { alarms: { mail: [{ name: 'on-call', ...server, ...account }] } },
@@ -113,10 +110,11 @@ export const oauthMail: Row = {
     const body = JSON.stringify({ token_type: 'Bearer', access_token: token, expires_in: 1 })
     const serve: RequestListener = (_request, response) =>
       void response.writeHead(200, { 'content-type': 'application/json' }).end(body)
-    const { url, revoke, stop } = await startHttp(stage, serve, '127.0.0.1', stage.publicKeys)
+    const { url, revoke, stop } = await startHttp(stage, serve, testNetwork.direct, stage.publicKeys)
     const oauth = { tokenUrl: `${url}/token`, clientId: 'haechi', clientSecret: 'a client secret' }
     const account = { user, oauth, from: user, to: ['ops@example.com'] }
-    const destination = { name: 'office', host: '127.0.0.1', port: server.port, security: 'starttls', ...account }
+    const { port } = await startRelay(stage, server.port, '127.0.0.1', testNetwork.direct)
+    const destination = { name: 'office', host: testNetwork.direct, port, security: 'starttls', ...account }
     return { settings: { alarms: { mail: [destination] } }, use: testOf(stage, 'office'), revoke, stop }
   },
 }
@@ -136,7 +134,7 @@ export const alarmSyslog: Row = {
   ...destinationRow('archive'),
   programs: ['rsyslogd'],
   async start(stage) {
-    const host = '127.13.71.6'
+    const host = testNetwork.direct
     const { stop } = startRsyslog(stage, host)
     return {
       settings: { alarms: { syslog: [{ name: 'archive', host, port: 5514, transport: 'tcp' }] } },

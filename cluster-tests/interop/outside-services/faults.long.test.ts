@@ -91,7 +91,7 @@ for (const [title, rows] of [
     execFileSync('ip', ['route', 'replace', 'local', testNetwork.prefix, 'dev', 'lo'])
     owner.teardown(() => execFileSync('ip', ['route', 'delete', 'local', testNetwork.prefix, 'dev', 'lo']))
     const issuer = await makeCertificate('Public CA', { ca: true })
-    const leaf = await makeCertificate('public', { issuer, names: ['127.0.0.1'] })
+    const leaf = await makeCertificate('public', { issuer, names: [testNetwork.direct] })
     const env = { NODE_EXTRA_CA_CERTS: join(scratchDirectory(owner), 'ca.pem') }
     writeFileSync(env.NODE_EXTRA_CA_CERTS, issuer.pem)
     const cluster = new LoopbackCluster(front, ['node1'], { workers: 2, env })

@@ -17,7 +17,7 @@ export const testNetwork = { prefix: '198.18.71.0/24', direct: '198.18.71.1', pr
 
 export interface Stage extends Owner {
   readonly cluster: LoopbackCluster
-  /** For HTTPS servers at 127.0.0.1. The node trusts its CA like a public one. */
+  /** For servers at `testNetwork.direct`. The node trusts its CA like a public one. */
   readonly publicKeys: Keys
 }
 

@@ -152,7 +152,7 @@ export const listUrl: Row = {
   programs: [],
   async start(stage) {
     const serve: RequestListener = (_request, response) => void response.end('192.0.2.0/24\n')
-    const { url, revoke, stop } = await startHttp(stage, serve, '127.0.0.1', stage.publicKeys)
+    const { url, revoke, stop } = await startHttp(stage, serve, testNetwork.direct, stage.publicKeys)
     return {
       settings: {
         accessLists: [{ name: 'cdn', prefixes: ['127.0.0.0/8'] }],

@@ -7,12 +7,7 @@ import { type Plan, plansOf } from './plan.ts'
 import type { Result } from './protocol/types.ts'
 
 /** Other refusals concern one order, such as its names or its rate limit. */
-const accountProblems: ReadonlySet<string> = new Set([
-  'unauthorized',
-  'accountDoesNotExist',
-  'externalAccountRequired',
-  'userActionRequired',
-])
+const accountProblems: ReadonlySet<string> = new Set(['unauthorized', 'externalAccountRequired', 'userActionRequired'])
 const routineProblems: ReadonlySet<string> = new Set(['badNonce', 'orderNotReady'])
 
 export class AcmeContacts {

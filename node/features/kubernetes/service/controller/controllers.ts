@@ -19,6 +19,7 @@ import type { ClusterServiceContext, Service } from '../../../../services/contex
 import { certificateLevel } from '../../../../state/certificates.ts'
 import { recordsLevel } from '../../../../state/records.ts'
 import type { ClusterState } from '../../../../state/machine/state.ts'
+import { kubernetesMessages } from '../../messages/en.ts'
 import { createClient } from '../client/client.ts'
 import type { KubernetesAccess } from '../client/types.ts'
 import { commit, Controller, controllerActor, type Host } from './controller.ts'
@@ -95,7 +96,8 @@ export class KubernetesControllers implements Service {
     return statuses.map((status) => {
       const contact = this.#contacts.of(status.connection)
       if (status.error === '') contact.succeeded(Date.now())
-      else contact.failed(Date.now(), messageAt(status, 'error'))
+      else if (status.errorCoded?.code !== kubernetesMessages.notListed().code)
+        contact.failed(Date.now(), messageAt(status, 'error'))
       return { kind: 'kubernetes', name: status.connection, contact, ownFinding: 'kubernetes-failing' }
     })
   }
