@@ -167,7 +167,8 @@ export function newerFields(
     const visit = (value: unknown, depth: number): void => {
       const step = steps[depth]
       if (step === undefined) {
-        const isNew = value !== undefined && (rule.when?.(value) ?? (rule.value === undefined || rule.value === value))
+        const isNew =
+          value !== undefined && (rule.when?.(value, document) ?? (rule.value === undefined || rule.value === value))
         if (isNew) found.push({ field: ['', ...keys].join('/'), level: rule.level })
       } else if (Array.isArray(value)) {
         for (let index = 0; index < value.length; index++) visit(value[(keys[depth] = index)], depth + 1)

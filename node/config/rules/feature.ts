@@ -11,7 +11,7 @@ export interface FieldLevel {
   /** If set, only this value needs the command level; the field itself existed before. */
   readonly value?: string
   /** If set, only values that pass this test need the command level; the field itself existed before. */
-  readonly when?: (value: unknown) => boolean
+  readonly when?: (value: unknown, document: ConfigurationDocument) => boolean
   readonly level: number
 }
 

@@ -11,7 +11,7 @@ export function canonicalName(name: string): string {
 }
 
 /** Both names are canonical. */
-function isInZone(name: string, zone: string): boolean {
+export function isInZone(name: string, zone: string): boolean {
   return name === zone || name.endsWith(`.${zone}`)
 }
 

@@ -1,6 +1,7 @@
 import test from 'ava'
 import { validateDocument } from '../../config/validate.ts'
 import { challengeOf } from './rules.ts'
+import { newerFields } from '../../config/levels.ts'
 
 const account = { name: 'main', directory: 'https://127.0.0.1/dir', agreeToTerms: true }
 const provider = { name: 'corp', server: '127.0.0.1', zone: 'Example.com.', keyName: 'key', secret: 'c2VjcmV0' }
@@ -37,7 +38,7 @@ test('settings that no CA could validate are refused with the field and cause', 
       problems({ hosts: ['*.example.com'] }),
       problems({}, {}, []),
       problems({ challenge: 'tls-alpn-01' }),
-      problems({ hosts: ['notexample.com'], dnsProvider: 'corp' }, dns),
+      problems({ challengeZone: 'acme.example.com', dnsProvider: 'corp' }, dns),
       problems({ challenge: 'http-01', dnsProvider: 'corp' }, dns),
       problems({ hosts: [] }),
       problems({ hosts: ['a.example.com', 'a.example.com'] }),
@@ -47,7 +48,7 @@ test('settings that no CA could validate are refused with the field and cause', 
       'certificates/0/dnsProvider: needs an entry in `acme.dnsProviders`, which is empty',
       'certificates/0/challenge: nothing can respond to a challenge; add an http or https listener, or set `dnsProvider`',
       'certificates/0/challenge: the challenge "tls-alpn-01" needs an https listener',
-      'certificates/0/hosts/0: notexample.com is not in the zone example.com of the DNS provider',
+      'certificates/0/challengeZone: cannot be combined with `dnsProvider`, which has a zone of its own',
       'certificates/0/dnsProvider: is not used with the challenge "http-01"',
       'certificates/0/hosts: needs at least one host name',
       'certificates/0/hosts/1: a.example.com is listed twice',
@@ -77,4 +78,21 @@ test('accounts and providers must be complete, and errors do not repeat secrets'
   const [problem] = problems({}, bound('hush\n'))
   t.regex(problem!, /hmacKey: expected/)
   t.notRegex(problem!, /hush/)
+})
+
+test('a host outside the zone of its DNS provider is valid, and needs level 9', (t) => {
+  const newer = (host: string): unknown => {
+    const certificates = [{ name: 'shop', hosts: [host] }]
+    const read = validateDocument({ acme: { accounts: [account], dnsProviders: [provider], certificates } })
+    return read.ok ? newerFields(read.document, 8) : read.problems
+  }
+  t.deepEqual(newer('*.example.com'), [])
+  t.deepEqual(newer('*.notexample.com'), [{ field: '/acme/certificates/0', level: 9 }])
+})
+
+test('challengeZone must be a GSLB zone, and needs dns-01', (t) => {
+  t.regex(problems({ challengeZone: 'acme.example.com' })[0]!, /challengeZone: .*GSLB zone/)
+  t.deepEqual(problems({ challengeZone: 'acme.example.com', challenge: 'http-01' }), [
+    'certificates/0/challengeZone: is not used with the challenge "http-01"',
+  ])
 })

@@ -8,7 +8,7 @@ import type { ProblemList } from '../../config/schema/complete.ts'
 import { effectiveDocument, isDisabled } from '../../config/schema/effective.ts'
 import type { ConfigurationDocument, Listener, Problem } from '../../config/schema/document.ts'
 import { readHost } from '../../config/values/host-name.ts'
-import { canonicalName, zoneOf } from '../../config/values/zone-name.ts'
+import { canonicalName, isInZone, zoneOf } from '../../config/values/zone-name.ts'
 import { unknownName } from '../../config/rules/wording.ts'
 import type { FeatureRules } from '../../config/rules/feature.ts'
 
@@ -31,11 +31,16 @@ export function chosen<Item extends Named>(items: readonly Item[], name: string 
  * Other ports count too, because a router may forward to them.
  */
 export function challengeOf(
-  { challenge, dnsProvider, hosts }: Pick<AcmeCertificate, 'challenge' | 'dnsProvider' | 'hosts'>,
+  {
+    challenge,
+    challengeZone,
+    dnsProvider,
+    hosts,
+  }: Pick<AcmeCertificate, 'challenge' | 'challengeZone' | 'dnsProvider' | 'hosts'>,
   listeners: readonly Endpoint[],
 ): AcmeChallengeType | undefined {
   if (challenge !== undefined) return challenge
-  if (dnsProvider !== undefined || hosts.some(isWildcard)) return 'dns-01'
+  if ((dnsProvider ?? challengeZone) !== undefined || hosts.some(isWildcard)) return 'dns-01'
   if (listeners.some(({ protocol, port }) => protocol === 'http' && port === 80)) return 'http-01'
   if (listeners.some(({ protocol, port }) => protocol === 'https' && port === 443)) return 'tls-alpn-01'
   if (listeners.some(({ protocol }) => protocol === 'http')) return 'http-01'
@@ -46,11 +51,12 @@ export function challengeOf(
 export const activeChallengeOf = (certificate: AcmeCertificate, document: ConfigurationDocument): AcmeChallengeType =>
   challengeOf(certificate, effectiveDocument(document).listeners) ?? challengeOf(certificate, document.listeners)!
 
-/** Whether `dns` listeners publish the DNS-01 records: no provider is named, and all hosts are in `gslb` zones. */
+/** Whether `dns` listeners publish the DNS-01 records: in `challengeZone`, or in the `gslb` zones of all hosts. */
 export function usesOwnZones(
-  { dnsProvider, hosts }: Pick<AcmeCertificate, 'dnsProvider' | 'hosts'>,
+  { challengeZone, dnsProvider, hosts }: Pick<AcmeCertificate, 'challengeZone' | 'dnsProvider' | 'hosts'>,
   { gslb }: Pick<ConfigurationDocument, 'gslb'>,
 ): boolean {
+  if (challengeZone !== undefined) return true
   if (dnsProvider !== undefined || gslb === undefined) return false
   const zones = new Set(gslb.zones.map(({ name }) => canonicalName(name)))
   return hosts.every((host) => zoneOf(challengeName(host), zones) !== undefined)
@@ -65,7 +71,22 @@ export const acmeRules: FeatureRules = {
   warnings: unreachableChallenges,
   standaloneErrors: ({ acme }) =>
     acme === undefined ? [] : [{ field: '/acme', message: acmeMessages.needsCluster().text }],
-  levels: [{ field: '/acme/certificates', when: (list) => (list as unknown[]).length > 500, level: 6 }],
+  levels: [
+    { field: '/acme/certificates', when: (list) => (list as unknown[]).length > 500, level: 6 },
+    {
+      field: '/acme/certificates/[]',
+      when: (one, document) => isDelegatedToProvider(one as AcmeCertificate, document),
+      level: 9,
+    },
+  ],
+}
+
+/** Whether a host is outside the zone of its DNS provider, so that it needs a CNAME. */
+function isDelegatedToProvider(certificate: AcmeCertificate, document: ConfigurationDocument): boolean {
+  const zone = chosen(document.acme!.dnsProviders, certificate.dnsProvider)?.zone
+  if (zone === undefined || challengeOf(certificate, []) !== 'dns-01' || usesOwnZones(certificate, document))
+    return false
+  return certificate.hosts.some((host) => !isInZone(challengeName(host), canonicalName(zone)))
 }
 
 function unreachableChallenges(document: ConfigurationDocument): Problem[] {
@@ -133,7 +154,7 @@ function checkCertificate(
   field: string,
   out: ProblemList,
 ): void {
-  const { hosts, account, dnsProvider } = certificate
+  const { hosts, account, dnsProvider, challengeZone } = certificate
   const { listeners } = document
   const isOwn = usesOwnZones(certificate, document)
   const refer = (items: readonly Named[], name: string | undefined, key: string, kind: Message, list: string): void => {
@@ -146,13 +167,18 @@ function checkCertificate(
   refer(accounts, account, 'account', acmeMessages.account(), 'acme.accounts')
   if (hosts.length === 0) out.add(`${field}/hosts`, acmeMessages.noHosts())
   const challenge = challengeOf(certificate, listeners)
-  const zone = isOwn ? undefined : chosen(dnsProviders, dnsProvider)?.zone?.toLowerCase().replace(/\.$/, '')
   for (const [index, host] of hosts.entries()) {
     const at = `${field}/hosts/${index}`
     if (hosts.indexOf(host) < index) out.add(at, acmeMessages.hostTwice({ host }))
     else if (isWildcard(host) && challenge !== 'dns-01') out.add(at, acmeMessages.wildcardNeedsDns())
-    else if (challenge === 'dns-01' && zone !== undefined && !`._acme-challenge.${baseOf(host)}`.endsWith(`.${zone}`))
-      out.add(at, acmeMessages.outsideZone({ host, zone }))
+  }
+  if (challengeZone !== undefined) {
+    const at = `${field}/challengeZone`
+    const zones = document.gslb?.zones.map(({ name }) => canonicalName(name)) ?? []
+    if (dnsProvider !== undefined) return void out.add(at, acmeMessages.zoneWithProvider())
+    if (challenge !== undefined && challenge !== 'dns-01') out.add(at, acmeMessages.providerUnused({ challenge }))
+    else if (!zones.includes(canonicalName(challengeZone)))
+      out.add(at, unknownName(acmeMessages.gslbZone(), challengeZone, zones))
   }
   if (challenge === undefined) return void out.add(`${field}/challenge`, acmeMessages.noChallenge())
   if (challenge === 'dns-01' && !isOwn)
@@ -163,4 +189,4 @@ function checkCertificate(
     out.add(`${field}/challenge`, acmeMessages.needsListener({ challenge, protocol }))
 }
 
-const baseOf = (host: string): string => (isWildcard(host) ? host.slice(2) : host)
+export const baseOf = (host: string): string => (isWildcard(host) ? host.slice(2) : host)

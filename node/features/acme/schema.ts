@@ -90,7 +90,7 @@ export const AcmeDnsProvider = Type.Object(
     server: Type.Optional(NonEmptyText(253, 'rfc2136: IP address or host name of the primary name server.')),
     port: OptionalField(Port('rfc2136: port of the name server. Left out: 53.'), { implied: 53 }),
     zone: DnsName(
-      'rfc2136: the zone that is updated, such as `example.com`. The hosts must be in it. If the challenge’s name is a CNAME, also through a wildcard, the record is created at its target, which must be in the zone too; for another zone, use a webhook.',
+      'rfc2136: the zone that is updated, such as `example.com`. If `_acme-challenge.HOST` is a CNAME, the record is created at its target, which must be in this zone. A host outside the zone needs such a CNAME.',
     ),
     keyName: DnsName('rfc2136: name of the TSIG key.'),
     algorithm: OptionalField(
@@ -128,7 +128,7 @@ export type AcmeDnsProvider = Static<typeof AcmeDnsProvider>
 
 const Challenge = OneOf(['http-01', 'tls-alpn-01', 'dns-01'], {
   description:
-    'How the CA validates the hosts. http-01: an http listener that the CA reaches on port 80. tls-alpn-01: an https listener that it reaches on port 443. dns-01: a TXT record; required for wildcards. Without a listener on port 80 or 443, the default is another http listener, or else an https one, because a router may forward to it. A challenge that nothing could respond to is refused. Left out: dns-01 with `dnsProvider` or a wildcard, otherwise chosen from the listeners.',
+    'How the CA validates the hosts. http-01: an http listener that the CA reaches on port 80. tls-alpn-01: an https listener that it reaches on port 443. dns-01: a TXT record; required for wildcards. Without a listener on port 80 or 443, the default is another http listener, or else an https one, because a router may forward to it. A challenge that nothing could respond to is refused. Left out: dns-01 with `dnsProvider`, `challengeZone` or a wildcard, otherwise chosen from the listeners.',
 })
 export type AcmeChallengeType = Static<typeof Challenge>
 
@@ -144,6 +144,19 @@ export const AcmeCertificate = Type.Object(
     dnsProvider: Reference(
       'dns-01: name of the DNS provider. Required if there are several. Left out with all hosts in `gslb.zones`: the `dns` listeners publish the records.',
     ),
+    challengeZone: annotated(
+      DnsName(
+        'dns-01: the zone of `gslb.zones` in which the `dns` listeners publish the records, instead of a DNS provider. For each host outside it, `_acme-challenge.HOST` must be a CNAME to a name in it.',
+      ),
+      { level: 9 },
+    ),
+    profile: OptionalField(
+      PrintableText(
+        64,
+        'Certificate profile that the CA offers, such as `shortlived`. Left out: the default of the CA.',
+      ),
+      { level: 9 },
+    ),
     keyType: OneOf(['ec-p256', 'ec-p384', 'rsa-2048', 'rsa-4096'], {
       default: 'ec-p256',
       description: 'Type of the private key. Every order gets a new key.',
@@ -153,7 +166,7 @@ export const AcmeCertificate = Type.Object(
   {
     ...closed,
     description:
-      'A managed certificate. It is kept in the certificate store under its name. Listeners and `console.certificate` can name it before it exists, pools and `tracing` afterwards. Changing `hosts` or `keyType` renews it. If removed from this list, it stays in the store and is no longer renewed.',
+      'A managed certificate. It is kept in the certificate store under its name. Listeners and `console.certificate` can name it before it exists, pools and `tracing` afterwards. Changing `hosts`, `profile` or `keyType` renews it. If removed from this list, it stays in the store and is no longer renewed.',
   },
 )
 export type AcmeCertificate = Static<typeof AcmeCertificate>

@@ -63,16 +63,26 @@ export const isFromPublicCa = (chain: string): boolean =>
   Buffer.from(derOf(pemBlocks(chain)[0]!.text)).includes(timestampsOid)
 
 export function factsOf(certificate: X509Certificate): CertificateFacts {
+  const names = alternativeNames(certificate.subjectAltName)
   return {
-    subject: nameText(certificate.subject || readSvid(certificate.raw).id),
+    subject: nameText(shownSubject(certificate, names[0])),
     issuer: nameText(certificate.issuer),
-    names: alternativeNames(certificate.subjectAltName),
+    names,
     notBeforeEpochMs: certificate.validFromDate.getTime(),
     notAfterEpochMs: certificate.validToDate.getTime(),
     fingerprint: certificate.fingerprint256.replaceAll(':', '').toLowerCase(),
     serialNumber: certificate.serialNumber.toLowerCase(),
     keyType: keyTypeOf(certificate.publicKey),
   }
+}
+
+/** Without a CN, the first name leads. A CA's subject is compared with issuers, so it stays as it is. */
+function shownSubject(
+  { subject = '', issuer, ca, raw }: X509Certificate,
+  firstName: string | undefined,
+): string | undefined {
+  if (subject === '') return readSvid(raw).id ?? firstName
+  return ca || subject === issuer || /^CN=/m.test(subject) ? subject : `${firstName ?? ''}\n${subject}`
 }
 
 const curves: Readonly<Record<string, string>> = { prime256v1: 'P-256', secp384r1: 'P-384', secp521r1: 'P-521' }

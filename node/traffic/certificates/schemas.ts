@@ -3,7 +3,7 @@ import { Type } from 'typebox'
 import { CodedMessage, EpochMs, List, Nullable, OneOf, type Shape } from '../../observe/schema-kit.ts'
 
 export const CertificateFacts = Type.Object({
-  /** `CN=www.example.org, O=Example`. For an SVID without a subject, its SPIFFE id. */
+  /** `CN=www.example.org, O=Example`. Without a CN, it starts with the first name, or is an SVID's SPIFFE id. */
   subject: Type.String(),
   issuer: Type.String(),
   /** DNS names and addresses of the subjectAltName: what clients compare. */

@@ -126,6 +126,7 @@ export function CertificateFields(props: ItemProps) {
   const { t, item, pointer, put, bind, texts } = useItem('certificates', props)
   const { accounts, dnsProviders } = props.acme
   const { document } = useEditing()
+  const zones = document?.gslb?.zones ?? []
   return (
     <>
       <TextField {...bind.trimmed('name')} {...texts('name')} hint={t('certificateNameHint')} />
@@ -146,8 +147,17 @@ export function CertificateFields(props: ItemProps) {
         {...bind.optional('dnsProvider')}
         {...texts('dnsProvider')}
         names={dnsProviders}
-        omitted={t(areInOwnZones(item.hosts, document) ? 'ownZones' : 'automatic')}
+        omitted={t(item.challengeZone !== undefined || areInOwnZones(item.hosts, document) ? 'ownZones' : 'automatic')}
       />
+      {(zones.length > 0 || item.challengeZone !== undefined) && (
+        <Reference
+          {...bind.optional('challengeZone')}
+          {...texts('challengeZone')}
+          names={zones}
+          omitted={t('automatic')}
+        />
+      )}
+      <TextField mono {...bind.optionalTrimmed('profile')} {...texts('profile')} />
       <SchemaField
         {...bind.field('keyType')}
         {...texts('keyType')}

@@ -60,6 +60,7 @@ export const addDnsProvider: Change = editAcme((acme, document) => {
   const added = withDefaults('/acme/dnsProviders/[]', { name: freeName('dns', dnsProviders), secret: '' })
   const certificates = acme.certificates.map((one) =>
     dnsProviders.length === 1 &&
+    one.challengeZone === undefined &&
     !areInOwnZones(one.hosts, document) &&
     (one.challenge === 'dns-01' || one.hosts.some(isWildcard))
       ? { ...one, dnsProvider: one.dnsProvider ?? dnsProviders[0]!.name }

@@ -26,6 +26,8 @@ export const acmeProtocolMessages = defineMessages('acmeProtocol', {
   noResolver: 'no DNS resolver is configured',
   dnsError: 'DNS server {{server}} returned {{code}} for {{name}}',
   notAuthoritative: 'DNS server {{server}} is not authoritative for {{name}}',
+  noProfiles: 'the CA offers no profiles; remove `profile`',
+  unknownProfile: 'the CA does not offer the profile "{{profile}}"; choose one of {{names}}',
   noZone: 'no zone was found for {{name}}',
   outsideZone: '{{name}} is not in the zone {{zone}}',
   updateRefused: 'DNS server {{server}} refused the update of zone {{zone}} with {{code}}',

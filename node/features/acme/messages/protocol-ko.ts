@@ -27,6 +27,8 @@ export const acmeProtocol: Translation<typeof acmeProtocolMessages> = {
   noResolver: '설정된 DNS 리졸버가 없습니다.',
   dnsError: '{{name}}에 대한 DNS 서버 {{server}}의 응답: {{code}}',
   notAuthoritative: 'DNS 서버 {{server}}은(는) {{name}}의 권한 있는 서버가 아닙니다.',
+  noProfiles: 'CA가 프로필을 제공하지 않습니다. `profile`을 제거하세요.',
+  unknownProfile: 'CA가 "{{profile}}" 프로필을 제공하지 않습니다. 다음 중 하나를 선택하세요: {{names}}',
   noZone: '{{name}}의 영역을 찾지 못했습니다.',
   outsideZone: '{{name}}은(는) {{zone}} 영역에 속하지 않습니다.',
   updateRefused: 'DNS 서버 {{server}}이(가) {{zone}} 영역의 업데이트를 거부했습니다({{code}}).',

@@ -129,7 +129,7 @@ async function start({ session, plan, client, account }: OrderContext): Promise<
   const replaces = origin?.directory === plan.account.directory ? origin.certificateId : undefined
   const keyPem = await generateKey(keyTypes[plan.keyType])
   session.check()
-  const created = await client.newOrder(account, plan.hosts, replaces)
+  const created = await client.newOrder(account, plan.hosts, replaces, plan.profile)
   if (!created.ok) return created
   const { url, expiresEpochMs } = created.value
   const startedEpochMs = session.environment.nowEpochMs()

@@ -6,7 +6,8 @@ import { collectorRule } from '../../../base/http-client/responder-address.ts'
 import { parseResolverConfiguration, SystemFile } from '../../../traffic/discovery/system-files.ts'
 import type { AcmeContacts } from './contacts.ts'
 import { createDnsProvider } from './dns/provider.ts'
-import type { DnsResult, ProviderSettings } from './dns/types.ts'
+import { anyQuery, challengeName } from './dns/lookup.ts'
+import type { DnsNetwork, DnsResult, ProviderSettings } from './dns/types.ts'
 import { createAcmeClient } from './protocol/client.ts'
 import type { AcmeRecords } from './records.ts'
 import type { Outside } from './session.ts'
@@ -26,6 +27,10 @@ export function createOutside({ state, sealer }: AcmeRecords, contacts: AcmeCont
     if (stored?.kind !== 'authority') throw new MessageError(acmeMessages.unknownAuthority({ name }))
     return stored.certificates
   }
+  const networkOf = async (signal: AbortSignal): Promise<DnsNetwork> => {
+    const configured = state().document.dns?.resolvers ?? []
+    return { resolvers: configured.length > 0 ? configured : (await system.read()).servers, allowed, signal }
+  }
   return {
     openSecret,
     client: ({ name, directory, authority }, signal) =>
@@ -42,9 +47,7 @@ export function createOutside({ state, sealer }: AcmeRecords, contacts: AcmeCont
         type === 'rfc2136'
           ? { type, server, port, zone, keyName, algorithm, secret }
           : { type, url, secret, authorities: authoritiesOf(rest.authority) }
-      const configured = state().document.dns?.resolvers ?? []
-      const resolvers = configured.length > 0 ? configured : (await system.read()).servers
-      const provider = createDnsProvider(settings, { resolvers, allowed, signal })
+      const provider = createDnsProvider(settings, await networkOf(signal))
       const recorded = (result: DnsResult): DnsResult => {
         if (!signal.aborted) contacts.providerResponded(rest.name, result)
         return result
@@ -55,5 +58,6 @@ export function createOutside({ state, sealer }: AcmeRecords, contacts: AcmeCont
         remove: (record) => provider.remove(record).then(recorded),
       }
     },
+    recordNameIn: async (zone, host, signal) => challengeName(host, anyQuery(undefined, await networkOf(signal)), zone),
   }
 }

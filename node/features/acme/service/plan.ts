@@ -4,12 +4,16 @@ import { activeChallengeOf, challengeProtocols, chosen, usesOwnZones } from '../
 import type { AcmeAccount, AcmeCertificate, AcmeChallengeType, AcmeDnsProvider } from '../schema.ts'
 import { effectiveDocument } from '../../../config/schema/effective.ts'
 import type { ConfigurationDocument } from '../../../config/schema/document.ts'
+import { canonicalName } from '../../../config/values/zone-name.ts'
 
 /** The digests are computed on first use, so that a new revision does not hash every certificate at once. */
 export class Plan {
   readonly name: string
   readonly hosts: AcmeCertificate['hosts']
   readonly keyType: AcmeCertificate['keyType']
+  readonly profile: string | undefined
+  /** Canonical. */
+  readonly challengeZone: string | undefined
   readonly account: AcmeAccount
   readonly challenge: AcmeChallengeType
   /** Only for DNS-01 outside the zones of `gslb`. */
@@ -25,6 +29,8 @@ export class Plan {
     this.name = certificate.name
     this.hosts = certificate.hosts
     this.keyType = certificate.keyType
+    this.profile = certificate.profile
+    this.challengeZone = certificate.challengeZone && canonicalName(certificate.challengeZone)
     this.account = chosen(accounts, certificate.account)!
     this.challenge = activeChallengeOf(certificate, document)
     const needsProvider = this.challenge === 'dns-01' && !usesOwnZones(certificate, document)
@@ -33,12 +39,22 @@ export class Plan {
 
   /** A certificate that was issued with another digest is replaced. */
   get certificateDigest(): string {
-    return (this.#certificateDigest ??= digest(this.account.directory, this.hosts.toSorted(), this.keyType))
+    return (this.#certificateDigest ??= digest(
+      this.account.directory,
+      this.hosts.toSorted(),
+      this.keyType,
+      ...ifSet(this.profile),
+    ))
   }
 
   /** An order that was started with another digest is abandoned. */
   get orderDigest(): string {
-    return (this.#orderDigest ??= digest(this.certificateDigest, accountIdOf(this.account), this.challenge))
+    return (this.#orderDigest ??= digest(
+      this.certificateDigest,
+      accountIdOf(this.account),
+      this.challenge,
+      ...ifSet(this.challengeZone),
+    ))
   }
 
   /** Failures with another digest no longer delay the next attempt. */
@@ -67,6 +83,9 @@ function listenersDigestOf(document: ConfigurationDocument, protocol: string): s
   }
   return byProtocol.get(protocol)!
 }
+
+/** An omitted field leaves the digests of earlier releases unchanged. */
+const ifSet = (value: string | undefined): string[] => (value === undefined ? [] : [value])
 
 const digest = (...parts: readonly unknown[]): string =>
   createHash('sha256').update(JSON.stringify(parts)).digest('hex').slice(0, 32)

@@ -1,11 +1,12 @@
 /** Makes the responses to challenges available, waits until the CA can see them, and removes TXT records afterwards. */
 import { acmeMessages } from '../messages/en.ts'
 import { causeOf, textOf } from '../../../../messages/message.ts'
-import { challengeName, challengeProtocols } from '../rules.ts'
+import { baseOf, challengeName, challengeProtocols } from '../rules.ts'
 import type { AcmeDnsProvider } from '../schema.ts'
 import { durationMs } from '../../../config/values/duration.ts'
 import type { AlpnChallenge } from '../../../traffic/proxy/runtime/challenges.ts'
 import { mayValidate } from './dns/propagation.ts'
+import type { TxtRecord } from './dns/types.ts'
 import type { Plan } from './plan.ts'
 import { alpnCertificate, dnsValue } from './protocol/challenges.ts'
 import type { Failure } from './protocol/types.ts'
@@ -13,6 +14,7 @@ import type { PublishedTxt } from './records.ts'
 import { areVipsHeld, holdsVip, nodesBehind } from './serving.ts'
 import type { Session } from './session.ts'
 import { failure } from './protocol/failures.ts'
+import { canonicalName, isInZone } from '../../../config/values/zone-name.ts'
 
 export interface Proof {
   readonly host: string
@@ -36,6 +38,17 @@ export function present(session: Session, plan: Plan, proofs: readonly Proof[]):
     : presentInDns(session, plan.provider, proofs)
 }
 
+/** Names the CNAME that a host outside `zone` needs, unless its challenge already leads to a `target` in the zone. */
+function delegationFailure(host: string, target: string, zone: string | undefined): Failure | undefined {
+  const name = challengeName(host)
+  if (zone === undefined || isInZone(target, zone) || isInZone(name, zone)) return undefined
+  const about = { zone, record: `${name}. CNAME ${baseOf(host)}.${zone}.` }
+  return failure(
+    'temporary',
+    target === name ? acmeMessages.cnameMissing(about) : acmeMessages.cnameWrong({ ...about, target }),
+  )
+}
+
 async function presentOnNodes(session: Session, plan: Plan, proofs: readonly Proof[]): Promise<Failure | undefined> {
   const { environment } = session
   const order = session.record.order!
@@ -47,7 +60,15 @@ async function presentOnNodes(session: Session, plan: Plan, proofs: readonly Pro
       const { certificatePem, keyPem } = await alpnCertificate(host, keyAuthorization)
       alpn.push({ host, certificate: certificatePem, key: keyPem })
     }
-    const dns = proofs.map((proof) => ({ name: challengeName(proof.host), value: dnsValue(proof.keyAuthorization) }))
+    const dns: TxtRecord[] = []
+    const zone = plan.challengeZone
+    for (const { host, keyAuthorization } of proofs) {
+      const name =
+        zone === undefined ? challengeName(host) : await environment.outside.recordNameIn(zone, host, session.signal)
+      const failed = delegationFailure(host, name, zone)
+      if (failed !== undefined) return failed
+      dns.push({ name, value: dnsValue(keyAuthorization) })
+    }
     await session.save({ order: { ...order, challenges: { http, alpn, ...(plan.challenge === 'dns-01' && { dns }) } } })
   }
   const { revision, document } = environment.records.state()
@@ -70,8 +91,12 @@ async function presentInDns(
   const { environment } = session
   const dns = await environment.outside.dnsProvider(provider, session.signal)
   const wanted: PublishedTxt[] = []
-  for (const { host, keyAuthorization } of proofs)
-    wanted.push({ provider, name: await dns.recordName(host), value: dnsValue(keyAuthorization) })
+  for (const { host, keyAuthorization } of proofs) {
+    const name = await dns.recordName(host)
+    const failed = delegationFailure(host, name, provider.zone && canonicalName(provider.zone))
+    if (failed !== undefined) return failed
+    wanted.push({ provider, name, value: dnsValue(keyAuthorization) })
+  }
   const idOf = (txt: PublishedTxt): string => `${txt.provider.name} ${txt.name} ${txt.value}`
   const all = new Map([...(session.record.txt ?? []), ...wanted].map((txt) => [idOf(txt), txt]))
   await session.save({ txt: [...all.values()].slice(-maxTxt), cleanup: undefined })

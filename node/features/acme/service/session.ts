@@ -15,6 +15,8 @@ import type { ServingReport } from './serving.ts'
 export interface Outside {
   client(account: AcmeAccount, signal: AbortSignal): AcmeClient
   dnsProvider(provider: AcmeDnsProvider, signal: AbortSignal): Promise<DnsProvider>
+  /** The first name in `zone` that `_acme-challenge.HOST` leads to, or else the end of its CNAME chain. */
+  recordNameIn(zone: string, host: string, signal: AbortSignal): Promise<string>
   openSecret(sealed: string): string
 }
 

@@ -111,7 +111,12 @@ export class World {
         this.nowEpochMs += delayMs
         await turn()
       },
-      outside: { client: () => this.#client, dnsProvider: async () => this.#dns, openSecret: (secret) => secret },
+      outside: {
+        client: () => this.#client,
+        dnsProvider: async () => this.#dns,
+        recordNameIn: (_zone, host) => this.#dns.recordName(host),
+        openSecret: (secret) => secret,
+      },
     })
   }
 

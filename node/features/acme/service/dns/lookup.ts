@@ -56,11 +56,15 @@ export function valuesOf(response: Found<DnsMessage>, type: RecordType): string[
   return response.ok ? response.value.answer.filter((record) => record.type === type).map(({ value }) => value) : []
 }
 
-/** `_acme-challenge.HOST`, or the last name of its CNAME chain that could be read. A loop counts as no CNAME. */
-export async function challengeName(host: string, query: Query): Promise<string> {
+/**
+ * `_acme-challenge.HOST`, or the last name of its CNAME chain that could be read. A loop counts as no CNAME.
+ * The chain ends at its first name in `finalZone`.
+ */
+export async function challengeName(host: string, query: Query, finalZone?: string): Promise<string> {
   const first = `_acme-challenge.${canonicalName(host).replace(/^\*\./, '')}`
   let name = first
   for (let aliases = 0; aliases <= maxAliases; aliases++) {
+    if (finalZone !== undefined && isWithin(name, finalZone)) return name
     const [target] = valuesOf(await query(name, 'CNAME'), 'CNAME')
     if (target === undefined || !isName(target)) return name
     name = target

@@ -56,6 +56,7 @@ async function mockCa(t: ExecutionContext, handler: Handler, settings: Partial<C
     newNonce: `${origin}/nonce`,
     newAccount: `${origin}/account`,
     newOrder: `${origin}/order`,
+    meta: { profiles: { classic: 'Default', shortlived: 'Six days' } },
     ...(hasAri && { renewalInfo: `${origin}/renewal-info/` }),
   }
   const client = createAcmeClient({
@@ -248,4 +249,13 @@ test('renewal is due in the window, else at two thirds of the lifetime', (t) => 
   t.is(within(0, 100), 25)
   t.is(within(1850, 2050), 1600)
   t.is(within(1000, 2000), 1250)
+})
+
+test('an order names its profile, and one that the CA does not offer is not ordered', async (t) => {
+  const { client, account, requests } = await mockCa(t, created)
+  valueIn(await client.newOrder(account, ['shop.test'], certificateId, 'shortlived'))
+  const refused = failureIn(await client.newOrder(account, ['shop.test'], undefined, 'short'))
+  t.is(refused.reason.text, 'the CA does not offer the profile "short"; choose one of classic, shortlived')
+  t.like(requests, [{ payload: { profile: 'shortlived', replaces: certificateId } }])
+  t.is(requests.length, 1)
 })

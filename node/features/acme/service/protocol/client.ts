@@ -18,7 +18,7 @@ export function createAcmeClient(settings: ClientSettings): AcmeClient {
   return {
     directory: () => transport.directory(),
     register: withKey((registration) => register(transport, registration)),
-    newOrder: withKey((account, hosts, replaces) => newOrder(transport, account, hosts, replaces)),
+    newOrder: withKey((account, hosts, replaces, profile) => newOrder(transport, account, hosts, replaces, profile)),
     order: withKey(async (account, url) => read(await transport.post(account, url), (body) => readOrder(body, url))),
     authorization: withKey(async (account, url) =>
       read(await transport.post(account, url), (body) => readAuthorization(body, url)),
@@ -64,20 +64,28 @@ async function newOrder(
   account: Account,
   hosts: readonly string[],
   replaces: string | undefined,
+  profile: string | undefined,
 ): Promise<Result<Order>> {
   const directory = await transport.directory()
   if (!directory.ok) return directory
+  const { profiles: names } = directory.value
+  // A CA without profiles would ignore the field.
+  if (profile !== undefined && !names?.includes(profile))
+    return failure(
+      'rejected',
+      names === undefined ? acmeProtocolMessages.noProfiles() : acmeProtocolMessages.unknownProfile({ profile, names }),
+    )
   const identifiers = hosts.map((value) => ({ type: 'dns', value }))
   const place = async (payload: object): Promise<Result<Order>> =>
     read(await transport.post(account, directory.value.newOrder, payload), (body, { headers }) =>
       readOrder(body, urlOf(headers.location)),
     )
   if (replaces !== undefined && directory.value.renewalInfo !== undefined) {
-    const order = await place({ identifiers, replaces })
+    const order = await place({ identifiers, profile, replaces })
     // The CA refuses `replaces` after an abandoned order (`alreadyReplaced`) or a change of account or hosts.
     if (order.ok || (order.kind !== 'rejected' && order.kind !== 'notFound')) return order
   }
-  return place({ identifiers })
+  return place({ identifiers, profile })
 }
 
 /** RFC 9773 §4.3.3 counts an invalid object, a failed DNS lookup and a refused connection as long-term errors. */

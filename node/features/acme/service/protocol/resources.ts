@@ -5,6 +5,7 @@ import type { Authorization, Challenge, Directory, Order, RenewalWindow, Result 
 
 const maxUrlLength = 1024
 const maxAuthorizations = 250
+const maxProfiles = 32
 const challengeTypes = ['http-01', 'tls-alpn-01', 'dns-01'] as const
 
 /** The URL unchanged, because the CA compares it with the signed one. Undefined unless it is an `https` URL. */
@@ -36,12 +37,14 @@ export function readDirectory(document: unknown): Result<Directory> {
   if (newAccount === undefined) return malformed('newAccount')
   if (newOrder === undefined) return malformed('newOrder')
   const meta = fieldsOf(fields['meta'])
+  const profiles = Object.keys(fieldsOf(meta['profiles'])).filter((name) => /^[ -~]{1,64}$/.test(name))
   const value = {
     newNonce,
     newAccount,
     newOrder,
     ...optional('renewalInfo', urlOf(fields['renewalInfo'])),
     ...optional('termsOfService', stringOf(meta['termsOfService']).slice(0, maxUrlLength) || undefined),
+    ...optional('profiles', profiles.length === 0 ? undefined : profiles.slice(0, maxProfiles)),
     externalAccountRequired: meta['externalAccountRequired'] === true,
   }
   return { ok: true, value }

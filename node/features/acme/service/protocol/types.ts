@@ -60,6 +60,8 @@ export interface Directory {
   readonly newOrder: string
   readonly renewalInfo?: string
   readonly termsOfService?: string
+  /** The names of the certificate profiles (draft-ietf-acme-profiles). */
+  readonly profiles?: readonly string[]
   readonly externalAccountRequired: boolean
 }
 
@@ -135,7 +137,7 @@ export interface AcmeClient {
   /** Creates the account of this key or finds it, and updates its contact if that differs. Safe to repeat. */
   register(registration: Registration): Promise<Result<Account>>
   /** `replaces`: a `certificateId`. It is dropped if the CA has no ARI or refuses it. */
-  newOrder(account: Account, hosts: readonly string[], replaces?: string): Promise<Result<Order>>
+  newOrder(account: Account, hosts: readonly string[], replaces?: string, profile?: string): Promise<Result<Order>>
   order(account: Account, url: string): Promise<Result<Order>>
   authorization(account: Account, url: string): Promise<Result<Authorization>>
   /** Asks the CA to validate. Call it only for a `pending` challenge: some CAs refuse a second call. */
