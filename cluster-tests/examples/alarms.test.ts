@@ -39,7 +39,10 @@ test('alarms.yaml: the chat, on-call and archive destinations are notified', asy
   t.teardown(() => Promise.all([hook.close(), post.close(), log.close()]))
   const here = {
     webhooks: webhooks.map((one) => ({ ...one, url: `http://127.0.0.1:${hook.port}/haechi` })),
-    mail: mail.map((one) => ({ ...one, host: 'localhost', port: post.port })),
+    // `mail-token.test.ts` has a token endpoint.
+    mail: mail
+      .filter(({ oauth }) => oauth === undefined)
+      .map((one) => ({ ...one, host: 'localhost', port: post.port })),
     syslog: syslog.map((one) => ({ ...one, host: '127.0.0.1', port: log.port })),
   }
   for (const { name, deliver } of destinationPlans(here, (secret) => secret)) {

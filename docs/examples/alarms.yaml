@@ -20,6 +20,17 @@ alarms:
       # Send only critical alarms to the people on call.
       minimumSeverity: critical
       heartbeatInterval: 24h
+    - name: microsoft-365
+      host: smtp.office365.com
+      port: 587
+      user: haechi@example.com
+      oauth:
+        tokenUrl: https://login.microsoftonline.com/example.com/oauth2/v2.0/token
+        clientId: 00000000-0000-0000-0000-000000000000
+        clientSecret: its client secret
+        scope: https://outlook.office365.com/.default
+      from: haechi@example.com
+      to: [ops@example.com]
   syslog:
     - name: archive
       host: logs.example.com

@@ -55,6 +55,8 @@ export const alarmsMessages = defineMessages('alarms', {
   noGreeting:
     'the mail server sent no greeting ({{cause}}); if the port uses implicit TLS, as 465 does, set `security: tls`',
   noStartTls: 'the mail server does not offer STARTTLS: nothing was sent ({{response}})',
+  noToken: 'no OAuth token from {{host}}: {{cause}}',
+  tokenTooLarge: 'the response is too large',
   signInRejected: 'the mail server rejected the sign-in: {{response}}',
   commandRejected: 'the mail server rejected {{command}}: {{response}}',
   sent: 'sent to {{address}} by {{transport}} and not refused; syslog does not confirm delivery',

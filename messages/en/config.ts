@@ -49,6 +49,7 @@ export const configMessages = defineMessages('config', {
   // What a pattern of the schema matches. These complete “expected …”.
   webhookUrl: 'a URL such as "https://hooks.example.com/haechi", without credentials',
   hostOrAddress: 'a host name or an IP address',
+  tokenUrl: 'an https URL without credentials or a query',
   mailAddress: 'an e-mail address',
   alarmSecret: 'a secret of 1 to 200 printable ASCII characters',
   secretHeaderValue: 'a secret of 1 to 4096 printable ASCII characters, without a space at either end',

@@ -13,6 +13,9 @@ export const rulesMessages = defineMessages('rules', {
   httpHasNoCertificate: 'has no effect with an http URL; use https, or leave it out',
   noRecipients: 'expected at least one address',
   userAndPassword: 'is missing; expected `user` and `password` together',
+  oauthNeedsUser: 'is missing; `oauth` needs the address of the mailbox',
+  oauthWithPassword: 'is not used with `oauth`; remove one of them',
+  invalidTokenUrl: 'expected a valid host and a port from 1 to 65535',
   passwordNeedsTls: 'expected "starttls" or "tls": a password is not sent in clear',
 
   // Balancing.

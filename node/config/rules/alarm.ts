@@ -28,10 +28,15 @@ export function checkAlarms({ alarms }: ConfigurationDocument, out: ProblemList)
   for (const [index, { transport, framing }] of alarms.syslog.entries())
     if (framing !== undefined && transport === 'udp')
       out.add(`/alarms/syslog/${index}/framing`, rulesMessages.framingUnused())
-  for (const [index, { to, user, password, security }] of alarms.mail.entries()) {
+  for (const [index, { to, user, password, oauth, security }] of alarms.mail.entries()) {
     const field = `/alarms/mail/${index}`
     if (to.length === 0) out.add(`${field}/to`, rulesMessages.noRecipients())
-    if ((user === undefined) !== (password === undefined))
+    if (oauth !== undefined) {
+      if (user === undefined) out.add(`${field}/user`, rulesMessages.oauthNeedsUser())
+      if (password !== undefined) out.add(`${field}/password`, rulesMessages.oauthWithPassword())
+      if ((URL.parse(oauth.tokenUrl)?.port ?? '0') === '0')
+        out.add(`${field}/oauth/tokenUrl`, rulesMessages.invalidTokenUrl())
+    } else if ((user === undefined) !== (password === undefined))
       out.add(`${field}/${user === undefined ? 'user' : 'password'}`, rulesMessages.userAndPassword())
     if (user !== undefined && security === 'none') out.add(`${field}/security`, rulesMessages.passwordNeedsTls())
   }

@@ -6,7 +6,7 @@ import Type, { type Static } from 'typebox'
 import { apiMessages } from '../../../messages/en/api.ts'
 import { configMessages } from '../../../messages/en/config.ts'
 import type { Message } from '../../../messages/message.ts'
-import { annotated, closed, durationPattern, Name, OneOf, OptionalField, Port } from './base/parts.ts'
+import { annotated, closed, durationPattern, Name, OneOf, OptionalField, Port, PrintableText } from './base/parts.ts'
 import { AsciiSecret } from './base/secret.ts'
 
 /** Without a user name or password: the host is shown to everyone who may read the configuration. */
@@ -14,12 +14,15 @@ const urlPattern =
   '^(?=[^/]+//[^/]+/sealed:|.{1,2000}$)https?://([A-Za-z0-9.-]{1,253}|\\[[0-9A-Fa-f:.]{2,45}\\])(:[0-9]{1,5})?(/[!-~]*)?$'
 const hostPattern = '^[A-Za-z0-9]([A-Za-z0-9.:-]{0,251}[A-Za-z0-9])?$'
 const mailboxPattern = "^[A-Za-z0-9!#$%&'*+/=?^_`{|}~.-]{1,64}@[A-Za-z0-9]([A-Za-z0-9.-]{0,251}[A-Za-z0-9])?$"
+const tokenUrlPattern =
+  '^https://([A-Za-z0-9.-]{1,253}|\\[[0-9A-Fa-f:.]{2,45}\\])(:[0-9]{1,5})?(/[A-Za-z0-9._~%/:@-]*)?$'
 const userPattern = '^[ -~]{1,200}$'
 
 export const alarmPatternText: Readonly<Record<string, Message>> = {
   [urlPattern]: configMessages.webhookUrl(),
   [hostPattern]: configMessages.hostOrAddress(),
   [mailboxPattern]: configMessages.mailAddress(),
+  [tokenUrlPattern]: configMessages.tokenUrl(),
   [userPattern]: configMessages.userName(),
 }
 
@@ -81,6 +84,29 @@ export const AlarmWebhook = Type.Object(
 )
 export type AlarmWebhook = Static<typeof AlarmWebhook>
 
+export const microsoftMailScope = 'https://outlook.office365.com/.default'
+
+const MailOAuth = Type.Object(
+  {
+    tokenUrl: Type.String({
+      pattern: tokenUrlPattern,
+      maxLength: 2000,
+      description:
+        'Token endpoint, such as `https://login.microsoftonline.com/TENANT/oauth2/v2.0/token`. It is called through the outbound proxy, and verified by the system’s CAs.',
+    }),
+    clientId: PrintableText(255, 'Client ID of the application.'),
+    clientSecret: Secret('Client secret of the application.'),
+    scope: OptionalField(PrintableText(1000, `Scope of the token. Left out: ${microsoftMailScope}.`), {
+      implied: microsoftMailScope,
+    }),
+  },
+  {
+    ...closed,
+    description: 'Signs in as `user` with an OAuth 2.0 token (client credentials, XOAUTH2) instead of `password`.',
+  },
+)
+export type MailOAuth = Static<typeof MailOAuth>
+
 export const AlarmMail = Type.Object(
   {
     name: Name,
@@ -99,6 +125,7 @@ export const AlarmMail = Type.Object(
       }),
     ),
     password: Type.Optional(Secret('Password for SMTP authentication.')),
+    oauth: OptionalField(MailOAuth, { level: 9 }),
     from: Mailbox('Address of the sender.'),
     to: Type.Array(Mailbox('An address.'), { maxItems: 20, description: 'Recipient addresses.' }),
     ...commonFields,

@@ -21,6 +21,7 @@ test('the released secret fields keep the purposes with which stored values were
     '/alarms/webhooks/[]/routingKey': 'alarm-secret',
     '/alarms/webhooks/[]/secret': 'alarm-secret',
     '/alarms/mail/[]/password': 'alarm-secret',
+    '/alarms/mail/[]/oauth/clientSecret': 'alarm-secret',
     '/discovery/consul/[]/token': 'discovery-token',
     '/discovery/kubernetes/[]/token': 'discovery-token',
     '/tracing/headers/[]/secret': 'trace-header',

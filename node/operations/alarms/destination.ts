@@ -67,7 +67,7 @@ export function destinationPlans(
       ...common(one),
       kind: 'mail',
       to: one.to.join(', '),
-      deliver: opened(one.password, (password) => mail(one, password)),
+      deliver: opened(one.oauth?.clientSecret ?? one.password, (secret) => mail(one, secret)),
     })),
     ...settings.syslog.map((one): DestinationPlan => ({
       ...common(one),

@@ -6,6 +6,7 @@ import { causeOf, type Message, MessageError } from '../../../messages/message.t
 import type { Reason } from '../../../messages/reason.ts'
 import type { AlarmMail } from '../../config/schema/alarm.ts'
 import { answerOf, type Deliver, failed, toShortLine, onConnection, type Sender, type DialRules } from './connection.ts'
+import { type MailToken, requestToken } from './mail-token.ts'
 import type { Notice } from './notices.ts'
 
 /** The size limit of one SMTP reply. */
@@ -13,7 +14,8 @@ const maxAnswerBytes = 16_384
 /** SMTP gets this multiple of the usual timeout, as servers scan mail before accepting it (RFC 5321 §4.5.3.2.6). */
 const timeoutFactor = 6
 
-type Settings = Pick<AlarmMail, 'host' | 'port' | 'security' | 'user' | 'from' | 'to'>
+type Settings = Pick<AlarmMail, 'host' | 'port' | 'security' | 'user' | 'oauth' | 'from' | 'to'>
+type Credential = { readonly pass: string } | { readonly type: 'OAuth2'; readonly accessToken: string }
 
 function subjectOf(notices: readonly Notice[]): string {
   const first = notices[0]!
@@ -36,18 +38,29 @@ function textOf(notices: readonly Notice[], { clusterId, nodeId }: Sender): stri
   return `${paragraphs.join('\n\n')}\n\n-- \nHaechi, node ${nodeId} of cluster ${clusterId}\n`
 }
 
-export function mail(settings: Settings, password: string | undefined): Deliver {
-  const { host, port, security } = settings
+/** @param secret the password, or the client secret of `oauth`, in clear */
+export function mail(settings: Settings, secret: string | undefined): Deliver {
+  const { host, port, security, oauth } = settings
+  let token: MailToken | undefined
+  const credentialOf = async (way: DialRules): Promise<Credential | undefined> => {
+    if (secret === undefined) return undefined
+    if (oauth === undefined) return { pass: secret }
+    if (token === undefined || token.reuseUntilMs <= performance.now()) token = await requestToken(oauth, secret, way)
+    return { type: 'OAuth2', accessToken: token.accessToken }
+  }
   return async (notices, sender, way) => {
     let connected: Socket | undefined
     try {
+      const credential = await credentialOf(way)
       const limits = { ...way, timeoutMs: timeoutFactor * way.timeoutMs }
       const response = await onConnection(host, port, security === 'tls', limits, (socket) => {
         connected = socket
-        return send(socket, settings, password, notices, sender, limits)
+        return send(socket, settings, credential, notices, sender, limits)
       })
       return answerOf(true, response)
     } catch (error) {
+      // The token may have been revoked.
+      if ((error as MailError).code === 'EAUTH') token = undefined
       // A port with implicit TLS waits for the client to begin.
       if (security !== 'tls' && connected?.bytesRead === 0)
         return answerOf(false, alarmsMessages.noGreeting({ cause: causeOf(error) }))
@@ -65,7 +78,7 @@ export const loadMailer = (): Promise<typeof import('nodemailer')> => (mailer ??
 async function send(
   socket: Socket,
   { host, port, security, user, from, to }: Settings,
-  password: string | undefined,
+  credential: Credential | undefined,
   notices: readonly Notice[],
   sender: Sender,
   way: DialRules,
@@ -83,7 +96,7 @@ async function send(
     ignoreTLS: security === 'none',
     ...(way.authorities === undefined ? {} : { tls: { ca: way.authorities } }),
     // Force authentication, so that a server which does not offer it gets no message.
-    ...(user === undefined || password === undefined ? {} : { auth: { user, pass: password }, forceAuth: true }),
+    ...(user === undefined || credential === undefined ? {} : { auth: { user, ...credential }, forceAuth: true }),
     connectionTimeout: way.timeoutMs,
     greetingTimeout: way.timeoutMs,
     socketTimeout: way.timeoutMs,

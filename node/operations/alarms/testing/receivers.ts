@@ -104,7 +104,7 @@ export function lineReceiver(): Promise<Receiver<string>> {
 
 interface MailOptions {
   readonly keys?: Keys
-  /** The accepted `user\0password`; absent: no authentication is needed. */
+  /** The accepted `user\0password`, or the message of XOAUTH2; absent: no authentication is needed. */
   readonly login?: string
   /** Recipients to refuse. */
   readonly unknown?: readonly string[]
@@ -135,7 +135,7 @@ export function mailReceiver({ keys, login, unknown = [] }: MailOptions = {}): P
           say('250 2.0.0 queued as 42')
         } else if (line.startsWith('EHLO')) {
           say('250-mail.test')
-          say(keys !== undefined && !secure ? '250 STARTTLS' : '250 AUTH LOGIN PLAIN')
+          say(keys !== undefined && !secure ? '250 STARTTLS' : '250 AUTH LOGIN PLAIN XOAUTH2')
         } else if (line === 'STARTTLS' && keys !== undefined) {
           socket.off('data', hear)
           say('220 go ahead')
@@ -146,6 +146,9 @@ export function mailReceiver({ keys, login, unknown = [] }: MailOptions = {}): P
         else if (line.startsWith('AUTH PLAIN ')) {
           signedIn = Buffer.from(line.slice(11), 'base64').toString() === `\0${login}`
           say(signedIn ? '235 welcome' : '535 5.7.8 bad credentials')
+        } else if (line.startsWith('AUTH XOAUTH2 ')) {
+          signedIn = Buffer.from(line.slice(13), 'base64').toString() === login
+          say(signedIn ? '235 welcome' : '535 5.7.3 Authentication unsuccessful')
         } else if (!signedIn) say('530 Authentication required')
         else if (line.startsWith('RCPT')) {
           const address = /<(.*)>/.exec(line)?.[1] ?? ''

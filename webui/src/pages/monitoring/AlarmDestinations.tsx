@@ -11,7 +11,7 @@ import { Status } from '../../display/Status.tsx'
 import { useAction } from '../../display/use-action.ts'
 import { EditingFor, useEditing } from '../../draft/document.tsx'
 import { bindFields } from '../../draft/bind.ts'
-import { ChoiceField, ListField, namesOf, RemoveButton, TextField } from '../../draft/Fields.tsx'
+import { ChoiceField, ListField, namesOf, RemoveButton, SwitchField, TextField } from '../../draft/Fields.tsx'
 import { SchemaField } from '../../draft/SchemaField.tsx'
 import { DraftMark } from '../../draft/ObjectPage.tsx'
 import { editAlarms, freeName, newDestination, withOptional } from '../../draft/model/operations.ts'
@@ -170,6 +170,9 @@ function Mail({ settings, at, view }: OneProps) {
   const set = useField('mail', at)
   const pointer = `/alarms/mail/${at}`
   const bind = bindFields(pointer, one, set)
+  const { oauth } = one
+  const bindOAuth =
+    oauth && bindFields(`${pointer}/oauth`, oauth, (key, value) => set('oauth', withOptional(oauth, key, value)))
   return (
     <Destination kind="mail" at={at} one={one} view={view} secure={one.security !== 'none'}>
       <ListField {...bind.list('to')} textKey="alarm.to" placeholder="ops@example.com" />
@@ -182,7 +185,23 @@ function Mail({ settings, at, view }: OneProps) {
         labelOf={(value) => t(`alarm.securities.${value}`)}
       />
       <TextField {...bind.optional('user')} textKey="alarm.user" />
-      <TextField secret {...bind.optional('password')} textKey="alarm.password" />
+      {(oauth === undefined || one.password !== undefined) && (
+        <TextField secret {...bind.optional('password')} textKey="alarm.password" />
+      )}
+      <SwitchField {...bind.toggle('oauth', { tokenUrl: '', clientId: '', clientSecret: '' })} textKey="alarms:oauth" />
+      {bindOAuth !== undefined && (
+        <>
+          <TextField
+            mono
+            {...bindOAuth.trimmed('tokenUrl')}
+            textKey="alarms:tokenUrl"
+            placeholder="https://login.microsoftonline.com/TENANT/oauth2/v2.0/token"
+          />
+          <TextField mono {...bindOAuth.trimmed('clientId')} textKey="alarms:clientId" />
+          <TextField secret {...bindOAuth.trimmed('clientSecret')} textKey="alarms:clientSecret" />
+          <TextField mono {...bindOAuth.optionalTrimmed('scope')} textKey="alarms:scope" />
+        </>
+      )}
     </Destination>
   )
 }

@@ -52,6 +52,8 @@ export const alarms: Translation<typeof alarmsMessages> = {
   noGreeting:
     '메일 서버가 시작 응답을 보내지 않았습니다({{cause}}). 465처럼 처음부터 TLS를 쓰는 포트라면 `security: tls`를 설정하십시오.',
   noStartTls: '메일 서버가 STARTTLS를 지원하지 않아 보내지 않음({{response}})',
+  noToken: '{{host}}에서 OAuth 토큰을 받지 못함: {{cause}}',
+  tokenTooLarge: '응답이 너무 큼',
   signInRejected: '메일 서버가 로그인을 거부함: {{response}}',
   commandRejected: '메일 서버가 {{command}}을(를) 거부함: {{response}}',
   sent: '{{address}}(으)로 전송했고 거부되지 않음({{transport}}, syslog는 수신 확인이 없음)',

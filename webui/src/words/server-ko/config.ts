@@ -46,6 +46,7 @@ export const config: Translation<typeof configMessages> = {
 
   webhookUrl: '"https://hooks.example.com/haechi"처럼 사용자 이름과 비밀번호가 없는 URL',
   hostOrAddress: '호스트 이름 또는 IP 주소',
+  tokenUrl: '자격 증명과 쿼리가 없는 https URL',
   mailAddress: '이메일 주소',
   alarmSecret: '인쇄 가능한 ASCII 문자 1~200자의 비밀 키',
   secretHeaderValue: '양 끝에 공백이 없는, 인쇄 가능한 ASCII 문자 1~4096자의 비밀 값',

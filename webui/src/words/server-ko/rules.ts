@@ -13,6 +13,9 @@ export const rules: Translation<typeof rulesMessages> = {
   httpHasNoCertificate: 'http에는 인증서가 없으므로 비워 두십시오.',
   noRecipients: '주소를 하나 이상 입력하십시오.',
   userAndPassword: '필수 항목입니다. `user`와 `password`를 함께 지정하십시오.',
+  oauthNeedsUser: '필수 항목입니다. `oauth`에는 사서함 주소가 필요합니다.',
+  oauthWithPassword: '`oauth`와 함께 사용하지 않습니다. 둘 중 하나를 제거하십시오.',
+  invalidTokenUrl: '올바른 호스트와 1~65535 범위의 포트가 필요합니다.',
   passwordNeedsTls: '비밀번호는 암호화 없이 보내지 않습니다. "starttls" 또는 "tls"를 선택하십시오.',
 
   hashUnused: '`balance: hash`에서만 사용합니다. 이 풀의 분산 방식은 {{balance}}입니다.',
