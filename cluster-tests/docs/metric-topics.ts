@@ -543,6 +543,7 @@ export const metricTopics: readonly MetricTopic[] = [
       haechi_cluster_ca_expiry_seconds: [],
       haechi_cluster_certificate_expiry_seconds: ['peer', 'Only reachable peers are listed.'],
       haechi_cluster_clock_offset_seconds: ['peer', 'The network delay is subtracted.'],
+      haechi_list_refresh_failing: ['list'],
       haechi_backup_failing: ['schedule'],
       haechi_backup_last_success_timestamp_seconds: ['schedule'],
       haechi_directory_sign_ins_total: ['result=accepted,rejected,unavailable'],

@@ -24,6 +24,7 @@ export const featureTests: Readonly<Record<string, string>> = {
   geo: example('geo'),
   gslb: example('gslb'),
   kubernetes: interop('kubernetes'),
+  lists: example('list-sources'),
   login: example('login'),
   maps: example('maps'),
   monitors: example('monitors.long'),

@@ -187,6 +187,8 @@ export const apiMessages = defineMessages('api', {
   certificateChanged: 'Nothing was changed: you have read version {{version}}, and the current one is {{current}}.',
   authorityForbidden:
     'Nothing was changed: {{field}} trusts the authority {{name}}, so only a signed-in administrator can replace it.',
+  listNotDownloaded:
+    '{{name}} is empty until its first download. Apply the source first and use the list once `haechi expiry` shows a success, or give the list entries of its own',
   unknownCertificate: 'there is no certificate named {{name}}: add it first (haechi certificate put {{name}})',
   nameOfAuthority: 'the certificate store has a CA named "{{name}}"; choose another name',
   expectedKeyPair: '{{name}} is an authority; expected a certificate with its key',

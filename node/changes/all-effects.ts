@@ -18,6 +18,7 @@ import { validNamesIn } from './effects/uncovered-hosts.ts'
 import { VipPlacement } from './effects/vip-placement.ts'
 import { withdrawnVips } from './effects/withdrawn-vips.ts'
 import { managerEffects } from './effects/managed-objects.ts'
+import { withListCopies } from '../state/list-copies.ts'
 import type { ChangeContext } from './context.ts'
 import type { Effect } from './effects/schemas.ts'
 import type { Stores } from './validation.ts'
@@ -71,7 +72,7 @@ export async function hardEffectsOf(
   options: EffectOptions,
   context: ChangeContext,
 ): Promise<{ readonly effects: Effect[]; readonly outlook: Review['outlook'] }> {
-  const review: Review = options.wantsReplay ? await replayInTurn(active, draft, context.services) : { findings: [] }
+  const review: Review = options.wantsReplay ? await replayInTurn(active, draft, context) : { findings: [] }
   const effects = await allEffects(active, draft, review, context, options)
   return { effects: effects.filter(({ isHard }) => isHard), outlook: review.outlook }
 }
@@ -85,8 +86,9 @@ async function allEffects(
 ): Promise<Effect[]> {
   const overview = await context.overviewInSlices(false)
   const { discovery } = context.state()
-  const before = await inTurn(() => withServerOverrides(active, discovery, overview.pools))
-  const after = await inTurn(() => withServerOverrides(draft, discovery, overview.pools))
+  const [was, now] = [withListCopies(active, context.state()), withListCopies(draft, context.state())]
+  const before = await inTurn(() => withServerOverrides(was, discovery, overview.pools))
+  const after = await inTurn(() => withServerOverrides(now, discovery, overview.pools))
   const facts = {
     pools: overview.pools,
     validNames: validNamesIn(stores ?? context.state(), Date.now()),
@@ -97,7 +99,7 @@ async function allEffects(
     ...(await context.services.get(VipPlacement).hazards(active.vips, draft.vips)),
     ...withdrawnVips(active, effectiveDocument(after), overview),
     ...known,
-    ...(await inSlices(exposureHazards(active, draft, known, (text) => context.log?.('warn', text)))),
+    ...(await inSlices(exposureHazards(was, now, known, (text) => context.log?.('warn', text)))),
   ].map(({ message, identity = message.text, ...hazard }: Hazard) =>
     withId({ ...hazard, connections: 0, withinMs: null, ...coded('text', message) }, identity),
   )
@@ -127,19 +129,24 @@ async function assess(
   active: ConfigurationDocument,
   draft: ConfigurationDocument,
   { principal, wantsReplay }: Caller,
-  { services }: ChangeContext,
+  context: ChangeContext,
 ): Promise<Review> {
   if (!wantsReplay) return { findings: [gap(reviewMessages.notRequested())] }
   // Viewers may not see requests, and even a share would tell them whether a path or a client is in the sample.
   if (!hasRole(principal, 'operator')) return { findings: [gap(reviewMessages.needsOperator())] }
   if (running.size >= maxConcurrentReviews) return { findings: [gap(reviewMessages.busy())] }
-  return replayInTurn(active, draft, services)
+  return replayInTurn(active, draft, context)
 }
 
-async function replayInTurn(...[active, draft, services]: Parameters<typeof reviewDraft>): Promise<Review> {
+async function replayInTurn(
+  active: ConfigurationDocument,
+  draft: ConfigurationDocument,
+  context: ChangeContext,
+): Promise<Review> {
   while (running.size >= maxConcurrentReviews) await Promise.race(running).catch(() => undefined)
-  const review: Promise<Review> = reviewDraft(effectiveDocument(active), effectiveDocument(draft), services).finally(
-    () => running.delete(review),
+  const enforced = (document: ConfigurationDocument) => effectiveDocument(withListCopies(document, context.state()))
+  const review: Promise<Review> = reviewDraft(enforced(active), enforced(draft), context.services).finally(() =>
+    running.delete(review),
   )
   running.add(review)
   return review

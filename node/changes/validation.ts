@@ -10,6 +10,7 @@ import { isManagementSocket } from '../traffic/health/probe/unix-socket.ts'
 import { isUserWithRole, type Principal } from './authorization/principal.ts'
 import { entriesWhere, perPart } from '../config/values/per-part.ts'
 import { takenFromCluster } from './cluster-endpoints.ts'
+import { missingLists } from './missing-lists.ts'
 import type { ClusterContext } from './context.ts'
 import { fieldProblem } from '../config/problem-text.ts'
 import { fieldLevels, newerFields, type FieldLevel } from '../config/levels.ts'
@@ -36,6 +37,8 @@ export function unfitHere(
     ...unknownCertificates(document, stores),
     ...unknownFiles(document, stores.files.list),
     ...unreadableUrls(document),
+    // A restore brings its own copies.
+    ...(stores === context.state() ? missingLists(document, context.state()) : []),
     ...newerThanCluster(document, context),
     ...pairProblems(document, membershipOf(context)),
   ]

@@ -20,6 +20,7 @@ const harmless: ReadonlySet<string> = new Set([
   'file-chunk',
   'api-token-used',
   'ocsp-put',
+  'revocations-put',
   'ticket-keys',
 ])
 

@@ -40,6 +40,8 @@ export class Reconciler {
   /** The last revision whose application has ended, successfully or not. */
   #settledRevision = -1
   #served: ConfigurationDocument | undefined
+  /** The running document that was queued last. */
+  #queued: ConfigurationDocument | undefined
   #loggedFailures = new Set<string>()
   /** VIP addresses that the heart holds in bind mode. */
   #boundVips: readonly string[] = []
@@ -58,7 +60,7 @@ export class Reconciler {
   reconcile(): void {
     const { replica, settings, log } = this.#options
     const { revision } = replica.state
-    const document = runningDocument(replica.state)
+    const document = (this.#queued = runningDocument(replica.state))
     this.watchNames()
     settings.sendDynamicQuorum(replica.state)
     this.#enqueue(
@@ -71,6 +73,13 @@ export class Reconciler {
       },
     )
     this.reportServed()
+  }
+
+  /** Applies the revision again if one of its downloaded access lists has changed. */
+  refreshLists(): void {
+    const { state } = this.#options.replica
+    if (state.document.listSources === undefined || this.#queued === undefined) return
+    if (this.#queued !== runningDocument(state)) this.reconcile()
   }
 
   /** Tells the heart when the data plane serves the state as it is now. */
@@ -162,6 +171,8 @@ export class Reconciler {
     const document = runningDocument(replica.state)
     // A newer revision is queued behind, and expands the names itself.
     if (revision !== this.appliedRevision || isStopping()) return
+    // So is a refreshed list.
+    if (document.listSources && this.#served?.accessLists !== effectiveDocument(document).accessLists) return
     const expanded = plane.members.update(document, discovery)
     await plane.proxy.applyMembers(forProxy(expanded))
     await this.#applyHealthChecks(revision, effectiveDocument(document), expanded)

@@ -145,7 +145,15 @@ export class CertificateStore {
 
 type CertificateCommand = Extract<
   Command,
-  { kind: 'certificate-put' | 'certificate-remove' | 'certificate-rollback' | 'ocsp-put' | 'ticket-keys' }
+  {
+    kind:
+      | 'certificate-put'
+      | 'certificate-remove'
+      | 'certificate-rollback'
+      | 'ocsp-put'
+      | 'revocations-put'
+      | 'ticket-keys'
+  }
 >
 interface Parts {
   readonly level: number
@@ -194,9 +202,12 @@ export function applyCertificateCommand(parts: Parts, command: CertificateComman
       lines([auditMessages.certificateRolledBack({ kind: kindNames[known.kind], name }), storedAt(command, 'summary')]),
     )
   }
-  if (known.kind !== 'key-pair')
-    return verdict('invalid', clusterMessages.certificateKind({ name, kind: kindNames[known.kind] }))
-  const fresh = { ...known, ocspResponse: command.response }
+  // A refresh keeps the entry's version and its previous one, and is not audited.
+  const fresh =
+    command.kind === 'ocsp-put'
+      ? known.kind === 'key-pair' && { ...known, ocspResponse: command.response }
+      : known.kind === 'authority' && { ...known, revocations: command.revocations }
+  if (fresh === false) return verdict('invalid', clusterMessages.certificateKind({ name, kind: kindNames[known.kind] }))
   const refusal = certificates.refusal(fresh, parts.level)
   if (refusal !== undefined) return verdict('invalid', refusal)
   certificates.put(fresh)
@@ -236,23 +247,30 @@ export function sizeProblem(content: CertificateContent): Message | undefined {
   return undefined
 }
 
+/** Throws `FormatError`. */
+export function readPem(fields: Fields, key: string, minLength: number): string {
+  const text = fields.text(key, stateLimits.certificateBytes, minLength)
+  // ASCII only, so that lengths are byte counts on every node.
+  if (!/^[\n\r\t\x20-\x7e]*$/.test(text)) throw new FormatError(`certificate: ${key} is not ASCII`)
+  return text
+}
+
 /** Reads a certificate from a command. Throws `FormatError`. */
 export function readCertificate(fields: Fields): CertificateContent {
   const name = fields.text('name', 63, 1)
   if (!namePattern.test(name)) throw new FormatError('certificate: the name is not one')
-  const pem = (key: string, minLength: number): string => {
-    const text = fields.text(key, stateLimits.certificateBytes, minLength)
-    // ASCII only, so that lengths are byte counts on every node.
-    if (!/^[\n\r\t\x20-\x7e]*$/.test(text)) throw new FormatError(`certificate: ${key} is not ASCII`)
-    return text
-  }
   const kind = fields.choice('kind', ['key-pair', 'authority'])
   if (kind === 'authority')
-    return { kind, name, certificates: pem('certificates', 1), revocations: pem('revocations', 0) }
+    return {
+      kind,
+      name,
+      certificates: readPem(fields, 'certificates', 1),
+      revocations: readPem(fields, 'revocations', 0),
+    }
   return {
     kind,
     name,
-    chain: pem('chain', 1),
+    chain: readPem(fields, 'chain', 1),
     sealedKey: fields.bytes('sealedKey', maxSealedBytes, 1),
     ocspResponse: fields.bytes('ocspResponse', stateLimits.certificateBytes),
     ocspFetch: fields.flag('ocspFetch'),

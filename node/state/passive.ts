@@ -3,6 +3,7 @@
  * Entering and leaving that mode each make a revision, which nodes apply like any other.
  */
 import type { ConfigurationDocument } from '../config/schema/document.ts'
+import { withListCopies, type CopyState } from './list-copies.ts'
 import type { RecordStore, Records } from './records.ts'
 
 /** The command level of passive restores, of `activate`, and of the table `activation`. */
@@ -28,14 +29,15 @@ const keptSections: ReadonlySet<string> = new Set<keyof ConfigurationDocument>([
 ])
 const passiveDocuments = new WeakMap<ConfigurationDocument, ConfigurationDocument>()
 
-interface State {
+interface State extends Partial<CopyState> {
   readonly document: ConfigurationDocument
   readonly isPassive?: boolean
 }
 
 /** The document that nodes run. Whatever listens, announces or sends must read this one. */
-export function runningDocument({ document, isPassive }: State): ConfigurationDocument {
-  if (isPassive !== true) return document
+export function runningDocument(state: State): ConfigurationDocument {
+  const { document, isPassive } = state
+  if (isPassive !== true) return state.records === undefined ? document : withListCopies(document, state as CopyState)
   if (!passiveDocuments.has(document)) {
     const kept = Object.fromEntries(Object.entries(document).filter(([section]) => keptSections.has(section)))
     passiveDocuments.set(document, { haechi: 1, vips: [], pools: [], listeners: [], ...kept })

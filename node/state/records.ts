@@ -31,6 +31,8 @@ export const fullRestoreLevel = 8
 export const exposureRecordsLevel = 9
 /** The command level of the table `former-keys`, which a restore writes. */
 export const formerKeysLevel = 9
+/** The command level of the table `lists`, and of the command `revocations-put`. */
+export const listRecordsLevel = 9
 
 /** The limits of each key-value table, with sizes in UTF-16 code units. A full table does not affect the others. */
 export const recordLimits = {
@@ -59,6 +61,7 @@ export const recordTables = [
   'exposure',
   'activation',
   'former-keys',
+  'lists',
 ] as const
 export type RecordTable = (typeof recordTables)[number]
 
@@ -144,6 +147,7 @@ export function emptyRecords(): Readonly<Record<RecordTable, RecordStore>> {
     exposure: new RecordStore(),
     activation: new RecordStore(),
     'former-keys': new RecordStore(),
+    lists: new RecordStore(),
   }
 }
 

@@ -152,6 +152,8 @@ export type Command = Base &
       }
     /** Stores an OCSP response, if the certificate still has log index `expect`. Not audited. Command level 2. */
     | { readonly kind: 'ocsp-put'; readonly name: string; readonly expect: number; readonly response: Uint8Array }
+    /** Replaces an authority's revocation lists, if it still has log index `expect`. Not audited. Command level 9. */
+    | { readonly kind: 'revocations-put'; readonly name: string; readonly expect: number; readonly revocations: string }
     /** Stores the next TLS session ticket key, encrypted, as generation `expectGeneration` + 1. Command level 2. */
     | { readonly kind: 'ticket-keys'; readonly expectGeneration: number; readonly sealed: Uint8Array }
     /** Creates an API token. All `api-token-*` commands need command level 2. */

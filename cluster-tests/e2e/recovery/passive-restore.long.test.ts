@@ -13,7 +13,7 @@ demand('whole-core')
 const test = skipIf(anyTest.serial, await whyNoHosts('nft', 'bird', 'snmpd', 'curl'))
 const until = untilWith({ timeoutMs: 120_000, everyMs: 250, retriesErrors: true })
 const [addresses, host, vip] = [{ a: '10.77.0.1', b: '10.77.0.2' }, '10.77.0.3', '10.77.0.100']
-const names = 'member webhook mail alarmSyslog syslog traces traps bucket acme consul kubernetes monitor keys site'
+const names = 'member webhook mail alarmSyslog syslog traces traps bucket acme consul kubernetes monitor keys site list'
 const ports = { bgp: 179, ...Object.fromEntries(names.split(' ').map((name, at) => [name, 9000 + at])) }
 const url = (name, scheme = 'http') => `${scheme}://${host}:${ports[name]}`
 const passphrase = 'a passphrase of some length, and more'
@@ -67,6 +67,8 @@ const document = {
     accounts: [{ name: 'main', directory: url('acme', 'https'), agreeToTerms: true }],
     certificates: [{ name: 'shop', hosts: ['shop.example.test'] }],
   },
+  accessLists: [{ name: 'cdn' }],
+  listSources: [{ accessList: 'cdn', urls: [url('list', 'https')] }],
   monitors: [{ name: 'home', url: url('monitor') }],
   authProviders: { jwt: [{ name: 'id', issuer: 'id', audiences: ['shop'], jwksUrl: url('keys', 'https') }] },
   gslb: {

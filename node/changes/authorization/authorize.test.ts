@@ -83,6 +83,7 @@ test('these settings are administrator-only', (t) => {
     'gslb/previousSecret',
     'gslb/secret',
     'gslb/sites',
+    'listSources',
     'listeners/[]/routes/[]/scripts',
     'listeners/[]/routes/[]/static',
     'listeners/[]/scripts',

@@ -52,6 +52,7 @@ const chapters: readonly { readonly title: string; readonly path: readonly strin
   { title: 'BGP', path: ['bgp'], where: '`bgp`, at the top level.' },
   { title: 'ACME', path: ['acme'], where: '`acme`, at the top level.' },
   { title: 'Scheduled backups', path: ['backups'], where: 'Entries of `backups`.' },
+  { title: 'List sources', path: ['listSources'], where: '`listSources`, at the top level.' },
   { title: 'Outbound proxy', path: ['outboundProxy'], where: '`outboundProxy`, at the top level.' },
   { title: 'Alarms', path: ['alarms'], where: '`alarms`, at the top level.' },
   { title: 'Dates of secrets', path: ['secretDates'], where: 'Entries of `secretDates`.' },

@@ -42,7 +42,7 @@ const OutboundProxy = Type.Object(
   {
     ...closed,
     description:
-      'An HTTP proxy for requests to ACME CAs, OCSP responders, identity providers, webhooks and S3. It applies from the next request on. DNS, members, health checks, monitors, LDAP, RADIUS, forward auth, mail, syslog, SNMP, tracing, SFTP, Consul, Kubernetes, other nodes and GSLB sites are always reached directly. Only administrators can change it. Left out: direct connections.',
+      'An HTTP proxy for requests to ACME CAs, OCSP responders, identity providers, list sources, webhooks and S3. It applies from the next request on. DNS, members, health checks, monitors, LDAP, RADIUS, forward auth, mail, syslog, SNMP, tracing, SFTP, Consul, Kubernetes, other nodes and GSLB sites are always reached directly. Only administrators can change it. Left out: direct connections.',
   },
 )
 export type OutboundProxy = Static<typeof OutboundProxy>

@@ -1,7 +1,7 @@
 /** What a backup does with each part of the replicated state. A new part or table does not compile without an entry. */
 import { restoreMessages } from '../../../messages/en/restore.ts'
 import type { Message } from '../../../messages/message.ts'
-import { exposureRecordsLevel, formerKeysLevel, type RecordTable } from '../../state/records.ts'
+import { exposureRecordsLevel, formerKeysLevel, listRecordsLevel, type RecordTable } from '../../state/records.ts'
 import type { Parts } from '../../state/encoding/snapshot.ts'
 import { formerKeyPurpose } from '../../traffic/certificates/former-keys.ts'
 
@@ -73,6 +73,7 @@ export const tableCoverage: Readonly<Record<RecordTable, Coverage | CopiedTable>
   bans: { label: restoreMessages.bans, expires: true },
   exposure: { label: restoreMessages.acceptedWays, level: exposureRecordsLevel },
   'former-keys': { label: restoreMessages.formerKeys, sealedFor: formerKeyPurpose, level: formerKeysLevel },
+  lists: { label: restoreMessages.listCopies, level: listRecordsLevel },
   machines: { label: restoreMessages.machines },
   monitors: { label: restoreMessages.monitorDays },
   persistence: 'saved',

@@ -6,6 +6,7 @@ import {
   certificateLimitsAt,
   readCertificate,
   readExpectation,
+  readPem,
   readSealed,
   replacedLevel,
 } from '../certificates.ts'
@@ -21,6 +22,7 @@ import {
   monitorRecordsLevel,
   exposureRecordsLevel,
   formerKeysLevel,
+  listRecordsLevel,
   fullRestoreLevel,
   readRecordWrite,
   readTableWrites,
@@ -203,6 +205,7 @@ function readCommand(fields: Fields, level: number): ReadCommand {
     case 'certificate-remove':
     case 'certificate-rollback':
     case 'ocsp-put':
+    case 'revocations-put':
     case 'ticket-keys':
       return readCertificateCommand(kind, fields, base)
     case 'schedule-put':
@@ -398,7 +401,7 @@ function readClusterCommand(
 }
 
 function readCertificateCommand(
-  kind: KindsLike<`certificate-${string}` | 'ocsp-put' | 'ticket-keys'>,
+  kind: KindsLike<`certificate-${string}` | 'ocsp-put' | 'revocations-put' | 'ticket-keys'>,
   fields: Fields,
   base: CommonFields,
 ): ReadCommand {
@@ -435,6 +438,15 @@ function readCertificateCommand(
         name: fields.text('name', commandLimits.name, 1),
         expect: fields.number('expect'),
         response: fields.bytes('response', stateLimits.certificateBytes),
+      }
+    case 'revocations-put':
+      requireLevel(level, listRecordsLevel)
+      return {
+        ...base,
+        kind,
+        name: fields.text('name', commandLimits.name, 1),
+        expect: fields.number('expect'),
+        revocations: readPem(fields, 'revocations', 0),
       }
     case 'ticket-keys':
       requireLevel(level, certificateLevel)
@@ -494,6 +506,7 @@ function readRecordsCommand(kind: 'records', fields: Fields, base: CommonFields)
   if (fields.any('table') === 'exposure') requireLevel(level, exposureRecordsLevel)
   if (fields.any('table') === 'activation') requireLevel(level, passiveLevel)
   if (fields.any('table') === 'former-keys') requireLevel(level, formerKeysLevel)
+  if (fields.any('table') === 'lists') requireLevel(level, listRecordsLevel)
   requireLevel(level, recordsLevel)
   return {
     ...base,

@@ -481,6 +481,7 @@ export class ClusterState {
       case 'certificate-remove':
       case 'certificate-rollback':
       case 'ocsp-put':
+      case 'revocations-put':
       case 'ticket-keys':
         this.#hash = undefined
         return applyCertificateCommand(parts, command, index)

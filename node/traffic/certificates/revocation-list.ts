@@ -14,6 +14,10 @@ export interface RevocationList extends Signed {
   readonly keyId: string | undefined
   readonly thisUpdateEpochMs: number
   readonly nextUpdateEpochMs: number | undefined
+  /** CRL number; 0: the list has none. */
+  readonly number: bigint
+  /** False for a delta list, one with a limited scope, and one with another critical extension. */
+  readonly isComplete: boolean
 }
 
 /** How a revocation list refers to an authority. */
@@ -24,6 +28,9 @@ export interface Identity {
 
 const oidSubjectKeyId = '551d0e'
 const oidAuthorityKeyId = '551d23'
+const oidListNumber = '551d14'
+/** Delta CRL indicator and issuing distribution point. */
+const partialOids: ReadonlySet<string> = new Set(['551d1b', '551d1c'])
 const bmpString = 0x1e
 const teletexString = 0x14
 
@@ -43,10 +50,9 @@ export function readRevocationList(pem: string): RevocationList | undefined {
   const thisUpdateEpochMs = readTime(fields[at + 1])
   if (data === undefined || algorithm === undefined || signature === undefined) return undefined
   if (thisUpdateEpochMs === undefined) return undefined
-  const authorityKeyId = extensionOf(
-    fields.find(({ tag }) => tag === 0xa0),
-    oidAuthorityKeyId,
-  )
+  const extensions = fields.find(({ tag }) => tag === 0xa0)
+  const authorityKeyId = extensionOf(extensions, oidAuthorityKeyId)
+  const number = extensionOf(extensions, oidListNumber)
   const keyId = inside(authorityKeyId, tags.sequence)?.find(({ tag }) => tag === 0x80)
   return {
     data,
@@ -56,6 +62,11 @@ export function readRevocationList(pem: string): RevocationList | undefined {
     keyId: keyId && hexOf(keyId),
     thisUpdateEpochMs,
     nextUpdateEpochMs: readTime(fields[at + 2]),
+    number: BigInt(`0x0${number === undefined ? '' : hexOf(number)}`),
+    isComplete: extensionsIn(extensions).every(
+      ([id, flag]) =>
+        id !== undefined && !partialOids.has(hexOf(id)) && !(flag?.tag === tags.boolean && flag.content[0]),
+    ),
   }
 }
 
@@ -87,10 +98,14 @@ export function revocationFaults(blocks: readonly string[], authorities: readonl
   })
 }
 
+function extensionsIn(wrapper: DerValue | undefined): DerValue[][] {
+  const extensions = inside(wrapper && readDer(wrapper.content)?.[0], tags.sequence) ?? []
+  return extensions.map((extension) => inside(extension, tags.sequence) ?? [])
+}
+
 /** The value of an extension; `wrapper` is the tagged field that holds all extensions. */
 function extensionOf(wrapper: DerValue | undefined, oid: string): DerValue | undefined {
-  for (const extension of inside(wrapper && readDer(wrapper.content)?.[0], tags.sequence) ?? []) {
-    const parts = inside(extension, tags.sequence) ?? []
+  for (const parts of extensionsIn(wrapper)) {
     if (parts[0] !== undefined && hexOf(parts[0]) === oid) return readDer(parts.at(-1)!.content)?.[0]
   }
   return undefined

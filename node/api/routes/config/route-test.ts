@@ -1,4 +1,5 @@
 /** Tests which route a request would take, under the active configuration or one that is not applied yet. */
+import { withListCopies } from '../../../state/list-copies.ts'
 import type { FastifyInstance, FastifyReply } from 'fastify'
 import { apiMessages } from '../../../../messages/en/api.ts'
 import { messageAt } from '../../../../messages/message.ts'
@@ -39,7 +40,10 @@ export function routeTestRoutes(app: FastifyInstance, { context }: RouteOptions)
       const given = read?.ok === true ? withoutMasks(read.document, () => [active]) : read
       if (given?.ok === false)
         return problem(reply, 'invalid-document', apiMessages.invalidDocument(), { problems: given.problems })
-      const document = testableBy(request, given?.document ?? active, context.directory)
+      const document = withListCopies(
+        testableBy(request, given?.document ?? active, context.directory),
+        context.state(),
+      )
       const { listener: name, method = 'GET', target = '/', host, headers = [], source = '192.0.2.1' } = request.body
       const listener = document.listeners.find((one) => one.name === name)
       if (listener === undefined)

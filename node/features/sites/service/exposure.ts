@@ -5,6 +5,7 @@ import { surveyOf, type Survey } from '../../../changes/exposure/findings.ts'
 import type { ConfigurationDocument } from '../../../config/schema/document.ts'
 import { finding, type Finding } from '../../../observe/findings/finding.ts'
 import type { ClusterServiceContext, Service } from '../../../services/context.ts'
+import { withListCopies } from '../../../state/list-copies.ts'
 
 const maxListeners = 100
 /** They form one incident, so that they cannot crowd out faults. */
@@ -23,14 +24,15 @@ export class ExposureService implements Service {
   }
 
   everySecond(): void {
-    const { document } = this.#context.cluster.state()
-    if (this.#running !== undefined || this.#attempted === document) return
-    this.survey(document).catch((error: unknown) =>
+    const state = this.#context.cluster.state()
+    if (this.#running !== undefined || this.#attempted === withListCopies(state.document, state)) return
+    this.survey(state.document).catch((error: unknown) =>
       this.#context.log('warn', `the search for ways around guards failed: ${String(error)}`),
     )
   }
 
-  async survey(document: ConfigurationDocument): Promise<Survey> {
+  async survey(stored: ConfigurationDocument): Promise<Survey> {
+    const document = withListCopies(stored, this.#context.cluster.state())
     while (this.#running !== undefined) await this.#running.catch(() => undefined)
     if (this.#latest?.document === document) return this.#latest
     this.#attempted = document

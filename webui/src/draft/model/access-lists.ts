@@ -43,5 +43,8 @@ export function renameAccessList(document: ConfigurationDocument, at: number, na
     }),
     routes: listener.routes.map(rename),
   }))
-  return changeSiteParts({ ...document, accessLists, listeners }, rename)
+  const listSources = document.listSources?.map((one) =>
+    one.accessList === before ? { ...one, accessList: name } : one,
+  )
+  return changeSiteParts({ ...document, accessLists, listeners, ...(listSources && { listSources }) }, rename)
 }

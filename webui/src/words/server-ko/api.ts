@@ -174,6 +174,8 @@ export const api: Translation<typeof apiMessages> = {
   certificateChanged: '읽은 버전은 {{version}}이지만 현재 버전은 {{current}}입니다. 변경된 내용은 없습니다.',
   authorityForbidden:
     '{{field}}에서 인증 기관 {{name}}을(를) 신뢰하므로 로그인한 관리자만 교체할 수 있습니다. 변경된 내용은 없습니다.',
+  listNotDownloaded:
+    '{{name}}은(는) 처음 내려받기 전까지 비어 있습니다. 소스를 먼저 적용하고 `haechi expiry`에 성공이 표시된 뒤 사용하거나, 목록에 항목을 직접 넣으세요.',
   unknownCertificate: '인증서 {{name}}이(가) 없습니다. 먼저 추가하십시오(haechi certificate put {{name}}).',
   nameOfAuthority: '인증서 저장소에 "{{name}}" CA가 있습니다. 다른 이름을 선택하세요.',
   expectedKeyPair: '{{name}}은(는) 인증 기관입니다. 키가 있는 인증서를 선택하십시오.',

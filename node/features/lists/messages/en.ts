@@ -1,0 +1,35 @@
+/** Messages of the lists that refresh from a URL. */
+import { defineMessages } from '../../../../messages/message.ts'
+
+export const listMessages = defineMessages('lists', {
+  url: 'an http or https URL without credentials or a fragment',
+  invalidUrl: 'the host or the port is not valid',
+  forbidden: 'Only administrators can change `listSources`. Send it as GET /api/v1/config returns it.',
+  scheduleForbidden: 'only administrators can change `listSources`',
+  needsUrl: 'give at least one URL',
+  oneTarget: 'set either `accessList` or `authority`',
+  secondSource: 'this list already has a source; add the URLs there',
+  selectNeedsAddresses: '`select` applies only to an `accessList`',
+  managed: 'a controller manages this access list',
+  needsHttps: 'an address list has no signature, so its URL must use https',
+  needsCluster:
+    '`listSources` needs a cluster, which keeps the last good copy; use `haechi start`, or update the files and send SIGHUP',
+  failed: '{{url}}: {{cause}}',
+  status: 'the server responded with HTTP {{status}}',
+  timeout: 'no complete response within {{seconds}} s',
+  tooLarge: 'the list is larger than {{max}} bytes',
+  empty: 'the response contains no addresses',
+  badLine: 'line {{line}} is not an address or a network',
+  badJson: 'the response is not valid JSON',
+  badNetwork: '{{network}} is not a valid network',
+  selectNeedsJson: '`select` is set, but the response is not JSON',
+  needsSelect: 'the list covers several services; name one in `select`',
+  tooWide: 'the list covers too much of the internet',
+  older: 'the list is older than the copy in use',
+  notCrl: 'the response is not a revocation list in DER or PEM',
+  wrongIssuer: 'no CA of the authority has issued and signed the list',
+  partial: 'the list is a delta or partial CRL, or has an unknown critical extension; use the URL of the full CRL',
+  notCurrent: 'the list has expired or is not valid yet',
+  uncovered: '{{subject}} has no revocation list, so its clients would be refused; add its URL',
+  notStored: 'the cluster did not store the list: {{cause}}',
+})

@@ -1,0 +1,41 @@
+/** Checks across the fields of `listSources`. */
+import { rulesMessages } from '../../../messages/en/rules.ts'
+import { fieldProblem } from '../../config/problem-text.ts'
+import type { FeatureRules } from '../../config/rules/feature.ts'
+import { unknownName } from '../../config/rules/wording.ts'
+import { listMessages } from './messages/en.ts'
+
+const protectedUrl = /^(https:|http:\/\/(localhost|127(\.\d+){3}|\[::1\])(:\d+)?(\/|$))/
+
+export const listsRules: FeatureRules = {
+  check({ listSources, accessLists = [] }, out) {
+    if (listSources === undefined) return
+    const lists = new Map(accessLists.map((list) => [list.name, list]))
+    const seen = new Set<string>()
+    for (const [index, { accessList, authority, urls, select }] of listSources.entries()) {
+      const field = `/listSources/${index}`
+      const target = JSON.stringify([accessList, authority])
+      if ((accessList === undefined) === (authority === undefined)) out.add(field, listMessages.oneTarget())
+      else if (seen.has(target)) out.add(field, listMessages.secondSource())
+      seen.add(target)
+      if (urls.length === 0) out.add(`${field}/urls`, listMessages.needsUrl())
+      if (accessList === undefined) {
+        if (select !== undefined) out.add(`${field}/select`, listMessages.selectNeedsAddresses())
+        continue
+      }
+      if (!lists.has(accessList))
+        out.add(`${field}/accessList`, unknownName(rulesMessages.accessList(), accessList, new Set(lists.keys())))
+      else if (lists.get(accessList)!.managedBy !== undefined) out.add(`${field}/accessList`, listMessages.managed())
+      for (const [at, url] of urls.entries())
+        if (!protectedUrl.test(url)) out.add(`${field}/urls/${at}`, listMessages.needsHttps())
+    }
+  },
+  submissionErrors: ({ listSources = [] }) =>
+    listSources.flatMap(({ urls }, index) =>
+      urls.flatMap((url, at) =>
+        URL.canParse(url) ? [] : [fieldProblem(`/listSources/${index}/urls/${at}`, listMessages.invalidUrl())],
+      ),
+    ),
+  standaloneErrors: ({ listSources = [] }) =>
+    listSources.length === 0 ? [] : [fieldProblem('/listSources', listMessages.needsCluster())],
+}

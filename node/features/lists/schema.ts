@@ -1,0 +1,54 @@
+/** The URLs from which access lists and revocation lists are refreshed. */
+import Type, { type Static } from 'typebox'
+import type { FeatureSchema } from '../../config/schema/base/feature.ts'
+import { annotated, closed, NameOf, OptionalField, optionalDuration, TextLine } from '../../config/schema/base/parts.ts'
+import { listMessages } from './messages/en.ts'
+
+const urlPattern = '^https?://([A-Za-z0-9_.-]+|\\[[0-9A-Fa-f:.]+\\])(:[1-9][0-9]{0,4})?(/[!"$-~]*)?$'
+
+const ListSource = Type.Object(
+  {
+    accessList: Type.Optional(
+      NameOf('The access list that gets the downloaded addresses, in addition to its own `prefixes`.'),
+    ),
+    authority: OptionalField(NameOf('The authority whose revocation lists (CRLs) are replaced by newer ones.'), {
+      refersTo: 'authority',
+    }),
+    // Hidden, because people paste URLs that contain a password.
+    urls: Type.Array(annotated(Type.String({ pattern: urlPattern, maxLength: 1024 }), { hidden: true }), {
+      maxItems: 16,
+      description:
+        'Where the list is published. Addresses are plain text or JSON, need https, and change only if all URLs work. CRLs are DER or PEM.',
+    }),
+    select: Type.Optional(
+      TextLine(
+        128,
+        'For addresses in JSON: takes only those below a key of this name, or in an object with this value, such as `CLOUDFRONT_ORIGIN_FACING`. Left out: all.',
+      ),
+    ),
+    refreshInterval: annotated(
+      optionalDuration('Time between downloads. A CRL that expires sooner is downloaded earlier. Left out: 1h.'),
+      { implied: '1h' },
+    ),
+  },
+  { ...closed, description: 'The source of one `accessList` or one `authority`.' },
+)
+export type ListSource = Static<typeof ListSource>
+
+export const listsSchema = {
+  document: {
+    listSources: OptionalField(
+      Type.Array(ListSource, {
+        maxItems: 200,
+        description:
+          'Lists that the leader downloads for the cluster, through the outbound proxy. Only administrators can change this.',
+      }),
+      {
+        level: 9,
+        administratorOnly: { forbidden: listMessages.forbidden(), skipped: listMessages.scheduleForbidden() },
+      },
+    ),
+  },
+  patternText: { [urlPattern]: listMessages.url() },
+  durationLimits: { refreshInterval: { minimumMs: 1000, maximumMs: 7 * 86_400_000 } },
+} satisfies FeatureSchema

@@ -1,0 +1,39 @@
+/** Downloads one list through the outbound proxy. */
+import { MessageError } from '../../../../messages/message.ts'
+import { sendOutbound } from '../../../base/http-client/outbound.ts'
+import { collectorRule } from '../../../base/http-client/responder-address.ts'
+import { readBody } from '../../../base/http-client/send.ts'
+import { listMessages } from '../messages/en.ts'
+
+const timeoutMs = 30_000
+const maxRedirects = 3
+
+export interface Download {
+  readonly body: Buffer
+  /** 0: the server gave no plausible time. */
+  readonly modifiedEpochMs: number
+}
+
+export async function download(url: URL, maxBytes: number, signal: AbortSignal, redirects = 0): Promise<Download> {
+  const { status, headers, body } = await sendOutbound(url, {
+    allowed: collectorRule,
+    headers: { 'user-agent': 'haechi', 'accept-encoding': 'identity' },
+    signal,
+    timeoutMs,
+    timeoutError: (ms) => new MessageError(listMessages.timeout({ seconds: ms / 1000 })),
+  })
+  if (status === 200) {
+    const modifiedEpochMs = Date.parse(headers['last-modified'] ?? '')
+    return {
+      body: await readBody(body, maxBytes, () => new MessageError(listMessages.tooLarge({ max: maxBytes }))),
+      modifiedEpochMs: modifiedEpochMs <= Date.now() ? modifiedEpochMs : 0,
+    }
+  }
+  body.destroy()
+  const next = status >= 301 && status <= 308 && headers.location ? URL.parse(headers.location, url.href) : null
+  // An administrator chose this server, so a redirect may lead to no other, and never from https to http.
+  const isSameServer = next?.origin === url.origin || next?.origin === `https://${url.hostname}`
+  if (next === null || !isSameServer || redirects === maxRedirects)
+    throw new MessageError(listMessages.status({ status }))
+  return download(next, maxBytes, signal, redirects + 1)
+}

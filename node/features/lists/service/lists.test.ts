@@ -1,0 +1,109 @@
+/** What is accepted from a publisher, and what is refused. */
+import { webcrypto } from 'node:crypto'
+import test from 'ava'
+import { atOnce } from '../../../base/slices/steps.ts'
+import { standaloneErrors } from '../../../config/submission/submission.ts'
+import { validateDocument } from '../../../config/validate.ts'
+import { TestAuthority } from '../../../traffic/proxy/testing/certificates.ts'
+import { checkCoverage, readAddresses } from './addresses.ts'
+import { mergedLists, renewalDueOf, verifiedLists } from './revocations.ts'
+
+const x509 = await import('@peculiar/x509')
+const [v4, v6] = ['192.0.2.0/24', '2001:db8::/32']
+const aws = {
+  syncToken: '1700000000',
+  prefixes: [
+    { ip_prefix: v4, service: 'CLOUDFRONT' },
+    { ip_prefix: '198.51.100.0/24', service: 'EC2' },
+  ],
+  ipv6_prefixes: [{ ipv6_prefix: v6, service: 'CLOUDFRONT' }],
+}
+
+function read(body: string | object, select?: string): readonly string[] {
+  const { networks } = atOnce(readAddresses(typeof body === 'string' ? body : JSON.stringify(body), select))
+  atOnce(checkCoverage(networks))
+  return networks
+}
+
+test('addresses are read from text and from the JSON of CDNs', (t) => {
+  t.deepEqual(read(`\uFEFF# ranges\r\n${v4} ; one\r\n\r\n${v6}`), [v4, v6])
+  t.deepEqual(read({ result: { ipv4_cidrs: [v4], ipv6_cidrs: [v6], etag: 'a8e4' }, success: true }), [v4, v6])
+  t.deepEqual(read({ addresses: [v4], ipv6_addresses: [v6] }), [v4, v6])
+  t.deepEqual(read(aws, 'CLOUDFRONT'), [v4, v6])
+  t.deepEqual(read({ hooks: [v4], actions: [v6] }, 'hooks'), [v4])
+  t.deepEqual(read({ values: [{ name: 'Door', properties: { addressPrefixes: [v4] } }, { name: v6 }] }, 'Door'), [v4])
+})
+
+test('error pages, empty lists, whole clouds and lists of everybody are refused', (t) => {
+  const refused: [string | object, RegExp][] = [
+    [`<html>\n${v4}\n</html>`, /line 1/],
+    ['', /no addresses/],
+    [{ error: 'blocked', ip: '192.0.2.1' }, /no addresses/],
+    [`["${v4}"`, /not valid JSON/],
+    [[v4, '10.1.2.3/8'], /not a valid network/],
+    [aws, /several services/],
+    ['0.0.0.0/0', /too much/],
+    ['0.0.0.0/3\n32.0.0.0/3\n64.0.0.0/3', /too much/],
+    ['2000::/3', /too much/],
+  ]
+  for (const [body, message] of refused) t.throws(() => read(body), { message })
+})
+
+test('a source needs https for addresses, and a cluster', (t) => {
+  const using = (url: string) =>
+    validateDocument({ haechi: 1, accessLists: [{ name: 'cdn' }], listSources: [{ accessList: 'cdn', urls: [url] }] })
+  for (const url of ['http://cdn.example/', 'http://127.0.0.1.example/', 'https://me:hunter2@cdn.example/']) {
+    t.like(using(url), { problems: [{ field: '/listSources/0/urls/0' }] })
+    t.notRegex(JSON.stringify(using(url)), /hunter2/)
+  }
+  const valid = using('https://cdn.example/')
+  t.like(valid.ok && standaloneErrors(valid.document), [{ field: '/listSources' }])
+})
+
+const signingAlgorithm = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' }
+const now = Date.UTC(2030, 0, 1)
+const hours = (count: number): Date => new Date(now + count * 3_600_000)
+
+async function issuer(name: string) {
+  const keys = await webcrypto.subtle.generateKey(signingAlgorithm, true, ['sign', 'verify'])
+  const pem = `${(await x509.X509CertificateGenerator.createSelfSigned({ name, keys, signingAlgorithm })).toString('pem')}\n`
+  const list = async (from: number, to: number, oid?: string): Promise<Buffer> => {
+    const extensions = oid === undefined ? [] : [new x509.Extension(oid, false, new Uint8Array([0x30, 0]))]
+    const times = { thisUpdate: hours(from), nextUpdate: hours(to) }
+    const signing = { signingAlgorithm, signingKey: keys.privateKey }
+    return Buffer.from((await x509.X509CrlGenerator.create({ issuer: name, extensions, ...times, ...signing })).rawData)
+  }
+  return { pem, list }
+}
+
+test('only a current, complete, newer CRL of the authority’s own CA is accepted', async (t) => {
+  const [ca, sameName] = [await issuer('CN=A'), await issuer('CN=A')]
+  const empty = { certificates: ca.pem, revocations: '' }
+  const [pem] = verifiedLists(await ca.list(-2, 8), empty, now)
+  t.deepEqual(verifiedLists(Buffer.from(pem!), empty, now), [pem])
+  t.is(renewalDueOf(pem!), hours(7).getTime())
+  const refused: [Buffer, RegExp][] = [
+    [Buffer.from('<html>'), /not a revocation list/],
+    [Buffer.alloc(0), /not a revocation list/],
+    [await sameName.list(-1, 9), /no CA/],
+    [await ca.list(-3, 9), /older/],
+    [await ca.list(-1, 0), /expired/],
+    [await ca.list(1, 9), /not valid yet/],
+    [await ca.list(-1, 9, '2.5.29.27'), /delta/],
+    [await ca.list(-1, 9, '2.5.29.28'), /partial/],
+  ]
+  for (const [body, message] of refused)
+    t.throws(() => verifiedLists(body, { ...empty, revocations: pem! }, now), { message })
+})
+
+test('a CRL replaces only that of its own CA, and the first ones must cover all CAs', async (t) => {
+  const [a, b] = [await issuer('CN=A'), await TestAuthority.create('b')]
+  b.revoke('01')
+  const empty = { certificates: a.pem + b.pem, revocations: '' }
+  const [old, next] = [await a.list(-2, 8), await a.list(-1, 9)].map((der) => verifiedLists(der, empty, now)[0]!)
+  t.throws(() => mergedLists(empty, [old!]), { message: /CN=Test b has no revocation list/ })
+  const first = mergedLists(empty, [old!, (await b.material()).revocations])
+  const second = mergedLists({ ...empty, revocations: first.join('') }, [next!])
+  t.deepEqual(second, [`${next!.trim()}\n`, ...first.filter((pem) => pem.trim() !== old!.trim())].sort())
+  t.deepEqual(mergedLists({ ...empty, revocations: second.join('') }, [old!]), second)
+})

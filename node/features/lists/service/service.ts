@@ -1,0 +1,276 @@
+/** On the leader: downloads the lists of `listSources`, and stores the good ones for all nodes. */
+import { causeOf, MessageError } from '../../../../messages/message.ts'
+import { explainConnectionError } from '../../../base/http-client/connection-error.ts'
+import { inSlices, inTurn } from '../../../base/slices/slices.ts'
+import { fieldsUsingList } from '../../../config/schema/list-uses.ts'
+import { durationMs } from '../../../config/values/duration.ts'
+import { ContactRecord } from '../../../observe/dependencies/contact.ts'
+import type { Dependency } from '../../../observe/dependencies/dependency.ts'
+import type { Page } from '../../../observe/metrics/metrics.ts'
+import type { ClusterServiceContext, Service } from '../../../services/context.ts'
+import { scopeOfFields } from '../../../services/expiry/stored.ts'
+import { stateLimits } from '../../../state/bounded.ts'
+import { copyKeyOf, copyOf, originOf, readCopy, type ListCopy } from '../../../state/list-copies.ts'
+import { listRecordsLevel as level, recordLimits } from '../../../state/records.ts'
+import type { StoredCertificate, Submission } from '../../../state/types.ts'
+import { revocationBlocks } from '../../../traffic/certificates/revocation-list.ts'
+import { listMessages } from '../messages/en.ts'
+import type { ListSource } from '../schema.ts'
+import { checkCoverage, readAddresses } from './addresses.ts'
+import { download, type Download } from './download.ts'
+import { mergedLists, renewalDueOf, verifiedLists } from './revocations.ts'
+
+const maxAddressBytes = 8 * 1024 * 1024
+const maxRunning = 4
+const firstRetryMs = 5000
+const maxRetryMs = 300_000
+const keepRemovedMs = 7 * 86_400_000
+
+type Authority = Extract<StoredCertificate, { kind: 'authority' }>
+
+interface Job {
+  readonly source: ListSource
+  readonly contact: ContactRecord
+  dueMs: number
+  retryMs: number
+  isRunning: boolean
+  /** The log index of the last upload of its authority. */
+  uploadIndex?: number | undefined
+}
+
+export class ListService implements Service {
+  readonly #context: ClusterServiceContext
+  readonly #stopping = new AbortController()
+  /** By the key of the copy. Empty unless this node leads. */
+  #jobs = new Map<string, Job>()
+  #sources: readonly ListSource[] | undefined
+  #isTidying = false
+
+  constructor(context: ClusterServiceContext) {
+    this.#context = context
+  }
+
+  stateChanged(): void {
+    const { cluster } = this.#context
+    const sources = cluster.isLeader() ? cluster.state().document.listSources : undefined
+    if (sources !== this.#sources) this.#plan(sources)
+    const jobs = [...this.#jobs.values()]
+    let running = jobs.filter(({ isRunning }) => isRunning).length
+    for (const job of jobs) {
+      const authority = this.#authority(job.source)
+      if (authority?.index !== job.uploadIndex) {
+        job.uploadIndex = authority?.index
+        job.dueMs = 0
+        // An upload may lack the downloaded lists. The refresh tries again, and reports a failure.
+        this.#install(job.source, []).catch(() => undefined)
+      }
+      if (job.isRunning || job.dueMs > performance.now() || running >= maxRunning) continue
+      running++
+      void this.#run(job)
+    }
+  }
+
+  everySecond(): void {
+    this.stateChanged()
+    if (this.#isTidying || !this.#context.cluster.isLeader()) return
+    this.#isTidying = true
+    this.#tidy()
+      .catch((error: Error) => this.#context.log('warn', `unused list copies were not removed: ${error.message}`))
+      .finally(() => (this.#isTidying = false))
+  }
+
+  dependencies(): Dependency[] {
+    const { document } = this.#context.cluster.state()
+    return (document.listSources ?? []).map((source) => ({
+      kind: 'list-url',
+      name: copyKeyOf(source),
+      affects: () => scopeOfFields(document, fieldsUsingList(document, source)),
+      contact: this.#jobs.get(copyKeyOf(source))?.contact,
+    }))
+  }
+
+  renewalDue(kind: 'certificate' | 'revocation-list', name: string): number | undefined {
+    const state = this.#context.cluster.state()
+    if (kind !== 'revocation-list' || state.isPassive) return undefined
+    const source = state.document.listSources?.find(({ authority }) => authority === name)
+    const revocations = source && this.#authority(source)?.revocations
+    if (source === undefined || revocations === undefined) return undefined
+    // A list that no URL supplies is still a person's job.
+    const downloaded = copyOf(source, state)?.items ?? []
+    const isRefreshed = revocationBlocks(revocations).every((pem) => downloaded.includes(`${pem.trim()}\n`))
+    return isRefreshed ? renewalDueOf(revocations) : undefined
+  }
+
+  metrics(page: Page): void {
+    const rows = page.rows([...this.#jobs.values()], ({ source }) => ({ list: copyKeyOf(source) }))
+    rows.gauge('haechi_list_refresh_failing', '1 if the downloads of a list fail, else 0. Only on the leader.', (job) =>
+      Number(job.contact.isFailing),
+    )
+  }
+
+  stop(): void {
+    this.#stopping.abort()
+  }
+
+  #plan(sources: readonly ListSource[] | undefined): void {
+    this.#sources = sources
+    const jobs = (sources ?? []).map((source): [string, Job] => {
+      const known = this.#jobs.get(copyKeyOf(source))
+      if (JSON.stringify(known?.source) === JSON.stringify(source)) return [copyKeyOf(source), known!]
+      const contact = new ContactRecord(copyOf(source, this.#context.cluster.state()) === undefined ? 0 : 2)
+      return [copyKeyOf(source), { source, contact, dueMs: 0, retryMs: firstRetryMs, isRunning: false }]
+    })
+    this.#jobs = new Map(jobs)
+  }
+
+  #authority({ authority }: ListSource): Authority | undefined {
+    const stored = authority === undefined ? undefined : this.#context.cluster.state().certificate(authority)
+    return stored?.kind === 'authority' ? stored : undefined
+  }
+
+  async #run(job: Job): Promise<void> {
+    const { source, contact } = job
+    let waitMs = durationMs(source.refreshInterval ?? '1h')
+    job.isRunning = true
+    job.dueMs = Infinity
+    try {
+      await (source.accessList === undefined ? this.#refreshRevocations(job) : this.#refreshAddresses(job))
+      contact.succeeded(Date.now())
+      job.retryMs = firstRetryMs
+      const dueEpochMs = renewalDueOf(this.#authority(source)?.revocations ?? '') ?? Infinity
+      waitMs = Math.min(waitMs, Math.max(2 * firstRetryMs, (dueEpochMs - Date.now()) / 2))
+    } catch (error) {
+      if (job.retryMs === firstRetryMs && !this.#stopping.signal.aborted)
+        this.#context.log('warn', `${copyKeyOf(source)} was not refreshed: ${(error as Error).message}`)
+      contact.failed(Date.now(), causeOf(error))
+      waitMs = Math.min(waitMs, job.retryMs)
+      job.retryMs = Math.min(maxRetryMs, job.retryMs * 2)
+    }
+    job.isRunning = false
+    job.dueMs = Math.min(job.dueMs, performance.now() + waitMs)
+  }
+
+  /** An error names the URL without its query, which may hold a token. */
+  async #read<Result>(text: string, maxBytes: number, read: (got: Download) => Promise<Result>): Promise<Result> {
+    const url = new URL(text)
+    try {
+      return await read(await download(url, maxBytes, this.#stopping.signal))
+    } catch (error) {
+      const cause =
+        (error instanceof MessageError ? undefined : explainConnectionError(error)) ?? causeOf(error as Error)
+      throw new MessageError(listMessages.failed({ url: url.origin + url.pathname, cause }))
+    }
+  }
+
+  async #refreshAddresses(job: Job): Promise<void> {
+    const { source } = job
+    const origin = originOf(source)
+    const known = copyOf(source, this.#context.cluster.state())
+    const networks = new Set<string>()
+    const versions: number[] = []
+    for (const [at, url] of source.urls.entries())
+      await this.#read(url, maxAddressBytes, async ({ body, modifiedEpochMs }) => {
+        const published = await inSlices(readAddresses(body.toString(), source.select))
+        const version = published.version || modifiedEpochMs
+        const previous = (known?.origin === origin && known.versions?.[at]) || 0
+        if (version > 0 && version < previous) throw new MessageError(listMessages.older())
+        versions.push(version || previous)
+        for (const network of published.networks) networks.add(network)
+        if (networks.size > recordLimits.value / 8)
+          throw new MessageError(listMessages.tooLarge({ max: recordLimits.value }))
+      })
+    const items = [...networks].sort()
+    await inSlices(checkCoverage(items))
+    // A server that dates each response anew must not cause a write each time.
+    const isSame = known?.origin === origin && known.items.join() === items.join()
+    await this.#store(job, { origin, items, versions: isSame ? (known.versions ?? versions) : versions })
+  }
+
+  /** One CA's broken URL does not hold back the lists of the others. */
+  async #refreshRevocations(job: Job): Promise<void> {
+    const { source } = job
+    const authority = this.#authority(source)
+    if (authority === undefined) return
+    const results = await Promise.allSettled(
+      source.urls.map((url) =>
+        this.#read(url, stateLimits.certificateBytes, ({ body }) =>
+          inTurn(() => verifiedLists(body, authority, Date.now())),
+        ),
+      ),
+    )
+    const fresh = results.flatMap((result) => (result.status === 'fulfilled' ? result.value : []))
+    const failure = results.find((result) => result.status === 'rejected')
+    try {
+      if (fresh.length > 0) await this.#install(source, fresh, job)
+    } catch (error) {
+      throw failure?.reason ?? error
+    }
+    if (failure !== undefined) throw failure.reason
+  }
+
+  /** Puts the newest lists into the authority. With `job`, the downloaded ones among them become its copy. */
+  async #install(source: ListSource, fresh: readonly string[], job?: Job): Promise<void> {
+    const { cluster } = this.#context
+    const downloaded = [...(copyOf(source, cluster.state())?.items ?? []), ...fresh.map((pem) => `${pem.trim()}\n`)]
+    const authority = this.#authority(source)
+    if (authority === undefined || downloaded.length === 0) return
+    const merged = await inTurn(() => mergedLists(authority, downloaded))
+    const revocations = merged.join('')
+    if (authority.certificates.length + revocations.length > stateLimits.certificateBytes)
+      throw new MessageError(listMessages.tooLarge({ max: stateLimits.certificateBytes }))
+    if (job !== undefined) {
+      if (!this.#isCurrent(job)) return
+      await this.#store(job, { origin: originOf(source), items: merged.filter((pem) => downloaded.includes(pem)) })
+    }
+    if (revocations === authority.revocations || this.#authority(source) !== authority) return
+    const { name, index: expect } = authority
+    await this.#submit({ kind: 'revocations-put', level, actor: cluster.systemActor, name, expect, revocations })
+  }
+
+  #isCurrent(job: Job): boolean {
+    return this.#jobs.get(copyKeyOf(job.source)) === job
+  }
+
+  async #store(job: Job, copy: ListCopy): Promise<void> {
+    if (this.#isCurrent(job)) await this.#write(copyKeyOf(job.source), copy)
+  }
+
+  async #write(key: string, copy: ListCopy | null): Promise<void> {
+    const { cluster } = this.#context
+    const value = copy && JSON.stringify(copy)
+    const stored = cluster.state().records('lists').entries.get(key)
+    if (value === stored?.value) return
+    if (value !== null && value.length > recordLimits.value - 64)
+      throw new MessageError(listMessages.tooLarge({ max: recordLimits.value }))
+    const writes = [{ key, value, expect: stored?.version ?? 0 }]
+    await this.#submit({ kind: 'records', level, actor: cluster.systemActor, table: 'lists', writes })
+  }
+
+  async #submit(submission: Submission): Promise<void> {
+    const result = await this.#context.cluster.submit(submission)
+    if (result.ok && result.outcome.code === 'ok') return
+    throw new MessageError(listMessages.notStored({ cause: result.ok ? result.outcome.detail : result.refusal.code }))
+  }
+
+  /** Marks one copy whose source is gone, or removes it after a while. */
+  async #tidy(): Promise<void> {
+    const state = this.#context.cluster.state()
+    for (const [key, record] of state.records('lists').entries) {
+      if (this.#jobs.has(key)) continue
+      const copy = readCopy(record)
+      if (copy.removedEpochMs === undefined) {
+        const value = JSON.stringify({ ...copy, removedEpochMs: Date.now() })
+        const writes = [{ key, value, expect: record.version }]
+        return this.#submit({
+          kind: 'records',
+          level,
+          actor: this.#context.cluster.systemActor,
+          table: 'lists',
+          writes,
+        })
+      }
+      if (Date.now() - copy.removedEpochMs < keepRemovedMs) continue
+      if (!this.#sources?.some((source) => copyOf(source, state) === copy)) return this.#write(key, null)
+    }
+  }
+}

@@ -1,0 +1,75 @@
+/** The downloaded copies of `listSources`, in the table `lists`, and the document that includes their addresses. */
+import type { ConfigurationDocument } from '../config/schema/document.ts'
+import type { Records, StoredRecord } from './records.ts'
+
+type Source = NonNullable<ConfigurationDocument['listSources']>[number]
+type AccessList = NonNullable<ConfigurationDocument['accessLists']>[number]
+
+export interface ListCopy {
+  /** `originOf` the source at the time of the download. */
+  readonly origin: string
+  /** Networks, or revocation lists in PEM. */
+  readonly items: readonly string[]
+  /** For each URL of an address list, the publisher's version; 0: it has none. */
+  readonly versions?: readonly number[]
+  /** When its source was removed. It is kept for a while, for a rename or a rollback. */
+  readonly removedEpochMs?: number
+}
+
+export interface CopyState {
+  records(table: 'lists'): Records
+}
+
+export const copyKeyOf = ({ accessList, authority }: Source): string =>
+  accessList === undefined ? `authority/${authority}` : `access-list/${accessList}`
+
+export const originOf = ({ accessList, urls, select }: Source): string =>
+  JSON.stringify([accessList === undefined, urls, select])
+
+const parsed = new WeakMap<StoredRecord, ListCopy>()
+
+export function readCopy(record: StoredRecord): ListCopy {
+  if (!parsed.has(record)) parsed.set(record, JSON.parse(record.value) as ListCopy)
+  return parsed.get(record)!
+}
+
+/** A source keeps its copy when its URLs change, until they work. A renamed list finds its copy by the URLs. */
+export function copyOf(source: Source, state: CopyState): ListCopy | undefined {
+  const { entries } = state.records('lists')
+  const record = entries.get(copyKeyOf(source))
+  const own = record && readCopy(record)
+  if (own !== undefined && own.removedEpochMs === undefined) return own
+  const origin = originOf(source)
+  return own?.origin === origin ? own : [...entries.values()].map(readCopy).find((copy) => copy.origin === origin)
+}
+
+const extendedLists = new WeakMap<AccessList, { readonly copy: ListCopy; readonly list: AccessList }>()
+
+function extended(list: AccessList, copy: ListCopy | undefined): AccessList {
+  if (copy === undefined) return list
+  if (extendedLists.get(list)?.copy !== copy)
+    extendedLists.set(list, { copy, list: { ...list, prefixes: [...list.prefixes, ...copy.items] } })
+  return extendedLists.get(list)!.list
+}
+
+const documents = new WeakMap<
+  ConfigurationDocument,
+  { readonly records: Records; readonly changes: number; readonly result: ConfigurationDocument }
+>()
+
+/** The document as it is enforced, never to be stored. It is the same object until one of its lists changes. */
+export function withListCopies(document: ConfigurationDocument, state: CopyState): ConfigurationDocument {
+  const { listSources, accessLists } = document
+  if (listSources === undefined || accessLists === undefined) return document
+  const records = state.records('lists')
+  const known = documents.get(document)
+  if (known?.records === records && known.changes === records.changes) return known.result
+  const copies = new Map(listSources.map((source) => [source.accessList, copyOf(source, state)]))
+  const lists = accessLists.map((list) => extended(list, copies.get(list.name)))
+  const before = known?.result ?? document
+  const result = lists.every((list, at) => list === before.accessLists![at])
+    ? before
+    : { ...document, accessLists: lists }
+  documents.set(document, { records, changes: records.changes, result })
+  return result
+}
