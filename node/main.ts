@@ -100,8 +100,7 @@ const replica: Replica = new Replica({
     plane.useRestoredSecrets()
     if (live) void plane.certificates.feed(replica.state)
     if (live) plane.services.call('stateChanged')
-    if (live) reconciler.refreshLists()
-    if (live) reconciler.reportServed()
+    if (live) reconciler.stateChanged()
     drills.applied(live)
   },
   onOutdated: () => reports.publishChange(),

@@ -76,10 +76,11 @@ export class Reconciler {
   }
 
   /** Applies the revision again if one of its downloaded access lists has changed. */
-  refreshLists(): void {
+  stateChanged(): void {
     const { state } = this.#options.replica
-    if (state.document.listSources === undefined || this.#queued === undefined) return
-    if (this.#queued !== runningDocument(state)) this.reconcile()
+    const hasLists = state.document.listSources !== undefined && this.#queued !== undefined
+    if (hasLists && this.#queued !== runningDocument(state)) this.reconcile()
+    else this.reportServed()
   }
 
   /** Tells the heart when the data plane serves the state as it is now. */

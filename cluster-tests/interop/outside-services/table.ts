@@ -27,7 +27,7 @@ export const table: Readonly<Record<(typeof serviceKinds)[number], Service>> = {
   acme: { fields: under('acme.accounts', 'directory externalAccount.hmacKey'), rows: [acme] },
   'dns-provider': { fields: under('acme.dnsProviders', 'server url secret'), rows: [dnsProvider] },
   ocsp: { fields: [], rows: [ocsp] },
-  'list-url': { fields: [], rows: [listUrl] },
+  'list-url': { fields: ['listSources.urls'], rows: [listUrl] },
   dns: { fields: ['dns.resolvers.address'], rows: [dns] },
   consul: { fields: under('discovery.consul', 'url token'), rows: [consul] },
   kubernetes: { fields: under('discovery.kubernetes', 'url token'), rows: [kubernetes] },

@@ -1,10 +1,11 @@
 /** Checks across the fields of `listSources`. */
 import { rulesMessages } from '../../../messages/en/rules.ts'
-import { fieldProblem } from '../../config/problem-text.ts'
+import { coded, type Message } from '../../../messages/message.ts'
 import type { FeatureRules } from '../../config/rules/feature.ts'
 import { unknownName } from '../../config/rules/wording.ts'
 import { listMessages } from './messages/en.ts'
 
+const fieldProblem = (field: string, message: Message) => ({ field, ...coded('message', message) })
 const protectedUrl = /^(https:|http:\/\/(localhost|127(\.\d+){3}|\[::1\])(:\d+)?(\/|$))/
 
 export const listsRules: FeatureRules = {
