@@ -3,7 +3,7 @@ import { rulesMessages } from '../../../messages/en/rules.ts'
 import { coded, type Message } from '../../../messages/message.ts'
 import type { FeatureRules } from '../../config/rules/feature.ts'
 import { unknownName } from '../../config/rules/wording.ts'
-import { listMessages } from './messages/en.ts'
+import { listsMessages } from './messages/en.ts'
 
 const fieldProblem = (field: string, message: Message) => ({ field, ...coded('message', message) })
 const protectedUrl = /^(https:|http:\/\/(localhost|127(\.\d+){3}|\[::1\])(:\d+)?(\/|$))/
@@ -16,27 +16,27 @@ export const listsRules: FeatureRules = {
     for (const [index, { accessList, authority, urls, select }] of listSources.entries()) {
       const field = `/listSources/${index}`
       const target = JSON.stringify([accessList, authority])
-      if ((accessList === undefined) === (authority === undefined)) out.add(field, listMessages.oneTarget())
-      else if (seen.has(target)) out.add(field, listMessages.secondSource())
+      if ((accessList === undefined) === (authority === undefined)) out.add(field, listsMessages.oneTarget())
+      else if (seen.has(target)) out.add(field, listsMessages.secondSource())
       seen.add(target)
-      if (urls.length === 0) out.add(`${field}/urls`, listMessages.needsUrl())
+      if (urls.length === 0) out.add(`${field}/urls`, listsMessages.needsUrl())
       if (accessList === undefined) {
-        if (select !== undefined) out.add(`${field}/select`, listMessages.selectNeedsAddresses())
+        if (select !== undefined) out.add(`${field}/select`, listsMessages.selectNeedsAddresses())
         continue
       }
       if (!lists.has(accessList))
         out.add(`${field}/accessList`, unknownName(rulesMessages.accessList(), accessList, new Set(lists.keys())))
-      else if (lists.get(accessList)!.managedBy !== undefined) out.add(`${field}/accessList`, listMessages.managed())
+      else if (lists.get(accessList)!.managedBy !== undefined) out.add(`${field}/accessList`, listsMessages.managed())
       for (const [at, url] of urls.entries())
-        if (!protectedUrl.test(url)) out.add(`${field}/urls/${at}`, listMessages.needsHttps())
+        if (!protectedUrl.test(url)) out.add(`${field}/urls/${at}`, listsMessages.needsHttps())
     }
   },
   submissionErrors: ({ listSources = [] }) =>
     listSources.flatMap(({ urls }, index) =>
       urls.flatMap((url, at) =>
-        URL.canParse(url) ? [] : [fieldProblem(`/listSources/${index}/urls/${at}`, listMessages.invalidUrl())],
+        URL.canParse(url) ? [] : [fieldProblem(`/listSources/${index}/urls/${at}`, listsMessages.invalidUrl())],
       ),
     ),
   standaloneErrors: ({ listSources = [] }) =>
-    listSources.length === 0 ? [] : [fieldProblem('/listSources', listMessages.needsCluster())],
+    listSources.length === 0 ? [] : [fieldProblem('/listSources', listsMessages.needsCluster())],
 }

@@ -2,7 +2,7 @@
 import Type, { type Static } from 'typebox'
 import type { FeatureSchema } from '../../config/schema/base/feature.ts'
 import { annotated, closed, NameOf, OptionalField, optionalDuration, TextLine } from '../../config/schema/base/parts.ts'
-import { listMessages } from './messages/en.ts'
+import { listsMessages } from './messages/en.ts'
 
 const urlPattern = '^https?://([A-Za-z0-9_.-]+|\\[[0-9A-Fa-f:.]+\\])(:[1-9][0-9]{0,4})?(/[!"$-~]*)?$'
 
@@ -45,10 +45,10 @@ export const listsSchema = {
       }),
       {
         level: 9,
-        administratorOnly: { forbidden: listMessages.forbidden(), skipped: listMessages.scheduleForbidden() },
+        administratorOnly: { forbidden: listsMessages.forbidden(), skipped: listsMessages.scheduleForbidden() },
       },
     ),
   },
-  patternText: { [urlPattern]: listMessages.url() },
+  patternText: { [urlPattern]: listsMessages.url() },
   durationLimits: { refreshInterval: { minimumMs: 1000, maximumMs: 7 * 86_400_000 } },
 } satisfies FeatureSchema

@@ -1,7 +1,7 @@
 /** Messages of the lists that refresh from a URL. */
 import { defineMessages } from '../../../../messages/message.ts'
 
-export const listMessages = defineMessages('lists', {
+export const listsMessages = defineMessages('lists', {
   url: 'an http or https URL without credentials or a fragment',
   invalidUrl: 'the host or the port is not valid',
   forbidden: 'Only administrators can change `listSources`. Send it as GET /api/v1/config returns it.',

@@ -1,8 +1,8 @@
 /** URL에서 갱신하는 목록의 메시지. */
 import type { Translation } from '../../../../messages/message.ts'
-import type { listMessages } from './en.ts'
+import type { listsMessages } from './en.ts'
 
-export const lists: Translation<typeof listMessages> = {
+export const lists: Translation<typeof listsMessages> = {
   url: '자격 증명과 프래그먼트가 없는 http 또는 https URL',
   invalidUrl: '호스트 또는 포트가 올바르지 않습니다.',
   forbidden: '`listSources`는 관리자만 변경할 수 있습니다. GET /api/v1/config가 반환한 그대로 보내세요.',

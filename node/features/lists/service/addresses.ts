@@ -3,7 +3,7 @@ import { MessageError } from '../../../../messages/message.ts'
 import type { Steps } from '../../../base/slices/steps.ts'
 import { prefixPattern } from '../../../config/schema/base/parts.ts'
 import { contains, readNetwork, type Network } from '../../../config/values/cidr.ts'
-import { listMessages } from '../messages/en.ts'
+import { listsMessages } from '../messages/en.ts'
 
 interface Published {
   readonly networks: readonly string[]
@@ -25,9 +25,9 @@ function networkOf(text: string): Network | undefined {
 export function* readAddresses(body: string, select: string | undefined): Steps<Published> {
   const text = body.trim()
   const isJson = /^[[{]/.test(text)
-  if (!isJson && select !== undefined) throw new MessageError(listMessages.selectNeedsJson())
+  if (!isJson && select !== undefined) throw new MessageError(listsMessages.selectNeedsJson())
   const published = isJson ? yield* readJson(text, select) : { networks: yield* readLines(body), version: 0 }
-  if (published.networks.length === 0) throw new MessageError(listMessages.empty())
+  if (published.networks.length === 0) throw new MessageError(listsMessages.empty())
   return published
 }
 
@@ -38,7 +38,7 @@ function* readLines(text: string): Steps<string[]> {
     if (++line % 256 === 0) yield
     const entry = content.split(/[#;]/, 1)[0]!.trim()
     if (entry === '') continue
-    if (networkOf(entry) === undefined) throw new MessageError(listMessages.badLine({ line }))
+    if (networkOf(entry) === undefined) throw new MessageError(listsMessages.badLine({ line }))
     networks.push(entry)
   }
   return networks
@@ -49,7 +49,7 @@ function* readJson(text: string, select: string | undefined): Steps<Published> {
   try {
     root = JSON.parse(text) as Record<string, unknown>
   } catch {
-    throw new MessageError(listMessages.badJson())
+    throw new MessageError(listsMessages.badJson())
   }
   const networks: string[] = []
   const services = new Set<unknown>()
@@ -66,12 +66,12 @@ function* readJson(text: string, select: string | undefined): Steps<Published> {
       if (!isWanted || typeof value !== 'string' || !(isList || value.includes('/'))) continue
       if (networkOf(value) !== undefined) networks.push(value)
       else if (prefixSyntax.test(value) && /[.:].*\//.test(value))
-        throw new MessageError(listMessages.badNetwork({ network: value }))
+        throw new MessageError(listsMessages.badNetwork({ network: value }))
     }
   }
   yield* visit(root, select === undefined, 0)
   // The whole list of a cloud includes the machines that anybody can rent.
-  if (select === undefined && services.size > 1) throw new MessageError(listMessages.needsSelect())
+  if (select === undefined && services.size > 1) throw new MessageError(listsMessages.needsSelect())
   const version = Number(root['syncToken'] ?? root['changeNumber'])
   return { networks, version: Number.isFinite(version) ? version : 0 }
 }
@@ -84,6 +84,6 @@ export function* checkCoverage(networks: readonly string[]): Steps {
     const network = networkOf(text)!
     const size = network.bytes.length as 4 | 16
     shares[size] += 2 ** -network.bits
-    if (shares[size] > maxShare[size] || contains(network, mappedIpv4)) throw new MessageError(listMessages.tooWide())
+    if (shares[size] > maxShare[size] || contains(network, mappedIpv4)) throw new MessageError(listsMessages.tooWide())
   }
 }

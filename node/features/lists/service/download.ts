@@ -3,7 +3,7 @@ import { MessageError } from '../../../../messages/message.ts'
 import { sendOutbound } from '../../../base/http-client/outbound.ts'
 import { collectorRule } from '../../../base/http-client/responder-address.ts'
 import { readBody } from '../../../base/http-client/send.ts'
-import { listMessages } from '../messages/en.ts'
+import { listsMessages } from '../messages/en.ts'
 
 const timeoutMs = 30_000
 const maxRedirects = 3
@@ -20,12 +20,12 @@ export async function download(url: URL, maxBytes: number, signal: AbortSignal, 
     headers: { 'user-agent': 'haechi', 'accept-encoding': 'identity' },
     signal,
     timeoutMs,
-    timeoutError: (ms) => new MessageError(listMessages.timeout({ seconds: ms / 1000 })),
+    timeoutError: (ms) => new MessageError(listsMessages.timeout({ seconds: ms / 1000 })),
   })
   if (status === 200) {
     const modifiedEpochMs = Date.parse(headers['last-modified'] ?? '')
     return {
-      body: await readBody(body, maxBytes, () => new MessageError(listMessages.tooLarge({ max: maxBytes }))),
+      body: await readBody(body, maxBytes, () => new MessageError(listsMessages.tooLarge({ max: maxBytes }))),
       modifiedEpochMs: modifiedEpochMs <= Date.now() ? modifiedEpochMs : 0,
     }
   }
@@ -34,6 +34,6 @@ export async function download(url: URL, maxBytes: number, signal: AbortSignal, 
   // An administrator chose this server, so a redirect may lead to no other, and never from https to http.
   const isSameServer = next?.origin === url.origin || next?.origin === `https://${url.hostname}`
   if (next === null || !isSameServer || redirects === maxRedirects)
-    throw new MessageError(listMessages.status({ status }))
+    throw new MessageError(listsMessages.status({ status }))
   return download(next, maxBytes, signal, redirects + 1)
 }

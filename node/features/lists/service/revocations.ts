@@ -11,7 +11,7 @@ import {
   type RevocationList,
 } from '../../../traffic/certificates/revocation-list.ts'
 import { isSignedWith, isSupported } from '../../../traffic/certificates/signature.ts'
-import { listMessages } from '../messages/en.ts'
+import { listsMessages } from '../messages/en.ts'
 
 interface Authority {
   readonly certificates: string
@@ -36,17 +36,17 @@ const readAll = (blocks: readonly string[]): { pem: string; list: RevocationList
 export function verifiedLists(body: Buffer, authority: Authority, nowEpochMs: number): string[] {
   const blocks = revocationBlocks(body[0] === 0x30 ? blockOf('X509 CRL', body).text : body.toString('latin1'))
   const lists = readAll(blocks)
-  if (lists.length === 0 || lists.length < blocks.length) throw new MessageError(listMessages.notCrl())
+  if (lists.length === 0 || lists.length < blocks.length) throw new MessageError(listsMessages.notCrl())
   const issuers = certificatesOf(authority.certificates)
   const held = readAll(revocationBlocks(authority.revocations))
   for (const { list } of lists) {
     const issuer = issuers.find((one) => isIssuer(list, one))
-    if (issuer === undefined) throw new MessageError(listMessages.wrongIssuer())
-    if (!list.isComplete) throw new MessageError(listMessages.partial())
+    if (issuer === undefined) throw new MessageError(listsMessages.wrongIssuer())
+    if (!list.isComplete) throw new MessageError(listsMessages.partial())
     if (list.thisUpdateEpochMs > nowEpochMs || (list.nextUpdateEpochMs ?? Infinity) <= nowEpochMs)
-      throw new MessageError(listMessages.notCurrent())
+      throw new MessageError(listsMessages.notCurrent())
     if (held.some((one) => one.list.isComplete && isIssuer(one.list, issuer) && isOlder(list, one.list)))
-      throw new MessageError(listMessages.older())
+      throw new MessageError(listsMessages.older())
   }
   return blocks
 }
@@ -61,7 +61,7 @@ export function mergedLists(authority: Authority, downloaded: readonly string[])
     const own = candidates.filter(({ list }) => isListOf(list, identity) && isIssuer(list, issuer))
     // With one list in an authority, a handshake needs one for each CA.
     if (own.length === 0 && held.length === 0)
-      throw new MessageError(listMessages.uncovered({ subject: issuer.subject.replaceAll('\n', ', ') }))
+      throw new MessageError(listsMessages.uncovered({ subject: issuer.subject.replaceAll('\n', ', ') }))
     if (own.length === 0) continue
     const newest = own.reduce((best, one) => (isOlder(best.list, one.list) ? one : best))
     for (const one of own) if (one !== newest) kept.delete(one)

@@ -14,7 +14,7 @@ import { copyKeyOf, copyOf, originOf, readCopy, type ListCopy } from '../../../s
 import { listRecordsLevel as level, recordLimits } from '../../../state/records.ts'
 import type { StoredCertificate, Submission } from '../../../state/types.ts'
 import { revocationBlocks } from '../../../traffic/certificates/revocation-list.ts'
-import { listMessages } from '../messages/en.ts'
+import { listsMessages } from '../messages/en.ts'
 import type { ListSource } from '../schema.ts'
 import { checkCoverage, readAddresses } from './addresses.ts'
 import { download, type Download } from './download.ts'
@@ -158,7 +158,7 @@ export class ListService implements Service {
     } catch (error) {
       const cause =
         (error instanceof MessageError ? undefined : explainConnectionError(error)) ?? causeOf(error as Error)
-      throw new MessageError(listMessages.failed({ url: url.origin + url.pathname, cause }))
+      throw new MessageError(listsMessages.failed({ url: url.origin + url.pathname, cause }))
     }
   }
 
@@ -173,11 +173,11 @@ export class ListService implements Service {
         const published = await inSlices(readAddresses(body.toString(), source.select))
         const version = published.version || modifiedEpochMs
         const previous = (known?.origin === origin && known.versions?.[at]) || 0
-        if (version > 0 && version < previous) throw new MessageError(listMessages.older())
+        if (version > 0 && version < previous) throw new MessageError(listsMessages.older())
         versions.push(version || previous)
         for (const network of published.networks) networks.add(network)
         if (networks.size > recordLimits.value / 8)
-          throw new MessageError(listMessages.tooLarge({ max: recordLimits.value }))
+          throw new MessageError(listsMessages.tooLarge({ max: recordLimits.value }))
       })
     const items = [...networks].sort()
     await inSlices(checkCoverage(items))
@@ -217,7 +217,7 @@ export class ListService implements Service {
     const merged = await inTurn(() => mergedLists(authority, downloaded))
     const revocations = merged.join('')
     if (authority.certificates.length + revocations.length > stateLimits.certificateBytes)
-      throw new MessageError(listMessages.tooLarge({ max: stateLimits.certificateBytes }))
+      throw new MessageError(listsMessages.tooLarge({ max: stateLimits.certificateBytes }))
     if (job !== undefined) {
       if (!this.#isCurrent(job)) return
       await this.#store(job, { origin: originOf(source), items: merged.filter((pem) => downloaded.includes(pem)) })
@@ -241,7 +241,7 @@ export class ListService implements Service {
     const stored = cluster.state().records('lists').entries.get(key)
     if (value === stored?.value) return
     if (value !== null && value.length > recordLimits.value - 64)
-      throw new MessageError(listMessages.tooLarge({ max: recordLimits.value }))
+      throw new MessageError(listsMessages.tooLarge({ max: recordLimits.value }))
     const writes = [{ key, value, expect: stored?.version ?? 0 }]
     await this.#submit({ kind: 'records', level, actor: cluster.systemActor, table: 'lists', writes })
   }
@@ -249,7 +249,7 @@ export class ListService implements Service {
   async #submit(submission: Submission): Promise<void> {
     const result = await this.#context.cluster.submit(submission)
     if (result.ok && result.outcome.code === 'ok') return
-    throw new MessageError(listMessages.notStored({ cause: result.ok ? result.outcome.detail : result.refusal.code }))
+    throw new MessageError(listsMessages.notStored({ cause: result.ok ? result.outcome.detail : result.refusal.code }))
   }
 
   /** Marks one copy whose source is gone, or removes it after a while. */
