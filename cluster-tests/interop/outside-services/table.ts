@@ -36,7 +36,7 @@ export const table: Readonly<Record<(typeof serviceKinds)[number], Service>> = {
     rows: [sftp, s3],
   },
   webhook: { fields: under('alarms.webhooks', 'url routingKey secret'), rows: [webhook] },
-  mail: { fields: under('alarms.mail', 'host password'), rows: [mail, oauthMail] },
+  mail: { fields: under('alarms.mail', 'host password oauth.tokenUrl oauth.clientSecret'), rows: [mail, oauthMail] },
   syslog: { fields: ['syslog.collectors.host'], rows: [syslog] },
   'alarm-syslog': { fields: ['alarms.syslog.host'], rows: [alarmSyslog] },
   tracing: { fields: under('tracing', 'endpoint headers.secret'), rows: [tracing] },
