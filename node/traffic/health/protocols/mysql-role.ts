@@ -1,4 +1,4 @@
-/** The role of a MySQL or MariaDB server, with the state of Galera or of its replication. Needs no privileges. */
+/** The role of a MySQL or MariaDB server, with the state of Galera or of its replication. */
 import { healthMessages } from '../../../../messages/en/health.ts'
 import type { Message } from '../../../../messages/message.ts'
 import { printable } from '../probe/sockets.ts'
@@ -12,6 +12,10 @@ type Values = Readonly<Partial<Record<string, string>>>
 const galeraVariables = ['wsrep_on', 'wsrep_provider', 'wsrep_reject_queries', 'wsrep_dirty_reads']
 const galeraStatus = ['wsrep_cluster_status', 'wsrep_ready', 'wsrep_local_state_comment']
 const replicaStatus = ['Slave_running', 'Slaves_running', 'Slave_heartbeat_period']
+/** MySQL 5.7 and later have no `Slave_running`. This needs SELECT on both tables, and covers Group Replication too. */
+const runningChannels = `SELECT COUNT(*) FROM performance_schema.replication_connection_status AS receiver
+  JOIN performance_schema.replication_applier_status AS applier USING (CHANNEL_NAME)
+  WHERE receiver.SERVICE_STATE = 'ON' AND applier.SERVICE_STATE = 'ON'`
 
 /** Rejects with `CheckFailure` if Galera refuses the queries of clients. */
 export async function queryRole(query: Query): Promise<FoundRole> {
@@ -21,7 +25,7 @@ export async function queryRole(query: Query): Promise<FoundRole> {
   const variables = await show(query, 'VARIABLES', galeraVariables)
   const { wsrep_on: enabled, wsrep_provider: provider = '', wsrep_reject_queries: rejects = 'NONE' } = variables
   if (enabled === 'OFF' || provider === '' || provider.toLowerCase() === 'none')
-    return role === 'replica' && hasStopped(await show(query, 'STATUS', replicaStatus)) ? 'stopped-replica' : role
+    return role === 'replica' && (await hasStopped(query)) ? 'stopped-replica' : role
   if (rejects !== 'NONE') throw new CheckFailure(healthMessages.galeraRejects())
   const fault = galeraFault(await show(query, 'STATUS', galeraStatus))
   if (fault === undefined) return role
@@ -41,22 +45,25 @@ function galeraFault(status: Values): Message | undefined {
 }
 
 /** `Slave_running` covers only MariaDB's default connection, which has no heartbeat period unless it is configured. */
-function hasStopped({
-  slave_running: running,
-  slaves_running: count,
-  slave_heartbeat_period: period,
-}: Values): boolean {
+async function hasStopped(query: Query): Promise<boolean> {
+  const status = await show(query, 'STATUS', replicaStatus)
+  const { slave_running: running, slaves_running: count, slave_heartbeat_period: period } = status
+  if (running === undefined) return (await rowsOf(query, runningChannels))[0]?.[0] === '0'
   const usesNamedConnections = Number(count) > 0 && Number(period) === 0
   return running === 'OFF' && !usesNamedConnections
 }
 
-/** Returns no values if the server refuses the statement, as a proxy or a compatible database may. */
 async function show(query: Query, kind: 'VARIABLES' | 'STATUS', names: readonly string[]): Promise<Values> {
+  const rows = await rowsOf(query, `SHOW GLOBAL ${kind} WHERE Variable_name IN ('${names.join("', '")}')`)
+  return Object.fromEntries(rows.map(([name = '', value]) => [name.toLowerCase(), value]))
+}
+
+/** Returns no rows if the server refuses the statement: for lack of a privilege, or as a proxy may. */
+async function rowsOf(query: Query, statement: string): Promise<string[][]> {
   try {
-    const rows = await query(`SHOW GLOBAL ${kind} WHERE Variable_name IN ('${names.join("', '")}')`)
-    return Object.fromEntries(rows.map(([name = '', value]) => [name.toLowerCase(), value]))
+    return await query(statement)
   } catch (error) {
-    if (error instanceof ServerError) return {}
+    if (error instanceof ServerError) return []
     throw error
   }
 }
