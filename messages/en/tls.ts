@@ -14,6 +14,10 @@ export const tlsMessages = defineMessages('tls', {
     'the member may need older ciphers (`tls.profile: legacy`, `tls.ciphers`) or a client certificate (`tls.certificate`)',
   allowVersion: 'TLS 1.2 needs `tls.profile: compatible`, and TLS 1.0 or 1.1 needs `tls.profile: insecure`',
   allowInsecure: 'update the member’s TLS, or set `tls.profile: insecure`',
+  noClientAuth:
+    'certificate {{name}} lacks the clientAuth usage, so the members of pool {{pool}} will reject it; use one from a private CA',
+  clientCertificateRejected:
+    'the member rejected the pool’s client certificate (`tls.certificate`); check its clientAuth usage, issuer and expiry',
   checkPort: 'check that the member uses TLS on this port',
   setAuthority: 'set `tls.authority` to the CA of the member’s certificate',
   setServerName: 'set `tls.serverName` to a name in the member’s certificate',

@@ -22,6 +22,7 @@ import { withListCopies } from '../state/list-copies.ts'
 import type { ChangeContext } from './context.ts'
 import type { Effect } from './effects/schemas.ts'
 import type { Stores } from './validation.ts'
+import { unfitClientCertificates } from './effects/client-certificates.ts'
 
 export interface EffectOptions extends Accepted {
   /** Whether recent requests are replayed. */
@@ -100,6 +101,7 @@ async function allEffects(
     ...withdrawnVips(active, effectiveDocument(after), overview),
     ...known,
     ...(await inSlices(exposureHazards(was, now, known, (text) => context.log?.('warn', text)))),
+    ...(await inSlices(unfitClientCertificates(active, draft, stores ?? context.state()))),
   ].map(({ message, identity = message.text, ...hazard }: Hazard) =>
     withId({ ...hazard, connections: 0, withinMs: null, ...coded('text', message) }, identity),
   )

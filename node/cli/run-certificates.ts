@@ -9,6 +9,8 @@ import {
   type ParsedPairs,
 } from './commands/config/certificate-directory.ts'
 import { inSlices } from '../base/slices/slices.ts'
+import { clientUsageFault } from '../traffic/certificates/client-usage.ts'
+import type { ConfigurationDocument } from '../config/schema/document.ts'
 
 /** Interval between checks for expired OCSP responses. */
 const ocspCheckEveryMs = 60_000
@@ -21,6 +23,8 @@ interface Sources {
 }
 
 export interface ServedCertificates {
+  /** Logs the client certificates of pools that members would reject. Call it before a document is applied. */
+  checkUsage(document: ConfigurationDocument): void
   active(): TlsMaterial | undefined
   /** Reads the directory again. If that fails, the previous certificates stay active. */
   reload(): Promise<void>
@@ -40,9 +44,22 @@ export async function serveCertificates(
 ): Promise<ServedCertificates> {
   let inUse: TlsMaterial | undefined
   let svid: Certificates = noMaterial
+  let pools: ConfigurationDocument['pools'] = []
+  const logUsageFaults = (): void => {
+    const presented = new Set(pools.map(({ tls }) => tls?.certificate))
+    for (const { name, chain } of inUse?.keyPairs ?? []) {
+      const fault = presented.has(name) ? clientUsageFault({ pools }, name, chain) : undefined
+      if (fault !== undefined) log('warn', fault.text)
+    }
+  }
+  const checkUsage = (document: ConfigurationDocument): void => {
+    pools = document.pools
+    logUsageFaults()
+  }
   const useCertificates = ({ material, warnings }: Exclude<CertificatesRead, { error: string }>): Promise<void> => {
     for (const warning of warnings) log('warn', warning)
     inUse = withCertificates(material, svid)
+    logUsageFaults()
     return plane.useCertificates(inUse)
   }
   if (certificates !== undefined) await useCertificates(certificates)
@@ -70,5 +87,5 @@ export async function serveCertificates(
     if ('error' in fresh) log('error', `${fresh.error}; the previous certificates stay active`)
     else void useCertificates(fresh).then(() => log('info', 'certificates read again'))
   }
-  return { active: () => inUse, reload }
+  return { active: () => inUse, checkUsage, reload }
 }

@@ -234,6 +234,7 @@ export async function runStandalone(options: RunOptions): Promise<void> {
   const apply = (document: ConfigurationDocument): Promise<Applied> => {
     const warnings = [...warningsOf(document), ...services.get(MemoryService).warningsOf(document)]
     for (const { field, message } of warnings) log('warn', `${options.file}: ${field}: ${message}`)
+    tls.checkUsage(document)
     active = document
     return discovery.configure(document, applyExpanded)
   }

@@ -10,6 +10,7 @@ import {
 } from 'node:http'
 import { request as requestHttps, type RequestOptions } from 'node:https'
 import { checkLiteral, ruledLookup, type ResponderRule } from './responder-address.ts'
+import { trustSystemCas } from '../x509/system-cas.ts'
 
 /** Node's options, including those of TLS. Without an `agent`, the request has a connection of its own. */
 export interface SendOptions extends RequestOptions {
@@ -42,6 +43,7 @@ export function send(url: URL, options: SendOptions): Promise<Received> {
   return new Promise((resolve, reject) => {
     if (allowed !== 'any') checkLiteral(url, allowed)
     const isSecure = url.protocol === 'https:'
+    if (isSecure && rest.ca === undefined && !rest.agent) trustSystemCas()
     const guard = allowed === 'any' ? {} : { lookup: ruledLookup(allowed) }
     // Node adds the length only for methods that usually have a body.
     const headers = { ...rest.headers, ...(body === undefined ? {} : { 'content-length': Buffer.byteLength(body) }) }

@@ -8,6 +8,7 @@ import type { Readable } from 'node:stream'
 import { withoutRuntimeAdvice } from '../../../messages/message.ts'
 import { shortSocketPath } from '../../base/ipc/socket-path.ts'
 import { trusting } from './pinned-ca.ts'
+import { trustSystemCas } from '../../base/x509/system-cas.ts'
 
 /** The API's address and credentials. */
 export type Target =
@@ -96,6 +97,7 @@ export function request(
           ...(target.token === undefined ? {} : { authorization: `Bearer ${target.token}` }),
         },
       }
+      if (url.protocol === 'https:' && target.ca === undefined) trustSystemCas()
       outgoing =
         url.protocol === 'https:'
           ? httpsRequest(url, { ...own, ...(target.ca === undefined ? {} : trusting(target.ca, url)) })

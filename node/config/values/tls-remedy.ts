@@ -2,9 +2,14 @@
 import { tlsMessages } from '../../../messages/en/tls.ts'
 import type { Message } from '../../../messages/message.ts'
 
+/** Whether the error is a peer's alert about the certificate that it was given. */
+export const rejectsCertificate = (error: string): boolean =>
+  /ALERT_((UNSUPPORTED|BAD)_CERTIFICATE|CERTIFICATE_|UNKNOWN_CA)/.test(error)
+
 /** For a member with which no version or cipher suite was agreed. */
 export function negotiationRemedy(error: string): Message | undefined {
   if (/UNSUPPORTED_PROTOCOL|PROTOCOL_VERSION/.test(error)) return tlsMessages.allowVersion()
+  if (rejectsCertificate(error)) return tlsMessages.clientCertificateRejected()
   if (/TOO_SMALL|TOO_WEAK|LEGACY_|WRONG_SIGNATURE_TYPE/.test(error)) return tlsMessages.allowInsecure()
   if (/WRONG_VERSION_NUMBER|PACKET_LENGTH_TOO_LONG|RECORD_LAYER_FAILURE/.test(error)) return tlsMessages.checkPort()
   // Windows closes the connection without an alert.

@@ -6,6 +6,7 @@ import { isIP } from 'node:net'
 import { pipeline, type Transform } from 'node:stream'
 import { createBrotliDecompress, createUnzip, createZstdDecompress } from 'node:zlib'
 import type { LoggedRequest } from './parse.ts'
+import { trustSystemCas } from '../../base/x509/system-cas.ts'
 
 const maxBodyBytes = 64 * 1024 * 1024
 const maxTextBytes = 256 * 1024
@@ -59,6 +60,7 @@ export class Client {
     const servername = !secure || name.startsWith('[') || isIP(name) !== 0 ? '' : name
     if (servername !== this.#servername || !isSafe(logged.method)) this.close()
     this.#servername = servername
+    if (secure && ca === undefined && !insecure) trustSystemCas()
     this.#agent ??= secure
       ? new https.Agent({ keepAlive: true, servername, ca, rejectUnauthorized: !insecure })
       : new http.Agent({ keepAlive: true })

@@ -7,6 +7,7 @@ import type { Reason } from '../../../messages/reason.ts'
 import { checkHost, type ResponderRule, ruledLookup } from '../../base/http-client/responder-address.ts'
 import { explainConnectionError } from '../../base/http-client/connection-error.ts'
 import type { Notice } from './notices.ts'
+import { trustSystemCas } from '../../base/x509/system-cas.ts'
 
 /** The restrictions on a connection to a destination. */
 export interface DialRules {
@@ -93,6 +94,7 @@ export async function onConnection<T>(
 /** Starts TLS on an open connection, and verifies the certificate for `host`. */
 async function secured(socket: Socket, host: string, { authorities }: DialRules): Promise<Socket> {
   const isName = !/^[\d.]+$|:/.test(host)
+  if (authorities === undefined) trustSystemCas()
   const inside = connectTls({
     socket,
     host,

@@ -8,6 +8,7 @@ import type { AlarmMail } from '../../config/schema/alarm.ts'
 import { answerOf, type Deliver, failed, toShortLine, onConnection, type Sender, type DialRules } from './connection.ts'
 import { type MailToken, requestToken } from './mail-token.ts'
 import type { Notice } from './notices.ts'
+import { trustSystemCas } from '../../base/x509/system-cas.ts'
 
 /** The size limit of one SMTP reply. */
 const maxAnswerBytes = 16_384
@@ -86,6 +87,7 @@ async function send(
   const { createTransport } = await loadMailer()
   // Greet with an address literal: a node's name is not a host name, and many servers refuse unresolvable names.
   const { localAddress = '127.0.0.1' } = socket
+  if (security === 'starttls' && way.authorities === undefined) trustSystemCas()
   const transport = createTransport({
     host,
     port,

@@ -6,6 +6,7 @@ import { connect as connectTls } from 'node:tls'
 import { withoutRuntimeAdvice } from '../../../messages/message.ts'
 import { checkedAddress, checkedChoice, checkedHost, checkedPort, recordTypes } from './arguments.ts'
 import type { Diagnostic, DiagnosticResult } from './schemas.ts'
+import { trustSystemCas } from '../../base/x509/system-cas.ts'
 
 const limitMs = 10_000
 
@@ -60,6 +61,7 @@ export function testConnection(request: Diagnostic<'tcp' | 'tls'>): Promise<Diag
     await once(socket, 'connect')
     print(`connected: ${socket.remoteAddress} port ${socket.remotePort} from ${socket.localAddress}, ${elapsed()}`)
     if (name === undefined) return
+    trustSystemCas()
     const secure = connectTls({
       socket,
       host: name,

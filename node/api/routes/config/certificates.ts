@@ -49,6 +49,7 @@ import type {
 } from '../../contract/types.ts'
 import { changesMessages } from '../../../../messages/en/changes.ts'
 import { hasRole } from '../../../changes/authorization/principal.ts'
+import { clientUsageFault, lacksClientAuth } from '../../../traffic/certificates/client-usage.ts'
 
 type Body = Static<typeof CertificateBody>
 interface Change {
@@ -202,6 +203,11 @@ export async function putCertificate(
   if (!read.ok) return faulty(reply, read.faults)
   const { content } = read
   const warnings = [...read.warnings, ...(signed?.warnings ?? [])]
+  const unfit =
+    content.kind === 'key-pair' ? clientUsageFault(context.state().document, name, content.chain) : undefined
+  if (unfit !== undefined && known?.kind === 'key-pair' && !lacksClientAuth(known.chain))
+    return faulty(reply, [fieldProblem(body.pkcs12 === undefined ? '/certificate' : '/pkcs12', unfit)])
+  if (unfit !== undefined) warnings.push(unfit)
   const misfit = sizeProblem(content)
   if (misfit !== undefined) return faulty(reply, [fieldProblem('', apiMessages.cannotStore({ cause: misfit }))])
   const said = { ...codedList('warnings', warnings), ...(await effectsOf(known, content, context.state())) }
@@ -248,7 +254,9 @@ async function rollBack(
   if (known === undefined) return missing(reply, name)
   const before = state.replacedCertificate(name)
   if (before === undefined) return problem(reply, 'not-found', apiMessages.noEarlierVersion({ name }))
-  const said = { ...codedList('warnings', currentWarnings(before)), ...(await effectsOf(known, before, state)) }
+  const unfit = before.kind === 'key-pair' ? clientUsageFault(state.document, name, before.chain) : undefined
+  const warnings = [...currentWarnings(before), ...(unfit === undefined ? [] : [unfit])]
+  const said = { ...codedList('warnings', warnings), ...(await effectsOf(known, before, state)) }
   if (isDry) return planned(reply, known, before, said, context)
   const outcome = await submitAsCaller(reply, context, {
     kind: 'certificate-rollback',

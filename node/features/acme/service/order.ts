@@ -16,6 +16,7 @@ import type { Account, AcmeClient, Failure, Order, Result, Success } from './pro
 import { standingOf } from './schedule.ts'
 import { commit, Interrupted, type Session } from './session.ts'
 import { failure } from './protocol/failures.ts'
+import { clientUsageFault, lacksClientAuth } from '../../../traffic/certificates/client-usage.ts'
 
 export interface OrderContext {
   readonly session: Session
@@ -197,9 +198,15 @@ async function store({ session, plan, client, account }: OrderContext, order: Or
   // Clients would reject it until then.
   if (earlyMs > 0) await session.wait(earlyMs)
   session.check()
-  const { stored, origin: current, isBlocked } = standingOf(plan, records, environment.nowEpochMs())
+  const { stored, validity, origin: current, isBlocked } = standingOf(plan, records, environment.nowEpochMs())
   if (isBlocked) throw new Interrupted()
   if (current?.orderUrl === orderUrl) return undefined
+  const unfit = clientUsageFault(records.state().document, name, chain)
+  if (unfit !== undefined && stored?.kind === 'key-pair' && validity !== undefined && !lacksClientAuth(stored.chain)) {
+    // The failure raises an alarm while the pool still works. Listeners need the renewal before the expiry.
+    const marginMs = (validity.notAfterEpochMs - validity.notBeforeEpochMs) / 10
+    if (environment.nowEpochMs() < validity.notAfterEpochMs - marginMs) return failure('temporary', unfit)
+  }
   const origin = { certificateDigest, orderUrl, directory: plan.account.directory, certificateId }
   const sealedKey = sealWithOrigin(name, keyPem, origin, records.sealer)
   const ocspFetch = stored?.kind === 'key-pair' ? stored.ocspFetch : true

@@ -7,6 +7,7 @@ import { causeOf, MessageError } from '../../../../messages/message.ts'
 import { directoryMessages } from '../messages/en.ts'
 import { explainConnectionError } from '../../../base/http-client/connection-error.ts'
 import type { Step } from './check.ts'
+import { trustSystemCas } from '../../../base/x509/system-cas.ts'
 
 const startTlsOid = '1.3.6.1.4.1.1466.20037'
 const maxStartTlsBytes = 4096
@@ -47,6 +48,7 @@ export class LdapConnection {
     await this.step('tls', async () => {
       if (usesStartTls) await requestStartTls(socket)
       const servername = isIP(host) === 0 ? host : ''
+      if (ca === undefined) trustSystemCas()
       const secure = this.#own(connectTls({ socket, host, servername, ca, rejectUnauthorized: true }))
       await once(secure, 'secureConnect').catch((error: NodeJS.ErrnoException) => {
         if (!unknownIssuerCodes.test(error.code ?? '')) throw error

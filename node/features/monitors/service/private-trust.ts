@@ -8,6 +8,7 @@ import { describe } from '../../../traffic/certificates/describe.ts'
 import { certificatesOf, isFromPublicCa } from '../../../traffic/certificates/facts.ts'
 import type { Monitor } from '../schema.ts'
 import { hostOf, portOf } from '../values.ts'
+import { trustSystemCas } from '../../../base/x509/system-cas.ts'
 
 /** The trust anchors for `url`, which need not be roots. Undefined: the monitor's settings decide alone. */
 export async function privateAnchors(
@@ -34,7 +35,9 @@ export async function privateAnchors(
   const chains = (await inSlices(mapSteps(names, chainsOf))).flat()
   const anchors = chains.flatMap((chain) => anchorOf(chain) ?? [])
   if (anchors.length === 0) return undefined
-  return anchors.length === chains.length ? anchors : [...anchors, ...getCACertificates()]
+  if (anchors.length === chains.length) return anchors
+  trustSystemCas()
+  return [...anchors, ...getCACertificates()]
 }
 
 /** A self-signed certificate has none, and neither has a public one, so that a missing intermediate is still reported. */

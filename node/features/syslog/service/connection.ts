@@ -8,6 +8,7 @@ import { checkHost, collectorRule, ruledLookup } from '../../../base/http-client
 import { writeFirstMessage } from '../../../base/http-client/syslog-refusal.ts'
 import { syslogMessages } from '../messages/en.ts'
 import type { Target } from './thread-messages.ts'
+import { trustSystemCas } from '../../../base/x509/system-cas.ts'
 
 const connectSeconds = 10
 const stallSeconds = 30
@@ -49,6 +50,7 @@ export class Connection {
 
   #openStream(done: () => void): void {
     const { host, port, transport } = this.target
+    if (transport === 'tls' && this.#tlsOptions?.ca === undefined) trustSystemCas()
     const socket: Socket =
       transport === 'tls'
         ? connectTls({ host, port, lookup, ...this.#tlsOptions }, done)

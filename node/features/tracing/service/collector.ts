@@ -9,6 +9,7 @@ import type { CollectorSettings } from '../../../observe/rings/span-queue.ts'
 import { version } from '../../../operations/support/version.ts'
 import { explainConnectionError } from '../../../base/http-client/connection-error.ts'
 import type { Span } from './spans.ts'
+import { trustSystemCas } from '../../../base/x509/system-cas.ts'
 
 /** OTLP forbids a retry after any other status. */
 const retryableStatuses: ReadonlySet<number> = new Set([429, 502, 503, 504])
@@ -30,6 +31,7 @@ export class Collector {
     this.#url = new URL(settings.endpoint)
     if (this.#url.pathname === '/') this.#url.pathname = '/v1/traces'
     const isSecure = this.#url.protocol === 'https:'
+    if (isSecure && settings.tls?.ca === undefined) trustSystemCas()
     this.#agent = isSecure ? new HttpsAgent({ keepAlive: true, ...settings.tls }) : new HttpAgent({ keepAlive: true })
   }
 

@@ -20,6 +20,7 @@ import { shortageText } from './shortage.ts'
 import type { ProbeTarget } from './target.ts'
 import { isUnixAddress } from '../../../config/values/unix-address.ts'
 import { connectUnix } from './unix-socket.ts'
+import { trustSystemCas } from '../../../base/x509/system-cas.ts'
 
 /** UNKNOWN and LOCAL (PROXY protocol §2.1, §2.2): receivers then take the connection's own address. */
 export const proxyHeaders = {
@@ -49,8 +50,8 @@ export function openPlain({ address, port, proxyProtocol }: ProbeTarget): Socket
 const contexts = new Map<string, SecureContext>()
 const maxContexts = 256
 
-function contextOf({ authorities, keyPair, tlsPolicy }: ProbeTarget): SecureContext {
-  const key = hash('sha256', JSON.stringify([authorities, keyPair, tlsPolicy]))
+function contextOf({ authorities, keyPair, tlsPolicy, verify }: ProbeTarget): SecureContext {
+  const key = hash('sha256', JSON.stringify([authorities, keyPair, tlsPolicy, verify]))
   let context = contexts.get(key)
   if (context !== undefined) return context
   const options = tlsPolicy && contextOptionsOf(tlsPolicy)
@@ -65,6 +66,7 @@ export function openTls(target: ProbeTarget, open?: Socket): TLSSocket {
   const servername = serverName(target)
   const raw =
     open ?? (target.proxyProtocol === undefined && !isUnixAddress(target.address) ? undefined : openPlain(target))
+  if (target.verify === true && target.authorities === undefined) trustSystemCas()
   const socket = connectTls({
     ...(raw === undefined ? { host: target.address, port: target.port } : { host: target.address, socket: raw }),
     rejectUnauthorized: target.verify === true,
@@ -114,7 +116,10 @@ export function errorText(error: NodeJS.ErrnoException, connected: boolean, hand
     default:
       return (
         shortageText(error) ??
-        (connected && handshake ? tlsFailure(error) : (error.code ?? error.message.slice(0, 100)))
+        // With TLS 1.3, a rejection of the client certificate arrives after the handshake.
+        ((connected && handshake) || error.code?.includes('_ALERT_')
+          ? tlsFailure(error)
+          : (error.code ?? error.message.slice(0, 100)))
       )
   }
 }

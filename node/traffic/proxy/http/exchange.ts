@@ -54,6 +54,7 @@ import { ClientIdentity } from './client-identity.ts'
 import { hashValueOf, RequestVariables } from './variables.ts'
 import { liftMs } from '../transport/unsent-limit.ts'
 import type { Policy } from '../route/policy.ts'
+import { rejectsCertificate } from '../../../config/values/tls-remedy.ts'
 
 /**
  * `none`: between exchanges. `paused`: by a request filter, or in the worker's queue. `connecting`: includes the pool's
@@ -671,6 +672,8 @@ export class Exchange implements FilterExchange, UpstreamOwner, QueueOwner, Fini
     }
     if (code !== 'member-closed') return this.#memberFailed(code, upstream.cause, true)
     const { stale, rejected, cause } = upstream
+    // With TLS 1.3, a member rejects the client certificate after the handshake.
+    if (rejectsCertificate(cause)) return this.#memberFailed('member-tls-failed', cause, true)
     const unprocessed = upstream.refused && this.#replayable
     if (unprocessed && !stale) return this.#connectFailed(code, cause)
     if (stale && (unprocessed || proxyRetriesOnClose(this))) {

@@ -27,6 +27,7 @@ import {
 import { authorityFor } from './trust-domain.ts'
 import { TrustWatch } from './trust-watch.ts'
 import { afterFirstLabel, CertificatesByName, namesOf, withValidDefault } from './certificate-choice.ts'
+import { trustSystemCas } from '../../../base/x509/system-cas.ts'
 
 /**
  * Post-quantum key exchange if the client supports it, else the key share that it has sent. If the system's OpenSSL
@@ -280,8 +281,11 @@ export class TlsContexts {
     let client = this.#clients.get(key)?.deref()
     if (client === undefined) {
       try {
-        client = clientOf(plan, this.#context('client', pair, authority, plan, {}), (connection, certificate) =>
-          this.#watchMember(plan, authority, connection, certificate),
+        if (plan.verify && authority === undefined) trustSystemCas()
+        client = clientOf(
+          plan,
+          this.#context(plan.verify ? 'client' : 'unverified-client', pair, authority, plan, {}),
+          (connection, certificate) => this.#watchMember(plan, authority, connection, certificate),
         )
       } catch {
         return this.#refusing()
@@ -321,7 +325,8 @@ export class TlsContexts {
 
   /** @throws if the material is unusable */
   #context(
-    use: ServerUse | 'client',
+    // A context keeps the CAs that its thread trusted when it was built.
+    use: ServerUse | 'client' | 'unverified-client',
     pair: SharedKeyPair | undefined,
     authority: SharedAuthority | undefined,
     policy: TlsPolicy,

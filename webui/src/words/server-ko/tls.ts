@@ -15,6 +15,10 @@ export const tls: Translation<typeof tlsMessages> = {
     '멤버에 이전 암호(`tls.profile: legacy`, `tls.ciphers`)나 클라이언트 인증서(`tls.certificate`)가 필요할 수 있습니다.',
   allowVersion: 'TLS 1.2에는 `tls.profile: compatible`이, TLS 1.0과 1.1에는 `tls.profile: insecure`가 필요합니다.',
   allowInsecure: '멤버의 TLS를 업데이트하거나 `tls.profile: insecure`를 설정하십시오.',
+  noClientAuth:
+    '인증서 {{name}}에 clientAuth 용도가 없어 풀 {{pool}}의 멤버가 거부합니다. 사설 CA의 인증서를 사용하십시오',
+  clientCertificateRejected:
+    '멤버가 풀의 클라이언트 인증서(`tls.certificate`)를 거부했습니다. clientAuth 용도, 발급자, 만료일을 확인하십시오',
   checkPort: '멤버가 이 포트에서 TLS를 사용하는지 확인하십시오.',
   setAuthority: '`tls.authority`를 멤버 인증서의 CA로 설정하십시오.',
   setServerName: '`tls.serverName`을 멤버 인증서에 있는 이름으로 설정하십시오.',

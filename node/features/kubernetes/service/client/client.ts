@@ -24,6 +24,7 @@ import {
   type Resource,
   type WatchOptions,
 } from './types.ts'
+import { trustSystemCas } from '../../../../base/x509/system-cas.ts'
 
 export interface ClientLimits {
   /** For a whole request. A watch has this long to start, and may last this much longer than its `timeoutSeconds`. */
@@ -205,6 +206,7 @@ function agentFor(url: URL, { authority, certificate }: KubernetesAccess): HttpA
   // An agent's timeout closes only idle connections.
   const options = { keepAlive: true, maxFreeSockets: 4, timeout: idleTimeoutMs }
   if (url.protocol === 'http:') return new HttpAgent(options)
+  if (authority === undefined) trustSystemCas()
   const secureContext = createSecureContext({ ...(authority === undefined ? {} : { ca: authority }), ...certificate })
   return new HttpsAgent({ ...options, secureContext })
 }
