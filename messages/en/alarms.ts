@@ -37,6 +37,8 @@ export const alarmsMessages = defineMessages('alarms', {
 
   // Members that pass their health check, but fail requests.
   memberReturns: '{{member}} returns {{status}} to {{requests}}',
+  clientCertificateRejected:
+    'the pool’s client certificate is rejected by {{member}} for {{requests}}; check its clientAuth usage, issuer and expiry',
   memberFails: '{{member}} fails {{requests}}',
   memberFailsWith: '{{member}} fails {{requests}} ({{cause}})',
   allRequests: 'all requests',

@@ -16,6 +16,7 @@ const allPercent = 98
 const forgetAfterMs = 30_000
 /** Failures that only `serverErrorsTotal` counts: a gRPC error status in a 200, and the expiry of a deadline. */
 const requestCauses: ReadonlySet<string> = new Set(['200', 'route-timeout', 'grpc-timeout'])
+const certificateRejected = 'certificate-rejected'
 
 interface Entry {
   readonly pool: string
@@ -48,6 +49,8 @@ export class FailingMembers {
       entry ??= { pool, member, attempts: 0, failures: 0, cause: '', failedMs: 0 }
       entry.cause =
         connectFailures > errors + serverErrors ? 'member-connect-failed' : serverErrors > 0 ? lastError : ''
+      // A TLS failure on an established connection is the member's alert about the client certificate.
+      if (entry.cause === 'member-tls-failed' && connectFailures === 0) entry.cause = certificateRejected
       entry.failedMs = nowMs
       this.#entries.set(pool, member, entry)
       this.#byAge.delete(entry)
@@ -85,6 +88,7 @@ export class FailingMembers {
 function describe({ member, cause }: Entry, percent: number): Message {
   const requests = percent === 100 ? alarmsMessages.allRequests() : alarmsMessages.someRequests({ percent })
   if (Number(cause) >= 500) return alarmsMessages.memberReturns({ member, status: cause, requests })
+  if (cause === certificateRejected) return alarmsMessages.clientCertificateRejected({ member, requests })
   if (cause === '') return alarmsMessages.memberFails({ member, requests })
   return alarmsMessages.memberFailsWith({ member, requests, cause: cause === '200' ? 'grpc-status' : cause })
 }

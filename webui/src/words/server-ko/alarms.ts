@@ -12,6 +12,8 @@ export const alarms: Translation<typeof alarmsMessages> = {
   logLost: '로그가 손상되어 복구를 기다리고 있습니다. 이 상태가 계속되면 haechi recover를 실행하십시오.',
   votersDamaged: '{{nodes}}의 로그가 손상되었습니다. 이 상태가 계속되면 haechi recover를 실행하십시오.',
   memberReturns: '멤버 {{member}}: {{requests}}에 {{status}} 응답을 반환합니다.',
+  clientCertificateRejected:
+    '{{member}}이(가) {{requests}}에서 풀의 클라이언트 인증서를 거부함. clientAuth 용도, 발급자, 만료일을 확인하십시오',
   memberFails: '멤버 {{member}}: {{requests}}에서 오류가 발생합니다.',
   memberFailsWith: '멤버 {{member}}: {{requests}}에서 오류({{cause}})가 발생합니다.',
   allRequests: '모든 요청',
