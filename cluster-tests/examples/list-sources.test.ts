@@ -87,7 +87,11 @@ test('list-sources: lists refresh without a revision, and survive a bad response
   const stored = await get('/config')
   bodies['/ranges'] = ranges('127.0.0.0/8')
   await until('the new addresses are denied', async () => (await statusFor(ann)) === 403)
-  const tested = await cluster.api('node1', 'POST', '/route-test', { listener: 'web', source: '127.0.0.1' })
+  const tested = await cluster.api('node1', 'POST', '/route-test', {
+    listener: 'web',
+    host: 'front.test',
+    source: '127.0.0.1',
+  })
   t.regex(JSON.stringify(tested.body), /403/)
   t.is(await get('/config'), stored)
 
