@@ -1,6 +1,8 @@
 import test from 'ava'
 import { validateDocument } from '../../config/validate.ts'
 import { assessed, poolOf } from '../../operations/alarms/testing/overview.ts'
+import { finding } from './finding.ts'
+import { findingsView } from './views.ts'
 
 const source = (connection) => [{ name: 'app', type: 'consul', connection, service: 'web' }]
 const { document } = validateDocument({
@@ -26,4 +28,14 @@ test('a failing outbound proxy is the cause of a critical failure behind it, but
   const affects = () => ({ sites: ['a.test'] })
   const dependencies = [failing('oidc', 'sso', { affects }), failing('ldap', 'staff'), failing('outbound-proxy', 'p')]
   t.deepEqual(summaryOf(assessed({}, { dependencies })), ['outbound-proxy/p < oidc/sso', 'ldap/staff'])
+})
+
+test('the errors that a provider causes on a shared listener do not add the listener’s other sites', (t) => {
+  const routes = ['a', 'b'].map((name) => ({ name, hosts: [`${name}.test`], respond: { status: 200 } }))
+  const shared = validateDocument({ haechi: 1, listeners: [{ name: 'front', address: '127.0.0.1', port: 80, routes }] })
+  const dependencies = [failing('oidc', 'sso', { affects: () => ({ sites: ['a.test'] }) })]
+  const exceeded = [finding('warning', 'listener-errors', 'front', { listeners: ['front'] })]
+  const [first] = findingsView(assessed({}, { document: shared.document, dependencies, exceeded }), {}).findings
+  t.like(first, { object: 'oidc/sso', consequenceCount: 1 })
+  t.deepEqual(first.affects.sites, ['a.test'])
 })

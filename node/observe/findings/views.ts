@@ -50,12 +50,14 @@ function matches(
 
 function viewOf({ cause, consequences }: Incident, usage: Usage): FindingView {
   const all = [cause, ...consequences]
+  // The errors of a shared listener come from the service's own sites, and its other sites work.
+  const scopes = cause.code === 'dependency-failing' ? all.filter(({ code }) => code !== 'listener-errors') : all
   const impact = (['traffic', 'redundancy'] as const).find((state) => all.some((one) => one[state]?.length))
   return {
     ...summaryOf(cause),
     ...coded('remedy', remedyOf(cause.code)),
     ...(impact && { impact }),
-    affects: affectedBy(all, usage),
+    affects: affectedBy(scopes, usage),
     consequences: consequences.slice(0, maxListed).map(summaryOf),
     consequenceCount: consequences.length,
   }

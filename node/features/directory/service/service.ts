@@ -29,6 +29,7 @@ export class DirectoryService implements Service, ExternalAccounts {
   #source: Source | undefined
   #pendingSignIns = 0
   #isRechecking = false
+  #wasFailing = false
   #recheckedMs = -Infinity
   /** When LDAP last gave a result for every user. Before the first check, when the node started. */
   #verifiedMs = performance.now()
@@ -85,6 +86,9 @@ export class DirectoryService implements Service, ExternalAccounts {
       contact.checkIfDue(async () => contact.recorder().probe(await source.probe()))
     }
     if (source?.settings.ldap === undefined || this.#isRechecking) return
+    const { isFailing } = this.#contacts.ldap
+    if (this.#wasFailing && !isFailing) this.#recheckSoon()
+    this.#wasFailing = isFailing
     if (performance.now() - this.#recheckedMs < durationMs(source.settings.recheckInterval)) return
     this.#isRechecking = true
     this.#recheckedMs = performance.now()
@@ -187,11 +191,15 @@ export class DirectoryService implements Service, ExternalAccounts {
     if (ca !== this.#source?.ca || !isDeepStrictEqual(settings, this.#source?.settings)) {
       this.#source =
         settings && new Source(settings, ca, this.#context.sealer, () => this.#context.cluster.accessState().grants)
-      this.#recheckedMs = -Infinity
-      this.#failure = undefined
+      this.#recheckSoon()
       for (const contact of Object.values(this.#contacts)) contact.settingsChanged()
     }
     return this.#source
+  }
+
+  #recheckSoon(): void {
+    this.#recheckedMs = -Infinity
+    this.#failure = undefined
   }
 
   #contactOf({ settings }: Source): DirectoryContact {
