@@ -60,6 +60,7 @@ test('the released administrator-only fields stay so', (t) => {
 const notSecret = {
   '/acme/accounts/[]/externalAccount/keyId': 'identifies the key',
   '/acme/dnsProviders/[]/keyName': 'identifies the key',
+  '/alarms/mail/[]/oauth/tokenUrl': 'the address of the token endpoint',
   '/discovery/kubernetes/[]/controller/sharedCaSecrets/[]': 'the name of a Kubernetes Secret',
   '/authProviders/jwt/[]/tokenHeader': 'the name of a header',
   '/authProviders/jwt/[]/tokenCookie': 'the name of a cookie',
