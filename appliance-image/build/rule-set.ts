@@ -2,11 +2,12 @@
 import { existsSync } from 'node:fs'
 import { mkdir, readFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
-import { bundledRuleSet } from '../../node/features/waf/values.ts'
 import type { Material } from './materials.ts'
 import { BuildFailure, run } from './programs.ts'
 
 const chosenFolder: string = process.env['HAECHI_IMAGE_CRS'] ?? ''
+/** The WAF's finding names this path. */
+const archivePath = 'usr/lib/haechi/crs4.tar.gz'
 const required = ['LICENSE', 'crs-setup.conf.example', 'rules']
 const optional = ['crs-setup.conf', 'plugins']
 
@@ -26,7 +27,7 @@ async function versionIn(folder: string): Promise<string> {
 export async function addRuleSet(tree: string, folder: string = chosenFolder): Promise<void> {
   if (folder === '') return
   await versionIn(folder)
-  const archive = join(tree, bundledRuleSet)
+  const archive = join(tree, archivePath)
   const names = [...required, ...optional.filter((name) => existsSync(join(folder, name)))]
   const reproducible = ['--sort=name', '--mtime=@0', '--owner=0', '--group=0', '--numeric-owner', '--mode=u=rwX,go=rX']
   // Plugins are often linked into the folder, and an upload's links are skipped.
