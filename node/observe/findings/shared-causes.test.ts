@@ -39,3 +39,10 @@ test('the errors that a provider causes on a shared listener do not add the list
   t.like(first, { object: 'oidc/sso', consequenceCount: 1 })
   t.deepEqual(first.affects.sites, ['a.test'])
 })
+
+test('the names that failing resolvers cannot look up share a finding, without the sources of Consul', (t) => {
+  const discovery = ['app', 'named'].map((member) => ({ member, state: 'failing', members: 1, error: 'refused' }))
+  const pools = ['p0', 'p1'].map((name) => ({ ...poolOf(name), discovery }))
+  const dependencies = [failing('dns', 'resolvers', { ownFinding: 'discovery-failing' })]
+  t.deepEqual(summaryOf(assessed({ pools }, { document, dependencies })), ['p0/app', 'p0/named < p1/named', 'p1/app'])
+})

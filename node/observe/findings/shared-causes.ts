@@ -3,8 +3,8 @@
  * name and a common topic, so that they form one incident. Pure.
  */
 import { about } from '../../../messages/en/common.ts'
+import type { DiscoverySource } from '../../config/schema/discovery.ts'
 import type { ConfigurationDocument } from '../../config/schema/document.ts'
-import { isHostName } from '../../config/values/host-name.ts'
 import { type Entry, nameOf } from '../dependencies/entry.ts'
 import type { DependencyKind } from '../dependencies/kinds.ts'
 import { type Evidence, type Finding, keyOf } from './finding.ts'
@@ -27,15 +27,18 @@ function consequencesOf(entry: Entry, findings: readonly Finding[], { pools }: C
     const hosts = new Set(entry.affects?.().sites)
     return findings.filter(({ code, sites }) => code === 'acme-failing' && hosts.has(sites?.[0] ?? '')).map(keyOf)
   }
-  if (kind !== 'dns' && kind !== 'consul' && kind !== 'kubernetes') return []
-  const keys = kind === 'kubernetes' ? [`kubernetes-failing/${name}`] : []
-  for (const pool of pools) {
-    const sources =
-      kind === 'dns'
-        ? pool.members.filter(({ address }) => isHostName(address))
-        : (pool.discover ?? []).filter(({ type, connection }) => type === kind && connection === name)
-    for (const source of sources) keys.push(`discovery-failing/${pool.name}/${source.name}`)
+  const sourcesOf = (test: (source: DiscoverySource) => boolean): string[] =>
+    pools.flatMap((pool) =>
+      (pool.discover ?? []).filter(test).map((one) => `discovery-failing/${pool.name}/${one.name}`),
+    )
+  if (kind === 'dns') {
+    // The document has the addresses of named members, and no longer their names.
+    const others = new Set(sourcesOf(() => true))
+    return findings.filter((one) => one.code === 'discovery-failing' && !others.has(keyOf(one))).map(keyOf)
   }
+  if (kind !== 'consul' && kind !== 'kubernetes') return []
+  const keys = sourcesOf(({ type, connection }) => type === kind && connection === name)
+  if (kind === 'kubernetes') keys.push(`kubernetes-failing/${name}`)
   return keys
 }
 
