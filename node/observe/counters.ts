@@ -175,6 +175,8 @@ export type MemberCounters = Shape<typeof memberCounters> & {
   readonly reportedUtilization?: number
   /** The status or error code of its latest server error. Not part of the API schema either. */
   readonly lastError?: string
+  /** Its TLS alerts about the pool's client certificate. Absent without any, and not part of the API schema. */
+  readonly certificateRejectionsTotal?: number
   /** HTTP responses, and the sum of their times to first byte. Absent without any, and from older versions. */
   readonly timedResponsesTotal?: number
   readonly firstByteUsTotal?: number

@@ -49,8 +49,8 @@ export class FailingMembers {
       entry ??= { pool, member, attempts: 0, failures: 0, cause: '', failedMs: 0 }
       entry.cause =
         connectFailures > errors + serverErrors ? 'member-connect-failed' : serverErrors > 0 ? lastError : ''
-      // A TLS failure on an established connection is the member's alert about the client certificate.
-      if (entry.cause === 'member-tls-failed' && connectFailures === 0) entry.cause = certificateRejected
+      if (2 * increase(old?.certificateRejectionsTotal, row.certificateRejectionsTotal ?? 0) >= failures)
+        entry.cause = certificateRejected
       entry.failedMs = nowMs
       this.#entries.set(pool, member, entry)
       this.#byAge.delete(entry)

@@ -52,6 +52,7 @@ test('the finding for a rejection after the handshake names the client certifica
       pool: 'app',
       member: 'a',
       lastError: 'member-tls-failed',
+      certificateRejectionsTotal: count,
       requestsTotal: count,
       errorsTotal: count,
       serverErrorsTotal: count,

@@ -54,7 +54,6 @@ import { ClientIdentity } from './client-identity.ts'
 import { hashValueOf, RequestVariables } from './variables.ts'
 import { liftMs } from '../transport/unsent-limit.ts'
 import type { Policy } from '../route/policy.ts'
-import { rejectsCertificate } from '../../../config/values/tls-remedy.ts'
 
 /**
  * `none`: between exchanges. `paused`: by a request filter, or in the worker's queue. `connecting`: includes the pool's
@@ -636,6 +635,7 @@ export class Exchange implements FilterExchange, UpstreamOwner, QueueOwner, Fini
     this.#upstream.reset(code)
     this.trail.addFailure(this.attempts.member, this.chosenMs, code, cause)
     if (!this.#isAbandoned && this.attempts.delayRetry(code)) return
+    if (code === 'member-tls-failed') this.attempts.countRejection(cause)
     this.attempts.connectFailed(code)
     if (this.#isAbandoned || !this.attempts.reconnect()) {
       logFailure(this, this.#router, code, cause)
@@ -673,7 +673,10 @@ export class Exchange implements FilterExchange, UpstreamOwner, QueueOwner, Fini
     if (code !== 'member-closed') return this.#memberFailed(code, upstream.cause, true)
     const { stale, rejected, cause } = upstream
     // With TLS 1.3, a member rejects the client certificate after the handshake.
-    if (rejectsCertificate(cause)) return this.#memberFailed('member-tls-failed', cause, true)
+    if (this.attempts.countRejection(cause)) {
+      if (this.phase === Phase.awaited && this.action.retries?.onReset === true && this.#retry(true, code)) return
+      return this.#memberFailed('member-tls-failed', cause, true)
+    }
     const unprocessed = upstream.refused && this.#replayable
     if (unprocessed && !stale) return this.#connectFailed(code, cause)
     if (stale && (unprocessed || proxyRetriesOnClose(this))) {

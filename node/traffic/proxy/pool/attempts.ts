@@ -2,6 +2,7 @@
  * The attempts of one request, connection or UDP session to get a member: circuit breaker, persistence, queue, pick,
  * connect, retry and passive health. The owner speaks the protocol and reports the outcome. Reusable.
  */
+import { rejectsCertificate } from '../../../config/values/tls-remedy.ts'
 import type { Circuit } from '../../health/circuit.ts'
 import { isLocalError } from '../../health/probe/local-errors.ts'
 import type { Head } from '../http/message/head.ts'
@@ -526,6 +527,13 @@ export class Attempts implements Waiter {
   /** Counts an error in the member's statistics only, because the client may have caused it. */
   countError(): void {
     this.#host.shared.addMember(this.member.slot, MemberField.errors, 1)
+  }
+
+  /** Counts the failure of a connection if its cause is the member's alert about the client certificate. */
+  countRejection(cause: string): boolean {
+    if (!rejectsCertificate(cause)) return false
+    this.#host.shared.addMember(this.member.slot, MemberField.certificateRejections, 1)
+    return true
   }
 
   #countFailure(slot: number, field: number, unhealthy: boolean): void {

@@ -68,6 +68,8 @@ export const MemberField = {
   /** HTTP responses of any status and pool, and the sum of their times to first byte. */
   timedResponses: 7,
   firstByteMs: 8,
+  /** TLS alerts about the pool's client certificate. */
+  certificateRejections: 9,
 } as const
 
 const fullTrafficSizes: TrafficSizes = {

@@ -217,6 +217,7 @@ export class TcpSession implements ConnectionOwner, Timed, QueueOwner {
     if (connection !== this.#member) return
     const code = connectErrorCode(error)
     if (code === 'member-tls-failed') {
+      this.#attempts.countRejection(error)
       const member = `${this.#attempts.pool!.plan.name}/${this.#attempts.member.name}`
       this.#runtime.failures.add(
         `${code} on listener ${this.#listener.plan.name}, member ${member}: ${withMemberRemedy(error)}`,

@@ -59,6 +59,7 @@ const notYet = -11
 /** ECANCELED and ENOBUFS: a read has ended, but its connection has not. Kernels before 6.5 do not tell them apart. */
 const cancelled = -125
 const noBuffers = -105
+const protocolError = -71
 /** Event loop turns that a closing TLS connection waits for sends that complete immediately. */
 const maxFinalSendTurns = 3
 /** How long a slow peer has to read the remaining output after a close, in milliseconds. */
@@ -459,9 +460,14 @@ class RingConnection implements Connection, RingUser {
     } else if (result === 0) {
       // close_notify ends the TLS stream before TCP ends.
       if (!this.#peerEnded) this.#endInput('')
-    } else if (result !== cancelled && result !== noBuffers && !this.#peerEnded)
-      this.#endInput(getSystemErrorName(result))
+    } else if (result !== cancelled && result !== noBuffers && !this.#peerEnded) this.#endInput(this.#errorName(result))
     if (isLast && !this.#paused && !this.#over) this.#read(1)
+  }
+  /** With TLS 1.3, a server's alert about the client certificate arrives after the handshake. */
+  #errorName(result: number): string {
+    const isTlsFault = result === protocolError && this.#sessions !== undefined
+    const fault = isTlsFault ? this.#ring.native.facts(this.slot, '').fault : ''
+    return fault.includes('_ALERT_') ? fault : getSystemErrorName(result)
   }
   #mayReadAtOnce(): boolean {
     return !this.#over && !this.#paused && !this.#reading && !this.#isSecure && this.#relaysTo === undefined
@@ -734,7 +740,7 @@ class RingConnection implements Connection, RingUser {
     if (this.#closing) return
     if (this.#awaitsFinalSend) return this.#closeNow()
     if (this.#over) return
-    if (result < 0) return this.#writeFailed(getSystemErrorName(result))
+    if (result < 0) return this.#writeFailed(this.#errorName(result))
     if (this.#overflow.length > 0)
       this.#overflow = this.#overflow.subarray(this.#fill(this.#overflow, 0, this.#overflow.length))
     if (this.#first >= 0) return this.#send(Op.send)

@@ -306,6 +306,7 @@ export class CounterReader {
     if (isSame && connectFailuresTotal + errorsTotal + serverErrorsTotal + known.ejectionsTotal! === 0) return known
     const ejection = this.#sources.memberWatch.ejection(slot)
     if (isSame && known.ejectionsTotal === ejection.total) return known
+    const certificateRejectionsTotal = shared.memberTotal(slot, MemberField.certificateRejections)
     return (this.#memberRows[slot] = {
       pool,
       member,
@@ -323,6 +324,7 @@ export class CounterReader {
         timedResponsesTotal,
         firstByteUsTotal: Math.round(1000 * shared.memberTotal(slot, MemberField.firstByteMs)),
       }),
+      ...(certificateRejectionsTotal > 0 && { certificateRejectionsTotal }),
       ...(serverErrorsTotal > 0 && { lastError: shared.traffic.lastError(slot) }),
     })
   }
