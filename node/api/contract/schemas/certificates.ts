@@ -42,7 +42,9 @@ export const CertificateBody = ClosedObject({
     }),
   ),
   certificates: Type.Optional(Pem('authority: PEM of one or more CA certificates.')),
-  revocations: Type.Optional(Pem('authority: PEM of revocation lists. Left out: none.')),
+  revocations: Type.Optional(
+    Pem('authority: PEM of revocation lists. Left out: none, or those that `listSources` refreshes.'),
+  ),
 })
 export const CertificateResult = Type.Object({
   /** In a dry run, `version` is that of the existing certificate (0: none); send it as If-Match with the change. */

@@ -216,6 +216,41 @@ test('a CA is stored with its revocation lists', async (t) => {
   t.like(detail, { pem: root.pem, revocations })
 })
 
+test('an upload without revocation lists keeps those that a URL refreshes, and only those', async (t) => {
+  const world = t.context
+  await ready(world)
+  const revocations = await makeRevocations(root, [web])
+  const other = await makeCertificate('Other', { ca: true })
+  const upload = async (name: string, certificates: string): Promise<CertificateResult> =>
+    (await put(world, name, { kind: 'authority', certificates })).body as CertificateResult
+  for (const name of ['refreshed', 'manual'])
+    await put(world, name, { kind: 'authority', certificates: root.pem, revocations })
+  const listSources = [{ authority: 'refreshed', urls: ['http://pki.test/root.crl'] }]
+  const applied = await putConfig(world, { haechi: 1, listSources }, '"1"', 'administrator')
+  t.is(applied.status, 200, applied.text)
+  t.is((await upload('manual', root.pem)).certificate.revocationLists, 0)
+  t.is((await upload('refreshed', root.pem)).certificate.revocationLists, 1)
+  const extended = await upload('refreshed', root.pem + other.pem)
+  t.is(extended.certificate.revocationLists, 1)
+  t.regex(extended.warnings.join(), /CN=Other/)
+  t.is((await upload('refreshed', other.pem)).certificate.revocationLists, 0)
+})
+
+test('a pool’s certificate cannot be replaced by one without clientAuth, and a dry run says so too', async (t) => {
+  const world = t.context
+  await ready(world)
+  const withUsage = async (usage: string) =>
+    pairOf(await makeCertificate('lb', { issuer: root, extensions: [new x509.ExtendedKeyUsageExtension([usage])] }))
+  await put(world, 'lb', await withUsage(x509.ExtendedKeyUsage.clientAuth))
+  const pools = [{ ...pool, name: 'app', tls: { certificate: 'lb' } }]
+  t.is((await putConfig(world, { haechi: 1, pools }, '"1"')).status, 200)
+  for (const target of ['lb?dryRun=true', 'lb']) {
+    const response = await put(world, target, await withUsage(x509.ExtendedKeyUsage.serverAuth))
+    t.is(response.status, 422)
+    t.regex(response.text, /lacks the clientAuth usage.*app/)
+  }
+})
+
 test('an invalid certificate upload is refused with the field at fault', async (t) => {
   const world = t.context
   await ready(world)

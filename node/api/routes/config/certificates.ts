@@ -49,6 +49,7 @@ import type {
 } from '../../contract/types.ts'
 import { changesMessages } from '../../../../messages/en/changes.ts'
 import { hasRole } from '../../../changes/authorization/principal.ts'
+import { listsIssuedBy } from '../../../traffic/certificates/revocation-list.ts'
 import { clientUsageFault, lacksClientAuth } from '../../../traffic/certificates/client-usage.ts'
 
 type Body = Static<typeof CertificateBody>
@@ -201,8 +202,9 @@ export async function putCertificate(
   const signed = match instanceof Refused ? undefined : match
   const read = await contentOf(name, { ...body, ...signed?.pair }, known, sealer)
   if (!read.ok) return faulty(reply, read.faults)
-  const { content } = read
-  const warnings = [...read.warnings, ...(signed?.warnings ?? [])]
+  const content = withRefreshedLists(read.content, context.state())
+  const found = content === read.content ? read.warnings : currentWarnings({ ...content, index: 0, atEpochMs: 0 })
+  const warnings = [...found, ...(signed?.warnings ?? [])]
   const unfit =
     content.kind === 'key-pair' ? clientUsageFault(context.state().document, name, content.chain) : undefined
   if (unfit !== undefined && known?.kind === 'key-pair' && !lacksClientAuth(known.chain))
@@ -231,6 +233,14 @@ export async function putCertificate(
     said,
     context,
   )
+}
+
+/** An upload without revocation lists keeps those of `listSources`. Otherwise revoked clients would get in meanwhile. */
+function withRefreshedLists(content: CertificateContent, state: ClusterState): CertificateContent {
+  const known = state.certificate(content.name)
+  if (content.kind !== 'authority' || content.revocations !== '' || known?.kind !== 'authority') return content
+  if (state.document.listSources?.some(({ authority }) => authority === content.name) !== true) return content
+  return { ...content, revocations: listsIssuedBy(certificatesOf(content.certificates), known.revocations) }
 }
 
 /** Whether the body has a certificate without its key. */
