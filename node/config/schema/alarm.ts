@@ -39,7 +39,7 @@ const commonFields = {
     Type.String({
       maxLength: 63,
       description:
-        'Name of the CA in the certificate store that must have issued the server certificate. Left out: the public CAs.',
+        'Name of the CA in the certificate store that must have issued the server certificate. Left out: the system’s CAs.',
     }),
     { refersTo: 'authority' },
   ),

@@ -58,7 +58,7 @@ export const AcmeAccount = Type.Object(
     }),
     authority: annotated(
       Reference(
-        'Name of the CA in the certificate store that must have issued the certificate of the ACME server. Left out: the public CAs.',
+        'Name of the CA in the certificate store that must have issued the certificate of the ACME server. Left out: the system’s CAs.',
       ),
       { refersTo: 'authority' },
     ),
@@ -108,7 +108,7 @@ export const AcmeDnsProvider = Type.Object(
     ),
     authority: annotated(
       Reference(
-        'webhook: name of the CA in the certificate store that must have issued the server certificate. Left out: the public CAs.',
+        'webhook: name of the CA in the certificate store that must have issued the server certificate. Left out: the system’s CAs.',
       ),
       { refersTo: 'authority' },
     ),

@@ -27,7 +27,7 @@ export const AuthUrl = (description: string) => Type.String({ pattern: urlPatter
 export const Authority = OptionalField(
   NonEmptyText(
     63,
-    'https: name of the CA in the certificate store that must have issued the server certificate. Left out: the public CAs.',
+    'https: name of the CA in the certificate store that must have issued the server certificate. Left out: the system’s CAs.',
   ),
   { refersTo: 'authority' },
 )

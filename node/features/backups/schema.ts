@@ -68,7 +68,7 @@ const S3 = Type.Object(
     authority: OptionalField(
       Type.String({
         maxLength: 63,
-        description: 'Name of the CA in the certificate store that verifies the server. Left out: the public CAs.',
+        description: 'Name of the CA in the certificate store that verifies the server. Left out: the system’s CAs.',
       }),
       { refersTo: 'authority' },
     ),

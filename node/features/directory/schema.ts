@@ -25,7 +25,7 @@ export const ldapFields = {
   }),
   authority: OptionalField(
     Text(
-      'Name of the CA in the certificate store that issued the servers’ certificates. Left out: the public CAs.',
+      'Name of the CA in the certificate store that issued the servers’ certificates. Left out: the system’s CAs.',
       63,
     ),
     { refersTo: 'authority' },

@@ -113,7 +113,7 @@ const Monitor = Type.Object(
     verify: Type.Boolean({ default: true, description: 'Verifies the chain, host name and dates of certificates.' }),
     authority: annotated(
       Reference(
-        'The CA in the certificate store to trust. Set it to check that a private chain reaches your root; otherwise it is verified against the stored chain. A certificate counts as private if it has no Certificate Transparency timestamps. Left out: the public CAs, or the private CA of the certificate that `listener` has.',
+        'The CA in the certificate store to trust. Set it to check that a private chain reaches your root; otherwise it is verified against the stored chain. A certificate counts as private if it has no Certificate Transparency timestamps. Left out: the system’s CAs, or the private CA of the certificate that `listener` has.',
       ),
       { refersTo: 'authority' },
     ),

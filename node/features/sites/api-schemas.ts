@@ -39,7 +39,9 @@ const NewAccount = Type.Object(
     agreeToTerms: Type.Boolean({ description: 'Accepts the terms of service of the CA. Must be true.' }),
     email: OptionalText('Contact address that is given to the CA.', 320),
     directory: OptionalText('URL of the ACME directory. Default: Let’s Encrypt.', 2000),
-    authority: OptionalText('The CA in the store that issued the ACME server’s certificate. Default: public CAs.'),
+    authority: OptionalText(
+      'The CA in the store that issued the ACME server’s certificate. Default: the system’s CAs.',
+    ),
   },
   { ...closed, description: 'Adds an account, unless one has these values. Only administrators can add one.' },
 )
@@ -81,7 +83,7 @@ export const PublishBody = ClosedObject({
   ),
   monitor: Type.Optional(
     Type.Object(
-      { authority: OptionalText('The stored CA that the monitor trusts. Default: public CAs.', 63) },
+      { authority: OptionalText('The stored CA that the monitor trusts. Default: the system’s CAs.', 63) },
       { ...closed, description: 'Adds a synthetic monitor of `healthPath` or `/`.' },
     ),
   ),

@@ -82,7 +82,7 @@ export function addPublishCommand(site: Command, context: CommandContext): void 
     .option('--monitor', 'add a synthetic monitor, which records availability')
     .option(
       '--monitor-authority <name>',
-      'stored CA that the monitor trusts (default: public CAs, or the private CA of the site)',
+      'stored CA that the monitor trusts (default: the system’s CAs, or the private CA of the site)',
     )
     .option('--bypass <route...>', 'routes that restrict these hosts now, and no longer should')
     .option('-m, --comment <text>', 'comment stored with the revision')

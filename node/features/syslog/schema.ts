@@ -49,7 +49,7 @@ const Collector = Type.Object(
     ),
     authority: OptionalField(
       StoreName(
-        'tls: name of the CA in the certificate store that must have issued the collector’s certificate. Left out: the public CAs.',
+        'tls: name of the CA in the certificate store that must have issued the collector’s certificate. Left out: the system’s CAs.',
       ),
       { refersTo: 'authority' },
     ),

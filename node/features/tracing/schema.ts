@@ -36,7 +36,7 @@ export const Tracing = Type.Object(
     authority: OptionalField(
       NonEmptyText(
         63,
-        'https: name of the CA in the certificate store that must have issued the collector’s certificate. Left out: the public CAs.',
+        'https: name of the CA in the certificate store that must have issued the collector’s certificate. Left out: the system’s CAs.',
       ),
       { refersTo: 'authority' },
     ),

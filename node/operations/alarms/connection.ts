@@ -12,7 +12,7 @@ import { trustSystemCas } from '../../base/x509/system-cas.ts'
 /** The restrictions on a connection to a destination. */
 export interface DialRules {
   readonly allowed: ResponderRule
-  /** The CA certificates (PEM) that verify the destination; undefined: the public CAs. */
+  /** The CA certificates (PEM) that verify the destination; undefined: the system’s CAs. */
   readonly authorities: string | undefined
   /** The time limit for connecting and delivering one notification. */
   readonly timeoutMs: number

@@ -25,7 +25,7 @@ export const connectionFields = (url: string, token: string) => ({
   token: Type.Optional(CustomSecret('discovery-token', tokenPattern, 10717, token)),
   authority: annotated(
     StoreName(
-      'https: name of the CA in the certificate store that must have issued the server certificate. Left out: the public CAs.',
+      'https: name of the CA in the certificate store that must have issued the server certificate. Left out: the system’s CAs.',
     ),
     { refersTo: 'authority' },
   ),

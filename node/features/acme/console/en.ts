@@ -52,7 +52,7 @@ export const en = {
   agreeToTermsHint: 'Required to register the account.',
   authority: 'Trusted CA',
   authorityHint: 'Verifies the HTTPS certificate of the server.',
-  publicAuthorities: 'Public CAs',
+  publicAuthorities: 'System CAs',
   externalAccount: 'External account binding (EAB)',
   externalAccountHint: 'Only if the CA requires it.',
   keyId: 'EAB key ID',

@@ -54,7 +54,7 @@ export const ko: typeof en = {
   agreeToTermsHint: '계정을 등록하려면 동의해야 합니다.',
   authority: '신뢰할 CA',
   authorityHint: '서버의 HTTPS 인증서를 검증합니다.',
-  publicAuthorities: '공인 CA',
+  publicAuthorities: '시스템 CA',
   externalAccount: '외부 계정 연결(EAB)',
   externalAccountHint: 'CA가 요구할 때만 사용합니다.',
   keyId: 'EAB 키 ID',

@@ -50,7 +50,7 @@ export const en = {
   secretAccessKeyHint: 'Stored encrypted.',
   authority: 'Trusted CA',
   authorityHint: 'Verifies the server’s certificate.',
-  publicCas: 'Public CAs',
+  publicCas: 'System CAs',
   virtualHosted: 'Virtual-hosted URLs',
   virtualHostedHint: 'Puts the bucket into the host name.',
 }

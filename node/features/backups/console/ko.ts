@@ -52,7 +52,7 @@ export const ko: typeof en = {
   secretAccessKeyHint: '암호화하여 저장합니다.',
   authority: '신뢰할 CA',
   authorityHint: '서버 인증서를 검증합니다.',
-  publicCas: '공인 CA',
+  publicCas: '시스템 CA',
   virtualHosted: '가상 호스트 방식 URL',
   virtualHostedHint: '버킷을 호스트 이름에 넣습니다.',
 }

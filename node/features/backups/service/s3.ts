@@ -30,7 +30,7 @@ const encode = (text: string): string =>
     (character) => `%${character.charCodeAt(0).toString(16).toUpperCase()}`,
   )
 
-/** `settings` has its secret in clear. `ca`: PEM; undefined for the public CAs. */
+/** `settings` has its secret in clear. `ca`: PEM; undefined for the system’s CAs. */
 export function s3Store(settings: S3, ca: string | undefined, signal: AbortSignal): Store {
   const { origin } = new URL(settings.endpoint)
   const bucketUrl =

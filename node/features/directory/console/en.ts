@@ -5,7 +5,7 @@ export const en = {
   note: 'Users sign in with their LDAP, Active Directory or RADIUS password. Local users can always sign in. Only administrators can change this.',
   connection: 'Connection',
   off: 'Off',
-  publicCas: 'Public CAs',
+  publicCas: 'System CAs',
   roles: 'Roles',
   ldapRolesNote:
     'Enter the full DN of each group. Nested groups count. Users who no longer have a role are removed, with their API tokens.',

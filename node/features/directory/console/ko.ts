@@ -7,7 +7,7 @@ export const ko: typeof en = {
   note: 'LDAP, Active Directory 또는 RADIUS 비밀번호로 로그인합니다. 로컬 사용자는 항상 로그인할 수 있습니다. 관리자만 변경할 수 있습니다.',
   connection: '연결',
   off: '사용 안 함',
-  publicCas: '공인 CA',
+  publicCas: '시스템 CA',
   roles: '역할',
   ldapRolesNote:
     '그룹의 전체 DN을 입력하십시오. 중첩 그룹도 적용됩니다. 역할이 없어진 사용자는 API 토큰과 함께 삭제됩니다.',

@@ -38,7 +38,7 @@ export class LdapConnection {
     this.client = new Client({ url: server.replace(/^ldap:/, 'ldaps:'), createSecureConnection: takeSocket })
   }
 
-  /** @param ca PEM; undefined: the public CAs */
+  /** @param ca PEM; undefined: the system’s CAs */
   async open(ca: string | undefined): Promise<void> {
     const url = new URL(this.#server)
     const host = url.hostname.replaceAll(/[[\]]/g, '')

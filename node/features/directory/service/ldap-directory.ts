@@ -15,7 +15,7 @@ const maxLookupPasses = 4
 interface LdapAccess {
   /** In clear. */
   readonly bindPassword?: string | undefined
-  /** PEM; undefined: the public CAs. */
+  /** PEM; undefined: the system’s CAs. */
   readonly ca?: string | undefined
 }
 

@@ -56,7 +56,7 @@ export const en = {
     directoryHint: 'For example https://ca.example.com/acme/directory.',
     authority: 'CA of the ACME server',
     authorityHint: 'The issuer of the directory’s own HTTPS certificate.',
-    publicCas: 'Public CAs',
+    publicCas: 'System CAs',
     agree: 'I agree to the Let’s Encrypt Subscriber Agreement',
     agreeOther: 'I agree to the terms of service of this CA',
     readTerms: 'Read the agreement',

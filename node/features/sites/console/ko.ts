@@ -57,7 +57,7 @@ export const ko: typeof en = {
     directoryHint: '예: https://ca.example.com/acme/directory',
     authority: 'ACME 서버의 CA',
     authorityHint: '디렉터리 서버의 HTTPS 인증서를 발급한 CA입니다.',
-    publicCas: '공인 CA',
+    publicCas: '시스템 CA',
     agree: 'Let’s Encrypt 가입자 약관에 동의합니다',
     agreeOther: '이 CA의 서비스 약관에 동의합니다',
     readTerms: '약관 읽기',

@@ -57,7 +57,7 @@ export function ChoiceControl(
   )
 }
 
-/** Chooses among the public CAs and those of the certificate store. */
+/** Chooses among the system’s CAs and those of the certificate store. */
 export function AuthorityControl(props: Props<AuthorityName>) {
   const { t } = useTranslation('sites')
   const { data = [] } = useCertificates()

@@ -33,7 +33,7 @@ export const en = {
   maxMessageBytesHint: 'Longer lines are truncated.',
   authority: 'CA',
   authorityHint: 'Verifies the collector’s certificate.',
-  authorityNone: 'Public CAs',
+  authorityNone: 'System CAs',
   certificate: 'Client certificate',
   certificateHint: 'For a collector that requires one.',
   certificateNone: 'None',

@@ -35,7 +35,7 @@ export const ko: typeof en = {
   maxMessageBytesHint: '더 긴 줄은 잘립니다.',
   authority: 'CA',
   authorityHint: '수집 서버의 인증서를 검증합니다.',
-  authorityNone: '공인 CA',
+  authorityNone: '시스템 CA',
   certificate: '클라이언트 인증서',
   certificateHint: '수집 서버가 요구하는 경우에 지정합니다.',
   certificateNone: '없음',

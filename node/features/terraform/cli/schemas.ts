@@ -13,7 +13,7 @@ export const providerSchema: SchemaNode = {
   properties: {
     endpoints: texts('URLs of the nodes, tried in order. Default: HAECHI_SERVER, separated by commas.'),
     token: sensitive(text('API token. Default: HAECHI_TOKEN, or the sign-in stored by `haechi login`.')),
-    caCertificate: text("PEM of the cluster's CA. Default: the one pinned by `haechi login`, or the public CAs."),
+    caCertificate: text("PEM of the cluster's CA. Default: the one pinned by `haechi login`, or the system’s CAs."),
     directory: text('Data directory of a node on this machine, instead of `endpoints`. Default: HAECHI_DIR.'),
     strict: { type: 'boolean', description: 'A hard effect fails the plan and the apply. Default: false.' },
     accept: texts('With `strict`: the ids of the hard effects that are intended.'),

@@ -17,7 +17,7 @@ export const ko: typeof en = {
   maxClientTracesPerSecondHint: '클라이언트가 sampled 플래그로 강제할 수 있는 최대 수입니다.',
   authority: '인증 기관',
   authorityHint: '수집기를 검증합니다.',
-  authorityNone: '공인 인증 기관',
+  authorityNone: '시스템 CA',
   certificate: '클라이언트 인증서',
   certificateHint: '상호 TLS에 사용합니다.',
   certificateNone: '없음',

@@ -15,7 +15,7 @@ export const discoveryEn = {
     removeToken: 'Remove token',
     authority: 'CA',
     authorityHint: 'Verifies the server certificate.',
-    authorityNone: 'Public CAs',
+    authorityNone: 'System CAs',
     certificate: 'Client certificate',
     certificateHint: 'For mutual TLS.',
     certificateNone: 'None',

@@ -18,7 +18,7 @@ export const discoveryKo: Widen<typeof discoveryEn> = {
     removeToken: '토큰 삭제',
     authority: 'CA',
     authorityHint: '서버 인증서를 검증합니다.',
-    authorityNone: '공인 CA',
+    authorityNone: '시스템 CA',
     certificate: '클라이언트 인증서',
     certificateHint: '상호 TLS에 사용합니다.',
     certificateNone: '없음',

@@ -316,7 +316,7 @@ export const en = {
     facilityHint: '16 is local0.',
     authority: 'Trusted CA',
     authorityHint: 'Verifies the server certificate.',
-    publicAuthorities: 'Public CAs',
+    publicAuthorities: 'System CAs',
     test: 'Send a test',
     testOf: 'Send a test to {{name}}',
     applyFirst: 'Apply your changes first: the test uses the applied configuration.',

@@ -21,7 +21,7 @@ export const filterFormsEn = {
     inheritOn: 'Inherit (on)',
     inheritOff: 'Inherit (off)',
   },
-  none: { chosen: 'None', authority: 'Public CAs' },
+  none: { chosen: 'None', authority: 'System CAs' },
   shared: { title: 'Edge filter settings', note: 'Shared by all listeners. Turn filters on in a listener or route.' },
   scope: { label: 'Scope', hint: 'Where requests are counted.', node: 'Each node', cluster: 'Whole cluster' },
 }

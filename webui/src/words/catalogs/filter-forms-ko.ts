@@ -23,7 +23,7 @@ export const filterFormsKo: typeof filterFormsEn = {
     inheritOn: '상속(켬)',
     inheritOff: '상속(끔)',
   },
-  none: { chosen: '없음', authority: '공인 CA' },
+  none: { chosen: '없음', authority: '시스템 CA' },
   shared: { title: '엣지 필터 설정', note: '모든 리스너가 공유합니다. 필터는 리스너나 라우트에서 켭니다.' },
   scope: { label: '범위', hint: '요청을 집계하는 범위입니다.', node: '노드별', cluster: '클러스터 전체' },
 }

@@ -310,7 +310,7 @@ export const ko: Translation = {
     facilityHint: '16은 local0입니다.',
     authority: '인증 기관',
     authorityHint: '상대 인증서를 발급한 기관.',
-    publicAuthorities: '공인 기관',
+    publicAuthorities: '시스템 CA',
     test: '시험 전송',
     testOf: '{{name}}에 시험 전송',
     applyFirst: '변경을 먼저 적용하십시오. 시험은 적용된 구성으로 보냅니다.',
