@@ -92,16 +92,14 @@ test('list-sources: lists refresh without a revision, and survive a bad response
     host: 'front.test',
     source: '127.0.0.1',
   })
-  t.regex(JSON.stringify(tested.body), /403/)
+  t.like(tested.body, { filters: [{ name: 'access', refuses: true }] })
   t.is(await get('/config'), stored)
 
   bodies['/ranges'] = bodies['/crl'] = '<html>Maintenance</html>'
   await until('the failure is reported', async () => /line 1 is not an address|not JSON/.test(await get('/expiry')))
   await upload('staff', { kind: 'authority', certificates: staff.pem })
-  await until(
-    'the copy returns to the uploaded authority',
-    async () => /revocation-list/.test(await get('/expiry')) && (await statusFor(bob)) === 0,
-  )
+  t.regex(await get('/expiry'), /revocation-list/)
+  t.is(await statusFor(bob), 0)
   for (const node of ['node1', 'node2']) {
     await cluster.kill(node)
     await until('the other node uses the copies', async () => (await statusFor(ann)) === 403)
