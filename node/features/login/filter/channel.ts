@@ -2,19 +2,27 @@
 import type { ForwardProvider } from '../schema.ts'
 import type { Claims } from '../../auth/filter/exports.ts'
 
-/** Failures of a subrequest that its client cannot cause. A timeout or a 500 may be due to what the client sent. */
-export const forwardFaults: readonly string[] = [
+/** Failures of a subrequest that its client cannot cause. */
+export const connectFaults: readonly string[] = [
   'no-member-available',
   'member-connect-failed',
   'member-connect-timeout',
   'member-tls-failed',
-  'status 502',
-  'status 503',
-  'status 504',
 ]
 
-/** Positions in `ForwardPlan.counters`. `hasVerdict`: 0 or 1. `lastFault`: a position in `forwardFaults`, plus one. */
-export const ForwardCounter = { hasVerdict: 0, lastFault: 1 } as const
+/** The others count only in a subrequest without the client's headers and target, as a 5xx status does. */
+export const forwardFaults: readonly string[] = [
+  ...connectFaults,
+  'member-timeout',
+  'member-closed',
+  'bad-member-response',
+]
+
+/**
+ * Positions in `ForwardPlan.counters`. `lastFault`: a 5xx status, or a position in `forwardFaults`, plus one.
+ * `mayProbe`: 1 until a worker sends the probe of this second.
+ */
+export const ForwardCounter = { hasVerdict: 0, lastFault: 1, mayProbe: 2 } as const
 
 export interface ForwardPlan extends ForwardProvider {
   /** Shared memory, which the service reads and resets every second. */

@@ -6,6 +6,8 @@ import { flushAll } from '../../../traffic/proxy/http2/frame-writer.ts'
 import { Frame } from '../../../base/http2/frames.ts'
 import { FakeProxy, type FakeConnection } from '../../../traffic/proxy/testing/fake-transport.ts'
 import * as peer from '../../../traffic/proxy/testing/http2-peer.ts'
+import { textOf } from '../../../../messages/message.ts'
+import { ForwardContact } from '../service/forward-contact.ts'
 import { loginChannel } from './channel.ts'
 import { maskReferences } from '../../../traffic/proxy/testing/reference.ts'
 
@@ -27,11 +29,15 @@ const documentOf = (provider: object, listener: object = {}): object => ({
   listeners: [{ name: 'web', address: '127.0.0.1', port: 80, pool: 'web', auth: { provider: 'sso' }, ...listener }],
 })
 
-function proxyWith(provider: object = {}, listener: object = {}): FakeProxy {
+function proxyWith(
+  provider: object = {},
+  listener: object = {},
+  counters: Uint32Array = new Uint32Array(3),
+): FakeProxy {
   const checked = validateDocument(documentOf(provider, listener))
   if (!checked.ok) throw new Error(JSON.stringify(checked.problems))
   const proxy = new FakeProxy(documentOf(provider, listener))
-  const forward = new Map([['sso', { ...checked.document.authProviders!.forward[0], counters: new Uint32Array(2) }]])
+  const forward = new Map([['sso', { ...checked.document.authProviders!.forward[0], counters }]])
   proxy.runtime.channels.setState(loginChannel, { forward, oidc: new Map() })
   proxy.listener.onUpdate!()
   return proxy
@@ -278,7 +284,7 @@ test('the providers of a site and a listener are both asked, and the client gets
   if (!checked.ok) throw new Error(JSON.stringify(checked.problems))
   const proxy = new FakeProxy(checked.document)
   const forward = new Map(
-    checked.document.authProviders!.forward.map((one) => [one.name, { ...one, counters: new Uint32Array(2) }]),
+    checked.document.authProviders!.forward.map((one) => [one.name, { ...one, counters: new Uint32Array(3) }]),
   )
   proxy.runtime.channels.setState(loginChannel, { forward, oidc: new Map() })
   const { client } = ask(proxy, request())
@@ -290,4 +296,39 @@ test('the providers of a site and a listener are both asked, and the client gets
   t.deepEqual(proxy.last.sent.match(/X-User.*/g), ['X-User: sso'])
   proxy.last.receives(response('200 OK'))
   t.deepEqual(client.sent.match(/(?<=Set-Cookie: ).*/g), ['sso=1', 'outer=1'])
+})
+
+/** Three clients' subrequests fail, a second apart. @returns the cause of the finding, if there is one */
+function findingAfter(
+  fail: (proxy: FakeProxy, service: FakeConnection) => void,
+  probeReply?: string,
+): string | undefined {
+  const record = new ForwardContact({ pool: 'sso' })
+  for (let second = 0; second < 3; second++) {
+    const proxy = proxyWith({ authTimeout: '1s' }, {}, record.counters)
+    const { service } = ask(proxy, request('GET /odd', 'Cookie: odd\r\n'))
+    fail(proxy, service)
+    const probe = proxy.last
+    if (probe !== service) {
+      probe.connects()
+      if (probe.sent.includes('odd')) throw new Error('the probe has the input of the client')
+      if (probeReply === undefined) fail(proxy, probe)
+      else probe.receives(probeReply)
+    }
+    record.collect()
+  }
+  const { isFailing, lastFailure } = record.contact
+  return isFailing ? textOf(lastFailure!.cause) : undefined
+}
+
+test('bug: timeouts and 5xx count against the service, unless only the client’s own request gets them', (t) => {
+  const faults = {
+    'member-timeout': (proxy) => proxy.passes(1000),
+    'status 500': (_proxy, service) => service.receives(response('500 No')),
+    'status 502': (_proxy, service) => service.receives(response('502 No')),
+  }
+  for (const [cause, fail] of Object.entries(faults)) {
+    t.is(findingAfter(fail), `subrequests to pool sso fail: ${cause}`)
+    t.is(findingAfter(fail, response('401 No')), undefined)
+  }
 })

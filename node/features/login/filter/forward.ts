@@ -12,7 +12,8 @@ import type { Runtime } from '../../../traffic/proxy/runtime/runtime.ts'
 import type { ErrorCode } from '../../../traffic/proxy/shared/error-codes.ts'
 import { unavailableGuard, type Gate, type GuardFactory } from '../../auth/filter/exports.ts'
 import { isNavigation, originOf, redirectTo, returnTargetOf } from './browser.ts'
-import { ForwardCounter, forwardFaults, loginChannel, type ForwardPlan, type LoginChannel } from './channel.ts'
+import { connectFaults, ForwardCounter, loginChannel, type ForwardPlan, type LoginChannel } from './channel.ts'
+import { probeIfAllowed, recordFault } from './forward-probe.ts'
 import { startOf, subrequestHead } from './forward-request.ts'
 
 /** Subrequests of one worker to one provider. */
@@ -105,8 +106,7 @@ function loadOf(runtime: Runtime, provider: string): { checks: number } {
 }
 
 function unavailable({ context, gate, provider }: Guard, exchange: FilterExchange, cause: string): number {
-  const fault = forwardFaults.indexOf(cause) + 1
-  if (fault > 0) Atomics.store(provider.counters, ForwardCounter.lastFault, fault)
+  if (connectFaults.includes(cause)) recordFault(provider, cause)
   context.runtime.failures.add(`auth-unavailable from provider ${provider.name}, pool ${provider.pool}: ${cause}`)
   return gate.deny(exchange, 'unavailable')
 }
@@ -210,7 +210,11 @@ class Check implements SubrequestHandler {
 
   #fail(cause: string): void {
     this.close()
-    if (this.#exchange.pausedHead(this.#id) !== undefined) unavailable(this.#guard, this.#exchange, cause)
+    const head = this.#exchange.pausedHead(this.#id)
+    if (head === undefined) return
+    const { context, provider } = this.#guard
+    if (!connectFaults.includes(cause)) probeIfAllowed(context, provider, this.#exchange, head)
+    unavailable(this.#guard, this.#exchange, cause)
   }
 
   #refusal(request: Head): LocalReply {

@@ -30,7 +30,9 @@ export class ForwardContact {
   /** Call once a second. A second in which the service has given any verdict is a success. */
   collect(): void {
     const hasVerdict = Atomics.exchange(this.counters, ForwardCounter.hasVerdict, 0) === 1
-    const fault = forwardFaults[Atomics.exchange(this.counters, ForwardCounter.lastFault, 0) - 1]
+    const code = Atomics.exchange(this.counters, ForwardCounter.lastFault, 0)
+    const fault = code >= 500 ? `status ${code}` : forwardFaults[code - 1]
+    Atomics.store(this.counters, ForwardCounter.mayProbe, Number(!hasVerdict))
     if (hasVerdict) this.#record.succeeded(Date.now())
     else if (fault !== undefined) {
       this.#failedMs = performance.now()
