@@ -34,16 +34,14 @@ testWith(mysqld, 'mariadb')('MySQL 9: a read-only server is a standby only while
   const probe = (): Promise<string> => probeOnce(port, { type: 'mysql', user: 'haechi', role: 'primary' })
   const stopped = 'down: role is replica, but replication is not running'
   await sql('CREATE USER haechi; SET GLOBAL read_only = 1')
-  const standby = await probe()
-  t.regex(standby, /role is replica/, 'without the grants, the check cannot tell')
-  t.not(standby, stopped)
+  t.regex(await probe(), /replication was not checked; grant/)
   for (const table of ['connection', 'applier'])
     await sql(`GRANT SELECT ON performance_schema.replication_${table}_status TO haechi`)
   t.is(await probe(), stopped)
   await sql(`CHANGE REPLICATION SOURCE TO SOURCE_HOST='127.0.0.1', SOURCE_PORT=${primary.port}, SOURCE_USER='root'`)
   for (const thread of ['IO_THREAD', 'SQL_THREAD']) {
     await sql('START REPLICA')
-    await until('it is a standby', async () => (await probe()) === standby)
+    await until('it is a standby', async () => (await probe()).endsWith('role is replica, expected primary'))
     await sql(`STOP REPLICA ${thread}`)
     t.is(await probe(), stopped)
   }

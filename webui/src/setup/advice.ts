@@ -28,7 +28,10 @@ export function adviceForServer(result: Message | undefined, primaryOnly = false
   const { code, params } = result
   if (
     primaryOnly &&
-    (code === 'health.wrongRole' || code === 'health.patroniPaused' || Number(params['status']) === 503)
+    (code === 'health.wrongRole' ||
+      code === 'health.replicationUnchecked' ||
+      code === 'health.patroniPaused' ||
+      Number(params['status']) === 503)
   )
     return 'replica'
   // A server that expects TLS responds to plain HTTP with an alert (RFC 8446 §6), whose bytes are shown as dots.

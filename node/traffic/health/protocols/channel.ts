@@ -16,8 +16,11 @@ export class CheckFailure extends MessageError {}
 /** The server has responded with an error. After a query, the connection is still usable. */
 export class ServerError extends CheckFailure {}
 
-/** `stopped-replica`: the check can see that the replica does not receive or apply changes. */
-export type FoundRole = Role | 'stopped-replica'
+/**
+ * `stopped-replica`: the check can see that the replica does not receive or apply changes.
+ * `unchecked-replica`: MySQL does not let the check's user see that.
+ */
+export type FoundRole = Role | 'stopped-replica' | 'unchecked-replica'
 
 /** Runs one protocol. Resolves with the role of the server, if the check asks for one; rejects with `CheckFailure`. */
 export type Protocol = (channel: Channel, target: ProbeTarget) => Promise<FoundRole | void>

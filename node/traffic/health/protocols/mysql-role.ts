@@ -25,7 +25,7 @@ export async function queryRole(query: Query): Promise<FoundRole> {
   const variables = await show(query, 'VARIABLES', galeraVariables)
   const { wsrep_on: enabled, wsrep_provider: provider = '', wsrep_reject_queries: rejects = 'NONE' } = variables
   if (enabled === 'OFF' || provider === '' || provider.toLowerCase() === 'none')
-    return role === 'replica' && (await hasStopped(query)) ? 'stopped-replica' : role
+    return role === 'replica' ? replicaState(query) : role
   if (rejects !== 'NONE') throw new CheckFailure(healthMessages.galeraRejects())
   const fault = galeraFault(await show(query, 'STATUS', galeraStatus))
   if (fault === undefined) return role
@@ -45,12 +45,16 @@ function galeraFault(status: Values): Message | undefined {
 }
 
 /** `Slave_running` covers only MariaDB's default connection, which has no heartbeat period unless it is configured. */
-async function hasStopped(query: Query): Promise<boolean> {
+async function replicaState(query: Query): Promise<FoundRole> {
   const status = await show(query, 'STATUS', replicaStatus)
   const { slave_running: running, slaves_running: count, slave_heartbeat_period: period } = status
-  if (running === undefined) return (await rowsOf(query, runningChannels))[0]?.[0] === '0'
+  if (running === undefined) {
+    const [channels] = await rowsOf(query, runningChannels)
+    if (channels === undefined) return 'unchecked-replica'
+    return channels[0] === '0' ? 'stopped-replica' : 'replica'
+  }
   const usesNamedConnections = Number(count) > 0 && Number(period) === 0
-  return running === 'OFF' && !usesNamedConnections
+  return running === 'OFF' && !usesNamedConnections ? 'stopped-replica' : 'replica'
 }
 
 async function show(query: Query, kind: 'VARIABLES' | 'STATUS', names: readonly string[]): Promise<Values> {

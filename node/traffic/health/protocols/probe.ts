@@ -73,6 +73,11 @@ async function converse(channel: Channel, target: ProbeTarget, one: Attempt): Pr
     // A pool of replicas keeps it: otherwise the loss of the primary would stop all reads too.
     return target.role === 'replica' ? { success: true, detail } : { success: false, detail, wrongRole: 'broken' }
   }
+  if (role === 'unchecked-replica') {
+    const detail = healthMessages.replicationUnchecked()
+    // As `broken`, every working standby of a user without the grant would raise an alarm.
+    return target.role === 'replica' ? { success: true, detail } : { success: false, detail, wrongRole: 'standby' }
+  }
   if (role === target.role)
     return { success: true, detail: healthMessages.role({ role: target.role, ms: one.elapsedMs() }) }
   return {

@@ -80,6 +80,8 @@ export const health: Translation<typeof healthMessages> = {
   passed: '점검 통과, {{ms}}ms',
   role: '역할 {{role}}, {{ms}}ms',
   wrongRole: '역할이 {{expected}}이(가) 아님: {{role}}',
+  replicationUnchecked:
+    '레플리카이지만 복제 상태를 확인하지 못함. 사용자에게 performance_schema.replication_connection_status와 replication_applier_status의 SELECT 권한을 부여하세요',
   replicationStopped: '레플리카이지만 복제가 실행 중이 아님',
   galeraCutOff: 'Galera: 서버가 클러스터의 프라이머리 컴포넌트에 속하지 않음',
   galeraNotReady: 'Galera: 서버가 쿼리를 받을 준비가 되지 않음, 상태 {{state}}',
