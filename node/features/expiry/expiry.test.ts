@@ -27,6 +27,23 @@ test('a noted date becomes an entry, and is reported as unmatched once its secre
   t.like(datesOf({ outboundProxy: undefined }), { entries, unmatched: [path] })
 })
 
+test('bug: the noted date of a provider’s secret names the sites that use the provider', (t) => {
+  const oidc = ['other', 'sso'].map((name) => ({
+    name,
+    issuer: 'https://id.test',
+    clientId: name,
+    clientSecret: 'secret',
+    callbackPath: `/${name}/callback`,
+    logoutPath: `/${name}/logout`,
+  }))
+  const { entries } = datesOf({
+    authProviders: { oidc },
+    sites: oidc.map(({ name }) => ({ name, hosts: [`${name}.test`], auth: { provider: name } })),
+    secretDates: [{ path: 'authProviders/oidc/sso/clientSecret', expires: '2031-06-30' }],
+  })
+  t.deepEqual(entries[0]!.affects!(), { sites: ['sso.test'], listeners: [], pools: [] })
+})
+
 test('only real days are accepted, and one for each secret', (t) => {
   const fieldOf = (...dates: string[]) =>
     validateDocument({ ...example, secretDates: dates.map((expires) => ({ path, expires })) }).problems?.[0]?.field

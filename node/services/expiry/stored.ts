@@ -4,6 +4,7 @@ import type { Steps } from '../../base/slices/steps.ts'
 import { certificateNamesOf, issuedKeyPairsOf } from '../../config/schema/certificate-names.ts'
 import type { ConfigurationDocument } from '../../config/schema/document.ts'
 import type { Dependency, Scope } from '../../observe/dependencies/dependency.ts'
+import { scopeOfProvider } from '../../observe/dependencies/filter-scope.ts'
 import type { ClusterState } from '../../state/machine/state.ts'
 import type { StoredApiToken, StoredCertificate } from '../../state/types.ts'
 import { deadlinesOf } from '../../traffic/certificates/deadlines.ts'
@@ -26,6 +27,12 @@ export function scopeOfFields(document: ConfigurationDocument, fields: readonly 
     const at = Number(index)
     if (section === 'pools') pools.add(document.pools[at]!.name)
     if (section === 'sites') for (const host of document.sites![at]!.hosts) sites.add(host.toLowerCase())
+    if (section === 'authProviders') {
+      const providers = document.authProviders![index as keyof NonNullable<ConfigurationDocument['authProviders']>]
+      const scope = scopeOfProvider(document, providers![Number(part)]!.name)
+      for (const site of scope.sites ?? []) sites.add(site.toLowerCase())
+      for (const listener of scope.listeners ?? []) listeners.add(listener)
+    }
     if (section !== 'listeners') continue
     const { name, routes } = document.listeners[at]!
     const hosts = part === 'routes' ? routes[Number(position)]!.hosts : []

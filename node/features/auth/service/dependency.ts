@@ -1,19 +1,7 @@
 /** An authentication provider as an entry of the register, with the sites that need it. Pure. */
 import type { ConfigurationDocument } from '../../../config/schema/document.ts'
-import { type FilterPlace, usesOf } from '../../../config/schema/filter-settings.ts'
 import type { Contact, Dependency } from '../../../observe/dependencies/dependency.ts'
-import { scopeOfPlaces } from '../../../observe/dependencies/filter-scope.ts'
-
-const known = new WeakMap<ConfigurationDocument, ReadonlyMap<string | undefined, readonly FilterPlace[]>>()
-
-function placesOf(document: ConfigurationDocument, provider: string): readonly FilterPlace[] {
-  if (!known.has(document))
-    known.set(
-      document,
-      Map.groupBy(usesOf(document, 'auth'), ({ settings }) => settings.provider),
-    )
-  return known.get(document)!.get(provider) ?? []
-}
+import { scopeOfProvider } from '../../../observe/dependencies/filter-scope.ts'
 
 /** @param pool where the provider itself runs */
 export function providerDependency(
@@ -23,6 +11,6 @@ export function providerDependency(
   contact: Contact,
   pool?: string,
 ): Dependency {
-  const affects = () => ({ ...scopeOfPlaces(placesOf(document, name)), ...(pool !== undefined && { pools: [pool] }) })
+  const affects = () => ({ ...scopeOfProvider(document, name), ...(pool !== undefined && { pools: [pool] }) })
   return { kind, name, contact, affects }
 }
