@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import test from 'ava'
 import { parse } from 'yaml'
 import { validateDocument } from '../../node/config/validate.ts'
-import { isException } from '../../node/features/outbound/exceptions.ts'
+import { isException } from '../../node/config/values/proxy-exceptions.ts'
 
 const { outboundProxy } = parse(
   readFileSync(join(import.meta.dirname, '../../docs/examples', 'outbound-proxy.yaml'), 'utf8'),

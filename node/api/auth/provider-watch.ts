@@ -44,6 +44,7 @@ export class ProviderWatch implements Service {
 
   dependencies(): Dependency[] {
     if (this.#stored === undefined) return []
-    return [{ kind: 'console-oidc', name: 'console', contact: this.tokens.withMetadata(this.metadata) }]
+    const url = settingsOf(this.#stored)?.issuer
+    return [{ kind: 'console-oidc', name: 'console', url, contact: this.tokens.withMetadata(this.metadata) }]
   }
 }

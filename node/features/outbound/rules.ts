@@ -1,7 +1,7 @@
 /** Checks across the fields of `outboundProxy`. */
 import type { FeatureRules } from '../../config/rules/feature.ts'
 import { checkNetwork, readNetwork } from '../../config/values/cidr.ts'
-import { domainOf } from './exceptions.ts'
+import { domainOf } from '../../config/values/proxy-exceptions.ts'
 import { outboundMessages } from './messages/en.ts'
 
 export const outboundRules: FeatureRules = {

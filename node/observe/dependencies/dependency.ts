@@ -17,6 +17,8 @@ export interface Dependency {
   readonly deadline?: Deadline | undefined
   /** Only for an outside service. */
   readonly contact?: Contact | undefined
+  /** Where the service is, if the document does not say. It is never shown or reported. */
+  readonly url?: string | undefined
   /** The finding that reports its failures already, in place of `dependency-failing`. */
   readonly ownFinding?: Condition | undefined
 }

@@ -138,6 +138,7 @@ function merged(all: readonly Seen[], nowEpochMs: number): Entry {
     kind: first.kind,
     name: first.name,
     ...(affects && { affects }),
+    ...(first.url !== undefined && { url: first.url }),
     ownFinding: dependencies.find((one) => one.ownFinding)?.ownFinding,
     // Each node may have a copy of its own, and the first to end counts.
     deadline: dependencies.flatMap(({ deadline }) => deadline ?? []).sort((a, b) => a.endEpochMs - b.endEpochMs)[0],

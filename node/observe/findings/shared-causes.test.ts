@@ -24,10 +24,34 @@ test('the pools of one failing connection share a finding, and another connectio
   t.deepEqual(summaryOf(assessed({ pools }, { document, dependencies })), ['p0/app < p1/app', 'p2/app'])
 })
 
+const behindProxy = (exceptions: string[]) =>
+  validateDocument({
+    haechi: 1,
+    outboundProxy: { url: 'http://proxy.test:3128', exceptions },
+    authProviders: { oidc: [{ name: 'sso', issuer: 'https://id.corp.test', clientId: 'app' }] },
+  }).document
+
+test('bug: a service in the exceptions of a failing outbound proxy keeps its own finding', (t) => {
+  const dependencies = [
+    failing('console-oidc', 'console', { url: 'https://login.cloud.test' }),
+    failing('ocsp', 'pki.corp.test:8080'),
+    failing('oidc', 'sso'),
+    failing('outbound-proxy', 'p'),
+  ]
+  t.deepEqual(summaryOf(assessed({}, { document: behindProxy(['corp.test']), dependencies })).toSorted(), [
+    'ocsp/pki.corp.test:8080',
+    'oidc/sso',
+    'outbound-proxy/p < console-oidc/console',
+  ])
+})
+
 test('a failing outbound proxy is the cause of a critical failure behind it, but not of a directory’s', (t) => {
   const affects = () => ({ sites: ['a.test'] })
   const dependencies = [failing('oidc', 'sso', { affects }), failing('ldap', 'staff'), failing('outbound-proxy', 'p')]
-  t.deepEqual(summaryOf(assessed({}, { dependencies })), ['outbound-proxy/p < oidc/sso', 'ldap/staff'])
+  t.deepEqual(summaryOf(assessed({}, { document: behindProxy([]), dependencies })), [
+    'outbound-proxy/p < oidc/sso',
+    'ldap/staff',
+  ])
 })
 
 test('the errors that a provider causes on a shared listener do not add the listener’s other sites', (t) => {

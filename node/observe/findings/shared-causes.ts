@@ -5,20 +5,26 @@
 import { about } from '../../../messages/en/common.ts'
 import type { DiscoverySource } from '../../config/schema/discovery.ts'
 import type { ConfigurationDocument } from '../../config/schema/document.ts'
+import { isException } from '../../config/values/proxy-exceptions.ts'
 import { type Entry, nameOf } from '../dependencies/entry.ts'
-import type { DependencyKind } from '../dependencies/kinds.ts'
 import { type Evidence, type Finding, keyOf } from './finding.ts'
 
-/** Their requests go through the outbound proxy, like those of backups to S3. */
-const proxiedKinds: ReadonlySet<DependencyKind> = new Set([
-  'oidc',
-  'console-oidc',
-  'jwks',
-  'ocsp',
-  'list-url',
-  'acme',
-  'webhook',
-] as const)
+/** The URLs of a service whose requests use the outbound proxy. */
+function urlsOf({ kind, name, url }: Entry, document: ConfigurationDocument): readonly (string | undefined)[] {
+  const { authProviders, acme, alarms, listSources } = document
+  const isNamed = (one: { readonly name: string }): boolean => one.name === name
+  if (kind === 'oidc') return [authProviders?.oidc.find(isNamed)?.issuer]
+  if (kind === 'jwks') return [authProviders?.jwt.find(isNamed)?.jwksUrl]
+  if (kind === 'acme') return [acme?.accounts.find(isNamed)?.directory]
+  if (kind === 'dns-provider') return [acme?.dnsProviders.find(isNamed)?.url]
+  if (kind === 'webhook') return [alarms?.webhooks.find(isNamed)?.url]
+  if (kind === 'ocsp') return [`http://${name}`]
+  if (kind !== 'list-url') return [url]
+  const source = listSources?.find((one) =>
+    [`access-list/${one.accessList}`, `authority/${one.authority}`].includes(name),
+  )
+  return source?.urls ?? []
+}
 
 /** The keys of the findings that a failing service causes. */
 function consequencesOf(entry: Entry, findings: readonly Finding[], { pools }: ConfigurationDocument): string[] {
@@ -47,8 +53,13 @@ function withProxyFirst(findings: Finding[], failing: readonly Entry[], document
   const entry = failing.find(({ kind }) => kind === 'outbound-proxy')
   const proxy = entry && findings.find((one) => keyOf(one) === `dependency-failing/${nameOf(entry)}`)
   if (proxy === undefined) return findings
-  const keys = new Set(document.backups?.filter(({ s3 }) => s3).map(({ name }) => `backup-failing/${name}`))
-  for (const one of failing.filter(({ kind }) => proxiedKinds.has(kind))) {
+  const isProxied = (text: string | undefined): boolean => {
+    const url = URL.parse(text ?? '')
+    return url !== null && !isException(url, document.outboundProxy?.exceptions)
+  }
+  const backups = document.backups?.filter(({ s3 }) => isProxied(s3?.endpoint))
+  const keys = new Set(backups?.map(({ name }) => `backup-failing/${name}`))
+  for (const one of failing.filter((service) => urlsOf(service, document).some(isProxied))) {
     keys.add(one.kind === 'webhook' ? `destination-failing/${one.name}` : `dependency-failing/${nameOf(one)}`)
     for (const key of consequencesOf(one, findings, document)) keys.add(key)
   }

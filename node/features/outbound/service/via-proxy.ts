@@ -9,7 +9,7 @@ import { type ConnectionOptions, connect as connectTls } from 'node:tls'
 import { MessageError } from '../../../../messages/message.ts'
 import { checkHost, collectorRule, ruledLookup } from '../../../base/http-client/responder-address.ts'
 import { type Received, send, type SendOptions } from '../../../base/http-client/send.ts'
-import { hostOf } from '../exceptions.ts'
+import { hostOf } from '../../../config/values/proxy-exceptions.ts'
 import { outboundMessages } from '../messages/en.ts'
 import { checkDestination } from './destination.ts'
 

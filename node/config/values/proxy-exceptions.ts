@@ -1,5 +1,5 @@
-/** Decides which destinations bypass the proxy. Pure. */
-import { addressBytes, contains, readNetwork } from '../../config/values/cidr.ts'
+/** Decides which destinations bypass the outbound proxy. Pure. */
+import { addressBytes, contains, readNetwork } from './cidr.ts'
 
 /** Through a proxy, these would mean the proxy's own machine. */
 const loopback: readonly string[] = ['localhost', '127.0.0.0/8', '::1']
