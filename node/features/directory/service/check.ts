@@ -33,3 +33,7 @@ export const failuresOf = (steps: readonly Step[]): Message[] =>
 
 /** Nobody has this name, so a request for it cannot lock an account. */
 export const unknownUser = 'haechi-check-no-such-user'
+
+/** A server that has checked the password responds with a result code, which the name of the error tells. */
+export const isRefusedBind = ({ step, detail }: Step): boolean =>
+  step === 'bind' && typeof detail === 'string' && detail.startsWith('InvalidCredentialsError')

@@ -1,8 +1,11 @@
 import { mock } from 'node:test'
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import test, { type ExecutionContext } from 'ava'
+import { Client, InvalidCredentialsError } from 'ldapts'
 import type { Step } from './check.ts'
 import { DirectoryContact } from './contact.ts'
+import { LdapConnection } from './ldap-connection.ts'
+import { LdapDirectory } from './ldap-directory.ts'
 
 const step = (name: Step['step'], detail = ''): Step => ({ server: 'a', step: name, ok: detail === '', detail })
 const bound = [step('connect'), step('tls'), step('bind')]
@@ -54,4 +57,14 @@ test.serial('checks do not repeat a refused bind, which could lock the service a
   contact.settingsChanged()
   t.is(await pass(5, bound), 1)
   t.false(contact.isFailing)
+})
+
+test.serial('bug: a check sends a refused password to one server only', async (t) => {
+  mock.method(LdapConnection.prototype, 'open', async () => {})
+  const bind = mock.method(Client.prototype, 'bind', () => Promise.reject(new InvalidCredentialsError()))
+  t.teardown(() => mock.restoreAll())
+  const servers = ['a', 'b', 'c'].map((host) => `ldaps://${host}.test`)
+  const settings = { servers, serverTimeout: '1s', baseDn: 'dc=test', bindDn: 'cn=reader' }
+  await new LdapDirectory(settings, { bindPassword: 'old' }).probe()
+  t.is(bind.mock.callCount(), 1)
 })

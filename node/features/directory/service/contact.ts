@@ -1,7 +1,7 @@
 /** The record of an LDAP or RADIUS directory. Nothing that a user types counts against it. */
 import { clauses } from '../../../../messages/en/common.ts'
 import { CheckedContact } from '../../../observe/dependencies/checked-contact.ts'
-import { type Check, failuresOf, type Step } from './check.ts'
+import { type Check, failuresOf, isRefusedBind, type Step } from './check.ts'
 
 const hourMs = 3600_000
 /** A RADIUS server logs each check as a failed login. */
@@ -10,10 +10,6 @@ const checkEveryMs = { ldap: 300_000, radius: 6 * hourMs } as const
 const refusedPauseMs = 4 * hourMs
 /** These come before a server has seen anything of the user. */
 const ownSteps: ReadonlySet<Step['step']> = new Set(['connect', 'tls', 'bind'])
-
-/** A server that has checked the password responds with a result code, which the name of the error tells. */
-const isRefusedBind = ({ step, detail }: Step): boolean =>
-  step === 'bind' && typeof detail === 'string' && detail.startsWith('InvalidCredentialsError')
 
 interface Recorder {
   signIn(check: Check): void

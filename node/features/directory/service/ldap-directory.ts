@@ -2,7 +2,7 @@
 import { durationMs } from '../../../config/values/duration.ts'
 import { directoryMessages } from '../messages/en.ts'
 import type { LdapSettings } from '../schema.ts'
-import { type Check, type DirectoryUser, type Step, unknownUser } from './check.ts'
+import { type Check, type DirectoryUser, isRefusedBind, type Step, unknownUser } from './check.ts'
 import type { LdapConnection } from './ldap-connection.ts'
 
 /** For this long, a server that has failed is tried last. */
@@ -75,11 +75,13 @@ export class LdapDirectory {
     const allowRejection = (error: unknown): void => {
       if (!(error instanceof Rejection)) throw error
     }
-    await this.#withServer(steps, async (connection) => {
+    const search = async (connection: LdapConnection): Promise<void> => {
       const { client } = connection
       await connection.step('search', () => findAccount(client, this.#settings, unknownUser).catch(allowRejection))
       await connection.step('groups', () => findGroups(client, this.#settings, account))
-    })
+    }
+    // Each further server would add a wrong password to the count that locks the service account.
+    await this.#withServer(steps, search, () => steps.some(isRefusedBind))
     return steps
   }
 
@@ -129,6 +131,7 @@ export class LdapDirectory {
   async #withServer<T>(
     steps: Step[],
     use: (connection: LdapConnection, server: string) => Promise<T>,
+    isFinal?: () => boolean,
   ): Promise<T | undefined> {
     const connections = await import('./ldap-connection.ts')
     const recentMs = performance.now() - deadTimeMs
@@ -141,6 +144,7 @@ export class LdapDirectory {
         return await use(connection, server)
       } catch {
         this.#failedMs.set(server, performance.now())
+        if (isFinal?.() === true) break
       } finally {
         connection.close()
       }
