@@ -3,7 +3,7 @@ import { apiMessages } from '../../messages/en/api.ts'
 import { fieldProblem } from '../config/problem-text.ts'
 import type { ConfigurationDocument, Problem } from '../config/schema/document.ts'
 import { fieldsUsingList } from '../config/schema/list-uses.ts'
-import { copyOf } from '../state/list-copies.ts'
+import { copyOf, withListCopies } from '../state/list-copies.ts'
 import type { ClusterState } from '../state/machine/state.ts'
 
 /** An empty list would refuse everybody or nobody. Settings that already work with an empty one may get a source. */
@@ -19,7 +19,9 @@ export function missingLists(
         ? stored.revocations !== ''
         : (accessLists?.find(({ name }) => name === accessList)?.prefixes.length ?? 0) > 0
     if (hasEntries(document) || (accessList !== undefined && copyOf(source, state) !== undefined)) return []
-    const usesBefore = hasEntries(state.document) ? 0 : fieldsUsingList(state.document, source).length
+    const usesBefore = hasEntries(withListCopies(state.document, state))
+      ? 0
+      : fieldsUsingList(state.document, source).length
     if (fieldsUsingList(document, source).length <= usesBefore) return []
     return [fieldProblem(`/listSources/${at}`, apiMessages.listNotDownloaded({ name: accessList ?? authority! }))]
   })

@@ -33,14 +33,15 @@ export function readCopy(record: StoredRecord): ListCopy {
   return parsed.get(record)!
 }
 
-/** A source keeps its copy when its URLs change, until they work. A renamed list finds its copy by the URLs. */
+/** A renamed or restored list finds its copy by the URLs. A source keeps its copy when its URLs change, until they work. */
 export function copyOf(source: Source, state: CopyState): ListCopy | undefined {
   const { entries } = state.records('lists')
   const record = entries.get(copyKeyOf(source))
   const own = record && readCopy(record)
-  if (own !== undefined && own.removedEpochMs === undefined) return own
   const origin = originOf(source)
-  return own?.origin === origin ? own : [...entries.values()].map(readCopy).find((copy) => copy.origin === origin)
+  if (own?.origin === origin) return own
+  const found = [...entries.values()].map(readCopy).find((copy) => copy.origin === origin)
+  return found ?? (own?.removedEpochMs === undefined ? own : undefined)
 }
 
 const extendedLists = new WeakMap<AccessList, { readonly copy: ListCopy; readonly list: AccessList }>()

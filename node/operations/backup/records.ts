@@ -1,8 +1,10 @@
 /** Saves and restores the tables that `coverage.ts` declares as copied. */
+import { hash } from 'node:crypto'
 import { restoreMessages } from '../../../messages/en/restore.ts'
 import type { Message } from '../../../messages/message.ts'
 import { parseJson } from '../../base/json/parse.ts'
 import type { Fields } from '../../state/codec/fields.ts'
+import type { ListCopy } from '../../state/list-copies.ts'
 import type { ClusterState } from '../../state/machine/state.ts'
 import { readTableWrites, recordLimits, recordTables, type RecordWrite, type TableWrites } from '../../state/records.ts'
 import { keyNameOf, ownKeyRecord } from '../../traffic/certificates/former-keys.ts'
@@ -55,7 +57,8 @@ export function planRecords(saved: TableWrites, state: ClusterState, sealer: Sea
   const [added, leftOut]: [Message[], Message[]] = [[], []]
   for (const { table, label, sealedFor, expires, level = 0 } of copiedTables) {
     const { entries } = state.records(table)
-    const missing = (saved[table] ?? []).flatMap(({ key, value }) => {
+    const missing = (saved[table] ?? []).flatMap(({ key: savedKey, value }) => {
+      const key = table === 'lists' ? keyOfCopy(savedKey, value, entries.get(savedKey)?.value) : savedKey
       if (value === null || entries.has(key) || (expires === true && endOf(value) <= nowEpochMs)) return []
       if (table === 'former-keys' && key === keyNameOf(sealer)) return []
       if (sealedFor === undefined) return { key, value }
@@ -71,6 +74,16 @@ export function planRecords(saved: TableWrites, state: ClusterState, sealer: Sea
     added.push(label({ count: missing.length }))
   }
   return { records, added, leftOut }
+}
+
+/** A list of this name may have other URLs here. The restored source finds its copy under any key. */
+function keyOfCopy(key: string, saved: string | null, held: string | undefined): string {
+  const originIn = (value: string | null = null): string | undefined =>
+    (parseJson(value ?? '') as Partial<ListCopy> | undefined)?.origin
+  const origin = originIn(saved)
+  return origin === undefined || held === undefined || originIn(held) === origin
+    ? key
+    : `restored/${hash('sha256', origin)}`
 }
 
 const endOf = (value: string): number => (parseJson(value) as { untilEpochMs?: number } | undefined)?.untilEpochMs ?? 0

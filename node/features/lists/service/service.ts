@@ -1,5 +1,6 @@
 /** On the leader: downloads the lists of `listSources`, and stores the good ones for all nodes. */
 import { causeOf, MessageError } from '../../../../messages/message.ts'
+import type { Reason } from '../../../../messages/reason.ts'
 import { explainConnectionError } from '../../../base/http-client/connection-error.ts'
 import { inSlices, inTurn } from '../../../base/slices/slices.ts'
 import { fieldsUsingList } from '../../../config/schema/list-uses.ts'
@@ -37,6 +38,10 @@ interface Job {
   /** The log index of the last upload of its authority. */
   uploadIndex?: number | undefined
 }
+
+/** Names the URL by its origin and position, because its path or query may hold a token. */
+const failureAt = ({ urls }: ListSource, at: number, cause: Reason): MessageError =>
+  new MessageError(listsMessages.failed({ url: `${new URL(urls[at]!).origin} (urls[${at}])`, cause }))
 
 export class ListService implements Service {
   readonly #context: ClusterServiceContext
@@ -150,15 +155,19 @@ export class ListService implements Service {
     job.dueMs = Math.min(job.dueMs, performance.now() + waitMs)
   }
 
-  /** An error names the URL without its query, which may hold a token. */
-  async #read<Result>(text: string, maxBytes: number, read: (got: Download) => Promise<Result>): Promise<Result> {
-    const url = new URL(text)
+  async #read<Result>(
+    source: ListSource,
+    at: number,
+    maxBytes: number,
+    read: (got: Download) => Promise<Result>,
+  ): Promise<Result> {
+    const url = new URL(source.urls[at]!)
     try {
       return await read(await download(url, maxBytes, this.#stopping.signal))
     } catch (error) {
       const cause =
         (error instanceof MessageError ? undefined : explainConnectionError(error)) ?? causeOf(error as Error)
-      throw new MessageError(listsMessages.failed({ url: url.origin + url.pathname, cause }))
+      throw failureAt(source, at, cause)
     }
   }
 
@@ -168,12 +177,13 @@ export class ListService implements Service {
     const known = copyOf(source, this.#context.cluster.state())
     const networks = new Set<string>()
     const versions: number[] = []
-    for (const [at, url] of source.urls.entries())
-      await this.#read(url, maxAddressBytes, async ({ body, modifiedEpochMs }) => {
+    const older: number[] = []
+    for (const at of source.urls.keys())
+      await this.#read(source, at, maxAddressBytes, async ({ body, modifiedEpochMs }) => {
         const published = await inSlices(readAddresses(body.toString(), source.select))
         const version = published.version || modifiedEpochMs
         const previous = (known?.origin === origin && known.versions?.[at]) || 0
-        if (version > 0 && version < previous) throw new MessageError(listsMessages.older())
+        if (version > 0 && version < previous) older.push(at)
         versions.push(version || previous)
         for (const network of published.networks) networks.add(network)
         if (networks.size > recordLimits.value / 8)
@@ -183,6 +193,8 @@ export class ListService implements Service {
     await inSlices(checkCoverage(items))
     // A server that dates each response anew must not cause a write each time.
     const isSame = known?.origin === origin && known.items.join() === items.join()
+    // Mirrors give the same list different dates.
+    if (!isSame && older.length > 0) throw failureAt(source, older[0]!, listsMessages.older())
     await this.#store(job, { origin, items, versions: isSame ? (known.versions ?? versions) : versions })
   }
 
@@ -192,8 +204,8 @@ export class ListService implements Service {
     const authority = this.#authority(source)
     if (authority === undefined) return
     const results = await Promise.allSettled(
-      source.urls.map((url) =>
-        this.#read(url, stateLimits.certificateBytes, ({ body }) =>
+      source.urls.map((_url, at) =>
+        this.#read(source, at, stateLimits.certificateBytes, ({ body }) =>
           inTurn(() => verifiedLists(body, authority, Date.now())),
         ),
       ),
@@ -240,7 +252,8 @@ export class ListService implements Service {
     const value = copy && JSON.stringify(copy)
     const stored = cluster.state().records('lists').entries.get(key)
     if (value === stored?.value) return
-    if (value !== null && value.length > recordLimits.value - 64)
+    // The margin is for the mark of a removed source.
+    if (value !== null && copy?.removedEpochMs === undefined && value.length > recordLimits.value - 64)
       throw new MessageError(listsMessages.tooLarge({ max: recordLimits.value }))
     const writes = [{ key, value, expect: stored?.version ?? 0 }]
     await this.#submit({ kind: 'records', level, actor: cluster.systemActor, table: 'lists', writes })
@@ -258,17 +271,7 @@ export class ListService implements Service {
     for (const [key, record] of state.records('lists').entries) {
       if (this.#jobs.has(key)) continue
       const copy = readCopy(record)
-      if (copy.removedEpochMs === undefined) {
-        const value = JSON.stringify({ ...copy, removedEpochMs: Date.now() })
-        const writes = [{ key, value, expect: record.version }]
-        return this.#submit({
-          kind: 'records',
-          level,
-          actor: this.#context.cluster.systemActor,
-          table: 'lists',
-          writes,
-        })
-      }
+      if (copy.removedEpochMs === undefined) return this.#write(key, { ...copy, removedEpochMs: Date.now() })
       if (Date.now() - copy.removedEpochMs < keepRemovedMs) continue
       if (!this.#sources?.some((source) => copyOf(source, state) === copy)) return this.#write(key, null)
     }
