@@ -136,8 +136,6 @@ export const NodeReport = Type.Object({
         detail: Type.String(),
         detailCoded: CodedMessage,
         sites: Type.Optional(List(Type.String({ description: 'An affected host name, in lower case.' }))),
-        listeners: Type.Optional(List(Type.String({ description: 'An affected listener.' }))),
-        pools: Type.Optional(List(Type.String({ description: 'An affected pool.' }))),
         isSecondary: Type.Optional(
           Type.Boolean({ description: 'It only repeats problems of VIPs, listeners or pools.' }),
         ),

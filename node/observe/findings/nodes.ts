@@ -103,7 +103,7 @@ function* checkReport(id: string, report: NodeReport, { document }: Evidence): G
   if (troubles === undefined && report.degraded !== '')
     yield finding('warning', 'node-degraded', id, { detail: messageAt(report, 'degraded'), stage: 'warning' })
   for (const trouble of troubles?.filter(({ condition }) => isCondition(condition)) ?? []) {
-    const { severity, condition, object, sites, listeners, pools, isSecondary } = trouble
+    const { severity, condition, object, sites, isSecondary } = trouble
     // A monitor fails while its site is out of service.
     const monitored = condition === 'monitor-failing' ? (sites ?? []) : []
     const outages = monitored
@@ -115,7 +115,7 @@ function* checkReport(id: string, report: NodeReport, { document }: Evidence): G
     if (condition === 'syslog-failing')
       for (const topics of [dueTo, explains]) topics.push(`collector/${object.slice(id.length + 1)}`)
     const detail = messageAt(trouble, 'detail')
-    const more = { detail, stage: severity, sites, listeners, pools, dueTo, explains }
+    const more = { detail, stage: severity, sites, dueTo, explains }
     if (condition !== 'clients-missing') yield finding(severity, condition, object, more)
     else {
       const traffic = [{ code: 'holder-fault', object, ...coded('detail', detail) }] as const
