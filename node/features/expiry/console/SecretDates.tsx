@@ -23,7 +23,7 @@ export function SecretDates() {
       note={t('datesNote')}
       testId="secret-dates"
       pointers={[pointer]}
-      holds={[notes.length > 0]}
+      holds={notes.map(({ path }) => path)}
     >
       <Stack gap="sm">
         <EntryList
