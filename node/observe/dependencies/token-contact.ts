@@ -58,6 +58,10 @@ export class TokenContact extends CheckedContact {
     // Clients can use up the provider's rate limit.
     if (status === 429) return
     this.#rejectsUnknownCodes = status !== 500
-    if (this.#refusalSeenBy !== 'login') this.succeeded()
+    if (this.#refusalSeenBy === 'login') return
+    const { lastSuccessEpochMs, isFailing } = this
+    this.succeeded()
+    // Another node would take this success for the repair of a refusal that its logins have seen.
+    if (!isFailing) this.lastSuccessEpochMs = lastSuccessEpochMs
   }
 }
