@@ -122,9 +122,3 @@ function canonicalName(name: DerValue | undefined): string {
   const parts = (inside(name, tags.sequence) ?? []).map((part) => (inside(part, tags.set) ?? []).map(attributeOf))
   return JSON.stringify(parts.map((part) => part.map((text) => text.toLowerCase()).sort()))
 }
-
-/** Those of the lists, in PEM, that one of the CAs has issued. */
-export function listsIssuedBy(authorities: readonly X509Certificate[], revocations: string): string {
-  const blocks = revocationBlocks(revocations).filter((pem) => revocationFaults([pem], authorities).length === 0)
-  return blocks.map((pem) => `${pem.trim()}\n`).join('')
-}

@@ -221,8 +221,10 @@ test('an upload without revocation lists keeps those that a URL refreshes, and o
   await ready(world)
   const revocations = await makeRevocations(root, [web])
   const other = await makeCertificate('Other', { ca: true })
-  const upload = async (name: string, certificates: string): Promise<CertificateResult> =>
-    (await put(world, name, { kind: 'authority', certificates })).body as CertificateResult
+  const upload = async (name: string, certificates: string): Promise<CertificateResult> => {
+    const request = { body: { kind: 'authority', certificates }, token: await world.token('administrator') }
+    return (await call(world.api, 'PUT', `/certificates/${name}`, request)).body as CertificateResult
+  }
   for (const name of ['refreshed', 'manual'])
     await put(world, name, { kind: 'authority', certificates: root.pem, revocations })
   const listSources = [{ authority: 'refreshed', urls: ['http://pki.test/root.crl'] }]
@@ -234,6 +236,22 @@ test('an upload without revocation lists keeps those that a URL refreshes, and o
   t.is(extended.certificate.revocationLists, 1)
   t.regex(extended.warnings.join(), /CN=Other/)
   t.is((await upload('refreshed', other.pem)).certificate.revocationLists, 0)
+})
+
+test('a rollback of an authority keeps the revocation list that a URL refreshes', async (t) => {
+  const world = t.context
+  await ready(world)
+  const revocations = await makeRevocations(root, [web])
+  await put(world, 'staff', { kind: 'authority', certificates: root.pem })
+  const { body } = await put(world, 'staff', { kind: 'authority', certificates: root.pem, revocations })
+  const listSources = [{ authority: 'staff', urls: ['http://pki.test/root.crl'] }]
+  t.is((await putConfig(world, { haechi: 1, listSources }, '"1"', 'administrator')).status, 200)
+  const response = await call(world.api, 'POST', '/certificates/staff/rollback', {
+    headers: { 'if-match': `"${(body as CertificateResult).certificate.version}"` },
+    token: await world.token('administrator'),
+  })
+  t.is(response.status, 200, response.text)
+  t.is((response.body as CertificateResult).certificate.revocationLists, 1)
 })
 
 test('a pool’s certificate cannot be replaced by one without clientAuth, and a dry run says so too', async (t) => {

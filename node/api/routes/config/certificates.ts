@@ -49,7 +49,7 @@ import type {
 } from '../../contract/types.ts'
 import { changesMessages } from '../../../../messages/en/changes.ts'
 import { hasRole } from '../../../changes/authorization/principal.ts'
-import { listsIssuedBy } from '../../../traffic/certificates/revocation-list.ts'
+import { withRefreshedLists } from './refreshed-lists.ts'
 import { clientUsageFault, lacksClientAuth } from '../../../traffic/certificates/client-usage.ts'
 
 type Body = Static<typeof CertificateBody>
@@ -235,14 +235,6 @@ export async function putCertificate(
   )
 }
 
-/** An upload without revocation lists keeps those of `listSources`. Otherwise revoked clients would get in meanwhile. */
-function withRefreshedLists(content: CertificateContent, state: ClusterState): CertificateContent {
-  const known = state.certificate(content.name)
-  if (content.kind !== 'authority' || content.revocations !== '' || known?.kind !== 'authority') return content
-  if (state.document.listSources?.some(({ authority }) => authority === content.name) !== true) return content
-  return { ...content, revocations: listsIssuedBy(certificatesOf(content.certificates), known.revocations) }
-}
-
 /** Whether the body has a certificate without its key. */
 function needsKey({ certificate, key }: Body): boolean {
   return certificate !== undefined && key === undefined && !certificate.includes('PRIVATE KEY-----')
@@ -268,10 +260,11 @@ async function rollBack(
   const warnings = [...currentWarnings(before), ...(unfit === undefined ? [] : [unfit])]
   const said = { ...codedList('warnings', warnings), ...(await effectsOf(known, before, state)) }
   if (isDry) return planned(reply, known, before, said, context)
+  const content = withRefreshedLists(before, state)
   const outcome = await submitAsCaller(reply, context, {
-    kind: 'certificate-rollback',
-    level: replacedLevel,
-    name,
+    ...(content === before
+      ? { kind: 'certificate-rollback', level: replacedLevel, name }
+      : { kind: 'certificate-put', level: certificateLevel, certificate: content }),
     expect: known.index,
     ...coded('summary', summaryOf(before)),
   })
