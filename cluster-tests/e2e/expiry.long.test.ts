@@ -1,15 +1,22 @@
 /** Eleven years of a cluster under libfaketime: each dated thing renews itself, or warns a default destination in time. */
+import 'reflect-metadata'
 import { execFileSync, spawn } from 'node:child_process'
+import { X509Certificate } from 'node:crypto'
 import { once } from 'node:events'
 import { globSync, renameSync, writeFileSync } from 'node:fs'
 import { get } from 'node:https'
 import { networkInterfaces } from 'node:os'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
+import { Extension } from '@peculiar/x509'
 import test, { type ExecutionContext } from 'ava'
 import type { AuthorityView, ConfigView, ExpiryView, FindingsView } from '../../node/api/contract/types.ts'
+import { ocspRequest } from '../../node/traffic/certificates/ocsp.ts'
 import { dayMs, makeCertificate, makeRevocations } from '../../node/traffic/certificates/testing/chain.ts'
+import { respond } from '../../node/traffic/certificates/testing/responder.ts'
 import { untilWith } from '../../testing/until.ts'
+import { edgeToken, startMesh } from '../interop/consul-mesh.ts'
+import { consulProgram } from '../interop/consul.ts'
 import { startKnot } from '../interop/knot.ts'
 import { startPebble } from '../interop/pebble.ts'
 import { scratchDirectory, testWith } from '../interop/programs.ts'
@@ -52,7 +59,7 @@ async function startSite(t: ExecutionContext) {
   execFileSync('ip', ['address', 'replace', `${host}/32`, 'dev', 'lo'])
   const clock = join(scratchDirectory(t), 'clock')
   const setDay = (day: number): void => {
-    writeFileSync(`${clock}.new`, `+${day}d\n`)
+    writeFileSync(`${clock}.new`, `+${Math.round(day * 86_400)}\n`)
     renameSync(`${clock}.new`, clock)
   }
   setDay(0)
@@ -102,7 +109,17 @@ async function run(t: ExecutionContext): Promise<void> {
   await putPair('chained', forever, 300)
   await putPair('console', 400)
   await putPair('spare', 20)
-  await putList(7)
+  await putList(15)
+  const mustStaple = new Extension('1.3.6.1.5.5.7.1.24', false, Buffer.from('3003020105', 'hex'))
+  const stapled = await makeCertificate('stapled', { issuer: root, names: ['stapled.test'], extensions: [mustStaple] })
+  const request = ocspRequest(new X509Certificate(stapled.pem), new X509Certificate(root.pem))
+  const response = respond(request, { issuer: root, serial: stapled.certificate.serialNumber, days: 30 })
+  await write('PUT', '/certificates/stapled', {
+    certificate: stapled.pem + root.pem,
+    key: stapled.keyPem,
+    ocspResponse: Buffer.from(response).toString('base64'),
+  })
+  const mesh = await startMesh(t, '127.13.61.9')
   await putAuthority('partners', root.pem + partner.pem)
   await putAuthority('test-ca', pebble.authorityPem)
   const secure = (name: string, port: number, certificates: string[], authority: string) => ({
@@ -113,10 +130,13 @@ async function run(t: ExecutionContext): Promise<void> {
     tls: { certificates, clientAuth: { mode: 'required', authority } },
     routes: [{ name: 'all', respond: { status: 200, body: 'hello' } }],
   })
-  const listeners = [secure('staff', 8443, ['bought'], 'staff'), secure('partners', 8444, ['chained'], 'partners')]
+  const listeners = [
+    secure('staff', 8443, ['bought'], 'staff'),
+    secure('partners', 8444, ['chained', 'stapled'], 'partners'),
+  ]
   const alarms = (secret: string) => ({ webhooks: [{ name: 'ops', url: `http://${receiver}:9099/`, secret }] })
   const lasting = { haechi: 1, vips: [{ name: 'main', address: vip }], console: { certificate: 'console' }, listeners }
-  await write('PUT', '/config', {
+  const withAcme = {
     ...lasting,
     alarms: alarms('a long random text'),
     listeners: [...listeners, { name: 'plain', vip: 'main', port: 8080, redirectToHttps: 8443 }],
@@ -125,6 +145,13 @@ async function run(t: ExecutionContext): Promise<void> {
       accounts: [{ name: 'main', directory: pebble.directoryUrl, authority: 'test-ca', agreeToTerms: true }],
       certificates: [{ name: 'auto', hosts: ['auto.example.test'] }],
     },
+  }
+  await write('PUT', '/config', {
+    ...withAcme,
+    discovery: { consul: [{ name: 'main', url: mesh.url, token: edgeToken, identity: 'edge' }] },
+    pools: [
+      { name: 'mesh', discover: [{ name: 'web', type: 'consul', connection: 'main', service: 'web', connect: true }] },
+    ],
   })
   const { body: made } = await write<{ id: string; token: string }>('POST', '/tokens', {
     name: 'hook',
@@ -152,6 +179,7 @@ async function run(t: ExecutionContext): Promise<void> {
     (await entries()).some((one) => one.name === 'auto' && one.renewedBy === 'haechi'),
   )
   await pebble.stop()
+  await until('Consul has issued', async () => (await entries()).some(({ name }) => name === 'consul:main'))
 
   const served = async (): Promise<void> => {
     for (const port of [8443, 8444])
@@ -180,9 +208,14 @@ async function run(t: ExecutionContext): Promise<void> {
     await served()
     t.log(`day ${day}: ${condition} ${object}`)
   }
-  await warns(2, 'certificate-expiring', 'staff')
+  // Consul's clock stands still, so it never renews its three-day certificate.
+  await warns(2.9, 'certificate-expiring', 'consul:main')
+  await write('PUT', '/config', withAcme)
+  await warns(11, 'certificate-expiring', 'staff')
   t.regex((await cluster.haechi('node2', 'certificate', 'list')).output, /staff .* \(revocation list\)/)
   await putList(forever)
+  await warns(21, 'dependency-expiring', 'ocsp-response/stapled')
+  await putPair('stapled', forever)
   await warns(47, 'acme-failing', 'auto')
   await write('PUT', '/config', { ...lasting, alarms: alarms(jwtUntil(500)) })
   await warns(77, 'dependency-expiring', 'api-token/admin/hook')
@@ -245,5 +278,5 @@ async function run(t: ExecutionContext): Promise<void> {
   )
 }
 
-if (library !== undefined && isIsolated) testWith('pebble', 'knotd')(title, run)
+if (library !== undefined && isIsolated) testWith('pebble', 'knotd', consulProgram)(title, run)
 else test.skip(`${title} (needs libfaketime and a network namespace)`, () => undefined)
