@@ -67,8 +67,8 @@ class NetConnection implements Connection, Writer {
     this.socket = socket
     socket.setNoDelay(true)
     socket.on('end', () => {
-      // A write consumed the socket error, so this only looks like a clean end. So does the end after a TLS alert.
-      if (this.#broken || this.#error.includes('_ALERT_')) socket.destroy()
+      // A write consumed the socket error, so this only looks like a clean end.
+      if (this.#broken) socket.destroy()
       else this.owner.ended(this)
     })
     socket.on('error', (error) => (this.#error = codeOf(error)))

@@ -202,6 +202,8 @@ export class TlsConnection implements Connection {
   }
 
   #peerEnded(socket: TLSSocket): void {
+    // Node leaves the socket open after a fatal alert, with which a TLS 1.3 server rejects a client certificate.
+    if (this.#error.includes('_ALERT_')) return void socket.destroy()
     // A write consumed the socket error, so this only looks like a clean end.
     if (this.#broken) socket.destroy()
     else this.owner.ended(this)
