@@ -34,7 +34,7 @@ export function* readAddresses(body: string, select: string | undefined): Steps<
 function* readLines(text: string): Steps<string[]> {
   const networks: string[] = []
   let line = 0
-  for (const [content] of text.matchAll(/[^\n]*\n?/g)) {
+  for (const [content] of text.matchAll(/[^\r\n]*\r?\n?/g)) {
     if (++line % 256 === 0) yield
     const entry = content.split(/[#;]/, 1)[0]!.trim()
     if (entry === '') continue

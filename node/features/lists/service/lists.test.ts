@@ -27,6 +27,7 @@ function read(body: string | object, select?: string): readonly string[] {
 
 test('addresses are read from text and from the JSON of CDNs', (t) => {
   t.deepEqual(read(`\uFEFF# ranges\r\n${v4} ; one\r\n\r\n${v6}`), [v4, v6])
+  t.deepEqual(read(`${v4} # one\r${v6}\r`), [v4, v6])
   t.deepEqual(read({ result: { ipv4_cidrs: [v4], ipv6_cidrs: [v6], etag: 'a8e4' }, success: true }), [v4, v6])
   t.deepEqual(read({ addresses: [v4], ipv6_addresses: [v6] }), [v4, v6])
   t.deepEqual(read(aws, 'CLOUDFRONT'), [v4, v6])
