@@ -38,7 +38,7 @@ export async function sendViaProxy(proxy: ProxyServer, url: URL, options: SendOp
   try {
     if (url.protocol === 'https:') {
       const tls = { ...(rest as ConnectionOptions), socket, host, servername: isIP(host) ? '' : host }
-      return await send(url, { ...options, ...common, defaultPort: 443, createConnection: () => connectTls(tls) })
+      return await send(url, { ...options, ...common, defaultPort: 443, createConnection: () => secure(socket, tls) })
     }
     const response = await send(url, {
       ...rest,
@@ -56,6 +56,19 @@ export async function sendViaProxy(proxy: ProxyServer, url: URL, options: SendOp
     socket.destroy()
     throw error
   }
+}
+
+/**
+ * Node refuses a request on a socket with unread bytes, which a fast server's handshake would be. So the tunnel counts
+ * as connecting, and the handshake waits, until the request has its socket.
+ */
+function secure(tunnel: Socket, options: ConnectionOptions): Socket {
+  Object.assign(tunnel, { connecting: true })
+  setImmediate(() => {
+    Object.assign(tunnel, { connecting: false })
+    if (!tunnel.destroyed) tunnel.emit('connect')
+  })
+  return connectTls(options)
 }
 
 /** Connects to the proxy, and for `https` through it. */
