@@ -23,8 +23,8 @@ test('haechi run refuses it, and names the field and the cause', async (t) => {
   t.regex('error' in read ? read.error : '', /acme\.yaml:\d+:\d+: \/acme: needs a cluster/)
 })
 
-test('acme-delegated.yaml answers dns-01 from its own zone, without a provider', (t) => {
-  const read = validateDocument(parse(readFileSync(join(file, '../acme-delegated.yaml'), 'utf8')))
+test('acme-delegated.yaml solves dns-01 from its own zone, without a provider', (t) => {
+  const read = validateDocument(parse(readFileSync(join(file, '..', 'acme-delegated.yaml'), 'utf8')))
   if (!read.ok) throw new Error(JSON.stringify(read.problems))
   t.like(plansOf(read.document).get('wiki'), { challenge: 'dns-01', provider: undefined, profile: 'shortlived' })
 })

@@ -13,7 +13,7 @@ import { LoopbackCluster } from '../e2e/loopback-cluster.ts'
 import { secureRequest } from './tls.ts'
 
 const until = untilWith({ timeoutMs: 40_000, everyMs: 200, retriesErrors: true })
-const example = parse(readFileSync(join(import.meta.dirname, '../../docs/examples/list-sources.yaml'), 'utf8'))
+const example = parse(readFileSync(join(import.meta.dirname, '../../docs/examples', 'list-sources.yaml'), 'utf8'))
 const [host, address] = ['127.13.91.1', '127.13.91.100']
 const ranges = (network: string): string =>
   JSON.stringify({ prefixes: [{ ip_prefix: network, service: 'CLOUDFRONT_ORIGIN_FACING' }] })

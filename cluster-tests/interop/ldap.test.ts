@@ -282,7 +282,7 @@ test('an outage suspends directory users after a time, removes nobody, and lets 
   t.like(await cluster.signIn('admin', cluster.password), { status: 200 })
   await cluster.untilRole(token, 'none')
   await cluster.until('node1', 'it reports the outage', (status) =>
-    JSON.stringify(status).includes('cannot be checked'),
+    JSON.stringify(status).includes('Outside service console-ldap/console is failing'),
   )
   t.regex(String((await cluster.api('node1', 'GET', '/metrics')).body), /sign_ins_total\{result="unavailable"\} [1-9]/)
   await cluster.configure(settings())
