@@ -52,3 +52,10 @@ test.serial('limits: an idle client may send a burst of 200 requests, and then 1
   const most = 200 + ((performance.now() - started) / 1000) * 100 + 1
   t.true(served >= 200 && served <= most, `${served} served, at most ${most}`)
 })
+
+test.serial('limits: a client that searches in a loop is slowed down, and never refused', async (t) => {
+  const example = await startExample(t, 'limits')
+  const started = performance.now()
+  for (let i = 0; i < 30; i++) t.is((await example.request({ path: '/search' })).status, 200)
+  t.true(performance.now() - started >= 2000)
+})

@@ -28,12 +28,11 @@ listeners:
     pool: web
     deny: [offenders]
     maxConnectionsPerSource: 20
-    # Each client: 100 requests per second, with a burst of 200. Beyond the first 150, requests are delayed.
+    # Each client: 100 requests per second, with a burst of 200.
     rateLimit:
       requests: 100
       per: 1s
       burst: 200
-      delayAfter: 150
     routes:
       # Against password guessing: three attempts, then one per minute.
       - name: login
@@ -43,6 +42,15 @@ listeners:
           requests: 1
           per: 1m
           burst: 3
+      # Beyond the first five, searches are delayed to ten per second, and refused only if the burst is full.
+      - name: search
+        paths: [/search]
+        pool: web
+        rateLimit:
+          requests: 10
+          per: 1s
+          burst: 20
+          delayAfter: 5
       # Each API key has its own limit, regardless of the client address.
       - name: api
         paths: [/api]
