@@ -551,6 +551,16 @@ test('member drain --wait: returns when all nodes have applied it and nothing is
   t.like(await drain(0), { code: 0, out: 'web/b gets no new clients, and has no active connections (revision 3).\n' })
 })
 
+test('member drain --wait: fails while sticky clients remain, although nothing is active', async (t) => {
+  const { haechi, file, node } = t.context
+  await haechi(`config apply -f ${file('c.yaml', good)} --yes`)
+  const member = { ...memberOf('b', 'draining'), drained: false, sticky: { clients: 3, quietAtEpochMs: Date.now() } }
+  node.overview = () => overviewOf({ pools: [poolOf('web', member)] })
+  const { code, err } = await haechi('member drain web/b --timeout 1ms')
+  t.is(code, 1)
+  t.regex(err, /sticky clients: at least 3, drained at \d\d:\d\d:\d\d if no request comes/)
+})
+
 test('pool list and listener list: one row each, and the failing member is named', async (t) => {
   const { haechi, file, node } = t.context
   t.is((await haechi('pool list')).out, 'There are no pools.\n')

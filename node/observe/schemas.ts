@@ -269,6 +269,23 @@ export const MemberView = Type.Object({
     }),
   ),
   active: Type.Number(),
+  drained: Type.Optional(
+    Type.Boolean({
+      description:
+        'Present while it is draining or disabled. True: nothing is active on any node, and requests have stopped; with sticky clients, for a minute.',
+    }),
+  ),
+  sticky: Type.Optional(
+    Type.Object(
+      {
+        clients: Type.Integer({
+          description: 'At least this many have used it lately, counted by session table key, else by address.',
+        }),
+        quietAtEpochMs: Type.Number({ description: 'When it will have had no request for a minute, if none comes.' }),
+      },
+      { description: 'Present while a draining member waits for its sticky clients to leave.' },
+    ),
+  ),
   requestsPerSecond: Type.Number(),
   errorsPerSecond: Type.Number({ description: 'Failed attempts, including those that were retried successfully.' }),
   serverErrorsPerSecond: Type.Optional(serverErrorsPerSecond),

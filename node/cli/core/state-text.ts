@@ -1,6 +1,6 @@
 /** The traffic and redundancy states and the figures of a service, as `haechi status` and `haechi top` print them. */
 import type { ListenerView, MemberView, OverviewState, PoolView, ServiceView } from '../../api/contract/types.ts'
-import { healthColours, paint, printable, type Terminal } from './terminal.ts'
+import { healthColours, localTime, paint, printable, type Terminal } from './terminal.ts'
 import { isUnixAddress } from '../../config/values/unix-address.ts'
 
 type Part = OverviewState[keyof OverviewState]
@@ -66,13 +66,35 @@ export function errorsOf(row: { readonly errorsPerSecond: number; readonly serve
 
 const hasHighErrorRate = (service: ServiceView | undefined): boolean => (service?.errorRatio ?? 0) >= 0.01
 
-type MemberState = Pick<MemberView, 'health' | 'slow' | 'standby' | 'failure'>
+type MemberState = Pick<MemberView, 'health' | 'slow' | 'standby' | 'failure' | 'drained' | 'sticky'>
+
+type Draining = Pick<MemberView, 'active' | 'drained' | 'sticky'>
+
+/** What draining or disabled members still wait for; undefined: nothing. Older nodes report only `active`. */
+export function remainingText(members: readonly Draining[]): string | undefined {
+  const active = members.reduce((sum, one) => sum + one.active, 0)
+  const sticky = members.flatMap((one) => one.sticky ?? [])
+  const parts = active === 0 ? [] : [`active requests and connections: ${active}`]
+  // One client may use several pools of a server.
+  const clients = sticky.reduce((most, one) => Math.max(most, one.clients), 0)
+  if (clients > 0) parts.push(`sticky clients: at least ${clients}`)
+  const quietAt = sticky.reduce((last, one) => Math.max(last, one.quietAtEpochMs), 0)
+  if (quietAt > 0) parts.push(`drained at ${localTime(quietAt).slice(11)} if no request comes`)
+  if (parts.length > 0) return parts.join(', ')
+  return members.some(({ drained }) => drained === false) ? 'requests have not stopped yet' : undefined
+}
 
 /** A member that is up, but fails requests or is slow, must not look healthy. */
-export function healthText(terminal: Terminal, { health, slow, standby, failure }: MemberState): string {
+export function healthText(
+  terminal: Terminal,
+  { health, slow, standby, failure, drained, sticky }: MemberState,
+): string {
   if (failure !== undefined) return paint(terminal, 'red', 'failing')
   if (standby === true) return paint(terminal, 'dim', 'standby')
-  return slow === true ? paint(terminal, 'yellow', 'slow') : paint(terminal, healthColours[health] ?? 'dim', health)
+  if (slow === true) return paint(terminal, 'yellow', 'slow')
+  const clients = sticky !== undefined && sticky.clients > 0 ? `, ${sticky.clients}+ clients` : ''
+  const progress = health === 'draining' && drained === true ? ', done' : clients
+  return paint(terminal, healthColours[health] ?? 'dim', health) + progress
 }
 
 /** Follows a count of members that are up, as in `2/2, 1 failing`. Empty if none is failing or slow. */

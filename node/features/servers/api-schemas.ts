@@ -17,6 +17,9 @@ export const ServerView = Type.Object({
   hostNames: List(Type.String({ description: 'A DNS name by which members reach this address.' })),
   state,
   active: Type.Number({ description: 'Requests and connections in progress, in all pools.' }),
+  drained: Type.Optional(
+    Type.Boolean({ description: 'Present unless it is enabled: whether all its members are drained.' }),
+  ),
   members: List(
     Type.Object({
       pool: Type.String(),
@@ -25,6 +28,8 @@ export const ServerView = Type.Object({
       port: Type.Integer(),
       health: MemberHealth,
       active: Type.Number(),
+      drained: MemberView.properties.drained,
+      sticky: MemberView.properties.sticky,
       slow: MemberView.properties.slow,
       standby: MemberView.properties.standby,
       failure: MemberView.properties.failure,

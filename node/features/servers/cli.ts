@@ -14,6 +14,7 @@ import {
   impairedText,
   isFailing,
   latencyText,
+  remainingText,
   standbyText,
 } from '../../cli/core/state-text.ts'
 import { Failure, table, type Terminal } from '../../cli/core/terminal.ts'
@@ -53,7 +54,7 @@ export function addServerCommands(program: Command, context: CommandContext): vo
       const view = await api.call<ServerView>('GET', pathOf(address))
       const addresses = [...new Set(view.members.map((member) => member.address))]
       const findings = await ownFindingsText(api, terminal, ...addresses.map((one) => ({ server: one })))
-      context.print(command, view, () => `${findings}${view.address}: ${view.state}\n\n${memberTable(terminal, view)}`)
+      context.print(command, view, () => `${findings}${stateLine(view)}\n\n${memberTable(terminal, view)}`)
     })
   for (const change of changes) addChange(server, change, context)
 }
@@ -109,6 +110,11 @@ function addChange(
   )
 }
 
+function stateLine({ address, state, drained, members }: ServerView): string {
+  const progress = drained === false ? (remainingText(members) ?? 'it is in service') : 'drained'
+  return `${address}: ${state}${drained === undefined ? '' : ` (${progress})`}`
+}
+
 function poolList({ members }: ServerView): string {
   const pools = [...new Set(members.map(({ pool }) => pool))]
   const more = pools.length > maxNamedPools ? ` and ${pools.length - maxNamedPools} more` : ''
@@ -129,7 +135,7 @@ function serverTable(terminal: Terminal, views: readonly ServerView[], pager: Pa
     ['SERVER', 'STATE', '>UP', '>ACTIVE', '>LATENCY', 'POOLS'],
     rows.map((view) => [
       [view.address, ...view.hostNames].join(' '),
-      view.state,
+      view.state + (view.drained === false ? ', in use' : ''),
       `${view.members.filter(({ health }) => health === 'up').length}/${view.members.length}` +
         impairedText(terminal, view.members) +
         standbyText(terminal, countStandbys(view.members)),

@@ -22,7 +22,8 @@ export function* serverViews(
   const members = new Map<string, ServerView['members'][number][]>()
   const hostNames = new Map<string, Set<string>>()
   for (const pool of pools) {
-    for (const { name, address, port, health, active, slow, standby, failure, latencyMs } of pool.members) {
+    for (const member of pool.members) {
+      const { name, address, port, health, active, drained, sticky, slow, standby, failure, latencyMs } = member
       if (!members.has(address)) members.set(address, [])
       members
         .get(address)!
@@ -33,6 +34,8 @@ export function* serverViews(
           port,
           health,
           active,
+          ...(drained !== undefined && { drained }),
+          ...(sticky && { sticky }),
           ...(slow && { slow }),
           ...(standby && { standby }),
           ...(failure && { failure }),
@@ -57,6 +60,7 @@ export function* serverViews(
       hostNames: [...(hostNames.get(address) ?? [])],
       state: states.get(address) ?? 'enabled',
       active: own.reduce((sum, { active }) => sum + active, 0),
+      ...(states.has(address) && { drained: own.every(({ drained }) => drained === true) }),
       members: own,
     }
   })

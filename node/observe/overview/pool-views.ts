@@ -133,7 +133,7 @@ export class PoolViews {
 
   #poolView({ pool, discovery, view: before, members: current }: Entry): PoolView {
     const { name } = pool
-    const members = current ?? pool.members.map((member, at) => this.#memberView(name, member, before?.members[at]))
+    const members = current ?? pool.members.map((member, at) => this.#memberView(pool, member, before?.members[at]))
     const view: Writable<PoolView> = {
       name,
       balance: pool.balance,
@@ -166,7 +166,7 @@ export class PoolViews {
     return undefined
   }
 
-  #memberView(pool: string, member: Member, before: MemberView | undefined): MemberView {
+  #memberView({ name: pool, persistence }: Pool, member: Member, before: MemberView | undefined): MemberView {
     let first: MemberCounters | undefined
     let active = 0
     for (const { members } of this.#indexes) {
@@ -196,6 +196,12 @@ export class PoolViews {
     if (failure !== undefined) view.failure = failure
     const latencyMs = this.#rates.latencies.meanMs(pool, member.name)
     if (latencyMs !== undefined) view.latencyMs = latencyMs
+    if (view.health === 'draining' || view.health === 'disabled') {
+      const recent = view.health === 'draining' ? this.#rates.recent.of(pool, member.name) : undefined
+      // Without persistence, a client can still be bound to the member, as by NTLM.
+      if (recent !== undefined && (persistence !== undefined || recent.clients > 0)) view.sticky = recent
+      view.drained = first !== undefined && active + requestsPerSecond === 0 && view.sticky === undefined
+    }
     return before !== undefined && isSameMember(view, before) ? before : view
   }
 }
@@ -210,6 +216,9 @@ function isSameMember(a: MemberView, b: MemberView): boolean {
     a.failure?.text === b.failure?.text &&
     a.active === b.active &&
     a.health === b.health &&
+    a.drained === b.drained &&
+    a.sticky?.clients === b.sticky?.clients &&
+    a.sticky?.quietAtEpochMs === b.sticky?.quietAtEpochMs &&
     a.slow === b.slow &&
     a.standby === b.standby &&
     a.healthSinceEpochMs === b.healthSinceEpochMs &&

@@ -8,6 +8,7 @@ import type { TrafficPoint } from '../schemas.ts'
 import type { ListenerCounters, MemberCounters, RouteCounters, ServiceCounters } from '../counters.ts'
 import { FailingMembers } from './failing-members.ts'
 import { MemberLatencies } from './member-latency.ts'
+import { RecentRequests } from './recent-requests.ts'
 import { MemberMap } from '../rows/member-map.ts'
 import { increase, Totals } from '../rows/totals.ts'
 import { addTally, noTally, serviceKey, serviceSamples, servicesOf, tallyOf, type Tally } from './services.ts'
@@ -76,6 +77,7 @@ interface NodeRates {
 export class Rates {
   readonly failing = new FailingMembers()
   readonly latencies = new MemberLatencies()
+  readonly recent = new RecentRequests()
   readonly #nodes = new Map<string, NodeRates>()
   readonly #ring: TrafficPoint[] = []
   /** The last samples of all services, summed over the nodes; oldest first. */
@@ -123,6 +125,7 @@ export class Rates {
     this.#changedAverages = changed.flatMap(poolsInSample)
     for (const pool of this.failing.expire(nowMs)) this.#changedPools.add(pool)
     for (const pool of this.latencies.finishSample(nowMs)) this.#changedPools.add(pool)
+    for (const pool of this.recent.finishSample(nowMs, atEpochMs)) this.#changedPools.add(pool)
     this.#samples++
     this.#ring.push(this.#point(nowMs, atEpochMs))
     if (this.#ring.length > trafficPoints) this.#ring.shift()
@@ -195,7 +198,7 @@ export class Rates {
     const wasComplete = known !== undefined && before?.report.incomplete !== true
     const interval: Interval = { report, totals, nowMs, seconds: intervalMs / 1000, wasComplete }
     const services = serviceRates(interval)
-    const members = memberRates(interval, this.failing, this.latencies)
+    const members = memberRates(interval, this.failing, this.latencies, this.recent)
     if (report.services === undefined) estimatePools(services, report, members)
     this.#nodes.set(id, {
       report,
@@ -337,13 +340,17 @@ function memberRates(
   { report, totals, nowMs, seconds, wasComplete }: Interval,
   failing: FailingMembers,
   latencies: MemberLatencies,
+  recent: RecentRequests,
 ): MemberMap<MemberRates> {
   const rates = new MemberMap<MemberRates>()
   const failuresOf = (row: MemberCounters): number => row.errorsTotal + row.connectFailuresTotal
+  // Without earlier totals, a request may be of any age.
+  if (!wasComplete) for (const row of report.members) recent.add(row, row.requestsTotal > 0, nowMs)
   totals.members.advance(report.members, nowMs, wasComplete, (row, old) => {
     if (old !== undefined && hasSameTotals(row, old)) return
     failing.add(row, old, nowMs)
     latencies.add(row, old, nowMs)
+    recent.add(row, increase(old?.requestsTotal, row.requestsTotal) > 0, nowMs)
     const requestsPerSecond = increase(old?.requestsTotal, row.requestsTotal) / seconds
     const errorsPerSecond = increase(old && failuresOf(old), failuresOf(row)) / seconds
     const serverErrorsPerSecond = increase(old && serverErrorsOf(old, report), serverErrorsOf(row, report)) / seconds

@@ -4,6 +4,7 @@ import { type Command, InvalidArgumentError, Option } from 'commander'
 import type { ClusterOverview, MemberView } from '../../../api/contract/types.ts'
 import { formatDuration, parseDuration } from '../../../config/values/duration.ts'
 import type { Connection } from '../../core/connection.ts'
+import { remainingText } from '../../core/state-text.ts'
 import { exit, Failure, progress, type Terminal } from '../../core/terminal.ts'
 
 /** The members to wait for. */
@@ -18,7 +19,7 @@ const pollMs = 1000
 
 export const withWaitOptions = (command: Command, noun: string): Command =>
   command
-    .option('--wait', `return only when the ${noun} has no requests or connections left`)
+    .option('--wait', `return only when the ${noun} has no connections left and gets no more requests`)
     .addOption(
       new Option('--timeout <duration>', 'wait at most this long, then exit with 1')
         .argParser(parseTimeout)
@@ -31,7 +32,7 @@ function parseTimeout(text: string): number {
   return ms
 }
 
-/** Resolves when every reachable node has applied `revision`, and the members have no request or connection left. */
+/** Resolves when every reachable node has applied `revision`, and the members are drained. */
 export async function waitUntilDrained(
   { api, label, includes }: Draining,
   revision: number,
@@ -73,6 +74,5 @@ function pendingOf(
   if (late !== undefined) return `node ${late.id} has not applied revision ${revision}`
   const members = pools.flatMap((pool) => pool.members.filter((member) => includes(member, pool.name)))
   if (members.some(({ health }) => health === 'up')) return 'it is in service'
-  const active = members.reduce((sum, one) => sum + one.active, 0)
-  return active === 0 ? undefined : `active requests and connections: ${active}`
+  return remainingText(members)
 }

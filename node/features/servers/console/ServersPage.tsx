@@ -15,6 +15,7 @@ import { useEditing } from '../../../../webui/src/draft/document.tsx'
 import { FindingList } from '../../../../webui/src/findings/FindingList.tsx'
 import { FindingMark, useFindingsOf } from '../../../../webui/src/findings/rows.tsx'
 import { stateAfter, type MemberAction } from '../../../../webui/src/members/actions.ts'
+import { StickyClients } from '../../../../webui/src/members/StickyClients.tsx'
 import { Health, ImpairedMembers, StandbyCount } from '../../../../webui/src/overview/health.tsx'
 import { countImpaired, memberSeverity, severityOf } from '../../../../webui/src/overview/severity.ts'
 import { activeOf, serversOf, type Server } from './model.ts'
@@ -123,7 +124,13 @@ function State({ server }: { readonly server: Server }) {
       </Status>
     )
   }
-  if (up > 0 || activeOf(server) > 0) return <Health health="draining" />
+  if (members.some(({ view }) => view.drained !== true))
+    return (
+      <div>
+        <Health health="draining" />
+        <StickyClients of={members.map(({ view }) => view)} />
+      </div>
+    )
   return state === 'drain' ? <Status kind="off">{t('drained')}</Status> : <Health health="disabled" />
 }
 

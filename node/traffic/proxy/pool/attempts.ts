@@ -13,6 +13,7 @@ import type { MemberPlan } from '../route/table.ts'
 import { clientNameOf } from '../shared/client-name.ts'
 import type { ErrorCode } from '../shared/error-codes.ts'
 import { ListenerField, maxMembers, MemberField, type Shared } from '../shared/memory.ts'
+import { clientHash } from '../shared/sticky-clients.ts'
 import { proxyHeader } from '../transport/proxy-protocol.ts'
 import { withTlsFacts } from '../transport/proxy-tls-facts.ts'
 import { ownSource } from '../transport/transparent-socket.ts'
@@ -110,6 +111,8 @@ export class Attempts implements Waiter {
   /** A client address whose persistence entry is looked up at the next pick. */
   #address: Uint8Array | undefined
   #persistent = false
+  /** The client's address, for counting the clients of a draining member. */
+  #client: Uint8Array | undefined = undefined
   /** The member replaces the client's own, and gets its persistence entry at `confirmMember`. */
   #isReplacement = false
   /** The replacement's `Shared.outages` when it was picked. */
@@ -188,6 +191,7 @@ export class Attempts implements Waiter {
     const pool = this.pool!
     this.key = pool.keyOf(head, head.buffer, address)
     this.identifyForSnat(address)
+    this.#client = address
     this.#persistent = pool.persistence !== undefined
     pool.persistence?.read((this.stick ??= new Stick()), head, head.buffer, address)
   }
@@ -197,7 +201,7 @@ export class Attempts implements Waiter {
     this.key = this.pool!.keyOfAddress(address)
     this.identifyForSnat(address)
     this.#persistent = this.pool!.persistence !== undefined
-    this.#address = address
+    this.#address = this.#client = address
   }
 
   /** After `identifyAddress`: persists on this key instead of the address. */
@@ -263,14 +267,24 @@ export class Attempts implements Waiter {
 
   #pickAny(): boolean {
     const pool = this.pool!
-    let index = this.preferred?.pinnedMember(pool) ?? -1
+    const pinned = this.preferred?.pinnedMember(pool) ?? -1
+    let index = pinned
     if (index < 0 || this.#tried.length > 0 || !pool.take(index))
       index = this.#persistent ? this.#pickPersistent(pool) : pool.pick(this.#tried, this.key)
     if (index < 0) return false
     this.index = index
     this.#tried.push(index)
     this.#failedSnat = undefined
+    if (this.#persistent || index === pinned) this.#noteIfDraining()
     return true
+  }
+
+  #noteIfDraining(): void {
+    const { shared } = this.#host
+    const { slot } = this.member
+    if (shared.health(slot) !== 'draining') return
+    const hash = this.#persistent && this.stick!.keyed ? this.stick!.low : this.#client && clientHash(this.#client)
+    shared.stickyClients.note(slot, hash ?? 0, shared.nowMs)
   }
 
   #pickPersistent(pool: PoolRuntime): number {

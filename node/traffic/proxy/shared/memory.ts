@@ -11,6 +11,7 @@ import { allocateTraffic, Traffic, type TrafficSizes } from '../../../observe/tr
 import { KeyHash } from './rate-table.ts'
 import { allocateConnectionTurns, ConnectionTurns } from './connection-turns.ts'
 import { allocateSourceConnections, SourceConnections } from './source-connections.ts'
+import { allocateStickyClients, StickyClients } from './sticky-clients.ts'
 import { circuitCells } from '../../health/circuit.ts'
 import { estimateBytesPerMember, Estimates } from '../pool/balance/estimates.ts'
 import { failureUs, faded, peakEwma } from '../pool/balance/least-response-time.ts'
@@ -132,6 +133,7 @@ export interface SharedBuffers {
   readonly failures: SharedArrayBuffer
   /** Per member, 1: its remaining connections must be closed. */
   readonly cuts: SharedArrayBuffer
+  readonly stickyClients: SharedArrayBuffer
   /** Per pool: the cells of its circuit breaker. */
   readonly circuits: SharedArrayBuffer
   /** Per pool, 1: a member has failed since the main thread last looked. */
@@ -197,6 +199,7 @@ export function allocate(
     reductions: new SharedArrayBuffer(2 * slots.members),
     failures: new SharedArrayBuffer(2 * 4 * slots.members),
     cuts: new SharedArrayBuffer(slots.members),
+    stickyClients: allocateStickyClients(),
     circuits: new SharedArrayBuffer(4 * circuitCells * slots.pools),
     failedPools: new SharedArrayBuffer(slots.pools),
   }
@@ -209,6 +212,7 @@ export class Shared {
   readonly connectionTurns: ConnectionTurns
   readonly keyHash: KeyHash
   readonly estimates: Estimates
+  readonly stickyClients: StickyClients
   /** This worker's log rings to the main thread. */
   readonly logRings: LogRings
   readonly #listeners: Float64Array
@@ -257,6 +261,7 @@ export class Shared {
   constructor(buffers: SharedBuffers, worker: number) {
     this.#listeners = new Float64Array(buffers.listeners)
     this.#members = new Float64Array(buffers.members)
+    this.stickyClients = new StickyClients(buffers.stickyClients)
     this.#connections = new Int32Array(buffers.connections)
     this.#active = new Int32Array(buffers.active)
     this.#connectionParts = new Int32Array(buffers.connectionParts)

@@ -15,6 +15,7 @@ import { bindFields } from '../../draft/bind.ts'
 import { RemoveButton, TextField } from '../../draft/Fields.tsx'
 import { changePool, freeName, newMember } from '../../draft/model/operations.ts'
 import { MemberActions } from '../../members/MemberActions.tsx'
+import { StickyClients } from '../../members/StickyClients.tsx'
 import { Health } from '../../overview/health.tsx'
 import { PageLink } from '../../display/Text.tsx'
 import { NameState } from './Dns.tsx'
@@ -208,15 +209,14 @@ function MemberHealth({
 }) {
   const { t } = useTranslation()
   /** The reason for a member's state, and what it is still waiting for. */
-  const reasonOf = ({ health, slow, lastProbe, lastProbeCoded, active, weightFactor }: MemberView): string => {
+  const reasonOf = ({ health, slow, lastProbe, lastProbeCoded, active, drained, weightFactor }: MemberView): string => {
     if (health === 'down' || slow === true) return localize(lastProbe, lastProbeCoded)
     if (health === 'ejected') return t('member.ejected')
+    if (health === 'draining' && active === 0) return drained === true ? t('member.drained') : ''
     if (health === 'draining')
-      return active === 0
-        ? t('member.drained')
-        : pool.drainTimeout === undefined
-          ? t('member.left', { count: active })
-          : t('member.leftAtMost', { count: active, time: pool.drainTimeout })
+      return pool.drainTimeout === undefined
+        ? t('member.left', { count: active })
+        : t('member.leftAtMost', { count: active, time: pool.drainTimeout })
     return health === 'up' && weightFactor !== undefined
       ? t('member.factor', { percent: Math.round(weightFactor * 100) })
       : ''
@@ -225,11 +225,14 @@ function MemberHealth({
   if (source !== undefined) {
     const members = liveMembersOf(member.name, livePool?.members ?? [])
     return (
-      <MemberTry pool={pool} member={member}>
-        <span>
-          <NameState source={source} members={members} />
-        </span>
-      </MemberTry>
+      <>
+        <MemberTry pool={pool} member={member}>
+          <span>
+            <NameState source={source} members={members} />
+          </span>
+        </MemberTry>
+        <StickyClients of={members} />
+      </>
     )
   }
   if (view === undefined)
@@ -267,6 +270,7 @@ function MemberHealth({
           {reason}
         </Text>
       )}
+      <StickyClients of={[view]} />
     </>
   )
 }

@@ -278,6 +278,11 @@ export const pagesEn = {
     fallHint: 'Consecutive failures to mark down.',
     noneWarning: 'A failed member keeps receiving traffic until you disable it.',
   },
+  drain: {
+    sticky_one: 'At least {{count}} sticky client remains.',
+    sticky_other: 'At least {{count}} sticky clients remain.',
+    quietAt: 'Drained at {{time}} if no request comes.',
+  },
   passive: {
     title: 'Passive health checks',
     note: 'outlier detection, slow start and draining',

@@ -277,6 +277,10 @@ export const pagesKo: WithoutSingular<typeof pagesEn> = {
     fallHint: '연속 실패 횟수.',
     noneWarning: '다운된 멤버도 직접 사용 안 함으로 바꿀 때까지 트래픽을 받습니다.',
   },
+  drain: {
+    sticky_other: '세션 유지 클라이언트가 {{count}}개 이상 남아 있습니다.',
+    quietAt: '요청이 더 없으면 {{time}}에 드레인이 끝납니다.',
+  },
   passive: {
     title: '실제 트래픽',
     note: '실패하는 멤버, 투입과 제외',

@@ -324,6 +324,7 @@ export class CounterReader {
         timedResponsesTotal,
         firstByteUsTotal: Math.round(1000 * shared.memberTotal(slot, MemberField.firstByteMs)),
       }),
+      ...(health === 'draining' && { stickyClients: shared.stickyClients.count(slot, sharedNowMs()) }),
       ...(certificateRejectionsTotal > 0 && { certificateRejectionsTotal }),
       ...(serverErrorsTotal > 0 && { lastError: shared.traffic.lastError(slot) }),
     })
