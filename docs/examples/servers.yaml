@@ -3,7 +3,7 @@
 # On a cluster, `haechi server drain 127.0.0.2` and `haechi server enable 127.0.0.2` add and remove the entry of `servers`.
 haechi: 1
 servers:
-  - { address: 127.0.0.2, state: drain }
+  - { address: 127.0.0.2, state: drain, disableAt: '2099-06-30T22:00:00Z' } # Sticky clients move then.
 pools:
   - name: web
     description: Storefront, owned by the shop team

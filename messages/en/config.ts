@@ -61,6 +61,7 @@ export const configMessages = defineMessages('config', {
   domain: 'a domain such as "example.com"',
   sourceUrl: 'a URL such as "https://api.example.com:6443", without credentials or a query',
   sourceToken: 'a token of 1 to 8000 printable ASCII characters without spaces',
+  instant: 'a date and time with a zone, such as "2027-06-30T22:00:00Z"',
   discoveredName: 'the name of a discovered member, such as "app@192.0.2.7"',
   objectName: 'a name of lower-case letters, digits and hyphens (1 to 63, no hyphen at either end)',
   duration: 'a duration such as "250ms", "5s", "1m" or "1h"',

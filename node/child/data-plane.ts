@@ -91,7 +91,12 @@ export function createDataPlane(options: Options) {
       options.health.onChange(pool, member, state, detail)
     },
   })
-  const members: ActiveMembers = new ActiveMembers({ ...discovery, log, healthOf: health.healthOf.bind(health) })
+  const members: ActiveMembers = new ActiveMembers({
+    ...discovery,
+    log,
+    healthOf: health.healthOf.bind(health),
+    onDeadline: () => options.refreshMembers(),
+  })
   const dns = new DnsLookup()
   const dnsWatcher = new DnsWatcher({ ...discovery, lookup: (...parameters) => dns.lookup(...parameters) })
   const sources = Object.assign({ registration: watchRegistrations }, ...services.call('sources')) as Sources

@@ -29,7 +29,7 @@ type Need = { readonly path: string } & (
 /** The most names that one site can have. */
 const maxSplitHosts = 256
 
-const memberFields: ReadonlySet<string> = new Set(['state', 'weight', 'overrides'])
+const memberFields: ReadonlySet<string> = new Set(['state', 'disableAt', 'weight', 'overrides'])
 
 /** The first difference that `grants` do not allow; undefined if there is none. */
 export function ungrantedChange(

@@ -14,11 +14,17 @@ export interface LivePool {
 }
 
 /** A member, or a source of members. */
-type Entry = Pick<Pool['members'][number], 'name' | 'state' | 'overrides'> & { readonly weight?: number }
+type Entry = Pick<Pool['members'][number], 'name' | 'state' | 'disableAt' | 'overrides'> & { readonly weight?: number }
 
 const entriesOf = ({ members, discover = [] }: Pool): Entry[] => [...members, ...discover]
-const targetOf = ({ name: _name, state: _state, overrides: _overrides, weight: _weight, ...target }: Entry): string =>
-  JSON.stringify(target)
+const targetOf = ({
+  name: _name,
+  state: _state,
+  disableAt: _disableAt,
+  overrides: _overrides,
+  weight: _weight,
+  ...target
+}: Entry): string => JSON.stringify(target)
 
 const probeFields = ['healthCheck', 'additionalChecks', 'minimumChecks', 'trackPool', 'agentCheck', 'tls'] as const
 

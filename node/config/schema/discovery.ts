@@ -3,6 +3,7 @@ import Type, { type Static } from 'typebox'
 import { apiMessages } from '../../../messages/en/api.ts'
 import { memberBalanceFields } from './balance.ts'
 import { Override } from './dns.ts'
+import { drainDeadlineFields } from './drain-deadline.ts'
 import { closed, Duration, durationPattern, Name, NonEmptyText, OneOf, OptionalField, Weight } from './base/parts.ts'
 import { StoreName, Text } from './base/connection.ts'
 import { ofFeatures } from './feature-fields.ts'
@@ -82,6 +83,7 @@ export const DiscoverySource = Type.Object(
       default: 'enabled',
       description: 'Administrative state of all members of this source.',
     }),
+    ...drainDeadlineFields,
     ...memberBalanceFields,
     overrides: Type.Optional(
       Type.Array(Override, { maxItems: 256, description: 'Members that are drained or disabled. Left out: none.' }),

@@ -68,6 +68,7 @@ import {
 import { secretPatternText } from './base/secret.ts'
 import { connectionPatternText } from './base/connection.ts'
 import type { DurationLimits } from './base/feature.ts'
+import { drainDeadlineFields, drainDeadlinePatternText } from './drain-deadline.ts'
 import { documentSecretDateFields, secretDatePatternText } from './secret-dates.ts'
 import { documentSiteFields } from './site.ts'
 import { filterFields, ofFeatures } from './feature-fields.ts'
@@ -101,6 +102,7 @@ export const patternText: Readonly<Record<string, Message>> = {
   ...alarmPatternText,
   ...secretPatternText,
   ...secretDatePatternText,
+  ...drainDeadlinePatternText,
   ...ofFeatures('patternText'),
 }
 
@@ -199,8 +201,9 @@ export const Member = Type.Object(
     state: OneOf(['enabled', 'drain', 'disabled'], {
       default: 'enabled',
       description:
-        'drain: existing connections finish, and no new traffic is sent. disabled: no traffic and no health checks.',
+        'drain: existing connections finish, and only sticky clients send more. disabled: no traffic and no health checks.',
     }),
+    ...drainDeadlineFields,
     ...memberBalanceFields,
     checkPort: OptionalField(
       Port('Port that the health check probes on this member. Left out: `port` of the check, else of the member.'),
@@ -240,6 +243,7 @@ const Server = Type.Object(
       description:
         'State of all members with this address, including discovered ones, unless their own is stricter. It also applies to members that appear later, and to pools that a controller manages.',
     }),
+    ...drainDeadlineFields,
   },
   { ...closed, description: 'The state of one machine in all pools.' },
 )

@@ -4,8 +4,10 @@ import { expiryMessages } from '../../../messages/en/expiry.ts'
 import { closed, OptionalField } from './base/parts.ts'
 
 const pathPattern = '^[^\\x00-\\x20\\x7f/][^\\x00-\\x1f\\x7f]*$'
-const datePattern =
-  '^(2\\d{3}-((0[1-9]|1[0-2])-(0[1-9]|1\\d|2[0-8])|(0[13-9]|1[0-2])-(29|30)|(0[13578]|1[02])-31)|2\\d(0[48]|[2468][048]|[13579][26])-02-29)$'
+/** A day that exists, as part of a pattern. */
+export const dayPattern =
+  '(2\\d{3}-((0[1-9]|1[0-2])-(0[1-9]|1\\d|2[0-8])|(0[13-9]|1[0-2])-(29|30)|(0[13578]|1[02])-31)|2\\d(0[48]|[2468][048]|[13579][26])-02-29)'
+const datePattern = `^${dayPattern}$`
 
 export const secretDatePatternText = {
   [pathPattern]: expiryMessages.secretPath(),

@@ -10,12 +10,21 @@ export const ServerParameter = Type.Object({
   address: NonEmptyText(256, 'An IP address, or the DNS name or Unix socket of a member.'),
 })
 
-export const ServerStateBody = ClosedObject({ state })
+export const ServerStateBody = ClosedObject({
+  state,
+  disableAt: Type.Optional(
+    Type.String({
+      maxLength: 40,
+      description: 'With `drain`: when its sticky clients move, as in the document. Left out: no deadline.',
+    }),
+  ),
+})
 
 export const ServerView = Type.Object({
   address: Type.String(),
   hostNames: List(Type.String({ description: 'A DNS name by which members reach this address.' })),
   state,
+  disableAt: Type.Optional(Type.String({ description: 'The deadline of its drain.' })),
   active: Type.Number({ description: 'Requests and connections in progress, in all pools.' }),
   drained: Type.Optional(
     Type.Boolean({ description: 'Present unless it is enabled: whether all its members are drained.' }),

@@ -58,7 +58,9 @@ export function serverRoutes(app: FastifyInstance, options: RouteOptions): void 
     },
     async (request, reply, expected) => {
       const { document } = context.state()
-      const { state } = request.body
+      const { state, disableAt } = request.body
+      if (disableAt !== undefined && state !== 'drain')
+        return invalidField(reply, serversMessages.invalidState(), '/disableAt', serversMessages.deadlineNeedsDrain())
       const view = await find(request.params.address, reply)
       if (view === undefined) return reply
       const { address, hostNames } = view
@@ -71,7 +73,7 @@ export function serverRoutes(app: FastifyInstance, options: RouteOptions): void 
           'in-use',
           serversMessages.stateFromName({ address, state: named.state, name: named.address }),
         )
-      const next = await readDocument(withServer(document, address, state), document)
+      const next = await readDocument(withServer(document, address, state, disableAt), document)
       return next.ok ? applyDocument(request, reply, options, expected, next.document) : invalid(reply, next.problems)
     },
   )
@@ -92,9 +94,13 @@ function withServer(
   { servers: before = [], ...document }: ConfigurationDocument,
   address: string,
   state: ServerView['state'],
+  disableAt: string | undefined,
 ): ConfigurationDocument {
   const at = before.findIndex((one) => serverKey(one.address) === address)
-  const entry = state === 'enabled' ? [] : [{ address, ...before[at], state }]
+  const entry =
+    state === 'enabled'
+      ? []
+      : [{ address: before[at]?.address ?? address, state, ...(disableAt !== undefined && { disableAt }) }]
   const servers = before.toSpliced(at < 0 ? before.length : at, 1, ...entry)
   return servers.length === 0 ? document : { ...document, servers }
 }

@@ -2,6 +2,7 @@
 import type { Command } from 'commander'
 import type { ApplyResult, ClusterOverview } from '../../api/contract/types.ts'
 import { ownFindingsText } from '../../cli/core/findings-text.ts'
+import { deadlineLine, deadlineOf, withDeadlineOption } from '../../cli/commands/config/drain-deadline.ts'
 import { waitUntilDrained, withWaitOptions } from '../../cli/commands/config/member-wait.ts'
 import { basedOn } from '../../cli/core/base-revision.ts'
 import type { CommandContext } from '../../cli/core/context.ts'
@@ -54,7 +55,11 @@ export function addServerCommands(program: Command, context: CommandContext): vo
       const view = await api.call<ServerView>('GET', pathOf(address))
       const addresses = [...new Set(view.members.map((member) => member.address))]
       const findings = await ownFindingsText(api, terminal, ...addresses.map((one) => ({ server: one })))
-      context.print(command, view, () => `${findings}${stateLine(view)}\n\n${memberTable(terminal, view)}`)
+      context.print(
+        command,
+        view,
+        () => `${findings}${stateLine(view)}\n${deadlineLine(view.disableAt)}\n${memberTable(terminal, view)}`,
+      )
     })
   for (const change of changes) addChange(server, change, context)
 }
@@ -71,17 +76,23 @@ function addChange(
     .argument('<address>', addressHelp)
     .option('-m, --comment <text>', 'comment stored with the revision')
   if (state !== 'enabled') withWaitOptions(withEffectOptions(added), 'server')
+  if (state === 'drain') withDeadlineOption(added)
   added.action(
-    async (typed: string, options: { comment?: string; wait?: true; timeout?: number }, command: Command) => {
+    async (
+      typed: string,
+      options: { comment?: string; wait?: true; timeout?: number; deadline?: number },
+      command: Command,
+    ) => {
       const api = await context.connect(command)
       const view = await api.call<ServerView>('GET', pathOf(typed))
       const { address } = view
       const path = `${pathOf(address)}?comment=${encodeURIComponent(options.comment ?? `${name} server ${address}`)}`
+      const disableAt = state === 'drain' ? await deadlineOf(api, options.deadline, view.disableAt) : undefined
       const submit = async (attempt: number): Promise<ApplyResult> => {
         const { revision } = await api.call<ClusterOverview>('GET', '/status')
         try {
           return await checkedChange({ api, command, terminal }, 'PUT', path, {
-            body: { state },
+            body: { state, disableAt },
             headers: basedOn(revision),
           })
         } catch (error) {
@@ -101,10 +112,13 @@ function addChange(
         )
       }
       const idle = options.wait === true ? ', and has no active connections' : ''
-      context.print(command, result, () =>
-        result.changed || options.wait === true
-          ? `${address} ${done}${idle} (revision ${result.revision}). Pools: ${poolList(view)}.\n`
-          : `Nothing to change: ${address} ${done} already.\n`,
+      context.print(
+        command,
+        result,
+        () =>
+          (result.changed || options.wait === true
+            ? `${address} ${done}${idle} (revision ${result.revision}). Pools: ${poolList(view)}.\n`
+            : `Nothing to change: ${address} ${done} already.\n`) + deadlineLine(disableAt),
       )
     },
   )

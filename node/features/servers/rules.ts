@@ -1,12 +1,31 @@
-/** Rules for the document's `servers`. Pure. */
+/** Rules for the document's `servers`, and for the deadlines of drains. Pure. */
 import { coded } from '../../../messages/message.ts'
 import { serverKey } from '../../config/schema/effective.ts'
 import type { FeatureRules } from '../../config/rules/feature.ts'
+import type { ProblemList } from '../../config/schema/complete.ts'
+import type { Member } from '../../config/schema/document.ts'
 import { isHostName, isServiceName } from '../../config/values/host-name.ts'
 import { serversMessages } from './messages/en.ts'
 
+type Stated = Pick<Member, 'state' | 'disableAt' | 'overrides'>
+
+/** A deadline that outlived its drain would cut the next one short. */
+function checkDeadlines(entries: readonly Stated[], field: string, out: ProblemList): void {
+  for (const [at, { state, disableAt, overrides }] of entries.entries()) {
+    if (disableAt !== undefined && state !== 'drain')
+      out.add(`${field}/${at}/disableAt`, serversMessages.deadlineNeedsDrain())
+    if (overrides !== undefined) checkDeadlines(overrides, `${field}/${at}/overrides`, out)
+  }
+}
+
 export const serversRules: FeatureRules = {
-  check({ servers = [] }, out) {
+  check({ servers = [], pools }, out) {
+    checkDeadlines(servers, '/servers', out)
+    for (const [at, pool] of pools.entries()) {
+      if (out.unchanged.has(pool)) continue
+      checkDeadlines(pool.members, `/pools/${at}/members`, out)
+      if (pool.discover !== undefined) checkDeadlines(pool.discover, `/pools/${at}/discover`, out)
+    }
     const seen = new Set<string>()
     for (const [at, { address }] of servers.entries()) {
       const field = `/servers/${at}/address`

@@ -92,3 +92,46 @@ test('two spellings of one server and SRV names are refused, and an unused name 
     [0, 1],
   )
 })
+
+const [past, future] = ['2020-01-01T09:00:00+09:00', '2999-01-01T00:00:00Z']
+const withPool = (at: number, change: object): ConfigurationDocument => ({
+  ...base,
+  pools: base.pools.with(at, { ...base.pools[at]!, ...change }),
+})
+const withDeadline: Record<string, (entry: object) => ConfigurationDocument> = {
+  '/servers/0': (entry) => ({ ...base, servers: [{ address: 'app.test', state: 'drain', ...entry }] }),
+  '/pools/3/members/0': (entry) => withPool(3, { members: [{ ...base.pools[3]!.members[0], ...entry }] }),
+  '/pools/1/members/0': (entry) => withPool(1, { members: [{ ...base.pools[1]!.members[0], ...entry }] }),
+  '/pools/2/discover/0': (entry) => withPool(2, { discover: [{ ...base.pools[2]!.discover![0], ...entry }] }),
+  '/pools/2/discover/0/overrides/0': (entry) =>
+    withPool(2, { discover: [{ ...base.pools[2]!.discover![0], overrides: [{ name: 'own@10.0.0.1:80', ...entry }] }] }),
+}
+
+for (const [field, documentWith] of Object.entries(withDeadline))
+  test(`${field} drains until its deadline, is disabled after it, and has none in another state`, (t) => {
+    const states = (entry: object) => statesIn(newMembers().update(documentWith(entry), discovery))
+    t.notDeepEqual(states({ state: 'drain' }), states({ state: 'disabled' }))
+    t.deepEqual(states({ state: 'drain', disableAt: future }), states({ state: 'drain' }))
+    t.deepEqual(states({ state: 'drain', disableAt: past }), states({ state: 'disabled' }))
+    t.true(validateInput(documentWith({ state: 'drain', disableAt: past })).ok)
+    for (const entry of [
+      { state: 'disabled', disableAt: past },
+      ...['2027-02-30T00:00:00Z', '2027-06-30T22:00:00', '30m'].map((disableAt) => ({ state: 'drain', disableAt })),
+    ])
+      t.like(validateInput(documentWith(entry)), { problems: [{ field: `${field}/disableAt` }] })
+  })
+
+test('a deadline that passes asks for an update, which disables the member', async (t) => {
+  const document = withDeadline['/pools/3/members/0']!({
+    state: 'drain',
+    disableAt: new Date(Date.now() + 900).toISOString(),
+  })
+  const { promise, resolve } = Promise.withResolvers<void>()
+  const members = new ActiveMembers({ log: () => {}, healthOf: () => 'up', onDeadline: resolve })
+  members.update(document, discovery)
+  const keepAlive = setInterval(() => {}, 1000)
+  await promise
+  clearInterval(keepAlive)
+  t.is(statesIn(members.update(document, discovery))[3], 'disabled')
+  t.is(statesIn(members.view(document, discovery).document)[3], 'disabled')
+})

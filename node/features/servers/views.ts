@@ -18,7 +18,8 @@ export function* serverViews(
   pools: readonly PoolView[],
   only?: string,
 ): Steps<ServerView[]> {
-  const listed = new Set(document.servers?.map(({ address }) => serverKey(address)))
+  const deadlines = new Map(document.servers?.map(({ address, disableAt }) => [serverKey(address), disableAt]))
+  const listed = new Set(deadlines.keys())
   const members = new Map<string, ServerView['members'][number][]>()
   const hostNames = new Map<string, Set<string>>()
   for (const pool of pools) {
@@ -55,10 +56,12 @@ export function* serverViews(
   const wanted = [...listed].filter((address) => address === (only ?? address))
   return yield* mapSteps(wanted, (address) => {
     const own = addressesOfServer(address, discovery).flatMap((one) => members.get(one) ?? [])
+    const disableAt = deadlines.get(address)
     return {
       address,
       hostNames: [...(hostNames.get(address) ?? [])],
       state: states.get(address) ?? 'enabled',
+      ...(disableAt !== undefined && { disableAt }),
       active: own.reduce((sum, { active }) => sum + active, 0),
       ...(states.has(address) && { drained: own.every(({ drained }) => drained === true) }),
       members: own,

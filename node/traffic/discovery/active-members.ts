@@ -6,6 +6,7 @@ import type { DiscoveryView } from '../../observe/schemas.ts'
 import { effectiveDocument, withServerStates } from '../../config/schema/effective.ts'
 import { serverStatesOf } from './server-states.ts'
 import type { DiscoveryResults } from '../../state/discovery.ts'
+import { applyDeadlines, type Deadlines } from './deadlines.ts'
 import { expandDocument, type Expansion } from './expand.ts'
 import { withOverlap, type HealthOf } from './overlap.ts'
 
@@ -14,6 +15,8 @@ export interface ActiveMembersOptions {
   readonly healthOf: HealthOf
   /** Addresses of the other nodes, where their wildcard listeners accept connections. */
   readonly nodeAddresses?: () => readonly string[]
+  /** The deadline of a drain has passed. It is called every second until the next `update`. */
+  readonly onDeadline?: () => void
 }
 
 interface Logged {
@@ -29,6 +32,9 @@ export class ActiveMembers {
   #configured: ConfigurationDocument | undefined
   #active: Expansion | undefined
   #hasOverlap = false
+  /** Those of `#configured`. */
+  #deadlines: Deadlines | undefined
+  #deadlineTimer: NodeJS.Timeout | undefined
   /** What was last logged, by pool and then by `pool/member`. */
   readonly #logged = new Map<string, ReadonlyMap<string, Logged>>()
 
@@ -43,13 +49,13 @@ export class ActiveMembers {
 
   /** The document to apply now. */
   update(stored: ConfigurationDocument, results: DiscoveryResults): ConfigurationDocument {
-    const configured = effectiveDocument(stored)
+    const configured = this.#withDeadlines(effectiveDocument(stored))
     const next = this.#expand(configured, results)
     const active = this.#active?.document.pools ?? []
     const overlapping = withOverlap(configured, next, active, this.#options.healthOf)
     this.#hasOverlap = overlapping !== next.document
     const document = this.#hasOverlap ? withServerStates(overlapping, serverStatesOf(configured, results)) : overlapping
-    this.#configured = configured
+    this.#configured = effectiveDocument(stored)
     this.#logChanges(next, this.#active?.sources)
     this.#active = { document, sources: next.sources }
     return document
@@ -58,7 +64,19 @@ export class ActiveMembers {
   /** For views: the active expansion, or a preview if this document is not applied yet. */
   view(stored: ConfigurationDocument, results: DiscoveryResults): Expansion {
     const configured = effectiveDocument(stored)
-    return configured === this.#configured ? this.#active! : this.#expand(configured, results)
+    if (configured === this.#configured) return this.#active!
+    return this.#expand(applyDeadlines(configured, Date.now()).document, results)
+  }
+
+  #withDeadlines(configured: ConfigurationDocument): ConfigurationDocument {
+    const known = configured === this.#configured ? this.#deadlines : undefined
+    if (known !== undefined && Date.now() < known.nextEpochMs) return known.document
+    const { document, nextEpochMs } = (this.#deadlines = applyDeadlines(configured, Date.now()))
+    clearInterval(this.#deadlineTimer)
+    // Polled, because the clock may be set.
+    if (nextEpochMs < Infinity)
+      this.#deadlineTimer = setInterval(() => Date.now() >= nextEpochMs && this.#options.onDeadline?.(), 1000).unref()
+    return document
   }
 
   #expand(configured: ConfigurationDocument, results: DiscoveryResults): Expansion {

@@ -20,6 +20,32 @@ interface MemberProps {
 /** For a text that names a failing member. */
 export const DrainButton = (props: MemberProps) => <MemberActions {...props} only="drain" />
 
+/** For a draining member that still has sticky clients. Its text is not part of the first load. */
+export function DeadlineButton({ pool: poolName, member }: MemberProps) {
+  const { t } = useTranslation()
+  const { current } = useEditing()
+  const isGranted = useGranted('members', { pool: poolName })
+  const [isAsked, setIsAsked] = useState(false)
+  const pool = current?.document.pools.find((one) => one.name === poolName)
+  if (pool === undefined || pool.managedBy !== undefined) return null
+  return (
+    <GrantedContext value={isGranted}>
+      <RowAction
+        label={`${t('drain.setDeadline')}: ${member}`}
+        onClick={() => setIsAsked(true)}
+        testId={`deadline-${member}`}
+      >
+        {t('drain.setDeadline')}
+      </RowAction>
+      {isAsked && (
+        <Suspense fallback={null}>
+          <MemberDialog pool={pool} name={member} action="drain" close={() => setIsAsked(false)} />
+        </Suspense>
+      )}
+    </GrantedContext>
+  )
+}
+
 /** `menu`: one small button instead of two. */
 export function MemberActions(props: MemberProps & { readonly menu?: boolean; readonly only?: MemberAction }) {
   const { t } = useTranslation()

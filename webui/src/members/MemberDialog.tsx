@@ -8,9 +8,10 @@ import { Confirm } from '../display/Confirm.tsx'
 import { notify } from '../display/notify.ts'
 import { Hint } from '../display/Text.tsx'
 import { useEditing } from '../draft/document.tsx'
-import { liveMembersOf, withMemberState } from '../draft/model/discovered.ts'
+import { deadlineOf, liveMembersOf, withMemberState } from '../draft/model/discovered.ts'
 import { rebaseDraft } from '../draft/rebase-draft.ts'
 import { stateAfter, type MemberAction } from './actions.ts'
+import { useDeadline } from './Deadline.tsx'
 
 /** `pool`: as it is applied. */
 export function MemberDialog({
@@ -31,9 +32,13 @@ export function MemberDialog({
   const affected = liveMembersOf(name, members)
   const active = affected.reduce((sum, one) => sum + one.active, 0)
   const others = members.filter((one) => !affected.includes(one) && one.health === 'up' && one.weight > 0).length
+  const applied = deadlineOf(pool, name)
+  const deadline = useDeadline(applied)
+  const isSticky = pool.persistence !== undefined || affected.some(({ sticky }) => sticky !== undefined)
+  const offersDeadline = action === 'drain' && (isSticky || applied !== undefined)
   const run = async () => {
     if (current === undefined) return
-    const next = withMemberState(pool, name, stateAfter[action])
+    const next = withMemberState(pool, name, stateAfter[action], offersDeadline ? deadline.disableAt() : undefined)
     const { revision } = await call<ApplyResult>('PUT', `/pools/${pool.name}?comment=${encodeURIComponent(title)}`, {
       body: next,
       baseRevision: current.revision,
@@ -58,6 +63,7 @@ export function MemberDialog({
           <Text className={others === 0 ? 'h-status-bad' : ''}>
             {others === 0 ? t('memberStep.last') : t('memberStep.others', { count: others })}
           </Text>
+          {offersDeadline && deadline.field}
           {action === 'disable' && <Text>{t('memberStep.unprobed')}</Text>}
         </>
       )}

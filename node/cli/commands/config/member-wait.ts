@@ -49,7 +49,7 @@ export async function waitUntilDrained(
         throw new Failure(
           `${label} is not drained after ${formatDuration(timeoutMs)}: ${pending}`,
           exit.error,
-          'It continues to drain.',
+          'It continues to drain. To move sticky clients, drain it with --deadline.',
           'timeout',
         )
       progress(terminal, `${label}: ${pending}`)

@@ -6,6 +6,7 @@ import type { Member } from '../../../config/schema/document.ts'
 import type { CommandContext } from '../../core/context.ts'
 import { exit, Failure } from '../../core/terminal.ts'
 import { addMemberEditCommands, readMember, unknownMember, type NamedMember } from './member-edit.ts'
+import { deadlineLine, deadlineOf, withDeadlineOption } from './drain-deadline.ts'
 import { waitUntilDrained, withWaitOptions } from './member-wait.ts'
 import { addMemberSetupCommand } from './member-setup.ts'
 import { addRegistrationCommands } from './registration.ts'
@@ -42,10 +43,13 @@ function withOverride(
   { overrides: before = [], ...member }: Pick<Member, 'name' | 'overrides'>,
   name: string,
   state: Member['state'],
+  disableAt: string | undefined,
 ): object {
   const others = before.filter((override) => override.name !== name)
   const overrides =
-    state === 'enabled' ? others : [...others, { name, state }].toSorted((a, b) => (a.name < b.name ? -1 : 1))
+    state === 'enabled'
+      ? others
+      : [...others, { name, state, disableAt }].toSorted((a, b) => (a.name < b.name ? -1 : 1))
   return overrides.length === 0 ? member : { ...member, overrides }
 }
 
@@ -77,46 +81,56 @@ export function addMemberCommands(program: Command, context: CommandContext): vo
       .argument('<pool/member>', 'such as web/web1, or web/app@192.0.2.7 for one discovered member')
       .option('-m, --comment <text>', 'comment stored with the revision')
     if (state !== 'enabled') withWaitOptions(withEffectOptions(added), 'member')
-    added.action(async (which: string, options: { wait?: true; timeout?: number }, self: Command) => {
-      const named = await readMember(which, self, context)
-      const { api, pool, name: memberName } = named
-      const configured = [...pool.members, ...(pool.discover ?? [])].find(
-        ({ name }) => name === configuredNameOf(memberName),
-      )
-      const unknown = unknownMember(which)
-      if (configured === undefined) throw unknown
-      const isDiscovered = configured.name !== memberName
-      if (isDiscovered && configured.overrides?.some(({ name }) => name === memberName) !== true) {
-        const live = (await api.call<ClusterOverview>('GET', '/status')).pools.find(({ name }) => name === pool.name)
-        if (live?.members.some(({ name }) => name === memberName) !== true) throw unknown
-      }
-      if (isDiscovered && configured.state !== 'enabled' && state !== 'disabled' && state !== configured.state) {
-        const parent = `${pool.name}/${configured.name}`
-        throw new Failure(
-          `all members of ${parent} have the state ${configured.state}`,
-          exit.error,
-          `Enable ${parent} first.`,
+    if (state === 'drain') withDeadlineOption(added)
+    added.action(
+      async (which: string, options: { wait?: true; timeout?: number; deadline?: number }, self: Command) => {
+        const named = await readMember(which, self, context)
+        const { api, pool, name: memberName } = named
+        const configured = [...pool.members, ...(pool.discover ?? [])].find(
+          ({ name }) => name === configuredNameOf(memberName),
         )
-      }
-      const next = isDiscovered ? withOverride(configured, memberName, state) : { ...configured, state }
-      const replace = (one: object): object => (one === configured ? next : one)
-      const result = await named.save({ members: pool.members.map(replace), discover: pool.discover?.map(replace) })
-      if (state === 'enabled') await warnOfServerState(named, context)
-      if (options.wait === true) {
-        const includes = ({ name }: MemberView, owner: string): boolean =>
-          owner === pool.name && (name === memberName || configuredNameOf(name) === memberName)
-        await waitUntilDrained({ api, label: which, includes }, result.revision, context.terminal, options.timeout)
-        return context.print(
+        const unknown = unknownMember(which)
+        if (configured === undefined) throw unknown
+        const isDiscovered = configured.name !== memberName
+        if (isDiscovered && configured.overrides?.some(({ name }) => name === memberName) !== true) {
+          const live = (await api.call<ClusterOverview>('GET', '/status')).pools.find(({ name }) => name === pool.name)
+          if (live?.members.some(({ name }) => name === memberName) !== true) throw unknown
+        }
+        if (isDiscovered && configured.state !== 'enabled' && state !== 'disabled' && state !== configured.state) {
+          const parent = `${pool.name}/${configured.name}`
+          throw new Failure(
+            `all members of ${parent} have the state ${configured.state}`,
+            exit.error,
+            `Enable ${parent} first.`,
+          )
+        }
+        const own = isDiscovered ? configured.overrides?.find(({ name }) => name === memberName) : configured
+        const disableAt = state === 'drain' ? await deadlineOf(api, options.deadline, own?.disableAt) : undefined
+        const next = isDiscovered
+          ? withOverride(configured, memberName, state, disableAt)
+          : { ...configured, state, disableAt }
+        const replace = (one: object): object => (one === configured ? next : one)
+        const result = await named.save({ members: pool.members.map(replace), discover: pool.discover?.map(replace) })
+        if (state === 'enabled') await warnOfServerState(named, context)
+        if (options.wait === true) {
+          const includes = ({ name }: MemberView, owner: string): boolean =>
+            owner === pool.name && (name === memberName || configuredNameOf(name) === memberName)
+          await waitUntilDrained({ api, label: which, includes }, result.revision, context.terminal, options.timeout)
+          return context.print(
+            self,
+            result,
+            () => `${which} ${done}, and has no active connections (revision ${result.revision}).\n`,
+          )
+        }
+        context.print(
           self,
           result,
-          () => `${which} ${done}, and has no active connections (revision ${result.revision}).\n`,
+          () =>
+            (result.changed
+              ? `${which} ${done} (revision ${result.revision}).\n`
+              : `Nothing to change: ${which} ${done} already.\n`) + deadlineLine(disableAt),
         )
-      }
-      context.print(self, result, () =>
-        result.changed
-          ? `${which} ${done} (revision ${result.revision}).\n`
-          : `Nothing to change: ${which} ${done} already.\n`,
-      )
-    })
+      },
+    )
   }
 }

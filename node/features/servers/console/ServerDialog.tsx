@@ -13,6 +13,7 @@ import { Hint } from '../../../../webui/src/display/Text.tsx'
 import { MemberLatency } from '../../../../webui/src/display/Values.tsx'
 import { rebaseDraft } from '../../../../webui/src/draft/rebase-draft.ts'
 import { stateAfter, type MemberAction } from '../../../../webui/src/members/actions.ts'
+import { useDeadline } from '../../../../webui/src/members/Deadline.tsx'
 import { Health } from '../../../../webui/src/overview/health.tsx'
 import type { ApplyResult } from '../../../api/contract/types.ts'
 import type { Server } from './model.ts'
@@ -24,13 +25,14 @@ interface Props {
   readonly close: () => void
 }
 
-export function ServerDialog({ server: { address, members }, action, revision, close }: Props) {
+export function ServerDialog({ server: { address, members, disableAt }, action, revision, close }: Props) {
   const { t } = useTranslation('servers')
   const { t: core } = useTranslation()
   const title = core(`memberStep.${action}Of`, { name: address })
+  const deadline = useDeadline(disableAt)
   const send = (query: string) =>
     call<ApplyResult>('PUT', `/servers/${encodeURIComponent(address)}?${query}`, {
-      body: { state: stateAfter[action] },
+      body: { state: stateAfter[action], disableAt: action === 'drain' ? deadline.disableAt() : undefined },
       baseRevision: revision,
     })
   const stopsTraffic = action !== 'enable'
@@ -82,6 +84,7 @@ export function ServerDialog({ server: { address, members }, action, revision, c
       />
       {isUnchecked && <QueryFallback query={plan} lines={1} />}
       {effects.length > 0 && <EffectList effects={effects} />}
+      {action === 'drain' && deadline.field}
       {action === 'disable' && <Text>{core('memberStep.unprobed')}</Text>}
       {action === 'enable' && <Text>{t('restores')}</Text>}
       <Hint>{core('memberStep.atOnce')}</Hint>

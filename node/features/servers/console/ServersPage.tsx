@@ -15,6 +15,7 @@ import { useEditing } from '../../../../webui/src/draft/document.tsx'
 import { FindingList } from '../../../../webui/src/findings/FindingList.tsx'
 import { FindingMark, useFindingsOf } from '../../../../webui/src/findings/rows.tsx'
 import { stateAfter, type MemberAction } from '../../../../webui/src/members/actions.ts'
+import { Deadline } from '../../../../webui/src/members/Deadline.tsx'
 import { StickyClients } from '../../../../webui/src/members/StickyClients.tsx'
 import { Health, ImpairedMembers, StandbyCount } from '../../../../webui/src/overview/health.tsx'
 import { countImpaired, memberSeverity, severityOf } from '../../../../webui/src/overview/severity.ts'
@@ -25,6 +26,8 @@ const actions: readonly MemberAction[] = ['drain', 'disable', 'enable']
 const maxLinks = 5
 
 const isFailing = ({ members }: Server): boolean => members.some(({ view }) => memberSeverity(view) > 0)
+const waitsForClients = ({ state, setBy, members }: Server): boolean =>
+  state === 'drain' && setBy === undefined && members.some(({ view }) => view.sticky !== undefined)
 const searchText = ({ address, hostNames, members }: Server): string =>
   [address, ...hostNames, ...members.map(({ pool, view }) => `${pool}/${view.name}`)].join(' ')
 
@@ -65,7 +68,25 @@ export function ServersPage() {
         </>
       ),
     },
-    { title: core('column.state'), cell: (server) => <State server={server} /> },
+    {
+      title: core('column.state'),
+      cell: (server) => (
+        <div>
+          <State server={server} />
+          <StickyClients of={server.members.map(({ view }) => view)} />
+          <Deadline at={server.disableAt} />
+          {waitsForClients(server) && (
+            <RowAction
+              label={`${core('drain.setDeadline')}: ${server.address}`}
+              onClick={() => setAsked({ server, action: 'drain' })}
+              testId={`deadline-${server.address}`}
+            >
+              {core('drain.setDeadline')}
+            </RowAction>
+          )}
+        </div>
+      ),
+    },
     { title: t('pools'), cell: (server) => <Pools server={server} /> },
     { title: t('active'), numeric: true, cell: (server) => format.count(activeOf(server)) },
     {
@@ -124,13 +145,7 @@ function State({ server }: { readonly server: Server }) {
       </Status>
     )
   }
-  if (members.some(({ view }) => view.drained !== true))
-    return (
-      <div>
-        <Health health="draining" />
-        <StickyClients of={members.map(({ view }) => view)} />
-      </div>
-    )
+  if (members.some(({ view }) => view.drained !== true)) return <Health health="draining" />
   return state === 'drain' ? <Status kind="off">{t('drained')}</Status> : <Health health="disabled" />
 }
 

@@ -6,6 +6,7 @@ export interface Server {
   readonly hostNames: string[]
   members: { readonly pool: string; readonly view: MemberView }[]
   state: Member['state']
+  disableAt?: string | undefined
   /** The DNS name whose entry in `servers` covers this address. */
   setBy?: string
 }
@@ -34,8 +35,9 @@ export function serversOf(pools: readonly PoolView[], entries: ConfigurationDocu
       byHostName.set(name, [...(byHostName.get(name) ?? []), server])
     }
   }
-  for (const { address, state } of entries) {
+  for (const { address, state, disableAt } of entries) {
     const server = at(withoutDot(address))
+    server.disableAt = disableAt
     const covered = byHostName.get(server.address) ?? []
     for (const one of [server, ...covered]) if (one.state !== 'disabled') one.state = state
     for (const one of covered) one.setBy = server.address

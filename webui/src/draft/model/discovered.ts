@@ -10,7 +10,7 @@ export const liveMembersOf = (name: string, live: readonly MemberView[]): Member
   live.filter((member) => member.name === name || member.name.startsWith(`${name}@`))
 
 /** A configured member or a `discover` source. */
-type Origin = Pick<Member, 'name' | 'state' | 'overrides'>
+type Origin = Pick<Member, 'name' | 'state' | 'disableAt' | 'overrides'>
 
 export type ListedMember = Pick<Member, 'name' | 'address' | 'port' | 'state'>
 
@@ -25,16 +25,24 @@ export function discoveredOf(origin: Origin, live: readonly MemberView[]): Liste
 }
 
 /** Sets the state of a configured member or a source, or of one discovered member by an override. */
-export function withMemberState(pool: Pool, name: string, state: Member['state']): Pool {
+export function withMemberState(pool: Pool, name: string, state: Member['state'], disableAt?: string): Pool {
+  const deadline = disableAt === undefined ? {} : { disableAt }
   const change = <T extends Origin>(origin: T): T => {
-    if (origin.name === name) return { ...origin, state }
+    if (origin.name === name)
+      return withOptional<Origin, 'disableAt'>({ ...origin, state }, 'disableAt', disableAt) as T
     if (!name.startsWith(`${origin.name}@`)) return origin
     const others = (origin.overrides ?? []).filter((override) => override.name !== name)
-    const overrides = state === 'enabled' ? others : [...others, { name, state }]
+    const overrides = state === 'enabled' ? others : [...others, { name, state, ...deadline }]
     return withOptional<Origin, 'overrides'>(origin, 'overrides', overrides.length === 0 ? undefined : overrides) as T
   }
   return withOptional({ ...pool, members: pool.members.map(change) }, 'discover', pool.discover?.map(change))
 }
+
+/** The deadline of a configured member, a source or an override. */
+export const deadlineOf = ({ members, discover = [] }: Pool, name: string): string | undefined =>
+  [...members, ...discover]
+    .flatMap((origin): Pick<Origin, 'name' | 'disableAt'>[] => [origin, ...(origin.overrides ?? [])])
+    .find((one) => one.name === name)?.disableAt
 
 /** Changes one field of a member in the editor, together with what depends on it. */
 export function withMemberField(member: Member, field: keyof Member, value: Member[keyof Member]): Member {
@@ -42,10 +50,11 @@ export function withMemberField(member: Member, field: keyof Member, value: Memb
   if (field === 'address') {
     return withOptional(isServiceName(next.address) ? { ...next, port: 0 } : next, 'overrides', undefined)
   }
+  if (field === 'state') return withOptional(next, 'disableAt', undefined)
   if (field !== 'name') return next
-  const renamed = member.overrides?.map(({ name, state }) => ({
-    name: next.name + name.slice(name.lastIndexOf('@')),
-    state,
+  const renamed = member.overrides?.map((override) => ({
+    ...override,
+    name: next.name + override.name.slice(override.name.lastIndexOf('@')),
   }))
   return withOptional(next, 'overrides', renamed)
 }

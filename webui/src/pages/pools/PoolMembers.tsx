@@ -14,7 +14,8 @@ import { invalidIndexes } from '../../draft/document.tsx'
 import { bindFields } from '../../draft/bind.ts'
 import { RemoveButton, TextField } from '../../draft/Fields.tsx'
 import { changePool, freeName, newMember } from '../../draft/model/operations.ts'
-import { MemberActions } from '../../members/MemberActions.tsx'
+import { Deadline } from '../../members/Deadline.tsx'
+import { DeadlineButton, MemberActions } from '../../members/MemberActions.tsx'
 import { StickyClients } from '../../members/StickyClients.tsx'
 import { Health } from '../../overview/health.tsx'
 import { PageLink } from '../../display/Text.tsx'
@@ -221,6 +222,13 @@ function MemberHealth({
       ? t('member.factor', { percent: Math.round(weightFactor * 100) })
       : ''
   }
+  const deadlineFor = (views: readonly MemberView[]) =>
+    member.state === 'drain' && (
+      <>
+        <Deadline at={member.disableAt} />
+        {views.some(({ sticky }) => sticky !== undefined) && <DeadlineButton pool={pool.name} member={member.name} />}
+      </>
+    )
   const source = livePool?.discovery?.find((one) => one.member === member.name)
   if (source !== undefined) {
     const members = liveMembersOf(member.name, livePool?.members ?? [])
@@ -232,6 +240,7 @@ function MemberHealth({
           </span>
         </MemberTry>
         <StickyClients of={members} />
+        {deadlineFor(members)}
       </>
     )
   }
@@ -271,6 +280,7 @@ function MemberHealth({
         </Text>
       )}
       <StickyClients of={[view]} />
+      {deadlineFor([view])}
     </>
   )
 }

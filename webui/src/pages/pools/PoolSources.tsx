@@ -11,7 +11,7 @@ import { useEditing } from '../../draft/document.tsx'
 import { ChoiceField, ListField, RemoveButton, TextField } from '../../draft/Fields.tsx'
 import { FoldingPanel } from '../../draft/Fold.tsx'
 import { liveMembersOf } from '../../draft/model/discovered.ts'
-import { editPool } from '../../draft/model/operations.ts'
+import { editPool, withOptional } from '../../draft/model/operations.ts'
 import { newSource, withSourceName, withSources } from '../../draft/model/sources.ts'
 import { SchemaField } from '../../draft/SchemaField.tsx'
 import type { DiscoveryType, Edited, Source } from '../../features/feature.ts'
@@ -143,6 +143,7 @@ function SourceFields({
   const { document } = useEditing()
   const registry = registryOf(source.type)
   const bind = bindEdited({ pointer, value: source, onChange })
+  const bindWithoutDeadline = bindEdited({ pointer, value: withOptional(source, 'disableAt', undefined), onChange })
   const texts = (key: keyof Source & keyof typeof discoveryEn.source) => ({
     label: t(`source.${key}`),
     hint: t(`source.${key}Hint`),
@@ -152,7 +153,11 @@ function SourceFields({
   const members = (
     <>
       <EditingGranted when={isGranted}>
-        <SchemaField {...bind.field('state')} {...texts('state')} labelOf={(value) => common(`memberState.${value}`)} />
+        <SchemaField
+          {...bindWithoutDeadline.field('state')}
+          {...texts('state')}
+          labelOf={(value) => common(`memberState.${value}`)}
+        />
         <SchemaField {...bind.field('weight')} {...texts('weight')} />
       </EditingGranted>
       <SchemaField {...bind.field('maxConnections')} {...texts('maxConnections')} />

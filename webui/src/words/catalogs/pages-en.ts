@@ -282,6 +282,12 @@ export const pagesEn = {
     sticky_one: 'At least {{count}} sticky client remains.',
     sticky_other: 'At least {{count}} sticky clients remain.',
     quietAt: 'Drained at {{time}} if no request comes.',
+    deadline: 'Deadline for sticky clients',
+    deadlineHint: 'Those that remain then move to other members, and may have to sign in again.',
+    never: 'None',
+    after: 'In {{time}}',
+    deadlineAt: 'Deadline: {{time}}',
+    setDeadline: 'Set deadline',
   },
   passive: {
     title: 'Passive health checks',

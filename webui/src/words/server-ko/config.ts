@@ -58,6 +58,7 @@ export const config: Translation<typeof configMessages> = {
   domain: '"example.com"과 같은 도메인',
   sourceUrl: '"https://api.example.com:6443"과 같은 URL(자격 증명과 쿼리 제외)',
   sourceToken: '공백 없는 인쇄 가능한 ASCII 문자 1~8000자의 토큰',
+  instant: '"2027-06-30T22:00:00Z"와 같이 시간대가 있는 날짜와 시각',
   discoveredName: '"app@192.0.2.7"과 같은 검색된 멤버의 이름',
   objectName: '영문 소문자, 숫자, 하이픈으로 된 이름(1~63자, 하이픈으로 시작하거나 끝날 수 없음)',
   duration: '"250ms", "5s", "1m", "1h"와 같이 단위가 있는 시간',

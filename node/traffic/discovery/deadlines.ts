@@ -1,0 +1,36 @@
+/** Turns the drains whose `disableAt` has passed into the state `disabled`. Pure. */
+import type { ConfigurationDocument, Member, Pool } from '../../config/schema/document.ts'
+
+type Stated = Pick<Member, 'state' | 'disableAt' | 'overrides'>
+
+export interface Deadlines {
+  /** Parts without a deadline stay the same objects. */
+  readonly document: ConfigurationDocument
+  /** The earliest deadline that has not passed; Infinity: there is none. */
+  readonly nextEpochMs: number
+}
+
+const hasDeadline = ({ disableAt, overrides }: Stated): boolean =>
+  disableAt !== undefined || overrides?.some(hasDeadline) === true
+const poolHasDeadline = ({ members, discover }: Pool): boolean =>
+  members.some(hasDeadline) || discover?.some(hasDeadline) === true
+
+export function applyDeadlines(document: ConfigurationDocument, nowEpochMs: number): Deadlines {
+  let nextEpochMs = Infinity
+  const apply = <Entry extends Stated>(entry: Entry): Entry => {
+    if (!hasDeadline(entry)) return entry
+    const { disableAt, overrides } = entry
+    const atEpochMs = disableAt === undefined ? Infinity : Date.parse(disableAt)
+    if (atEpochMs <= nowEpochMs) return { ...entry, state: 'disabled' }
+    nextEpochMs = Math.min(nextEpochMs, atEpochMs)
+    return overrides === undefined ? entry : { ...entry, overrides: overrides.map(apply) }
+  }
+  const applyInPool = (pool: Pool): Pool =>
+    poolHasDeadline(pool)
+      ? { ...pool, members: pool.members.map(apply), ...(pool.discover && { discover: pool.discover.map(apply) }) }
+      : pool
+  let result = document
+  if (document.servers?.some(hasDeadline) === true) result = { ...result, servers: document.servers.map(apply) }
+  if (document.pools.some(poolHasDeadline)) result = { ...result, pools: document.pools.map(applyInPool) }
+  return { document: result, nextEpochMs }
+}
