@@ -178,7 +178,7 @@ function* checkMembers({ name, members, up }: PoolView, settings: Pool | undefin
   const hasOneWriter = settings?.balance === 'single-active' || settings?.healthCheck.role === 'primary'
   if (lost !== undefined && hasOneWriter && up === 1 && !members.some(({ standby }) => standby))
     yield finding('warning', 'standby-lost', name, {
-      detail: about(lost.name, messageAt(lost, 'lastProbe')),
+      detail: about(`${lost.name} (${serverOf(lost)})`, messageAt(lost, 'lastProbe')),
       pools: [name],
       explains: [`down/${name}/${lost.name}`],
     })

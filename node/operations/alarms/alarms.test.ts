@@ -272,6 +272,23 @@ async function withPager(t: ExecutionContext) {
   return { stage, record }
 }
 
+test('notifications give the address of a member, also when it returns, and the servers of a pool', async (t) => {
+  const { cluster, hook, hears } = await setUp(t, ['n1'])
+  const second = { ...memberOf('server-2', 'down', 'connection refused'), address: '192.0.2.22' }
+  const texts = (): string[] => hook.got.map(({ body }) => JSON.parse(body).text)
+  cluster.pools = [poolOf('web', memberOf('server-1'), second)]
+  const raised = 'n1 raised member-down web/server-2'
+  await hears([raised])
+  t.regex(texts()[0]!, /Member web\/server-2 \(192\.0\.2\.22:80\) is down: connection refused/)
+  cluster.pools = [poolOf('web', memberOf('server-1'), { ...second, health: 'up' })]
+  const cleared = 'n1 cleared member-down web/server-2'
+  await hears([raised, cleared])
+  t.regex(texts()[1]!, /Member web\/server-2 \(192\.0\.2\.22:80\) is down/)
+  cluster.pools = [poolOf('web', second)]
+  await hears([raised, cleared, 'n1 raised pool-empty web'])
+  t.regex(texts()[2]!, /Servers: 192\.0\.2\.22:80\./)
+})
+
 test('a dead server in three pools is one webhook request, which still has the alarm of each member', async (t) => {
   const { cluster, hook, told } = await setUp(t, ['n1'])
   cluster.pools = sharing('abc')

@@ -118,6 +118,12 @@ export function afterDelivery(told: DeliveryState, notices: readonly Notice[]): 
 const maxNamed = 5
 const maxImpactLength = 800
 
+/** A name such as `server-2` does not say which machine to check. A member's own server is the first that it affects. */
+function withAddress({ condition, object, affects }: Pick<Alarm, 'condition' | 'object' | 'affects'>): string {
+  const server = condition.startsWith('member-') ? affects?.servers[0] : undefined
+  return server === undefined ? object : `${object} (${server})`
+}
+
 /** The consequences of an alarm and what it affects, as sentences that follow its remedy. */
 function impactOf({ affects, ...alarm }: Alarm, present: readonly Alarm[]): string {
   const key = keyOf(alarm)
@@ -126,8 +132,9 @@ function impactOf({ affects, ...alarm }: Alarm, present: readonly Alarm[]): stri
     names.length === 0
       ? ''
       : ` ${label}: ${names.slice(0, maxNamed).join(', ')}${names.length > maxNamed ? ' and more' : ''}.`
-  const titles = results.map(({ condition, object }) => describe(condition, object).text)
-  return (list('Affected sites', affects?.sites) + list('Consequences', titles)).slice(0, maxImpactLength)
+  const titles = results.map((result) => describe(result.condition, withAddress(result)).text)
+  const servers = alarm.condition.startsWith('pool-') ? list('Servers', affects?.servers) : ''
+  return (servers + list('Affected sites', affects?.sites) + list('Consequences', titles)).slice(0, maxImpactLength)
 }
 
 function raisedOf(alarm: Alarm, { present, covered }: Situation): Notice {
@@ -138,7 +145,7 @@ function raisedOf(alarm: Alarm, { present, covered }: Situation): Notice {
     condition,
     object,
     severity,
-    title: describe(condition, object, detail).text,
+    title: describe(condition, withAddress(alarm), detail).text,
     next: remedyOf(condition).text + impactOf(alarm, present),
     ...(covered?.(alarm) && { causedBy }),
     ...(affects && { affects }),
@@ -159,7 +166,7 @@ function clearedOf(key: string, recent: readonly Alarm[]): Notice {
     condition,
     object,
     severity: known?.severity ?? 'warning',
-    title: describe(condition, object).text,
+    title: describe(condition, known === undefined ? object : withAddress(known)).text,
     next: '',
     sinceEpochMs: known?.sinceEpochMs ?? null,
     clearedEpochMs: known?.clearedEpochMs ?? null,

@@ -114,6 +114,16 @@ test('checking, up at the first success, down after fall failures, up after rise
   t.deepEqual(bench.logged, ['info member web/a is up', 'warn member web/a is down', 'info member web/a is up'])
 })
 
+test('a member that is down reports its failure, not a success that has not brought it up yet', async (t) => {
+  const bench = new Bench()
+  t.teardown(() => bench.monitor.stop())
+  bench.monitor.configure(pools({ a: {} }, { rise: 3, fall: 1 }))
+  await bench.answer(true, false, true, true)
+  t.like(bench.monitor.snapshot()[0], { health: 'down', lastProbe: 'broken' })
+  await bench.answer(true)
+  t.like(bench.monitor.snapshot()[0], { health: 'up', lastProbe: 'fine' })
+})
+
 test('a pool is failing while every member that is up has failed its latest probe', async (t) => {
   const bench = new Bench()
   t.teardown(() => bench.monitor.stop())

@@ -44,7 +44,7 @@ export interface HealthMonitorOptions extends SchedulerSettings {
   readonly startScheduler?: (owner: SchedulerOwner, options: HealthMonitorOptions) => Scheduler
 }
 
-/** `lastProbe` is the result of the last probe; empty before the first. */
+/** `lastProbe` is the result of the last probe, or the last failure while it is down; empty before the first. */
 export interface MemberHealthStatus extends Coded<'lastProbe'> {
   readonly pool: string
   readonly member: string
@@ -255,10 +255,11 @@ class Monitor implements HealthMonitor, SchedulerOwner {
     watched.verdict = report.verdict
     watched.turns = report.turns
     watched.hasOtherRole = report.standby === true
-    watched.lastProbe = report.detail
     if (report.verdict === 'up' && !report.success) this.#failing.add(watched)
     else this.#failing.delete(watched)
     const { name, healthCheck } = watched.pool.config
+    // A member stays down until `rise` probes have passed. The first of them is not why it is down.
+    if (!report.success || report.verdict !== 'down' || isAgentPool(name)) watched.lastProbe = report.detail
     if (report.success) watched.isLate &&= report.verdict === 'down'
     else if (!isShortage(report.detail)) watched.isLate = isLate(healthCheck, report.detail)
     if (isAgentPool(name)) watched.agent = afterAgentReply(watched.agent ?? initialAgentState, report.detail)
@@ -456,8 +457,8 @@ class Monitor implements HealthMonitor, SchedulerOwner {
   }
 
   #status(watched: Watched): MemberHealthStatus {
-    const { id, pool, member, health, sinceEpochMs, lastProbe, cause, turns } = watched
-    const result = cause ?? withDuration(lastProbe, this.durationsMs[id]!)
+    const { id, pool, member, health, sinceEpochMs, lastProbe, cause, turns, verdict } = watched
+    const result = cause ?? (verdict === 'down' ? lastProbe : withDuration(lastProbe, this.durationsMs[id]!))
     // Reports call this for hundreds of members a second, and the computed keys of `coded` are slow.
     const detail =
       typeof result === 'string' ? { lastProbe: result } : { lastProbe: result.text, lastProbeCoded: result }
