@@ -19,6 +19,24 @@ export interface UnpackOptions {
   readonly readPrevious?: (() => Promise<Buffer>) | undefined
   /** A tar archive of `haechi run --files`. It is read at every start, so what worked must keep working. */
   readonly isInService?: boolean
+  /** Leaves out a README or the like beside a site's top folder. `haechi run --files` keeps the URLs of such a site. */
+  readonly skipsNotes?: boolean | undefined
+}
+
+/** An upload that replaces a file of the same kind. */
+export interface Replacement {
+  readonly name: string
+  readonly before: () => Promise<Buffer>
+  readonly after: Buffer
+}
+
+/** Something that clients get now, and would not get after a replacement. It is a hard effect. */
+export interface FileLoss {
+  /** JSON pointer of the setting that needs it. */
+  readonly field: string
+  /** In the file. */
+  readonly path: string
+  readonly message: Message
 }
 
 /** `unpack` and `inspect` throw `MessageError` for a file that cannot be used. */
@@ -39,4 +57,5 @@ export interface FileKind {
   ): Promise<Buffer> | Buffer | undefined
   inspect(bytes: Buffer, fileName: string): Promise<Pick<FileDescription, 'contents' | 'databaseType' | 'builtEpochMs'>>
   references(document: ConfigurationDocument): FileReference[]
+  losses?(document: ConfigurationDocument, replacement: Replacement): Promise<FileLoss[]>
 }

@@ -1,5 +1,7 @@
 /** Schemas of uploaded files. */
 import { Type } from 'typebox'
+import { Accept, Strict } from '../../api/contract/schemas/config.ts'
+import { Effect } from '../../changes/effects/schemas.ts'
 import { ClosedObject, EpochMs, List, Nullable, OneOf, type Shape } from '../../observe/schema-kit.ts'
 import { fileContents, fileKindNames } from '../../state/files.ts'
 
@@ -17,6 +19,12 @@ export const FileView = Type.Object({
 })
 export type FileView = Shape<typeof FileView>
 
+export const UploadResult = Type.Object({
+  ...FileView.properties,
+  effects: Type.Optional(Type.Array(Effect, { description: 'The hard effects; absent if there are none.' })),
+})
+export type UploadResult = Shape<typeof UploadResult>
+
 export const FilesView = Type.Object({
   files: List(FileView),
   limits: Type.Object({ files: Type.Integer(), fileBytes: Type.Integer(), storedBytes: Type.Integer() }),
@@ -31,4 +39,6 @@ export const UploadQuery = ClosedObject({
       description: 'The encoding of the file names in an archive. Left out: UTF-8 or CP949, whichever fits.',
     }),
   ),
+  strict: Strict,
+  accept: Accept,
 })

@@ -5,7 +5,9 @@ import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
 import type { Static } from 'typebox'
 import { apiMessages } from '../../../messages/en/api.ts'
 import { filesMessages } from '../../../messages/en/files.ts'
-import { causeOf, MessageError, type Message } from '../../../messages/message.ts'
+import { reviewMessages } from '../../../messages/en/review.ts'
+import { causeOf, coded, MessageError, messageAt, type Message } from '../../../messages/message.ts'
+import type { FileLoss } from '../../services/file-kind.ts'
 import { fileReferences, unknownFiles } from '../../services/files/references.ts'
 import { inspect, unpack } from '../../services/files/unpack.ts'
 import { chunksOf } from '../../state/uploads/uploads.ts'
@@ -15,11 +17,13 @@ import { fieldProblem } from '../../api/contract/coded.ts'
 import { invalidField, problem } from '../../api/contract/problems.ts'
 import { NameParameter } from '../../api/contract/schemas/common.ts'
 import * as fileKinds from '../file-kinds.ts'
-import { FilesView, FileView, UploadQuery } from './api-schemas.ts'
+import { FilesView, type FileView, UploadQuery, UploadResult } from './api-schemas.ts'
 import { submitAsCaller } from '../../api/core/change.ts'
 import type { NodeContext } from '../../api/core/context.ts'
 import { type RouteOptions, routesOf } from '../../api/core/route-kit.ts'
 import { withUploads } from '../../api/core/uploads.ts'
+import { withAcceptance, withId } from '../../changes/effects/acceptance.ts'
+import type { Effect } from '../../changes/effects/schemas.ts'
 import { hasRole } from '../../changes/authorization/principal.ts'
 
 const formats = Object.values(fileKinds).map(({ description }) => description)
@@ -62,7 +66,7 @@ export function fileRoutes(app: FastifyInstance, { context }: RouteOptions): voi
       description: `The body is the file, as application/octet-stream: ${formats.join(', or ')}.`,
       params: NameParameter,
       querystring: UploadQuery,
-      response: { 200: FileView, 201: FileView },
+      response: { 200: UploadResult, 201: UploadResult },
     },
     async (request, reply) => {
       if (busy) return problem(reply, 'overloaded', unchanged(filesMessages.busy()), { retryAfterMs: 2000 })
@@ -115,7 +119,7 @@ async function put(request: FastifyRequest<Named>, reply: FastifyReply, context:
   const previous = context.state().files.get(name)
   const readPrevious =
     previous?.kind === 'static-site' ? () => promisify(gunzip)(Buffer.concat(previous.chunks)) : undefined
-  const content = await unpack(request.body, { encoding: request.query.encoding, readPrevious })
+  const content = await unpack(request.body, { encoding: request.query.encoding, readPrevious, skipsNotes: true })
   const forbidden = refusalOf(request, content.kind.name)
   if (forbidden !== undefined) return problem(reply, 'forbidden', forbidden)
   const description = await inspect(name, content)
@@ -131,13 +135,39 @@ async function put(request: FastifyRequest<Named>, reply: FastifyReply, context:
   const broken = unknownFiles(document, [file]).filter(({ field }) => users.some((user) => user.field === field))
   if (broken.length > 0)
     return problem(reply, 'in-use', filesMessages.lacksContents({ field: broken[0]!.field }), { problems: broken })
+  const losses =
+    readPrevious && (await content.kind.losses?.(document, { name, before: readPrevious, after: content.bytes }))
+  const accept = request.query.accept?.split(',')
+  const effects = (losses ?? []).map((loss) => withAcceptance(effectOf(name, loss), { accept }))
+  const refused = effects.filter(({ isAccepted }) => !isAccepted)
+  if (request.query.strict === true && refused.length > 0) {
+    return problem(reply, 'hard-effects', reviewMessages.strict({ ids: refused.map(({ id }) => id).join(',') }), {
+      problems: refused.map((effect) => fieldProblem(effect.field ?? '', messageAt(effect, 'text'))),
+    })
+  }
   const outcome = await withUploads(reply, context, [file], ([upload]) =>
     submitAsCaller(reply, context, { kind: 'file-put', level: levelOfFile(file), ...upload! }),
   )
   if (outcome === undefined) return reply
   const stored = context.state().files.get(name) ?? { ...file, atEpochMs: Date.now() }
-  return reply.code(known === undefined ? 201 : 200).send(viewOf(stored, context))
+  return reply
+    .code(known === undefined ? 201 : 200)
+    .send({ ...viewOf(stored, context), ...(effects.length > 0 && { effects }) })
 }
+
+const effectOf = (object: string, { field, path, message }: FileLoss): Effect =>
+  withId(
+    {
+      kind: 'requests-refused',
+      object,
+      field,
+      isHard: true,
+      connections: 0,
+      withinMs: null,
+      ...coded('text', message),
+    },
+    path,
+  )
 
 const unchanged = (cause: Message | string): Message => apiMessages.unchanged({ cause })
 

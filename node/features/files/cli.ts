@@ -2,10 +2,11 @@
 import { Readable } from 'node:stream'
 import type { Command } from 'commander'
 import * as fileKinds from '../file-kinds.ts'
-import type { FilesView, FileView } from './api-schemas.ts'
+import type { FilesView, UploadResult } from './api-schemas.ts'
 import { fileBytes } from '../../cli/core/config-files.ts'
 import type { CommandContext } from '../../cli/core/context.ts'
-import { bytes, localTime, printable, table } from '../../cli/core/terminal.ts'
+import { strictQuery, type StrictOptions, withEffectOptions } from '../../cli/core/hard-effects.ts'
+import { bytes, confirm, Failure, localTime, printable, table } from '../../cli/core/terminal.ts'
 
 export function addFileCommands(program: Command, context: CommandContext): void {
   const { terminal } = context
@@ -32,8 +33,7 @@ export function addFileCommands(program: Command, context: CommandContext): void
       )
     })
 
-  files
-    .command('put')
+  withEffectOptions(files.command('put'))
     .description('add or replace a file')
     .argument('<name>')
     .argument(
@@ -41,13 +41,8 @@ export function addFileCommands(program: Command, context: CommandContext): void
       'a database (.mmdb, .mmdb.gz, .tar.gz), a rule set or a static site (.zip, .tar, .tar.gz); - for standard input',
     )
     .option('--encoding <name>', 'encoding of the file names in an archive (default: UTF-8 or CP949, whichever fits)')
-    .action(async (name: string, file: string, { encoding }: { encoding?: string }, command: Command) => {
-      const query = encoding === undefined ? '' : `?${new URLSearchParams({ encoding })}`
-      const data = await fileBytes(file, terminal)
-      const view = await context.call<FileView>(command, 'PUT', `/files/${encodeURIComponent(name)}${query}`, {
-        stream: { from: Readable.from([data]), bytes: data.length },
-        timeoutMs: 120_000,
-      })
+    .action(async (name: string, file: string, _options: unknown, command: Command) => {
+      const view = await upload(context, command, name, await fileBytes(file, terminal))
       context.print(command, view, () => `${name} is stored: ${view.contents.join(', ')}; ${bytes(view.bytes)}.\n`)
     })
 
@@ -59,4 +54,40 @@ export function addFileCommands(program: Command, context: CommandContext): void
       await context.call(command, 'DELETE', `/files/${encodeURIComponent(name)}`)
       context.print(command, { name, removed: true }, () => `${name} is removed.\n`)
     })
+}
+
+/** Treats hard effects as `checkedChange` does. An upload has no dry run, so a terminal tries it with `strict` first. */
+async function upload(
+  context: CommandContext,
+  command: Command,
+  name: string,
+  data: Uint8Array,
+): Promise<UploadResult> {
+  const { terminal } = context
+  const options = command.optsWithGlobals<StrictOptions & { encoding?: string; yes?: true; json?: true }>()
+  const { encoding, strict, yes, json } = options
+  const send = (strictness: StrictOptions): Promise<UploadResult> => {
+    const query = strictQuery(strictness) + (encoding === undefined ? '' : `&${new URLSearchParams({ encoding })}`)
+    return context.call<UploadResult>(command, 'PUT', `/files/${encodeURIComponent(name)}${query.replace('&', '?')}`, {
+      stream: { from: Readable.from([data]), bytes: data.length },
+      timeoutMs: 120_000,
+    })
+  }
+  const warn = (text: string): void => terminal.err(`warning: ${printable(text)}\n`)
+  if (terminal.interactive && !strict && !yes && !json) {
+    try {
+      return await send({ strict: true })
+    } catch (error) {
+      // An older node does not know `strict`.
+      if (!(error instanceof Failure) || !['hard-effects', 'invalid-request'].includes(error.problem)) throw error
+      if (error.problem === 'hard-effects') {
+        for (const { message } of error.fields) warn(message)
+        await confirm(terminal, 'Upload this anyway?')
+      }
+      return send({})
+    }
+  }
+  const result = await send(options)
+  for (const { text, isAccepted } of result.effects ?? []) if (!isAccepted) warn(text)
+  return result
 }

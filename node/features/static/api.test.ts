@@ -12,11 +12,13 @@ async function raiseLevel({ node }: World, to: number): Promise<void> {
   await node.submit({ kind: 'raise-level', actor: { name: 'system', from: '', node: 'n1' }, to, support })
 }
 
-async function upload(world: World, ...headers: Header[]): Promise<string> {
+const upload = (world: World, ...headers: Header[]): Promise<string> => uploadWith(world, '', ...headers)
+
+async function uploadWith(world: World, query: string, ...headers: Header[]): Promise<string> {
   const archive = pack()
   for (const header of headers) archive.entry(header, '')
   archive.finalize()
-  const response = await fetch(`${world.api.url}/api/v1/files/site`, {
+  const response = await fetch(`${world.api.url}/api/v1/files/site${query}`, {
     method: 'PUT',
     headers: { 'content-type': 'application/octet-stream', authorization: `Bearer ${await world.token('operator')}` },
     body: new Uint8Array(await buffer(archive)),
@@ -51,6 +53,24 @@ test('an archive needs level 6, is checked, and cannot be removed while a route 
   t.is((await call(world.api, 'DELETE', '/files/site', { token })).status, 409)
   const tested = await call(world.api, 'POST', '/route-test', { token, body: { listener: listener.name, host: 'a' } })
   t.like(tested.body, { action: 'static', route: 'site', filters: [{ name: 'static' }] })
+})
+
+test('bug: an upload that loses the home page is a hard effect', async (t) => {
+  const world = t.context
+  const good = [{ name: 'dist/index.html' }, { name: 'dist/404.html' }]
+  const bad = [{ name: 'package.json' }, good[0]!, { name: '404.html' }]
+  await raiseLevel(world, 6)
+  t.regex(await upload(world, ...good), /^201/)
+  const route = { name: 'site', static: { archive: 'site', fallback: '/404.html', status: 404 } }
+  t.is(await putRoutes(world, 'operator', route), 200)
+  t.regex(await uploadWith(world, '?strict=true', { name: 'README.md' }, ...good), /^200(?!.*effects)/)
+  t.regex(await uploadWith(world, '?strict=true', good[0]!), /^409.*has no \/404\.html/)
+  const refusal = await uploadWith(world, '?strict=true', ...bad)
+  t.regex(refusal, /^409.*hard-effects.*has no \/index\.html, so route site /)
+  const [id] = /requests-refused-\w+/.exec(refusal)!
+  t.regex(await uploadWith(world, `?strict=true&accept=${id}`, ...bad), /^200.*"isAccepted":true/)
+  t.regex(await upload(world, ...good), /^200(?!.*effects)/)
+  t.regex(await upload(world, ...bad), /^200.*"isHard":true.*has no \/index\.html/)
 })
 
 test('only administrators decide which directories are served', async (t) => {

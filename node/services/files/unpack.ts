@@ -21,7 +21,8 @@ export interface FileContent {
 export async function unpack(bytes: Buffer, options: UnpackOptions = {}): Promise<FileContent> {
   if (bytes.length === 0) throw new MessageError(filesMessages.empty())
   if (bytes.length > fileLimits.fileBytes) throw tooLarge()
-  if (isZip(bytes)) return unpack(await tarOfZip(bytes, options), { readPrevious: options.readPrevious })
+  const { readPrevious, skipsNotes } = options
+  if (isZip(bytes)) return unpack(await tarOfZip(bytes, options), { readPrevious, skipsNotes })
   const plain = bytes[0] === 0x1f && bytes[1] === 0x8b ? await decompress(bytes) : bytes
   const isTar = plain.toString('latin1', 257, 262) === 'ustar'
   if (!isTar && options.encoding !== undefined) throw new MessageError(filesMessages.encodingNeedsArchive())

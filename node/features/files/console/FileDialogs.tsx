@@ -3,7 +3,7 @@ import { useState } from 'react'
 import { useTranslation } from 'react-i18next'
 import { Button, FileButton, Group, Progress, Text } from '@mantine/core'
 import type { FilesView } from '../api-schemas.ts'
-import { call, sendFile } from '../../../../webui/src/api/client.ts'
+import { ApiFailure, call, sendFile } from '../../../../webui/src/api/client.ts'
 import { queries } from '../../../../webui/src/api/queries.ts'
 import { useMay } from '../../../../webui/src/api/session.ts'
 import { Confirm } from '../../../../webui/src/display/Confirm.tsx'
@@ -11,6 +11,7 @@ import { notify } from '../../../../webui/src/display/notify.ts'
 import { Status } from '../../../../webui/src/display/Status.tsx'
 import { LiteralInput } from '../../../../webui/src/display/Form.tsx'
 import { useSize } from '../../../../webui/src/pages/edge/parts.tsx'
+import { localize } from '../../../../webui/src/words/localize.ts'
 import { fileKinds, listOf } from './kinds.ts'
 
 const namePattern = /^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$/
@@ -40,15 +41,23 @@ export function UploadFile(props: {
   const [typedName, setTypedName] = useState(props.replaces)
   const [encoding, setEncoding] = useState('')
   const isArchive = /\.(zip|tar|tgz|tar\.gz)$/i.test(file?.name ?? '')
-  const query = isArchive && encoding !== '' ? `?${new URLSearchParams({ encoding })}` : ''
   const [percent, setPercent] = useState<number>()
   const name = typedName ?? (file === null ? '' : suggestedName(file))
   const exists = files.some((one) => one.name === name)
   const isTooLarge = file !== null && file.size > limits.fileBytes
+  const [refused, setRefused] = useState<{ readonly file: File; readonly name: string }>()
+  // The user has seen the hard effects of this very upload.
+  const isWarned = refused !== undefined && refused.file === file && refused.name === name
   const run = async (): Promise<void> => {
     if (file === null) return
+    const query = new URLSearchParams({ strict: String(!isWarned), ...(isArchive && encoding !== '' && { encoding }) })
     try {
-      await sendFile(`/files/${name}${query}`, file, setPercent)
+      await sendFile(`/files/${name}?${query}`, file, setPercent)
+    } catch (error) {
+      if (!(error instanceof ApiFailure) || error.code !== 'hard-effects') throw error
+      setRefused({ file, name })
+      const texts = error.problem?.problems?.map(({ message, messageCoded }) => localize(message, messageCoded))
+      throw new Error(texts?.join(' '), { cause: error })
     } finally {
       setPercent(undefined)
     }
@@ -59,7 +68,8 @@ export function UploadFile(props: {
     <Confirm
       opened
       title={props.replaces === undefined ? t('files:uploadTitle') : t('files:replaceOf', { name })}
-      action={exists ? t('files:replace') : t('files:upload')}
+      action={isWarned ? t('files:replaceAnyway') : exists ? t('files:replace') : t('files:upload')}
+      dangerous={isWarned}
       disabled={file === null || isTooLarge || !namePattern.test(name)}
       run={run}
       close={props.close}

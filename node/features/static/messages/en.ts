@@ -22,6 +22,8 @@ export const staticFilesMessages = defineMessages('staticFiles', {
   badEntryType:
     'The archive entry {{path}} is not a regular file or a directory. Use tar --dereference to pack links as files.',
   entryConflict: 'The archive has both a file and a directory named {{path}}.',
+  homePageLost:
+    'The new archive has no {{path}}, so route {{route}} of listener {{listener}} loses its home page. Pack only the folder that holds the site.',
   notFound: 'No file under the root matches the path.',
   noIndex: 'The directory has no index file.',
   guarded: 'The path leads to a file that another route protects.',

@@ -23,6 +23,8 @@ export const staticFiles: Translation<typeof staticFilesMessages> = {
   badEntryType:
     '아카이브 항목 {{path}}은(는) 일반 파일이나 디렉터리가 아닙니다. 링크는 tar --dereference로 파일로 묶으세요.',
   entryConflict: '아카이브에 이름이 {{path}}인 파일과 디렉터리가 모두 있습니다.',
+  homePageLost:
+    '새 아카이브에 {{path}} 파일이 없어 리스너 {{listener}}의 라우트 {{route}}에서 홈페이지가 사라집니다. 사이트가 들어 있는 폴더만 묶으세요.',
   notFound: '루트 아래에 경로와 일치하는 파일이 없습니다.',
   noIndex: '디렉터리에 인덱스 파일이 없습니다.',
   guarded: '경로가 다른 라우트가 보호하는 파일로 이어집니다.',

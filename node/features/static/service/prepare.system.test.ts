@@ -54,6 +54,22 @@ test('a top folder stays if the root is explicit, it has no index file, or it ma
   t.deepEqual(await filesOf(packed(tar), { isInService: true }), site)
 })
 
+test('bug: the same upload gives the same site, whichever upload came before it', async (t) => {
+  const stored = async (upload: Buffer) => (await unpack(upload, { skipsNotes: true })).bytes
+  const [good, withNotes] = [packed(zip()), packed('touch README.txt LICENSE README.ko.md', zip())]
+  const others = [packed('touch package.json', zip()), packed('tar -c .'), packed('mv dist/index.html dist/a', zip())]
+  for (const before of [good, withNotes, ...others])
+    for (const upload of [good, withNotes])
+      t.deepEqual(await filesOf(upload, { skipsNotes: true, readPrevious: () => stored(before) }), site)
+})
+
+test('a site that is served with a README beside its folder keeps its URLs', async (t) => {
+  const kept = { '/README': '', '/dist/index.html': page }
+  const [asTar, asZip] = [packed('touch README', `${tar} README`), packed('touch README', zip())]
+  t.deepEqual(await filesOf(asZip, { skipsNotes: true, readPrevious: async () => asTar }), kept)
+  for (const file of [asTar, asZip]) t.deepEqual(await filesOf(file, { isInService: true }), kept)
+})
+
 test('names in UTF-8 and CP949 are detected, and other encodings must be given', async (t) => {
   for (const command of [tar, zip()]) {
     for (const encoding of ['utf8', 'cp949'])

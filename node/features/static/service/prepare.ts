@@ -4,9 +4,10 @@ import { mapSteps } from '../../../base/slices/steps.ts'
 import { decodeNames, isMacMetadata, withNames } from '../../../services/archives/names.ts'
 import { readTar, writeTar, type ArchiveEntry } from '../../../services/archives/tar.ts'
 import type { UnpackOptions } from '../../../services/file-kind.ts'
-import { pathOf, readArchive } from './archive.ts'
+import { pathOf } from './archive.ts'
 
 const buildFolders: ReadonlySet<string> = new Set(['/dist', '/build', '/out', '/_site'])
+const note = /^\/(readme|licen[cs]e|copying|notice|changelog)([_-][\w-]+)?((\.\w+)?\.(md|txt|rst))?$/i
 
 /** Returns `tar` itself if it needs no change. Throws `MessageError`. */
 export async function prepareSite(tar: Buffer, options: UnpackOptions): Promise<Buffer> {
@@ -16,7 +17,7 @@ export async function prepareSite(tar: Buffer, options: UnpackOptions): Promise<
     throw error
   })
   const entries = decoded.filter((entry) => !isMacMetadata(entry))
-  const folder = topFolderOf(await inSlices(mapSteps(entries, ({ name }) => pathOf(name))))
+  const folder = await topFolderOf(entries, options.skipsNotes)
   if (folder === undefined || (await mayBeInUrls(folder, options)))
     return decoded.every(({ name }, at) => name === String(raw[at]!.name)) ? tar : writeTar(entries)
   const below = (name: string): string => name && `.${pathOf(name).slice(folder.length)}`
@@ -25,20 +26,30 @@ export async function prepareSite(tar: Buffer, options: UnpackOptions): Promise<
     name: below(entry.name),
     linkname: entry.type === 'link' ? below(entry.linkname) : '',
   })
-  return writeTar(await inSlices(mapSteps(entries, move)))
+  const inside = entries.filter(({ name }) => isIn(folder, pathOf(name)))
+  return writeTar(await inSlices(mapSteps(inside, move)))
 }
 
-/** The folder that holds everything, with an index file. `tar -C DIR .` lists the root itself, and so has none. */
-function topFolderOf(paths: readonly string[]): string | undefined {
+/**
+ * The folder that holds everything, with an index file. `tar -C DIR .` lists the root itself, and so has none.
+ * @param skipsNotes files such as a README may be beside the folder
+ */
+async function topFolderOf(entries: readonly ArchiveEntry[], skipsNotes = false): Promise<string | undefined> {
+  const paths = await inSlices(mapSteps(entries, ({ name }) => pathOf(name)))
   const index = paths.find((path) => /^\/[^/.][^/]*\/index\.html?$/.test(path))
   const folder = index?.slice(0, index.lastIndexOf('/'))
-  return paths.every((path) => `${path}/`.startsWith(`${folder}/`)) ? folder : undefined
+  return paths.every((path) => isIn(folder, path) || (skipsNotes && note.test(path))) ? folder : undefined
 }
 
-/** Routes and guards may name a folder that is already served. */
+const isIn = (folder: string | undefined, path: string): boolean => `${path}/`.startsWith(`${folder}/`)
+
+/**
+ * Routes and guards may name a folder that is already served. An upload is never stored with its top folder, unless
+ * an earlier release has stored the site that way. So no upload changes how the next one is read.
+ */
 async function mayBeInUrls(folder: string, { isInService, readPrevious }: UnpackOptions): Promise<boolean> {
   if (isInService) return !buildFolders.has(folder)
   if (readPrevious === undefined) return false
-  const previous = await readArchive(await readPrevious())
-  return previous.has(folder) && !previous.has('/index.html') && !previous.has('/index.htm')
+  const previous = withNames(await readTar(await readPrevious()), String).filter((entry) => !isMacMetadata(entry))
+  return (await topFolderOf(previous, true)) === folder
 }
