@@ -38,6 +38,9 @@ export function addExposureCommand(site: Command, context: CommandContext): void
     })
 }
 
+const placeOf = ({ host, listener }: { readonly host: string; readonly listener: string }): string =>
+  `${host} ${listener}`
+
 function rowsText(terminal: Terminal, exposure: Exposure, pager: Pager): string {
   if (exposure.rows.length === 0) return 'Nothing is served.\n'
   const rows = exposure.rows.map(({ host, listener, path, condition, action, pools, audience, guards }) =>
@@ -50,7 +53,14 @@ function rowsText(terminal: Terminal, exposure: Exposure, pager: Pager): string 
       guards.map(({ text }) => text).join('; ') || '-',
     ].map((cell) => printable(cell)),
   )
-  const shown = pager.select({ noun: 'rows', rows, searchText: (row) => row.join(' '), severity: () => 0 })
+  const open = new Set(exposure.findings.filter(({ accepted }) => accepted === null).map(placeOf))
+  const faulty = new Set(rows.filter((_row, at) => open.has(placeOf(exposure.rows[at]!))))
+  const shown = pager.select({
+    noun: 'rows',
+    rows,
+    searchText: (row) => row.join(' '),
+    severity: (row) => Number(faulty.has(row)),
+  })
   return table(terminal, ['HOST', 'LISTENER', 'PATH', 'WHO', 'REACHES', 'GUARDS'], shown)
 }
 
@@ -71,7 +81,8 @@ function notesText({ findings, notChecked, canAccept }: Exposure, pager: Pager):
   return [
     '',
     ...(findings.length === 0 ? ['No way around a guard was found.'] : ['Ways around guards:', ...ways, ...hint]),
-    ...pager.select({ noun: 'notes', rows: gaps, searchText: (text) => text, severity: () => 0 }),
+    // What was not checked may be a problem.
+    ...pager.select({ noun: 'notes', rows: gaps, searchText: (text) => text, severity: () => 1 }),
   ]
     .map((line) => `${printable(line)}\n`)
     .join('')
