@@ -7,9 +7,10 @@ pools:
   - name: web
     members:
       - {name: web1, address: 127.13.2.11, port: 9443}
-    # The health check also verifies the certificate, so a member with an invalid one is marked down before it gets traffic.
     healthCheck: {type: https, verify: true, interval: 1s}
     tls:
+      # Health checks connect as traffic does, so a member with an invalid certificate is down before it gets requests.
+      applyToChecks: true
       authority: backend
       serverName: web.internal
       # false accepts any certificate of the authority.

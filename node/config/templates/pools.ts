@@ -8,7 +8,13 @@ export const webCheckTiming = { interval: '5s', timeout: '5s', downInterval: '2s
  * @param level the cluster's command level; undefined: the newest
  */
 export function poolAtLevel<Settings extends object>(pool: Settings, level: number | undefined): Settings {
-  if (level === undefined || level >= 8) return pool
+  if (level === undefined || level >= 9) return pool
+  const { tls } = pool as { readonly tls?: Record<string, unknown> }
+  if (tls?.['applyToChecks'] !== undefined) {
+    const { applyToChecks: _applyToChecks, ...olderTls } = tls
+    return poolAtLevel({ ...pool, tls: olderTls }, level)
+  }
+  if (level === 8) return pool
   const {
     serveWhenSlow: _serveWhenSlow,
     retryDelay: _retryDelay,

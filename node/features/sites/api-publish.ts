@@ -1,7 +1,9 @@
 /** Previews and publishes a site. Publishing is one change of the document, with the checks of every other change. */
 import type { FastifyInstance } from 'fastify'
 import { apiMessages } from '../../../messages/en/api.ts'
+import type { Message } from '../../../messages/message.ts'
 import { identityOfRequest } from '../../api/auth/guard.ts'
+import { Pace } from '../../api/auth/rate-limit.ts'
 import { codedList } from '../../api/contract/coded.ts'
 import { problem } from '../../api/contract/problems.ts'
 import type { NodeContext } from '../../api/core/context.ts'
@@ -19,12 +21,18 @@ import { readHosts } from './publish/addresses.ts'
 import type { CertificateStore } from './publish/certificate.ts'
 import { Findings } from './publish/findings.ts'
 import { publish } from './publish/publish.ts'
+import { certificateFaults } from './api-server-certificates.ts'
 import { authorize } from '../../changes/authorization/authorize.ts'
+
+/** Previews that connect to servers: this many at once for a user, and then one in each interval. */
+const burst = 30
+const everyMs = 500
 
 export function sitePublishRoutes(app: FastifyInstance, options: RouteOptions): void {
   const routes = routesOf(app, 'configuration')
   const changeRoutes = changeRoutesOf(app, options.context)
-  const { context } = options
+  const { context, now } = options
+  const pace = new Pace(burst, everyMs)
 
   changeRoutes.post(
     '/sites',
@@ -47,6 +55,7 @@ export function sitePublishRoutes(app: FastifyInstance, options: RouteOptions): 
       access: 'operator',
       changes: false,
       summary: 'Check a site, and describe what publishing it would do',
+      description: 'The node also tries the certificates of HTTPS servers.',
       body: PreviewBody,
       response: { 200: SitePreview },
     },
@@ -55,13 +64,19 @@ export function sitePublishRoutes(app: FastifyInstance, options: RouteOptions): 
       const next = await prepare(request.body, context)
       if ('problems' in next) return invalid(reply, next.problems)
       const denial = await inTurn(() => authorize(identityOfRequest(request), document, next.document))
-      return denial === undefined ? next.preview : problem(reply, 'forbidden', denial.forbidden)
+      if (denial !== undefined) return problem(reply, 'forbidden', denial.forbidden)
+      const names = new Set(document.pools.map(({ name }) => name))
+      const added = next.document.pools.find(({ name }) => !names.has(name))
+      if (added?.tls?.verify !== true || context.state().isPassive) return next.preview
+      if (pace.take(identityOfRequest(request).name, now()) > 0) return next.preview
+      const { warnings, rejectsServers } = await certificateFaults(added, context)
+      return { ...next.preview, ...codedList('warnings', [...warnings, ...next.warnings]), rejectsServers }
     },
   )
 }
 
 type Prepared =
-  | { readonly document: ConfigurationDocument; readonly preview: SitePreview }
+  | { readonly document: ConfigurationDocument; readonly preview: SitePreview; readonly warnings: readonly Message[] }
   | { readonly problems: readonly Problem[] }
 
 async function prepare({ certificateHosts, ...body }: PreviewBody, context: NodeContext): Promise<Prepared> {
@@ -94,5 +109,5 @@ async function prepare({ certificateHosts, ...body }: PreviewBody, context: Node
   const problems = found.filter(({ message }) => message !== notUploaded).map((one) => findings.inRequest(one))
   if (!read.ok || problems.length > 0) return { problems }
   const texts = { ...codedList('steps', findings.steps), ...codedList('warnings', findings.warnings) }
-  return { document: read.document, preview: { revision, ...site, ...texts } }
+  return { document: read.document, preview: { revision, ...site, ...texts }, warnings: findings.warnings }
 }

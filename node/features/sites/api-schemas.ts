@@ -111,8 +111,15 @@ export const SitePreview = Type.Object({
   listener: Type.String({ description: 'Name of the listener that forwards to the servers.' }),
   steps: List(Type.String({ description: 'What is added.' })),
   stepsCoded: Type.Optional(List(CodedMessage)),
-  warnings: List(Type.String({ description: 'How existing routes and the site affect each other.' })),
+  warnings: List(
+    Type.String({
+      description: 'How existing routes and the site affect each other, or a server whose certificate is rejected.',
+    }),
+  ),
   warningsCoded: Type.Optional(List(CodedMessage)),
+  rejectsServers: Type.Optional(
+    Type.Boolean({ description: 'true: verification fails for every HTTPS server that was tried, up to 8.' }),
+  ),
 })
 export type SitePreview = Shape<typeof SitePreview>
 

@@ -4,7 +4,7 @@ import type { ApplyResult, CertificateResult, CertificateView } from '../../api/
 import { bodyOf as certificateBodyOf, withPassphrase } from '../../cli/commands/config/certificates.ts'
 import type { Connection } from '../../cli/core/connection.ts'
 import type { CommandContext } from '../../cli/core/context.ts'
-import { exit, Failure, paint, printable, type Terminal } from '../../cli/core/terminal.ts'
+import { confirm, exit, Failure, paint, printable, type Terminal } from '../../cli/core/terminal.ts'
 import type { SitePreview } from './api-schemas.ts'
 import { hasPassed, settledTest, testText } from './cli-trial.ts'
 import { readHosts } from './publish/addresses.ts'
@@ -38,6 +38,8 @@ interface Options extends Partial<Record<TextOption, string>> {
   readonly agreeToTerms?: true
   readonly monitor?: true
   readonly dryRun?: true
+  readonly strict?: true
+  readonly yes?: true
   readonly passphraseStdin?: true
   readonly tls: boolean
   readonly redirect: boolean
@@ -99,6 +101,7 @@ export function addPublishCommand(site: Command, context: CommandContext): void 
       if (options.dryRun === true)
         return context.print(command, { ...preview, changed: false }, () => `${plan}Dry run: nothing was changed.\n`)
 
+      if (preview.rejectsServers === true) await confirmRejected(terminal, preview, options)
       const result = await apply(
         { api, command, terminal },
         body,
@@ -117,6 +120,19 @@ export function addPublishCommand(site: Command, context: CommandContext): void 
       if (test !== undefined && !hasPassed(test))
         throw new Failure(`${published}, but did not pass the test`, exit.error, hint)
     })
+}
+
+const serverRemedy =
+  'Store the CA with haechi certificate put and add --server-authority NAME. For another name in the certificate, add --server-name HOST. On a trusted network, --no-verify-servers is enough.'
+
+/** Such a site serves nobody, and would fail its test. `--no-test` is for servers that are not ready yet. */
+async function confirmRejected(terminal: Terminal, { warnings }: SitePreview, options: Options): Promise<void> {
+  if (!options.strict && (options.yes || !options.test)) return
+  const causes = warnings.map((warning) => printable(warning)).join('\n')
+  if (options.strict || !terminal.interactive)
+    throw new Failure(`${causes}\nNothing was changed.`, exit.error, serverRemedy)
+  terminal.err(`${causes}\n${serverRemedy}\n`)
+  await confirm(terminal, 'Publish the site anyway?')
 }
 
 function parsePort(text: string): number {

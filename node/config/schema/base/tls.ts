@@ -164,6 +164,11 @@ export const PoolTls = Type.Object(
       'false: any certificate that `authority` has issued is accepted, whatever names it contains. This also applies to health checks.',
       { level: 6 },
     ),
+    applyToChecks: Switch(
+      false,
+      'true: health checks with TLS on the traffic port verify the certificate and send the server name as traffic does, unless they set `verify` or `sni`. Published sites have it.',
+      { level: 9 },
+    ),
     spiffeIds: OptionalField(
       SpiffeIds(
         'Verifies members by SPIFFE id instead of by name, also in health checks. An entry is an id, a trust domain (`spiffe://example.org`), or a path that ends in `/*`. All are in one trust domain, whose roots are in `authority`. Paths are case-sensitive. It requires `verify` and `authority`, and `serverName` only sets SNI. A certificate needs exactly one URI and the key usage digitalSignature, and must not be a signing certificate. A CA whose own id names another domain is not trusted.',
@@ -185,7 +190,7 @@ export const PoolTls = Type.Object(
   {
     ...closed,
     description:
-      'TLS to the members. A handshake that fails or exceeds `connectTimeout` counts as a connection failure. If a named certificate is missing, all handshakes fail. Health checks with TLS use these settings on the traffic port, but have their own `verify`. Left out: none.',
+      'TLS to the members. A handshake that fails or exceeds `connectTimeout` counts as a connection failure. If a named certificate is missing, all handshakes fail. Health checks with TLS use these settings on the traffic port, but without `applyToChecks` they have their own `verify`. Left out: none.',
   },
 )
 export type PoolTls = Static<typeof PoolTls>

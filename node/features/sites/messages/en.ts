@@ -47,6 +47,10 @@ export const siteMessages = defineMessages('site', {
   guardsStayOnHttp: 'The access restrictions of listener {{listener}} and its routes do not apply to HTTPS requests.',
   copiesGuards: 'The site gets a copy of these settings of route {{route}}: {{fields}}.',
   serverIsHost: 'Server {{host}} has the name of the site. If the nodes resolve it to the VIP, requests will loop.',
+  serverUntrusted:
+    'The certificate of {{server}} is not trusted ({{cause}}), so the server would get no requests. Choose the CA that issued it, or turn off the verification of the servers.',
+  serverNameWrong:
+    'The certificate of {{server}} is not valid for {{name}}, so the server would get no requests. Set the server name to a name in the certificate.',
   maintenanceMode: 'the maintenance mode of the site',
   maintenanceOnRedirect: 'has no effect, because the redirect comes first',
   inMaintenance: 'The site is in maintenance, and responds with status {{status}}.',

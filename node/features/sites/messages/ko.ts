@@ -50,6 +50,10 @@ export const site: Translation<typeof siteMessages> = {
   guardsStayOnHttp: '{{listener}} 리스너와 그 라우트의 접근 제한은 HTTPS 요청에 적용되지 않습니다.',
   copiesGuards: '라우트 {{route}}의 다음 설정을 사이트에 복사합니다: {{fields}}.',
   serverIsHost: '서버 {{host}}의 이름이 사이트와 같습니다. 노드에서 이 이름이 VIP로 조회되면 요청이 순환합니다.',
+  serverUntrusted:
+    '{{server}}의 인증서를 신뢰할 수 없어({{cause}}) 이 서버로 요청을 보낼 수 없습니다. 인증서를 발급한 CA를 선택하거나 서버 인증서 검증을 끄세요.',
+  serverNameWrong:
+    '{{server}}의 인증서가 {{name}}에 유효하지 않아 이 서버로 요청을 보낼 수 없습니다. 서버 이름을 인증서에 있는 이름으로 설정하세요.',
   maintenanceMode: '사이트의 점검 모드',
   maintenanceOnRedirect: '리디렉션이 먼저 적용되므로 효과가 없습니다',
   inMaintenance: '사이트가 점검 중이며 상태 코드 {{status}} 응답을 보냅니다.',

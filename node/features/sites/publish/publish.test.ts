@@ -168,6 +168,14 @@ test('a request that cannot work names its field', (t) => {
     t.deepEqual(run({ listeners }, change).problems, [problem])
 })
 
+test('bug: the check of HTTPS servers connects as traffic does, once the cluster can store that', (t) => {
+  const body = { hosts: ['shop.example.test'], servers: ['https://192.0.2.21'], tls: false }
+  const tlsAt = (level: number) =>
+    valid(atOnce(publish(valid({}), store, body, new Findings(), level))!.input).pools[1]!.tls
+  t.like(tlsAt(9), { verify: true, applyToChecks: true })
+  for (const level of [7, 8]) t.like(tlsAt(level), { verify: true, applyToChecks: undefined })
+})
+
 test('existing managed certificates keep their account and challenge', (t) => {
   const acme = {
     accounts: [{ name: 'main', directory: 'https://127.0.0.1/a', agreeToTerms: true }],

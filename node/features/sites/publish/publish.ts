@@ -162,7 +162,7 @@ export function poolOf(
     abortOnClose: true,
     retries: 3,
     retryDelay: '1s',
-    ...(scheme === 'https' ? { tls: { ...serverTls } } : {}),
+    ...(scheme === 'https' ? { tls: { ...serverTls, applyToChecks: true } } : {}),
   }
 }
 

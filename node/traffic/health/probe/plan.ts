@@ -67,8 +67,11 @@ export class Planner {
     const usesPoolTls = tls !== undefined && checkUsesTls(check, tls)
     const spiffeIds = usesPoolTls ? tls.spiffeIds : undefined
     const isLikeTraffic = usesPoolTls && tls.enabled && probesTrafficPort(check, member)
-    // A member with the wrong identity fails every request. `tls.verify` is not inherited: xDS clients have their own CAs.
-    const verify = isLikeTraffic && spiffeIds !== undefined ? true : check.verify
+    // `tls.verify` is not inherited by default: xDS clients have their own CAs.
+    const inherits = isLikeTraffic && tls.applyToChecks === true
+    // A member with the wrong identity fails every request.
+    const verify =
+      isLikeTraffic && spiffeIds !== undefined ? true : (check.verify ?? (inherits ? tls.verify : undefined))
     const tlsPolicy = isLikeTraffic ? policyOf(tls) : usesPoolTls ? separatePolicyOf(tls) : undefined
     const sni = check.sni ?? (usesPoolTls ? tls.serverName : undefined)
     const hasOwnEndpoint = (member.checkPort ?? check.port ?? check.address) !== undefined
@@ -99,6 +102,7 @@ export class Planner {
         ...(spiffeIds && { spiffeIds }),
         ...(tlsPolicy && { tlsPolicy }),
         ...(sni === undefined ? {} : { sni }),
+        ...(inherits && { namesMember: true }),
         ...(send === undefined ? {} : { send: bytesOf(send) }),
         ...(expect === undefined ? {} : { expect: bytesOf(expect) }),
         ...(script === undefined ? {} : { script }),

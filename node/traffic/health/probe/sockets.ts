@@ -87,9 +87,9 @@ export function checkIdentity(target: ProbeTarget, name: string, certificate: Pe
 }
 
 /** The name sent as SNI; empty: none. */
-export function serverName({ type, sni = '', host, hostName = '' }: ProbeTarget): string {
+export function serverName({ type, sni = '', host, hostName = '', namesMember }: ProbeTarget): string {
   if (sni !== '') return sni
-  if (!isRequest(type) || host === '') return hostName
+  if (!isRequest(type) || host === '' || namesMember === true) return hostName
   const name = host.replace(/:[0-9]*$/, '')
   // RFC 6066 §3: an address is no server name.
   return isIP(name) !== 0 || name.startsWith('[') ? '' : name

@@ -47,6 +47,8 @@ export interface ProbeTarget<Pattern = Regex> extends ProtocolSettings<Pattern> 
   readonly fault?: Message
   /** TLS: server name; empty: for https that of `host`, else none. */
   readonly sni?: string
+  /** TLS: without `sni`, the server name is `hostName` and never that of `host`, as for traffic. */
+  readonly namesMember?: boolean
   /** tcp, tls, udp: sent once connected. */
   readonly send?: Uint8Array
   /** tcp, tls, udp: how the response must begin; empty: no response is expected. */

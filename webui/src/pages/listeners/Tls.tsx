@@ -203,6 +203,7 @@ export function PoolTlsPanel({ pool, pointer }: { readonly pool: Pool; readonly 
           {tls.verify && (tls.spiffeIds === undefined || tls.verifyName === false) && (
             <SchemaField {...bind.field('verifyName')} textKey="tls.verifyName" />
           )}
+          <SchemaField {...bind.field('applyToChecks')} textKey="tls.applyToChecks" />
           {(tls.verify || tls.spiffeIds !== undefined) && (
             <Slot
               name="poolTls"
