@@ -133,11 +133,34 @@ function ClusterStates() {
   const { t } = useTranslation()
   const state = useOverviewPart((overview) => overview.state)
   if (useLive().phase !== 'live' || state === undefined) return null
+  const { traffic, redundancy } = state
+  const isServed = traffic.state === 'served' || traffic.state === 'idle'
+  const isTroubled = !isServed || redundancy.state === 'reduced' || redundancy.state === 'lost'
   return (
-    <UnstyledButton component={Link} href="/" visibleFrom="md" className="h-header-states" data-testid="header-states">
-      <span className="h-label">{t('traffic.title')}</span> <OverallState state={state.traffic.state} />{' '}
-      <span className="h-label">{t('overview.redundancy')}</span> <OverallState state={state.redundancy.state} />
-    </UnstyledButton>
+    <>
+      <UnstyledButton
+        component={Link}
+        href="/"
+        visibleFrom="md"
+        className="h-header-states"
+        data-testid="header-states"
+      >
+        <span className="h-label">{t('traffic.title')}</span> <OverallState state={traffic.state} />{' '}
+        <span className="h-label">{t('overview.redundancy')}</span> <OverallState state={redundancy.state} />
+      </UnstyledButton>
+      {/* A narrow header has room for one state, so the worse one replaces that of the connection. */}
+      {isTroubled && (
+        <UnstyledButton
+          component={Link}
+          href="/"
+          hiddenFrom="md"
+          className="h-header-trouble"
+          data-testid="header-trouble"
+        >
+          {isServed ? <Status kind="warn">{t('overview.redundancy')}</Status> : <OverallState state={traffic.state} />}
+        </UnstyledButton>
+      )}
+    </>
   )
 }
 
