@@ -15,6 +15,7 @@ import { featureRules } from '../feature-rules.ts'
 import { secretFieldsOf } from '../schema/secrets.ts'
 import { secretFault } from '../values/secret-fault.ts'
 import type { Steps } from '../../base/slices/steps.ts'
+import { addressRanges } from './address-ranges.ts'
 import { idleRules } from './idle-rules.ts'
 import { idleSiteSettings } from './idle-site-settings.ts'
 import { siteGapsOf, unenforcedSiteErrors, unenforcedSiteWarnings } from './unenforced-sites.ts'
@@ -31,7 +32,11 @@ export function* submissionSteps(document: ConfigurationDocument): Steps {
  * @param current the applied document; what it has already does not block other changes
  */
 export function submissionErrors(document: ConfigurationDocument, current?: ConfigurationDocument): Problem[] {
-  return [...prependProblems(document, current), ...trafficErrors(document, current)]
+  return [
+    ...prependProblems(document, current),
+    ...addressRanges(document, current),
+    ...trafficErrors(document, current),
+  ]
 }
 
 /** Why `haechi run` refuses a valid document. */

@@ -1,5 +1,5 @@
 /** Form fields bound to the draft: each shows its draft value, its problem and what the draft changed. */
-import { useState, type ComponentProps } from 'react'
+import { useState, type ClipboardEventHandler, type ComponentProps } from 'react'
 import type { FlatNamespace, ParseKeys } from 'i18next'
 import { useTranslation } from 'react-i18next'
 import { NumberInput, Select, Switch, TagsInput, Textarea, TextInput } from '@mantine/core'
@@ -49,11 +49,13 @@ export function TextField(
     readonly mono?: boolean
     /** Masks the input. */ readonly secret?: boolean
     /** The id of a `datalist` with suggestions. */ readonly list?: string
+    readonly onPaste?: ClipboardEventHandler<HTMLInputElement>
   },
 ) {
   return (
     <TextInput
       list={props.list}
+      onPaste={props.onPaste}
       {...useBound(props)}
       {...(props.placeholder === undefined ? {} : { placeholder: props.placeholder })}
       classNames={props.mono === true ? { input: 'h-mono' } : {}}
@@ -192,7 +194,7 @@ export function ListField(
     readonly values: readonly string[]
     readonly onChange: (values: string[]) => void
     readonly placeholder?: string
-    /** Entries can contain spaces and commas: only Enter ends one. */ readonly verbatim?: boolean
+    /** Entries can contain spaces and commas: only a line break ends one. */ readonly verbatim?: boolean
     readonly suggestions?: readonly string[]
   },
 ) {
@@ -205,7 +207,7 @@ export function ListField(
       error={bound.error ?? inner}
       value={[...props.values]}
       onChange={props.onChange}
-      splitChars={props.verbatim === true ? [] : [',', ' ']}
+      splitChars={props.verbatim === true ? ['\n'] : [',', ' ', '\t', '\n']}
       {...(props.suggestions === undefined ? {} : { data: [...props.suggestions] })}
       {...(props.values.length === 0 ? { placeholder: props.placeholder } : {})}
     />

@@ -10,12 +10,13 @@ import type { Template } from '../../../node/config/templates/catalog.ts'
 import { useFailureText } from '../display/Panel.tsx'
 import { Status } from '../display/Status.tsx'
 import { isName } from '../draft/model/checks.ts'
+import { readPlaces } from '../draft/model/typed-servers.ts'
 import { useEditing } from '../draft/document.tsx'
 import { place } from '../display/format.ts'
 import { useTriedMember } from '../pages/pools/MemberTry.tsx'
 import { adviceForServer } from './advice.ts'
 import { HttpsOffer } from './HttpsOffer.tsx'
-import { addServers, poolOf, readPlaces, removeServer, renameService, templateOf } from './service.ts'
+import { addServers, poolOf, removeServer, renameService, templateOf } from './service.ts'
 import { StepPanel, type StepProps } from './StepPanel.tsx'
 import { CheckPath, CredentialFields, TemplateChoice } from './TemplateFields.tsx'
 import { localize } from '../words/localize.ts'
@@ -39,7 +40,7 @@ export function ServersStep(props: StepProps) {
 
   const add = () => {
     const read = readPlaces(text, members.at(-1)?.port ?? template.port)
-    if ('wrong' in read) return setWrong(read.wrong)
+    if ('wrong' in read) return setWrong(t(read.isLabel ? 'servers.label' : 'servers.wrong', { text: read.wrong }))
     edit('', addServers(plan, read.places))
     setText('')
   }
@@ -90,7 +91,7 @@ export function ServersStep(props: StepProps) {
           mono
           label={t('servers.field')}
           description={t('servers.fieldHint', { port: template.port })}
-          error={wrong !== '' && t('servers.wrong', { text: wrong })}
+          error={wrong !== '' && wrong}
           value={text}
           onChange={(value) => {
             setText(value)

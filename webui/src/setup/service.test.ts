@@ -2,6 +2,7 @@ import test from 'ava'
 import type { ConfigurationDocument } from '../../../node/api/contract/types.ts'
 import { portFault } from '../../../node/config/templates/build.ts'
 import { check } from '../draft/model/checks.ts'
+import { readPlace, readPlaces } from '../draft/model/typed-servers.ts'
 import {
   addServers,
   freePort,
@@ -10,8 +11,6 @@ import {
   moveTo,
   portOwner,
   putAddress,
-  readPlace,
-  readPlaces,
   readVipAddress,
   removeServer,
   removeService,
@@ -75,6 +74,8 @@ test('several servers are parsed from one text', (t) => {
     ],
   })
   t.deepEqual(readPlaces('10.0.0.21 shop:x', 80), { wrong: 'shop:x' })
+  t.deepEqual(readPlaces('10.0.0.21-22', 80), { wrong: '10.0.0.21-22' })
+  t.deepEqual(readPlaces('web1\t10.0.0.21\nweb2\t10.0.0.22', 80), { wrong: 'web1', isLabel: true })
   t.deepEqual(readPlaces('', 80), { places: [] })
 })
 

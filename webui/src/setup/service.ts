@@ -4,7 +4,8 @@ import { derivedName, listenersOf } from '../../../node/config/templates/build.t
 import { templates, type Template, type TemplateId } from '../../../node/config/templates/catalog.ts'
 import { poolAtLevel } from '../../../node/config/templates/pools.ts'
 import { withDefaults } from '../draft/model/metadata.ts'
-import { isAddress, isHost } from '../draft/model/checks.ts'
+import { isAddress } from '../draft/model/checks.ts'
+import type { Place } from '../draft/model/typed-servers.ts'
 import {
   changeVip,
   editPool,
@@ -48,38 +49,6 @@ export const listenerOf = (document: ConfigurationDocument, { name }: Service): 
 /** A name that neither a pool nor a listener has. */
 export const freeServiceName = ({ pools, listeners }: ConfigurationDocument, wanted = 'web'): string =>
   freeName(wanted, [...pools, ...listeners])
-
-export interface Place {
-  readonly address: string
-  readonly port: number
-}
-
-/** Parses `10.0.0.21:8080`, `app.internal`, `[2001:db8::1]:80` or a URL; undefined if invalid. */
-export function readPlace(text: string, usualPort: number): Place | undefined {
-  const bare = text.replace(/^[a-z]+:\/\//i, '').replace(/\/.*$/, '')
-  const found =
-    /^\[([^\]]+)\](?::(\d{1,5}))?$/.exec(bare) ??
-    (bare.split(':').length > 2 ? [bare, bare] : /^([^:]+)(?::(\d{1,5}))?$/.exec(bare))
-  const host = found?.[1]?.toLowerCase() ?? ''
-  const isInternational = /\P{ASCII}/u.test(host) && /^[\P{ASCII}\w.-]+$/u.test(host)
-  const address = isInternational ? (URL.parse(`http://${host}`)?.hostname ?? '') : host
-  const port = Number(found?.[2] ?? (/^https:/i.test(text) ? 443 : /^http:/i.test(text) ? 80 : usualPort))
-  return isHost(address) && port >= 1 && port <= 65_535 ? { address, port } : undefined
-}
-
-/** Parses several servers. One without a port takes the previous one's. `wrong`: the first invalid entry. */
-export function readPlaces(
-  text: string,
-  usualPort: number,
-): { readonly places: readonly Place[] } | { readonly wrong: string } {
-  const places: Place[] = []
-  for (const part of text.split(/[\s,;]+/).filter((one) => one !== '')) {
-    const place = readPlace(part, places.at(-1)?.port ?? usualPort)
-    if (place === undefined) return { wrong: part }
-    places.push(place)
-  }
-  return { places }
-}
 
 /** Parses an address with an optional prefix length, such as `10.0.0.100/24`; undefined if it is invalid. */
 export function readVipAddress(text: string): { readonly address: string; readonly prefixLength?: number } | undefined {

@@ -8,7 +8,7 @@ type SetOptions = Partial<Record<'right' | 'site' | 'pool' | 'user' | 'group' | 
 
 const commaSeparated = (text: string, earlier: string[] = []): string[] => [
   ...earlier,
-  ...text.split(',').filter(Boolean),
+  ...text.split(/[,\r\n]/).filter(Boolean),
 ]
 
 function grantText(grant: GrantView): string {

@@ -1,4 +1,5 @@
 /** Turns the options of `haechi template` into a pool and its listeners. */
+import { addressMessages } from '../../../../messages/en/address.ts'
 import {
   credentialFields,
   derivedName,
@@ -10,6 +11,7 @@ import {
 import { templates, type TemplateId } from '../../../config/templates/catalog.ts'
 import { poolAtLevel } from '../../../config/templates/pools.ts'
 import { readHost } from '../../../config/values/host-name.ts'
+import { labelsIn } from '../../../config/templates/servers.ts'
 import { exit, Failure, printable } from '../../core/terminal.ts'
 
 export interface ServiceOptions {
@@ -65,9 +67,10 @@ export function serviceObjects(
   if ((template.terminatesTls === true) !== (certificate !== undefined))
     throw refusal(`${template.terminatesTls ? 'requires' : 'does not use'} --certificate`)
 
-  const servers = options.to
-    .flatMap((text) => text.match(/[^\s,]+/g) ?? [])
-    .map((text) => parseServer(text, template.port))
+  const texts = options.to.flatMap((text) => text.match(/[^\s,]+/g) ?? [])
+  const names = labelsIn(texts)
+  if (names.length > 0) throw new Failure(`--to: ${printable(addressMessages.labels({ names }).text)}`, exit.usage)
+  const servers = texts.map((text) => parseServer(text, template.port))
   if (servers[0] === undefined) throw refusal('requires a server in --to')
   const port = options.port ?? template.listenerPort ?? servers[0].port
   const fault = portFault(template, port, servers)

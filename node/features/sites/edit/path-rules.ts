@@ -34,6 +34,7 @@ import type { Bypass } from './names.ts'
 import { unnamed } from './probes.ts'
 import { openPath, putRefusal, removeRefusal } from './refusals.ts'
 import { addsSlash, ruleOf } from './rule-routes.ts'
+import { refuseLabels } from '../publish/addresses.ts'
 import { serversAt } from './servers.ts'
 import { nestedAt, routedAround } from './split.ts'
 import { isUsed } from './usage.ts'
@@ -278,6 +279,7 @@ function actionOf(
     return document.pools.some(({ name }) => name === pool)
       ? { pool }
       : out.refuse(`${field}/pool`, siteMessages.noPool({ name: pool }))
+  refuseLabels(servers!, `${field}/servers`, out)
   const read = serversAt(draft, servers!, `${field}/servers`)
   if (read.length === 0) return undefined
   const name = poolNameFor(hosts[0]!, path, document.pools)

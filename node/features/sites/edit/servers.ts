@@ -5,7 +5,7 @@ import { isHttp, routesWithDefault } from '../../../config/sites/reach.ts'
 import { isCatchAll, listsAny, listsOnly, matchesAllPaths, poolsOf } from '../../../config/sites/route-hosts.ts'
 import { without } from '../../../config/values/fields.ts'
 import { siteMessages } from '../messages/en.ts'
-import { readServers, type Server, serverUrl } from '../publish/addresses.ts'
+import { readServers, refuseLabels, type Server, serverUrl } from '../publish/addresses.ts'
 import { Findings, freeName } from '../publish/findings.ts'
 import { addressOf } from '../site.ts'
 import type { SiteDraft } from './draft.ts'
@@ -43,6 +43,7 @@ export function setServers(draft: SiteDraft, texts: readonly string[]): void {
   const { document, hosts, routes, main, out } = draft
   const pool = mainPoolOf(draft)
   if (pool === undefined) return out.refuse('/servers', siteMessages.noSinglePool())
+  refuseLabels(texts, '/servers', out)
   const present = pool.members.map((member) => serverText(pool, member))
   const pools = new Set([pool])
   for (const { listener, route, hosts: reaching } of routes) {

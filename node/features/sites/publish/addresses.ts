@@ -1,6 +1,8 @@
 /** Host names and servers as people paste them: with a scheme, a port, capitals or international letters. Pure. */
+import { addressMessages } from '../../../../messages/en/address.ts'
 import type { Message } from '../../../../messages/message.ts'
 import { isHostName, readHost } from '../../../config/values/host-name.ts'
+import { isAddressRange, labelsIn } from '../../../config/templates/servers.ts'
 import { siteMessages } from '../messages/en.ts'
 import { defaultPorts } from '../site.ts'
 import type { Findings } from './findings.ts'
@@ -24,6 +26,7 @@ function partsOf(text: string, invalid: Message): Parts | Message {
   const [, scheme, star, authority = '', path = ''] = /^(?:(https?):\/\/)?(\*\.)?([^/?#]*)(.*)$/is.exec(text.trim())!
   const [, name = authority, digits] =
     /^\[(.*:.*)\](?::(\d+))?$/.exec(authority) ?? /^([^:]+):(\d+)$/.exec(authority) ?? []
+  if (isAddressRange(name)) return addressMessages.range({ address: name })
   // The URL parser converts to punycode, but it would also read `10.1` as an address and drop tabs.
   const isInternational = /\P{ASCII}/u.test(name) && /^[\P{ASCII}\w.-]+$/u.test(name)
   const host = readHost(isInternational ? (URL.parse(`http://${name}`)?.hostname ?? '') : name)
@@ -51,6 +54,12 @@ export function readHosts(texts: readonly string[], port: number, out: Findings)
     return `${isWildcard ? '*.' : ''}${bracketed(address.replace(/\.$/, ''))}`
   })
   return [...new Set(hosts.filter((host) => host !== undefined))]
+}
+
+/** Call it with the whole list as it was typed. */
+export function refuseLabels(texts: readonly string[], field: string, out: Findings): void {
+  const names = labelsIn(texts).slice(0, 5)
+  if (names.length > 0) out.refuse(field, addressMessages.labels({ names }))
 }
 
 /** The distinct servers. Without a scheme, port 443 means HTTPS. */

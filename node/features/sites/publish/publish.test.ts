@@ -159,6 +159,8 @@ test('a request that cannot work names its field', (t) => {
     [[], { hosts: ['a.b.example.test'] }, '/certificate site.notCovered'],
     [[], { servers: ['192.0.2.1'] }, '/servers site.serverIsListener'],
     [[], { servers: ['a:443', 'b'] }, '/servers site.mixedSchemes'],
+    [[], { servers: ['192.0.2.21-22:8080'] }, '/servers/0 address.range'],
+    [[], { servers: ['web1', '192.0.2.21', 'web2', '192.0.2.22'] }, '/servers address.labels'],
     [[], { serverTls: { verify: false } }, '/serverTls site.needsHttpsServers'],
     [[], { tls: false, httpPort: 443 }, '/httpPort site.plainOnTlsPort'],
     [[], { vip: 'typo' }, '/vip site.chooseVip'],

@@ -9,7 +9,7 @@ import type { Steps } from '../../../base/slices/steps.ts'
 import type { PublishBody, SitePreview } from '../api-schemas.ts'
 import { siteMessages } from '../messages/en.ts'
 import { defaultPorts, urlOf } from '../site.ts'
-import { readHosts, readServers, type Server, serverUrl } from './addresses.ts'
+import { readHosts, readServers, refuseLabels, type Server, serverUrl } from './addresses.ts'
 import { type CertificateStore, checkCertificate, withOrder, withStableChallenges } from './certificate.ts'
 import { Findings, freeName } from './findings.ts'
 import { listenerAt, type Place, withRedirect, withSiteRoute } from './listeners.ts'
@@ -43,6 +43,7 @@ export function* publish(
   if (redirects && httpPort === httpsPort) out.refuse('/httpPort', siteMessages.samePorts())
   const hosts = readHosts(body.hosts, port, out)
   const servers = readServers(body.servers, out)
+  refuseLabels(body.servers, '/servers', out)
   const place = placeOf(document, body, out)
   if (place === undefined || out.problems.length > 0) return undefined
 

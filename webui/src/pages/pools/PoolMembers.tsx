@@ -1,4 +1,5 @@
 /** The table that edits a pool's members, with their live health and traffic. */
+import type { ClipboardEvent } from 'react'
 import type { TFunction } from 'i18next'
 import { useTranslation } from 'react-i18next'
 import { Text, Tooltip } from '@mantine/core'
@@ -19,6 +20,7 @@ import { DeadlineButton, MemberActions } from '../../members/MemberActions.tsx'
 import { StickyClients } from '../../members/StickyClients.tsx'
 import { Health } from '../../overview/health.tsx'
 import { PageLink } from '../../display/Text.tsx'
+import { readPlaces } from '../../draft/model/typed-servers.ts'
 import { NameState } from './Dns.tsx'
 import { MemberTry } from './MemberTry.tsx'
 import { NoStaticMembers } from './PoolSources.tsx'
@@ -74,6 +76,7 @@ export function PoolMembers({ pool, pointer }: { readonly pool: Pool; readonly p
           mono
           {...bind(row).trimmed('address')}
           onChange={(address) => setAddress(row, address.trim())}
+          onPaste={(event) => pasteServers(event, pool, row.at, (members) => put('', members))}
           label={t('member.addressOf', { name: row.member.name })}
           placeholder="10.0.0.10"
         />
@@ -170,6 +173,23 @@ export function PoolMembers({ pool, pointer }: { readonly pool: Pool; readonly p
       )}
     </Panel>
   )
+}
+
+/** Several servers fill the row `at` and new ones. Other text is pasted as it is, and validation reports it. */
+function pasteServers(
+  event: ClipboardEvent<HTMLInputElement>,
+  pool: Pool,
+  at: number,
+  put: (members: Member[]) => void,
+): void {
+  const member = pool.members[at]!
+  const read = readPlaces(event.clipboardData.getData('text/plain'), member.port)
+  if (event.currentTarget.readOnly || 'wrong' in read || read.places.length < 2) return
+  event.preventDefault()
+  const members = pool.members.with(at, { ...member, ...read.places[0]! })
+  for (const place of read.places.slice(1))
+    members.push({ ...newMember(freeName(`${pool.name}-${members.length + 1}`, members)), ...place })
+  put(members)
 }
 
 function trafficColumns(t: TFunction, livePool: PoolView | undefined): Column<{ readonly member: Member }>[] {

@@ -201,6 +201,7 @@ function Settings({ view, close }: { readonly view: ProviderView; readonly close
           description={role === 'administrator' ? t('provider.valuesHint') : undefined}
           value={[...settings.roles[role]]}
           onChange={(values) => change({ roles: { ...settings.roles, [role]: values } })}
+          splitChars={[',', '\n']}
           acceptValueOnBlur
           data-testid={`provider-${role}`}
         />

@@ -129,6 +129,7 @@ export const setupEn = {
     field: 'Address and port',
     fieldHint: 'For example 10.0.0.21:{{port}} or a DNS name. Separate several servers with spaces.',
     wrong: 'Not an IP address or DNS name with an optional port: {{text}}',
+    label: '{{text}} would become a further server. Remove it, or add a port if it is one.',
     server: 'Server',
     probe: 'Health check',
     trying: 'Checking',

@@ -128,6 +128,7 @@ export const setupKo: WithoutSingular<typeof setupEn> = {
     field: '주소와 포트',
     fieldHint: '예: 10.0.0.21:{{port}} 또는 DNS 이름. 여러 개는 공백으로 구분하십시오.',
     wrong: 'IP 주소나 DNS 이름(포트는 선택)이 아닙니다: {{text}}',
+    label: '별도의 서버로 추가되는 이름입니다: {{text}}. 지우거나, 서버가 맞다면 포트를 붙이세요.',
     server: '서버',
     probe: '방금 확인한 결과',
     trying: '확인 중',

@@ -1,0 +1,24 @@
+import test from 'ava'
+import { validateInput } from '../typed.ts'
+import { submissionErrors } from '../submission/submission.ts'
+import { isAddressRange, labelsIn } from './servers.ts'
+
+test('a range of addresses is told from DNS names that begin with digits', (t) => {
+  for (const text of ['10.0.0.21-22', '10.0.0.21-10.0.0.22', '10.0.1-2.21-22']) t.true(isAddressRange(text), text)
+  for (const text of ['10.0.0.21', '10-0-0-21.pods.local', '10.0.0.21-a', '1-2']) t.false(isAddressRange(text), text)
+})
+
+test('a column of names beside addresses is found, and servers with DNS names are not', (t) => {
+  const labels = (text: string): string => labelsIn(text.split(' ')).join(' ')
+  t.is(labels('web1 10.0.0.21 web2 10.0.0.22:8080'), 'web1 web2')
+  t.is(labels('2001:db8::1 a.corp https://[2001:db8::2] b.corp'), 'a.corp b.corp')
+  t.is(labels('주소 10.0.0.21 10.0.0.22'), '주소')
+  for (const text of ['web1 web2', '10.0.0.21 app.internal', '10.0.0.21 web1:80 http://web2']) t.is(labels(text), '')
+})
+
+test('bug: a new member whose address is a range is refused, and a stored one blocks no change', (t) => {
+  const result = validateInput({ pools: [{ name: 'a', members: [{ name: 'a', address: '10.0.0.21-22', port: 80 }] }] })
+  if (!result.ok) return t.fail()
+  t.like(submissionErrors(result.document), [{ field: '/pools/0/members/0/address' }])
+  t.deepEqual(submissionErrors(result.document, result.document), [])
+})
