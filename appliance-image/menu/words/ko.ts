@@ -7,11 +7,11 @@ import type { Words } from './en.ts'
 const rollbackObstacles: Readonly<Record<string, string>> = {
   'appliance.slotsUnknown': '아직 슬롯을 읽을 수 없습니다. 1분 뒤 다시 시도하십시오.',
   'appliance.slotEmpty': '다른 슬롯이 비어 있습니다.',
-  'appliance.slotUnusable': '다른 슬롯이 일부만 기록되었거나, 그 릴리스가 취소되었거나 상태 점검에 실패했습니다.',
+  'appliance.slotUnusable': '다른 슬롯이 일부만 기록되었거나, 그 릴리스가 취소되었거나 헬스 체크에 실패했습니다.',
   'appliance.slotNotOlder': '다른 슬롯의 릴리스가 이전 버전이 아닙니다.',
   'appliance.slotTooOld': '이전 릴리스가 데이터를 읽을 수 있는지 알 수 없습니다. 번들로 다운그레이드하십시오.',
   'appliance.needsDataPartition': '데이터 파티션을 읽을 수 없습니다.',
-  'appliance.onTrial': '현재 릴리스의 상태 점검이 끝날 때까지 기다리십시오.',
+  'appliance.onTrial': '현재 릴리스의 헬스 체크가 끝날 때까지 기다리십시오.',
   'appliance.dataTooNew': '업그레이드가 완료되어 이전 릴리스는 클러스터의 데이터를 읽을 수 없습니다.',
   'appliance.reserveInUse':
     '이전 릴리스는 디스크가 가득 찬 동안 저장한 데이터를 읽을 수 없습니다. 먼저 공간을 확보하십시오.',
@@ -91,7 +91,7 @@ export const ko: Words = {
   recovery: {
     situations: {
       healthy: '복구할 것이 없습니다.',
-      repairing: '지금 실행할 복구 단계가 없습니다. 잠시 후 다시 점검하십시오.',
+      repairing: '지금 실행할 복구 단계가 없습니다. 잠시 후 다시 확인하십시오.',
       stopped: '이 장비에서 Haechi를 시작해야 합니다.',
       'member-down': '응답하지 않는 장비를 시작해야 합니다.',
       forked: '장비들의 이력이 서로 다릅니다. 유지할 이력을 선택하십시오.',

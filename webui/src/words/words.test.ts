@@ -43,6 +43,24 @@ test('Korean particles are chosen by the preceding sound', (t) => {
   t.is(chooseParticles('풀 web을(를)'), '풀 web을(를)', 'the reading of a Latin word is not known')
 })
 
+test('bug: Korean has 헬스 체크 for health checks, and 점검 only for maintenance', (t) => {
+  const texts = (words: object, path = ''): [string, string][] =>
+    Object.entries(words).flatMap(([key, value]): [string, string][] =>
+      typeof value === 'string' ? [[path + key, value]] : texts(value as object, `${path}${key}.`),
+    )
+  for (const [english, korean] of [
+    [en, ko],
+    [pagesEn, pagesKo],
+    [setupEn, setupKo],
+  ] as const) {
+    const originals = new Map(texts(english))
+    for (const [key, text] of texts(korean)) {
+      t.notRegex(text, /상태 (검사|점검)/, key)
+      if (text.includes('점검')) t.regex(`${key} ${originals.get(key)}`, /maintenance/i, key)
+    }
+  }
+})
+
 /** Placeholders of each text, by path. */
 function placeholders(words: object, path = ''): Map<string, string> {
   const found = new Map<string, string>()

@@ -125,7 +125,7 @@ export const ko: typeof en = {
     addressHint: '비우면 대상의 주소.',
     portHint: '검사 포트를 따로 지정하지 않은 대상에 적용합니다.',
     hostDefault: '대상 주소',
-    intervalHint: '한 대상을 점검하는 간격.',
+    intervalHint: '한 대상의 헬스 체크 간격.',
     noneWarning: '다운된 대상도 직접 제거할 때까지 DNS 응답에 포함됩니다.',
     roleHint: '역할이 다른 대상은 다운으로 봅니다.',
   },

@@ -41,7 +41,7 @@ export const gslb: Translation<typeof gslbMessages> = {
   listenerNeedsSite: '`listener`를 지정하면 필수입니다.',
   siteNeedsListener: '`site`를 지정하면 필수입니다. 사이트가 상태를 보고할 리스너입니다.',
   latencyNeedsSite: '왕복 시간은 사이트만 측정하므로 `policy: latency`에서는 필수입니다.',
-  portMissing: '상태 검사에 필요합니다. 또는 `site`나 `healthCheck.type: none`을 설정하세요.',
+  portMissing: '헬스 체크에 필요합니다. 또는 `site`나 `healthCheck.type: none`을 설정하세요.',
   needsPolicy: '`policy: {{policy}}`이(가) 필요합니다.',
   weightUnused: '`policy: {{policy}}`에서는 0 또는 1이어야 합니다.',
   checking: '아직 검사하지 않았습니다.',

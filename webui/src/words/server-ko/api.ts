@@ -136,7 +136,7 @@ export const api: Translation<typeof apiMessages> = {
   scheduleBaseGone: '기준이 된 리비전 {{revision}}이(가) 더 이상 보관되어 있지 않습니다.',
   scheduleConflict: '리비전 {{revision}} 이후 다른 사용자도 변경함: {{paths}}',
 
-  // 라우트 시험과 점검.
+  // 라우트 시험과 헬스 체크.
   invalidDocument: '올바른 구성이 아닙니다.',
   noListener: '리스너 {{name}}이(가) 없습니다.',
   listenerDisabled: '리스너 {{name}}은(는) 사용 중지되어 연결을 받지 않습니다.',
@@ -146,7 +146,7 @@ export const api: Translation<typeof apiMessages> = {
   expected: '{{expected}}을(를) 입력하십시오.',
   tooManyTrials: '실행 중인 시험이 너무 많습니다. 잠시 후 다시 시도하십시오.',
   invalidPool: '올바른 풀이 아닙니다.',
-  oneMemberOnly: '한 번에 멤버 하나만 점검할 수 있습니다.',
+  oneMemberOnly: '한 번에 멤버 하나만 체크할 수 있습니다.',
   mustHaveOneMember: '멤버가 하나여야 합니다.',
   invalidAddress: '사용할 수 없는 주소입니다. {{expected}}을(를) 입력하십시오.',
   udpNotTestable: 'udp에는 응답이 없을 수 있으므로 이렇게 시험할 수 없습니다.',

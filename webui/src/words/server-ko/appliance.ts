@@ -49,7 +49,7 @@ export const appliance: Translation<typeof applianceMessages> = {
   slotsUnknown: '아직 장비의 슬롯을 읽을 수 없습니다. 1분 뒤 다시 시도하십시오.',
   slotEmpty: '다른 슬롯이 비어 있어 돌아갈 릴리스가 없습니다.',
   slotUnusable:
-    '다른 슬롯이 일부만 기록되었거나, 그 릴리스가 취소되었거나 상태 점검에 실패했습니다. 이전 번들을 다운그레이드로 설치하십시오.',
+    '다른 슬롯이 일부만 기록되었거나, 그 릴리스가 취소되었거나 헬스 체크에 실패했습니다. 이전 번들을 다운그레이드로 설치하십시오.',
   slotDamaged: '다른 슬롯의 릴리스 {{version}}이(가) 손상되었습니다. 해당 번들을 다운그레이드로 설치하십시오.',
   slotNotOlder:
     '다른 슬롯의 {{version}}은(는) 실행 중인 릴리스보다 이전 버전이 아닙니다. 실행하려면 해당 번들을 설치하십시오.',
@@ -60,7 +60,7 @@ export const appliance: Translation<typeof applianceMessages> = {
   reserveInUse:
     '릴리스 {{version}}은(는) 디스크가 가득 찬 동안 이 장비가 저장한 데이터를 읽을 수 없습니다. 데이터 파티션의 공간을 확보하고 storage-failing 알람이 해제될 때까지 Haechi를 실행해 두십시오.',
   returnPostponed:
-    '{{reason}}. 롤백을 보류합니다. {{cause}} 그 뒤에도 상태 점검이 끝나지 않으면 장비를 재시작하십시오.',
+    '{{reason}}. 롤백을 보류합니다. {{cause}} 그 뒤에도 헬스 체크가 끝나지 않으면 장비를 재시작하십시오.',
   dataTooNew:
     '릴리스 {{version}}은(는) 클러스터의 데이터를 읽을 수 없습니다. 명령 레벨 {{supported}}까지 지원하지만 클러스터는 레벨 {{level}}입니다. 더 새로운 릴리스를 설치하거나 업그레이드 전의 백업을 새 클러스터에 복원하십시오.',
   settingsTooNew:

@@ -15,7 +15,7 @@ export const direct: Translation<typeof directMessages> = {
   sharedWithNat:
     '리스너 {{name}}이(가) VIP {{vip}}에서 같은 프로토콜로 `forward: nat`를 사용합니다. 그 멤버는 VIP의 임의 포트로 응답하므로 `forward: direct`가 응답을 가로챌 수 있습니다. 다른 VIP를 사용하거나 리스너 {{name}}에 `transparent: true`를 설정하세요.',
   memberPort:
-    '풀 {{pool}}의 멤버 {{member}}은(는) 포트가 {{port}}이지만 `forward: direct`는 포트를 바꿀 수 없습니다. 리스너의 포트를 사용하거나, `memberPort: same`을 설정하여 포트 {{port}}을(를) 상태 검사에만 사용하세요.',
+    '풀 {{pool}}의 멤버 {{member}}은(는) 포트가 {{port}}이지만 `forward: direct`는 포트를 바꿀 수 없습니다. 리스너의 포트를 사용하거나, `memberPort: same`을 설정하여 포트 {{port}}을(를) 헬스 체크에만 사용하세요.',
   family:
     '풀 {{pool}}의 멤버 {{member}}은(는) IPv{{family}} 주소가 아닙니다. `forward: direct`에는 VIP와 같은 주소 체계가 필요합니다.',
   noInterface: '{{address}}을(를) 포함하는 서브넷의 네트워크 인터페이스가 없습니다. VIP에 `interface`를 설정하세요.',

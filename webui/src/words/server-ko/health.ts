@@ -1,4 +1,4 @@
-/** 상태 검사 결과. */
+/** 헬스 체크 결과. */
 import type { healthMessages } from '../../../../messages/en/health.ts'
 import type { Translation } from '../../../../messages/message.ts'
 
@@ -18,8 +18,8 @@ export const health: Translation<typeof healthMessages> = {
   tooSlow: '{{result}}, 한도 {{ms}}ms보다 느림',
   localShortage: '검사하지 않음: 이 노드의 포트, 파일 디스크립터 또는 메모리가 부족합니다({{code}})',
   storageStalled: '검사하지 않음: 이 노드의 스토리지가 멈췄습니다',
-  cancelled: '점검이 취소됨',
-  cannotStart: '점검할 수 없음: {{cause}}',
+  cancelled: '헬스 체크가 취소됨',
+  cannotStart: '헬스 체크를 할 수 없음: {{cause}}',
   connected: '연결됨, {{ms}}ms',
   handshake: 'TLS 핸드셰이크 완료({{version}}), {{ms}}ms',
   closedWithoutResponse: '응답 없이 연결이 종료됨',
@@ -77,7 +77,7 @@ export const health: Translation<typeof healthMessages> = {
   streamReset: '서버가 스트림을 재설정함: {{code}}',
   tooManyControlFrames: 'SETTINGS와 PING 프레임이 {{limit}}개를 초과함',
   serverError: '서버 오류: {{text}}',
-  passed: '점검 통과, {{ms}}ms',
+  passed: '헬스 체크 통과, {{ms}}ms',
   role: '역할 {{role}}, {{ms}}ms',
   wrongRole: '역할이 {{expected}}이(가) 아님: {{role}}',
   replicationUnchecked:

@@ -63,10 +63,10 @@ export const keepalived: Translation<typeof keepalivedMessages> = {
   persistenceGranularity: '세션 유지는 IPv4 주소 하나 단위로 합니다.',
   lowerThreshold: '연결 수가 `maxConnections`보다 적어지면 멤버가 바로 다시 연결을 받습니다.',
 
-  tooManyChecks: '풀의 상태 검사는 최대 {{max}}개이므로 멤버를 비활성화합니다.',
-  sharedChecker: '풀의 상태 검사는 하나이므로 이 서버에도 {{line}}행의 검사를 적용합니다.',
+  tooManyChecks: '풀의 헬스 체크는 최대 {{max}}개이므로 멤버를 비활성화합니다.',
+  sharedChecker: '풀의 헬스 체크는 하나이므로 이 서버에도 {{line}}행의 검사를 적용합니다.',
   initialState: 'keepalived는 검사에 성공할 때까지 멤버를 사용하지 않지만 Haechi는 그 전에 사용할 수 있습니다.',
-  httpVersion: '상태 검사는 HTTP/1.1을 사용합니다.',
+  httpVersion: '헬스 체크는 HTTP/1.1을 사용합니다.',
   scriptCheck:
     '이 프로그램이 역할에 따라 멤버를 고를 수 있으므로 멤버를 비활성화했습니다. 검사 디렉터리에 {{script}} 이름으로 설치한 뒤 활성화하십시오.',
   bodyCondition:

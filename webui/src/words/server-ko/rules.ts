@@ -123,9 +123,9 @@ export const rules: Translation<typeof rulesMessages> = {
     '풀 {{pool}}의 멤버 {{member}}은(는) IPv{{memberFamily}} 주소이고 VIP {{vip}}은(는) IPv{{vipFamily}} 주소입니다. `forward: nat`에서는 종류가 같아야 합니다.',
   natLoopbackMember: '풀 {{pool}}의 멤버 {{member}}은(는) 루프백 주소이므로 전달할 수 없습니다.',
 
-  checkFieldUnused: '{{type}} 점검에서는 사용하지 않습니다. {{types}}에서 사용할 수 있습니다.',
+  checkFieldUnused: '{{type}} 헬스 체크에서는 사용하지 않습니다. {{types}}에서 사용할 수 있습니다.',
   checkNeedsHttps:
-    '이 풀의 멤버는 TLS를 사용하므로 "https"를 선택하십시오. TLS를 쓰지 않는 포트로 점검하려면 `port`를 지정하십시오.',
+    '이 풀의 멤버는 TLS를 사용하므로 "https"를 선택하십시오. TLS를 쓰지 않는 포트로 헬스 체크를 하려면 `port`를 지정하십시오.',
   scriptMissing: '필수 항목입니다. checks 디렉터리에 있는 프로그램을 지정하십시오.',
   checkConnect: 'CONNECT는 터널을 여는 메서드입니다. 리소스를 요청하는 메서드를 입력하십시오.',
   headHasNoBody: 'HEAD 요청의 응답에는 본문이 없습니다. 다른 메서드를 사용하십시오.',
@@ -156,8 +156,8 @@ export const rules: Translation<typeof rulesMessages> = {
   slowWithRole: '느린 멤버의 역할은 알 수 없으므로 `role` 검사와 함께 사용할 수 없습니다.',
   stepsWithSend: '`send`, `expect`와 함께 사용할 수 없습니다.',
   emptyStep: '단계에는 `send`, `expect`, `contains`, `pattern` 중 하나가 필요합니다.',
-  checkNeedsUser: '{{type}} 점검에는 로그인할 사용자가 필요합니다.',
-  checkNeedsPassword: '{{type}} 점검에서 `user`를 지정하면 비밀번호도 필요합니다.',
+  checkNeedsUser: '{{type}} 헬스 체크에는 로그인할 사용자가 필요합니다.',
+  checkNeedsPassword: '{{type}} 헬스 체크에서 `user`를 지정하면 비밀번호도 필요합니다.',
   needsCheckTls: '`tls: true` 없이는 적용되지 않습니다.',
   checkNeedsTls: '이 풀의 멤버는 TLS를 사용하므로 true여야 합니다.',
 

@@ -16,5 +16,5 @@ export const transparent: Translation<typeof transparentMessages> = {
   importedForSome:
     '`transparent`는 리스너 전체에 적용되는데 일부 대상은 클라이언트 주소를 사용하지 않습니다. 멤버는 노드의 주소를 봅니다.',
   returnPathMissing:
-    '응답 경로가 없습니다. {{members}}은(는) 상태 확인을 통과했지만 클라이언트 주소로 가는 응답이 이 노드를 거치지 않습니다. 멤버에서 클라이언트로 가는 응답을, 멤버 네트워크에 있고 리스너와 장애 조치 그룹이 같은 VIP로 라우팅하세요.',
+    '응답 경로가 없습니다. {{members}}은(는) 헬스 체크를 통과했지만 클라이언트 주소로 가는 응답이 이 노드를 거치지 않습니다. 멤버에서 클라이언트로 가는 응답을, 멤버 네트워크에 있고 리스너와 장애 조치 그룹이 같은 VIP로 라우팅하세요.',
 }

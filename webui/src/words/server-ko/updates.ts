@@ -18,7 +18,7 @@ export const updates: Translation<typeof updatesMessages> = {
   otherIsNext: '다음은 {{name}}입니다.',
   noQuorum: '클러스터에 쿼럼이 없습니다.',
   unreachable: '{{name}}에 연결할 수 없습니다.',
-  healthCheckPending: '상태 점검이 아직 끝나지 않았습니다.',
+  healthCheckPending: '헬스 체크가 아직 끝나지 않았습니다.',
   alreadyInstalled: '이미 이 릴리스입니다.',
   nothingInstalled: '{{reason}}, 설치하지 않음',
   oldReleaseStays: '{{reason}}, 이전 릴리스 유지',
