@@ -46,6 +46,8 @@ listeners:
           - { freeText: 'arg:json.blocks.*.text', pathPattern: /pages/*/draft }
           # Bodies of any type and size pass without inspection.
           - { files: true, pathPattern: /pages/*/attachments }
+          # Large forms are inspected in full.
+          - { maxInspectedBytes: 1048576, path: /edit, method: POST, contentType: application/x-www-form-urlencoded }
       # A route's settings replace the listener's.
       - name: uploads
         paths: [/uploads]

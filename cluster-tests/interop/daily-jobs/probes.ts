@@ -22,12 +22,11 @@ export function fieldOf({ pathPattern, path = '/', freeText = '' }: WafExclusion
   return ['form', (pathPattern ?? path).replaceAll('*', '7'), name.replaceAll('*', '7')]
 }
 
-/** Returns each exclusion's field at another path, and other fields at its path. Files have no fields in the body. */
+/** Returns each exclusion's field at another path, if there is one, and other fields at its path. */
 export function fieldsBeside(exclusions: readonly WafExclusion[]): Field[] {
-  const filePaths = exclusions.filter(({ files }) => files).map((one) => fieldOf(one)[1])
   return exclusions.map(fieldOf).flatMap(([, path, name]): Field[] => {
-    const inBody: Field[] = filePaths.includes(path) ? [] : [['form', path, 'other']]
-    return [['form', '/other', name], ['query', path, 'other'], ...inBody]
+    const elsewhere: Field[] = path === '/' ? [] : [['form', '/other', name]]
+    return [...elsewhere, ['query', path, 'other'], ['form', path, 'other']]
   })
 }
 

@@ -1,7 +1,7 @@
 /** Which requests get the allowances of an exclusion. Workers and engines decide with the same code. Pure. */
 import { canonicalPath } from '../../config/values/path.ts'
 import { isForHost } from './exclusion-host.ts'
-import { pathMatcher } from './patterns.ts'
+import { pathMatcher, typeMatcher } from './patterns.ts'
 import { builtInProfiles, fileAllowances, type Allowance } from './profiles.ts'
 import type { WafExclusion } from './schema.ts'
 
@@ -18,7 +18,9 @@ export interface RequestSummary {
 export type RequestMatcher = (request: RequestSummary) => boolean
 
 /** Returns undefined if the exclusion names a rule, a tag or a profile of the rule set. */
-export function builtInAllowances({ files, freeText, profile = '' }: WafExclusion): readonly Allowance[] | undefined {
+export function builtInAllowances(exclusion: WafExclusion): readonly Allowance[] | undefined {
+  const { files, freeText, maxInspectedBytes, profile = '' } = exclusion
+  if (maxInspectedBytes !== undefined) return []
   if (files === true) return fileAllowances
   return freeText === undefined ? builtInProfiles.get(profile) : [{ freeText: [freeText] }]
 }
@@ -27,7 +29,10 @@ export function requestMatcher(exclusion: WafExclusion, allowance: Allowance): R
   const { method, path, query, type, needsEmptyBody } = allowance
   const host = exclusion.host?.toLowerCase()
   const coversPath = pathMatcher(exclusion)
+  const coversType = typeMatcher(exclusion.contentType)
   return (request) =>
+    (exclusion.method === undefined || exclusion.method === request.method) &&
+    coversType(request.type) &&
     !(needsEmptyBody && request.hasBody) &&
     (method?.test(request.method) ?? true) &&
     (type?.test(request.type) ?? true) &&

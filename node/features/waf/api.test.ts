@@ -123,10 +123,13 @@ test('below level 9, a review loads its exclusions first, and changes only its r
 test('offers have no ids, except in a cluster with older nodes, and a 413 offers its fix', (t) => {
   const [path, host] = ['/posts/12', 'blog.test']
   const rules = ['arg:a', 'arg:a[3]'].map((target) => ({ exclusion: { rule: 1, path, target } }))
-  const event = { method: 'POST', host, path, reason: 'body-too-large', rules }
+  const event = { method: 'POST', host, path, reason: 'body-too-large', rules, contentType: 'image/png' }
   const scope = { pathPattern: '/posts/*', path: undefined, host }
+  const form = { contentType: 'application/x-www-form-urlencoded', bodyBytes: 200_000 }
+  t.like(withOffers({ ...event, ...form }, 9).exclusion, { maxInspectedBytes: 2 ** 20, files: undefined, ...scope })
+  t.like(withOffers(event, 9).exclusion, { files: true, method: 'POST', contentType: 'image/*', ...scope })
   t.like(withOffers(event, 8), {
-    exclusion: { files: true, ...scope },
+    exclusion: null,
     rules: [{ exclusion: { rule: 1, target: 'arg:a', ...scope } }, { exclusion: { freeText: 'arg:a[*]', ...scope } }],
   })
   t.like(withOffers(event, 7), { exclusion: null, rules })

@@ -73,17 +73,24 @@ export function addWafCommands(program: Command, context: CommandContext): void 
     .option('--profile <name>', 'turn on an application profile, such as wordpress, git, registry, s3 or rest')
     .option('--free-text <field>', 'do not inspect arg:NAME, header:NAME or cookie:NAME; * is one index or id')
     .option('--files', 'bodies are files of any type and size; not even forms or JSON are inspected')
+    .option('--max-inspected-bytes <bytes>', 'a higher limit for large forms, which stay inspected', parseNumber)
     .option('--rule <id>', 'the rule to exclude', parseNumber)
     .option('--tag <tag>', 'exclude all rules with this tag')
     .option('--path <path>', 'only for this path and the paths below it')
     .option('--path-pattern <pattern>', 'like --path, but a segment * matches any one segment')
+    .option('--method <method>', 'only for this method, such as PUT')
+    .option('--content-type <type>', 'only for this media type, such as text/calendar or image/*, or none')
     .option('--target <target>', 'only for arg:NAME, header:NAME or cookie:NAME')
     .action(async (listener: string | undefined, options: ExcludeOptions, command: Command) => {
       const { site, route, host, rule, tag, profile, freeText, files, path, pathPattern, target } = options
+      const { maxInspectedBytes, method, contentType } = options
       if ((listener === undefined) === (site === undefined))
         throw new Failure('give either a listener or --site', exit.usage)
       if (wafExclusionKinds.filter((kind) => options[kind] !== undefined).length !== 1)
-        throw new Failure('give exactly one of --profile, --free-text, --files, --rule and --tag', exit.usage)
+        throw new Failure(
+          'give exactly one of --profile, --free-text, --files, --max-inspected-bytes, --rule and --tag',
+          exit.usage,
+        )
       const api = await context.connect(command)
       const { revision } = await api.call<ConfigView>('GET', '/config')
       const comment = encodeURIComponent(`add a WAF exclusion to ${listener ?? site}${route ? `/${route}` : ''}`)
@@ -92,7 +99,20 @@ export function addWafCommands(program: Command, context: CommandContext): void 
           listener,
           site,
           route,
-          exclusion: { rule, tag, profile, freeText, files, path, pathPattern, target, host },
+          exclusion: {
+            rule,
+            tag,
+            profile,
+            freeText,
+            files,
+            maxInspectedBytes,
+            path,
+            pathPattern,
+            target,
+            host,
+            method,
+            contentType,
+          },
         },
         headers: basedOn(revision),
       })
@@ -131,11 +151,18 @@ function eventText(event: WafEventsView['events'][number]): string {
     `${new Date(time).toISOString()} ${node} ${action} ${client} ${place} ${method} ${host}${path} (${cause}${site})`,
     ...event.rules.map(({ id, target, message }) => `  ${id} ${target}: ${message}`),
   ]
-  const files = event.exclusion?.pathPattern ?? event.exclusion?.path
-  if (files !== undefined)
-    lines.push(`  If bodies under ${files} are files, allow them with haechi waf exclude --files.`)
+  if (event.exclusion) lines.push(`  Options of haechi waf exclude that allow it: ${optionsOf(event.exclusion)}`)
   // Clients and uploaded rules choose parts of this text.
   return lines.map((line) => `${line.replace(/\p{Cc}/gu, '?')}\n`).join('')
+}
+
+/** Clients choose the values, so they are quoted for a shell. */
+function optionsOf(exclusion: WafExclusion): string {
+  const options = Object.entries(exclusion).map(([name, value]) => {
+    const option = `--${name.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`
+    return value === true ? option : `${option} '${String(value).replaceAll("'", String.raw`'\''`)}'`
+  })
+  return options.join(' ')
 }
 
 function parseNumber(text: string): number {

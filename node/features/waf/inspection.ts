@@ -1,5 +1,6 @@
 /** Which exclusions and settings weaken inspection as a whole, as opposed to tuning some rules. Pure. */
 import type { Static } from 'typebox'
+import { isForm } from './body-exclusion.ts'
 import { isForHost } from './exclusion-host.ts'
 import { pathMatcher } from './patterns.ts'
 import type { Waf, WafExclusion } from './schema.ts'
@@ -18,8 +19,12 @@ const generalTags: ReadonlySet<string | undefined> = new Set([
   'platform-multi',
 ])
 
-export const endsInspection = ({ rule, tag, target, files }: WafExclusion): boolean =>
-  files === true || (target === undefined && (rule === blockingRule || generalTags.has(tag)))
+export function endsInspection({ rule, tag, target, files, method = 'POST', contentType }: WafExclusion): boolean {
+  if (files !== true) return target === undefined && (rule === blockingRule || generalTags.has(tag))
+  // An entry for uploads alone leaves forms inspected.
+  if (contentType === undefined || /^(?:application|multipart|text)\/\*/.test(contentType)) return method === 'POST'
+  return isForm({ method, contentType })
+}
 
 /** What these exclusions leave inspected of a request. */
 export function inspectedPart(

@@ -1,4 +1,4 @@
-/** Which paths and field names an exclusion covers. Pure. */
+/** Which paths, field names and content types an exclusion covers. Pure. */
 import { canonicalPath } from '../../config/values/path.ts'
 import type { WafExclusion } from './schema.ts'
 
@@ -49,4 +49,17 @@ function partMatches([before = '', after]: readonly string[], part: string): boo
   if (after === undefined) return part === before
   const id = part.slice(before.length, part.length - after.length)
   return part.startsWith(before) && part.endsWith(after) && idSyntax.test(id)
+}
+
+/** @returns a test for the value of Content-Type, which is empty if there is none */
+export function typeMatcher(contentType: string | undefined): (header: string) => boolean {
+  if (contentType === undefined) return () => true
+  if (contentType === 'none') return (header) => header === ''
+  const type = contentType
+    .split('*')
+    .map(literal)
+    .join(String.raw`[\w.+-]+`)
+  // Some members look for a type anywhere in the header, or take the last of a list.
+  const pattern = new RegExp(String.raw`^${type}(?:[ \t]*;[^,/]*)?$`, 'i')
+  return (header) => pattern.test(header)
 }

@@ -90,10 +90,15 @@ function warnings(document: ConfigurationDocument): Problem[] {
   return exclusionLists(document).flatMap(({ exclusions, field, route, site, settings }) => {
     if (settings === undefined && exclusions.length > 0)
       return [{ field, ...coded('message', wafMessages.exclusionsUnused()) }]
-    return exclusions.flatMap((exclusion, i) =>
-      mayServe((route ?? site)?.hosts ?? [], exclusion)
+    return exclusions.flatMap((exclusion, i) => {
+      const limit = settings!.maxInspectedBytes
+      if ((exclusion.maxInspectedBytes ?? Infinity) <= limit)
+        return [
+          { field: `${field}/${i}/maxInspectedBytes`, ...coded('message', wafMessages.limitNotHigher({ limit })) },
+        ]
+      return mayServe((route ?? site)?.hosts ?? [], exclusion)
         ? []
-        : [{ field: `${field}/${i}/host`, ...coded('message', wafMessages.hostNotServed({ host: exclusion.host! })) }],
-    )
+        : [{ field: `${field}/${i}/host`, ...coded('message', wafMessages.hostNotServed({ host: exclusion.host! })) }]
+    })
   })
 }

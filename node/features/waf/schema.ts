@@ -7,12 +7,15 @@ import {
   closed,
   Duration,
   httpProtocols,
+  methodPattern,
   namePattern,
   OneOf,
   OptionalField,
   pathPattern,
 } from '../../config/schema/base/parts.ts'
 import {
+  inspectedBytesRange,
+  wafContentTypePattern,
   wafEngineDefaults,
   wafFieldPattern,
   wafHostPattern,
@@ -56,6 +59,14 @@ export const WafExclusion = Type.Object(
       }),
       { implied: false, level: 8 },
     ),
+    maxInspectedBytes: OptionalField(
+      Type.Integer({
+        ...inspectedBytesRange,
+        description:
+          "Instead of `rule`: a higher limit than the WAF's `maxInspectedBytes`, for large forms. The whole body is inspected. If several entries match, the highest holds.",
+      }),
+      { level: 9, unit: 'bytes' },
+    ),
     path: Type.Optional(
       Type.String({
         pattern: pathPattern,
@@ -90,8 +101,28 @@ export const WafExclusion = Type.Object(
       }),
       { level: 8 },
     ),
+    method: OptionalField(
+      Type.String({
+        pattern: methodPattern,
+        description: 'Only for requests with this method, such as `PUT`. Left out: every method.',
+      }),
+      { level: 9 },
+    ),
+    contentType: OptionalField(
+      Type.String({
+        pattern: wafContentTypePattern,
+        maxLength: 80,
+        description:
+          'Only for requests with this media type, such as `text/calendar` or `image/*`; `none` means without a Content-Type. The header may have any letter case, and parameters without `/` or `,`. Clients choose the type, so this protects only an application that respects it. Left out: every type.',
+      }),
+      { level: 9 },
+    ),
   },
-  { ...closed, description: 'Turns on an application profile, declares free text or files, or turns a rule off.' },
+  {
+    ...closed,
+    description:
+      'Turns on an application profile, declares free text or files, raises the body limit, or turns a rule off.',
+  },
 )
 export type WafExclusion = Static<typeof WafExclusion>
 
@@ -131,8 +162,7 @@ export const Waf = FilterField(
     }),
     maxInspectedBytes: annotated(
       Type.Integer({
-        minimum: 1024,
-        maximum: 16 * 1024 * 1024,
+        ...inspectedBytesRange,
         default: 128 * 1024,
         description:
           'How much of a request body is buffered and inspected. With `oversizedBody: reject`, files in a multipart form do not count.',
@@ -214,6 +244,7 @@ export const wafSchema = {
   },
   document: { wafEngine: OptionalField(WafEngine, { level: 5 }) },
   patternText: {
+    [wafContentTypePattern]: wafMessages.contentTypePattern(),
     [wafHostPattern]: wafMessages.hostPattern(),
     [wafProfilePattern]: wafMessages.profilePattern(),
     [wafFieldPattern]: wafMessages.fieldPattern(),

@@ -2,6 +2,8 @@
 import test from 'ava'
 import { submissionErrors } from '../../config/submission/submission.ts'
 import { validateDocument } from '../../config/validate.ts'
+import { requestMatcher } from './allowances.ts'
+import { endsInspection } from './inspection.ts'
 import { fieldMatcher, pathMatcher } from './patterns.ts'
 import { covers } from './review/merge.ts'
 import { withoutFreeText } from './service/engine/free-text.ts'
@@ -35,6 +37,23 @@ test('bug: * does not match a script that would get the rest of the pattern as P
 
 test('bug: a stored path with a literal * hides no proposal', (t) => {
   t.false(covers({ rule: 1, path: '/a/*' }, { rule: 1, pathPattern: '/a/*' }))
+})
+
+test('an exclusion with a method and a content type holds for no other request', (t) => {
+  const holds = (contentType: string, type: string, method = 'PUT'): boolean =>
+    requestMatcher({ method: 'PUT', contentType }, {})({ method, type, host: '', path: '/', query: '', hasBody: true })
+  t.true(holds('text/calendar', 'Text/Calendar; charset=utf-8') && holds('image/*', 'image/png') && holds('none', ''))
+  for (const type of ['', 'text/calendars', 'text/calendar, application/json', 'text/calendar; a=application/json'])
+    t.false(holds('text/calendar', type), type)
+  t.false(holds('text/calendar', 'text/calendar', 'POST') || holds('none', 'none'))
+})
+
+test('files end the inspection of a path only if they can be forms', (t) => {
+  const scopes = [{}, { contentType: 'application/*' }, { method: 'PUT' }, { contentType: 'image/*' }]
+  t.deepEqual(
+    scopes.map((scope) => endsInspection({ files: true, ...scope })),
+    [true, true, false, false],
+  )
 })
 
 test('* in a field name is one index or id', (t) => {
@@ -80,6 +99,9 @@ test('an exclusion that could not work is refused with its field', (t) => {
   for (const [exclusion, field] of [
     [{ files: false }, '0'],
     [{ files: true, profile: 'git' }, '0'],
+    [{ files: true, maxInspectedBytes: 2 ** 20 }, '0'],
+    [{ files: true, method: 'put' }, '0/method'],
+    [{ files: true, contentType: 'text/plain; charset=utf-8' }, '0/contentType'],
     [{ profile: 'wordpres' }, '0/profile'],
     [{ profile: 'git', target: 'arg' }, '0/target'],
     [{ freeText: 'header:Content-Type' }, '0/freeText'],

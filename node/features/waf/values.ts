@@ -5,9 +5,14 @@ export const wafTagPattern = '^[A-Za-z0-9_./-]+$'
 export const wafTargetPattern = '^(arg|header|cookie)(:[A-Za-z0-9_.:$\\[\\]-]{1,128})?$'
 export const wafProfilePattern = '^[a-z][a-z0-9-]*$'
 export const wafFieldPattern = '^(arg|header|cookie):[A-Za-z0-9_.:$*\\[\\]-]{1,128}$'
+/** A media type without parameters, all subtypes of one, or no Content-Type. */
+export const wafContentTypePattern = '^(none|[a-z]+/(\\*|[a-z0-9][a-z0-9.+_-]*))$'
+
+/** The range of `maxInspectedBytes`. */
+export const inspectedBytesRange = { minimum: 1024, maximum: 16 * 1024 * 1024 } as const
 
 /** An exclusion has exactly one of these. */
-export const wafExclusionKinds = ['rule', 'tag', 'profile', 'freeText', 'files'] as const
+export const wafExclusionKinds = ['rule', 'tag', 'profile', 'freeText', 'files', 'maxInspectedBytes'] as const
 
 /** As the `hosts` of a route, without wildcards. */
 export const wafHostPattern = '^([A-Za-z0-9_]([A-Za-z0-9._-]{0,251}[A-Za-z0-9_])?|\\[[0-9a-f]*:[0-9a-f:]+\\])$'

@@ -20,9 +20,12 @@ const covers = (stored: Exclusion, offered: Exclusion): boolean =>
   (['rule', 'tag', 'freeText', 'files', 'path', 'pathPattern', 'target'] as const).every(
     (field) => stored[field] === offered[field],
   ) &&
+  (stored.maxInspectedBytes ?? 0) >= (offered.maxInspectedBytes ?? 0) &&
+  (['method', 'contentType'] as const).every((field) => (stored[field] ?? offered[field]) === offered[field]) &&
   (stored.host === undefined || stored.host.toLowerCase() === offered.host)
 
-function scopeKey(exclusion: Exclusion | null): `scope${'Files' | 'FreeText' | 'Rule' | 'Target'}` {
+function scopeKey(exclusion: Exclusion | null): `scope${'Files' | 'FreeText' | 'Limit' | 'Rule' | 'Target'}` {
+  if (exclusion?.maxInspectedBytes !== undefined) return 'scopeLimit'
   if (exclusion?.files === true) return 'scopeFiles'
   if (exclusion?.freeText !== undefined) return 'scopeFreeText'
   return exclusion?.target === undefined ? 'scopeRule' : 'scopeTarget'
@@ -47,7 +50,12 @@ export function WafRule({ event, rule }: { readonly event: WafEvent; readonly ru
   const isExcluded = exclusion !== null && stored.some((one) => covers(one, exclusion))
   const isOffered = mayEdit && exclusion !== null && settings.some((one) => one && one.enabled !== false) && !isExcluded
   const path = `${exclusion?.host ?? ''}${exclusion?.pathPattern ?? exclusion?.path ?? '/'}`
-  const scope = t(`waf:${scopeKey(exclusion)}`, { path, target: exclusion?.freeText ?? exclusion?.target ?? '' })
+  const scope = t(`waf:${scopeKey(exclusion)}`, {
+    path,
+    target: exclusion?.freeText ?? exclusion?.target ?? '',
+    requests: [exclusion?.method, exclusion?.contentType].filter(Boolean).join(' '),
+    kibibytes: (exclusion?.maxInspectedBytes ?? 0) / 1024,
+  })
   const isOfRule = exclusion?.rule !== undefined
 
   const exclude = async (): Promise<void> => {

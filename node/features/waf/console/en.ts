@@ -6,10 +6,13 @@ const exclusionFields = {
   profile: ['Application profile'],
   freeText: ['Free-text field'],
   files: ['Bodies are files'],
+  maxInspectedBytes: ['Higher body limit'],
   path: ['Path'],
   pathPattern: ['Path pattern'],
   target: ['Target'],
   host: ['Host'],
+  method: ['Method'],
+  contentType: ['Content type'],
 }
 
 export const en = {
@@ -47,14 +50,16 @@ export const en = {
   result: 'Result',
   score: 'Score',
   action: { blocked: 'Blocked', detected: 'Detected' },
-  tooLarge: 'The body is larger than the inspection limit. Add an exclusion for files, or raise the limit.',
+  tooLarge:
+    'The body is larger than the inspection limit. A form needs a higher limit, and an upload an exclusion for files.',
   exclude: 'Add exclusion',
   excludeOf: 'Add exclusion for rule {{rule}}. {{scope}}',
   excluded: 'Excluded',
   excludeHint:
     'An exclusion is applied at once, as its own revision, for the route and host of the event. Add one only for a false positive.',
   scopeTarget: 'Exclusion: {{target}} under {{path}}',
-  scopeFiles: 'Exclusion: no body is inspected under {{path}}, not even a form or JSON',
+  scopeFiles: 'Exclusion: bodies of {{requests}} under {{path}} are not inspected',
+  scopeLimit: 'Exclusion: bodies of {{requests}} under {{path}} are inspected up to {{kibibytes}} KiB',
   scopeFreeText: 'Exclusion: no rule inspects {{target}} under {{path}}',
   addComment: 'Add a WAF exclusion to {{listener}}',
   scopeRule: 'Exclusion: the whole request under {{path}}',
@@ -106,7 +111,7 @@ export const en = {
       anomalyThreshold: ['Anomaly threshold', 'A critical rule adds 5 to the score.'],
       exclusions: [
         'Exclusions',
-        'For false positives. Choose a profile, a free-text field (arg:NAME, header:NAME, cookie:NAME), files, a rule ID or a tag. With files, no body is inspected, not even a form or JSON. A path, a path pattern (/posts/*/edit) or a host narrows the exclusion. Without a host, those of a listener hold for all its sites.',
+        'For false positives. Choose a profile, a free-text field (arg:NAME, header:NAME, cookie:NAME), files, a higher body limit, a rule ID or a tag. With files, no body is inspected, not even a form or JSON. A path, a path pattern (/posts/*/edit), a host, a method or a content type narrows the exclusion. Without a host, those of a listener hold for all its sites.',
       ],
       maxInspectedBytes: ['Body inspection limit', 'Buffered for each request.'],
       oversizedBody: ['Larger bodies', 'For a body above the inspection limit.'],

@@ -32,13 +32,21 @@ function ProfileField(props: ControlProps) {
   )
 }
 
-const kinds = ['profile', 'freeText', 'files', 'rule', 'tag']
+const kinds = ['profile', 'freeText', 'files', 'maxInspectedBytes', 'rule', 'tag']
 
 /** Once an exclusion has a kind, the other kinds are hidden. */
 function entryFields(entry: Readonly<Record<string, unknown>>): string[] {
   const isSet = (name: string): boolean => entry[name] !== undefined && entry[name] !== false
   const target = ['rule', 'tag', 'target'].some(isSet) ? ['target'] : []
-  return [...(kinds.some(isSet) ? kinds.filter(isSet) : kinds), ...target, 'path', 'pathPattern', 'host']
+  return [
+    ...(kinds.some(isSet) ? kinds.filter(isSet) : kinds),
+    ...target,
+    'path',
+    'pathPattern',
+    'host',
+    'method',
+    'contentType',
+  ]
 }
 
 export const forms: FilterForms = {

@@ -60,6 +60,7 @@ class PausedRequest implements Inspection, BodyHolder {
   readonly #grpc: GrpcEncoding | undefined
   readonly #boundary: string | undefined
   readonly #isFile: boolean
+  readonly #limit: number
   readonly #isStream: boolean
   #isEvicted = false
   #hasEnded = false
@@ -76,19 +77,20 @@ class PausedRequest implements Inspection, BodyHolder {
     this.#id = exchange.id
     this.#isFile = guard.hasFile(exchange, head)
     this.#grpc = this.#isFile ? undefined : guard.grpcEncoding(head)
-    this.#boundary = guard.uploadBoundary(head)
+    this.#limit = guard.limitOf(exchange, head)
+    this.#boundary = guard.uploadBoundary(head, this.#limit)
     this.#isStream = head.major >= 2
     this.frame = this.#headFrame = encodeHead(head, exchange.client.address, this.#grpc !== undefined)
   }
 
   /** @returns undefined: the request has to wait. Otherwise its error; empty: it passes. */
   begin(head: Head): ErrorCode | '' | undefined {
-    const { maxInspectedBytes, oversizedBody } = this.#guard.settings
+    const { oversizedBody } = this.#guard.settings
     if (!this.#exchange.hasBody || this.#isFile || this.#grpc !== undefined) return this.#submit()
-    if (head.contentLength > maxInspectedBytes && oversizedBody === 'reject' && this.#boundary === undefined)
+    if (head.contentLength > this.#limit && oversizedBody === 'reject' && this.#boundary === undefined)
       return this.#judge('body-too-large')
     this.#exchange.collectBody(
-      maxInspectedBytes,
+      this.#limit,
       (body, complete) => this.#collected(body, complete),
       (bytes) => {
         if (!this.#isEvicted) this.#guard.bodies.hold(this, bytes)
@@ -102,6 +104,7 @@ class PausedRequest implements Inspection, BodyHolder {
     if (this.#formLength > 0)
       return (this.#upload = new LargeUpload(this.#guard, this.#exchange, next, {
         boundary: this.#boundary!,
+        limit: this.#limit,
         passedLength: this.#formLength,
         headFrame: this.#headFrame,
         refuseSoon: (code, isEvicted) => this.#refuseSoon(code, isEvicted),
@@ -109,7 +112,7 @@ class PausedRequest implements Inspection, BodyHolder {
     const stage = withoutTrailers(head, next)
     if (this.#grpc === undefined) return stage
     return new GrpcBodyCheck(forwardedEncoding(this.#exchange, this.#grpc), stage ?? next, () => {
-      this.#guard.judge(this.#exchange, this.#headFrame, notGrpc)
+      this.#guard.judge(this.#exchange, this.#headFrame, notGrpc, this.#limit)
       this.#refuseSoon('waf-blocked', false)
       return true
     })
@@ -163,7 +166,7 @@ class PausedRequest implements Inspection, BodyHolder {
     // A long response must not keep the body.
     this.frame = this.#headFrame
     this.#formLength = 0
-    return this.#guard.judge(this.#exchange, this.frame, outcome)
+    return this.#guard.judge(this.#exchange, this.frame, outcome, this.#limit)
   }
 
   /** An exchange must not go on or end while a codec is delivering a body. */

@@ -46,12 +46,14 @@ class ObservedRequest implements Inspection, BodyHolder {
   readonly timeoutMs: number
   readonly hasBody: boolean
   frame: Buffer
+  bodyBytes = 0
   /** The review needs the outcome and the status, which arrive in either order. Each is null until then. */
   #outcome: Outcome | null = null
   #status: number | null = null
   readonly #guard: Guard
   readonly #exchange: FilterExchange
   readonly #headFrame: Buffer
+  readonly #limit: number
   readonly #grpc: GrpcEncoding | undefined
   /** The copy is `[0, #length)`. Undefined: the request has been submitted. */
   #body: Buffer | undefined = nothing
@@ -69,13 +71,11 @@ class ObservedRequest implements Inspection, BodyHolder {
     this.#exchange = exchange
     const isFile = guard.hasFile(exchange, head)
     this.#grpc = isFile ? undefined : guard.grpcEncoding(head)
-    const boundary = isFile ? undefined : guard.uploadBoundary(head)
+    this.#limit = guard.limitOf(exchange, head)
+    const boundary = isFile ? undefined : guard.uploadBoundary(head, this.#limit)
     if (boundary !== undefined) this.#form = new UploadForm(boundary)
     this.#isOversized =
-      !isFile &&
-      this.#grpc === undefined &&
-      boundary === undefined &&
-      head.contentLength > guard.settings.maxInspectedBytes
+      !isFile && this.#grpc === undefined && boundary === undefined && head.contentLength > this.#limit
     this.frame = this.#headFrame = encodeHead(head, exchange.client.address, this.#grpc !== undefined)
     if (!exchange.hasBody || isFile || this.#grpc !== undefined) this.submit(false)
   }
@@ -83,7 +83,7 @@ class ObservedRequest implements Inspection, BodyHolder {
   bodyStage(next: BodyStream): BodyFilter {
     if (this.#grpc !== undefined)
       return new GrpcBodyCheck(forwardedEncoding(this.#exchange, this.#grpc), next, () => {
-        this.#guard.report(this.#headFrame, notGrpc)
+        this.#guard.report(this.#headFrame, notGrpc, this.#limit)
         return false
       })
     return {
@@ -102,8 +102,7 @@ class ObservedRequest implements Inspection, BodyHolder {
   /** Submits the request with as much of its body as has arrived. A later call does nothing. */
   submit(isPartial: boolean): void {
     if (this.#body === undefined) return
-    const body =
-      this.#form?.whole().subarray(0, this.#guard.settings.maxInspectedBytes) ?? this.#body.subarray(0, this.#length)
+    const body = this.#form?.whole().subarray(0, this.#limit) ?? this.#body.subarray(0, this.#length)
     if (body.length > 0 || isPartial) this.frame = withBody(this.#headFrame, body, isPartial)
     this.#body = this.#form = undefined
     this.#guard.bodies.release(this)
@@ -136,13 +135,14 @@ class ObservedRequest implements Inspection, BodyHolder {
     // A long response must not keep the body.
     this.frame = this.#headFrame
     this.#outcome = outcome ?? (this.isOversized ? 'body-too-large' : undefined)
-    this.#guard.report(this.frame, this.#outcome)
+    this.#guard.report(this.frame, this.#outcome, this.#limit)
     if (this.#status !== null) this.#guard.observe(this, this.#outcome, this.#status)
   }
 
   #copy(bytes: Buffer, start: number, end: number, last: boolean): void {
+    this.bodyBytes += end - start
     if (this.#body === undefined) return
-    const limit = this.#guard.settings.maxInspectedBytes
+    const limit = this.#limit
     if (this.#form !== undefined) {
       this.#form.add(bytes.subarray(start, end))
       return this.#grew(this.#form.length, this.#form.length > limit, last)

@@ -7,11 +7,10 @@ import { MemberProtocol } from '../../../traffic/proxy/route/member-protocol.ts'
 import type { ErrorCode } from '../../../traffic/proxy/shared/error-codes.ts'
 import type { BodyBudget } from '../../../traffic/proxy/filters/core/body-budget.ts'
 import type { EngineQueue, Inspection } from './engine-queue.ts'
-import type { RequestMatcher } from '../allowances.ts'
-import { fileMatchers, hasFileBody } from './file-bodies.ts'
+import { BodyExclusions } from './body-exclusions.ts'
 import { grpcEncodingOf, type GrpcEncoding } from './grpc-call.ts'
 import { decodeRequest, type Failure, type Finding, type Policy, type WorkerEvent } from './protocol.ts'
-import { shapeOf, type BodyFacts } from './observation.ts'
+import { declaredBody, shapeOf, type BodyFacts } from './observation.ts'
 import { boundaryOf } from './upload-form.ts'
 import { WorkerState } from './worker-state.ts'
 import { ruleOf } from '../../../traffic/proxy/filters/core/rule.ts'
@@ -40,8 +39,8 @@ export class Guard {
   readonly #worker: WorkerState
   readonly #queue: EngineQueue
   readonly #ownExclusions: Policy['exclusions'] | undefined
-  /** The matchers are built for the first request with a body. */
-  #files: readonly RequestMatcher[] | undefined
+  /** They are built for the first request with a body. */
+  #bodyExclusions: BodyExclusions | undefined
 
   constructor(context: FilterContext, settings: Settings) {
     const { runtime, listener, route, pools } = context
@@ -64,9 +63,20 @@ export class Guard {
 
   /** Whether the request has a body that passes without inspection. */
   hasFile(exchange: FilterExchange, head: Head): boolean {
-    if (!exchange.hasBody) return false
-    this.#files ??= fileMatchers([...this.settings.exclusions, ...(this.#ownExclusions ?? [])])
-    return hasFileBody(head, this.#files)
+    return exchange.hasBody && this.#forBodies().isFile(head)
+  }
+
+  /** The request's `maxInspectedBytes`. */
+  limitOf(exchange: FilterExchange, head: Head): number {
+    return exchange.hasBody ? this.#forBodies().limitOf(head) : this.settings.maxInspectedBytes
+  }
+
+  #forBodies(): BodyExclusions {
+    const { exclusions, maxInspectedBytes } = this.settings
+    return (this.#bodyExclusions ??= new BodyExclusions(
+      [...exclusions, ...(this.#ownExclusions ?? [])],
+      maxInspectedBytes,
+    ))
   }
 
   /** Undefined unless the request is a gRPC call on a route that can serve one. */
@@ -75,10 +85,9 @@ export class Guard {
   }
 
   /** The boundary of a multipart body whose files do not count against `maxInspectedBytes`. */
-  uploadBoundary(head: Head): string | undefined {
-    const { maxInspectedBytes, oversizedBody } = this.settings
-    const mayExceed = head.chunked || head.contentLength > maxInspectedBytes
-    return mayExceed && oversizedBody === 'reject' ? boundaryOf(head) : undefined
+  uploadBoundary(head: Head, limit: number): string | undefined {
+    const mayExceed = head.chunked || head.contentLength > limit
+    return mayExceed && this.settings.oversizedBody === 'reject' ? boundaryOf(head) : undefined
   }
 
   /** @returns why the request cannot be inspected */
@@ -91,8 +100,8 @@ export class Guard {
   }
 
   /** Reports the outcome of `block` mode. @returns the error for the request; empty: it passes */
-  judge(exchange: FilterExchange, frame: Buffer, outcome: Outcome): ErrorCode | '' {
-    this.report(frame, outcome)
+  judge(exchange: FilterExchange, frame: Buffer, outcome: Outcome, limit: number): ErrorCode | '' {
+    this.report(frame, outcome, limit)
     if (outcome === undefined) return ''
     const code =
       typeof outcome === 'object' ? 'waf-blocked' : outcome === 'body-too-large' ? outcome : 'waf-unavailable'
@@ -100,14 +109,14 @@ export class Guard {
       exchange.trail.waive(this.rule, 'failed-open')
       return ''
     }
-    exchange.trail.explain(this.rule, () => detailOf(outcome, this.settings))
+    exchange.trail.explain(this.rule, () => detailOf(outcome, limit))
     return code
   }
 
   /** Counts the outcome, and records an event for a finding. */
-  report(frame: Buffer, outcome: Outcome): void {
-    if (typeof outcome === 'object') this.#record(frame, 'rules', outcome)
-    else if (outcome === 'body-too-large') this.#record(frame, outcome, noRules)
+  report(frame: Buffer, outcome: Outcome, limit: number): void {
+    if (typeof outcome === 'object') this.#record(frame, 'rules', outcome, limit)
+    else if (outcome === 'body-too-large') this.#record(frame, outcome, noRules, limit)
     else this.#worker.count(this.#place.listener, outcome ?? 'passed')
   }
 
@@ -121,8 +130,8 @@ export class Guard {
     else if (status > 0 && status < 400) evidence.count(this.#place, request.client, 'passed')
   }
 
-  #record(frame: Buffer, reason: WorkerEvent['reason'], finding: Finding): void {
-    const { client, method, host, target } = decodeRequest(frame)
+  #record(frame: Buffer, reason: WorkerEvent['reason'], finding: Finding, limit: number): void {
+    const { client, method, host, target, headers } = decodeRequest(frame)
     this.#worker.record({
       time: Date.now(),
       client,
@@ -135,6 +144,7 @@ export class Guard {
       reason,
       score: finding.score,
       rules: finding.rules,
+      ...(reason === 'body-too-large' && declaredBody(headers, limit + 1)),
     })
   }
 }
@@ -146,8 +156,8 @@ function policyOf(settings: Settings, own: Policy['exclusions']): string {
   return JSON.stringify({ paranoiaLevel, anomalyThreshold, maxArguments, timeoutMs, exclusions } satisfies Policy)
 }
 
-function detailOf(outcome: NonNullable<Outcome>, { maxInspectedBytes }: Settings): Message {
-  if (outcome === 'body-too-large') return wafMessages.bodyNotInspected({ max: maxInspectedBytes })
+function detailOf(outcome: NonNullable<Outcome>, limit: number): Message {
+  if (outcome === 'body-too-large') return wafMessages.bodyNotInspected({ max: limit })
   if (typeof outcome === 'string') return wafMessages.notInspected({ result: outcome })
   const rules = outcome.rules
     .slice(0, maxExplainedRules)

@@ -17,6 +17,8 @@ const nothing = Buffer.alloc(0)
 
 export interface UploadStart {
   readonly boundary: string
+  /** The request's `maxInspectedBytes`. */
+  readonly limit: number
   /** Of the form, as `UploadForm.lengthAtFile`: an engine has passed this much. */
   readonly passedLength: number
   readonly headFrame: Buffer
@@ -111,13 +113,13 @@ export class LargeUpload implements BodyFilter, Inspection, BodyHolder {
   }
 
   #check(form: UploadForm): void {
-    const { maxInspectedBytes } = this.#guard.settings
-    if (form.length > maxInspectedBytes) return this.#conclude('body-too-large')
+    const { limit } = this.#start
+    if (form.length > limit) return this.#conclude('body-too-large')
     if (this.#inspected !== undefined) return
     if (this.#hasEnded) this.#inspect(form.whole(), Infinity, Infinity)
     else if (form.lengthAtFile <= this.#passedLength) this.#allowedBytes = form.coveredBytes
     // Not for every file, so that many small ones cannot multiply the work of the engines.
-    else if (form.coveredBytes - this.#sentBytes > maxInspectedBytes)
+    else if (form.coveredBytes - this.#sentBytes > limit)
       this.#inspect(form.upToFile(), form.lengthAtFile, form.coveredBytes)
   }
 
@@ -147,7 +149,7 @@ export class LargeUpload implements BodyFilter, Inspection, BodyHolder {
     guard.bodies.release(this)
     this.#form = this.#inspected = undefined
     this.frame = this.#start.headFrame
-    const code = guard.judge(this.#exchange, this.frame, outcome)
+    const code = guard.judge(this.#exchange, this.frame, outcome, this.#start.limit)
     if (code === '') return void (this.#allowedBytes = Infinity)
     this.#isOver = true
     this.#held = new ByteQueue()

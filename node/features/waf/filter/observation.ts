@@ -1,10 +1,25 @@
 /** What `detect` mode tells the review about a request that `block` mode would refuse. It has no values. */
+import { nextPowerOfTwo } from '../body-exclusion.ts'
 import { fieldPatternOf, pathPatternOf } from '../generalize.ts'
-import { decodeRequest, type Finding, type RequestShape } from './protocol.ts'
+import { decodeRequest, type EngineRequest, type Finding, type RequestShape } from './protocol.ts'
 
 export interface BodyFacts {
   readonly hasBody: boolean
   readonly isOversized: boolean
+  /** The body has at least this size. */
+  readonly bodyBytes: number
+}
+
+/** The media type of a body, and its size as far as it is known. */
+export function declaredBody(
+  headers: EngineRequest['headers'],
+  minBytes: number,
+): { contentType: string; bodyBytes: number } {
+  const header = (name: string): string => headers.find((one) => one[0] === name)?.[1] ?? ''
+  return {
+    contentType: header('content-type').split(';', 1)[0]!.trim().toLowerCase().slice(0, 80),
+    bodyBytes: Math.max(minBytes, Number(header('content-length')) || 0),
+  }
 }
 
 export function shapeOf(frame: Buffer, finding: Finding | undefined, body: BodyFacts): RequestShape {
@@ -16,11 +31,13 @@ export function shapeOf(frame: Buffer, finding: Finding | undefined, body: BodyF
   )
   const pattern = pathPatternOf(path, method)
   const isS3 = header('authorization').startsWith('AWS')
+  const { contentType, bodyBytes } = declaredBody(headers, body.bodyBytes)
   return {
     method: method.slice(0, 20),
     path: pattern ?? path.slice(0, 128),
     isPathUsable: pattern !== undefined,
-    contentType: header('content-type').split(';', 1)[0]!.trim().toLowerCase().slice(0, 80),
+    contentType,
+    ...(body.isOversized && { bodyBytes: nextPowerOfTwo(bodyBytes) }),
     body: body.isOversized ? 'oversized' : body.hasBody ? 'inspected' : 'none',
     hasCredentials: ['cookie', 'authorization', 'x-api-key'].some((name) => header(name) !== ''),
     isS3,

@@ -53,6 +53,8 @@ export interface RequestShape {
   readonly isPathUsable: boolean
   readonly contentType: string
   readonly body: 'none' | 'inspected' | 'unreadable' | 'oversized'
+  /** Of an oversized body, rounded up to a power of two. */
+  readonly bodyBytes?: number
   readonly hasCredentials: boolean
   readonly isS3: boolean
   /** The origin of the page that made the request. */
@@ -92,6 +94,9 @@ export interface WorkerEvent extends Finding {
   readonly path: string
   readonly action: 'blocked' | 'detected'
   readonly reason: 'rules' | 'body-too-large'
+  /** Both only for `body-too-large`. */
+  readonly contentType?: string
+  readonly bodyBytes?: number
 }
 
 export interface RuleSetState {

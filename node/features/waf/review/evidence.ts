@@ -3,7 +3,7 @@
  * space of their own, so a flood displaces only other suspects.
  */
 import type { ClientReport, Observation } from '../filter/protocol.ts'
-import { attackedFields, hasFile, isAmbient, withoutFileMatches } from './matches.ts'
+import { attackedFields, isAmbient, needsBodyExclusion, withoutFileMatches } from './matches.ts'
 import { RecentRate } from './recent-rate.ts'
 import { distrustOf, doubtOf } from './trust.ts'
 import type { Evidence, Group, NodeEvidence, Source } from './views.ts'
@@ -181,7 +181,8 @@ function remove(space: Space, key: string): void {
 /** @returns false if the entry is full */
 function record(entry: Entry, { shape: sent, status }: Observation): boolean {
   let shape = withoutFileMatches(sent)
-  if (shape.fields.length > 0 && shape.fields.every(isAmbient) && !hasFile(shape)) shape = { ...shape, path: '/' }
+  if (shape.fields.length > 0 && shape.fields.every(isAmbient) && !needsBodyExclusion(shape))
+    shape = { ...shape, path: '/' }
   const key = JSON.stringify(shape)
   const group = entry.groups.get(key) ?? { shape, requests: 0, successes: 0, stored: 0 }
   if (group.requests === 0) {

@@ -1,4 +1,5 @@
 /** Sorts the matches of a request by what they say: about its format, or about its text. Ids are the Core Rule Set's. */
+import { isForm } from '../body-exclusion.ts'
 import type { RequestShape } from '../filter/protocol.ts'
 
 export type Field = RequestShape['fields'][number]
@@ -36,9 +37,13 @@ export const sessionRules: readonly number[] = [943_110, 943_120]
 export const isAmbient = ({ target, rules }: Field): boolean =>
   target.startsWith('cookie:') || (target === 'header:referer' && !rules.some((rule) => sessionRules.includes(rule)))
 
+/** Whether the body only needs a higher limit. The matches in its start are real. */
+export const isLargeForm = (shape: RequestShape): boolean => shape.body === 'oversized' && !shape.isS3 && isForm(shape)
+
 /** Whether the rules cannot read the body, so that their matches in it mean nothing. */
-function isFile({ body, contentType, method, isS3, fields }: RequestShape): boolean {
-  if (body !== 'inspected') return body === 'oversized'
+function isFile(shape: RequestShape): boolean {
+  const { body, contentType, method, isS3, fields } = shape
+  if (body !== 'inspected' && !isLargeForm(shape)) return body === 'oversized'
   if (contentType === '' && (isS3 || method === 'PUT' || method === 'PATCH')) return true
   if (isS3 && method === 'PUT') return true
   const causes = apiType.test(contentType) ? [200_002] : unreadableBody
@@ -53,10 +58,13 @@ export function withoutFileMatches(shape: RequestShape): RequestShape {
     .filter(({ target, isInQuery }) => isInQuery || !bodyPart.test(target))
     .map((field) => ({ ...field, rules: field.rules.filter((rule) => !bodyFormat.has(rule) && !isFileName(rule)) }))
     .filter(({ rules }) => rules.length > 0)
-  return { ...shape, body: shape.body === 'oversized' ? 'oversized' : 'unreadable', fields }
+  const { bodyBytes: _anySize, ...file } = shape
+  return { ...file, body: 'unreadable', fields }
 }
 
-export const hasFile = ({ body }: RequestShape): boolean => body === 'oversized' || body === 'unreadable'
+export const needsBodyExclusion = ({ body }: RequestShape): boolean => body === 'oversized' || body === 'unreadable'
+
+export const hasFile = (shape: RequestShape): boolean => needsBodyExclusion(shape) && !isLargeForm(shape)
 
 /** The matches without those in the raw copies of a matching argument. */
 export function originalFields({ fields }: RequestShape): Field[] {

@@ -5,19 +5,25 @@ import type { WafExclusion } from '../schema.ts'
 
 const patternOf = ({ path, pathPattern }: WafExclusion): string => pathPattern ?? path ?? '/'
 
-const purposeOf = ({ rule, tag, target, profile, freeText, files }: WafExclusion): string =>
-  [rule, tag, target, profile, freeText, files].join(' ')
+const purposeOf = ({ rule, tag, target, profile, freeText, files, maxInspectedBytes }: WafExclusion): string =>
+  [rule, tag, target, profile, freeText, files, maxInspectedBytes !== undefined].join(' ')
+
+const limitOf = ({ maxInspectedBytes = 0 }: WafExclusion): number => maxInspectedBytes
 
 /** A stored `path` can have `*`, which is no wildcard there. */
 export const covers = (outer: WafExclusion, inner: WafExclusion): boolean =>
   purposeOf(outer) === purposeOf(inner) &&
+  limitOf(outer) >= limitOf(inner) &&
+  (outer.method === undefined || outer.method === inner.method) &&
+  (outer.contentType === undefined || outer.contentType === inner.contentType) &&
   !outer.path?.includes('*') &&
   patternCovers(patternOf(outer), patternOf(inner))
 
 export function* fewest(needs: readonly WafExclusion[]): Steps<WafExclusion[]> {
   const merged: WafExclusion[] = []
-  for (const same of Map.groupBy(needs, purposeOf).values()) {
-    const { path: _path, pathPattern: _pattern, ...purpose } = same[0]!
+  for (const same of Map.groupBy(needs, (one) => [purposeOf(one), one.method, one.contentType].join(' ')).values()) {
+    const highest = same.reduce((most, one) => (limitOf(one) > limitOf(most) ? one : most))
+    const { path: _path, pathPattern: _pattern, ...purpose } = highest
     const patterns = yield* withSiblingsJoined([...new Set(same.map(patternOf))])
     for (const pattern of patterns) {
       if (!patterns.some((other) => other !== pattern && patternCovers(other, pattern)))

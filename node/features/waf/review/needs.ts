@@ -1,4 +1,5 @@
 /** The exclusions that one kind of request needs in order to pass. */
+import { asFiles, higherLimit } from '../body-exclusion.ts'
 import type { RequestShape } from '../filter/protocol.ts'
 import { scopeOf } from '../generalize.ts'
 import type { WafExclusion } from '../schema.ts'
@@ -6,7 +7,9 @@ import {
   hasFile,
   isAmbient,
   isGitRepository,
+  isLargeForm,
   isRead,
+  needsBodyExclusion,
   originalFields,
   restrictedFileRules,
   sessionRules,
@@ -44,15 +47,24 @@ export function needsOf(shape: RequestShape): WafExclusion[] | undefined {
   const matches = originalFields(shape).flatMap((field) => field.rules.map((rule) => ({ field, rule })))
   const isTypeCritical = matches.some(({ rule }) => rule === 920_640)
   const major = matches.filter(({ rule }) => (rule === missingType ? isTypeCritical : !minorRules.has(rule)))
-  const isMinorHarmless = matches.length - major.length === 1 && (major.length > 0 || hasFile(shape))
+  const isMinorHarmless = matches.length - major.length === 1 && (major.length > 0 || needsBodyExclusion(shape))
   const needs = (isMinorHarmless ? major : matches).map(({ field, rule }): WafExclusion => {
     if (profile !== undefined && profileRules[profile].includes(rule)) return { profile }
     // Any other body of a type that is not allowed counts as a file.
-    if (rule === 920_420 && shape.body === 'inspected') return { profile: 'rest' }
+    if (rule === 920_420 && (shape.body === 'inspected' || isLargeForm(shape))) return { profile: 'rest' }
     return (field.nameRules?.includes(rule) ? needOfName : needOf)(field, rule, shape.path)
   })
-  if (hasFile(shape)) needs.push(profile === undefined ? { files: true, ...scopeOf(shape.path) } : { profile })
+  if (needsBodyExclusion(shape)) {
+    const need = needOfBody(shape, profile)
+    if (need === undefined) return undefined
+    needs.push(need)
+  }
   return needs.length === 0 || needs.some(isTooBroad) ? undefined : needs
+}
+
+function needOfBody(shape: RequestShape, profile: string | undefined): WafExclusion | undefined {
+  if (isLargeForm(shape)) return higherLimit(shape, shape.path)
+  return profile === undefined ? asFiles(shape, shape.path) : { profile }
 }
 
 function needOf(field: Field, rule: number, path: string): WafExclusion {
@@ -74,5 +86,5 @@ function needOfName(field: Field, rule: number, path: string): WafExclusion {
 const parserRules = new Set([920_420, 200_002, 200_003, 200_004, 200_100, 200_101, 200_102])
 
 /** The path `/` covers the whole site. */
-const isTooBroad = ({ path, files, rule = 0, target = '' }: WafExclusion): boolean =>
-  path === '/' && (files === true || parserRules.has(rule) || (rule > 921_000 && !target.includes(':')))
+const isTooBroad = ({ path, rule = 0, target = '' }: WafExclusion): boolean =>
+  path === '/' && (parserRules.has(rule) || (rule > 921_000 && !target.includes(':')))

@@ -62,13 +62,13 @@ test('the requests of one user give the fewest proposals, without those that the
     request('POST /posts/13/autosaves', { 'arg:content': sqli }),
     ...['shop', 'docs'].map((name) => request(`POST /team/${name}/issues`, { 'arg:text': xss })),
     request('PUT /files/a.bin', { 'arg:secret': sqli }, { contentType: '' }),
-    request('POST /files/7', {}, { body: 'oversized' }),
+    request('PUT /files/7', {}, { body: 'oversized' }),
     request('POST /a.git/git-receive-pack', { TX: 920_420 }, { contentType: 'application/x-git-receive-pack-request' }),
     request('PROPFIND /dav', { REQUEST_METHOD: 911_100, 'header:host': 920_350 }),
   ])
   const others = [
     { freeText: 'arg:text', pathPattern: '/team/*/issues' },
-    { files: true, pathPattern: '/files/*' },
+    { files: true, method: 'PUT', pathPattern: '/files/*' },
     { rule: 911_100, path: '/dav' },
     { profile: 'git' },
   ]
@@ -101,13 +101,42 @@ test('bug: with Core Rule Set 4, a body without a type needs both rules excluded
   const rules = proposed(visit([request('POST /hook', untyped, { contentType: '' })])).map(({ rule }) => rule)
   t.deepEqual(new Set(rules), new Set([920_340, 920_640]))
   t.deepEqual(proposed(visit([request('PUT /up/7', untyped, { contentType: '' })])), [
-    { files: true, pathPattern: '/up/*' },
+    { files: true, method: 'PUT', pathPattern: '/up/*' },
   ])
 })
 
 test('bug: with Core Rule Set 4, a Unicode escape from an anonymous client opens no field', (t) => {
   const escape = request('POST /a', { 'arg:q': 920_540 }, { hasCredentials: false, origin: 'none', status: 201 })
   t.deepEqual(proposed(visit([escape])), [])
+})
+
+const contentType = 'application/x-www-form-urlencoded'
+const largeForm = (path: string, bodyBytes: number, more?: object) =>
+  request(`POST ${path}`, { 'arg:message': xss }, { body: 'oversized', contentType, bodyBytes, ...more })
+
+test('bug: a large form gets a higher limit and keeps its matches, at the root and below a prefix', (t) => {
+  const limit = { maxInspectedBytes: 2 ** 21, method: 'POST', contentType }
+  for (const [path, scope] of Object.entries({ '/': {}, '/mail/': { path: '/mail/' } })) {
+    const store = visit([largeForm(path, 2 ** 18), largeForm(path, 2 ** 19)])
+    const text = { freeText: 'arg:message', ...scope }
+    t.deepEqual(proposed(store), [text, { ...limit, ...scope }])
+    t.deepEqual(proposed(store, [{ maxInspectedBytes: 2 ** 22 }]), [text])
+    t.is(proposed(store, [{ ...limit, method: 'PUT' }]).length, 2)
+  }
+})
+
+test('bug: files are limited to their method, and in a POST to a type that no HTML form has', (t) => {
+  const upload = (type: string, rule = 920_420) => visit([request('POST /mail/', { TX: rule }, { contentType: type })])
+  const files = { files: true, method: 'POST', path: '/mail/' }
+  t.deepEqual(proposed(upload('image/png')), [{ ...files, contentType: 'image/*' }])
+  t.deepEqual(proposed(upload('text/plain')), [{ ...files, contentType: 'text/plain' }])
+  for (const store of [
+    upload('multipart/form-data', 200_002),
+    upload('application/*'),
+    visit([largeForm('/a', 2 ** 25)]),
+  ])
+    t.deepEqual([proposed(store), reviewOf(store).setAside[0]?.reason], [[], 'too-broad'])
+  t.deepEqual(proposed(visit([largeForm('/mail/', 2 ** 18, { hasCredentials: false })])), [])
 })
 
 const probe = (more?: object) => request('POST /search', { 'arg:q': sqli }, more)
@@ -128,7 +157,7 @@ for (const [title, reason, requests, passed] of [
   ['follows a link of another site', 'cross-site', [probe({ origin: 'other' })]],
   ['gets an error', 'failed', [probe({ status: 500 })]],
   ['sends two content types to the root', 'too-broad', [request('POST /', { header: 200_101 })]],
-  ['posts a file to the root', 'too-broad', [request('POST /', {}, { body: 'oversized' })]],
+  ['posts a file to the root', 'too-broad', [request('POST /', {}, { body: 'oversized', contentType: 'image/png' })]],
 ])
   test(`a client that ${title} is set aside`, (t) => {
     const store = visit(requests, { client: 'other', passed, store: visit([save]) })

@@ -4,7 +4,7 @@ import { mapSteps, type Steps } from '../../../base/slices/steps.ts'
 import { wafMessages } from '../messages/en.ts'
 import type { WafExclusion } from '../schema.ts'
 import { joinSources } from './evidence.ts'
-import { hasFile, originalFields } from './matches.ts'
+import { needsBodyExclusion, originalFields } from './matches.ts'
 import { covers, fewest } from './merge.ts'
 import { needsOf } from './needs.ts'
 import { distrustOf, doubtOf } from './trust.ts'
@@ -107,16 +107,26 @@ function supportOf(groups: readonly Judged[]): Omit<Review['setAside'][number], 
 
 function exampleOf({ shape }: Group): string {
   const targets = originalFields(shape).map(({ target }) => target)
-  const type = hasFile(shape) ? shape.contentType : ''
+  const type = needsBodyExclusion(shape) ? shape.contentType : ''
   return [shape.method, shape.path, type, ...targets.slice(0, maxExamples)].filter(Boolean).join(' ')
 }
 
 function describe(exclusion: WafExclusion): readonly [summary: Message, givesUp: Message] {
-  const { profile, freeText: field, rule, target } = exclusion
+  const [proposal, givesUp] = describeKind(exclusion)
+  const { method, contentType } = exclusion
+  if (method === undefined) return [proposal, givesUp]
+  const requests = contentType === undefined ? method : `${method} (Content-Type: ${contentType})`
+  return [wafMessages.proposeOnlyFor({ proposal, requests }), givesUp]
+}
+
+function describeKind(exclusion: WafExclusion): readonly [summary: Message, givesUp: Message] {
+  const { profile, freeText: field, rule, target, maxInspectedBytes } = exclusion
   const path = exclusion.pathPattern ?? exclusion.path ?? '/'
   if (profile === 'rest') return [wafMessages.proposeProfile({ profile }), wafMessages.restGivesUp()]
   if (profile !== undefined) return [wafMessages.proposeProfile({ profile }), wafMessages.profileGivesUp({ profile })]
   if (field !== undefined) return [wafMessages.proposeFreeText({ field, path }), wafMessages.freeTextGivesUp()]
+  if (maxInspectedBytes !== undefined)
+    return [wafMessages.proposeLimit({ kibibytes: maxInspectedBytes / 1024, path }), wafMessages.limitGivesUp()]
   if (rule === undefined) return [wafMessages.proposeFiles({ path }), wafMessages.filesGivesUp()]
   const givesUp = target === undefined ? wafMessages.ruleGivesUp() : wafMessages.targetGivesUp({ target })
   return [wafMessages.proposeRule({ rule: String(rule), path }), givesUp]

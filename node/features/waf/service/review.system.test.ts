@@ -13,6 +13,7 @@ import { tuned } from '../review/tuning.ts'
 import { WafService } from './service.ts'
 import { wafTest } from './testing.ts'
 
+const formType = 'application/x-www-form-urlencoded'
 const script = '<script>alert(1)</script>'
 
 wafTest("after one review, the user's next requests pass at once, and the scanner's are blocked", async (t) => {
@@ -33,12 +34,15 @@ wafTest("after one review, the user's next requests pass at once, and the scanne
     return Number(response.slice(9, 12))
   }
   const [cookie, json] = ['Cookie: session=1', 'Content-Type: application/json']
+  const mail = (fields: string): Promise<number> =>
+    send('POST /mail/', [cookie, `Content-Type: ${formType}`], `text=${'word+'.repeat(1000)}&${fields}`)
   const work = (id: number): Promise<number[]> => {
     const note = { cells: Array.from({ length: id }, () => ({ source: script })), title: "1' or 1=1 --" }
     return Promise.all([
       send('GET /', [cookie]),
       send(`POST /notes/${id}`, [cookie, json], JSON.stringify(note)),
       send(`PUT /files/${id}`, [cookie], '\0<?php ../'.repeat(500)),
+      mail('to=anna'),
       send(`PROPFIND /dav/${id}`, [cookie]),
       send('POST /a.git/git-upload-pack', [cookie, 'Content-Type: application/x-git-upload-pack-request'], '0000'),
     ])
@@ -53,19 +57,22 @@ wafTest("after one review, the user's next requests pass at once, and the scanne
   const evidence = async () => (await service.evidence(['web/'])).items
   await until('all requests are recorded', async () => {
     const [{ passed, sources }] = await evidence()
-    return passed + sources.flatMap(({ groups }) => groups).length === 7
+    return passed + sources.flatMap(({ groups }) => groups).length === 8
   })
   const exclusions = atOnce(review(await evidence(), [])).proposals.map(({ exclusion }) => exclusion)
   t.deepEqual(exclusions, [
     { freeText: 'arg:json.cells.*.source', pathPattern: '/notes/*' },
     { freeText: 'arg:json.title', pathPattern: '/notes/*' },
-    { files: true, pathPattern: '/files/*' },
+    { files: true, method: 'PUT', pathPattern: '/files/*' },
     { rule: 911_100, pathPattern: '/dav/*' },
+    { maxInspectedBytes: 32_768, method: 'POST', contentType: formType, path: '/mail/' },
     { profile: 'git' },
   ])
   t.deepEqual(await service.preload({ ruleSets: [''], exclusions }), [])
   await configure({ mode: 'block', exclusions })
-  t.deepEqual(await work(30), [200, 200, 200, 200, 200])
+  t.deepEqual(await work(30), [200, 200, 200, 200, 200, 200])
+  t.is(await mail(`to=${encodeURIComponent(script)}`), 403, 'the end of a large form is inspected')
+  t.is(await mail(`to=${'a'.repeat(32_768)}`), 413)
   t.deepEqual(await scan(), [403, 403])
 })
 

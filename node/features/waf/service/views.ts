@@ -15,6 +15,8 @@ export const WafEvent = Type.Object({
   path: Type.String({ description: 'Without the query.' }),
   action: OneOf(['blocked', 'detected']),
   reason: OneOf(['rules', 'body-too-large']),
+  contentType: Type.Optional(Type.String({ description: 'For `body-too-large`: the media type of the body.' })),
+  bodyBytes: Type.Optional(Type.Number({ description: 'For `body-too-large`: the body has at least this size.' })),
   score: Type.Number({ description: 'The anomaly score; 0 if a limit or a parser refused the request.' }),
   rules: List(
     Type.Object({

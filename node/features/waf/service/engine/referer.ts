@@ -15,6 +15,7 @@ const encodedPair = /(?<=^\?|&)([^=&]{1,512})=[\w%+.*~!()-]+(?=&|$)/g
 export function refererMask(exclusions: readonly WafExclusion[]): RefererMask {
   const entries = exclusions
     .filter(({ freeText }) => freeText?.startsWith('arg:'))
+    .filter(({ method = 'GET', contentType = 'none' }) => method === 'GET' && contentType === 'none')
     .map((one) => ({ host: one.host?.toLowerCase(), isPath: pathMatcher(one), isField: fieldMatcher(one.freeText!) }))
   if (entries.length === 0) return (headers) => headers
   const masked = (url: string, host: string): string => {
