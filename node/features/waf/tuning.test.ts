@@ -8,6 +8,7 @@ import { fieldMatcher, pathMatcher } from './patterns.ts'
 import { covers } from './review/merge.ts'
 import { withoutFreeText } from './service/engine/free-text.ts'
 import { refererMask } from './service/engine/referer.ts'
+import { withoutSignInValues } from './service/engine/sign-in.ts'
 import { compileRules } from './service/rules/compile.ts'
 import { missingProfile, profileAction } from './service/rules/rule-set-profiles.ts'
 
@@ -93,6 +94,30 @@ test('free text in a multipart form is replaced only in a part with one name and
   t.is(maskedBody(type, `${part('c', '')}${part('a', '1')}--b--`), `${part('c', '')}${part('a', 'x')}--b--`)
   for (const body of [part('a"; name="c', '1'), part('c', `1${part('a', '1')}`), part('c', part('a', '1'))])
     t.is(maskedBody(type, `${body}--b--`), `${body}--b--`)
+})
+
+test('bug: a password with # is hidden from the rules, but not if it could leave a string or is in another field', (t) => {
+  const seen = (body: string, type = 'x-www-form-urlencoded'): string => {
+    const request = { target: '/', headers: [['content-type', `application/${type}`]], body: Buffer.from(body) }
+    return withoutSignInValues(request).body.toString()
+  }
+  t.is(
+    seen('u=a%21%40%23&_pass=a%21%40%23&user%5Bpassword%5D=a!%40%23%24%25'),
+    'u=a%21%40%23&_pass=x&user%5Bpassword%5D=x',
+  )
+  t.is(seen('{"newPassword":"a!@#$%^&*()"}', 'json'), '{"newPassword":"x"}')
+  for (const value of [
+    'a%27%23',
+    'a%2527%23',
+    '1+or+1%23',
+    'a%5C%23',
+    '%23%3Bid',
+    '%23%25%26id',
+    '%23%3Cb%3E',
+    '../%23',
+  ])
+    t.is(seen(`password=${value}`), `password=${value}`)
+  for (const name of ['bypass', 'pass_id', 'p']) t.is(seen(`${name}=1%23`), `${name}=1%23`)
 })
 
 test('an exclusion that could not work is refused with its field', (t) => {

@@ -1,5 +1,6 @@
 /** What `detect` mode tells the review about a request that `block` mode would refuse. It has no values. */
 import { nextPowerOfTwo } from '../body-exclusion.ts'
+import { homesOf, isDavMethod } from '../dav.ts'
 import { fieldPatternOf, pathPatternOf } from '../generalize.ts'
 import { decodeRequest, type EngineRequest, type Finding, type RequestShape } from './protocol.ts'
 
@@ -29,7 +30,9 @@ export function shapeOf(frame: Buffer, finding: Finding | undefined, body: BodyF
   const query = new Set(
     [...new URLSearchParams(target.slice(path.length)).keys()].map((key) => fieldPatternOf(`arg:${key}`)),
   )
-  const pattern = pathPatternOf(path, method)
+  const exact = pathPatternOf(path, method)
+  const homes = isDavMethod(method) ? homesOf(path, basicUserOf(header('authorization'))) : undefined
+  const pattern = exact !== undefined && homes !== undefined ? pathPatternOf(homes, method)?.concat('*') : exact
   const isS3 = header('authorization').startsWith('AWS')
   const { contentType, bodyBytes } = declaredBody(headers, body.bodyBytes)
   return {
@@ -44,6 +47,11 @@ export function shapeOf(frame: Buffer, finding: Finding | undefined, body: BodyF
     origin: originOf(header('sec-fetch-site'), header('origin') || header('referer'), host),
     fields: (finding?.fields ?? []).map((field) => ({ ...field, isInQuery: query.has(field.target) })),
   }
+}
+
+function basicUserOf(authorization: string): string {
+  const token = /^basic +(\S+)$/i.exec(authorization)?.[1] ?? ''
+  return Buffer.from(token, 'base64').toString().split(':', 1)[0]!
 }
 
 function originOf(fetchSite: string, page: string, host: string): RequestShape['origin'] {

@@ -1,5 +1,6 @@
 /** The exclusions that one kind of request needs in order to pass. */
 import { asFiles, higherLimit } from '../body-exclusion.ts'
+import { anyDavItem, isDavItem, isDavMethod } from '../dav.ts'
 import type { RequestShape } from '../filter/protocol.ts'
 import { scopeOf } from '../generalize.ts'
 import type { WafExclusion } from '../schema.ts'
@@ -52,7 +53,9 @@ export function needsOf(shape: RequestShape): WafExclusion[] | undefined {
     if (profile !== undefined && profileRules[profile].includes(rule)) return { profile }
     // Any other body of a type that is not allowed counts as a file.
     if (rule === 920_420 && (shape.body === 'inspected' || isLargeForm(shape))) return { profile: 'rest' }
-    return (field.nameRules?.includes(rule) ? needOfName : needOf)(field, rule, shape.path)
+    const need = (field.nameRules?.includes(rule) ? needOfName : needOf)(field, rule, shape.path)
+    // The path of such a request can stand for those of all users.
+    return isDavMethod(shape.method) && !isAmbient(field) ? { ...need, method: shape.method } : need
   })
   if (needsBodyExclusion(shape)) {
     const need = needOfBody(shape, profile)
@@ -64,7 +67,10 @@ export function needsOf(shape: RequestShape): WafExclusion[] | undefined {
 
 function needOfBody(shape: RequestShape, profile: string | undefined): WafExclusion | undefined {
   if (isLargeForm(shape)) return higherLimit(shape, shape.path)
-  return profile === undefined ? asFiles(shape, shape.path) : { profile }
+  const { method, contentType, path, hasCredentials } = shape
+  if (profile === undefined && hasCredentials && isDavItem(shape) && path !== '/')
+    return { files: true, method, contentType, ...scopeOf(anyDavItem(path)) }
+  return profile === undefined ? asFiles(shape, path) : { profile }
 }
 
 function needOf(field: Field, rule: number, path: string): WafExclusion {
@@ -85,6 +91,6 @@ function needOfName(field: Field, rule: number, path: string): WafExclusion {
 /** Without one of these, a client can send a body that the rules do not read. */
 const parserRules = new Set([920_420, 200_002, 200_003, 200_004, 200_100, 200_101, 200_102])
 
-/** The path `/` covers the whole site. */
-const isTooBroad = ({ path, rule = 0, target = '' }: WafExclusion): boolean =>
-  path === '/' && (parserRules.has(rule) || (rule > 921_000 && !target.includes(':')))
+/** These paths cover the whole site. */
+const isTooBroad = ({ path, pathPattern, rule = 0, target = '' }: WafExclusion): boolean =>
+  (path === '/' || pathPattern === '/*') && (parserRules.has(rule) || (rule > 921_000 && !target.includes(':')))

@@ -69,7 +69,7 @@ test('the requests of one user give the fewest proposals, without those that the
   const others = [
     { freeText: 'arg:text', pathPattern: '/team/*/issues' },
     { files: true, method: 'PUT', pathPattern: '/files/*' },
-    { rule: 911_100, path: '/dav' },
+    { rule: 911_100, path: '/dav', method: 'PROPFIND' },
     { profile: 'git' },
   ]
   t.deepEqual(proposed(store), [content, ...others])
@@ -137,6 +137,15 @@ test('bug: files are limited to their method, and in a POST to a type that no HT
   ])
     t.deepEqual([proposed(store), reviewOf(store).setAside[0]?.reason], [[], 'too-broad'])
   t.deepEqual(proposed(visit([largeForm('/mail/', 2 ** 18, { hasCredentials: false })])), [])
+})
+
+test("bug: one user's events give a proposal for the calendars of all users, but an anonymous client's do not", (t) => {
+  const event = (path: string, more?: object) =>
+    visit([request(`PUT ${path}`, { TX: 920_420 }, { contentType: 'text/calendar', status: 201, ...more })])
+  const files = { files: true, method: 'PUT', contentType: 'text/calendar' }
+  t.deepEqual(proposed(event('/anna/work/a.ics')), [{ ...files, pathPattern: '/*/*/*' }])
+  t.deepEqual(proposed(event('/dav.php/anna/a.ics')), [{ ...files, pathPattern: '/dav.php/*/*' }])
+  t.like(proposed(event('/anna/work/a.ics', { hasCredentials: false })), [{ pathPattern: '/anna/work/*' }])
 })
 
 const probe = (more?: object) => request('POST /search', { 'arg:q': sqli }, more)

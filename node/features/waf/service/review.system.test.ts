@@ -43,7 +43,7 @@ wafTest("after one review, the user's next requests pass at once, and the scanne
       send(`POST /notes/${id}`, [cookie, json], JSON.stringify(note)),
       send(`PUT /files/${id}`, [cookie], '\0<?php ../'.repeat(500)),
       mail('to=anna'),
-      send(`PROPFIND /dav/${id}`, [cookie]),
+      send(`PROPFIND /dav/user${id}/calendar${id}/`, [`Authorization: Basic ${btoa(`user${id}:secret`)}`]),
       send('POST /a.git/git-upload-pack', [cookie, 'Content-Type: application/x-git-upload-pack-request'], '0000'),
     ])
   }
@@ -64,7 +64,7 @@ wafTest("after one review, the user's next requests pass at once, and the scanne
     { freeText: 'arg:json.cells.*.source', pathPattern: '/notes/*' },
     { freeText: 'arg:json.title', pathPattern: '/notes/*' },
     { files: true, method: 'PUT', pathPattern: '/files/*' },
-    { rule: 911_100, pathPattern: '/dav/*' },
+    { rule: 911_100, pathPattern: '/dav/*', method: 'PROPFIND' },
     { maxInspectedBytes: 32_768, method: 'POST', contentType: formType, path: '/mail/' },
     { profile: 'git' },
   ])
@@ -74,6 +74,16 @@ wafTest("after one review, the user's next requests pass at once, and the scanne
   t.is(await mail(`to=${encodeURIComponent(script)}`), 403, 'the end of a large form is inspected')
   t.is(await mail(`to=${'a'.repeat(32_768)}`), 413)
   t.deepEqual(await scan(), [403, 403])
+
+  const signIn = (fields: Record<string, string>): Promise<number> =>
+    send('POST /login', [`Content-Type: ${formType}`], new URLSearchParams(fields).toString())
+  const passwords = ['il0veGrandpa!@#', 'P@ssw0rd!@#$%^&*()', "' OR 1=1 !@#", script]
+  t.deepEqual(await Promise.all(passwords.map((password) => signIn({ password }))), [200, 200, 403, 403])
+  const scope = 'email+profile+https://www.googleapis.com/auth/userinfo.profile+openid'
+  const scopes = [scope, scope.replace(/[:/]/g, encodeURIComponent), `${scope}+/etc/passwd`, '/root/.profile']
+  const callback = (text: string) =>
+    send(`GET /callback?state=a&code=4%2F0A&scope=${text}`, ['Sec-Fetch-Site: cross-site'])
+  t.deepEqual(await Promise.all(scopes.map(callback)), [200, 200, 403, 403])
 })
 
 wafTest('bug: a review of an imported site blocks attacks on all its paths, and on no other site', async (t) => {

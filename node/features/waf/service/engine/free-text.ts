@@ -5,8 +5,8 @@
 import { boundaryOfType } from '../../filter/upload-form.ts'
 import type { Transaction } from '../library/library.ts'
 
-/** @param target a field such as `arg:content` */
-type IsFreeText = (target: string) => boolean
+/** @param target a field such as `arg:content`. @param value as it was sent */
+type IsFreeText = (target: string, value: string) => boolean
 
 /** The placeholder is not empty, because some rules look for empty values. */
 export const placeholder = 'x'
@@ -37,11 +37,12 @@ export function withoutFreeText(transaction: Transaction, isFree: IsFreeText): T
 }
 
 function maskHeader(name: string, value: string, isFree: IsFreeText): string {
-  if (name === 'cookie') return maskPairs(value, ';', /[,\t ]/, (key) => isFree(`cookie:${key.replace(/^ +/, '')}`))
-  return isFree(`header:${name}`) ? placeholder : value
+  if (name === 'cookie')
+    return maskPairs(value, ';', /[,\t ]/, (key, text) => isFree(`cookie:${key.replace(/^ +/, '')}`, text))
+  return isFree(`header:${name}`, value) ? placeholder : value
 }
 
-function maskBody(body: string, type: string, isFree: IsFreeText): string {
+export function maskBody(body: string, type: string, isFree: IsFreeText): string {
   if (jsonType.test(type)) return maskJson(body, isFree)
   // Some members read JSON or XML whatever the type says, and `&name=` can be within one of its strings.
   if (formType.test(type)) return /^[\w%$&]/.test(body) ? maskForm(body, isFree) : body
@@ -53,14 +54,14 @@ export const percentDecoded = (text: string): string =>
   text.replace(/%([\da-f]{2})/gi, (_, digits: string) => String.fromCharCode(Number.parseInt(digits, 16)))
 
 const maskForm = (text: string, isFree: IsFreeText): string =>
-  maskPairs(text, '&', /;/, (name) => isFree(`arg:${percentDecoded(name)}`))
+  maskPairs(text, '&', /;/, (name, value) => isFree(`arg:${percentDecoded(name)}`, value))
 
 /** @param otherSeparator starts another pair for some members */
-function maskPairs(text: string, separator: string, otherSeparator: RegExp, isFree: (name: string) => boolean): string {
+function maskPairs(text: string, separator: string, otherSeparator: RegExp, isFree: IsFreeText): string {
   const pairs = text.split(separator).map((pair) => {
     const equals = pair.indexOf('=')
-    if (equals < 0 || equals > maxNameLength || !isFree(pair.slice(0, equals))) return pair
     const value = pair.slice(equals + 1)
+    if (equals < 0 || equals > maxNameLength || !isFree(pair.slice(0, equals), value)) return pair
     const end = value.search(otherSeparator)
     return pair.slice(0, equals + 1) + placeholder + (end >= 0 && value.includes('=', end) ? value.slice(end) : '')
   })
@@ -75,7 +76,8 @@ function maskMultipart(body: string, dashBoundary: string, isFree: IsFreeText): 
     const part = parts[i]!
     if (!part.startsWith('\r\n') || !part.endsWith('\r\n') || !part.slice(0, -2).includes('\r\n\r\n')) break
     const [headers, , name] = fieldHeaders.exec(part) ?? []
-    if (name !== undefined && isFree(`arg:${name}`)) parts[i] = `${headers}${placeholder}\r\n`
+    if (name !== undefined && isFree(`arg:${name}`, part.slice(headers!.length, -2)))
+      parts[i] = `${headers}${placeholder}\r\n`
   }
   return parts.join(dashBoundary)
 }
@@ -107,7 +109,7 @@ function maskJson(text: string, isFree: IsFreeText): string {
       at = stringEnd(text, start)
       const name = currentName(parent)
       if (parent?.index === -1 && parent.key === undefined) parent.key = text.slice(start, at)
-      else if (name.length <= maxNameLength && isFree(`arg:${name}`)) {
+      else if (name.length <= maxNameLength && isFree(`arg:${name}`, text.slice(start, at))) {
         output += text.slice(copied, start) + placeholder
         copied = at
       }

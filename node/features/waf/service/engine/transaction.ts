@@ -8,6 +8,7 @@ import { transactionId, type Flag } from '../rules/own-rules.ts'
 import { withoutFreeText } from './free-text.ts'
 import { closedBody, withBlankFiles, withPlainBoundary } from './multipart.ts'
 import { refererMask, type RefererMask } from './referer.ts'
+import { withoutSignInValues } from './sign-in.ts'
 
 interface PreparedAllowance {
   readonly matches: RequestMatcher
@@ -46,7 +47,8 @@ export function transactionOf(request: EngineRequest, policy: PreparedPolicy, pa
     ? withJsonType(request)
     : withPlainBoundary(request.headers)
   const body = withBlankFiles(headers, request.isPartial ? closedBody(headers, request.body) : request.body)
-  const transaction = { id, client, method, target, version, headers: policy.maskReferer(headers, request.host), body }
+  const masked = policy.maskReferer(headers, request.host)
+  const transaction = withoutSignInValues({ id, client, method, target, version, headers: masked, body })
   const fields = allowances.flatMap(({ freeText }) => freeText)
   if (fields.length === 0) return transaction
   return withoutFreeText(transaction, (field) => fields.some((matches) => matches(field)))
