@@ -335,6 +335,26 @@ test("Haechi's own challenge counts towards a ban only if the request had creden
   t.is(outcome(send(proxy, '192.0.2.7', 'GET /')), 'client-banned')
 })
 
+for (const [title, challenge, fields, isBanned] of [
+  ['OIDC login', 'WWW-Authenticate: Cookie realm="sso"\r\n', (i) => `Cookie: s=${i}\r\n${signed('Bearer a')}`, false],
+  ['forward authentication', '', () => 'Cookie: s=expired\r\n', false],
+  ['forward authentication, with new cookies,', '', (i) => `Cookie: s=${i}\r\n`, true],
+  ['forward authentication, with a password,', '', () => `Cookie: s=1\r\n${signed('Basic YTpi')}`, true],
+] as [string, string, (index: number) => string, boolean][])
+  test(`bug: polls that get 401 from ${title} lead to ${isBanned ? 'a' : 'no'} ban`, (t) => {
+    const reply = localReply(401, '', '', challenge)
+    const guard: FilterFactory = () => ({ onResponseHead: (exchange) => exchange.reply(reply, 'auth-required') })
+    const proxy = FakeProxy.with(1, { ban: { errors: 2, per: '24h' } }, {}, [guard])
+    const poll = (i: number): string => {
+      const client = send(proxy, '192.0.2.7', `GET /poll?a=1&_=${1000 + i}`, fields(i))
+      if (client.sent !== '') return outcome(client)
+      proxy.last.connects()
+      proxy.last.receives('HTTP/1.1 204 X\r\nConnection: close\r\n\r\n')
+      return outcome(client)
+    }
+    t.is(Array.from({ length: 60 }, (_, i) => poll(i)).at(-1), isBanned ? 'client-banned' : '401')
+  })
+
 /** One client of a listener that allows 2 errors. A request is its line and its fields. */
 function authenticating() {
   const { proxy, offenses } = banning({ ban: { errors: 2, per: '24h' } })
@@ -372,6 +392,15 @@ for (const [place, guess, response = basic] of [
     })
     t.is(rounds, 32 + 2 + 1)
   })
+
+test("bug: a tab that polls with an application's expired session is not banned, but guesses with its cookie are", (t) => {
+  const rounds = (line: (index: number) => string, fields = ''): number | undefined => {
+    const { exchange, roundsUntilBan } = authenticating()
+    return roundsUntilBan(60, (i) => exchange([line(i), `Cookie: session=old\r\n${fields}`], '401 X'))
+  }
+  const guesses = [rounds((i) => `GET /login?pin=${i}`), rounds(() => 'POST /login', typed('application/json'))]
+  t.deepEqual([rounds(() => 'GET /poll'), ...guesses], [undefined, 3, 3])
+})
 
 test('a guesser who answers every challenge with a valid account is banned at the larger allowance', (t) => {
   const { exchange, roundsUntilBan } = authenticating()

@@ -31,7 +31,7 @@ const minFlagMs = 5000
 /** These values derive further keys from a client's key. */
 const salts = { unconfirmed: 1, confirmed: 2, challenged: 3, unanswered: 4 } as const
 
-/** The inputs with which confirmed clients were recently challenged on this worker. */
+/** The inputs and requests that recently got 401 on this worker. */
 const knownInputs = new Set<number>()
 
 /** All workers of a node share the buckets and flags. Times are `performance.now()`. */
@@ -65,6 +65,12 @@ export class AuthAllowance {
     // A browser sends the same cookies with every request, which is no new guess.
     if (input !== undefined && isRepeated(input ^ low)) return this.#takeUnanswered(high, low, target, atMs)
     return this.#buckets.take(this.#confirmed, high, low ^ salts.confirmed, atMs) === 0
+  }
+
+  /** Whether the client has recently sent the same request, and is within the allowance for requests without a guess. */
+  forgivesRepetition({ high, low }: Client, target: number, input: number, nowMs: number): boolean {
+    const request = target ^ input ^ low
+    return isRepeated(request) && this.#takeUnanswered(high, low, target, sharedClockMs(nowMs))
   }
 
   /** Records accepted credentials. They prove nothing at a target that has not asked for them. */

@@ -6,7 +6,7 @@ import { Method, type Head } from '../../../traffic/proxy/http/message/head.ts'
 import type { KeyHash } from '../../../traffic/proxy/shared/rate-table.ts'
 import type { AuthAllowance } from './auth-allowance.ts'
 import type { Client } from './clients.ts'
-import { inputHash, registryPing, targetHash } from './request-hashes.ts'
+import { inputHash, noInput, registryPing, targetHash } from './request-hashes.ts'
 
 /** Where a request may carry credentials. `other-post`: a POST whose body is not declared as a form. */
 type Credentials = 'header' | 'form' | 'other-post' | 'none'
@@ -14,7 +14,9 @@ type Credentials = 'header' | 'form' | 'other-post' | 'none'
 const credentials = new ExchangeSlot<Credentials>()
 const targets = new ExchangeSlot<number>()
 const inputs = new ExchangeSlot<number>()
-const challenger = new ExchangeSlot<'member' | 'haechi'>()
+const challenger = new ExchangeSlot<'member' | 'haechi' | 'login'>()
+/** A 401 without a challenge. */
+const isUnexplained = new ExchangeSlot<boolean>()
 const isFromRegistry = new ExchangeSlot<boolean>()
 
 const credentialHeaders = ['authorization', 'x-api-key', 'x-auth-token'].map(ascii)
@@ -29,6 +31,8 @@ const transferType = /^application\/vnd\.(?:git-lfs|(?:docker|oci)\.[\w.]+)\+jso
 const reactiveScheme = /(?:^|,)\s*(?:basic|digest|ntlm|negotiate)\b/i
 /** With these schemes, a signed-in browser also sends a form without credentials first. */
 const connectionScheme = /(?:^|,)\s*(?:ntlm|negotiate)\s*(?:,|$)/i
+/** Haechi's OIDC login has found no valid session. Its cookies are sealed, so the request cannot have been a guess. */
+const sessionScheme = /^\s*cookie realm=/i
 /** A rejected token (RFC 6750 §3.1), which may have come in a cookie or in the query. */
 const rejectedToken = /[ ,]error="?invalid_/i
 /** The credentials were right, but need a new nonce (RFC 7616 §3.3) or a wider scope (RFC 6750 §3.1). */
@@ -50,9 +54,18 @@ export function isForgiven(exchange: ObservedExchange, client: Client, allowance
   // A push asks the registry for each layer before it uploads it.
   if (exchange.status === 404) return exchange.method === Method.head && isFromRegistry.get(exchange) === true
   const from = challenger.get(exchange)
-  if (exchange.status !== 401 || from === undefined) return false
+  if (exchange.status !== 401) return false
+  if (from === 'login') return true
+  if (from === undefined) return isExpiredPoll(exchange, client, allowance)
   const input = exchange.hasBody && from === 'member' ? undefined : inputs.get(exchange)
   return allowance.forgives(client, targets.get(exchange)!, input, performance.now())
+}
+
+/** A tab whose session has expired keeps sending the same request with the same cookies, which is no new guess. */
+function isExpiredPoll(exchange: ObservedExchange, client: Client, allowance: AuthAllowance): boolean {
+  const input = inputs.get(exchange) ?? noInput
+  if (isUnexplained.get(exchange) !== true || input === noInput) return false
+  return allowance.forgivesRepetition(client, targets.get(exchange)!, input, performance.now())
 }
 
 /** Whether the request had credentials and got past authentication. An outage must not get its clients banned. */
@@ -72,16 +85,22 @@ export function confirmChallenge(exchange: FilterExchange, client: Client, allow
 export const protocolStepHooks: Pick<Filter, 'onResponseHead' | 'onLocalReply'> = {
   onResponseHead(exchange, head) {
     const sent = credentials.get(exchange)
-    if (head.status === 401) challenger.set(exchange, isExpected(challengesOf(head), sent) ? 'member' : undefined)
-    else if (head.status === 404 || sent === 'header') isFromRegistry.set(exchange, head.find(registryVersion) >= 0)
+    if (head.status === 401) {
+      const challenges = challengesOf(head)
+      challenger.set(exchange, isExpected(challenges, sent) ? 'member' : undefined)
+      isUnexplained.set(exchange, challenges === '' && sent === 'none' && !exchange.hasBody)
+    } else if (head.status === 404 || sent === 'header') isFromRegistry.set(exchange, head.find(registryVersion) >= 0)
   },
-  onLocalReply(exchange, head, _failed, { status, fields }) {
+  onLocalReply(exchange, head, _failed, { status, fields }, code) {
     if (status !== 401) return
     const lines = fields.toString('latin1') + head.added.toString('latin1', 0, head.addedLength)
     const challenges = lines.match(/(?<=^www-authenticate:).*/gim)?.join() ?? ''
     // Haechi's authentication reads no credentials from a body.
     const sent = credentials.get(exchange) === 'header' ? 'header' : 'none'
-    challenger.set(exchange, isExpected(challenges, sent) ? 'haechi' : undefined)
+    const isOwn = code === 'auth-required'
+    if (isOwn && sessionScheme.test(challenges)) challenger.set(exchange, 'login')
+    else challenger.set(exchange, isExpected(challenges, sent) ? 'haechi' : undefined)
+    isUnexplained.set(exchange, isOwn && challenges === '' && sent === 'none')
   },
 }
 

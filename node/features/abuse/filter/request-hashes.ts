@@ -20,10 +20,12 @@ const headersByLength = Map.groupBy(standardHeaders.split(/\s+/).map(ascii), ({ 
 const gitQueries = ['?service=git-upload-pack', '?service=git-receive-pack'].map(ascii)
 const pingPath = ascii('/v2/')
 const questionMark = 0x3f
+const cacheBusters = ['?_=', '&_='].map(ascii)
 
 /** Hashes the method, host, path and query. */
 export function targetHash(head: Head, hash: KeyHash): number {
-  const { buffer, targetStart, targetEnd } = head
+  const { buffer, targetStart } = head
+  const targetEnd = endOfTarget(head)
   if (equalsIgnoreCase(buffer, targetStart, targetEnd, pingPath)) return registryPing
   hash.begin(head.method)
   hash.bytes(buffer, head.hostStart, head.hostEnd)
@@ -32,7 +34,9 @@ export function targetHash(head: Head, hash: KeyHash): number {
 }
 
 /** Hashes the parts of a head that may hold a password: the query, cookies, credentials and unknown headers. */
-export function inputHash({ buffer, fields, count, targetStart, targetEnd }: Head, hash: KeyHash): number {
+export function inputHash(head: Head, hash: KeyHash): number {
+  const { buffer, fields, count, targetStart } = head
+  const targetEnd = endOfTarget(head)
   const query = find(buffer, questionMark, targetStart, targetEnd)
   let hasInput = query >= 0 && !isOneOf(gitQueries, buffer, query, targetEnd)
   hash.begin(0)
@@ -46,6 +50,14 @@ export function inputHash({ buffer, fields, count, targetStart, targetEnd }: Hea
     hasInput = true
   }
   return hasInput ? finish(hash) : noInput
+}
+
+/** Leaves out a last parameter such as `_=1700000000000`, which scripts add to a poll so that no cache responds. */
+function endOfTarget({ buffer, targetStart, targetEnd }: Head): number {
+  let digits = targetEnd
+  while (digits > targetStart && buffer[digits - 1]! >= 0x30 && buffer[digits - 1]! <= 0x39) digits--
+  const start = digits - cacheBusters[0]!.length
+  return digits < targetEnd && start > targetStart && isOneOf(cacheBusters, buffer, start, digits) ? start : targetEnd
 }
 
 function isOneOf(texts: readonly Buffer[], buffer: Buffer, start: number, end: number): boolean {
