@@ -94,6 +94,8 @@ withBrowser('a WAF review applies only the accepted proposal, with the switch to
       missing: [],
     })
     waf.preload = async () => []
+    const refused = [1, 2, 3].map((id) => source(`192.0.2.${id}`, true, '/comments', 'arg:text'))
+    waf.refusals = async () => [{ sources: refused, passed: 120, unrecorded: 0 }]
     await page.goto('/sites/api.example.com')
     await page.getByTestId('waf-review').click()
     await page.getByTestId('waf-set-aside').getByText(markupPath).waitFor()
@@ -103,6 +105,8 @@ withBrowser('a WAF review applies only the accepted proposal, with the switch to
     await screenshot(page, 'waf-review')
     await page.getByTestId('waf-review-apply').click()
     await page.getByTestId('waf-review').waitFor({ state: 'detached' })
+    await page.getByTestId('waf-refusal').getByText('arg:text is free text under /comments').waitFor()
+    await screenshot(page, 'waf-refusals')
     const { sites, listeners } = fixture.current.document
     t.like(sites, [{ hosts: ['api.example.com'], waf: { mode: 'block', ruleSet: 'api-rules' } }])
     t.is(listeners[0]!.routes[0]!.wafExclusions, undefined)

@@ -16,7 +16,7 @@ import { clientNameOf } from '../../traffic/proxy/shared/client-name.ts'
 import { WafReviewQuery, WafReviewRequest, WafReviewView } from './api-schemas.ts'
 import { wafMessages } from './messages/en.ts'
 import { routeKey } from './review/evidence.ts'
-import { review } from './review/review.ts'
+import { commonRefusals, review } from './review/review.ts'
 import { exclusionsOf, findSite, isBlocking, placeOf, uninspectedParts, type Site } from './review/site.ts'
 import { tuned } from './review/tuning.ts'
 import { WafService } from './service/service.ts'
@@ -34,7 +34,7 @@ export function addReviewRoute(app: FastifyInstance, { context }: RouteOptions):
     '/waf/review',
     {
       access: 'viewer',
-      summary: 'The exclusions that a site needs before its WAF blocks, from its traffic in detect mode',
+      summary: 'The exclusions that a site needs before its WAF blocks, and its common refusals afterwards',
       querystring: WafReviewQuery,
       response: { 200: WafReviewView },
     },
@@ -48,11 +48,22 @@ export function addReviewRoute(app: FastifyInstance, { context }: RouteOptions):
       const { document, revision } = context.state()
       const site = findSite(document, request.query)
       if ('field' in site) return refuse(reply, site)
-      const { items, missing } = await context.services.get(WafService).evidence(routeKeysOf(site))
+      const service = context.services.get(WafService)
+      const routes = routeKeysOf(site)
+      const blocks = site.parts.some(({ all }) => all.some(({ mode }) => mode === 'block'))
+      const [{ items, missing }, refused] = await Promise.all([
+        service.evidence(routes),
+        blocks ? service.refusals(routes) : [],
+      ])
+      const refusals = await inSlices(commonRefusals(refused, exclusionsOf(site)))
       const result = await inSlices(review(items, exclusionsOf(site), trusted.map(clientNameOf)))
       const shown = <Item>(item: Item): Item => (isViewer ? { ...item, addresses: [] } : item)
       const mode: WafReviewView['mode'] = isBlocking(site) ? 'block' : 'detect'
-      const lists = { proposals: result.proposals.map(shown), setAside: result.setAside.map(shown) }
+      const lists = {
+        proposals: result.proposals.map(shown),
+        setAside: result.setAside.map(shown),
+        refusals: refusals.map(shown),
+      }
       const nodes = items
         .map(({ node, ageMs }) => ({ node, sinceEpochMs: ageMs === null ? null : Date.now() - ageMs }))
         .sort((a, b) => a.node.localeCompare(b.node, 'en'))

@@ -1,7 +1,7 @@
 /** Schemas for the status, events and exclusions of the web application firewall. */
 import { Type } from 'typebox'
 import { WafExclusion } from './schema.ts'
-import { Review } from './review/views.ts'
+import { Proposal, Review } from './review/views.ts'
 import { WafEvent, WafRuleSetStatus } from './service/views.ts'
 import { ClosedObject, List, OneOf, type Shape } from '../../observe/schema-kit.ts'
 
@@ -61,6 +61,10 @@ export const WafReviewView = Type.Object({
     description: 'Routes of the site without a WAF, and so without evidence. `block` covers them too.',
   }),
   ...Review.properties,
+  refusals: Type.Array(Proposal, {
+    description:
+      'What `block` mode has refused to at least 3 clients that otherwise succeed, with the exclusion that would allow it. These are no proposals: the application has never accepted the requests.',
+  }),
   nodes: Type.Array(
     Type.Object({
       node: Type.String(),

@@ -7,6 +7,7 @@ import type { CommandContext } from '../../cli/core/context.ts'
 import { checkedChange, withEffectOptions } from '../../cli/core/hard-effects.ts'
 import { exit, Failure, printable } from '../../cli/core/terminal.ts'
 import type { WafReviewView } from './api-schemas.ts'
+import { optionsOf } from './cli-options.ts'
 
 type Proposal = WafReviewView['proposals'][number]
 
@@ -68,8 +69,8 @@ function supportLines(one: Proposal | WafReviewView['setAside'][number]): string
 }
 
 function reviewText(view: WafReviewView): string {
-  // An older node sends no `uninspected`.
-  const { hosts, mode, passed, unrecorded, uninspected = [], proposals, setAside, nodes, missing } = view
+  // An older node sends no `uninspected` and no `refusals`.
+  const { hosts, mode, passed, unrecorded, uninspected = [], proposals, setAside, refusals = [], nodes, missing } = view
   const lines = [`${hosts.join(', ') || 'Default pool'}: ${mode} mode. Clean requests in detect mode: ${passed}.`]
   for (const { node, sinceEpochMs } of nodes)
     lines.push(
@@ -77,7 +78,8 @@ function reviewText(view: WafReviewView): string {
         ? `Evidence from ${node}: none. A node loses its evidence when it restarts.`
         : `Evidence from ${node}: since ${new Date(sinceEpochMs).toISOString().slice(0, 19)}Z.`,
     )
-  if (passed === 0) lines.push('! No ordinary traffic was recorded. Use the site in detect mode first.')
+  if (passed === 0 && mode === 'detect')
+    lines.push('! No ordinary traffic was recorded. Use the site in detect mode first.')
   if (unrecorded > 0) lines.push(`! Requests that were not inspected or not recorded: ${unrecorded}.`)
   if (uninspected.length > 0)
     lines.push(`! Routes without a WAF, and so without evidence: ${uninspected.join(', ')}. --block covers them too.`)
@@ -85,6 +87,14 @@ function reviewText(view: WafReviewView): string {
   if (proposals.length === 0) lines.push('', 'No proposals.')
   for (const one of proposals) lines.push('', `${idOf(one)}  ${one.summary}`, `  ${one.givesUp}`, ...supportLines(one))
   for (const one of setAside) lines.push('', `Set aside: ${one.cause}`, ...supportLines(one))
+  for (const one of refusals)
+    lines.push(
+      '',
+      'Refused in block mode, to clients that otherwise succeed:',
+      ...supportLines(one),
+      `  If they are users, run haechi waf exclude for this site with: ${optionsOf(one.exclusion)}`,
+      `  ${one.givesUp}`,
+    )
   if (proposals.length > 0)
     lines.push('', `To apply, repeat the command with: --accept ${proposals.map(idOf).join()} --block --guard 5m`)
   return lines.map((line) => `${printable(line)}\n`).join('')

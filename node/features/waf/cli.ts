@@ -1,6 +1,7 @@
 /** `haechi waf …`: the state of the web application firewall, its events, and exclusions. */
 import { type Command, InvalidArgumentError } from 'commander'
 import type { WafEventsView, WafStatusView } from './api-schemas.ts'
+import { optionsOf } from './cli-options.ts'
 import { addReviewCommand } from './cli-review.ts'
 import type { ApplyResult, ConfigView } from '../../api/contract/types.ts'
 import type { CommandContext } from '../../cli/core/context.ts'
@@ -154,15 +155,6 @@ function eventText(event: WafEventsView['events'][number]): string {
   if (event.exclusion) lines.push(`  Options of haechi waf exclude that allow it: ${optionsOf(event.exclusion)}`)
   // Clients and uploaded rules choose parts of this text.
   return lines.map((line) => `${line.replace(/\p{Cc}/gu, '?')}\n`).join('')
-}
-
-/** Clients choose the values, so they are quoted for a shell. */
-function optionsOf(exclusion: WafExclusion): string {
-  const options = Object.entries(exclusion).map(([name, value]) => {
-    const option = `--${name.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`
-    return value === true ? option : `${option} '${String(value).replaceAll("'", String.raw`'\''`)}'`
-  })
-  return options.join(' ')
 }
 
 function parseNumber(text: string): number {

@@ -19,7 +19,7 @@ import { rebaseDraft } from '../../../../webui/src/draft/rebase-draft.ts'
 import { noWatch, WatchFields, watchQuery } from '../../../../webui/src/draft/WatchFields.tsx'
 import { Loaded, MissingNodes } from '../../../../webui/src/pages/edge/parts.tsx'
 import { localize } from '../../../../webui/src/words/localize.ts'
-import { isDetecting } from './modes.ts'
+import { isBlocking, isDetecting } from './modes.ts'
 import './waf.css'
 
 interface DialogProps {
@@ -36,7 +36,8 @@ export function WafReview({ host }: { readonly host: string }) {
   const { t } = useTranslation('waf', { keyPrefix: 'review' })
   const [isOpen, setOpen] = useState(false)
   const document = useEditing().current?.document
-  if (document === undefined || !isDetecting(document, host)) return null
+  if (document === undefined) return null
+  if (!isDetecting(document, host)) return isBlocking(document, host) ? <Refusals host={host} /> : null
   const open = (
     <Button variant="default" onClick={() => setOpen(true)} data-testid="waf-review">
       {t('open')}
@@ -46,6 +47,26 @@ export function WafReview({ host }: { readonly host: string }) {
     <Panel title={t('title')} actions={open}>
       <Text>{t('note')}</Text>
       {isOpen && <ReviewDialog host={host} close={() => setOpen(false)} />}
+    </Panel>
+  )
+}
+
+/** It appears only if a site that blocks has common refusals. */
+function Refusals({ host }: { readonly host: string }) {
+  const { t } = useTranslation('waf', { keyPrefix: 'review' })
+  const path = `/waf/review?${new URLSearchParams({ host })}`
+  const refusals = useGet<WafReviewView>(['waf-refusals', path], path).data?.refusals ?? []
+  if (refusals.length === 0) return null
+  return (
+    <Panel title={t('refusals')}>
+      <Text>{t('refusalsNote')}</Text>
+      {refusals.map((one) => (
+        <div key={JSON.stringify(one.exclusion)} className="h-waf-item" data-testid="waf-refusal">
+          <Status kind="warn">{t('remedy', { exclusion: localize(one.summary, one.summaryCoded) })}</Status>
+          <Hint>{localize(one.givesUp, one.givesUpCoded)}</Hint>
+          <Support of={one} />
+        </div>
+      ))}
     </Panel>
   )
 }

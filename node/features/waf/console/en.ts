@@ -85,6 +85,10 @@ export const en = {
     proposalsHint: 'Accept only what you recognize: a careful attacker can look like a user.',
     support: 'Successful responses: {{successes}} of {{requests}}. Clients: {{clients}}',
     setAside: 'Requests set aside: {{requests}}',
+    refusals: 'Common WAF refusals',
+    refusalsNote:
+      'The WAF refuses these requests of several clients that otherwise succeed. If they are users, add the exclusion in the WAF settings of the site.',
+    remedy: 'Exclusion that would allow them: {{exclusion}}',
     trust: 'Trust this client',
     block: 'Switch this site to block mode',
     notAccepted: 'Requests that need a proposal that you have not accepted will be blocked.',

@@ -80,6 +80,10 @@ export const ko: typeof en = {
     proposalsHint: '확인된 항목만 수락하세요. 신중한 공격자는 사용자처럼 보일 수 있습니다.',
     support: '성공 응답: {{requests}}건 중 {{successes}}건. 클라이언트: {{clients}}',
     setAside: '제안에서 제외한 요청: {{requests}}건',
+    refusals: '자주 발생하는 WAF 거부',
+    refusalsNote:
+      '다른 요청은 성공하는 여러 클라이언트의 다음 요청을 WAF가 거부하고 있습니다. 정상 사용자라면 사이트의 WAF 설정에 예외를 추가하세요.',
+    remedy: '허용에 필요한 예외: {{exclusion}}',
     trust: '이 클라이언트 신뢰',
     block: '이 사이트를 차단 모드로 전환',
     notAccepted: '수락하지 않은 제안이 필요한 요청은 차단됩니다.',

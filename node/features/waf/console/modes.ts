@@ -18,3 +18,15 @@ export function isDetecting({ listeners, sites = [] }: ConfigurationDocument, ho
     )
   })
 }
+
+/** Whether a site or a route that lists `host` has a WAF that blocks. */
+export function isBlocking({ listeners, sites = [] }: ConfigurationDocument, host: string): boolean {
+  const lists = ({ hosts }: { readonly hosts: readonly string[] }): boolean =>
+    hosts.some((one) => one.toLowerCase() === host)
+  return (
+    sites.some((site) => lists(site) && modeOf(site.waf) === 'block') ||
+    listeners.some(({ routes, waf }) =>
+      routes.some((route) => route.redirect === undefined && lists(route) && modeOf(route.waf ?? waf) === 'block'),
+    )
+  )
+}

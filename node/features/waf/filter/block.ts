@@ -39,11 +39,11 @@ export function blockFilter(guard: Guard): Filter {
       return (
         request && {
           requestBody: (_exchange, head, next) => request.bodyStage(head, next),
-          onFinish: () => request.cancel(),
+          onFinish: ({ status }) => request.end(status),
         }
       )
     },
-    onFinish: (exchange) => requests.get(exchange)?.cancel(),
+    onFinish: (exchange) => requests.get(exchange)?.end(exchange.status),
   }
 }
 
@@ -128,8 +128,9 @@ class PausedRequest implements Inspection, BodyHolder {
     this.#proceed(outcome === undefined && this.#formLength > 0 ? '' : this.#judge(outcome))
   }
 
-  cancel(): void {
+  end(status: number): void {
     this.#hasEnded = true
+    this.#guard.countResponse(this.client, status)
     this.#guard.bodies.release(this)
     this.#guard.cancel(this)
     this.#upload?.cancel()

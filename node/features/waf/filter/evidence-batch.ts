@@ -1,4 +1,4 @@
-/** What a worker has seen in `detect` mode since its last report. Each client has a share, so a flood hides no other. */
+/** What a worker has seen in one mode since its last report. Each client has a share, so a flood hides no other. */
 import type { ClientReport, Observation } from './protocol.ts'
 
 const maxClientsPerRoute = 200

@@ -13,6 +13,7 @@ import { decodeRequest, type Failure, type Finding, type Policy, type WorkerEven
 import { declaredBody, shapeOf, type BodyFacts } from './observation.ts'
 import { boundaryOf } from './upload-form.ts'
 import { WorkerState } from './worker-state.ts'
+import { clientNameOf } from '../../../traffic/proxy/shared/client-name.ts'
 import { ruleOf } from '../../../traffic/proxy/filters/core/rule.ts'
 import { wafMessages } from '../messages/en.ts'
 import type { Message } from '../../../../messages/message.ts'
@@ -109,6 +110,8 @@ export class Guard {
       exchange.trail.waive(this.rule, 'failed-open')
       return ''
     }
+    if (typeof outcome === 'object' || outcome === 'body-too-large')
+      this.#observeRefusal(exchange, frame, outcome, limit)
     exchange.trail.explain(this.rule, () => detailOf(outcome, limit))
     return code
   }
@@ -122,12 +125,25 @@ export class Guard {
 
   /** Records a request of `detect` mode for the review. @param status the member's status, or 0 without a response */
   observe(request: Inspection & BodyFacts, outcome: Outcome, status: number): void {
-    const evidence = this.#worker.evidence()
+    const evidence = this.#worker.batchOf('evidence')
     if (typeof outcome === 'object' || outcome === 'body-too-large') {
       const shape = shapeOf(request.frame, typeof outcome === 'object' ? outcome : undefined, request)
       evidence.add(this.#place, request.client, { shape, status })
     } else if (outcome !== undefined) evidence.count(this.#place, request.client, 'unrecorded')
     else if (status > 0 && status < 400) evidence.count(this.#place, request.client, 'passed')
+  }
+
+  /** Counts a response of `block` mode, by which the review tells users from scanners. */
+  countResponse(client: string, status: number): void {
+    if (status > 0 && status < 400) this.#worker.batchOf('refusals').count(this.#place, client, 'passed')
+  }
+
+  #observeRefusal(exchange: FilterExchange, frame: Buffer, outcome: Finding | 'body-too-large', limit: number): void {
+    const finding = typeof outcome === 'object' ? outcome : undefined
+    const body = { hasBody: exchange.hasBody, isOversized: finding === undefined, bodyBytes: limit + 1 }
+    // No member has judged the request, so it must not count against its client as a failure.
+    const observation = { shape: shapeOf(frame, finding, body), status: 200 }
+    this.#worker.batchOf('refusals').add(this.#place, clientNameOf(exchange.client.addressText), observation)
   }
 
   #record(frame: Buffer, reason: WorkerEvent['reason'], finding: Finding, limit: number): void {

@@ -68,7 +68,7 @@ export interface Observation {
   readonly status: number
 }
 
-/** The requests of one client on a route in `detect` mode. */
+/** The requests of one client on a route. */
 export interface ClientReport {
   readonly listener: string
   readonly route: string
@@ -115,7 +115,8 @@ export interface WafChannel {
   readonly toWorker: never
   readonly toService:
     | { readonly type: 'stuck'; readonly path: string }
-    | { readonly type: 'evidence'; readonly reports: readonly ClientReport[] }
+    /** From `detect` mode, and from `block` mode. */
+    | { readonly type: 'evidence' | 'refusals'; readonly reports: readonly ClientReport[] }
     | { readonly type: 'slow'; readonly ruleSet: string }
     | {
         readonly type: 'report'

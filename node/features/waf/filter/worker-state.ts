@@ -20,7 +20,7 @@ export class WorkerState {
   readonly #queues = new Map<string, EngineQueue>()
   #counts = new Map<string, Partial<Record<Result, number>>>()
   #events: WorkerEvent[] = []
-  #evidence: EvidenceBatch | undefined
+  readonly #batches = new Map<'evidence' | 'refusals', EvidenceBatch>()
   /** Only while there is something to wait for or to report. */
   #isTicking = false
 
@@ -69,9 +69,11 @@ export class WorkerState {
   }
 
   /** The batch that the next tick reports. */
-  evidence(): EvidenceBatch {
+  batchOf(type: 'evidence' | 'refusals'): EvidenceBatch {
+    let batch = this.#batches.get(type)
+    if (batch === undefined) this.#batches.set(type, (batch = new EvidenceBatch()))
     this.#keepTicking()
-    return (this.#evidence ??= new EvidenceBatch())
+    return batch
   }
 
   #keepTicking(): void {
@@ -83,8 +85,8 @@ export class WorkerState {
   #tick(): void {
     for (const [ruleSet, queue] of this.#queues)
       if (queue.sweep(performance.now())) this.#channel.post({ type: 'slow', ruleSet })
-    if (this.#evidence !== undefined) this.#channel.post({ type: 'evidence', reports: this.#evidence.reports })
-    this.#evidence = undefined
+    for (const [type, { reports }] of this.#batches) this.#channel.post({ type, reports })
+    this.#batches.clear()
     if (this.#counts.size > 0) {
       this.#channel.post({ type: 'report', counts: this.#counts, events: this.#events })
       this.#counts = new Map()

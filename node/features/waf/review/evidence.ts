@@ -1,5 +1,5 @@
 /**
- * What one node has seen in `detect` mode, counted by route, client and shape. Clients that look like users have a
+ * What one node has seen in one mode, counted by route, client and shape. Clients that look like users have a
  * space of their own, so a flood displaces only other suspects.
  */
 import type { ClientReport, Observation } from '../filter/protocol.ts'

@@ -5,7 +5,7 @@ import { EvidenceBatch } from '../filter/evidence-batch.ts'
 import { fieldPatternOf, pathPatternOf } from '../generalize.ts'
 import { matchedFields } from '../service/engine/fields.ts'
 import { EvidenceStore } from './evidence.ts'
-import { review } from './review.ts'
+import { commonRefusals, review } from './review.ts'
 
 const [xss, sqli, traversal] = [941_100, 942_100, 930_100]
 const place = { listener: 'web', route: 'blog' }
@@ -184,6 +184,18 @@ test('a public form needs three ordinary visitors, or one that is trusted', (t) 
   for (const client of ['a', 'b']) visit([probe({ hasCredentials: false })], { client, store })
   t.deepEqual([proposed(store).length, proposed(store, [], ['a']).length], [0, 1])
   t.is(proposed(visit([probe({ hasCredentials: false })], { store })).length, 1)
+})
+
+test('a refusal is shown once three otherwise successful clients got it, until it is excluded', (t) => {
+  const store = new EvidenceStore()
+  const shown = (existing = []) => atOnce(commonRefusals([store.evidenceOf(['web/blog'])], existing))
+  for (const client of ['a', 'b']) visit([save], { client, store })
+  visit([save], { client: 'stranger', passed: 4, store })
+  visit([save, ...eachKind('GET /')], { client: 'scanner', store })
+  t.deepEqual(shown(), [])
+  visit([save], { client: 'c', store })
+  t.like(shown(), [{ exclusion: content, clients: 3, requests: 3, successes: 0 }])
+  t.deepEqual(shown([content]), [])
 })
 
 test('a scan that is spread over nodes is judged as a whole', (t) => {

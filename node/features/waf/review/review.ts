@@ -11,6 +11,8 @@ import { distrustOf, doubtOf } from './trust.ts'
 import type { Evidence, Group, Reason, Review, Source } from './views.ts'
 
 const minAnonymousClients = 3
+/** A refusal is shown if so many clients got it, each with at least so many successful requests. */
+const commonRefusal = { clients: 3, successes: 5 }
 const maxExamples = 5
 /** The number of clients listed for each reason. The other clients share one entry. */
 const maxListedClients = 10
@@ -44,18 +46,42 @@ export function* review(
     ...one,
     needs: one.needs.filter((need) => !existing.some((stored) => covers(stored, need))),
   }))
-  const supporting = judged.filter(({ reason }) => reason === undefined)
-  const proposals = yield* mapSteps(yield* fewest(supporting.flatMap(({ needs }) => needs)), (exclusion) => {
-    const [summary, givesUp] = describe(exclusion)
-    const groups = supporting.filter(({ needs }) => needs.some((need) => covers(exclusion, need)))
-    return { exclusion, ...coded('summary', summary), ...coded('givesUp', givesUp), ...supportOf(groups) }
-  })
+  const proposals = yield* proposalsOf(judged.filter(({ reason }) => reason === undefined))
   return {
     passed: sum(nodes, 'passed'),
     unrecorded: sum(nodes, 'unrecorded'),
     proposals: proposals.sort((a, b) => a.summary.localeCompare(b.summary, 'en')),
     setAside: (Object.keys(causes) as Reason[]).flatMap((reason) => setAside(judged, reason)),
   }
+}
+
+/**
+ * What `block` mode has refused to many clients that otherwise succeed. These are no proposals, because the application
+ * has never accepted the requests, and anonymous clients count too.
+ */
+export function* commonRefusals(
+  nodes: readonly Evidence[],
+  existing: readonly WafExclusion[],
+): Steps<Review['proposals']> {
+  const bySource = yield* mapSteps(joinSources(nodes.flatMap((node) => node.sources)), (source): Judged[] => {
+    const { client, passed, groups } = source
+    if (passed < Math.max(commonRefusal.successes, sum(groups, 'requests')) || distrustOf(source) !== undefined)
+      return []
+    return groups.map((group) => {
+      const needs = (needsOf(group.shape) ?? []).filter((need) => !existing.some((stored) => covers(stored, need)))
+      return { ...group, successes: 0, client, needs, reason: undefined }
+    })
+  })
+  const all = yield* proposalsOf(bySource.flat())
+  return all.filter(({ clients }) => clients >= commonRefusal.clients).sort((a, b) => b.clients - a.clients)
+}
+
+function* proposalsOf(supporting: readonly Judged[]): Steps<Review['proposals'][number][]> {
+  return yield* mapSteps(yield* fewest(supporting.flatMap(({ needs }) => needs)), (exclusion) => {
+    const [summary, givesUp] = describe(exclusion)
+    const groups = supporting.filter(({ needs }) => needs.some((need) => covers(exclusion, need)))
+    return { exclusion, ...coded('summary', summary), ...coded('givesUp', givesUp), ...supportOf(groups) }
+  })
 }
 
 function judge(source: Source, isTrusted: boolean): Judged[] {

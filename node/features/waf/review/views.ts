@@ -52,7 +52,7 @@ const support = {
   rules: List(Type.Integer()),
 }
 
-const Proposal = Type.Object({
+export const Proposal = Type.Object({
   exclusion: WafExclusion,
   summary: Type.String(),
   summaryCoded: CodedMessage,

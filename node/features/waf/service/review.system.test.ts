@@ -75,6 +75,14 @@ wafTest("after one review, the user's next requests pass at once, and the scanne
   t.is(await mail(`to=${'a'.repeat(32_768)}`), 413)
   t.deepEqual(await scan(), [403, 403])
 
+  const refused = await until('the refusals are recorded', async () => {
+    const [{ passed, sources }] = await service.refusals(['web/'])
+    const groups = sources.flatMap((source) => source.groups)
+    return groups.length === 4 && { passed, bodies: groups.map(({ shape }) => shape.body).sort() }
+  })
+  t.deepEqual(refused, { passed: 6, bodies: ['inspected', 'inspected', 'none', 'oversized'] })
+  t.is(atOnce(review(await evidence(), [])).proposals.length, exclusions.length, 'refusals change no proposal')
+
   const signIn = (fields: Record<string, string>): Promise<number> =>
     send('POST /login', [`Content-Type: ${formType}`], new URLSearchParams(fields).toString())
   const passwords = ['il0veGrandpa!@#', 'P@ssw0rd!@#$%^&*()', "' OR 1=1 !@#", script]

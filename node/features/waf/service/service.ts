@@ -17,7 +17,7 @@ import type { ServiceContext, Service } from '../../../services/context.ts'
 import { FileService } from '../../../services/file-service.ts'
 import { EvidenceStore } from '../review/evidence.ts'
 import { hostsByRoute } from '../review/site.ts'
-import type { NodeEvidence } from '../review/views.ts'
+import type { Evidence, NodeEvidence } from '../review/views.ts'
 import type { WafExclusion } from '../schema.ts'
 import { Activity } from './activity.ts'
 import { EnginePool, type Program } from './engine-pool.ts'
@@ -51,6 +51,8 @@ export class WafService implements Service {
   readonly #activity = new Activity()
   readonly #events: WafEvents
   readonly #evidence = new EvidenceStore()
+  /** Of `block` mode. They never support a proposal. */
+  readonly #refusals = new EvidenceStore()
   /** Maps each preload to the second until which it stays loaded without a change that uses them. */
   readonly #preloads = new Map<Preload, number>()
   #seconds = 0
@@ -78,14 +80,16 @@ export class WafService implements Service {
       if (message.type === 'report') {
         this.#activity.add(message.counts, message.events)
         this.#events.add(message.events)
-      } else if (message.type === 'evidence') {
-        for (const report of message.reports) this.#evidence.add(report, performance.now())
+      } else if ('reports' in message) {
+        const store = message.type === 'evidence' ? this.#evidence : this.#refusals
+        for (const report of message.reports) store.add(report, performance.now())
       } else if (message.type === 'slow') this.#pools.get(message.ruleSet)?.scaleUp()
       else for (const pool of this.#pools.values()) pool.killStuck(message.path)
     }
     files.onChange(() => this.#configurePools())
     context.peers.listen('waf-status', () => this.#localStatus())
     context.peers.listen('waf-evidence', (_from, routes) => this.#localEvidence(routes as string[]))
+    context.peers.listen('waf-refusals', (_from, routes) => this.#refusals.evidenceOf(routes as string[]))
     context.peers.listen('waf-preload', (_from, preload) => this.#startPreload(preload as Preload))
   }
 
@@ -106,7 +110,8 @@ export class WafService implements Service {
         for (const name of ruleSets) this.#used.get(name)?.add(actions)
     const listeners = listenersUsing(document, uses)
     this.#activity.useListeners(listeners.map(({ name }) => name))
-    this.#evidence.useRoutes(hostsByRoute(new Set(listeners)))
+    const hosts = hostsByRoute(new Set(listeners))
+    for (const store of [this.#evidence, this.#refusals]) store.useRoutes(hosts)
     this.#warnOfWildcards(document)
     this.#configurePools()
     this.#initial ??= new Set(this.#pools.values())
@@ -122,7 +127,8 @@ export class WafService implements Service {
 
   everySecond(): void {
     this.#events.everySecond()
-    if (++this.#seconds % 3600 === 0) this.#evidence.expire(performance.now())
+    if (++this.#seconds % 3600 === 0)
+      for (const store of [this.#evidence, this.#refusals]) store.expire(performance.now())
     for (const [preload, until] of this.#preloads)
       if (this.#seconds > until && this.#preloads.delete(preload)) this.#configurePools()
     for (const [name, pool] of this.#pools) {
@@ -180,6 +186,12 @@ export class WafService implements Service {
       if (Array.isArray((response as NodeEvidence | null)?.scans)) items.push(response as NodeEvidence)
       else unknown.push(node)
     return { items, missing: unknown }
+  }
+
+  /** What the nodes have refused on these routes in `block` mode. Older nodes do not respond. */
+  async refusals(routes: readonly string[]): Promise<Evidence[]> {
+    const { byNode } = await this.#context.peers.query('waf-refusals', routes, 2000)
+    return [this.#refusals.evidenceOf(routes), ...([...byNode.values()] as Evidence[])]
   }
 
   /**
