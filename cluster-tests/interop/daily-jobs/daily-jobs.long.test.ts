@@ -13,14 +13,28 @@ import { jupyterlab } from './applications/jupyterlab.ts'
 import { mediawiki } from './applications/mediawiki.ts'
 import { minio } from './applications/minio.ts'
 import { phpmyadmin } from './applications/phpmyadmin.ts'
+import { radicale } from './applications/radicale.ts'
 import { registry } from './applications/registry.ts'
+import { roundcube, roundcubeBelowPrefix } from './applications/roundcube.ts'
 import { wordpress } from './applications/wordpress.ts'
 import { Front, hostOf } from './front.ts'
 import { fieldOf, fieldsBeside, scannersOf, unblockedProbes } from './probes.ts'
 import { acceptReview, eventsOf, neighbour, protect, screenCounts, setProfile } from './protections.ts'
 import { work } from './workday.ts'
 
-const applications = [wordpress, dokuwiki, phpmyadmin, gitea, registry, jupyterlab, minio, mediawiki]
+const applications = [
+  wordpress,
+  dokuwiki,
+  phpmyadmin,
+  gitea,
+  registry,
+  jupyterlab,
+  minio,
+  mediawiki,
+  roundcube,
+  roundcubeBelowPrefix,
+  radicale,
+]
 const seed = process.env['HAECHI_SEED'] ?? '1'
 // The test changes routes, and no application may reach another machine.
 const isIsolated = process.getuid?.() === 0 && Object.keys(networkInterfaces()).join() === 'lo'
