@@ -13,7 +13,13 @@ async function start(owner: Owner): Promise<number> {
   const directory = scratchDirectory(owner)
   const port = await freePort()
   // It accepts every password, and gives users only their own collections.
-  const settings = `[server]\nhosts = 127.0.0.1:${port}\n[auth]\ntype = none\n[rights]\ntype = owner_only
+  const rights = writeInto(
+    directory,
+    'rights',
+    '[root]\nuser: .+\ncollection:\npermissions: R\n[own]\nuser: .+\ncollection: {user}(/.*)?\npermissions: RWrw\n',
+  )
+  const settings = `[server]\nhosts = 127.0.0.1:${port}\n[auth]\ntype = none\n[rights]\ntype = from_file
+file = ${rights}
 [storage]\nfilesystem_folder = ${directory}/collections\n`
   const args = ['--config', writeInto(directory, 'config', settings)]
   await startProgram(owner, 'radicale', args).until('Radicale listens', () => accepts(port))
