@@ -15,7 +15,7 @@ interface Owner {
 export async function replaceFile(
   directory: string,
   name: string,
-  text: string,
+  content: string | Uint8Array,
   mode = 0o644,
   owner?: Owner,
 ): Promise<void> {
@@ -29,7 +29,7 @@ export async function replaceFile(
       await file.chmod(mode)
       await file.chown(owner.uid, owner.gid)
     }
-    await file.writeFile(text)
+    await file.writeFile(content)
     await file.sync()
   } finally {
     await file.close()

@@ -3,6 +3,7 @@
 #   curl -i http://127.17.0.3:8080/    # the response has X-Request-Id
 #   cat access.log
 haechi: 1
+failedRequests: { retentionDays: 30 } # `haechi explain` finds failed requests for this long, even without an access log
 pools:
   - name: web
     members:

@@ -10,7 +10,6 @@ import { CompressedEvent, withSample, type WireEvent } from './compressed-event.
 import { EventStore, type EventLimits, type StoredEvent } from './event-store.ts'
 import type { Peers } from './peers.ts'
 
-const maxAgeMs = 7 * 24 * 3600_000
 const maxEventBytes = 32 * 1024
 /** A batch ends with the event that exceeds this. */
 const batchBytes = 96 * 1024
@@ -46,6 +45,7 @@ interface Progress {
 const words = new Uint32Array(4)
 
 export class SharedEvents {
+  maxAgeMs = 7 * 24 * 3600_000
   readonly #topic: string
   readonly #peers: Peers
   readonly #store: EventStore<CompressedEvent>
@@ -69,8 +69,13 @@ export class SharedEvents {
   }
 
   /** By id. Those of other nodes may be of another version, so readers check their shape. */
-  get events(): ReadonlyMap<string, StoredEvent> {
+  get events(): ReadonlyMap<string, CompressedEvent> {
     return this.#store.events
+  }
+
+  /** The number of the event that was stored last. */
+  get lastNumber(): number {
+    return this.#last
   }
 
   /** A reachable peer has events that this node lacks. */
@@ -95,8 +100,15 @@ export class SharedEvents {
     if ((this.#unsentBytes += bytes) >= batchBytes) this.#push()
   }
 
+  /** Adds an event from before a restart, unless it is malformed. Peers notice the gap, and ask for it. */
+  restore(event: unknown): void {
+    if (!isWireEvent(event) || this.#store.events.has(event[0])) return
+    this.#keep(event, true)
+    this.#pushAfter = this.#last
+  }
+
   everySecond(): void {
-    this.#store.removeBefore(Date.now() - maxAgeMs)
+    this.#store.removeBefore(Date.now() - this.maxAgeMs)
     this.#pushedBytes.clear()
     this.#keptThisSecond = 0
     if (this.#store.events.size > 0) this.#push()

@@ -45,6 +45,7 @@ const narrowSections = new Set([
   'backups',
   'console',
   'directory',
+  'failedRequests',
   'monitors',
   'secretDates',
   'snmp',

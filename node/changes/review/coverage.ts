@@ -72,6 +72,7 @@ export function* coverageOf(active: ConfigurationDocument, draft: ConfigurationD
     'listeners',
     'accessLists',
     'alarms',
+    'failedRequests',
     'monitors',
     'secretDates',
     'servers',

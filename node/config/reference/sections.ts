@@ -56,6 +56,7 @@ const chapters: readonly { readonly title: string; readonly path: readonly strin
   { title: 'Outbound proxy', path: ['outboundProxy'], where: '`outboundProxy`, at the top level.' },
   { title: 'Alarms', path: ['alarms'], where: '`alarms`, at the top level.' },
   { title: 'Dates of secrets', path: ['secretDates'], where: 'Entries of `secretDates`.' },
+  { title: 'Failed requests', path: ['failedRequests'], where: '`failedRequests`, at the top level.' },
   { title: 'SNMP', path: ['snmp'], where: '`snmp`, at the top level.' },
   { title: 'Syslog', path: ['syslog'], where: '`syslog`, at the top level.' },
   { title: 'Tracing', path: ['tracing'], where: '`tracing`, at the top level.' },

@@ -6,7 +6,7 @@ import { invalidField, problem } from '../../api/contract/problems.ts'
 import { type RouteOptions, routesOf } from '../../api/core/route-kit.ts'
 import { readAddress } from '../../config/values/address.ts'
 import { errorKinds } from '../../traffic/proxy/shared/error-codes.ts'
-import { fixedResponse } from '../../traffic/proxy/telemetry/refusal-record.ts'
+import { fixedResponse, memberResponse } from '../../traffic/proxy/telemetry/refusal-record.ts'
 import { Explanation, ReferenceParams, RefusalFilter, RefusalsView } from './api-schemas.ts'
 import { explainMessages } from './messages/en.ts'
 import { ExplainService, withoutClient } from './service/service.ts'
@@ -21,7 +21,7 @@ export function explainRoutes(app: FastifyInstance, { context }: RouteOptions): 
     '/refusals',
     {
       access: 'viewer',
-      summary: 'Requests that Haechi refused or failed on all nodes, newest first',
+      summary: 'Refused and failed requests of all nodes, newest first',
       querystring: RefusalFilter,
       response: { 200: RefusalsView },
     },
@@ -34,7 +34,7 @@ export function explainRoutes(app: FastifyInstance, { context }: RouteOptions): 
       if (read?.ok === false) return invalid(reply, '/query/client', explainMessages.invalidClient())
       if (status !== undefined && !/^[2-5](\d\d|xx)$/.test(status))
         return invalid(reply, '/query/status', explainMessages.invalidStatus())
-      if (cause !== fixedResponse && !Object.hasOwn(errorKinds, cause))
+      if (cause !== fixedResponse && cause !== memberResponse && !Object.hasOwn(errorKinds, cause))
         return invalid(reply, '/query/cause', explainMessages.unknownCause({ cause }))
       if (until < since) return invalid(reply, '/query/until', explainMessages.endBeforeStart())
       const view = await context.services

@@ -24,7 +24,7 @@ export function addExplainCommand(program: Command, context: CommandContext): vo
     .option('--status <status>', 'only this status, such as 403 or 5xx')
     .option('--client <address>', 'only this client')
     .option('--host <host>', 'only this host')
-    .option('--cause <code>', 'only this error code, or fixed-response')
+    .option('--cause <code>', 'only this error code, fixed-response or member-response')
     .option('--listener <name>', 'only this listener')
     .option('--route <name>', 'only this route')
     .option('--limit <count>', 'requests to list, at most 1000 (default: 20)', parseCount)

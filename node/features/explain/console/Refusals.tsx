@@ -15,6 +15,7 @@ import { Loaded, placeOf } from '../../../../webui/src/pages/edge/parts.tsx'
 import type { RefusalsView } from '../api-schemas.ts'
 import { RequestText, useCauseText, type Refusal } from './parts.tsx'
 import { findReference } from './reference.ts'
+import { Retention } from './Retention.tsx'
 
 const limit = 200
 const minuteMs = 60_000
@@ -29,6 +30,7 @@ export function Refusals() {
 
       <ReferenceForm />
       <Recent />
+      <Retention />
     </>
   )
 }

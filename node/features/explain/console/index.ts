@@ -19,6 +19,7 @@ export const explain: ConsoleFeature = {
       detail: { load: async () => (await import('./Explanation.tsx')).ExplanationPage },
     },
   ],
+  places: { failedRequests: '/explain' },
   recognize(query) {
     const id = findReference(query)
     return id === undefined

@@ -67,6 +67,7 @@ export function useCauseText(): (cause: string) => string {
   const { t, i18n } = useTranslation(['console', 'explain'])
   return (cause) => {
     if (cause === 'fixed-response') return t('explain:fixedResponse')
+    if (cause === 'member-response') return t('explain:memberResponse')
     return i18n.exists(`trafficError.${cause}`) ? t(`trafficError.${cause as 'no-route'}`) : cause
   }
 }

@@ -12,9 +12,15 @@ import type { Service, ServiceContext } from '../../../services/context.ts'
 import { SharedEvents } from '../../../services/shared-events.ts'
 import { inSlices } from '../../../base/slices/slices.ts'
 import type { Steps } from '../../../base/slices/steps.ts'
+import { completesWithin } from '../../../state/disk-stalls/disk-access.ts'
+import type { ConfigurationDocument } from '../../../config/schema/document.ts'
+import { defaultRetentionDays, maxRetentionDays } from '../values.ts'
+import { RecordFile } from './record-file.ts'
 import type { Explanation, RefusalFilter, RefusalsView } from './views.ts'
 
 const limits = { events: 10_000, characters: 8 * 1024 * 1024 }
+const dayMs = 86_400_000
+const stopLimitMs = 2000
 
 type Check = (value: unknown) => value is RefusalRecord
 
@@ -28,11 +34,15 @@ export class ExplainService implements Service {
   readonly #key: Uint8Array
   readonly #records: SharedEvents
   readonly #counts = { recorded: 0, skipped: 0 }
+  /** `haechi run` has no data directory. */
+  #file: RecordFile | undefined
+  #document: ConfigurationDocument | undefined
 
   constructor(context: ServiceContext) {
     this.#context = context
     this.#key = context.key('reference')
     this.#records = new SharedEvents('refusals', context.peers, limits)
+    this.#records.maxAgeMs = maxRetentionDays * dayMs
     const channel = context.channels.get<RefusalChannel>('refusals')
     channel.publish({ key: this.#key })
     channel.onMessage = (_worker, message) => {
@@ -50,8 +60,29 @@ export class ExplainService implements Service {
     this.#records.add(record.id, `${record.cause} ${record.status}`, explained ?? record)
   }
 
+  start(): void {
+    const { cluster, log } = this.#context
+    this.#file = cluster && new RecordFile(cluster.directory, this.#records, log)
+    void this.#file?.sync()
+  }
+
+  configure(document: ConfigurationDocument): void {
+    this.#document = document
+  }
+
   everySecond(): void {
+    const { cluster } = this.#context
+    // A node that still reads its log may see an earlier, shorter setting.
+    if (cluster?.isCurrent() !== false) {
+      const document = cluster?.state().document ?? this.#document
+      this.#records.maxAgeMs = (document?.failedRequests?.retentionDays ?? defaultRetentionDays) * dayMs
+    }
     this.#records.everySecond()
+    void this.#file?.sync()
+  }
+
+  async stop(): Promise<void> {
+    if (this.#file !== undefined) await completesWithin(this.#file.flush(), stopLimitMs)
   }
 
   /** Leaves the client's address out unless `withClient`. @returns undefined: this cluster has not issued the id */

@@ -27,7 +27,8 @@ const facts = {
   node: Type.String({ description: 'The node that served the request. Empty if it is no longer known.' }),
   status: Type.Integer({ description: 'For a gRPC call, the status that a plain request would have got.' }),
   cause: Type.String({
-    description: 'The error code, or `fixed-response` for a route with `respond` or a path with `deny`.',
+    description:
+      'The error code, `fixed-response` for a route with `respond` or a path with `deny`, or `member-response` for a member’s own 5xx.',
   }),
 }
 
@@ -57,7 +58,7 @@ const Refusal = Type.Object({
       address: Type.String(),
       startMs: Type.Number({ description: 'Since the request arrived.' }),
       durationMs: Type.Number(),
-      error: Type.String({ description: 'Empty if the member responded and the request was retried.' }),
+      error: Type.String({ description: 'Empty if the member responded.' }),
       detail: Type.String(),
     }),
   ),
@@ -85,7 +86,7 @@ export const RefusalFilter = ClosedObject({
   status: Text(16, 'Such as `403` or `5xx`.'),
   client: Text(64, 'An address. Needs the operator role.'),
   host: Text(260, 'With or without the port, or a wildcard such as `*.example.com`.'),
-  cause: Text(63, 'An error code, or `fixed-response`.'),
+  cause: Text(63, 'An error code, `fixed-response` or `member-response`.'),
   listener: Text(63, 'The name of a listener.'),
   route: Text(63, 'The name of a route.'),
   limit: Type.Optional(Type.Integer({ minimum: 1, maximum: 1000, default: 100 })),

@@ -37,7 +37,7 @@ import { BodyChain, withRemaining, type EntryPoint, type FilterChain } from './f
 import { Verdict, type FilterExchange } from './filter.ts'
 import { memberHost } from './forwarding.ts'
 import { GrpcCall } from './grpc-call.ts'
-import { filterLocalReply, logFailure, sendLocalReply } from './local-reply.ts'
+import { filterLocalReply, logFailure, recordMemberError, sendLocalReply } from './local-reply.ts'
 import { asksForMember, nameMember } from './member-question.ts'
 import type { LocalReply } from './message/errors.ts'
 import { isIdempotent, Method, type Head } from './message/head.ts'
@@ -740,6 +740,7 @@ export class Exchange implements FilterExchange, UpstreamOwner, QueueOwner, Fini
       attempts.accepted(outcome)
     } else this.#permit?.ended('')
     this.#permit?.responded(outcome)
+    if (status >= 500 && status < 600) recordMemberError(this, this.#router, this.#upstream, status)
     if (status === 401 && client.needsHttp1?.(head) === true) return this.fail('http1-required')
     if (this.filters.replaceResponse.length > 0 && status !== 101 && this.#replaceResponse(head, last)) return
     grpc?.acceptHead()

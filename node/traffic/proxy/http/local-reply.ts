@@ -1,5 +1,6 @@
-/** Sends a local reply. A refusal or an error gets a reference id, and is recorded. */
+/** Sends a local reply. A refusal or an error gets a reference id, and is recorded, as is a member's own 5xx. */
 import type { ErrorCode } from '../shared/error-codes.ts'
+import { memberResponse } from '../telemetry/refusal-record.ts'
 import type { Exchange } from './exchange.ts'
 import { ascii } from './message/bytes.ts'
 import { withoutReplaced, withReference, type LocalReply } from './message/errors.ts'
@@ -59,6 +60,24 @@ export function sendLocalReply(
   }
   head.add(referenceName, id)
   client.reply(withReference(withoutReplaced(reply, head), id), head, code)
+}
+
+/** Records a member's 5xx response that is not retried. The response stays as it is, so the client gets no id. */
+export function recordMemberError(
+  exchange: Exchange,
+  { runtime, listener }: Router,
+  upstream: Upstream,
+  status: number,
+): void {
+  const { refusals } = runtime
+  const time = Date.now()
+  const kind = refusals.kindOf(memberResponse, status, time)
+  const source = (exchange.source ??= listener.admission.sourceOf(exchange.client.addressText))
+  if (!refusals.admits(kind, source.low)) return
+  exchange.trail.addFailure(exchange.attempts.member, exchange.chosenMs, status)
+  const details = describeRefusal(exchange, upstream, '', listener.plan, runtime.shared)
+  const cause = { cause: memberResponse, setting: `pools/${details.pool}/members`, values: '' }
+  refusals.add({ id: kind.ids.next().toString('latin1'), time, node: refusals.nodeId, status, ...details, ...cause })
 }
 
 /** Notes why the last member has failed, for the node's log and for the record of the reply. */

@@ -63,13 +63,35 @@ test('a parse error gets the custom page with its id and length, and nothing of 
   t.like(records[1], { method: '', path: '', route: '', setting: '', detailCoded: { code: 'refusal.badHost' } })
 })
 
-test('a member’s own error and a redirect have no id', (t) => {
+test('a member’s own 4xx and a redirect have no id', (t) => {
   const { proxy, records, send } = start(1, { routes: [{ name: 'old', paths: ['/old'], redirect: { path: '/' } }] })
   const client = send(get('/old/a') + get())
   proxy.last.connects()
   proxy.last.receives('HTTP/1.1 429 No\r\nContent-Length: 0\r\n\r\n')
   t.regex(client.sent, /^HTTP\/1.1 30.*HTTP\/1.1 429/s)
   t.deepEqual([idsOf(client.sent), records], [[], []])
+})
+
+test('a member’s own 5xx is recorded with each attempt and without the query, and its response is unchanged', (t) => {
+  const route = { name: 'all', pool: 'web', retries: { attempts: 1, statuses: [503] }, rewrite: { host: 'inner' } }
+  const { proxy, records, send } = start(2, { routes: [route] })
+  const client = send(get('/pay'))
+  for (const status of [503, 502]) {
+    proxy.last.connects()
+    proxy.last.receives(`HTTP/1.1 ${status} No\r\nContent-Length: 2\r\n\r\nno`)
+  }
+  t.regex(client.sent, /^HTTP\/1.1 502 No.*no$/s)
+  t.deepEqual([idsOf(client.sent), records.length], [[], 1])
+  t.like(records[0], {
+    status: 502,
+    cause: 'member-response',
+    setting: 'pools/web/members',
+    host: 'shop.example',
+    path: '/pay',
+    attempts: [{ detail: 'HTTP 503' }, { detail: 'HTTP 502' }],
+  })
+  t.like(readReference(key, records[0]!.id), { code: 'member-response', status: 502 })
+  t.notRegex(JSON.stringify(records), /secret/)
 })
 
 for (const protocol of ['http1', 'http2'])

@@ -1,7 +1,6 @@
 /** Gives a worker's refusals their reference ids, and limits how many of them are recorded. */
 import { randomBytes } from 'node:crypto'
-import type { ErrorCode } from '../shared/error-codes.ts'
-import { nodeTagOf, ReferenceSeries } from '../telemetry/reference.ts'
+import { nodeTagOf, type ReferenceFacts, ReferenceSeries } from '../telemetry/reference.ts'
 import type { RefusalChannel, RefusalRecord } from '../telemetry/refusal-record.ts'
 import type { WorkerChannel, WorkerChannels } from './channels.ts'
 
@@ -11,7 +10,7 @@ export const maxRecordsPerClient = 20
 
 /** The refusals of one kind in the current second. */
 interface Kind {
-  readonly code: ErrorCode | ''
+  readonly code: ReferenceFacts['code']
   readonly status: number
   readonly ids: ReferenceSeries
   readonly recordedByClient: Map<number, number>
@@ -31,7 +30,7 @@ export class Refusals {
   }
 
   /** @param time milliseconds since the epoch */
-  kindOf(code: ErrorCode | '', status: number, time: number): Kind {
+  kindOf(code: ReferenceFacts['code'], status: number, time: number): Kind {
     const second = Math.floor(time / 1000)
     if (second !== this.#second) this.#kinds = []
     this.#second = second

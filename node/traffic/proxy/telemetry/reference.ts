@@ -4,11 +4,14 @@
  */
 import { createCipheriv, createDecipheriv, hash, randomInt, type Cipheriv } from 'node:crypto'
 import { errorCodes, type ErrorCode } from '../shared/error-codes.ts'
+import { memberResponse } from './refusal-record.ts'
 
 const algorithm = 'aes-256-ecb'
 const blockBytes = 16
 /** Offsets in the block. Its last two bytes are zero, which detects a mistyped or foreign id. */
 const At = { second: 0, node: 4, code: 6, status: 7, serial: 9, zero: 14 } as const
+/** In the place of an error code. */
+const memberResponseByte = 255
 const serialBytes = 5
 const serials = 2 ** (8 * serialBytes)
 /** A call of the cipher costs far more than a block, so a flood gets its ids in batches. */
@@ -18,7 +21,7 @@ export interface ReferenceFacts {
   /** Milliseconds since the epoch, rounded down to the second. */
   readonly time: number
   readonly nodeTag: number
-  readonly code: ErrorCode | ''
+  readonly code: ErrorCode | '' | typeof memberResponse
   readonly status: number
 }
 
@@ -41,7 +44,7 @@ export class ReferenceSeries {
     this.#cipher = createCipheriv(algorithm, key, null)
     this.#block.writeUInt32BE((time / 1000) >>> 0, At.second)
     this.#block.writeUInt16BE(nodeTag, At.node)
-    this.#block[At.code] = code === '' ? 0 : errorCodes.indexOf(code) + 1
+    this.#block[At.code] = code === '' ? 0 : code === memberResponse ? memberResponseByte : errorCodes.indexOf(code) + 1
     this.#block.writeUInt16BE(status, At.status)
   }
 
@@ -65,7 +68,8 @@ export function readReference(key: Uint8Array, id: string): ReferenceFacts | und
   if (!/^[0-9a-f]{32}$/.test(id)) return undefined
   const block = createDecipheriv(algorithm, key, null).setAutoPadding(false).update(id, 'hex')
   const status = block.readUInt16BE(At.status)
-  const code = block[At.code] === 0 ? '' : errorCodes[block[At.code]! - 1]
+  const byte = block[At.code]!
+  const code = byte === 0 ? '' : byte === memberResponseByte ? memberResponse : errorCodes[byte - 1]
   if (block.readUInt16BE(At.zero) !== 0 || status < 200 || status > 599 || code === undefined) return undefined
   return { time: block.readUInt32BE(At.second) * 1000, nodeTag: block.readUInt16BE(At.node), code, status }
 }

@@ -1,4 +1,4 @@
-/** What a worker records of a request that got a reference id. It holds no query, header value or body. */
+/** What a worker records of a refused or failed request. It holds no query, header value or body. */
 import type { Coded } from '../../../../messages/message.ts'
 
 /** A setting that acts on a request. */
@@ -28,7 +28,7 @@ export interface AttemptStep {
   /** Since the request arrived. */
   readonly startMs: number
   readonly durationMs: number
-  /** Empty if the member responded and was retried. */
+  /** Empty if the member responded. */
   readonly error: string
   /** The system's or the codec's text, or the member's status. */
   readonly detail: string
@@ -55,6 +55,8 @@ export interface RefusalRecord extends Rule, Coded<'detail'> {
 
 /** The cause of a reply without an error code, which is a route's `respond`. */
 export const fixedResponse = 'fixed-response'
+/** The cause of a 5xx response that a member has sent. */
+export const memberResponse = 'member-response'
 
 export interface RefusalChannel {
   /** The key of reference ids. */
