@@ -23,6 +23,7 @@ names.push(
   'pick',
   'probes',
   'reaction',
+  'report',
   'resets',
   'restart',
   'storm',

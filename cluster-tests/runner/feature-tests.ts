@@ -30,6 +30,7 @@ export const featureTests: Readonly<Record<string, string>> = {
   monitors: example('monitors.long'),
   outbound: interop('outbound-proxy'),
   replace: example('static-files'),
+  reports: 'node/features/reports/reports.test.ts',
   scripts: example('scripts'),
   servers: example('servers'),
   sites: interop('publish-site.long'),

@@ -298,6 +298,8 @@ test('the routes and their required roles match the expected list', async (t) =>
     'GET /api/v1/quorum viewer',
     'GET /api/v1/refusals viewer',
     'GET /api/v1/refusals/:id viewer',
+    'GET /api/v1/report viewer',
+    'GET /api/v1/report/export viewer',
     'GET /api/v1/requests/live operator',
     'GET /api/v1/requests/top operator',
     'GET /api/v1/script-types viewer',

@@ -8,7 +8,7 @@ const groups: Readonly<Record<string, string>> = {
   'Configuration:': 'config schedule compare',
   'Certificates and protection:': 'certificate acme bans access-list waf geo sign-url',
   'Monitoring and troubleshooting:':
-    'findings expiry top alarms requests explain route-test logs monitor forecast support-bundle',
+    'findings expiry top alarms requests explain route-test logs monitor report forecast support-bundle',
   'Cluster and failover:': 'node witness vip drill quorum authority network system',
   'Releases, backup and recovery:': 'update upgrade backup backups restore activate recover',
   'Users and access:': 'user token grant directory audit logout',

@@ -6,7 +6,7 @@ import { dataResponds, fileResponds } from '../../state/disk-stalls/disk-access.
 import { problem } from '../contract/problems.ts'
 
 const limitMs = 3000
-const dataRoutes = /\/(history|support-bundle|nodes\/address|nodes\/secret|nodes\/secret\/join)$/
+const dataRoutes = /\/(history|report|report\/export|support-bundle|nodes\/address|nodes\/secret|nodes\/secret\/join)$/
 const detail = apiMessages.storageStalled()
 
 /** For the routes that are registered on `app` afterwards. `directory`: the node's data directory. */

@@ -234,8 +234,8 @@ export class Traffic {
     this.#rows[this.#own + offset + (Field.savings + saving) * this.#step(offset)]! += amount
   }
 
-  routeTotals(slot: number): RouteTotals {
-    const offset = this.#offset('routes', slot)
+  routeTotals(slot: number, kind: 'routes' | 'listeners' = 'routes'): RouteTotals {
+    const offset = this.#offset(kind, slot)
     const total = (field: number): number => this.#sum(offset, field, 1)
     return {
       requests: this.#sum(offset, Field.duration, bucketCount),

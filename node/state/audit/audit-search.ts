@@ -1,4 +1,5 @@
 /** Searches the audit log and exports it as CSV. */
+import { csvRow } from '../../base/encodings/csv.ts'
 import { withoutJson } from '../audit-content.ts'
 import type { AuditEntry } from '../types.ts'
 
@@ -74,12 +75,5 @@ export function csvLine({ atEpochMs, actor, action, detail, revision, index }: A
     revision ?? '',
     index,
   ]
-  return `${cells.map(cell).join(',')}\r\n`
-}
-
-function cell(value: string | number): string {
-  const text = String(value)
-  // Prevent CSV injection: spreadsheets run a cell that starts with = + - or @, and audit text may be untrusted.
-  const safe = /^[=+\-@\t\r]/.test(text) ? `'${text}` : text
-  return /[",\r\n]/.test(safe) ? `"${safe.replaceAll('"', '""')}"` : safe
+  return csvRow(cells)
 }

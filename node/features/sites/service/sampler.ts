@@ -7,6 +7,9 @@ import type { Counts } from './series.ts'
 
 export type SiteCounts = readonly [host: string, counts: Counts]
 
+/** In the place of a host, for the sum of all HTTP listeners. */
+export const allListeners = ''
+
 interface Reading {
   readonly listener: string
   readonly route: string
@@ -20,7 +23,7 @@ export const hostsOf = ({ exactHosts, hostSuffixes }: RoutePlan): Set<string> =>
 export class Sampler {
   readonly #counters: Proxy['routeCounters']
   /** By slot. A slot that gets another route starts again from zero. */
-  readonly #readings = new Map<number, Reading>()
+  readonly #readings = { routes: new Map<number, Reading>(), listeners: new Map<number, Reading>() }
 
   constructor(counters: Proxy['routeCounters']) {
     this.#counters = counters
@@ -31,21 +34,30 @@ export class Sampler {
     for (const { name: listener, protocol, routes } of listeners) {
       if (protocol !== 'http') continue
       for (const route of routes) {
-        const counts = this.#increase(listener, route)
+        const counts = this.#increase('routes', route.slot, listener, route.name)
         if (counts !== undefined) for (const host of hostsOf(route)) yield [host, counts]
       }
     }
   }
 
-  #increase(listener: string, { name: route, slot }: RoutePlan): Counts | undefined {
-    const version = this.#counters.version('routes', slot)
-    if (version === 0) return void this.#readings.delete(slot)
-    const last = this.#readings.get(slot)
+  /** One item for each HTTP listener that has had requests, with or without a site. */
+  *listenerChanges(listeners: readonly ListenerPlan[]): Generator<SiteCounts> {
+    for (const { name, protocol, slot } of listeners) {
+      const counts = protocol === 'http' ? this.#increase('listeners', slot, name, '') : undefined
+      if (counts !== undefined) yield [allListeners, counts]
+    }
+  }
+
+  #increase(kind: 'routes' | 'listeners', slot: number, listener: string, route: string): Counts | undefined {
+    const readings = this.#readings[kind]
+    const version = this.#counters.version(kind, slot)
+    if (version === 0) return void readings.delete(slot)
+    const last = readings.get(slot)
     const isSameRoute = last?.listener === listener && last.route === route
     if (isSameRoute && last.version === version) return undefined
-    const byName = this.#counters.routeTotals(slot)
+    const byName = this.#counters.routeTotals(slot, kind)
     const totals = figures.map((figure) => byName[figure])
-    this.#readings.set(slot, { listener, route, version, totals })
+    readings.set(slot, { listener, route, version, totals })
     const increase = isSameRoute ? totals.map((total, i) => total - last.totals[i]!) : totals
     return increase.some((count) => count < 0) ? totals : increase
   }

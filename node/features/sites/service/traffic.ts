@@ -19,6 +19,8 @@ const messageGapMs = 10
 
 export class SiteTrafficService implements Service {
   readonly history: SiteHistory
+  /** Gets this node's counts of each sample, in one or more parts, and those of `allListeners`. */
+  onSample: ((atEpochMs: number, sites: readonly SiteCounts[]) => void) | undefined
   /** `haechi run` has no API that could read the history. */
   readonly #keepsHistory: boolean
   readonly #sampler: Sampler
@@ -60,6 +62,7 @@ export class SiteTrafficService implements Service {
   /** Records what the workers have counted since the last call. */
   async sample(atEpochMs: number): Promise<void> {
     if (this.#hasNewDocument && this.#totals.size > 0) this.#forgetRemovedSites()
+    this.onSample?.(atEpochMs, [...this.#sampler.listenerChanges(this.#listeners)])
     let sites: SiteCounts[] = []
     for (const site of this.#sampler.changes(this.#listeners)) {
       if (sites.push(site) < sitesPerMessage) continue
@@ -71,6 +74,7 @@ export class SiteTrafficService implements Service {
   }
 
   #record(atEpochMs: number, sites: readonly SiteCounts[]): void {
+    this.onSample?.(atEpochMs, sites)
     if (this.#keepsHistory) this.history.record({ atEpochMs, sites })
     for (const [host, counts] of sites) {
       const totals = this.#totals.get(host)

@@ -1,0 +1,45 @@
+/** A report as one table, whose first column says what each row is. Pure. */
+import { csvRow } from '../../base/encodings/csv.ts'
+import type { Figures, MonthReport } from './api-schemas.ts'
+
+const figureNames = [
+  'availabilityPercent',
+  'requests',
+  'serverErrors',
+  'clientErrors',
+  'meanLatencyMs',
+  'bytesIn',
+  'bytesOut',
+] as const
+const head = ['kind', 'name', 'from', 'until', 'noDataSeconds', ...figureNames]
+
+const time = (epochMs: number): string => new Date(epochMs).toISOString()
+const seconds = (ms: number): number => Math.ceil(ms / 1000)
+/** What was not measured is empty, not zero. */
+const cellsOf = (figures: Figures | null): (number | string)[] => figureNames.map((name) => figures?.[name] ?? '')
+
+export function csvOf(report: MonthReport): string {
+  const period = [time(report.fromEpochMs), time(report.untilEpochMs), seconds(report.noDataMs)]
+  const rows: (number | string)[][] = [
+    head,
+    ['total', report.site ?? '', ...period, ...cellsOf(report.totals)],
+    ...report.missing.map((node) => ['missing-node', node]),
+    ...(report.isTruncated ? [['truncated', 'A day had more sites or events than are kept']] : []),
+    ...report.days.map(({ day, noDataMs, figures }) => ['day', day, '', '', seconds(noDataMs), ...cellsOf(figures)]),
+    ...report.sites.map(({ host, figures }) => ['site', host, ...period, ...cellsOf(figures)]),
+    ...report.failovers.map(({ atEpochMs, from, to, vips }) => [
+      'failover',
+      `${from} to ${to}: ${vips.join(' ')}`,
+      time(atEpochMs),
+    ]),
+    ...report.incidents.map((one) => ['incident', one.title, time(one.fromEpochMs), time(one.untilEpochMs)]),
+    ...report.gaps.map(({ fromEpochMs: from, untilEpochMs: until }) => [
+      'no-data',
+      '',
+      time(from),
+      time(until),
+      seconds(until - from),
+    ]),
+  ]
+  return rows.map((row) => csvRow(head.map((_, column) => row[column] ?? ''))).join('')
+}

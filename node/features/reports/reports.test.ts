@@ -1,0 +1,136 @@
+/** Daily figures and the monthly report. A real cluster is in `cluster-tests/e2e/report.long.test.ts`. */
+import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import test, { type ExecutionContext } from 'ava'
+import { atOnce } from '../../base/slices/steps.ts'
+import type { Peers } from '../../services/peers.ts'
+import { inDiskQueue } from '../../state/disk-stalls/background-disk.ts'
+import { csvOf } from './csv.ts'
+import { MonthSum } from './service/month.ts'
+import { OpenSheet } from './service/open-sheet.ts'
+import type { ReportService } from './service/service.ts'
+import { encodeSheet, SheetFiles } from './service/sheet-files.ts'
+import type { Sheet } from './service/sheet.ts'
+import { sampleOf, startNode } from './testing/nodes.ts'
+import { dayMs, monthOf, recentMonths } from './values.ts'
+
+const empty: Sheet = { spans: [], counts: [], failovers: [], incidents: [], isTruncated: false }
+const february = Date.parse('2028-02-01')
+const span = (from: number, until: number) => ({ fromEpochMs: february + from, untilEpochMs: february + until })
+
+function folder(t: ExecutionContext): string {
+  const directory = mkdtempSync(join(tmpdir(), 'haechi-reports-'))
+  t.teardown(() => rmSync(directory, { recursive: true, force: true }))
+  return directory
+}
+
+function reportOf(...sheets: Partial<Sheet>[]) {
+  const sum = new MonthSum('2028-02', null)
+  for (const sheet of sheets) sum.add('2028-02-01', { ...empty, ...sheet })
+  return atOnce(sum.report(Date.parse('2028-04-01'), ['node2']))
+}
+
+test('time in which no node recorded is without data, and neither up nor down', (t) => {
+  const report = reportOf(
+    { spans: [span(0, 1000)], counts: [['', [9_999_999, 5, 0, 10, 20, 2, 3000]]] },
+    { spans: [span(500, 2000), span(5000, 2 * dayMs)], counts: [['', [1, 0, 1]]] },
+  )
+  t.like(report.totals, { requests: 10_000_000, availabilityPercent: 99.999, meanLatencyMs: 1.5, clientErrors: 5 })
+  t.deepEqual(report.gaps, [span(2000, 5000), span(2 * dayMs, 29 * dayMs)])
+  t.is(report.days.length, 29)
+  t.like(report.days, [
+    { noDataMs: 3000 },
+    { noDataMs: 0, figures: { requests: 0, availabilityPercent: null } },
+    { noDataMs: dayMs, figures: null },
+  ])
+  t.like(reportOf(), { totals: null, noDataMs: 29 * dayMs })
+})
+
+test('an event that two nodes saw counts once, and CSV has no formula and no zero for missing data', (t) => {
+  const move = (at: number, vip: string) => ({ atEpochMs: february + at, from: 'a', to: 'b', vips: [vip] })
+  const alarm = { condition: 'pool-empty', object: 'shop', title: '=1+1, "x"' }
+  const report = reportOf(
+    { failovers: [move(0, 'web'), move(60_000, 'web')], incidents: [{ ...alarm, ...span(0, 9000) }] },
+    { failovers: [move(900, 'web'), move(900, 'mail')], incidents: [{ ...alarm, ...span(1000, 20_000) }] },
+  )
+  t.deepEqual(report.failovers, [{ ...move(0, ''), vips: ['web', 'mail'] }, move(60_000, 'web')])
+  t.deepEqual(report.incidents, [{ ...alarm, ...span(0, 20_000) }])
+  const lines = csvOf(report).split('\r\n')
+  t.deepEqual(lines.slice(2, 4), ['missing-node,node2,,,,,,,,,,', 'day,2028-02-01,,,86400,,,,,,,'])
+  t.true(lines.some((line) => line.startsWith(`incident,"'=1+1, ""x""",2028-02-01T00:00:00.000Z,`)))
+})
+
+test('a sheet with too many sites says so, and keeps the total', (t) => {
+  const sheet = new OpenSheet('2028-02-01')
+  sheet.add({ counts: Array.from({ length: 10_005 }, (_, i) => [`site-${i}.test`, [1]]) })
+  sheet.add({ counts: [['', [10_005]]] })
+  t.like(reportOf(sheet.content), { isTruncated: true, totals: { requests: 10_005 } })
+})
+
+test.serial('the sum survives a restart, a damaged file, a new disk and the removal of a node', async (t) => {
+  const nodes = new Map<string, Peers>()
+  const [diskA, diskB] = [folder(t), folder(t)]
+  const count = async (node: ReportService, requests: number): Promise<void> => {
+    node.addSample(Date.now(), [['shop.test', sampleOf({ requests })]])
+    await node.stop()
+  }
+  const total = async (node: ReportService) =>
+    (await node.monthReport(monthOf(Date.now()), 'shop.test')).totals?.requests
+  await count(startNode(nodes, 'a', diskA), 1)
+  await count(startNode(nodes, 'a', diskA), 2)
+  const files = readdirSync(join(diskA, 'reports'))
+  t.is(files.length, 1)
+  const b = startNode(nodes, 'b', diskB)
+  await count(b, 4)
+  t.is(await total(b), 7)
+
+  for (const name of readdirSync(join(diskA, 'reports'))) writeFileSync(join(diskA, 'reports', name), 'damaged')
+  const repaired = startNode(nodes, 'a', diskA)
+  t.is(await total(repaired), 7)
+  await repaired.stop()
+
+  const replaced = startNode(nodes, 'a', folder(t))
+  await count(replaced, 8)
+  t.is(await total(replaced), 15)
+  await b.stop()
+  nodes.delete('b')
+  t.is(await total(replaced), 15)
+  await replaced.stop()
+})
+
+test.serial('the oldest whole days go when the disk limit or 14 months are exceeded', async (t) => {
+  const nameOf = (day: string, source = 'a'): string => `${day}.${source.repeat(16)}.1`
+  const directory = folder(t)
+  const files = new SheetFiles(directory, () => undefined, 3 * 4096)
+  for (const day of ['2028-02-01', '2028-02-02'])
+    for (const source of ['a', 'b']) files.put(nameOf(day, source), encodeSheet(empty))
+  await files.write()
+  t.deepEqual(readdirSync(directory).sort(), [nameOf('2028-02-02'), nameOf('2028-02-02', 'b')])
+  t.false(files.wants(nameOf('2028-02-01')))
+
+  const year = new SheetFiles(folder(t), () => undefined)
+  const months = recentMonths(february)
+  for (const month of [...months, '2099-01']) year.put(nameOf(`${month}-01`), encodeSheet(empty))
+  await year.write()
+  t.deepEqual([months.at(-1), year.names('2027').length, year.names('2027-01')], ['2027-01', 11, []])
+})
+
+test.serial('a sheet is served from memory while the disk is stalled or fails, and written afterwards', async (t) => {
+  const directory = join(folder(t), 'reports')
+  const warnings: string[] = []
+  const files = new SheetFiles(directory, (_level, text) => void warnings.push(text))
+  const key = `2028-02-01.${'a'.repeat(16)}`
+  const stall = Promise.withResolvers<void>()
+  void inDiskQueue(() => stall.promise)
+  writeFileSync(directory, 'not a directory')
+  for (const version of [1, 2]) files.put(`${key}.${version}`, encodeSheet({ ...empty, counts: [['', [version]]] }))
+  t.like(await files.read(key), { counts: [['', [2]]] })
+  stall.resolve()
+  await files.write()
+  await files.write()
+  t.is(warnings.length, 1)
+  rmSync(directory)
+  await files.write()
+  t.deepEqual(readdirSync(directory), [`${key}.2`])
+})

@@ -1,0 +1,58 @@
+/** A month's report as the API shows it. Its spans, failovers and incidents are also stored. */
+import { Type } from 'typebox'
+import { EpochMs, List, Nullable, type Shape } from '../../../observe/schema-kit.ts'
+
+const span = { fromEpochMs: EpochMs, untilEpochMs: EpochMs }
+const Span = Type.Object(span)
+export type Span = Shape<typeof Span>
+
+const Failover = Type.Object({
+  atEpochMs: EpochMs,
+  from: Type.String(),
+  to: Type.String(),
+  vips: Type.Array(Type.String(), { description: 'At most 50 of the VIPs that moved.' }),
+})
+export type Failover = Shape<typeof Failover>
+
+const Incident = Type.Object({
+  ...span,
+  condition: Type.String({ description: 'The code of the alarm.' }),
+  object: Type.String(),
+  title: Type.String({ description: 'In English.' }),
+})
+export type Incident = Shape<typeof Incident>
+
+const Figures = Type.Object({
+  availabilityPercent: Nullable(
+    Type.Number({ description: 'The share of requests without a server error, rounded down. Null without requests.' }),
+  ),
+  requests: Type.Number(),
+  serverErrors: Type.Number(),
+  clientErrors: Type.Number({ description: 'Responses with a 4xx status.' }),
+  meanLatencyMs: Nullable(Type.Number({ description: 'The time to the first byte of the response.' })),
+  bytesIn: Type.Number(),
+  bytesOut: Type.Number(),
+})
+export type Figures = Shape<typeof Figures>
+
+const noDataMs = Type.Number({ description: 'The time in which no node recorded.' })
+
+export const MonthReport = Type.Object({
+  month: Type.String({ description: 'Such as `2026-11`. Months and days are in UTC.' }),
+  site: Nullable(Type.String({ description: 'Null: the totals and days are those of all HTTP listeners.' })),
+  ...span,
+  totals: Nullable(Figures),
+  noDataMs,
+  gaps: Type.Array(Span, { description: 'The spans in which no node recorded.' }),
+  missing: Type.Array(Type.String(), {
+    description: 'The nodes that did not respond. Their figures count as far as this node has a copy.',
+  }),
+  isTruncated: Type.Boolean({ description: 'A day had more sites or events than are kept.' }),
+  days: List(Type.Object({ day: Type.String(), noDataMs, figures: Nullable(Figures) })),
+  sites: Type.Array(Type.Object({ host: Type.String(), figures: Figures }), {
+    description: 'The sites that had requests, the busiest first. A route counts in full for each of its hosts.',
+  }),
+  failovers: Type.Array(Failover, { description: 'Moves of VIPs, planned or not, in the whole cluster.' }),
+  incidents: Type.Array(Incident, { description: 'Critical alarms of the whole cluster, until they were last seen.' }),
+})
+export type MonthReport = Shape<typeof MonthReport>

@@ -1,0 +1,2 @@
+/** What other features use of sites. */
+export { siteOf } from './site.ts'
