@@ -128,8 +128,9 @@ test('the routing key belongs to PagerDuty, needs level 5, and is left out of su
 })
 
 test('alarms with the longest title, remedy and list of sites fit the limits of the chat services', (t) => {
+  const names = Array(5).fill('a'.repeat(253))
   const present = conditions.map((condition) =>
-    alarmOf({ condition, detail: '&'.repeat(5000), affects: { sites: Array(5).fill('a'.repeat(253)) } }),
+    alarmOf({ condition, detail: '&'.repeat(5000), affects: { sites: names, servers: names } }),
   )
   for (const notice of noticesOf(new Map(), { present, recent: [], wanted: () => true, mine: () => true })) {
     t.true(slackBody([notice], sender).blocks[0].text.text.length <= 3000)

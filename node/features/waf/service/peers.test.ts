@@ -16,7 +16,7 @@ function twoNodes() {
 
 test("another node's evidence arrives unchanged", async (t) => {
   const [a, b] = twoNodes()
-  const shape = { method: 'PUT', path: '/f', contentType: '', body: 'oversized', hasCredentials: true, fields: [] }
+  const shape = { method: 'PUT', path: '/f', contentType: '', body: 'unreadable', hasCredentials: true, fields: [] }
   const counts = { passed: 3, unrecorded: 0, observations: [{ shape, status: 201 }] }
   b.channel.onMessage(0, { type: 'evidence', reports: [{ listener: 'web', route: '', client: 'c', ...counts }] })
   const { items, missing } = await a.service.evidence(['web/'])

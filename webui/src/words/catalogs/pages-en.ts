@@ -247,7 +247,7 @@ export const pagesEn = {
     sni: 'Server name (SNI)',
     sniHint: 'Empty: the Host header, if set.',
     verify: 'Verify certificate',
-    verifyHint: 'Off: any certificate is accepted, unless the pool’s TLS applies to checks.',
+    verifyHint: 'Off: any certificate is accepted, unless the TLS settings for traffic apply to checks.',
     fastInterval: 'Interval while changing',
     fastIntervalHint: 'Used while the state is about to change.',
     connectTimeout: 'Connect timeout',

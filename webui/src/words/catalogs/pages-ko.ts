@@ -246,7 +246,7 @@ export const pagesKo: WithoutSingular<typeof pagesEn> = {
     sni: '서버 이름(SNI)',
     sniHint: '비우면 Host 헤더의 이름.',
     verify: '인증서 검증',
-    verifyHint: '끄면 어떤 인증서든 받아들입니다. 풀의 TLS를 헬스 체크에 적용한 경우는 예외입니다.',
+    verifyHint: '끄면 어떤 인증서든 받아들입니다. 트래픽의 TLS 설정을 헬스 체크에 적용한 경우는 예외입니다.',
     fastInterval: '상태 전환 중 간격',
     fastIntervalHint: '상태가 바뀌려는 동안 사용합니다.',
     connectTimeout: '연결 제한 시간',
