@@ -191,7 +191,7 @@ export class ListService implements Service {
       })
     const items = [...networks].sort()
     await inSlices(checkCoverage(items))
-    // A server that dates each response anew must not cause a write each time.
+    // A server that gives each response a new date must not cause a write each time.
     const isSame = known?.origin === origin && known.items.join() === items.join()
     // Mirrors give the same list different dates.
     if (!isSame && older.length > 0) throw failureAt(source, older[0]!, listsMessages.older())
