@@ -6,6 +6,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { monitorEventLoopDelay } from 'node:perf_hooks'
+import { inSlices } from '../../node/base/slices/slices.ts'
 import { csvOf } from '../../node/features/reports/csv.ts'
 import { encodeSheet, maxDiskBytes } from '../../node/features/reports/service/sheet-files.ts'
 import type { Sheet } from '../../node/features/reports/service/sheet.ts'
@@ -51,7 +52,7 @@ try {
   for (const month of months.slice(1)) {
     const beforeMs = performance.now()
     const report = await service.monthReport(month, null)
-    csvOf(report)
+    await inSlices(csvOf(report))
     times.push(Math.round(performance.now() - beforeMs))
     if (report.sites.length !== hosts.length || report.noDataMs > 0) throw new Error(`${month} is incomplete`)
   }

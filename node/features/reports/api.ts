@@ -2,6 +2,7 @@
 import type { FastifyInstance, FastifyReply } from 'fastify'
 import { invalidField, problem } from '../../api/contract/problems.ts'
 import { type RouteOptions, routesOf } from '../../api/core/route-kit.ts'
+import { inSlices } from '../../base/slices/slices.ts'
 import { siteOf } from '../sites/exports.ts'
 import { MonthReport, ReportQuery } from './api-schemas.ts'
 import { csvOf } from './csv.ts'
@@ -60,7 +61,7 @@ export function reportRoutes(app: FastifyInstance, { context }: RouteOptions): v
       return reply
         .type('text/csv; charset=utf-8')
         .header('content-disposition', `attachment; filename="haechi-report-${report.month}.csv"`)
-        .send(csvOf(report))
+        .send(await inSlices(csvOf(report)))
     },
   )
 }

@@ -3,6 +3,7 @@ import type { Command } from 'commander'
 import type { CommandContext } from '../../cli/core/context.ts'
 import { bytes, duration, exit, Failure, printable, table, type Terminal } from '../../cli/core/terminal.ts'
 import type { Figures, MonthReport } from './api-schemas.ts'
+import { atOnce } from '../../base/slices/steps.ts'
 import { csvOf } from './csv.ts'
 import { utcTime } from './values.ts'
 
@@ -24,7 +25,7 @@ export function addReportCommand(program: Command, context: CommandContext): voi
         throw new Failure('give either --csv or --json', exit.usage)
       const query = new URLSearchParams({ ...(month !== undefined && { month }), ...(site !== undefined && { site }) })
       const report = await context.call<MonthReport>(command, 'GET', `/report?${query.toString()}`)
-      if (csv) context.terminal.out(csvOf(report))
+      if (csv) context.terminal.out(atOnce(csvOf(report)))
       else context.print(command, report, () => reportText(context.terminal, report))
     })
 }

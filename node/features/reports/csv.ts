@@ -1,5 +1,6 @@
 /** A report as one table, whose first column says what each row is. Pure. */
 import { csvRow } from '../../base/encodings/csv.ts'
+import { mapSteps, type Steps } from '../../base/slices/steps.ts'
 import type { Figures, MonthReport } from './api-schemas.ts'
 
 const figureNames = [
@@ -18,7 +19,7 @@ const seconds = (ms: number): number => Math.ceil(ms / 1000)
 /** What was not measured is empty, not zero. */
 const cellsOf = (figures: Figures | null): (number | string)[] => figureNames.map((name) => figures?.[name] ?? '')
 
-export function csvOf(report: MonthReport): string {
+export function* csvOf(report: MonthReport): Steps<string> {
   const period = [time(report.fromEpochMs), time(report.untilEpochMs), seconds(report.noDataMs)]
   const rows: (number | string)[][] = [
     head,
@@ -26,7 +27,7 @@ export function csvOf(report: MonthReport): string {
     ...report.missing.map((node) => ['missing-node', node]),
     ...(report.isTruncated ? [['truncated', 'A day had more sites or events than are kept']] : []),
     ...report.days.map(({ day, noDataMs, figures }) => ['day', day, '', '', seconds(noDataMs), ...cellsOf(figures)]),
-    ...report.sites.map(({ host, figures }) => ['site', host, ...period, ...cellsOf(figures)]),
+    ...(yield* mapSteps(report.sites, ({ host, figures }) => ['site', host, ...period, ...cellsOf(figures)])),
     ...report.failovers.map(({ atEpochMs, from, to, vips }) => [
       'failover',
       `${from} to ${to}: ${vips.join(' ')}`,
@@ -41,5 +42,6 @@ export function csvOf(report: MonthReport): string {
       seconds(until - from),
     ]),
   ]
-  return rows.map((row) => csvRow(head.map((_, column) => row[column] ?? ''))).join('')
+  const lines = yield* mapSteps(rows, (row) => csvRow(head.map((_, column) => row[column] ?? '')))
+  return lines.join('')
 }

@@ -56,7 +56,7 @@ test('an event that two nodes saw counts once, and CSV has no formula and no zer
   )
   t.deepEqual(report.failovers, [{ ...move(0, ''), vips: ['web', 'mail'] }, move(60_000, 'web')])
   t.deepEqual(report.incidents, [{ ...alarm, ...span(0, 20_000) }])
-  const lines = csvOf(report).split('\r\n')
+  const lines = atOnce(csvOf(report)).split('\r\n')
   t.deepEqual(lines.slice(2, 4), ['missing-node,node2,,,,,,,,,,', 'day,2028-02-01,,,86400,,,,,,,'])
   t.true(lines.some((line) => line.startsWith(`incident,"'=1+1, ""x""",2028-02-01T00:00:00.000Z,`)))
 })
