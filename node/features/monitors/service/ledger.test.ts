@@ -3,7 +3,7 @@ import { RecordStore } from '../../../state/records.ts'
 import { Ledger } from './ledger.ts'
 
 const dayMs = 86_400_000
-const names = new Set(['shop'])
+const names = new Map([['shop', 'home page']])
 
 test('time that two nodes store counts once, and time without results is not available', (t) => {
   const store = new RecordStore()
@@ -27,7 +27,7 @@ test('time that two nodes store counts once, and time without results is not ava
   }
 })
 
-test('old days and removed monitors leave the records', (t) => {
+test('old days leave the records', (t) => {
   const store = new RecordStore()
   const ledger = new Ledger(() => store)
   ledger.add('shop', 0, 10 * dayMs, false)
@@ -35,6 +35,48 @@ test('old days and removed monitors leave the records', (t) => {
   for (const index of [1, 2]) store.write(ledger.writes(names), index)
   t.is(store.entries.size, 31)
   t.like(ledger.availability('shop', 100, 40 * dayMs - 1), { upMs: 30 * dayMs, meetsTarget: true })
-  store.write(ledger.writes(new Set()), 3)
-  t.is(store.entries.size, 0)
+})
+
+/** A ledger with 30 days of each monitor, which all test the subject of their own name. */
+function ledgerOf(monitors: readonly string[]) {
+  const store = new RecordStore()
+  const ledger = new Ledger(() => store)
+  let index = 0
+  const settle = (subjects: Record<string, string>): void => {
+    const next = () => ledger.writes(new Map(Object.entries(subjects)))
+    for (let writes = next(); writes.length > 0; writes = next()) store.write(writes, ++index)
+  }
+  for (const name of monitors) ledger.add(name, 0, 30 * dayMs - 1000, true)
+  settle(Object.fromEntries(monitors.map((name) => [name, name])))
+  const upMs = (name: string): number => ledger.availability(name, 99, 30 * dayMs - 1).upMs
+  return { store, ledger, settle, upMs }
+}
+
+test('bug: renamed monitors keep their totals, and a new monitor of something else gets none', (t) => {
+  const monitors = ['a', 'b', 'c', 'd', 'e', 'f']
+  const { store, ledger, settle, upMs } = ledgerOf([...monitors, 'removed'])
+  for (const name of monitors) ledger.add(`new-${name}`, 30 * dayMs - 1000, 30 * dayMs, true)
+  settle({ ...Object.fromEntries(monitors.map((name) => [`new-${name}`, name])), other: 'other' })
+  for (const name of monitors) t.is(upMs(`new-${name}`), 30 * dayMs)
+  t.is(upMs('other'), 0)
+  t.is(store.entries.size, 7 * 30)
+})
+
+test('a copy of a monitor does not take its totals, and a paused monitor can be edited and then renamed', (t) => {
+  const { settle, upMs } = ledgerOf(['shop'])
+  settle({ shop: 'shop', copy: 'shop' })
+  t.deepEqual([upMs('shop'), upMs('copy')], [30 * dayMs - 1000, 0])
+  settle({ shop: 'edited' })
+  settle({ store: 'edited' })
+  t.is(upMs('store'), 30 * dayMs - 1000)
+})
+
+test('bug: the totals of a removed monitor return with it, until they are too old', (t) => {
+  const { store, ledger, settle, upMs } = ledgerOf(['shop'])
+  settle({})
+  settle({ shop: 'shop' })
+  t.is(upMs('shop'), 30 * dayMs - 1000)
+  ledger.add('other', 60 * dayMs, 61 * dayMs, true)
+  settle({ other: 'other' })
+  t.deepEqual([...store.entries.keys()], ['other/60'])
 })

@@ -1,6 +1,7 @@
 /**
  * The up and down time of each monitor: one replicated record per monitor and UTC day, plus the spans that are not
  * stored yet. A record says until when it counts, so every node can hold the same spans and none is counted twice.
+ * A monitor's latest record also identifies what it tests, so that its records can follow a rename.
  */
 import { recordLimits, type Records, type RecordWrite } from '../../../state/records.ts'
 import type { Availability } from '../api-schemas.ts'
@@ -12,12 +13,16 @@ interface Span {
   readonly isUp: boolean
 }
 
-type Totals = [upMs: number, downMs: number, untilEpochMs: number]
+type Totals = [upMs: number, downMs: number, untilEpochMs: number, subject?: string]
 
 const dayMs = 86_400_000
 const windowDays = 30
 /** Per monitor and day, while the cluster cannot store them. */
 const maxSpans = 200
+/** For all removed monitors together: as many as 200 monitors have. */
+const maxOrphans = 200 * (windowDays + 1)
+const nameIn = (key: string): string => key.slice(0, key.indexOf('/'))
+const dayIn = (key: string): number => Number(key.slice(key.indexOf('/') + 1))
 const dayOf = (epochMs: number): number => Math.floor(epochMs / dayMs)
 
 export class Ledger {
@@ -65,28 +70,67 @@ export class Ledger {
     }
   }
 
-  /** The writes of one command: the new spans, then the removal of old days and of monitors that are not in `names`. */
-  writes(names: ReadonlySet<string>): RecordWrite[] {
+  /**
+   * The writes of one command: renames, or else the new spans and the removal of old days.
+   * @param subjects identifies what each configured monitor tests, by name
+   */
+  writes(subjects: ReadonlyMap<string, string>): RecordWrite[] {
     const { entries } = this.#records()
-    const writes: RecordWrite[] = []
+    const keysByName = Map.groupBy(entries.keys(), nameIn)
+    // A record under the new name would hide the rename, so the spans wait.
+    const moves = this.#renames(subjects, keysByName)
+    if (moves.length > 0) return moves
+    const changed = new Set<string>()
     for (const [key, spans] of this.#pending) {
       const [, , storedUntilMs] = this.#stored(key)
       const fresh = spans.filter(({ untilMs }) => untilMs > storedUntilMs)
-      if (fresh.length === 0 || !names.has(key.split('/')[0]!)) this.#pending.delete(key)
+      if (fresh.length === 0 || !subjects.has(nameIn(key))) this.#pending.delete(key)
       else {
         this.#pending.set(key, fresh)
-        writes.push({ key, value: JSON.stringify(this.#totals(key)), expect: entries.get(key)?.version ?? 0 })
+        changed.add(key)
       }
     }
-    // By count rather than by age, so that a wrong clock cannot erase the history.
-    const counts = new Map<string, number>()
-    for (const key of [...entries.keys()].toReversed()) {
-      const name = key.split('/')[0]!
-      const count = (counts.get(name) ?? 0) + 1
-      counts.set(name, count)
-      if (!names.has(name) || count > windowDays + 1) writes.push({ key, value: null })
+    const expired: string[] = []
+    for (const [name, subject] of subjects) {
+      const keys = keysByName.get(name)
+      if (keys === undefined) continue
+      if (this.#stored(keys.at(-1)!)[3] !== subject) changed.add(keys.at(-1)!)
+      // By count rather than by age, so that a wrong clock cannot erase the history.
+      expired.push(...keys.slice(0, -windowDays - 1))
     }
-    return writes.slice(0, recordLimits.writes)
+    const lastDay = [...entries.keys()].reduce((last, key) => Math.max(last, dayIn(key)), 0)
+    const orphans = [...entries.keys()].filter((key) => !subjects.has(nameIn(key))).toReversed()
+    return [
+      ...[...changed].map((key) => ({
+        key,
+        value: JSON.stringify([...this.#totals(key), subjects.get(nameIn(key))]),
+        expect: entries.get(key)?.version ?? 0,
+      })),
+      ...[...expired, ...orphans.filter((key, at) => at >= maxOrphans || dayIn(key) < lastDay - windowDays)].map(
+        (key) => ({ key, value: null }),
+      ),
+    ].slice(0, recordLimits.writes)
+  }
+
+  /** Gives the records of a removed monitor to a new one that tests the same, all in one command. */
+  #renames(subjects: ReadonlyMap<string, string>, keysByName: ReadonlyMap<string, string[]>): RecordWrite[] {
+    const { entries } = this.#records()
+    const removed = new Map<string | undefined, string[][]>()
+    for (const [name, keys] of keysByName) {
+      if (subjects.has(name)) continue
+      const [, , , subject] = this.#stored(keys.at(-1)!)
+      removed.set(subject, [...(removed.get(subject) ?? []), keys])
+    }
+    const writes: RecordWrite[] = []
+    for (const [name, subject] of subjects) {
+      const keys = keysByName.has(name) ? [] : (removed.get(subject)?.shift() ?? [])
+      if (writes.length + 2 * keys.length > recordLimits.writes) break
+      for (const key of keys) {
+        const { value, version } = entries.get(key)!
+        writes.push({ key: `${name}/${dayIn(key)}`, value, expect: 0 }, { key, value: null, expect: version })
+      }
+    }
+    return writes
   }
 
   #stored(key: string): Totals {

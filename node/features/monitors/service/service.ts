@@ -45,6 +45,9 @@ interface Entry {
 
 /** How long a result stands for the service's state. Beyond that, the time counts as not measured. */
 const validityMs = ({ interval, timeout }: Monitor): number => durationMs(interval) + durationMs(timeout) + 2000
+/** A monitor that replaces one with the same requests is taken for a rename. */
+const subjectOf = ({ url, listener, steps }: Monitor): string =>
+  hash('sha256', JSON.stringify([url, listener, steps.map(({ method, path }) => [method, path])])).slice(0, 12)
 const isResult = (value: unknown): value is MonitorResult => Check(MonitorResult, value)
 
 export class MonitorService implements Service {
@@ -264,7 +267,9 @@ export class MonitorService implements Service {
     const { cluster, log } = this.#context
     if (!this.#hasLeader || !cluster.isCurrent()) return
     this.#storeAtMs = this.#now() + storeEveryMs
-    const writes = this.#ledger.writes(new Set(this.#current().keys()))
+    const writes = this.#ledger.writes(
+      new Map([...this.#current()].map(([name, { monitor }]) => [name, subjectOf(monitor)])),
+    )
     if (writes.length === 0) return
     await cluster
       .submit({ kind: 'records', level: monitorRecordsLevel, actor: cluster.systemActor, table: 'monitors', writes })
