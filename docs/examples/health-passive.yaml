@@ -18,6 +18,7 @@ pools:
     # Three failures in a row eject a member for five seconds, then for ten, and so on; at most half of the members are ejected.
     passiveHealth:
       failures: 3
+      minimumClients: 1 # On a public site, use 3, so that one client cannot eject a member.
       statuses: 500,502-504
       ejectionTime: 5s
       maxEjectionTime: 20s

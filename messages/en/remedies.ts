@@ -44,7 +44,8 @@ export const remediesMessages = defineMessages('remedies', {
     'Requests to it get a 503 response, unless slow members still serve them. Check the servers and the health check.',
   standbyLost: 'The next failure stops the service. Repair the standby and check its replication.',
   memberDown: 'The other members take its traffic. Check the server.',
-  memberFailing: 'It passes its health check and still gets traffic. Drain it and check its log.',
+  memberFailing:
+    'It passes its health check and still gets traffic. Drain it and check its log. To eject such members automatically, give the pool passive health checks with minimumClients: 3.',
   memberEjected: 'Passive health checks have taken it out for a while. Check its log.',
   memberSlow: 'Check its load, or drain it. If this latency is normal, set the pool’s alarms.latencyMs above it.',
   circuitOpen: 'Requests get 503 until trial requests succeed. Check the members and their logs.',

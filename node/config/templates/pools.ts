@@ -14,6 +14,9 @@ export function poolAtLevel<Settings extends object>(pool: Settings, level: numb
     const { applyToChecks: _applyToChecks, ...olderTls } = tls
     return poolAtLevel({ ...pool, tls: olderTls }, level)
   }
+  const { passiveHealth, ...others } = pool as { readonly passiveHealth?: Record<string, unknown> }
+  // Without `minimumClients`, one client could eject a member.
+  if (passiveHealth?.['minimumClients'] !== undefined) return poolAtLevel(others as Settings, level)
   if (level === 8) return pool
   const {
     serveWhenSlow: _serveWhenSlow,

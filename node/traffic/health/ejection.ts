@@ -6,6 +6,8 @@
 export interface EjectionPolicy {
   /** Consecutive failures that eject a member. */
   readonly failures: number
+  /** The clients that those failures must come from. Above 1, a member is also compared with the others. */
+  readonly minimumClients?: number
   /** The first ejection; the n-th in a row takes n times as long, at most `maxEjectionMs`. Milliseconds. */
   readonly ejectionMs: number
   readonly maxEjectionMs: number
@@ -43,6 +45,8 @@ export interface EjectionInput {
   readonly candidate: boolean
   /** Failures in a row now. */
   readonly failures: number
+  /** The number of clients that got those failures. */
+  readonly clients?: number
   /** Its error rate is too high. */
   readonly failing?: boolean
 }
@@ -68,8 +72,16 @@ export function ejectMembers(
     return one
   })
   const candidates = members.filter((member) => member.candidate).length
+  const { minimumClients = 1 } = policy
+  const hasFailed = ({ failures, clients = 1 }: EjectionInput): boolean =>
+    failures >= policy.failures && clients >= minimumClients
+  const serving = members.filter(({ candidate }, at) => candidate && after[at]!.untilMs === 0)
+  // A fault that all members share is no reason to load the others more. An ejected member may be the last good one.
+  const isShared = minimumClients > 1 && serving.every(({ failures }) => failures > 0)
   const allowed =
-    candidates < 2 ? 0 : Math.min(candidates - 1, Math.max(1, Math.floor((candidates * policy.maxEjected) / 100)))
+    candidates < 2 || (isShared && serving.every(hasFailed))
+      ? 0
+      : Math.min(candidates - 1, Math.max(1, Math.floor((candidates * policy.maxEjected) / 100)))
   const ejected = [...after.keys()]
     .filter((at) => after[at]!.untilMs > 0)
     .toSorted((a, b) => after[a]!.untilMs - after[b]!.untilMs || a - b)
@@ -84,7 +96,7 @@ export function ejectMembers(
     .filter(
       (at) =>
         members[at]!.candidate &&
-        (members[at]!.failures >= policy.failures || members[at]!.failing === true) &&
+        ((hasFailed(members[at]!) && !isShared) || members[at]!.failing === true) &&
         after[at]!.untilMs === 0 &&
         before[at]!.untilMs === 0,
     )

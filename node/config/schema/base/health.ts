@@ -269,6 +269,15 @@ export const PassiveHealth = Type.Object(
       description:
         'Number of consecutive failures, across all workers of a node, that eject a member. Failures are connection errors, timeouts, invalid responses and the codes in `statuses`. With a route’s `retries`, each attempt counts. A timeout does not count after the client has closed, or within a response without Content-Length.',
     }),
+    minimumClients: OptionalField(
+      Type.Integer({
+        minimum: 1,
+        maximum: 8,
+        description:
+          'For `failures`: the number of client addresses (IPv6: /64 networks) that they must come from, so that one client cannot eject a member. Above 1, another member must also be serving without failures, and ejected members return early if all others fail. Left out: 1.',
+      }),
+      { implied: 1, level: 9 },
+    ),
     statuses: Type.String({
       default: defaultFailures,
       pattern: statusPattern,

@@ -251,6 +251,14 @@ test('a site outlasts slow and restarting servers, with settings that are left o
   t.deepEqual([newerFields(at(8), 7).length, newerFields(at(7), 7).length], [4, 0])
 })
 
+test('a site ejects a failing server, but not below level 9, where one client could cause that', (t) => {
+  const body = { hosts: ['shop.example.test'], servers: ['192.0.2.21', '192.0.2.22'], certificate: 'wild' }
+  const at = (level: number) => valid(atOnce(publish(valid({}), store, body, new Findings(), level))!.input)
+  t.like(at(9).pools[1], { passiveHealth: { failures: 10, minimumClients: 3, maxEjected: 10 } })
+  t.is(at(8).pools[1]!.passiveHealth, undefined)
+  t.deepEqual(newerFields(at(8), 8), [])
+})
+
 test("a site rewrites its servers' redirects, and still inherits the listener's response rewrites", (t) => {
   t.like(run({}).document.listeners[0]!.routes, [{ rewriteRedirects: true, rewriteResponse: undefined }])
 })

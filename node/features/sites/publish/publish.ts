@@ -159,6 +159,8 @@ export function poolOf(
     name,
     members: servers.map(({ address, port }, at) => ({ name: `server-${at + 1}`, address, port })),
     healthCheck: { type: scheme, path, host, expectStatus: statuses, ...webCheckTiming },
+    // Ejections are few and short, because the remaining members must carry the load.
+    passiveHealth: { failures: 10, minimumClients: 3, maxEjected: 10, maxEjectionTime: '1m' },
     serveWhenSlow: true,
     abortOnClose: true,
     retries: 3,

@@ -32,8 +32,8 @@ class Bench {
   }
 
   /** One request on a connection of its own; `serve` is the member's part. Returns what the client got. */
-  ask(serve: (member: FakeConnection) => void): string {
-    const client = this.proxy.client()
+  ask(serve: (member: FakeConnection) => void, source?: string): string {
+    const client = this.proxy.client(undefined, source)
     const before = this.proxy.connections.length
     client.receives(request)
     if (this.proxy.connections.length > before) serve(this.proxy.last)
@@ -103,6 +103,42 @@ test('consecutive failures of any kind eject a member, which gets no traffic unt
   bench.passes(10_000)
   t.is(bench.health, 'uu')
   t.is(bench.watch.ejection(0).sinceEpochMs, 0)
+})
+
+/** Sends two requests from each source, so that both of two members get one. */
+function visit(bench: Bench, sources: readonly string[], broken: RegExp): string {
+  for (const source of sources.flatMap((one) => [one, one]))
+    bench.ask((member) => {
+      member.connects()
+      member.receives(answer(broken.test(member.address) ? 500 : 200))
+    }, source)
+  bench.passes(250)
+  return bench.health
+}
+const cautious = { ...base, passiveHealth: { failures: 3, minimumClients: 3 } }
+const visitors = ['198.51.100.1', '198.51.100.2', '2001:db8::1']
+const [first, second, both, neither] = [/10:80/, /11:80/, /:80/, /^$/]
+
+test('with minimumClients, one client cannot eject a member, even with several IPv6 addresses', (t) => {
+  const bench = new Bench(2, cautious)
+  const dualStack = ['198.51.100.1', '198.51.100.1', '2001:db8::1', '2001:db8::2', '2001:db8::3:0:0']
+  t.is(visit(bench, dualStack, first), 'uu')
+  t.is(visit(bench, ['2001:db8:0:1::1'], first), 'eu')
+})
+
+test('with minimumClients, the clients of failures before a success do not count', (t) => {
+  const bench = new Bench(2, cautious)
+  visit(bench, visitors.slice(1), first)
+  visit(bench, ['198.51.100.9'], neither)
+  t.is(visit(bench, Array<string>(5).fill(visitors[0]!), first), 'uu')
+})
+
+test('with minimumClients, a fault of all members ejects none, and the last good member returns early', (t) => {
+  t.is(visit(new Bench(2, cautious), visitors, both), 'uu')
+  const bench = new Bench(2, cautious)
+  t.is(visit(bench, visitors, first), 'eu')
+  t.is(visit(bench, visitors, second), 'uu')
+  t.is(visit(bench, visitors, second), 'ue')
 })
 
 test('aborted and malformed responses count as failures', (t) => {

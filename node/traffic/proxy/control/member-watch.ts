@@ -311,6 +311,7 @@ export class MemberWatch {
         return {
           candidate: weight > 0 && (base === 'up' || base === 'checking'),
           failures: Atomics.load(failures, slot),
+          ...((policy.minimumClients ?? 1) > 1 && { clients: this.#shared.failedClients.count(slot) }),
           failing: failing.has(slot),
         }
       }),

@@ -111,7 +111,7 @@ export class Attempts implements Waiter {
   /** A client address whose persistence entry is looked up at the next pick. */
   #address: Uint8Array | undefined
   #persistent = false
-  /** The client's address, for counting the clients of a draining member. */
+  /** The client's address, for counting the clients of a draining or failing member. */
   #client: Uint8Array | undefined = undefined
   /** The member replaces the client's own, and gets its persistence entry at `confirmMember`. */
   #isReplacement = false
@@ -524,7 +524,7 @@ export class Attempts implements Waiter {
     this.confirmMember()
     const { health } = this.pool!
     this.#trialOf = undefined
-    if (health.counts) health.answered(this.member.slot, status)
+    if (health.counts) health.answered(this.member.slot, status, this.#client)
   }
 
   /** The response is not retried: counts it for the member's errors or latency. */
@@ -557,7 +557,7 @@ export class Attempts implements Waiter {
     shared.addMember(slot, field, 1)
     if (measures) shared.recordFailure(slot)
     if (this.pool!.isAdaptive) shared.estimates.recordFailure(slot, shared.nowMs)
-    if (unhealthy && health.counts) health.failed(slot)
+    if (unhealthy && health.counts) health.failed(slot, this.#client)
   }
 
   /**

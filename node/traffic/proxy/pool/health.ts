@@ -26,6 +26,7 @@ export class PoolHealth {
   readonly #shared: Shared
   readonly #poolSlot: number
   readonly #ejects: boolean
+  readonly #countsClients: boolean
   readonly #failing: readonly number[]
   readonly #circuit: Circuit | undefined
   readonly #closed: boolean
@@ -39,6 +40,7 @@ export class PoolHealth {
     this.#shared = shared
     this.#poolSlot = slot
     this.#ejects = health.ejection !== undefined
+    this.#countsClients = (health.ejection?.minimumClients ?? 1) > 1
     this.#failing = health.failing
     this.#circuit = circuit === undefined ? undefined : new Circuit(shared.circuits, slot * circuitCells, circuit)
     this.#closed = maintenance?.enabled === true
@@ -68,12 +70,12 @@ export class PoolHealth {
   }
 
   /** The response of a member has begun. `slot`: the member's. */
-  answered(slot: number, sent: number): void {
+  answered(slot: number, sent: number, client: Uint8Array | undefined): void {
     // A status above 599 counts as a server error (RFC 9110 §15).
     const status = sent > 599 ? 500 : sent
     const failing = this.#failing
     for (let i = 0; i < failing.length; i += 2) {
-      if (status >= failing[i]! && status <= failing[i + 1]!) return this.failed(slot)
+      if (status >= failing[i]! && status <= failing[i + 1]!) return this.failed(slot, client)
     }
     this.succeeded(slot)
   }
@@ -85,9 +87,10 @@ export class PoolHealth {
   }
 
   /** The connection failed, the response timed out, or it was invalid. */
-  failed(slot: number): void {
+  failed(slot: number, client?: Uint8Array): void {
     if (this.#ejects) {
-      Atomics.add(this.#shared.failures, slot, 1)
+      const isFirst = Atomics.add(this.#shared.failures, slot, 1) === 0
+      if (this.#countsClients) this.#shared.failedClients.note(slot, client, isFirst)
       Atomics.add(this.#shared.failuresTotal, slot, 1)
     }
     this.#circuit?.failed()

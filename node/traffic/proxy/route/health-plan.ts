@@ -39,6 +39,7 @@ export function healthPlan(pool: Pool): HealthPlan {
         ? undefined
         : {
             failures: passiveHealth.failures,
+            minimumClients: passiveHealth.minimumClients ?? 1,
             ejectionMs: durationMs(passiveHealth.ejectionTime),
             maxEjectionMs: durationMs(passiveHealth.maxEjectionTime),
             maxEjected: passiveHealth.maxEjected,

@@ -11,6 +11,7 @@ import { allocateTraffic, Traffic, type TrafficSizes } from '../../../observe/tr
 import { KeyHash } from './rate-table.ts'
 import { allocateConnectionTurns, ConnectionTurns } from './connection-turns.ts'
 import { allocateSourceConnections, SourceConnections } from './source-connections.ts'
+import { allocateFailedClients, FailedClients } from './failed-clients.ts'
 import { allocateStickyClients, StickyClients } from './sticky-clients.ts'
 import { circuitCells } from '../../health/circuit.ts'
 import { estimateBytesPerMember, Estimates } from '../pool/balance/estimates.ts'
@@ -134,6 +135,7 @@ export interface SharedBuffers {
   /** Per member, 1: its remaining connections must be closed. */
   readonly cuts: SharedArrayBuffer
   readonly stickyClients: SharedArrayBuffer
+  readonly failedClients: SharedArrayBuffer
   /** Per pool: the cells of its circuit breaker. */
   readonly circuits: SharedArrayBuffer
   /** Per pool, 1: a member has failed since the main thread last looked. */
@@ -200,6 +202,7 @@ export function allocate(
     failures: new SharedArrayBuffer(2 * 4 * slots.members),
     cuts: new SharedArrayBuffer(slots.members),
     stickyClients: allocateStickyClients(),
+    failedClients: allocateFailedClients(slots.members),
     circuits: new SharedArrayBuffer(4 * circuitCells * slots.pools),
     failedPools: new SharedArrayBuffer(slots.pools),
   }
@@ -241,6 +244,7 @@ export class Shared {
   readonly failures: Int32Array
   /** Failures in all per member. It wraps, so only differences are used. */
   readonly failuresTotal: Int32Array
+  readonly failedClients: FailedClients
   readonly circuits: Int32Array
   readonly #failedPools: Buffer
   readonly #cuts: Uint8Array
@@ -284,6 +288,7 @@ export class Shared {
     this.#reductions = new Uint8Array(buffers.reductions)
     this.failures = new Int32Array(buffers.failures, 0, this.#active.length)
     this.failuresTotal = new Int32Array(buffers.failures, 4 * this.#active.length)
+    this.failedClients = new FailedClients(buffers.failedClients)
     this.circuits = new Int32Array(buffers.circuits)
     this.#failedPools = Buffer.from(buffers.failedPools)
     this.#cuts = new Uint8Array(buffers.cuts)

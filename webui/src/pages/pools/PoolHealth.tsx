@@ -375,6 +375,7 @@ export function PoolTraffic({ pool, pointer }: { readonly pool: Pool; readonly p
       {passive !== undefined && (
         <>
           <SchemaField {...bindPassive.field('failures')} textKey="passive.failures" />
+          <SchemaField {...bindPassive.field('minimumClients')} textKey="passive.clients" />
           <TextField mono {...bindPassive.field('statuses')} textKey="passive.statuses" />
           <SchemaField {...bindPassive.field('ejectionTime')} textKey="passive.time" />
           <SchemaField {...bindPassive.field('maxEjectionTime')} textKey="passive.maxTime" />

@@ -296,6 +296,8 @@ export const pagesEn = {
     ejectHint: 'Ejection is temporary; active checks continue.',
     failures: 'Consecutive failures',
     failuresHint: 'Connection errors, timeouts, failing statuses.',
+    clients: 'Minimum clients',
+    clientsHint: 'The failures must come from this many addresses.',
     statuses: 'Failing status codes',
     statusesHint: 'Such as 500-599.',
     time: 'Ejection time',

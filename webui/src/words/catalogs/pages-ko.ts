@@ -294,6 +294,8 @@ export const pagesKo: WithoutSingular<typeof pagesEn> = {
     ejectHint: '일정 시간 쉬게 합니다. 헬스 체크는 계속합니다.',
     failures: '연속 실패 횟수',
     failuresHint: '연결 실패, 시간 초과, 오류 응답.',
+    clients: '최소 클라이언트 수',
+    clientsHint: '이만큼의 서로 다른 주소에서 실패해야 제외합니다.',
     statuses: '실패로 볼 상태 코드',
     statusesHint: '예: 500-599',
     time: '제외 시간',

@@ -38,7 +38,8 @@ export const remedies: Translation<typeof remediesMessages> = {
   poolEmpty: '느린 멤버도 없으면 503으로 응답합니다. 서버와 헬스 체크를 확인하십시오.',
   standbyLost: '장애가 한 번 더 발생하면 서비스가 중단됩니다. 스탠바이를 복구하고 복제 상태를 확인하십시오.',
   memberDown: '다른 멤버가 트래픽을 처리합니다. 서버를 확인하십시오.',
-  memberFailing: '아직 트래픽을 받고 있습니다. 드레인한 뒤 로그를 확인하십시오.',
+  memberFailing:
+    '아직 트래픽을 받고 있습니다. 드레인한 뒤 로그를 확인하십시오. 이런 멤버를 자동으로 제외하려면 풀에 minimumClients: 3으로 패시브 헬스 체크를 설정하십시오.',
   memberEjected: '패시브 헬스 체크가 일시적으로 제외했습니다. 서버의 로그를 확인하십시오.',
   memberSlow: '부하를 확인하거나 드레인하십시오. 정상적인 지연이라면 풀의 alarms.latencyMs를 더 높게 설정하십시오.',
   circuitOpen: '시험 요청이 성공할 때까지 503으로 응답합니다. 멤버와 로그를 확인하십시오.',
