@@ -45,6 +45,8 @@ export const faultsMessages = defineMessages('faults', {
   takeoverSilent:
     'the steady traffic of {{name}} stopped when {{from}} failed, and announcing the VIPs again did not bring it back',
   noRelay: '{{name}} has no relay path to an address of {{holder}} on {{device}}, so connections there cannot drain',
+  transparentResets: 'listener {{name}} is transparent, and the members’ gateway moves with the VIP',
+  ftpResets: 'the FTP control connections of listener {{name}} cannot move to another node',
   resetsConnections: 'the hand-over resets open connections: {{reason}}',
   moveFailing:
     "requests to {{name}} failed when the VIPs moved here from {{from}}; check this node's access to the members",

@@ -49,5 +49,8 @@ export const Takeover = Type.Object({
   standbys: Type.Array(Standby, {
     description: 'The other ready nodes, the best first. Empty: the VIPs would not be served.',
   }),
+  resets: Type.Optional(
+    Type.Array(Type.Object(text), { description: 'The open connections that any hand-over resets. Absent: none.' }),
+  ),
 })
 export type Takeover = Shape<typeof Takeover>

@@ -30,6 +30,11 @@ export function handOverWarnings(takeovers: Takeovers, to: string, group: string
 
 /** Why open connections would be reset. The target serves no worse, so these refuse neither a hand-over nor an update. */
 export function drainWarnings(takeovers: Takeovers, to: string, group: string): Message[] {
-  const reasons = targetsOf(takeovers, to, group).flatMap(({ noDrain }) => noDrain ?? [])
+  const reasons = [
+    ...targetsOf(takeovers, to, group).flatMap(({ noDrain }) => noDrain ?? []),
+    ...(takeovers ?? []).flatMap(
+      (one) => ((group === '' || one.group === group) && one.holder !== to && one.resets) || [],
+    ),
+  ]
   return distinct(reasons.map((one) => faultsMessages.resetsConnections({ reason: messageAt(one, 'text') })))
 }

@@ -12,6 +12,7 @@ import type { ClusterOverview, ListenerView, NodeView } from '../schemas.ts'
 import { scopeOf } from '../../base/ipc/measurements.ts'
 import { withAnnouncerProblems } from './announcers.ts'
 import { isActivePair, survivorObstacle } from './pair.ts'
+import { undrainable } from './undrainable.ts'
 import { vipListeners } from '../../config/schema/vip-listeners.ts'
 
 /** The part of the control process's status that tells what the nodes could serve. */
@@ -51,11 +52,13 @@ function takeoversOf(overview: ClusterOverview, document: ConfigurationDocument,
     const own = vipListeners(overview).ofAny(overview.vips.flatMap((vip) => (scopeOf(vip) === group ? vip.name : [])))
     return failing.filter((listener) => own.has(listener))
   }
+  const resetsOf = undrainable(overview, document)
   return groups
     .filter(({ name }) => scopes.has(name))
     .map(({ name, holder, standbys }) => ({
       group: name,
       holder,
+      ...resetsOf(name),
       standbys: standbys.flatMap(({ id, wouldBreak: faults }) => {
         const node = overview.nodes.find((one) => one.id === id && one.voter && one.reachable)
         if (node === undefined) return []

@@ -50,7 +50,10 @@ function previewOf({ takeovers = [] }: ClusterOverview, target: string, group: s
   const warnings = standbys
     .flatMap(({ wouldBreak }) => wouldBreak)
     .flatMap(({ kind, text, textCoded }) => (kind === 'quorum' ? [] : [localize(text, textCoded)]))
-  const resets = standbys.flatMap(({ noDrain }) => (noDrain ? localize(noDrain.text, noDrain.textCoded) : []))
+  const resets = [
+    ...standbys.flatMap(({ noDrain }) => noDrain ?? []),
+    ...takeovers.flatMap((one) => ((group === '' || one.group === group) && one.holder !== target && one.resets) || []),
+  ].map(({ text, textCoded }) => localize(text, textCoded))
   return { warnings: [...new Set(warnings)], resets: [...new Set(resets)] }
 }
 

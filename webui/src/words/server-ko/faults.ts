@@ -41,6 +41,8 @@ export const faults: Translation<typeof faultsMessages> = {
     'VIP가 {{from}}에서 이 노드로 이동한 뒤 {{name}}에 클라이언트가 접속하지 못했습니다. 이 노드의 경로와 방화벽, 라우터의 ARP 캐시를 확인하세요',
   takeoverSilent: '{{from}} 장애 이후 {{name}}의 꾸준하던 트래픽이 끊겼으며, VIP를 다시 알려도 돌아오지 않았습니다',
   noRelay: '{{name}}에서 {{holder}}의 {{device}} 주소로 가는 중계 경로가 없어 해당 연결을 드레인할 수 없습니다',
+  transparentResets: '리스너 {{name}}은(는) 투명 모드이며, 멤버의 게이트웨이가 VIP와 함께 이동합니다',
+  ftpResets: '리스너 {{name}}의 FTP 제어 연결은 다른 노드로 옮길 수 없습니다',
   resetsConnections: '절체하면 열려 있는 연결이 리셋됩니다: {{reason}}',
   moveFailing:
     'VIP가 {{from}}에서 이 노드로 이동한 뒤 {{name}}의 요청이 실패했습니다. 이 노드에서 멤버에 접근할 수 있는지 확인하세요',
