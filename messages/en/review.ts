@@ -85,6 +85,32 @@ export const reviewMessages = defineMessages('review', {
   noSubnet:
     'VIP {{name}} cannot be served: {{address}} is in no subnet of {{nodes}}. Correct the address, or set its interface.',
   noInterface: 'VIP {{name}} cannot be served: there is no interface {{device}} on {{nodes}}.',
+  anyProxyHeader:
+    'Listener {{name}} accepts a PROXY header from anyone, so any client can forge its address. List your proxies in `trustedSources`.',
+  anyForwardedHeader:
+    'Listener {{name}} passes forwarding headers from any client to the members, so clients can forge them. Use `forwardedHeaders: append` only behind a proxy, and list it in `clientAddress` with `trustedOnly`.',
+  inventedKeys:
+    'The rate limit of {{name}} does not stop a client that sends a new {{header}} with each request. Against floods, also add a limit by address.',
+  mirrorsWrites:
+    'Route {{name}} also copies requests such as DELETE, with their credentials, to pool {{pool}}. Give that pool its own database, or mirror on a route that matches only GET and HEAD.',
+  tcpCheckForUdp:
+    'Pool {{name}} serves only UDP, but is checked by TCP, so members without that TCP port will be down. Choose a `udp` check, or one for their protocol.',
+  otherAuthority: {
+    one: 'Certificate {{name}} is in use, and will be replaced by one from {{directory}}. Clients must trust that CA.',
+    other:
+      '{{count}} certificates in use, such as {{name}}, will be replaced by ones from {{directory}}. Clients must trust that CA.',
+  },
+  stagingAuthority: {
+    one: 'Certificate {{name}} is in use, and will be replaced by a test certificate from {{directory}}, which browsers reject. Test with a separate account and certificate.',
+    other:
+      '{{count}} certificates in use, such as {{name}}, will be replaced by test certificates from {{directory}}, which browsers reject. Test with a separate account and certificate.',
+  },
+  connectionsKept:
+    'The stricter access lists of listener {{name}} apply only to new connections. A client that is connected now keeps its access until it disconnects.',
+  natCloses: {
+    one: 'Listener {{name}} changes to `forward: nat`, which closes its {{count}} connection.',
+    other: 'Listener {{name}} changes to `forward: nat`, which closes its {{count}} connections.',
+  },
   vipWithdrawn: 'Clients of VIP {{name}} may not be served: {{reason}}.',
   strict:
     'Nothing was changed, because `strict` allows no hard effect. If one is intended, name its id in `accept`: {{ids}}.',

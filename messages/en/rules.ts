@@ -306,6 +306,8 @@ export const rulesMessages = defineMessages('rules', {
     'has no meaning on a listener of protocol tls-passthrough, which does not see where a request ends; `tunnel` ends idle connections',
   redirectSkipsGuards:
     'sends clients to "{{listener}}", which lacks guards of this listener ({{guards}}); unless that is intended, move them and their routes there',
+  proxySkipsGuards:
+    'does not redirect requests that a trusted proxy received over HTTPS, so they skip the guards of "{{listener}}" ({{guards}}); add those to this listener, or move them to a site',
   rewriteReachesGuard:
     'can lead to paths that "{{route}}" guards with `{{guard}}`; unless that is intended, set `rewrite.last` or guard those paths here too',
   fileReachesGuard:

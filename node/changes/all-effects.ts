@@ -15,6 +15,7 @@ import type { Hazard } from './effects/hazard.ts'
 import { exposureHazards } from './exposure/effects.ts'
 import { hazardsOf } from './effects/hazards.ts'
 import { validNamesIn } from './effects/uncovered-hosts.ts'
+import { riskySettings } from './effects/risky-settings.ts'
 import { VipPlacement } from './effects/vip-placement.ts'
 import { withdrawnVips } from './effects/withdrawn-vips.ts'
 import { managerEffects } from './effects/managed-objects.ts'
@@ -102,6 +103,7 @@ async function allEffects(
     ...known,
     ...(await inSlices(exposureHazards(was, now, known, (text) => context.log?.('warn', text)))),
     ...(await inSlices(unfitClientCertificates(active, draft, stores ?? context.state()))),
+    ...(await inSlices(riskySettings(active, draft, overview))),
   ].map(({ message, identity = message.text, ...hazard }: Hazard) =>
     withId({ ...hazard, connections: 0, withinMs: null, ...coded('text', message) }, identity),
   )

@@ -12,6 +12,7 @@ export interface Hazard {
     | 'not-assessed'
     | 'host-without-certificate'
     | 'pool-down'
+    | 'risky-setting'
     | 'vip-without-interface'
     | 'vip-withdrawn'
   readonly object: string

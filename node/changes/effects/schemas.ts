@@ -19,6 +19,7 @@ export const Effect = Type.Object({
     'member-moves',
     'pool-empty',
     'pool-down',
+    'risky-setting',
     'route-shadowed',
     'guard-disabled',
     'guard-removed',

@@ -3,6 +3,7 @@
  * Computed from two documents and the live counters. Pure.
  */
 import { apiMessages } from '../../../messages/en/api.ts'
+import { reviewMessages } from '../../../messages/en/review.ts'
 import { coded, type Message } from '../../../messages/message.ts'
 import { durationMs } from '../../config/values/duration.ts'
 import { sourceTitle } from '../../config/rules/discovery.ts'
@@ -105,6 +106,10 @@ function listenerEffects(before: ConfigurationDocument, after: ConfigurationDocu
           ...coded('text', text),
         },
       ]
+    }
+    if (next.forward === 'nat' && (listener.forward ?? 'proxy') === 'proxy' && connections > 0) {
+      const text = coded('text', reviewMessages.natCloses({ name, count: connections }))
+      return [{ kind: 'listener-moved', object: name, isHard: true, connections, withinMs: 0, ...text }]
     }
     if (next.maxConnections >= connections) return []
     return [

@@ -25,3 +25,14 @@ test('bug: a redirect to an HTTPS listener that lacks the guards of the HTTP lis
   t.deepEqual(warningsWith({}, { routes }), [])
   t.deepEqual(warningsWith({ routes }, { address: '192.0.2.3' }), [])
 })
+
+test('an HTTP listener that serves a trusted proxy without the guards of its HTTPS listener gets a warning', (t) => {
+  const behindProxy = { clientAddress: { trusted: ['198.51.100.0/24'] } }
+  t.regex(
+    warningsWith(behindProxy, { ...behindProxy, routes }).join(),
+    /trusted proxy.*"secure" \(rateLimit, respond\)/,
+  )
+  t.deepEqual(warningsWith({ ...behindProxy, routes }, { ...behindProxy, routes }), [])
+  const onlyRedirects = { ...behindProxy, pool: undefined }
+  t.deepEqual(warningsWith(onlyRedirects, { ...behindProxy, routes }), [])
+})

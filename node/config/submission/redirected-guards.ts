@@ -1,6 +1,7 @@
-/** Warns of guards that stayed on an HTTP listener when its clients were redirected to an HTTPS listener. Pure. */
+/** Warns of guards that only one of an HTTP listener and the HTTPS listener that it redirects to has. Pure. */
 import { rulesMessages } from '../../../messages/en/rules.ts'
 import { coded } from '../../../messages/message.ts'
+import { poolsOfRoutes } from '../rules/pool-maps.ts'
 import type { ConfigurationDocument, Listener, Problem } from '../schema/document.ts'
 import { isDisabled } from '../schema/effective.ts'
 import { guardsOf, isDenyRoute, refusesByRule } from '../values/guards.ts'
@@ -21,12 +22,29 @@ export function redirectedGuards({ listeners }: ConfigurationDocument): Problem[
   return listeners.flatMap((listener, index) => {
     if (listener.redirectToHttps === undefined || isDisabled(listener)) return []
     const target = targets.get(endpointOf(listener, listener.redirectToHttps))
-    const own = guardKindsOf(listener)
-    if (target === undefined || own.size === 0) return []
-    const present = guardKindsOf(target)
-    const guards = [...own].filter((kind) => !present.has(kind)).join(', ')
-    if (guards === '') return []
-    const message = rulesMessages.redirectSkipsGuards({ listener: target.name, guards })
-    return { field: `/listeners/${index}/redirectToHttps`, ...coded('message', message) }
+    if (target === undefined) return []
+    const field = `/listeners/${index}/redirectToHttps`
+    const problems: Problem[] = []
+    const skipped = onlyIn(guardKindsOf(listener), guardKindsOf(target))
+    if (skipped !== '')
+      problems.push({
+        field,
+        ...coded('message', rulesMessages.redirectSkipsGuards({ listener: target.name, guards: skipped })),
+      })
+    // Requests that a trusted proxy received over HTTPS are not redirected.
+    if (listener.clientAddress === undefined || isDisabled(target) || !sharesPool(listener, target)) return problems
+    const guards = onlyIn(guardKindsOf(target), guardKindsOf(listener))
+    if (guards !== '')
+      problems.push({ field, ...coded('message', rulesMessages.proxySkipsGuards({ listener: target.name, guards })) })
+    return problems
   })
+}
+
+const onlyIn = (kinds: Set<string>, others: Set<string>): string =>
+  [...kinds].filter((kind) => !others.has(kind)).join(', ')
+
+function sharesPool(plain: Listener, secure: Listener): boolean {
+  const poolsOf = ({ pool, routes }: Listener): string[] => [...(pool ? [pool] : []), ...poolsOfRoutes(routes, {})]
+  const guarded = new Set(poolsOf(secure))
+  return poolsOf(plain).some((pool) => guarded.has(pool))
 }

@@ -12,6 +12,7 @@ const notable = new Set<Effect['kind']>([
   'not-assessed',
   'requests-admitted',
   'route-shadowed',
+  'risky-setting',
   'access-widened',
   'unknown-hosts-guarded',
 ])

@@ -5,6 +5,7 @@ import { paint, printable, type Terminal } from '../../core/terminal.ts'
 const notable: ReadonlySet<Effect['kind']> = new Set([
   'not-assessed',
   'route-shadowed',
+  'risky-setting',
   'access-widened',
   'unknown-hosts-guarded',
 ])

@@ -74,6 +74,23 @@ export const review: Translation<typeof reviewMessages> = {
   noSubnet:
     'VIP {{name}}을(를) 서비스할 수 없습니다. {{address}}은(는) {{nodes}}의 어느 서브넷에도 속하지 않습니다. 주소를 고치거나 인터페이스를 지정하십시오.',
   noInterface: 'VIP {{name}}을(를) 서비스할 수 없습니다. {{nodes}}에 인터페이스 {{device}}이(가) 없습니다.',
+  anyProxyHeader:
+    '리스너 {{name}}은(는) 누가 보낸 PROXY 헤더든 받으므로 클라이언트가 주소를 위조할 수 있습니다. `trustedSources`에 프록시를 지정하십시오.',
+  anyForwardedHeader:
+    '리스너 {{name}}은(는) 모든 클라이언트의 전달 헤더를 멤버에 넘기므로 클라이언트가 이를 위조할 수 있습니다. `forwardedHeaders: append`는 프록시 뒤에서만 사용하고, `clientAddress`에 그 프록시와 `trustedOnly`를 지정하십시오.',
+  inventedKeys:
+    '{{name}}의 속도 제한은 요청마다 새 {{header}} 값을 보내는 클라이언트를 막지 못합니다. 대량 요청에 대비해 주소별 제한도 추가하십시오.',
+  mirrorsWrites:
+    '라우트 {{name}}은(는) DELETE 같은 요청도 자격 증명과 함께 풀 {{pool}}에 복사합니다. 그 풀에 별도 데이터베이스를 두거나, GET과 HEAD만 받는 라우트에서 미러링하십시오.',
+  tcpCheckForUdp:
+    '풀 {{name}}은(는) UDP만 처리하는데 헬스 체크는 TCP이므로, 해당 TCP 포트가 없는 멤버는 다운됩니다. `udp` 체크나 프로토콜에 맞는 체크를 선택하십시오.',
+  otherAuthority:
+    '사용 중인 인증서 {{count}}개({{name}} 포함)가 {{directory}}에서 발급한 인증서로 교체됩니다. 클라이언트가 이 CA를 신뢰해야 합니다.',
+  stagingAuthority:
+    '사용 중인 인증서 {{count}}개({{name}} 포함)가 브라우저가 거부하는 {{directory}}의 테스트 인증서로 교체됩니다. 별도 계정과 인증서로 테스트하십시오.',
+  connectionsKept:
+    '리스너 {{name}}의 강화된 접근 목록은 새 연결에만 적용됩니다. 지금 연결된 클라이언트는 연결을 끊을 때까지 접근할 수 있습니다.',
+  natCloses: '리스너 {{name}}이(가) `forward: nat`으로 바뀌어 연결 {{count}}개가 닫힙니다.',
   vipWithdrawn: 'VIP {{name}}의 클라이언트가 서비스를 받지 못할 수 있습니다: {{reason}}',
   strict:
     '`strict`는 심각한 영향을 허용하지 않으므로 아무것도 변경하지 않았습니다. 의도한 영향이면 `accept`에 ID를 지정하십시오: {{ids}}',

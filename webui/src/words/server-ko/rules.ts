@@ -286,6 +286,8 @@ export const rules: Translation<typeof rulesMessages> = {
     'tls-passthrough 리스너는 요청이 끝나는 시점을 알 수 없습니다. 무응답 연결은 `tunnel`로 끝내십시오.',
   redirectSkipsGuards:
     '리다이렉트 대상인 "{{listener}}"에는 이 리스너의 보호 설정({{guards}})이 없습니다. 의도한 것이 아니면 해당 설정과 라우트를 그쪽으로 옮기십시오.',
+  proxySkipsGuards:
+    '신뢰하는 프록시가 HTTPS로 받은 요청은 리다이렉트하지 않으므로 "{{listener}}"의 보호 설정({{guards}})을 거치지 않습니다. 이 리스너에도 추가하거나 사이트로 옮기십시오.',
   rewriteReachesGuard:
     '"{{route}}"에서 `{{guard}}` 설정으로 보호하는 경로에 도달할 수 있습니다. 의도한 것이 아니면 `rewrite.last`를 설정하거나 여기에서도 해당 경로를 보호하십시오.',
   fileReachesGuard:

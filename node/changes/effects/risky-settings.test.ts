@@ -1,0 +1,99 @@
+import test from 'ava'
+import { atOnce } from '../../base/slices/steps.ts'
+import type { ConfigurationDocument } from '../../config/schema/document.ts'
+import { validateDocument } from '../../config/validate.ts'
+import { effectsOf } from '../review/connections.ts'
+import { riskySettings } from './risky-settings.ts'
+
+const members = [{ name: 'a', address: '192.0.2.1', port: 123 }]
+const accessLists = [
+  { name: 'one', prefixes: ['198.51.100.1'] },
+  { name: 'two', prefixes: ['198.51.100.1', '198.51.100.2'] },
+]
+
+function documentOf(listener: object, sections: object = {}): ConfigurationDocument {
+  const checked = validateDocument({
+    accessLists,
+    vips: [{ name: 'main', address: '192.0.2.100' }],
+    pools: ['app', 'copy'].map((name) => ({ name, members })),
+    listeners: [{ name: 'web', vip: 'main', port: 443, pool: 'app', ...listener }],
+    ...sections,
+  })
+  if (!checked.ok) throw new Error(JSON.stringify(checked.problems))
+  return checked.document
+}
+
+function found(before: ConfigurationDocument, after: ConfigurationDocument, live: object = {}): string {
+  return atOnce(riskySettings(before, after, { pools: [], listeners: [], ...live }))
+    .map(({ isHard, message, field }) => `${isHard ? 'hard ' : ''}${message.code.replace('review.', '')} ${field}`)
+    .join()
+}
+
+const byKey = { requests: 10, key: 'header', header: 'X-Api-Key' }
+const route = (settings: object) => ({ routes: [{ name: 'api', paths: ['/api'], pool: 'app', ...settings }] })
+const mirror = { pool: 'copy' }
+
+const cases: [expected: string, risky: object, remedy: object][] = [
+  ['anyProxyHeader /listeners/0/trustedSources', { proxyProtocol: 'accept' }, { trustedSources: ['192.0.2.0/24'] }],
+  [
+    'anyForwardedHeader /listeners/0/forwardedHeaders',
+    { forwardedHeaders: 'append' },
+    { clientAddress: { trusted: ['192.0.2.0/24'], trustedOnly: true } },
+  ],
+  ['inventedKeys /listeners/0/rateLimit/key', { rateLimit: byKey }, route({ rateLimit: { requests: 100 } })],
+  ['inventedKeys /listeners/0/routes/0/rateLimit/key', route({ rateLimit: byKey }), { rateLimit: { requests: 100 } }],
+  ['mirrorsWrites /listeners/0/routes/0/mirror', route({ mirror }), route({ mirror, match: { methods: ['GET'] } })],
+]
+for (const [expected, risky, remedy] of cases)
+  test(`${expected} is reported when it is introduced, but not later, and not with its remedy`, (t) => {
+    t.is(found(documentOf({}), documentOf(risky)), expected)
+    t.is(found(documentOf(risky), documentOf({ ...risky, name: 'renamed', maxConnections: 77 })), '')
+    t.is(found(documentOf({}), documentOf({ ...risky, ...remedy })), '')
+  })
+
+test('a TCP check of a pool that serves only UDP is reported, unless it is known to pass', (t) => {
+  const [unused, udp] = [documentOf({ pool: 'copy' }), documentOf({ protocol: 'udp' })]
+  t.is(found(unused, udp), 'tcpCheckForUdp /pools/0/healthCheck/type')
+  t.is(found(udp, documentOf({ protocol: 'udp', port: 123 })), '')
+  t.is(found(unused, udp, { pools: [{ name: 'app', members: [{ name: 'a', health: 'up' }] }] }), '')
+  for (const healthCheck of [{ type: 'udp' }, { type: 'tcp', port: 22 }])
+    t.is(found(unused, documentOf({ protocol: 'udp' }, { pools: [{ name: 'app', members, healthCheck }] })), '')
+})
+
+test('another ACME directory for a certificate in use is reported, and a staging one is hard', (t) => {
+  const at = (host: string, used = 'shop') =>
+    documentOf(
+      { protocol: 'https', tls: { certificates: [used] } },
+      {
+        acme: {
+          accounts: [{ name: 'ca', directory: `https://${host}/directory`, agreeToTerms: true }],
+          certificates: [{ name: 'shop', hosts: ['shop.example.com'] }],
+        },
+      },
+    )
+  t.is(found(at('acme.test'), at('acme-staging.test')), 'hard stagingAuthority /acme')
+  t.is(found(at('acme.test'), at('other.test')), 'otherAuthority /acme')
+  t.is(found(at('acme-staging.test'), at('acme.test')), '')
+  t.is(found(at('acme.test', 'www'), at('acme-staging.test', 'www')), '')
+})
+
+test('stricter access lists are reported only for a listener with open connections', (t) => {
+  const change = (before: object, after: object, connections = 1): string =>
+    found(documentOf(before), documentOf(after), { listeners: [{ name: 'web', connections }] })
+  for (const [loose, strict] of [
+    [{}, { allow: ['one'] }],
+    [{ allow: ['two'] }, { allow: ['one'] }],
+    [{ deny: ['one'] }, { deny: ['two'] }],
+  ] as const) {
+    t.is(change(loose, strict), 'connectionsKept /listeners/0')
+    t.deepEqual([change(strict, loose), change(strict, strict), change(loose, strict, 0)], ['', '', ''])
+  }
+})
+
+test('a change from proxy to nat is a hard effect while there are connections, and the way back is none', (t) => {
+  const [proxy, nat] = [documentOf({ protocol: 'tcp' }), documentOf({ protocol: 'tcp', forward: 'nat' })]
+  const live = (connections: number) =>
+    ({ pools: [], listeners: [{ name: 'web', connections }] }) as unknown as Parameters<typeof effectsOf>[2]
+  t.like(effectsOf(proxy, nat, live(3)), [{ kind: 'listener-moved', isHard: true, connections: 3, withinMs: 0 }])
+  t.deepEqual([...effectsOf(proxy, nat, live(0)), ...effectsOf(nat, proxy, live(3))], [])
+})
