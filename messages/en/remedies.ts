@@ -112,6 +112,8 @@ export const remediesMessages = defineMessages('remedies', {
   noWitness: 'Add a witness.',
   clusterPassive:
     'A test of a backup needs no action. To replace the original cluster, shut it down and run `haechi activate`.',
+  severalPrimaries:
+    'A former primary can get writes although its data is old. Stop it or make it a replica, unless these members share their data.',
   singleNode: 'There is no failover. Add a second node and a witness.',
   fenceLimited: 'The kernel still enforces the lease. Do not flush nftables on this host, or use Linux 6.9 or later.',
   ioUringUnavailable: 'All features work. Fix the cause and restart the node, or accept it with HAECHI_TRANSPORT=net.',

@@ -100,6 +100,7 @@ export const advisories = [
   'node-outdated',
   'no-witness',
   'single-node',
+  'several-primaries',
   'storage-rewritten',
   'fence-limited',
   'io-uring-unavailable',

@@ -107,6 +107,7 @@ export const catalogue: Readonly<Record<Condition, AlarmEntry> & Record<Advisory
   'control-stalled': advisory('node'),
   'no-witness': advisory('cluster'),
   'single-node': advisory('cluster'),
+  'several-primaries': advisory('pool'),
   // Limits of a host.
   'storage-rewritten': advisory('node'),
   'fence-limited': advisory('node'),

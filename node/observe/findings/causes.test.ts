@@ -89,6 +89,8 @@ const cases = {
     { ...witness({ reachable: false, report: null }), vips: [{ name: 'v', holder: '', error: '' }] },
     'critical vip-unheld v, warning witness-gone w',
   ],
+  'a former primary that has returned': [database(up('1.1'), up('1.2')), 'info several-primaries db'],
+  'a primary and its standby': [database(up('1.1'), standby('1.2')), ''],
   'only standbys': [database(standby('1.1'), standby('1.2')), 'critical pool-empty db'],
   'a member much slower than its peer': [pools(timed(20, 400), timed(20, 400)), 'warning member-slow p0/m1.1 +1'],
   'a single member that takes seconds': [pools(timed(4000)), 'info member-slow p0/m1.0'],

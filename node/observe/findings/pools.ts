@@ -116,7 +116,18 @@ function* checkPool(pool: PoolView, usage: Usage): Generator<Finding> {
         ...impact('pool-errors', hasErrors),
       })
   }
+  if (pool.up > 1) yield* checkPrimaries(pool, usage.pools.get(name))
   if (members.some(isSuspect) && !isPoolEmpty(pool)) yield* checkMembers(pool, usage.pools.get(name))
+}
+
+/** MySQL is left out, because all servers of a Galera cluster take writes. */
+function* checkPrimaries({ name, members }: PoolView, settings: Pool | undefined): Generator<Finding> {
+  const check = settings?.healthCheck
+  if (check?.role !== 'primary' || (check.type !== 'postgresql' && check.type !== 'redis')) return
+  const servers = new Set(members.filter(({ health }) => health === 'up').map(serverOf))
+  if (servers.size < 2) return
+  // The members may be connection poolers in front of one server, so this does not degrade the cluster.
+  yield finding('info', 'several-primaries', name, { detail: [...servers].join(', '), pools: [name] })
 }
 
 function emptyPool(pool: PoolView): Finding {
