@@ -1,6 +1,7 @@
 /**
  * Factory reset: at the next boot, before any Haechi service runs, erases this machine's state from the data partition.
- * The release stays. After a power loss, the following boot erases the rest.
+ * The release and the digests of retired seeds stay.
+ * After a power loss, the following boot erases the rest.
  *
  * The agent writes the marker. If it exists, `haechi-factory-reset.service` runs this file to erase the data.
  *
@@ -10,7 +11,11 @@ import { existsSync } from 'node:fs'
 import { mkdir, readdir, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { replaceFile, syncDirectory } from '../../consensus/storage/durable-file.ts'
+import type { ClusterOverview } from '../../node/api/contract/types.ts'
+import { hasLostIdentity } from '../first-boot/order.ts'
 import { resetMarker } from '../first-boot/reset-marker.ts'
+import { retiredSeedsFile, retireSeed } from '../first-boot/used-seeds.ts'
+import { requestNode } from './node-request.ts'
 import { Refusal } from './refusal.ts'
 
 export interface ResetPlaces {
@@ -41,7 +46,18 @@ export async function demandFactoryReset(places: ResetPlaces): Promise<void> {
   }
   const directory = join(data, 'appliance')
   await mkdir(directory, { recursive: true, mode: 0o700 })
+  if (await mayLeaveCluster(join(data, 'haechi'))) await retireSeed(directory)
   await replaceFile(directory, resetMarker, 'Everything on this partition is erased at the next start.\n', 0o600)
+}
+
+/** Whether a cluster may continue without this machine. If its node does not respond, that is assumed. */
+async function mayLeaveCluster(directory: string): Promise<boolean> {
+  if (!existsSync(join(directory, 'identity.json')) && !hasLostIdentity(directory)) return false
+  const options = { method: 'GET', path: '/status', timeoutMs: 3000 } as const
+  const response = await requestNode(join(directory, 'api.sock'), options, '').catch(() => undefined)
+  if (response?.status !== 200) return true
+  const { nodes } = response.body as ClusterOverview
+  return nodes.length !== 1 || !nodes[0]!.self
 }
 
 /** Removes the marker after a failed reboot request, so that a later reboot does not erase the machine. */
@@ -59,7 +75,8 @@ export async function erase(data: string): Promise<void> {
   for (const folder of ['log', 'tmp', 'spool']) await empty(join(data, 'var', folder))
   const appliance = join(data, 'appliance')
   for (const name of await readdir(appliance))
-    if (name !== resetMarker) await rm(join(appliance, name), { recursive: true, force: true })
+    if (name !== resetMarker && name !== retiredSeedsFile)
+      await rm(join(appliance, name), { recursive: true, force: true })
   for (const directory of [data, appliance]) await syncDirectory(directory)
   await rm(join(appliance, resetMarker), { force: true })
   await syncDirectory(appliance)

@@ -1,7 +1,9 @@
 import test from 'ava'
 import { mkdir, mkdtemp, readFile, rm, symlink, writeFile } from 'node:fs/promises'
+import { createServer } from 'node:http'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { demandFactoryReset, erase } from '../agent/factory-reset.ts'
 import type { Settings } from '../settings/schema.ts'
 import { loadSettings } from '../settings/store.ts'
 import { boot } from './boot.ts'
@@ -116,6 +118,50 @@ test('a machine is not set up while a factory reset is unfinished', async (t) =>
     (await readFile(join(fake.root, 'data-lost'), 'utf8')).length > 0,
     'for the menu, the agent and the health gate',
   )
+})
+
+/** @param nodes what the node reports as its cluster; without it, the node does not respond */
+async function resetMember({ root, directory }: { root: string; directory: string }, nodes?: object[]): Promise<void> {
+  await writeFile(join(directory, 'identity.json'), '{}')
+  const node = createServer((_request, response) =>
+    response.setHeader('content-type', 'application/json').end(JSON.stringify({ nodes })),
+  )
+  if (nodes !== undefined) await new Promise<void>((resolve) => node.listen(join(directory, 'api.sock'), resolve))
+  await demandFactoryReset({ data: root, dataLostFile: join(root, 'data-lost') })
+  node.close().closeAllConnections()
+  await erase(root)
+}
+
+const createSeed = `hostname: node1\ncluster: { create: { secret: "${secret}" } }`
+
+test('bug: after a factory reset, the seed that created a cluster does not create a second one', async (t) => {
+  for (const nodes of [[{ self: true }, { self: false }], undefined]) {
+    await using fake = await machine()
+    await fake.start(createSeed)
+    await resetMember(fake, nodes)
+    for (const _boot of [1, 2]) {
+      t.regex(await fake.start(createSeed), /was not applied: it created a cluster before/)
+      t.regex(readOrder(fake.directory)!.fault!, /Join it/)
+      t.deepEqual(readOrder(fake.directory)!.cluster, {})
+    }
+    await resetMember(fake, [{ self: true }])
+    t.regex(await fake.start(createSeed), /was not applied/, 'also after another reset')
+    t.regex(await fake.start(createSeed.replace('9f86', '0000')), /^Settings taken/)
+    t.is(readOrder(fake.directory)!.fault, undefined)
+  }
+})
+
+test('after a factory reset, a seed applies again if it joins, or if its cluster had no other machine', async (t) => {
+  const joinSeed = `hostname: node2\ncluster: { join: { address: 10.0.0.11, secret: "${secret}" } }`
+  for (const [yaml, nodes] of [
+    [joinSeed, [{ self: false }, { self: true }]],
+    [createSeed, [{ self: true }]],
+  ] as const) {
+    await using fake = await machine()
+    await fake.start(yaml)
+    await resetMember(fake, [...nodes])
+    t.regex(await fake.start(yaml), /^Settings taken/)
+  }
 })
 
 test('damaged settings are put aside, and a log without identity is left alone', async (t) => {

@@ -2,11 +2,10 @@
  * Applies the settings, from a seed or as stored, at each boot before the network starts. No error is fatal: it is
  * shown on the screen, and the machine uses DHCP on its first interface so that an operator can fix it.
  */
-import { createHash, randomBytes } from 'node:crypto'
+import { randomBytes } from 'node:crypto'
 import { existsSync } from 'node:fs'
 import { mkdir, readFile, rename, writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
-import { replaceFile } from '../../consensus/storage/durable-file.ts'
 import { resetMarker } from './reset-marker.ts'
 import { type Applied, applySettings } from '../settings/apply.ts'
 import type { NumberedCard } from '../settings/cards.ts'
@@ -16,6 +15,7 @@ import type { Settings } from '../settings/schema.ts'
 import { loadSettings, saveSettings, settingsFile } from '../settings/store.ts'
 import { growData } from './grow.ts'
 import { hasLostIdentity, nodeDirectory, orderOf, readOrder, removeOrder, writeOrder } from './order.ts'
+import { isTaken, rememberTaken, wouldCreateAgain } from './used-seeds.ts'
 import { findSeed, type FoundSeed } from './volumes.ts'
 
 export interface BootOptions {
@@ -74,9 +74,12 @@ export async function boot(options: BootOptions = {}): Promise<void> {
       return undefined
     })
     // Apply each seed only once, so that later changes are not overwritten.
-    if (found !== undefined && !(await isTaken(settingsPath, found))) {
+    if (found !== undefined && !(await isTaken(dirname(settingsPath), found))) {
       const { seed, device } = found
-      if (seed.ok) {
+      if (await wouldCreateAgain(dirname(settingsPath), found)) {
+        fault = `The seed on ${device} was not applied: it created a cluster before the factory reset, and that cluster may still run. Join it (j). To create a new cluster, give the seed a new secret and restart.`
+        say(fault)
+      } else if (seed.ok) {
         say(`Settings taken from ${seed.file} on ${device}.`)
         for (const notice of seed.notices) say(notice)
         await leaveNotices(dirname(dataLostFile), seed.notices).catch((error: Error) => say(error.message))
@@ -86,7 +89,7 @@ export async function boot(options: BootOptions = {}): Promise<void> {
         // Cluster settings go only into the order, deleted after use. Written first: a power cut then rereads the seed.
         await writeOrder({ name: hostname, card: 'card1', cluster }, directory)
         await saveSettings(kept, settingsPath)
-        await remember(settingsPath, found)
+        await rememberTaken(dirname(settingsPath), found)
       } else {
         say(`The seed on ${device} has a fault and was not applied:`)
         for (const problem of seed.problems.slice(0, 20)) say(`  ${problem}`)
@@ -141,16 +144,4 @@ function defaults(): Settings {
 /** A random host name, because several machines may boot without a seed on one network. */
 function newName(): string {
   return `haechi-${randomBytes(3).toString('hex')}`
-}
-
-const takenFile = (settingsPath: string): string => join(dirname(settingsPath), 'seed-taken')
-const digest = ({ text }: FoundSeed): string => createHash('sha256').update(text).digest('hex')
-
-async function isTaken(settingsPath: string, found: FoundSeed): Promise<boolean> {
-  return (await readFile(takenFile(settingsPath), 'utf8').catch(() => '')).trim() === digest(found)
-}
-
-async function remember(settingsPath: string, found: FoundSeed): Promise<void> {
-  await mkdir(dirname(settingsPath), { recursive: true, mode: 0o700 })
-  await replaceFile(dirname(settingsPath), 'seed-taken', `${digest(found)}\n`, 0o600)
 }
