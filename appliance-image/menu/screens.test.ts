@@ -199,6 +199,10 @@ test('the restart confirmation states the effect on clients', (t) => {
     asked({ members: [node1, { ...node2, reachable: false }, w1] }),
     'Without this machine the cluster has NO MAJORITY: no VIP is held until it is back.',
   )
+  t.regex(
+    asked({ members: [node1, { ...node2, reachable: false }, { ...w1, reachable: false }] }),
+    /^It serves WITHOUT A MAJORITY\. After a restart it holds no VIP until a majority is back/,
+  )
   t.regex(asked({ members: [node1, node2] }), /NO MAJORITY/)
   t.regex(asked({ members: [node1, node2], quorum: { anchorsOnStop: true } }), /another node takes over first/)
   t.deepEqual(pressed(press(start(well), '5'), 'y').task, { kind: 'restart' })

@@ -381,6 +381,9 @@ function effectsOf({ facts, ...model }: Model): readonly string[] {
   if (facts === undefined || facts.node.state !== 'up') return []
   const { effects } = wordsOf({ facts, ...model })
   const held = heldHere(facts).length
+  const { id, members } = facts.node
+  const present = members.filter((member) => member.id === id || member.reachable).length
+  if (held > 0 && present * 2 <= members.length) return [effects.servesAlone]
   if (!isMajorityWithout(facts) && !leavesAnchor(facts)) return [effects.noMajority]
   return [held === 0 ? effects.none : hasStandIn(facts) ? effects.handsOver(held) : effects.cutsOff(held)]
 }

@@ -287,6 +287,8 @@ export const en = {
     handsOver: (count: number) => `It holds ${plural(count, 'VIP')}: another node takes over first.`,
     cutsOff: (count: number) =>
       `It holds ${plural(count, 'VIP')} and NO OTHER NODE can take over: clients are cut off until it is back.`,
+    servesAlone:
+      'It serves WITHOUT A MAJORITY. After a restart it holds no VIP until a majority is back, or you let it serve alone (a).',
     noMajority: 'Without this machine the cluster has NO MAJORITY: no VIP is held until it is back.',
     none: 'It holds no VIP: clients are not affected.',
   },
