@@ -11,7 +11,7 @@ import { makeDisk } from './disk.ts'
 import { makeOva, makeQcow2, makeVhdx } from './convert.ts'
 import type { BuildOptions, Format } from './formats.ts'
 import { makeInstaller } from './installer.ts'
-import { keyringOf, signingCertificate } from './keys.ts'
+import { keyringOf, keyringWarning, signingCertificate } from './keys.ts'
 import { billOfMaterials } from './materials.ts'
 import { shippedModules } from './modules.ts'
 import { cacheFolder, outputFolder, repository } from './places.ts'
@@ -57,6 +57,8 @@ async function buildSlot(
   const materials = billOfMaterials(release, base.packages, await shippedModules())
   const tree = join(folder, 'root')
   const keyring = await keyringOf(signer)
+  const warning = keyringWarning(keyring, signer)
+  if (warning !== undefined) console.log(`  ${warning}`)
   await step('root file system', () => assembleRoot(tree, { base, release, keyring, materials, overlay }))
   const slot = await step('slot: ext4 and dm-verity', () =>
     makeSlotImage(tree, join(folder, slotImageName), release.version, epochOf(release)),

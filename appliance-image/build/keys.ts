@@ -80,6 +80,14 @@ export async function keyringOf(signer: X509Certificate): Promise<string> {
   return [...new Set([signer, ...authorities].map(String))].join('')
 }
 
+/** A warning if the keyring lets others than the holder of the signer's key sign updates. */
+export function keyringWarning(keyring: string, signer: X509Certificate): string | undefined {
+  const others = authoritiesIn(keyring).filter(({ raw }) => !raw.equals(signer.raw))
+  if (others.length === 0) return undefined
+  const names = others.map(({ subject }) => subject.replaceAll('\n', ', ')).join('; ')
+  return `Warning: this image accepts updates signed with any S/MIME or general-purpose certificate from ${names}. To trust only your key, remove the chain from signing.crt.`
+}
+
 /** Writes `FILE.sig`, to be checked with `openssl dgst -sha256 -verify`. */
 export async function sign(file: string): Promise<void> {
   await run('openssl', ['dgst', '-sha256', '-sign', keyFile, '-out', `${file}.sig`, file])
