@@ -111,6 +111,10 @@ export const reviewMessages = defineMessages('review', {
     one: 'Listener {{name}} changes to `forward: nat`, which closes its {{count}} connection.',
     other: 'Listener {{name}} changes to `forward: nat`, which closes its {{count}} connections.',
   },
+  pairSplitBrain:
+    'If the two nodes lose all contact while clients reach both, both serve the VIPs. A witness gives failover without this risk.',
+  vipStillAnnounced:
+    'VIP {{name}} becomes active-passive, but the cluster cannot reach {{nodes}}, which may keep announcing it. Reconnect or power off these nodes first.',
   vipWithdrawn: 'Clients of VIP {{name}} may not be served: {{reason}}.',
   strict:
     'Nothing was changed, because `strict` allows no hard effect. If one is intended, name its id in `accept`: {{ids}}.',

@@ -17,6 +17,7 @@ import { hazardsOf } from './effects/hazards.ts'
 import { validNamesIn } from './effects/uncovered-hosts.ts'
 import { riskySettings } from './effects/risky-settings.ts'
 import { VipPlacement } from './effects/vip-placement.ts'
+import { splitBrainRisks } from './effects/split-brain.ts'
 import { withdrawnVips } from './effects/withdrawn-vips.ts'
 import { managerEffects } from './effects/managed-objects.ts'
 import { withListCopies } from '../state/list-copies.ts'
@@ -99,6 +100,7 @@ async function allEffects(
   const known = await inSlices(hazardsOf(before, after, facts))
   const hazards = [
     ...(await context.services.get(VipPlacement).hazards(active.vips, draft.vips)),
+    ...splitBrainRisks(active, draft, overview),
     ...withdrawnVips(active, effectiveDocument(after), overview),
     ...known,
     ...(await inSlices(exposureHazards(was, now, known, (text) => context.log?.('warn', text)))),

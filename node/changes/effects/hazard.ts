@@ -15,6 +15,7 @@ export interface Hazard {
     | 'risky-setting'
     | 'vip-without-interface'
     | 'vip-withdrawn'
+    | 'split-brain'
   readonly object: string
   /** A JSON pointer into the draft. */
   readonly field: string

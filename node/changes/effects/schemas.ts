@@ -29,6 +29,7 @@ export const Effect = Type.Object({
     'host-without-certificate',
     'vip-without-interface',
     'vip-withdrawn',
+    'split-brain',
     'managed-removed',
     'managed-changed',
     'requests-refused',

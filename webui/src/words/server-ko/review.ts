@@ -91,6 +91,10 @@ export const review: Translation<typeof reviewMessages> = {
   connectionsKept:
     '리스너 {{name}}의 강화된 접근 목록은 새 연결에만 적용됩니다. 지금 연결된 클라이언트는 연결을 끊을 때까지 접근할 수 있습니다.',
   natCloses: '리스너 {{name}}이(가) `forward: nat`으로 바뀌어 연결 {{count}}개가 닫힙니다.',
+  pairSplitBrain:
+    '두 노드가 서로 통신하지 못하는데 클라이언트는 양쪽에 연결할 수 있으면 두 노드가 모두 VIP를 서비스합니다. 위트니스를 추가하면 이 위험 없이 페일오버할 수 있습니다.',
+  vipStillAnnounced:
+    'VIP {{name}}이(가) 액티브-패시브로 바뀌지만, 연결할 수 없는 {{nodes}}이(가) 계속 광고할 수 있습니다. 먼저 해당 노드를 다시 연결하거나 전원을 끄십시오.',
   vipWithdrawn: 'VIP {{name}}의 클라이언트가 서비스를 받지 못할 수 있습니다: {{reason}}',
   strict:
     '`strict`는 심각한 영향을 허용하지 않으므로 아무것도 변경하지 않았습니다. 의도한 영향이면 `accept`에 ID를 지정하십시오: {{ids}}',
