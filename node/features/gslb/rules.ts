@@ -5,6 +5,7 @@ import type { ProblemList } from '../../config/schema/complete.ts'
 import type { ConfigurationDocument } from '../../config/schema/document.ts'
 import { gslbLimits, type GslbZone } from './schema.ts'
 import { canonicalName } from '../../config/values/zone-name.ts'
+import { ipv6OnlySites } from './rules/families.ts'
 import { checkDnsListeners } from './rules/listener.ts'
 import { checkSites } from './rules/sites.ts'
 import { checkTargets } from './rules/targets.ts'
@@ -14,6 +15,7 @@ import type { ConfiguredPort } from '../../config/values/port-use.ts'
 
 export const gslbRules: FeatureRules = {
   check: checkGslb,
+  warnings: ipv6OnlySites,
   ports: reportPorts,
   notTestable: { dns: gslbMessages.notTestable() },
 }

@@ -36,6 +36,8 @@ export const gslbMessages = defineMessages('gslb', {
   invalidTarget: 'must be a host name, without a wildcard, scheme or port, and not an address',
   glueMissing: '{{name}} is inside the zone and needs an A or AAAA record',
   targetTwice: '{{address}} is already a target of this name',
+  siteWithoutIpv4:
+    'site {{site}} has no IPv4 target for {{name}}, so IPv4 clients get no address when the other sites are down or drained; add one',
   noScripts: 'targets cannot be checked by a script',
   listenerNeedsSite: 'is required with `listener`',
   siteNeedsListener: 'is required with `site`: the listener whose health the site reports',

@@ -37,6 +37,8 @@ export const gslb: Translation<typeof gslbMessages> = {
   invalidTarget: '주소가 아닌 호스트 이름이어야 하며 와일드카드, 스킴, 포트를 쓸 수 없습니다.',
   glueMissing: '{{name}}은(는) 영역 안에 있으므로 A 또는 AAAA 레코드가 필요합니다.',
   targetTwice: '{{address}}은(는) 이미 이 이름의 대상입니다.',
+  siteWithoutIpv4:
+    '사이트 {{site}}에 {{name}}의 IPv4 대상이 없어, 다른 사이트가 다운되거나 드레인되면 IPv4 클라이언트가 주소를 받지 못합니다. IPv4 대상을 추가하십시오.',
   noScripts: '대상은 스크립트로 검사할 수 없습니다.',
   listenerNeedsSite: '`listener`를 지정하면 필수입니다.',
   siteNeedsListener: '`site`를 지정하면 필수입니다. 사이트가 상태를 보고할 리스너입니다.',
