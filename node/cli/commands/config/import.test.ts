@@ -126,6 +126,12 @@ test('a proxy configuration and its keepalived.conf merge in either order, with 
   t.is((await run(t, ['a.cfg', 'a.cfg'], files)).code, 2)
 })
 
+test('the report says to stop keepalived only if VIPs were imported from it', async (t) => {
+  const files = { 'a.cfg': haproxy, 'k.conf': vrrp }
+  for (const argv of [['k.conf'], ['a.cfg', 'k.conf']]) t.regex((await run(t, argv, files)).err, /^Stop keepalived/m)
+  t.notRegex((await run(t, ['a.cfg'], files)).err, /keepalived/)
+})
+
 test('blocking notes come first in the report, the YAML and JSON, and name the included file', async (t) => {
   const files = {
     'k.conf': 'novel\nvirtual_server 192.0.2.1 80 {\n  include db*.conf\n}\n',

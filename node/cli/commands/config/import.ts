@@ -134,6 +134,9 @@ async function run(
       () => '',
     )
   } else terminal.err(report(input, made, options.verbose === true, terminal))
+  const { vips = [] } = made.document as { readonly vips?: readonly unknown[] }
+  if (!json && (format === 'keepalived' || keepalived !== undefined) && vips.length > 0)
+    terminal.err('Stop keepalived on all machines before you apply the VIPs: Haechi does not speak VRRP.\n')
   if (problems.length > 0) {
     const lines = problems.map(({ field, message }) => printable(`${field === '' ? '' : `${field}: `}${message}`))
     throw new Failure(
