@@ -25,6 +25,8 @@ export const alarmsMessages = defineMessages('alarms', {
   storageDamaged: 'its data files are missing or damaged',
   storageFailing: 'the disk is full or reports errors',
   diskSpace: '{{count}} MiB are free',
+  overloadedByQuota:
+    'not enough CPU time for {{busy}} of {{total}} proxy workers: the CPU quota is used up, which in a cluster can move the VIPs; use a CPU set instead',
   overloaded: 'not enough CPU time for {{busy}} of {{total}} proxy workers',
   memoryHigh: 'memory use is near the limit of {{limit}} MiB, so idle connections are closed',
   memoryCritical: 'memory use is near the limit of {{limit}} MiB, so new connections are rejected',

@@ -34,6 +34,8 @@ export const alarms: Translation<typeof alarmsMessages> = {
   storageDamaged: '데이터 파일이 없거나 손상되었습니다.',
   storageFailing: '디스크가 가득 찼거나 오류를 보고합니다.',
   diskSpace: '남은 공간 {{count}} MiB',
+  overloadedByQuota:
+    '프록시 워커 {{total}}개 중 {{busy}}개의 CPU 시간이 부족합니다. CPU 할당량이 소진되어 클러스터에서는 VIP가 이동할 수 있으므로 대신 CPU 집합(cpuset)을 사용하십시오',
   overloaded: '프록시 워커 {{total}}개 중 {{busy}}개의 CPU 시간이 부족합니다',
   memoryHigh: '메모리 사용량이 한도 {{limit}} MiB에 가까워 유휴 연결을 닫습니다',
   memoryCritical: '메모리 사용량이 한도 {{limit}} MiB에 가까워 새 연결을 거부합니다',
