@@ -204,8 +204,7 @@ function record(entry: Entry, { shape: sent, status }: Observation): boolean {
 function looksLikeUser(entry: Entry): boolean {
   if (entry.hasOverflowed || entry.passed === 0) return false
   const source = sourceOf(entry)
-  const isEvidence = (group: Group): boolean =>
-    group.successes > 0 && [undefined, 'anonymous-form'].includes(doubtOf(group, source))
+  const isEvidence = (group: Group): boolean => group.successes > 0 && doubtOf(group) === undefined
   return source.groups.some(isEvidence) && distrustOf(source) === undefined
 }
 

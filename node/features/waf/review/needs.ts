@@ -18,7 +18,7 @@ import {
 } from './matches.ts'
 
 /** Warnings and notices in versions 3 and 4: one of them stays below the default threshold. */
-const minorRules = new Set(
+export const minorRules: ReadonlySet<number> = new Set(
   [100, 180, 190, 210, 220, 230, 240, 250, 260, 300, 310, 311, 320, 330, 350, 660].map((n) => 920_000 + n),
 )
 /** The body has no type. This is a notice in version 3. Version 4 makes it critical, and also matches 920640. */

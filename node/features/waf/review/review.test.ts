@@ -179,11 +179,50 @@ test("an anonymous scanner behind the user's address neither adds nor removes a 
   t.deepEqual(proposed(visit([scan, save, probe({ hasCredentials: false })])), [content])
 })
 
-test('a public form needs three ordinary visitors, or one that is trusted', (t) => {
+test('bug: visitors without credentials open no field, however many they are, unless one is trusted', (t) => {
   const store = new EvidenceStore()
-  for (const client of ['a', 'b']) visit([probe({ hasCredentials: false })], { client, store })
-  t.deepEqual([proposed(store).length, proposed(store, [], ['a']).length], [0, 1])
-  t.is(proposed(visit([probe({ hasCredentials: false })], { store })).length, 1)
+  for (const client of 'abcde') visit([probe({ hasCredentials: false })], { client, store })
+  t.deepEqual([proposed(store), proposed(store, [], ['a'])], [[], [{ freeText: 'arg:q', path: '/search' }]])
+})
+
+test('bug: a visitor with the cookie of a sign-in page opens no user name or password, unless trusted', (t) => {
+  const names = ['_user', '_pass', 'username', 'user_name', 'log', 'pwd', 'json.email', 'user[login]', 'wpPassword']
+  for (const one of [
+    ...names.map((name) => request('POST /', { [`arg:${name}`]: sqli })),
+    ...['/api/login', '/users/sign_in', '/wp-login.php'].map((path) => request(`POST ${path}`, { TX: 200_002 })),
+  ]) {
+    const store = visit([one])
+    t.deepEqual([proposed(store), reviewOf(store).setAside[0]?.reason], [[], 'anonymous'], JSON.stringify(one))
+    t.is(proposed(store, [], ['user']).length, 1)
+  }
+  for (const name of ['blog', 'changelog', 'mail_body', 'user[bio]'])
+    t.is(proposed(visit([request('POST /a', { [`arg:${name}`]: xss })])).length, 1, name)
+})
+
+test('bug: an anonymous upload that got 201 opens neither a POST nor the whole site', (t) => {
+  const stored = (line: string, rule: number, contentType: string) =>
+    visit([request(line, { TX: rule }, { hasCredentials: false, origin: 'none', status: 201, contentType })])
+  for (const store of [
+    stored('POST /api/sessions', 200_002, 'application/json'),
+    stored('POST /api/sessions', 920_420, 'text/plain'),
+    stored('POST /api/sessions', 920_480, 'application/json'),
+    stored('POST /api', 920_420, 'application/vnd.shop+json'),
+    stored('PUT /', 911_100, 'application/json'),
+  ])
+    t.deepEqual([proposed(store), reviewOf(store).setAside[0]?.reason], [[], 'anonymous'])
+  t.deepEqual(proposed(stored('PUT /up/7', 920_420, 'image/png')), [
+    { files: true, method: 'PUT', pathPattern: '/up/*' },
+  ])
+})
+
+test('bug: a common refusal of anonymous clients or of a sign-in warns that they may be attackers', (t) => {
+  const warns = (one): boolean => {
+    const store = new EvidenceStore()
+    for (const client of 'abc') visit([one], { client, store })
+    return /may be attackers/.test(atOnce(commonRefusals([store.evidenceOf(['web/blog'])], []))[0]!.givesUp)
+  }
+  const signIn = request('POST /', { 'arg:_user': sqli })
+  t.deepEqual([save, probe({ hasCredentials: false }), signIn].map(warns), [false, true, true])
 })
 
 test('a refusal is shown once three otherwise successful clients got it, until it is excluded', (t) => {

@@ -10,7 +10,6 @@ import { needsOf } from './needs.ts'
 import { distrustOf, doubtOf } from './trust.ts'
 import type { Evidence, Group, Reason, Review, Source } from './views.ts'
 
-const minAnonymousClients = 3
 /** A refusal is shown if so many clients got it, each with at least so many successful requests. */
 const commonRefusal = { clients: 3, successes: 5 }
 const maxExamples = 5
@@ -31,7 +30,7 @@ const causes: Readonly<Record<Reason, () => Message>> = {
 interface Judged extends Group {
   readonly client: string
   readonly needs: readonly WafExclusion[]
-  readonly reason: ReturnType<typeof doubtOf>
+  readonly reason: Reason | undefined
 }
 
 /** @param existing the site's exclusions. @param trusted clients that the operator vouches for */
@@ -42,7 +41,7 @@ export function* review(
 ): Steps<Review> {
   const sources = joinSources(nodes.flatMap((node) => node.sources))
   const bySource = yield* mapSteps(sources, (source) => judge(source, trusted.includes(source.client)))
-  const judged = yield* mapSteps(withAnonymousSettled(bySource.flat()), (one) => ({
+  const judged = yield* mapSteps(bySource.flat(), (one) => ({
     ...one,
     needs: one.needs.filter((need) => !existing.some((stored) => covers(stored, need))),
   }))
@@ -57,7 +56,7 @@ export function* review(
 
 /**
  * What `block` mode has refused to many clients that otherwise succeed. These are no proposals, because the application
- * has never accepted the requests, and anonymous clients count too.
+ * has never accepted the requests, and anonymous clients count too, with a warning.
  */
 export function* commonRefusals(
   nodes: readonly Evidence[],
@@ -69,7 +68,7 @@ export function* commonRefusals(
       return []
     return groups.map((group) => {
       const needs = (needsOf(group.shape) ?? []).filter((need) => !existing.some((stored) => covers(stored, need)))
-      return { ...group, successes: 0, client, needs, reason: undefined }
+      return { ...group, successes: 0, client, needs, reason: doubtOf(group) }
     })
   })
   const all = yield* proposalsOf(bySource.flat())
@@ -78,8 +77,10 @@ export function* commonRefusals(
 
 function* proposalsOf(supporting: readonly Judged[]): Steps<Review['proposals'][number][]> {
   return yield* mapSteps(yield* fewest(supporting.flatMap(({ needs }) => needs)), (exclusion) => {
-    const [summary, givesUp] = describe(exclusion)
+    const [summary, loss] = describe(exclusion)
     const groups = supporting.filter(({ needs }) => needs.some((need) => covers(exclusion, need)))
+    const isAnonymous = groups.some(({ reason }) => reason !== undefined)
+    const givesUp = isAnonymous ? wafMessages.anonymousGivesUp({ loss }) : loss
     return { exclusion, ...coded('summary', summary), ...coded('givesUp', givesUp), ...supportOf(groups) }
   })
 }
@@ -89,21 +90,9 @@ function judge(source: Source, isTrusted: boolean): Judged[] {
   return source.groups.map((group) => {
     const needs = needsOf(group.shape)
     const obstacle = group.successes === 0 ? 'failed' : needs === undefined ? 'too-broad' : undefined
-    const reason = isTrusted ? obstacle : (distrust ?? obstacle ?? doubtOf(group, source))
+    const reason = isTrusted ? obstacle : (distrust ?? obstacle ?? doubtOf(group))
     return { ...group, client: source.client, needs: needs ?? [], reason }
   })
-}
-
-/** Visitors without credentials support an exclusion only together. */
-function withAnonymousSettled(judged: readonly Judged[]): Judged[] {
-  const clients = new Map<string, Set<string>>()
-  for (const { needs, client } of judged.filter(({ reason }) => reason === 'anonymous-form'))
-    for (const key of needs.map((need) => JSON.stringify(need)))
-      clients.set(key, (clients.get(key) ?? new Set<string>()).add(client))
-  const isCommon = (need: WafExclusion): boolean => clients.get(JSON.stringify(need))!.size >= minAnonymousClients
-  return judged.map((one) =>
-    one.reason === 'anonymous-form' ? { ...one, reason: one.needs.every(isCommon) ? undefined : 'anonymous' } : one,
-  )
 }
 
 function setAside(judged: readonly Judged[], reason: Reason): Review['setAside'] {

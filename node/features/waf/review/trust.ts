@@ -3,8 +3,9 @@
  * prove nothing alone, so a client is judged by all that it has sent to the site.
  */
 import type { RequestShape } from '../filter/protocol.ts'
+import { isOnlyForUploads, opensSignIn } from './exposure.ts'
 import { attackedFields, familyOf, isAmbient, isRead, restrictedFileRules, type Field } from './matches.ts'
-import { profileOf } from './needs.ts'
+import { needsOf, profileOf } from './needs.ts'
 import type { Group, Reason, Source } from './views.ts'
 
 /** Traversal, cross-site scripting and SQL injection. */
@@ -12,7 +13,6 @@ const probeFamilies = [930, 941, 942]
 const minSprayedFields = 6
 const minQueryFields = 4
 const minFailures = 3
-const cleanPerAnonymousRequest = 10
 
 const aimedFields = (shape: RequestShape): Field[] => attackedFields(shape).filter((field) => !isAmbient(field))
 const attacksOf = ({ groups }: Source): Group[] => groups.filter(({ shape }) => aimedFields(shape).length > 0)
@@ -62,12 +62,14 @@ function rotatesAttacks(attacks: readonly Group[]): boolean {
   return places.length > 1 || places[0]?.[0] === 'query'
 }
 
-/** Why these requests of an otherwise ordinary client are no evidence. `anonymous-form`: unless other clients agree. */
-export function doubtOf({ shape, requests, stored }: Group, source: Source): Reason | 'anonymous-form' | undefined {
+/** Why these requests of an otherwise ordinary client are no evidence. */
+export function doubtOf({ shape, stored }: Group): Reason | undefined {
   const isAttack = attackedFields(shape).length > 0
   if (shape.origin === 'other' && (isAttack || !isRead(shape))) return 'cross-site'
+  const needs = needsOf(shape) ?? []
+  // A sign-in page gives a cookie to every visitor.
+  if (needs.some(opensSignIn)) return 'anonymous'
   if (shape.hasCredentials) return undefined
-  if (!isAttack && (stored > 0 || profileOf(shape) !== undefined)) return undefined
-  const isVisitor = shape.origin === 'site' && source.passed >= cleanPerAnonymousRequest * requests
-  return isVisitor ? 'anonymous-form' : 'anonymous'
+  const isUpload = !isAttack && (stored > 0 || profileOf(shape) !== undefined)
+  return isUpload && needs.every((need) => isOnlyForUploads(need, shape)) ? undefined : 'anonymous'
 }
