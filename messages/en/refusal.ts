@@ -14,6 +14,7 @@ export const refusalMessages = defineMessages('refusal', {
   ambiguousPath: 'The request is ambiguous: members could read it differently than the routes do.',
   noMemberUp: 'No member of the pool was up.',
   membersBusy: '{{up}} of {{total}} members were up, but none could take another request.',
+  cutResponse: 'The response had begun with this status, and was cut off before its end.',
   rateLimited: 'The limit was used up. The next request was allowed after {{seconds}} s.',
   replacedResponse: 'A response rule replaced a response with status {{status}}.',
   ruleResponse: 'A request rule matched, and gave this response.',

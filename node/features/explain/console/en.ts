@@ -16,7 +16,7 @@ export const en = {
   client: 'Client',
   cause: 'Error code',
   search: 'Search',
-  none: 'No refusals found',
+  none: 'No refused or failed requests found',
   noneNext: 'A member’s own 4xx responses are not listed here. Look for them in the access log.',
   more: 'These are the newest {{limit}}. Narrow the search to see older ones.',
   catchingUp: 'This node is still copying records from another node.',

@@ -18,7 +18,7 @@ export const ko: typeof en = {
   client: '클라이언트',
   cause: '오류 코드',
   search: '검색',
-  none: '거부된 요청이 없습니다',
+  none: '거부되거나 실패한 요청이 없습니다',
   noneNext: '멤버가 반환한 4xx 응답은 여기에 표시되지 않습니다. 액세스 로그에서 찾아보세요.',
   more: '최근 {{limit}}건입니다. 이전 기록을 보려면 검색 조건을 좁히세요.',
   catchingUp: '다른 노드의 기록을 아직 복사하고 있습니다.',

@@ -109,7 +109,7 @@ export class ExplainService implements Service {
   metrics(page: Page): void {
     page.counter(
       'haechi_refusals_total',
-      'Responses with a reference id, by whether their details were recorded or skipped in a flood.',
+      'Refused and failed requests, by whether their details were recorded or skipped in a flood.',
       Object.entries(this.#counts).map(([result, count]) => [{ result }, count]),
     )
     page.gauge(

@@ -37,7 +37,7 @@ import { BodyChain, withRemaining, type EntryPoint, type FilterChain } from './f
 import { Verdict, type FilterExchange } from './filter.ts'
 import { memberHost } from './forwarding.ts'
 import { GrpcCall } from './grpc-call.ts'
-import { filterLocalReply, logFailure, recordMemberError, sendLocalReply } from './local-reply.ts'
+import { filterLocalReply, logFailure, recordCutResponse, recordMemberError, sendLocalReply } from './local-reply.ts'
 import { asksForMember, nameMember } from './member-question.ts'
 import type { LocalReply } from './message/errors.ts'
 import { isIdempotent, Method, type Head } from './message/head.ts'
@@ -980,6 +980,8 @@ export class Exchange implements FilterExchange, UpstreamOwner, QueueOwner, Fini
       if (reply.status >= 500 && this.pool !== undefined && this.#replaceFailure(code)) return
       return this.reply(reply, code)
     }
+    // The request of a filter's own response is no longer known.
+    if (this.#open && this.status >= 200 && !this.served) recordCutResponse(this, this.#router, this.#upstream, code)
     this.resetClient(code)
   }
 

@@ -1,6 +1,8 @@
-/** Sends a local reply. A refusal or an error gets a reference id, and is recorded, as is a member's own 5xx. */
-import type { ErrorCode } from '../shared/error-codes.ts'
-import { memberResponse } from '../telemetry/refusal-record.ts'
+/** Sends a local reply. A refusal or an error gets a reference id, and is recorded, as are the failures of members. */
+import { refusalMessages } from '../../../../messages/en/refusal.ts'
+import { coded } from '../../../../messages/message.ts'
+import { errorKinds, isDeparture, type ErrorCode } from '../shared/error-codes.ts'
+import { memberResponse, type RefusalRecord } from '../telemetry/refusal-record.ts'
 import type { Exchange } from './exchange.ts'
 import { ascii } from './message/bytes.ts'
 import { withoutReplaced, withReference, type LocalReply } from './message/errors.ts'
@@ -63,21 +65,38 @@ export function sendLocalReply(
 }
 
 /** Records a member's 5xx response that is not retried. The response stays as it is, so the client gets no id. */
-export function recordMemberError(
-  exchange: Exchange,
-  { runtime, listener }: Router,
-  upstream: Upstream,
-  status: number,
-): void {
-  const { refusals } = runtime
-  const time = Date.now()
-  const kind = refusals.kindOf(memberResponse, status, time)
-  const source = (exchange.source ??= listener.admission.sourceOf(exchange.client.addressText))
-  if (!refusals.admits(kind, source.low)) return
+export function recordMemberError(exchange: Exchange, router: Router, upstream: Upstream, status: number): void {
+  const { runtime, listener } = router
+  const stamp = admitRecord(exchange, router, memberResponse, status)
+  if (stamp === undefined) return
   exchange.trail.addFailure(exchange.attempts.member, exchange.chosenMs, status)
   const details = describeRefusal(exchange, upstream, '', listener.plan, runtime.shared)
   const cause = { cause: memberResponse, setting: `pools/${details.pool}/members`, values: '' }
-  refusals.add({ id: kind.ids.next().toString('latin1'), time, node: refusals.nodeId, status, ...details, ...cause })
+  runtime.refusals.add({ ...stamp, ...details, ...cause })
+}
+
+/** Records a member's response that fails after its head, unless the client is the cause. */
+export function recordCutResponse(exchange: Exchange, router: Router, upstream: Upstream, code: ErrorCode): void {
+  if (errorKinds[code].isServerError !== true || isDeparture(code)) return
+  const { runtime, listener } = router
+  const stamp = admitRecord(exchange, router, code, exchange.status)
+  if (stamp === undefined) return
+  const details = describeRefusal(exchange, upstream, code, listener.plan, runtime.shared)
+  runtime.refusals.add({ ...stamp, ...details, ...coded('detail', refusalMessages.cutResponse()) })
+}
+
+/** @returns undefined: the worker's budget of records is used up */
+function admitRecord(
+  exchange: Exchange,
+  { runtime: { refusals }, listener }: Router,
+  code: ErrorCode | typeof memberResponse,
+  status: number,
+): Pick<RefusalRecord, 'id' | 'time' | 'node' | 'status'> | undefined {
+  const time = Date.now()
+  const kind = refusals.kindOf(code, status, time)
+  const source = (exchange.source ??= listener.admission.sourceOf(exchange.client.addressText))
+  if (!refusals.admits(kind, source.low)) return undefined
+  return { id: kind.ids.next().toString('latin1'), time, node: refusals.nodeId, status }
 }
 
 /** Notes why the last member has failed, for the node's log and for the record of the reply. */

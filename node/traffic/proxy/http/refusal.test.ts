@@ -94,6 +94,30 @@ test('a member’s own 5xx is recorded with each attempt and without the query, 
   t.notRegex(JSON.stringify(records), /secret/)
 })
 
+test('bug: a response that is cut in its body is recorded, unless the client has left', (t) => {
+  const { proxy, records, send } = start(1, {}, { serverIdleTimeout: '1s' })
+  const begin = (path: string) => {
+    const client = send(get(path))
+    proxy.last.connects()
+    proxy.last.receives('HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\npart')
+    return client
+  }
+  begin('/closed')
+  proxy.last.peerEnds()
+  begin('/left').breaks('ECONNRESET')
+  begin('/silent')
+  proxy.passes(1000)
+  t.deepEqual(
+    records.map(({ status, cause, host, path, attempts }) => [status, cause, host + path, attempts.length]),
+    [
+      [200, 'member-closed', 'shop.example/closed', 1],
+      [200, 'member-timeout', 'shop.example/silent', 1],
+    ],
+  )
+  t.like(records[1], { values: 'serverIdleTimeout: 1s', detailCoded: { code: 'refusal.cutResponse' } })
+  t.notRegex(JSON.stringify(records), /secret/)
+})
+
 for (const protocol of ['http1', 'http2'])
   for (const rewrite of [undefined, { prefix: '/inner', host: 'inner' }])
     test(`a late failure shows the client’s request: ${protocol}${rewrite ? ', rewritten' : ''}`, (t) => {

@@ -17,6 +17,7 @@ export const refusal: Translation<typeof refusalMessages> = {
   membersBusy: '멤버 {{total}}개 중 {{up}}개가 정상이었지만 요청을 더 받을 수 있는 멤버가 없었습니다.',
   replacedResponse: '응답 규칙이 상태 코드 {{status}} 응답을 교체했습니다.',
   ruleResponse: '요청 규칙이 일치하여 이 응답을 보냈습니다.',
+  cutResponse: '이 상태 코드로 시작된 응답이 끝나기 전에 끊겼습니다.',
   rateLimited: '한도를 모두 사용했습니다. 다음 요청은 {{seconds}}초 뒤에 허용됩니다.',
   fixedResponse: '이 라우트는 일치하는 모든 요청에 이 응답을 보냅니다.',
 }
