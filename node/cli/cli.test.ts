@@ -558,7 +558,7 @@ test('member drain --wait: fails while sticky clients remain, although nothing i
   node.overview = () => overviewOf({ pools: [poolOf('web', member)] })
   const { code, err } = await haechi('member drain web/b --timeout 1ms')
   t.is(code, 1)
-  t.regex(err, /sticky clients: at least 3, drained at \d\d:\d\d:\d\d if no request comes/)
+  t.regex(err, /sticky clients: at least 3, drained at \d\d:\d\d:\d\d at the earliest/)
 })
 
 test('pool list and listener list: one row each, and the failing member is named', async (t) => {

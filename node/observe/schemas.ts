@@ -281,7 +281,7 @@ export const MemberView = Type.Object({
         clients: Type.Integer({
           description: 'At least this many have used it lately, counted by session table key, else by address.',
         }),
-        quietAtEpochMs: Type.Number({ description: 'When it will have had no request for a minute, if none comes.' }),
+        quietAtEpochMs: Type.Number({ description: 'When it will have been unused for a minute, at the earliest.' }),
       },
       { description: 'Present while a draining member waits for its sticky clients to leave.' },
     ),

@@ -79,7 +79,7 @@ export function remainingText(members: readonly Draining[]): string | undefined 
   const clients = sticky.reduce((most, one) => Math.max(most, one.clients), 0)
   if (clients > 0) parts.push(`sticky clients: at least ${clients}`)
   const quietAt = sticky.reduce((last, one) => Math.max(last, one.quietAtEpochMs), 0)
-  if (quietAt > 0) parts.push(`drained at ${localTime(quietAt).slice(11)} if no request comes`)
+  if (quietAt > 0) parts.push(`drained at ${localTime(quietAt).slice(11)} at the earliest`)
   if (parts.length > 0) return parts.join(', ')
   return members.some(({ drained }) => drained === false) ? 'requests have not stopped yet' : undefined
 }

@@ -109,3 +109,18 @@ test('a client that is bound to a member without persistence delays the drain to
   set({ health: 'draining', requestsTotal: 1, stickyClients: 1 })
   t.like(pass(30), { drained: false, sticky: { clients: 1 } })
 })
+
+for (const [what, settings] of [
+  ['source persistence', { persistence: { type: 'source' } }],
+  ['RDP routing tokens', { rdpRoutingToken: true }],
+] as const)
+  test(`bug: with ${what}, the quiet minute begins when a long connection ends`, (t) => {
+    const { set, pass } = cluster(settings)
+    set({ requestsTotal: 1, active: 1 }, ['n2'])
+    pass(100)
+    set({ health: 'draining' })
+    t.like(pass(100), { drained: false, active: 1 })
+    set({ active: 0 })
+    t.false(pass(quietSeconds).drained)
+    t.true(pass(1).drained)
+  })

@@ -166,7 +166,11 @@ export class PoolViews {
     return undefined
   }
 
-  #memberView({ name: pool, persistence }: Pool, member: Member, before: MemberView | undefined): MemberView {
+  #memberView(
+    { name: pool, persistence, rdpRoutingToken }: Pool,
+    member: Member,
+    before: MemberView | undefined,
+  ): MemberView {
     let first: MemberCounters | undefined
     let active = 0
     for (const { members } of this.#indexes) {
@@ -199,7 +203,8 @@ export class PoolViews {
     if (view.health === 'draining' || view.health === 'disabled') {
       const recent = view.health === 'draining' ? this.#rates.recent.of(pool, member.name) : undefined
       // Without persistence, a client can still be bound to the member, as by NTLM.
-      if (recent !== undefined && (persistence !== undefined || recent.clients > 0)) view.sticky = recent
+      const isSticky = persistence !== undefined || rdpRoutingToken
+      if (recent !== undefined && (isSticky || recent.clients > 0)) view.sticky = recent
       view.drained = first !== undefined && active + requestsPerSecond === 0 && view.sticky === undefined
     }
     return before !== undefined && isSameMember(view, before) ? before : view

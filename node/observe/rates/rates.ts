@@ -347,10 +347,12 @@ function memberRates(
   // Without earlier totals, a request may be of any age.
   if (!wasComplete) for (const row of report.members) recent.add(row, row.requestsTotal > 0, nowMs)
   totals.members.advance(report.members, nowMs, wasComplete, (row, old) => {
+    // A long connection, and a flow that the kernel forwards, show only as active.
+    const wasUsed = increase(old?.requestsTotal, row.requestsTotal) + row.active + (old?.active ?? 0) > 0
+    if (wasUsed || row.health !== old?.health) recent.add(row, wasUsed, nowMs)
     if (old !== undefined && hasSameTotals(row, old)) return
     failing.add(row, old, nowMs)
     latencies.add(row, old, nowMs)
-    recent.add(row, increase(old?.requestsTotal, row.requestsTotal) > 0, nowMs)
     const requestsPerSecond = increase(old?.requestsTotal, row.requestsTotal) / seconds
     const errorsPerSecond = increase(old && failuresOf(old), failuresOf(row)) / seconds
     const serverErrorsPerSecond = increase(old && serverErrorsOf(old, report), serverErrorsOf(row, report)) / seconds

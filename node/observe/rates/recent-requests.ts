@@ -1,4 +1,4 @@
-/** The members that have had a request within the last minute, on any node. Pure. */
+/** The members that have had a request or a connection within the last minute, on any node. Pure. */
 import type { MemberCounters } from '../counters.ts'
 import { MemberMap } from '../rows/member-map.ts'
 
@@ -22,7 +22,7 @@ export class RecentRequests {
   #offsetMs = 0
 
   /**
-   * @param hasRequests whether the member has or may have had a request since the node's previous report
+   * @param hasRequests whether the member has or may have had a request or a connection since the node's previous report
    * @param nowMs monotonic
    */
   add({ pool, member, health, stickyClients = 0 }: MemberCounters, hasRequests: boolean, nowMs: number): void {

@@ -281,9 +281,10 @@ export const pagesEn = {
   drain: {
     sticky_one: 'At least {{count}} sticky client remains.',
     sticky_other: 'At least {{count}} sticky clients remain.',
-    quietAt: 'Drained at {{time}} if no request comes.',
+    quietAt: 'Drained at {{time}} at the earliest.',
     deadline: 'Deadline for sticky clients',
-    deadlineHint: 'Those that remain then move to other members, and may have to sign in again.',
+    deadlineHint:
+      'Those that remain then move to other members, and may have to sign in again. Open connections are not closed.',
     never: 'None',
     after: 'In {{time}}',
     deadlineAt: 'Deadline: {{time}}',

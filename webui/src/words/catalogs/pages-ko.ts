@@ -279,9 +279,10 @@ export const pagesKo: WithoutSingular<typeof pagesEn> = {
   },
   drain: {
     sticky_other: '세션 유지 클라이언트가 {{count}}개 이상 남아 있습니다.',
-    quietAt: '요청이 더 없으면 {{time}}에 드레인이 끝납니다.',
+    quietAt: '드레인은 빨라도 {{time}}에 끝납니다.',
     deadline: '세션 유지 기한',
-    deadlineHint: '기한이 지나면 남은 클라이언트를 다른 멤버로 옮깁니다. 다시 로그인해야 할 수 있습니다.',
+    deadlineHint:
+      '기한이 지나면 남은 클라이언트를 다른 멤버로 옮깁니다. 다시 로그인해야 할 수 있습니다. 열려 있는 연결은 닫지 않습니다.',
     never: '없음',
     after: '{{time}} 후',
     deadlineAt: '기한: {{time}}',
