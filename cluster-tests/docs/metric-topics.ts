@@ -443,6 +443,8 @@ export const metricTopics: readonly MetricTopic[] = [
       haechi_log_lines_dropped_total: ['process=node,heart', 'Cluster only.'],
       haechi_refusals_total: ['result=recorded,skipped'],
       haechi_refusal_records: [],
+      haechi_report_disk_bytes: ['', 'Cluster only. At 256 MiB, the oldest days are deleted.'],
+      haechi_report_unsaved_bytes: ['', 'Cluster only. It stays above 0 while the disk is full or stalled.'],
       haechi_syslog_up: ['collector'],
       haechi_syslog_sent_total: [`collector log=${logKinds.join()}`],
       haechi_syslog_waiting: [`collector log=${logKinds.join()}`],

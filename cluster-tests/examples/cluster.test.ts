@@ -95,6 +95,13 @@ skipIf(test.serial, whyNoPrograms('curl'))(
   },
 )
 
+test.serial('report.sh: this month is printed, and last month is saved as time without data', async (t) => {
+  t.timeout(120_000)
+  const file = join(cluster.directory, 'last month.csv')
+  t.regex(await run('sh', [join(root, 'docs/examples', 'report.sh'), file]), /^Total .*Saved last month/ms)
+  t.regex(readFileSync(file, 'utf8'), /^total,,.*,\d+,,,,,,,\r$/m)
+})
+
 test.serial('team-grant.sh: a token drains its pool through either node, until its grant is removed', async (t) => {
   t.timeout(180_000)
   for (const node of [1, 2] as const) {

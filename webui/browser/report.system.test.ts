@@ -50,3 +50,20 @@ for (const language of ['en', 'ko'] as const) {
     })
   })
 }
+
+withBrowser(
+  'bug: an incident that a newer node has recorded shows its title, and does not break the page',
+  async (t) => {
+    await opened({ language: 'ko' }, async ({ page, fixture, errors }) => {
+      const service = fixture.services.get(ReportService)
+      service.start()
+      const alarm = { severity: 'critical', object: 'shop', title: 'A new kind of failure.', sinceEpochMs: Date.now() }
+      const alarms = ['pool-empty', 'not-yet-known'].map((condition) => ({ ...alarm, condition }))
+      service.useOverview({ atEpochMs: Date.now(), leader: 'haechi-1' } as never, () => alarms as never)
+      await page.goto('/report')
+      for (const text of ['풀 shop에 정상 멤버가 없습니다.', alarm.title])
+        await page.getByTestId('report-incidents').getByText(text).waitFor()
+      t.deepEqual(errors, [])
+    })
+  },
+)

@@ -126,6 +126,7 @@ test.serial('a sheet is served from memory while the disk is stalled or fails, a
   writeFileSync(directory, 'not a directory')
   for (const version of [1, 2]) files.put(`${key}.${version}`, encodeSheet({ ...empty, counts: [['', [version]]] }))
   t.like(await files.read(key), { counts: [['', [2]]] })
+  t.true(files.usage.unwrittenBytes > 0)
   stall.resolve()
   await files.write()
   await files.write()
@@ -133,4 +134,5 @@ test.serial('a sheet is served from memory while the disk is stalled or fails, a
   rmSync(directory)
   await files.write()
   t.deepEqual(readdirSync(directory), [`${key}.2`])
+  t.deepEqual(files.usage, { diskBytes: 4096, unwrittenBytes: 0 })
 })

@@ -3,6 +3,7 @@ import { useEffect, useState } from 'react'
 import { flushSync } from 'react-dom'
 import { useTranslation } from 'react-i18next'
 import { Alert, Button, Group, NativeSelect, Text } from '@mantine/core'
+import { findingsMessages, messageNameOf } from '../../../../messages/en/findings.ts'
 import { useGet } from '../../../../webui/src/api/queries.ts'
 import { type Column, DataTable } from '../../../../webui/src/display/DataTable.tsx'
 import { useFormat } from '../../../../webui/src/display/format.ts'
@@ -139,14 +140,17 @@ function Report({ report }: { readonly report: MonthReport }) {
         none={t('noIncidents')}
         testId="report-incidents"
         rows={report.incidents}
-        columns={[
-          ...spanColumns,
-          { title: t('alarm'), cell: ({ condition, object }) => titleOf(condition as AlarmCondition, object) },
-        ]}
+        columns={[...spanColumns, { title: t('alarm'), cell: incidentTitle }]}
       />
       <Section title={t('gaps')} none={t('noGaps')} testId="report-gaps" rows={report.gaps} columns={spanColumns} />
     </>
   )
+}
+
+/** A node of another version may have recorded a condition that this console does not know. */
+function incidentTitle({ condition, object, title }: MonthReport['incidents'][number]): string {
+  const code = condition as AlarmCondition
+  return messageNameOf(code) in findingsMessages ? titleOf(code, object) : title
 }
 
 function useFigureColumns(): Column<{ readonly figures: Figures | null }>[] {

@@ -2,6 +2,7 @@
 import { hash, randomBytes } from 'node:crypto'
 import { join } from 'node:path'
 import { inSlices, inTurn } from '../../../base/slices/slices.ts'
+import type { Page } from '../../../observe/metrics/metrics.ts'
 import type { ClusterOverview } from '../../../observe/schemas.ts'
 import type { AlarmView } from '../../../operations/alarms/schemas.ts'
 import type { ClusterServiceContext, Service } from '../../../services/context.ts'
@@ -129,6 +130,12 @@ export class ReportService implements Service {
     if (this.#unsaved !== 'nothing' && nowMs - atMs >= Math.max(saveGapMs[this.#unsaved], bytes / saveBytesPerMs))
       this.#save()
     if (nowMs >= this.#copyAtMs) void this.#copyAll()
+  }
+
+  metrics(page: Page): void {
+    const { diskBytes, unwrittenBytes } = this.#files.usage
+    page.gauge('haechi_report_disk_bytes', 'Disk space of the daily figures of the monthly report.', diskBytes)
+    page.gauge('haechi_report_unsaved_bytes', 'Daily figures that wait in memory to be written.', unwrittenBytes)
   }
 
   #save(): void {

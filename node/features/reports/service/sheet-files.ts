@@ -67,6 +67,15 @@ export class SheetFiles {
     this.#maxBytes = maxBytes
   }
 
+  /** The size of the sheets on the disk, in whole blocks, and of those that wait in memory. */
+  get usage(): { readonly diskBytes: number; readonly unwrittenBytes: number } {
+    let [diskBytes, unwrittenBytes] = [0, 0]
+    for (const { size, bytes } of this.#entries.values())
+      if (bytes === undefined) diskBytes += Math.ceil(size / blockBytes) * blockBytes
+      else unwrittenBytes += size
+    return { diskBytes, unwrittenBytes }
+  }
+
   /** @param prefix a month or a day */
   names(prefix: string): string[] {
     return [...this.#entries.values()].map(({ name }) => name).filter((name) => name.startsWith(prefix))
