@@ -42,7 +42,7 @@ onLab('the standby finds a wrong certificate and a broken login while all member
     t.is((await first.api('PUT', `/certificates/${name}`, { certificate: pem, key: keyPem })).status, 201)
   }
   const members = [{ name: 'one', address: member.address, port: 8001 }]
-  const serve = (certificate: string): Promise<number> =>
+  const serve = (certificate: string, name = 'login'): Promise<number> =>
     lab.cluster.apply(
       {
         haechi: 1,
@@ -59,7 +59,7 @@ onLab('the standby finds a wrong certificate and a broken login while all member
           },
         ],
         monitors: [
-          { ...example.monitors[1], url: 'https://shop.test/login', authority: 'ca', interval: '10s', fall: 1 },
+          { ...example.monitors[1], name, url: 'https://shop.test/login', authority: 'ca', interval: '10s', fall: 1 },
           { name: 'by-url', url: `https://${lab.plan.vip}/`, verify: false },
           { name: 'console', url: `https://${first.host.address}:8443/`, verify: false, enabled: false },
         ],
@@ -110,4 +110,11 @@ onLab('the standby finds a wrong certificate and a broken login while all member
   t.true(alone.availability.downMs >= before.downMs)
   holder.start()
   await viewWhen(holder, 'the totals on the restarted node', ({ availability }) => availability.downMs >= before.downMs)
+
+  await serve('shop', 'sign-in')
+  await viewWhen(
+    standby,
+    'the totals under the new name',
+    ({ name, availability }) => name === 'sign-in' && availability.downMs >= before.downMs,
+  )
 })

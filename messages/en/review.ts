@@ -37,6 +37,10 @@ export const reviewMessages = defineMessages('review', {
 
   // What was not assessed.
   notAssessed: 'Not assessed: {{what}}.',
+  bansProxy:
+    'Most requests to listener {{listener}} have X-Forwarded-For. If they come through a proxy, one ban would shut out all its clients. Set `clientAddress` first.',
+  locatesProxy:
+    'Most requests to listener {{listener}} have X-Forwarded-For. If they come through a proxy, `geo` would judge its address instead of the client’s. Set `clientAddress` first.',
   shareNotAssessed: 'Not assessed for {{percent}} % of the requests to listener {{listener}}: {{what}}.',
   settings: 'the changes to {{names}}',
   siteSetting: 'the setting {{field}} of {{owner}}',

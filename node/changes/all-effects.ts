@@ -13,6 +13,7 @@ import { inSlices, inTurn } from '../base/slices/slices.ts'
 import { withAcceptance, withId, type Accepted } from './effects/acceptance.ts'
 import type { Hazard } from './effects/hazard.ts'
 import { exposureHazards } from './exposure/effects.ts'
+import { riskyFilters } from './effects/risky-filters.ts'
 import { hazardsOf } from './effects/hazards.ts'
 import { validNamesIn } from './effects/uncovered-hosts.ts'
 import { riskySettings } from './effects/risky-settings.ts'
@@ -103,6 +104,7 @@ async function allEffects(
     ...splitBrainRisks(active, draft, overview),
     ...withdrawnVips(active, effectiveDocument(after), overview),
     ...known,
+    ...(await inSlices(riskyFilters(active, draft))),
     ...(await inSlices(exposureHazards(was, now, known, (text) => context.log?.('warn', text)))),
     ...(await inSlices(unfitClientCertificates(active, draft, stores ?? context.state()))),
     ...(await inSlices(riskySettings(active, draft, overview))),

@@ -3,8 +3,11 @@
  * is reported as not assessed.
  */
 import type { AnyAssessment } from '../changes/review/model/assessment.ts'
+import { challengeAssessment } from './abuse/assessment.ts'
 import { accessAssessment } from './access/assessment.ts'
 import { authAssessment } from './auth/assessment.ts'
+import { cleartextPasswords, forgeableIdentities, unnormalizedForwardAuth } from './auth/risks.ts'
+import { sharedPages } from './cache/risks.ts'
 import { corsAssessment } from './cors/assessment.ts'
 import { geoAssessment } from './geo/assessment.ts'
 import { maintenanceAssessment } from './sites/assessment.ts'
@@ -17,6 +20,10 @@ export const beforeRateLimits: readonly AnyAssessment[] = [geoAssessment, access
 export const afterRedirects: readonly AnyAssessment[] = [
   corsAssessment,
   maintenanceAssessment,
+  challengeAssessment,
   authAssessment,
   wafAssessment,
 ]
+
+/** For `../changes/effects/risky-filters.ts`. */
+export const riskFinders = [cleartextPasswords, forgeableIdentities, unnormalizedForwardAuth, sharedPages]

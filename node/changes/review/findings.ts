@@ -10,7 +10,7 @@ import { weightOf } from './sample/reservoir.ts'
 type Example = Pick<SampledRequest, 'method' | 'host' | 'path' | 'client'>
 
 export interface Finding {
-  readonly kind: Difference['kind']
+  readonly kind: Difference['kind'] | 'risky-setting'
   /** The listener; empty if the finding is about the whole change. */
   readonly object: string
   readonly message: Message

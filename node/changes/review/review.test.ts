@@ -119,7 +119,7 @@ test('changes that the replay cannot decide are reported as not assessed', async
   const keyed = { requests: 100, per: '1s', key: 'header', header: 'Authorization' }
   const cases = [
     [site({ maxHeaders: 20 }), /^Not assessed: the changes to listeners\/web\/maxHeaders/],
-    [site({ challenge: {} }), /listeners\/web\/challenge/],
+    [site({ challenge: {} }), /100 %: the challenge, for clients that do not look like browsers/],
     [site({ protocol: 'tcp' }), /100 %: whether clients can use the new protocol/],
     [site({ name: 'renamed' }), /^Not assessed: new listeners/],
     [site({ rateLimit: keyed }), /38 %: the rate limit of listener web, whose key is a header/],
@@ -308,4 +308,35 @@ test('ordered rules are replayed, and a header that a rule sets counts as unknow
   const findings = (await review(site({ rules }))).join('\n')
   t.regex(findings, /x-seen/i)
   t.notRegex(findings, /403/)
+})
+
+test('a challenge names the share of clients that are no browsers and not exempt', async (t) => {
+  const requests = [
+    ...recorded(70, 'GET /', { headers: ['Accept-Language: ko'] }),
+    ...recorded(20, 'POST /hooks'),
+    ...recorded(10, 'GET /health', { client: '198.51.100.7' }),
+  ]
+  const programs = async (challenge) =>
+    (await review(site({ challenge }), site(), requests)).filter((text) => text.includes('403'))
+  t.regex((await programs({ exempt: ['198.51.100.7'] })).join(), /^Not assessed for 20 %/)
+  t.deepEqual(await programs({ requests: 100 }), [])
+})
+
+test('new bans and geo rules warn if most requests come through a proxy that is not trusted', async (t) => {
+  const proxied = recorded(100, 'GET /', { headers: ['X-Forwarded-For: 203.0.113.9'] })
+  const warnings = async (draft, active = site(), requests = proxied) =>
+    (await review(draft, active, requests)).filter((text) => text.includes('X-Forwarded-For')).join()
+  const ban = { errors: 20 }
+  const clientAddress = { header: 'X-Forwarded-For', trusted: ['192.0.2.1'] }
+  const sites = [{ name: 'shop', hosts: ['shop.example'], ban }]
+  const geo = site({ geo: { denyCountries: ['KP'] } }, { geoDatabases: { country: 'countries' } })
+  t.regex(await warnings(site({ ban })), /one ban would shut out all its clients/)
+  t.regex(await warnings(site({}, { sites })), /one ban/)
+  t.regex(await warnings(site({ ban }), site({ ban, clientAddress })), /one ban/)
+  t.regex(await warnings(geo), /`geo` would judge its address/)
+  t.is(await warnings(site({ ban, clientAddress })), '')
+  t.is(await warnings(site({ ban: {} })), '')
+  t.is(await warnings(site({ ban: { ...ban, exempt: ['192.0.2.1'] } })), '')
+  t.is(await warnings(site({ ban: { errors: 30 } }), site({ ban })), '')
+  t.is(await warnings(site({ ban }), site(), [...traffic, ...proxied.slice(0, 30)]), '')
 })

@@ -8,6 +8,7 @@ import { coverageOf } from './coverage.ts'
 import { findingsOf, type Finding } from './findings.ts'
 import type { AssessmentContext } from './model/assessment.ts'
 import type { Sample, SampledRequest } from './model/request.ts'
+import { proxiedClients } from './proxied-clients.ts'
 import { Replay } from './replay.ts'
 import { weightOf } from './sample/reservoir.ts'
 import { RequestSamples } from './sample/service.ts'
@@ -54,7 +55,7 @@ export async function reviewDraft(
   if (replayed.length + sites.listeners.length === 0) return { findings: gaps }
   const sample = await services.get(RequestSamples).read()
   const review = await inSlices(replayAll(new Replay(active, draft, services), replayed, sites, sample))
-  return { ...review, findings: [...review.findings, ...gaps] }
+  return { ...review, findings: [...review.findings, ...proxiedClients(active, draft, sample), ...gaps] }
 }
 
 function* replayAll(replay: Replay, listeners: readonly Listener[], sites: SiteChanges, sample: Sample): Steps<Review> {

@@ -18,6 +18,7 @@ import { secretFault } from '../../config/values/secret-fault.ts'
 import { secretFieldsOf } from '../../config/schema/secrets.ts'
 import { coded } from '../../../messages/message.ts'
 import { checkIdentityEdits } from './rules-identity.ts'
+import { routesByIdentity, unboundTokens } from './warnings.ts'
 
 /** RFC 7518 §3.2 for HS256. */
 const minSecretBytes = 32
@@ -29,7 +30,7 @@ const isSealed = (secret: string): boolean => secret.startsWith('sealed:')
 export const authRules: FeatureRules = {
   check: checkAuth,
   submissionErrors: secretErrors,
-  warnings: weakHashes,
+  warnings: (document) => [...weakHashes(document), ...unboundTokens(document), ...routesByIdentity(document)],
   levels: [
     ...['basic', 'forward'].map((type) => ({
       field: `/authProviders/${type}`,

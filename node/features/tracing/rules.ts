@@ -1,14 +1,23 @@
 /** What the export of traces must fulfil beyond its shape. */
 import { rulesMessages } from '../../../messages/en/rules.ts'
 import type { ProblemList } from '../../config/schema/complete.ts'
-import type { ConfigurationDocument } from '../../config/schema/document.ts'
+import type { ConfigurationDocument, Problem } from '../../config/schema/document.ts'
+import { isLoopback } from '../../config/values/address.ts'
+import { coded } from '../../../messages/message.ts'
 import { tracingMessages } from './messages/en.ts'
 import type { FeatureRules } from '../../config/rules/feature.ts'
 
 /** The exporter writes these itself, or they would change the framing of its requests. */
 const reservedHeaders = /^(content-(type|length|encoding)|accept-encoding|transfer-encoding|connection|upgrade|expect)$/
 
-export const tracingRules: FeatureRules = { check: checkTracing }
+export const tracingRules: FeatureRules = { check: checkTracing, warnings: cleartextHeaders }
+
+function cleartextHeaders({ tracing }: ConfigurationDocument): Problem[] {
+  const url = URL.parse(tracing?.endpoint ?? '')
+  if (!tracing?.headers?.length || url?.protocol !== 'http:' || isLoopback(url.hostname.replaceAll(/[[\]]/g, '')))
+    return []
+  return [{ field: '/tracing/headers', ...coded('message', tracingMessages.cleartextHeaders()) }]
+}
 
 function checkTracing({ tracing }: ConfigurationDocument, out: ProblemList): void {
   if (tracing === undefined) return

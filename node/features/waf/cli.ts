@@ -7,6 +7,7 @@ import type { ApplyResult, ConfigView } from '../../api/contract/types.ts'
 import type { CommandContext } from '../../cli/core/context.ts'
 import { exit, Failure, table } from '../../cli/core/terminal.ts'
 import { basedOn } from '../../cli/core/base-revision.ts'
+import { sitesSharingWaf } from './exclusion-reach.ts'
 import type { WafExclusion } from './schema.ts'
 import { wafExclusionKinds } from './values.ts'
 
@@ -93,7 +94,7 @@ export function addWafCommands(program: Command, context: CommandContext): void 
           exit.usage,
         )
       const api = await context.connect(command)
-      const { revision } = await api.call<ConfigView>('GET', '/config')
+      const { revision, document } = await api.call<ConfigView>('GET', '/config')
       const comment = encodeURIComponent(`add a WAF exclusion to ${listener ?? site}${route ? `/${route}` : ''}`)
       const result = await api.change<ApplyResult>('POST', `/waf/exclusions?comment=${comment}`, {
         body: {
@@ -117,6 +118,11 @@ export function addWafCommands(program: Command, context: CommandContext): void 
         },
         headers: basedOn(revision),
       })
+      const sites = listener !== undefined && (route ?? host) === undefined ? sitesSharingWaf(document, listener) : []
+      if (result.changed && sites.length > 1)
+        terminal.err(
+          `warning: the exclusion holds for every site that uses the WAF of ${listener}, such as ${sites[0]} and ${sites[1]}. To limit it to one, roll back and add it with --host or --route.\n`,
+        )
       context.print(command, result, () =>
         result.changed
           ? `Exclusion added (revision ${result.revision}).\n`

@@ -26,6 +26,9 @@ export const abuseMessages = defineMessages('abuse', {
   proxyProtocol: 'client addresses come from PROXY headers',
   managementPort: 'the listener uses a port of the API or of the cluster',
   kernelPending: 'the nftables rules are being installed',
+  reviewDoubt: 'whether clients get and solve the challenge',
+  reviewPrograms:
+    'the challenge, for clients that do not look like browsers; where it is on, they get 403 unless `exempt` lists them',
   wasBanned: 'The client was banned from this listener.',
   gotChallengePage: 'The client had no valid clearance cookie, and got the challenge page.',
   noChallengePage:

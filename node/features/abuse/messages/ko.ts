@@ -21,6 +21,8 @@ export const abuse: Translation<typeof abuseMessages> = {
   proxyProtocol: '클라이언트 주소를 PROXY 헤더에서 가져옵니다.',
   managementPort: '리스너가 API나 클러스터의 포트를 사용합니다.',
   kernelPending: 'nftables 규칙을 설치하는 중입니다.',
+  reviewDoubt: '클라이언트가 챌린지를 받고 푸는지 여부',
+  reviewPrograms: '브라우저로 보이지 않는 클라이언트의 챌린지(챌린지가 켜진 곳에서는 `exempt`에 없으면 403을 받음)',
   wasBanned: '이 리스너에서 차단된 클라이언트입니다.',
   gotChallengePage: '유효한 통과 쿠키가 없어 챌린지 페이지를 보냈습니다.',
   noChallengePage: '유효한 통과 쿠키가 없습니다. 챌린지는 페이지를 여는 브라우저만 풀 수 있습니다.',

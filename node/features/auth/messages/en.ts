@@ -19,6 +19,16 @@ export const authMessages = defineMessages('auth', {
   unsupportedKey: 'the key is damaged, or is not RSA (2048 to 8192 bits), P-256, P-384, P-521 or Ed25519',
   notPublicKey: 'expected one public key as PEM, beginning with "-----BEGIN PUBLIC KEY-----"',
   algorithmMismatch: '{{algorithm}} does not fit the keys: HS algorithms need `secret`, and all others public keys',
+  noAudiences: 'accepts the tokens that these keys sign for other applications; set `audiences` and `issuer`',
+  noIssuer: 'accepts the tokens of every issuer that uses these keys, such as another tenant; set `issuer`',
+  identityInMatch:
+    'a route sees {{name}} as the client sent it, not as provider {{provider}} sets it; admit users with `auth.claims`',
+  cleartextPasswords:
+    'Listener {{listener}} would take the passwords of provider {{provider}} over unencrypted HTTP. Serve the site over HTTPS, and redirect this listener there.',
+  rawPath:
+    'Listener {{listener}} would pass paths to provider {{provider}} as clients spell them. If that service decides by path, set `normalizePath: forward` on the listener.',
+  forgeableIdentity:
+    'Clients of listener {{listener}} could send the identity header {{header}} to pool {{pool}}, which also gets it from an authentication provider. Add it to `headers.removeRequest` of that listener.',
   weakHash: 'is a SHA-1 hash, from which a password is easy to recover; replace it with one from `htpasswd -nB USER`',
   basicClaims: 'Basic authentication has only the claims `sub` and `groups`',
   groupSpelling: 'the claim `groups` has normalized DNs; write "{{dn}}"',

@@ -4,6 +4,8 @@ import { defineMessages } from '../../../../messages/message.ts'
 export const cacheMessages = defineMessages('cache', {
   objectTooLarge: 'must be at most a quarter of maxBytes: {{limit}}',
   nothingToCache: 'this route gets no HTTP responses from members, so it has nothing to cache',
+  sharedPages:
+    'The `ttl` rule of {{name}} covers every path, so users who are signed in by a cookie could get each other’s pages. Limit it to public paths, unless personal pages have `Cache-Control: private`.',
   bothQueryLists: 'set either query or ignoreQuery, not both',
   reversedRange: 'the range {{range}} ends before it begins',
   warmingOff: 'has no effect while cache warming is off; set warmObjects too',

@@ -5,6 +5,8 @@ import type { Translation } from '../../../../messages/message.ts'
 export const cache: Translation<typeof cacheMessages> = {
   objectTooLarge: 'maxBytes의 4분의 1({{limit}}) 이하여야 합니다',
   nothingToCache: '이 라우트는 멤버의 HTTP 응답을 받지 않으므로 캐시할 것이 없습니다',
+  sharedPages:
+    '{{name}}의 `ttl` 규칙이 모든 경로에 적용되므로 쿠키로 로그인한 사용자가 다른 사용자의 페이지를 받을 수 있습니다. 개인 페이지에 `Cache-Control: private`이 없다면 공개 경로로 제한하세요.',
   bothQueryLists: 'query와 ignoreQuery 중 하나만 설정하세요',
   reversedRange: '범위 {{range}}의 끝이 시작보다 작습니다',
   warmingOff: '캐시 워밍이 꺼져 있으면 효과가 없습니다. warmObjects도 설정하세요',

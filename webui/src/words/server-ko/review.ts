@@ -27,6 +27,10 @@ export const review: Translation<typeof reviewMessages> = {
   emptyPool: '활성 멤버가 없는 풀 {{name}}',
   closedPort: '닫힌 포트 {{port}}',
   notAssessed: '평가하지 않음: {{what}}.',
+  bansProxy:
+    '{{listener}} 리스너의 요청 대부분에 X-Forwarded-For가 있습니다. 프록시를 거친 요청이라면 한 번의 차단으로 그 프록시의 모든 클라이언트가 차단됩니다. 먼저 `clientAddress`를 설정하세요.',
+  locatesProxy:
+    '{{listener}} 리스너의 요청 대부분에 X-Forwarded-For가 있습니다. 프록시를 거친 요청이라면 `geo`는 클라이언트 대신 프록시의 주소로 판단합니다. 먼저 `clientAddress`를 설정하세요.',
   shareNotAssessed: '리스너 {{listener}} 요청의 {{percent}}%에 대해 평가하지 않음: {{what}}.',
   settings: '{{names}} 변경',
   siteSetting: '{{owner}}의 {{field}} 설정',

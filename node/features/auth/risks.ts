@@ -1,0 +1,153 @@
+/** Uses of authentication that may not protect, for the effects of a change. Pure. */
+import type { Steps } from '../../base/slices/steps.ts'
+import type { Risk } from '../../changes/review/model/risk.ts'
+import { poolsOfRoutes } from '../../config/rules/pool-maps.ts'
+import type { ConfigurationDocument, Listener, Route } from '../../config/schema/document.ts'
+import { isDisabled } from '../../config/schema/effective.ts'
+import { usesOf, type FilterUse } from '../../config/schema/filter-settings.ts'
+import { isCatchAll, namesOf } from '../../config/sites/route-hosts.ts'
+import { holdsOn } from '../../config/sites/site-index.ts'
+import { isLoopback } from '../../config/values/address.ts'
+import { authMessages } from './messages/en.ts'
+import { identityHeadersOf, normalHeaderName, providersOf, type ProviderEntry } from './schema-providers.ts'
+
+interface PlacedRoute {
+  readonly route: Route
+  readonly field: string
+}
+
+interface GuardedPlace {
+  readonly listener: Listener
+  readonly use: FilterUse<'auth'>
+  readonly identity: string
+}
+
+const endpointOf = ({ vip, address, port }: Listener): string => `${vip ?? address} ${port}`
+
+const servesHttp = (listener: Listener): boolean =>
+  listener.protocol.startsWith('http') && !isDisabled(listener) && listener.redirectToHttps === undefined
+
+/** The enabled routes that do not redirect, with their pointers. The default pool counts as a route. */
+function servingRoutes(listener: Listener, at: number): PlacedRoute[] {
+  const { name, pool, routes } = listener
+  const found: PlacedRoute[] = routes.map((route, index) => ({ route, field: `/listeners/${at}/routes/${index}` }))
+  if (pool !== undefined && !routes.some((route) => route.hosts.length === 0 && takesAll(route)))
+    found.push({ route: { name, pool, hosts: [], paths: [] }, field: `/listeners/${at}` })
+  return found.filter(({ route }) => !isDisabled(route) && route.redirect === undefined)
+}
+
+const takesAll = (route: Route): boolean => isCatchAll(route) && route.match?.hostRegex === undefined
+
+/** A controller's providers are left out, because the author of the change cannot edit them. */
+const ownProviders = (document: ConfigurationDocument): Map<string | undefined, ProviderEntry> =>
+  new Map(
+    providersOf(document)
+      .filter(({ provider }) => !('managedBy' in provider))
+      .map((entry) => [entry.name, entry]),
+  )
+
+/** Where providers of these types guard the requests that a listener serves. */
+function* guardedPlaces(
+  document: ConfigurationDocument,
+  types: readonly string[],
+  isWanted: (listener: Listener) => boolean,
+): Steps<GuardedPlace[]> {
+  const providers = ownProviders(document)
+  const uses = usesOf(document, 'auth').filter(({ settings }) =>
+    types.includes(providers.get(settings.provider)?.type ?? ''),
+  )
+  if (uses.length === 0) return []
+  const byListener = Map.groupBy(uses, ({ listener }) => listener)
+  const isOnlyWay = document.listeners.filter(servesHttp).length === 1
+  const places: GuardedPlace[] = []
+  for (const [at, listener] of document.listeners.entries()) {
+    if (!servesHttp(listener) || !isWanted(listener)) continue
+    yield
+    const routes = new Set(servingRoutes(listener, at).map(({ route }) => route))
+    const hosts = new Set([...routes].filter(takesAll).flatMap(namesOf))
+    const hasDefault = isOnlyWay && [...routes].some((route) => route.hosts.length === 0)
+    const inherits = [...routes].some(({ auth }) => auth === undefined)
+    const isServed = ({ route, site }: FilterUse<'auth'>): boolean => {
+      if (site !== undefined)
+        return holdsOn(site, listener.name) && (hasDefault || namesOf(site).some((host) => hosts.has(host)))
+      return route === undefined ? inherits : routes.has(route)
+    }
+    for (const use of [...(byListener.get(listener) ?? []), ...(byListener.get(undefined) ?? [])].filter(isServed))
+      places.push({ listener, use, identity: `${endpointOf(listener)} ${(use.site ?? use.route)?.hosts[0] ?? ''}` })
+  }
+  return places
+}
+
+/** Behind a proxy, the client's own connection may be encrypted. */
+const isCleartext = ({ protocol, address = '', clientAddress, proxyProtocol, rules = [] }: Listener): boolean =>
+  protocol === 'http' &&
+  !isLoopback(address) &&
+  clientAddress === undefined &&
+  proxyProtocol !== 'accept' &&
+  !rules.some(({ redirect }) => redirect !== undefined)
+
+export function* cleartextPasswords(document: ConfigurationDocument): Steps<Risk[]> {
+  const places = yield* guardedPlaces(document, ['basic', 'ldap'], isCleartext)
+  return places.map(({ listener: { name }, use: { field, settings }, identity }) => {
+    const message = authMessages.cleartextPasswords({ listener: name, provider: settings.provider! })
+    return { object: name, field, identity, message }
+  })
+}
+
+export function* unnormalizedForwardAuth(document: ConfigurationDocument): Steps<Risk[]> {
+  const places = yield* guardedPlaces(document, ['forward'], ({ normalizePath }) => normalizePath !== 'forward')
+  return places.map(({ listener, use: { field, settings } }) => {
+    const message = authMessages.rawPath({ listener: listener.name, provider: settings.provider! })
+    return { object: listener.name, field, identity: endpointOf(listener), message }
+  })
+}
+
+function replacesHeader({ headers }: Listener | Route, header: string): boolean {
+  if (headers === undefined) return false
+  const set = headers.setRequest.filter(({ append }) => append !== true).map(({ name }) => name)
+  return (
+    (headers.removeRequestMatching?.length ?? 0) > 0 ||
+    [...headers.removeRequest, ...set].some((name) => normalHeaderName(name) === header)
+  )
+}
+
+/** The headers of a site's provider need no check: every listener that reaches its servers removes them. */
+export function* forgeableIdentities(document: ConfigurationDocument): Steps<Risk[]> {
+  const providers = ownProviders(document)
+  const headersOf = (provider: string | undefined): string[] => {
+    const entry = providers.get(provider)
+    return entry === undefined ? [] : identityHeadersOf(entry).map(({ name }) => name)
+  }
+  const uses = usesOf(document, 'auth').filter(({ settings }) => headersOf(settings.provider).length > 0)
+  if (!uses.some(({ listener }) => listener !== undefined)) return []
+  const ways: (PlacedRoute & { readonly listener: Listener; readonly pool: string })[] = []
+  /** By pool, the headers that its members get from a provider. */
+  const trusted = new Map<string, Set<string>>()
+  for (const [at, listener] of document.listeners.entries()) {
+    for (const { route, field } of servesHttp(listener) ? servingRoutes(listener, at) : []) {
+      yield
+      const auth = route.auth ?? listener.auth
+      for (const pool of poolsOfRoutes([route], document)) {
+        ways.push({ listener, route, field, pool })
+        for (const header of auth?.enabled === false ? [] : headersOf(auth?.provider))
+          trusted.set(pool, (trusted.get(pool) ?? new Set<string>()).add(header))
+      }
+    }
+  }
+  const ofSites = new Set(uses.flatMap(({ site, settings }) => (site === undefined ? [] : [settings.provider])))
+  const risks: Risk[] = []
+  for (const [listener, own] of Map.groupBy(ways, (way) => way.listener)) {
+    const named = new Set([listener, ...listener.routes].map(({ auth }) => auth?.provider)).union(ofSites)
+    const removed = new Set([...named].flatMap(headersOf).map(normalHeaderName))
+    for (const { route, field, pool } of own) {
+      yield
+      for (const header of trusted.get(pool) ?? []) {
+        const normal = normalHeaderName(header)
+        if (removed.has(normal) || replacesHeader(listener, normal) || replacesHeader(route, normal)) continue
+        const message = authMessages.forgeableIdentity({ listener: listener.name, header, pool })
+        risks.push({ object: listener.name, field, identity: `${endpointOf(listener)} ${normal}`, message })
+      }
+    }
+  }
+  return risks
+}

@@ -1,0 +1,29 @@
+/** Lifetimes that would also share personal pages, for the effects of a change. Pure. */
+import type { Steps } from '../../base/slices/steps.ts'
+import type { Risk } from '../../changes/review/model/risk.ts'
+import type { ConfigurationDocument } from '../../config/schema/document.ts'
+import { usesOf, type SettingsOf } from '../../config/schema/filter-settings.ts'
+import { isUnconditional } from '../../config/sites/route-hosts.ts'
+import { durationMs } from '../../config/values/duration.ts'
+import { cacheMessages } from './messages/en.ts'
+
+function sharesPages({ ttl = [], key }: SettingsOf<'cache'>): boolean {
+  if (key?.cookies?.length || key?.headers?.some((name) => name.toLowerCase() === 'cookie')) return false
+  const rule = ttl.find(({ statuses }) =>
+    statuses.split(',').some((range) => range.slice(0, 3) <= '200' && range.slice(-3) >= '200'),
+  )
+  return rule !== undefined && durationMs(rule.freshFor) > 0
+}
+
+/** A rule for some paths is taken as a choice of public content. */
+export function* sharedPages(document: ConfigurationDocument): Steps<Risk[]> {
+  const risks: Risk[] = []
+  for (const { settings, listener, route, site, path, field } of usesOf(document, 'cache')) {
+    yield
+    if (path !== undefined || (route !== undefined && !isUnconditional(route)) || !sharesPages(settings)) continue
+    const { name } = site ?? route ?? listener!
+    const identity = (site ?? route)?.hosts[0] ?? `${listener?.vip ?? listener?.address} ${listener?.port}`
+    risks.push({ object: name, field: `${field}/ttl`, identity, message: cacheMessages.sharedPages({ name }) })
+  }
+  return risks
+}
