@@ -41,6 +41,8 @@ export const alarmsMessages = defineMessages('alarms', {
   memberReturns: '{{member}} returns {{status}} to {{requests}}',
   clientCertificateRejected:
     'the pool’s client certificate is rejected by {{member}} for {{requests}}; check its clientAuth usage, issuer and expiry',
+  certificateUnverified:
+    '{{member}} fails {{requests}} because its certificate is not trusted; set the pool’s `tls.authority` to its CA and `tls.serverName` to a name in it, or renew it if it has expired',
   memberFails: '{{member}} fails {{requests}}',
   memberFailsWith: '{{member}} fails {{requests}} ({{cause}})',
   allRequests: 'all requests',

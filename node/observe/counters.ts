@@ -177,6 +177,8 @@ export type MemberCounters = Shape<typeof memberCounters> & {
   readonly lastError?: string
   /** Its TLS alerts about the pool's client certificate. Absent without any, and not part of the API schema. */
   readonly certificateRejectionsTotal?: number
+  /** The same for the handshakes in which its own certificate was not accepted. */
+  readonly unverifiedCertificatesTotal?: number
   /** While it is draining: the clients of the minute before its last request. Not part of the API schema. */
   readonly stickyClients?: number
   /** HTTP responses, and the sum of their times to first byte. Absent without any, and from older versions. */

@@ -6,6 +6,12 @@ import type { Message } from '../../../messages/message.ts'
 export const rejectsCertificate = (error: string): boolean =>
   /ALERT_((UNSUPPORTED|BAD)_CERTIFICATE|CERTIFICATE_|UNKNOWN_CA)/.test(error)
 
+/** Whether the error is a failed verification of the peer's certificate. */
+export const failsVerification = (error: string): boolean =>
+  /SELF_SIGNED|UNABLE_TO_(GET_ISSUER|VERIFY)|ALTNAME_INVALID|CERT_(HAS_EXPIRED|NOT_YET_VALID|SIGNATURE_FAILURE)/.test(
+    error,
+  )
+
 /** For a member with which no version or cipher suite was agreed. */
 export function negotiationRemedy(error: string): Message | undefined {
   if (/UNSUPPORTED_PROTOCOL|PROTOCOL_VERSION/.test(error)) return tlsMessages.allowVersion()

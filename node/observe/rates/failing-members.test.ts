@@ -48,3 +48,10 @@ test('failures are forgotten after 30 s, and when the member returns to service'
   t.truthy(run(1, errors(9), { health: 'down' }))
   t.is(run(1, {}, { health: 'up' }), undefined)
 })
+
+test('bug: a member with an untrusted certificate is not reported as a failure to connect', (t) => {
+  t.regex(
+    scene()(1, { connectFailures: 9 }, { unverifiedCertificatesTotal: 9 }),
+    /^shop-2 fails all requests because its certificate is not trusted; set the pool’s `tls.authority`/,
+  )
+})

@@ -17,6 +17,7 @@ const forgetAfterMs = 30_000
 /** Failures that only `serverErrorsTotal` counts: a gRPC error status in a 200, and the expiry of a deadline. */
 const requestCauses: ReadonlySet<string> = new Set(['200', 'route-timeout', 'grpc-timeout'])
 const certificateRejected = 'certificate-rejected'
+const certificateUnverified = 'certificate-unverified'
 
 interface Entry {
   readonly pool: string
@@ -51,6 +52,8 @@ export class FailingMembers {
         connectFailures > errors + serverErrors ? 'member-connect-failed' : serverErrors > 0 ? lastError : ''
       if (2 * increase(old?.certificateRejectionsTotal, row.certificateRejectionsTotal ?? 0) >= failures)
         entry.cause = certificateRejected
+      if (2 * increase(old?.unverifiedCertificatesTotal, row.unverifiedCertificatesTotal ?? 0) >= failures)
+        entry.cause = certificateUnverified
       entry.failedMs = nowMs
       this.#entries.set(pool, member, entry)
       this.#byAge.delete(entry)
@@ -89,6 +92,7 @@ function describe({ member, cause }: Entry, percent: number): Message {
   const requests = percent === 100 ? alarmsMessages.allRequests() : alarmsMessages.someRequests({ percent })
   if (Number(cause) >= 500) return alarmsMessages.memberReturns({ member, status: cause, requests })
   if (cause === certificateRejected) return alarmsMessages.clientCertificateRejected({ member, requests })
+  if (cause === certificateUnverified) return alarmsMessages.certificateUnverified({ member, requests })
   if (cause === '') return alarmsMessages.memberFails({ member, requests })
   return alarmsMessages.memberFailsWith({ member, requests, cause: cause === '200' ? 'grpc-status' : cause })
 }

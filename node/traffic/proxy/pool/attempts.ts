@@ -2,7 +2,7 @@
  * The attempts of one request, connection or UDP session to get a member: circuit breaker, persistence, queue, pick,
  * connect, retry and passive health. The owner speaks the protocol and reports the outcome. Reusable.
  */
-import { rejectsCertificate } from '../../../config/values/tls-remedy.ts'
+import { failsVerification, rejectsCertificate } from '../../../config/values/tls-remedy.ts'
 import type { Circuit } from '../../health/circuit.ts'
 import { isLocalError } from '../../health/probe/local-errors.ts'
 import type { Head } from '../http/message/head.ts'
@@ -543,8 +543,9 @@ export class Attempts implements Waiter {
     this.#host.shared.addMember(this.member.slot, MemberField.errors, 1)
   }
 
-  /** Counts the failure of a connection if its cause is the member's alert about the client certificate. */
+  /** Counts a failure that either side's certificate has caused. @returns whether the member rejected the pool's */
   countRejection(cause: string): boolean {
+    if (failsVerification(cause)) this.#host.shared.addMember(this.member.slot, MemberField.unverifiedCertificates, 1)
     if (!rejectsCertificate(cause)) return false
     this.#host.shared.addMember(this.member.slot, MemberField.certificateRejections, 1)
     return true

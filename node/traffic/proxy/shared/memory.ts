@@ -72,6 +72,8 @@ export const MemberField = {
   firstByteMs: 8,
   /** TLS alerts about the pool's client certificate. */
   certificateRejections: 9,
+  /** Handshakes in which the pool did not accept the member's certificate. */
+  unverifiedCertificates: 10,
 } as const
 
 const fullTrafficSizes: TrafficSizes = {

@@ -2,6 +2,7 @@
 import { connect as connectPlain } from 'node:net'
 import type { TLSSocket } from 'node:tls'
 import ava from 'ava'
+import { FailingMembers } from '../../../observe/rates/failing-members.ts'
 import { Backend, TestProxy, until } from '../testing/proxy.ts'
 import type { KeyPairMaterial, TlsMaterial } from './material.ts'
 import { TestAuthority } from '../testing/certificates.ts'
@@ -51,6 +52,16 @@ test('member TLS: verified by name with SNI and by address without, and the conn
     { server: { ALPNProtocols: ['http/1.1'] } },
   )
   await toMember(addressed, { authority: 'one' }, async (proxy) => void t.regex(await proxy.once(), /secure$/))
+})
+
+test('bug: the failure of a member with an untrusted certificate names the remedy', async (t) => {
+  await toMember(pairs.two, { serverName: 'two.test' }, async (proxy) => {
+    for (let count = 0; count < 3; count++) t.regex(await proxy.once(), /^HTTP\/1\.1 502/)
+    const row = proxy.proxy.members()[0]!
+    const failing = new FailingMembers()
+    failing.add(row, { ...row, connectFailuresTotal: 0, serverErrorsTotal: 0, unverifiedCertificatesTotal: 0 }, 0)
+    t.regex(failing.failureOf(row.pool, row.member)!.text, /certificate is not trusted; set the pool’s `tls.authority`/)
+  })
 })
 
 test('member TLS: an unverifiable member gets no request, and the error is member-tls-failed', async (t) => {

@@ -14,6 +14,8 @@ export const alarms: Translation<typeof alarmsMessages> = {
   memberReturns: '멤버 {{member}}: {{requests}}에 {{status}} 응답을 반환합니다.',
   clientCertificateRejected:
     '{{member}}이(가) {{requests}}에서 풀의 클라이언트 인증서를 거부함. clientAuth 용도, 발급자, 만료일을 확인하십시오',
+  certificateUnverified:
+    '멤버 {{member}}: 인증서를 신뢰할 수 없어 {{requests}}에서 오류가 발생합니다. 풀의 `tls.authority`에 그 CA를, `tls.serverName`에 인증서의 이름을 지정하고, 만료되었다면 갱신하십시오.',
   memberFails: '멤버 {{member}}: {{requests}}에서 오류가 발생합니다.',
   memberFailsWith: '멤버 {{member}}: {{requests}}에서 오류({{cause}})가 발생합니다.',
   allRequests: '모든 요청',

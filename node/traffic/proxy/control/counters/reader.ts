@@ -307,6 +307,7 @@ export class CounterReader {
     const ejection = this.#sources.memberWatch.ejection(slot)
     if (isSame && known.ejectionsTotal === ejection.total) return known
     const certificateRejectionsTotal = shared.memberTotal(slot, MemberField.certificateRejections)
+    const unverifiedCertificatesTotal = shared.memberTotal(slot, MemberField.unverifiedCertificates)
     return (this.#memberRows[slot] = {
       pool,
       member,
@@ -326,6 +327,7 @@ export class CounterReader {
       }),
       ...(health === 'draining' && { stickyClients: shared.stickyClients.count(slot, sharedNowMs()) }),
       ...(certificateRejectionsTotal > 0 && { certificateRejectionsTotal }),
+      ...(unverifiedCertificatesTotal > 0 && { unverifiedCertificatesTotal }),
       ...(serverErrorsTotal > 0 && { lastError: shared.traffic.lastError(slot) }),
     })
   }
