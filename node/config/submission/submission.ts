@@ -18,6 +18,7 @@ import type { Steps } from '../../base/slices/steps.ts'
 import { addressRanges } from './address-ranges.ts'
 import { idleRules } from './idle-rules.ts'
 import { idleSiteSettings } from './idle-site-settings.ts'
+import { uncheckedPrimaries } from './unchecked-primaries.ts'
 import { siteGapsOf, unenforcedSiteErrors, unenforcedSiteWarnings } from './unenforced-sites.ts'
 
 /** Run these first where `submissionErrors` and `warningsOf` must not block the thread. */
@@ -72,10 +73,14 @@ export function warningsOf(document: ConfigurationDocument): Problem[] {
     ...idleSiteSettings(document),
     ...idleRules(document),
   ]
-  return [...errors, ...variables, ...ofFeatures, ...ofGuards, ...olderTlsWarnings(document)].slice(
-    0,
-    ProblemList.limit,
-  )
+  return [
+    ...errors,
+    ...variables,
+    ...ofFeatures,
+    ...ofGuards,
+    ...olderTlsWarnings(document),
+    ...uncheckedPrimaries(document),
+  ].slice(0, ProblemList.limit)
 }
 
 function problemsOf(value: unknown): Problem[] {
