@@ -7,6 +7,7 @@ import type { Effect, ValidateResult } from '../../../api/contract/types.ts'
 import { failureText, type Cluster } from './cluster.ts'
 import { Draft } from './draft.ts'
 import { ownField, type Edit } from './edit.ts'
+import { lateGuards } from './late-guards.ts'
 import { hasUnknown, Refused, type Diagnostic } from './resource.ts'
 
 const quietMs = 250
@@ -67,6 +68,7 @@ export class PlanEffects {
       if (problems.length === 0)
         return [
           ...displaced.map((path) => [path, displacedText(path)] as const),
+          ...lateGuards(edits).map((text) => [text, text] as const),
           ...effects
             .filter((effect) => effect.isHard && !this.#awaitsMembers(effect))
             .map((effect) => this.#entryOf(effect)),

@@ -23,3 +23,18 @@ test('a strict provider refuses to plan or apply the removal of a guard, until i
   await new Writer(cluster(id)).apply(edit)
   t.falsy(node.state().document.listeners[0].rateLimit)
 })
+
+test('a plan warns if the pool of a new listener serves before its separate guard route exists', async (t) => {
+  const { api, directory } = t.context
+  await putConfig(t.context, { ...document, listeners: [] }, '"1"')
+  const settings = { endpoints: [api.url], token: await t.context.token('operator') }
+  const create = (list: string, wanted: object) => ({ kind: resourceKinds.find((one) => one.list === list), wanted })
+  const warnings = async (route: object): Promise<string> => {
+    const plan = new PlanEffects(new Cluster(settings, { HOME: directory }, new AbortController().signal))
+    const wanted = { listener: listener.name, name: 'admin', paths: ['/admin'], ...route }
+    const all = await Promise.all([plan.add(create('listeners', listener)), plan.add(create('routes', wanted))])
+    return all.flatMap((found) => found.map(({ message }) => message)).join()
+  }
+  t.regex(await warnings({ respond: { status: 403 } }), /new listener front serves all requests until/)
+  t.is(await warnings({ pool: listener.pool }), '')
+})
