@@ -664,7 +664,12 @@ test('user commands add, list, change and remove users', async (t) => {
   t.is((await haechi('user role kim king')).code, 2)
   t.is((await haechi('user role nobody viewer')).code, 1)
   const before = node.state().user('kim')?.passwordHash
-  t.is((await haechi('user passwd kim --password-stdin', { readInput: async () => 'another long one\n' })).code, 0)
+  const reset = () => haechi('user passwd kim --password-stdin', { readInput: async () => 'another long one\n' })
+  t.like(await reset(), { code: 0, err: '' })
+  const support = ['n1', 'n2', 'w'].map((id) => ({ id, commandLevel, version: '' }))
+  await node.submit({ kind: 'raise-level', actor: { name: 'system', from: '', node: 'n1' }, to: commandLevel, support })
+  t.is((await haechi('token create ci --user kim')).code, 0)
+  t.regex((await reset()).err, /does not revoke the API tokens of kim: ci\./)
   t.not(node.state().user('kim')?.passwordHash, before)
   t.is((await haechi('user passwd kim --password-stdin', { readInput: async () => 'short\n' })).code, 1)
   t.is((await haechi('user remove kim')).code, 0)

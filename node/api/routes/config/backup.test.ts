@@ -16,6 +16,7 @@ import { removedKey, selectionsOf } from '../../../state/active-members.ts'
 import { commandLevel } from '../../../state/level.ts'
 import { ClusterState } from '../../../state/machine/state.ts'
 import { Scheduler } from '../../../changes/scheduler.ts'
+import { runCli } from '../../../cli/program.ts'
 import { createApi } from '../../server.ts'
 import { passwords, TestNode, userNames } from '../../testing/node.ts'
 import { call, pool, problemOf, putConfig, test, type World } from '../../testing/api.ts'
@@ -99,7 +100,18 @@ test('bug: a restore prefers the active member of the backup, unless the cluster
   await node.submit({ kind: 'records', level: 7, actor, table: 'active-members', writes })
   await restores('kept')
   t.is(selection(), undefined)
+  writeFileSync(join(world.directory, 'b'), Buffer.from(body.backup, 'base64'))
+  const preview = async (): Promise<string> => {
+    let text = ''
+    const out = (more: string) => (text += more)
+    const env = { HOME: world.directory, HAECHI_SERVER: world.api.url, HAECHI_TOKEN: request.token }
+    const terminal = { out, err: out, env, cwd: world.directory, readInput: async () => passphrase }
+    t.is(await runCli(['restore', 'b', '--passphrase-stdin', '--dry-run'], terminal), 0, text)
+    return text
+  }
+  t.notRegex(await preview(), /prefers/)
   await choose(removedKey)
+  t.regex(await preview(), /warning: Pool db prefers db2/)
   await restores('added')
   t.like(selection(), { active: undefined, preferred: ['192.0.2.2 3306'] })
 })

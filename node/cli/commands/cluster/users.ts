@@ -1,7 +1,7 @@
 /** `haechi user …`: user accounts and their sessions. */
 import { type Command, Option } from 'commander'
 import { generatePassword, passwordProblem } from '../../../api/auth/password.ts'
-import type { SessionInfo, SignInView, UserRole, UserView } from '../../../api/contract/types.ts'
+import type { ApiTokensView, SessionInfo, SignInView, UserRole, UserView } from '../../../api/contract/types.ts'
 import type { Connection } from '../../core/connection.ts'
 import { askNew, changeOwnPassword } from './login.ts'
 import type { CommandContext } from '../../core/context.ts'
@@ -114,7 +114,10 @@ function addPasswordCommand(user: Command, context: CommandContext): void {
           options.passwordStdin === true
             ? (await terminal.readInput()).split('\n')
             : await askCurrentAndNewPassword(terminal)
+        // The change ends this connection's session.
+        const warning = await tokenWarning(api, own)
         await changeOwnPassword(api, current.replace(/\r$/, ''), next.replace(/\r$/, ''), terminal)
+        if (warning !== undefined) terminal.err(warning)
         context.print(
           command,
           { user: own, changed: true },
@@ -125,12 +128,22 @@ function addPasswordCommand(user: Command, context: CommandContext): void {
       await requireUser(api, name)
       const password = await readOrGeneratePassword(name, options, terminal)
       await putUser(api, name, { password })
+      const warning = await tokenWarning(api, name)
+      if (warning !== undefined) terminal.err(warning)
       context.print(command, { user: name, ...(options.passwordStdin === true ? {} : { password }) }, () =>
         options.passwordStdin === true
           ? `${name} has a new one-time password.\n`
           : `${name} has a new first password: ${password}\n`,
       )
     })
+}
+
+/** Names the API tokens that outlive a password change. A caller that may not list them can still change it. */
+async function tokenWarning(api: Connection, user: string): Promise<string | undefined> {
+  const view = await api.call<ApiTokensView>('GET', '/tokens').catch(() => undefined)
+  const names = (view?.tokens ?? []).filter(({ owner }) => owner === user).map(({ name }) => name)
+  if (names.length === 0) return undefined
+  return `warning: ${printable(`A new password does not revoke the API tokens of ${user}: ${names.join(', ')}. After a leak: haechi token revoke ${user}/NAME`)}\n`
 }
 
 function addSessionCommands(user: Command, context: CommandContext): void {

@@ -224,7 +224,13 @@ function planText(
   const from = `Backup of cluster ${printable(backup.clusterId.slice(0, 8))}, revision ${backup.revision}, made ${localTime(backup.atEpochMs)} by Haechi ${printable(backup.madeBy)}.\n`
   const stays =
     kept.length === 0 ? '' : `Different in the backup, but not restored: ${kept.map(({ what }) => what).join(', ')}.\n`
-  return `${from}${changeLines(terminal, lines)}${stays}${omitted && `Left out:\n${omitted}`}`
+  const preferred = activeMembers
+    .filter(({ action }) => action === 'added')
+    .map(
+      ({ name, member }) =>
+        `warning: Pool ${name} prefers ${printable(member)}, which was active at the time of the backup. If the pool has switched since, first make sure that this server fails its check.\n`,
+    )
+  return `${from}${changeLines(terminal, lines)}${preferred.join('')}${stays}${omitted && `Left out:\n${omitted}`}`
 }
 
 /** Writes atomically, so that a partial file is never mistaken for a backup. */

@@ -303,6 +303,9 @@ function Plan({
         {!applied && plan.mode !== undefined && (
           <Callout kind="warn">{localize(plan.mode.text, plan.mode.textCoded)}</Callout>
         )}
+        {!applied && plan.activeMembers?.some(({ action }) => action === 'added') === true && (
+          <Callout kind="warn">{t('backup.activeMemberWarning')}</Callout>
+        )}
         {changes.length > 0 && (
           <div className="h-scroll">
             <ChangeList changes={changes} />

@@ -307,7 +307,7 @@ function ResetPassword({ user, close }: { readonly user: UserView; readonly clos
         visibilityToggleButtonProps={{ 'aria-label': t('signIn.show') }}
         data-autofocus
       />
-      <Text c="dimmed">{t('user.sessionsEnd')}</Text>
+      <Text c="dimmed">{t('user.tokensStay')}</Text>
     </Confirm>
   )
 }
