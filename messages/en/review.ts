@@ -85,6 +85,12 @@ export const reviewMessages = defineMessages('review', {
     'Listener {{listener}}: {{host}} loses its certificate before ACME has issued the new one. Keep both until then.',
   noCertificate: 'Listener {{listener}} has no valid certificate for {{host}}, so its clients get a TLS error.',
   poolDown: 'Listener {{listener}}: route {{route}} sends traffic to pool {{pool}}, which has no available member.',
+  serverEnabled:
+    'Server {{address}} is drained or disabled, and this change enables it. If work on it is not finished, keep its entry in `servers`.',
+  memberEnabled:
+    'Member {{member}} is drained or disabled, and this change enables it. If work on it is not finished, keep its state.',
+  meshSwitch:
+    'Pool {{pool}} loses all healthy members until the sidecars of {{source}} are up. To avoid the gap, set `connect` on a second source, and remove the first one later.',
   defaultPoolDown: 'Listener {{listener}} sends traffic to pool {{pool}}, which has no available member.',
   noSubnet:
     'VIP {{name}} cannot be served: {{address}} is in no subnet of {{nodes}}. Correct the address, or set its interface.',

@@ -15,6 +15,9 @@ import type { Hazard } from './effects/hazard.ts'
 import { exposureHazards } from './exposure/effects.ts'
 import { riskyFilters } from './effects/risky-filters.ts'
 import { hazardsOf } from './effects/hazards.ts'
+import { enabledServers } from './effects/enabled-servers.ts'
+import { meshSwitches } from './effects/mesh-switch.ts'
+import { lostHosts, lostUsers } from '../features/assessments.ts'
 import { validNamesIn } from './effects/uncovered-hosts.ts'
 import { riskySettings } from './effects/risky-settings.ts'
 import { VipPlacement } from './effects/vip-placement.ts'
@@ -105,6 +108,10 @@ async function allEffects(
     ...withdrawnVips(active, effectiveDocument(after), overview),
     ...known,
     ...(await inSlices(riskyFilters(active, draft))),
+    ...(await inSlices(enabledServers(active, draft, overview.pools))),
+    ...meshSwitches(active, draft, overview.pools),
+    ...(await inSlices(lostHosts(active, draft))),
+    ...lostUsers(active, draft, context.state().users),
     ...(await inSlices(exposureHazards(was, now, known, (text) => context.log?.('warn', text)))),
     ...(await inSlices(unfitClientCertificates(active, draft, stores ?? context.state()))),
     ...(await inSlices(riskySettings(active, draft, overview))),

@@ -14,6 +14,8 @@ import { maintenanceAssessment } from './sites/assessment.ts'
 import { spiffeAssessment } from './spiffe/assessment.ts'
 import { wafAssessment } from './waf/assessment.ts'
 
+export { lostUsers } from './directory/lost-users.ts'
+export { lostHosts } from './kubernetes/lost-hosts.ts'
 export { endsInspection, inspectedPart, weakenedSettings } from './waf/inspection.ts'
 
 export const beforeRateLimits: readonly AnyAssessment[] = [geoAssessment, accessAssessment, spiffeAssessment]

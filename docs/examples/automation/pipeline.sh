@@ -3,7 +3,7 @@
 # with HAECHI_SERVER and HAECHI_TOKEN set.
 set -eu
 
-apply() { haechi config apply --ca ca.pem --file haechi.yaml "$@"; }
+apply() { haechi config apply --ca ca.pem --file haechi.yaml --manager git "$@"; }
 
 case "${1:-}" in
   plan) apply --dry-run ;;
@@ -15,6 +15,13 @@ case "${1:-}" in
       echo 'This commit is not the head of main. Nothing was changed.' >&2
       exit 1
     fi
+    # Somebody may be patching a server that the file would put back into service.
+    plan=$(apply --dry-run --json)
+    case "$plan" in *'"kind": "server-enabled"'*)
+      apply --dry-run >&2
+      echo 'Enable the drained server or member first, or keep its state in the file. Nothing was changed.' >&2
+      exit 1
+    esac
     apply --yes --comment "$(git log -1 --format='%h %an: %s')"
     ;;
   *)

@@ -13,6 +13,7 @@ export interface Hazard {
     | 'host-without-certificate'
     | 'pool-down'
     | 'risky-setting'
+    | 'server-enabled'
     | 'vip-without-interface'
     | 'vip-withdrawn'
     | 'split-brain'

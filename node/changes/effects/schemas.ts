@@ -19,6 +19,7 @@ export const Effect = Type.Object({
     'member-moves',
     'pool-empty',
     'pool-down',
+    'server-enabled',
     'route-shadowed',
     'risky-setting',
     'guard-disabled',

@@ -12,6 +12,8 @@ export function userNameOf(account: string): string | undefined {
   return /^[A-Za-z0-9][\w.+'@-]{0,99}$/.test(account) ? account.toLowerCase() + suffix : undefined
 }
 
+export const isDirectoryName = (name: string): boolean => name.endsWith(suffix)
+
 /** The name in the directory for a user name or a typed one. Active Directory also takes `DOMAIN\name`. */
 export function accountOf(name: string, { ldap }: Directory): string {
   const account = name.toLowerCase().endsWith(suffix) ? name.slice(0, -suffix.length) : name

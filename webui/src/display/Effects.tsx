@@ -10,6 +10,7 @@ import { Hint } from './Text.tsx'
 const opensAccess = new Set<Effect['kind']>(['guard-removed', 'guard-bypassed'])
 const notable = new Set<Effect['kind']>([
   'not-assessed',
+  'server-enabled',
   'requests-admitted',
   'route-shadowed',
   'risky-setting',

@@ -4,6 +4,7 @@ import { paint, printable, type Terminal } from '../../core/terminal.ts'
 
 const notable: ReadonlySet<Effect['kind']> = new Set([
   'not-assessed',
+  'server-enabled',
   'route-shadowed',
   'risky-setting',
   'access-widened',

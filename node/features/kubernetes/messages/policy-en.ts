@@ -10,6 +10,8 @@ export const kubernetesPolicyMessages = defineMessages('kubernetesPolicy', {
   noNamespaces: 'at least one namespace is required; * stands for all',
   badSecretKey: 'expected the namespace and name of a Secret, such as pki/client-ca',
   hostReserved: 'the controller’s sharedHosts does not list this namespace for host {{host}}',
+  hostLost:
+    'Namespace {{namespace}} serves {{host}} now, and loses it. To keep it, list the namespace in `sharedHosts`.',
   overridden: 'the controller’s policy sets {{field}}, which an object cannot weaken',
   hostNotCovered: 'the certificate in Secret {{secret}} does not cover {{host}}',
   notOrdered: 'no certificate is ordered for {{host}}: {{cause}}',

@@ -11,6 +11,8 @@ export const kubernetesPolicy: Translation<typeof kubernetesPolicyMessages> = {
   noNamespaces: '네임스페이스가 하나 이상 필요합니다. *는 전체를 뜻합니다.',
   badSecretKey: 'pki/client-ca처럼 Secret의 네임스페이스와 이름을 입력하십시오.',
   hostReserved: '컨트롤러의 sharedHosts에서 {{host}} 호스트에 이 네임스페이스를 허용하지 않습니다.',
+  hostLost:
+    '네임스페이스 {{namespace}}이(가) 지금 서비스하는 {{host}} 호스트를 잃습니다. 유지하려면 `sharedHosts`에 이 네임스페이스를 추가하십시오.',
   overridden: '컨트롤러 정책의 {{field}} 설정은 오브젝트가 완화할 수 없습니다.',
   hostNotCovered: 'Secret {{secret}}의 인증서에 {{host}} 호스트가 없습니다.',
   notOrdered: '{{host}}의 인증서를 발급 요청하지 않습니다: {{cause}}',

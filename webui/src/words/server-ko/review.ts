@@ -74,6 +74,12 @@ export const review: Translation<typeof reviewMessages> = {
     '리스너 {{listener}}: ACME가 새 인증서를 발급하기 전에 {{host}}의 인증서가 없어집니다. 발급될 때까지 둘 다 유지하십시오.',
   noCertificate: '리스너 {{listener}}에 {{host}}의 유효한 인증서가 없어 클라이언트에 TLS 오류가 발생합니다.',
   poolDown: '리스너 {{listener}}: 라우트 {{route}}이(가) 사용 가능한 멤버가 없는 풀 {{pool}}(으)로 트래픽을 보냅니다.',
+  serverEnabled:
+    '드레인 또는 사용 중지 상태인 서버 {{address}}이(가) 이 변경으로 다시 사용됩니다. 작업이 끝나지 않았다면 `servers`의 항목을 유지하십시오.',
+  memberEnabled:
+    '드레인 또는 사용 중지 상태인 멤버 {{member}}이(가) 이 변경으로 다시 사용됩니다. 작업이 끝나지 않았다면 상태를 유지하십시오.',
+  meshSwitch:
+    '{{source}}의 사이드카가 준비될 때까지 풀 {{pool}}에 정상 멤버가 없습니다. 중단을 피하려면 두 번째 소스에 `connect`를 설정하고 첫 번째 소스는 나중에 제거하십시오.',
   defaultPoolDown: '리스너 {{listener}}이(가) 사용 가능한 멤버가 없는 풀 {{pool}}(으)로 트래픽을 보냅니다.',
   noSubnet:
     'VIP {{name}}을(를) 서비스할 수 없습니다. {{address}}은(는) {{nodes}}의 어느 서브넷에도 속하지 않습니다. 주소를 고치거나 인터페이스를 지정하십시오.',

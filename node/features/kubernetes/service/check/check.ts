@@ -20,7 +20,7 @@ import {
 import type { Outcome, Plan, SecretState } from '../model/plan.ts'
 import { planDocument } from '../plan/plan.ts'
 import { adopt, type Objects } from './adoption.ts'
-import { lostDefaults } from './defaults.ts'
+import { isForNginx, lostDefaults } from './defaults.ts'
 import type { ObjectSource, SourceKind } from './source.ts'
 import { defaultTarget, type Target } from './target.ts'
 
@@ -78,6 +78,10 @@ export async function checkObjects(
   const names = [...found].sort().map((name) => (classes?.includes(name) === false ? `${name} (not selected)` : name))
   if (names.length > 0) notes.push(`Present classes: ${names.join(', ')}.`)
   for (const name of classes ?? []) if (!found.has(name)) notes.push(`No object has the class ${name}.`)
+  if ((listOf('Ingress') as readonly Ingress[]).some(isForNginx))
+    notes.push(
+      'Not checked: the ConfigMaps of ingress-nginx. Move its global allow lists, authentication and TCP services yourself.',
+    )
   if (configured === undefined)
     notes.push(
       'Address pools and the policy are checked only with --config. Without it, the check assumes `profile: ingress-nginx`.',

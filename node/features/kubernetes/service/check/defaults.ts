@@ -5,10 +5,13 @@ import type { Ingress } from '../model/objects.ts'
 import { Annotations, hasNginxAnnotations } from '../nginx/reader.ts'
 import { classOf } from './adoption.ts'
 
+export const isForNginx = (ingress: Ingress): boolean =>
+  hasNginxAnnotations(ingress) || classOf(ingress).includes('nginx')
+
 /** @param ingress with its present class */
 export function lostDefaults(ingress: Ingress, settings: KubernetesController): string[] {
   const isAnnotated = hasNginxAnnotations(ingress)
-  if (hasProfile(settings) || !(isAnnotated || classOf(ingress).includes('nginx'))) return []
+  if (hasProfile(settings) || !isForNginx(ingress)) return []
   const { redirectToHttps, headers: ofPolicy = {} } = settings.policy ?? {}
   const hasTls = (ingress.spec?.tls ?? []).length > 0
   const { requestId, headers } = profileFields({ ...settings, profile: 'ingress-nginx' }, hasTls ? 'https' : 'http')
