@@ -134,7 +134,8 @@ class ObservedRequest implements Inspection, BodyHolder {
   finish(outcome: Finding | Failure | undefined): void {
     // A long response must not keep the body.
     this.frame = this.#headFrame
-    this.#outcome = outcome ?? (this.isOversized ? 'body-too-large' : undefined)
+    // The size needs no engine, and the largest bodies are the first to time out.
+    this.#outcome = typeof outcome !== 'object' && this.isOversized ? 'body-too-large' : outcome
     this.#guard.report(this.frame, this.#outcome, this.#limit)
     if (this.#status !== null) this.#guard.observe(this, this.#outcome, this.#status)
   }

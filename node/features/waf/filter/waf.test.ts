@@ -2,6 +2,7 @@
 import test from 'ava'
 import { FakeProxy } from '../../../traffic/proxy/testing/fake-transport.ts'
 import { BodyBudget } from '../../../traffic/proxy/filters/core/body-budget.ts'
+import { until } from '../../../traffic/proxy/testing/proxy.ts'
 import { GrpcBodyCheck } from './grpc-call.ts'
 
 test('bug: detect mode forwards a request before its body has ended', (t) => {
@@ -9,6 +10,19 @@ test('bug: detect mode forwards a request before its body has ended', (t) => {
   proxy.client().receives('POST / HTTP/1.1\r\nHost: a\r\nContent-Length: 8\r\n\r\nping')
   proxy.last.connects()
   t.regex(proxy.last.sent, /\r\n\r\nping$/)
+})
+
+test('bug: detect mode reports an oversized form although no engine has inspected it', async (t) => {
+  const proxy = FakeProxy.with(1, { waf: { mode: 'detect', maxInspectedBytes: 1024 } })
+  const posted: string[] = []
+  proxy.runtime.channels.post = (name, message) => name === 'waf' && posted.push(JSON.stringify(message))
+  const head = 'POST /mail/ HTTP/1.1\r\nHost: a\r\nContent-Type: application/x-www-form-urlencoded\r\n'
+  proxy.client().receives(`${head}Content-Length: 2000\r\n\r\n${'a'.repeat(2000)}`)
+  proxy.last.connects()
+  proxy.last.receives('HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n')
+  await until('the worker has reported', () => posted.some((text) => text.includes('"report"')))
+  t.regex(posted.join(), /"body":"oversized"/)
+  t.regex(posted.join(), /"reason":"body-too-large"/)
 })
 
 test('bug: unfinished bodies have a total limit', (t) => {
