@@ -95,8 +95,8 @@ withBrowser('a conflict shows the other change and rebases without losing either
     await page.getByText(`Based on revision ${before}, but ${before + 1} is now active`).waitFor()
     await page.getByTestId('draft-review').click()
     const conflict = page.getByTestId('conflict')
-    await conflict.getByTestId('changes').getByText('pools/shop/retries').waitFor()
-    await conflict.getByText('pools/shop/members/shop-2/port').last().waitFor()
+    await conflict.getByTestId('changes').getByText('Pool shop › Retries').waitFor()
+    await conflict.getByText('Pool shop › Member shop-2 › Port').last().waitFor()
     t.true(await page.getByTestId('rebase').isDisabled(), 'an overlap has to be decided by a person')
     await conflict.getByText('Use theirs').click()
     await page.getByTestId('rebase').click()
@@ -179,7 +179,7 @@ withBrowser('bug: a refused or cancelled scheduled change can be restored to the
     // A schedule that failed on a conflict opens the conflict view directly.
     await row('CHG-2315').getByTestId('take-schedule').click()
     await page.getByTestId('draft-review').click()
-    await page.getByTestId('conflict').locator('.h-overlap', { hasText: 'pools/shop/retries' }).waitFor()
+    await page.getByTestId('conflict').locator('.h-overlap', { hasText: 'Pool shop › Retries' }).waitFor()
     await page.keyboard.press('Escape')
     t.is(fixture.state().schedules.length, 2, 'a refused one stays until it is dismissed')
     // A pending schedule is cancelled and replaces the draft, but only after confirmation.

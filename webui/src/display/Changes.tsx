@@ -3,6 +3,7 @@ import { useMemo, useState } from 'react'
 import { useTranslation } from 'react-i18next'
 import { Button, Text } from '@mantine/core'
 import type { Change } from '../../../node/api/contract/types.ts'
+import { describePath } from '../words/field-names.ts'
 import { localize } from '../words/localize.ts'
 
 /** Limits the list, because the first revision of a large configuration has a thousand changes. */
@@ -18,10 +19,18 @@ export function ChangeList({ changes }: { readonly changes: readonly Change[] })
         <li key={`${change.path} ${change.kind}`} className={`h-change-${change.kind}`}>
           <span className="h-change-kind">{t(`changes.${change.kind}`)}</span>
           <div>
-            <code className="h-change-path">{change.path.replace(/\/?~1/g, '/').replaceAll('~0', '~')}</code>
+            <span className="h-change-path">{describePath(change.path)}</span>
             {change.kind === 'changed' && isPlain(change.before) && isPlain(change.after) ? (
               <span className="h-change-values">
                 <del>{short(change.before)}</del> → <ins>{short(change.after)}</ins>
+              </span>
+            ) : change.kind === 'added' && isQuoted(change, change.after) ? (
+              <span className="h-change-values">
+                <ins>{short(change.after)}</ins>
+              </span>
+            ) : change.kind === 'removed' && isQuoted(change, change.before) ? (
+              <span className="h-change-values">
+                <del>{short(change.before)}</del>
               </span>
             ) : (
               <span className="h-change-values">{localize(change.text, change.textCoded)}</span>
@@ -43,6 +52,10 @@ export function ChangeList({ changes }: { readonly changes: readonly Change[] })
 /** The node's summary says more about a long list, or a list of objects, than the start of its JSON. */
 const isPlain = (json: string | undefined): json is string =>
   json !== undefined && !json.startsWith('[{') && !(json.startsWith('[') && short(json) !== json)
+
+/** Whether the node's summary has the value in full. It leaves out secrets, and abridges objects. */
+const isQuoted = ({ text, kind }: Change, json: string | undefined): json is string =>
+  json !== undefined && text.endsWith(` ${json.replace(/^"|"$/g, '')} ${kind}`)
 
 function short(json: string): string {
   return json.length > 160 ? `${json.slice(0, 160)}…` : json

@@ -2,6 +2,7 @@
 import { useTranslation } from 'react-i18next'
 import { Text } from '@mantine/core'
 import type { Effect, ValidateResult } from '../../../node/api/contract/types.ts'
+import { localizeEffect } from '../words/field-names.ts'
 import { localize } from '../words/localize.ts'
 import { Status } from './Status.tsx'
 import { Hint } from './Text.tsx'
@@ -47,7 +48,7 @@ function Rows({ effects, shown = 12 }: { readonly effects: readonly Effect[]; re
     <ul className="h-effects" tabIndex={0}>
       {effects.slice(0, shown).map(({ kind, isHard, text, textCoded, examples = [] }) => (
         <li key={text}>
-          <Status kind={isHard ? 'bad' : notable.has(kind) ? 'warn' : 'info'}>{localize(text, textCoded)}</Status>
+          <Status kind={isHard ? 'bad' : notable.has(kind) ? 'warn' : 'info'}>{localizeEffect(text, textCoded)}</Status>
           {kind !== 'not-assessed' &&
             examples.map(({ method, host, path, client }, at) => (
               <Hint key={at} ff="monospace" pl="lg" truncate>

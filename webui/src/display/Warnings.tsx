@@ -1,4 +1,5 @@
 /** Warnings about a configuration that is valid. */
+import type { ReactNode } from 'react'
 import { useTranslation } from 'react-i18next'
 import { Callout } from './Status.tsx'
 import type { ConfigView } from '../../../node/api/contract/types.ts'
@@ -6,7 +7,14 @@ import { localize } from '../words/localize.ts'
 
 const shown = 12
 
-export function Warnings({ warnings = [] }: { readonly warnings: ConfigView['warnings'] }) {
+export function Warnings({
+  warnings = [],
+  place,
+}: {
+  readonly warnings: ConfigView['warnings']
+  /** Shown instead of the JSON pointer. */
+  readonly place?: (field: string) => ReactNode
+}) {
   const { t } = useTranslation()
   if (warnings.length === 0) return null
   return (
@@ -14,7 +22,7 @@ export function Warnings({ warnings = [] }: { readonly warnings: ConfigView['war
       <ul className="h-problems">
         {warnings.slice(0, shown).map(({ field, message, messageCoded }) => (
           <li key={field}>
-            <code>{field}</code> {localize(message, messageCoded)}
+            {place === undefined ? <code>{field}</code> : <>{place(field)}:</>} {localize(message, messageCoded)}
           </li>
         ))}
         {warnings.length > shown && <li>{t('revision.more', { count: warnings.length - shown })}</li>}

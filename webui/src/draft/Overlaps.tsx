@@ -2,6 +2,7 @@
 import { useTranslation } from 'react-i18next'
 import type { Overlap, Side } from '../../../node/config/change/three-way.ts'
 import { Segments } from '../display/Segments.tsx'
+import { describePath } from '../words/field-names.ts'
 
 interface OverlapsProps {
   readonly overlaps: readonly Overlap[]
@@ -22,7 +23,7 @@ export function Overlaps({ overlaps, choices, choose, labels }: OverlapsProps) {
     <div className="h-scroll h-scroll-short">
       {overlaps.map((overlap) => (
         <div key={overlap.path} className="h-overlap">
-          <code>{overlap.path}</code>
+          <span className="h-change-path">{describePath(overlap.path)}</span>
           <div className="h-overlap-values">
             <span>{t('conflict.was')}</span>
             <code>{text(overlap.base)}</code>
@@ -32,7 +33,7 @@ export function Overlaps({ overlaps, choices, choose, labels }: OverlapsProps) {
             <code>{text(overlap.theirs)}</code>
           </div>
           <Segments
-            aria-label={t('conflict.choose', { path: overlap.path })}
+            aria-label={t('conflict.choose', { path: describePath(overlap.path) })}
             value={choices.get(overlap.path) ?? ''}
             onChange={(side) => choose(new Map(choices).set(overlap.path, side as Side))}
             labels={{ mine: labels.takeMine, theirs: labels.takeTheirs }}

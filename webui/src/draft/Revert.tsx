@@ -13,6 +13,7 @@ import { Confirm } from '../display/Confirm.tsx'
 import { EffectList } from '../display/Effects.tsx'
 import { QueryFallback } from '../display/Panel.tsx'
 import { Callout } from '../display/Status.tsx'
+import { describePath } from '../words/field-names.ts'
 import { localize } from '../words/localize.ts'
 import '../words/watch.ts'
 import { commentLimit } from './Review.tsx'
@@ -80,7 +81,7 @@ export function Revert({
           <ul className="h-problems">
             {conflict.problems?.map(({ field, message, messageCoded }) => (
               <li key={`${field} ${message}`}>
-                <code>{field}</code>: {localize(message, messageCoded)}
+                {describePath(field)}: {localize(message, messageCoded)}
               </li>
             ))}
           </ul>

@@ -21,6 +21,7 @@ import { DraftEffects, useDraftEffects } from './DraftEffects.tsx'
 import { discardDraft, latestDraft } from './model/draft.ts'
 import { documentKey, useEditing } from './document.tsx'
 import { placeOf } from './model/places.ts'
+import { describePointer } from '../words/field-names.ts'
 import { localize } from '../words/localize.ts'
 import { Warnings } from '../display/Warnings.tsx'
 import { Segments } from '../display/Segments.tsx'
@@ -182,7 +183,7 @@ export function ReviewBody({
           <Waiting />
         )}
       </div>
-      <Warnings warnings={validation?.warnings} />
+      <Warnings warnings={validation?.warnings} place={(field) => <ProblemLink field={field} close={close} />} />
       {validation?.valid === true && <DraftEffects query={effects} />}
       {failure !== undefined && <ApplyFailure failure={failure} close={close} />}
       <TextInput
@@ -278,15 +279,16 @@ function ScheduleFields({
   )
 }
 
-/** A JSON pointer as words, linking to the editor of the object. */
+/** A JSON pointer as words, linking to the editor of the object. The link's state opens the section (Fold.tsx). */
 function ProblemLink({ field, close }: { readonly field: string; readonly close: () => void }) {
   const { draft } = useEditing()
-  const place = placeOf(field, draft?.document)
-  return place.href === '' ? (
-    <code>{place.label}</code>
+  const { href } = placeOf(field, draft?.document)
+  const label = describePointer(field, draft?.document) || '/'
+  return href === '' ? (
+    <span>{label}</span>
   ) : (
-    <Link href={place.href} onClick={close}>
-      <code>{place.label}</code>
+    <Link href={href} state={{ field }} onClick={close}>
+      {label}
     </Link>
   )
 }

@@ -11,7 +11,7 @@ import { useUrlFilter } from '../../../../webui/src/display/url-filter.ts'
 import { PageLink } from '../../../../webui/src/display/Text.tsx'
 import { useEditing } from '../../../../webui/src/draft/document.tsx'
 import { gslbOf, withGslb, type Gslb } from './model.ts'
-import { placeOf } from '../../../../webui/src/draft/model/places.ts'
+import { describePointer } from '../../../../webui/src/words/field-names.ts'
 import { ReadOnlyNote, WithDocument } from '../../../../webui/src/draft/ObjectPage.tsx'
 import { Resolve } from './Resolve.tsx'
 import { SiteEditor } from './SiteEditor.tsx'
@@ -104,7 +104,7 @@ function GslbSettings({ document }: { readonly document: ConfigurationDocument }
       <ZoneEditor {...editor} />
       {own.map(({ field, text }) => (
         <Text key={field} data-testid="gslb-problem">
-          <Status kind="bad">{`${placeOf(field, document).label}: ${text}`}</Status>
+          <Status kind="bad">{`${describePointer(field, document)}: ${text}`}</Status>
         </Text>
       ))}
     </>
