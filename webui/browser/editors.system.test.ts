@@ -181,6 +181,7 @@ withBrowser('pool persistence is edited; session entries are found and deleted',
 
     await page.goto('/pools/shop')
     await settled(page)
+    await unfold(page)
     await choose('Stick on', 'None')
     t.false('persistence' in (await apply()))
     t.deepEqual(errors, [])

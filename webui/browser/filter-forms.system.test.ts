@@ -180,7 +180,7 @@ withBrowser('filters are set on a listener, and a route inherits, replaces or tu
     await giveName(page, 'partners')
 
     const { review, document } = await apply(page)
-    t.regex(review, /listeners\/web\/routes\/api\/waf/)
+    t.regex(review, /Listener web › Route api › WAF/)
     t.like(document, {
       cacheStore: { maxBytes: 67_108_864, disk: undefined },
       geoDatabases: { country: 'countries' },
@@ -269,7 +269,7 @@ withBrowser('a listener buffers requests, and a pool allows older TLS', async (t
     await page.goto('/pools/shop')
     const tls = await expand(page.getByTestId('pool-tls'))
     await tls.getByTestId('pool-tls-enabled').check({ force: true })
-    await choose(field(page.locator('body'), 'Check type'), 'HTTPS')
+    await choose(field(await expand(page.getByTestId('health-check')), 'Check type'), 'HTTPS')
     await choose(field(tls, 'Profile'), 'Insecure')
     await enter(field(tls, 'Cipher suites'), 'AES128-SHA')
     await pictures(page, 'older-tls')

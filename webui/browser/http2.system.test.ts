@@ -33,7 +33,7 @@ withBrowser('a listener, a route and a pool are set up for gRPC', async (t) => {
     t.deepEqual(await seriousFaults(page), [])
     await screenshot(page.getByTestId('route-details'), 'route-grpc')
 
-    await page.goto('/pools/shop')
+    await page.goto('/pools/shop#pool-connections')
     await page.getByTestId('pool-protocol').click()
     await page.getByRole('option', { name: 'HTTP/2', exact: true }).click()
     await screenshot(page, 'pool-protocol')

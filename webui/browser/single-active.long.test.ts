@@ -31,6 +31,7 @@ withBrowser('a pool gets one active member and more checks, and its member is sw
       .getByText(/Revision \d+/)
       .first()
       .waitFor()
+    await page.getByRole('button', { name: 'Balancing and connections' }).click()
     await choose('Balancing', 'Single active')
     await page.getByRole('button', { name: 'Combined checks' }).click()
     await page.getByTestId('add-check').click()

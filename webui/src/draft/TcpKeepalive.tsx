@@ -2,7 +2,7 @@
 import { useTranslation } from 'react-i18next'
 import type { Pool } from '../../../node/api/contract/types.ts'
 import { bindFields } from './bind.ts'
-import { FoldingPanel } from './Fold.tsx'
+import { FoldingPanel, setting } from './Fold.tsx'
 import { withOptional } from './model/operations.ts'
 import { SchemaField } from './SchemaField.tsx'
 
@@ -31,7 +31,7 @@ export function TcpKeepalive({
       pointers={[pointer]}
       holds={[
         value.enabled === false && t('tcpKeepalive.off'),
-        ...numbers.map((field) => value[field] !== undefined && t(`tcpKeepalive.${field}`)),
+        ...numbers.map((field) => setting(t(`tcpKeepalive.${field}`), value[field])),
       ]}
       columns={2}
     >

@@ -72,6 +72,7 @@ export function MemberActions(props: MemberProps & { readonly menu?: boolean; re
             </ActionIcon>
           </Menu.Target>
           <Menu.Dropdown>
+            <Menu.Label>{t('memberStep.immediate')}</Menu.Label>
             {actions.map((action) => (
               <Menu.Item key={action} onClick={() => setAsked(action)} data-testid={`${action}-${name}`}>
                 {t(`memberStep.${action}Of`, { name })}

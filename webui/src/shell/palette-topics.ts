@@ -73,7 +73,7 @@ const coreTopics: readonly Topic[] = [
   },
   {
     label: ['Balancing algorithm', '부하 분산 알고리즘'],
-    href: '/pools/:pool',
+    href: '/pools/:pool#pool-connections',
     terms: 'round robin least hash 라운드 로빈 해시',
   },
   { label: ['DNS resolver', 'DNS 리졸버'], href: '/pools#dns', terms: 'nameserver srv 네임서버' },

@@ -1,4 +1,4 @@
-/** Expands a section of the page that is being opened, and scrolls to it. */
+/** Expands a section of the page that is being opened, scrolls to it and focuses its heading. */
 
 /** How long the page may take to load. */
 const timeoutMs = 15_000
@@ -18,4 +18,5 @@ export async function revealSection(path: readonly string[]): Promise<void> {
   }
   await new Promise(requestAnimationFrame)
   section?.scrollIntoView()
+  section?.querySelector<HTMLElement>(':scope > .h-fold-head .h-fold')?.focus({ preventScroll: true })
 }

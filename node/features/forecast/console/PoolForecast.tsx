@@ -4,7 +4,7 @@ import { Stack } from '@mantine/core'
 import type { Pool } from '../../../api/contract/types.ts'
 import { useEditing } from '../../../../webui/src/draft/document.tsx'
 import { SwitchField } from '../../../../webui/src/draft/Fields.tsx'
-import { FoldingPanel } from '../../../../webui/src/draft/Fold.tsx'
+import { FoldingPanel, setting } from '../../../../webui/src/draft/Fold.tsx'
 import { setPoolField } from '../../../../webui/src/draft/model/operations.ts'
 import { SchemaField } from '../../../../webui/src/draft/SchemaField.tsx'
 import { FieldGrid } from '../../../../webui/src/display/Panel.tsx'
@@ -27,7 +27,8 @@ export function PoolForecast({ pool, pointer }: { readonly pool: Pool; readonly 
       note={t('settingsNote')}
       testId="pool-forecast"
       pointers={[at]}
-      holds={[settings !== undefined && t('enabled')]}
+      holds={[settings !== undefined && t('enabled'), setting(t('headroomPercent'), settings?.headroomPercent, ' %')]}
+      optional
     >
       <Stack gap="sm">
         <SwitchField

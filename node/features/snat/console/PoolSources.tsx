@@ -21,6 +21,7 @@ export function PoolSources({ pool, pointer }: { readonly pool: Pool; readonly p
       note={t('note')}
       testId="pool-snat"
       pointers={[at, selectionAt]}
+      optional
       holds={[...addresses.slice(0, 2), addresses.length > 2 && `+${addresses.length - 2}`]}
     >
       <ListField pointer={at} textKey="snat:addresses" placeholder="10.0.0.50" values={addresses} onChange={put} />

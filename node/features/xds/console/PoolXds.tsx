@@ -26,6 +26,7 @@ export function PoolXds({ pool: { name, xds }, pointer }: { readonly pool: Pool;
       note={t('poolNote')}
       testId="pool-xds"
       pointers={[at]}
+      optional
       holds={[isOn && `xds:///${name}`]}
     >
       <Stack gap="sm">

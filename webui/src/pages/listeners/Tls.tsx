@@ -166,7 +166,12 @@ export function PoolTlsPanel({ pool, pointer }: { readonly pool: Pool; readonly 
       note={t('tls.toMembersNote')}
       testId="pool-tls"
       pointers={[`${pointer}/tls`]}
-      holds={[on && t('tls.on')]}
+      holds={
+        tls?.enabled === true
+          ? [t('tls.on'), tls.verify ? t('tls.verify') : t('section.unverified'), tls.serverName || false]
+          : []
+      }
+      optional
       columns={2}
     >
       <SwitchField

@@ -4,7 +4,7 @@ import type { Listener, Pool, Route } from '../../../../node/api/contract/types.
 import { useEditing } from '../../draft/document.tsx'
 import { bindListener, bindFields } from '../../draft/bind.ts'
 import { ChoiceField, DurationField, ListField, NumberField, SwitchField, TextField } from '../../draft/Fields.tsx'
-import { FoldingPanel } from '../../draft/Fold.tsx'
+import { FoldingPanel, setting } from '../../draft/Fold.tsx'
 import { offers } from '../../draft/model/forwarding.ts'
 import { setPoolField, withOptional } from '../../draft/model/operations.ts'
 import { SchemaField } from '../../draft/SchemaField.tsx'
@@ -316,7 +316,12 @@ export function PoolQueue({ pool, pointer }: { readonly pool: Pool; readonly poi
       note={t('queue.note')}
       testId="pool-queue"
       pointers={[`${pointer}/maxConnections`, `${pointer}/queue`]}
-      holds={[pool.maxConnections !== undefined && t('queue.limit'), queue !== undefined && t('queue.on')]}
+      holds={[
+        setting(t('queue.limit'), pool.maxConnections),
+        setting(t('queue.length'), queue?.maxLength),
+        setting(t('queue.timeout'), queue?.timeout),
+      ]}
+      optional
       columns={2}
     >
       <NumberField

@@ -5,7 +5,7 @@ import { AddButton, PanelAction } from '../../display/Allowed.tsx'
 import { bindEdited, bindFields } from '../../draft/bind.ts'
 import { useEditing } from '../../draft/document.tsx'
 import { ChoiceField, SwitchField, TextField } from '../../draft/Fields.tsx'
-import { FoldingPanel } from '../../draft/Fold.tsx'
+import { FoldingPanel, setting } from '../../draft/Fold.tsx'
 import { editPool, newHealthCheck, setPoolField, withOptional } from '../../draft/model/operations.ts'
 import { SchemaField } from '../../draft/SchemaField.tsx'
 import { HealthCheckPanel } from './PoolHealth.tsx'
@@ -59,11 +59,17 @@ export function CombinedChecks({ pool, pointer }: Props) {
         title={t('combined.title')}
         note={t('combined.note')}
         testId="combined-checks"
-        pointers={['minimumChecks', 'trackPool', 'agentCheck'].map((field) => `${pointer}/${field}`)}
+        pointers={[
+          'minimumChecks',
+          'trackPool',
+          'agentCheck',
+          ...pool.members.map((_, at) => `members/${at}/trackMember`),
+        ].map((field) => `${pointer}/${field}`)}
+        optional
         holds={[
-          pool.minimumChecks !== undefined && t('combined.minimum'),
-          pool.trackPool !== undefined && t('combined.track'),
-          agentCheck !== undefined && t('combined.agent'),
+          checks.length > 0 && `${t('combined.minimum')}: ${pool.minimumChecks ?? t('combined.all')}`,
+          setting(t('combined.track'), pool.trackPool),
+          setting(t('combined.agentPort'), agentCheck?.port),
         ]}
         columns={2}
       >

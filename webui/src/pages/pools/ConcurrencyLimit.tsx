@@ -1,14 +1,14 @@
 /** A pool's adaptive concurrency limit: its settings, and what it is doing now. */
 import { useTranslation } from 'react-i18next'
 import { Text } from '@mantine/core'
-import type { Pool } from '../../../../node/api/contract/types.ts'
+import type { Pool, PoolView } from '../../../../node/api/contract/types.ts'
 import { useOverviewPart } from '../../api/queries.ts'
 import { Status } from '../../display/Status.tsx'
 import { FieldGrid } from '../../display/Panel.tsx'
 import { bindFields } from '../../draft/bind.ts'
 import { useEditing } from '../../draft/document.tsx'
 import { SwitchField } from '../../draft/Fields.tsx'
-import { FoldingPanel } from '../../draft/Fold.tsx'
+import { FoldingPanel, setting } from '../../draft/Fold.tsx'
 import { withDefaults } from '../../draft/model/metadata.ts'
 import { setPoolField } from '../../draft/model/operations.ts'
 import { SchemaField } from '../../draft/SchemaField.tsx'
@@ -22,6 +22,7 @@ export function ConcurrencyLimit({ pool, pointer }: { readonly pool: Pool; reado
   const { t } = useTranslation('concurrency')
   const { edit } = useEditing()
   const at = `${pointer}/concurrencyLimit`
+  const live = useOverviewPart((overview) => overview.pools.find(({ name }) => name === pool.name)?.concurrencyLimit)
   const isOn = pool.concurrencyLimit !== undefined
   const limit = { ...newLimit, ...pool.concurrencyLimit }
   const put = (field: string, value: Limit | undefined) =>
@@ -33,7 +34,16 @@ export function ConcurrencyLimit({ pool, pointer }: { readonly pool: Pool; reado
       note={t('note')}
       testId="pool-concurrency"
       pointers={[at]}
-      holds={[isOn && t('on')]}
+      holds={
+        isOn
+          ? [
+              live?.limiting === true ? t('limiting', { limit: live.limit, inFlight: live.inFlight }) : t('on'),
+              setting(t('minimum'), limit.minimum),
+              setting(t('maximum'), limit.maximum),
+            ]
+          : []
+      }
+      optional
     >
       <FieldGrid columns={2}>
         <SwitchField
@@ -47,15 +57,13 @@ export function ConcurrencyLimit({ pool, pointer }: { readonly pool: Pool; reado
             <SchemaField key={key} {...bind.field(key)} textKey={`concurrency:${key}`} />
           ))}
       </FieldGrid>
-      <LiveLimit name={pool.name} />
+      {live !== undefined && <LiveLimit live={live} />}
     </FoldingPanel>
   )
 }
 
-function LiveLimit({ name }: { readonly name: string }) {
+function LiveLimit({ live }: { readonly live: NonNullable<PoolView['concurrencyLimit']> }) {
   const { t } = useTranslation('concurrency')
-  const live = useOverviewPart((overview) => overview.pools.find((pool) => pool.name === name)?.concurrencyLimit)
-  if (live === undefined) return null
   const { limiting, limit, inFlight, shedTotal } = live
   return (
     <Text component="div" mt="sm" data-testid="pool-concurrency-live">

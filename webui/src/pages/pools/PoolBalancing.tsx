@@ -149,6 +149,12 @@ export function MemberShares({ pool, pointer }: { readonly pool: Pool; readonly 
       ),
     },
   ]
+  const membersWith = (field: 'maxConnections' | 'priority' | 'backup' | 'description', label: string) => {
+    const entries = pool.members.flatMap(({ name, [field]: value }) =>
+      value === undefined || value === false ? [] : typeof value === 'number' ? `${name} (${value})` : name,
+    )
+    return entries.length > 0 && `${label}: ${entries.slice(0, 3).join(', ')}${entries.length > 3 ? ', …' : ''}`
+  }
   return (
     <FoldingPanel
       title={t('member.shares')}
@@ -159,10 +165,10 @@ export function MemberShares({ pool, pointer }: { readonly pool: Pool; readonly 
         ['maxConnections', 'priority', 'backup', 'description'].map((field) => `${pointer}/members/${at}/${field}`),
       )}
       holds={[
-        pool.members.some(({ maxConnections }) => maxConnections !== undefined) && t('member.limit'),
-        pool.members.some(({ priority }) => priority !== undefined) && t('member.priority'),
-        pool.members.some(({ backup }) => backup === true) && t('member.backup'),
-        pool.members.some(({ description }) => description !== undefined) && t('general.description'),
+        membersWith('maxConnections', t('member.limit')),
+        membersWith('priority', t('member.priority')),
+        membersWith('backup', t('member.backup')),
+        membersWith('description', t('general.description')),
       ]}
     >
       <DataTable

@@ -9,7 +9,7 @@ import { Status, type StatusKind } from '../../display/Status.tsx'
 import { useEditing } from '../../draft/document.tsx'
 import { bindFields, portOf } from '../../draft/bind.ts'
 import { ChoiceField, DurationField, LongTextField, NumberField, SwitchField, TextField } from '../../draft/Fields.tsx'
-import { FoldingPanel, FoldingPart } from '../../draft/Fold.tsx'
+import { FoldingPanel, FoldingPart, setting } from '../../draft/Fold.tsx'
 import { editPool, setPoolField, withOptional } from '../../draft/model/operations.ts'
 import { probeTypes, probeUses, withProbeType } from '../../draft/model/probe.ts'
 import { CheckPorts, CheckSteps, ProtocolFields } from './ProtocolCheck.tsx'
@@ -35,6 +35,7 @@ export function PoolCheck({ pool, pointer }: { readonly pool: Pool; readonly poi
       probe={pool.healthCheck}
       pointer={`${pointer}/healthCheck`}
       hasTls={pool.tls?.enabled === true}
+      childPointers={pool.members.map((_, at) => `${pointer}/members/${at}/checkPort`)}
       change={(field, next) =>
         edit(
           field,
@@ -82,6 +83,7 @@ export function HealthCheckPanel({
   note,
   targetTexts,
   change,
+  childPointers = [],
   children,
 }: {
   readonly probe: HealthCheck
@@ -94,6 +96,8 @@ export function HealthCheckPanel({
   /** Given for the check of a balanced name. */
   readonly targetTexts?: TargetTexts
   readonly change: (field: string, next: (before: HealthCheck) => HealthCheck) => void
+  /** JSON pointers of the fields in `children`. */
+  readonly childPointers?: readonly string[]
   /** More fields, shown unless the check is off. */
   readonly children?: ReactNode
 }) {
@@ -110,11 +114,26 @@ export function HealthCheckPanel({
     (type) => title === undefined || type !== 'none',
   )
   const { textOf, labelled } = useCheckTexts(targetTexts)
+  const Section = targetTexts === undefined ? FoldingPanel : Panel
+  const summary =
+    probe.type === 'none'
+      ? [t('section.off'), textOf('noneWarning')]
+      : [
+          `${t(`probe.${probe.type}`)}${isHttp ? ` ${probe.path}` : ''}`,
+          setting(t('probe.port'), probe.port),
+          t('probe.every', { interval: probe.interval }),
+          setting(t('probe.rise'), probe.rise),
+          setting(t('probe.fall'), probe.fall),
+        ]
   return (
-    <Panel
+    <Section
       title={title ?? t('pool.check')}
       note={note}
       testId={title === undefined ? 'health-check' : 'additional-check'}
+      pointers={[pointer, ...childPointers]}
+      holds={summary}
+      // An additional check opens, so that one that was just added can be filled in.
+      folded={title === undefined}
     >
       <FieldGrid columns={2}>
         <ChoiceField
@@ -183,7 +202,7 @@ export function HealthCheckPanel({
           <Status kind="warn">{textOf('noneWarning')}</Status>
         </Group>
       )}
-    </Panel>
+    </Section>
   )
 }
 
@@ -360,13 +379,14 @@ export function PoolTraffic({ pool, pointer }: { readonly pool: Pool; readonly p
       ].map((field) => `${pointer}/${field}`)}
       holds={[
         passive !== undefined && t('passive.eject'),
-        pool.panicThreshold !== undefined && t('passive.panic'),
+        setting(t('passive.panic'), pool.panicThreshold, ' %'),
         pool.serveWhenSlow === true && t('passive.serveWhenSlow'),
-        pool.slowStart !== undefined && t('passive.slowStart'),
-        pool.drainTimeout !== undefined && t('passive.drain'),
+        setting(t('passive.slowStart'), pool.slowStart),
+        setting(t('passive.drain'), pool.drainTimeout),
         pool.closeOnDown === true && t('protocolCheck.closeOnDown'),
         pool.unavailableOnConnectFailure === true && t('maintenance.connectFailure'),
         breaker !== undefined && t('passive.breaker'),
+        circuit !== 'none' && circuit !== 'closed' && t(`passive.circuit.${circuit}`),
       ]}
       columns={2}
     >
@@ -435,7 +455,11 @@ export function PoolMaintenance({ pool, pointer: poolPointer }: { readonly pool:
       note={t('maintenance.note')}
       testId="maintenance"
       pointers={[pointer]}
-      holds={[page !== undefined && t(page.enabled ? 'maintenance.enabled' : 'maintenance.own')]}
+      holds={[
+        page !== undefined && t(page.enabled ? 'maintenance.enabled' : 'maintenance.own'),
+        setting(t('maintenance.status'), page?.status),
+      ]}
+      optional
     >
       <FieldGrid columns={2}>
         <SwitchField

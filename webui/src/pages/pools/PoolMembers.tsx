@@ -19,7 +19,7 @@ import { Deadline } from '../../members/Deadline.tsx'
 import { DeadlineButton, MemberActions } from '../../members/MemberActions.tsx'
 import { StickyClients } from '../../members/StickyClients.tsx'
 import { Health } from '../../overview/health.tsx'
-import { PageLink } from '../../display/Text.tsx'
+import { Hint, PageLink } from '../../display/Text.tsx'
 import { readPlaces } from '../../draft/model/typed-servers.ts'
 import { NameState } from './Dns.tsx'
 import { MemberTry } from './MemberTry.tsx'
@@ -171,6 +171,7 @@ export function PoolMembers({ pool, pointer }: { readonly pool: Pool; readonly p
           testId="member-editor"
         />
       )}
+      {pool.members.length > 0 && <Hint p="sm">{t('section.saving')}</Hint>}
     </Panel>
   )
 }

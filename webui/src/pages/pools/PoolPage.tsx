@@ -1,11 +1,13 @@
 /** Editor of one pool: members with their live health, balancing, health check, connections to members. */
+import { useEffect } from 'react'
 import { useTranslation } from 'react-i18next'
+import { useLocationProperty } from 'wouter/use-browser-location'
 import type { Pool } from '../../../../node/api/contract/types.ts'
 import { useOverviewPart } from '../../api/queries.ts'
-import { Panel } from '../../display/Panel.tsx'
 import { useEditing } from '../../draft/document.tsx'
 import { bindFields } from '../../draft/bind.ts'
 import { DurationField } from '../../draft/Fields.tsx'
+import { FoldingPanel, setting, Summarized } from '../../draft/Fold.tsx'
 import { ObjectPage } from '../../draft/ObjectPage.tsx'
 import { changePool, removePool, renamePool, usersOfPool } from '../../draft/model/operations.ts'
 import { FailingMembers } from '../../members/FailingMembers.tsx'
@@ -24,11 +26,29 @@ import { PoolSources } from './PoolSources.tsx'
 import { PoolTlsPanel } from '../listeners/Tls.tsx'
 import { SchemaField } from '../../draft/SchemaField.tsx'
 import { TcpKeepalive } from '../../draft/TcpKeepalive.tsx'
-import { impliedAt } from '../../draft/model/metadata.ts'
+import { impliedAt, metadataAt } from '../../draft/model/metadata.ts'
 import { useGranted } from '../../api/grants.ts'
 import { EditingGranted } from '../../draft/EditingGranted.tsx'
+import { describePath } from '../../words/field-names.ts'
 import { CombinedChecks } from './CombinedChecks.tsx'
 import { PoolMembers } from './PoolMembers.tsx'
+import { revealSection } from '../../shell/reveal-section.ts'
+
+/** The summary of the connection settings names these when they differ from their defaults. */
+const connectionFields = [
+  'minimumMembers',
+  'dynamicWeights',
+  'protocol',
+  'retries',
+  'retryDelay',
+  'connectTimeout',
+  'serverIdleTimeout',
+  'maxIdleConnections',
+  'keepAlive',
+  'connectionReuse',
+  'abortOnClose',
+  'sendProxyProtocol',
+] as const
 
 export function PoolPage({ name }: { readonly name: string }) {
   const { t } = useTranslation()
@@ -66,8 +86,19 @@ function Editor({ pool, pointer }: { readonly pool: Pool; readonly pointer: stri
   const set = (field: keyof Pool, value: Pool[keyof Pool]) =>
     edit(`${pointer}/${field}`, changePool(pool.name, { [field]: value }))
   const bind = bindFields(pointer, pool, set)
+  const section = useLocationProperty(() => window.location.hash.slice(1))
+  useEffect(() => {
+    if (/^[\w/-]+$/.test(section)) void revealSection(section.split('/'))
+  }, [section])
+  const connections = connectionFields.map((field) => {
+    const value = pool[field]
+    const known = metadataAt(`${pointer}/${field}`)
+    if (value === (known?.default ?? known?.implied)) return false
+    const label = describePath(field)
+    return typeof value === 'boolean' ? (value ? label : `${label}: ${t('section.off')}`) : setting(label, value)
+  })
   return (
-    <>
+    <Summarized>
       <FailingMembers pool={pool.name} />
       <Slot name="poolStatus" pool={pool} />
       <PoolMembers pool={pool} pointer={pointer} />
@@ -86,7 +117,17 @@ function Editor({ pool, pointer }: { readonly pool: Pool; readonly pointer: stri
           <Slot name="pool" pool={pool} pointer={pointer} />
         </div>
         <div>
-          <Panel title={t('pool.connections')} columns={2}>
+          <FoldingPanel
+            title={t('pool.connections')}
+            testId="pool-connections"
+            pointers={['balance', 'hash', ...connectionFields].map((field) => `${pointer}/${field}`)}
+            holds={[
+              t(`balance.${pool.balance}`),
+              pool.hash !== undefined && t(`hashOn.${pool.hash.on}`),
+              ...connections,
+            ]}
+            columns={2}
+          >
             <BalanceFields pool={pool} pointer={pointer} />
             <PoolProtocolField pool={pool} pointer={pointer} />
             <SchemaField {...bind.field('retries')} textKey="pool.retries" />
@@ -109,18 +150,23 @@ function Editor({ pool, pointer }: { readonly pool: Pool; readonly pointer: stri
               labelOf={(value) => t(`layer4.${value}`)}
               testId="pool-send-proxy"
             />
-          </Panel>
+          </FoldingPanel>
           <TcpKeepalive {...bind.field('tcpKeepalive')} />
           <PoolQueue pool={pool} pointer={pointer} />
           <ConcurrencyLimit pool={pool} pointer={pointer} />
           <PoolTlsPanel pool={pool} pointer={pointer} />
           <PoolPersistence pool={pool} pointer={pointer} />
-          <Panel>
+          <FoldingPanel
+            title={t('general.description')}
+            testId="pool-description"
+            pointers={[`${pointer}/description`]}
+            holds={[pool.description ?? t('section.noDescription')]}
+          >
             <SchemaField {...bind.field('description')} label={t('general.description')} />
-          </Panel>
+          </FoldingPanel>
         </div>
       </div>
-    </>
+    </Summarized>
   )
 }
 

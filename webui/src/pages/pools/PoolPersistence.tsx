@@ -5,7 +5,7 @@ import { useEditing } from '../../draft/document.tsx'
 import { bindFields } from '../../draft/bind.ts'
 import { DurationField, TextField } from '../../draft/Fields.tsx'
 import { SchemaField } from '../../draft/SchemaField.tsx'
-import { FoldingPanel } from '../../draft/Fold.tsx'
+import { FoldingPanel, setting } from '../../draft/Fold.tsx'
 import { editPool, setPoolField, withOptional } from '../../draft/model/operations.ts'
 import { withDefaults } from '../../draft/model/metadata.ts'
 import { PageLink } from '../../display/Text.tsx'
@@ -72,8 +72,14 @@ export function PoolPersistence({ pool, pointer: poolPointer }: { readonly pool:
     <FoldingPanel
       title={t('persistence.title')}
       testId="persistence"
-      pointers={[pointer, tokenPointer]}
-      holds={[type !== 'none' && t(`persistence.${type}`), pool.rdpRoutingToken === true && t('persistence.rdpToken')]}
+      pointers={[pointer, tokenPointer, ...pool.members.map((_, at) => `${poolPointer}/members/${at}/cookiePrefix`)]}
+      optional
+      holds={[
+        type !== 'none' && t(`persistence.${type}`),
+        now.cookieName || now.header || false,
+        entries && setting(t('persistence.ttl'), now.ttl),
+        pool.rdpRoutingToken === true && t('persistence.rdpToken'),
+      ]}
       {...(entries
         ? {
             note: (

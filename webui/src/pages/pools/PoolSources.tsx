@@ -48,6 +48,9 @@ export function PoolSources({ pool, pointer }: { readonly pool: Pool; readonly p
       note={t('source.note')}
       testId="sources"
       pointers={[`${pointer}/discover`]}
+      // Stays open with sources: it shows their live state, as the member table does.
+      folded={false}
+      optional
       holds={sources.map(({ name }) => name)}
     >
       <Stack gap="md">

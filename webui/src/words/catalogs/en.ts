@@ -619,6 +619,7 @@ export const en = {
     traceSampleHint: 'For traces started here.',
   },
   memberStep: {
+    immediate: 'Applied immediately',
     drain: 'Drain',
     disable: 'Disable',
     enable: 'Enable',

@@ -608,6 +608,7 @@ export const ko: Translation = {
     traceSampleHint: '여기서 시작한 추적 중.',
   },
   memberStep: {
+    immediate: '즉시 적용',
     drain: '드레인',
     disable: '사용 중지',
     enable: '사용',

@@ -2,6 +2,13 @@
 import { dnsEn } from './dns-en.ts'
 
 export const pagesEn = {
+  section: {
+    off: 'Off',
+    noDescription: 'None',
+    unverified: 'Certificate not verified',
+    saving:
+      'Settings on this page, including State, go into the draft and take effect with “Review and apply”. Drain, Disable and Enable in a member’s ⋯ menu are applied immediately.',
+  },
   general: {
     description: 'Description',
     descriptionOf: 'Description of {{name}}',

@@ -4,6 +4,13 @@ import type { WithoutSingular } from './en.ts'
 import type { pagesEn } from './pages-en.ts'
 
 export const pagesKo: WithoutSingular<typeof pagesEn> = {
+  section: {
+    off: '꺼짐',
+    noDescription: '없음',
+    unverified: '인증서 검증 안 함',
+    saving:
+      '‘설정’ 열을 포함해 이 페이지에서 바꾼 값은 초안에 담기고, ‘검토 후 적용’ 버튼으로 반영합니다. 멤버의 ⋯ 메뉴에 있는 작업은 즉시 적용됩니다.',
+  },
   general: {
     description: '설명',
     descriptionOf: '{{name}} 설명',
