@@ -54,6 +54,7 @@ withBrowser('a link, Ctrl+K, an error and the link of an error open a section', 
   await opened({}, async ({ page, errors }) => {
     await page.goto('/pools/shop#maintenance')
     await untilOpen(page, 'maintenance')
+    await headOf(page, 'maintenance').and(page.locator(':focus')).waitFor()
 
     await page.keyboard.press('Control+k')
     await page.getByPlaceholder('Page, VIP, listener, pool or action').fill('balancing algorithm shop')

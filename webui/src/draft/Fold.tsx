@@ -3,7 +3,7 @@ import { createContext, useContext, useId, useState, type ReactNode } from 'reac
 import { useTranslation } from 'react-i18next'
 import { Group, Title } from '@mantine/core'
 import { IconChevronDown, IconChevronRight } from '@tabler/icons-react'
-import { useHistoryState } from 'wouter/use-browser-location'
+import { useHistoryState, useLocationProperty } from 'wouter/use-browser-location'
 import { useEditing } from './document.tsx'
 import { isEditedAt } from './model/edited.ts'
 import { Hint } from '../display/Text.tsx'
@@ -24,6 +24,7 @@ interface FoldProps {
   readonly columns?: number
   /** Starts collapsed, even if settings are set. The default within `Summarized`. */
   readonly folded?: boolean
+  /** `#TESTID` in the URL opens the section. */
   readonly testId?: string
   readonly children: ReactNode
 }
@@ -41,7 +42,7 @@ export const Summarized = ({ children }: { readonly children: ReactNode }) => (
 export const setting = (label: string, value: string | number | undefined, unit = ''): string | false =>
   value !== undefined && `${label} ${value ?? ''}${unit}`
 
-function useFold({ holds, pointers }: FoldProps, folded: boolean | undefined) {
+function useFold({ holds, pointers, testId }: FoldProps, folded: boolean | undefined) {
   const { problems, draft } = useEditing()
   const isSummarized = useContext(SummarizedContext)
   const [chosen, setChosen] = useState(folded === true ? false : undefined)
@@ -57,6 +58,12 @@ function useFold({ holds, pointers }: FoldProps, folded: boolean | undefined) {
     setFollowed(link)
     if (has(link.field)) setChosen(true)
   }
+  const isInUrl = useLocationProperty(() => window.location.hash === `#${testId}`)
+  const [wasInUrl, setWasInUrl] = useState(false)
+  if (isInUrl !== wasInUrl) {
+    setWasInUrl(isInUrl)
+    if (isInUrl) setChosen(true)
+  }
   const isEdited =
     isSummarized &&
     draft !== undefined &&
@@ -64,8 +71,10 @@ function useFold({ holds, pointers }: FoldProps, folded: boolean | undefined) {
   // A part that a problem has opened stays open while the user corrects it.
   if (faulty && folded === true && chosen === false) setChosen(true)
   const open = faulty || (chosen ?? wasSet)
-  return { open, isEdited, toggle: () => setChosen(!open), id: useId() }
+  return { open, isEdited, isInUrl, toggle: () => setChosen(!open), id: useId() }
 }
+
+const focus = (button: HTMLButtonElement | null): void => button?.focus()
 
 function Head({
   fold,
@@ -84,6 +93,7 @@ function Head({
       <Group gap="xs" align="baseline">
         <Title order={order} {...(order === 3 ? { fz: 'sm' } : {})}>
           <button
+            ref={fold.isInUrl ? focus : undefined}
             type="button"
             className="h-fold"
             aria-expanded={fold.open}

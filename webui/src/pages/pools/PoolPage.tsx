@@ -1,7 +1,5 @@
 /** Editor of one pool: members with their live health, balancing, health check, connections to members. */
-import { useEffect } from 'react'
 import { useTranslation } from 'react-i18next'
-import { useLocationProperty } from 'wouter/use-browser-location'
 import type { Pool } from '../../../../node/api/contract/types.ts'
 import { useOverviewPart } from '../../api/queries.ts'
 import { useEditing } from '../../draft/document.tsx'
@@ -32,7 +30,6 @@ import { EditingGranted } from '../../draft/EditingGranted.tsx'
 import { describePath } from '../../words/field-names.ts'
 import { CombinedChecks } from './CombinedChecks.tsx'
 import { PoolMembers } from './PoolMembers.tsx'
-import { revealSection } from '../../shell/reveal-section.ts'
 
 /** The summary of the connection settings names these when they differ from their defaults. */
 const connectionFields = [
@@ -86,10 +83,6 @@ function Editor({ pool, pointer }: { readonly pool: Pool; readonly pointer: stri
   const set = (field: keyof Pool, value: Pool[keyof Pool]) =>
     edit(`${pointer}/${field}`, changePool(pool.name, { [field]: value }))
   const bind = bindFields(pointer, pool, set)
-  const section = useLocationProperty(() => window.location.hash.slice(1))
-  useEffect(() => {
-    if (/^[\w/-]+$/.test(section)) void revealSection(section.split('/'))
-  }, [section])
   const connections = connectionFields.map((field) => {
     const value = pool[field]
     const known = metadataAt(`${pointer}/${field}`)

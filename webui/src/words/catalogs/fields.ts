@@ -2,9 +2,7 @@
  * The labels of the configuration's fields, by key. `parent/key` takes precedence where a key has several meanings,
  * and `list/[]` names one entry of a list.
  */
-import type { Labels } from '../words.ts'
-
-export const fieldLabels: Labels = {
+export const fieldLabels: Readonly<Record<string, readonly [en: string, ko: string]>> = {
   abortOnClose: ['Abort on client close', '클라이언트가 닫으면 요청 중단'],
   access: ['Access', '접근 제어'],
   accessKeyId: ['Access key ID', '액세스 키 ID'],
