@@ -85,10 +85,13 @@ testWith('git')('GitOps: plan, deploy, drift, revert, an outdated job and an inv
   await run('git revert --no-edit HEAD; git push origin main')
   t.regex(await run('./pipeline.sh drift', 4), /18447/)
   const { address } = before.document.pools[0]!.members[0]!
-  await run(`haechi server drain ${address}`)
+  const onNode = (verb: string) =>
+    run(`unset HAECHI_SERVER HAECHI_TOKEN; haechi server ${verb} ${address} --dir ../node1`)
+  await onNode('drain')
   t.regex(await run('./pipeline.sh deploy', 1), /is drained or disabled, and this change enables it/)
   t.like((await current()).document.servers, [{ address, state: 'drain' }])
-  await run(`haechi server enable ${address}; ./pipeline.sh deploy`)
+  await onNode('enable')
+  await run('./pipeline.sh deploy')
   t.regex(await run('git checkout HEAD~1; ./pipeline.sh deploy', 1), /not the head of main/)
   edit('haechi.yaml', { 'port: 18448': 'port: 70000' })
   t.regex(await run('./pipeline.sh plan', 1), /haechi\.yaml.*70000/)
