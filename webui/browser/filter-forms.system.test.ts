@@ -172,7 +172,7 @@ withBrowser('filters are set on a listener, and a route inherits, replaces or tu
 
     // The cache size is too small. Its problem links to the field.
     await page.getByTestId('draft-review').click()
-    await page.getByRole('link', { name: 'cacheStore/maxBytes' }).click()
+    await page.getByRole('link', { name: 'Cache store › Maximum size' }).click()
     await field(shared, 'Cache size').fill('67108864')
     for (const limit of ['1073741824', '']) await field(shared, 'Disk cache limit').fill(limit)
     t.true(await provider.getByRole('button', { name: 'Remove', exact: true }).isDisabled())
