@@ -146,6 +146,7 @@ export const fieldMetadata: Readonly<Record<string, FieldMetadata>> = {
   '/pools/[]/abortOnClose': {"type":"boolean","optional":true,"implied":false},
   '/pools/[]/passiveHealth': {"type":"object","optional":true},
   '/pools/[]/passiveHealth/failures': {"type":"integer","min":1,"max":1000,"default":5},
+  '/pools/[]/passiveHealth/minimumClients': {"type":"integer","optional":true,"min":1,"max":8,"implied":1},
   '/pools/[]/passiveHealth/statuses': {"type":"status","default":"500,502-504"},
   '/pools/[]/passiveHealth/errorRate': {"type":"integer","optional":true,"min":1,"max":100,"unit":"percent"},
   '/pools/[]/passiveHealth/window': {"type":"duration","min":"1s","max":"1h","default":"10s"},
