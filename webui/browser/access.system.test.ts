@@ -110,7 +110,7 @@ withBrowser('bug: concurrent edits of the identity provider show a conflict and 
     const theirs = { ...before, roles: { ...before.roles, administrator: ['netadmins'] } }
     fixture.provider = theirs
     await page.getByTestId('save-provider').click()
-    await page.getByTestId('provider-conflict').getByText('Roles › Administrator').waitFor()
+    await page.getByTestId('provider-conflict').getByText('역할 › 관리자').waitFor()
     t.deepEqual(fixture.provider, theirs)
     t.deepEqual(await seriousFaults(page), [])
     await screenshot(page, 'provider-conflict-ko-light')
