@@ -4,7 +4,7 @@ import type { Steps } from '../../base/slices/steps.ts'
 import type { ConfigurationDocument } from '../../config/schema/document.ts'
 import type { ClusterState } from '../../state/machine/state.ts'
 import { lacksClientAuth } from '../../traffic/certificates/client-usage.ts'
-import { maxHazards, type Hazard } from './hazard.ts'
+import { maxHazards, type Hazard } from '../review/model/hazard.ts'
 
 export function* unfitClientCertificates(
   before: ConfigurationDocument,

@@ -4,7 +4,7 @@ import { mapSteps, type Steps } from '../../base/slices/steps.ts'
 import { isDisabled } from '../../config/schema/effective.ts'
 import type { ConfigurationDocument, Listener, Route } from '../../config/schema/document.ts'
 import { guardNames, isDenyRoute, isEnabled, isGuard } from '../../config/values/guards.ts'
-import { maxHazards, type Hazard } from './hazard.ts'
+import { maxHazards, type Hazard } from '../review/model/hazard.ts'
 import { formerRoutes, type ListenerChange, listenerChanges } from './predecessors.ts'
 import { EarlierRoutes, scopeOf } from './route-overlap.ts'
 

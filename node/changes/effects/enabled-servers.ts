@@ -6,7 +6,7 @@ import type { ConfigurationDocument, Member, Pool } from '../../config/schema/do
 import { serverKey } from '../../config/schema/effective.ts'
 import { isDiscoveredName } from '../../config/values/host-name.ts'
 import type { MemberView } from '../../observe/schemas.ts'
-import { maxHazards, type Hazard } from './hazard.ts'
+import { maxHazards, type Hazard } from '../review/model/hazard.ts'
 
 interface LivePool {
   readonly name: string

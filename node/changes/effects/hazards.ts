@@ -1,7 +1,7 @@
 /** Runs the checks of routes, certificates and pools that every change gets. */
 import type { Steps } from '../../base/slices/steps.ts'
 import type { ConfigurationDocument } from '../../config/schema/document.ts'
-import type { Hazard } from './hazard.ts'
+import type { Hazard } from '../review/model/hazard.ts'
 import { downPools, type LivePool } from './pool-availability.ts'
 import { listenerChanges } from './predecessors.ts'
 import { pointerIn } from '../../config/change/objects.ts'

@@ -2,7 +2,7 @@
 import { reviewMessages } from '../../../messages/en/review.ts'
 import type { Steps } from '../../base/slices/steps.ts'
 import type { ConfigurationDocument } from '../../config/schema/document.ts'
-import { type Hazard, maxHazards } from './hazard.ts'
+import { type Hazard, maxHazards } from '../review/model/hazard.ts'
 
 const prefixesPerStep = 10_000
 

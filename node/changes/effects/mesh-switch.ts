@@ -3,7 +3,7 @@ import { reviewMessages } from '../../../messages/en/review.ts'
 import type { ConfigurationDocument } from '../../config/schema/document.ts'
 import { configuredNameOf } from '../../config/values/host-name.ts'
 import { entriesWith } from '../../config/values/per-part.ts'
-import { maxHazards, type Hazard } from './hazard.ts'
+import { maxHazards, type Hazard } from '../review/model/hazard.ts'
 import type { LivePool } from './pool-availability.ts'
 
 export function meshSwitches(

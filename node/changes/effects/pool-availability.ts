@@ -5,7 +5,7 @@ import type { ConfigurationDocument, Pool } from '../../config/schema/document.t
 import { configuredNameOf } from '../../config/values/host-name.ts'
 import { same } from '../../config/values/same.ts'
 import type { MemberView } from '../../observe/schemas.ts'
-import { maxHazards, type Hazard } from './hazard.ts'
+import { maxHazards, type Hazard } from '../review/model/hazard.ts'
 import { gainsOf, type Shares, type Shift } from './traffic-shifts.ts'
 
 export interface LivePool {

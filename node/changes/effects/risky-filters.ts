@@ -2,7 +2,7 @@
 import type { Steps } from '../../base/slices/steps.ts'
 import type { ConfigurationDocument } from '../../config/schema/document.ts'
 import { riskFinders } from '../../features/assessments.ts'
-import type { Hazard } from './hazard.ts'
+import type { Hazard } from '../review/model/hazard.ts'
 
 /** These must leave room for the other effects of a change. */
 const maxPerFinder = 5

@@ -8,7 +8,7 @@ import type { ConfigurationDocument, Listener, Pool, Route } from '../../config/
 import { effectiveDocument } from '../../config/schema/effective.ts'
 import { isEnabled } from '../../config/values/guards.ts'
 import { same } from '../../config/values/same.ts'
-import type { Hazard } from './hazard.ts'
+import type { Hazard } from '../review/model/hazard.ts'
 import { keptConnections, type LiveListener } from './kept-connections.ts'
 import type { LivePool } from './pool-availability.ts'
 import { formerRoutes, type ListenerChange, listenerChanges } from './predecessors.ts'

@@ -8,7 +8,7 @@ import { keepsRefusals } from '../../config/sites/rule-effects.ts'
 import { isExtension } from '../../config/stored-copies/format/extensions.ts'
 import { guardsOf, isDenyRoute, isGuard } from '../../config/values/guards.ts'
 import { same } from '../../config/values/same.ts'
-import { maxHazards, type Hazard } from './hazard.ts'
+import { maxHazards, type Hazard } from '../review/model/hazard.ts'
 import { formerRoutes, type ListenerChange } from './predecessors.ts'
 import { EarlierRoutes, scopeOf, type RouteScope } from './route-overlap.ts'
 

@@ -2,7 +2,7 @@
 import { reviewMessages } from '../../../messages/en/review.ts'
 import type { ConfigurationDocument } from '../../config/schema/document.ts'
 import type { ClusterOverview } from '../../observe/schemas.ts'
-import { maxHazards, type Hazard } from './hazard.ts'
+import { maxHazards, type Hazard } from '../review/model/hazard.ts'
 
 /** None is hard: an unreachable node is usually off, and a pair's operator has chosen the risk. */
 export function splitBrainRisks(

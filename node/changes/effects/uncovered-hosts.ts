@@ -10,7 +10,7 @@ import { certificateCovers, routeHostsCovering } from '../../config/values/host-
 import { same } from '../../config/values/same.ts'
 import type { ClusterState } from '../../state/machine/state.ts'
 import { isValidAt, namesOf } from '../../traffic/proxy/tls/certificate-choice.ts'
-import { maxHazards, type Hazard } from './hazard.ts'
+import { maxHazards, type Hazard } from '../review/model/hazard.ts'
 import { listenerChanges, type ListenerChange } from './predecessors.ts'
 
 /** The hosts of a stored certificate; none while it is not valid. Undefined: the certificate is not known. */

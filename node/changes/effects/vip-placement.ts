@@ -8,7 +8,7 @@ import { mapSteps } from '../../base/slices/steps.ts'
 import type { Vip } from '../../config/schema/document.ts'
 import { kindOf } from '../../config/values/address.ts'
 import type { Service, ServiceContext } from '../../services/context.ts'
-import { maxHazards, type Hazard } from './hazard.ts'
+import { maxHazards, type Hazard } from '../review/model/hazard.ts'
 
 type Place = readonly [address: string, device: string]
 

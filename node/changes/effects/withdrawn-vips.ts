@@ -4,7 +4,7 @@ import { channels } from '../../../vip/bgp/bird-config.ts'
 import type { ConfigurationDocument } from '../../config/schema/document.ts'
 import type { ClusterOverview, NodeView } from '../../observe/schemas.ts'
 import { withdrawalWarning } from '../../observe/takeover/announcers.ts'
-import { maxHazards, type Hazard } from './hazard.ts'
+import { maxHazards, type Hazard } from '../review/model/hazard.ts'
 import { vipListeners } from '../../config/schema/vip-listeners.ts'
 
 type Bgp = ConfigurationDocument['bgp']

@@ -1,5 +1,5 @@
 /** Reports a change of the directory's settings that can suspend its present users. Pure. */
-import type { Hazard } from '../../changes/effects/hazard.ts'
+import type { Hazard } from '../../changes/review/model/hazard.ts'
 import type { ConfigurationDocument } from '../../config/schema/document.ts'
 import type { StoredUser } from '../../state/types.ts'
 import { normalizeDn } from './dn.ts'

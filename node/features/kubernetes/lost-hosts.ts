@@ -1,6 +1,6 @@
 /** Reports the namespaces that a change of `sharedHosts` takes a served host from. Pure. */
 import type { Steps } from '../../base/slices/steps.ts'
-import { maxHazards, type Hazard } from '../../changes/effects/hazard.ts'
+import { maxHazards, type Hazard } from '../../changes/review/model/hazard.ts'
 import type { ConfigurationDocument } from '../../config/schema/document.ts'
 import { same } from '../../config/values/same.ts'
 import { kubernetesPolicyMessages } from './messages/policy-en.ts'

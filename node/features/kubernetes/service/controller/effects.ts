@@ -1,7 +1,7 @@
 /** Logs the hard effects of a controller's revision. Kubernetes has accepted the objects, so nobody can be asked. */
 import { reviewMessages } from '../../../../../messages/en/review.ts'
 import { inSlices } from '../../../../base/slices/slices.ts'
-import type { Hazard } from '../../../../changes/effects/hazard.ts'
+import type { Hazard } from '../../../../changes/review/model/hazard.ts'
 import { downPools, type LivePool } from '../../../../changes/effects/pool-availability.ts'
 import { listenerChanges } from '../../../../changes/effects/predecessors.ts'
 import { trafficShifts } from '../../../../changes/effects/traffic-shifts.ts'
