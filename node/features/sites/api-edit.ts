@@ -14,6 +14,7 @@ import { hasRole } from '../../changes/authorization/principal.ts'
 import type { ConfigurationDocument } from '../../config/schema/document.ts'
 import { ClosedObject } from '../../observe/schema-kit.ts'
 import { SiteMoves } from './adopt/moves.ts'
+import { tryHealthPath } from './api-health-path.ts'
 import {
   AccessBody,
   CanaryBody,
@@ -79,7 +80,7 @@ export function siteEditRoutes(app: FastifyInstance, options: RouteOptions): voi
   changeRoutes.patch(
     '/sites/:host',
     {
-      summary: 'Change the names, servers, certificate or path rules of a site',
+      summary: 'Change the names, servers, certificate, addresses, redirects or other settings of a site',
       description: '`hosts` and `servers` replace their lists. New names and rules get the guards of the site.',
       params,
       body: EditBody,
@@ -182,6 +183,8 @@ async function prepare<Result>(
       read.problems.map((one) => out.inRequest(one)),
     )
   const results = await inSlices(checkResult(draft, read.document))
+  if (draft.hasNewHealthPath && out.problems.length === 0 && !context.state().isPassive)
+    await tryHealthPath(draft, read.document, context)
   if (out.problems.length > 0) return void invalid(reply, out.problems)
   const texts = { ...codedList('steps', out.steps), ...codedList('warnings', out.warnings) }
   return { document: read.document, preview: { revision, host: draft.host, ...texts }, results, result }

@@ -147,7 +147,7 @@ export const SiteTest = Type.Object({
 })
 export type SiteTest = Shape<typeof SiteTest>
 
-const { hosts, servers, acme, bypass } = PublishBody.properties
+const { hosts, servers, acme, bypass, address, newVip, httpPort, httpsPort } = PublishBody.properties
 const Path = Text('A path prefix, such as `/api`.', 2048)
 
 const PathRule = Type.Object(
@@ -158,12 +158,17 @@ const PathRule = Type.Object(
     replacePrefix: Type.Optional(
       Text('What the servers get in place of `path`; `/` strips it. Left out: as before.', 2048),
     ),
-    redirect: Type.Optional(Text('Redirects with 302 to this URL or path.', 2048)),
+    redirect: Type.Optional(Text('Redirects to this URL or path.', 2048)),
+    permanent: Type.Optional(Type.Boolean({ description: 'true: the redirect has status 301 instead of 302.' })),
+    keepPath: Type.Optional(Type.Boolean({ description: 'true: the redirect keeps the rest of the path.' })),
     status: Type.Optional(Type.Integer({ minimum: 400, maximum: 599, description: 'Refuses with this status.' })),
   },
   { ...closed, description: 'Has exactly one of `pool`, `servers` (for a new pool), `redirect` and `status`.' },
 )
 export type PathRule = Shape<typeof PathRule>
+
+const certificate = OptionalText('Name of a stored or managed certificate.', 63)
+const alone = 'It cannot be combined with other changes.'
 
 export const EditBody = ClosedObject({
   hosts: Type.Optional(hosts),
@@ -174,6 +179,54 @@ export const EditBody = ClosedObject({
     Type.Array(PathRule, { maxItems: 50, description: 'Each adds or replaces the rule for its path.' }),
   ),
   removeRules: Type.Optional(Type.Array(Path, { maxItems: 50 })),
+  sticky: Type.Optional(OneOf(['cookie', 'source', 'none'], { description: 'What keeps a client on one server.' })),
+  healthPath: OptionalText('Path that must return 200-399. Empty: `/` must return a status below 500.', 2048),
+  errorPage: Type.Optional(
+    ClosedObject({
+      body: Text('The HTML page for errors that Haechi generates. Empty: removes the page.', 65_536),
+      statuses: Type.Optional(
+        Type.Array(Type.Integer({ minimum: 400, maximum: 599 }), {
+          minItems: 1,
+          maxItems: 16,
+          description: 'Default: 502, 503 and 504; for a removal, all.',
+        }),
+      ),
+    }),
+  ),
+  https: Type.Optional(
+    Type.Object(
+      {
+        redirect: Type.Boolean({ description: 'true: HTTP is redirected to HTTPS. false: it serves the site.' }),
+        certificate,
+        acme,
+        httpsPort,
+        httpPort,
+      },
+      { ...closed, description: `The certificate and ports are for a protocol that the site lacks. ${alone}` },
+    ),
+  ),
+  addAddress: Type.Optional(
+    Type.Object(
+      {
+        vip: OptionalText('Name of the VIP. Default: the present address, for a further port.', 63),
+        address,
+        newVip,
+        httpsPort: Type.Optional(Port('Default: as on the present address.')),
+        httpPort: Type.Optional(Port('Default: as on the present address.')),
+      },
+      { ...closed, description: `Serves the site there too, with its guards and rules. ${alone}` },
+    ),
+  ),
+  removeAddress: OptionalText(`An address or the name of a VIP, with an optional port. ${alone}`),
+  redirectTo: OptionalText(
+    `Redirects all names with 301 to this host, and keeps path and query. Empty: ends that. ${alone}`,
+  ),
+  redirectFrom: Type.Optional(
+    Type.Object(
+      { hosts, certificate, acme },
+      { ...closed, description: `Redirects these names, which are no other site, to this site. ${alone}` },
+    ),
+  ),
   bypass,
 })
 export type EditBody = Shape<typeof EditBody>
@@ -260,6 +313,27 @@ export const SiteSettings = Type.Object({
   tls: Type.Boolean(),
   pool: Nullable(Type.String({ description: 'The pool of the main route, if it has exactly one.' })),
   servers: List(Type.String()),
+  sticky: Type.Optional(Type.String({ description: 'The `persistence.type` of the main pool.' })),
+  healthPath: Type.Optional(Nullable(Type.String({ description: 'Null: the check asks for no particular path.' }))),
+  errorPages: Type.Optional(List(Type.Object({ statuses: List(Type.Integer()) }))),
+  addresses: Type.Optional(
+    List(
+      Type.Object({
+        address: Type.String(),
+        port: Type.Integer(),
+        protocol: OneOf(['http', 'https']),
+        redirectsToHttps: Type.Boolean(),
+      }),
+    ),
+  ),
+  redirects: Type.Optional(
+    List(
+      Type.Object(
+        { from: Type.String(), to: Type.String() },
+        { description: 'The redirect of a whole domain, from or to this site.' },
+      ),
+    ),
+  ),
   rules: List(Type.Omit(PathRule, ['servers'])),
   maintenance: Type.Object({
     enabled: Type.Boolean(),

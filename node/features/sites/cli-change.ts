@@ -37,15 +37,28 @@ interface SiteChange {
   readonly preview?: Omit<EditPreview, 'host'>
 }
 
-export function changeCommand(site: Command, name: string, description: string, host: string = '<host>'): Command {
+export function changeCommand(
+  site: Command,
+  name: string,
+  description: string,
+  host: string = '<host>',
+  hostHelp: string = 'one of the names of the site',
+): Command {
   const command = withEffectOptions(site.command(name))
     .description(description)
-    .argument(host, 'one of the names of the site')
+    .argument(host, hostHelp)
     .option('-m, --comment <text>', 'comment stored with the revision')
     .option('--dry-run', 'show what would change, and change nothing')
   addWatchOptions(command)
   return command
 }
+
+/** @param examples what follows the name of the command */
+export const withExamples = (command: Command, examples: readonly string[]): Command =>
+  command.addHelpText(
+    'after',
+    `\nExamples:${examples.map((one) => `\n  haechi site ${command.name()} ${one}`).join('')}`,
+  )
 
 export const wordsOf = (texts: readonly string[] = []): string[] =>
   texts.flatMap((text) => text.match(/[^\s,]+/g) ?? [])
@@ -93,4 +106,15 @@ export async function applyChange(
     command,
     context,
   )
+}
+
+export async function applyEdit(site: OpenSite, options: ChangeOptions, body: object): Promise<void> {
+  const preview = await site.api.call<EditPreview>('POST', `${site.path}/preview`, { body })
+  await applyChange(site, options, {
+    method: 'PATCH',
+    body,
+    comment: `edit ${site.host}`,
+    plan: planText(preview),
+    preview,
+  })
 }

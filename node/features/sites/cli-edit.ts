@@ -2,9 +2,10 @@
 import { type Command, Option } from 'commander'
 import type { CommandContext } from '../../cli/core/context.ts'
 import { confirm, exit, Failure, printable } from '../../cli/core/terminal.ts'
-import type { EditPreview, RemovalPreview } from './api-schemas.ts'
+import type { RemovalPreview } from './api-schemas.ts'
 import {
   applyChange,
+  applyEdit,
   changeCommand,
   type ChangeOptions,
   hostOf,
@@ -21,7 +22,8 @@ type EditOptions = ChangeOptions &
   Texts<'certificate' | 'acmeAccount' | 'dnsProvider'> & { readonly acme?: true }
 type RuleOptions = ChangeOptions &
   Lists<'to' | 'bypass'> &
-  Texts<'pool' | 'redirect' | 'status' | 'replacePrefix'> & { readonly remove?: true; readonly stripPrefix?: true }
+  Texts<'pool' | 'redirect' | 'status' | 'replacePrefix'> &
+  Partial<Record<'remove' | 'stripPrefix' | 'permanent' | 'keepPath', true>>
 
 const bypassHelp = 'routes that restrict these requests now, and no longer should'
 
@@ -43,7 +45,7 @@ export function addEditCommands(parent: Command, context: CommandContext): void 
         throw new Failure('give --add-host, --remove-host, --to, --certificate or --acme', exit.usage)
       const site = await openSite(context, command, host)
       const hosts = (addHost ?? removeHost) && hostsAfter(site, options)
-      await edit(site, options, {
+      await applyEdit(site, options, {
         hosts,
         servers: to && wordsOf(to),
         certificate,
@@ -61,19 +63,23 @@ export function addEditCommands(parent: Command, context: CommandContext): void 
       new Option('--replace-prefix <path>', 'forward with this prefix in place of the path').conflicts('remove'),
     )
     .option('--redirect <url>', 'redirect to this URL or path')
+    .option('--permanent', 'redirect with 301 instead of 302')
+    .option('--keep-path', 'redirect with the rest of the path: /old/page to /new/page')
     .option('--status <code>', 'refuse with this status, such as 403')
     .option('--remove', 'remove the rule')
     .option('--bypass <route...>', bypassHelp)
     .action(async (host: string, path: string, options: RuleOptions, command: Command) => {
-      const { pool, to, redirect, status, remove, bypass } = options
+      const { pool, to, redirect, status, remove, bypass, permanent, keepPath } = options
       if ([pool, to, redirect, status, remove].filter((one) => one !== undefined).length !== 1)
         throw new Failure('choose one of --pool, --to, --redirect, --status and --remove', exit.usage)
       if (status !== undefined && !/^[45]\d\d$/.test(status))
         throw new Failure('--status must be from 400 to 599', exit.usage)
+      if (redirect === undefined && (permanent ?? keepPath))
+        throw new Failure('--permanent and --keep-path require --redirect', exit.usage)
       const replacePrefix = options.stripPrefix ? '/' : options.replacePrefix
       const rule = { path, replacePrefix, pool, servers: to && wordsOf(to), redirect, status: status && Number(status) }
-      await edit(await openSite(context, command, host), options, {
-        ...(remove ? { removeRules: [path] } : { rules: [rule] }),
+      await applyEdit(await openSite(context, command, host), options, {
+        ...(remove ? { removeRules: [path] } : { rules: [{ ...rule, permanent, keepPath }] }),
         bypass,
       })
     })
@@ -111,15 +117,4 @@ function hostsAfter({ settings }: OpenSite, { addHost, removeHost }: EditOptions
   if (hosts.length === 0)
     throw new Failure('a site needs a name', exit.usage, 'To remove the site, run: haechi site remove')
   return hosts
-}
-
-async function edit(site: OpenSite, options: ChangeOptions, body: object): Promise<void> {
-  const preview = await site.api.call<EditPreview>('POST', `${site.path}/preview`, { body })
-  await applyChange(site, options, {
-    method: 'PATCH',
-    body,
-    comment: `edit ${site.host}`,
-    plan: planText(preview),
-    preview,
-  })
 }

@@ -135,7 +135,7 @@ async function confirmRejected(terminal: Terminal, { warnings }: SitePreview, op
   await confirm(terminal, 'Publish the site anyway?')
 }
 
-function parsePort(text: string): number {
+export function parsePort(text: string): number {
   if (/^[1-9]\d*$/.test(text) && Number(text) <= 65_535) return Number(text)
   throw new Failure(`${printable(text)} is not a port from 1 to 65535`, exit.usage)
 }

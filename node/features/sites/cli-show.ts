@@ -53,22 +53,42 @@ function settingsLines(terminal: Terminal, settings: SiteSettings, pools: readon
   // An older node does not send these.
   const { policy, adoptable = 0, access = [] }: Partial<SiteSettings> = settings
   const clients = access.map(({ path, allow, deny }) => [path, allow.join(', ') || 'all', deny.join(', ') || '-'])
-  const rows = rules.map(({ path, pool, replacePrefix, redirect, status }) => [
+  const rows = rules.map(({ path, pool, replacePrefix, redirect, status, permanent, keepPath }) => [
     path,
     pool === undefined
-      ? printable(redirect === undefined ? `status ${status}` : `redirect to ${redirect}`)
+      ? printable(
+          redirect === undefined
+            ? `status ${status}`
+            : `${permanent ? 'permanent ' : ''}redirect to ${redirect}${keepPath ? ', with the rest of the path' : ''}`,
+        )
       : `pool ${pool}${replacePrefix === undefined ? '' : `, as ${printable(replacePrefix)}`}`,
   ])
   return [
     maintenance.enabled ? `In maintenance. Clients that pass: ${maintenance.allow.join(', ') || 'none'}.` : '',
     maintenance.isPartial ? 'Some requests still reach the servers. Turn maintenance on again to cover them.' : '',
     hosts.length > 1 ? `Names: ${hosts.join(', ')}` : '',
+    ...jobLines(settings),
     policy ? `Policy: sites/${policy}` : '',
     adoptable > 0 ? `Some guards are stored on routes. To move them, run: haechi site adopt ${hosts[0]}` : '',
     clients.length > 0 ? table(terminal, ['PATH', 'ALLOWED', 'DENIED'], clients) : '',
     shareTable(terminal, settings, pools),
     rows.length > 0 ? table(terminal, ['PATH', 'RULE'], rows) : '',
   ].filter((text) => text !== '')
+}
+
+/** An older node sends none of these. */
+function jobLines({ sticky, healthPath, errorPages = [], addresses = [], redirects = [] }: SiteSettings): string[] {
+  if (sticky === undefined) return []
+  const plain = addresses.filter(({ protocol }) => protocol === 'http')
+  const upgraded = plain.filter(({ redirectsToHttps }) => redirectsToHttps).length
+  return [
+    `Addresses: ${addresses.map(({ protocol, address, port }) => `${address} port ${port} (${protocol})`).join(', ')}`,
+    `HTTP to HTTPS: ${upgraded === 0 ? 'off' : upgraded === plain.length ? 'on' : 'on some addresses'}`,
+    `Sticky sessions: ${sticky === 'none' ? 'off' : sticky}`,
+    `Health path: ${printable(healthPath ?? 'not set')}`,
+    `Error page: ${errorPages.map(({ statuses }) => statuses.join(' ')).join(', ') || 'not set'}`,
+    ...redirects.map(({ from, to }) => `Domain redirect: ${from} to ${to}`),
+  ]
 }
 
 function trafficText({ sinceEpochMs, fromEpochMs, totals, cacheHitRatio, missing }: SiteTraffic): string {

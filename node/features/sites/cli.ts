@@ -11,6 +11,7 @@ import { addPublishCommand } from './cli-publish.ts'
 import { addShowCommand } from './cli-show.ts'
 import { addTestCommand } from './cli-trial.ts'
 import { addEditCommands } from './cli-edit.ts'
+import { addJobCommands } from './cli-jobs.ts'
 import { addTrafficCommands } from './cli-traffic.ts'
 
 export function addSiteCommands(program: Command, context: CommandContext): void {
@@ -29,6 +30,7 @@ export function addSiteCommands(program: Command, context: CommandContext): void
   addExposureCommand(site, context)
   addPublishCommand(site, context)
   addEditCommands(site, context)
+  addJobCommands(site, context)
   addPolicyCommands(site, context)
   addTrafficCommands(site, context)
   addTestCommand(site, context)

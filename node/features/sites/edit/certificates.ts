@@ -27,7 +27,10 @@ export const tlsListenersOf = ({ routes }: SiteDraft): Listener[] => [
 ]
 
 /** The names of the other sites that a listener may serve. */
-export function* neighborsOn({ original, hosts, store }: SiteDraft, listener: Listener): Steps<string[]> {
+export function* neighborsOn(
+  { original, hosts, redirectedHosts, store }: SiteDraft,
+  listener: Listener,
+): Steps<string[]> {
   const { certificates, certificateByHost = [] } = listener.tls!
   const names = new Set([...namesOn(listener), ...certificateByHost.map(({ host }) => host.toLowerCase())])
   // A site may reach this listener only through routes for all hosts.
@@ -39,7 +42,7 @@ export function* neighborsOn({ original, hosts, store }: SiteDraft, listener: Li
     if (listenersOf(original.document, host).some(({ name }) => name === listener.name)) names.add(host)
     yield
   }
-  return [...names.difference(new Set([...original.hosts, ...hosts]))]
+  return [...names.difference(new Set([...original.hosts, ...hosts, ...redirectedHosts]))]
 }
 
 export const orderOf = ({ acme }: ConfigurationDocument, name: string): Acme['certificates'][number] | undefined =>

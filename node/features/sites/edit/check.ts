@@ -73,7 +73,7 @@ interface ListenerChange {
 function* checkRoutes(draft: SiteDraft, change: ListenerChange): Steps {
   const { old, listener, next, routers, changedPools, statements } = change
   const [before, after] = [yield* routers.of(draft.original.document, old), yield* routers.of(next, listener)]
-  const own = new Set([...draft.original.hosts, ...draft.hosts])
+  const own = new Set([...draft.original.hosts, ...draft.hosts, ...draft.redirectedHosts])
   const checked = new Set<string>()
   const [former, extensions] = [old.routes.filter(isExtension), listener.routes.filter(isExtension)]
   const changedExtensions = same(former, extensions) ? [] : [...former, ...extensions]

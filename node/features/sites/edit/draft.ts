@@ -74,6 +74,9 @@ export class SiteDraft {
   readonly refusedPaths: string[] = []
   /** Routes whose guards the user has agreed to bypass. */
   bypassed: readonly string[] = []
+  /** Other names that the edit redirects to the site. */
+  redirectedHosts: readonly string[] = []
+  hasNewHealthPath = false
   /** The certificate that all names must get. */
   certificate: string | undefined
   /** New parts lack their defaults until the caller validates it. It has no extensions until `extendGuards`. */

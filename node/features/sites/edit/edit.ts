@@ -5,19 +5,49 @@ import { siteMessages } from '../messages/en.ts'
 import { readHosts } from '../publish/addresses.ts'
 import { updateCertificates } from './certificates.ts'
 import type { SiteDraft } from './draft.ts'
+import { isOnlyRedirect, redirectFrom, redirectTo } from './domain-redirects.ts'
+import { addAddress, removeAddress, setHttps } from './endpoints.ts'
+import { setErrorPage } from './error-page.ts'
 import { updateFormerPools } from './former-pools.ts'
 import { updateChecks } from './health-checks.ts'
 import { addNames, type Bypass, namesClaim, retarget } from './names.ts'
 import { putRule, removeRule } from './path-rules.ts'
+import { setHealthPath, setSticky } from './pool-settings.ts'
+import { refuseLoops } from './redirect-routes.ts'
+import { removeSite } from './removal.ts'
 import { setServers } from './servers.ts'
 import { keepNames } from './split.ts'
 import { extendGuards } from './unknown-hosts.ts'
 import { withdrawNames } from './withdrawal.ts'
 
+/** These change the listeners or names that all other parts start from, so each needs a request of its own. */
+const soleFields = ['https', 'addAddress', 'removeAddress', 'redirectTo', 'redirectFrom'] as const
+
+function* editSoleField(draft: SiteDraft, body: EditBody): Steps {
+  if (body.redirectTo === '' && isOnlyRedirect(draft))
+    return void (yield* removeSite(draft, { origin: undefined, isAdministrator: false }))
+  if (body.https !== undefined) yield* setHttps(draft, body.https)
+  if (body.addAddress !== undefined) yield* addAddress(draft, body.addAddress)
+  if (body.removeAddress !== undefined) yield* removeAddress(draft, body.removeAddress)
+  if (body.redirectTo !== undefined) redirectTo(draft, body.redirectTo)
+  if (body.redirectFrom !== undefined) yield* redirectFrom(draft, body.redirectFrom)
+  if (draft.out.problems.length > 0) return
+  if (body.redirectFrom !== undefined) updateChecks(draft, draft.hosts)
+  updateFormerPools(draft)
+  extendGuards(draft)
+}
+
 export function* editSite(draft: SiteDraft, body: EditBody): Steps {
   const { out } = draft
   const { bypass: confirmed = [], rules = [], removeRules = [] } = body
   draft.bypassed = confirmed
+  const sole = soleFields.find((field) => body[field] !== undefined)
+  if (sole !== undefined) {
+    const fields = Object.keys(body).filter((field) => field !== 'bypass')
+    return fields.length > 1
+      ? out.refuse(`/${sole}`, siteMessages.exactlyOne({ fields }))
+      : yield* editSoleField(draft, body)
+  }
   const bypassed = new Set<string>()
   const bypass: Bypass = ({ name: route }, { name: listener }) => {
     bypassed.add(route)
@@ -37,12 +67,17 @@ export function* editSite(draft: SiteDraft, body: EditBody): Steps {
   }
   yield* updateCertificates(draft, body, added, removed)
   if (body.servers !== undefined) setServers(draft, body.servers)
+  if (body.sticky !== undefined) setSticky(draft, body.sticky)
+  if (body.healthPath !== undefined) setHealthPath(draft, body.healthPath)
+  if (body.errorPage !== undefined) setErrorPage(draft, body.errorPage)
   for (const [at, path] of removeRules.entries()) yield* removeRule(draft, path, `/removeRules/${at}`, bypass)
   for (const [at, rule] of rules.entries()) {
     if (rules.findIndex(({ path }) => path === rule.path) < at)
       out.refuse(`/rules/${at}/path`, siteMessages.pathTwice({ path: rule.path }))
     else yield* putRule(draft, rule, `/rules/${at}`, bypass)
   }
+  if (out.problems.length === 0 && rules.some(({ redirect }) => redirect !== undefined))
+    refuseLoops(draft, hosts, '/rules')
   if (added.length > 0) draft.claims.push(namesClaim(draft, added))
   if (out.problems.length === 0) {
     keepNames(draft)

@@ -11,6 +11,10 @@ type Inherited = NonNullable<SiteSettings['inherited']>[number]
 
 const namesChallenges = (json: string): boolean => /acme\\*-challenge|well\\*-known[\\/]*"/.test(json)
 
+/** Whether a route only forwards the challenges of another ACME client. */
+export const servesChallenges = (route: Route): boolean =>
+  isServing(route) && route.paths.length <= 1 && !matchesAllPaths(route) && namesChallenges(conditionsOf(route))
+
 /**
  * The part of a route that gets a site's filters, if any. Filters must not block ACME challenges, so their paths are
  * left out, unless the route matches all paths.

@@ -32,6 +32,7 @@ import { type Claim, type PlacedRoute, routesFor, type SiteDraft } from './draft
 import { usesEntry } from './entries.ts'
 import type { Bypass } from './names.ts'
 import { unnamed } from './probes.ts'
+import { originFields, originText } from './redirect-routes.ts'
 import { openPath, putRefusal, removeRefusal } from './refusals.ts'
 import { addsSlash, ruleOf } from './rule-routes.ts'
 import { refuseLabels } from '../publish/addresses.ts'
@@ -219,6 +220,7 @@ function ruleClaim({ hosts }: SiteDraft, rule: NewRule, field: string, listeners
         return (
           route.pool === action.pool &&
           route.redirect?.location === action.redirect?.location &&
+          route.redirect?.prefix === action.redirect?.prefix &&
           route.respond?.status === action.respond?.status
         )
       return !serves(route) || seen.path !== `${path}/${unnamed}` || seen.match !== undefined
@@ -228,6 +230,10 @@ function ruleClaim({ hosts }: SiteDraft, rule: NewRule, field: string, listeners
 
 function resultOf({ path, action: { pool, redirect, respond }, replacePrefix }: NewRule): Message {
   if (respond !== undefined) return siteMessages.resultRefused({ path, status: respond.status })
+  if (redirect?.prefix !== undefined) {
+    const target = originText(redirect) + prefixOf(redirect.prefix)
+    return siteMessages.resultMoved({ path, target, status: redirect.status })
+  }
   if (pool === undefined) return siteMessages.resultRedirected({ path, target: redirect!.location! })
   if (replacePrefix === undefined) return siteMessages.resultForwarded({ path, name: pool })
   return siteMessages.resultRewritten({ path, name: pool, target: `${prefixOf(replacePrefix)}/page` })
@@ -259,13 +265,14 @@ const poolNameFor = (host: string, path: string, taken: readonly Pool[]): string
 /** Adds the pool of a rule with `servers`. */
 function actionOf(
   draft: SiteDraft,
-  { pool, servers, redirect, status }: PathRule,
+  { pool, servers, redirect, status, permanent, keepPath }: PathRule,
   path: string,
   field: string,
 ): Partial<Route> | undefined {
   const { document, hosts, out } = draft
   if ([pool, servers, redirect, status].filter((one) => one !== undefined).length !== 1)
     return out.refuse(field, siteMessages.exactlyOne({ fields: ['pool', 'servers', 'redirect', 'status'] }))
+  if (redirect === undefined && (permanent || keepPath)) return out.refuse(field, siteMessages.needsRedirect())
   // Members such as IIS serve a path in any letter case.
   if (status !== undefined) return { match: { ignoreCase: true }, respond: { status } } as Partial<Route>
   if (redirect !== undefined) {
@@ -273,7 +280,13 @@ function actionOf(
     if (target === null) return out.refuse(`${field}/redirect`, siteMessages.invalidTarget({ text: redirect }))
     if (hosts.includes(target.host) && `${target.pathname}/`.startsWith(`${path}/`))
       return out.refuse(`${field}/redirect`, siteMessages.ruleLoops({ path }))
-    return { redirect: { status: 302, location: redirect, keepQuery: true } }
+    const common = { status: permanent ? 301 : 302, keepQuery: true } as const
+    if (!keepPath) return { redirect: { ...common, location: redirect } }
+    if (/[?#*]/.test(redirect) || target.username !== '')
+      return out.refuse(`${field}/redirect`, siteMessages.invalidPath({ text: redirect }))
+    return {
+      redirect: { ...common, ...(!/^\/(?!\/)/.test(redirect) && originFields(target)), prefix: target.pathname },
+    }
   }
   if (pool !== undefined)
     return document.pools.some(({ name }) => name === pool)

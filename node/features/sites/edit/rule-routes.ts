@@ -4,6 +4,7 @@ import { hasConditions } from '../../../config/sites/route-hosts.ts'
 import { hasPattern, literalStarts, prefixOf, startsOf } from '../../../config/sites/route-paths.ts'
 import { isDenyRoute, isEnabled } from '../../../config/values/guards.ts'
 import type { PathRule } from '../api-schemas.ts'
+import { originText } from './redirect-routes.ts'
 
 /** nginx's redirect from `/api` to `/api/`, which belongs to the rule for that path. */
 export const addsSlash = ({ match, redirect }: Route, path: string): boolean =>
@@ -23,6 +24,9 @@ export function ruleOf(route: Route): Omit<PathRule, 'servers'> | undefined {
   if (hasConditions(route) || !isEnabled(route)) return undefined
   const replacePrefix = replacedPrefix(route, path)
   if (route.pool !== undefined) return { path, pool: route.pool, ...(replacePrefix !== undefined && { replacePrefix }) }
-  if (route.redirect?.location !== undefined) return { path, redirect: route.redirect.location }
+  const { location, prefix, status } = route.redirect ?? {}
+  const kind = (status === 301 || status === 308) && { permanent: true }
+  if (location !== undefined) return { path, redirect: location, ...kind }
+  if (prefix !== undefined) return { path, redirect: originText(route.redirect!) + prefix, ...kind, keepPath: true }
   return isDenyRoute(route) ? { path, status: route.respond!.status } : undefined
 }

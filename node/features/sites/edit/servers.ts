@@ -81,7 +81,7 @@ function setMembers(draft: SiteDraft, pool: Pool, texts: readonly string[]): voi
   }
   const gone = [...present].filter((text) => !wanted.has(text))
   if (added.length + gone.length === 0) return
-  const own = isShared(draft, pool.name) ? ownCopyOf(draft, pool) : pool
+  const own = isShared(draft, pool.name) ? ownCopyOf(draft, pool, '/servers') : pool
   const { name } = own
   if (added.length > 0)
     out.steps.push(siteMessages.addsServers({ name, servers: added.map((one) => serverText(pool, one)) }))
@@ -102,7 +102,7 @@ function setMembers(draft: SiteDraft, pool: Pool, texts: readonly string[]): voi
 }
 
 /** Whether other hosts, or connections without a host, reach the pool. */
-function isShared({ document, hosts }: SiteDraft, name: string): boolean {
+export function isShared({ document, hosts }: SiteDraft, name: string): boolean {
   return document.listeners.some((listener) => {
     const routes = routesWithDefault(listener).filter((route) => poolsOf(route).includes(name))
     if (routes.some((route) => !listsOnly(route, hosts))) return true
@@ -113,13 +113,13 @@ function isShared({ document, hosts }: SiteDraft, name: string): boolean {
 }
 
 /** Moves the site to a copy of the pool. */
-function ownCopyOf(draft: SiteDraft, pool: Pool): Pool {
+export function ownCopyOf(draft: SiteDraft, pool: Pool, field: string): Pool {
   const { document, hosts, routes, out } = draft
   const watching = routes.find(({ route }) =>
     matchesOf(route).some(([{ poolHealth }]) => poolHealth?.some((rule) => rule.pool === pool.name)),
   )
   if (watching !== undefined)
-    out.refuse('/servers', siteMessages.poolWatched({ name: pool.name, route: watching.route.name }))
+    out.refuse(field, siteMessages.poolWatched({ name: pool.name, route: watching.route.name }))
   const name = freeName(hosts[0]!, document.pools)
   out.warnings.push(siteMessages.copiesPool({ name: pool.name, copy: name }))
   const copy = withOwnChecks(draft, { ...without(pool, 'xds', 'managedBy'), name })

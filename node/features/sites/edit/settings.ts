@@ -10,10 +10,13 @@ import type { SiteSettings } from '../api-schemas.ts'
 import { accessOf } from './access.ts'
 import { percentOf } from './canary.ts'
 import { tlsListenersOf } from './certificates.ts'
+import { domainRedirectsOf } from './domain-redirects.ts'
 import type { PlacedRoute, SiteDraft } from './draft.ts'
+import { addressesOf } from './endpoints.ts'
 import { ownEntries } from './entries.ts'
 import { inheritedOf } from './inherited.ts'
 import { maintainedRoutes, maintenanceOf } from './maintenance.ts'
+import { healthPathOf, mainPoolsOf, stickyOf } from './pool-settings.ts'
 import { ruleOf } from './rule-routes.ts'
 import { mainPoolOf, serverText } from './servers.ts'
 
@@ -31,6 +34,7 @@ export function settingsOf(draft: SiteDraft): Omit<SiteSettings, 'revision' | 'a
     isInMaintenance(listener, route) || isSiteInMaintenance(document, host, listener.name)
   const enabled = maintained.some(isClosed) || paths.some(({ maintenance }) => isEnabled(maintenance))
   const isPartial = enabled && !maintained.every((one) => isClosed(one) || one.hosts.length === 0)
+  const [firstPool] = mainPoolsOf(draft)
   return {
     hosts,
     policy: entryOf(document, host)?.name ?? null,
@@ -41,6 +45,11 @@ export function settingsOf(draft: SiteDraft): Omit<SiteSettings, 'revision' | 'a
     tls: tlsListenersOf(draft).length > 0,
     pool: pool?.name ?? null,
     servers: pool?.members.map((member) => serverText(pool, member)) ?? [],
+    sticky: stickyOf(firstPool),
+    healthPath: healthPathOf(firstPool),
+    errorPages: ownEntries(draft).flatMap(({ errorPages = [] }) => errorPages.map(({ statuses }) => ({ statuses }))),
+    addresses: addressesOf(draft),
+    redirects: domainRedirectsOf(draft),
     rules,
     maintenance: { enabled, ...(isPartial && { isPartial }), allow, body },
     shares: shares.map((share) => ({ pool: share.pool, percent: percentOf(shares, share.pool) })),

@@ -107,9 +107,9 @@ function checkChoices(body: PublishBody, out: Findings): void {
     out.refuse('/httpPort', siteMessages.needsRedirect())
 }
 
-function placeOf(
+export function placeOf(
   { vips }: ConfigurationDocument,
-  { vip, address, newVip }: PublishBody,
+  { vip, address, newVip }: Pick<PublishBody, 'vip' | 'address' | 'newVip'>,
   out: Findings,
 ): (Place & { readonly newVips: readonly Named[] }) | undefined {
   if ([vip, address, newVip].filter((one) => one !== undefined).length > 1)
@@ -138,6 +138,9 @@ function canonical(text: string): string {
   return read.ok ? read.address : text
 }
 
+/** Many healthy applications respond to `/` with 401 or 404. */
+export const healthStatuses = { withoutPath: '200-499', withPath: '200-399' } as const
+
 export function poolOf(
   { pools }: ConfigurationDocument,
   { healthPath, serverTls }: Pick<PublishBody, 'healthPath' | 'serverTls'>,
@@ -148,8 +151,8 @@ export function poolOf(
 ): Named {
   const { scheme } = servers[0]!
   if (serverTls !== undefined && scheme === 'http') out.refuse('/serverTls', siteMessages.needsHttpsServers())
-  // Many healthy applications respond to `/` with 401 or 404.
-  const [path, statuses] = healthPath === undefined ? ['/', '200-499'] : [healthPath, '200-399']
+  const [path, statuses] =
+    healthPath === undefined ? ['/', healthStatuses.withoutPath] : [healthPath, healthStatuses.withPath]
   const host = hosts.find((one) => !one.startsWith('*.')) ?? ''
   out.trace(`/pools/${pools.length}/members`, '/servers')
   out.trace(`/pools/${pools.length}/healthCheck/path`, '/healthPath')

@@ -24,7 +24,7 @@ export interface Model {
   readonly main: Route
 }
 
-const actionFields = ['pool', 'pools', 'poolMap', 'split', 'static', 'respond']
+export const actionFields = ['pool', 'pools', 'poolMap', 'split', 'static', 'respond']
 
 /** The guards that a route can have, and maintenance. */
 const restrictionsOf = (owner: Route | Listener): Partial<Route> => ({

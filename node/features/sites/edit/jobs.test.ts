@@ -1,0 +1,157 @@
+import test from 'ava'
+import { atOnce } from '../../../base/slices/steps.ts'
+import { compareGuards } from '../../../changes/exposure/compare.ts'
+import type { ConfigurationDocument } from '../../../config/schema/document.ts'
+import { validateInput } from '../../../config/typed.ts'
+import type { EditBody } from '../api-schemas.ts'
+import { checkResult } from './check.ts'
+import { SiteDraft } from './draft.ts'
+import { editSite } from './edit.ts'
+import { settingsOf } from './settings.ts'
+
+const [shop, blog, old] = ['shop.a.test', 'blog.a.test', 'old.b.test']
+const stored: Record<string, string[]> = { wild: ['*.a.test'], old: [old] }
+const store = { certificates: [], hostsOf: (name: string) => stored[name] && new Set(stored[name]) }
+const access = { allowSources: ['10.0.0.0/8'] }
+const main = { name: 'shop-a-test', hosts: [shop], pool: 'shop' }
+const other = { name: 'blog', hosts: [blog], pool: 'blog' }
+const admin = { ...main, name: 'admin', paths: ['/admin'], access }
+const upgrade = { name: 'shop-a-test', hosts: [shop], redirect: { scheme: 'https', status: 308 } }
+const acme = { accounts: [{ name: 'main', agreeToTerms: true, directory: 'https://127.0.0.1/dir' }] }
+const http = (routes: object[], fields = {}) => ({ name: 'http', vip: 'main', port: 80, routes, ...fields })
+const https = (routes: object[], certificates = ['wild']) =>
+  http(routes, { name: 'https', port: 443, protocol: 'https', tls: { certificates } })
+
+function valid(input: object): ConfigurationDocument {
+  const pools = ['shop', 'blog'].map((name, at) => ({
+    name,
+    members: [{ name: 'a', address: `192.0.2.2${at}`, port: 80 }],
+  }))
+  const result = validateInput({ vips: [{ name: 'main', address: '192.0.2.1' }], pools, ...input })
+  if (!result.ok) throw new Error(JSON.stringify(result.problems))
+  return result.document
+}
+
+const on = (...listeners: object[]) => valid({ listeners })
+const published = on(http([upgrade]), https([admin, main, other]))
+const settings = (document: ConfigurationDocument, host = shop) => settingsOf(SiteDraft.of(document, host, store)!)
+const refusal = (code: string) => ({ message: new RegExp(`^site\\.${code}`) })
+
+/** Fails if the edit opens a guard. */
+function edited(document: ConfigurationDocument, body: EditBody, host = shop): ConfigurationDocument {
+  const draft = SiteDraft.of(document, host, store)!
+  atOnce(editSite(draft, body))
+  if (draft.out.problems.length === 0) atOnce(checkResult(draft, valid(draft.document)))
+  if (draft.out.problems.length > 0) throw new Error(draft.out.problems.map((one) => one.messageCoded?.code).join())
+  const next = valid(draft.document)
+  const { opened } = atOnce(compareGuards(document, next))
+  if (opened.length > 0) throw new Error(`opened ${JSON.stringify(opened)}`)
+  return next
+}
+
+test('sticky sessions, the health path and an error page are shown, changed and turned off', (t) => {
+  const set = edited(published, { sticky: 'cookie', healthPath: '/up', errorPage: { body: 'Sorry' } })
+  t.like(settings(set), { sticky: 'cookie', healthPath: '/up', errorPages: [{ statuses: [502, 503, 504] }] })
+  t.like(set.pools[0]!.healthCheck, { type: 'http', host: shop, expectStatus: '200-399' })
+  const changed = edited(set, { sticky: 'source', errorPage: { body: 'Busy', statuses: [503] } })
+  t.like(settings(changed), { sticky: 'source', errorPages: [{ statuses: [502, 504] }, { statuses: [503] }] })
+  const off = edited(changed, { sticky: 'none', healthPath: '', errorPage: { body: '' } })
+  t.like(settings(off), { sticky: 'none', healthPath: null })
+  t.is(off.sites, undefined)
+  t.throws(() => edited(published, { healthPath: 'up' }), refusal('invalidHealthPath'))
+})
+
+test('a site that shares its pool gets a copy, and the other site keeps its settings', (t) => {
+  const before = on(https([main, { ...other, pool: 'shop' }]))
+  const after = edited(before, { sticky: 'cookie', healthPath: '/up' })
+  t.deepEqual(after.pools.slice(0, 2), before.pools)
+  t.like(settings(after), { pool: 'shop-a-test', sticky: 'cookie', healthPath: '/up' })
+  t.like(settings(after, blog), { pool: 'shop', sticky: 'none' })
+})
+
+test('HTTP gets the guards of HTTPS when its redirect ends, and loses its routes when it returns', (t) => {
+  const off = edited(published, { https: { redirect: false } })
+  t.like(off.listeners[0]!.routes, [{ paths: ['/admin'], access }, { pool: 'shop' }])
+  t.deepEqual(edited(off, { https: { redirect: true } }), published)
+})
+
+test('a site on HTTP gets HTTPS with its guards and shared routes, and its neighbor stays on HTTP', (t) => {
+  const before = on(http([admin, { name: 'api', paths: ['/api'], pool: 'blog' }, main, other]))
+  t.throws(() => edited(before, { https: { redirect: true } }), refusal('needsCertificate'))
+  const { listeners } = edited(before, { https: { redirect: true, certificate: 'wild' } })
+  t.like(listeners[0]!.routes, [upgrade, { name: 'api' }, other])
+  t.like(listeners[1]!.routes, [{ access }, { paths: ['/api'], pool: 'blog' }, { pool: 'shop' }])
+})
+
+test('HTTP is not redirected before the certificate is issued, behind a proxy, or past a guard', (t) => {
+  const ordered = edited(valid({ acme, listeners: [http([main])] }), { https: { redirect: true, acme: {} } })
+  t.like(settings(ordered).addresses, [{ port: 80, redirectsToHttps: false }, { port: 443 }])
+  const redirected = (document: ConfigurationDocument) => () => edited(document, { https: { redirect: true } })
+  t.throws(redirected(ordered), refusal('notIssued'))
+  const clientAddress = { header: 'x-forwarded-for', trusted: ['192.0.2.9'] }
+  t.throws(redirected(on(http([main], { clientAddress }), https([main]))), refusal('proxyInFront'))
+  t.throws(redirected(on(http([admin, main]), https([main]))), refusal('wouldBypass'))
+})
+
+test('a second address gets the guards, certificate and redirect, and is removed again', (t) => {
+  const added = edited(published, { addAddress: { address: '192.0.2.2' } })
+  t.like(added.listeners.slice(2), [
+    { port: 443, tls: { certificates: ['wild'] }, routes: [{ access }, { pool: 'shop' }] },
+    { port: 80, routes: [upgrade] },
+  ])
+  t.throws(() => edited(added, { addAddress: { address: '192.0.2.2' } }), refusal('hasAddress'))
+  t.throws(() => edited(added, { removeAddress: '192.0.2.2:443' }), refusal('redirectNeedsPort'))
+  t.deepEqual(edited(added, { removeAddress: '192.0.2.2' }), published)
+  t.throws(() => edited(published, { removeAddress: 'main' }), refusal('lastAddress'))
+  t.like(edited(published, { addAddress: { newVip: '192.0.2.3/24' } }).listeners[2], { vip: 'main-2' })
+})
+
+test('a default pool does not serve a site on the address that it has left', (t) => {
+  const before = on(http([admin, main]), http([admin, main], { name: 'second', port: 81, pool: 'blog' }))
+  const after = edited(before, { removeAddress: 'main:81' })
+  t.like(after.listeners[1]!.routes, [{ hosts: [shop], respond: { status: 404 } }])
+  t.is(settings(after).addresses!.length, 1)
+})
+
+test('another domain needs a certificate, is redirected on both protocols, and leaves no trace', (t) => {
+  t.throws(() => edited(published, { redirectFrom: { hosts: [old] } }), refusal('needsCertificate'))
+  t.throws(() => edited(published, { redirectFrom: { hosts: [blog] } }), refusal('otherSite'))
+  const after = edited(published, { redirectFrom: { hosts: [old], certificate: 'old' } })
+  for (const { routes } of after.listeners)
+    t.like(routes[0], { hosts: [old], redirect: { status: 301, scheme: 'https', host: shop, keepQuery: true } })
+  t.deepEqual(settings(after).redirects, [{ from: old, to: `https://${shop}` }])
+  t.deepEqual(edited(after, { redirectTo: '' }, old), published)
+})
+
+test('a redirected name gets an order of its own, and an alias leaves the site', (t) => {
+  const certificates = [{ name: 'shop', hosts: [shop, blog] }]
+  const before = valid({
+    acme: { ...acme, certificates },
+    listeners: [https([{ ...main, hosts: [shop, blog] }], ['shop'])],
+  })
+  const after = edited(before, { redirectFrom: { hosts: [old, blog] } })
+  t.like(after.acme!.certificates, [...certificates, { hosts: [old] }])
+  t.deepEqual(settings(after).hosts, [shop])
+  t.is(edited(after, { redirectTo: '' }, old).acme!.certificates.length, 1)
+})
+
+test('a redirected site keeps its routes and serves again; a loop through other redirects is refused', (t) => {
+  const after = edited(published, { redirectTo: blog })
+  t.deepEqual(edited(after, { redirectTo: '' }), published)
+  t.throws(() => edited(after, { redirectTo: shop }, blog), refusal('redirectsLoop'))
+  const back = { path: '/a', redirect: `https://${shop}/a`, keepPath: true }
+  t.throws(() => edited(after, { rules: [back] }, blog), refusal('redirectsLoop'))
+  t.throws(() => edited(edited(published, { rules: [back] }, blog), { redirectTo: blog }), refusal('redirectsLoop'))
+  t.throws(() => edited(published, { redirectTo: `${blog}/a` }), refusal('invalidHost'))
+  t.throws(() => edited(published, { redirectTo: blog, sticky: 'none' }), refusal('exactlyOne'))
+})
+
+test('a permanent redirect replaces the prefix, and two that lead to each other are refused', (t) => {
+  const rule = { path: '/old', redirect: '/new', permanent: true, keepPath: true }
+  const after = edited(published, { rules: [rule] })
+  t.deepEqual(after.listeners[1]!.routes[1]!.redirect, { status: 301, prefix: '/new', keepQuery: true })
+  t.deepEqual(settings(after).rules[1], rule)
+  t.throws(() => edited(after, { rules: [{ ...rule, path: '/new', redirect: '/old' }] }), refusal('redirectsLoop'))
+  t.throws(() => edited(after, { rules: [{ ...rule, redirect: '/new?a' }] }), refusal('invalidPath'))
+  t.deepEqual(edited(after, { removeRules: ['/old'] }), published)
+})
