@@ -8,25 +8,106 @@ import { completed } from '../src/draft/model/operations.ts'
 
 demand('whole-core')
 
+const host = 'shop.example.com'
+
 async function click(page: Page, ...testIds: string[]): Promise<void> {
   for (const id of testIds) await page.getByTestId(id).click()
 }
 
-withBrowser('switches edit the policy of a site, and a provider is created in place', async (t) => {
+async function apply(page: Page): Promise<void> {
+  await click(page, 'site-apply')
+  await page.getByRole('dialog').waitFor({ state: 'detached' })
+}
+
+for (const { name, ...options } of [
+  { name: 'desktop', language: 'en', width: 1440 },
+  { name: 'phone-ko', language: 'ko', width: 390 },
+] as const) {
+  withBrowser(`${name}: each daily job is added, shown and turned off, without a draft`, async (t) => {
+    await opened(options, async ({ page, fixture, errors }) => {
+      const [{ name: certificate }] = (await (await page.request.get('/api/v1/certificates')).json()).filter(
+        (one: { certificates: { names: string[] }[] }) => one.certificates[0]?.names.includes(host),
+      )
+      const routes = [{ name: 'shop', hosts: [host], pool: 'own' }]
+      const plain = { name: 'plain', address: '192.0.2.250', port: 80, routes }
+      const secure = { ...plain, name: 'secure', port: 443, protocol: 'https', tls: { certificates: [certificate] } }
+      const pool = { name: 'own', members: [{ name: 'a', address: '127.0.0.1', port: 9 }] }
+      const other = { ...plain, name: 'other', port: 81, routes: [{ name: 'old', hosts: ['old.test'], pool: 'shop' }] }
+      fixture.otherApplies(
+        (old) => completed({ ...old, pools: [...old.pools, pool], listeners: [plain, secure, other] } as typeof old),
+        'jobs',
+      )
+      await page.goto(`/sites/${host}`)
+      await click(page, 'site-add')
+      await screenshot(page, `site-add-${name}`)
+      await page.keyboard.press('Escape')
+      const jobs = [
+        ['sticky', 'sticky', {}],
+        ['health', 'health', { healthPath: '/healthz' }],
+        ['errorPage', 'errorPage', {}],
+        ['https', 'https', {}],
+        ['address', 'address-192.0.2.251', { ip: '192.0.2.251' }],
+        ['domain', 'domain-old.test', { oldDomain: 'old.test' }],
+        ['path', 'path-/old', { oldPath: '/old', newPath: '/new' }],
+      ] as const
+      for (const [job, row, fields] of jobs) {
+        await click(page, 'site-add', `add-job-${job}`)
+        if (job === 'address') {
+          await click(page, 'input-place')
+          await page.getByRole('option').nth(-2).click()
+        }
+        for (const [field, text] of Object.entries(fields)) await page.getByTestId(`input-${field}`).fill(text)
+        await page.locator('[data-testid=site-apply]:enabled').waitFor()
+        await screenshot(page, `site-job-${job}-${name}`)
+        await apply(page)
+        await page.getByTestId(`job-${row}`).waitFor()
+      }
+      const { pools, sites, listeners } = fixture.current.document
+      t.like(pools.at(-1), { persistence: { type: 'cookie' }, healthCheck: { path: '/healthz' } })
+      t.like(sites, [{ errorPages: [{ statuses: [502, 503, 504] }] }])
+      t.like(
+        listeners.map((one) => one.routes[0]!.redirect),
+        [{ status: 308 }, { status: 301, prefix: '/new' }, { host }, { prefix: '/new' }, { status: 308 }],
+      )
+      t.is(await page.getByTestId('draft-bar').count(), 0)
+      t.deepEqual(await seriousFaults(page), [])
+      t.true((await overflow(page)) <= 0)
+      await wholePage(page, `site-jobs-${name}`)
+      for (const [, row] of jobs.toReversed()) {
+        await click(page, `off-job-${row}`)
+        await apply(page)
+        await page.getByTestId(`job-${row}`).waitFor({ state: 'detached' })
+      }
+      t.deepEqual(errors, [])
+    })
+  })
+}
+
+withBrowser('dialogs edit the policy of a site, and a provider is created in place', async (t) => {
   await opened({ scene: 'edge' }, async ({ page, errors }) => {
     const config = async () => ((await (await page.request.get('/api/v1/config')).json()) as ConfigView).document
     const [before] = (await config()).listeners
     await page.goto('/sites/API.example.com')
     for (const title of ['Mean latency', 'Cache hit ratio'])
       await page.getByTestId('site-traffic').locator('.h-plots').getByText(title).first().waitFor()
-    const toggle = (name: string) => page.getByTestId(`filter-${name}`).getByRole('switch').first().press('Space')
-    await page.getByTestId('filter-cache').getByText('Inherited').waitFor()
-    await toggle('cache')
-    await page.getByText('Off here').waitFor()
+    const dialog = page.getByRole('dialog')
+    const toggle = () => dialog.getByRole('switch').first().press('Space')
+    await click(page, 'change-filter-cache')
+    await dialog.getByText('Inherited', { exact: true }).waitFor()
+    await toggle()
+    await apply(page)
+    await page.getByTestId('filter-cache').getByText('Off here').waitFor()
     await page.getByTestId('filter-waf').getByText('route web/api (Detect').waitFor()
-    await toggle('waf')
+    await click(page, 'change-filter-waf')
+    await toggle()
     await page.getByText('WAF (Block)').waitFor()
-    for (const name of ['rateLimit', 'auth']) await toggle(name)
+    await screenshot(page, 'site-waf')
+    await apply(page)
+    await page.getByTestId('off-filter-waf').waitFor()
+    await click(page, 'site-add', 'add-filter-rateLimit')
+    await apply(page)
+    await page.getByTestId('off-filter-rateLimit').waitFor()
+    await click(page, 'site-add', 'add-filter-auth')
 
     await page.getByTestId('new-provider').click()
     await page.getByTestId('object-name-done').click()
@@ -39,13 +120,11 @@ withBrowser('switches edit the policy of a site, and a provider is created in pl
     await page.getByLabel('Users 1: Password', { exact: true }).fill('a long enough password')
     await screenshot(page, 'site-provider')
     await page.getByTestId('provider-done').click()
-    await page.getByRole('dialog').waitFor({ state: 'detached' })
+    await page.getByTestId('provider-done').waitFor({ state: 'detached' })
     t.deepEqual(await seriousFaults(page), [])
+    await apply(page)
     await wholePage(page, 'site-filters')
 
-    await page.getByTestId('draft-review').click()
-    await page.getByTestId('apply').click()
-    await page.getByTestId('applied-close').click()
     const { listeners, sites, authProviders } = await config()
     t.like(sites?.[0], {
       hosts: ['api.example.com'],
@@ -60,7 +139,7 @@ withBrowser('switches edit the policy of a site, and a provider is created in pl
   })
 })
 
-withBrowser('the guard of a shared route is shown, and switches leave all routes alone', async (t) => {
+withBrowser('the guard of a shared route is shown, and filters leave all routes alone', async (t) => {
   await opened({ scene: 'edge' }, async ({ page, errors }) => {
     const get = async (path: string) => (await page.request.get(`/api/v1${path}`)).json()
     const { document, revision } = await get('/config')
@@ -78,10 +157,9 @@ withBrowser('the guard of a shared route is shown, and switches leave all routes
     await page.goto('/sites/news.test')
     const before = (await get('/config')).document
     await page.getByTestId('filter-access').getByText('route imported/admin').waitFor()
-    for (const name of ['access', 'access', 'rateLimit'])
-      await page.getByTestId(`filter-${name}`).getByRole('switch').first().press('Space')
+    await click(page, 'site-add', 'add-filter-rateLimit')
+    await apply(page)
     await wholePage(page, 'site-shared-routes')
-    await click(page, 'draft-review', 'apply', 'applied-close')
     const { sites, ...rest } = (await get('/config')).document
     t.like(sites, [{ hosts: ['news.test'], rateLimit: { requests: 100 }, access: undefined }])
     t.deepEqual(rest, before)
@@ -105,9 +183,15 @@ for (const { name, ...options } of [
       await page.getByTestId('access-allow').and(page.locator('[aria-invalid=true]')).fill('192.0.2.9')
       await page.getByRole('dialog').getByRole('button', { name: 'office' }).first().click()
       await screenshot(page, `site-access-${name}`)
-      await click(page, 'access-review', 'apply', 'applied-close', 'site-add-path')
+      await click(page, 'access-review')
+      await apply(page)
+      await page.getByTestId('site-path').getByText('/staff').waitFor()
+      await click(page, 'site-add-path')
       await page.getByTestId('path-prefix').fill('/hooks')
-      await page.getByTestId('site-path').locator('[value=rateLimit]').check()
+      await page.getByRole('dialog').locator('[value=rateLimit]').check()
+      await screenshot(page, `site-path-${name}`)
+      await apply(page)
+      await page.getByTestId('site-path').getByText('/hooks').waitFor()
       await page.getByTestId('site-exposure').getByText('api.example.com/staff').first().waitFor()
       t.regex(await page.getByTestId('site-exposure').innerText(), /· (policy api \/staff|api \/staff 정책)/)
       await page.getByTestId('site-exposure').evaluate((panel) => panel.scrollIntoView())
@@ -117,10 +201,14 @@ for (const { name, ...options } of [
       await wholePage(page, `site-policy-${name}`)
 
       await page.getByTestId('site-path').first().getByRole('button').last().click()
-      await click(page, 'draft-review')
-      await page.getByTestId('effects').locator('.h-status-bad').getByText('api.example.com/admin').first().waitFor()
+      await page
+        .getByTestId('site-preview')
+        .locator('.h-status-bad')
+        .getByText('api.example.com/admin')
+        .first()
+        .waitFor()
       await screenshot(page, `site-review-${name}`)
-      await click(page, 'apply', 'applied-close')
+      await apply(page)
       const { sites } = fixture.current.document
       t.deepEqual(sites![0], company)
       t.like(sites![1]!.paths, [

@@ -1,4 +1,4 @@
-/** One site: what is wrong and what can be done, then its members, routes, access rules, exposure, traffic and filters. */
+/** One site: what is wrong and what can be done, then its members, settings, access rules, routes, exposure and traffic. */
 import { useMemo } from 'react'
 import { useTranslation } from 'react-i18next'
 import { Button } from '@mantine/core'
@@ -92,22 +92,19 @@ export function SitePage() {
           <EmptyState title={t(isApplied ? 'page.removed' : 'page.unknown')} next={t('page.unknownNext')} />
         </Panel>
       )}
-      {routes.length > 0 && (
-        <>
-          <SitePools routes={all} />
-          <SiteRoutes routes={all} />
-        </>
-      )}
+      {routes.length > 0 && <SitePools routes={all} />}
       {site && <AdoptSite {...site} />}
       <PolicyEditor
         key={wanted}
         isShown={(routes.length > 0 || hasPolicy) && (settings !== undefined || !isApplied)}
-        document={document}
+        document={current?.document ?? document}
+        site={isEditable ? site : undefined}
         hosts={[host, ...others]}
         routes={all}
         settings={settings}
         wanted={wanted}
       >
+        {routes.length > 0 && <SiteRoutes routes={all} />}
         {status}
       </PolicyEditor>
     </div>

@@ -1,11 +1,13 @@
 /** English texts of sites. */
 import { page } from './page/en.ts'
 import { edit } from './edit/en.ts'
+import { jobs } from './jobs/en.ts'
 import { exposure, policy } from './policy/en.ts'
 
 export const en = {
   page,
   edit,
+  jobs,
   policy,
   exposure,
   filters: { maintenance: { title: 'Maintenance', note: edit.maintenanceHint } },

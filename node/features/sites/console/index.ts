@@ -25,8 +25,30 @@ export const sites: ConsoleFeature = {
       href: '/sites/:site#site-access',
       terms: 'allow block path 허용 차단 경로',
     },
+    {
+      label: ['Sticky sessions of a site', '사이트 고정 세션'],
+      href: '/sites/:site#site-settings',
+      terms: 'persistence',
+    },
+    { label: ['Health path of a site', '사이트 헬스 체크 경로'], href: '/sites/:site#site-settings', terms: 'healthz' },
+    { label: ['Error page of a site', '사이트 오류 페이지'], href: '/sites/:site#site-settings', terms: '502 503' },
+    {
+      label: ['Second address of a site', '사이트의 두 번째 주소'],
+      href: '/sites/:site#site-settings',
+      terms: 'vip port',
+    },
+    {
+      label: ['Redirect HTTP to HTTPS', 'HTTP를 HTTPS로 리디렉션'],
+      href: '/sites/:site#site-settings',
+      terms: 'force ssl',
+    },
+    {
+      label: ['Redirect a domain or path', '도메인·경로 리디렉션'],
+      href: '/sites/:site#site-settings',
+      terms: '301 permanent www 영구 리다이렉트',
+    },
     { label: ['Exposure', '노출 현황'], href: '/sites/:site#site-exposure', terms: 'bypass guard 우회' },
-    { label: ['Site policy', '사이트 정책'], href: '/sites/:site#site-filters', terms: 'filters guard 필터' },
+    { label: ['Site policy', '사이트 정책'], href: '/sites/:site#site-settings', terms: 'filters guard 필터' },
     { label: ['Publish a site', '사이트 게시'], href: '/sites?publish', terms: 'new add https 새 추가' },
     {
       label: ['Listener maintenance', '리스너 점검'],

@@ -2,11 +2,13 @@
 import type { en } from './en.ts'
 import { page } from './page/ko.ts'
 import { edit } from './edit/ko.ts'
+import { jobs } from './jobs/ko.ts'
 import { exposure, policy } from './policy/ko.ts'
 
 export const ko: typeof en = {
   page,
   edit,
+  jobs,
   policy,
   exposure,
   filters: { maintenance: { title: '점검', note: edit.maintenanceHint } },

@@ -32,7 +32,10 @@ interface Editor<T> {
 }
 
 const noRewrite: Rewrite = withDefaults('/listeners/[]/rewriteResponse')
-const newErrorPage: ErrorPage = withDefaults('/listeners/[]/errorPages/[]', { statuses: [502, 503, 504], body: '' })
+export const newErrorPage: ErrorPage = withDefaults('/listeners/[]/errorPages/[]', {
+  statuses: [502, 503, 504],
+  body: '',
+})
 
 export function BodyLimitField({ pointer, value, onChange, hint }: Editor<number> & { readonly hint: string }) {
   const { t } = useTranslation()

@@ -15,7 +15,7 @@ import { FieldGrid } from '../../display/Panel.tsx'
 
 type RateLimit = NonNullable<Listener['rateLimit']>
 
-const newRateLimit: RateLimit = withDefaults('/listeners/[]/rateLimit', { requests: 100 })
+export const newRateLimit: RateLimit = withDefaults('/listeners/[]/rateLimit', { requests: 100 })
 const newConnectionRate: NonNullable<Listener['connectionRateLimit']> = withDefaults(
   '/listeners/[]/connectionRateLimit',
   { connections: 20 },

@@ -1,7 +1,7 @@
 /** Edits the names, servers, certificate and path rules of a site. */
 import { useState } from 'react'
 import { useTranslation } from 'react-i18next'
-import { Checkbox, Select, Textarea } from '@mantine/core'
+import { Select, Textarea } from '@mantine/core'
 import { useLocation } from 'wouter'
 import { call } from '../../../../../webui/src/api/client.ts'
 import { useCertificates } from '../../../../../webui/src/api/queries.ts'
@@ -12,7 +12,7 @@ import { useEditing } from '../../../../../webui/src/draft/document.tsx'
 import { UploadCertificate } from '../../../../../webui/src/pages/certificates/UploadCertificate.tsx'
 import type { EditPreview } from '../../api-schemas.ts'
 import { sitePath } from '../data/queries.ts'
-import { ChangeDialog, type DialogProps, type SiteProps, useChange } from './change.tsx'
+import { BypassField, ChangeDialog, type DialogProps, type SiteProps, useChange } from './change.tsx'
 import { editBodyOf, type EditValues, valuesOf } from './edit-form.ts'
 import { RuleFields } from './RuleFields.tsx'
 
@@ -46,10 +46,6 @@ function EditDialog({ host, settings, close }: DialogProps) {
     () => call<EditPreview>('POST', `${path}/preview`, { body }),
   )
   const isWrong = (pointer: string): boolean => change.problems.some(({ field }) => field.startsWith(pointer))
-  const guards = change.problems.flatMap(({ field, messageCoded }) =>
-    field === '/bypass' ? String(messageCoded?.params['route']) : [],
-  )
-  const bypass = [...new Set([...values.bypass, ...guards])]
   return (
     <ChangeDialog title={t('edit.editTitle', { host })} label={t('edit.apply')} change={change} close={close}>
       <LiteralInput
@@ -77,26 +73,28 @@ function EditDialog({ host, settings, close }: DialogProps) {
       />
       {settings.tls && <CertificateField value={values.certificate} onChange={(certificate) => set({ certificate })} />}
       <RuleFields rows={values.rules} onChange={(rules) => set({ rules })} />
-      {bypass.length > 0 && (
-        <Checkbox
-          label={t('publish.bypass', { routes: bypass.join(', ') })}
-          checked={guards.length === 0}
-          onChange={(event) => set({ bypass: event.currentTarget.checked ? bypass : [] })}
-          data-testid="site-bypass"
-        />
-      )}
+      <BypassField problems={change.problems} value={values.bypass} onChange={(bypass) => set({ bypass })} />
     </ChangeDialog>
   )
 }
 
-function CertificateField({ value, onChange }: { readonly value: string; readonly onChange: (value: string) => void }) {
+/** `keep`: the label of the choice that names no certificate. */
+export function CertificateField({
+  value,
+  onChange,
+  keep,
+}: {
+  readonly value: string
+  readonly onChange: (value: string) => void
+  readonly keep?: string
+}) {
   const { t } = useTranslation('sites')
   const longChoices = useLongChoices()
   const { data: stored = [] } = useCertificates()
   const { accounts = [], certificates = [] } = useEditing().current?.document.acme ?? {}
   const names = new Set([...stored.filter(({ kind }) => kind === 'key-pair'), ...certificates].map(({ name }) => name))
   const choices = [
-    { value: 'keep', label: t('edit.keepCertificate') },
+    { value: 'keep', label: keep ?? t('edit.keepCertificate') },
     ...accounts.map(({ name }) => ({ value: `acme=${name}`, label: t('edit.orderCertificate', { name }) })),
     ...[...names].map((name) => ({ value: `stored=${name}`, label: name })),
   ]

@@ -1,7 +1,7 @@
 /** What the dialogs that change a site share. Each applies a revision of its own, and leaves an open draft alone. */
 import type { ReactNode } from 'react'
 import { useTranslation } from 'react-i18next'
-import { Button, Stack } from '@mantine/core'
+import { Button, Checkbox, Stack } from '@mantine/core'
 import { useDebouncedValue } from '@mantine/hooks'
 import { useQuery } from '@tanstack/react-query'
 import { ApiFailure, call } from '../../../../../webui/src/api/client.ts'
@@ -39,6 +39,7 @@ export function useChange(
   request: ChangeRequest,
   done: (preview?: EditPreview) => void,
   describe?: () => Promise<EditPreview>,
+  isComplete = true,
 ) {
   const key = JSON.stringify(request)
   const [settled] = useDebouncedValue(key, 400)
@@ -46,7 +47,7 @@ export function useChange(
   const { data, error } = useQuery({
     queryKey: ['site-change', key],
     queryFn: async () => ({ preview: await describe?.(), result: await send(request, { dryRun: 'true' }) }),
-    enabled: settled === key && !busy,
+    enabled: isComplete && settled === key && !busy,
     staleTime: Number.POSITIVE_INFINITY,
     gcTime: 0,
   })
@@ -63,10 +64,32 @@ export function useChange(
     problems,
     busy,
     isReady,
-    isChecking: data === undefined && error === null,
+    isChecking: isComplete && data === undefined && error === null,
     failure: failure ?? (problems.length === 0 ? (error ?? undefined) : undefined),
     submit: () => void (isReady && !busy && run(apply)),
   }
+}
+
+/** Asks for the confirmation of the guards that a change would bypass. */
+export function BypassField(props: {
+  readonly problems: ReturnType<typeof useChange>['problems']
+  readonly value: readonly string[]
+  readonly onChange: (routes: readonly string[]) => void
+}) {
+  const { t } = useTranslation('sites')
+  const guards = props.problems.flatMap(({ field, messageCoded }) =>
+    field === '/bypass' ? String(messageCoded?.params['route']) : [],
+  )
+  const routes = [...new Set([...props.value, ...guards])]
+  if (routes.length === 0) return null
+  return (
+    <Checkbox
+      label={t('publish.bypass', { routes: routes.join(', ') })}
+      checked={guards.length === 0}
+      onChange={(event) => props.onChange(event.currentTarget.checked ? routes : [])}
+      data-testid="site-bypass"
+    />
+  )
 }
 
 export function ChangeDialog(props: {
@@ -75,6 +98,7 @@ export function ChangeDialog(props: {
   readonly change: ReturnType<typeof useChange>
   readonly close: () => void
   readonly isDestructive?: true
+  readonly isWide?: boolean
   readonly children: ReactNode
 }) {
   const { t } = useTranslation('sites')
@@ -88,7 +112,13 @@ export function ChangeDialog(props: {
     result?.effects?.flatMap(({ isHard, text, textCoded }) => (isHard ? localize(text, textCoded) : [])),
   )
   return (
-    <Dialog opened onClose={props.close} title={props.title} size="lg" closeOnClickOutside={false}>
+    <Dialog
+      opened
+      onClose={props.close}
+      title={props.title}
+      size={props.isWide ? 880 : 'lg'}
+      closeOnClickOutside={false}
+    >
       <DialogForm submit={submit}>
         {props.children}
         <Stack gap="xs" role="status" data-testid="site-preview">

@@ -12,6 +12,8 @@ export interface RuleRow {
   /** Empty: the path is forwarded as it is. */
   readonly prefix: string
   readonly isNew: boolean
+  /** Of a redirect. A new target keeps them. */
+  readonly options?: Pick<PathRule, 'permanent' | 'keepPath'>
 }
 
 export interface EditValues {
@@ -26,7 +28,16 @@ export interface EditValues {
 export function valuesOf({ hosts, servers, rules }: SiteSettings): EditValues {
   const rows = rules.map((rule: PathRule, id) => {
     const kind = ruleKinds.find((one) => one in rule)!
-    return { id, path: rule.path, kind, value: String(rule[kind]), prefix: rule.replacePrefix ?? '', isNew: false }
+    const options = { permanent: rule.permanent === true, keepPath: rule.keepPath === true }
+    return {
+      id,
+      options,
+      path: rule.path,
+      kind,
+      value: String(rule[kind]),
+      prefix: rule.replacePrefix ?? '',
+      isNew: false,
+    }
   })
   return { hosts: hosts.join(' '), servers: servers.join(' '), certificate: 'keep', rules: rows, bypass: [] }
 }
@@ -40,18 +51,23 @@ function ruleOf(row: RuleRow, old: EditValues): PathRule {
   return {
     path,
     [kind]: kind === 'servers' ? wordsIn(value) : kind === 'status' ? Number(value) : value.trim(),
+    ...(kind === 'redirect' && row.options),
     ...(hasNewPrefix && { replacePrefix: prefix.trim() || path }),
   }
 }
 
+/** @param choice as in `EditValues` */
+export function certificateOf(choice: string): Pick<EditBody, 'certificate' | 'acme'> {
+  const [source, name = ''] = choice.split('=')
+  return source === 'stored' ? { certificate: name } : source === 'acme' ? { acme: { account: name } } : {}
+}
+
 /** Has only what the user has changed. */
 export function editBodyOf(old: EditValues, { hosts, servers, certificate, rules, bypass }: EditValues): EditBody {
-  const [source, name = ''] = certificate.split('=')
   return {
     ...(hosts !== old.hosts && { hosts: wordsIn(hosts) }),
     ...(servers !== old.servers && { servers: wordsIn(servers) }),
-    ...(source === 'stored' && { certificate: name }),
-    ...(source === 'acme' && { acme: { account: name } }),
+    ...certificateOf(certificate),
     rules: rules
       .filter((row) => !old.rules.includes(row) && row.path + row.value !== '')
       .map((row) => ruleOf(row, old)),

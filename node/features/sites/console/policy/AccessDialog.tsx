@@ -1,4 +1,4 @@
-/** Sets who may open a site or one of its paths, and opens the review of the draft. */
+/** Sets who may open a site or one of its paths, and hands the result on for its review. */
 import { useState, type ReactNode } from 'react'
 import { useTranslation } from 'react-i18next'
 import { Button, Group, Stack } from '@mantine/core'
@@ -22,7 +22,7 @@ interface Props {
   /** The path whose clients are replaced; empty: the whole site. Without it, the dialog only adds clients. */
   readonly path?: string
   readonly scope: ReactNode
-  readonly onChange: (site: SitePolicy) => void
+  readonly onChange: (site: SitePolicy, summary: string) => void
   readonly close: () => void
 }
 
@@ -42,7 +42,7 @@ export function useClientsText(): (clients: Clients) => string {
 
 export function AccessDialog({ site, path: fixedPath, scope, onChange, close }: Props) {
   const { t } = useTranslation('sites', { keyPrefix: 'policy' })
-  const { document, review } = useEditing()
+  const { current } = useEditing()
   const describe = useClientsText()
   const isAdding = fixedPath === undefined
   const [typed, setTyped] = useState(() => {
@@ -50,7 +50,7 @@ export function AccessDialog({ site, path: fixedPath, scope, onChange, close }: 
     return { path: fixedPath ?? '', allow: allow.join(' '), deny: deny.join(' ') }
   })
   const [wasSubmitted, setSubmitted] = useState(false)
-  const lists = namesOf(document?.accessLists ?? [])
+  const lists = namesOf(current?.document.accessLists ?? [])
   const path = fixedPath ?? prefixOf(typed.path)
   const before = clientsOf(path === undefined ? undefined : partAt(site, path))
   const merged = (kind: keyof Clients) => [...new Set([...(isAdding ? before[kind] : []), ...wordsIn(typed[kind])])]
@@ -58,12 +58,12 @@ export function AccessDialog({ site, path: fixedPath, scope, onChange, close }: 
   const unknownIn = (kind: keyof Clients) => wordsIn(typed[kind]).find((one) => !isNetwork(one) && !lists.includes(one))
   const isValid = path !== undefined && (unknownIn('allow') ?? unknownIn('deny')) === undefined
   const isChanged = !sameValue(before, after)
+  const summary = `${path || t('wholeSite')}: ${describe(after)}`
   const submit = (): void => {
     setSubmitted(true)
     if (!isValid) return
-    onChange(withClients(site, path, after))
+    onChange(withClients(site, path, after), summary)
     close()
-    review.open()
   }
   const clientsField = (kind: keyof Clients, placeholder: string) => {
     const client = unknownIn(kind)
@@ -116,7 +116,7 @@ export function AccessDialog({ site, path: fixedPath, scope, onChange, close }: 
         {clientsField('allow', '203.0.113.0/24')}
         {clientsField('deny', '198.51.100.7')}
         <div role="status" data-testid="access-result">
-          {isValid && isChanged && <Status kind="info">{`${path || t('wholeSite')}: ${describe(after)}`}</Status>}
+          {isValid && isChanged && <Status kind="info">{summary}</Status>}
         </div>
         <Hint>{t('othersStay')}</Hint>
         <DialogActions close={close}>

@@ -17,13 +17,14 @@ import { Sources } from './Sources.tsx'
 interface Props extends Edited<Settings | undefined> {
   readonly form: ReturnType<typeof filterForms>[number]
   readonly around: Surroundings
+  readonly startsOpen: boolean
 }
 
-export function FilterSwitch({ form, around, pointer, value: own, onChange }: Props) {
+export function FilterSwitch({ form, around, startsOpen, pointer, value: own, onChange }: Props) {
   const { t } = useTranslation('sites', { keyPrefix: 'policy' })
   const text = useFeatureText()
   const { mayEdit, problems } = useEditing()
-  const [isOpen, setOpen] = useState(false)
+  const [isOpen, setOpen] = useState(startsOpen)
   const { name, main, texts } = form
   const inherited = inheritedOf(around, name)
   const canInherit = inherited !== undefined && !guardNames.includes(name)
@@ -33,7 +34,7 @@ export function FilterSwitch({ form, around, pointer, value: own, onChange }: Pr
   if (isActive && isFaulty && !isOpen) setOpen(true)
 
   const turn = (isWanted: boolean): void => {
-    // Invalid settings are not kept: they would block the draft although the filter is off.
+    // Invalid settings are not kept: they would block the change although the filter is off.
     onChange('', turned(isWanted, form, isFaulty ? undefined : own, inherited))
     setOpen(isWanted)
   }

@@ -1,5 +1,4 @@
 /** The settings that a site and each of its paths can have. */
-import type { ReactNode } from 'react'
 import { useTranslation } from 'react-i18next'
 import { FieldGrid } from '../../../../../webui/src/display/Panel.tsx'
 import { Hint } from '../../../../../webui/src/display/Text.tsx'
@@ -32,11 +31,11 @@ export function useSettingTitles(): ReadonlyMap<string, string> {
   ])
 }
 
-/** `children`: further folding parts. */
+/** `only`: the one field to show. */
 export function PartSettings<Part extends SitePart>(
-  props: Edited<Part> & { readonly around: Surroundings; readonly children?: ReactNode },
+  props: Edited<Part> & { readonly around: Surroundings; readonly only?: string },
 ) {
-  const { pointer, value: part, around } = props
+  const { pointer, value: part, around, only } = props
   const { t } = useTranslation('sites', { keyPrefix: 'policy' })
   const titles = useSettingTitles()
   const put = (field: string, next: unknown, undoKey = `${pointer}/${field}`): void =>
@@ -45,49 +44,57 @@ export function PartSettings<Part extends SitePart>(
   const fold = (field: string) => ({
     title: titles.get(field)!,
     pointers: [`${pointer}/${field}`],
-    holds: [field in part && t('isSet')],
+    holds: [(field in part || field === only) && t('isSet')],
     testId: `site-${field}`,
   })
   // The node refuses a disabled guard on a path, because it looks like an exception.
   const mustBeOn = (field: string): boolean => 'path' in part && guardNames.includes(field)
-  // A site's maintenance is started in its own dialog.
-  const forms = filterForms().filter(({ name }) => name !== 'maintenance' || 'path' in part || isOn(part.maintenance))
+  const shows = (field: string): boolean => (only ?? field) === field
+  const forms = filterForms().filter(({ name }) => shows(name))
   return (
     <>
-      <div className="h-site-filter" data-testid="filter-rateLimit">
-        <FieldGrid columns={part.rateLimit && 3}>
-          <RateLimitFields
-            requests
-            limit={part.rateLimit}
-            pointer={`${pointer}/rateLimit`}
-            onChange={(field, limit) => put('rateLimit', limit, field && `${pointer}/rateLimit/${field}`)}
-          />
-        </FieldGrid>
-        {part.rateLimit !== undefined && <Hint mt={4}>{t('oneBudget')}</Hint>}
-        <Sources around={around} field="rateLimit" />
-      </div>
+      {shows('rateLimit') && (
+        <div className="h-site-filter" data-testid="filter-rateLimit">
+          <FieldGrid columns={part.rateLimit && 3}>
+            <RateLimitFields
+              requests
+              limit={part.rateLimit}
+              pointer={`${pointer}/rateLimit`}
+              onChange={(field, limit) => put('rateLimit', limit, field && `${pointer}/rateLimit/${field}`)}
+            />
+          </FieldGrid>
+          {part.rateLimit !== undefined && <Hint mt={4}>{t('oneBudget')}</Hint>}
+          <Sources around={around} field="rateLimit" />
+        </div>
+      )}
       {forms.map((form) => (
         <FilterSwitch
           key={form.name}
           form={form}
+          startsOpen={only !== undefined}
           around={around}
           pointer={`${pointer}/${form.name}`}
           value={settingsOf(part, form.name)}
           onChange={(undoKey, next) => put(form.name, mustBeOn(form.name) && !isOn(next) ? undefined : next, undoKey)}
         />
       ))}
-      <div className="h-site-filter">
-        <Slot name="afterFilters" owner={part} pointer={pointer} onChange={put} />
-        <FoldingPart {...fold('maxRequestBodyBytes')} columns={2}>
-          <BodyLimitField {...bound('maxRequestBodyBytes')} value={part.maxRequestBodyBytes} hint={t('bodyLimit')} />
-        </FoldingPart>
-        <FoldingPart {...fold('headers')}>
-          <HeaderEditFields requests {...bound('headers')} edits={part.headers} />
-        </FoldingPart>
-        <FoldingPart {...fold('rewriteResponse')}>
-          <ResponseRewriteFields {...bound('rewriteResponse')} value={part.rewriteResponse} />
-        </FoldingPart>
-        {props.children}
+      <div className="h-site-filter h-site-folds">
+        {shows('scripts') && <Slot name="afterFilters" owner={part} pointer={pointer} onChange={put} />}
+        {shows('maxRequestBodyBytes') && (
+          <FoldingPart {...fold('maxRequestBodyBytes')} columns={2}>
+            <BodyLimitField {...bound('maxRequestBodyBytes')} value={part.maxRequestBodyBytes} hint={t('bodyLimit')} />
+          </FoldingPart>
+        )}
+        {shows('headers') && (
+          <FoldingPart {...fold('headers')}>
+            <HeaderEditFields requests {...bound('headers')} edits={part.headers} />
+          </FoldingPart>
+        )}
+        {shows('rewriteResponse') && (
+          <FoldingPart {...fold('rewriteResponse')}>
+            <ResponseRewriteFields {...bound('rewriteResponse')} value={part.rewriteResponse} />
+          </FoldingPart>
+        )}
       </div>
     </>
   )

@@ -1,29 +1,27 @@
-/** Edits a site's entry of `sites` in the draft. It never changes a route or a listener. */
-import { Fragment, useState, type ReactNode } from 'react'
+/** The settings, access rules and paths of a site. Each change is previewed in a dialog, and applied at once. */
+import { useState, type ReactNode } from 'react'
 import { useTranslation } from 'react-i18next'
 import { Text } from '@mantine/core'
 import { useCommandLevel } from '../../../../../webui/src/api/queries.ts'
-import { PanelAction } from '../../../../../webui/src/display/Allowed.tsx'
-import { FieldGrid, Panel } from '../../../../../webui/src/display/Panel.tsx'
+import { Panel } from '../../../../../webui/src/display/Panel.tsx'
 import { Callout } from '../../../../../webui/src/display/Status.tsx'
 import { InlineLink } from '../../../../../webui/src/display/Text.tsx'
-import { bindEdited } from '../../../../../webui/src/draft/bind.ts'
-import { useEditing } from '../../../../../webui/src/draft/document.tsx'
-import { ListField, namesOf } from '../../../../../webui/src/draft/Fields.tsx'
-import { FoldingPart } from '../../../../../webui/src/draft/Fold.tsx'
 import { ManagerMark } from '../../../../../webui/src/draft/ManagerMark.tsx'
 import { policyHref, type SitePolicy } from '../../../../../webui/src/draft/model/sites.ts'
-import type { Edited } from '../../../../../webui/src/features/feature.ts'
 import { Names } from '../../../../../webui/src/pages/certificates/Names.tsx'
-import { ErrorPageFields } from '../../../../../webui/src/pages/listeners/HttpSettings.tsx'
 import type { ConfigurationDocument } from '../../../../api/contract/types.ts'
 import type { SiteSettings } from '../../api-schemas.ts'
+import type { SiteProps } from '../edit/change.tsx'
+import { SettingsPanel } from '../jobs/SettingsPanel.tsx'
+import { useJobs } from '../jobs/use-jobs.tsx'
 import type { SiteRoute } from '../page/model.ts'
-import { covers, entryOf, policiesOf, withEntry, withoutEntry } from './entry.ts'
+import { covers, entryOf, policiesOf } from './entry.ts'
 import { sourcesOf, type Surroundings } from './filters.ts'
-import { PartSettings, useSettingTitles } from './PartSettings.tsx'
+import { useSettingTitles } from './PartSettings.tsx'
+import { PolicyDialog, type PolicyChange } from './PolicyDialog.tsx'
 import { SitePaths } from './SitePaths.tsx'
 import { Sources } from './Sources.tsx'
+import { useFilters } from './use-filters.tsx'
 
 /** The command level from which a document can have `sites`. */
 const sitesLevel = 9
@@ -31,95 +29,54 @@ const sitesLevel = 9
 interface Props {
   /** False: there is no such site, or its names are not known yet. */
   readonly isShown: boolean
+  /** The applied document. */
   readonly document: ConfigurationDocument
   /** The names of the site, the page's first. */
   readonly hosts: readonly string[]
   readonly routes: readonly SiteRoute[]
   /** Undefined: the site has no applied routes. */
   readonly settings: SiteSettings | undefined
+  /** Undefined: its routes cannot be edited. */
+  readonly site: SiteProps | undefined
   /** The entry that the URL names. */
   readonly wanted: string | null
-  /** Shown between the paths and the filters. */
+  /** Shown below the paths. */
   readonly children: ReactNode
 }
 
-export function PolicyEditor({ isShown, document, hosts, routes, settings, wanted, children }: Props) {
-  const { t } = useTranslation(['sites', 'filterForms', 'console'])
-  const { edit } = useEditing()
+export function PolicyEditor({ isShown, document, hosts, routes, settings, site, wanted, children }: Props) {
   const level = useCommandLevel()
   // An entry stays on the page when an edit changes its hosts or listeners.
   const [lastEdited, setLastEdited] = useState<string>()
+  const [change, setChange] = useState<PolicyChange>()
   const entry = entryOf(document, hosts, [wanted, lastEdited, settings?.policy])
-  const sites = document.sites ?? []
-  const at = sites.indexOf(entry)
-  const around = { routes, sites: policiesOf(document, hosts[0]!, routes).filter((site) => site !== entry) }
-  // The key keeps these panels mounted when the editor appears around them.
-  const between = <Fragment key="between">{children}</Fragment>
-  const isKnown = isShown && (settings ?? level) !== undefined
-  if (!isKnown || (settings?.canUsePolicy !== true && (level ?? 0) < sitesLevel))
-    return (
-      <>
-        {between}
-        {isKnown && <FiltersBeforeUpgrade around={around} />}
-      </>
-    )
-  const edited: Edited<SitePolicy> = {
-    pointer: `/sites/${at < 0 ? sites.length : at}`,
-    value: entry,
-    onChange: (field, next) => {
-      setLastEdited(next.name)
-      edit(field, (old) => withEntry(old, next, hosts))
-    },
+  const around = { routes, sites: policiesOf(document, hosts[0]!, routes).filter((one) => one !== entry) }
+  const open = (next: PolicyChange): void => {
+    setLastEdited(entry.name)
+    setChange(next)
   }
-  const bind = bindEdited(edited)
+  const { jobs, dialog } = useJobs(site)
+  const { errorPage, filters } = useFilters(entry, around, open)
+  const isKnown = isShown && (settings ?? level) !== undefined
+  const hasPolicy = isKnown && (settings?.canUsePolicy === true || (level ?? 0) >= sitesLevel)
+  const scope = <ScopeNotes entry={entry} hosts={hosts} others={[]} />
   return (
     <>
-      <ScopeNotes entry={entry} hosts={hosts} others={policiesOf(document, hosts[0]!, [])} />
-      <SitePaths scope={<ScopeNotes entry={entry} hosts={hosts} others={[]} />} {...edited} around={around} />
-      {between}
-      <Panel
-        title={t('filterForms:title')}
-        note={t('policy.filtersNote')}
-        actions={<ManagerMark path={`sites/${entry.name}`} />}
-        flush
-        testId="site-filters"
-      >
-        <PartSettings {...edited} around={around}>
-          <FoldingPart
-            title={t('console:http.errorPages')}
-            pointers={[`${edited.pointer}/errorPages`]}
-            holds={[entry.errorPages?.flatMap(({ statuses }) => statuses).join(', ')]}
-            testId="site-errorPages"
-          >
-            <ErrorPageFields {...bind.field('errorPages')} />
-          </FoldingPart>
-          {at >= 0 && (
-            <FoldingPart
-              folded
-              title={t('policy.scope')}
-              pointers={['hosts', 'listeners', 'formerPools'].map((field) => `${edited.pointer}/${field}`)}
-              holds={[entry.name, entry.listeners?.join(', ') ?? t('policy.allListeners')]}
-            >
-              <FieldGrid columns={2}>
-                <ListField {...bind.list('hosts')} textKey="sites:policy.hosts" />
-                <ListField
-                  {...bind.list('listeners')}
-                  textKey="sites:policy.listeners"
-                  suggestions={namesOf(document.listeners.filter(({ protocol }) => protocol.startsWith('http')))}
-                />
-                <ListField
-                  {...bind.list('formerPools')}
-                  textKey="sites:policy.formerPools"
-                  suggestions={namesOf(document.pools)}
-                />
-              </FieldGrid>
-              <PanelAction mt="sm" onClick={() => edit('', (old) => withoutEntry(old, entry.name))}>
-                {t('policy.remove')}
-              </PanelAction>
-            </FoldingPart>
-          )}
-        </PartSettings>
-      </Panel>
+      {hasPolicy && <ScopeNotes entry={entry} hosts={hosts} others={policiesOf(document, hosts[0]!, [])} />}
+      {isKnown && (
+        <SettingsPanel
+          jobs={hasPolicy ? jobs.toSpliced(2, 0, errorPage) : jobs}
+          filters={hasPolicy ? filters : []}
+          mark={<ManagerMark path={`sites/${entry.name}`} />}
+        />
+      )}
+      {hasPolicy && <SitePaths site={entry} around={around} scope={scope} open={open} />}
+      {children}
+      {isKnown && !hasPolicy && <FiltersBeforeUpgrade around={around} />}
+      {dialog}
+      {change && (
+        <PolicyDialog {...change} name={entry.name} hosts={hosts} scope={scope} close={() => setChange(undefined)} />
+      )}
     </>
   )
 }

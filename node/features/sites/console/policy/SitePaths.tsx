@@ -5,7 +5,7 @@ import { Checkbox, Group } from '@mantine/core'
 import { AddButton, RoleButton, RowAction, RowButton } from '../../../../../webui/src/display/Allowed.tsx'
 import { FieldGrid, Panel } from '../../../../../webui/src/display/Panel.tsx'
 import { bindEdited, itemOf, listAt } from '../../../../../webui/src/draft/bind.ts'
-import { invalidIndexes, useEditing } from '../../../../../webui/src/draft/document.tsx'
+import { useEditing } from '../../../../../webui/src/draft/document.tsx'
 import { RemoveButton, SwitchField, TextField } from '../../../../../webui/src/draft/Fields.tsx'
 import { FoldingPart } from '../../../../../webui/src/draft/Fold.tsx'
 import { isOn, settingsOf } from '../../../../../webui/src/draft/model/filters.ts'
@@ -13,33 +13,40 @@ import { withOptional } from '../../../../../webui/src/draft/model/operations.ts
 import { partsOf, type SitePath, type SitePolicy } from '../../../../../webui/src/draft/model/sites.ts'
 import { SchemaField } from '../../../../../webui/src/draft/SchemaField.tsx'
 import type { Edited } from '../../../../../webui/src/features/feature.ts'
+import { Row } from '../jobs/SettingsPanel.tsx'
 import { AccessDialog, useClientsText } from './AccessDialog.tsx'
 import { clientsOf } from './clients.ts'
 import { guardNames, type Surroundings } from './filters.ts'
 import { PartSettings, useSettingTitles } from './PartSettings.tsx'
+import type { PolicyChange } from './PolicyDialog.tsx'
 import { Sources } from './Sources.tsx'
 
-/** `scope`: notes on what the entry covers, which the dialog repeats. */
-export function SitePaths(props: Edited<SitePolicy> & { readonly around: Surroundings; readonly scope: ReactNode }) {
-  const { value: site, around } = props
+interface Props {
+  readonly site: SitePolicy
+  readonly around: Surroundings
+  /** Notes on what the entry covers, which the dialog repeats. */
+  readonly scope: ReactNode
+  readonly open: (change: PolicyChange) => void
+}
+
+export function SitePaths({ site, around, scope, open }: Props) {
   const { t } = useTranslation('sites', { keyPrefix: 'policy' })
-  const { problems } = useEditing()
   const describe = useClientsText()
   const { filtersOf, titleOf } = usePathTexts()
   const [dialog, setDialog] = useState<{ readonly path?: string }>()
-  const [openAt, setOpenAt] = useState<number>()
-  const paths = listAt(props, 'paths')
-  const invalid = invalidIndexes(problems, paths.pointer)
-  // A path that a problem has opened stays open while the user corrects it.
-  if (openAt === undefined && invalid.size > 0) setOpenAt([...invalid][0])
-  const add = (): void => {
-    paths.onChange('', [...paths.value, { path: '' }])
-    setOpenAt(paths.value.length)
-  }
-  const remove = (at: number): void => {
-    paths.onChange('', paths.value.toSpliced(at, 1))
-    setOpenAt(undefined)
-  }
+  const { paths = [] } = site
+  const edit = (title: string, start: SitePolicy, at: number): void =>
+    open({
+      title,
+      start,
+      fields: (edited) => <PathSettings {...itemOf(listAt(edited, 'paths'), at)} site={edited.value} around={around} />,
+    })
+  const add = (): void => edit(t('addPath'), { ...site, paths: [...paths, { path: '' }] }, paths.length)
+  const remove = (at: number): void =>
+    open({
+      title: t('removePath', { path: paths[at]!.path }),
+      start: withOptional(site, 'paths', paths.length === 1 ? undefined : paths.toSpliced(at, 1)),
+    })
   const clientsButton = (path: string) => (
     <RowAction label={`${path || t('wholeSite')}: ${t('clients')}`} onClick={() => setDialog({ path })}>
       {t('clients')}
@@ -69,44 +76,27 @@ export function SitePaths(props: Edited<SitePolicy> & { readonly around: Surroun
         </Row>
         <Sources around={around} field="access" />
       </div>
-      {paths.value.map((one, at) => (
+      {paths.map((one, at) => (
         <div key={at} className="h-site-filter" data-testid="site-path">
           <Row name={<span className="h-mono">{one.path}</span>} summary={summaryOf(one)}>
             {one.path !== '' && one.deny !== true && clientsButton(one.path)}
-            <RowButton
-              aria-label={`${one.path}: ${t('settings')}`}
-              aria-expanded={openAt === at}
-              onClick={() => setOpenAt(openAt === at ? undefined : at)}
-            >
+            <RowButton aria-label={`${one.path}: ${t('settings')}`} onClick={() => edit(one.path, site, at)}>
               {t('settings')}
             </RowButton>
             <RemoveButton label={t('removePath', { path: one.path })} onClick={() => remove(at)} />
           </Row>
-          {(openAt === at || invalid.has(at)) && <PathSettings {...itemOf(paths, at)} site={site} around={around} />}
         </div>
       ))}
       {dialog !== undefined && (
         <AccessDialog
           {...dialog}
-          scope={props.scope}
+          scope={scope}
           site={site}
-          onChange={(next) => props.onChange('', next)}
+          onChange={(start, summary) => open({ title: t('restrict'), start, fields: () => summary })}
           close={() => setDialog(undefined)}
         />
       )}
     </Panel>
-  )
-}
-
-function Row(props: { readonly name: ReactNode; readonly summary: string; readonly children: ReactNode }) {
-  return (
-    <div className="h-site-path">
-      <strong>{props.name}</strong>
-      <span>{props.summary}</span>
-      <Group gap="xs" justify="flex-end" wrap="nowrap">
-        {props.children}
-      </Group>
-    </div>
   )
 }
 

@@ -11,7 +11,7 @@ import { unroutedPolicies } from './entry.ts'
 
 export function UnroutedPolicies() {
   const { t } = useTranslation('sites', { keyPrefix: 'policy' })
-  const { document } = useEditing()
+  const document = useEditing().current?.document
   const policies = useMemo(() => (document === undefined ? [] : unroutedPolicies(document)), [document])
   if (policies.length === 0) return null
   return (

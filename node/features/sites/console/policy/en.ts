@@ -31,8 +31,6 @@ export const policy = {
   exceptHint:
     'The selected guards of this policy do not apply here. Those of listeners, routes and other policies still do.',
   pathFilters: 'Filters of this path',
-  filtersNote:
-    'Changes go into the draft, and apply whichever route serves the site. Guards add to those of listeners and routes.',
   enforcedBy: 'Separate rules in:',
   setBy: 'Set elsewhere:',
   off: 'off',

@@ -33,8 +33,6 @@ export const policy: typeof enPolicy = {
   exceptHint:
     '이 정책의 보호 규칙 중 선택한 것은 여기에 적용되지 않습니다. 리스너, 라우트, 다른 정책의 규칙은 계속 적용됩니다.',
   pathFilters: '이 경로의 필터',
-  filtersNote:
-    '변경 사항은 초안에 반영되며 어느 라우트가 처리하든 적용됩니다. 보호 규칙은 리스너와 라우트의 규칙에 더해집니다.',
   enforcedBy: '별도 규칙이 있는 곳:',
   setBy: '다른 곳의 설정:',
   off: '꺼짐',
