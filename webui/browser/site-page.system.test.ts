@@ -8,11 +8,14 @@ import { completed } from '../src/draft/model/operations.ts'
 
 demand('whole-core')
 
-const host = 'shop.example.com'
+const host = 'shop.example.org'
 
 async function click(page: Page, ...testIds: string[]): Promise<void> {
   for (const id of testIds) await page.getByTestId(id).click()
 }
+
+/** The node refuses the preview of a form that is not filled in yet, and the browser logs that. */
+const withoutPreviews = (errors: readonly string[]) => errors.filter((text) => !text.includes('status of 422'))
 
 async function apply(page: Page): Promise<void> {
   await click(page, 'site-apply')
@@ -25,12 +28,9 @@ for (const { name, ...options } of [
 ] as const) {
   withBrowser(`${name}: each daily job is added, shown and turned off, without a draft`, async (t) => {
     await opened(options, async ({ page, fixture, errors }) => {
-      const [{ name: certificate }] = (await (await page.request.get('/api/v1/certificates')).json()).filter(
-        (one: { certificates: { names: string[] }[] }) => one.certificates[0]?.names.includes(host),
-      )
       const routes = [{ name: 'shop', hosts: [host], pool: 'own' }]
       const plain = { name: 'plain', address: '192.0.2.250', port: 80, routes }
-      const secure = { ...plain, name: 'secure', port: 443, protocol: 'https', tls: { certificates: [certificate] } }
+      const secure = { ...plain, name: 'secure', port: 443, protocol: 'https', tls: { certificates: ['shop'] } }
       const pool = { name: 'own', members: [{ name: 'a', address: '127.0.0.1', port: 9 }] }
       const other = { ...plain, name: 'other', port: 81, routes: [{ name: 'old', hosts: ['old.test'], pool: 'shop' }] }
       fixture.otherApplies(
@@ -135,7 +135,7 @@ withBrowser('dialogs edit the policy of a site, and a provider is created in pla
     })
     t.deepEqual(listeners[0], before)
     t.deepEqual([authProviders?.oidc, authProviders?.basic[0]?.users[0]?.name], [[], 'tester'])
-    t.deepEqual(errors, [])
+    t.deepEqual(withoutPreviews(errors), [])
   })
 })
 
@@ -220,7 +220,7 @@ for (const { name, ...options } of [
       await page.getByTestId('site-scope').getByRole('link', { name: 'company' }).click()
       await page.getByTestId('site-access').getByText('198.51.100.0/24').waitFor()
       await settled(page)
-      t.deepEqual(errors, [])
+      t.deepEqual(withoutPreviews(errors), [])
     })
   })
 }

@@ -137,7 +137,7 @@ function addRedirectCommand(parent: Command, context: CommandContext): void {
       const [, name = '', path = ''] = /^(?:https?:\/\/)?([^/]*)(.*)$/is.exec(from)!
       const certificate = certificateOf(options)
       const isDomain = path === '' || path === '/'
-      const old = await openSite(context, command, name).catch((error: unknown) => {
+      const old = await openSite(context, command, name).catch((error: unknown): undefined => {
         if (!isDomain || to === 'off' || !isNotFound(error)) throw error
       })
       if (isDomain && (old === undefined || (hostOf(to) !== old.host && old.settings.hosts.includes(hostOf(to))))) {

@@ -26,8 +26,8 @@ import {
 type Acme = NonNullable<ConfigurationDocument['acme']>
 type From = NonNullable<EditBody['redirectFrom']>
 
-export function domainRedirectsOf({ listeners, hosts }: SiteDraft): NonNullable<SiteSettings['redirects']> {
-  const all = listeners
+export function domainRedirectsOf({ document, hosts }: SiteDraft): NonNullable<SiteSettings['redirects']> {
+  const all = document.listeners
     .flatMap(({ routes }) => routes.filter(isDomainRedirect))
     .flatMap((route) => {
       const isInbound = hosts.includes(route.redirect!.host!.toLowerCase().replace(/:\d+$/, ''))

@@ -146,6 +146,11 @@ test('a redirected site keeps its routes and serves again; a loop through other 
   t.throws(() => edited(published, { redirectTo: blog, sticky: 'none' }), refusal('exactlyOne'))
 })
 
+test('a site shows a domain that is redirected to it on another listener', (t) => {
+  const before = on(https([main]), http([other]))
+  t.deepEqual(settings(edited(before, { redirectTo: shop }, blog)).redirects, [{ from: blog, to: `https://${shop}` }])
+})
+
 test('a permanent redirect replaces the prefix, and two that lead to each other are refused', (t) => {
   const rule = { path: '/old', redirect: '/new', permanent: true, keepPath: true }
   const after = edited(published, { rules: [rule] })

@@ -63,8 +63,10 @@ function Field(props: {
 }
 
 /** Text that is no number becomes 0, which the node refuses. */
-const portsOf = (ports: Readonly<Record<string, string>>): Record<string, number> =>
-  Object.fromEntries(Object.entries(ports).flatMap(([name, text]) => (text === '' ? [] : [[name, Number(text) || 0]])))
+const portsOf = ({ httpsPort, httpPort }: Readonly<Record<'httpsPort' | 'httpPort', string>>) => ({
+  ...(httpsPort !== '' && { httpsPort: Number(httpsPort) || 0 }),
+  ...(httpPort !== '' && { httpPort: Number(httpPort) || 0 }),
+})
 
 export function StickyJob(props: DialogProps) {
   const t = useJobText()
@@ -122,7 +124,12 @@ export function AddressJob(props: DialogProps) {
   const [httpPort, setHttpPort] = useState('')
   const [kind = '', vip] = place.split('=')
   const isTyped = kind === 'newVip' || kind === 'address'
-  const addAddress = { ...(kind !== 'port' && { [kind]: vip ?? ip.trim() }), ...portsOf({ httpsPort, httpPort }) }
+  const addAddress = {
+    ...(vip !== undefined && { vip }),
+    ...(kind === 'newVip' && { newVip: ip.trim() }),
+    ...(kind === 'address' && { address: ip.trim() }),
+    ...portsOf({ httpsPort, httpPort }),
+  }
   const isEmpty = isTyped ? ip.trim() === '' : Object.keys(addAddress).length === 0
   const portOf = (wanted: string): string => String(addresses.find(({ protocol }) => protocol === wanted)?.port ?? '')
   return (
