@@ -23,7 +23,8 @@ const sections: Readonly<Record<string, string>> = {
   'listeners/clientIdleTimeout': 'listener-limits',
   'sites/paths': 'site-access',
   'sites/access': 'site-access',
-  'sites/maxRequestBodyBytes': 'site-filters/site-maxRequestBodyBytes',
+  'sites/maintenance': 'site-in-maintenance',
+  'sites/maxRequestBodyBytes': 'site-settings/filter-maxRequestBodyBytes',
   'pools/healthCheck': 'health-check',
   'pools/connectTimeout': 'pool-connections',
   'pools/serverIdleTimeout': 'pool-connections',
@@ -39,7 +40,7 @@ function hrefOf(setting: string, sites: readonly SitePolicy[] = []): string {
   const [list, name, field, route, routeField] = setting.split('/').map(encodeURIComponent)
   if (list === 'sites') {
     const site = sites.find((one) => one.name === name)
-    const section = sections[`sites/${field}`] ?? `site-filters/filter-${field}`
+    const section = sections[`sites/${field}`] ?? `site-settings/filter-${field}`
     return site === undefined ? '/sites' : `${policyHref(site)}#${section}`
   }
   const page = `/${list}/${name}`
