@@ -7,12 +7,13 @@ import type { MonthReport } from '../../node/features/reports/api-schemas.ts'
 import { demand } from '../../testing/demands.ts'
 import { skipIf, whyNoPrograms, whyNoRoot } from '../../vip/testing/prerequisites.ts'
 import { seedDocument } from '../lab/cluster.ts'
+import { makeHardware, mendHardware, setHardware } from '../lab/hardware.ts'
 import { createLab } from '../lab/lab.ts'
 import { waitFor } from '../lab/wait.ts'
 
 demand('real-timing')
 
-const onLab = skipIf(test.serial, whyNoRoot() || whyNoPrograms('ip', 'nft', 'curl'))
+const onLab = skipIf(test.serial, whyNoRoot() || whyNoPrograms('ip', 'nft', 'curl', 'cc'))
 const timeoutMs = 120_000
 const server = `require('http').createServer((q, r) => r.writeHead(+q.url.slice(1, 4) || 200, {'content-length': 500}).end('x'.repeat(500))).listen(8099)`
 
@@ -135,4 +136,59 @@ onLab('a month’s totals match the client’s within 1% through a power failure
   t.regex((await haechi('explain', '--status', '502')).stdout, /502 +member-response .*GET shop\.test\/502$/m)
   const csv = await first.api('GET', '/report/export')
   t.regex(String(csv.body), /^kind,name,from,until,/)
+})
+
+onLab('a stalled disk delays no request and no status, and loses neither figures nor failed requests', async (t) => {
+  t.timeout(600_000)
+  const lab = await createLab({ name: `r${randomBytes(4).toString('hex')}` })
+  t.teardown(() => lab.destroy())
+  await makeHardware(lab)
+  await lab.startCluster()
+  const client = lab.host('client')
+  client.spawn([process.execPath, '-e', server], { daemon: 'report-member' })
+  const base = seedDocument(lab)
+  const members = [{ name: 'a', address: client.address, port: 8099 }]
+  const pools = [...base.pools, { name: 'shop', members, healthCheck: { type: 'none' } }]
+  const routes = [{ name: 'shop', hosts: ['shop.test'], pool: 'shop' }]
+  const listeners = [{ ...base.listeners[0], name: 'front', port: 8080, routes }]
+  await lab.cluster.apply({ ...base, pools, listeners }, lab.node('node1'))
+  const holder = lab.node((await lab.waitHealthy(timeoutMs)).holder)
+  const send = async (path: string, host = 'shop.test'): Promise<string> => {
+    const argv = ['curl', '-s', '-m', '5', '-o', '/dev/null', '-w', '%{stderr}%{http_code}', '-H', `Host: ${host}`]
+    return (await client.exec([...argv, `http://${lab.plan.vip}:8080${path}`], { timeoutMs })).stderr
+  }
+  const unsavedBytes = async (): Promise<number> =>
+    Number(/^haechi_report_unsaved_bytes\S* (\d+)$/m.exec(await holder.get<string>('/metrics'))![1])
+  const failed = async (): Promise<number> =>
+    (await holder.get<RefusalsView>('/refusals?cause=member-response')).refusals.length
+  await waitFor('the member', async () => (await send('/200')) === '200', { timeoutMs })
+  const totals = async () => (await holder.get<MonthReport>('/report?site=shop.test', { timeoutMs })).totals
+  const before = await waitFor('the first figures', async () => (await totals())?.requests > 0 && totals(), {
+    timeoutMs,
+  })
+  const children = (): unknown[] => lab.cluster.serving().map((node) => node.childPid())
+  const pids = children()
+
+  // With all disks stalled, the VIP stays where it is.
+  for (const node of lab.nodes()) setHardware(lab, node, { isStalled: true })
+  t.is(await send('/502?[1-5]'), '502'.repeat(5))
+  await waitFor('unsaved figures', async () => (await unsavedBytes()) > 0, { timeoutMs })
+  const report = await holder.api('GET', '/report', undefined, { timeoutMs: 30_000 })
+  t.regex(
+    `${report.status} ${JSON.stringify(report.body)}`,
+    /^503 .*(storage of this node is stalled|disk does not respond)/,
+  )
+  t.is(await send('/200?[1-500]'), '200'.repeat(500))
+  t.is((await holder.api('GET', '/status')).status, 200)
+  t.is(await failed(), 5)
+
+  mendHardware(lab)
+  await lab.waitHealthy(timeoutMs)
+  await waitFor('saved figures', async () => (await unsavedBytes()) === 0, { timeoutMs })
+  t.deepEqual(children(), pids, 'no data plane was restarted')
+  await Promise.all(lab.cluster.serving().map((node) => node.stop()))
+  for (const name of ['node1', 'node2']) lab.node(name).start()
+  await lab.waitHealthy(timeoutMs, true)
+  t.like(await totals(), { requests: before.requests + 505, serverErrors: before.serverErrors + 5 })
+  t.is(await failed(), 5)
 })

@@ -25,7 +25,8 @@ const stopLimitMs = 2000
 type Check = (value: unknown) => value is RefusalRecord
 
 /** Records may come from a node of another version. The schema library is loaded only when somebody reads them. */
-const loadCheck = async (): Promise<Check> => (await import('./views.ts')).isRecord
+const loadCheck = (): Promise<Check> => (check ??= import('./views.ts').then(({ isRecord }) => isRecord))
+let check: Promise<Check> | undefined
 
 export const withoutClient = (record: RefusalRecord): RefusalRecord => ({ ...record, client: '***' })
 
@@ -64,6 +65,8 @@ export class ExplainService implements Service {
     const { cluster, log } = this.#context
     this.#file = cluster && new RecordFile(cluster.directory, this.#records, log)
     void this.#file?.sync()
+    // An import would hang on a stalled disk. A cluster's API loads this module anyway.
+    if (cluster !== undefined) void loadCheck()
   }
 
   configure(document: ConfigurationDocument): void {
