@@ -12,13 +12,14 @@ export function meshSwitches(
   live: readonly LivePool[],
 ): Hazard[] {
   const sources = new Map(entriesWith(before.pools, 'discover').map(([, { name, discover }]) => [name, discover]))
+  const views = new Map(sources.size === 0 ? [] : live.map(({ name, members }) => [name, members]))
   const hazards: Hazard[] = []
   for (const [at, { name: pool, discover = [] }] of entriesWith(after.pools, 'discover')) {
     const wasPlain = (source: string): boolean =>
       sources.get(pool)?.some(({ name, connect }) => name === source && connect !== true) === true
     const switched = discover.filter(({ name, connect }) => connect === true && wasPlain(name)).map(({ name }) => name)
     if (switched.length === 0) continue
-    const up = live.find(({ name }) => name === pool)?.members.filter(({ health }) => health === 'up') ?? []
+    const up = views.get(pool)?.filter(({ health }) => health === 'up') ?? []
     if (up.length === 0 || !up.every(({ name }) => switched.includes(configuredNameOf(name)))) continue
     const message = reviewMessages.meshSwitch({ pool, source: switched.join(', ') })
     // The sidecars may be ready, and then the gap is short.

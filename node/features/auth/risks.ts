@@ -1,5 +1,5 @@
 /** Uses of authentication that may not protect, for the effects of a change. Pure. */
-import type { Steps } from '../../base/slices/steps.ts'
+import { mapSteps, type Steps } from '../../base/slices/steps.ts'
 import type { Risk } from '../../changes/review/model/risk.ts'
 import { poolsOfRoutes } from '../../config/rules/pool-maps.ts'
 import type { ConfigurationDocument, Listener, Route } from '../../config/schema/document.ts'
@@ -88,7 +88,7 @@ const isCleartext = ({ protocol, address = '', clientAddress, proxyProtocol, rul
 
 export function* cleartextPasswords(document: ConfigurationDocument): Steps<Risk[]> {
   const places = yield* guardedPlaces(document, ['basic', 'ldap'], isCleartext)
-  return places.map(({ listener: { name }, use: { field, settings }, identity }) => {
+  return yield* mapSteps(places, ({ listener: { name }, use: { field, settings }, identity }) => {
     const message = authMessages.cleartextPasswords({ listener: name, provider: settings.provider! })
     return { object: name, field, identity, message }
   })
@@ -96,7 +96,12 @@ export function* cleartextPasswords(document: ConfigurationDocument): Steps<Risk
 
 export function* unnormalizedForwardAuth(document: ConfigurationDocument): Steps<Risk[]> {
   const places = yield* guardedPlaces(document, ['forward'], ({ normalizePath }) => normalizePath !== 'forward')
-  return places.map(({ listener, use: { field, settings } }) => {
+  const pairs = Map.groupBy(places, ({ listener, use }) => `${listener.name} ${use.settings.provider}`)
+  return yield* mapSteps(pairs.values(), ([first]) => {
+    const {
+      listener,
+      use: { field, settings },
+    } = first!
     const message = authMessages.rawPath({ listener: listener.name, provider: settings.provider! })
     return { object: listener.name, field, identity: endpointOf(listener), message }
   })

@@ -12,6 +12,7 @@ type Owner = Listener | Route
 
 /** A pattern or rule that may remove the header counts too, so that a sound listener gets no warning. */
 function mayRemove({ headers, rules = [] }: Owner, header: string): boolean {
+  if (headers === undefined && rules.length === 0) return false
   const names = [
     ...(headers?.removeRequest ?? []),
     ...(headers?.setRequest ?? []).map(({ name }) => name),
@@ -25,15 +26,27 @@ export function forgedHeaders(document: ConfigurationDocument): Problem[] {
   if (senders.length === 0) return []
   const servers = new RouteServers(document)
   const poolsOf = (owner: Owner): string[] =>
-    'routes' in owner ? (owner.pool ? [owner.pool] : []) : poolsOfRoutes([owner], document)
+    'routes' in owner
+      ? owner.pool
+        ? [owner.pool]
+        : []
+      : poolsOfRoutes([owner], owner.poolMap === undefined ? {} : document)
+  /** By header, the pools that get it. */
   const trusted = new Map<string, Set<string>>()
   for (const listener of senders)
     for (const owner of [listener, ...listener.routes]) {
       const header = (owner.spiffe ?? listener.spiffe)?.header
       if (header === undefined) continue
       if (!trusted.has(header)) trusted.set(header, new Set())
-      for (const server of poolsOf(owner).flatMap((pool) => servers.ofPool(pool))) trusted.get(header)!.add(server)
+      for (const pool of poolsOf(owner)) trusted.get(header)!.add(pool)
     }
+  const serversByHeader = new Map<string, Set<string>>()
+  // Most listeners remove the header or reach no pool, so this is seldom needed.
+  const serversOf = (header: string): Set<string> => {
+    if (!serversByHeader.has(header))
+      serversByHeader.set(header, new Set([...trusted.get(header)!].flatMap((pool) => servers.ofPool(pool))))
+    return serversByHeader.get(header)!
+  }
   const ofSites = sitePartsWith(document, 'spiffe')
   return document.listeners.flatMap((listener, at) => {
     if (!listener.protocol.startsWith('http') || listener.enabled === false) return []
@@ -43,11 +56,11 @@ export function forgedHeaders(document: ConfigurationDocument): Problem[] {
         holdsOn(site, listener.name) ? normalName(owner.spiffe!.header ?? '') : [],
       ),
     ])
-    return [...trusted].flatMap(([header, trusting]) => {
+    return [...trusted.keys()].flatMap((header) => {
       if (removed.has(normalName(header)) || mayRemove(listener, header)) return []
       const pool = [listener, ...listener.routes]
         .flatMap((owner) => (mayRemove(owner, header) ? [] : poolsOf(owner)))
-        .find((name) => servers.ofPool(name).some((server) => trusting.has(server)))
+        .find((name) => servers.ofPool(name).some((server) => serversOf(header).has(server)))
       if (pool === undefined) return []
       return { field: `/listeners/${at}`, ...coded('message', spiffeMessages.forgeable({ header, pool })) }
     })
