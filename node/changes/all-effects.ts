@@ -17,7 +17,7 @@ import { riskyFilters } from './effects/risky-filters.ts'
 import { hazardsOf } from './effects/hazards.ts'
 import { enabledServers } from './effects/enabled-servers.ts'
 import { meshSwitches } from './effects/mesh-switch.ts'
-import { lostHosts, lostUsers } from '../features/assessments.ts'
+import { lostHosts, lostUsers, uncoveredServices } from '../features/assessments.ts'
 import { validNamesIn } from './effects/uncovered-hosts.ts'
 import { riskySettings } from './effects/risky-settings.ts'
 import { VipPlacement } from './effects/vip-placement.ts'
@@ -111,6 +111,7 @@ async function allEffects(
     ...(await inSlices(enabledServers(active, draft, overview.pools))),
     ...meshSwitches(active, draft, overview.pools),
     ...(await inSlices(lostHosts(active, draft))),
+    ...uncoveredServices(active, draft),
     ...lostUsers(active, draft, context.state().users),
     ...(await inSlices(exposureHazards(was, now, known, (text) => context.log?.('warn', text)))),
     ...(await inSlices(unfitClientCertificates(active, draft, stores ?? context.state()))),

@@ -16,6 +16,7 @@ import { wafAssessment } from './waf/assessment.ts'
 
 export { lostUsers } from './directory/lost-users.ts'
 export { lostHosts } from './kubernetes/lost-hosts.ts'
+export { uncoveredServices } from './kubernetes/uncovered-services.ts'
 export { endsInspection, inspectedPart, weakenedSettings } from './waf/inspection.ts'
 
 export const beforeRateLimits: readonly AnyAssessment[] = [geoAssessment, accessAssessment, spiffeAssessment]
