@@ -39,7 +39,7 @@ export const remediesMessages = defineMessages('remedies', {
     'Check the switch, VLAN, routes and firewall between the nodes and these servers, and the servers’ power.',
   serverDown: 'Check the machine and its services.',
   discoveryFailing:
-    'The last known addresses stay in use, unless a Consul intention denies access. Check the DNS records or the source, and that the leader reaches it.',
+    'The last known addresses stay in use, unless a Consul intention denies access; open connections then last until the pool’s drainTimeout. Check the DNS records or the source, and that the leader reaches it.',
   poolEmpty:
     'Requests to it get a 503 response, unless slow members still serve them. Check the servers and the health check.',
   standbyLost: 'The next failure stops the service. Repair the standby and check its replication.',

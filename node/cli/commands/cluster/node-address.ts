@@ -26,7 +26,9 @@ const flags = { address: '--address', apiAddress: '--api', peers: '--peer' } as 
 export function addNodeAddressCommand(node: Command, context: CommandContext): void {
   node
     .command('set-address')
-    .description('change the addresses of a node, which hands over its VIPs and restarts')
+    .description(
+      'change the addresses of a node, which hands over its VIPs and restarts; without a second node, traffic stops meanwhile',
+    )
     .option('--address <host[:port]>', 'new address for the other nodes')
     .option(
       '--api <host[:port]>',

@@ -34,7 +34,7 @@ export const remedies: Translation<typeof remediesMessages> = {
   serverNetworkDown: '노드와 서버 사이의 스위치, VLAN, 경로, 방화벽과 서버의 전원을 확인하십시오.',
   serverDown: '서버와 해당 서비스를 확인하십시오.',
   discoveryFailing:
-    'Consul 인텐션이 거부한 경우가 아니면 마지막으로 조회한 주소를 계속 사용합니다. DNS 레코드 또는 소스를 확인하고, 리더가 연결할 수 있는지 확인하십시오.',
+    'Consul 인텐션이 거부한 경우가 아니면 마지막으로 조회한 주소를 계속 사용합니다. 거부된 경우에도 열린 연결은 풀의 drainTimeout까지 유지됩니다. DNS 레코드 또는 소스를 확인하고, 리더가 연결할 수 있는지 확인하십시오.',
   poolEmpty: '느린 멤버도 없으면 503으로 응답합니다. 서버와 헬스 체크를 확인하십시오.',
   standbyLost: '장애가 한 번 더 발생하면 서비스가 중단됩니다. 스탠바이를 복구하고 복제 상태를 확인하십시오.',
   memberDown: '다른 멤버가 트래픽을 처리합니다. 서버를 확인하십시오.',
