@@ -1,7 +1,7 @@
 /** The network settings for a release that knows no roles and accepts one gateway per address family. Pure. */
 import { familyOf } from '../../node/config/values/address.ts'
 import { allInterfaces, primaryInterface } from './interfaces.ts'
-import { hasStaticGateway } from './routing.ts'
+import { hasStaticGateway } from '../../node/config/values/gateways.ts'
 import { isDefaultRoute } from './rules.ts'
 import type { Addressing, NetworkSettings } from './schema.ts'
 

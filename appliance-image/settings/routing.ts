@@ -11,7 +11,13 @@
  */
 import ipaddr from 'ipaddr.js'
 import { familyOf, kindOf } from '../../node/config/values/address.ts'
-import { hasRoles, type NamedInterface } from './interfaces.ts'
+import {
+  byGatewayPreference,
+  gatewayOf,
+  hasDynamicGateway,
+  hasStaticGateway,
+} from '../../node/config/values/gateways.ts'
+import type { NamedInterface } from './interfaces.ts'
 import { ipKeyword } from './nftables.ts'
 import { defaultRoute, isDefaultRoute, isNeighbour, networkOf, readInterfaceAddress } from './rules.ts'
 import type { Addressing } from './schema.ts'
@@ -23,17 +29,6 @@ const families = [4, 6] as const
 const mainTableMark = 0x6800_1000
 const markOf = ({ rank }: NamedInterface): number => mainTableMark + rank
 const tableOf = ({ rank }: NamedInterface): number => 27_000 + rank
-
-export const hasStaticGateway = (one: Addressing, family: Family): boolean =>
-  gatewayOf(one, family) !== undefined ||
-  (one.onLinkRoutes ?? []).some(({ to }) => familyOf(to) === family && isDefaultRoute(to))
-
-/** Whether the interface accepts router advertisements. Without them, no other host can pose as its router. */
-export const usesSlaac = (one: Addressing): boolean =>
-  one.slaac ?? (!hasStaticGateway(one, 6) && (one.dhcp === true || one.addresses.some((text) => text.includes(':'))))
-
-const gatewayOf = (one: Addressing, family: Family): string | undefined => (family === 4 ? one.gateway : one.gateway6)
-const isDynamic = (one: Addressing, family: Family): boolean => (family === 4 ? one.dhcp === true : usesSlaac(one))
 
 export class Routing {
   /** The interfaces with their own table. The first has the machine's default route. */
@@ -120,7 +115,9 @@ export class Routing {
       ...routes.map((route) => section('Route', { ...withOnLinkGateway(one, route), Table })),
       rule(1000 + one.rank, { FirewallMark: mainTableMark, Table: 'main' }),
       ...subnets.map((From) => rule(2000 + one.rank, { From, IncomingInterface: 'lo', Table })),
-      isDynamic(one, family) ? rule(3000 + one.rank, { FirewallMark, Table: 'main', SuppressPrefixLength: 0 }) : '',
+      hasDynamicGateway(one, family)
+        ? rule(3000 + one.rank, { FirewallMark, Table: 'main', SuppressPrefixLength: 0 })
+        : '',
       rule(4000 + one.rank, { FirewallMark, Table }),
     ]
   }
@@ -128,14 +125,8 @@ export class Routing {
 
 /** In order of preference; empty unless there are several. */
 function routedInterfaces(all: readonly NamedInterface[], family: Family): NamedInterface[] {
-  // Releases without roles accepted DHCP beside another gateway. An update must not change the routes of such settings.
-  const countsDynamic = hasRoles(all) || all.some(({ preferGateway }) => preferGateway === true)
-  const order = (one: NamedInterface): number =>
-    one.preferGateway === true
-      ? 0
-      : { service: 2, none: 4, management: 6 }[one.role ?? 'none'] - Number(hasStaticGateway(one, family))
-  const routed = all.filter((one) => hasStaticGateway(one, family) || (countsDynamic && isDynamic(one, family)))
-  return routed.length < 2 ? [] : routed.sort((a, b) => order(a) - order(b))
+  const routed = byGatewayPreference(all, family)
+  return routed.length < 2 ? [] : routed
 }
 
 function subnetsOf({ addresses }: Addressing, family: Family): string[] {

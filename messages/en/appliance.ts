@@ -100,6 +100,8 @@ export const applianceMessages = defineMessages('appliance', {
   invalidNetwork: 'The network settings are not valid. Nothing was changed.',
   keepAdvertisedAddress:
     'The advertised address of this node is {{address}}. Keep it on an interface, bond or VLAN. To replace it, add the new address and move the node there first (haechi node set-address).',
+  gatewayMoves:
+    'This machine no longer uses the gateway of {{name}} for {{names}}. If only that gateway reaches them, revert, and add a static route on {{name}}.',
   networkOnTrial: 'Other network settings are on trial. Confirm or revert them first.',
   noNetworkOnTrial: 'No network settings are on trial: they were already confirmed or reverted.',
 

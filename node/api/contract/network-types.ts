@@ -1,4 +1,5 @@
 /** The network settings of an appliance, as the API and the console see them. docs/reference/seed.md describes the fields. */
+import type { Coded } from '../../../messages/message.ts'
 import type { InterfaceRole, ManagementService } from '../../config/values/appliance-network.ts'
 
 export interface InterfaceAddressing {
@@ -58,6 +59,8 @@ export interface NetworkView {
   readonly interfaces: readonly InterfaceState[]
   /** Parts of the last change that could not be applied. */
   readonly problems: readonly string[]
+  /** What to check before the settings on trial are confirmed. */
+  readonly warnings?: readonly Coded<'text'>[]
   /** Time until the previous settings return; null if nothing is on trial. */
   readonly trialRemainingMs: number | null
 }

@@ -121,6 +121,11 @@ export function NetworkPanel() {
             {t('notApplied', { text })}
           </Status>
         ))}
+        {view.warnings?.map(({ text, textCoded }) => (
+          <Status key={text} kind="warn">
+            {localize(text, textCoded)}
+          </Status>
+        ))}
         {error !== null && <Status kind="warn">{t('silent')}</Status>}
         {failure !== undefined && problems.length === 0 && <FailureNote error={failure} />}
         {problems.map(({ field, message, messageCoded }) => (

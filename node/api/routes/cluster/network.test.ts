@@ -11,6 +11,25 @@ test('a machine that is not an appliance has no network settings', async (t) => 
   problemOf(t, await call(t.context.api, 'GET', '/network', { token }), 409, 'not-an-appliance')
 })
 
+test('a trial that moves the witness to another gateway has a warning until it ends', async (t) => {
+  const agent = new TestAgent()
+  agent.trialMs = 600_000
+  await agent.start()
+  t.teardown(() => agent.remove())
+  process.env['HAECHI_AGENT'] = agent.socket
+  const token = await t.context.token('administrator')
+  const ask = async (method: string, path: string, body?: object) =>
+    (await call(t.context.api, method, `/network${path}`, { token, ...(body && { body }) })).body
+  const first = { card: 1, addresses: ['10.0.0.11/24'], gateway: '10.0.0.1' }
+  const second = { card: 2, addresses: ['10.1.0.11/24'], gateway: '10.1.0.1', preferGateway: true }
+  t.is((await ask('PUT', '', { cards: [first] })).warnings, undefined)
+  await ask('POST', '/confirm')
+  const { warnings } = await ask('PUT', '', { cards: [first, second] })
+  t.regex(warnings[0].text, /gateway of card1 for .*w \(192\.0\.2\.3\)/)
+  t.deepEqual((await ask('GET', '')).warnings, warnings)
+  t.is((await ask('POST', '/revert')).warnings, undefined)
+})
+
 test('bonds and VLANs are validated, tried, kept, reverted and audited', async (t) => {
   const agent = new TestAgent()
   agent.trialMs = 600_000

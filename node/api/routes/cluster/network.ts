@@ -8,12 +8,22 @@ import { verbatim } from '../../../../messages/en/common.ts'
 import { causeOf, coded, type Message, messageAt } from '../../../../messages/message.ts'
 import { applianceMessages } from '../../../../messages/en/appliance.ts'
 import { parseHostPort } from '../../../../consensus/transport/address.ts'
+import { inSlices } from '../../../base/slices/slices.ts'
+import { usesSlaac } from '../../../config/values/gateways.ts'
+import { same } from '../../../config/values/same.ts'
+import { CodedMessage } from '../../../observe/schema-kit.ts'
 import { readAddress } from '../../../config/values/address.ts'
 import { AgentRefusal, askAgent, NoAgent } from '../../../operations/updates/agent.ts'
 import { actorOf, clientAddress } from '../../auth/guard.ts'
-import type { InterfaceState, MachineNetwork, NetworkView } from '../../contract/network-types.ts'
+import {
+  type InterfaceState,
+  type MachineNetwork,
+  type NetworkView,
+  settingsOfInterface,
+} from '../../contract/network-types.ts'
 import { problem } from '../../contract/problems.ts'
 import { type RouteOptions, routesOf } from '../../core/route-kit.ts'
+import { type Destination, gatewayWarnings } from './network-gateways.ts'
 import { checkedFields, roleLockout, sourceLockout } from './network-lockout.ts'
 
 interface AgentSettings extends Pick<NetworkView, 'problems' | 'trialRemainingMs'> {
@@ -40,6 +50,7 @@ const response = {
       }),
     ),
     problems: Type.Array(Type.String()),
+    warnings: Type.Optional(Type.Array(Type.Object({ text: Type.String(), textCoded: CodedMessage }))),
     trialRemainingMs: Type.Union([Type.Number(), Type.Null()]),
   }),
 }
@@ -51,9 +62,28 @@ export function networkRoutes(app: FastifyInstance, { context, log }: RouteOptio
   const routes = routesOf(app, 'network')
   const config = { access: 'administrator', takesLong: true } as const
 
+  /** The last settings that were tried here. */
+  let trial: { readonly network: MachineNetwork; readonly warnings: readonly Message[] } | undefined
+
   async function viewOf({ settings: { network }, problems, trialRemainingMs }: AgentSettings): Promise<NetworkView> {
     const interfaces = await askAgent<InterfaceState[]>('GET', '/interfaces')
-    return { node: context.selfId, network, interfaces, problems, trialRemainingMs }
+    const view = { node: context.selfId, network, interfaces, problems, trialRemainingMs }
+    const warnings = trialRemainingMs !== null && same(trial?.network, network) ? (trial?.warnings ?? []) : []
+    return warnings.length === 0 ? view : { ...view, warnings: warnings.map((one) => coded('text', one)) }
+  }
+
+  async function warningsOf(before: MachineNetwork, after: MachineNetwork): Promise<Message[]> {
+    const { voters, learners } = context.state().membership
+    const destinations: Destination[] = [...voters, ...learners]
+      .filter(({ id }) => id !== context.selfId)
+      .map(({ id, address }) => ({ name: id, address: parseHostPort(address)?.host }))
+    for (const { name, members } of (await context.overviewInSlices(false)).pools)
+      for (const { address } of members) destinations.push({ name, address })
+    const leased = (await askAgent<InterfaceState[]>('GET', '/interfaces')).flatMap((state) => {
+      const one = settingsOfInterface(after, state)
+      return one !== undefined && (one.dhcp === true || usesSlaac(one)) ? state.addresses : []
+    })
+    return inSlices(gatewayWarnings(before, after, leased, destinations))
   }
 
   /** The change stands even without a quorum to record it: it may be the repair of the cluster's network. */
@@ -108,7 +138,12 @@ export function networkRoutes(app: FastifyInstance, { context, log }: RouteOptio
         if (lockout !== undefined) return problem(reply, 'network-refused', lockout)
         const body = { ...settings, network }
         const tried = await askAgent<AgentSettings>('PUT', '/settings', { body, timeoutMs })
-        if (tried.trialRemainingMs !== null) await record(request, 'network.try', tried.settings)
+        if (tried.trialRemainingMs === null) return await viewOf(tried)
+        trial = {
+          network: tried.settings.network,
+          warnings: await warningsOf(settings.network, tried.settings.network),
+        }
+        await record(request, 'network.try', tried.settings)
         return await viewOf(tried)
       }),
   )

@@ -55,7 +55,7 @@ async function networkSection(file: string, terminal: Terminal): Promise<unknown
 
 function statusText(
   terminal: Terminal,
-  { node, network, interfaces, problems, trialRemainingMs }: NetworkView,
+  { node, network, interfaces, problems, warnings = [], trialRemainingMs }: NetworkView,
 ): string {
   const rows = interfaces.map((state) => {
     const { name, mac, hasLink, bond, addresses } = state
@@ -75,7 +75,12 @@ function statusText(
       : [
           `The settings of ${node} are on trial for ${Math.ceil(trialRemainingMs / 1000)} s. Keep them: haechi network confirm`,
         ]
-  const notes = [...sources, ...problems.map((text) => `Not applied: ${printable(text)}`), ...trial]
+  const notes = [
+    ...sources,
+    ...problems.map((text) => `Not applied: ${printable(text)}`),
+    ...warnings.map(({ text }) => `Warning: ${printable(text)}`),
+    ...trial,
+  ]
   return (
     table(terminal, ['INTERFACE', 'MAC', 'LINK', 'BOND', 'ADDRESSES', 'ROLE', 'GATEWAYS'], rows) +
     notes.map((line) => `${line}\n`).join('')

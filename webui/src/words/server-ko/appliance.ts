@@ -92,6 +92,8 @@ export const appliance: Translation<typeof applianceMessages> = {
   invalidNetwork: '네트워크 설정이 올바르지 않습니다. 변경된 것은 없습니다.',
   keepAdvertisedAddress:
     '클러스터는 이 노드를 주소 {{address}}(으)로 알고 있습니다. 이 주소를 카드, 본드 또는 VLAN에 유지하십시오. 교체하려면 먼저 새 주소를 추가하고 노드 주소를 변경하십시오(haechi node set-address).',
+  gatewayMoves:
+    '이 장비는 {{names}}에 연결할 때 더 이상 {{name}}의 게이트웨이를 사용하지 않습니다. 그 게이트웨이로만 연결할 수 있다면 설정을 되돌린 뒤 {{name}}에 정적 경로를 추가하십시오.',
   networkOnTrial: '다른 네트워크 설정을 시험 적용 중입니다. 먼저 유지하거나 되돌리십시오.',
   noNetworkOnTrial: '시험 적용 중인 네트워크 설정이 없습니다. 이미 유지했거나 이전 설정으로 돌아갔습니다.',
 
