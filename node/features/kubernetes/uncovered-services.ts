@@ -1,5 +1,5 @@
 /** Reports the Services of type LoadBalancer that a policy's first address lists do not protect. Pure. */
-import type { Hazard } from '../../changes/effects/hazard.ts'
+import type { Hazard } from '../../changes/review/model/hazard.ts'
 import type { ConfigurationDocument } from '../../config/schema/document.ts'
 import { kubernetesPolicyMessages } from './messages/policy-en.ts'
 import type { KubernetesController } from './schema.ts'
