@@ -42,8 +42,12 @@ function changePools(draft: SiteDraft, field: string, text: Message, change: (po
 export const stickyOf = (pool: Pool | undefined): string => pool?.persistence?.type ?? 'none'
 
 export function setSticky(draft: SiteDraft, type: NonNullable<EditBody['sticky']>): void {
-  const { resultNotSticky: none, resultStickyCookie: cookie, resultStickySource: source } = siteMessages
-  changePools(draft, '/sticky', { none, cookie, source }[type]({ hosts: draft.hosts }), (pool) => {
+  const results = {
+    none: siteMessages.resultNotSticky({ hosts: draft.hosts }),
+    cookie: siteMessages.resultStickyCookie({ hosts: draft.hosts }),
+    source: siteMessages.resultStickySource({ hosts: draft.hosts }),
+  }
+  changePools(draft, '/sticky', results[type], (pool) => {
     if (stickyOf(pool) === type) return pool
     return type === 'none' ? without(pool, 'persistence') : ({ ...pool, persistence: { type } } as Pool)
   })
