@@ -76,6 +76,11 @@ const coreTopics: readonly Topic[] = [
     href: '/pools/:pool#pool-connections',
     terms: 'round robin least hash 라운드 로빈 해시',
   },
+  {
+    label: ['Response timeout', '응답 제한 시간'],
+    href: '/pools/:pool#pool-connections',
+    terms: 'server connect 504 retries 재시도',
+  },
   { label: ['DNS resolver', 'DNS 리졸버'], href: '/pools#dns', terms: 'nameserver srv 네임서버' },
   { label: ['BGP', 'BGP'], href: '/vips', terms: 'ecmp active-active routers 라우터' },
   {

@@ -112,6 +112,7 @@ function Editor({ pool, pointer }: { readonly pool: Pool; readonly pointer: stri
         <div>
           <FoldingPanel
             title={t('pool.connections')}
+            note={t('pool.connectionsNote')}
             testId="pool-connections"
             pointers={['balance', 'hash', ...connectionFields].map((field) => `${pointer}/${field}`)}
             holds={[

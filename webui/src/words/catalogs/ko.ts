@@ -477,6 +477,7 @@ export const ko: Translation = {
     standby: '(대기 {{standby}}대)',
     usedByNames: '트래픽을 보내는 곳: {{names}}',
     connections: '분산과 연결',
+    connectionsNote: '제한 시간과 재시도',
     retries: '재시도',
     retriesHint: '연결에 실패하면 다시 시도할 횟수.',
     retryDelay: '재시도 간격',

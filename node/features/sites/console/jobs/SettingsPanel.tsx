@@ -16,6 +16,8 @@ export interface Setting {
   readonly summary?: ReactNode
   readonly open?: (() => void) | undefined
   readonly turnOff?: (() => void) | undefined
+  /** In place of "Turn off". */
+  readonly offLabel?: string
 }
 
 interface Props {
@@ -62,7 +64,7 @@ export function SettingsPanel({ jobs, filters, mark }: Props) {
   return (
     <Panel title={t('title')} note={t('note')} actions={actions} flush testId="site-settings">
       {rows.length === 0 && <Hint className="h-site-filter">{t('none')}</Hint>}
-      {rows.map(({ id, title, summary, open, turnOff }) => (
+      {rows.map(({ id, title, summary, open, turnOff, offLabel = t('turnOff') }) => (
         <div key={id} className="h-site-filter" data-testid={id}>
           <Row name={title} summary={summary}>
             {open && (
@@ -71,8 +73,8 @@ export function SettingsPanel({ jobs, filters, mark }: Props) {
               </RowButton>
             )}
             {turnOff && (
-              <RowAction label={`${title}: ${t('turnOff')}`} onClick={turnOff} testId={`off-${id}`}>
-                {t('turnOff')}
+              <RowAction label={`${title}: ${offLabel}`} onClick={turnOff} testId={`off-${id}`}>
+                {offLabel}
               </RowAction>
             )}
           </Row>

@@ -19,7 +19,7 @@ export const jobs = {
   sourceHint: 'For clients without cookies. A whole office may land on one server.',
   health: 'Health path',
   healthPath: 'Path',
-  healthHint: 'The health check requests this path. Haechi tries it on the servers before you apply it.',
+  healthHint: 'The health check requests this path. Haechi tries it first, and refuses a path that every server fails.',
   errorPage: 'Error page',
   errorPageHint:
     'Visitors get this page when Haechi itself responds with one of these statuses, such as when no server is up. Error pages of the servers pass unchanged.',

@@ -21,7 +21,7 @@ export const jobs: typeof en = {
   sourceHint: '쿠키를 쓰지 않는 클라이언트용입니다. 사무실 전체가 한 서버로 몰릴 수 있습니다.',
   health: '헬스 체크 경로',
   healthPath: '경로',
-  healthHint: '헬스 체크가 요청하는 경로입니다. 적용하기 전에 Haechi가 서버에 먼저 시험합니다.',
+  healthHint: '헬스 체크가 요청하는 경로입니다. Haechi가 먼저 시험하고, 모든 서버가 실패하는 경로는 거부합니다.',
   errorPage: '오류 페이지',
   errorPageHint:
     '정상 서버가 없을 때처럼 Haechi가 직접 이 상태 코드로 응답할 때 보여 주는 페이지입니다. 서버의 오류 페이지는 그대로 전달됩니다.',

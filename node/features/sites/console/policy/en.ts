@@ -44,6 +44,7 @@ export const policy = {
   oneBudget: 'Requests on all routes and listeners are counted together.',
   bodyLimit: 'In bytes. A larger request gets 413. Of several limits, the lowest applies.',
   scope: 'Scope of the policy',
+  scopeSummary: 'Where the site’s filters, access rules and error page apply: {{listeners}}',
   name: 'Policy',
   hosts: 'Host names',
   hostsHint: 'Exact names, or wildcards such as *.example.com.',

@@ -46,6 +46,7 @@ export const policy: typeof enPolicy = {
   oneBudget: '모든 라우트와 리스너의 요청을 합산합니다.',
   bodyLimit: '바이트 단위입니다. 더 큰 요청은 413을 받습니다. 제한이 여러 개이면 가장 낮은 값이 적용됩니다.',
   scope: '정책 적용 범위',
+  scopeSummary: '사이트의 필터, 접근 규칙, 오류 페이지가 적용되는 곳: {{listeners}}',
   name: '정책',
   hosts: '호스트 이름',
   hostsHint: '정확한 이름 또는 *.example.com 같은 와일드카드입니다.',

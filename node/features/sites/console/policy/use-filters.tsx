@@ -67,9 +67,10 @@ export function useFilters(
   const scope: Setting = {
     id: 'site-policy',
     title: t('policy.scope'),
-    summary: `${entry.name} · ${entry.listeners?.join(', ') ?? t('policy.allListeners')}`,
+    summary: t('policy.scopeSummary', { listeners: entry.listeners?.join(', ') ?? t('policy.allListeners') }),
     open: () => open({ title: t('policy.scope'), start: entry, fields: (edited) => <ScopeFields {...edited} /> }),
     turnOff: () => open({ title: t('policy.remove'), start: null }),
+    offLabel: t('policy.remove'),
   }
   const title = t('jobs.errorPage')
   const errorPage: Setting = {
