@@ -86,6 +86,7 @@ test('seven jobs are turned on, hold through a failover and a restart, and are t
   await site(`error-page shop.test ${file('sorry.html', 'Sorry')} --strict`)
   await site('redirect shop.test/old /new --strict')
   t.regex(await site('redirect shop.test/new /old', 1), /in a loop/)
+  t.regex(await site('redirect old.test shop.test', 1), /add --acme.*--certificate NAME/)
   await site('redirect old.test shop.test --certificate old --strict')
   await site(`address shop.test --address ${second} --strict`)
   t.regex(

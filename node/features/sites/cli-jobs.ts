@@ -129,6 +129,7 @@ function addRedirectCommand(parent: Command, context: CommandContext): void {
   )
   withExamples(withCertificateOptions(redirect, 'for an old domain that is no site yet'), [
     'old.example.com shop.example.com',
+    'old.example.com shop.example.com --certificate old',
     'shop.example.com/old /new',
     'old.example.com off',
   ])
@@ -146,7 +147,9 @@ function addRedirectCommand(parent: Command, context: CommandContext): void {
           const hint = 'Publish one of them first, with haechi site publish.'
           throw new Failure(`neither ${printable(name)} nor ${printable(to)} is a site`, exit.error, hint)
         })
-        return applyEdit(site, options, { redirectFrom: { hosts: [name], ...certificate } })
+        return applyEdit(site, options, { redirectFrom: { hosts: [name], ...certificate } }).catch(
+          nameCertificateOptions,
+        )
       }
       if (certificate !== undefined)
         throw new Failure(`${printable(name)} is a site; change its certificate with haechi site edit`, exit.usage)
@@ -157,6 +160,20 @@ function addRedirectCommand(parent: Command, context: CommandContext): void {
         throw new Failure(`the rule for ${printable(path)} is no redirect; remove it with haechi site rule --remove`)
       return applyEdit(old!, options, { removeRules: [path] })
     })
+}
+
+function nameCertificateOptions(error: unknown): never {
+  const cause = error instanceof Failure && error.fields.find(({ field }) => field === '/redirectFrom/certificate')
+  if (!cause) throw error
+  const hint =
+    'HTTPS needs a certificate for the old domain: add --acme, or store one with haechi certificate put and add --certificate NAME.'
+  throw new Failure(
+    `Nothing was changed: ${printable(cause.message)}`,
+    error.exitCode,
+    hint,
+    error.problem,
+    error.fields,
+  )
 }
 
 const isNotFound = (error: unknown): boolean => error instanceof Failure && error.problem === 'not-found'

@@ -23,6 +23,7 @@ import {
 import { selectionOf } from '../served-certificate.ts'
 import { addressOf, defaultPorts } from '../site.ts'
 import { certificatesFor, servesOthers, tlsListenersOf } from './certificates.ts'
+import { domainRedirectsOf } from './domain-redirects.ts'
 import type { SiteDraft } from './draft.ts'
 import { servesChallenges } from './inherited.ts'
 import { isUpgrade, refuseLoops, warnOfMonitors, withRedirectFirst } from './redirect-routes.ts'
@@ -280,6 +281,10 @@ export function* addAddress(draft: SiteDraft, wanted: NonNullable<EditBody['addA
     out.trace(`/listeners/${draft.document.listeners.findIndex(({ name }) => name === target.name)}`, field)
   }
   if (!isNew && out.problems.length === 0) out.refuse(field, siteMessages.hasAddress({ address: place.address }))
+  const others = domainRedirectsOf(draft)
+    .map(({ from }) => from)
+    .filter((from) => !draft.hosts.includes(from))
+  if (others.length > 0) out.warnings.push(siteMessages.redirectsStay({ hosts: others }))
 }
 
 /** @param text an address or the name of a VIP, with an optional port */

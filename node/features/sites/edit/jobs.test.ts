@@ -106,6 +106,16 @@ test('a second address gets the guards, certificate and redirect, and is removed
   t.like(edited(published, { addAddress: { newVip: '192.0.2.3/24' } }).listeners[2], { vip: 'main-2' })
 })
 
+test('a second address warns that a redirected domain does not get it', (t) => {
+  const warnings = (document: ConfigurationDocument): string => {
+    const draft = SiteDraft.of(document, shop, store)!
+    atOnce(editSite(draft, { addAddress: { address: '192.0.2.2' } }))
+    return JSON.stringify(draft.out.warnings)
+  }
+  t.regex(warnings(edited(published, { redirectFrom: { hosts: [old], certificate: 'old' } })), /redirectsStay.*old\.b/)
+  t.notRegex(warnings(published), /redirectsStay/)
+})
+
 test('a default pool does not serve a site on the address that it has left', (t) => {
   const before = on(http([admin, main]), http([admin, main], { name: 'second', port: 81, pool: 'blog' }))
   const after = edited(before, { removeAddress: 'main:81' })

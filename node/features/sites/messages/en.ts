@@ -45,6 +45,7 @@ export const siteMessages = defineMessages('site', {
   replacesRoute: 'Route {{route}} of listener {{listener}} no longer gets the requests for this site.',
   replacesPool: 'Pool {{pool}}, the default of listener {{listener}}, no longer gets the requests for this site.',
   guardsStayOnHttp: 'The access restrictions of listener {{listener}} and its routes do not apply to HTTPS requests.',
+  redirectsStay: 'The redirects from {{hosts}} keep their present addresses. Do not point these names at the new one.',
   copiesGuards: 'The site gets a copy of these settings of route {{route}}: {{fields}}.',
   serverIsHost: 'Server {{host}} has the name of the site. If the nodes resolve it to the VIP, requests will loop.',
   serverUntrusted:

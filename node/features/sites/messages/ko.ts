@@ -48,6 +48,7 @@ export const site: Translation<typeof siteMessages> = {
   replacesRoute: '리스너 {{listener}}의 {{route}} 라우트는 더 이상 이 사이트의 요청을 받지 않습니다.',
   replacesPool: '리스너 {{listener}}의 기본 풀인 {{pool}} 풀은 더 이상 이 사이트의 요청을 받지 않습니다.',
   guardsStayOnHttp: '{{listener}} 리스너와 그 라우트의 접근 제한은 HTTPS 요청에 적용되지 않습니다.',
+  redirectsStay: '{{hosts}}의 리디렉션은 현재 주소에만 남습니다. 이 이름을 새 주소로 연결하지 마세요.',
   copiesGuards: '라우트 {{route}}의 다음 설정을 사이트에 복사합니다: {{fields}}.',
   serverIsHost: '서버 {{host}}의 이름이 사이트와 같습니다. 노드에서 이 이름이 VIP로 조회되면 요청이 순환합니다.',
   serverUntrusted:
