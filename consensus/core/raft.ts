@@ -5,7 +5,7 @@
  *
  * Section numbers refer to Ongaro's dissertation, "Consensus: Bridging Theory and Practice" (2014): §3 the algorithm,
  * §3.10 leadership transfer, §4 membership, §6.2 check-quorum, §6.4.1 leases, §9.6 pre-vote. `../README.md` lists the
- * safety rules, and docs/internals/raft.md the decisions that the dissertation leaves open.
+ * safety rules, and docs/internals/raft.md the arguments that go beyond the dissertation.
  */
 import { clusterMessages } from '../../messages/en/cluster.ts'
 import { coded, messageAt, type Message as UserMessage } from '../../messages/message.ts'
