@@ -158,7 +158,7 @@ export const errorMeanings: Readonly<Record<ErrorCode, Meaning>> = {
     'or, for tcp, a reset',
   ],
   'tls-handshake-limit': ['node', 'The handshake gave way to others in a burst.', 'closed'],
-  'udp-dropped': ['node', 'The send buffer of the udp listener is full.', 'dropped'],
+  'udp-dropped': ['node', 'More than 1 MiB is waiting to be sent on the udp listener.', 'dropped'],
   'auth-unavailable': [
     'node',
     'The authentication provider cannot decide: it has no keys, its service is unreachable or responds with an error, or too many checks are waiting.',

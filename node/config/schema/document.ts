@@ -358,7 +358,7 @@ export const Listener = Type.Object(
       maximum: 1000000,
       default: 10000,
       description:
-        'Maximum concurrent client connections (udp: sessions) per node; excess connections are refused, unless `connectionQueueTimeout` is set.',
+        'Maximum concurrent client connections (udp: sessions) per node; excess connections are refused, unless `connectionQueueTimeout` is set. With `forward: nat`, a burst can exceed it. dns: the longest idle TCP connection is closed instead.',
     }),
     connectionQueueTimeout,
     maxHeadBytes: annotated(
@@ -421,12 +421,12 @@ export const Failover = Type.Object(
     }),
     preemptDelay: Duration(
       '30s',
-      'How long the preferred node must be continuously reachable before the VIPs fail back to it.',
+      'How long the preferred node must be continuously reachable before the VIPs fail back to it. After a network fault, it waits ten times as long, within 30 seconds to 5 minutes, and 5 minutes if the fault recurs, but never less than this delay.',
     ),
     timing: OptionalField(
       OneOf(['fast', 'balanced', 'wan'], {
         description:
-          'Failure detection profile. fast: nodes on one LAN. balanced: between fast and wan. wan: round-trip times of tens of milliseconds. fast applies only while a majority responds within 20 ms. Otherwise the leader uses balanced and reports itself degraded, so that it lasts long enough for you to revert the setting. Left out: balanced.',
+          'Failure detection profile. fast: nodes on one LAN. balanced: between fast and wan. wan: round-trip times of tens of milliseconds. They send a heartbeat every 20, 40 and 100 ms. fast applies only while a majority responds within 20 ms. Otherwise the leader uses balanced and reports itself degraded, so that it lasts long enough for you to revert the setting. Left out: balanced.',
       }),
       { implied: 'balanced' },
     ),

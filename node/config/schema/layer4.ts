@@ -50,7 +50,7 @@ export const listenerLayer4Fields = {
     Type.Integer({
       minimum: 1,
       maximum: 65535,
-      description: `Last port of a range that begins at \`port\`; at most ${portLimits.range} ports, or any number with \`forward: nat\` or \`direct\`. The ports share counters and limits. A port that another program has is reported and retried every two seconds, while the others are served. Left out: \`port\` alone.`,
+      description: `Last port of a range that begins at \`port\`; at most ${portLimits.range} ports, or any number with \`forward: nat\` or \`direct\`. The ports share counters and limits. A port that another program has is reported and retried every two seconds, while the others are served. Ports within \`net.ipv4.ip_local_port_range\` are lost to outgoing connections. Left out: \`port\` alone.`,
     }),
   ),
   memberPort: OptionalField(
@@ -85,7 +85,7 @@ export const listenerLayer4Fields = {
   udpBalance: OptionalField(
     OneOf(['session', 'datagram'], {
       description:
-        'udp: when a member is selected. session: once per client address and port. datagram: for each datagram, as for syslog; needs a round-robin pool without persistence or connection limits. Left out: session.',
+        'udp: when a member is selected. session: once per client address and port. datagram: for each datagram, as for syslog; needs a round-robin pool without persistence or connection limits. The client then has a session with each member, and a member that reports the port unreachable is skipped for 5 seconds. Left out: session.',
     }),
     { appliesTo: ['udp'], implied: 'session', level: 7 },
   ),

@@ -89,7 +89,7 @@ export const Persistence = Type.Object(
     ),
     ttl: Duration(
       '30m',
-      'app-cookie, source, header, rdp-cookie: how long a session table entry is kept after the client was last seen.',
+      'app-cookie, source, header, rdp-cookie: how long a session table entry is kept after the client was last seen. rdp-cookie: it counts from the last connection attempt, so make it longer than a working session.',
     ),
     maxEntries: Type.Integer({
       minimum: 1,

@@ -35,7 +35,7 @@ const properties = {
 const towards = (peers: string) =>
   Type.Object(properties, {
     ...closed,
-    description: `TCP keepalive, which closes connections to ${peers} that have vanished. The other side is closed with them. HTTP/3 has its own idle timeout. A change applies to new connections. Left out: on, with the defaults.`,
+    description: `TCP keepalive, which closes connections to ${peers} that have vanished. The other side is closed with them. Probes do not count as traffic for idle timeouts, and Linux sends none while data is unacknowledged. A queued or half-closed client stays until it is sent data or times out. HTTP/3 has its own idle timeout. A change applies to new connections. Left out: on, with the defaults.`,
   })
 export type TcpKeepalive = Static<ReturnType<typeof towards>>
 

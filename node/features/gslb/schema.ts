@@ -159,7 +159,8 @@ export const gslbSchema = {
       Type.Integer({
         minimum: 0,
         maximum: 1_000_000,
-        description: 'dns: response rate limit over UDP, per client network and node. 0: no limit. Left out: 1000.',
+        description:
+          'dns: response rate limit over UDP, per client network (/24, /56), response and node. Every second limited response is sent truncated, so that a real client retries over TCP. 0: no limit. Left out: 1000.',
       }),
       { appliesTo: ['dns'], implied: defaultResponsesPerSecond, level: 5 },
     ),
