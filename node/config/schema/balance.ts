@@ -84,7 +84,7 @@ export const poolBalanceFields = {
   hash: Type.Optional(Hash),
   dynamicWeights: Switch(
     false,
-    'Reduces the effective weight of members that fail or are slower than the others, down to one eighth. Measured every second. Refused with hash, first-available and single-active.',
+    'Reduces the effective weight of members that fail or take over 1.5 times the median latency, down to one eighth. Measured every second over five seconds, from at least eight responses; it changes by at most an eighth per second. Refused with hash, first-available and single-active.',
   ),
   minimumMembers: OptionalField(
     Type.Integer({

@@ -52,7 +52,10 @@ export function addRouteCommands(program: Command, context: CommandContext): voi
     .command('route-test')
     .description('show which route a request would match, why others do not, and its filters; sends no request')
     .argument('<url>', 'such as http://www.example.com/a?b')
-    .option('-l, --listener <name>', 'the listener that gets the request (default: found from the URL)')
+    .option(
+      '-l, --listener <name>',
+      'the listener that gets the request (default: found by the scheme, port and host of the URL)',
+    )
     .option('-X, --method <method>', 'method of the request', 'GET')
     .option(
       '-H, --header <field>',

@@ -31,7 +31,7 @@ const ConcurrencyLimit = Type.Object(
   {
     ...closed,
     description:
-      'http: adaptive limit on concurrent requests, found from the members’ latency and failures. Under overload, requests over the limit get 503 `concurrency-limit`, those of the lowest route `priority` first. Left out: no limit.',
+      'http: adaptive limit on concurrent requests, found from the members’ latency and failures. Under overload, requests over the limit get 503 `concurrency-limit`, those of the lowest route `priority` first. Failures are 503, 504, timeouts, closed connections, a full queue and late cancellations. The limit applies before the `queue`, and ignores its `priorityHeader`. Cache hits, retries and subrequests do not count. Left out: no limit.',
   },
 )
 

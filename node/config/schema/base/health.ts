@@ -215,7 +215,7 @@ export const HealthCheck = Type.Object(
         pattern: scriptPattern,
         maxLength: 63,
         description:
-          'script: name of a program in the checks directory (`checks` in the data directory, or `--checks`). It gets address and port as arguments; exit code 0 is healthy.',
+          'script: name of a program in the checks directory (`checks` in the data directory, or `--checks`). It gets address and port as arguments; exit code 0 is healthy. At most 8 run at once, without a shell and in a clean environment.',
       }),
       { appliesTo: ['script'] },
     ),

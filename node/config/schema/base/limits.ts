@@ -136,7 +136,7 @@ export const Queue = Type.Object(
   {
     ...closed,
     description:
-      'Queue for requests while all members are at their `maxConnections` limit. If no member is available at all, queued requests get 503 at once. Left out: requests get 503 immediately.',
+      'Queue for requests while all members are at their `maxConnections` limit. If no member is available at all, queued requests get 503 at once. TCP connections queue too, but UDP sessions do not. Left out: requests get 503 immediately.',
   },
 )
 export type Queue = Static<typeof Queue>
@@ -146,7 +146,7 @@ const listNames = (description: string) =>
 
 export const connectionQueueTimeout = OptionalField(
   optionalDuration(
-    'How long a TCP connection may wait at `maxConnections` before it is reset. Each worker queues up to 4,096, and client addresses take turns. Idle HTTP/1.1 and HTTP/2 connections are closed to make room. Left out: excess connections are refused.',
+    'How long a TCP connection may wait at `maxConnections` before it is reset. Each worker queues up to 4,096, and client addresses take turns. Idle HTTP/1.1 and HTTP/2 connections are closed to make room. QUIC clients do not wait. Left out: excess connections are refused.',
   ),
   { level: 9, appliesTo: streamProtocols },
 )
