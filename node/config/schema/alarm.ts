@@ -47,7 +47,7 @@ const commonFields = {
     Type.String({
       pattern: durationPattern,
       description:
-        'Interval of heartbeat messages, for a receiver that alerts when they stop. Not for the formats alertmanager and pagerduty. Left out: no heartbeat.',
+        'Interval of heartbeat messages, for a receiver that alerts when they stop. Silences and `minimumSeverity` do not apply to them. Not for the formats alertmanager and pagerduty. Left out: no heartbeat.',
     }),
     { level: 8 },
   ),

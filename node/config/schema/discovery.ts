@@ -73,7 +73,8 @@ export const DiscoverySource = Type.Object(
     networks: Type.Optional(
       Type.Array(NonEmptyText(49, 'A network such as `10.0.0.0/8`.'), {
         maxItems: 64,
-        description: 'registration: networks in which registered addresses must lie. Left out: any.',
+        description:
+          'registration: networks in which registered addresses must lie. The cluster’s own, link-local, multicast and cloud metadata addresses are always refused. Loopback addresses other than 127.0.0.1 can be listed, for trials. Left out: any.',
       }),
     ),
     weight: Weight(

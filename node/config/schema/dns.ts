@@ -70,7 +70,7 @@ const Dns = Type.Object(
       Type.String({
         pattern: durationPattern,
         description:
-          'How long an address or SRV record stays a member while responses do not list it. For DNS servers that return a changing subset of the records. Left out: 0s.',
+          'How long an address or SRV record stays a member while responses do not list it. For DNS servers that return a changing subset of the records. The time counts only while lookups succeed, and starts again with a new leader. Held members count towards the 256 of a name. Left out: 0s.',
       }),
       { level: 6, implied: '0s' },
     ),
@@ -88,6 +88,7 @@ export const MemberAddress = Type.String({
   description:
     'IPv4 or IPv6 address, or a DNS name, which expands to one member for each address. ' +
     'A name such as `_http._tcp.example.com` is looked up as SRV and takes no `port`. ' +
+    'SRV weights multiply `weight` (0 counts as 1, scaled to at most 256), and each further SRV priority adds 1 to `priority`. ' +
     '`unix:/run/app.sock` is a Unix socket on each node, which only administrators can set. Its path is absolute, with at most 107 ASCII characters and no spaces; abstract sockets are not supported. With a DNS name, the member’s `name` has at most 46 characters.',
 })
 

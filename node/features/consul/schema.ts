@@ -43,7 +43,7 @@ export const consulSchema = {
     ),
     connect: Switch(
       false,
-      "consul: joins the service mesh. The members are the service's sidecars, reached with mutual TLS and verified by SPIFFE id. The pool’s `tls` cannot turn that off, and applies to its other members. There are no members until the first certificate arrives. Cannot be combined with `portName`, `sendProxyProtocol`, UDP, TLS passthrough or kernel forwarding.",
+      "consul: joins the service mesh. The members are the service's sidecars, reached with mutual TLS and verified by SPIFFE id. The pool’s `tls` cannot turn that off, and applies to its other members. Those on the sidecar ports 21000 to 21255 are never reached in plain text. A `tcp` check without data does not verify a sidecar. There are no members until the first certificate arrives. Cannot be combined with `portName`, `sendProxyProtocol`, UDP, TLS passthrough or kernel forwarding.",
       { level: 6 },
     ),
   },

@@ -94,7 +94,11 @@ const ControllerAcme = Type.Object(
       description: 'Maximum number of certificates for one namespace.',
     }),
   },
-  { ...closed, description: 'Orders certificates for TLS hosts without a Secret. Left out: none are ordered.' },
+  {
+    ...closed,
+    description:
+      'Orders certificates for TLS hosts without a Secret. Remove it before its ACME account. Left out: none are ordered.',
+  },
 )
 
 const NamedPool = Type.Object(
@@ -127,7 +131,7 @@ export const KubernetesController = Type.Object(
     addressPool: Type.Array(Type.String({ pattern: printablePattern, maxLength: 91 }), {
       maxItems: 256,
       description:
-        'Addresses for VIPs: single addresses, ranges (`192.0.2.10-192.0.2.20`) and prefixes. The first and last address of a prefix with more than two addresses are not used.',
+        'Addresses for VIPs: single addresses, ranges (`192.0.2.10-192.0.2.20`) and prefixes. The first and last address of a prefix with more than two addresses are not used, nor are those of VIPs, listeners, members and known nodes. A Service keeps its address until it requests another or the address leaves the pool.',
     }),
     ingressAddress: Type.Optional({
       ...Address,
@@ -137,7 +141,7 @@ export const KubernetesController = Type.Object(
     members: Type.Union([Type.Literal('pods'), Type.Literal('node-ports')], {
       default: 'pods',
       description:
-        'pods: traffic goes to pod addresses, which requires routes to the pod network. node-ports: it goes to the node port of the Service on every Kubernetes node.',
+        'pods: traffic goes to pod addresses, which requires routes to the pod network. node-ports: it goes to the node port of the Service on every Kubernetes node, except those being deleted or labelled `node.kubernetes.io/exclude-from-external-load-balancers`. Health checks then select the nodes, so traffic survives a lost control plane; only unchecked UDP ports follow `Ready`.',
     }),
     namedPools: Level6(
       Type.Array(NamedPool, {

@@ -13,11 +13,11 @@ const spiffe = FilterField(
     ),
     header: Type.Optional(
       HeaderName(
-        'For https: the request header that passes the client’s SPIFFE id to members. A client’s own copy is removed on every route of the listener. Left out: none.',
+        'For https: the request header that passes the client’s SPIFFE id to members. A client’s own copy is removed on every route of the listener, which may not otherwise set or match the header. A listener can use 16 such names. Left out: none.',
       ),
     ),
   },
-  'Admits clients by the SPIFFE id of their certificate. It needs `tls.clientAuth`, or a route’s `access.clientAuthority`. Left out: all, or for a route the setting of the listener.',
+  'Admits clients by the SPIFFE id of their certificate. It needs `tls.clientAuth`, or a route’s `access.clientAuthority`. A client without a certificate is always refused. On one listener, each authority serves one trust domain. Left out: all, or for a route the setting of the listener.',
   { level: 6 },
 )
 
