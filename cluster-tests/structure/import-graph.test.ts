@@ -91,13 +91,14 @@ const rules = [
     to: { path: '^(consensus|vip|node/(api|cli|state/(?!sessions/)|services|features/\\w+/(service/|api|cli)))' },
   },
   {
-    name: 'the console imports only node/api, the API schemas of features, the field metadata, the service templates and the three-way merge',
+    name: 'the console imports only node/api, the API schemas of features, the field metadata, the service templates, the three-way merge and the judgment of members',
     from: { path: consoleCode, pathNot: '^webui/(fixture|browser)/' },
     to: {
       path: '^(node|consensus|vip|cluster-tests)/',
       pathNot: [
         apiTypes,
         '^node/config/(field-metadata|change/three-way|templates/\\w+|values/(compare|fields|host-patterns))\\.ts$',
+        '^node/observe/findings/member-state\\.ts$',
         consoleCode,
       ],
     },

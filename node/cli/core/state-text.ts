@@ -1,4 +1,5 @@
 /** The traffic and redundancy states and the figures of a service, as `haechi status` and `haechi top` print them. */
+import { hasProblem } from '../../observe/findings/member-state.ts'
 import type { ListenerView, MemberView, OverviewState, PoolView, ServiceView } from '../../api/contract/types.ts'
 import { healthColours, localTime, paint, printable, type Terminal } from './terminal.ts'
 import { isUnixAddress } from '../../config/values/unix-address.ts'
@@ -112,9 +113,6 @@ export const countStandbys = (members: readonly MemberState[]): number =>
 export const standbyText = (terminal: Terminal, count: number = 0): string =>
   count === 0 ? '' : `, ${paint(terminal, 'dim', `${count} standby`)}`
 
-export const isFailing = ({ health, slow, standby, failure }: MemberState): boolean =>
-  (health === 'down' && standby !== true) || health === 'ejected' || slow === true || failure !== undefined
-
 /** How urgent a row is: 0 is no problem. Older nodes report no `severity`, so their figures decide. */
 export function urgencyOf(row: PoolView | ListenerView): number {
   if (row.severity !== undefined) return row.severity === 'critical' ? 2 : 1
@@ -128,10 +126,9 @@ export function hostPort(address: string, port: number): string {
   return address.includes(':') ? `[${address}]:${port}` : `${address}:${port}`
 }
 
-export function errorRateText(terminal: Terminal, service: ServiceView | undefined): string {
+export function errorRateText(service: ServiceView | undefined): string {
   if (service === undefined || service.requestsPerSecond === 0) return '-'
-  const text = `${(service.errorRatio * 100).toFixed(1)} %`
-  return hasHighErrorRate(service) ? paint(terminal, 'red', text) : text
+  return `${(service.errorRatio * 100).toFixed(1)} %`
 }
 
 /** A missing or negative value is unknown. */
@@ -142,7 +139,7 @@ export const latencyText = (ms: number = -1): string =>
 export function problemOf({ circuit, members, up, service, discovery, severity }: PoolView): string {
   if (circuit === 'open') return 'circuit open'
   if (up === 0) return 'no member is up'
-  const [first, ...others] = members.filter(isFailing)
+  const [first, ...others] = members.filter(hasProblem)
   if (first !== undefined)
     return (
       (first.failure?.text ?? `${first.name} is ${first.slow ? 'slow' : first.health}`) +

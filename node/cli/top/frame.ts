@@ -1,4 +1,5 @@
 /** What `haechi top` shows: one screen of lines from one overview. Pure. */
+import { hasProblem } from '../../observe/findings/member-state.ts'
 import type { ClusterOverview, ListenerView, MemberView, NodeView, PoolView } from '../../api/contract/types.ts'
 import { bytes, duration, paint, printable, rate, table, textWidth, type Terminal } from '../core/terminal.ts'
 import {
@@ -7,7 +8,6 @@ import {
   errorsOf,
   healthText,
   impairedText,
-  isFailing,
   latencyText,
   standbyText,
   stateText,
@@ -70,7 +70,7 @@ const errorRate: Column<Service> = {
   name: 'ERROR RATE',
   isNumber: true,
   value: ({ service }) => service?.errorRatio ?? -1,
-  text: ({ service }, terminal) => errorRateText(terminal, service),
+  text: ({ service }) => errorRateText(service),
 }
 /** A node of an older version has no `service`, and no p95. */
 const poolLatency = ({ service, latency }: PoolView): { p50Ms?: number; p95Ms?: number; p99Ms?: number } =>
@@ -103,7 +103,7 @@ const poolColumns: readonly Column<PoolView>[] = [
     text: ({ up, members }, terminal) =>
       paint(
         terminal,
-        (up === 0 ? 0 : up + countStandbys(members)) === members.length && !members.some(isFailing)
+        (up === 0 ? 0 : up + countStandbys(members)) === members.length && !members.some(hasProblem)
           ? 'green'
           : up === 0
             ? 'red'
@@ -310,7 +310,7 @@ const maxDownNamed = 40
 
 function downText(terminal: Terminal, { pools, atEpochMs }: ClusterOverview): string {
   const members = membersOf(pools)
-  const down = members.filter(isFailing).sort((a, b) => b.healthSinceEpochMs - a.healthSinceEpochMs)
+  const down = members.filter(hasProblem).sort((a, b) => b.healthSinceEpochMs - a.healthSinceEpochMs)
   if (down.length === 0)
     return members.length === 0 ? 'there are no members' : paint(terminal, 'green', `none of ${members.length} members`)
   const each = down
@@ -343,7 +343,7 @@ export const matching = {
       search,
       ({ pool, name, address, port, health, standby }) =>
         `${pool}/${name} ${place(address, port)} ${standby ? 'standby' : health}`,
-    ).filter((member) => !problemsOnly || isFailing(member)),
+    ).filter((member) => !problemsOnly || hasProblem(member)),
 } as const
 
 function tableLines(

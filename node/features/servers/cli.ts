@@ -1,4 +1,5 @@
 /** `haechi server …`: lists machines by address, and takes one out of all its pools. */
+import { hasProblem } from '../../observe/findings/member-state.ts'
 import type { Command } from 'commander'
 import type { ApplyResult, ClusterOverview } from '../../api/contract/types.ts'
 import { ownFindingsText } from '../../cli/core/findings-text.ts'
@@ -13,7 +14,6 @@ import {
   healthText,
   hostPort,
   impairedText,
-  isFailing,
   latencyText,
   remainingText,
   standbyText,
@@ -142,7 +142,7 @@ function serverTable(terminal: Terminal, views: readonly ServerView[], pager: Pa
     rows: views.toSorted((a, b) => compare(a.address, b.address)),
     searchText: ({ address, hostNames, state, members }) =>
       [address, ...hostNames, state, ...members.map(({ pool, name }) => `${pool}/${name}`)].join(' '),
-    severity: ({ state, members }) => (members.some(isFailing) ? 2 : Number(state !== 'enabled')),
+    severity: ({ state, members }) => (members.some(hasProblem) ? 2 : Number(state !== 'enabled')),
   })
   return table(
     terminal,

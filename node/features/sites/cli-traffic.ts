@@ -74,7 +74,7 @@ export function shareTable(terminal: Terminal, { shares }: SiteSettings, pools: 
   const rows = shares.map(({ pool, percent }) => {
     const { service } = pools.find(({ name }) => name === pool) ?? {}
     const latencies = (['p50Ms', 'p95Ms'] as const).map((key) => latencyText(service?.latency?.[key] ?? -1))
-    return [pool, `${percent}%`, rate(service?.requestsPerSecond ?? 0), errorRateText(terminal, service), ...latencies]
+    return [pool, `${percent}%`, rate(service?.requestsPerSecond ?? 0), errorRateText(service), ...latencies]
   })
   return rows.length === 0
     ? ''

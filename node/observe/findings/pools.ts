@@ -8,7 +8,8 @@ import type { Pool } from '../../config/schema/document.ts'
 import type { ListenerView, MemberView, PoolView, ServiceView } from '../schemas.ts'
 import { type Usage, usageOf } from '../usage/usage.ts'
 import { type Evidence, type Finding, finding } from './finding.ts'
-import { checkServers, failedMembers, hasSameHealth, isBroken, isPoolEmpty, lastToFail, serverOf } from './servers.ts'
+import { isBroken } from './member-state.ts'
+import { checkServers, failedMembers, hasSameHealth, isPoolEmpty, lastToFail, serverOf } from './servers.ts'
 
 /** A service is failing from this share of errors on, unless they are as rare as one or two in five seconds. */
 const failing = { ratio: 0.05, errorsPerSecond: 0.5 }

@@ -7,6 +7,7 @@ import { joinHostPort } from '../../config/values/address.ts'
 import { isUnixAddress } from '../../config/values/unix-address.ts'
 import type { MemberView, PoolView } from '../schemas.ts'
 import { type Finding, finding } from './finding.ts'
+import { isBroken } from './member-state.ts'
 
 /** Results of a check to which no machine has replied. */
 const silence = [
@@ -26,9 +27,6 @@ interface Failure {
   readonly isLast: boolean
   readonly isEmpty: boolean
 }
-
-/** A healthy database standby is `down` too, because it gets no traffic. */
-export const isBroken = ({ health, standby }: MemberView): boolean => health === 'down' && standby !== true
 
 /** The broken members, without the replicas that have only lost their broken primary. */
 export function failedMembers({ members, up }: PoolView): MemberView[] {

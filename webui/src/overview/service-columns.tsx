@@ -4,17 +4,16 @@ import type { ServiceView } from '../../../node/api/contract/types.ts'
 import type { Column } from '../display/DataTable.tsx'
 import { useFormat } from '../display/format.ts'
 import { Rate, Unit } from '../display/Values.tsx'
-import { highErrorRatio } from './severity.ts'
 
 interface Service {
   readonly requestsPerSecond: number
   readonly service?: ServiceView
 }
 
-/** A share of 0 to 1 as a percentage, in red from 1 % on. */
+/** A share of 0 to 1 as a percentage. It has no colour: the findings say whether it is too high. */
 export function ErrorRate({ ratio }: { readonly ratio: number }) {
   return (
-    <span className={ratio >= highErrorRatio ? 'h-status-bad' : ''} data-testid="error-rate">
+    <span data-testid="error-rate">
       <Unit value={useFormat().rate(ratio * 100)} unit="%" />
     </span>
   )

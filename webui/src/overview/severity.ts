@@ -1,25 +1,14 @@
 /** How urgent a row is, for lists that show problems first: 0 is no problem. Pure. */
+import { hasProblem } from '../../../node/observe/findings/member-state.ts'
 import type { CertificateView, MemberView, PoolView } from '../../../node/api/contract/types.ts'
-
-/** From this share of server errors on, an error rate is shown in red. */
-export const highErrorRatio = 0.01
 
 const ranks = { info: 0, warning: 1, critical: 2 } as const
 
 /** Of a finding, or of a pool or listener, to which the server gives that of its worst finding. */
 export const severityOf = (row: Pick<PoolView, 'severity'> | undefined): number => ranks[row?.severity ?? 'info']
 
-/** Standbys, and draining and disabled members, are intended, so they are no problem. */
-export function memberSeverity(
-  member: Pick<MemberView, 'health' | 'slow' | 'standby' | 'failure'> | undefined,
-): number {
-  return (member?.health === 'down' && member.standby !== true) ||
-    member?.health === 'ejected' ||
-    member?.slow === true ||
-    member?.failure !== undefined
-    ? 1
-    : 0
-}
+export const memberSeverity = (member: Parameters<typeof hasProblem>[0] | undefined): number =>
+  Number(member !== undefined && hasProblem(member))
 
 /** The members that count as up, but fail requests or are slow. */
 export function countImpaired(members: readonly MemberView[]): { failing: number; slow: number } {

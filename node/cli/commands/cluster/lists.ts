@@ -93,7 +93,7 @@ function poolTable(terminal: Terminal, pools: readonly PoolView[]): string {
       `${pool.up}/${pool.members.length}${standbyText(terminal, countStandbys(pool.members))}`,
       String(pool.active),
       rate(pool.requestsPerSecond),
-      errorRateText(terminal, pool.service),
+      errorRateText(pool.service),
       pool.maintenance === undefined
         ? paint(terminal, 'red', printable(problemOf(pool))) || paint(terminal, 'green', 'ok')
         : paint(terminal, 'yellow', 'maintenance'),

@@ -1,4 +1,5 @@
 /** `haechi status` and `haechi vip`: cluster status and VIP hand-over. */
+import { hasProblem } from '../../../observe/findings/member-state.ts'
 import type { Command } from 'commander'
 import type {
   ClusterOverview,
@@ -17,7 +18,6 @@ import {
   errorsOf,
   healthText,
   hostPort,
-  isFailing,
   latencyText,
   standbyText,
   noneText,
@@ -153,7 +153,7 @@ function selectRows({ listeners, pools }: ClusterOverview, pager: Pager) {
       noun: 'members',
       rows: pools.flatMap((pool) => pool.members.map((member) => ({ pool, member }))),
       searchText: ({ pool, member }) => memberText(pool, member),
-      severity: ({ pool, member }) => (!isFailing(member) ? 0 : pool.up === 0 ? 2 : 1),
+      severity: ({ pool, member }) => (!hasProblem(member) ? 0 : pool.up === 0 ? 2 : 1),
     }),
     sources: pager.select({
       noun: 'DNS names and sources',
@@ -329,7 +329,7 @@ function serviceTable(terminal: Terminal, listeners: readonly ListenerView[], po
           : `${members.up} of ${members.total}${standbyText(terminal, members.standby)}`,
         rate(requestsPerSecond),
         ...(['2xx', '3xx', '4xx', '5xx'] as const).map((status) => rate(responsesPerSecond[status])),
-        errorRateText(terminal, service),
+        errorRateText(service),
         ...(['p50Ms', 'p95Ms', 'p99Ms'] as const).map((percentile) => latencyText(latency?.[percentile] ?? -1)),
       ],
     ]
