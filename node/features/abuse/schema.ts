@@ -51,10 +51,13 @@ const challenge = FilterField(
       description:
         'Leading zero bits of the SHA-256 hash that a browser must find. Each bit doubles the work. 18 bits take about 260,000 hashes on average.',
     }),
-    clearanceTime: Duration('1h', 'How long a solved challenge is valid.'),
+    clearanceTime: Duration(
+      '1h',
+      'How long a solved challenge is valid. Its cookie, `haechi_clearance`, holds for one client address, on all nodes and all routes of no higher `difficulty`. Clocks may differ by 5 minutes. `haechi run` needs `--secret` to keep it over a restart.',
+    ),
     exempt: Networks('Addresses and prefixes that are never challenged.'),
   },
-  'Makes browsers solve a proof-of-work puzzle before their requests are forwarded. Other clients get 403.',
+  'Makes browsers solve a proof-of-work puzzle before their requests are forwarded. Only GET navigations get the page. Other clients get 403.',
   { level: 5 },
 )
 

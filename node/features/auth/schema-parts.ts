@@ -55,7 +55,11 @@ export const ClaimRules = (description: string) => Type.Array(ClaimRule, { maxIt
 
 const ClaimHeader = Type.Object(
   { claim: ClaimName, header: HeaderName('Name of the request header.') },
-  { ...closed, description: 'A claim that members get as a request header.' },
+  {
+    ...closed,
+    description:
+      'A claim that members get as a request header. Lists are joined with commas, objects are JSON, and an absent claim gives no header. `%`, non-ASCII and control characters, outer spaces and commas in list items are percent-encoded. Above 16 KiB of headers (OIDC: 32 KiB), the user gets 403.',
+  },
 )
 export type ClaimHeader = Static<typeof ClaimHeader>
 

@@ -53,7 +53,10 @@ const JwtProvider = Type.Object(
       ),
     ),
     authority: Authority,
-    jwksRefresh: Duration('10m', 'How often each node fetches the key set.'),
+    jwksRefresh: Duration(
+      '10m',
+      'How often each node fetches the key set. A failure or an unknown `kid` causes another fetch, at most every 10 s.',
+    ),
     jwksMaxStale: Duration('24h', 'How long the last keys stay in use after a refresh was due and has not succeeded.'),
     publicKeys: Type.Array(PublicKey, {
       maxItems: 16,

@@ -50,7 +50,7 @@ const RequestBuffers = Type.Object(
       0,
       tebibyte,
       bufferDefaults.maxDiskBytes,
-      'The total size of the bodies on the disk of one node. At the limit, uploads get 503. A single body above it gets 413. 0: the disk is not used.',
+      'The total size of the bodies on the disk of one node. At the limit, uploads get 503. A single body above it gets 413. A node holds at most 512 files, and refuses uploads after 10 s without progress of the disk. 0: the disk is not used.',
     ),
     minFreeBytes: OptionalField(
       Type.Integer({

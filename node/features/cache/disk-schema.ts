@@ -53,6 +53,6 @@ export const DiskCache = Type.Object(
   {
     ...closed,
     description:
-      'A second tier on disk, which survives restarts and takes large bodies. Removing it, or the last `cache`, deletes the files of a running node. Left out: none.',
+      'A second tier on disk, which survives restarts and takes large bodies. It reserves 1,056 file descriptors, or a quarter of a limit below 4,096. Removing it, or the last `cache`, deletes the files of a running node. Left out: none.',
   },
 )

@@ -52,10 +52,11 @@ export const compressionSchema = {
         zstdLevel: Level('zstd', 9, 3),
         backOff: Type.Boolean({
           default: true,
-          description: 'Whether a busy worker sends responses uncompressed to save CPU.',
+          description:
+            'Whether a busy worker sends responses uncompressed to save CPU. Above 90% load, it compresses for at most 50 of every 200 ms.',
         }),
       },
-      'Compresses responses with zstd, brotli or gzip. A route’s value replaces the listener’s. Left out: off.',
+      'Compresses responses with zstd, brotli or gzip. It adds `Vary: Accept-Encoding`, and removes Content-Length and Accept-Ranges. A worker compresses 128 responses at once, of which 64 may be event streams. A route’s value replaces the listener’s. Left out: off.',
       { level: 5, guard: false },
     ),
   },

@@ -16,7 +16,7 @@ export const ldapFields = {
   servers: Type.Array(Type.String({ pattern: urlPattern, maxLength: 270, description: 'URL of a server.' }), {
     maxItems: 4,
     description:
-      'Replicas of one directory. `ldaps://` uses TLS, and `ldap://` requires StartTLS. The certificate must match the host, and there is no fallback to plain text.',
+      'Replicas of one directory. They are tried in order, and one that fails is tried last for a minute. A wrong password is final, and referrals are not followed. `ldaps://` uses TLS, and `ldap://` requires StartTLS. The certificate must match the host, and there is no fallback to plain text.',
   }),
   type: OneOf(['ldap', 'active-directory'], {
     default: 'ldap',

@@ -92,7 +92,11 @@ const ForwardProvider = Type.Object(
     }),
     ...managedProviderFields,
   },
-  { ...closed, description: 'Asks an authentication service about each request.' },
+  {
+    ...closed,
+    description:
+      'Asks an authentication service about each request. The subrequest has no body. It gets X-Forwarded-Method, -Proto, -Host, -For and -Uri (before any rewrite), and the client’s headers except `X-Forwarded-*`, `X-Original-*`, `If-*`, Range and Accept-Encoding. Set-Cookie of the response reaches the client.',
+  },
 )
 export type ForwardProvider = Static<typeof ForwardProvider>
 
@@ -130,7 +134,7 @@ const OidcProvider = Type.Object(
     ),
     useRefreshTokens: Switch(
       true,
-      'Whether a refresh token from the provider is used to extend the session and to check the user again. Set it to false if several `haechi run` processes serve one host, because they do not coordinate.',
+      'Whether a refresh token from the provider is used to extend the session and to check the user again. A refresh is due after three quarters of the access token’s lifetime. An OAuth error ends the session; after no response within 2 s, it continues until `sessionLifetime`. Set it to false if several `haechi run` processes serve one host, because they do not coordinate.',
       { level: 6 },
     ),
     maxSessionLifetime: OptionalField(

@@ -180,7 +180,10 @@ export const Waf = FilterField(
       default: 1000,
       description: 'A request with more query parameters, form fields and JSON values is treated as an attack.',
     }),
-    inspectionTimeout: Duration('5s', 'Longest time for the inspection of a request, including the queue.'),
+    inspectionTimeout: Duration(
+      '5s',
+      'Longest time for the inspection of a request, including the queue. An engine that uses more CPU time on one request is replaced. While the first engine starts, requests wait up to 20 s longer.',
+    ),
     failurePolicy: OneOf(['closed', 'open'], {
       default: 'closed',
       description:
@@ -218,7 +221,8 @@ const WafEngine = Type.Object(
         minimum: 1024 * 1024,
         maximum: 1024 * 1024 * 1024,
         default: wafEngineDefaults.maxQueuedBytes,
-        description: 'Total size of those requests.',
+        description:
+          'Total size of those requests. Unfinished bodies, and requests in `detect` mode, each get as much again.',
       }),
       { unit: 'bytes' },
     ),

@@ -1,4 +1,4 @@
-/** Changes to rules of the Core Rule Set (3 and 4) that refuse everyday requests. docs/internals/waf.md lists them. */
+/** Changes to rules of the Core Rule Set (3 and 4) that refuse everyday requests. docs/reference/waf.md lists them. */
 import { valueOf, type Rule } from './syntax.ts'
 
 type Condition = NonNullable<Rule['condition']>
