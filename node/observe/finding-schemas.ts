@@ -16,7 +16,9 @@ export const Affected = Type.Object(
     servers: List(Type.String({ description: '`address:port`' })),
     truncated: List(OneOf(['sites', 'listeners', 'pools', 'members', 'servers'])),
   },
-  { description: `At most ${maxListed} objects of each kind. \`truncated\` names the kinds that have more.` },
+  {
+    description: `At most ${maxListed} objects of each kind. \`truncated\` names the kinds that have more. A pool that a map chooses, or a listener’s default pool, names no sites.`,
+  },
 )
 export type Affected = Shape<typeof Affected>
 

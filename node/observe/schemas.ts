@@ -260,7 +260,7 @@ export const MemberView = Type.Object({
     }),
   ),
   healthSinceEpochMs: EpochMs,
-  lastProbe: Type.String(),
+  lastProbe: Type.String({ description: 'Can be older than `health`: by 40 s with 20,000 idle members.' }),
   lastProbeCoded: CodedMessage,
   weightFactor: Type.Optional(
     Type.Number({

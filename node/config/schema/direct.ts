@@ -14,7 +14,7 @@ export const listenerDirectFields = {
         attach: OneOf(['auto', 'xdp', 'tc'], {
           default: 'auto',
           description:
-            'Where the eBPF program runs. xdp: in the network driver. tc: at traffic control ingress, which works with every driver. auto: XDP if the driver supports it, else tc. On veth and vmxnet3, auto means tc and xdp means generic XDP; vmxnet3 drops its XDP program when the MTU changes. All direct listeners share one program, so they must not mix xdp and tc.',
+            'Where the eBPF program runs. xdp: in the network driver. tc: at traffic control ingress, which works with every driver. auto: XDP if the driver supports it, else tc. On veth and vmxnet3, auto means tc and xdp means generic XDP; vmxnet3 drops its XDP program when the MTU changes. All direct listeners share one program, so they must not mix xdp and tc. Some drivers lose packets for a moment when this changes.',
         }),
       },
       {

@@ -64,7 +64,7 @@ export const listenerLayer4Fields = {
   trustedSources: OptionalField(TrustedSources, { appliesTo: streamProtocols }),
   transparent: Switch(
     false,
-    'Transparent mode: members see the client’s address as the source. They must send their responses through Haechi, with a VIP on their network as the gateway. With `haechi run`, the gateway is the host’s address. Only `forward: nat` also keeps the client’s port. Needs CAP_NET_ADMIN.',
+    'Transparent mode: members see the client’s address as the source. They must send their responses through Haechi, with a VIP on their network as the gateway. With `haechi run`, the gateway is the host’s address. Only `forward: nat` also keeps the client’s port. Health checks, mirrored requests, forward authentication and cache refreshes use the node’s address. A missing return path is reported only for a pool with a health check, and for UDP only with `udpResponses` on a proxied listener. Needs CAP_NET_ADMIN.',
     { level: 5 },
   ),
   udpTimeout: annotated(
