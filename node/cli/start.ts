@@ -95,7 +95,7 @@ export function addRunCommands(program: Command, context: CommandContext): void 
     .option('--svid <directory>', 'a rotating SPIFFE SVID, used as the certificate svid and the authority svid-bundle')
     .option(
       '--files <directory>',
-      'the files that the configuration names: NAME.mmdb, NAME.mmdb.gz, NAME.tar.gz, NAME.conf',
+      'the files that the configuration names: NAME.mmdb, .mmdb.gz, .tar, .tar.gz, .tgz, .zip or .conf; a ZIP file is skipped if another file has its name',
     )
     .option('--checks <directory>', 'programs that health checks of type script may run')
     .option(

@@ -49,7 +49,9 @@ export function addBanCommands(program: Command, context: CommandContext): void 
 
   bans
     .command('add')
-    .description('ban a client on all nodes; turns manual bans on if no listener, or not the named one, has them')
+    .description(
+      'ban a client on all nodes; turns manual bans on if no listener, or not the named one, has them; a disabled ban setting then loses its thresholds',
+    )
     .argument('<client>', clientHelp)
     .option('--duration <duration>', 'how long, from 1s to 168h', '1h')
     .option('--listener <name>', listenerHelp)

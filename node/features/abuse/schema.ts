@@ -57,7 +57,7 @@ const challenge = FilterField(
     ),
     exempt: Networks('Addresses and prefixes that are never challenged.'),
   },
-  'Makes browsers solve a proof-of-work puzzle before their requests are forwarded. Only GET navigations get the page. Other clients get 403.',
+  'Makes browsers solve a proof-of-work puzzle before their requests are forwarded. Only GET navigations get the page, which is in English or Korean and has its own Content-Security-Policy. Other clients get 403.',
   { level: 5 },
 )
 

@@ -85,7 +85,7 @@ const cache = FilterField(
     ),
     lockTimeout: Duration(
       '5s',
-      'The longest that concurrent misses wait for the first one before they go to a member themselves. A request that may be a long poll waits a quarter of it, or a tenth with a cookie or credentials, unless 64 are waiting. Event streams never wait. `0s`: they do not wait.',
+      'The longest that concurrent misses wait for the first one before they go to a member themselves. A request that may be a long poll waits a quarter of it, or a tenth with a cookie or credentials, unless 64 are waiting. Event streams never wait. Nor do requests for a key whose response was uncacheable within the last hour. At most half of `clientIdleTimeout` applies. `0s`: they do not wait.',
     ),
     allowAuthenticated: Type.Boolean({
       default: false,
@@ -123,7 +123,7 @@ const CacheStore = Type.Object(
         minimum: 0,
         maximum: 10_000,
         description:
-          'Cache warming: each node fetches this many of the public objects that the other nodes serve most often. Each `Vary` variant counts. Of a client’s headers, only Accept, Accept-Encoding, Accept-Language, Origin, User-Agent, Save-Data, X-Requested-With, `Sec-CH-*` and `Sec-Fetch-*` are repeated, if `Vary` or the key names them. Left out: 0, which is off.',
+          'Cache warming: each node fetches this many of the public objects that the other nodes serve most often. Each `Vary` variant counts. Of a client’s headers, only Accept, Accept-Encoding, Accept-Language, Origin, User-Agent, Save-Data, X-Requested-With, `Sec-CH-*` and `Sec-Fetch-*` are repeated, if `Vary` or the key names them. `setRequest` headers are omitted if they use variables other than `$host`, `$http_host`, `$scheme`, `$port`, `$server_ip`, `$path` and `$client_ip`. A failed fetch is retried after a minute. Left out: 0, which is off.',
       }),
       { implied: 0, level: 6 },
     ),

@@ -115,7 +115,8 @@ const OidcProvider = Type.Object(
     scopes: Type.Array(Type.String({ pattern: scopePattern, maxLength: 255, description: 'A scope.' }), {
       maxItems: 32,
       default: ['openid', 'profile', 'email'],
-      description: 'Requested scopes. `openid` is always requested.',
+      description:
+        'Requested scopes. `openid` is always requested. Haechi does not send `prompt=consent`, which some providers require for `offline_access`.',
     }),
     callbackPath: OwnPath(
       '/.haechi/callback',
@@ -134,7 +135,7 @@ const OidcProvider = Type.Object(
     ),
     useRefreshTokens: Switch(
       true,
-      'Whether a refresh token from the provider is used to extend the session and to check the user again. A refresh is due after three quarters of the access token’s lifetime. An OAuth error ends the session; after no response within 2 s, it continues until `sessionLifetime`. Set it to false if several `haechi run` processes serve one host, because they do not coordinate.',
+      'Whether a refresh token from the provider is used to extend the session and to check the user again. A refresh is due after three quarters of the access token’s lifetime (5 minutes if it states none), or of `sessionLifetime` if that is shorter. The response with the new cookie gets `Cache-Control: private`. An OAuth error ends the session; after no response within 2 s, it continues until `sessionLifetime`. Set it to false if several `haechi run` processes serve one host, because they do not coordinate.',
       { level: 6 },
     ),
     maxSessionLifetime: OptionalField(

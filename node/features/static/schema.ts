@@ -22,7 +22,7 @@ const MimeType = ClosedObject({
 const StaticFiles = Type.Object(
   {
     directory: Path(
-      'The root directory, on each node. Only administrators can set it. The same holds for its `dotFiles`, and for renaming or removing its route.',
+      'The root directory, on each node. Only administrators can set it. The same holds for its `dotFiles`, and for renaming or removing its route. A file that is not held in memory, such as one above 2 MiB, has a different ETag on each node. Names match in composed and decomposed Unicode form.',
     ),
     archive: Type.Optional(
       Type.String({
@@ -41,7 +41,7 @@ const StaticFiles = Type.Object(
       Type.Array(Type.String({ pattern: candidatePattern, minLength: 1, maxLength: 1024 }), {
         maxItems: 8,
         description:
-          'The paths to look for, in order, such as `$path.html`. `$path` is the path after `rewrite`, and `$path/` is a directory. Left out: `$path`, then `$path/`.',
+          'The paths to look for, in order, such as `$path.html`. `$path` is the path after `rewrite`, and `$path/` is a directory. An entry such as `/cache$path` gets 403 for a file that another route guards, unless that guard covers all of `/cache`. Left out: `$path`, then `$path/`.',
       }),
     ),
     fallback: Path('The file to serve when none is found, such as `/index.html`.'),

@@ -133,7 +133,7 @@ export const Waf = FilterField(
     mode: OneOf(['detect', 'block'], {
       default: 'block',
       description:
-        '`block`: an attack gets 403. `detect`: it is recorded, and no request is refused. The console starts a new WAF in `detect`.',
+        '`block`: an attack gets 403, and request trailers are removed, because the rules do not see them. `detect`: it is recorded, and no request is refused. The console starts a new WAF in `detect`.',
     }),
     ruleSet: Type.Optional(
       Type.String({
@@ -206,7 +206,7 @@ const WafEngine = Type.Object(
     screen: OptionalField(
       Type.Boolean({
         description:
-          'Whether requests that no rule can match skip ModSecurity. Verdicts stay the same. Left out: true.',
+          'Whether requests that no rule can match skip ModSecurity. Verdicts stay the same. Multipart, XML, bodies above 128 KiB and unusual encodings always get the full inspection. ModSecurity rechecks a sample. If it disagrees, which is a bug to report, the node raises `node-degraded` and turns the screen off until the rules or this field change, or it restarts. Left out: true.',
       }),
       { implied: true, level: 7 },
     ),

@@ -68,7 +68,8 @@ export function watchRoutes(app: FastifyInstance, { context }: RouteOptions): vo
       needsQuorum: true,
       grant: changeRights,
       summary: 'Keep a watched revision',
-      description: 'Also ends its guard. It can be repeated, but fails with 404 if the watch has ended in another way.',
+      description:
+        'Also ends its guard. Only an administrator can confirm a change to administrator-only settings. The request can be repeated, but fails with 404 if the watch has ended in another way.',
       params: RevisionParameter,
       response: { 200: WatchView },
     },

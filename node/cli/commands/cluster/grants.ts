@@ -39,7 +39,7 @@ export function addGrantCommands(program: Command, context: CommandContext): voi
     .option('--pool <pool...>', 'pools, for the rights members and maintenance', commaSeparated)
     .option('--user <name...>', 'users who get the rights', commaSeparated)
     .option('--group <group...>', 'groups of the directory or the identity provider; for LDAP, the DN')
-    .option('--api-token <owner/name...>', 'API tokens that get the rights', commaSeparated)
+    .option('--api-token <owner/name...>', 'API tokens with the viewer role that get the rights', commaSeparated)
     .action(async (name: string, options: SetOptions, command: Command) => {
       const { right: rights, site: sites, pool: pools, user: users, group: groups, apiToken: tokens } = options
       const body = { rights, sites, pools, users, groups, tokens }

@@ -50,7 +50,7 @@ export function addScheduleCommands(program: Command, context: CommandContext): 
     .requiredOption('-f, --file <file>', 'YAML or JSON, based on the active configuration; - for standard input')
     .requiredOption(
       '--at <time>',
-      '02:00 (next occurrence), "2026-12-20 02:00" (both local time), or 2026-12-20T02:00:00Z',
+      '02:00 (next occurrence), "2026-12-20 02:00" (both local time), or 2026-12-20T02:00:00Z; the leader’s clock decides',
       (text: string) => parseTime(text, new Date()),
     )
     .option('-m, --comment <text>', 'comment stored with the revision', '')

@@ -164,7 +164,9 @@ export function addWatchCommands(
 
   config
     .command('dismiss')
-    .description('end the alarm of a change that was rolled back, or could not be')
+    .description(
+      'end the alarm of a change that was rolled back, or could not be; after a rollback, the author’s next watched change does so too',
+    )
     .argument('<revision>', 'as shown by haechi config watches', parseRevision)
     .action(async (revision: number, _options: unknown, command: Command) => {
       const watch = await context.call<WatchView>(command, 'POST', `/config/watches/${revision}/dismiss`)

@@ -22,7 +22,9 @@ export const providerSchema: SchemaNode = {
 }
 
 const routeOrder = {
-  after: texts('Names of routes that must be evaluated before this one. They must exist.'),
+  after: texts(
+    'Names of routes that must be evaluated before this one. They must exist. Refer to them by expression, so that Terraform creates them first and destroys them last.',
+  ),
   before: texts('Names of routes that must be evaluated after this one, if they exist.'),
 }
 
