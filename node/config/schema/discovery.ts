@@ -50,7 +50,7 @@ export const DiscoverySource = Type.Object(
     name: Name,
     type: OneOf(['consul', 'kubernetes', 'registration'], {
       description:
-        'consul: the instances of a Consul service. kubernetes: the EndpointSlices of a Service. registration: servers register themselves through the API.',
+        'consul: the instances of a Consul service. kubernetes: the EndpointSlices of a Service. registration: servers register themselves through the API. Removing such a source deletes its registrations.',
     }),
     connection: StoreName('consul, kubernetes: name of the connection in `discovery`. Required.'),
     service: Type.Optional(Text('consul, kubernetes: name of the service. Required.')),

@@ -97,7 +97,8 @@ export const Override = Type.Object(
     name: Type.String({
       pattern: discoveredNamePattern,
       maxLength: 63,
-      description: 'Name of the discovered member, as `haechi status` shows it.',
+      description:
+        'Name of the discovered member, as `haechi status` shows it. A hash replaces the address in a name that would exceed 63 characters.',
     }),
     state: OneOf(['drain', 'disabled'], { description: 'Administrative state of the discovered member.' }),
     ...drainDeadlineFields,

@@ -159,14 +159,14 @@ export const poolHttpFields = {
   connectionReuse: OptionalField(
     OneOf(['safe', 'retryable', 'always', 'never'], {
       description:
-        'http: which requests may use an idle connection to a member. safe: all, except a request that cannot be retried (such as POST) and is the first on its client connection. retryable: only requests that can be retried. always: all. A request that cannot be retried then gets 502 `member-closed` if the member has just closed the connection. never: none. Left out: safe.',
+        'http: which requests may use an idle connection to a member. safe: all, except a request that cannot be retried (such as POST) and is the first on its client connection. retryable: only requests that can be retried. always: all. A request that cannot be retried then gets 502 `member-closed` if the member has just closed the connection. never: none. For HTTP/2 members, only never has an effect. Connections with NTLM or Negotiate are exempt. Left out: safe.',
     }),
     { implied: 'safe' },
   ),
   abortOnClose: OptionalField(
     Type.Boolean({
       description:
-        'http: true aborts a request when its HTTP/1.x client closes or half-closes: in the queue, at the member, or during the response. false serves clients that half-close, and notices a close only when a write fails or a timeout passes. Left out: false.',
+        'http: true aborts a request when its HTTP/1.x client closes or half-closes: in the queue, at the member, or during the response. false serves clients that half-close, and notices a close only when a write fails or a timeout passes. Even then, a close after about 0.5 s prevents retries, and drops a request that waits for a filter. Left out: false.',
     }),
     { implied: false, level: 8 },
   ),

@@ -109,7 +109,7 @@ export const Persistence = Type.Object(
       Type.String({
         ...Name,
         description:
-          'app-cookie, source, header, rdp-cookie: pools with the same group name keep a client on the same server, which they identify by its address. They need the same type, ttl, maxEntries and ipv6PrefixLength. Left out: the pool has its own entries.',
+          'app-cookie, source, header, rdp-cookie: pools with the same group name keep a client on the same server, which they identify by its address, and also by name if members of a pool share that address. They need the same type, ttl, maxEntries and ipv6PrefixLength. Left out: the pool has its own entries.',
       }),
       { level: 7 },
     ),
@@ -118,7 +118,7 @@ export const Persistence = Type.Object(
   {
     ...closed,
     description:
-      'Session persistence (sticky sessions): keeps a client on one member. If that member is down or disabled, the client moves to another member and stays there. Left out: no persistence.',
+      'Session persistence (sticky sessions): keeps a client on one member. If that member is down or disabled, the client moves to another member and stays there. On an active-active VIP, source, header and rdp-cookie place new clients by a weighted hash of their key, so that nodes agree. That overrides any `balance` but hash and first-available, for all listeners of the pool and its group. Left out: no persistence.',
   },
 )
 export type Persistence = Static<typeof Persistence>

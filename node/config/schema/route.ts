@@ -87,13 +87,17 @@ const Mirror = Type.Object(
   {
     ...closed,
     description:
-      'Mirrors a percentage of requests to another pool, without affecting the client. A copy has the same headers, and is sent once the original has a connection slot. Its failures affect only the health of the mirror’s members, and its PROXY header has no client address. Mirroring is skipped for upgrades, beyond 64 copies in flight per worker, and while the pool is in maintenance, is full or has an open circuit.',
+      'Mirrors a percentage of requests to another pool, without affecting the client. A copy has the same headers, and is sent once the original has a connection slot. Its failures affect only the health of the mirror’s members, and its PROXY header has no client address. Mirroring is skipped for upgrades, NTLM and Negotiate, beyond 64 copies in flight per worker, and while the pool is in maintenance, is full or has an open circuit. A copy is aborted if its client leaves. Its response body is read beyond 2 s only while the original continues and at most 32 copies are in flight.',
   },
 )
 
 const Rewrite = Type.Object(
   {
-    prefix: Type.Optional(CleanPath('Replaces the matched prefix from `paths`.')),
+    prefix: Type.Optional(
+      CleanPath(
+        'Replaces the matched prefix from `paths`. On a route that admits all clients, the new path is refused if another route restricts it on the same pool or static root. A guard on the whole new prefix is not enforced.',
+      ),
+    ),
     regex: Type.Optional(Regex('The first match in the path (without the query string) is replaced by `replacement`.')),
     replacement: Type.Optional(
       Type.String({
@@ -263,7 +267,7 @@ export const listenerRouteFields = {
   normalizePath: OptionalField(
     OneOf(['match', 'forward', 'off'], {
       description:
-        'http: normalization of ambiguous paths. `match` (the default): routes match the canonical path (`%41` as `A`, `%3A` as `:`, `//` as `/`; `/a` also matches `/a;x` and `/a%2Fx`), and members receive the original path; if routes match on paths, a path with a `.` or `..` segment gets 400. `forward`: members receive the normalized path, with `.` and `..` resolved. `off`: routes match the original path. Use `off` only if members make no decisions by path.',
+        'http: normalization of ambiguous paths. `match` (the default): routes match the canonical path (`%41` as `A`, `%3A` as `:`, `//` as `/`; `/a` also matches `/a;x` and `/a%2Fx`), and members receive the original path; if routes match on paths, a path with a `.` or `..` segment gets 400. So do `%u0061`, nested escapes, and a path that a server could read as one whose guards it would skip. `forward`: members receive the normalized path, with `.` and `..` resolved. `off`: routes match the original path. Use `off` only if members make no decisions by path.',
     }),
     { appliesTo: httpProtocols, implied: 'match' },
   ),

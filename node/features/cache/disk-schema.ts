@@ -14,7 +14,14 @@ const Bytes = (minimum: number, maximum: number, description: string) => Type.In
 
 export const DiskCache = Type.Object(
   {
-    maxBytes: annotated(Bytes(16 * mebibyte, maxDiskBytes, 'The size of the files on each node.'), { unit: 'bytes' }),
+    maxBytes: annotated(
+      Bytes(
+        16 * mebibyte,
+        maxDiskBytes,
+        'The size of the files on each node. Eviction removes about 1/128 of it at a time, oldest first, and spares busy files once.',
+      ),
+      { unit: 'bytes' },
+    ),
     maxObjectBytes: OptionalField(
       Bytes(1, maxDiskBytes, 'The largest body on disk; at most a quarter of `maxBytes`. Left out: that quarter.'),
       { unit: 'bytes' },

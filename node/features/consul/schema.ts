@@ -13,7 +13,7 @@ export const ConsulConnection = Type.Object(
     datacenter: Type.Optional(Text('Datacenter to query. Left out: that of the agent.')),
     identity: OptionalField(
       Text(
-        'For sources with `connect`: the service name that Haechi has in the mesh, and that intentions refer to. It needs no registration in the catalog. For a second identity, add a second connection. Left out: haechi.',
+        'For sources with `connect`: the service name that Haechi has in the mesh, and that intentions refer to. It needs no registration in the catalog. For a second identity, add a second connection. After a change, the previous certificate is used until Consul issues the new one. Left out: haechi.',
       ),
       { implied: defaultIdentity, level: 6 },
     ),

@@ -50,7 +50,10 @@ export function addKubernetesCommands(program: Command, context: CommandContext)
     .description(
       `report what would be served, changed (exit code ${exit.different}) or blocked (${exit.changeFailed}); changes nothing`,
     )
-    .argument('[paths...]', 'files and folders of manifests; - for standard input')
+    .argument(
+      '[paths...]',
+      'files and folders of manifests, including the Services and Secrets that they name; - for standard input',
+    )
     .option('--live', 'read the cluster of the kubeconfig instead; implied by --kubeconfig and --context')
     .option('--class <names>', 'only objects that now have one of these comma-separated classes; none: without a class')
     .option('-n, --namespace <name>', 'namespace of manifests that name none')

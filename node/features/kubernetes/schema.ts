@@ -97,7 +97,7 @@ const ControllerAcme = Type.Object(
   {
     ...closed,
     description:
-      'Orders certificates for TLS hosts without a Secret. Remove it before its ACME account. Left out: none are ordered.',
+      'Orders certificates, named `k8s-acme-…`, for TLS hosts whose Secret is missing or was never valid. The namespace must serve the host. A Secret that does not cover its host only causes a warning. Remove it before its ACME account. Left out: none are ordered.',
   },
 )
 
@@ -141,7 +141,7 @@ export const KubernetesController = Type.Object(
     members: Type.Union([Type.Literal('pods'), Type.Literal('node-ports')], {
       default: 'pods',
       description:
-        'pods: traffic goes to pod addresses, which requires routes to the pod network. node-ports: it goes to the node port of the Service on every Kubernetes node, except those being deleted or labelled `node.kubernetes.io/exclude-from-external-load-balancers`. Health checks then select the nodes, so traffic survives a lost control plane; only unchecked UDP ports follow `Ready`.',
+        'pods: traffic goes to pod addresses, which requires routes to the pod network. node-ports: it goes to the node port of the Service on the `InternalIP` of every Kubernetes node, except those being deleted, tainted `ToBeDeletedByClusterAutoscaler` or labelled `node.kubernetes.io/exclude-from-external-load-balancers`. Health checks then select the nodes, so traffic survives a lost control plane; only unchecked UDP ports follow `Ready`. With `externalTrafficPolicy: Local`, the check asks `healthCheckNodePort`. The backends of Ingresses need node ports too, affinity selects a node instead of a pod, and a change of nodes creates a revision.',
     }),
     namedPools: Level6(
       Type.Array(NamedPool, {

@@ -8,7 +8,7 @@ const spiffe = FilterField(
   {
     allow: Type.Optional(
       SpiffeIds(
-        'The admitted clients, all of one trust domain: a SPIFFE id, `spiffe://DOMAIN/PATH/*` for the ids below a path, or `spiffe://DOMAIN`. Required unless `enabled` is false.',
+        'The admitted clients, all of one trust domain: a SPIFFE id, `spiffe://DOMAIN/PATH/*` for the ids below a path, or `spiffe://DOMAIN`. Required unless `enabled` is false. A change applies to the next request or TCP session.',
       ),
     ),
     header: Type.Optional(
@@ -17,7 +17,7 @@ const spiffe = FilterField(
       ),
     ),
   },
-  'Admits clients by the SPIFFE id of their certificate. It needs `tls.clientAuth`, or a route’s `access.clientAuthority`. A client without a certificate is always refused. On one listener, each authority serves one trust domain. Left out: all, or for a route the setting of the listener.',
+  'Admits clients by the SPIFFE id of their certificate. It needs `tls.clientAuth`, or a route’s `access.clientAuthority`. A client without a certificate is always refused. On one listener, each authority serves one trust domain: its roots for other domains are not trusted, even on routes without `spiffe`. Left out: all, or for a route the setting of the listener.',
   { level: 6 },
 )
 

@@ -43,6 +43,7 @@ export function readServer(line: Line, defaults: readonly Word[], context: Conte
   if (place.port !== undefined && isHostName(place.address) && start === 2) {
     draft.note('differs', line, haproxyMessages.dnsMembers())
   }
+  // A template over `.service.consul` also stays a DNS name: the file has neither Consul's API URL nor a token.
   if (start === 3) {
     draft.note('differs', line, haproxyMessages.dnsTemplateMembers())
   }

@@ -137,6 +137,7 @@ async function create(request: Creation, reply: FastifyReply, context: NodeConte
   const sealer = sealerOf(context.directory)
   if (sealer === undefined) return problem(reply, 'not-ready', apiMessages.noClusterKey())
   const state = context.state()
+  // Replacing it would discard the key that the CA is signing.
   if (pendingRequest(state, name) !== undefined)
     return problem(reply, 'in-use', certificatesMessages.requestPending({ name }))
   if (pendingRequests(state).length >= maxPending)

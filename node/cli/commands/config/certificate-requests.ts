@@ -19,7 +19,7 @@ export function addSigningRequestCommands(certificate: Command, context: Command
   request
     .command('create')
     .description(
-      'generate a key and print its signing request; a stored certificate of this name supplies the defaults',
+      'generate a key and print its signing request; a stored certificate of this name supplies the defaults, which an empty value removes',
     )
     .argument('<name>', 'name of the new certificate, or of the one to renew')
     .argument('[hosts...]', 'host names, wildcards and IP addresses')

@@ -176,7 +176,7 @@ export const HealthCheck = Type.Object(
       { appliesTo: httpChecks },
     ),
     maxLatency: optionalDuration(
-      'Maximum response (or connect) time. A slower check fails even if the response is valid. Left out: only `timeout` counts.',
+      'Maximum response (or connect) time. A slower check fails even if the response is valid. Keep it and `timeout` well above 30ms, which each pause of a busy node can add. Left out: only `timeout` counts.',
     ),
     verify: OptionalField(
       Type.Boolean({
@@ -215,7 +215,7 @@ export const HealthCheck = Type.Object(
         pattern: scriptPattern,
         maxLength: 63,
         description:
-          'script: name of a program in the checks directory (`checks` in the data directory, or `--checks`). It gets address and port as arguments; exit code 0 is healthy. At most 8 run at once, without a shell and in a clean environment.',
+          'script: name of a program in the checks directory (`checks` in the data directory, or `--checks`). It gets address and port as arguments; exit code 0 is healthy. At most 8 run at once, without a shell and in a clean environment. Waiting for a turn does not count towards `timeout`. Its process group is killed when it exits or times out.',
       }),
       { appliesTo: ['script'] },
     ),
@@ -313,7 +313,7 @@ export const PassiveHealth = Type.Object(
   {
     ...closed,
     description:
-      'Passive health checks: members that fail live traffic are ejected temporarily. Left out: only the active check counts.',
+      'Passive health checks: members that fail live traffic are ejected temporarily. A passed active check does not end an ejection. Clients that leave or stall, and shortages on the node, do not count. Left out: only the active check counts.',
   },
 )
 export type PassiveHealth = Static<typeof PassiveHealth>
@@ -417,11 +417,11 @@ export const poolHealthFields = {
     'Time over which a member’s weight ramps up from one eighth to its full value after it comes up. After a node starts, members whose first result is up skip it. Refused with first-available and single-active. Left out: the full weight applies immediately.',
   ),
   drainTimeout: optionalDuration(
-    'How long a draining member keeps its existing connections before they are closed. Requests that still await a response then get 503 `member-drained`, and partial responses and tunnels are aborted. Also applies to disabled and removed members. Pooled connections are closed at once. Left out or 0s: no limit.',
+    'How long a draining member keeps its existing connections before they are closed. Requests that still await a response then get 503 `member-drained`, and partial responses and tunnels are aborted. Also applies to disabled and removed members, except that a single-active pool closes the connections of a removed member at once. Pooled connections are closed at once. Left out or 0s: no limit.',
   ),
   closeOnDown: Switch(
     false,
-    'Whether the open connections of a member are closed when its health check marks it down. Ejected and draining members keep theirs. Cannot be combined with `panicThreshold` or `forward: nat`.',
+    'Whether the open connections of a member are closed when its health check marks it down. Ejected and draining members keep theirs. Its UDP sessions always end. Cannot be combined with `panicThreshold` or `forward: nat`.',
     { level: 5 },
   ),
   circuitBreaker: Type.Optional(CircuitBreaker),
