@@ -46,6 +46,8 @@ test('the table of size limits has the values of the code', (t) => {
     'stored certificates': stateLimits.certificates,
     'one stored certificate': stateLimits.certificateBytes,
     'all stored certificates': stateLimits.certificatesBytes,
+    'previous certificate versions; the oldest are dropped': stateLimits.replacedCertificatesBytes,
+    'unused join tokens': stateLimits.tokens,
     'ACME certificates': maxItems('/acme/certificates'),
     'rate limits': limitsOfLimits.rateLimits,
     '`ban` and `challenge` settings together': maxAbuseSettings,

@@ -20,6 +20,14 @@ test('the operator’s pages have at most 75,000 words', (t) => {
   t.true(words <= 75_000, `they have ${words}`)
 })
 
+test('the English pages that are not generated have at most 135,000 words', (t) => {
+  const written = pages.filter(
+    (page) => !/^reference\/(cli|configuration|errors|findings|metrics)\.md$|\.ko\.md$/.test(page),
+  )
+  const words = wordCount(written.map(readPage).join('\n'))
+  t.true(words <= 135_000, `they have ${words}`)
+})
+
 test('each task page shows an example within its first 150 words', (t) => {
   const late = operatorPages.filter((page) => !lookupPages.test(page) && wordsBeforeExample(readPage(page)) > 150)
   t.deepEqual(late, [])
