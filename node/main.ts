@@ -2,15 +2,12 @@
  * Wiring of the child process; `child/README.md` describes the parts. The child owns no durable state: after a start
  * the heart replays snapshot and log to it. When the link to the heart closes, it closes the fence and exits.
  */
-import { closeSync } from 'node:fs'
 import { flushCompileCache } from 'node:module'
 import { Socket } from 'node:net'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import { parseArgs } from 'node:util'
-import { loadIdentity } from '../consensus/identity/identity.ts'
-import { holdFiles } from '../consensus/storage/held-files.ts'
 import { closeFenceNow } from '../vip/fence/close.ts'
 import { LeaseMap } from '../vip/fence/lease-map.ts'
 import { loadMailer } from './operations/alarms/mail.ts'
@@ -50,6 +47,9 @@ import { setStorageStalled } from './base/threads/storage-flag.ts'
 import { lockCode } from './state/disk-stalls/locked-code.ts'
 import { NodeUpdates } from './operations/updates/node.ts'
 import { runningDocument } from './state/passive.ts'
+import { openDataDirectory } from './child/data-directory.ts'
+import { endStartup } from './base/disk/startup.ts'
+import { closeDescriptor } from './base/disk/kernel-files.ts'
 
 configureHeap()
 
@@ -63,10 +63,9 @@ const leaseMap = values['lease-map'] === undefined ? undefined : new LeaseMap(Nu
 const startedEpochMs = Date.now()
 const recentLog = new RecentLog(join(directory, 'node.log'))
 const log = createLog('node', { also: recentLog.add })
-const identity = loadIdentity(directory)
+const identity = openDataDirectory(directory)
 const nodeId = identity.id
 const apiAddress = values.api ?? identity.apiAddress
-holdFiles(directory, ['ca.pem', 'ca.key', 'node.pem', 'node.key'])
 const node = { directory, identity, log }
 
 let stopping = false
@@ -290,7 +289,8 @@ for (const signal of ['SIGTERM', 'SIGINT', 'SIGHUP']) process.on(signal, () => u
 setInterval(() => send({ type: 'alive' }), aliveEveryMs)
 send({ type: 'alive' })
 await plane.start()
-if (sentinel !== undefined) closeSync(sentinel)
+endStartup(log)
+if (sentinel !== undefined) closeDescriptor(sentinel)
 setInterval(() => void everySecond(), reportEveryMs)
 void monitoring.history.open(Date.now())
 void loadMailer()

@@ -64,12 +64,12 @@ const rules = [
     to: { path: '^(node|consensus|vip|webui|cluster-tests)/', pathNot: '^node/base/(hpack|bytes)/' },
   },
   {
-    name: 'node/traffic/proxy imports bytes, config, fair-queue, features, health, hpack, http2, native, sessions, slices, threads, x509 and observe only',
+    name: 'node/traffic/proxy imports bytes, config, disk, fair-queue, features, health, hpack, http2, native, sessions, slices, threads, x509 and observe only',
     from: { path: '^node/traffic/proxy/' },
     to: {
       path: '^(node|consensus|vip|webui|cluster-tests)/',
       pathNot:
-        '^node/(traffic/(proxy|health)|base/(bytes|fair-queue|hpack|http2|native|slices|threads|x509)|config|features|state/sessions|observe)/',
+        '^node/(traffic/(proxy|health)|base/(bytes|disk|fair-queue|hpack|http2|native|slices|threads|x509)|config|features|state/sessions|observe)/',
     },
   },
   {

@@ -1,17 +1,17 @@
 /** The web console: its built files, and index.html for every address that the console itself routes. */
-import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import fastifyStatic from '@fastify/static'
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
 import { apiMessages } from '../../messages/en/api.ts'
 import { problem } from './contract/problems.ts'
+import { disk, waitingDisk } from '../base/disk/disk.ts'
 
 /**
  * Serves the console's files. For an unknown path, a browser's navigation gets index.html and other requests get 404.
  */
 export async function addConsole(app: FastifyInstance, directory: string): Promise<void> {
   const index = join(directory, 'index.html')
-  const built = existsSync(index)
+  const built = await waitingDisk.exists(index)
   if (built) {
     await app.register(fastifyStatic, {
       root: directory,
@@ -22,7 +22,7 @@ export async function addConsole(app: FastifyInstance, directory: string): Promi
     })
     // These files have a content hash in their names and compressed copies. Other files may change in place.
     const assets = join(directory, 'assets')
-    if (existsSync(assets)) {
+    if (await waitingDisk.exists(assets)) {
       await app.register(fastifyStatic, {
         root: assets,
         prefix: '/assets/',
@@ -44,6 +44,18 @@ export async function addConsole(app: FastifyInstance, directory: string): Promi
       .send(
         '<!doctype html><title>Haechi</title><h1>Haechi</h1><p>The console has not been built. Run <code>npx vite build webui</code> and start the node again.</p>',
       )
+  })
+}
+
+/**
+ * `@fastify/static` reads the disk itself, for wildcard routes and for the console's own addresses. This refuses those
+ * requests on a stalled disk. The files are usually in the page cache, and the console is wanted most in an incident.
+ */
+export function addFileCheck(app: FastifyInstance, directory: string): void {
+  app.addHook('preHandler', async (request) => {
+    const { url } = request.routeOptions
+    if (url === undefined ? !request.url.startsWith('/api') : url.endsWith('*'))
+      await disk.probe(join(directory, 'index.html'))
   })
 }
 

@@ -3,9 +3,7 @@
  * socket, for whoever owns the machine. See README.md.
  */
 import { X509Certificate } from 'node:crypto'
-import { chmodSync, lstatSync, mkdirSync, unlinkSync } from 'node:fs'
 import { connect } from 'node:net'
-import { lstat } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import { createSecureContext, type SecureContext, Server as TlsServer } from 'node:tls'
 import fastifyCookie from '@fastify/cookie'
@@ -46,12 +44,11 @@ import { configRoutes } from './routes/config/config.ts'
 import { externalRefusal } from './auth/external-accounts.ts'
 import { limitConnections } from './core/connections.ts'
 import { markConsoleSocket } from './core/console-mark.ts'
-import { addConsole, notFound } from './console.ts'
+import { addConsole, addFileCheck, notFound } from './console.ts'
 import type { ApiListenOptions, NodeContext } from './core/context.ts'
 import { drillRoutes } from './routes/cluster/drills.ts'
 import { type EventLimits, eventLimits, eventRoutes } from './live/events.ts'
 import { addQuorumGate } from './core/quorum-gate.ts'
-import { addDiskGate } from './core/disk-gate.ts'
 import { actorName, addGuard } from './auth/guard.ts'
 import { handOverRoutes } from './routes/cluster/hand-over.ts'
 import { historyRoutes } from './routes/cluster/history.ts'
@@ -94,6 +91,8 @@ import { grantRoutes } from './routes/users/grants.ts'
 import { userRoutes } from './routes/users/users.ts'
 import { managerRoutes } from './routes/config/managers.ts'
 import { addMasking } from './core/masking.ts'
+import { waitingDisk } from '../base/disk/disk.ts'
+import { ifPresent } from '../../consensus/storage/durable-file.ts'
 
 export interface Api {
   /** Where the API and the console are, such as `https://192.0.2.1:8443`. */
@@ -252,7 +251,7 @@ export async function build(
     })
   }
   await app.register(fastifyWebsocket, { options: { maxPayload: 1024, clientTracking: true } })
-  addDiskGate(app, options.context.directory, listen.consoleDirectory)
+  addFileCheck(app, listen.consoleDirectory)
   if (!options.local) await addDocument(app, options.context.version)
   await addScope(app, '', async (guarded) => {
     addGuard(guarded, options)
@@ -573,7 +572,7 @@ async function listenOnSocket(app: FastifyInstance, socketPath: string, mode: nu
       `the path of the unix socket is too long (${Buffer.byteLength(path)} bytes, at most ${maxSocketPathBytes}): ${path}`,
     )
   }
-  mkdirSync(dirname(path), { recursive: true, mode: 0o700 })
+  await waitingDisk.mkdir(dirname(path), { recursive: true, mode: 0o700 })
   await removeStaleSocket(path)
   // Set the umask, so that other users cannot connect between the socket's creation and a chmod.
   const before = process.umask(0o777 & ~mode)
@@ -586,7 +585,7 @@ async function listenOnSocket(app: FastifyInstance, socketPath: string, mode: nu
     app.server.once('listening', listening)
     app.server.once('error', failed)
   })
-  chmodSync(path, mode)
+  await waitingDisk.chmod(path, mode)
 }
 
 /** Listens again if the socket's file is deleted, which would lock the CLI out. Returns a function that ends this. */
@@ -611,14 +610,14 @@ function keepSocket(app: FastifyInstance, path: string, mode: number, log: Log):
 }
 
 const isMissing = (path: string): Promise<boolean> =>
-  lstat(path).then(
+  waitingDisk.lstat(path).then(
     () => false,
     ({ code }: NodeJS.ErrnoException) => code === 'ENOENT',
   )
 
 /** Removes a stale socket. Throws if a process still listens on it, or if the file is not a socket. */
 async function removeStaleSocket(path: string): Promise<void> {
-  const found = lstatSync(path, { throwIfNoEntry: false })
+  const found = await ifPresent(waitingDisk.lstat(path))
   if (found === undefined) return
   if (!found.isSocket()) throw new Error(`${path} is in the way: it is not a socket`)
   const alive = await new Promise<boolean>((done) => {
@@ -630,7 +629,7 @@ async function removeStaleSocket(path: string): Promise<void> {
     socket.once('error', () => done(false))
   })
   if (alive) throw new Error(`another process listens on ${path}: is this node running already?`)
-  unlinkSync(path)
+  await waitingDisk.unlink(path)
 }
 
 /** Fastify closes only what it has opened itself. */

@@ -121,7 +121,7 @@ export function createContext(options: Options): NodeContext {
         return recentLog.lines
       },
       watch: (listener) => recentLog.watch(listener),
-      accessTail: () => tailOf(accessLogPath, accessTailBytes).text,
+      accessTail: () => tailOf(accessLogPath, accessTailBytes),
       watchAccess: (listener) => proxy.watchAccessLog(listener),
     },
     requests: new ClusterRequests({ nodeId: options.identity.id, feed: proxy.requests, ...plane.peerLink }),

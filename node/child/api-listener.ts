@@ -1,5 +1,4 @@
 /** Opens the API and retries while it cannot listen: that degrades the node, but does not stop the data plane. */
-import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { causeOf, textOf } from '../../messages/message.ts'
@@ -12,6 +11,7 @@ import type { DataPlane } from './data-plane.ts'
 import { listenerPorts, servicePorts } from '../config/ports.ts'
 import type { ConfigurationDocument } from '../config/schema/document.ts'
 import { sharePort, type PortUse } from '../config/values/port-use.ts'
+import { readHeld } from '../../consensus/storage/held-files.ts'
 
 const retryMs = 2000
 
@@ -74,7 +74,7 @@ export class ApiListener {
 function listenOptions({ address, consoleDirectory, context, keyPair }: Options): ApiListenOptions {
   const colon = address.lastIndexOf(':')
   const host = address.slice(0, colon).replace(/^\[(.*)\]$/, '$1')
-  const read = (name: string): string => readFileSync(join(context.directory, name), 'utf8')
+  const read = (name: string): string => readHeld(context.directory, name)
   const named = (): ReturnType<typeof keyPair> => keyPair(context.state().document.console?.certificate)
   return {
     host,

@@ -1,5 +1,4 @@
 /** The data plane of a cluster node: the shared one, with replication, kernel forwarding and active-active VIPs. */
-import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Message } from '../../messages/message.ts'
 import { parseHostPort } from '../../consensus/transport/address.ts'
@@ -34,6 +33,7 @@ import { VipPlacement } from '../changes/effects/vip-placement.ts'
 import { tcpPortAt } from '../changes/cluster-endpoints.ts'
 import type { PortUse } from '../config/values/port-use.ts'
 import { WildcardClients } from './placement/wildcard-clients.ts'
+import { atStartup } from '../base/disk/startup.ts'
 
 interface Options extends Pick<
   Parts,
@@ -60,7 +60,10 @@ export type ClusterPlane = Readonly<ReturnType<typeof createClusterPlane>>
 export function createClusterPlane(options: Options) {
   const { directory, identity, sentinel, leaseMap, log, heart, replica, proposals, reports } = options
   const nodeId = identity.id
-  const secret = persistenceSecret(readFileSync(join(directory, 'ca.key'), 'utf8'), identity.clusterId)
+  const secret = persistenceSecret(
+    atStartup((fs) => fs.readFileSync(join(directory, 'ca.key'), 'utf8')),
+    identity.clusterId,
+  )
   const sealer = sealerOf(directory)
   const actor = proposals.systemActor
   const submit: ServiceCluster['submit'] = (submission) => proposals.submit(submission)

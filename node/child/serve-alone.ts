@@ -13,6 +13,8 @@ import { readPlainFile, replaceFile } from '../../consensus/storage/durable-file
 import { pendingAuditFile as fileName } from '../cluster/control-process/repair-audit.ts'
 import type { Actor } from '../state/types.ts'
 import type { Parts } from './parts.ts'
+import { waitingDisk } from '../base/disk/disk.ts'
+import { atStartup } from '../base/disk/startup.ts'
 
 /** Beyond this many waiting entries, the oldest are only in the node's log. */
 const maxEntries = 1000
@@ -40,7 +42,7 @@ export class ServeAloneRequests {
   constructor(options: Options) {
     this.#options = options
     try {
-      const stored = JSON.parse(readPlainFile(join(options.directory, fileName))) as Entry[]
+      const stored = JSON.parse(atStartup(() => readPlainFile(join(options.directory, fileName)))) as Entry[]
       this.#entries = stored.filter(({ id, actor, action, detail }) =>
         [id, actor.name, action, detail.text].every((text) => typeof text === 'string'),
       )
@@ -111,7 +113,9 @@ export class ServeAloneRequests {
     const { directory, log } = this.#options
     this.#entries = entries
     this.#written = this.#written
-      .then(() => replaceFile(directory, fileName, JSON.stringify(this.#entries), 0o600))
+      .then(() =>
+        waitingDisk.run(directory, () => replaceFile(directory, fileName, JSON.stringify(this.#entries), 0o600)),
+      )
       .catch((error: Error) => log('error', `${fileName} cannot be written: ${error.message}`))
     return Promise.race([this.#written, sleep(writeWaitMs, undefined, { ref: false })])
   }

@@ -7,6 +7,9 @@ import type { StoredProvider } from '../../state/types.ts'
 import { same } from '../../config/values/same.ts'
 import { type Access, providerAccessOf } from './provider-access.ts'
 import { settingsOf } from './provider-claims.ts'
+import { waitingDisk } from '../../base/disk/disk.ts'
+
+const importProviderClient = waitingDisk.lazy(() => import('./provider-client.ts'))
 
 const metadataEveryMs = 300_000
 
@@ -30,14 +33,14 @@ export class ProviderWatch implements Service {
     const open = (): Access => providerAccessOf(settingsOf(stored)!, state, sealer)
     const isCurrent = (): boolean => same(cluster.accessState().provider, stored)
     this.metadata.checkIfDue(async () => {
-      const cause = await (await import('./provider-client.ts')).checkMetadata(open)
+      const cause = await (await importProviderClient()).checkMetadata(open)
       if (!isCurrent()) return
       if (cause === undefined) this.metadata.succeeded()
       else this.metadata.failed(cause)
     })
     if (this.metadata.isFailing) return
     this.tokens.checkIfDue(async () => {
-      const check = await (await import('./provider-client.ts')).checkTokenEndpoint(open)
+      const check = await (await importProviderClient()).checkTokenEndpoint(open)
       if (isCurrent()) this.tokens.checked(check)
     })
   }

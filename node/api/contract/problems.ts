@@ -13,6 +13,7 @@ import type { Problem } from '../../config/schema/document.ts'
 import type { Log } from '../../observe/node-log/log.ts'
 import type { ApiProblem } from './types.ts'
 import { type AjvError, toProblem } from './validation.ts'
+import { DiskStalledError } from '../../base/disk/disk.ts'
 
 /** Status and title of every code that the API gives out. Codes are part of the interface: they never change. */
 export const problemCodes = {
@@ -158,6 +159,7 @@ export function errorHandler(log: Log) {
       const detail = clauses(problems.map((fault) => problemText(fault, part)))
       return problem(reply, 'invalid-request', detail, { problems })
     }
+    if (error instanceof DiskStalledError) return problem(reply, 'not-ready', error.coded)
     const status = error.statusCode ?? 500
     if (status === 413) return problem(reply, 'too-large', apiMessages.bodyTooLarge())
     if (status === 415) {

@@ -118,7 +118,7 @@ export interface NodeLogs {
   /** Calls `listener` with each new line. Returns the function that unsubscribes. */
   watch(listener: (line: string) => void): () => void
   /** The last complete lines of the access log file. */
-  accessTail(): string
+  accessTail(): Promise<string>
   /** Calls `listener` with buffers of complete lines, which are valid only during the call. */
   watchAccess(listener: (piece: Buffer) => void): () => void
 }

@@ -467,7 +467,7 @@ export class TestNode implements NodeContext {
       }
     return {
       lines: this.logLines,
-      accessTail: () => this.accessLog,
+      accessTail: async () => this.accessLog,
       watch: watch(this.logWatchers),
       watchAccess: watch(this.accessWatchers),
     }

@@ -1,4 +1,7 @@
 /** Decodes legacy character encodings. `TextDecoder` is not used, because it misreads a part of CP949. */
+import { disk } from '../disk/disk.ts'
+
+const importIconv = disk.lazy(() => import('iconv-lite'))
 
 /** Invalid bytes become U+FFFD. */
 export type Decoder = (bytes: Buffer) => string
@@ -8,7 +11,7 @@ const transferEncodings = /base.?64|hex/i
 
 /** Undefined: the encoding is unknown. */
 export async function decoderOf(encoding: string): Promise<Decoder | undefined> {
-  const { default: iconv } = await import('iconv-lite')
+  const { default: iconv } = await importIconv()
   const name = encoding.replace(/^(ms949|uhc)$/i, 'cp949')
   if (transferEncodings.test(name) || !iconv.encodingExists(name)) return undefined
   return (bytes) => iconv.decode(bytes, name)

@@ -17,6 +17,9 @@ import type { Actor } from '../../state/types.ts'
 import { type Announced, Announcements } from './announcements.ts'
 import { authorityDeadlines, authorityTroubles, renewalObstacle, renewBeforeMs, resetClocks } from './policy.ts'
 import type { AuthorityView } from './schemas.ts'
+import { waitingDisk } from '../../base/disk/disk.ts'
+
+const importCertificates = waitingDisk.lazy(() => import('../../../consensus/identity/certificates.ts'))
 
 const retryMs = 10_000
 /** How many expiry dates of replaced CA certificates are kept, earliest first. */
@@ -56,7 +59,7 @@ export class AuthorityService implements Service {
       const announced = peer && this.#announcements.of(peer)
       if (peer === undefined || announced === undefined) return undefined
       if (isCurrent(announced, authority) && coversAddresses(announced.certificate, peer)) return undefined
-      const { reissue } = await import('../../../consensus/identity/certificates.ts')
+      const { reissue } = await importCertificates()
       return { ca: authority.pem, certificate: await reissue(this.#signer(authority), announced.certificate, peer) }
     } catch (error) {
       log('error', `the certificate of ${announcement.from} cannot be renewed: ${(error as Error).message}`)
@@ -85,7 +88,7 @@ export class AuthorityService implements Service {
     const authority = this.#authority()!
     const expect = this.#record('certificate')?.version ?? 0
     const replaced = [...this.#replaced(), authority.certificate.validToDate.getTime()].slice(0, maxReplaced)
-    const { renewAuthority } = await import('../../../consensus/identity/certificates.ts')
+    const { renewAuthority } = await importCertificates()
     const renewed = await renewAuthority(this.#signer(authority), Date.now())
     const writes = [
       { key: 'certificate', value: renewed, expect },

@@ -70,7 +70,7 @@ export class ChildSupervisor {
     if (inherited.length > 0) args.push('--lease-map', String(leaseMapDescriptor))
     const child = spawn(process.execPath, [...childFlags, ...args], {
       stdio: ['ignore', 'inherit', 'inherit', 'pipe', 'pipe', ...inherited],
-      env: environmentOfChild(),
+      env: environmentOfChild(options.workers),
     })
     this.#startedMs = performance.now()
     if (child.pid !== undefined) lowerChild(child.pid)

@@ -2,6 +2,8 @@
 import { mkdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { supervisionVariables } from './systemd.ts'
+import { poolSizeFor } from '../../base/disk/queue.ts'
+import { defaultWorkers } from '../../traffic/proxy/control/default-workers.ts'
 
 export interface HeartOptions {
   readonly directory: string
@@ -72,9 +74,11 @@ export function heartEnvironment(directory: string): NodeJS.ProcessEnv {
 }
 
 /** The child's environment: without `becomeHeart`'s settings (the child is large), and without systemd's socket. */
-export function environmentOfChild(): NodeJS.ProcessEnv {
+export function environmentOfChild(workers: number = defaultWorkers(() => undefined)): NodeJS.ProcessEnv {
   const environment = { ...process.env }
   for (const [name, value] of Object.entries(memory)) if (environment[name] === value) delete environment[name]
+  if (environment['UV_THREADPOOL_SIZE'] === threadPool.UV_THREADPOOL_SIZE)
+    environment['UV_THREADPOOL_SIZE'] = String(poolSizeFor(workers))
   for (const name of supervisionVariables) delete environment[name]
   return environment
 }

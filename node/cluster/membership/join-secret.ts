@@ -11,10 +11,9 @@
  * random bits: a captured request would otherwise allow offline guessing.
  */
 import { createCipheriv, createDecipheriv, createHmac, hkdfSync, randomBytes, timingSafeEqual } from 'node:crypto'
-import { readFileSync, rmSync } from 'node:fs'
-import { mkdir } from 'node:fs/promises'
 import { join } from 'node:path'
 import { replaceFile } from '../../../consensus/storage/durable-file.ts'
+import { disk, waitingDisk } from '../../base/disk/disk.ts'
 
 export type JoinRole = 'node' | 'witness'
 
@@ -91,22 +90,24 @@ export const joinSecretBegins = 'join-secret.begin'
 
 /** Stores the key in the data directory of a node that is about to bootstrap a cluster. */
 export async function keepJoinKey(directory: string, secret: string, clusterId: string): Promise<void> {
-  await mkdir(directory, { recursive: true, mode: 0o700 })
-  await replaceFile(
-    directory,
-    fileName,
-    `${JSON.stringify({ clusterId, key: joinKey(secret).toString('base64url') })}\n`,
-    0o600,
+  await waitingDisk.mkdir(directory, { recursive: true, mode: 0o700 })
+  await waitingDisk.run(directory, () =>
+    replaceFile(
+      directory,
+      fileName,
+      `${JSON.stringify({ clusterId, key: joinKey(secret).toString('base64url') })}\n`,
+      0o600,
+    ),
   )
 }
 
 /** Undefined on all other nodes, and for a key left by a former cluster, whose secret must not admit to this one. */
-export function keptJoinKey(directory: string, clusterId: string): Buffer | undefined {
-  return readKept(directory, fileName, clusterId)?.key
+export async function keptJoinKey(directory: string, clusterId: string): Promise<Buffer | undefined> {
+  return (await readKept(directory, fileName, clusterId))?.key
 }
 
-export function forgetJoinKey(directory: string): void {
-  rmSync(join(directory, fileName), { force: true })
+export function forgetJoinKey(directory: string): Promise<void> {
+  return disk.rm(join(directory, fileName), { force: true })
 }
 
 // Invitations: secrets for machines that are set up by hand
@@ -137,16 +138,18 @@ export async function keepInvitation(
   clusterId: string,
   times: Omit<Invitation, 'key'>,
 ): Promise<void> {
-  await replaceFile(
-    directory,
-    invitationFile,
-    `${JSON.stringify({ clusterId, key: joinKey(secret).toString('base64url'), ...times })}\n`,
-    0o600,
+  await disk.run(directory, () =>
+    replaceFile(
+      directory,
+      invitationFile,
+      `${JSON.stringify({ clusterId, key: joinKey(secret).toString('base64url'), ...times })}\n`,
+      0o600,
+    ),
   )
 }
 
-export function keptInvitation(directory: string, clusterId: string): Invitation | undefined {
-  const kept = readKept<{ readonly madeEpochMs: number; readonly untilEpochMs: number }>(
+export async function keptInvitation(directory: string, clusterId: string): Promise<Invitation | undefined> {
+  const kept = await readKept<{ readonly madeEpochMs: number; readonly untilEpochMs: number }>(
     directory,
     invitationFile,
     clusterId,
@@ -156,13 +159,20 @@ export function keptInvitation(directory: string, clusterId: string): Invitation
     : { key: kept.key, madeEpochMs: kept.madeEpochMs, untilEpochMs: kept.untilEpochMs }
 }
 
-export function forgetInvitation(directory: string): void {
-  rmSync(join(directory, invitationFile), { force: true })
+export function forgetInvitation(directory: string): Promise<void> {
+  return disk.rm(join(directory, invitationFile), { force: true })
 }
 
-function readKept<T>(directory: string, name: string, clusterId: string): (T & { readonly key: Buffer }) | undefined {
+async function readKept<T>(
+  directory: string,
+  name: string,
+  clusterId: string,
+): Promise<(T & { readonly key: Buffer }) | undefined> {
   try {
-    const kept = JSON.parse(readFileSync(join(directory, name), 'utf8')) as T & { clusterId: string; key: string }
+    const kept = JSON.parse(await disk.readFile(join(directory, name), 'utf8')) as T & {
+      clusterId: string
+      key: string
+    }
     return kept.clusterId === clusterId ? { ...kept, key: Buffer.from(kept.key, 'base64url') } : undefined
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined

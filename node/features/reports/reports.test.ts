@@ -5,7 +5,6 @@ import { join } from 'node:path'
 import test, { type ExecutionContext } from 'ava'
 import { atOnce } from '../../base/slices/steps.ts'
 import type { Peers } from '../../services/peers.ts'
-import { inDiskQueue } from '../../state/disk-stalls/background-disk.ts'
 import { csvOf } from './csv.ts'
 import { MonthSum } from './service/month.ts'
 import { OpenSheet } from './service/open-sheet.ts'
@@ -14,6 +13,7 @@ import { encodeSheet, SheetFiles } from './service/sheet-files.ts'
 import type { Sheet } from './service/sheet.ts'
 import { sampleOf, startNode } from './testing/nodes.ts'
 import { dayMs, monthOf, recentMonths } from './values.ts'
+import { stallDisk } from '../../base/disk/testing/stall.ts'
 
 const empty: Sheet = { spans: [], counts: [], failovers: [], incidents: [], isTruncated: false }
 const february = Date.parse('2028-02-01')
@@ -121,13 +121,12 @@ test.serial('a sheet is served from memory while the disk is stalled or fails, a
   const warnings: string[] = []
   const files = new SheetFiles(directory, (_level, text) => void warnings.push(text))
   const key = `2028-02-01.${'a'.repeat(16)}`
-  const stall = Promise.withResolvers<void>()
-  void inDiskQueue(() => stall.promise)
+  const endStall = stallDisk(directory)
   writeFileSync(directory, 'not a directory')
   for (const version of [1, 2]) files.put(`${key}.${version}`, encodeSheet({ ...empty, counts: [['', [version]]] }))
   t.like(await files.read(key), { counts: [['', [2]]] })
   t.true(files.usage.unwrittenBytes > 0)
-  stall.resolve()
+  endStall()
   await files.write()
   await files.write()
   t.is(warnings.length, 1)

@@ -4,7 +4,6 @@ import type { FastifyInstance } from 'fastify'
 import { Type } from 'typebox'
 import { apiMessages } from '../../../messages/en/api.ts'
 import { systemMessages } from '../../../messages/en/system.ts'
-import { MessageError } from '../../../messages/message.ts'
 import { problem } from '../../api/contract/problems.ts'
 import { type RouteOptions, routesOf } from '../../api/core/route-kit.ts'
 import { supportBundle } from '../../operations/support/bundle.ts'
@@ -12,6 +11,7 @@ import { Clock } from '../../operations/system/schemas.ts'
 import { decodeOutcome, encodeOutcome, maxOutcomeBytes, type Task } from '../../operations/system/task.ts'
 import { isStorageStalled } from '../../base/threads/storage-flag.ts'
 import { SystemService } from './service/service.ts'
+import { DiskStalledError } from '../../base/disk/disk.ts'
 
 /** Room for 64 ssh keys of the largest size. */
 export const settingsBodyLimit = 2 * 1024 * 1024
@@ -19,7 +19,7 @@ export const binary = (description: string) => ({ 200: { type: 'string', format:
 export const Accepted = Type.Object({ ok: Type.Literal(true) })
 
 export function ownBundle({ context, log }: RouteOptions): Readable {
-  if (isStorageStalled()) throw new MessageError(apiMessages.storageStalled())
+  if (isStorageStalled()) throw new DiskStalledError()
   return supportBundle(context, (reason) => log('warn', 'a part of the support bundle is missing', { reason }))
 }
 

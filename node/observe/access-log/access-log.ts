@@ -2,9 +2,9 @@
  * Writes the lines from the workers' rings to the access log: a file rotated by size, or standard output. Nothing waits
  * for it: during a write the rings fill up, and when they are full the workers drop and count lines.
  */
-import { constants, write } from 'node:fs'
-import { open, rename, stat, type FileHandle } from 'node:fs/promises'
+import { constants } from 'node:fs'
 import { LineRing } from '../rings/line-ring.ts'
+import { waitingDisk, writeStdout, type DiskFile } from '../../base/disk/disk.ts'
 
 /** The file is rotated at this size: it becomes `.1`, `.1` becomes `.2` and so on, and the oldest is deleted. */
 const fileBytes = 64 * 1024 * 1024
@@ -77,21 +77,15 @@ class Outlet {
   }
 }
 
-function writeDescriptor(data: Buffer, from: number): Promise<number> {
-  return new Promise((resolve, reject) => {
-    write(1, data, from, (error, written) => (error === null ? resolve(written) : reject(error)))
-  })
-}
-
 export class AccessLog {
   readonly #options: AccessLogOptions
   readonly #file: Outlet
   readonly #stdout: Outlet
   #timer: NodeJS.Timeout | undefined
-  #handle: FileHandle | undefined
+  #handle: DiskFile | undefined
   #inode = 0
   #size = 0
-  #out: FileHandle | 'as it is' | undefined
+  #out: DiskFile | 'as it is' | undefined
   #lastFault = ''
   #ending = false
   readonly #watchers = new Set<(piece: Buffer) => void>()
@@ -173,13 +167,13 @@ export class AccessLog {
   }
 
   /** The file now at the path. A program such as logrotate may have moved, deleted or truncated the open one. */
-  async #currentFile(): Promise<FileHandle> {
+  async #currentFile(): Promise<DiskFile> {
     const { path } = this.#options
-    let found = await stat(path).catch(() => undefined)
+    let found = await waitingDisk.stat(path).catch(() => undefined)
     if (this.#handle === undefined || found?.ino !== this.#inode) {
       await this.#handle?.close().catch(() => undefined)
       this.#handle = undefined
-      this.#handle = await open(path, 'a', 0o640)
+      this.#handle = await waitingDisk.open(path, 'a', 0o640)
       found = await this.#handle.stat()
     }
     this.#inode = found!.ino
@@ -191,8 +185,8 @@ export class AccessLog {
     const { path } = this.#options
     try {
       for (let age = oldFiles - 1; age >= 1; age--)
-        await rename(`${path}.${age}`, `${path}.${age + 1}`).catch(() => undefined)
-      await rename(path, `${path}.1`)
+        await waitingDisk.rename(`${path}.${age}`, `${path}.${age + 1}`).catch(() => undefined)
+      await waitingDisk.rename(path, `${path}.1`)
       await this.#handle?.close()
     } catch (error) {
       this.#fault('the access log cannot be rotated', error)
@@ -205,11 +199,10 @@ export class AccessLog {
       'the access log cannot be written to standard output',
       async (from) => {
         // Reopened, so that the pipe can be non-blocking without affecting its other users. A socket cannot be.
-        this.#out ??= await open(
-          '/proc/self/fd/1',
-          constants.O_WRONLY | constants.O_APPEND | constants.O_NONBLOCK,
-        ).catch(() => 'as it is' as const)
-        return this.#out === 'as it is' ? writeDescriptor(data, from) : (await this.#out.write(data, from)).bytesWritten
+        this.#out ??= await waitingDisk
+          .open('/proc/self/fd/1', constants.O_WRONLY | constants.O_APPEND | constants.O_NONBLOCK)
+          .catch(() => 'as it is' as const)
+        return this.#out === 'as it is' ? writeStdout(data, from) : (await this.#out.write(data, from)).bytesWritten
       },
       data.length,
     )

@@ -1,8 +1,8 @@
 /** Reads the access log and its rotated files backwards, in blocks of whole lines. */
 import { constants } from 'node:fs'
-import { open, type FileHandle } from 'node:fs/promises'
 import { oldFiles } from '../access-log/access-log.ts'
 import type { Position } from './schemas.ts'
+import { waitingDisk, type DiskFile } from '../../base/disk/disk.ts'
 
 /** Several times the longest line, and a few milliseconds of parsing. */
 const blockBytes = 256 * 1024
@@ -16,7 +16,7 @@ export interface Block {
 
 /** @param before where to start; there are no blocks if rotation has deleted its file */
 export async function* blocksBefore(path: string, before: Position | undefined): AsyncGenerator<Block> {
-  const files: FileHandle[] = []
+  const files: DiskFile[] = []
   try {
     // All files are opened first, so that a rotation during the search does not move them.
     for (let age = 0; age <= oldFiles; age++) {
@@ -36,16 +36,16 @@ export async function* blocksBefore(path: string, before: Position | undefined):
   }
 }
 
-async function openIfPresent(path: string): Promise<FileHandle | undefined> {
+async function openIfPresent(path: string): Promise<DiskFile | undefined> {
   try {
-    return await open(path, constants.O_RDONLY | constants.O_NONBLOCK)
+    return await waitingDisk.open(path, constants.O_RDONLY | constants.O_NONBLOCK)
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined
     throw error
   }
 }
 
-async function* blocksOf(file: FileHandle, inode: number, size: number): AsyncGenerator<Block> {
+async function* blocksOf(file: DiskFile, inode: number, size: number): AsyncGenerator<Block> {
   const buffer = Buffer.allocUnsafeSlow(blockBytes)
   for (let end = size; end > 0;) {
     const start = Math.max(0, end - blockBytes)

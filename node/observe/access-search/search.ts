@@ -1,10 +1,10 @@
 /** Searches the access logs of all nodes. Each node scans its own files, and sends only the matches. */
 import { Check } from 'typebox/schema'
 import { isStorageStalled } from '../../base/threads/storage-flag.ts'
-import { completesWithin } from '../../state/disk-stalls/disk-access.ts'
 import { mergeScans } from './merge.ts'
 import { scanLog } from './scan.ts'
 import { type AccessSearchView, Cursor, Scan, ScanRequest } from './schemas.ts'
+import { completesWithin } from '../../base/disk/deadline.ts'
 
 const topic = 'access-search'
 const scanMs = 1000

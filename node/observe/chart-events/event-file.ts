@@ -1,7 +1,7 @@
 /** Keeps the chart events across restarts. They only annotate charts, so a file that cannot be used is no error. */
-import { readFile, rename, writeFile } from 'node:fs/promises'
 import type { ChartEvent } from '../schemas.ts'
 import type { ChartEvents } from './events.ts'
+import { waitingDisk } from '../../base/disk/disk.ts'
 
 /** The Raft log shares the disk, so flapping members must not cause a write every second. */
 const writeGapMs = 10_000
@@ -32,7 +32,7 @@ export class EventFile {
   /** Adds the events of the file. Never rejects. */
   load(): Promise<void> {
     return this.#run(async () => {
-      const stored = JSON.parse(await readFile(this.#path, 'utf8')) as unknown[]
+      const stored = JSON.parse(await waitingDisk.readFile(this.#path, 'utf8')) as unknown[]
       this.#events.add(stored.filter(isEvent))
     })
   }
@@ -53,8 +53,8 @@ export class EventFile {
   #save(): Promise<void> {
     const events = this.#events.all
     return this.#run(async () => {
-      await writeFile(`${this.#path}.new`, JSON.stringify(events), { mode: 0o600 })
-      await rename(`${this.#path}.new`, this.#path)
+      await waitingDisk.writeFile(`${this.#path}.new`, JSON.stringify(events), { mode: 0o600 })
+      await waitingDisk.rename(`${this.#path}.new`, this.#path)
       this.#saved = events
     })
   }

@@ -5,12 +5,12 @@
  * Nothing waits for the disk. A minute stays in memory until it is written; when that fails, it is lost.
  */
 import { constants } from 'node:fs'
-import { mkdir, open, readdir, rm, statfs, type FileHandle } from 'node:fs/promises'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { crc32 } from 'node:zlib'
 import { isBusy, kindOf, minutesKeptMs, Points, quantities, sampleValues, stepFor, type Sample } from './series.ts'
 import type { HistoryView } from '../schemas.ts'
+import { disk, DiskStalledError, waitingDisk, type DiskFile } from '../../base/disk/disk.ts'
 
 /** Series that have a file. With 1.41 MiB each they take 255 MiB, whatever the configuration. */
 export const maxSeries = 180
@@ -102,15 +102,15 @@ export class History {
   async open(nowEpochMs: number): Promise<void> {
     const { directory } = this.#options
     try {
-      await mkdir(directory, { recursive: true, mode: 0o700 })
-      for (const file of await readdir(directory)) {
+      await waitingDisk.mkdir(directory, { recursive: true, mode: 0o700 })
+      for (const file of await waitingDisk.readdir(directory)) {
         const name = /^(cluster|node|(?:listener|pool|demand)-[a-z0-9-]{1,63})\.ring$/
           .exec(file)?.[1]
           ?.replace('-', '/')
         if (name === undefined) continue
         // An unreadable file does not affect the others.
         const since = await this.#sinceOf(name).catch(() => undefined)
-        if (since === undefined || this.#series.size >= this.#maxSeries) await rm(join(directory, file))
+        if (since === undefined || this.#series.size >= this.#maxSeries) await waitingDisk.rm(join(directory, file))
         else this.#series.set(name, { name, since, busyAt: nowEpochMs, current: undefined, finished: undefined })
       }
     } catch (error) {
@@ -120,7 +120,7 @@ export class History {
   }
 
   async #sinceOf(name: string): Promise<number | undefined> {
-    const file = await open(this.#path(name), 'r')
+    const file = await waitingDisk.open(this.#path(name), 'r')
     try {
       const head = Buffer.alloc(recordBytes)
       const { bytesRead } = await file.read(head, 0, recordBytes, 0)
@@ -200,11 +200,11 @@ export class History {
     try {
       for (const name of this.#leaving) {
         this.#leaving.delete(name)
-        if (!this.#series.has(name)) await rm(this.#path(name), { force: true })
+        if (!this.#series.has(name)) await waitingDisk.rm(this.#path(name), { force: true })
       }
       // Creates the folder again if it was deleted.
-      await mkdir(this.#options.directory, { mode: 0o700 }).catch(() => undefined)
-      const { bavail, bsize } = await statfs(this.#options.directory)
+      await waitingDisk.mkdir(this.#options.directory, { mode: 0o700 }).catch(() => undefined)
+      const { bavail, bsize } = await waitingDisk.statfs(this.#options.directory)
       if (bavail * bsize < (this.#options.reserveBytes ?? defaultReserveBytes)) failure = 'the disk is almost full'
     } catch (error) {
       failure = (error as Error).message
@@ -236,7 +236,7 @@ export class History {
   }
 
   async #writeBlock({ name, since }: Series, { data, samples, minute }: Block): Promise<void> {
-    const file = await open(this.#path(name), constants.O_RDWR | constants.O_CREAT, 0o600)
+    const file = await waitingDisk.open(this.#path(name), constants.O_RDWR | constants.O_CREAT, 0o600)
     try {
       const place = blocksAt + (minute % blocksKept) * blockStride
       const before = Buffer.from(new ArrayBuffer(blockBytes))
@@ -299,16 +299,18 @@ export class History {
   }
 
   async #readFile(name: string, stepMs: number, first: number, end: number, points: Points): Promise<void> {
-    let file: FileHandle
+    let file: DiskFile
     try {
-      file = await open(this.#path(name), 'r')
-    } catch {
+      file = await disk.open(this.#path(name), 'r')
+    } catch (error) {
+      if (error instanceof DiskStalledError) throw error
       return // Nothing has been written yet, or nothing can be: that is logged there.
     }
     try {
       if (stepMs < minuteMs) await readBlocks(file, name, stepMs, first, points)
       else await readMinutes(file, stepMs, first, end, points)
     } catch (error) {
+      if (error instanceof DiskStalledError) throw error
       this.#options.log('warn', `the history of ${name} cannot be read: ${(error as Error).message}`)
     } finally {
       await file.close()
@@ -332,13 +334,7 @@ function keep(series: Series, second: number, sample: Sample): void {
   series.current.samples.set(sample, (second % 60) * sampleValues)
 }
 
-async function readBlocks(
-  file: FileHandle,
-  name: string,
-  stepMs: number,
-  first: number,
-  points: Points,
-): Promise<void> {
+async function readBlocks(file: DiskFile, name: string, stepMs: number, first: number, points: Points): Promise<void> {
   const data = Buffer.from(new ArrayBuffer(blocksKept * blockStride))
   const { bytesRead } = await file.read(data, 0, data.length, blocksAt)
   for (let at = 0; at + blockBytes <= bytesRead; at += blockStride) {
@@ -354,13 +350,7 @@ async function readBlocks(
   }
 }
 
-async function readMinutes(
-  file: FileHandle,
-  stepMs: number,
-  first: number,
-  end: number,
-  points: Points,
-): Promise<void> {
+async function readMinutes(file: DiskFile, stepMs: number, first: number, end: number, points: Points): Promise<void> {
   const perPoint = stepMs / minuteMs
   const data = Buffer.from(new ArrayBuffer(recordsAtOnce * recordBytes))
   const samples = new Float32Array(data.buffer)

@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync, statSync } from 'node:fs'
+import { existsSync, mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import test from 'ava'
@@ -26,15 +26,15 @@ test('lines are in memory and in files of bounded size, and still there after a 
     t.is(log.lines.length, 2000)
     t.is(log.lines.at(-1), '{"at":9000}')
     // The file is missing for a moment at each rotation; `tailOf` then returns no text.
-    await until(() => tailOf(path, 100).text.endsWith('{"at":9000}\n'))
+    await until(() => existsSync(path) && readFileSync(path, 'utf8').endsWith('{"at":9000}\n'))
     t.true(statSync(path).size + statSync(`${path}.1`).size < 200_000)
 
     const next = new RecentLog(path, 20_000)
     t.is(next.lines.at(-1), '{"at":9000}')
     next.close()
     log.close()
-    t.deepEqual(tailOf(path, 15).text, '{"at":9000}\n')
-    t.deepEqual(tailOf(join(directory, 'nosuch'), 10), { text: '', size: 0 })
+    t.deepEqual(await tailOf(path, 15), '{"at":9000}\n')
+    t.deepEqual(await tailOf(join(directory, 'nosuch'), 10), '')
   } finally {
     rmSync(directory, { recursive: true, force: true })
   }

@@ -2,8 +2,9 @@
  * This node's recent log lines, for the API: in memory, and in a bounded file, so that they survive a crash. Nothing
  * waits for the file: while the disk is slow, lines are buffered up to a limit, then dropped.
  */
-import { closeSync, fstatSync, openSync, readSync } from 'node:fs'
 import { LogSink, RotatingFile } from './log-sink.ts'
+import { disk, DiskStalledError, type DiskFile } from '../../base/disk/disk.ts'
+import { atStartup, type StartupFiles } from '../../base/disk/startup.ts'
 
 const keptLines = 2000
 /** The total length of the lines in memory, in UTF-16 code units. */
@@ -24,7 +25,7 @@ export class RecentLog {
   /** @param bytes size at which the file is rotated; default 8 MiB */
   constructor(path: string, bytes = fileBytes) {
     this.path = path
-    const { text } = tailOf(path, startBytes)
+    const text = atStartup((fs) => tailSync(fs, path, startBytes))
     this.#lines = linesOf(text)
     this.#length = text.length
     this.#file = new RotatingFile(path, bytes)
@@ -71,21 +72,41 @@ export class RecentLog {
 }
 
 /** The last bytes of a file, from the beginning of a line on; empty when there is none. */
-export function tailOf(path: string, bytes: number): { readonly text: string; readonly size: number } {
-  let descriptor: number
+export async function tailOf(path: string, bytes: number): Promise<string> {
+  let file: DiskFile
   try {
-    descriptor = openSync(path, 'r')
-  } catch {
-    return { text: '', size: 0 }
+    file = await disk.open(path, 'r')
+  } catch (error) {
+    if (error instanceof DiskStalledError) throw error
+    return ''
   }
   try {
-    const { size } = fstatSync(descriptor)
+    const { size } = await file.stat()
+    const piece = Buffer.alloc(Math.min(size, bytes))
+    const { bytesRead } = await file.read(piece, 0, piece.length, size - piece.length)
+    return wholeLines(piece.toString('utf8', 0, bytesRead), size > bytes)
+  } finally {
+    await file.close()
+  }
+}
+
+const wholeLines = (text: string, isCut: boolean): string => (isCut ? text.slice(text.indexOf('\n') + 1) : text)
+
+function tailSync(fs: StartupFiles, path: string, bytes: number): string {
+  let descriptor: number
+  try {
+    descriptor = fs.openSync(path, 'r')
+  } catch {
+    return ''
+  }
+  try {
+    const { size } = fs.fstatSync(descriptor)
     const from = Math.max(0, size - bytes)
     const piece = Buffer.alloc(size - from)
-    const text = piece.toString('utf8', 0, readSync(descriptor, piece, 0, piece.length, from))
-    return { text: from === 0 ? text : text.slice(text.indexOf('\n') + 1), size }
+    const text = piece.toString('utf8', 0, fs.readSync(descriptor, piece, 0, piece.length, from))
+    return wholeLines(text, from > 0)
   } finally {
-    closeSync(descriptor)
+    fs.closeSync(descriptor)
   }
 }
 

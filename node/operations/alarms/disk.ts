@@ -1,8 +1,8 @@
 /** Watches the free space of the file system that holds the Raft log. */
-import { statfs } from 'node:fs/promises'
 import { alarmsMessages } from '../../../messages/en/alarms.ts'
 import { coded } from '../../../messages/message.ts'
 import type { NodeTrouble } from '../../observe/report.ts'
+import { waitingDisk } from '../../base/disk/disk.ts'
 
 const mebibyte = 1024 * 1024
 /** With less free disk space than this, the next Raft snapshots and log entries may not fit. */
@@ -27,7 +27,8 @@ export class DiskWatch {
     if (this.#isChecking || performance.now() - this.#checkedMs < checkEveryMs) return
     this.#checkedMs = performance.now()
     this.#isChecking = true
-    void statfs(this.#directory)
+    void waitingDisk
+      .statfs(this.#directory)
       .then(
         ({ bavail, blocks, bsize }) => {
           this.#space = { free: bavail * bsize, all: blocks * bsize }

@@ -1,9 +1,9 @@
 /** Keeps the alarm history in the data directory. Nothing waits for the disk, and one operation runs at a time. */
-import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { replaceFile } from '../../../consensus/storage/durable-file.ts'
 import type { Log } from '../../observe/node-log/log.ts'
 import type { AlarmHistory } from './history.ts'
+import { waitingDisk } from '../../base/disk/disk.ts'
 
 const fileName = 'alarm-history.json'
 
@@ -30,7 +30,9 @@ export class HistoryFile {
       this.#saved ??= await this.#read(clusterId)
       const { digest, entries } = this.#history
       if (digest !== this.#saved)
-        await replaceFile(this.#directory, fileName, JSON.stringify({ clusterId, entries }), 0o600)
+        await waitingDisk.run(this.#directory, () =>
+          replaceFile(this.#directory, fileName, JSON.stringify({ clusterId, entries }), 0o600),
+        )
       this.#saved = digest
       this.#isFailing = false
     } catch (error) {
@@ -44,7 +46,7 @@ export class HistoryFile {
   /** Loads the file. Returns its hash, or '' to have it rewritten, as when damaged: other nodes have its entries. */
   async #read(clusterId: string): Promise<string> {
     try {
-      const text = await readFile(join(this.#directory, fileName), 'utf8')
+      const text = await waitingDisk.readFile(join(this.#directory, fileName), 'utf8')
       const stored = JSON.parse(text) as { readonly clusterId?: unknown; readonly entries?: unknown } | null
       const wasEmpty = this.#history.entries.length === 0
       if (stored?.clusterId === clusterId) this.#history.merge(stored.entries)

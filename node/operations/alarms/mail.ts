@@ -9,6 +9,7 @@ import { answerOf, type Deliver, failed, toShortLine, onConnection, type Sender,
 import { type MailToken, requestToken } from './mail-token.ts'
 import type { Notice } from './notices.ts'
 import { trustSystemCas } from '../../base/x509/system-cas.ts'
+import { waitingDisk } from '../../base/disk/disk.ts'
 
 /** The size limit of one SMTP reply. */
 const maxAnswerBytes = 16_384
@@ -70,10 +71,8 @@ export function mail(settings: Settings, secret: string | undefined): Deliver {
   }
 }
 
-let mailer: Promise<typeof import('nodemailer')> | undefined
-
 /** Loads the mail library. Nodes call this at startup, so that mailing a disk alarm needs no disk access. */
-export const loadMailer = (): Promise<typeof import('nodemailer')> => (mailer ??= import('nodemailer'))
+export const loadMailer: () => Promise<typeof import('nodemailer')> = waitingDisk.lazy(() => import('nodemailer'))
 
 /** Sends the mail. Returns the server's final reply and any refused recipients; the others still get the message. */
 async function send(

@@ -1,7 +1,7 @@
 /** Who claims a VIP on the wire, watched by a thread of its own (`claims.ts`). Needs CAP_NET_RAW. */
-import { readFileSync } from 'node:fs'
 import { Thread } from '../../base/threads/thread.ts'
 import type { ClaimThreadMessage, ClaimThreadOptions } from './claims.ts'
+import { readKernelFile } from '../../base/disk/kernel-files.ts'
 
 export type ClaimsSeen = Extract<ClaimThreadMessage, { type: 'result' }>
 
@@ -11,7 +11,7 @@ const usualPeriodMs = 5
 const netRaw = 13n
 
 /** Whether this process may open packet sockets, as root or by capability. `status`: text of /proc/self/status. */
-export function mayWatchClaims(status = readFileSync('/proc/self/status', 'latin1')): boolean {
+export function mayWatchClaims(status = readKernelFile('/proc/self/status')): boolean {
   const [, effective = '0'] = /^CapEff:\s*([0-9a-f]+)$/m.exec(status) ?? []
   return ((BigInt(`0x${effective}`) >> netRaw) & 1n) === 1n
 }

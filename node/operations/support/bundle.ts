@@ -34,7 +34,7 @@ export interface BundleSources {
   readonly version: string
   readonly directory: string
   readonly history: Pick<History, 'has' | 'read'>
-  readonly logs: { readonly lines: readonly string[]; accessTail(): string }
+  readonly logs: { readonly lines: readonly string[]; accessTail(): Promise<string> }
   state(): ClusterState
   heart(): HeartStatus | undefined
   overview(history: boolean): ClusterOverview
@@ -168,11 +168,11 @@ function partsOf(context: BundleSources, configuration: unknown): readonly Part[
     // Include the rotated file, which may have the lines from before a crash.
     [
       'node/node.log',
-      () =>
-        tailOf(`${log}.1`, maxPartLength / 2).text + tailOf(log, maxPartLength / 2).text ||
+      async () =>
+        (await tailOf(`${log}.1`, maxPartLength / 2)) + (await tailOf(log, maxPartLength / 2)) ||
         context.logs.lines.map((line) => `${line}\n`).join(''),
     ],
-    ['node/access.log', () => withoutQueries(context.logs.accessTail())],
+    ['node/access.log', async () => withoutQueries(await context.logs.accessTail())],
     ['node/files.txt', () => diskFacts(context.directory)],
     ['machine/kernel.txt', kernelFacts],
     ['machine/network.txt', networkFacts],

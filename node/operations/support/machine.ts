@@ -1,19 +1,19 @@
 /** Basic diagnostics of the node's machine, for the support bundle. */
-import { execFile } from 'node:child_process'
-import { readFile, readdir, stat, statfs } from 'node:fs/promises'
 import { arch, loadavg, release, uptime, version } from 'node:os'
 import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { askForStream, hasAgent } from '../updates/agent.ts'
+import { disk } from '../../base/disk/disk.ts'
 
 const limitMs = 3000
 const maxOutputBytes = 2 * 1024 * 1024
 const maxEntries = 5000
 
 /** The output of a program, or the reason why it failed. */
-function outputOf(command: string, args: readonly string[]): Promise<string> {
+async function outputOf(command: string, args: readonly string[]): Promise<string> {
+  const env = { PATH: '/usr/sbin:/sbin:/usr/bin:/bin', LANG: 'C' }
+  const { execFile } = await disk.prepareProgram(command, env)
   return new Promise((resolve) => {
-    const env = { PATH: '/usr/sbin:/sbin:/usr/bin:/bin', LANG: 'C' }
     execFile(
       command,
       args,
@@ -34,7 +34,7 @@ async function all(commands: readonly (readonly string[])[]): Promise<string> {
 
 /** An appliance's agent reads these as root. Elsewhere the node reads what it may, and only its own unit's journal. */
 export async function systemLog(name: 'journal' | 'kernel'): Promise<string> {
-  if (hasAgent()) return text(await askForStream('GET', `/logs/${name}`, { timeoutMs: 50_000 }))
+  if (await hasAgent()) return text(await askForStream('GET', `/logs/${name}`, { timeoutMs: 50_000 }))
   const source = name === 'kernel' ? '--dmesg' : '--unit=haechi.service'
   return outputOf('journalctl', ['--no-pager', '--output=short-iso-precise', '--lines=3000', source])
 }
@@ -81,7 +81,7 @@ export async function kernelFacts(): Promise<string> {
   ]
   const texts = await Promise.all(
     files.map(
-      async (file) => `# ${file}\n${await readFile(file, 'utf8').catch((error: Error) => `${error.message}\n`)}\n`,
+      async (file) => `# ${file}\n${await disk.readFile(file, 'utf8').catch((error: Error) => `${error.message}\n`)}\n`,
     ),
   )
   return head + texts.join('')
@@ -89,12 +89,14 @@ export async function kernelFacts(): Promise<string> {
 
 /** The names and sizes of a directory's files, and the free space. */
 export async function diskFacts(directory: string): Promise<string> {
-  const { bsize, blocks, bavail, files, ffree } = await statfs(directory)
+  const { bsize, blocks, bavail, files, ffree } = await disk.statfs(directory)
   const lines = [`${bavail * bsize} of ${blocks * bsize} bytes free, ${ffree} of ${files} inodes free`, '']
   // Skip the compile cache and the disk cache, which have hundreds of irrelevant files.
-  const names = (await readdir(directory, { recursive: true })).filter((name) => !/^(compile-cache|cache\/)/.test(name))
+  const names = (await disk.readdir(directory, { recursive: true })).filter(
+    (name) => !/^(compile-cache|cache\/)/.test(name),
+  )
   for (const name of names.toSorted().slice(0, maxEntries)) {
-    const found = await stat(join(directory, name)).catch(() => undefined)
+    const found = await disk.stat(join(directory, name)).catch(() => undefined)
     if (found?.isFile() === true)
       lines.push(`${String(found.size).padStart(12)}  ${found.mtime.toISOString()}  ${name}`)
   }

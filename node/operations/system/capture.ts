@@ -1,5 +1,4 @@
 /** A packet capture with tcpdump, bounded in time and size. It stays in memory, so it cannot fill the disk. */
-import { spawn } from 'node:child_process'
 import { systemMessages } from '../../../messages/en/system.ts'
 import { MessageError } from '../../../messages/message.ts'
 import {
@@ -13,6 +12,7 @@ import {
 } from './arguments.ts'
 import { programEnvironment } from './programs.ts'
 import type { CaptureRequest, CaptureSummary } from './schemas.ts'
+import { disk } from '../../base/disk/disk.ts'
 
 export interface Capture {
   readonly value: CaptureSummary
@@ -54,7 +54,8 @@ function wholePackets(file: Buffer): { readonly file: Buffer; readonly packets: 
 }
 
 /** Rejects if a value is invalid, or tcpdump cannot capture. */
-export function capture(request: CaptureRequest): Promise<Capture> {
+export async function capture(request: CaptureRequest): Promise<Capture> {
+  const { spawn } = await disk.prepareProgram('tcpdump', programEnvironment)
   return new Promise((resolve, reject) => {
     const durationMs = checkedNumber('seconds', request.seconds) * 1000 + flushMs
     const child = spawn('tcpdump', argumentsOf(request), { env: programEnvironment, stdio: ['ignore', 'pipe', 'pipe'] })

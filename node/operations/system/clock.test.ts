@@ -5,14 +5,14 @@ import { join } from 'node:path'
 import test from 'ava'
 import { clockState } from './clock.ts'
 
-test('a clock counts as synchronized for three hours after a response', (t) => {
+test('a clock counts as synchronized for three hours after a response', async (t) => {
   const directory = mkdtempSync(join(tmpdir(), 'haechi-clock-'))
   const file = join(directory, 'synchronized')
-  t.is(clockState(directory), 'unsynchronized')
+  t.is(await clockState(directory), 'unsynchronized')
   writeFileSync(file, '')
-  t.is(clockState(directory), 'synchronized')
+  t.is(await clockState(directory), 'synchronized')
   utimesSync(file, 0, Date.now() / 1000 - 3 * 3600 - 1)
-  t.is(clockState(directory), 'stale')
+  t.is(await clockState(directory), 'stale')
   rmSync(directory, { recursive: true })
-  t.is(clockState(directory), 'unknown')
+  t.is(await clockState(directory), 'unknown')
 })

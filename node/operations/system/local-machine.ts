@@ -14,6 +14,7 @@ import { runPrograms } from './programs.ts'
 import type { ApplianceSettings, SettingsReport } from './saved-settings.ts'
 import type { ApplianceView, Diagnostic, DiagnosticResult, SystemView } from './schemas.ts'
 import { decodeOutcome, failed, type Outcome, readBounded, type Task } from './task.ts'
+import { DiskStalledError } from '../../base/disk/disk.ts'
 
 const timeoutMs = 120_000
 const concurrency: Partial<Record<Task['kind'], number>> = { diagnostic: 4, capture: 1, 'support-bundle': 1 }
@@ -36,8 +37,9 @@ export class LocalMachine {
       return await perform(task, this.#directory, bundle)
     } catch (error) {
       const detail = verbatim(causeOf(error))
+      if (error instanceof DiskStalledError) return failed('machine-unreachable', detail)
       if (error instanceof NoAgent)
-        return hasAgent()
+        return (await hasAgent().catch(() => true))
           ? failed('machine-unreachable', detail)
           : failed('not-an-appliance', systemMessages.notAppliance())
       if (error instanceof AgentRefusal && error.code === 'invalid-request')
@@ -72,7 +74,7 @@ async function perform(task: Task, directory: string, bundle: (() => Readable) |
     case 'diagnostic':
       return { value: await diagnose(task.body) }
     case 'capture':
-      if (!hasAgent()) return capture(task.body)
+      if (!(await hasAgent())) return capture(task.body)
       return decodeOutcome(await readBounded(await askForStream('POST', '/capture', { body: task.body, timeoutMs })))
     case 'support-bundle':
       return { file: await readBounded(bundle?.() ?? (await askForStream('POST', '/support-bundle', { timeoutMs }))) }
@@ -82,8 +84,10 @@ async function perform(task: Task, directory: string, bundle: (() => Readable) |
 }
 
 async function status(): Promise<{ readonly value: SystemView }> {
-  const appliance = hasAgent() ? await askAgent<ApplianceView>('GET', '/system', { timeoutMs }) : null
-  return { value: { uptimeSeconds: Math.round(uptime()), nowEpochMs: Date.now(), clock: clockState(), appliance } }
+  const appliance = (await hasAgent()) ? await askAgent<ApplianceView>('GET', '/system', { timeoutMs }) : null
+  return {
+    value: { uptimeSeconds: Math.round(uptime()), nowEpochMs: Date.now(), clock: await clockState(), appliance },
+  }
 }
 
 async function report(directory: string): Promise<SettingsReport> {
@@ -98,8 +102,8 @@ async function report(directory: string): Promise<SettingsReport> {
   }
 }
 
-function diagnose(body: Diagnostic): Promise<DiagnosticResult> {
+async function diagnose(body: Diagnostic): Promise<DiagnosticResult> {
   if (body.tool === 'dns') return lookUp(body)
   if (body.tool === 'tcp' || body.tool === 'tls') return testConnection(body)
-  return hasAgent() ? askAgent('POST', '/diagnostics', { body, timeoutMs }) : runPrograms(body)
+  return (await hasAgent()) ? askAgent('POST', '/diagnostics', { body, timeoutMs }) : runPrograms(body)
 }

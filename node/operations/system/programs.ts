@@ -1,9 +1,9 @@
 /** The diagnostics that run a program, without a shell. On an appliance the agent runs them, elsewhere the node. */
-import { execFile } from 'node:child_process'
 import { systemMessages } from '../../../messages/en/system.ts'
 import { MessageError } from '../../../messages/message.ts'
 import { checkedAddress, checkedHost, checkedNumber, invalid } from './arguments.ts'
 import type { Diagnostic, DiagnosticResult } from './schemas.ts'
+import { disk } from '../../base/disk/disk.ts'
 
 export const programEnvironment = { PATH: '/usr/sbin:/usr/bin:/sbin:/bin', LANG: 'C' }
 const limits = { timeout: 40_000, maxBuffer: 1024 * 1024, killSignal: 'SIGKILL' } as const
@@ -35,7 +35,8 @@ function commandsOf(request: Diagnostic): readonly Command[] {
   }
 }
 
-function runCommand([program, ...args]: Command): Promise<DiagnosticResult> {
+async function runCommand([program, ...args]: Command): Promise<DiagnosticResult> {
+  const { execFile } = await disk.prepareProgram(program, programEnvironment)
   return new Promise((resolve, reject) => {
     execFile(program, args, { ...limits, env: programEnvironment }, (error, output, errors) => {
       if (error?.code === 'ENOENT') return reject(new MessageError(systemMessages.notInstalled({ program })))

@@ -50,7 +50,8 @@ export class WitnessTasks {
     let lastError = ''
     for (let peer; (peer = this.#nodes().find((node) => node.id === id)) !== undefined;) {
       try {
-        for (const assignment of (await this.#post(peer, 'poll', { clock: clockState() })) as Assignment[]) {
+        const clock = await clockState().catch(() => 'unknown')
+        for (const assignment of (await this.#post(peer, 'poll', { clock })) as Assignment[]) {
           const running: Promise<void> = this.#run(peer, assignment).finally(() => this.#running.delete(running))
           this.#running.add(running)
         }

@@ -2,8 +2,8 @@
  * Tells the appliance's agent what its menu must know of the cluster, and takes the menu's audit entries to the log. The
  * agent exits when idle, so it is called only when one side has news.
  */
-import { existsSync } from 'node:fs'
 import { agentSocket, askAgent } from './agent.ts'
+import { waitingDisk } from '../../base/disk/disk.ts'
 
 export const menuActions = ['update.rollback', 'update.trust-key'] as const
 
@@ -49,9 +49,11 @@ export class AgentSync {
   ): Promise<void> {
     const note = `${commandLevel} ${isUpdating}`
     const isRepeat = (isUpdating || this.#hasFailed) && nowMs - this.#sentMs >= repeatMs
-    const hasEntries = !this.#hasFailed && existsSync(auditMarkerOf(this.#socket))
-    if (this.#isBusy || (note === this.#sent && !isRepeat && !hasEntries)) return
+    if (this.#isBusy) return
     this.#isBusy = true
+    const isDue =
+      note !== this.#sent || isRepeat || (!this.#hasFailed && (await waitingDisk.exists(auditMarkerOf(this.#socket))))
+    if (!isDue) return void (this.#isBusy = false)
     this.#sent = note
     this.#sentMs = nowMs
     const body = { clusterId, commandLevel, isUpdating, recorded: '' }

@@ -2,18 +2,18 @@
  * Client of the appliance agent (`appliance-image/agent`), the only part that runs as root: HTTP over a Unix socket.
  * Other installations have no such socket.
  */
-import { existsSync } from 'node:fs'
 import { request as httpRequest } from 'node:http'
 import { Readable } from 'node:stream'
 import { verbatim } from '../../../messages/en/common.ts'
 import { updatesMessages } from '../../../messages/en/updates.ts'
 import { causeOf, MessageError, type Message } from '../../../messages/message.ts'
 import type { Problem } from '../../config/schema/document.ts'
+import { disk } from '../../base/disk/disk.ts'
 
 /** Where the agent of an appliance listens; tests and other machines name their own in HAECHI_AGENT. */
 export const agentSocket = (): string => process.env['HAECHI_AGENT'] ?? '/run/haechi/agent.sock'
 
-export const hasAgent = (): boolean => existsSync(agentSocket())
+export const hasAgent = (): Promise<boolean> => disk.exists(agentSocket())
 
 /** A signed release on the data partition. */
 export interface BundleView {

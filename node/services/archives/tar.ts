@@ -5,6 +5,9 @@ import { filesMessages } from '../../../messages/en/files.ts'
 import { MessageError } from '../../../messages/message.ts'
 import { inSlices } from '../../base/slices/slices.ts'
 import { mapSteps } from '../../base/slices/steps.ts'
+import { disk } from '../../base/disk/disk.ts'
+
+const importTarStream = disk.lazy(() => import('tar-stream'))
 
 export const entriesPerTurn = 100
 /** The library's types lack this option. */
@@ -23,7 +26,7 @@ export type RawEntry = ArchiveEntry<string | Buffer>
 
 /** Throws `MessageError`. */
 export async function readTar(tar: Buffer): Promise<RawEntry[]> {
-  const { extract } = await import('tar-stream')
+  const { extract } = await importTarStream()
   const entries: RawEntry[] = []
   try {
     const reader = extract(rawNames)
@@ -50,7 +53,7 @@ export async function readTar(tar: Buffer): Promise<RawEntry[]> {
 
 /** The same entries always give the same bytes. */
 export async function writeTar(entries: readonly ArchiveEntry[]): Promise<Buffer> {
-  const { pack } = await import('tar-stream')
+  const { pack } = await importTarStream()
   const writer = pack()
   for (const [at, { content, ...header }] of entries.entries()) {
     writer.entry({ ...header, mtime: new Date(0) }, header.type === 'file' ? content : '')

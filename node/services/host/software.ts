@@ -1,9 +1,9 @@
 /** Looks for the optional programs and libraries of the host, without starting or loading them. */
-import { access, readFile } from 'node:fs/promises'
 import { machine } from 'node:os'
 import { join } from 'node:path'
 import { hostMessages } from '../../../messages/en/host.ts'
 import type { Message } from '../../../messages/message.ts'
+import { waitingDisk } from '../../base/disk/disk.ts'
 
 const systemPrograms = ['/usr/sbin', '/sbin', '/usr/bin', '/bin']
 
@@ -31,12 +31,12 @@ export async function missingSoftware(root = '/', env: NodeJS.ProcessEnv = proce
 }
 
 async function firstExisting(paths: readonly string[]): Promise<string | undefined> {
-  for (const path of paths) if ((await access(path).catch(() => false)) !== false) return path
+  for (const path of paths) if ((await waitingDisk.access(path).catch(() => false)) !== false) return path
   return undefined
 }
 
 const contains = (path: string, text: string): Promise<boolean> =>
-  readFile(path).then(
+  waitingDisk.readFile(path).then(
     (bytes) => bytes.includes(text),
     () => false,
   )

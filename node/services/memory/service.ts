@@ -5,13 +5,14 @@ import { coded, type Message } from '../../../messages/message.ts'
 import type { ConfigurationDocument, Problem } from '../../config/schema/document.ts'
 import type { Page } from '../../observe/metrics/metrics.ts'
 import type { NodeReport, NodeTrouble } from '../../observe/report.ts'
-import { hasAgent } from '../../operations/updates/agent.ts'
+import { agentSocket } from '../../operations/updates/agent.ts'
 import type { ServiceChannel } from '../../traffic/proxy/control/channels.ts'
 import { thisMachine, type Machine } from '../../traffic/proxy/control/machine.ts'
 import { Pressure, type MemoryChannel } from '../../traffic/proxy/runtime/memory-pressure.ts'
 import type { ServiceContext, Service } from '../context.ts'
 import { idleBytes, memoryWarnings } from './fit.ts'
 import { readMemoryUsage, type MemoryUsage } from './usage.ts'
+import { atStartup } from '../../base/disk/startup.ts'
 
 const mebibyte = 1024 * 1024
 /** The free share of the limit at which the cache stops growing, and at which each level of pressure begins. */
@@ -53,7 +54,10 @@ export class MemoryService implements Service {
   }
 
   /** Reads the usage now and from then on. Limits may change while the process runs. */
-  start(machine: Machine = thisMachine(), isAppliance: boolean = hasAgent()): void {
+  start(
+    machine: Machine = thisMachine(),
+    isAppliance: boolean = atStartup((fs) => fs.existsSync(agentSocket())),
+  ): void {
     const usages = readMemoryUsage(machine, isAppliance)
     // When clients have used up the descriptors no file can be read, which must not lift the limits.
     const isUnknown = usages.length === 0 && machine.read('/proc/self/stat') === ''

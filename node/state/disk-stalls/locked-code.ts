@@ -5,9 +5,8 @@
  * The child locks all of Node.js and its libraries. The heart runs the same files and shares their page cache, so it
  * stays small: it locks its addons, and of the rest only the pages that it has touched.
  */
-import { readFileSync } from 'node:fs'
-import { readFile } from 'node:fs/promises'
 import { libc } from '../../../libc/libc.ts'
+import { readKernelFile, readLargeKernelFile } from '../../base/disk/kernel-files.ts'
 
 /** From <asm-generic/mman-common.h>. */
 const mlockOnFault = 1
@@ -38,7 +37,7 @@ export async function lockCode(
   extent: 'all' | 'touched',
   log: (level: 'info', message: string) => void,
 ): Promise<boolean> {
-  const mappings = codeMappings(await readFile('/proc/self/maps', 'utf8').catch(() => ''))
+  const mappings = codeMappings(await readLargeKernelFile('/proc/self/maps').catch(() => ''))
   locksTouchedPages = extent === 'touched'
   let isLocked = mappings.length > 0
   for (const { start, length, path } of mappings) {
@@ -54,8 +53,7 @@ export async function lockCode(
 
 /** For a process without a thread pool: locks the pages that it has touched, or touches later. Best effort. */
 export function lockTouchedCodeSync(): void {
-  for (const { start, length } of codeMappings(readFileSync('/proc/self/maps', 'utf8')))
-    mlock2(start, length, mlockOnFault)
+  for (const { start, length } of codeMappings(readKernelFile('/proc/self/maps'))) mlock2(start, length, mlockOnFault)
 }
 
 /** Runs `release`, which gives pages of the range back; the kernel refuses that for locked ones. */

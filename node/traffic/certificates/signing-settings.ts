@@ -10,6 +10,9 @@ import { hostNamesOf, keyTypeOf } from './facts.ts'
 import { blockOf } from './forms.ts'
 import { Refused } from './parts.ts'
 import type { SigningRequest } from './schemas.ts'
+import { disk } from '../../base/disk/disk.ts'
+
+const importRequest = disk.lazy(() => import('../../base/x509/request.ts'))
 
 interface Settings {
   readonly hosts?: readonly string[]
@@ -33,7 +36,7 @@ export async function createRequest(
   // RSA is the default because many CA templates accept nothing else.
   const keyType = settings.keyType ?? (current && keyTypeLike(current)) ?? 'rsa-2048'
   const key = await generateKey(keyType)
-  const { certificateRequest } = await import('../../base/x509/request.ts')
+  const { certificateRequest } = await importRequest()
   const pem = blockOf('CERTIFICATE REQUEST', await certificateRequest(hosts, key, subject)).text
   return { request: { name, hosts, subject: subjectText(subject), keyType, createdEpochMs: Date.now(), pem }, key }
 }

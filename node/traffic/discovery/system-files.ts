@@ -1,8 +1,8 @@
 /** The machine's hosts file and resolver configuration (hosts(5), resolv.conf(5)), read again when they change. */
-import { readFile, stat } from 'node:fs/promises'
 import { isIP } from 'node:net'
-import { completesWithin } from '../../state/disk-stalls/disk-access.ts'
 import type { DnsServer } from '../../base/dns/exchange.ts'
+import { waitingDisk } from '../../base/disk/disk.ts'
+import { completesWithin } from '../../base/disk/deadline.ts'
 
 export interface ResolverConfiguration {
   readonly servers: readonly DnsServer[]
@@ -35,10 +35,10 @@ export class SystemFile<T> {
 
   async #refresh(): Promise<void> {
     try {
-      const { ino, size, ctimeMs } = await stat(this.#path)
+      const { ino, size, ctimeMs } = await waitingDisk.stat(this.#path)
       const version = `${ino} ${size} ${ctimeMs}`
       if (this.#cached?.version !== version) {
-        this.#cached = { version, value: this.#parse(await readFile(this.#path, 'utf8')) }
+        this.#cached = { version, value: this.#parse(await waitingDisk.readFile(this.#path, 'utf8')) }
       }
     } catch {
       this.#cached = { version: '', value: this.#parse('') }

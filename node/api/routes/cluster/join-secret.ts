@@ -39,6 +39,7 @@ import {
 } from '../../contract/schemas/cluster.ts'
 import { placeOf } from '../../auth/sign-in-limit.ts'
 import type { JoinSecretMade as JoinSecretMadeType } from '../../contract/types.ts'
+import { disk } from '../../../base/disk/disk.ts'
 
 /** Action of the audit entry. */
 const secretEnds = 'join-secret.end'
@@ -113,6 +114,8 @@ function addSecretRoutes(routes: Routes, { context, log }: RouteOptions, record:
     },
     async (request, reply) => {
       const actor = actorOf(request, context)
+      // The audit log must not record a secret that cannot be stored.
+      await disk.probe(context.directory)
       const madeEpochMs = Date.now()
       const times = { madeEpochMs, untilEpochMs: madeEpochMs + request.body.minutes * 60_000 }
       const secret = makeTypedSecret()
@@ -181,10 +184,10 @@ function addJoinRoute(routes: Routes, { context, log, now }: RouteOptions, recor
       const from = clientAddress(request)
       const waitMs = perAddress.take(placeOf(from), now()) || allAddresses.take('', now())
       if (waitMs > 0) return problem(reply, 'too-many-requests', apiMessages.tooManyJoins(), { retryAfterMs: waitMs })
-      const keys = activeKeys()
+      const keys = await activeKeys()
       if (keys.length === 0) {
         const isStarting =
-          record.seedEpochMs === undefined && keptJoinKey(context.directory, clusterIdOf(context)) !== undefined
+          record.seedEpochMs === undefined && (await keptJoinKey(context.directory, clusterIdOf(context))) !== undefined
         return isStarting
           ? problem(reply, 'not-ready', apiMessages.nodeStarting(), { retryAfterMs: 1000 })
           : refuseAsClosed(reply)
@@ -218,16 +221,17 @@ function addJoinRoute(routes: Routes, { context, log, now }: RouteOptions, recor
   )
 
   /** Returns the valid keys, and deletes expired ones. */
-  function activeKeys(): readonly Buffer[] {
+  async function activeKeys(): Promise<readonly Buffer[]> {
+    const seed = await keptJoinKey(context.directory, clusterIdOf(context))
+    const invitation = await keptInvitation(context.directory, clusterIdOf(context))
+    // After the reads, so that a revocation in the meantime counts.
     const { seedEpochMs, invitationsEpochMs, endedEpochMs } = record.follow(context.state())
     const keys: Buffer[] = []
-    const seed = (seedEpochMs ?? 0) > Date.now() ? keptJoinKey(context.directory, clusterIdOf(context)) : undefined
-    if (seed !== undefined) keys.push(seed)
-    else if (seedEpochMs !== undefined && seedEpochMs <= Date.now()) forgetJoinKey(context.directory)
-    const invitation = keptInvitation(context.directory, clusterIdOf(context))
+    if (seedEpochMs !== undefined && seedEpochMs <= Date.now()) await forgetJoinKey(context.directory)
+    else if (seedEpochMs !== undefined && seed !== undefined) keys.push(seed)
     if (invitation === undefined) return keys
     if (invitation.untilEpochMs <= Date.now() || invitation.madeEpochMs <= endedEpochMs)
-      forgetInvitation(context.directory)
+      await forgetInvitation(context.directory)
     // A node that has not replayed its log yet cannot know whether the secret was revoked.
     else if (invitation.untilEpochMs <= invitationsEpochMs) keys.push(invitation.key)
     return keys

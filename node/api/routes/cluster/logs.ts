@@ -38,6 +38,8 @@ export function logRoutes(app: FastifyInstance, options: RouteOptions): void {
   const routes = routesOf(app, 'logs')
   const { context } = options
   const followers = new Set<Follower>()
+  const accessTailFor = async ({ source }: Query): Promise<string> =>
+    source === 'access' ? context.logs.accessTail() : ''
 
   routes.get(
     '/logs',
@@ -47,7 +49,7 @@ export function logRoutes(app: FastifyInstance, options: RouteOptions): void {
       querystring: LogsQuery,
       response: { 200: Type.Array(LogLineView) },
     },
-    (request) => recent(context, request.query),
+    async ({ query }) => recent(context, query, await accessTailFor(query)),
   )
 
   app.get<{ Querystring: Query }>(
@@ -64,10 +66,11 @@ export function logRoutes(app: FastifyInstance, options: RouteOptions): void {
         response: { 200: { type: 'string', description: 'text/event-stream' } },
       },
     },
-    (request, reply) => {
+    async (request, reply) => {
+      const accessTail = await accessTailFor(request.query)
       if (followers.size >= maxFollowers)
         return problem(reply, 'too-many-requests', apiMessages.tooManyLogStreams(), { retryAfterMs: 5000 })
-      const follower = new Follower(context, request.query, isSignedIn(request))
+      const follower = new Follower(context, request.query, accessTail, isSignedIn(request))
       followers.add(follower)
       follower.stream.once('close', () => followers.delete(follower))
       return reply.type('text/event-stream').header('x-accel-buffering', 'no').send(follower.stream)
@@ -82,10 +85,14 @@ export function logRoutes(app: FastifyInstance, options: RouteOptions): void {
   }
 }
 
-function recent(context: NodeContext, { source = 'node', limit = 200, ...filter }: Query): LogLine[] {
+function recent(
+  context: NodeContext,
+  { source = 'node', limit = 200, ...filter }: Query,
+  accessTail: string,
+): LogLine[] {
   const lines =
     source === 'access'
-      ? linesOf(context.logs.accessTail()).map(accessLine)
+      ? linesOf(accessTail).map(accessLine)
       : context.logs.lines.flatMap((line) => readLogLine(line) ?? [])
   return lines.filter(logMatcher(filter as LogFilter)).slice(-limit)
 }
@@ -98,10 +105,10 @@ class Follower {
   #accessBytes = 0
   #sentMs = performance.now()
 
-  constructor(context: NodeContext, query: Query, isSignedIn: () => boolean) {
+  constructor(context: NodeContext, query: Query, accessTail: string, isSignedIn: () => boolean) {
     const { source = 'node', limit: _limit, ...filter } = query
     this.#matches = logMatcher(filter as LogFilter)
-    this.#lines = recent(context, query)
+    this.#lines = recent(context, query, accessTail)
     const unwatch =
       source === 'access'
         ? context.logs.watchAccess((piece) => this.#access(piece))

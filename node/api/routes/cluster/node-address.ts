@@ -1,4 +1,5 @@
 /** Moves the node that receives the request to other addresses. It hands over its VIPs and restarts there. */
+import { join } from 'node:path'
 import type { FastifyInstance } from 'fastify'
 import { Type } from 'typebox'
 import { planAddresses, storeAddresses } from '../../../../consensus/identity/addresses.ts'
@@ -15,6 +16,7 @@ import { invalidField, problem } from '../../contract/problems.ts'
 import { refused } from '../../contract/refusal.ts'
 import { type RouteOptions, routesOf } from '../../core/route-kit.ts'
 import { consoleObstacle } from './network.ts'
+import { disk, waitingDisk } from '../../../base/disk/disk.ts'
 
 const address = (description: string) => Type.Optional(NonEmptyText(255, description))
 
@@ -60,6 +62,8 @@ export function nodeAddressRoutes(app: FastifyInstance, { context }: RouteOption
     },
     async (request, reply) => {
       const invalid = (field: string, reason: Message) => invalidField(reply, reason, `/${field}`, reason)
+      // `loadIdentity` reads synchronously.
+      await disk.probe(join(context.directory, 'identity.json'))
       let before: ReturnType<typeof loadIdentity>
       try {
         before = loadIdentity(context.directory)
@@ -89,7 +93,7 @@ export function nodeAddressRoutes(app: FastifyInstance, { context }: RouteOption
         ...coded('detail', about(identity.id, auditMessages.addressRequested(change))),
       })
       if (!audited.ok) return refused(reply, audited.refusal)
-      await storeAddresses(context.directory, identity)
+      await waitingDisk.run(context.directory, () => storeAddresses(context.directory, identity))
       context.restart()
       return { ...result, restarting: true }
     },

@@ -5,6 +5,7 @@ import { supportBundle } from '../../../operations/support/bundle.ts'
 import { actorOf } from '../../auth/guard.ts'
 import { problem } from '../../contract/problems.ts'
 import { type RouteOptions, routesOf } from '../../core/route-kit.ts'
+import { disk } from '../../../base/disk/disk.ts'
 
 export function supportRoutes(app: FastifyInstance, { context, log }: RouteOptions): void {
   const routes = routesOf(app, 'cluster')
@@ -19,7 +20,9 @@ export function supportRoutes(app: FastifyInstance, { context, log }: RouteOptio
         'State of the cluster, configuration, logs, history, facts about the machine; without keys, passwords and tokens. Logs and machine are those of the node that responds.',
       response: { 200: { type: 'string', format: 'binary', description: 'application/gzip' } },
     },
-    (request, reply) => {
+    async (request, reply) => {
+      // Once the download has begun, an error can only leave out a part.
+      await disk.probe(context.directory)
       if (busy) return problem(reply, 'overloaded', apiMessages.supportBundleBusy(), { retryAfterMs: 5000 })
       busy = true
       const { name, from } = actorOf(request, context)

@@ -17,6 +17,9 @@ import { testPoolHealth, type PoolHealthTest } from '../../../traffic/proxy/rout
 import { withoutMasks } from '../../../changes/masks.ts'
 import { hasMaskedCondition } from '../../../config/schema/credentials.ts'
 import { testableBy, visibleTo } from '../../core/masking.ts'
+import { disk } from '../../../base/disk/disk.ts'
+
+const importExplainFilters = disk.lazy(() => import('../../../traffic/proxy/control/explain-filters.ts'))
 
 export function routeTestRoutes(app: FastifyInstance, { context }: RouteOptions): void {
   const routes = routesOf(app, 'configuration')
@@ -79,7 +82,7 @@ export function routeTestRoutes(app: FastifyInstance, { context }: RouteOptions)
       const { alpn, notTls } = request.body
       const question = { ...sent, source: client, secure, country, asn, alpn, notTls, poolHealth }
       const routing = await explainRouteInSlices(document, listener, question)
-      const { explainFilters } = await import('../../../traffic/proxy/control/explain-filters.ts')
+      const { explainFilters } = await importExplainFilters()
       const hasMaskedRule = hasMaskedCondition(listener)
       const maskedRoutes = listener.routes
         .filter((one) => !isDisabled(one) && (hasMaskedRule || hasMaskedCondition(one)))

@@ -1,6 +1,5 @@
 /** Runs the due backups on the leader, one at a time. Every node reports their state from the replicated records. */
 import { hash } from 'node:crypto'
-import { rm } from 'node:fs/promises'
 import { coded, textOf } from '../../../../messages/message.ts'
 import type { Dependency } from '../../../observe/dependencies/dependency.ts'
 import type { Page } from '../../../observe/metrics/metrics.ts'
@@ -12,6 +11,7 @@ import { backupsMessages } from '../messages/en.ts'
 import type { Schedule } from '../schema.ts'
 import { nextAttempt, noRun, type Run, timeAfter } from './runs.ts'
 import { transfer, workDirectoryOf } from './transfer.ts'
+import { waitingDisk } from '../../../base/disk/disk.ts'
 
 /** From this attempt on, an interruption counts as a failure: the backup itself may be what ends each leader. */
 const maxQuietAttempts: number = 3
@@ -57,7 +57,7 @@ export class BackupService implements Service {
 
   /** A crash during a transfer leaves its private key behind. */
   start(): void {
-    this.#track(rm(workDirectoryOf(this.#context), { recursive: true, force: true }))
+    this.#track(waitingDisk.rm(workDirectoryOf(this.#context), { recursive: true, force: true }))
   }
 
   #track(job: Promise<void>): void {

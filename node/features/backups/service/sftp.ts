@@ -1,8 +1,6 @@
 /** Stores backups with OpenSSH's `sftp`. It uses none of the machine's SSH settings, keys or known hosts. */
-import { execFile } from 'node:child_process'
 import { randomBytes } from 'node:crypto'
 import { lookup } from 'node:dns/promises'
-import { mkdir, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { MessageError } from '../../../../messages/message.ts'
 import { checkHost, collectorRule } from '../../../base/http-client/responder-address.ts'
@@ -10,6 +8,7 @@ import { readHostKey } from '../host-key.ts'
 import { backupsMessages } from '../messages/en.ts'
 import type { Sftp } from '../schema.ts'
 import type { Store } from './store.ts'
+import { waitingDisk } from '../../../base/disk/disk.ts'
 
 const hostAlias: string = 'backup-server'
 const sshOptions: readonly string[] = [
@@ -31,15 +30,15 @@ const sshOptions: readonly string[] = [
 /** `settings` has its secrets in clear. `workDirectory` exists only during an operation, and is for one at a time. */
 export function sftpStore(settings: Sftp, workDirectory: string, signal: AbortSignal): Store {
   const write = (name: string, content: string | Buffer): Promise<void> =>
-    writeFile(join(workDirectory, name), content, { mode: 0o600 })
-  const clean = (): Promise<void> => rm(workDirectory, { recursive: true, force: true })
+    waitingDisk.writeFile(join(workDirectory, name), content, { mode: 0o600 })
+  const clean = (): Promise<void> => waitingDisk.rm(workDirectory, { recursive: true, force: true })
 
   async function session(commands: readonly string[], upload?: Buffer): Promise<string> {
     const { host, hostKey, privateKey, directory = '.' } = settings
     for (const { address } of await lookup(host, { all: true })) checkHost(address, collectorRule)
     await clean()
     try {
-      await mkdir(workDirectory, { mode: 0o700 })
+      await waitingDisk.mkdir(workDirectory, { mode: 0o700 })
       await write('known-hosts', `${hostAlias} ${readHostKey(hostKey)}\n`)
       if (privateKey !== undefined) await write('key', keyFile(privateKey))
       if (upload !== undefined) await write('upload', upload)
@@ -68,7 +67,7 @@ function keyFile(text: string): string {
   return `${lines.join('\n')}\n`
 }
 
-function runBatch(
+async function runBatch(
   { host, port = 22, user, password, privateKey }: Sftp,
   cwd: string,
   signal: AbortSignal,
@@ -90,6 +89,7 @@ function runBatch(
     SSH_ASKPASS_REQUIRE: 'force',
     [`${user}@${hostAlias}'s password: `]: password,
   }
+  const { execFile } = await waitingDisk.prepareProgram('sftp', env)
   return new Promise((resolve, reject) => {
     execFile('sftp', args, { cwd, env, signal, maxBuffer: 16 * 1024 * 1024 }, (error, stdout, stderr) => {
       if (error === null) return resolve(stdout)

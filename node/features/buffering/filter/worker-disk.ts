@@ -1,6 +1,5 @@
 /** Runs one worker's disk operations in order, enforces the limits of the disk, and notices when it stalls. */
 import { hash, randomUUID } from 'node:crypto'
-import { mkdir, open, statfs, unlink, type FileHandle } from 'node:fs/promises'
 import { join } from 'node:path'
 import { StallClock, threadPool, type Threads } from '../../../../libc/scheduler.ts'
 import type { Message } from '../../../../messages/message.ts'
@@ -9,6 +8,7 @@ import { bufferingMessages } from '../messages/en.ts'
 import { maxFiles, Result, type BufferingState } from './channel.ts'
 import { DiskLedger, type DiskUsage } from './disk-ledger.ts'
 import { fileToEvict, type ListedFile, type Need } from './disk-shares.ts'
+import { waitingDisk, type DiskFile } from '../../../base/disk/disk.ts'
 
 export interface DiskUser {
   /** From `clientNameOf`. */
@@ -23,7 +23,7 @@ interface BodyFile {
   /** As in `ListedFile`. */
   readonly client: number
   slot?: number
-  handle?: FileHandle
+  handle?: DiskFile
   bytes: number
 }
 
@@ -70,15 +70,15 @@ export class WorkerDisk {
     const bytes = blocks.reduce((sum, { length }) => sum + length, 0)
     this.#enqueue(user, done, async (file) => {
       const { directory } = this.#state()
-      if (file.handle === undefined) await mkdir(directory, { recursive: true, mode: 0o700 })
+      if (file.handle === undefined) await waitingDisk.mkdir(directory, { recursive: true, mode: 0o700 })
       const shortage = await this.#makeRoom(file, bytes)
       if (shortage !== undefined) return user.fail(Result['disk-full'], shortage)
       if (file.handle === undefined) {
         const path = join(directory, randomUUID())
-        file.handle = await open(path, 'wx+', 0o600)
+        file.handle = await waitingDisk.open(path, 'wx+', 0o600)
         this.#usage.files++
         this.#onProgress()
-        await unlink(path)
+        await waitingDisk.unlink(path)
       }
       const { bytesWritten } = await file.handle.writev(blocks, file.bytes)
       file.bytes += bytesWritten
@@ -205,7 +205,7 @@ export class WorkerDisk {
     if (file.handle === undefined && total.files >= maxFiles)
       return { need: 'file', cause: bufferingMessages.tooManyFiles({ max: maxFiles }) }
     if (total.bytes + bytes > maxDiskBytes) return { need: bytes, cause: bufferingMessages.diskLimit() }
-    const { bavail, blocks, bsize } = await statfs(directory)
+    const { bavail, blocks, bsize } = await waitingDisk.statfs(directory)
     this.#onProgress()
     const fits = bavail * bsize - bytes >= (minFreeBytes ?? defaultReserveBytes(blocks * bsize))
     return fits ? undefined : { need: bytes, cause: bufferingMessages.diskReserve({ directory }) }

@@ -2,13 +2,16 @@
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import { Control } from '../filter/store/blocks.ts'
 import { Field, type Entries } from '../filter/store/entries.ts'
+import { waitingDisk } from '../../../base/disk/disk.ts'
+
+const importFreeMemory = waitingDisk.lazy(() => import('../../../../libc/free-memory.ts'))
 
 /** Entries or blocks between two turns of the event loop. */
 const stepsPerTurn = 32_768
 
 /** Pinned entries stay readable. The memory must have been retired under its lock, so that no pin or chain changes. */
 export async function releaseUnpinned(entries: Entries): Promise<void> {
-  const { discardPages } = await import('../../../../libc/free-memory.ts')
+  const { discardPages } = await importFreeMemory()
   const { blocks } = entries
   const end = blocks.words[Control.touched]! + 1
   const isPinned = new Uint8Array(end)

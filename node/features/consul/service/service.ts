@@ -9,6 +9,9 @@ import type { Service, ServiceContext } from '../../../services/context.ts'
 import type { MeshView } from '../api-schemas.ts'
 import type { Connect } from './connect.ts'
 import { watchConsul } from './consul.ts'
+import { waitingDisk } from '../../../base/disk/disk.ts'
+
+const importConnect = waitingDisk.lazy(() => import('./connect.ts'))
 
 export class ConsulService implements Service {
   readonly #context: ServiceContext
@@ -39,7 +42,7 @@ export class ConsulService implements Service {
   stop = (): void => this.#connect?.stop()
 
   async #load(): Promise<Connect> {
-    const loaded = await import('./connect.ts')
+    const loaded = await importConnect()
     return (this.#connect ??= new loaded.Connect(this.#context))
   }
 }

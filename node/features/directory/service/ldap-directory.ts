@@ -4,6 +4,10 @@ import { directoryMessages } from '../messages/en.ts'
 import type { LdapSettings } from '../schema.ts'
 import { type Check, type DirectoryUser, isRefusedBind, type Step, unknownUser } from './check.ts'
 import type { LdapConnection } from './ldap-connection.ts'
+import { disk } from '../../../base/disk/disk.ts'
+
+const importLdapQueries = disk.lazy(() => import('./ldap-queries.ts'))
+const importLdapConnection = disk.lazy(() => import('./ldap-connection.ts'))
 
 /** For this long, a server that has failed is tried last. */
 const deadTimeMs = 60_000
@@ -38,7 +42,7 @@ export class LdapDirectory {
       const detail = directoryMessages.emptyPassword()
       return { result: 'rejected', steps: [{ server: '', step: 'password', ok: false, detail }] }
     }
-    const { findAccount, findGroups, Rejection } = await import('./ldap-queries.ts')
+    const { findAccount, findGroups, Rejection } = await importLdapQueries()
     const steps: Step[] = []
     const check = await this.#withServer(steps, async (connection, server): Promise<Check> => {
       const { client } = connection
@@ -69,7 +73,7 @@ export class LdapDirectory {
 
   /** Runs the searches of a sign-in for a user who does not exist. Never rejects. The last step tells the result. */
   async probe(): Promise<Step[]> {
-    const { findAccount, findGroups, Rejection } = await import('./ldap-queries.ts')
+    const { findAccount, findGroups, Rejection } = await importLdapQueries()
     const steps: Step[] = []
     const account = { dn: `cn=${unknownUser},${this.#settings.baseDn}`, name: unknownUser, id: '', uids: [] }
     const allowRejection = (error: unknown): void => {
@@ -104,7 +108,7 @@ export class LdapDirectory {
 
   /** Uses one connection to each server, until a lookup stalls. */
   async #lookUpInto(users: Map<string, DirectoryUser | null>, names: readonly string[], steps: Step[]): Promise<void> {
-    const { findAccount, findGroups, Rejection } = await import('./ldap-queries.ts')
+    const { findAccount, findGroups, Rejection } = await importLdapQueries()
     await this.#withServer(steps, async (connection) => {
       const { client } = connection
       let failure: unknown
@@ -133,7 +137,7 @@ export class LdapDirectory {
     use: (connection: LdapConnection, server: string) => Promise<T>,
     isFinal?: () => boolean,
   ): Promise<T | undefined> {
-    const connections = await import('./ldap-connection.ts')
+    const connections = await importLdapConnection()
     const recentMs = performance.now() - deadTimeMs
     const rank = (server: string): number => Math.max(this.#failedMs.get(server) ?? recentMs, recentMs)
     for (const server of this.#settings.servers.toSorted((a, b) => rank(a) - rank(b))) {

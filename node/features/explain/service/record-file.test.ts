@@ -4,9 +4,9 @@ import { join } from 'node:path'
 import test, { type ExecutionContext } from 'ava'
 import type { ServiceCluster } from '../../../services/context.ts'
 import { testContext } from '../../../services/testing/context.ts'
-import { inDiskQueue } from '../../../state/disk-stalls/background-disk.ts'
 import { sampleRefusals } from '../testing/refusals.ts'
 import { ExplainService } from './service.ts'
+import { stallDisk } from '../../../base/disk/testing/stall.ts'
 
 const [sample] = sampleRefusals()
 const aged = (days: number) => ({ ...sample!, id: `day-${days}`, time: Date.now() - days * 86_400_000 })
@@ -55,13 +55,12 @@ test.serial('records survive a restart and a damaged line, and expire in the fil
 
 test.serial('a stalled or failing disk keeps no record from being found, and gets them afterwards', async (t) => {
   const { directory, file, warnings, start } = machine(t)
-  const stall = Promise.withResolvers<void>()
-  void inDiskQueue(() => stall.promise)
+  const endStall = stallDisk(directory)
   const service = start()
   service.add(aged(0))
   t.deepEqual(await idsOf(service), ['day-0'])
   rmSync(directory, { recursive: true })
-  stall.resolve()
+  endStall()
   await service.stop()
   await service.stop()
   t.is(warnings.length, 1)

@@ -2,7 +2,6 @@
  * Keeps the records across restarts, in a file with one line each. New records are appended, and the file is rewritten
  * when it is full or has expired records. A disk that fails only delays this: the records are served from memory.
  */
-import { appendFile, readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { ifPresent, replaceFile } from '../../../../consensus/storage/durable-file.ts'
 import { inSlices } from '../../../base/slices/slices.ts'
@@ -10,7 +9,7 @@ import type { Steps } from '../../../base/slices/steps.ts'
 import type { Log } from '../../../observe/node-log/log.ts'
 import type { CompressedEvent } from '../../../services/compressed-event.ts'
 import type { SharedEvents } from '../../../services/shared-events.ts'
-import { inDiskQueue } from '../../../state/disk-stalls/background-disk.ts'
+import { waitingDisk } from '../../../base/disk/disk.ts'
 
 const fileName = 'failed-requests.log'
 /** A rewrite has both files on the disk, so their sum is the documented limit. */
@@ -64,7 +63,7 @@ export class RecordFile {
   }
 
   async #load(): Promise<void> {
-    const content = await inDiskQueue(() => ifPresent(readFile(join(this.#directory, fileName))))
+    const content = await ifPresent(waitingDisk.readFile(join(this.#directory, fileName)))
     if (content !== undefined) await inSlices(this.#restore(content))
     this.#needsRewrite = content !== undefined
     this.#isLoaded = true
@@ -90,13 +89,13 @@ export class RecordFile {
     const all = [...this.#records.events.values()]
     const added = this.#needsRewrite ? undefined : await inSlices(linesOf(all, this.#savedNumber))
     if (added !== undefined && this.#bytes + added.bytes.length <= maxBytes.appended) {
-      await inDiskQueue(() => appendFile(join(this.#directory, fileName), added.bytes, { mode: 0o600 }))
+      await waitingDisk.appendFile(join(this.#directory, fileName), added.bytes, { mode: 0o600 })
       this.#bytes += added.bytes.length
       this.#oldestTime = Math.min(this.#oldestTime, added.oldestTime)
       this.#dueMs = performance.now() + added.bytes.length / appendBytesPerMs
     } else {
       const { bytes, oldestTime } = await inSlices(linesOf(all, 0))
-      await inDiskQueue(() => replaceFile(this.#directory, fileName, bytes, 0o600))
+      await waitingDisk.run(this.#directory, () => replaceFile(this.#directory, fileName, bytes, 0o600))
       this.#bytes = bytes.length
       this.#oldestTime = oldestTime
       this.#needsRewrite = false

@@ -12,11 +12,12 @@ import type { Service, ServiceContext } from '../../../services/context.ts'
 import { SharedEvents } from '../../../services/shared-events.ts'
 import { inSlices } from '../../../base/slices/slices.ts'
 import type { Steps } from '../../../base/slices/steps.ts'
-import { completesWithin } from '../../../state/disk-stalls/disk-access.ts'
 import type { ConfigurationDocument } from '../../../config/schema/document.ts'
 import { defaultRetentionDays, maxRetentionDays } from '../values.ts'
 import { RecordFile } from './record-file.ts'
 import type { Explanation, RefusalFilter, RefusalsView } from './views.ts'
+import { disk } from '../../../base/disk/disk.ts'
+import { completesWithin } from '../../../base/disk/deadline.ts'
 
 const limits = { events: 10_000, characters: 8 * 1024 * 1024 }
 const dayMs = 86_400_000
@@ -25,8 +26,7 @@ const stopLimitMs = 2000
 type Check = (value: unknown) => value is RefusalRecord
 
 /** Records may come from a node of another version. The schema library is loaded only when somebody reads them. */
-const loadCheck = (): Promise<Check> => (check ??= import('./views.ts').then(({ isRecord }) => isRecord))
-let check: Promise<Check> | undefined
+const loadCheck = disk.lazy((): Promise<Check> => import('./views.ts').then(({ isRecord }) => isRecord))
 
 export const withoutClient = (record: RefusalRecord): RefusalRecord => ({ ...record, client: '***' })
 
@@ -65,8 +65,8 @@ export class ExplainService implements Service {
     const { cluster, log } = this.#context
     this.#file = cluster && new RecordFile(cluster.directory, this.#records, log)
     void this.#file?.sync()
-    // An import would hang on a stalled disk. A cluster's API loads this module anyway.
-    if (cluster !== undefined) void loadCheck()
+    // Records must be readable on a stalled disk. A cluster's API loads this module anyway.
+    if (cluster !== undefined) loadCheck().catch(() => undefined)
   }
 
   configure(document: ConfigurationDocument): void {

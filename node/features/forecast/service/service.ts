@@ -1,5 +1,6 @@
 /** The forecasts of this node: computed on demand, one pool at a time, and cached until the next step begins. */
 import { setImmediate as nextTurn } from 'node:timers/promises'
+import { DiskStalledError } from '../../../base/disk/disk.ts'
 import type { Pool } from '../../../config/schema/document.ts'
 import { minutesKeptMs } from '../../../observe/history/series.ts'
 import type { Page } from '../../../observe/metrics/metrics.ts'
@@ -74,9 +75,12 @@ export class ForecastService implements Service {
   async #refresh(pools: readonly ForecastPool[]): Promise<void> {
     this.#isRefreshing = true
     for (const { name } of pools) {
-      await this.#summary(name).catch((error: Error) =>
-        this.#context.log('error', `the forecast of pool ${name} failed: ${error.message}`),
+      const error = await this.#summary(name).then(
+        () => undefined,
+        (cause: Error) => cause,
       )
+      if (error instanceof DiskStalledError) break
+      if (error !== undefined) this.#context.log('error', `the forecast of pool ${name} failed: ${error.message}`)
     }
     this.#isRefreshing = false
   }

@@ -4,6 +4,9 @@ import type { Contact } from '../../../observe/dependencies/dependency.ts'
 import { TokenContact } from '../../../observe/dependencies/token-contact.ts'
 import type { Callback, Refresh } from '../filter/channel.ts'
 import type { Access, OidcClient, Redeemed, Refreshed } from './client.ts'
+import { waitingDisk } from '../../../base/disk/disk.ts'
+
+const importClient = waitingDisk.lazy(() => import('./client.ts'))
 
 /** Time between discoveries while the provider is reachable, and while it is not. */
 const refreshMs = 300_000
@@ -136,6 +139,6 @@ export class Connection {
 
 async function discoverWith(access: Access | string, signal: AbortSignal): Promise<OidcClient | { cause: string }> {
   if (typeof access === 'string') return { cause: access }
-  const { OidcClient } = await import('./client.ts')
+  const { OidcClient } = await importClient()
   return OidcClient.discover(access, signal)
 }

@@ -2,15 +2,14 @@
  * The sheets of all nodes, one file each. A name is `DAY.SOURCE.VERSION`, and a higher version replaces a lower one.
  * A sheet is served from memory until it has been written, so a disk that fails only delays its file.
  */
-import { mkdir, readdir, readFile, rm, stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import { gunzipSync, gzipSync } from 'node:zlib'
 import { ifPresent, replaceFile } from '../../../../consensus/storage/durable-file.ts'
 import type { Log } from '../../../observe/node-log/log.ts'
-import { inDiskQueue } from '../../../state/disk-stalls/background-disk.ts'
-import { completesWithin } from '../../../state/disk-stalls/disk-access.ts'
 import { keptMonths } from '../values.ts'
 import type { Sheet } from './sheet.ts'
+import { disk, waitingDisk } from '../../../base/disk/disk.ts'
+import { completesWithin } from '../../../base/disk/deadline.ts'
 
 export const maxDiskBytes: number = 256 * 1024 * 1024
 const maxUnwrittenBytes = 16 * 1024 * 1024
@@ -100,10 +99,9 @@ export class SheetFiles {
     const entry = this.#entries.get(keyOfName(name))
     if (entry?.name !== name) return undefined
     if (entry.bytes !== undefined) return entry.bytes
-    const read = inDiskQueue(() => ifPresent(readFile(join(this.#directory, name)))).catch((error: Error) => error)
-    const result = (await completesWithin(read, diskLimitMs)) ? await read : new Error('the disk does not respond')
-    if (result instanceof Error) throw new DiskFault(result.message)
-    return result
+    return ifPresent(disk.readFile(join(this.#directory, name))).catch(({ message }: Error) => {
+      throw new DiskFault(message)
+    })
   }
 
   /** The current version of a sheet. One that is lost or damaged is forgotten, to be copied again. @throws DiskFault */
@@ -151,7 +149,7 @@ export class SheetFiles {
       const obsolete = [...this.#obsolete].find((name) => this.#entries.get(keyOfName(name))?.bytes === undefined)
       if (obsolete !== undefined) {
         this.#obsolete.delete(obsolete)
-        await inDiskQueue(() => rm(join(this.#directory, obsolete), { force: true }))
+        await waitingDisk.rm(join(this.#directory, obsolete), { force: true })
       } else if (unwritten === undefined) return
       else await this.#writeFile(unwritten)
     }
@@ -159,22 +157,22 @@ export class SheetFiles {
 
   async #writeFile(entry: Entry): Promise<void> {
     const { name, bytes } = entry
-    await inDiskQueue(async () => {
-      await mkdir(this.#directory, { recursive: true, mode: 0o700 })
-      await replaceFile(this.#directory, name, bytes!, 0o600)
-    }).catch((error: unknown) => {
+    try {
+      await waitingDisk.mkdir(this.#directory, { recursive: true, mode: 0o700 })
+      await waitingDisk.run(this.#directory, () => replaceFile(this.#directory, name, bytes!, 0o600))
+    } catch (error) {
       this.#obsolete.add(`${name}.new`)
       throw error
-    })
+    }
     entry.bytes = undefined
     if (this.#entries.get(keyOfName(name))?.name !== name) this.#obsolete.add(name)
   }
 
   async #list(): Promise<void> {
-    for (const name of (await inDiskQueue(() => ifPresent(readdir(this.#directory)))) ?? []) {
+    for (const name of (await ifPresent(waitingDisk.readdir(this.#directory))) ?? []) {
       if (name.endsWith('.new')) this.#obsolete.add(name)
       if (!namePattern.test(name)) continue
-      const { size } = await inDiskQueue(() => stat(join(this.#directory, name)))
+      const { size } = await waitingDisk.stat(join(this.#directory, name))
       if (this.wants(name)) this.#enter({ name, size })
       else if (this.#entries.get(keyOfName(name))?.name !== name) this.#obsolete.add(name)
     }

@@ -1,5 +1,4 @@
 /** Keeps the source filter, snmpd and the AgentX session of one plan running. */
-import { rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { causeOf, type Message, MessageError } from '../../../../messages/message.ts'
 import { openPassword } from '../../../traffic/certificates/passwords.ts'
@@ -9,6 +8,7 @@ import type { Snapshot } from './snapshot.ts'
 import { type AgentPlan, filterRemoval, socketName, sourceFilter } from './snmpd-config.ts'
 import { findSnmpd, secretFiles, type Snmpd, startSnmpd } from './snmpd.ts'
 import { Subagent } from './subagent.ts'
+import { waitingDisk } from '../../../base/disk/disk.ts'
 
 /** An snmpd that is silent for this long is restarted. */
 const maxSilentSeconds = 60
@@ -105,8 +105,8 @@ export class Agent {
   }
 
   #remove(path: string): Promise<void> {
-    return rm(path, { recursive: true, force: true }).catch((error: Error) =>
-      this.#context.log('warn', `SNMP: ${error.message}`),
-    )
+    return waitingDisk
+      .rm(path, { recursive: true, force: true })
+      .catch((error: Error) => this.#context.log('warn', `SNMP: ${error.message}`))
   }
 }

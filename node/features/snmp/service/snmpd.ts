@@ -1,10 +1,10 @@
 /** Starts this node's private snmpd. It reads no configuration of the system, and the kernel ends it with its parent. */
-import { spawn } from 'node:child_process'
-import { access, chown, constants, mkdir, readFile, rename, rm, writeFile } from 'node:fs/promises'
+import { constants } from 'node:fs'
 import { join } from 'node:path'
 import { MessageError } from '../../../../messages/message.ts'
 import { snmpMessages } from '../messages/en.ts'
 import { type AgentPlan, type OpenSecret, snmpdConfig } from './snmpd-config.ts'
+import { waitingDisk } from '../../../base/disk/disk.ts'
 
 const configName = 'snmpd.conf'
 /** They hold secrets and keys in clear, and snmpd does not need them once it has started. */
@@ -31,7 +31,7 @@ export interface Snmpd {
 export async function findSnmpd(folders: readonly string[] = programPath): Promise<string> {
   for (const file of folders.map((folder) => join(folder, 'snmpd')))
     if (
-      await access(file, constants.X_OK).then(
+      await waitingDisk.access(file, constants.X_OK).then(
         () => true,
         () => false,
       )
@@ -45,9 +45,10 @@ export async function findSnmpd(folders: readonly string[] = programPath): Promi
  * also keeps removed users. The count starts from the clock, so that a reinstalled node continues above its old one.
  */
 async function countBoot(file: string): Promise<number> {
-  const boots = (Number(await readFile(file, 'utf8').catch(() => '')) || Math.floor(Date.now() / 10_000)) + 1
-  await writeFile(`${file}.new`, String(boots), { flush: true })
-  await rename(`${file}.new`, file)
+  const boots =
+    (Number(await waitingDisk.readFile(file, 'utf8').catch(() => '')) || Math.floor(Date.now() / 10_000)) + 1
+  await waitingDisk.writeFile(`${file}.new`, String(boots), { flush: true })
+  await waitingDisk.rename(`${file}.new`, file)
   return boots
 }
 
@@ -65,12 +66,13 @@ export async function startSnmpd(
     return clear
   })
   const isRoot = process.getuid?.() === 0
-  await rm(directory, { recursive: true, force: true })
-  await mkdir(directory, { mode: 0o700 })
-  await writeFile(join(directory, configName), config, { mode: 0o600 })
-  if (isRoot) for (const path of [join(directory, configName), directory]) await chown(path, nobody, nobody)
+  await waitingDisk.rm(directory, { recursive: true, force: true })
+  await waitingDisk.mkdir(directory, { mode: 0o700 })
+  await waitingDisk.writeFile(join(directory, configName), config, { mode: 0o600 })
+  if (isRoot) for (const path of [join(directory, configName), directory]) await waitingDisk.chown(path, nobody, nobody)
   // Paths are relative, because `nobody` cannot access the parent directories.
   const command = [program, '-f', '-r', '-LE', 'error', '-C', '-c', configName, '-I', '-smux']
+  const { spawn } = await waitingDisk.prepareProgram('setpriv', { PATH: programPath.join(':') })
   const child = spawn('setpriv', ['--pdeathsig=KILL', '--no-new-privs', ...(isRoot ? asRoot : asUser), ...command], {
     cwd: directory,
     stdio: ['ignore', 'ignore', 'pipe'],

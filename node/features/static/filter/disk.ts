@@ -1,15 +1,15 @@
 /** Opens and reads files below a root, off the worker's thread. */
 import { constants, type Stats } from 'node:fs'
-import { open, readlink, realpath, stat, type FileHandle } from 'node:fs/promises'
 import { otherFormsOf } from './paths.ts'
 import type { Entry, FileReader } from './root.ts'
+import { waitingDisk, type DiskFile } from '../../../base/disk/disk.ts'
 
 /** libuv's few threads also resolve names and write logs, so a slow disk must not collect a backlog there. */
 const maxRunning = 2
 const readBytes = 256 * 1024
 
 export interface OpenFile {
-  readonly handle: FileHandle
+  readonly handle: DiskFile
   readonly stats: Stats
   readonly realPath: string
 }
@@ -17,15 +17,15 @@ export interface OpenFile {
 /** Opens a regular file whose real path is below `root`. The root may itself be a link. Throws system errors. */
 export async function openBelow(root: string, path: string): Promise<OpenFile | 'directory' | 'missing'> {
   const target = await resolve(root, path, otherFormsOf(path))
-  const base = (await realpath(root)).replace(/\/$/, '')
+  const base = (await waitingDisk.realpath(root)).replace(/\/$/, '')
   if (!`${target}/`.startsWith(`${base}/`)) return 'missing'
-  const found = await stat(target)
+  const found = await waitingDisk.stat(target)
   if (!found.isFile()) return found.isDirectory() ? 'directory' : 'missing'
-  const handle = await open(target, constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK)
+  const handle = await waitingDisk.open(target, constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK)
   let file: OpenFile | undefined
   try {
     // A directory on the way may have become a link since `realpath`. The kernel knows what was opened.
-    const opened = await readlink(`/proc/self/fd/${handle.fd}`)
+    const opened = await waitingDisk.readlink(`/proc/self/fd/${handle.fd}`)
     const stats = await handle.stat()
     if (stats.isFile() && (opened === target || opened === `${target} (deleted)`))
       file = { handle, stats, realPath: target.slice(base.length) }
@@ -38,7 +38,7 @@ export async function openBelow(root: string, path: string): Promise<OpenFile | 
 /** The real path of `path`, or else of the first alternative that exists. */
 async function resolve(root: string, path: string, [next, ...rest]: readonly string[]): Promise<string> {
   try {
-    return await realpath(root + path)
+    return await waitingDisk.realpath(root + path)
   } catch (error) {
     if (next === undefined || entryOfError(error as Error) !== 'missing') throw error
     return resolve(root, next, rest)

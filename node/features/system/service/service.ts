@@ -1,11 +1,10 @@
 /** Takes tasks to any machine of the cluster, saves their settings, and reports the clocks of this node and of the witnesses. */
 import type { Readable } from 'node:stream'
 import type { Peer } from '../../../../consensus/core/types.ts'
-import { apiMessages } from '../../../../messages/en/api.ts'
 import { systemMessages } from '../../../../messages/en/system.ts'
 import { causeOf, coded } from '../../../../messages/message.ts'
 import type { NodeTrouble } from '../../../observe/report.ts'
-import { type ClockState, clockState, timesyncDirectory } from '../../../operations/system/clock.ts'
+import { type ClockState, clockState } from '../../../operations/system/clock.ts'
 import { LocalMachine } from '../../../operations/system/local-machine.ts'
 import {
   decodeOutcome,
@@ -19,12 +18,10 @@ import { WitnessQueue } from '../../../operations/system/witness-queue.ts'
 import { askMember } from '../../../operations/updates/member.ts'
 import type { ClusterServiceContext, Service } from '../../../services/context.ts'
 import { isStorageStalled } from '../../../base/threads/storage-flag.ts'
-import { dataResponds, fileResponds } from '../../../state/disk-stalls/disk-access.ts'
 import type { TableWrites } from '../../../state/records.ts'
 import { SettingsCollector } from './collector.ts'
 
 const checkEveryMs = 10_000
-const diskLimitMs = 500
 /** The clock state of a witness that no longer polls is forgotten after this time. */
 const validMs = 60_000
 
@@ -64,11 +61,8 @@ export class SystemService implements Service {
   }
 
   /** Like `run`, on this machine. */
-  async runHere(task: Task, bundle?: () => Readable): Promise<Outcome> {
-    // The other tasks may start a program or read a file, which would block the main thread on a stalled disk.
-    const needsNoDisk = task.kind === 'restart' || task.kind === 'power-off'
-    if (needsNoDisk || (await dataResponds(this.#context.cluster.directory))) return this.#local.run(task, bundle)
-    return failed('machine-unreachable', apiMessages.storageStalled())
+  runHere(task: Task, bundle?: () => Readable): Promise<Outcome> {
+    return this.#local.run(task, bundle)
   }
 
   queueOf(witness: string): WitnessQueue {
@@ -88,7 +82,8 @@ export class SystemService implements Service {
   }
 
   async #readOwnClock(): Promise<void> {
-    if (await fileResponds(timesyncDirectory(), diskLimitMs)) this.setClock(this.#context.nodeId, clockState())
+    const state = await clockState().catch(() => undefined)
+    if (state !== undefined) this.setClock(this.#context.nodeId, state)
   }
 
   troubles(): NodeTrouble[] {

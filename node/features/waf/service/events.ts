@@ -6,6 +6,9 @@ import { inSlices } from '../../../base/slices/slices.ts'
 import type { Steps } from '../../../base/slices/steps.ts'
 import type { WorkerEvent } from '../filter/protocol.ts'
 import { WafEvent, type WafEventFilter } from './views.ts'
+import { disk } from '../../../base/disk/disk.ts'
+
+const importSchemaCheck = disk.lazy(() => import('typebox/schema'))
 
 const limits = { events: 2000, characters: 4 * 1024 * 1024 }
 const maxListed = 1000
@@ -40,7 +43,7 @@ export class WafEvents {
 
   /** Newest first. @param reported what other nodes have responded, which may repeat the copies */
   async list(filter: WafEventFilter, reported: readonly WafEvent[]): Promise<WafEvent[]> {
-    const { Check } = await import('typebox/schema')
+    const { Check } = await importSchemaCheck()
     const stored = await inSlices(this.#find(filter, undefined, (event) => Check(WafEvent, event)))
     const known = new Set(stored.map((event) => JSON.stringify(event)))
     const all = [...stored, ...reported.filter((event) => !known.has(JSON.stringify(event)))]

@@ -1,11 +1,13 @@
 /** The finding for Core Rule Set 3, and the newer release that a build may bring. */
-import { existsSync } from 'node:fs'
 import { finding, type Finding } from '../../../observe/findings/finding.ts'
 import { wafMessages } from '../messages/en.ts'
 import { bundledRuleSet } from '../values.ts'
+import { atStartup } from '../../../base/disk/startup.ts'
 
 /** Read once, because findings are collected every second. */
-const detail = existsSync(bundledRuleSet) ? wafMessages.bundled({ path: bundledRuleSet }) : undefined
+const detail = atStartup((fs) => fs.existsSync(bundledRuleSet))
+  ? wafMessages.bundled({ path: bundledRuleSet })
+  : undefined
 
 /** One finding, however many rule sets are old. @param versions as the rule sets in use state them */
 export function outdatedRules(versions: readonly string[]): Finding[] {

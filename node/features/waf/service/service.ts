@@ -25,6 +25,9 @@ import { WafEvents } from './events.ts'
 import { outdatedRules } from './outdated.ts'
 import { actionListsOf } from './rules/exclusions.ts'
 import { WafEvent, WafRuleSetStatus, type WafEventFilter } from './views.ts'
+import { disk } from '../../../base/disk/disk.ts'
+
+const importSchemaCheck = disk.lazy(() => import('typebox/schema'))
 
 /** Requests keep the table that they began with, so the engines of a rule set outlive its last use. */
 const lingerSeconds = 60
@@ -312,7 +315,7 @@ export class WafService implements Service {
     const { byNode, missing } = await this.#context.peers.query(topic, query, 2000)
     const remote = [...byNode.values()].flat()
     if (remote.length === 0) return { items: local(), missing }
-    const { Check } = await import('typebox/schema')
+    const { Check } = await importSchemaCheck()
     return { items: [...local(), ...(remote.filter((item) => Check(schema, item)) as Item[])], missing }
   }
 }

@@ -8,6 +8,10 @@ import type { BootstrapRequest, XdsNode, XdsView } from '../api-schemas.ts'
 import { xdsMessages } from '../messages/en.ts'
 import type { BootstrapResult } from './access.ts'
 import type { Inputs, Supervisor } from './supervisor.ts'
+import { disk, waitingDisk } from '../../../base/disk/disk.ts'
+
+const importSupervisor = waitingDisk.lazy(() => import('./supervisor.ts'))
+const importAccess = disk.lazy(() => import('./access.ts'))
 
 const statusTopic = 'xds-status'
 
@@ -54,7 +58,7 @@ export class XdsService implements Service {
   }
 
   async #startThread(): Promise<void> {
-    const loaded = await import('./supervisor.ts')
+    const loaded = await importSupervisor()
     if (this.#isStopped || this.#inputs.settings === undefined) return
     this.#supervisor ??= new loaded.Supervisor(this.#context, this.#inputs, (error) => this.#fail(error))
   }
@@ -94,7 +98,7 @@ export class XdsService implements Service {
   }
 
   async bootstrap(request: BootstrapRequest): Promise<BootstrapResult> {
-    return (await import('./access.ts')).bootstrapOf(this.#context, request)
+    return (await importAccess()).bootstrapOf(this.#context, request)
   }
 
   metrics(page: Page): void {

@@ -16,6 +16,9 @@ import type { DirectProgram, Unavailable } from './program/types.ts'
 import { isReplicationMessage, Replication } from './replication.ts'
 import { ResetGuard } from './reset-guard.ts'
 import { Tables, type Wanted } from './tables.ts'
+import { waitingDisk } from '../../../base/disk/disk.ts'
+
+const importProgramModule = waitingDisk.lazy(() => import('./program/load.ts'))
 
 export interface DirectOptions {
   readonly log: Log
@@ -145,7 +148,7 @@ export class DirectForwarding {
     // The process gets the lease map only when it starts, so another attempt would fail too.
     const lacksLeaseMap = this.#error?.code === 'direct.noLeaseMap'
     if (this.#services.length > 0 && this.#loaded === undefined && !lacksLeaseMap) {
-      const { loadProgram } = await import('./program/load.ts')
+      const { loadProgram } = await importProgramModule()
       if (this.#services.length > 0 && this.#loaded === undefined && !this.#isStopped) {
         const { secret, leaseMapFd } = this.#options
         const hashKey = createHmac('sha256', secret).update('direct flow hash').digest()

@@ -21,7 +21,7 @@ import { servicesOf, type Helper, type Service } from './plan.ts'
 import { isInRange, PortCounts, type PortRange } from './port-counts.ts'
 import { decode, Receiver, Sender, vipOf } from './replication.ts'
 import { isWatched, samplesOf } from './return-path.ts'
-import { canReadRouteMarks, readRouteMarks, type RouteMarks } from './route-marks.ts'
+import { readRouteMarks, type RouteMarks } from './route-marks.ts'
 import { isSame, rulesetOf, transaction, type IpVersion, type Ruleset } from './ruleset.ts'
 import { addressMessages } from '../../../../messages/en/address.ts'
 import { joinHostPort } from '../../../config/values/address.ts'
@@ -191,7 +191,7 @@ export class Forwarding {
     const opening = versions.filter((version) => !forwards(version))
     const closed = [...new Set([...this.#closed, ...opening])]
     this.#marksResponses ||= services.some(({ transparent }) => transparent)
-    this.#updateRouteMarks()
+    await this.#updateRouteMarks()
     const next = rulesetOf(services, {
       closed,
       full: this.#full,
@@ -211,9 +211,10 @@ export class Forwarding {
   }
 
   /** @returns whether they have changed */
-  #updateRouteMarks(): boolean {
+  async #updateRouteMarks(): Promise<boolean> {
+    const marks = this.#document && (await readRouteMarks(this.#document))
     const before = this.#routeMarks
-    this.#routeMarks = (this.#document && readRouteMarks(this.#document)) ?? before
+    this.#routeMarks = marks ?? before
     return JSON.stringify(before) !== JSON.stringify(this.#routeMarks)
   }
 
@@ -296,7 +297,7 @@ export class Forwarding {
     if (now - this.#lookedMs > lookEveryMs) {
       this.#lookedMs = now
       this.#watchReturnPaths(now)
-      void canReadRouteMarks().then((canRead) => (canRead && this.#updateRouteMarks() ? this.#refresh() : undefined))
+      void this.#updateRouteMarks().then((haveChanged) => (haveChanged ? this.#refresh() : undefined))
       if (this.#ruleset !== undefined && !tableExists()) {
         this.#options.log(
           'error',

@@ -1,7 +1,4 @@
 /** Kernel state other than single connections: the rule table, its counters, and whether IP forwarding is on. */
-import { execFile } from 'node:child_process'
-import { existsSync, globSync, readFileSync, writeFileSync } from 'node:fs'
-import { readFile } from 'node:fs/promises'
 import { about } from '../../../../messages/en/common.ts'
 import { proxyMessages } from '../../../../messages/en/proxy.ts'
 import type { Message } from '../../../../messages/message.ts'
@@ -17,17 +14,30 @@ import {
 } from '../../../../vip/kernel/syscalls.ts'
 import type { Helper } from './plan.ts'
 import { closes, helperObject, natTable, type IpVersion } from './ruleset.ts'
+import { waitingDisk } from '../../../base/disk/disk.ts'
+import {
+  findKernelFiles,
+  readKernelFile,
+  readLargeKernelFile,
+  writeKernelFile,
+} from '../../../base/disk/kernel-files.ts'
 
 /** Never whatever `nft` is first in PATH: this process may be root. */
 const programs = ['/usr/sbin/nft', '/sbin/nft', '/usr/bin/nft']
 const limitMs = 10_000
 
-function nft(
+async function findNft(): Promise<string | undefined> {
+  for (const path of programs) if (await waitingDisk.exists(path)) return path
+  return undefined
+}
+
+async function nft(
   args: readonly string[],
   input: string,
 ): Promise<{ readonly output: string; readonly error: Message | undefined }> {
-  const program = programs.find((path) => existsSync(path))
-  if (program === undefined) return Promise.resolve({ output: '', error: proxyMessages.nftMissing() })
+  const program = await findNft()
+  if (program === undefined) return { output: '', error: proxyMessages.nftMissing() }
+  const { execFile } = await waitingDisk.prepareProgram(program)
   return new Promise((resolve) => {
     const child = execFile(program, args, { timeout: limitMs, maxBuffer: 1024 * 1024 }, (error, output, errors) => {
       if (error === null) return resolve({ output, error: undefined })
@@ -55,7 +65,7 @@ export async function hasHelper(helper: Helper): Promise<boolean> {
     ['--check', '-f', '-'],
     `table inet ${natTable}-check {\n${helperObject(helper).join(' ')}\n}\n`,
   )
-  const modules = await readFile('/proc/modules', 'latin1').catch(() => '')
+  const modules = await readLargeKernelFile('/proc/modules').catch(() => '')
   const isModule = (name: string): boolean => `\n${modules}`.includes(`\n${name} `)
   return error === undefined && (isModule(`nf_nat_${helper}`) || !isModule(`nf_conntrack_${helper}`))
 }
@@ -102,7 +112,7 @@ const settings = { 4: '/proc/sys/net/ipv4/ip_forward', 6: '/proc/sys/net/ipv6/co
 
 export function forwards(version: IpVersion): boolean {
   try {
-    return readFileSync(settings[version], 'latin1').trim() !== '0'
+    return readKernelFile(settings[version]).trim() !== '0'
   } catch {
     return false
   }
@@ -113,10 +123,10 @@ export function setForwarding(version: IpVersion, on: boolean): Message | undefi
   try {
     // With IPv6 forwarding on, Linux ignores router advertisements by default, and would lose its default route.
     if (on && version === 6) {
-      for (const file of globSync('/proc/sys/net/ipv6/conf/*/accept_ra'))
-        if (readFileSync(file, 'latin1').trim() === '1') writeFileSync(file, '2')
+      for (const file of findKernelFiles('/proc/sys/net/ipv6/conf/*/accept_ra'))
+        if (readKernelFile(file).trim() === '1') writeKernelFile(file, '2')
     }
-    writeFileSync(settings[version], on ? '1' : '0')
+    writeKernelFile(settings[version], on ? '1' : '0')
     return undefined
   } catch (error) {
     return proxyMessages.sysctlFailed({ setting: settings[version], cause: (error as Error).message })
@@ -126,8 +136,7 @@ export function setForwarding(version: IpVersion, on: boolean): Message | undefi
 /** Percent of the kernel's table of connections that is in use. */
 export function tableUse(): number {
   try {
-    const read = (name: string): number =>
-      Number(readFileSync(`/proc/sys/net/netfilter/nf_conntrack_${name}`, 'latin1'))
+    const read = (name: string): number => Number(readKernelFile(`/proc/sys/net/netfilter/nf_conntrack_${name}`))
     return (read('count') / read('max')) * 100
   } catch {
     return 0

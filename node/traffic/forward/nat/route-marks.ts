@@ -2,31 +2,25 @@
  * On an appliance with several gateways, a response must leave by the interface of its VIP. The kernel routes a
  * forwarded response before it restores the VIP as its source, so a packet mark selects that interface's table.
  */
-import { existsSync, readFileSync } from 'node:fs'
 import { networkInterfaces } from '../../../../libc/last-known.ts'
 import { interfaceFinder } from '../../../../vip/kernel/addresses.ts'
 import type { ConfigurationDocument } from '../../../config/schema/document.ts'
 import { routeMarksFile } from '../../../config/values/appliance-network.ts'
 import { isStorageStalled } from '../../../base/threads/storage-flag.ts'
-import { fileResponds } from '../../../state/disk-stalls/disk-access.ts'
+import { disk } from '../../../base/disk/disk.ts'
 
 /** The mark for each VIP address that needs one. */
 export type RouteMarks = Readonly<Record<string, number>>
 
-const diskLimitMs = 500
-
-/** False on a stalled disk where /run is not a tmpfs. */
-export const canReadRouteMarks = (): Promise<boolean> => fileResponds(routeMarksFile, diskLimitMs)
-
 /** Undefined if the appliance's file cannot be read now, for example without a free descriptor. */
-export function readRouteMarks({ vips, listeners }: ConfigurationDocument): RouteMarks | undefined {
+export async function readRouteMarks({ vips, listeners }: ConfigurationDocument): Promise<RouteMarks | undefined> {
+  // The rules must not wait for the time limit. /run is not always a tmpfs.
   if (isStorageStalled()) return undefined
-  if (!existsSync(routeMarksFile)) return {}
   let marks: Map<string | undefined, number>
   try {
-    marks = new Map(Object.entries(JSON.parse(readFileSync(routeMarksFile, 'utf8')) as Record<string, number>))
-  } catch {
-    return undefined
+    marks = new Map(Object.entries(JSON.parse(await disk.readFile(routeMarksFile, 'utf8')) as Record<string, number>))
+  } catch (error) {
+    return (error as NodeJS.ErrnoException).code === 'ENOENT' ? {} : undefined
   }
   if (marks.size === 0) return {}
   const forwarded = new Set(listeners.filter(({ forward }) => forward === 'nat').map(({ vip }) => vip))

@@ -4,7 +4,6 @@
  *   ip rule add priority 100 fwmark 0x68000000 lookup 26721
  *   ip route add local default dev lo table 26721
  */
-import { existsSync, readFileSync } from 'node:fs'
 import { AF } from '../../../../libc/sockets.ts'
 import {
   attribute,
@@ -19,6 +18,7 @@ import {
   SyscallError,
 } from '../../../../vip/kernel/syscalls.ts'
 import { RTA, RTM } from '../../../../libc/rtnetlink.ts'
+import { hasKernelFile, readKernelFile } from '../../../base/disk/kernel-files.ts'
 
 /** The packet mark of responses to transparent sockets. */
 export const socketMark = 0x6800_0000
@@ -56,7 +56,7 @@ const rule = (family: number): Buffer =>
 
 function families(): number[] {
   const addresses = '/proc/net/if_inet6'
-  return existsSync(addresses) && / lo$/m.test(readFileSync(addresses, 'latin1')) ? [AF.INET, AF.INET6] : [AF.INET]
+  return hasKernelFile(addresses) && / lo$/m.test(readKernelFile(addresses)) ? [AF.INET, AF.INET6] : [AF.INET]
 }
 
 /** @returns the error codes of the requests that were refused */

@@ -6,9 +6,10 @@ import { join } from 'node:path'
 import { healthMessages } from '../../../../messages/en/health.ts'
 import { Thread } from '../../../base/threads/thread.ts'
 import { isStorageStalled } from '../../../base/threads/storage-flag.ts'
-import { completesWithin, fileResponds } from '../../../state/disk-stalls/disk-access.ts'
+import { fileResponds } from '../../../state/disk-stalls/disk-access.ts'
 import type { Attempt, ProbeTarget } from '../probe/target.ts'
 import { ended, killGroup, type FromLauncher, type Outcome, type Run } from './run.ts'
+import { completesWithin } from '../../../base/disk/deadline.ts'
 
 const atOnce = 8
 /** A program whose file cannot be read within this time is on a stalled disk. */

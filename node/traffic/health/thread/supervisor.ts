@@ -1,5 +1,4 @@
 /** Runs the health-check thread, and replaces it when it ends or hangs. Members keep their health meanwhile. */
-import { closeSync } from 'node:fs'
 import { StallClock, threadsNamed } from '../../../../libc/scheduler.ts'
 import { Thread } from '../../../base/threads/thread.ts'
 import type { HealthMonitorOptions } from '../monitor.ts'
@@ -7,6 +6,7 @@ import type { JobKey, Order, Scheduler, SchedulerOwner } from '../orders.ts'
 import type { ProbeResult } from '../probe/target.ts'
 import { maxWaitingProbes } from '../scheduler.ts'
 import type { FromThread, ThreadData, ToThread } from './messages.ts'
+import { closeDescriptor } from '../../../base/disk/kernel-files.ts'
 
 type HealthThread = Thread<ToThread, FromThread>
 type Options = Pick<HealthMonitorOptions, 'log' | 'checksDirectory' | 'descriptors'>
@@ -94,7 +94,7 @@ class Supervisor implements Scheduler {
     clearTimeout(this.#timer)
     this.#thread = undefined
     for (const controller of this.#followUps.values()) controller.abort()
-    for (const descriptor of this.#data.sockets) if (descriptor !== 0) closeSync(descriptor)
+    for (const descriptor of this.#data.sockets) if (descriptor !== 0) closeDescriptor(descriptor)
     this.#data.sockets.fill(0)
     if (this.#stopped) return
     this.#log?.('error', `the health-check thread ended and restarts in ${this.#restartDelayMs} ms`, { cause })

@@ -1,6 +1,6 @@
 /** The machine's cores and memory, and the cgroups that limit this process. */
-import { readFileSync } from 'node:fs'
 import { availableParallelism, totalmem } from 'node:os'
+import { readKernelFile } from '../../../base/disk/kernel-files.ts'
 
 export interface Machine {
   readonly cores: number
@@ -33,7 +33,7 @@ export function cgroupsOf({ read }: Machine, controller: string): string[] {
 export function thisMachine(): Machine {
   const read = (path: string): string => {
     try {
-      return readFileSync(path, 'utf8')
+      return readKernelFile(path)
     } catch {
       return ''
     }

@@ -2,8 +2,8 @@
  * Closed sockets whose last bytes the kernel is still sending. A stop waits for them, because a container or a machine
  * that shuts down loses its network together with the process.
  */
-import { readFile } from 'node:fs/promises'
 import { setTimeout as delay } from 'node:timers/promises'
+import { readLargeKernelFile } from '../../../base/disk/kernel-files.ts'
 
 const pollMs = 200
 /** A client that has missed this many retransmissions has vanished. */
@@ -23,7 +23,7 @@ export async function awaitOrphanedSockets(ports: Ports, untilMs: number): Promi
   }
 }
 
-const read = (name: string): Promise<string> => readFile(`/proc/net/${name}`, 'latin1').catch(() => '')
+const read = (name: string): Promise<string> => readLargeKernelFile(`/proc/net/${name}`).catch(() => '')
 
 async function list(ports: Ports): Promise<string[]> {
   return ((await read('tcp')) + (await read('tcp6'))).split('\n').flatMap((line) => {

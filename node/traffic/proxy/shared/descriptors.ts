@@ -2,9 +2,9 @@
  * How many file descriptors the data plane may use. Without any, a process cannot accept, connect, read its disk or
  * reach the control process. So new clients are refused earlier, and existing ones can still reach members.
  */
-import { closeSync, openSync, readFileSync } from 'node:fs'
 import { proxyMessages } from '../../../../messages/en/proxy.ts'
 import type { Message } from '../../../../messages/message.ts'
+import { readKernelFile, tryDescriptor } from '../../../base/disk/kernel-files.ts'
 
 export interface DescriptorLimits {
   /** Beyond this, new clients are refused. */
@@ -35,7 +35,7 @@ export function idleLimit({ accept }: DescriptorLimits): number {
 /** The soft limit of this process (Node raises it to the hard one when it starts). */
 export function softLimit(): number {
   try {
-    const found = /^Max open files\s+(\d+)/m.exec(readFileSync('/proc/self/limits', 'latin1'))
+    const found = /^Max open files\s+(\d+)/m.exec(readKernelFile('/proc/self/limits'))
     return found === null ? Infinity : Number(found[1])
   } catch {
     return Infinity
@@ -45,7 +45,7 @@ export function softLimit(): number {
 /** Whether the process has no descriptors left, for any reason. Clients are then refused without being counted. */
 export function noneLeft(): boolean {
   try {
-    closeSync(openSync('/dev/null', 'r'))
+    tryDescriptor()
     return false
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException

@@ -6,6 +6,9 @@ import { createSocket, type Socket } from 'node:dgram'
 import { isWildcard } from '../../../config/values/address.ts'
 import { datagramsFrom } from './transparent-socket.ts'
 import { codeOf } from './error-code.ts'
+import { waitingDisk } from '../../../base/disk/disk.ts'
+
+const importWildcardDatagrams = waitingDisk.lazy(() => import('./wildcard-datagrams.ts'))
 
 /** The sender of a datagram. The object stays valid for sending responses. */
 export interface DatagramPeer {
@@ -104,7 +107,7 @@ function socketFor(host: string, listens: boolean): Socket {
 
 /** `DatagramTransport.bind` for a wildcard address, on every transport. */
 export async function bindWildcard(host: string, port: number, owner: DatagramOwner): Promise<DatagramSocket> {
-  const { WildcardDatagrams } = await import('./wildcard-datagrams.ts')
+  const { WildcardDatagrams } = await importWildcardDatagrams()
   return new WildcardDatagrams({ host, port, receiveBufferBytes }, owner)
 }
 

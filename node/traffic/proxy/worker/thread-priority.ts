@@ -1,6 +1,7 @@
 /** Priority of single threads of this process. */
-import { readlinkSync, stat } from 'node:fs'
 import { getPriority, setPriority } from 'node:os'
+import { waitingDisk } from '../../../base/disk/disk.ts'
+import { readKernelLink } from '../../../base/disk/kernel-files.ts'
 
 /**
  * A nice value: a lower priority than the control process, and the same as BIRD. At -5, other threads still ran for
@@ -16,10 +17,10 @@ const loopPriority = -10
  * Threads inherit their creator's priority. libuv's, which hash passwords, start with their first job: this one.
  */
 export function raiseThisThread(): void {
-  stat('/', () => undefined)
+  void waitingDisk.exists('/')
   try {
     // "PID/task/TID"; setpriority(2) takes the number of a thread on Linux.
-    setPriority(Number(readlinkSync('/proc/thread-self').split('/').at(-1)), loopPriority)
+    setPriority(Number(readKernelLink('/proc/thread-self').split('/').at(-1)), loopPriority)
   } catch {
     // Not permitted.
   }

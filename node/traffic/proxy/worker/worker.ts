@@ -33,6 +33,9 @@ import { chooseTransport } from '../transport/choose.ts'
 import type { TransportName } from '../transport/names.ts'
 import { lowerThisThread, raiseThisThread } from './thread-priority.ts'
 import type { PortUse } from '../../../config/values/port-use.ts'
+import { waitingDisk } from '../../../base/disk/disk.ts'
+
+const importQuicModule = waitingDisk.lazy(() => import('../listener/load-quic.ts'))
 
 export interface WorkerData {
   readonly buffers: SharedBuffers
@@ -318,7 +321,7 @@ class ProxyWorker {
   }
 
   async #applyHttp3({ listeners }: WorkerTable): Promise<void> {
-    this.#quicPorts ??= (await import('../listener/load-quic.ts')).loadQuicPorts()
+    this.#quicPorts ??= (await importQuicModule()).loadQuicPorts()
     post({ type: 'http3', statuses: this.#quicPorts.update(listeners, [...this.#listeners.values()]) })
   }
 

@@ -2,6 +2,9 @@
 import { createHash } from 'node:crypto'
 import { generateKey } from '../../../../base/x509/keys.ts'
 import { thumbprint } from './keys.ts'
+import { waitingDisk } from '../../../../base/disk/disk.ts'
+
+const importX509 = waitingDisk.lazy(() => import('./x509.ts'))
 
 const digestOf = (text: string): Buffer => createHash('sha256').update(text).digest()
 
@@ -20,7 +23,7 @@ export async function alpnCertificate(
   host: string,
   authorization: string,
 ): Promise<{ readonly certificatePem: string; readonly keyPem: string }> {
-  const { validationCertificate } = await import('./x509.ts')
+  const { validationCertificate } = await importX509()
   const keyPem = await generateKey()
   return { certificatePem: await validationCertificate(host, digestOf(authorization), keyPem), keyPem }
 }

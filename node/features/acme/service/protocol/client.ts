@@ -9,6 +9,9 @@ import type { HttpResponse } from './http.ts'
 import { readAuthorization, readChallenge, readOrder, readRenewalWindow, urlOf } from './resources.ts'
 import { Transport } from './transport.ts'
 import type { Account, AcmeClient, ClientSettings, Failure, Order, RenewalWindow, Result } from './types.ts'
+import { waitingDisk } from '../../../../base/disk/disk.ts'
+
+const importRequest = waitingDisk.lazy(() => import('../../../../base/x509/request.ts'))
 
 /** How long to wait before asking for renewal information again (RFC 9773 §4.3). */
 const renewalPollMs = { min: 60_000, usual: 6 * 3_600_000, max: 24 * 3_600_000 }
@@ -25,7 +28,7 @@ export function createAcmeClient(settings: ClientSettings): AcmeClient {
     ),
     respond: withKey(async (account, url) => read(await transport.post(account, url, {}), readChallenge)),
     finalize: withKey(async (account, { url, finalizeUrl }, hosts, keyPem) => {
-      const { certificateRequest } = await import('../../../../base/x509/request.ts')
+      const { certificateRequest } = await importRequest()
       const csr = (await certificateRequest(hosts, keyPem)).toString('base64url')
       return read(await transport.post(account, finalizeUrl, { csr }), (body) => readOrder(body, url))
     }),

@@ -1,12 +1,12 @@
 /** Turns the error of a failed ring setup into a cause that an operator can act on (io_uring_setup(2), ERRORS). */
-import { readFileSync } from 'node:fs'
 import { proxyMessages } from '../../../../../messages/en/proxy.ts'
 import type { Message } from '../../../../../messages/message.ts'
+import { readKernelFile } from '../../../../base/disk/kernel-files.ts'
 
 /** The sysctl `kernel.io_uring_disabled`; 0 on kernels before 6.6, which do not have it. */
 function disabledSetting(): number {
   try {
-    return Number(readFileSync('/proc/sys/kernel/io_uring_disabled', 'latin1'))
+    return Number(readKernelFile('/proc/sys/kernel/io_uring_disabled'))
   } catch {
     return 0
   }
