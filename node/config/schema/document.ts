@@ -278,7 +278,8 @@ export const Pool = Type.Object(
       minimum: 0,
       maximum: 10000,
       default: 128,
-      description: 'Maximum idle keep-alive connections per member and worker.',
+      description:
+        'Maximum idle keep-alive connections per member and worker. Further ones are closed with a TCP reset, which members may log; so are all but the last eight that expire. All are closed when file descriptors are scarce.',
     }),
     keepAlive: Duration('30s', 'How long an idle connection to a member is kept.'),
     ...poolHttp2Fields,

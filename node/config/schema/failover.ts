@@ -30,7 +30,7 @@ export const failoverFields = {
   ),
   resetClients: Switch(
     true,
-    'After a failover, makes the clients of the failed node reconnect at once, even if they are only waiting for data: TCP clients get a tickle ACK, and HTTP/3 clients a stateless reset. false: they notice with their next packet or their own timeout. Connections that were opened while it was false are not covered. Behind a proxy that sends the PROXY protocol, that proxy’s connection is reset.',
+    'After a failover, makes the clients of the failed node reconnect at once, even if they are only waiting for data: TCP clients get a tickle ACK, and HTTP/3 clients a stateless reset. false: they notice with their next packet or their own timeout. Connections that were opened while it was false are not covered. Behind a proxy that sends the PROXY protocol, that proxy’s connection is reset. VIPs on loopback are not covered. On an active-active VIP, HTTP/3 resets need a quorum, and also reach the clients of a node that is cut off only from the cluster. A frozen or cut-off node later closes its own ends only if its kernel has `CONFIG_INET_DIAG_DESTROY`.',
     { level: 6 },
   ),
   membersOutOfReach: OptionalField(

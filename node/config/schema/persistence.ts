@@ -89,14 +89,14 @@ export const Persistence = Type.Object(
     ),
     ttl: Duration(
       '30m',
-      'app-cookie, source, header, rdp-cookie: how long a session table entry is kept after the client was last seen. rdp-cookie: it counts from the last connection attempt, so make it longer than a working session.',
+      'app-cookie, source, header, rdp-cookie: how long a session table entry is kept after the client was last seen. A restarted node counts the remaining time from its start. rdp-cookie: it counts from the last connection attempt, so make it longer than a working session.',
     ),
     maxEntries: Type.Integer({
       minimum: 1,
       maximum: maxSessionEntries,
       default: 100_000,
       description:
-        'app-cookie, source, header, rdp-cookie: maximum session table entries for this pool or its group. At the limit, new clients are served without persistence. All pools share one table; when it is full, the largest give up entries.',
+        'app-cookie, source, header, rdp-cookie: maximum session table entries for this pool or its group. At the limit, new clients are served without persistence. All pools share one table; when it is full, the largest give up entries. While over 100,000 evicted entries await deletion, listings and restarted nodes lack the least recently refreshed entries.',
     }),
     ipv6PrefixLength: Type.Integer({
       minimum: 32,
@@ -118,7 +118,7 @@ export const Persistence = Type.Object(
   {
     ...closed,
     description:
-      'Session persistence (sticky sessions): keeps a client on one member. If that member is down or disabled, the client moves to another member and stays there. On an active-active VIP, source, header and rdp-cookie place new clients by a weighted hash of their key, so that nodes agree. That overrides any `balance` but hash and first-available, for all listeners of the pool and its group. Left out: no persistence.',
+      'Session persistence (sticky sessions): keeps a client on one member. If that member is down or disabled, the client moves to another member and stays there. On an active-active VIP, source, header and rdp-cookie place new clients by a weighted hash of their key, so that nodes agree. That overrides any `balance` but hash and first-available, for all listeners of the pool and its group. It does not cover pools that only a script selects, or listeners with an `address` instead of the `vip`. Nodes can also differ with another hash key, `balanceFactor`, or different views of a member’s health or load; after about 0.1 s, the later choice applies. Left out: no persistence.',
   },
 )
 export type Persistence = Static<typeof Persistence>

@@ -130,7 +130,7 @@ const Rewrite = Type.Object(
     ),
     last: Switch(
       false,
-      'true: the route is selected again for the rewritten request, at most 10 times. The route then needs no pool; its pool gets the requests that `regex` does not match. Authentication and the WAF run on each route that has them, each rate limit counts once, and a signed URL stays valid for the same provider. Header edits, timeouts, the body limit, the cache and metrics are those of the last route; purge by the rewritten URL. Logs keep the client’s target. A WebDAV COPY or MOVE to such a route is refused.',
+      'true: the route is selected again for the rewritten request, at most 10 times. The route then needs no pool; its pool gets the requests that `regex` does not match. Authentication and the WAF run on each route that has them, each rate limit counts once, and a signed URL stays valid for the same provider. Header edits, timeouts, the body limit, the cache and metrics are those of the last route; purge by the rewritten URL. Logs keep the client’s target. A WebDAV COPY or MOVE to such a route is refused. false: validation warns of skipped guards, but compares only literal paths, for at most 20,000 pairs of routes.',
       { level: 6 },
     ),
   },

@@ -201,7 +201,7 @@ const WafEngine = Type.Object(
       maximum: 64,
       default: wafEngineDefaults.processes,
       description:
-        'Engine processes per node and rule set. Half of them, rounded down, run only under load. Each uses at most one core. Set 3 or more to keep two ready.',
+        'Engine processes per node and rule set. Half of them, rounded down, run only under load: when a request has waited 250 ms or half of `inspectionTimeout`, or an engine fails or uses 75% of a core. Each uses at most one core. Set 3 or more to keep two ready.',
     }),
     screen: OptionalField(
       Type.Boolean({

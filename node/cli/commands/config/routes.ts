@@ -54,7 +54,7 @@ export function addRouteCommands(program: Command, context: CommandContext): voi
     .argument('<url>', 'such as http://www.example.com/a?b')
     .option(
       '-l, --listener <name>',
-      'the listener that gets the request (default: found by the scheme, port and host of the URL)',
+      'the listener that gets the request (default: found by the scheme, port and host of the URL; with --file, without DNS)',
     )
     .option('-X, --method <method>', 'method of the request', 'GET')
     .option(

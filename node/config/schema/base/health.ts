@@ -256,7 +256,12 @@ export const HealthCheck = Type.Object(
     ),
     ...protocolCheckFields,
   },
-  { ...closed, default: {}, description: 'Active health check of every member of the pool.' },
+  {
+    ...closed,
+    default: {},
+    description:
+      'Active health check of every member of the pool. Intervals vary by 10%. A node runs 64 probes at once, or up to 256 plain HTTP and TCP probes, and pools take turns. Up to 8,192 more may wait for slow members, or an eighth of the file descriptor limit if that is less.',
+  },
 )
 export type HealthCheck = Static<typeof HealthCheck>
 

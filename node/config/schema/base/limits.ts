@@ -87,7 +87,7 @@ export const RateLimit = Type.Object(
     scope: OptionalField(
       OneOf(['node', 'cluster'], {
         description:
-          'node: each node counts by itself. cluster: the nodes exchange their counts, so that the limit applies to all of them together. Left out: node.',
+          'node: each node counts by itself. cluster: the nodes exchange their counts, so that the limit applies to all of them together. Requests that they admit in excess become a debt of up to about eight bursts, which `Retry-After` includes. Lost counts are not sent again, and a restarted node begins with full allowances. Left out: node.',
       }),
       { implied: 'node', level: 5 },
     ),
@@ -136,7 +136,7 @@ export const Queue = Type.Object(
   {
     ...closed,
     description:
-      'Queue for requests while all members are at their `maxConnections` limit. If no member is available at all, queued requests get 503 at once. TCP connections queue too, but UDP sessions do not. Left out: requests get 503 immediately.',
+      'Queue for requests while all members are at their `maxConnections` limit. If no member is available at all, queued requests get 503 at once. TCP connections queue too, but UDP sessions do not. A new member or a higher limit is used within 100 ms, and maintenance ends the wait. If the pool is removed or its `protocol` changes, waiting requests finish with its previous members. One address gets the turns of at most 64 users. An HTTP/1.x client that leaves is noticed only within the first 64 KiB of its body. Left out: requests get 503 immediately.',
   },
 )
 export type Queue = Static<typeof Queue>
@@ -146,7 +146,7 @@ const listNames = (description: string) =>
 
 export const connectionQueueTimeout = OptionalField(
   optionalDuration(
-    'How long a TCP connection may wait at `maxConnections` before it is reset. Each worker queues up to 4,096, and client addresses take turns. Idle HTTP/1.1 and HTTP/2 connections are closed to make room. QUIC clients do not wait. Left out: excess connections are refused.',
+    'How long a TCP connection may wait at `maxConnections` before it is reset. Each worker queues up to 4,096, and client addresses take turns. Idle HTTP/1.1 and HTTP/2 connections are closed to make room. QUIC clients do not wait. The wait comes after the access lists, and before the PROXY header and TLS. A client that leaves is noticed only within its first 16 KiB. The queue stops growing when file descriptors are scarce. Left out: excess connections are refused.',
   ),
   { level: 9, appliesTo: streamProtocols },
 )

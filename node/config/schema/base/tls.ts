@@ -121,7 +121,7 @@ export const ListenerTls = Type.Object(
     sessionTickets: Type.Boolean({
       default: true,
       description:
-        'Enables TLS session resumption with tickets. All nodes share the ticket keys, so a client can resume on any node. A session lasts two hours, or until the key rotates: daily, or with `ticket.key` for a standalone proxy.',
+        'Enables TLS session resumption with tickets. All nodes share the ticket keys, so a client can resume on any node. A session lasts two hours, or until the key rotates: daily, or with `ticket.key` for a standalone proxy. It resumes only for the same server name and transport, and not after its client certificate has expired. The key does not rotate while a witness is the leader.',
     }),
     clientAuth: ClientAuth,
     handshakeTimeout: Duration('10s', 'Timeout for the TLS handshake. Over TCP, the wait for its turn does not count.'),
@@ -130,7 +130,7 @@ export const ListenerTls = Type.Object(
       maximum: 100_000,
       default: 1000,
       description:
-        'Maximum concurrent TLS handshakes per worker; further clients wait, and replace a handshake that has been idle for 3 s.',
+        'Maximum concurrent TLS handshakes per worker; further clients wait, and replace a handshake that has been idle for 3 s. TCP and QUIC are counted separately. At the listener’s `maxConnections`, a TCP connection gives way after 3 s without a ClientHello, or after waiting 1 s if its address has more than 128.',
     }),
   },
   {
