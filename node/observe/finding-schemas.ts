@@ -49,7 +49,9 @@ export const FindingView = Type.Object({
 export type FindingView = Shape<typeof FindingView>
 
 export const FindingsView = Type.Object({
-  findings: Type.Array(FindingView, { description: 'One for each cause, the most severe first.' }),
+  findings: Type.Array(FindingView, {
+    description: 'One for each cause, the most severe first. The status has the first 50.',
+  }),
   findingCounts: Type.Object(
     { critical: Type.Integer(), warning: Type.Integer(), info: Type.Integer() },
     { description: 'Includes the findings beyond the limit of the list.' },

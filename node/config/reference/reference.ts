@@ -100,6 +100,7 @@ function rules(): string[] {
     '- A host is listed by at most one site on each listener. A path relaxes a guard of its site only with `except`.',
     '- Two VIPs cannot have the same address, and two members of a pool cannot have the same address and port.',
     '- A member cannot point back to a listener that uses its pool, directly or through other listeners.',
+    '  A loop through a node’s own address and a wildcard listener is not detected.',
     `- At most ${documentLimits.members} members across all pools and ${documentLimits.routes} routes across all listeners;`,
     `  at most ${documentLimits.yamlBytes / 1048576} MiB of YAML and ${documentLimits.bytes / 1048576} MiB of JSON with all defaults.`,
     '',

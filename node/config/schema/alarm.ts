@@ -47,7 +47,7 @@ const commonFields = {
     Type.String({
       pattern: durationPattern,
       description:
-        'Interval of heartbeat messages, for a receiver that alerts when they stop. Silences and `minimumSeverity` do not apply to them. Not for the formats alertmanager and pagerduty. Left out: no heartbeat.',
+        'Interval of heartbeat messages, for a receiver that alerts when they stop. Silences and `minimumSeverity` do not apply to them. A new leader begins with one, and a failed one is retried after 5 s. Not for the formats alertmanager and pagerduty. Left out: no heartbeat.',
     }),
     { level: 8 },
   ),

@@ -66,7 +66,8 @@ export const DiscoverySource = Type.Object(
       Type.Integer({
         minimum: 1,
         maximum: sourceLimits.members,
-        description: 'registration: maximum number of registered servers. Left out: 256.',
+        description:
+          'registration: maximum number of registered servers. Simultaneous requests to different nodes can slightly exceed it. Left out: 256.',
       }),
       { implied: sourceDefaults.maxMembers },
     ),
@@ -90,7 +91,11 @@ export const DiscoverySource = Type.Object(
       Type.Array(Override, { maxItems: 256, description: 'Members that are drained or disabled. Left out: none.' }),
     ),
   },
-  { ...closed, description: 'A source of members. They are named `NAME@ADDRESS:PORT`.' },
+  {
+    ...closed,
+    description:
+      'A source of members. They are named `NAME@ADDRESS:PORT`; beyond 63 characters, a hash replaces the address.',
+  },
 )
 export type DiscoverySource = Static<typeof DiscoverySource>
 

@@ -57,7 +57,10 @@ export function addKubernetesCommands(program: Command, context: CommandContext)
     .option('--live', 'read the cluster of the kubeconfig instead; implied by --kubeconfig and --context')
     .option('--class <names>', 'only objects that now have one of these comma-separated classes; none: without a class')
     .option('-n, --namespace <name>', 'namespace of manifests that name none')
-    .option('--config <path>', 'Haechi configuration with the address pools and policy to check against')
+    .option(
+      '--config <path>',
+      'Haechi configuration with the address pools and policy to check against; without it, the ingress-nginx profile is assumed',
+    )
     .option('--connection <name>', 'the connection in --config, if several have a controller')
     .action(async (paths: string[], options: CheckOptions, command: Command) => {
       await (await import('./cli/check.ts')).runCheck(paths, options, command, context)

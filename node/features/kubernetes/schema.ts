@@ -197,7 +197,7 @@ export const KubernetesController = Type.Object(
   {
     ...closed,
     description:
-      'Serves the Services of type LoadBalancer and the Ingresses of one class. Requires a cluster. Left out: no controller.',
+      'Serves the Services of type LoadBalancer and the Ingresses of one class. Requires a cluster. It makes at most two revisions a second, and waits up to 5 s for a new backend’s pods. Left out: no controller.',
   },
 )
 export type KubernetesController = Static<typeof KubernetesController>

@@ -13,7 +13,7 @@ const spiffe = FilterField(
     ),
     header: Type.Optional(
       HeaderName(
-        'For https: the request header that passes the client’s SPIFFE id to members. A client’s own copy is removed on every route of the listener, which may not otherwise set or match the header. A listener can use 16 such names. Left out: none.',
+        'For https: the request header that passes the client’s SPIFFE id to members. A client’s own copy is removed on every route of the listener, which may not otherwise set or match the header. Scripts can only read it. A listener can use 16 such names. Left out: none.',
       ),
     ),
   },

@@ -10,7 +10,9 @@ const XdsClient = Type.Object({
   credential: Type.String(),
   sinceEpochMs: EpochMs,
   state: OneOf(['synced', 'pending', 'rejected']),
-  reason: Type.String({ description: 'With `rejected`: the resource type, and the client’s text from its NACK.' }),
+  reason: Type.String({
+    description: 'With `rejected`: the resource type, and the client’s text from its NACK, cut at 400 characters.',
+  }),
 })
 export type XdsClient = Shape<typeof XdsClient>
 

@@ -36,7 +36,9 @@ export type TopQuery = Shape<typeof TopQuery>
 
 const counts = {
   requests: Type.Number({ description: 'Estimated number of requests, connections and UDP sessions.' }),
-  errors: Type.Number({ description: 'Estimated number of errors among them.' }),
+  errors: Type.Number({
+    description: 'Estimated number of errors among them. For a client or path, it can miss a rare error.',
+  }),
 }
 const Status = Type.Integer({ description: 'HTTP status; 0: there was no response, or the listener is not HTTP.' })
 const ErrorCode = Type.String({ description: 'Error code of Haechi; empty when there is none.' })

@@ -44,7 +44,7 @@ export function requestRoutes(app: FastifyInstance, options: RouteOptions): void
         tags: ['logs'],
         summary: 'The requests of all nodes as they finish, as server-sent events',
         description:
-          'Each event is a JSON object with `requests`, `skipped` (matches beyond the rate limit) and `missingNodes`. Paths have no query string.',
+          'Each event is a JSON object with `requests`, `skipped` (matches beyond the rate limit) and `missingNodes`. Paths have no query string. A request that began before the view opened may lack method, host and path.',
         querystring: RequestFilter,
         response: { 200: { type: 'string', description: 'text/event-stream' } },
       },

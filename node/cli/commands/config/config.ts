@@ -258,7 +258,11 @@ function addRevertCommands(config: Command, context: CommandContext): void {
     .command('undo')
     .alias('revert')
     .description('revert one revision, and keep the later ones')
-    .argument('[revision]', 'default: the newest by a person or by your own API token, or by --manager', parseRevision)
+    .argument(
+      '[revision]',
+      'default: the newest by a person or by your own API token, or by --manager; it stops at an automatic rollback',
+      parseRevision,
+    )
     .option('-m, --comment <text>', 'comment stored with the revision', '')
     .option('--dry-run', 'show what would change, and change nothing')
     .option('--exit-code', `with --dry-run: exit with ${exit.different} if something would change`)

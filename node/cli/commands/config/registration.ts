@@ -42,7 +42,10 @@ export function addRegistrationCommands(member: Command, context: CommandContext
     .option('--address <address>', 'IP address of the server (default: the source address of the request)')
     .option('--weight <weight>', 'weight from 0 to 256 (default: 1)', parseWholeNumber)
     .option('--ttl <duration>', 'time until the registration expires, such as 1m (default: 30s)')
-    .option('--keep-alive', 'keep running and renew the registration; deregister on SIGTERM or SIGINT')
+    .option(
+      '--keep-alive',
+      'keep running and renew the registration every third of its TTL; deregister on SIGTERM or SIGINT',
+    )
     .action(async (pool: string, options: RegisterOptions, command: Command) => {
       const client = new RegistrationClient(await context.connect(command), pool, options)
       const { address, port, weight, ttl } = options
