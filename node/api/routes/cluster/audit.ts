@@ -25,7 +25,7 @@ export function auditRoutes(app: FastifyInstance, { context }: RouteOptions): vo
       access: 'viewer',
       summary: 'Audit log, newest first',
       description:
-        'The filters search all stored entries. For the next page, set `before` to the index of the last entry.',
+        'The filters search all stored entries. For the next page, set `before` to the index of the last entry. An entry has no `detailCoded` if that exceeded 64 Ki characters or was not kept: each class keeps the newest 50,000 or 32 Mi characters from command level 5, and Kubernetes controllers 500. For a revision, it is then rebuilt for up to 100 ms per page.',
       querystring: AuditQuery,
       response: { 200: Type.Array(AuditView) },
     },

@@ -43,7 +43,7 @@ export function addQuorumCommands(program: Command, context: CommandContext): vo
 
   quorum
     .command('override')
-    .description('elect a leader without the anchor node, which must be powered off')
+    .description('elect a leader without the anchor node, which must be powered off; the override lasts 10 s')
     .argument('<node>', 'the anchor node')
     .option('-y, --yes', 'confirm that the node is powered off, and do not ask')
     .action(async (node: string, { yes }: { yes?: boolean }, command: Command) => {
