@@ -256,10 +256,13 @@ export const Pool = Type.Object(
     members: Type.Array(Member, { maxItems: 4096, default: [], description: 'The backend servers.' }),
     ...poolDiscoveryFields,
     healthCheck: HealthCheck,
-    connectTimeout: Duration('5s', 'Timeout for connecting to a member.'),
+    connectTimeout: Duration(
+      '5s',
+      'Timeout for connecting to a member. It excludes an overloaded worker’s last 16 delays of 250 ms or more, so such a worker detects a dead member later. Route, queue and client timeouts and gRPC deadlines count real time.',
+    ),
     serverIdleTimeout: Duration(
       '60s',
-      'Maximum inactivity of a member while a response is expected. http: the response to a request. tls-passthrough: the response to the client’s first message. tcp, udp: does not apply, because a response may not be expected.',
+      'Maximum inactivity of a member while a response is expected. http: the response to a request. tls-passthrough: the response to the client’s first message. tcp, udp: does not apply, because a response may not be expected. Like `connectTimeout`, it excludes the delays of an overloaded worker.',
     ),
     retries: Type.Integer({
       minimum: 0,
@@ -427,7 +430,7 @@ export const Failover = Type.Object(
     timing: OptionalField(
       OneOf(['fast', 'balanced', 'wan'], {
         description:
-          'Failure detection profile. fast: nodes on one LAN. balanced: between fast and wan. wan: round-trip times of tens of milliseconds. They send a heartbeat every 20, 40 and 100 ms. fast applies only while a majority responds within 20 ms. Otherwise the leader uses balanced and reports itself degraded, so that it lasts long enough for you to revert the setting. Left out: balanced.',
+          'Failure detection profile. fast: nodes on one LAN. balanced: between fast and wan. wan: round-trip times of tens of milliseconds. They send a heartbeat every 20, 40 and 100 ms. fast applies only while a majority responds within 20 ms. Otherwise the leader uses balanced and reports itself degraded, so that it lasts long enough for you to revert the setting. Where UDP is blocked, heartbeats use the TCP connection. With every profile, a network between two machines counts as down after 0.5 s of silence. Left out: balanced.',
       }),
       { implied: 'balanced' },
     ),

@@ -64,7 +64,7 @@ export const failoverPairFields = {
   pair: Type.Optional(
     Type.Literal('availability-first', {
       description:
-        'For two nodes without a witness. availability-first: a node continues without quorum when its peer is unreachable on two networks and the gateway responds. This risks split brain, where both nodes hold the VIPs. Left out: the VIPs are not served until both nodes are back.',
+        'For two nodes without a witness. availability-first: a node continues without quorum when its peer is unreachable on two networks and the gateway responds. This risks split brain, where both nodes hold the VIPs. It does not apply while a third machine is joining, or to a node whose removal has begun. Left out: the VIPs are not served until both nodes are back.',
     }),
   ),
   gateway: Type.Optional(

@@ -32,7 +32,7 @@ export const failoverGroupFields = {
     Type.Array(VipGroup, {
       maxItems: 256,
       description:
-        'Preferred nodes of VIP groups. An unlisted group runs on the cluster leader, unless `spread` is set.',
+        'Preferred nodes of VIP groups. An unlisted group runs on the cluster leader, unless `spread` is set. Groups lose their leases if disks stall, or the majority fails, while a join or removal is uncommitted.',
     }),
   ),
   spread: Type.Optional(
