@@ -415,7 +415,7 @@ export const Failover = Type.Object(
   {
     preferredNode: Type.Optional(
       NameOf(
-        'Name of the node that should hold the VIPs when it is available; it is the first to take over. Left out: no preferred node.',
+        'Name of the node that should hold the VIPs when it is available; it is the first to take over. Unless it is the node that failed, the others wait for it: with balanced timing, their election begins after 300 to 340 ms. Left out: no preferred node.',
       ),
     ),
     preempt: Type.Boolean({
