@@ -121,7 +121,7 @@ export const listenerHttpFields = {
   keepDestinationScheme: OptionalField(
     Type.Boolean({
       description:
-        'http: the URLs in the WebDAV headers Destination and If keep the client’s scheme, for members that know their public URL. Left out: false, and they get the scheme of the connection to the member.',
+        'http: the URLs in the WebDAV headers Destination and If keep the client’s scheme, for members that know their public URL. They always keep it on a route that has pools with and without TLS. Left out: false, and they get the scheme of the connection to the member.',
     }),
     { appliesTo: httpProtocols, implied: false, level: 6 },
   ),

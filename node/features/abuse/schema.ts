@@ -23,7 +23,7 @@ const ban = FilterField(
       maxItems: 200,
       default: [401, 403, 429],
       description:
-        'The statuses that count as errors, whether a member or Haechi responds with them. A container registry’s 404 to HEAD does not count, and authentication challenges count only above an allowance.',
+        'The statuses that count as errors, whether a member or Haechi responds with them. A container registry’s 404 to HEAD does not count, and authentication challenges count only above an allowance. For plain requests, it refills at least twice a second. Credentials confirm a client if the status is below 400, 404, or 502 to 504. A member’s 401 to a POST body is a challenge only for NTLM and Negotiate, or for Basic and Digest if the body has a Content-Type other than a form or JSON.',
     }),
     per: Duration(
       '1m',
@@ -34,7 +34,7 @@ const ban = FilterField(
       'Addresses and prefixes whose requests are not counted. Those of a listener are also never refused on it.',
     ),
   },
-  'Temporarily bans client addresses (IPv6: the /64) from the listener, on all nodes. Without `requests` and `errors`, only manual bans apply. Each node counts separately. The listener’s `trustedSources`, the trusted proxies of `clientAddress`, proxies that send PROXY headers, nodes and witnesses are never banned.',
+  'Temporarily bans client addresses (IPv6: the /64) from the listener, on all nodes. Without `requests` and `errors`, only manual bans apply. Each node counts separately. The listener’s `trustedSources`, the trusted proxies of `clientAddress`, proxies that send PROXY headers, nodes and witnesses are never banned. Automatic bans need no quorum, and reach the other nodes in about a second. With `haechi run`, only the proxy enforces bans, and they end with the process.',
   { level: 5, guard: 'connection' },
 )
 
@@ -57,7 +57,7 @@ const challenge = FilterField(
     ),
     exempt: Networks('Addresses and prefixes that are never challenged.'),
   },
-  'Makes browsers solve a proof-of-work puzzle before their requests are forwarded. Only GET navigations get the page, which is in English or Korean and has its own Content-Security-Policy. Other clients get 403.',
+  'Makes browsers solve a proof-of-work puzzle before their requests are forwarded. Only GET navigations get the page, which is in English or Korean and has its own Content-Security-Policy. It gives up after three rejected solutions. Other clients get 403.',
   { level: 5 },
 )
 

@@ -66,5 +66,6 @@ export type ClaimHeader = Static<typeof ClaimHeader>
 export const ClaimHeaders = Type.Array(ClaimHeader, {
   maxItems: 16,
   default: [],
-  description: 'Claims that members get as request headers. Headers of these names from clients are removed.',
+  description:
+    'Claims that members get as request headers. Headers and trailers of these names from clients are removed, also if spelled with `_` or `.`.',
 })

@@ -131,7 +131,11 @@ const BasicProvider = Type.Object(
     claimHeaders: ClaimHeaders,
     ...managedProviderFields,
   },
-  { ...closed, description: 'HTTP Basic authentication.' },
+  {
+    ...closed,
+    description:
+      'HTTP Basic authentication. A node checks hashes on one low-priority thread, with the system’s libcrypt.',
+  },
 )
 export type BasicProvider = Static<typeof BasicProvider>
 
@@ -156,7 +160,7 @@ const LdapProvider = Type.Object(
   {
     ...closed,
     description:
-      'HTTP Basic authentication against LDAP or Active Directory. Credentials are UTF-8, and a name has at most 256 bytes. The claim `sub` is the name as the directory spells it. `groups` has DNs with ASCII letters in lower case and no spaces around commas; a route’s `claims` must use that spelling, while `requiredGroups` accepts any.',
+      'HTTP Basic authentication against LDAP or Active Directory. Credentials are UTF-8, and a name has at most 256 bytes. Each worker runs one check at a time for each provider. The claim `sub` is the name as the directory spells it. `groups` has DNs with ASCII letters in lower case and no spaces around commas; a route’s `claims` must use that spelling, while `requiredGroups` accepts any.',
   },
 )
 export type LdapProvider = Static<typeof LdapProvider>

@@ -38,13 +38,13 @@ const RequestBuffers = Type.Object(
       bufferBytes.memoryMax,
       2 ** 34,
       bufferDefaults.maxBytesPerWorker,
-      'The total size of the bodies that one worker holds in memory. At the limit, uploads of the client that holds the most get 503.',
+      'The total size of the bodies that one worker holds in memory. At the limit, uploads that have been silent for 5 s get 503, and then those of the client that holds the most.',
     ),
     memoryBytesPerBody: Bytes(
       1024,
       bufferBytes.memoryMax,
       bufferDefaults.memoryBytesPerBody,
-      'A larger body is buffered on disk.',
+      'A larger body is buffered on disk. `haechi run` uses `$CACHE_DIRECTORY`, `$XDG_CACHE_HOME/haechi` or `~/.cache/haechi`.',
     ),
     maxDiskBytes: Bytes(
       0,

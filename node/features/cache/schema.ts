@@ -36,7 +36,7 @@ const Key = Type.Object(
   {
     ...closed,
     description:
-      'Changes the cache key, which is the listener, route, scheme, host, path and query. The path and query count as they were before any rewrite. The port counts too, and behind a trusted proxy X-Forwarded-Proto, -Host and -Port. `Vary` compares headers as the member got them.',
+      'Changes the cache key, which is the listener, route, scheme, host, path and query. The path and query count as they were before any rewrite. The port counts too, and behind a trusted proxy X-Forwarded-Proto, -Host and -Port. `Vary` compares headers as the member got them. A pool’s weight changes the key only if it becomes 0 or stops being 0. A listener’s first script, client CA or rewrite of the query can change it too.',
   },
 )
 
@@ -85,7 +85,7 @@ const cache = FilterField(
     ),
     lockTimeout: Duration(
       '5s',
-      'The longest that concurrent misses wait for the first one before they go to a member themselves. A request that may be a long poll waits a quarter of it, or a tenth with a cookie or credentials, unless 64 are waiting. Event streams never wait. Nor do requests for a key whose response was uncacheable within the last hour. At most half of `clientIdleTimeout` applies. `0s`: they do not wait.',
+      'The longest that concurrent misses wait for the first one before they go to a member themselves. A request that may be a long poll waits a quarter of it, or a tenth with a cookie or credentials, unless 64 are waiting. Event streams never wait. Nor do requests for a key whose response was uncacheable within the last hour, or failed within the last second. Waiting requests get the body as it arrives; a range waits for all of it. If the transfer fails, each is sent again, and aborted unless the validators and the bytes so far match. At most half of `clientIdleTimeout` applies. `0s`: they do not wait.',
     ),
     allowAuthenticated: Type.Boolean({
       default: false,
@@ -93,7 +93,7 @@ const cache = FilterField(
         'true: authenticated requests use the cache too. Their responses are stored only with `public` or `s-maxage`, and are shared by all users.',
     }),
   },
-  'Caches responses in memory (RFC 9111). `{}` follows the Cache-Control of the members. A valid CDN-Cache-Control (RFC 9213) replaces Cache-Control and Expires.',
+  'Caches responses in memory (RFC 9111). `{}` follows the Cache-Control of the members. A valid CDN-Cache-Control (RFC 9213) replaces Cache-Control and Expires. Compressed forms are stored too, unless the route edits a response header that compression depends on. Setting the clock back keeps no entry fresh, and a forward step of a second or more ages all entries.',
   { level: 5, guard: false },
 )
 
@@ -132,7 +132,7 @@ const CacheStore = Type.Object(
         minimum: 1,
         maximum: 500,
         description:
-          'The most requests per second that cache warming sends from one node to members. At most 8 run at a time. Left out: 20.',
+          'The most requests per second that cache warming sends from one node to members. At most 8 run at a time. They go to a route’s pool with the highest weight, and a response is stored only if it has the same status as on the other node. A purged object is fetched again within about 30 s. Left out: 20.',
       }),
       { implied: defaultWarmRequestsPerSecond, level: 6 },
     ),

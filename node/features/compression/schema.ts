@@ -31,7 +31,8 @@ export const compressionSchema = {
         encodings: Type.Array(OneOf(['zstd', 'br', 'gzip']), {
           maxItems: 3,
           default: ['zstd', 'br', 'gzip'],
-          description: 'The encodings to offer. Among those that a client rates highest, the first is used.',
+          description:
+            'The encodings to offer. Among those that a client rates highest, the first is used. A request without Accept-Encoding, or one that prefers `identity`, gets none. Brotli and zstd use a window of 256 KiB.',
         }),
         types: Type.Array(Type.String({ pattern: mediaTypePattern, maxLength: 128 }), {
           maxItems: 64,
@@ -56,7 +57,7 @@ export const compressionSchema = {
             'Whether a busy worker sends responses uncompressed to save CPU. Above 90% load, it compresses for at most 50 of every 200 ms.',
         }),
       },
-      'Compresses responses with zstd, brotli or gzip. It adds `Vary: Accept-Encoding`, and removes Content-Length and Accept-Ranges. A worker compresses 128 responses at once, of which 64 may be event streams. A route’s value replaces the listener’s. Left out: off.',
+      'Compresses responses with zstd, brotli or gzip. It adds `Vary: Accept-Encoding`, and removes Content-Length and Accept-Ranges. The ETag of a compressed response never matches in If-Range, so the client gets the whole body. A tag that the member made weak never satisfies If-Match. A worker compresses 128 responses at once, of which 64 may be event streams. A route’s value replaces the listener’s. Left out: off.',
       { level: 5, guard: false },
     ),
   },

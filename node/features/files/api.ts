@@ -63,7 +63,7 @@ export function fileRoutes(app: FastifyInstance, { context }: RouteOptions): voi
       takesLong: true,
       bodyLimit: fileLimits.fileBytes,
       summary: 'Add or replace a database, a rule set or a static site',
-      description: `The body is the file, as application/octet-stream: ${formats.join(', or ')}.`,
+      description: `The body is the file, as application/octet-stream: ${formats.join(', or ')}. A database is checked by its metadata and a sample of its records. A replacement must have the data that the configuration needs. An interrupted upload is removed after about a minute. Witnesses store the files too.`,
       params: NameParameter,
       querystring: UploadQuery,
       response: { 200: UploadResult, 201: UploadResult },

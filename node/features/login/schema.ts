@@ -88,14 +88,15 @@ const ForwardProvider = Type.Object(
       pattern: parameterPattern,
       maxLength: 64,
       default: 'rd',
-      description: 'Query parameter that passes the requested URL to `signInUrl`. Empty: none.',
+      description:
+        'Query parameter that passes the requested URL to `signInUrl`; only its path and query if `signInUrl` is a path. Empty: none.',
     }),
     ...managedProviderFields,
   },
   {
     ...closed,
     description:
-      'Asks an authentication service about each request. The subrequest has no body. It gets X-Forwarded-Method, -Proto, -Host, -For and -Uri (before any rewrite), and the client’s headers except `X-Forwarded-*`, `X-Original-*`, `If-*`, Range and Accept-Encoding. Set-Cookie of the response reaches the client.',
+      'Asks an authentication service about each request. The subrequest has no body. It gets X-Forwarded-Method, -Proto, -Host, -For and -Uri (before any rewrite), and the client’s headers except `X-Forwarded-*`, `X-Original-*`, `If-*`, Range and Accept-Encoding. `forwardedHeaders: append` keeps X-Forwarded-For, -Proto and -Port of a proxy in front. Set-Cookie of the response reaches the client. So do the statuses 301 to 303, 307, 308, 401 and 403, with their body, Location and WWW-Authenticate.',
   },
 )
 export type ForwardProvider = Static<typeof ForwardProvider>
@@ -120,7 +121,7 @@ const OidcProvider = Type.Object(
     }),
     callbackPath: OwnPath(
       '/.haechi/callback',
-      'Path of the redirect URI, on each host that uses the provider. Like `logoutPath`, it is served whichever route it matches, and providers may share it.',
+      'Path of the redirect URI, on each host that uses the provider. Like `logoutPath`, it is served whichever route it matches, and providers may share it. A login that has lost its cookie restarts up to three times, or once if the browser sends no cookies, and then gets 401.',
     ),
     logoutPath: OwnPath(
       '/.haechi/logout',
@@ -135,7 +136,7 @@ const OidcProvider = Type.Object(
     ),
     useRefreshTokens: Switch(
       true,
-      'Whether a refresh token from the provider is used to extend the session and to check the user again. A refresh is due after three quarters of the access token’s lifetime (5 minutes if it states none), or of `sessionLifetime` if that is shorter. The response with the new cookie gets `Cache-Control: private`. An OAuth error ends the session; after no response within 2 s, it continues until `sessionLifetime`. Set it to false if several `haechi run` processes serve one host, because they do not coordinate.',
+      'Whether a refresh token from the provider is used to extend the session and to check the user again. A refresh is due after three quarters of the access token’s lifetime (5 minutes if it states none), or of `sessionLifetime` if that is shorter. The response with the new cookie gets `Cache-Control: private`. An OAuth error ends the session; after no response within 2 s, it continues until `sessionLifetime`. A node that is down delays a refresh by 0.3 s. A cookie is refused once its successor has been refreshed. If a rotating token is used twice, as across a partition, the user logs in again. Set it to false if several `haechi run` processes serve one host, because they do not coordinate.',
       { level: 6 },
     ),
     maxSessionLifetime: OptionalField(
@@ -149,7 +150,11 @@ const OidcProvider = Type.Object(
     claims: ClaimRules('Claims that every user must have. A user without them gets 403 and no session.'),
     claimHeaders: ClaimHeaders,
   },
-  { ...closed, description: 'Logs users in at an OpenID Connect provider.' },
+  {
+    ...closed,
+    description:
+      'Logs users in at an OpenID Connect provider. It uses the authorization code flow with PKCE, and repeats discovery every 5 minutes. The ID token’s issuer, audience, nonce and expiry are checked. Its signature is not, because it comes directly from the token endpoint.',
+  },
 )
 export type OidcProvider = Static<typeof OidcProvider>
 

@@ -60,7 +60,10 @@ export function addEditCommands(parent: Command, context: CommandContext): void 
     .option('--to <server...>', 'forward to a new pool of these servers')
     .addOption(new Option('--strip-prefix', 'forward /api/page as /page').conflicts(['replacePrefix', 'remove']))
     .addOption(
-      new Option('--replace-prefix <path>', 'forward with this prefix in place of the path').conflicts('remove'),
+      new Option(
+        '--replace-prefix <path>',
+        'forward with this prefix in place of the path; the path itself removes a rewrite',
+      ).conflicts('remove'),
     )
     .option('--redirect <url>', 'redirect to this URL or path')
     .option('--permanent', 'redirect with 301 instead of 302')

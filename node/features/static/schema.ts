@@ -22,20 +22,20 @@ const MimeType = ClosedObject({
 const StaticFiles = Type.Object(
   {
     directory: Path(
-      'The root directory, on each node. Only administrators can set it. The same holds for its `dotFiles`, and for renaming or removing its route. A file that is not held in memory, such as one above 2 MiB, has a different ETag on each node. Names match in composed and decomposed Unicode form.',
+      'The root directory, on each node. Only administrators can set it. The same holds for its `dotFiles`, and for renaming or removing its route. A file that is not held in memory, such as one above 2 MiB, has a different ETag on each node. If-Modified-Since depends on the modification time alone. Devices and pipes count as missing. Names match in composed and decomposed Unicode form.',
     ),
     archive: Type.Optional(
       Type.String({
         pattern: namePattern,
         description:
-          'The name of an uploaded ZIP or tar archive, instead of `directory`. An archive with symbolic links, devices, absolute paths or `..` is refused. One with an `.mmdb` file, `crs-setup.conf`, `rules/*.conf` or `plugins/*.conf` is taken for a database or a WAF rule set.',
+          'The name of an uploaded ZIP or tar archive, instead of `directory`. Its files have an ETag, but no Last-Modified. An archive with symbolic links, devices, absolute paths or `..` is refused. One with an `.mmdb` file, `crs-setup.conf`, `rules/*.conf` or `plugins/*.conf` is taken for a database or a WAF rule set.',
       }),
     ),
     index: Type.Array(Type.String({ pattern: fileNamePattern, maxLength: 255 }), {
       maxItems: 8,
       default: ['index.html'],
       description:
-        'The files to look for when a directory is requested, in order. A directory without its trailing slash gets a 301 redirect. One without an index file gets 403, or the pool or `fallback` if the route has no `tryFiles`.',
+        'The files to look for when a directory is requested, in order. A file counts as missing if an earlier route sends its path to a pool or another root. A directory without its trailing slash gets a 301 redirect. One without an index file gets 403, or the pool or `fallback` if the route has no `tryFiles`.',
     }),
     tryFiles: Type.Optional(
       Type.Array(Type.String({ pattern: candidatePattern, minLength: 1, maxLength: 1024 }), {

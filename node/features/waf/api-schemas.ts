@@ -35,7 +35,12 @@ export type WafExclusionRequest = Shape<typeof WafExclusionRequest>
 
 const site = {
   host: Type.Optional(
-    Type.String({ minLength: 1, maxLength: 253, description: 'The site: a host name of routes or of `sites`.' }),
+    Type.String({
+      minLength: 1,
+      maxLength: 253,
+      description:
+        'The site: a host name of routes or of `sites`. A change is refused if only some of its routes also serve another host.',
+    }),
   ),
   listener: Type.Optional(
     Type.String({
@@ -49,7 +54,11 @@ const site = {
 export const WafReviewQuery = ClosedObject({
   ...site,
   trust: Type.Optional(
-    Type.String({ maxLength: 2000, description: 'Comma-separated addresses of clients that are known to be users.' }),
+    Type.String({
+      maxLength: 2000,
+      description:
+        'Comma-separated addresses of clients that are known to be users. A client is an IPv4 address or an IPv6 /64.',
+    }),
   ),
 })
 
@@ -63,7 +72,7 @@ export const WafReviewView = Type.Object({
   ...Review.properties,
   refusals: Type.Array(Proposal, {
     description:
-      'What `block` mode has refused to at least 3 clients that otherwise succeed, with the exclusion that would allow it. These are no proposals: the application has never accepted the requests.',
+      'What `block` mode has refused to at least 3 clients that each have 5 or more successful requests, and no fewer than refused ones, with the exclusion that would allow it. These are no proposals: the application has never accepted the requests.',
   }),
   nodes: Type.Array(
     Type.Object({
@@ -72,7 +81,10 @@ export const WafReviewView = Type.Object({
         description: 'When the node recorded the first request of the site. Null: it has no evidence.',
       }),
     }),
-    { description: 'The nodes that responded. A node loses its evidence when it restarts.' },
+    {
+      description:
+        'The nodes that responded. A node loses its evidence when it restarts. It drops that of a route which is renamed or removed, changes all its hosts, or no longer has the WAF.',
+    },
   ),
   missing,
 })

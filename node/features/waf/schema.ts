@@ -133,7 +133,7 @@ export const Waf = FilterField(
     mode: OneOf(['detect', 'block'], {
       default: 'block',
       description:
-        '`block`: an attack gets 403, and request trailers are removed, because the rules do not see them. `detect`: it is recorded, and no request is refused. The console starts a new WAF in `detect`.',
+        '`block`: an attack gets 403, and request trailers are removed, because the rules do not see them. So are other spellings of Content-Type and Content-Encoding. `detect`: it is recorded, and no request is refused. The console starts a new WAF in `detect`.',
     }),
     ruleSet: Type.Optional(
       Type.String({
@@ -165,7 +165,7 @@ export const Waf = FilterField(
         ...inspectedBytesRange,
         default: 128 * 1024,
         description:
-          'How much of a request body is buffered and inspected. With `oversizedBody: reject`, files in a multipart form do not count.',
+          'How much of a request body is buffered and inspected. With `oversizedBody: reject`, files in a multipart form do not count. A part that could be read as a field does, such as one with an empty or repeated `filename`.',
       }),
       { unit: 'bytes' },
     ),
@@ -182,7 +182,7 @@ export const Waf = FilterField(
     }),
     inspectionTimeout: Duration(
       '5s',
-      'Longest time for the inspection of a request, including the queue. An engine that uses more CPU time on one request is replaced. While the first engine starts, requests wait up to 20 s longer.',
+      'Longest time for the inspection of a request, including the queue. Requests that have waited a fifth of it get at most every second turn, and after four fifths only an idle engine. An engine that uses more CPU time on one request is replaced. While the first engine starts, requests wait up to 20 s longer.',
     ),
     failurePolicy: OneOf(['closed', 'open'], {
       default: 'closed',
@@ -201,12 +201,12 @@ const WafEngine = Type.Object(
       maximum: 64,
       default: wafEngineDefaults.processes,
       description:
-        'Engine processes per node and rule set. Half of them, rounded down, run only under load: when a request has waited 250 ms or half of `inspectionTimeout`, or an engine fails or uses 75% of a core. Each uses at most one core. Set 3 or more to keep two ready.',
+        'Engine processes per node and rule set. Half of them, rounded down, run only under load: when a request has waited 250 ms or half of `inspectionTimeout`, or an engine fails or uses 75% of a core. They end after five minutes without load. Each uses at most one core, at nice −10, or −5 above a fifth of a core. A crashed engine’s requests are retried once, and repeated crashes delay its restart by up to 30 s. A restarted node is a full standby only once its rules have loaded. Set 3 or more to keep two ready.',
     }),
     screen: OptionalField(
       Type.Boolean({
         description:
-          'Whether requests that no rule can match skip ModSecurity. Verdicts stay the same. Multipart, XML, bodies above 128 KiB and unusual encodings always get the full inspection. ModSecurity rechecks a sample. If it disagrees, which is a bug to report, the node raises `node-degraded` and turns the screen off until the rules or this field change, or it restarts. Left out: true.',
+          'Whether requests that no rule can match skip ModSecurity. Verdicts stay the same. Multipart, XML, bodies above 128 KiB and unusual encodings always get the full inspection. So does a request that reaches an unsupported part of a rule, such as `t:md5`, `allow`, or more than 16 `@ipMatch` lists. ModSecurity rechecks an engine’s first 10 screened requests, and then 1 in 500. If it disagrees, which is a bug to report, the node raises `node-degraded` and turns the screen off until the rules or this field change, or it restarts. Left out: true.',
       }),
       { implied: true, level: 7 },
     ),
@@ -222,7 +222,7 @@ const WafEngine = Type.Object(
         maximum: 1024 * 1024 * 1024,
         default: wafEngineDefaults.maxQueuedBytes,
         description:
-          'Total size of those requests. Unfinished bodies, and requests in `detect` mode, each get as much again.',
+          'Total size of those requests. Unfinished bodies, and requests in `detect` mode, each get as much again. Above that, stalled bodies and those of the largest user fail first, which can reset an HTTP/2 or HTTP/3 stream. Requests in `detect` mode get an engine last.',
       }),
       { unit: 'bytes' },
     ),

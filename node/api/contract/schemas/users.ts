@@ -13,7 +13,12 @@ const Password = Type.String({ minLength: 1, maxLength: 1024 })
 export const SignInBody = ClosedObject({
   name: Type.String({ minLength: 1, maxLength: 256 }),
   password: Password,
-  code: Type.Optional(NonEmptyText(32, 'A code from the authenticator app, or a recovery code.')),
+  code: Type.Optional(
+    NonEmptyText(
+      32,
+      'A code from the authenticator app, or a recovery code. Each works once in the whole cluster. Without it, a user with TOTP gets 401 `second-factor-required`.',
+    ),
+  ),
 })
 const Values = Type.Array(Type.String({ minLength: 1, maxLength: 200 }), { maxItems: 50 })
 const providerFields = {
@@ -35,8 +40,18 @@ export const ProviderBody = ClosedObject({
     }),
   ),
   scopes: Type.Optional(NonEmptyText(300, 'Default: openid profile email.')),
-  nameClaim: Type.Optional(NonEmptyText(200, 'Default: preferred_username.')),
-  roleClaim: Type.Optional(NonEmptyText(200, 'Default: groups. Dots lead into objects.')),
+  nameClaim: Type.Optional(
+    NonEmptyText(
+      200,
+      'The claim with the user name. A name without @ gets `@sso`. Users are identified by issuer and subject, so a matching name cannot take over an account. Default: preferred_username.',
+    ),
+  ),
+  roleClaim: Type.Optional(
+    NonEmptyText(
+      200,
+      'Default: groups. Dots lead into objects. Groups that Entra ID omits are not fetched, so such a user gets the role `others`.',
+    ),
+  ),
   roles: Type.Optional(
     Type.Object(
       { viewer: Type.Optional(Values), operator: Type.Optional(Values), administrator: Type.Optional(Values) },
@@ -140,7 +155,7 @@ export const UserBody = ClosedObject({
   mustChangePassword: Type.Optional(
     Type.Boolean({
       description:
-        'The user has to choose another password at the next sign-in. Default: true when a password is given.',
+        'The user has to choose another password at the next sign-in. Until then, only the session routes work. Default: true when a password is given.',
     }),
   ),
 })

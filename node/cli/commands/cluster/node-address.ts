@@ -29,10 +29,13 @@ export function addNodeAddressCommand(node: Command, context: CommandContext): v
     .description(
       'change the addresses of a node, which hands over its VIPs and restarts; without a second node, traffic stops meanwhile',
     )
-    .option('--address <host[:port]>', 'new address for the other nodes; without a port, the port stays')
+    .option(
+      '--address <host[:port]>',
+      'new address for the other nodes, which this machine must have, with a free port; without a port, the port stays',
+    )
     .option(
       '--api <host[:port]>',
-      'new address of the API and console (default: follows --address if on the same host)',
+      'new address of the API and console, which a witness lacks (default: follows --address if on the same host)',
     )
     .option('--offline', 'change the stopped node or witness in --dir, before or after haechi recover')
     .option('--peer <name=address...>', 'with --offline: new addresses of all machines that move at the same time')
