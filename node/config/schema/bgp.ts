@@ -62,7 +62,7 @@ export const BgpNode = Type.Object(
     drain: Type.Optional(
       Type.Boolean({
         description:
-          'true: the node withdraws its routes (after advertising them with the GRACEFUL_SHUTDOWN community, RFC 8326) and lets existing connections finish. Left out: false.',
+          'true: the node withdraws its routes (after advertising them for a second with the GRACEFUL_SHUTDOWN community 65535:0, RFC 8326) and lets existing connections finish. Left out: false.',
       }),
     ),
     med: Type.Optional(
@@ -125,7 +125,7 @@ export const Bgp = Type.Object(
   {
     ...closed,
     description:
-      'BGP sessions over which the nodes advertise routes to `active-active` VIPs. Requires BIRD 2 on the nodes. A node without it reports that and announces nothing. Haechi runs its own instance, as the user `bird`, or as the node’s user if that is not root.',
+      'BGP sessions over which the nodes advertise routes to `active-active` VIPs. Requires BIRD 2 on the nodes. A node without it reports that and announces nothing. A node announces a VIP once it has contacted the cluster and its listeners are up. It withdraws the route for a fault, such as a failed listener or a missing default route, only while a better node announces it. Haechi runs its own instance, as the user `bird`, or as the node’s user if that is not root.',
   },
 )
 export type Bgp = Static<typeof Bgp>

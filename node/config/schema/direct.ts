@@ -9,7 +9,7 @@ export const listenerDirectFields = {
         encapsulation: OneOf(['none', 'ipip'], {
           default: 'none',
           description:
-            'How packets reach a member. none: only the MAC address is rewritten, so members must be on the VIP’s network. ipip: packets are tunneled to the member’s address (IP-in-IP), so members may be behind routers.',
+            'How packets reach a member. none: only the MAC address is rewritten, so members must be on the VIP’s network. ipip: packets are tunneled to the member’s address (IP-in-IP), so members may be behind routers. A packet that does not fit into the tunnel is not fragmented; its client gets ICMP “too big”.',
         }),
         attach: OneOf(['auto', 'xdp', 'tc'], {
           default: 'auto',
@@ -19,7 +19,8 @@ export const listenerDirectFields = {
       },
       {
         additionalProperties: false,
-        description: 'tcp, udp: options of `forward: direct`. Left out: no encapsulation, automatic attachment.',
+        description:
+          'tcp, udp: options of `forward: direct`. Each node replicates up to 160,000 flow changes per second, and waits up to 30 s for a copy when it starts. A flow that was not replicated, or outlives a restart of all nodes, survives only if the pool has not changed. After a failover, an idle flow can expire a quarter of its timeout early. A member without a next hop gets no new flows. A listener whose program cannot load is retried every 10 s. Left out: no encapsulation, automatic attachment.',
       },
     ),
     { appliesTo: ['tcp', 'udp'], level: 5 },

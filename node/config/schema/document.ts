@@ -269,7 +269,7 @@ export const Pool = Type.Object(
       maximum: 10,
       default: 2,
       description:
-        'Number of retries after a connection failure. Each goes to another member; see also `retryDelay`. A request is never retried once the response has started. A request without a body is resent once if the member was closing the pooled connection.',
+        'Number of retries after a connection failure. Each goes to another member; see also `retryDelay`. A request is never retried once the response has started. A request without a body is resent once if the member was closing the pooled connection. udp: after ICMP port unreachable, the next datagram goes to another member; the rejected one is lost.',
     }),
     retryDelay: annotated(
       optionalDuration(
@@ -354,7 +354,10 @@ export const Listener = Type.Object(
       { appliesTo: httpProtocols },
     ),
     tunnelTimeout: annotated(
-      Duration('1h', 'Idle timeout of a tunnel (tcp, Upgrade): maximum time without data in either direction.'),
+      Duration(
+        '1h',
+        'Idle timeout of a tunnel (tcp, Upgrade): maximum time without data in either direction. With `forward: nat` or `direct`, it is rounded up to whole seconds. With `direct`, only the client’s packets count.',
+      ),
       { appliesTo: streamProtocols },
     ),
     maxConnections: Type.Integer({

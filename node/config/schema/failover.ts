@@ -6,7 +6,7 @@ import { durationPattern, NonEmptyText, OneOf, OptionalField, Switch } from './b
 export const vipFields = {
   detectDuplicates: Switch(
     true,
-    'Duplicate address detection: the VIP is not claimed if another host uses the address and no cluster node held it recently. false: always claim it, for networks where a router replies for every address (proxy ARP).',
+    'Duplicate address detection: the VIP is not claimed if another host uses the address and no cluster node held it in the last 2.5 minutes. That check takes 0.7 s. It repeats once a minute, or every 0.3 s times the number of VIPs if that is longer, and recognizes 32 MAC addresses of each node. A holder defends its VIP at most every 10 s. false: always claim it, for networks where a router replies for every address (proxy ARP).',
   ),
   virtualMac: Type.Optional(
     Type.Integer({
@@ -24,7 +24,7 @@ export const failoverFields = {
     Type.String({
       pattern: durationPattern,
       description:
-        'How long established TCP connections stay on the old node after a planned hand-over. Remaining connections are then reset. A graceful stop and a rolling update wait at most this long. 0s: connections end at the hand-over. Left out: 30s.',
+        'How long established TCP connections stay on the old node after a planned hand-over. Remaining connections are then reset. A graceful stop and a rolling update wait at most this long, even beyond systemd’s `TimeoutStopSec`. Before the move, active HTTP requests get 0.2 s to finish, and new connections wait. If the old node dies or freezes, it stops draining within 1.5 s, and its clients are reset within 3.5 s. 0s: connections end at the hand-over. Left out: 30s.',
     }),
     { implied: '30s' },
   ),
@@ -55,7 +55,7 @@ export const failoverFields = {
   ),
   dynamicQuorum: Switch(
     true,
-    'Dynamic quorum: when one more failure would leave no majority, the leader becomes the anchor node, which keeps serving even after that failure. If the anchor node itself fails, no other node takes over until you run `haechi quorum override`.',
+    'Dynamic quorum: when one more failure would leave no majority, the leader becomes the anchor node, which keeps serving even after that failure. If the anchor node itself fails, no other node takes over until you run `haechi quorum override`. A node of a pair that stops waits up to 2.5 s for its peer to become the anchor node, and then stops anyway. An anchor node that is alone holds all groups, replicates no sessions, and cannot give up the role before it stops.',
   ),
 }
 
@@ -64,7 +64,7 @@ export const failoverPairFields = {
   pair: Type.Optional(
     Type.Literal('availability-first', {
       description:
-        'For two nodes without a witness. availability-first: a node continues without quorum when its peer is unreachable on two networks and the gateway responds. This risks split brain, where both nodes hold the VIPs. It does not apply while a third machine is joining, or to a node whose removal has begun. Left out: the VIPs are not served until both nodes are back.',
+        'For two nodes without a witness. availability-first: a node continues without quorum when its peer is unreachable on two networks and the gateway responds. Both networks must have worked in the last minute, also for a holder whose standby fails. The survivor holds all groups, replicates no sessions, and accepts no change except the removal of its peer. After reconnecting, it leads or releases the VIPs within 1.5 s. This risks split brain, where both nodes hold the VIPs. It does not apply while a third machine is joining, or to a node whose removal has begun. Left out: the VIPs are not served until both nodes are back.',
     }),
   ),
   gateway: Type.Optional(

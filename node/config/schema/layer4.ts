@@ -64,12 +64,12 @@ export const listenerLayer4Fields = {
   trustedSources: OptionalField(TrustedSources, { appliesTo: streamProtocols }),
   transparent: Switch(
     false,
-    'Transparent mode: members see the client’s address as the source. They must send their responses through Haechi, with a VIP on their network as the gateway. With `haechi run`, the gateway is the host’s address. Only `forward: nat` also keeps the client’s port. Health checks, mirrored requests, forward authentication and cache refreshes use the node’s address. A missing return path is reported only for a pool with a health check, and for UDP only with `udpResponses` on a proxied listener. Needs CAP_NET_ADMIN.',
+    'Transparent mode: members see the client’s address as the source. They must send their responses through Haechi, with a VIP on their network as the gateway. With `haechi run`, the gateway is the host’s address. Only `forward: nat` also keeps the client’s port. Health checks, mirrored requests, forward authentication and cache refreshes use the node’s address. A missing return path is reported only for a pool with a health check, and for UDP only with `udpResponses` on a proxied listener. The report ends with the member’s next response, or after ten minutes, and its timeouts do not count against the member. The proxy refuses link-local clients, and restores its rules within a second if they are removed. Needs CAP_NET_ADMIN.',
     { level: 5 },
   ),
   udpTimeout: annotated(
     optionalDuration(
-      `udp: idle timeout. A session (one client address and port) ends after this long without a datagram in either direction. Left out: ${defaultUdpTimeout}.`,
+      `udp: idle timeout. A session (one client address and port) ends after this long without a datagram in either direction. With kernel forwarding or direct server return, it is rounded up to whole seconds. With the latter, only the client’s datagrams count. With NAT, an expired flow counts as open until the kernel removes it, up to a minute later. Replacing a dead worker restarts some proxied sessions. Left out: ${defaultUdpTimeout}.`,
     ),
     { appliesTo: ['udp'], implied: defaultUdpTimeout },
   ),

@@ -139,7 +139,7 @@ export const poolPersistenceFields = {
   persistence: Type.Optional(Persistence),
   rdpRoutingToken: Switch(
     false,
-    'tcp listeners: an RDP client with a connection broker’s routing token (msts) goes to the member whose address and port the token names. Any other token is ignored.',
+    'tcp listeners: an RDP client with a connection broker’s routing token (msts) goes to the member whose address and port the token names. That member may be draining or a backup. Any other token is ignored. A client whose first packet is incomplete after `requestHeadTimeout` is balanced as usual.',
     { level: 7 },
   ),
 } as const

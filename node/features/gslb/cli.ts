@@ -14,7 +14,10 @@ export function addGslbCommands(program: Command, context: CommandContext): void
     .command('resolve')
     .description('show the DNS response that a client would get, and why')
     .argument('<name>', 'the full name')
-    .argument('<client>', 'address or network of the client')
+    .argument(
+      '<client>',
+      'address or network of the client, or of its resolver if the policy does not know its private network',
+    )
     .option('--type <type>', 'A, AAAA, CNAME, TXT, SOA or NS', 'A')
     .action(async (name: string, client: string, { type }: { type: string }, command: Command) => {
       const api = await context.connect(command)

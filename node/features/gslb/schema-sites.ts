@@ -38,7 +38,7 @@ const ReportKey = (description: string) => OptionalField(Secret('gslb-secret', d
 export const gslbSiteFields = {
   site: Type.Optional(NameOf('Name of this cluster in `sites`. Required with `sites`.')),
   secret: ReportKey(
-    'Key that authenticates reports: at least 32 bytes, the same on all sites. Required with several sites.',
+    'Key that authenticates reports: at least 32 bytes, the same on all sites. Required with several sites. Whoever has it can decrypt recorded reports.',
   ),
   previousSecret: ReportKey('A second key that is accepted and tried while `secret` is rotated.'),
   sites: annotated(Type.Array(GslbSite, { maxItems: 32, default: [], description: 'All sites, including this one.' }), {

@@ -62,7 +62,9 @@ export const GslbTarget = Type.Object(
     address: Address,
     site: Type.Optional(NameOf('The site that has this address. Left out: a plain address.')),
     listener: Type.Optional(
-      NameOf('Listener of `site` whose health decides whether the target is up. Required with `site`.'),
+      NameOf(
+        'Listener of `site` whose health decides whether the target is up. Required with `site`. Until that site has reported, probes use the port of the local listener of this name.',
+      ),
     ),
     port: Type.Optional(Port('Plain address: port to probe. Left out: `port` of the health check.')),
     weight: Weight(
@@ -87,7 +89,7 @@ export type GslbTarget = Static<typeof GslbTarget>
 export const GslbPolicy = OneOf(['failover', 'weighted', 'geo', 'networks', 'latency'], {
   default: 'failover',
   description:
-    'failover: the first target that is up. weighted: a random target, by weight. geo: by the country or continent of the client; needs `geoDatabases.country`. networks: by the address of the client. latency: the site with the lowest measured round-trip time to the network of the client.',
+    'failover: the first target that is up. weighted: a random target, by weight. geo: by the country or continent of the client; needs `geoDatabases.country`. networks: by the address of the client. latency: the site with the lowest measured round-trip time to the network of the client. Each node samples one port per second, up to 1,000 connections per address family, and responses follow within about 10 s. Behind a CDN or proxy, that proxy is measured.',
 })
 export type GslbPolicy = Static<typeof GslbPolicy>
 
@@ -98,13 +100,14 @@ export const GslbName = Type.Object(
     ttl: Duration('30s', 'Time to live of the responses. Clients can use a failed target for this long.'),
     targets: Type.Array(GslbTarget, {
       maxItems: 32,
-      description: 'In failover order. A queries choose among the IPv4 targets, AAAA queries among the IPv6 targets.',
+      description:
+        'In failover order. A queries choose among the IPv4 targets, AAAA queries among the IPv6 targets. A response has one address, unless all targets are down. An empty response for a failed address family is cached for at most `ttl`.',
     }),
     healthCheck: Type.Object(HealthCheck.properties, {
       ...closed,
       default: {},
       description:
-        'Health check of the targets without `site`. It has the fields of the health check of a pool, without scripts.',
+        'Health check of the targets without `site`. It has the fields of the health check of a pool, without scripts. A target without a result is down after one failed check, regardless of `fall`.',
     }),
   },
   { ...closed, description: 'A name whose address depends on the client and on the health of the targets.' },
@@ -142,7 +145,11 @@ export const Gslb = Type.Object(
   {
     ...gslbSiteFields,
     zones: annotated(
-      Type.Array(GslbZone, { maxItems: 256, default: [], description: 'Zones that every `dns` listener serves.' }),
+      Type.Array(GslbZone, {
+        maxItems: 256,
+        default: [],
+        description: 'Zones that every `dns` listener serves. A name outside them gets REFUSED.',
+      }),
       { describeEntry: gslbMessages.namedZone },
     ),
   },

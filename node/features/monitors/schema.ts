@@ -92,7 +92,9 @@ const Monitor = Type.Object(
     name: Name,
     enabled: Type.Boolean({ default: true, description: 'false: pauses the monitor and keeps its results.' }),
     url: annotated(Text('The http or https URL that clients use.', 2000), { hidden: true }),
-    listener: Reference('Connects to the VIP or address of this listener. Left out: the host is resolved by DNS.'),
+    listener: Reference(
+      'Connects to the VIP or address of this listener. A wildcard listener is tested on the holder of the VIP in the URL, or else of its first VIP that is no source address, and fails while that VIP has no holder. Left out: the host is resolved by DNS.',
+    ),
     interval: Duration('1m', 'Time between runs. A monitor needs at least 10s.'),
     timeout: Duration(
       '10s',

@@ -96,7 +96,7 @@ export function drillRoutes(app: FastifyInstance, { context, log }: RouteOptions
     {
       access: 'viewer',
       summary: 'The report of a drill, signed by the cluster',
-      description: '`haechi drill verify` checks the signature.',
+      description: '`haechi drill verify` checks the signature. A report expires with its entries in the audit log.',
       params: DrillParameter,
       response: { 200: SignedDrillReport },
     },

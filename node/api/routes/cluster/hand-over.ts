@@ -110,7 +110,7 @@ export function handOverRoutes(app: FastifyInstance, { context, log }: RouteOpti
       answerAgain: (_entry, _request, reply) => reply.send({ ok: true }),
       summary: 'Planned switchover: another node takes the VIPs',
       description:
-        'Without `to` a second request moves them on, or back: send an Idempotency-Key if you may have to repeat it.',
+        'Without `to` a second request moves them on, or back: send an Idempotency-Key if you may have to repeat it. Under traffic, `ifSafe` waits 2 s before the move. If missing clients do not return within 10 s of the next move either, the node is not blamed and the alarm resolves.',
       headers: { type: 'object', properties: idempotencyKeyHeader },
       body: HandOverBody,
       response: {

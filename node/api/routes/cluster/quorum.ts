@@ -67,7 +67,9 @@ export function quorumRoutes(app: FastifyInstance, { context, log }: RouteOption
       description:
         'Probes for the VIPs, then serves the last configuration read-only until a quorum is back, another machine ' +
         'responds on a VIP, or the node restarts. If other nodes serve where this one cannot see them, two nodes ' +
-        'hold the VIPs. Fails with `serve-alone-refused`.',
+        'hold the VIPs. Fails with `serve-alone-refused`. An override that has ended never resumes by itself. ' +
+        'Once there is a leader, the newest 1,000 events are audited as `cluster.serve-alone`, ' +
+        '`cluster.serve-alone-refused` and `cluster.serve-alone-end`. An end by a restart is not recorded.',
       body: ServeAloneBody,
       response: { 200: QuorumView },
     },
@@ -105,7 +107,8 @@ export function quorumRoutes(app: FastifyInstance, { context, log }: RouteOption
       summary: 'Elect a leader without the lost anchor node',
       description:
         'Only while `dynamicQuorum.state` is `blocked` and a majority of the voters is reachable; else ' +
-        '`override-refused`. An anchor node that is only cut off still serves: two nodes would then hold the VIPs.',
+        '`override-refused`. An anchor node that is only cut off still serves: two nodes would then hold the VIPs. ' +
+        'It is audited as `cluster.quorum-override` once there is a leader.',
       body: OverrideBody,
       response: { 200: OverrideResult },
     },
