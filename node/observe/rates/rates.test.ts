@@ -1,6 +1,6 @@
 import test from 'ava'
 import type { NodeReport } from '../../api/contract/types.ts'
-import { absentMemberMs, Rates, trafficPoints } from './rates.ts'
+import { absentMs, Rates, trafficPoints } from './rates.ts'
 
 function report(id: string, atEpochMs: number, requests: number, more: Partial<NodeReport> = {}): NodeReport {
   return {
@@ -144,18 +144,40 @@ test('routes with traffic have rates, summed over the nodes', (t) => {
 })
 
 test('bug: the totals of an absent member are dropped, and its return causes no spike', (t) => {
-  const ratesAfter = (absentMs: number): number[] => {
+  const ratesAfter = (gapMs: number): number[] => {
     const rates = new Rates()
     rates.add(1000, all(report('n', 1000, 5000)))
-    rates.add(1000 + absentMs, all(report('n', 1000 + absentMs, 5000, { members: [] })))
+    rates.add(1000 + gapMs, all(report('n', 1000 + gapMs, 5000, { members: [] })))
     return [1, 2].map((second) => {
-      const atMs = 1000 + absentMs + second * 1000
+      const atMs = 1000 + gapMs + second * 1000
       rates.add(atMs, all(report('n', atMs, 5000 + second * 10)))
       return rates.member('p', 'a').requestsPerSecond
     })
   }
-  t.deepEqual(ratesAfter(absentMemberMs), [10, 10])
-  t.deepEqual(ratesAfter(absentMemberMs + 1), [0, 10])
+  t.deepEqual(ratesAfter(absentMs), [10, 10])
+  t.deepEqual(ratesAfter(absentMs + 1), [0, 10])
+})
+
+test('bug: the totals of removed listeners and routes are dropped, and their return causes no spike', (t) => {
+  const full = (atMs: number, requestsTotal: number): NodeReport => {
+    const { listeners, ...rest } = report('n', atMs, requestsTotal)
+    const routes = [{ name: 'api', requestsTotal, errorsTotal: 0 }]
+    return { ...rest, listeners: [{ ...listeners[0]!, routes }] }
+  }
+  const ratesAfter = (gapMs: number, listeners: NodeReport['listeners']): number[][] => {
+    const rates = new Rates()
+    rates.add(1000, all(full(1000, 5000)))
+    rates.add(1000 + gapMs, all(report('n', 1000 + gapMs, 5000, { listeners })))
+    return [1, 2].map((second) => {
+      const atMs = 1000 + gapMs + second * 1000
+      rates.add(atMs, all(full(atMs, 5000 + second * 10)))
+      return [rates.listener('web').requestsPerSecond, rates.route('web', 'api').requestsPerSecond]
+    })
+  }
+  const withoutRoute = [{ ...full(0, 5000).listeners[0]!, routes: [] }]
+  t.deepEqual(ratesAfter(absentMs, []).flat(), [10, 10, 10, 10])
+  t.deepEqual(ratesAfter(absentMs + 1, []).flat(), [0, 0, 10, 10])
+  t.deepEqual(ratesAfter(absentMs + 1, withoutRoute).flat(), [10, 0, 10, 10])
 })
 
 const held = (sinceEpochMs: number): Partial<NodeReport> => ({

@@ -30,8 +30,8 @@ export interface MemberRates {
 export const trafficPoints = 300
 /** A node whose last report is older than this contributes nothing: its rates bridge one late or lost report. */
 const staleReportMs = 1500
-/** The totals of a member are dropped when it has been in no report for this long. Reports come in pages. */
-export const absentMemberMs = 60_000
+/** The totals of an object are dropped when it has been in no report for this long. Reports come in pages. */
+export const absentMs = 60_000
 
 const noListener: ListenerRates = {
   requestsPerSecond: 0,
@@ -42,14 +42,19 @@ const noListener: ListenerRates = {
 }
 const noMember: MemberRates = { requestsPerSecond: 0, errorsPerSecond: 0, serverErrorsPerSecond: 0 }
 
-/** The last totals of every object since a node's start. One that is removed and added again continues its count. */
+interface ListenerTotals {
+  readonly row: ListenerCounters
+  readonly routes: Totals<RouteCounters>
+  readonly seenMs: number
+}
+
+/** The last totals of a node's objects. One that is removed and added again continues its count. */
 class NodeTotals {
-  readonly listeners = new Map<string, ListenerCounters>()
-  /** By listener. */
-  readonly routes = new Map<string, Totals<RouteCounters>>()
-  readonly services = new Totals<ServiceCounters>()
-  /** Not kept for ever, because DNS can produce new member names without end. */
-  readonly members = new Totals<MemberCounters>(absentMemberMs)
+  readonly listeners = new Map<string, ListenerTotals>()
+  /** From then on, an unknown listener may be one that returns with its old counts. */
+  hasDroppedListener = false
+  readonly services = new Totals<ServiceCounters>(absentMs)
+  readonly members = new Totals<MemberCounters>(absentMs)
 }
 
 interface NodeRates {
@@ -207,9 +212,8 @@ export class Rates {
       vips: [...new Set([...heldBy(known?.report ?? report), ...heldBy(report)])],
       weight: 1,
       services,
-      listeners: listenerRates(interval, services),
+      ...listenerAndRouteRates(interval, services),
       members,
-      routes: routeRates(interval),
       shed: known === undefined ? new Map() : shedRates(before?.report, report, interval.seconds),
       totals,
     })
@@ -298,42 +302,42 @@ function serviceRates({ report, totals, nowMs, seconds, wasComplete }: Interval)
   return services
 }
 
-function listenerRates(
-  { report, totals, seconds }: Interval,
+function listenerAndRouteRates(
+  { report, totals, nowMs, seconds, wasComplete }: Interval,
   services: ReadonlyMap<string, Tally>,
-): Map<string, ListenerRates> {
+): Pick<NodeRates, 'listeners' | 'routes'> {
   const listeners = new Map<string, ListenerRates>()
+  const routes = new MemberMap<MemberRates>()
   for (const listener of report.listeners) {
-    const old = totals.listeners.get(listener.name)
-    totals.listeners.set(listener.name, listener)
-    if (seconds === 0) continue
-    listeners.set(listener.name, {
-      requestsPerSecond: increase(old?.requestsTotal, listener.requestsTotal) / seconds,
-      bytesInPerSecond: increase(old?.bytesInTotal, listener.bytesInTotal) / seconds,
-      bytesOutPerSecond: increase(old?.bytesOutTotal, listener.bytesOutTotal) / seconds,
-      errorsPerSecond: increase(old && errors(old.errorsTotal), errors(listener.errorsTotal)) / seconds,
-      serverErrorsPerSecond: services.get(serviceKey('listener', listener.name))?.[1] ?? 0,
-    })
-  }
-  return listeners
-}
-
-function routeRates({ report, totals, nowMs, seconds, wasComplete }: Interval): MemberMap<MemberRates> {
-  const rates = new MemberMap<MemberRates>()
-  for (const { name, routes } of report.listeners) {
-    if (routes === undefined) continue
-    if (!totals.routes.has(name)) totals.routes.set(name, new Totals())
-    totals.routes
-      .get(name)!
-      .advance(routes, nowMs, wasComplete, (row, old) =>
-        rates.set(name, row.name, {
+    const { name } = listener
+    const known = totals.listeners.get(name)
+    const mayHaveReturned = known === undefined && totals.hasDroppedListener
+    const routeTotals = known?.routes ?? new Totals<RouteCounters>(absentMs)
+    totals.listeners.set(name, { row: listener, routes: routeTotals, seenMs: nowMs })
+    if (listener.routes !== undefined)
+      routeTotals.advance(listener.routes, nowMs, wasComplete && !mayHaveReturned, (row, old) =>
+        routes.set(name, row.name, {
           requestsPerSecond: increase(old?.requestsTotal, row.requestsTotal) / seconds,
           errorsPerSecond: increase(old?.errorsTotal, row.errorsTotal) / seconds,
           serverErrorsPerSecond: increase(old && serverErrorsOf(old, report), serverErrorsOf(row, report)) / seconds,
         }),
       )
+    if (seconds === 0) continue
+    const old = mayHaveReturned ? listener : known?.row
+    listeners.set(name, {
+      requestsPerSecond: increase(old?.requestsTotal, listener.requestsTotal) / seconds,
+      bytesInPerSecond: increase(old?.bytesInTotal, listener.bytesInTotal) / seconds,
+      bytesOutPerSecond: increase(old?.bytesOutTotal, listener.bytesOutTotal) / seconds,
+      errorsPerSecond: increase(old && errors(old.errorsTotal), errors(listener.errorsTotal)) / seconds,
+      serverErrorsPerSecond: services.get(serviceKey('listener', name))?.[1] ?? 0,
+    })
   }
-  return rates
+  for (const [name, { seenMs }] of totals.listeners) {
+    if (nowMs - seenMs <= absentMs) continue
+    totals.listeners.delete(name)
+    totals.hasDroppedListener = true
+  }
+  return { listeners, routes }
 }
 
 function memberRates(

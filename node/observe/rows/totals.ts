@@ -11,7 +11,7 @@ export class Totals<Item extends Row> {
   #hasDropped = false
 
   /** @param keepMs how long the totals of an absent row are kept */
-  constructor(keepMs = Infinity) {
+  constructor(keepMs: number) {
     this.#keepMs = keepMs
   }
 
