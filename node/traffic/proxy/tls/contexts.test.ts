@@ -80,6 +80,19 @@ test('the least recently used contexts are freed, and built again on demand', (t
   t.not(contextOf(copies[1]).context.getCertificate(), null)
 })
 
+test('bug: the context of a replaced or removed certificate is freed at once', (t) => {
+  const isFreedBy = (...keyPairs) => {
+    const contexts = new TlsContexts()
+    setMaterial(contexts, material)
+    const { context } = contexts.forListener(front, 'front').tls.select('two.test').context
+    setMaterial(contexts, { ...material, keyPairs })
+    return context.getCertificate() === null
+  }
+  t.true(isFreedBy(pairs.one))
+  t.true(isFreedBy(pairs.one, { ...pairs.two, chain: `${pairs.two.chain}\n` }))
+  t.false(isFreedBy(pairs.one, { ...pairs.two, ocspResponse: Uint8Array.of(7) }))
+})
+
 test('a pool keeps its sessions when other material changes', (t) => {
   const contexts = new TlsContexts()
   const pool = { certificate: 'one', authority: 'one', profile: 'compatible' }

@@ -90,6 +90,10 @@ export class TlsContexts {
   }
 
   update({ keyPairs = [], authorities = [], ticketKeys = this.#ticketKeys }: TlsUpdate): void {
+    for (const [name, pair] of keyPairs) {
+      const old = this.#pairs.get(name)
+      if (old !== undefined && old.fingerprint !== pair?.fingerprint) this.#cache.forget(old)
+    }
     applyChanges(this.#pairs, keyPairs)
     if (authorities.length > 0) this.#authorities = new Map(this.#authorities)
     applyChanges(this.#authorities, authorities)

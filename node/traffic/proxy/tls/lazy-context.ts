@@ -42,14 +42,24 @@ export class ContextCache {
   }
 
   #evict(): void {
-    for (const [key, { context, bytes }] of this.#entries) {
+    for (const key of this.#entries.keys()) {
       if (this.#bytes <= this.#maxBytes) return
-      this.#entries.delete(key)
-      this.#bytes -= bytes
-      // The garbage collector does not see OpenSSL's memory, and would free it too late.
-      const handle = context.context as { close(): void }
-      handle.close()
+      this.#free(key)
     }
+  }
+
+  /** Frees the contexts of a key pair that was replaced or removed. */
+  forget({ fingerprint }: SharedKeyPair): void {
+    for (const key of this.#entries.keys()) if (key.startsWith(fingerprint)) this.#free(key)
+  }
+
+  #free(key: string): void {
+    const { context, bytes } = this.#entries.get(key)!
+    this.#entries.delete(key)
+    this.#bytes -= bytes
+    // The garbage collector does not see OpenSSL's memory, and would free it too late.
+    const handle = context.context as { close(): void }
+    handle.close()
   }
 
   #buildOrRefuse(pair: SharedKeyPair, authority: SharedAuthority | undefined): SecureContext {
