@@ -30,7 +30,7 @@ const apply = (hosts: Hosts, ...texts: string[]): Promise<string> =>
     'a',
     `
     import { Forwarding } from '${nat}forwarding.ts'
-    const forwarding = new Forwarding({ log() {}, gossip() {}, changed() {} })
+    const forwarding = new Forwarding({ log() {}, gossip() {}, changed() {}, healthOf: () => 'checking' })
     for (const document of ${JSON.stringify(texts.map(documentOf))}) {
       await forwarding.apply(document)
       for (const { error } of forwarding.listeners()) if (error) console.log(error)

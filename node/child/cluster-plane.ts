@@ -15,6 +15,7 @@ import { DirectForwarding } from '../traffic/forward/direct/forwarding.ts'
 import { VipChecks } from '../traffic/health/vip/checks.ts'
 import { PacketProber } from '../traffic/health/vip/prober.ts'
 import { Forwarding } from '../traffic/forward/nat/forwarding.ts'
+import type { HealthOf } from '../traffic/forward/shared/listeners.ts'
 import { commit } from '../traffic/forward/nat/kernel.ts'
 import { RequestSamples } from '../changes/review/sample/service.ts'
 import { ProviderWatch } from '../api/auth/provider-watch.ts'
@@ -126,8 +127,8 @@ export function createClusterPlane(options: Options) {
     health: {
       checksDirectory: join(directory, 'checks'),
       afterSuccess: (subject, result, signal) => vipChecks.afterSuccess(subject, result, signal),
-      onChange: (pool, member, health) => {
-        forwarding.setMemberHealth(pool, member, health)
+      onChange: (pool) => {
+        forwarding.onHealthChanged(pool)
         direct.onHealthChanged(pool)
         changed()
       },
@@ -167,7 +168,8 @@ export function createClusterPlane(options: Options) {
   const consensus = tcpPortAt(identity.address)
   const heartbeats: PortUse | undefined = consensus && { ...consensus, transport: 'UDP' }
   const ownPorts = [apiPort, consensus, heartbeats].filter((use) => use !== undefined)
-  const forwarding = new Forwarding({ log, ownPorts, gossip: peerLink.broadcast, changed })
+  const healthOf: HealthOf = (pool, member) => plane.health.healthOf(pool, member) ?? 'checking'
+  const forwarding: Forwarding = new Forwarding({ log, ownPorts, healthOf, gossip: peerLink.broadcast, changed })
   const direct: DirectForwarding = new DirectForwarding({
     vipFaultOf: (listener, member) => vipChecks.faultOf(listener, member),
     ...peerLink,
@@ -175,7 +177,7 @@ export function createClusterPlane(options: Options) {
     secret,
     changed,
     leaseMapFd: leaseMap?.descriptor,
-    healthOf: (pool, member) => plane.health.healthOf(pool, member) ?? 'checking',
+    healthOf,
   })
   const certificates = new CertificateFeed({ sealer, nodeId, log, submit, use: plane.useCertificates })
   plane.services.get(ExpiryService).addSource(() => [...plane.dependencies(), ...certificates.responders()])

@@ -43,7 +43,8 @@ const forwarding = ({ listener = {}, port = 8000, version = 4, ownPorts = [], mo
   })
   if (!checked.ok) throw new Error(JSON.stringify(checked.problems))
   const log = []
-  const forwarding = new Forwarding({ ownPorts: ${JSON.stringify(ownPorts)}, log: (level, text) => log.push(text), gossip: () => undefined, changed: () => undefined })
+  let health = 'checking'
+  const forwarding = new Forwarding({ healthOf: () => health, ownPorts: ${JSON.stringify(ownPorts)}, log: (level, text) => log.push(text), gossip: () => undefined, changed: () => undefined })
   await forwarding.apply(checked.document)
   if (log.length > 0) throw new Error(log.join())
   ${more}
@@ -318,4 +319,18 @@ onHosts("bug: a listener that would divert the node's own port gets an error and
   t.notRegex((await hosts.in('a', 'nft', 'list', 'ruleset')).output, /dnat/)
   await hosts.script('a', forwarding({ listener: { portEnd: 8442 }, ownPorts }))
   t.regex((await hosts.in('a', 'nft', 'list', 'ruleset')).output, /dnat/)
+})
+
+onHosts('bug: a member that is added again has its current health, not that from before its removal', async (t) => {
+  const more = `${waiting}
+    const isUsed = () => execFileSync('nft', ['list', 'ruleset']).includes('${member}:8000')
+    const steps = [isUsed()]
+    health = 'down'
+    forwarding.onHealthChanged('p')
+    steps.push(await until(() => !isUsed()))
+    await forwarding.apply({ ...checked.document, listeners: [], pools: [] })
+    health = 'checking'
+    await forwarding.apply(checked.document)
+    console.log(JSON.stringify([...steps, isUsed()]))`
+  t.deepEqual(JSON.parse(await t.context.hosts.script('a', forwarding({ more }))), [true, true, true])
 })

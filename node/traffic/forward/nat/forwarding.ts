@@ -8,11 +8,11 @@ import { proxyMessages } from '../../../../messages/en/proxy.ts'
 import { coded, type Message } from '../../../../messages/message.ts'
 import type { NodeId } from '../../../../consensus/core/types.ts'
 import { SyscallError } from '../../../../vip/kernel/syscalls.ts'
-import { isDiscoveredName } from '../../../config/values/host-name.ts'
 import type { ConfigurationDocument } from '../../../config/schema/document.ts'
 import { ReturnPathReport } from '../../health/return-path-report.ts'
-import type { ListenerCounters, MemberHealth } from '../../../observe/counters.ts'
+import type { ListenerCounters } from '../../../observe/counters.ts'
 import type { Log } from '../../../observe/node-log/log.ts'
+import type { HealthOf } from '../shared/listeners.ts'
 import { Conntrack } from './conntrack.ts'
 import { memberKey, serviceKey, serviceOf, type Flow } from './flow.ts'
 import { FlowTable } from './flow-table.ts'
@@ -29,6 +29,7 @@ import { collide, type PortUse } from '../../../config/values/port-use.ts'
 
 export interface ForwardingOptions {
   readonly log: Log
+  readonly healthOf: HealthOf
   /** The node's API and consensus ports. A listener that would divert one of them gets no rules. */
   readonly ownPorts?: readonly PortUse[]
   /** To all other nodes: authenticated, in order, may be lost. */
@@ -61,7 +62,6 @@ interface Draining {
 
 export class Forwarding {
   readonly #options: ForwardingOptions
-  readonly #health = new Map<string, MemberHealth>()
   readonly #flows = new FlowTable()
   readonly #sender = new Sender(randomUUID(), () => this.#flows.flows())
   readonly #receivers = new Map<NodeId, Receiver>()
@@ -105,10 +105,7 @@ export class Forwarding {
     return this.#refresh()
   }
 
-  setMemberHealth(pool: string, member: string, health: MemberHealth): void {
-    // `forward: nat` has no discovered members, and their names would pile up here.
-    if (isDiscoveredName(member)) return
-    this.#health.set(`${pool}/${member}`, health)
+  onHealthChanged(pool: string): void {
     if (this.#services.some((service) => service.pool === pool)) void this.#refresh()
   }
 
@@ -131,7 +128,7 @@ export class Forwarding {
 
   async #carryOut(document: ConfigurationDocument): Promise<Message | undefined> {
     clearTimeout(this.#retry)
-    const services = servicesOf(document, (pool, member) => this.#health.get(`${pool}/${member}`) ?? 'checking')
+    const services = servicesOf(document, this.#options.healthOf)
     this.#drain(services)
     this.#services = services
     if (services.length === 0 && this.#draining.size === 0) return this.#remove()
@@ -316,9 +313,8 @@ export class Forwarding {
   #watchReturnPaths(nowMs: number): void {
     const watched = this.#services.filter(isWatched)
     const bytes = watched.length === 0 ? new Map<string, number>() : counters()
-    const health = (member: string): MemberHealth | undefined => this.#health.get(member)
     this.#returnPaths.update(
-      new Map(watched.map((service) => [service.name, samplesOf(service, bytes, health)])),
+      new Map(watched.map((service) => [service.name, samplesOf(service, bytes, this.#options.healthOf)])),
       nowMs,
     )
   }

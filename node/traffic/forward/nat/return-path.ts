@@ -1,6 +1,6 @@
 /** Counts, in the kernel, whether the members of a transparent NAT listener respond through this node. Pure. */
 import type { MemberSamples } from '../../health/return-path-report.ts'
-import type { MemberHealth } from '../../../observe/counters.ts'
+import type { HealthOf } from '../shared/listeners.ts'
 import type { Service } from './plan.ts'
 
 /** A UDP member may owe no response, so only TCP is watched. */
@@ -33,17 +33,16 @@ export function watchRules(service: Service, ip: 'ip' | 'ip6'): string[] {
 }
 
 /** @param bytes the kernel's counters by name */
-export function samplesOf(
-  service: Service,
-  bytes: ReadonlyMap<string, number>,
-  health: (member: string) => MemberHealth | undefined,
-): MemberSamples {
+export function samplesOf(service: Service, bytes: ReadonlyMap<string, number>, healthOf: HealthOf): MemberSamples {
   return new Map(
     service.targets.map(({ name, address }) => {
       const member = `${service.pool}/${name}`
       const unanswered = bytes.get(counterName('syn', service, address)) ?? 0
       const responses = bytes.get(counterName('reply', service, address)) ?? 0
-      return [member, { unanswered, responses, isUp: health(member) === 'up', graceMs: service.returnPathGraceMs }]
+      return [
+        member,
+        { unanswered, responses, isUp: healthOf(service.pool, name) === 'up', graceMs: service.returnPathGraceMs },
+      ]
     }),
   )
 }
