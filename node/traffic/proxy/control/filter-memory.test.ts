@@ -1,4 +1,5 @@
 /** The buckets of many rate limits. */
+import { execFileSync } from 'node:child_process'
 import test from 'ava'
 import { WorkerChannels } from '../runtime/channels.ts'
 import { ClusterRates } from '../runtime/cluster-rates.ts'
@@ -39,4 +40,18 @@ test('the buckets of a limit group are charged once for the requests of another 
   channels.get('rates').onMessage!(Int32Array.of(1, 5, 7, 1))
   const isAdmitted = (): boolean => openBuckets(table).take(limit.rate, 5, 7, sharedClockMs(performance.now())) === 0
   t.deepEqual([isAdmitted(), isAdmitted()], [true, false])
+})
+
+test('bug: the tables of unused rate limits take no resident memory', (t) => {
+  const script = `
+    import { KeptFilterMemory } from ${JSON.stringify(new URL('filter-memory.ts', import.meta.url).href)}
+    const memory = new KeptFilterMemory()
+    memory.rateTable('first')
+    const before = process.memoryUsage.rss()
+    for (let limit = 0; limit < 60; limit++) memory.rateTable(String(limit))
+    console.log(process.memoryUsage.rss() - before)`
+  // Makes glibc write the zeros of every block, as it does when it reuses one.
+  const env = { MALLOC_PERTURB_: '1' }
+  const grownBytes = Number(execFileSync(process.execPath, ['--input-type=module', '--eval', script], { env }))
+  t.true(grownBytes < 20 * 1024 * 1024, `${grownBytes} bytes`)
 })

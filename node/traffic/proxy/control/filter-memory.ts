@@ -1,4 +1,5 @@
 /** Filter memory that survives a configuration change: rate limit buckets and unchanged address sets. */
+import { discardPages } from '../../../../libc/free-memory.ts'
 import { buildAddressSet, type AddressSetData } from '../shared/address-set.ts'
 import type { FilterMemory } from '../route/filter-plan.ts'
 import { allocateRatePool, type RateMemory } from '../shared/pooled-rate-table.ts'
@@ -25,7 +26,11 @@ export class KeptFilterMemory implements FilterMemory {
   #allocate(): RateMemory {
     if (this.#ownTables >= maxOwnTables) return { pool: (this.#pool ??= allocateRatePool()), id: ++this.#lastId }
     this.#ownTables++
-    return allocateRateTable()
+    const table = allocateRateTable()
+    // malloc zeroes a reused block by writing to it. That would make all of the table resident, until every thread has
+    // collected it long after its removal.
+    discardPages(Buffer.from(table))
+    return table
   }
 
   addressSet(name: string, prefixes: readonly string[]): AddressSetData {
