@@ -2,7 +2,18 @@
 import { spawnSync } from 'node:child_process'
 import { join } from 'node:path'
 
-const names = ['idle', 'sockets', 'members', 'slow', 'console', 'flat', 'large-site', 'sizing', 'holder-memory']
+const names = [
+  'idle',
+  'sockets',
+  'members',
+  'slow',
+  'console',
+  'flat',
+  'large-site',
+  'sizing',
+  'holder-memory',
+  'plateau',
+]
 const [name, ...rest] = process.argv.slice(2)
 if (name === undefined || !names.includes(name)) {
   console.error(`usage: npm run load -- NAME …\nloads: ${names.join(', ')}`)
