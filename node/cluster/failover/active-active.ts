@@ -68,7 +68,7 @@ export class ActiveActive {
   /** Names of the VIPs that are advertised to the routers. */
   #announced: readonly string[] = []
   /** Each VIP's state, and the wall-clock time of its last change. */
-  readonly #states = new Map<string, { readonly state: string; readonly sinceEpochMs: number }>()
+  #states = new Map<string, { readonly state: string; readonly sinceEpochMs: number }>()
   #addressErrors: ReadonlyMap<string, Reason> = new Map()
   /** Why a configured VIP is not advertised, by name. */
   #withheld = new Map<string, Reason>()
@@ -206,10 +206,13 @@ export class ActiveActive {
     const { state, routers } = status
     const error = messageAt(status, 'error')
     const announced = new Set(this.#announced)
+    // A new map, so that removed VIPs are forgotten.
+    const before = this.#states
+    this.#states = new Map()
     const vips = vipsOf(this.#document).map((vip): VipReport => {
       const wrong = this.#addressErrors.get(vip.address) ?? ''
       const now = wrong !== '' ? 'failed' : announced.has(vip.name) ? announcedState(vip.address, status) : 'released'
-      const known = this.#states.get(vip.name)
+      const known = before.get(vip.name)
       const since = known?.state === now ? known : { state: now, sinceEpochMs: Date.now() }
       this.#states.set(vip.name, since)
       const why = this.#withheld.get(vip.name) ?? ''

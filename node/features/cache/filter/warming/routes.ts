@@ -15,6 +15,9 @@ export class CachedRoutes {
   readonly #worker: Pick<FilterContext, 'runtime' | 'upstreams'>
   /** By name. Weak, because nothing tells a filter that its listener was removed. */
   readonly #listeners = new Map<string, WeakRef<ListenerRuntime>>()
+  readonly #collected = new FinalizationRegistry<string>((name) => {
+    if (this.#listeners.get(name)?.deref() === undefined) this.#listeners.delete(name)
+  })
   readonly #routes = new WeakMap<ListenerPlan, Map<string, RoutePlan>>()
   readonly #head = new Head()
 
@@ -23,7 +26,10 @@ export class CachedRoutes {
   }
 
   add(listener: ListenerRuntime): void {
-    if (!listener.closing) this.#listeners.set(listener.plan.name, new WeakRef(listener))
+    const { name } = listener.plan
+    if (listener.closing || this.#listeners.get(name)?.deref() === listener) return
+    this.#listeners.set(name, new WeakRef(listener))
+    this.#collected.register(listener, name)
   }
 
   /** @returns undefined: this worker does not serve the object's route with the same settings */
