@@ -10,6 +10,8 @@ export interface UntilOptions {
   readonly retriesErrors?: boolean
   /** `0`, `''` and `null` are results too; only `false` and `undefined` mean "not yet". */
   readonly acceptsEmpty?: boolean
+  /** The clock of the timeout, in milliseconds. Default: `performance.now`. */
+  readonly now?: () => number
 }
 
 type Attempt<T> = () => T | false | undefined | Promise<T | false | undefined>
@@ -27,7 +29,8 @@ interface Until {
 export function untilWith(options: UntilOptions): Until {
   return async <T>(what: string | Attempt<T>, attempt = what as Attempt<T>, option?: number | (() => string)) => {
     const timeoutMs = typeof option === 'number' ? option : (options.timeoutMs ?? 60_000)
-    for (let waitedMs = 0, lastMs = performance.now(); ; await delay(options.everyMs ?? 5)) {
+    const now = options.now ?? (() => performance.now())
+    for (let waitedMs = 0, lastMs = now(); ; await delay(options.everyMs ?? 5)) {
       let cause = ''
       try {
         const result = await attempt()
@@ -36,7 +39,7 @@ export function untilWith(options: UntilOptions): Until {
         if (options.retriesErrors !== true) throw error
         cause = error instanceof Error ? error.message : String(error)
       }
-      const nowMs = performance.now()
+      const nowMs = now()
       // A suspended machine or a frozen container has not waited all that time.
       waitedMs += Math.min(nowMs - lastMs, timeoutMs / 2)
       lastMs = nowMs

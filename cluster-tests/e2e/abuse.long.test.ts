@@ -134,7 +134,7 @@ test.serial(
       10,
       'a node alone applies the whole limit',
     )
-    cluster.start('node1')
+    await cluster.start('node1')
     await until('node1 has the ban again', async () => (await bansOn('node1')) === client)
     await connectionTo('node1', '127.43.4.4')
     for (let i = 0; i < 20; i++) t.is((await connectionFrom(client)('/')).status, 0)

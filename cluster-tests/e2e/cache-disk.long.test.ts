@@ -56,10 +56,10 @@ test('a node that was down keeps its disk cache, and serves it only after the pu
   version = 'new'
   await purge({ tags: ['a', 'b'], urls: [`${site}/c`] })
   await Promise.all([cluster.kill('node1'), cluster.kill('witness')])
-  cluster.start('node2')
+  await cluster.start('node2')
   await until('node2 has loaded its index', async () => (await disk())?.entries === 4)
   t.is(await until('node2 serves without a quorum', () => get('/a')), 'new')
-  cluster.start('witness')
+  await cluster.start('witness')
   await until('node2 has caught up', async () => (await disk())?.state === 'ready')
   t.deepEqual(await Promise.all(['/b', '/c', '/kept'].map(get)), ['new', 'new', 'old'])
   t.regex((await cluster.haechi('node2', 'cache', 'status')).output, /^node2 .* 64\.0 MiB .* ready/m)

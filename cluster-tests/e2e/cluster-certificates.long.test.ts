@@ -120,12 +120,12 @@ scenario(
     const serves = await serveSite(cluster)
     const before = await untilStates(cluster, 'current,current,current')
     await Promise.all(ids.map((id) => cluster.kill(id)))
-    cluster.start('node2', { env: shifted('+11y') })
-    cluster.start('witness', { env: shifted('-30d') })
+    await cluster.start('node2', { env: shifted('+11y') })
+    await cluster.start('witness', { env: shifted('-30d') })
     await until('the two voters with wrong dates serve', serves)
     await cluster.until('node2', 'its API reports a quorum', ({ quorum }) => quorum)
     t.like(await cluster.api('node2', 'POST', '/authority/renew'), { status: 409, body: { code: 'renewal-refused' } })
-    cluster.start('node1')
+    await cluster.start('node1')
     t.is((await untilStates(cluster, 'current,current,current')).fingerprint, before.fingerprint)
 
     const home = { HOME: cluster.directory, XDG_CONFIG_HOME: cluster.directory, HAECHI_PASSWORD: cluster.password }
@@ -153,7 +153,7 @@ scenario(
     const directory = join(cluster.directory, 'node1')
     await haechi(['init', ...identityArguments(cluster, 'node1')], shifted('-11y'))
     const original = loadCredentials(directory)
-    cluster.start('node1')
+    await cluster.start('node1')
     await until('the automatic renewal', () => loadCredentials(directory).certificate !== original.certificate)
     t.is(caFingerprint(directory), certificateFingerprint(original.ca))
     const tokens = { node2: await joinToken(cluster, 'node'), witness: await joinToken(cluster, 'witness') }
@@ -163,7 +163,7 @@ scenario(
         ['node', 'join', token, ...identityArguments(cluster, id)],
         shifted(id === 'witness' ? '-20y' : '+20y'),
       )
-      cluster.start(id)
+      await cluster.start(id)
       await cluster.until('node1', `${id} votes`, ({ nodes }) => nodes.some((node) => node.id === id && node.voter))
     }
     const serves = await serveSite(cluster)
@@ -180,11 +180,11 @@ scenario(
       return expiries.every((epochMs) => epochMs === notAfterEpochMs)
     }
     await until('the API and cluster ports of both nodes present renewed certificates', () => present([1, 2, 11, 12]))
-    cluster.start('witness')
+    await cluster.start('witness')
     await until('the witness presents a renewed certificate', () => present([13]))
 
     await Promise.all(ids.map((id) => cluster.kill(id)))
-    for (const id of ids) cluster.start(id)
+    await Promise.all(ids.map((id) => cluster.start(id)))
     await until('the site is served after a power cut', serves)
     await untilStates(cluster, 'current,current,current')
     const peer = { ...loadIdentity(directory), fingerprint: certificateFingerprint(original.certificate) }
@@ -209,20 +209,20 @@ scenario(
   async (t, cluster) => {
     const program = join(checkOut('db377591', join(cluster.directory, 'release')).directory, 'node/cli/main.ts')
     await haechi(['init', ...identityArguments(cluster, 'node1')], shifted('-3553d'), program)
-    cluster.start('node1')
+    await cluster.start('node1')
     await haechi(
       ['node', 'join', await joinToken(cluster, 'witness'), ...identityArguments(cluster, 'witness')],
       {},
       program,
     )
-    cluster.start('witness', { program })
+    await cluster.start('witness', { program })
     await cluster.until('node1', 'the witness votes', ({ nodes }) => nodes.filter(({ voter }) => voter).length === 2)
     t.regex((await untilAlarms(cluster, 'certificate-expiring', 'cluster:ca'))[0]!.detail, /haechi upgrade finish/)
     t.is((await cluster.api('node1', 'POST', '/authority/renew')).status, 409)
     await untilStates(cluster, 'current,unknown')
 
     await cluster.kill('witness')
-    cluster.start('witness')
+    await cluster.start('witness')
     await untilStates(cluster, 'current,current')
     await until(
       'the upgrade is finished',

@@ -74,8 +74,8 @@ test.serial('a hand-over and a clean stop carry the anchor role, and the normal 
   const metrics = await cluster.api('node1', 'GET', '/metrics')
   t.regex(String(metrics.body), /^haechi_dynamic_quorum\{state="alone"\} 1$/m)
 
-  cluster.start('node2')
-  cluster.start('witness')
+  await cluster.start('node2')
+  await cluster.start('witness')
   await cluster.until('node1', 'the normal quorum is back', isNormal)
   await cluster.until('node2', 'the normal quorum is back', (status) => isNormal(status) && holds('node1')(status))
   await cluster.kill('node1')
@@ -110,14 +110,14 @@ test.serial('the override works when the standby died first, so that only the wi
   const running = await cluster.haechi('node1', 'quorum', 'override', 'node1', '--yes')
   t.regex(running.output, /node1 is running, or the cluster has a leader/)
   await cluster.kill('node1')
-  cluster.start('node2')
+  await cluster.start('node2')
   await cluster.until('node2', 'it is blocked', ({ dynamicQuorum }) => dynamicQuorum?.state === 'blocked')
   const { code, output } = await cluster.haechi('node2', 'quorum', 'override', 'node1', '--yes')
   t.is(code, 0, `${output}\n${cluster.log}`)
   await until('node2 serves', serves)
   t.regex((await cluster.haechi('node2', 'audit')).output, /cluster\.quorum-override.*node1 confirmed as powered off/)
 
-  cluster.start('node1')
+  await cluster.start('node1')
   await cluster.until('node1', 'it has rejoined with its data', (status) => isNormal(status) && holds('node1')(status))
 })
 

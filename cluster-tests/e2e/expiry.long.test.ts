@@ -236,7 +236,7 @@ async function run(t: ExecutionContext): Promise<void> {
   await cluster.kill('node1')
   running = ['node2']
   await warns(587, 'dependency-expiring', 'secret/outboundProxy/password')
-  cluster.start('node1')
+  await cluster.start('node1')
   running = ['node1', 'node2']
   t.regex((await cluster.haechi('node2', 'expiry')).output, /secret +outboundProxy\/password +expiring .* operator/)
   const metrics = await fetchOnce('http://localhost/metrics', {

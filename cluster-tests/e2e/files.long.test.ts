@@ -35,7 +35,7 @@ test('an uploaded database reaches every node, and a backup brings it to another
   const file = join(cluster.directory, 'config.json')
   writeFileSync(file, JSON.stringify({ haechi: 1, geoDatabases: { country: 'second' } }))
   await succeeds('node1', 'config', 'apply', '-f', file, '--yes')
-  cluster.start('node2')
+  await cluster.start('node2')
   await findsKorea('node2')
   t.regex((await cluster.haechi('node2', 'geo', 'lookup', '168.126.63.1')).output, /^Country: KR$/m)
   t.regex((await cluster.haechi('node2', 'files', 'list')).output, /^second +country .*\/geoDatabases\/country$/m)

@@ -186,6 +186,6 @@ test.serial('a guard survives the restart of the only running node', async (t) =
   t.timeout(180_000)
   const revision = await change('guard=2m', ({ pools }) => (pools[3]!.members[0]!.port = unusedPort))
   await cluster.kill(node)
-  cluster.start(node)
+  await cluster.start(node)
   t.is((await ended(revision)).state, 'rolled-back')
 })

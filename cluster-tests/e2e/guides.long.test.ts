@@ -166,7 +166,7 @@ async function loseNodes({ cluster, guides }: Scene): Promise<void> {
   // The status shows the anchor before it is committed; a later entry commits it.
   await guides.haechi('node token')
   await cluster.kill('node1')
-  cluster.start('witness')
+  await cluster.start('witness')
   guides.node = 'node2'
   await cluster.until(
     'node2',
@@ -178,7 +178,7 @@ async function loseNodes({ cluster, guides }: Scene): Promise<void> {
   await untilServed()
 
   await Promise.all([cluster.kill('witness'), cluster.kill('node2')])
-  cluster.start('node2')
+  await cluster.start('node2')
   await cluster.until('node2', 'it has no quorum', ({ quorum, revision }) => !quorum && revision > 0)
   await guides.run('status')
   await guides.run('quorum serve-alone')
@@ -187,7 +187,7 @@ async function loseNodes({ cluster, guides }: Scene): Promise<void> {
   await cluster.stop('node2')
   await guides.run('recover --inspect')
   await guides.run('recover --dir', { DIR: 'node2' })
-  cluster.start('node2')
+  await cluster.start('node2')
   await untilServed()
 
   await cluster.kill('node2')
@@ -198,7 +198,7 @@ async function loseNodes({ cluster, guides }: Scene): Promise<void> {
     '10.0.0.11:8443': `${host}:8443`,
   })
   // This runs the command in a process of its own.
-  cluster.start('new')
+  await cluster.start('new')
   for (const command of ['start', 'start --dir /var/lib/haechi']) guides.pending.delete(command)
   await cluster.until('new', 'it leads', ({ quorum }) => quorum)
   await guides.run('restore', { FILE: 'cluster.backup' })
@@ -216,7 +216,7 @@ async function joinNewNodes({ cluster, guides }: Scene): Promise<void> {
       '10.0.0.12:8443': `${host}:8444`,
       '10.0.0.13:7400': `${host}:7402`,
     })
-    cluster.start(directory)
+    await cluster.start(directory)
     await cluster.until('new', `${name} votes`, ({ nodes }) => nodes.some(({ id, voter }) => id === name && voter))
   }
 }

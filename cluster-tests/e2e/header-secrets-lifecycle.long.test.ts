@@ -110,7 +110,7 @@ test('header secrets and the port check hold through a failover, a restart, a re
   t.like(await apply('node2', renamed), { status: 200, body: { changed: true } })
   await served('planted-match-1', 'planted-edit-1')
 
-  cluster.start('node1')
+  await cluster.start('node1')
   await until('the new name on node1', async () => (await cluster.api('node1', 'GET', '/pools/store')).status === 200)
   await cluster.kill('node2')
   await served('planted-match-1', 'planted-edit-1')

@@ -74,7 +74,7 @@ asRoot('the survivor continues the heartbeat, and the returning node adds none',
   t.not(second.node, first.node)
   t.true(second.atMs - first.atMs < graceMs)
   t.log(`gap across the failover: ${second.atMs - first.atMs} ms`)
-  cluster.start(first.node)
+  await cluster.start(first.node)
   await nodesShow('watchdog 10s true')
   const [third, fourth] = [await nextBeat(), await nextBeat()]
   t.deepEqual([third.node, fourth.node], [second.node, second.node])
@@ -84,7 +84,7 @@ asRoot('the survivor continues the heartbeat, and the returning node adds none',
 asRoot('the heartbeat resumes after a restart of the whole cluster', async (t) => {
   t.timeout(300_000)
   await cluster.stopAll()
-  for (const id of ['node1', 'node2', 'witness']) cluster.start(id)
+  await Promise.all(['node1', 'node2', 'witness'].map((id) => cluster.start(id)))
   t.like(await nextBeat(), { path: '/first' })
   await nodesShow('watchdog 10s true')
 })

@@ -4,12 +4,13 @@ import { once } from 'node:events'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { joinCluster } from '../../consensus/identity/identity.ts'
+import { joinCluster, loadIdentity } from '../../consensus/identity/identity.ts'
 import type { ClusterOverview, JoinToken } from '../../node/api/contract/types.ts'
 import { initNode } from '../../node/cli/commands/cluster/init.ts'
 import { commandLevel } from '../../node/state/level.ts'
-import { apiRequest, type ApiAnswer } from '../lab/api.ts'
+import { apiRequest, isApiReady, type ApiAnswer } from '../lab/api.ts'
 import { commandLine, processTree } from '../lab/processes.ts'
+import { waitForStart, type Starting } from '../lab/wait.ts'
 import { untilWith } from '../../testing/until.ts'
 import { cli, NodeProcess, type NodeProcessOptions } from './node-process.ts'
 
@@ -84,32 +85,55 @@ export class LoopbackCluster {
     })
     this.password = (await initNode(optionsOf(first))).password
     beforeStart?.()
-    this.start(first)
-    await this.until(first, `${first} votes`, ({ nodes }) => nodes.some((node) => node.voter))
+    this.launch(first)
+    const started = new Map([[first, this.#starting(first)]])
+    const untilVotes = (id: string): Promise<true> =>
+      waitForStart(`${id} votes`, started.get(id)!, async () =>
+        (await this.#status(first)).nodes.some((node) => node.id === id && node.voter),
+      )
+    await untilVotes(first)
     for (const id of others) {
       const role = id === 'witness' ? 'witness' : 'node'
-      const { token } = await until(`a join token for ${id}`, async () => {
-        const response = await this.api(first, 'POST', '/nodes/tokens', { role })
-        return response.status === 201 && (response.body as JoinToken)
+      const { token } = await waitForStart(`a join token for ${id}`, started.get(first)!, async () => {
+        const response = await this.api<JoinToken>(first, 'POST', '/nodes/tokens', { role })
+        return response.status === 201 && response.body
       })
       await joinCluster({ ...optionsOf(id), token, role, commandLevel })
-      this.start(id)
-      await this.until(first, `${id} votes`, ({ nodes }) => nodes.some((node) => node.id === id && node.voter))
+      this.launch(id)
+      started.set(id, this.#starting(id))
+      await untilVotes(id)
     }
     // The control process votes before the data plane, which serves the API, has started.
     for (const id of others.filter((one) => one !== 'witness'))
-      await this.until(id, 'its API reports a quorum', ({ quorum }) => quorum)
+      await waitForStart(`${id} reports a quorum`, started.get(id)!, async () => (await this.#status(id)).quorum)
   }
 
-  /** `overrides` apply to this run only. */
-  start(id: string, overrides: NodeProcessOptions = {}): void {
+  #starting(id: string): Starting {
+    const node = this.#running.get(id)!
+    return { hasEnded: () => node.hasEnded(), log: () => this.log }
+  }
+
+  async #status(id: string): Promise<ClusterOverview> {
+    return (await this.api<ClusterOverview>(id, 'GET', '/status')).body
+  }
+
+  /** Starts a member, and waits until its API responds. A witness has none. `overrides` apply to this run only. */
+  async start(id: string, overrides: NodeProcessOptions = {}): Promise<void> {
+    const directory = join(this.directory, id)
+    this.launch(id, overrides)
+    if (loadIdentity(directory).role === 'witness') return
+    await waitForStart(`the API of ${id}`, this.#starting(id), () => isApiReady(join(directory, 'api.sock')))
+  }
+
+  /** As `start`, without the wait: for a test of the start itself, or of a member that must not become ready. */
+  launch(id: string, overrides: NodeProcessOptions = {}): void {
     const env = { ...this.#options.env, ...overrides.env, ...(this.#restarts ? { HAECHI_RESTARTS: '1' } : {}) }
     const keep = (text: string): void => void this.#lines.push(`${id}: ${text.trimEnd()}`)
     const node = new NodeProcess(join(this.directory, id), keep, { ...this.#options, ...overrides, env })
     this.#running.set(id, node)
     void node.exited.then(() => {
       this.#running.delete(id)
-      if (this.#restarts) setTimeout(() => this.#restarts && this.start(id), restartDelayMs).unref()
+      if (this.#restarts) setTimeout(() => this.#restarts && this.launch(id), restartDelayMs).unref()
     })
   }
 
@@ -150,7 +174,7 @@ export class LoopbackCluster {
   /** Waits until the status of node `id` meets a condition, and returns it. */
   until(id: string, what: string, isMet: (status: ClusterOverview) => boolean): Promise<ClusterOverview> {
     return until(`${id}: ${what}`, async () => {
-      const status = (await this.api(id, 'GET', '/status')).body as ClusterOverview
+      const status = await this.#status(id)
       return isMet(status) && status
     }).catch((error: Error) => {
       throw new Error(`${error.message}\n${this.log}`)

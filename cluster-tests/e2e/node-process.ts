@@ -46,9 +46,13 @@ export class NodeProcess {
     return this.#child.pid!
   }
 
+  hasEnded(): boolean {
+    return this.#child.exitCode !== null || this.#child.signalCode !== null
+  }
+
   /** Signals all processes of the node, unless it has ended. */
   signalAll(name: 'SIGKILL' | 'SIGSTOP' | 'SIGCONT'): void {
-    if (this.#child.exitCode !== null || this.#child.signalCode !== null) return
+    if (this.hasEnded()) return
     if (this.#sharesSession) signalTree(this.pid, name)
     else signal(-this.pid, name)
   }

@@ -52,6 +52,6 @@ test('persistence cookies stay valid after a restore into a new cluster, and aft
   await run(fresh, 'restore', backup, '--passphrase-file', passphrase, '--yes')
   await expectSameMember()
   await fresh.kill('node1')
-  fresh.start('node1')
+  await fresh.start('node1')
   await expectSameMember()
 })

@@ -176,7 +176,7 @@ test.serial('a node that was down during the revocations accepts no credential w
       () => 'accepted',
       ({ message }) => (/token/.test(message) ? 'refused' : 'unavailable'),
     )
-  cluster.start('node2')
+  cluster.launch('node2')
   t.deepEqual(await accepted(attempts), [])
   t.is(await valid(), 'accepted')
 })
@@ -205,7 +205,7 @@ test.serial('after a power cut, a node without a quorum accepts valid credential
   await until('node2 has the log', async () => (await attempts['RADIUS group']()) === 'refused')
   // The commit index of the last entry is stored only a second later.
   await Promise.all(['node2', 'node1', 'witness'].map((id) => cluster.kill(id)))
-  cluster.start('node2')
+  cluster.launch('node2')
   // Without a leader, the xDS port stays closed.
   const { xDS, ...others } = attempts
   t.deepEqual(await accepted(others), [])

@@ -116,6 +116,6 @@ test('the figures of a site equal what its client saw, also after the loss of a 
   t.regex(shown.output, /Requests +120 /)
   t.regex(shown.output, /Mean latency +[\d.]+ ms/)
   t.regex(shown.output, /^shop +a .* [\d.]+ ms$/m)
-  cluster.start('node1')
+  await cluster.start('node1')
   t.like((await trafficOn('node1')).totals, sent)
 })

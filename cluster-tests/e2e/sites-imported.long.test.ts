@@ -102,7 +102,7 @@ test('site edits hold for unknown hosts through the loss of the leader, and the 
   await onlyGuardedGet('/admin', served)
   await switchAccess('www.test', access)
   const { revision } = await configOn('node2')
-  cluster.start('node1')
+  await cluster.start('node1')
   await until('node1 has caught up', async () => (await configOn('node1')).revision === revision)
   await cluster.kill('node2')
   await onlyGuardedGet('/', '403')

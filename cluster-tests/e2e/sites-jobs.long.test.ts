@@ -109,7 +109,7 @@ test('seven jobs are turned on, hold through a failover and a restart, and are t
   await waitFor('the health path to be checked', async () => checked.has('/healthz'), patience)
   await cluster.kill('node1')
   await allAreOn()
-  cluster.start('node1')
+  await cluster.start('node1')
   await cluster.until('node1', 'its API reports a quorum', ({ quorum }) => quorum)
   await cluster.stop('node2')
   await allAreOn()

@@ -70,7 +70,7 @@ test('a policy holds through a failover, a restart and a rename, until it is cha
   const renamed = { ...site, name: 'store' }
   t.like(await apply('node2', withPolicy('10.0.0.0/8', renamed), '?strict=true'), { status: 200 })
   t.is(await statusesOf(...guarded), '403')
-  cluster.start('node1')
+  await cluster.start('node1')
   await until(
     'the new name on node1',
     async () => (await cluster.api('node1', 'GET', '/site-policies/store')).status === 200,

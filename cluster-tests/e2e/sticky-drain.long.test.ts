@@ -160,7 +160,7 @@ test.serial('the clients stay through a failover, move at the deadline, and stay
   await served()
   t.deepEqual(await visit(), staying)
   t.false((await server(other)).drained)
-  cluster.start(holder)
+  cluster.launch(holder)
   t.is((await haechi(`server drain ${first} --timeout 90s`, other)).code, 0)
   t.true(Date.now() >= Date.parse(disableAt!))
   t.deepEqual(await visit(), moved)
@@ -172,7 +172,7 @@ test.serial('the clients stay through a failover, move at the deadline, and stay
   await cluster.until(holder, 'the members', ({ pools }) =>
     pools.every(({ members }) => members[0]?.health === 'disabled'),
   )
-  cluster.start(other)
+  cluster.launch(other)
   t.is((await haechi(`server enable ${first}`, holder)).code, 0)
   for (const at of [0, plain]) t.is((await haechi(`member enable p${at}/server-1`, holder)).code, 0)
   await cluster.until(holder, 'the server in service', everywhere('up'))

@@ -36,8 +36,8 @@ const envOf = (id: string) => ({
 const stored = (id: string): unknown => JSON.parse(readFileSync(join(agentOf(id).directory, 'settings.json'), 'utf8'))
 
 class Appliances extends LoopbackCluster {
-  override start(id: string): void {
-    super.start(id, { env: envOf(id), workers: 2 })
+  override launch(id: string): void {
+    super.launch(id, { env: envOf(id), workers: 2 })
   }
 }
 let cluster: Appliances

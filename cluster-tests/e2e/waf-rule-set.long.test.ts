@@ -70,7 +70,7 @@ wafTest('Core Rule Set 3 gives one finding, an upload alone changes no site, and
 
   await haechi('files', 'put', 'crs4', await stageArchive(directory))
   await cluster.stop('node1')
-  cluster.start('node1')
+  await cluster.start('node1')
   await runs('3')
   await hasFindings('info')
 

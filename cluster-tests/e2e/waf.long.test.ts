@@ -199,7 +199,7 @@ wafTest('a restarted node is no full standby, and gets no VIP back, until its WA
   await cluster.kill('node2')
   await until('node1 holds the VIP', async () => (await vip()).holder === 'node1')
 
-  cluster.start('node2')
+  cluster.launch('node2')
   const [engine] = await until('its engine starts', async () => {
     const engines = enginesBelow(cluster.pid('node2'))
     return engines.length > 0 && engines
@@ -289,7 +289,7 @@ wafTest('a review works through a failover, a restart and a scan, and its tuning
   t.deepEqual([withEvidence(alone), alone.missing], [[second], [first]])
   t.true(alone.nodes[0]!.sinceEpochMs! >= failoverMs)
 
-  cluster.start(first)
+  await cluster.start(first)
   await bothReady(second)
   const { output } = await cluster.haechi(second, 'waf', 'review', headers.host)
   for (const line of [`Evidence from ${first}: none`, `Evidence from ${second}: since 2`])

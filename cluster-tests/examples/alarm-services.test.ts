@@ -93,7 +93,7 @@ test('500 to half the traffic raises one alarm that names the pool, and the hist
   const before = await history(leader)
   t.is(before.length, 1)
   await Promise.all([cluster.kill(leader), cluster.kill(other)])
-  cluster.start(other)
+  await cluster.start(other)
   t.deepEqual(
     await until('the history is back', async () => (await history(other)).length > 0 && history(other)),
     before,

@@ -73,7 +73,7 @@ test('an upload that was stored before a crash is not repeated, and a refused de
   })
   await until('the upload', () => keys.length === 1)
   await cluster.kill('node1')
-  cluster.start('node1')
+  await cluster.start('node1')
   const { last } = await backupIs(cluster, 'node1', 'succeeded')
   t.deepEqual(keys, [`haechi/seoul/${last!.file}`])
 

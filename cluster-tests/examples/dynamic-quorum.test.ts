@@ -51,8 +51,8 @@ test('dynamic-quorum.yaml: the holder outlives both other voters; once it is los
   t.is(await signIn('node1'), 200)
 
   await cluster.kill('node1')
-  cluster.start('node2')
-  cluster.start('witness')
+  await cluster.start('node2')
+  await cluster.start('witness')
   await cluster.until(
     'node2',
     'it is blocked, with the witness back',

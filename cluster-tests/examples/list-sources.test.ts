@@ -109,7 +109,7 @@ test('list-sources: lists refresh without a revision, and survive a bad response
     bodies['/ranges'] = ranges('127.0.0.0/8')
     await until('it refreshes again', async () => (await statusFor(ann)) === 403)
     bodies['/ranges'] = ''
-    cluster.start(node)
+    await cluster.start(node)
     await cluster.until(node, 'it is back', ({ revision }) => revision > 0)
   }
 

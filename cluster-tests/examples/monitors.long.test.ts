@@ -89,6 +89,6 @@ test.serial('the totals survive a restart', async (t) => {
   const before = await appliedIndex()
   await waitFor('the next write', async () => (await appliedIndex()) > before, patience)
   await cluster.kill('node1')
-  cluster.start('node1')
+  await cluster.start('node1')
   await waitFor('the totals', async () => (await views().catch(() => []))[1]?.availability?.upMs === upMs, patience)
 })

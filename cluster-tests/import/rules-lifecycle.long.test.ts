@@ -76,7 +76,7 @@ test('imported rules hold through a failover, a rename, a restart, a change to t
   t.like(await apply('node2', document), { status: 200, body: { changed: true } })
   await served('seen:/a', '403', '503')
 
-  cluster.start('node1')
+  await cluster.start('node1')
   await until('the new name on node1', async () => (await cluster.api('node1', 'GET', '/pools/store')).status === 200)
   await cluster.kill('node2')
   await served('seen:/a', '403', '503')

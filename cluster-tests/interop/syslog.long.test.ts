@@ -130,7 +130,7 @@ withRsyslog(
     await receivesWholeAuditLog('tcp', 'tls')
     t.is(copies(), before)
 
-    cluster.start(leader)
+    await cluster.start(leader)
     const heart = `"name":"heart","pid":${cluster.pid(leader)},`
     await until('the log of the start arrives', () =>
       rsyslog.lines('tls', 'system').some((line) => line.includes(heart)),

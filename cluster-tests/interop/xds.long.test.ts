@@ -83,7 +83,7 @@ test.serial('NACKs, failed checks, a changed secret, a taken port and a lost quo
 
   await Promise.all([cluster.kill('node2'), cluster.kill('witness')])
   await until('the port is closed', async () => !(await accepts(18_002, '127.0.0.11')))
-  cluster.start('witness')
+  await cluster.start('witness')
   await until('the port is open', () => accepts(18_002, '127.0.0.11'))
   await apply(cluster, 'node1', { ...document, xds: undefined })
   await until('the server is off', async () => !(await accepts(18_002, '127.0.0.11')))

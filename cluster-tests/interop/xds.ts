@@ -130,7 +130,7 @@ export async function checkClient(
     const [other, serving] = nodes.toSorted((a, b) => a.clientCount - b.clientCount)
     await cluster.kill(serving!.node)
     await drainAndEnable(site, other!.node)
-    if (round + 1 < losses) cluster.start(serving!.node)
+    if (round + 1 < losses) await cluster.start(serving!.node)
   }
   t.notRegex(client.output(), /FAILED/)
   await client.stop()

@@ -14,6 +14,11 @@ export interface ApiRequestOptions {
   readonly timeoutMs?: number
 }
 
+/** Whether a node's API has started. It may still lack a quorum. @throws Error if there is no response */
+export async function isApiReady(socketPath: string): Promise<boolean> {
+  return (await apiRequest(socketPath, 'GET', '/status')).status === 200
+}
+
 /** More than this in one answer is refused. */
 const maxAnswerBytes = 64 * 1024 * 1024
 

@@ -12,7 +12,7 @@ import type { Lab, LabHost } from './lab.ts'
 import { defaultWorkers, hasRealTiming, isTest, timingEnvironment } from './node-defaults.ts'
 import { linksOf, ports } from './plan.ts'
 import { commandLine, isAlive, processTree, recordTree, signal, signalTree } from './processes.ts'
-import { Hopeless, waitFor } from './wait.ts'
+import { Hopeless, waitFor, waitForStart, type Starting } from './wait.ts'
 
 export interface ClusterOptions {
   /** The configuration document to begin with; default: `seedDocument`. */
@@ -64,6 +64,8 @@ export class LabNode {
   usesRunnerCache = false
   /** Undefined: the product's default. */
   workers: number | undefined
+  /** It has been started since the cluster was last healthy. */
+  isStarting = false
 
   constructor(lab: Lab, host: LabHost) {
     this.#lab = lab
@@ -87,9 +89,13 @@ export class LabNode {
     return [this.checkout?.node ?? process.execPath, join(this.checkout?.directory ?? '', this.program), ...args]
   }
 
-  /** Runs `haechi start` unless it is running, without waiting for readiness. `env`: extra variables. */
+  /**
+   * Runs `haechi start` unless it is running. It does not wait, because drills measure what follows; `waitHealthy` does.
+   * `env`: extra variables.
+   */
   start(env: NodeJS.ProcessEnv = {}): void {
     if (this.heartPid() !== undefined) return
+    this.isStarting = true
     const hardware = hardwareEnvironment(this.#lab, this.name)
     // With simulated storage faults the compile cache stays in the data directory, where they reach it as in
     // production.
@@ -109,6 +115,10 @@ export class LabNode {
     const tree = recordTree(pid)
     signal(pid, 'SIGTERM')
     await waitFor(`end of ${this.name}`, () => (tree.some(isAlive) ? 'still running' : true), { timeoutMs: 50_000 })
+  }
+
+  hasEnded(): boolean {
+    return this.heartPid() === undefined
   }
 
   /** Pid of the heart, undefined when it does not run. */
@@ -301,7 +311,7 @@ export class Cluster {
         const answer = await through.api('POST', '/nodes/tokens', { role, ttlMinutes: 10 })
         return answer.status < 300 ? (answer.body as JoinToken) : `${answer.status} ${describe(answer.body)}`
       },
-      { timeoutMs: 15_000, everyMs: 200 },
+      { timeoutMs: 15_000, everyMs: 200, allowsForLoad: true },
     )
     await this.#run(
       node,
@@ -317,11 +327,11 @@ export class Cluster {
       ...addresses(node),
     )
     node.start()
-    await waitFor(
+    await waitForStart(
       `${node.name} a voter`,
+      startOf(node),
       async () => {
         const found = (await through.get<ClusterOverview>('/status')).nodes.find((view) => view.id === node.name)
-        if (node.heartPid() === undefined) return `it ended: ${node.logTail(3)}`
         return found?.voter === true ? true : `${describe(found ?? 'not a member')}`
       },
       { timeoutMs, everyMs: 100 },
@@ -329,19 +339,17 @@ export class Cluster {
   }
 
   async #run(node: LabNode, ...args: string[]): Promise<void> {
-    const result = await node.host.exec(node.command(...args), { timeoutMs: 60_000 })
+    const result = await node.host.exec(node.command(...args), { timeoutMs: 240_000 })
     // The output may contain the one-time password, so it is shown only on failure.
     if (result.code !== 0)
       throw new Error(`${node.name}: haechi ${args[0]}: ${(result.stderr || result.stdout).trim()}`)
   }
 
   async #answering(node: LabNode, timeoutMs: number): Promise<void> {
-    await waitFor(
-      `${node.name} answering on its API`,
-      async () => {
-        if (node.heartPid() === undefined) return `it ended: ${node.logTail(3)}`
-        return (await node.get<ClusterOverview>('/status')).quorum ? true : 'no leader'
-      },
+    await waitForStart(
+      `${node.name} responding on its API`,
+      startOf(node),
+      async () => (await node.get<ClusterOverview>('/status')).quorum || 'no leader',
       { timeoutMs, everyMs: 100 },
     )
   }
@@ -367,7 +375,7 @@ export class Cluster {
         if (answer.status !== 200) return `${answer.status} ${describe(answer.body)}`
         return (answer.body as { revision: number }).revision
       },
-      { timeoutMs: 10_000, everyMs: 100 },
+      { timeoutMs: 10_000, everyMs: 100, allowsForLoad: node.isStarting },
     )
   }
 
@@ -378,10 +386,11 @@ export class Cluster {
    */
   async waitHealthy(timeoutMs = 30_000, isLogGrowing = false): Promise<Health> {
     let wantedIndex: number | undefined
-    return await waitFor(
+    const allowsForLoad = this.nodes().some((node) => node.isStarting)
+    const health = await waitFor(
       'a healthy cluster',
       async () => {
-        for (const node of this.nodes()) if (node.heartPid() === undefined) return `${node.name} does not run`
+        for (const node of this.nodes()) if (node.hasEnded()) return `${node.name} does not run: ${node.logTail(3)}`
         const overviews = await Promise.all(
           this.serving().map((node) => node.get<ClusterOverview>('/status', { timeoutMs: 3000 })),
         )
@@ -389,10 +398,14 @@ export class Cluster {
         if (isLogGrowing) wantedIndex ??= Math.max(...applied)
         return judge(overviews, this.nodes().length, wantedIndex)
       },
-      { timeoutMs, everyMs: 100 },
+      { timeoutMs, everyMs: 100, allowsForLoad },
     )
+    for (const node of this.nodes()) node.isStarting = false
+    return health
   }
 }
+
+const startOf = (node: LabNode): Starting => ({ hasEnded: () => node.hasEnded(), log: () => node.logTail(20) })
 
 function addresses(node: LabNode): string[] {
   const { address } = linksOf(node.host.plan).find(({ network }) => network === 'management') ?? node.host

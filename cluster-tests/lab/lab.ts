@@ -29,7 +29,7 @@ import {
 import { labPaths, portOf, type LabPath } from './links.ts'
 import { labPlan, namespaceOf, ports, type HostPlan, type LabKind, type LabPlan } from './plan.ts'
 import { isAlive, ProcessRegistry, recordTree, signal, type ProcessRecord } from './processes.ts'
-import { waitFor } from './wait.ts'
+import { waitFor, waitForStart } from './wait.ts'
 
 export interface LabOptions {
   /** 1 to 24 characters of `[a-z0-9-]`; labs of different names live side by side. Default `lab`. */
@@ -247,10 +247,13 @@ export class Lab {
     }
     for (const host of this.hosts()) {
       if (host.plan.kind !== 'backend') continue
-      await waitFor(
+      await waitForStart(
         `${host.name} listening`,
+        {
+          hasEnded: () => this.processes.get(host.name) === undefined,
+          log: () => readFileSync(this.logFile(host.name), 'utf8'),
+        },
         async () => {
-          if (this.processes.get(host.name) === undefined) return `it ended, see ${this.logFile(host.name)}`
           const listening = await host.exec(['ss', '-Hltn', `sport = :${ports.backend}`])
           return listening.stdout.includes(`:${ports.backend}`) ? true : 'not yet'
         },
@@ -374,7 +377,7 @@ async function ping(lab: Lab): Promise<void> {
           const result = await node.exec(['ping', '-n', '-c', '1', '-W', '1', host.address])
           return result.code === 0 ? true : result.stdout.trim().split('\n').at(-1)
         },
-        { timeoutMs: 5_000 },
+        { timeoutMs: 5_000, allowsForLoad: true },
       )
     }),
   )

@@ -84,7 +84,7 @@ export function startProgram(
         if (ended) throw new Hopeless(`${what}: ${command} has ended:\n${output}`)
         return output.slice(-2000)
       },
-      { timeoutMs: 60_000, everyMs: 20 },
+      { timeoutMs: 60_000, everyMs: 20, allowsForLoad: true },
     )
   }
   return { process: child, output: () => output, until, stop }

@@ -1,5 +1,6 @@
 /** Waiting for a condition of a lab with a limit, instead of sleeping for a fixed time. */
 import { untilWith } from '../../testing/until.ts'
+import { cpuClock } from './cpu-clock.ts'
 
 /** A `look` throws this to end the wait at once. */
 export class Hopeless extends Error {}
@@ -8,6 +9,8 @@ export interface WaitOptions {
   readonly timeoutMs: number
   /** Pause between two looks, milliseconds. */
   readonly everyMs?: number
+  /** Time in which the machine gave the test's processes no CPU does not count. Not for bounds that a test asserts. */
+  readonly allowsForLoad?: boolean
 }
 
 /** What a condition returns while it is not met. A string says what is missing. */
@@ -37,5 +40,31 @@ export async function waitFor<T extends object | number | true>(
     }
     return undefined
   }
-  return untilWith({ timeoutMs: options.timeoutMs, everyMs: options.everyMs ?? 50 })(what, attempt, () => missing)
+  const { timeoutMs, everyMs = 50, allowsForLoad = false } = options
+  return untilWith({ timeoutMs, everyMs, ...(allowsForLoad ? { now: cpuClock() } : {}) })(what, attempt, () => missing)
+}
+
+/** The process whose start a wait is about. */
+export interface Starting {
+  hasEnded(): boolean
+  log(): string
+}
+
+/** As `waitFor`, with allowance for load. Fails at once if the process has ended. Both errors quote its log. */
+export function waitForStart<T extends object | number | true>(
+  what: string,
+  starting: Starting,
+  look: () => Promise<T | Pending> | T | Pending,
+  options: Partial<WaitOptions> = {},
+): Promise<T> {
+  const lookOrFail = async (): Promise<T | Pending> => {
+    // Asked first, so that a program may meet the condition and then end.
+    const hasEnded = starting.hasEnded()
+    const found = await Promise.resolve().then(look).catch(String)
+    if (hasEnded && (!found || typeof found === 'string')) throw new Hopeless(`${what}: the process has ended:`)
+    return found
+  }
+  return waitFor<T>(what, lookOrFail, { timeoutMs: 60_000, allowsForLoad: true, ...options }).catch((error: Error) => {
+    throw new Error(`${error.message}\n${starting.log()}`)
+  })
 }

@@ -7,7 +7,9 @@ import { promisify } from 'node:util'
 import { untilWith } from '../../testing/until.ts'
 import { request, type ApiRequest } from '../../node/cli/core/client.ts'
 import { NodeProcess } from '../e2e/node-process.ts'
+import { isApiReady } from '../lab/api.ts'
 import { timingEnvironment } from '../lab/node-defaults.ts'
+import { waitForStart } from '../lab/wait.ts'
 import type { Checkout } from './checkout.ts'
 import { freePort } from '../../testing/ports.ts'
 
@@ -35,6 +37,7 @@ export class Machine {
   /** By default, nothing listens there. */
   agentSocket: string
   #process: NodeProcess | undefined
+  #isStarting: boolean = false
 
   constructor(parent: string, id: string, role: 'node' | 'witness') {
     this.id = id
@@ -43,7 +46,7 @@ export class Machine {
     this.agentSocket = join(parent, 'no-agent.sock')
   }
 
-  /** Creates the data directory and starts the member: in a new cluster, or in the cluster of `existing`. */
+  /** Creates and starts the member, in a new cluster or in that of `existing`, and waits for a node's API. */
   async create(checkout: Checkout, existing?: Machine): Promise<void> {
     const host = loopbackAddress()
     const identity = ['--name', this.id, '--address', `${host}:${await freePort()}`]
@@ -57,6 +60,15 @@ export class Machine {
       await this.cli(checkout, 'node', 'join', token, '--role', this.role, ...identity)
     }
     this.start(checkout)
+    await this.#waitForApi()
+  }
+
+  async #waitForApi(): Promise<void> {
+    if (!this.#isStarting) return
+    const starting = { hasEnded: () => this.#process!.hasEnded(), log: () => this.log }
+    const socketPath = join(this.directory, 'api.sock')
+    await waitForStart(`the API of ${this.id}`, starting, () => isApiReady(socketPath), { timeoutMs: waitLimitMs })
+    this.#isStarting = false
   }
 
   /** Runs a command on this member's data directory and returns its output. Rejects unless it exits with 0. */
@@ -66,7 +78,9 @@ export class Machine {
       .stdout
   }
 
+  /** Returns at once, so that a test can watch an upgrade. The next `call` waits for the API. */
   start(checkout: Checkout): void {
+    this.#isStarting = this.role === 'node'
     const options = { node: checkout.node, program: programOf(checkout), env: this.#environment() }
     this.#process = new NodeProcess(this.directory, (text) => (this.log = (this.log + text).slice(-4000)), options)
   }
@@ -97,6 +111,7 @@ export class Machine {
     isConditional: boolean = false,
     headers: Readonly<Record<string, string>> = {},
   ): Promise<T> {
+    await this.#waitForApi()
     const target = { socketPath: join(this.directory, 'api.sock') }
     const what = `${method} ${path} on ${this.id}`
     const response = await until(what, async () => {

@@ -19,8 +19,10 @@ export interface Batch {
   readonly env?: NodeJS.ProcessEnv
 }
 
-/** A file fails when it has had no result for this long, or for the timeout that one of its tests has set. */
+/** A file fails when it has had no result for this long, unless a test's own timeout still runs. */
 const silenceLimitMs: number = 300_000
+/** Lets ava report a test's own timeout first, and run the teardowns. */
+const timeoutGraceMs: number = 30_000
 const maxOutputCharacters: number = 20_000
 
 const inNamespace: readonly string[] = ['unshare', '--net', 'sh', '-c', 'ip link set lo up && exec "$@"', 'sh']
@@ -109,7 +111,7 @@ async function runHost({ files, transport, isIsolated, match = [], env }: Batch,
         report.fail(titled(event.title), [event.error, ...event.logs].join('\n'))
         break
       case 'timeout':
-        limitMs = Math.max(limitMs, event.ms + 1000)
+        limitMs = Math.max(limitMs, event.ms + timeoutGraceMs)
         break
       case 'file-finished':
         report.finished(nameOf(event.file), performance.now() - beganMs, event.cpuMs)

@@ -19,7 +19,7 @@ export type HostEvent =
   | { readonly type: 'selected' | 'skipped'; readonly title: string }
   | { readonly type: 'passed'; readonly title: string; readonly logs: readonly string[] }
   | { readonly type: 'failed'; readonly title: string; readonly logs: readonly string[]; readonly error: string }
-  /** A test has allowed itself this much time. */
+  /** A test has allowed itself this much time, or with 0, has restarted its timeout. */
   | { readonly type: 'timeout'; readonly ms: number }
 
 /** The parts of ava's `Runner` that are used here. The class is not public, which is one reason why ava is pinned. */
@@ -29,6 +29,11 @@ interface Runner {
   on(name: 'stateChange', listener: (event: { data: StateChange }) => void): void
   on(name: 'error', listener: (event: { data: unknown }) => void): void
   once(name: 'finish'): Promise<unknown>
+}
+
+interface AvaTestTimeout {
+  readonly timeoutTimer: object | null
+  refreshTimeout: (this: AvaTestTimeout) => void
 }
 
 interface StateChange {
@@ -67,6 +72,18 @@ delete process.env['MALLOC_MMAP_THRESHOLD_']
 const sendToParent = process.send!.bind(process)
 const send = (event: HostEvent): void => void sendToParent(event)
 process.channel!.unref()
+
+// Each assertion restarts a test's timeout, which ava does not report.
+const { default: AvaTest } = (await importOfAva('test.js')) as { default: { prototype: AvaTestTimeout } }
+const { refreshTimeout } = AvaTest.prototype
+const realNow = performance.now.bind(performance)
+let reportedMs = 0
+AvaTest.prototype.refreshTimeout = function (this: AvaTestTimeout): void {
+  refreshTimeout.call(this)
+  if (this.timeoutTimer === null || realNow() - reportedMs < 500) return
+  reportedMs = realNow()
+  send({ type: 'timeout', ms: 0 })
+}
 
 function describe(error: AvaError, file: string): string {
   if (error.type !== 'ava') return inspect(error.originalError)

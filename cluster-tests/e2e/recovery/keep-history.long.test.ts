@@ -55,10 +55,10 @@ async function forked(t: ExecutionContext, intact: string): Promise<LoopbackClus
   await Promise.all(reverted.map((id) => cluster.kill(id)))
   for (const id of reverted) {
     copy(id, 'saved', 'log')
-    cluster.start(id)
+    cluster.launch(id)
   }
   await publish(cluster, 'reverted')
-  cluster.start(intact)
+  cluster.launch(intact)
   for (const id of nodes) {
     const { histories } = await until(`${id} shows both histories`, async () => {
       const { body } = await cluster.api<ForkView>(id, 'GET', '/fork')
@@ -129,9 +129,9 @@ for (const [kept, served] of Object.entries({ node1: 'reverted', node2: 'newer' 
       await Promise.all(nodes.map((id) => cluster.kill(id)))
       rmSync(live, { recursive: true })
       renameSync(saved, live)
-      cluster.start('node1')
+      cluster.launch('node1')
       await publish(cluster, 'reverted')
-      cluster.start('node2')
+      cluster.launch('node2')
       await until(
         'node2 refers to node1',
         async () => (await cluster.api<ForkView>('node2', 'GET', '/fork')).body.chooseOn === 'node1',

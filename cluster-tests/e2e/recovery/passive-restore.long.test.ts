@@ -133,11 +133,11 @@ test('a copy beside the original sends nothing through a restart of each, and ev
   await contactsAll('a')
 
   await Promise.all([original, copy].map((cluster) => cluster.kill('node1')))
-  copy.start('node1')
+  await copy.start('node1')
   await copy.until('node1', 'it is passive', ({ quorum, state }) => quorum && state.traffic.state === 'passive')
   t.false(await isServed())
   contacts.clear()
-  original.start('node1')
+  await original.start('node1')
   await until(
     'the original serves and sends its heartbeat',
     async () => (await isServed()) && contactedBy('a').includes('webhook'),

@@ -252,7 +252,7 @@ class Run {
     const toMs = performance.now()
     this.#record('failoverMs', toMs - fromMs)
     const logged = this.#cluster.wholeLog.length
-    this.#cluster.start(holder)
+    this.#cluster.launch(holder)
     const isReady = (): boolean => /heart +fit to serve/.test(this.#cluster.wholeLog.slice(logged))
     await until(`the start of ${holder}`, () => sleep(75, isReady()))
     this.#record('startCpuSeconds', cpuSeconds(this.#cluster.pid(holder)) + cpuSeconds(this.#dataPlane(holder)))

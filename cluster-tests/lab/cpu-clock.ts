@@ -1,0 +1,42 @@
+/**
+ * A clock for waits on other processes. It skips the time in which this process or one of its descendants was ready to
+ * run but got no CPU. `testing/steady-clock.ts` does the same for peers within one process.
+ */
+import { readdirSync, readFileSync } from 'node:fs'
+import { processTree } from './processes.ts'
+
+const sampleEveryMs: number = 2000
+/** The clock advances by at least this share of the real time, so that every wait ends. */
+const minRate: number = 0.25
+
+/** How long each thread has waited on a run queue: field 2 of /proc/PID/task/TID/schedstat. */
+function queuedMsByThread(): Map<string, number> {
+  const queued = new Map<string, number>()
+  for (const pid of processTree(process.pid)) {
+    try {
+      for (const thread of readdirSync(`/proc/${pid}/task`))
+        queued.set(thread, Number(readFileSync(`/proc/${pid}/task/${thread}/schedstat`, 'latin1').split(' ')[1]) / 1e6)
+    } catch {
+      // It has ended, or the kernel keeps no such statistics.
+    }
+  }
+  return queued
+}
+
+/** Returns a clock in milliseconds. It advances in steps, and a wait that ends before the first costs nothing. */
+export function cpuClock(realNow = (): number => performance.now(), sample = queuedMsByThread): () => number {
+  let nowMs = 0
+  let sampledMs = realNow()
+  let before: Map<string, number> | undefined
+  return () => {
+    const passedMs = realNow() - sampledMs
+    if (passedMs < sampleEveryMs) return nowMs
+    const queued = sample()
+    const earlier = before ?? queued
+    const lostMs = Math.max(0, ...[...queued].map(([thread, ms]) => ms - (earlier.get(thread) ?? 0)))
+    nowMs += Math.max(passedMs - lostMs, passedMs * minRate)
+    sampledMs += passedMs
+    before = queued
+    return nowMs
+  }
+}
