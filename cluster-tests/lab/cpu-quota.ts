@@ -21,19 +21,24 @@ export function whyNoCpuQuota(): string {
   return 'needs a writable cgroup with the cpu controller'
 }
 
+export const isCgroup = (directory: string): boolean =>
+  directory.startsWith(`${root}/`) && existsSync(join(directory, 'cgroup.procs'))
+
+/** Kills the processes of a cgroup, and removes it. */
+export async function removeCgroup(directory: string): Promise<void> {
+  const killAll = (): true | string => {
+    const pids = readFileSync(join(directory, 'cgroup.procs'), 'utf8').split('\n').map(Number).filter(Boolean)
+    for (const pid of pids) signal(pid, 'SIGKILL')
+    return pids.length === 0 || pids.join()
+  }
+  await waitFor('an empty cgroup', killAll, { timeoutMs: 30_000 })
+  rmdirSync(directory)
+}
+
 /** When `owner` ends, the processes that were added are killed and the cgroup is removed. */
-export function createCpuQuota(owner: Owner, cores: number): { add(pid: number): void } {
+export function createCpuQuota(owner: Owner, cores: number): { directory: string; add: (pid: number) => void } {
   const directory = mkdtempSync(join(root, 'haechi-test-'))
-  const processes = join(directory, 'cgroup.procs')
-  owner.teardown(async () => {
-    const killAll = (): true | string => {
-      const pids = readFileSync(processes, 'utf8').split('\n').map(Number).filter(Boolean)
-      for (const pid of pids) signal(pid, 'SIGKILL')
-      return pids.length === 0 || pids.join()
-    }
-    await waitFor('an empty cgroup', killAll, { timeoutMs: 30_000 })
-    rmdirSync(directory)
-  })
+  owner.teardown(() => removeCgroup(directory))
   writeFileSync(join(directory, isVersion1 ? 'cpu.cfs_quota_us' : 'cpu.max'), String(Math.round(cores * periodUs)))
-  return { add: (pid) => writeFileSync(processes, String(pid)) }
+  return { directory, add: (pid) => writeFileSync(join(directory, 'cgroup.procs'), String(pid)) }
 }

@@ -77,10 +77,10 @@ rootTest('a lab is made, found again, cut, healed, removed, and removed again (n
   t.is(again.processes.get('sleeper')?.pid, daemon.pid, 'a whole lab is kept as it is')
 
   await again.destroy()
-  t.true(await again.isGone())
+  t.true(again.isGone())
   await waitFor('end of the sleeper', () => (processStat(daemon.pid!) === undefined ? true : 'lives'), {
     timeoutMs: 2000,
   })
   await again.destroy()
-  t.true(await again.isGone(), 'twice in a row')
+  t.true(again.isGone(), 'twice in a row')
 })

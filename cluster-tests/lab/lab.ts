@@ -8,6 +8,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
+import { noteInLedger } from '../../testing/ledger.ts'
 import { Cluster, type ClusterOptions, type LabNode } from './cluster.ts'
 import {
   checkNetwork,
@@ -16,7 +17,6 @@ import {
   inside,
   loseBetween,
   makeNetwork,
-  namespacePids,
   removeNetwork,
   resetHost,
   runCommand,
@@ -286,10 +286,9 @@ export class Lab {
     rmSync(this.directory, { recursive: true, force: true })
   }
 
-  /** True when nothing of the lab is left: no namespace, no process, no directory. */
-  async isGone(): Promise<boolean> {
-    if (existingNamespaces(this.plan).length > 0 || existsSync(this.directory)) return false
-    return (await namespacePids(this.plan)).length === 0
+  /** True when nothing of the lab is left: no namespace and no directory. */
+  isGone(): boolean {
+    return existingNamespaces(this.plan).length === 0 && !existsSync(this.directory)
   }
 }
 
@@ -347,6 +346,7 @@ export async function createLab(options: LabOptions = {}): Promise<Lab> {
     lab.log(`lab ${lab.plan.name} is not whole (${problems[0]}), making it anew`)
   }
   await lab.destroy()
+  noteInLedger('directory', lab.directory)
   try {
     mkdirSync(lab.directory, { recursive: true, mode: 0o700 })
     lab.log(`making ${lab.plan.hosts.length} hosts`)

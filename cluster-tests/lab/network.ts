@@ -3,9 +3,9 @@
  * is not touched: bridge and cables live in those namespaces from their first moment on. Needs root.
  */
 import { spawn } from 'node:child_process'
-import { readdirSync, readFileSync } from 'node:fs'
-import { setTimeout as delay } from 'node:timers/promises'
+import { readFileSync } from 'node:fs'
 import { findProgram } from '../../testing/find-program.ts'
+import { addNamespace, namespaceExists, removeNamespace, systemEnvironment } from '../../testing/namespaces.ts'
 import { networks, portOf, type Network } from './links.ts'
 import {
   behindScript,
@@ -18,7 +18,6 @@ import {
   type HostPlan,
   type LabPlan,
 } from './plan.ts'
-import { signal } from './processes.ts'
 
 export interface CommandResult {
   /** Exit status; 128 and more: ended by a signal. */
@@ -83,14 +82,9 @@ export function inside(namespace: string, argv: readonly string[]): string[] {
   return ['ip', 'netns', 'exec', namespace, program === 'nft' ? (findProgram(program) ?? program) : program, ...args]
 }
 
-/**
- * Only the system's own `ip` and `nft`: npm puts node_modules/.bin first in PATH, where an unrelated `nft` may live.
- */
-const systemPath = { PATH: '/usr/sbin:/usr/bin:/sbin:/bin' }
-
 /** Runs a system program and returns its output. @throws Error that begins with `what` if the program fails */
 export async function must(what: string, argv: readonly string[], input?: string): Promise<string> {
-  const result = await runCommand(argv, { env: systemPath, ...(input === undefined ? {} : { input }) })
+  const result = await runCommand(argv, { env: systemEnvironment, ...(input === undefined ? {} : { input }) })
   if (result.code !== 0)
     throw new Error(`${what}: ${argv.slice(0, 6).join(' ')}: ${(result.stderr || result.stdout).trim()}`)
   return result.stdout
@@ -98,13 +92,7 @@ export async function must(what: string, argv: readonly string[], input?: string
 
 /** Names of the plan's namespaces that exist. */
 export function existingNamespaces(plan: LabPlan): string[] {
-  let names: Set<string>
-  try {
-    names = new Set(readdirSync('/run/netns'))
-  } catch {
-    return []
-  }
-  return namespaces(plan).filter((name) => names.has(name))
+  return namespaces(plan).filter(namespaceExists)
 }
 
 /** Strict reverse-path filtering (RFC 3704) of forwarded packets. IPv6 has no sysctl for it. */
@@ -118,13 +106,7 @@ const antiSpoofing = `table inet gateway {
 
 /** Makes everything from nothing. On failure the half-made network stays for `removeNetwork`. */
 export async function makeNetwork(plan: LabPlan): Promise<void> {
-  await must(
-    'namespaces',
-    ['ip', '-batch', '-'],
-    `${namespaces(plan)
-      .map((name) => `netns add ${name}`)
-      .join('\n')}\n`,
-  )
+  for (const name of namespaces(plan)) await addNamespace(name)
   await must('bridge', ['ip', '-n', plan.bridge, '-batch', '-'], bridgeScript(plan))
   for (const host of plan.hosts) {
     const script = behindScript(plan, host)
@@ -189,33 +171,9 @@ function checkHost(host: HostPlan, found: readonly LinkInfo[]): string[] {
   })
 }
 
-/** Pids of everything that runs inside the plan's namespaces. Nothing gets in there but what the lab started. */
-export async function namespacePids(plan: LabPlan): Promise<number[]> {
-  const pids = new Set<number>()
-  for (const name of existingNamespaces(plan)) {
-    const result = await runCommand(['ip', 'netns', 'pids', name])
-    for (const word of result.stdout.split('\n')) {
-      const pid = Number(word)
-      if (Number.isInteger(pid) && pid > 1 && pid !== process.pid) pids.add(pid)
-    }
-  }
-  return [...pids]
-}
-
-/** Ends what still runs inside the namespaces, then removes them: cables and bridge go with them. */
+/** Ends what still runs inside the namespaces, and removes them: cables and bridge go with them. */
 export async function removeNetwork(plan: LabPlan): Promise<void> {
-  for (let round = 0; round < 50; round++) {
-    const pids = await namespacePids(plan)
-    if (pids.length === 0) break
-    for (const pid of pids) signal(pid, 'SIGKILL')
-    await delay(20)
-  }
-  for (const name of existingNamespaces(plan)) {
-    const result = await runCommand(['ip', 'netns', 'delete', name])
-    if (result.code !== 0 && existingNamespaces(plan).includes(name)) {
-      throw new Error(`namespace ${name} cannot be removed: ${result.stderr.trim()}`)
-    }
-  }
+  for (const name of namespaces(plan)) await removeNamespace(name)
 }
 
 /** Cuts or restores the cables of a host at the bridge, or `only` one. The host sees its carrier go. */
@@ -280,12 +238,14 @@ export async function mountLimited(directory: string, bytes: number): Promise<vo
   ])
 }
 
-/** Unmounts everything at or below `directory`. */
+/** Unmounts everything at or below `directory`, which also frees the devices of `mount -o loop`. */
 export async function unmountBelow(directory: string): Promise<void> {
-  const mounts = readFileSync('/proc/self/mounts', 'utf8')
-    .split('\n')
-    .map((line) => line.split(' ')[1] ?? '')
-  for (const mount of mounts.filter((path) => path === directory || path.startsWith(`${directory}/`)).toReversed()) {
+  for (const line of readFileSync('/proc/self/mounts', 'utf8').split('\n').toReversed()) {
+    const [device = '', escaped = ''] = line.split(' ')
+    const mount = escaped.replaceAll(/\\(\d{3})/g, (_, octal: string) => String.fromCodePoint(parseInt(octal, 8)))
+    if (mount !== directory && !mount.startsWith(`${directory}/`)) continue
+    // A frozen file system would keep its device, and the processes that wait for it.
+    if (device.startsWith('/dev/loop')) await runCommand(['fsfreeze', '--unfreeze', mount], { env: systemEnvironment })
     await must(`unmount of ${mount}`, ['umount', '-l', mount])
   }
 }

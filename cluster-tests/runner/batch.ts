@@ -70,11 +70,13 @@ async function runHost({ files, transport, isIsolated, match = [], env }: Batch,
       ...(transport === undefined ? {} : { HAECHI_TRANSPORT: transport }),
     },
   })
+  const closed = new Promise((resolve) => host.once('close', resolve))
   let finishedCount = 0
   let output = ''
   let beganMs = performance.now()
   let limitMs = silenceLimitMs
   let hasTimedOut = false
+  let hasTestTimedOut = false
   let timer: NodeJS.Timeout | undefined
   const pending = new Set<string>()
   const nameOf = (file: string): string => `${transport === 'io_uring' ? 'io_uring: ' : ''}${file}`
@@ -108,6 +110,7 @@ async function runHost({ files, transport, isIsolated, match = [], env }: Batch,
         break
       case 'failed':
         pending.delete(event.title)
+        hasTestTimedOut ||= event.error.includes('Test timeout exceeded')
         report.fail(titled(event.title), [event.error, ...event.logs].join('\n'))
         break
       case 'timeout':
@@ -124,9 +127,12 @@ async function runHost({ files, transport, isIsolated, match = [], env }: Batch,
   // Not 'close': a process that a test has left behind may hold the pipes open.
   const [[code, signal]] = await Promise.all([once(host, 'exit'), host.connected && once(host, 'disconnect')])
   clearTimeout(timer)
+  // After other failures the teardowns have run, and what is left is a log that the failure names.
+  if (finishedCount < files.length || code !== 0 || hasTestTimedOut) {
+    for (const error of await leftovers.remove()) report.fail(`the cleanup after ${nameOf(files[0]!)}`, error)
+  } else leftovers.forget()
   if (finishedCount < files.length) {
-    leftovers.kill()
-    await Promise.race([once(host, 'close'), new Promise((resolve) => setTimeout(resolve, 1000))])
+    await Promise.race([closed, new Promise((resolve) => setTimeout(resolve, 1000))])
     const stalled = pending.size > 0 ? 'had no result' : 'left something open, and did not end'
     const cause = hasTimedOut ? `${stalled} for ${limitMs / 1000} s` : `ended its process with ${signal ?? code}`
     const unfinished = [...pending].slice(0, 3).map((title) => `not finished: ${title}`)

@@ -12,6 +12,7 @@ import { inspect, parseArgs } from 'node:util'
 import { beginFile } from './module-scope.ts'
 import { root } from './paths.ts'
 import './seed.ts'
+import './temporary-directories.ts'
 
 export type HostEvent =
   | { readonly type: 'file-started'; readonly file: string }

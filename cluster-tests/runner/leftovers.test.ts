@@ -13,9 +13,9 @@ async function startOrphan({ env }: Leftovers) {
 
 test("bug: a crashed test's programs are ended, and those of another batch keep running", async (t) => {
   const [crashed, other] = [new Leftovers(), new Leftovers()]
-  t.teardown(() => other.kill())
+  t.teardown(() => other.remove())
   const [leftover, unrelated] = await Promise.all([startOrphan(crashed), startOrphan(other)])
-  crashed.kill()
+  t.deepEqual(await crashed.remove(), [])
   await until('the program has ended', () => processStat(leftover) === undefined)
   t.truthy(processStat(unrelated))
 })

@@ -101,7 +101,7 @@ export const shards: readonly Shard[] = [
   { name: 'daily-jobs', files: named('daily-jobs'), usesFreshSeed: true },
   { name: 'protocols', files: ['{node/traffic/proxy,cluster-tests/interop}/**', ...named('http3')] },
   { name: 'releases', files: ['{cluster-tests/{release,package,pairs},node/operations/updates}/**'] },
-  { name: 'operations', files: ['{node,cluster-tests/{e2e,examples}}/**'] },
+  { name: 'operations', files: ['{node,cluster-tests/{e2e,examples,runner}}/**'] },
   { name: 'simulator', steps: () => [commands.fixedSeeds, commands.freshSeeds, commands.mutants] },
   { name: 'randomized', steps: (env) => [randomizedTests(env)], usesFreshSeed: true },
   { name: 'sanitizers', steps: () => [commands.sanitizers()] },

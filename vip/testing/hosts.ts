@@ -6,12 +6,11 @@ import { execFile, spawn, type ChildProcessByStdio } from 'node:child_process'
 import { createInterface } from 'node:readline'
 import type { Readable, Writable } from 'node:stream'
 import { fileURLToPath } from 'node:url'
+import { addNamespace, removeNamespace, systemEnvironment as env } from '../../testing/namespaces.ts'
 import { untilWith } from '../../testing/until.ts'
 import type { DrainPlan, VipSpec, VipStatus } from '../kernel/types.ts'
 import { whyNoPrograms } from './prerequisites.ts'
 
-/** Only the system's own programs: npm puts node_modules/.bin first in PATH, where an unrelated `nft` may live. */
-const env = { PATH: '/usr/sbin:/usr/bin:/sbin:/bin' }
 const holderScript = fileURLToPath(new URL('./holder.ts', import.meta.url))
 
 export type HostName = 'a' | 'b' | 'client'
@@ -48,9 +47,12 @@ export async function whyNoHosts(...programs: readonly string[]): Promise<string
   const missing = whyNoPrograms('ip', 'ping', ...programs)
   if (missing !== '') return missing
   const probe = `hvip${process.pid}probe`
-  const { code, output } = await run(['ip', 'netns', 'add', probe])
-  if (code !== 0) return `no network namespaces here: ${output.trim()}`
-  await run(['ip', 'netns', 'del', probe])
+  try {
+    await addNamespace(probe)
+  } catch (error) {
+    return `no network namespaces here: ${(error as Error).message.trim()}`
+  }
+  await removeNamespace(probe)
   return ''
 }
 
@@ -65,11 +67,11 @@ export class Hosts {
     const hosts = new Hosts()
     const names = Object.keys(number) as HostName[]
     const bridge = `${hosts.#prefix}-bridge`
-    await must(['ip', 'netns', 'add', bridge])
+    await addNamespace(bridge)
     await must(['ip', '-n', bridge, '-batch', '-'], 'link add br0 type bridge\nlink set br0 up\n')
     for (const name of names) {
       const namespace = hosts.namespace(name)
-      await must(['ip', 'netns', 'add', namespace])
+      await addNamespace(namespace)
       await must(
         ['ip', '-n', bridge, '-batch', '-'],
         [
@@ -101,7 +103,7 @@ export class Hosts {
     // A failed test may have left processes running.
     for (const child of this.#watches) child.kill()
     await Promise.all([...this.#children].map((child) => child.kill()))
-    for (const name of ['a', 'b', 'client', 'bridge']) await run(['ip', 'netns', 'del', `${this.#prefix}-${name}`])
+    for (const name of ['a', 'b', 'client', 'bridge']) await removeNamespace(`${this.#prefix}-${name}`)
   }
 
   in(host: HostName, ...argv: readonly string[]): Promise<{ readonly code: number; readonly output: string }> {

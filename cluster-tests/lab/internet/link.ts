@@ -6,6 +6,7 @@ import { randomBytes } from 'node:crypto'
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { findProgram } from '../../../testing/find-program.ts'
+import { addNamespace, removeNamespace } from '../../../testing/namespaces.ts'
 import { inside, must } from '../network.ts'
 import { matchNodePriority } from '../priority.ts'
 import { scratchDirectory, startProgram, type Owner } from '../program.ts'
@@ -38,8 +39,8 @@ export const canStartLink: boolean =
 /** Creates a network namespace that has only loopback and lasts until `owner` ends. Returns its name. */
 export async function createNamespace(owner: Owner): Promise<string> {
   const name = `haechi-link-${randomBytes(4).toString('hex')}`
-  await must('namespace', ['ip', 'netns', 'add', name])
-  owner.teardown(async () => void (await must('namespace', ['ip', 'netns', 'delete', name])))
+  await addNamespace(name)
+  owner.teardown(() => removeNamespace(name))
   await configure(name, ['link set lo up'])
   return name
 }
