@@ -4,6 +4,9 @@ import { Client } from '../../node/traffic/proxy/testing/proxy.ts'
 import { skipIf } from '../../vip/testing/prerequisites.ts'
 import { launchBrowser, whyNoBrowser } from '../e2e/browser.ts'
 import { startExample, until, type Example } from './example.ts'
+import { demand } from '../../testing/demands.ts'
+
+demand('whole-core')
 
 async function statuses(example: Example, from: string, path: string, count: number): Promise<number[]> {
   const found: number[] = []

@@ -6,6 +6,9 @@ import { launchBrowser } from '../e2e/browser.ts'
 import { testOnTransports } from './haechi.ts'
 import { sha256, startMember } from './http2/member.ts'
 import { https, startSites } from './http2/sites.ts'
+import { demand } from '../../testing/demands.ts'
+
+demand('whole-core')
 
 const encodings = ['zstd', 'br', 'gzip']
 const bodies = {

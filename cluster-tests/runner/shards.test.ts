@@ -6,6 +6,7 @@ import { featureTests } from './feature-tests.ts'
 import { root } from './paths.ts'
 import { schedule } from './schedule.ts'
 import { filesByShard, gate, shards, stepOfShard } from './shards.ts'
+import { demandsOf, filesOfTier, sourceOf } from './test-files.ts'
 import { stepOfTier } from './tiers.ts'
 
 const assigned = filesByShard()
@@ -61,6 +62,15 @@ test('files with different demands never run at the same time', (t) => {
   t.deepEqual(
     steps.map((group) => leaves(group).flatMap((batch) => batch.files)),
     files.map((file) => [file]),
+  )
+})
+
+test('a system test that starts a browser demands CPU time for it', (t) => {
+  const browsing = filesOfTier('system').filter((file) => /(\/browser\.ts|playwright-core)'$/m.test(sourceOf(file)))
+  t.true(browsing.length > 0)
+  t.deepEqual(
+    browsing.filter((file) => demandsOf(file).every((one) => one === 'host-network')),
+    [],
   )
 })
 

@@ -4,6 +4,9 @@ import { launchBrowser } from '../../e2e/browser.ts'
 import { testOnTransports } from '../haechi.ts'
 import { report, sha256, startMember, type Received } from './member.ts'
 import { https, startSites } from './sites.ts'
+import { demand } from '../../../testing/demands.ts'
+
+demand('whole-core')
 
 /** More than the limit of concurrent streams. */
 const scripts = 150

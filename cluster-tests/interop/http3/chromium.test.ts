@@ -6,6 +6,9 @@ import { authority, pairs } from '../http2/sites.ts'
 import { testWith } from '../programs.ts'
 import { emptyPage, launchWithQuic, openTab } from './browser.ts'
 import { http3Needs, respondTogether, startSite } from './site.ts'
+import { demand } from '../../../testing/demands.ts'
+
+demand('whole-core')
 
 const streams = 100
 const uploadBytes = 8 * 1024 * 1024

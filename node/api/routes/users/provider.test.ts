@@ -20,6 +20,9 @@ import type { AuditView, ProviderView, SessionInfo } from '../../contract/types.
 import { skipIf } from '../../../../vip/testing/prerequisites.ts'
 import { prepareTeam } from '../../testing/team.ts'
 import { ClusterState } from '../../../state/machine/state.ts'
+import { demand } from '../../../../testing/demands.ts'
+
+demand('whole-core')
 
 const executablePath = '/usr/bin/chromium'
 const callback = '/api/v1/session/provider/callback'
