@@ -1,8 +1,9 @@
 /** Named network namespaces, for every lab. The runner removes those of a crashed test. Needs root. */
-import { execFile } from 'node:child_process'
+import { execFile, spawn, type ChildProcess, type StdioOptions } from 'node:child_process'
 import { existsSync } from 'node:fs'
 import { setTimeout as delay } from 'node:timers/promises'
 import { promisify } from 'node:util'
+import { findProgram } from './find-program.ts'
 import { noteInLedger } from './ledger.ts'
 
 /** Only the system's own programs: npm puts node_modules/.bin first in PATH, where an unrelated `nft` lives. */
@@ -19,8 +20,19 @@ export async function addNamespace(name: string): Promise<void> {
   await netns('add', name)
 }
 
+/** Arguments that run `argv` in a namespace. `ip netns exec` replaces itself, so the pid is the program's. */
+export function inside(namespace: string, argv: readonly string[]): string[] {
+  const [program = '', ...args] = argv
+  return ['ip', 'netns', 'exec', namespace, program === 'nft' ? (findProgram(program) ?? program) : program, ...args]
+}
+
+/** Starts a program in a namespace, with the system's environment. `removeNamespace` kills it. */
+export function spawnInside(namespace: string, argv: readonly string[], stdio: StdioOptions = 'ignore'): ChildProcess {
+  return spawn('ip', inside(namespace, argv).slice(1), { env: systemEnvironment, stdio })
+}
+
 /** The other processes that run in a namespace. */
-export async function namespacePids(name: string): Promise<number[]> {
+async function namespacePids(name: string): Promise<number[]> {
   const text = namespaceExists(name) ? await netns('pids', name).catch(() => '') : ''
   return text
     .split('\n')

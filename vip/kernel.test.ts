@@ -6,6 +6,7 @@ import { addressLifetimeS, addressRenewMs, shortAddressRenewMs } from './kernel/
 import { Hosts, run, until, vip, whyNoHosts, type Holder } from './testing/hosts.ts'
 import { skipIf } from './testing/prerequisites.ts'
 import { demand } from '../testing/demands.ts'
+import { inside } from '../testing/namespaces.ts'
 
 demand('real-timing')
 
@@ -652,11 +653,7 @@ onHosts('without the capability, a VIP is refused with a reason instead of runni
     new URL('testing/holder.ts', import.meta.url).pathname,
   ]
   const result = await run(
-    [
-      'ip',
-      'netns',
-      'exec',
-      hosts.namespace('a'),
+    inside(hosts.namespace('a'), [
       'setpriv',
       '--bounding-set',
       '-all',
@@ -664,7 +661,7 @@ onHosts('without the capability, a VIP is refused with a reason instead of runni
       '-all',
       ...program,
       JSON.stringify({ vips: [vip(v4)] }),
-    ],
+    ]),
     'report\nstop\n',
   )
   t.regex(result.output, /"state":"failed"/)

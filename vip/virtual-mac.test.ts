@@ -1,7 +1,6 @@
 /**
  * VIPs with a virtual MAC address, on real hosts, seen by a client that learns nothing from announcements. Needs root.
  */
-import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -10,6 +9,7 @@ import anyTest, { type TestFn } from 'ava'
 import { Hosts, until, vip, whyNoHosts, type Holder } from './testing/hosts.ts'
 import { skipIf, whyNoPrograms } from './testing/prerequisites.ts'
 import { demand } from '../testing/demands.ts'
+import { spawnInside } from '../testing/namespaces.ts'
 
 demand('real-timing')
 
@@ -153,8 +153,8 @@ withKeepalived(
       '}',
     ]
     writeFileSync(file, `vrrp_instance main {\n${settings.join('\n')}\n}\n`)
-    const argv = ['netns', 'exec', hosts.namespace('b'), 'keepalived', '-nPG', '-f', file, '-p', pid, '-r', vrrpPid]
-    const keepalived = spawn('ip', argv, { stdio: 'ignore' })
+    const argv = ['keepalived', '-nPG', '-f', file, '-p', pid, '-r', vrrpPid]
+    const keepalived = spawnInside(hosts.namespace('b'), argv)
     const ended = once(keepalived, 'exit')
     t.teardown(() => keepalived.kill())
     await until(

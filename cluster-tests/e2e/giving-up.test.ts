@@ -13,6 +13,7 @@ import { waitFor } from '../lab/wait.ts'
 import type { ClusterOverview } from '../../node/api/contract/types.ts'
 import { skipIf, whyNoPrograms, whyNoRoot } from '../../vip/testing/prerequisites.ts'
 import { demand } from '../../testing/demands.ts'
+import { inside } from '../../testing/namespaces.ts'
 
 demand('real-timing')
 
@@ -217,7 +218,7 @@ onLab('a VIP without `interface` follows its subnet to another interface', async
     await waitFor(
       `the VIP on ${to}`,
       async () => {
-        const ping = await runCommand(['ip', 'netns', 'exec', namespaceOf(name, 'client'), 'ping', '-c1', '-W1', vip])
+        const ping = await runCommand(inside(namespaceOf(name, 'client'), ['ping', '-c1', '-W1', vip]))
         const { holder, sinceEpochMs } = (await status()).vips[0]!
         if (ping.code !== 0 || holder === '') return 'nobody responds'
         // The address survives the renaming, so it proves nothing before its holder has noticed.

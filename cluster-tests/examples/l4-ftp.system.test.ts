@@ -1,5 +1,4 @@
 /** l4-ftp.yaml in a real kernel: host `a` forwards between curl and vsftpd or tftpd on host `b`. Needs root. */
-import { spawn } from 'node:child_process'
 import { chmodSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -11,6 +10,7 @@ import { parse } from 'yaml'
 import type { ConfigurationDocument } from '../../node/config/schema/document.ts'
 import { Hosts, run, until, whyNoHosts } from '../../vip/testing/hosts.ts'
 import { skipIf } from '../../vip/testing/prerequisites.ts'
+import { inside, spawnInside } from '../../testing/namespaces.ts'
 
 const onHosts = skipIf(test.serial, await whyNoHosts('nft', 'ss', 'curl', 'vsftpd', 'in.tftpd'))
 const example = readFileSync(join(import.meta.dirname, '../../docs/examples', 'l4-ftp.yaml'), 'utf8')
@@ -54,10 +54,7 @@ async function setUp(t: ExecutionContext): Promise<Hosts> {
     return ['vsftpd', join(root, `${port}.conf`)]
   }
   for (const argv of [vsftpd(21), vsftpd(63_000), ['in.tftpd', '--foreground', '--secure', root]]) {
-    const server = spawn('ip', ['netns', 'exec', hosts.namespace('b'), ...argv], {
-      env: { PATH: '/usr/sbin:/usr/bin:/sbin:/bin' },
-      stdio: 'ignore',
-    })
+    const server = spawnInside(hosts.namespace('b'), argv)
     t.teardown(() => void server.kill())
   }
   await hosts.in('a', 'ip', 'address', 'add', `${vip}/32`, 'dev', 'eth0')
@@ -133,10 +130,10 @@ onHosts('with several gateways, only the packets to the client use the routing t
   )
   const script = `nft -f - && sysctl -qw net.ipv4.ip_forward=1 && ip rule add fwmark 7 to 10.77.0.2 prohibit &&
     ip rule add iif eth0 fwmark 0/7 from 10.77.0.2 to 10.77.0.3 prohibit`
-  t.deepEqual(
-    await run(['ip', 'netns', 'exec', hosts.namespace('a'), 'sh', '-c', script], transaction(undefined, rules)),
-    { code: 0, output: '' },
-  )
+  t.deepEqual(await run(inside(hosts.namespace('a'), ['sh', '-c', script]), transaction(undefined, rules)), {
+    code: 0,
+    output: '',
+  })
   for (const args of [['-P-', `ftp://${vip}/file`], [`ftp://${vip}/file`], [`tftp://${vip}/file`]])
     t.is(await download(hosts, ...args), 'complete')
 })

@@ -10,11 +10,11 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import { noteInLedger } from '../../testing/ledger.ts'
 import { Cluster, type ClusterOptions, type LabNode } from './cluster.ts'
+import { inside } from '../../testing/namespaces.ts'
 import {
   checkNetwork,
   existingNamespaces,
   healLosses,
-  inside,
   loseBetween,
   makeNetwork,
   removeNetwork,

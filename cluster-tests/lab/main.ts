@@ -14,7 +14,7 @@ import type { ClusterOverview } from '../../node/api/contract/types.ts'
 import { routedDocument, startRouter } from './bgp.ts'
 import { datacenterDocument, defaultVipCount } from './datacenter.ts'
 import { createLab, labExists, openLab, type Lab } from './lab.ts'
-import { inside } from './network.ts'
+import { inside } from '../../testing/namespaces.ts'
 import { ports, type LabKind } from './plan.ts'
 
 const usage = `Usage: npm run lab -- COMMAND [options]

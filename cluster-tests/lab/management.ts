@@ -3,7 +3,8 @@
  * isolate the machine. It is removed with the lab.
  */
 import type { Lab } from './lab.ts'
-import { inside, runCommand } from './network.ts'
+import { inside } from '../../testing/namespaces.ts'
+import { runCommand } from './network.ts'
 import { portOf } from './links.ts'
 import { namespaceOf } from './plan.ts'
 

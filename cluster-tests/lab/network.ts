@@ -4,8 +4,7 @@
  */
 import { spawn } from 'node:child_process'
 import { readFileSync } from 'node:fs'
-import { findProgram } from '../../testing/find-program.ts'
-import { addNamespace, namespaceExists, removeNamespace, systemEnvironment } from '../../testing/namespaces.ts'
+import { addNamespace, inside, namespaceExists, removeNamespace, systemEnvironment } from '../../testing/namespaces.ts'
 import { networks, portOf, type Network } from './links.ts'
 import {
   behindScript,
@@ -71,15 +70,6 @@ export function runCommand(argv: readonly string[], options: CommandOptions = {}
     child.stdin?.on('error', () => {})
     child.stdin?.end(options.input)
   })
-}
-
-/**
- * Arguments that run `argv` inside a host's namespace. `ip netns exec` replaces itself, so the pid is the program's.
- */
-export function inside(namespace: string, argv: readonly string[]): string[] {
-  // Under npm, PATH would find an unrelated `nft` in node_modules/.bin.
-  const [program = '', ...args] = argv
-  return ['ip', 'netns', 'exec', namespace, program === 'nft' ? (findProgram(program) ?? program) : program, ...args]
 }
 
 /** Runs a system program and returns its output. @throws Error that begins with `what` if the program fails */

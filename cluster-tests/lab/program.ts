@@ -6,7 +6,7 @@ import { connect } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { ExecutionContext } from 'ava'
-import { inside } from './network.ts'
+import { inside } from '../../testing/namespaces.ts'
 import { Hopeless, waitFor } from './wait.ts'
 import { findProgram } from '../../testing/find-program.ts'
 

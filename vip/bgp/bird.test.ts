@@ -1,5 +1,5 @@
 /** A BIRD of its own on a real host, with a router beside it. Needs root. */
-import { spawn, type ChildProcessByStdio } from 'node:child_process'
+import type { ChildProcessByStdio } from 'node:child_process'
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, readlinkSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -12,6 +12,7 @@ import type { BirdPlan } from './bird-config.ts'
 import { Bird, type BirdStatus } from './bird.ts'
 import { skipIf } from '../testing/prerequisites.ts'
 import { demand } from '../../testing/demands.ts'
+import { spawnInside } from '../../testing/namespaces.ts'
 
 demand('real-timing')
 
@@ -60,10 +61,7 @@ function start(
   host: 'a' | 'client',
   ...argv: readonly string[]
 ): ChildProcessByStdio<Writable, Readable, null> {
-  const child = spawn('ip', ['netns', 'exec', context.hosts.namespace(host), ...argv], {
-    stdio: ['pipe', 'pipe', 'inherit'],
-    env: { PATH: '/usr/sbin:/usr/bin:/sbin:/bin' },
-  })
+  const child = spawnInside(context.hosts.namespace(host), argv, ['pipe', 'pipe', 'inherit'])
   const ended = new Promise((resolve) => child.once('close', resolve))
   context.ends.push(() => {
     child.kill('SIGKILL')

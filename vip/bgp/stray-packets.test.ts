@@ -1,11 +1,11 @@
 /** Forwarding of packets to the node that owns their connection, without loops, on real hosts. Needs root. */
-import { spawn } from 'node:child_process'
 import { createInterface } from 'node:readline'
 import anyTest, { type TestFn } from 'ava'
 import { Hosts, until, whyNoHosts } from '../testing/hosts.ts'
 import { skipIf } from '../testing/prerequisites.ts'
 import { nextInRing, strayScript } from './stray-packets.ts'
 import { demand } from '../../testing/demands.ts'
+import { spawnInside } from '../../testing/namespaces.ts'
 
 demand('real-timing')
 
@@ -62,10 +62,10 @@ onHosts('a connection survives when its packets reach another node, and an unkno
   const { hosts } = t.context
   const ends: (() => void)[] = []
   const start = (host: 'a' | 'b' | 'client', source: string) => {
-    const child = spawn(
-      'ip',
-      ['netns', 'exec', hosts.namespace(host), process.execPath, '--input-type=module', '-e', source],
-      { stdio: ['pipe', 'pipe', 'inherit'], env: { PATH: '/usr/sbin:/usr/bin:/sbin:/bin' } },
+    const child = spawnInside(
+      hosts.namespace(host),
+      [process.execPath, '--input-type=module', '-e', source],
+      ['pipe', 'pipe', 'inherit'],
     )
     ends.push(() => child.kill('SIGKILL'))
     const lines = createInterface({ input: child.stdout })[Symbol.asyncIterator]()

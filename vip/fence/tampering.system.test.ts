@@ -4,6 +4,7 @@ import { release } from 'node:os'
 import { setTimeout as delay } from 'node:timers/promises'
 import { Hosts, run, until, vip, whyNoHosts, type Holder, type HolderOptions, type HostName } from '../testing/hosts.ts'
 import { skipIf } from '../testing/prerequisites.ts'
+import { inside } from '../../testing/namespaces.ts'
 
 const test = anyTest as TestFn<{ hosts: Hosts }>
 const impossible = await whyNoHosts('nft')
@@ -26,7 +27,7 @@ test.afterEach.always(async (t) => {
 })
 
 async function nft(hosts: Hosts, host: HostName, script: string): Promise<void> {
-  const { code, output } = await run(['ip', 'netns', 'exec', hosts.namespace(host), 'nft', '-f', '-'], script)
+  const { code, output } = await run(inside(hosts.namespace(host), ['nft', '-f', '-']), script)
   if (code !== 0) throw new Error(`nft: ${output}`)
 }
 async function listing(hosts: Hosts, host: HostName): Promise<string> {

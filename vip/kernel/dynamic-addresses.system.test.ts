@@ -1,5 +1,4 @@
 /** A VIP that equals an address which the host has by DHCP or SLAAC. Needs root. */
-import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -7,6 +6,7 @@ import { join } from 'node:path'
 import anyTest, { type ExecutionContext, type TestFn } from 'ava'
 import { Hosts, until, vip, whyNoHosts, type Holder } from '../testing/hosts.ts'
 import { skipIf, whyNoPrograms } from '../testing/prerequisites.ts'
+import { spawnInside } from '../../testing/namespaces.ts'
 
 const test = anyTest as TestFn<{ hosts: Hosts }>
 const impossible = await whyNoHosts('nft')
@@ -69,8 +69,8 @@ withBird('a VIP equal to an address from a router advertisement is refused', asy
   const advertise = 'protocol radv { interface "eth0" { max ra interval 4; prefix fd78::/64 { }; }; }'
   writeFileSync(file, `router id 10.77.0.3; protocol device { scan time 1; } ${advertise}`)
   await hosts.in('client', 'ip', 'address', 'add', 'fd78::3/64', 'dev', 'eth0', 'nodad')
-  const argv = ['netns', 'exec', hosts.namespace('client'), 'bird', '-f', '-c', file, '-s', join(folder, 'bird.ctl')]
-  const router = spawn('ip', argv, { stdio: 'ignore', env: { PATH: '/usr/sbin:/usr/bin:/sbin:/bin' } })
+  const argv = ['bird', '-f', '-c', file, '-s', join(folder, 'bird.ctl')]
+  const router = spawnInside(hosts.namespace('client'), argv)
   const ended = once(router, 'close')
   t.teardown(async () => {
     router.kill('SIGKILL')

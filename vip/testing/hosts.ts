@@ -6,7 +6,7 @@ import { execFile, spawn, type ChildProcessByStdio } from 'node:child_process'
 import { createInterface } from 'node:readline'
 import type { Readable, Writable } from 'node:stream'
 import { fileURLToPath } from 'node:url'
-import { addNamespace, removeNamespace, systemEnvironment as env } from '../../testing/namespaces.ts'
+import { addNamespace, inside, removeNamespace, systemEnvironment as env } from '../../testing/namespaces.ts'
 import { untilWith } from '../../testing/until.ts'
 import type { DrainPlan, VipSpec, VipStatus } from '../kernel/types.ts'
 import { whyNoPrograms } from './prerequisites.ts'
@@ -26,10 +26,6 @@ export function run(argv: readonly string[], input = ''): Promise<{ readonly cod
     child.stdin?.on('error', () => undefined)
     child.stdin?.end(input)
   })
-}
-
-function inside(namespace: string): string[] {
-  return ['ip', 'netns', 'exec', namespace]
 }
 
 async function must(argv: readonly string[], input = ''): Promise<string> {
@@ -107,19 +103,19 @@ export class Hosts {
   }
 
   in(host: HostName, ...argv: readonly string[]): Promise<{ readonly code: number; readonly output: string }> {
-    return run([...inside(this.namespace(host)), ...argv])
+    return run(inside(this.namespace(host), argv))
   }
 
   /** Runs the source of an ES module inside a host. Resolves with its output. */
   async script(host: HostName, source: string): Promise<string> {
     const argv = [process.execPath, '--disable-warning=ExperimentalWarning', '--input-type=module', '-e', source]
-    return must([...inside(this.namespace(host)), ...argv])
+    return must(inside(this.namespace(host), argv))
   }
 
   /** Starts a script from this folder in a host's network namespace. `remove` kills it. */
   start(host: HostName, file: string, ...args: readonly string[]): ChildProcessByStdio<Writable, Readable, null> {
     const script = fileURLToPath(new URL(file, import.meta.url))
-    const argv = [...inside(this.namespace(host)), process.execPath, '--disable-warning=ExperimentalWarning', script]
+    const argv = inside(this.namespace(host), [process.execPath, '--disable-warning=ExperimentalWarning', script])
     const child = spawn(argv[0]!, [...argv.slice(1), ...args], { env, stdio: ['pipe', 'pipe', 'inherit'] })
     this.#watches.add(child)
     return child
@@ -154,7 +150,7 @@ export class Hosts {
 
   /** Starts counting the frames that a host sends from these MAC addresses. Needs nft. */
   async countFrames(host: HostName, macs: readonly string[]): Promise<() => Promise<number>> {
-    const nft = [...inside(`${this.#prefix}-bridge`), 'nft']
+    const nft = inside(`${this.#prefix}-bridge`, ['nft'])
     const rules = `table netdev seen { chain from { type filter hook ingress device ${host} priority 0; ether saddr { ${macs.join()} } counter; }; }`
     await must([...nft, rules])
     return async () =>
@@ -184,7 +180,7 @@ export class Hosts {
   /** Pings every 5 ms until stopped, and records the times of the replies on `performance.now()`. */
   watch(address: string): { readonly answers: readonly number[]; stop(): Promise<number[]> } {
     const answers: number[] = []
-    const [file, ...args] = [...inside(this.namespace('client')), 'ping', '-n', '-i', '0.005', '-W', '0.2', address]
+    const [file, ...args] = inside(this.namespace('client'), ['ping', '-n', '-i', '0.005', '-W', '0.2', address])
     const child = spawn(file!, args, { env, stdio: ['ignore', 'pipe', 'ignore'] })
     createInterface(child.stdout).on('line', (line) => {
       if (line.includes(' bytes from ')) answers.push(performance.now())
@@ -203,10 +199,7 @@ export class Hosts {
 
   /** Starts a process with a VIP manager (`holder.ts`) in a host's network namespace. */
   async holder(host: HostName, options: HolderOptions): Promise<Holder> {
-    const holder = new Holder(inside(this.namespace(host)), {
-      members: [await this.mac('a'), await this.mac('b')],
-      ...options,
-    })
+    const holder = new Holder(this.namespace(host), { members: [await this.mac('a'), await this.mac('b')], ...options })
     this.#children.add(holder)
     await holder.ready
     return holder
@@ -250,14 +243,13 @@ export class Holder {
   onGossip: ((data: string) => void) | undefined
   readonly #closed: Promise<unknown>
 
-  constructor(prefix: readonly string[], options: HolderOptions) {
-    const argv = [
-      ...prefix,
+  constructor(namespace: string, options: HolderOptions) {
+    const argv = inside(namespace, [
       process.execPath,
       '--disable-warning=ExperimentalWarning',
       holderScript,
       JSON.stringify(options),
-    ]
+    ])
     this.#child = spawn(argv[0]!, argv.slice(1), { env, stdio: ['pipe', 'pipe', 'inherit'] })
     this.#closed = new Promise((resolve) => this.#child.once('close', resolve))
     this.#child.stdin.on('error', () => undefined)

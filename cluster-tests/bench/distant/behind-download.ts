@@ -1,7 +1,8 @@
 /** Small responses behind a download, on one HTTP/2 connection over a slow line of 100 ms. */
 import { join } from 'node:path'
 import { startLink } from '../../lab/internet/link.ts'
-import { inside, must } from '../../lab/network.ts'
+import { inside } from '../../../testing/namespaces.ts'
+import { must } from '../../lab/network.ts'
 import { ports } from './proxies.ts'
 import { valuesOf, type Bench, type Figure } from './testbed.ts'
 

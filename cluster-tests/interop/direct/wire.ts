@@ -4,7 +4,8 @@
 import { spawn } from 'node:child_process'
 import { serviceEnvironment } from '../../lab/cluster.ts'
 import type { Lab } from '../../lab/lab.ts'
-import { inside, runCommand } from '../../lab/network.ts'
+import { inside } from '../../../testing/namespaces.ts'
+import { runCommand } from '../../lab/network.ts'
 import { waitFor } from '../../lab/wait.ts'
 
 async function onBridge(lab: Lab, argv: readonly string[], input = ''): Promise<string> {

@@ -1,6 +1,7 @@
 import test, { type ExecutionContext } from 'ava'
 import { skipIf, whyNoPrograms } from '../../../vip/testing/prerequisites.ts'
-import { inside, runCommand } from '../network.ts'
+import { inside } from '../../../testing/namespaces.ts'
+import { runCommand } from '../network.ts'
 import { canStartLink, createNamespace, startLink, type LinkOptions } from './link.ts'
 
 const withLink = skipIf(test, canStartLink ? whyNoPrograms('ping') : 'needs root, /dev/net/tun and cc')

@@ -1,6 +1,5 @@
 /** VIP probes from a holder (`a`) and a standby node (`b`) to nginx (on `client`), set up by the printed commands. */
 import anyTest, { type TestFn } from 'ava'
-import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -10,6 +9,7 @@ import { Hosts, until, vip, whyNoHosts, type HostName } from '../../../../vip/te
 import { skipIf } from '../../../../vip/testing/prerequisites.ts'
 import { directScripts, gatewayScripts } from '../../forward/setup/scripts.ts'
 import type { VipRequest } from './plan.ts'
+import { spawnInside } from '../../../../testing/namespaces.ts'
 
 type Probe = (requests: readonly Partial<VipRequest>[]) => Promise<string[]>
 const test = anyTest as TestFn
@@ -76,10 +76,7 @@ test.before(async () => {
               server { listen 82 udp; listen [::]:82 udp; return ''; } }`,
   )
   const nginx = ['nginx', '-e', join(directory, 'error.log'), '-c', join(directory, 'nginx.conf')]
-  const child = spawn('ip', ['netns', 'exec', hosts.namespace('client'), ...nginx], {
-    env: { PATH: '/usr/sbin:/usr/bin:/sbin:/bin' },
-    stdio: 'ignore',
-  })
+  const child = spawnInside(hosts.namespace('client'), nginx)
   const closed = once(child, 'close')
   stopNginx = () => (child.kill('SIGKILL'), closed)
   probers = [startProber('a'), startProber('b')]
