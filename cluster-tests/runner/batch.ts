@@ -2,6 +2,7 @@
 import { spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
 import { join } from 'node:path'
+import { cpuClock } from '../lab/cpu-clock.ts'
 import type { HostEvent } from './host.ts'
 import { Leftovers } from './leftovers.ts'
 import { cacheFolder, root } from './paths.ts'
@@ -19,7 +20,7 @@ export interface Batch {
   readonly env?: NodeJS.ProcessEnv
 }
 
-/** A file fails when it has had no result for this long, unless a test's own timeout still runs. */
+/** A file fails when it has had no result for this long by `cpuClock`, unless a test's own timeout still runs. */
 const silenceLimitMs: number = 300_000
 /** Lets ava report a test's own timeout first, and run the teardowns. */
 const timeoutGraceMs: number = 30_000
@@ -82,8 +83,9 @@ async function runHost({ files, transport, isIsolated, match = [], env }: Batch,
   const nameOf = (file: string): string => `${transport === 'io_uring' ? 'io_uring: ' : ''}${file}`
   const titled = (title: string): string => `${nameOf(files[finishedCount]!)} › ${title}`
   const restartTimer = (): void => {
-    clearTimeout(timer)
-    timer = setTimeout(() => (hasTimedOut = host.kill('SIGKILL')), limitMs)
+    clearInterval(timer)
+    const silentMs = cpuClock()
+    timer = setInterval(() => (hasTimedOut ||= silentMs() >= limitMs && host.kill('SIGKILL')), 15_000)
   }
 
   for (const stream of [host.stdout!, host.stderr!]) {
@@ -126,7 +128,7 @@ async function runHost({ files, transport, isIsolated, match = [], env }: Batch,
 
   // Not 'close': a process that a test has left behind may hold the pipes open.
   const [[code, signal]] = await Promise.all([once(host, 'exit'), host.connected && once(host, 'disconnect')])
-  clearTimeout(timer)
+  clearInterval(timer)
   // After other failures the teardowns have run, and what is left is a log that the failure names.
   if (finishedCount < files.length || code !== 0 || hasTestTimedOut) {
     for (const error of await leftovers.remove()) report.fail(`the cleanup after ${nameOf(files[0]!)}`, error)

@@ -34,6 +34,7 @@ interface Runner {
 
 interface AvaTestTimeout {
   readonly timeoutTimer: object | null
+  timeout: (this: AvaTestTimeout, ms: number, message?: string) => void
   refreshTimeout: (this: AvaTestTimeout) => void
 }
 
@@ -42,7 +43,6 @@ interface StateChange {
   readonly title: string
   readonly skip?: boolean
   readonly todo?: boolean
-  readonly period: number
   readonly logs: readonly string[]
   readonly err: AvaError
 }
@@ -74,9 +74,13 @@ const sendToParent = process.send!.bind(process)
 const send = (event: HostEvent): void => void sendToParent(event)
 process.channel!.unref()
 
-// Each assertion restarts a test's timeout, which ava does not report.
+// ava reports a test's timeout only after the test's synchronous work, and not that each assertion restarts it.
 const { default: AvaTest } = (await importOfAva('test.js')) as { default: { prototype: AvaTestTimeout } }
-const { refreshTimeout } = AvaTest.prototype
+const { timeout, refreshTimeout } = AvaTest.prototype
+AvaTest.prototype.timeout = function (this: AvaTestTimeout, ms: number, message?: string): void {
+  timeout.call(this, ms, message)
+  send({ type: 'timeout', ms })
+}
 const realNow = performance.now.bind(performance)
 let reportedMs = 0
 AvaTest.prototype.refreshTimeout = function (this: AvaTestTimeout): void {
@@ -98,12 +102,11 @@ function describe(error: AvaError, file: string): string {
     .join('\n')
 }
 
-function forward({ type, title, skip, todo, period, logs, err }: StateChange, file: string): void {
+function forward({ type, title, skip, todo, logs, err }: StateChange, file: string): void {
   if (type === 'selected-test') send({ type: skip === true || todo === true ? 'skipped' : 'selected', title })
   else if (type === 'test-passed') send({ type: 'passed', title, logs })
   else if (type === 'test-failed' || type === 'hook-failed')
     send({ type: 'failed', title, logs, error: describe(err, file) })
-  else if (type === 'test-timeout-configured') send({ type: 'timeout', ms: period })
 }
 
 async function runFile(file: string): Promise<void> {
