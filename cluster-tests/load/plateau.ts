@@ -168,13 +168,13 @@ try {
     await cluster.stop('node1')
     revision = await fillHistory(join(cluster.directory, 'node1'), revision, empty.document)
     say('the history is in the log')
-    cluster.start('node1')
+    cluster.launch('node1')
     const reached = (await currentConfig()).revision
     if (reached !== revision) throw new Error(`the node is at revision ${reached}, not ${revision}\n${cluster.log}`)
     say(`the node has applied ${revision} revisions`)
     // The garbage of the replay would count in the first half, and hide growth.
     await cluster.stop('node1')
-    cluster.start('node1')
+    cluster.launch('node1')
     await currentConfig()
   }
   for (let index = 0; index < certificateCount; index++) await replaceCertificate(index)
