@@ -2,6 +2,7 @@
 import type { FastifyInstance, FastifyReply } from 'fastify'
 import { invalidField, problem } from '../../api/contract/problems.ts'
 import { type RouteOptions, routesOf } from '../../api/core/route-kit.ts'
+import { disk } from '../../base/disk/disk.ts'
 import { inSlices } from '../../base/slices/slices.ts'
 import { siteOf } from '../sites/exports.ts'
 import { MonthReport, ReportQuery } from './api-schemas.ts'
@@ -26,6 +27,8 @@ export function reportRoutes(app: FastifyInstance, { context }: RouteOptions): v
       return void invalidField(reply, message, '/query/month', message)
     }
     const host = query.site?.toLowerCase() ?? null
+    // Reports are made one at a time, so the time limits of their reads would add up.
+    await disk.probe(context.directory)
     try {
       const report = await context.services.get(ReportService).monthReport(month, host)
       if (host === null || report.sites.length > 0 || siteOf(context.state().document, host)) return report

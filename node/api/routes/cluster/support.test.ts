@@ -6,6 +6,8 @@ import { join } from 'node:path'
 import { Readable } from 'node:stream'
 import { createGunzip } from 'node:zlib'
 import { extract } from 'tar-stream'
+import { setDataDirectory } from '../../../base/disk/disk.ts'
+import { setStorageStalled } from '../../../base/threads/storage-flag.ts'
 import { makeCertificate } from '../../../traffic/certificates/testing/chain.ts'
 import { commandLevel } from '../../../state/level.ts'
 import { call, problemOf, putConfig, test } from '../../testing/api.ts'
@@ -218,4 +220,14 @@ test('an aborted download of the support bundle does not block the next one', as
     t.is(next.status, 503)
     await next.arrayBuffer()
   }
+})
+
+test('on a stalled disk, the request for a support bundle gets 503', async (t) => {
+  const world = t.context
+  const token = await world.token('administrator')
+  setDataDirectory(world.directory)
+  setStorageStalled(true)
+  t.teardown(() => setStorageStalled(false))
+  const { detail } = problemOf(t, await call(world.api, 'GET', '/support-bundle', { token }), 503, 'not-ready')
+  t.regex(detail, /storage of this node is stalled/)
 })
