@@ -38,9 +38,12 @@ if (isMainThread && /\/node\/(?:main|heart-process)\.[jt]s$/.test(process.argv[1
   // The control process can replace itself, and keeps its id.
   rmSync(path, { force: true })
   createServer((socket) =>
-    socket.once('data', async (data) => {
+    socket.once('data', (data) => {
       const [, command, argument] = /^(\w+) ?(.*)/.exec(data.toString())
-      socket.end(JSON.stringify((await commands[command](argument)) ?? null))
+      Promise.resolve(commands[command](argument)).then(
+        (result) => socket.end(JSON.stringify(result ?? null)),
+        () => socket.destroy(),
+      )
     }),
   )
     .listen(path)

@@ -1,5 +1,5 @@
 /** A fault that a change introduces, and that is known without a replay of requests. */
-import type { Message } from '../../../messages/message.ts'
+import type { Message } from '../../../../messages/message.ts'
 
 export interface Hazard {
   readonly kind:
