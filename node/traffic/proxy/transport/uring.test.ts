@@ -571,6 +571,7 @@ here('bug: an addon built from other sources is not loaded', async (t) => {
     'package.json',
     'messages',
     'node/base/bytes',
+    'node/base/disk',
     'node/base/native',
     'libc',
     'node/cli/bootstrap.cjs',
