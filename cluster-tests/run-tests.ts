@@ -24,6 +24,7 @@ import { bundlePrograms } from './runner/bundled-programs.ts'
 import { checks } from './runner/commands.ts'
 import { buildConsole, usesConsole } from './runner/console-build.ts'
 import { batchAsInTier } from './runner/fast-tier.ts'
+import { handleInterruptions, interruption } from './runner/interruption.ts'
 import { PassedShards } from './runner/passed-shards.ts'
 import { cacheFolder, root } from './runner/paths.ts'
 import { Report } from './runner/report.ts'
@@ -90,12 +91,14 @@ const freshSeed = (): number => randomInt(2, 2 ** 31)
 
 /** `onPassed` is called if the step has neither a failed nor a skipped test. */
 async function run(steps: readonly (readonly [step: Step, seed: number, onPassed?: () => void])[]): Promise<void> {
+  handleInterruptions(report)
   for (const [step] of steps) report.expect(sizeOf(step))
   for (const [step, seed, onPassed] of steps) {
     process.env['HAECHI_SEED'] = givenSeed ?? String(seed)
     if (step !== checks) console.log(`HAECHI_SEED=${process.env['HAECHI_SEED']}`)
     const before = report.failures + report.skips
     await runStep(step, report)
+    if (interruption.aborted) return
     if (report.failures + report.skips === before) onPassed?.()
   }
 }

@@ -4,6 +4,7 @@ import { once } from 'node:events'
 import { join } from 'node:path'
 import { cpuClock } from '../lab/cpu-clock.ts'
 import type { HostEvent } from './host.ts'
+import { interruption } from './interruption.ts'
 import { Leftovers } from './leftovers.ts'
 import { cacheFolder, root } from './paths.ts'
 import type { Report } from './report.ts'
@@ -37,7 +38,8 @@ export function hasNamespaces(): boolean {
 
 /** A file that ends its process fails, and the files after it run in a new process. */
 export async function runBatch(batch: Batch, report: Report): Promise<void> {
-  for (let files = batch.files; files.length > 0;) files = files.slice(await runHost({ ...batch, files }, report))
+  for (let files = batch.files; files.length > 0 && !interruption.aborted;)
+    files = files.slice(await runHost({ ...batch, files }, report))
 }
 
 /** Returns the number of files that it has dealt with. */
@@ -71,6 +73,8 @@ async function runHost({ files, transport, isIsolated, match = [], env }: Batch,
       ...(transport === undefined ? {} : { HAECHI_TRANSPORT: transport }),
     },
   })
+  const kill = (): boolean => host.kill('SIGKILL')
+  interruption.addEventListener('abort', kill)
   const closed = new Promise((resolve) => host.once('close', resolve))
   let finishedCount = 0
   let output = ''
@@ -85,7 +89,7 @@ async function runHost({ files, transport, isIsolated, match = [], env }: Batch,
   const restartTimer = (): void => {
     clearInterval(timer)
     const silentMs = cpuClock()
-    timer = setInterval(() => (hasTimedOut ||= silentMs() >= limitMs && host.kill('SIGKILL')), 15_000)
+    timer = setInterval(() => (hasTimedOut ||= silentMs() >= limitMs && kill()), 15_000)
   }
 
   for (const stream of [host.stdout!, host.stderr!]) {
@@ -129,6 +133,7 @@ async function runHost({ files, transport, isIsolated, match = [], env }: Batch,
   // Not 'close': a process that a test has left behind may hold the pipes open.
   const [[code, signal]] = await Promise.all([once(host, 'exit'), host.connected && once(host, 'disconnect')])
   clearInterval(timer)
+  interruption.removeEventListener('abort', kill)
   // After other failures the teardowns have run, and what is left is a log that the failure names.
   if (finishedCount < files.length || code !== 0 || hasTestTimedOut) {
     for (const error of await leftovers.remove()) report.fail(`the cleanup after ${nameOf(files[0]!)}`, error)

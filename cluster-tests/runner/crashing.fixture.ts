@@ -32,6 +32,12 @@ test('kills itself', async () => {
   process.kill(process.pid, 'SIGKILL')
 })
 
+test('interrupts the runner', async () => {
+  await makeEverything()
+  process.kill(process.ppid, 'SIGINT')
+  await delay(600_000)
+})
+
 test('times out', async (t) => {
   await makeEverything()
   t.timeout(1)

@@ -10,14 +10,17 @@ import { whyNoCpuQuota } from '../lab/cpu-quota.ts'
 import { processStat } from '../lab/processes.ts'
 import { scratchDirectory } from '../lab/program.ts'
 import { runBatch } from './batch.ts'
+import { handleInterruptions } from './interruption.ts'
 import { Report } from './report.ts'
 
 const noLoopDevice = existsSync('/dev/loop-control') ? '' : 'needs a loop device'
-const test = skipIf(ava, await whyNoHosts('mkfs.ext4', 'fsfreeze', 'losetup'), whyNoCpuQuota(), noLoopDevice)
+const test = skipIf(ava.serial, await whyNoHosts('mkfs.ext4', 'fsfreeze', 'losetup'), whyNoCpuQuota(), noLoopDevice)
 
-for (const [title, failure] of [
+// No batch runs after an interruption, so that case is the last one.
+for (const [title, ...expected] of [
   ['kills itself', /ended its process with SIGKILL/],
   ['times out', /Test timeout exceeded/],
+  ['interrupts the runner', /interrupted by SIGINT/, /ended its process with SIGKILL/],
 ] as const) {
   test(`a test that ${title} leaves nothing, and what others made stays`, async (t) => {
     const file = join(scratchDirectory(t), 'made.json')
@@ -27,10 +30,11 @@ for (const [title, failure] of [
     const failures: string[] = []
     const report = new Report({ skipsFail: false, isVerbose: false })
     report.fail = (...parts) => void failures.push(parts.join('\n'))
+    if (title === 'interrupts the runner') handleInterruptions(report)
     await runBatch({ files: ['cluster-tests/runner/crashing.fixture.ts'], match: [title], env: { MADE: file } }, report)
 
-    t.is(failures.length, 1, failures.join('\n'))
-    t.regex(failures[0]!, failure)
+    t.is(failures.length, expected.length, failures.join('\n'))
+    for (const [at, failure] of expected.entries()) t.regex(failures[at]!, failure)
     const { pid, image, paths } = JSON.parse(readFileSync(file, 'utf8')) as {
       pid: number
       image: string

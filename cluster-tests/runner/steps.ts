@@ -2,6 +2,7 @@
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { runBatch, type Batch } from './batch.ts'
+import { interruption } from './interruption.ts'
 import { root } from './paths.ts'
 import type { Report } from './report.ts'
 
@@ -35,6 +36,7 @@ export function sizeOf(step: Step): number {
 
 /** Runs a step and adds its results to the report. */
 export async function runStep(step: Step, report: Report): Promise<void> {
+  if (interruption.aborted) return
   if ('files' in step) return runBatch(step, report)
   if (step.needs !== undefined && step.needs !== '') {
     report.expect(-sizeOf(step))
@@ -57,7 +59,7 @@ export async function runStep(step: Step, report: Report): Promise<void> {
 
 async function runCommand({ name, argv }: CommandStep, report: Report): Promise<void> {
   const [command = '', ...args] = argv
-  const child = spawn(command, args, { cwd: root, stdio: ['ignore', 'pipe', 'pipe'] })
+  const child = spawn(command, args, { cwd: root, stdio: ['ignore', 'pipe', 'pipe'], signal: interruption })
   let output = ''
   for (const stream of [child.stdout, child.stderr]) stream.on('data', (data: Buffer) => (output += data.toString()))
   const [code] = await once(child, 'close').catch((error: Error) => [(output += error.message)])
