@@ -117,7 +117,7 @@ const line =
 const server = (port: number, transport: AlarmSyslog['transport'], host = '127.0.0.1') =>
   syslog({ host, port, transport, facility: 16 })
 
-test('syslog over UDP and TCP, one line each', async (t) => {
+test.serial('syslog over UDP and TCP, one line each', async (t) => {
   const [udp, tcp] = [await opened(t, udpReceiver()), await opened(t, tcpReceiver())]
   t.true((await server(udp.port, 'udp')([raised, cleared], sender, way)).ok)
   t.true((await server(tcp.port, 'tcp')([raised, cleared], sender, way)).ok)
@@ -198,7 +198,7 @@ test('nothing is sent in clear to a mail server that must use TLS', async (t) =>
   t.is(post.got.length, 1)
 })
 
-test('delivery to a silent mail server times out', async (t) => {
+test.serial('delivery to a silent mail server times out', async (t) => {
   const silent = await opened(t, tcpReceiver())
   const startedMs = performance.now()
   t.deepEqual(await mail({ ...mailbox, port: silent.port }, undefined)([raised], sender, { ...way, timeoutMs: 100 }), {
@@ -223,7 +223,7 @@ test('bug: an unparsable webhook URL does not crash the node', async (t) => {
   t.like(await plan!.deliver([raised], sender, way), { ok: false })
 })
 
-test('bug: a webhook that returns 200 but never ends its response counts as delivered', async (t) => {
+test.serial('bug: a webhook that returns 200 but never ends its response counts as delivered', async (t) => {
   const server = createServer((_request, response) => void response.writeHead(200).write('thanks'))
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve))
   t.teardown(() => server.closeAllConnections())
