@@ -79,7 +79,7 @@ const sumOver = (some: readonly Machine[], figure: (pid: number) => number): num
 /** Kills these machines and starts them again. @returns their CPU time until all nodes among them are ready */
 async function restart(some: readonly Machine[]): Promise<number> {
   await Promise.all(some.map((machine) => machine.kill()))
-  for (const machine of some) machine.start(checkout)
+  for (const machine of some) machine.launch(checkout)
   await Promise.all(some.filter(({ role }) => role === 'node').map(untilReady))
   return sumOver(some, cpuSeconds)
 }

@@ -91,7 +91,7 @@ export async function drillCluster(
       await lab.node(name).stop()
       const readLog = (): string => readFileSync(lab.logFile(name), 'utf8')
       const { length } = readLog()
-      lab.node(name).start(rebuild)
+      lab.node(name).launch(rebuild)
       // A witness has no API, and its peers report it as reachable for a moment after it has stopped.
       const follows = (): boolean => /follower in term \d+ of/.test(readLog().slice(length))
       await waitFor(`${name} following the leader`, follows, { timeoutMs: 90_000, everyMs: 200 })
@@ -114,7 +114,7 @@ export async function drillKeepalived(
   await lab.startBackends()
   await pair.start(0.3)
   const start = async (name: string): Promise<void> => {
-    pair.node(name).start()
+    pair.node(name).launch()
     await pair.waitHealthy()
   }
   const system: System = {

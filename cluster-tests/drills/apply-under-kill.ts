@@ -211,7 +211,7 @@ async function oneRun(options: ApplyUnderKillOptions, run: number): Promise<RunR
       timeoutMs: 20_000,
     })
     // Restart the holder while changes continue, so that it must catch up with a growing log.
-    holder.start()
+    holder.launch()
     await waitFor(
       `changes through ${holder.name} again`,
       async () => {

@@ -84,7 +84,7 @@ export async function compare(options: CompareOptions): Promise<readonly Compare
         await pair.end()
       }
     }
-    for (const node of lab.nodes()) node.start()
+    for (const node of lab.nodes()) node.launch()
     await measure('Haechi', lab, drill)
   }
   return [...reports].map(([system, drills]) => ({ system, drills })).toReversed()

@@ -167,7 +167,7 @@ async function one(lab: Lab, run: number): Promise<EcmpRun> {
     )
     await node.host.reset()
     await node.linkUp()
-    node.start()
+    node.launch()
     await untilWays(lab, 3)
     const returned = await watched(ended, dead)
 

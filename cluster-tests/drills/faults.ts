@@ -11,7 +11,7 @@ export interface DrillNode {
   readonly name: string
   readonly host: LabHost
   /** Does nothing if the service is already running. */
-  start(): void
+  launch(): void
   /** Ends the service as an operator does, and waits. */
   stop(): Promise<void>
   /** Sends SIGKILL to the process that manages the VIP, and to its descendants. */
@@ -63,7 +63,7 @@ export const kill: Fault<DrillNode> = {
     node.kill9Tree()
   },
   async end(node) {
-    node.start()
+    node.launch()
   },
 }
 
@@ -76,7 +76,7 @@ export const powerOff: Fault<DrillNode> = {
     // A reboot clears the kernel's network state.
     await node.host.reset()
     await node.host.linkUp()
-    node.start()
+    node.launch()
   },
 }
 
@@ -113,7 +113,7 @@ export const stop: Fault<DrillNode> = {
     await node.stop()
   },
   async end(node) {
-    node.start()
+    node.launch()
   },
 }
 
@@ -241,7 +241,7 @@ const fullDisk = whileWriting({
     filling.delete(node.name)
     freeDisk(node)
     // Restart the node, as its service manager would.
-    node.start()
+    node.launch()
   },
 })
 

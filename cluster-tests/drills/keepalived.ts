@@ -125,7 +125,7 @@ class KeepalivedNode implements DrillNode {
     writeFileSync(this.#file('proxy.yaml'), JSON.stringify({ haechi: 1, pools, listeners }))
   }
 
-  start(): void {
+  launch(): void {
     if (this.#process('proxy') === undefined) {
       // The proxy names itself in `Via` after its host, and namespaces of a lab have the machine's name.
       const command =
@@ -248,7 +248,7 @@ export class KeepalivedPair implements DrillSystem<DrillNode> {
     for (const [i, node] of this.#nodes.entries()) {
       await node.host.reset()
       node.configure(150 - 50 * i, advertSeconds, moreVips)
-      node.start()
+      node.launch()
     }
     await this.waitHealthy()
   }

@@ -132,7 +132,7 @@ async function measure(
   await endFault(fault, context)
   const mendedMs = monotonicMs()
   // Whatever ended by itself is started again, as its service manager would.
-  for (const node of lab.nodes()) node.start()
+  for (const node of lab.nodes()) node.launch()
   await delay(Math.max(0, faultMs + leastMs - monotonicMs()))
   const after = await lab.waitHealthy(60_000)
   const healthyMs = monotonicMs() - mendedMs

@@ -124,7 +124,7 @@ export async function repair(lab: Lab, system: DrillSystem<DrillNode> = lab): Pr
   for (const node of system.nodes()) {
     await node.host.heal()
     await node.host.linkUp()
-    node.start()
+    node.launch()
     node.thaw()
   }
   if (lab.plan.kind === 'datacenter') await endDatacenterFaults(lab)

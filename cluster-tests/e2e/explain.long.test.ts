@@ -81,7 +81,7 @@ onLab('a 403 by the WAF, a 429, a 401 and a 502 are explained after the holder h
   t.like(await other.get<WafEventsView>('/waf/events'), { events: [{ node: holder.name, path: '/waf' }] })
 
   await holder.linkUp()
-  holder.start()
+  await holder.start()
   await lab.waitHealthy(timeoutMs)
   const hasAll = async (): Promise<boolean> => {
     const { refusals } = await holder.get<RefusalsView>('/refusals?limit=1000')

@@ -191,7 +191,7 @@ onLab('a VIP without `interface` is served even if the nodes started before thei
   const nodes = ['node1', 'node2'].map((host) => lab.node(host))
   for (const host of ['node1', 'node2']) await ip(host, ['link set clients down', 'address flush dev clients'])
   await Promise.all(nodes.map((node) => node.stop()))
-  for (const node of nodes) node.start()
+  await Promise.all(nodes.map((node) => node.start()))
   await waitFor(
     'they say that there is no network',
     async () => /no interface of this node has a subnet/.test(JSON.stringify(await status())) || 'not yet',

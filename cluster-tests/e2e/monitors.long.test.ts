@@ -108,7 +108,7 @@ onLab('the standby finds a wrong certificate and a broken login while all member
     ({ last }) => last?.onHolder === true && last.state === 'passed',
   )
   t.true(alone.availability.downMs >= before.downMs)
-  holder.start()
+  await holder.start()
   await viewWhen(holder, 'the totals on the restarted node', ({ availability }) => availability.downMs >= before.downMs)
 
   await serve('shop', 'sign-in')

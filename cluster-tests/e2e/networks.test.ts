@@ -97,7 +97,7 @@ rootTest(
     t.like(await status(other), { leader: holder, term }, 'nobody was elected')
     // A node that restarts while that network is down finds its peers over the working one.
     await lab.node(other).stop()
-    lab.node(other).start()
+    await lab.node(other).start()
     t.truthy(lab.node(other).heartPid(), 'it runs again')
     await see(other, holder, 'eth1')
     t.like(await status(other), { leader: holder, term })

@@ -61,7 +61,7 @@ onLab('a month’s totals match the client’s within 1% through a power failure
   const reportOn = (node, query = ''): Promise<MonthReport> => node.get(`/report${query}`, { timeoutMs: 30_000 })
   const restart = async (node): Promise<void> => {
     await node.stop()
-    node.start()
+    await node.start()
     await lab.waitHealthy(timeoutMs, true)
   }
 
@@ -82,7 +82,7 @@ onLab('a month’s totals match the client’s within 1% through a power failure
   t.deepEqual(alone.missing, [first.name])
   t.true(alone.totals.requests >= 2800, 'the copy of the lost node’s figures counts')
   await first.linkUp()
-  first.start()
+  await first.start()
   await lab.waitHealthy(timeoutMs, true)
   for (const node of [second, first]) {
     await burst()
@@ -94,7 +94,7 @@ onLab('a month’s totals match the client’s within 1% through a power failure
   await burst()
   await Promise.all([first.stop(), second.stop()])
   const stoppedMs = Date.now()
-  for (const node of [first, second]) node.start()
+  await Promise.all([first, second].map((node) => node.start()))
   await lab.waitHealthy(timeoutMs, true)
   for (const node of [first, second]) {
     const report = await waitFor(
@@ -187,7 +187,7 @@ onLab('a stalled disk delays no request and no status, and loses neither figures
   await waitFor('saved figures', async () => (await unsavedBytes()) === 0, { timeoutMs })
   t.deepEqual(children(), pids, 'no data plane was restarted')
   await Promise.all(lab.cluster.serving().map((node) => node.stop()))
-  for (const name of ['node1', 'node2']) lab.node(name).start()
+  await Promise.all(['node1', 'node2'].map((name) => lab.node(name).start()))
   await lab.waitHealthy(timeoutMs, true)
   t.like(await totals(), { requests: before.requests + 505, serverErrors: before.serverErrors + 5 })
   t.is(await failed(), 5)

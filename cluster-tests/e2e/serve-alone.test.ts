@@ -70,7 +70,7 @@ rootTest('a pair serves through a clean stop of either node, and by the override
   }
   const [standby] = await stop('standby')
   await withOneHolder(t, lab, async () => {
-    standby.start()
+    await standby.start()
     await lab.waitHealthy(60_000)
   })
   const [stopped, anchor] = await stop('holder')
@@ -78,7 +78,7 @@ rootTest('a pair serves through a clean stop of either node, and by the override
 
   anchor.kill9Tree()
   await waitFor('it has ended', async () => anchor.heartPid() === undefined || 'running', patience)
-  anchor.start()
+  await anchor.start()
   t.is((await until(anchor, 'waits for a quorum', isWaiting)).revision, revision)
   const waiting = await quorum(anchor)
   t.regex(waiting, /has no quorum[^]*haechi quorum serve-alone/)
@@ -97,7 +97,7 @@ rootTest('a pair serves through a clean stop of either node, and by the override
   anchor.signalChild('SIGKILL')
   await until(anchor, 'serves again', (now) => anchor.childPid() !== child && holds(now))
   await withOneHolder(t, lab, async () => {
-    stopped.start()
+    await stopped.start()
     await until(anchor, 'the override ends', (now) => now.quorum && now.serveAlone?.state === 'ended')
     await lab.waitHealthy(60_000)
   })
@@ -120,7 +120,7 @@ rootTest(
     await until(node1, 'has no quorum', isWaiting)
     t.like(await serveAlone(node1), { status: 200 })
     await withOneHolder(t, lab, async () => {
-      for (const node of [node2, witness]) node.start()
+      await Promise.all([node2, witness].map((node) => node.start()))
       await until(node1, 'the override ends', (now) => now.quorum && now.serveAlone?.state === 'ended')
       await lab.waitHealthy(60_000)
     })
@@ -133,7 +133,7 @@ rootTest(
     const input = `table inet cut {\n chain in { type filter hook input priority 0; ${drops} }\n}\n`
     t.like(await node1.host.exec(['nft', '-f', '-'], { env: serviceEnvironment(), input }), { code: 0 })
     await withOneHolder(t, lab, async () => {
-      for (const node of [node2, witness]) node.start()
+      await Promise.all([node2, witness].map((node) => node.start()))
       const isTaken = ({ leader, vips }: ClusterOverview): boolean =>
         leader === node2.name && vips.length > 0 && vips.every(({ error }) => error !== '')
       t.true(holdsNone(await until(node2, 'finds the VIPs taken', isTaken)))

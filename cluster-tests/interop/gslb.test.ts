@@ -75,8 +75,7 @@ async function startSite(site: Site): Promise<void> {
   const { address } = node.host
   const addresses = ['--address', `${address}:${ports.consensus}`, '--api', `${address}:${ports.api}`]
   await run(node.host, ...node.command('init', '--dir', node.directory, '--name', node.name, ...addresses))
-  node.start()
-  await waitFor(`the API of ${site.name}`, () => node.get<object>('/config'), patience)
+  await node.start()
   await lab.cluster.apply(documentOf(site), node)
 }
 

@@ -57,7 +57,7 @@ async function startClusterWithProbe(lab: Lab): Promise<void> {
   const probe = JSON.stringify(join(import.meta.dirname, '../load/large-site/stall-probe.cjs'))
   for (const node of lab.cluster.serving()) {
     await node.stop()
-    node.start({
+    await node.start({
       // The runner's options select its bundle. Without it, both nodes would compile the whole product first.
       NODE_OPTIONS: `${process.env['NODE_OPTIONS'] ?? ''} --require ${probe}`,
       STALL_PROBE_DIRECTORY: lab.directory,

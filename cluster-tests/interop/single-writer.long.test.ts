@@ -142,7 +142,7 @@ skipIf(test, impossible)('no two servers take writes at once, through failures o
   holder.kill9Tree()
   await writesReach(b, 'after a failover', [standby])
   await routeGives(200)
-  holder.start()
+  await holder.start()
   ;[holder, standby] = await roles()
   await writesReach(b, 'after the node has restarted')
 
@@ -226,7 +226,7 @@ skipIf(test, impossible)('no two servers take writes at once, through failures o
   )
   await writesReach(c, 'while a node is down', [holder])
   for (const node of [holder, witness]) node.kill9Tree()
-  standby.start()
+  await standby.start()
   await until(
     'the node serves alone',
     async () => (await standby.api('POST', '/quorum/serve-alone', { poweredOff: true })).status === 200,
@@ -237,7 +237,7 @@ skipIf(test, impossible)('no two servers take writes at once, through failures o
   t.like(await viewOf(standby), { member: null, state: 'no-quorum' })
   t.is((await standby.api('PUT', '/pools/renamed/active-member', { member: c })).status, 200)
   await writesReach(c, 'after the operator has named the member', [standby])
-  for (const node of [holder, witness]) node.start()
+  await Promise.all([holder, witness].map((node) => node.start()))
   ;[holder, standby] = await roles()
   await until('the choice is audited', async () =>
     JSON.stringify(await holder.get('/audit')).includes('named as active'),

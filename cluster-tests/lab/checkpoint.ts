@@ -27,6 +27,6 @@ export async function checkpoint(lab: Lab): Promise<(env?: NodeJS.ProcessEnv) =>
     await killCluster(lab)
     copyData(saved, data)
     await Promise.all(lab.nodes().map(({ host }) => host.reset()))
-    for (const node of lab.nodes()) node.start(env)
+    for (const node of lab.nodes()) node.launch(env)
   }
 }

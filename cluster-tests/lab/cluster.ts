@@ -5,7 +5,7 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import type { ClusterOverview, ConfigView, JoinToken, NodeReport } from '../../node/api/contract/types.ts'
-import { apiRequest, type ApiAnswer, type ApiRequestOptions } from './api.ts'
+import { apiRequest, isApiReady, type ApiAnswer, type ApiRequestOptions } from './api.ts'
 import { datacenterDocument } from './datacenter.ts'
 import { hardwareEnvironment } from './hardware.ts'
 import type { Lab, LabHost } from './lab.ts'
@@ -89,11 +89,14 @@ export class LabNode {
     return [this.checkout?.node ?? process.execPath, join(this.checkout?.directory ?? '', this.program), ...args]
   }
 
-  /**
-   * Runs `haechi start` unless it is running. It does not wait, because drills measure what follows; `waitHealthy` does.
-   * `env`: extra variables.
-   */
-  start(env: NodeJS.ProcessEnv = {}): void {
+  /** Runs `haechi start` unless it is running, and waits for a node's API. `env`: extra variables. */
+  async start(env: NodeJS.ProcessEnv = {}): Promise<void> {
+    this.launch(env)
+    if (!this.witness) await waitForStart(`the API of ${this.name}`, startOf(this), () => isApiReady(this.socketPath))
+  }
+
+  /** As `start`, but returns at once, for callers that measure or disturb the start. */
+  launch(env: NodeJS.ProcessEnv = {}): void {
     if (this.heartPid() !== undefined) return
     this.isStarting = true
     const hardware = hardwareEnvironment(this.#lab, this.name)
@@ -264,9 +267,9 @@ export class Cluster {
   async form(timeoutMs = 30_000): Promise<void> {
     const first = this.node('node1')
     if (!existsSync(join(first.directory, 'identity.json'))) await this.#init(first)
-    first.start()
+    first.launch()
     for (const node of this.nodes()) {
-      if (node === first || existsSync(join(node.directory, 'identity.json'))) node.start()
+      if (node === first || existsSync(join(node.directory, 'identity.json'))) node.launch()
     }
     await this.#answering(first, timeoutMs)
     for (const node of this.nodes()) {
@@ -326,7 +329,7 @@ export class Cluster {
       role,
       ...addresses(node),
     )
-    node.start()
+    node.launch()
     await waitForStart(
       `${node.name} a voter`,
       startOf(node),

@@ -59,7 +59,7 @@ export class Site {
     await lab.cluster.apply(emptyDocument, lab.node('node1'))
     await this.#waitReady(3)
     await this.#save('witness')
-    for (const node of lab.cluster.serving()) node.start()
+    for (const node of lab.cluster.serving()) node.launch()
     await lab.cluster.expel(lab.node('node1'), lab.node('witness'), startTimeoutMs)
     await this.#waitReady(2)
     await this.#save('pair')
@@ -80,7 +80,7 @@ export class Site {
       [],
     )
     const members = layout.quorum === 'pair' ? lab.cluster.serving() : lab.nodes()
-    for (const node of members) node.start()
+    for (const node of members) node.launch()
     await this.#waitReady(members.length)
     const node = lab.node('node1')
     const leads = async (): Promise<true | string> => {

@@ -127,7 +127,7 @@ export class Site {
   }
 
   #start(node: LabNode): void {
-    if (!this.#isClosed) node.start({ HAECHI_RESTARTS: '1' })
+    if (!this.#isClosed) node.launch({ HAECHI_RESTARTS: '1' })
   }
 
   #savedDisk(image: string, node: LabNode): string {

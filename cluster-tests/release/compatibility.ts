@@ -350,8 +350,8 @@ async function startCluster(checkout: Checkout): Promise<void> {
   for (const machine of machines) {
     rmSync(machine.directory, { recursive: true })
     cpSync(join(scratch, 'written', machine.id), machine.directory, { recursive: true })
-    machine.start(checkout)
   }
+  await Promise.all(machines.map((machine) => machine.start(checkout)))
   for (const node of machines.slice(0, 2)) await ready(node, 3)
 }
 
@@ -414,7 +414,7 @@ async function assertConverted(t: ExecutionContext): Promise<void> {
   await until('the upgrade to be finished', () => first.call('POST', '/upgrade/finish', {}))
   await takeSnapshots(nodes)
   await Promise.all(nodes.map((node) => node.stop()))
-  for (const node of nodes) node.start(currentCheckout)
+  await Promise.all(nodes.map((node) => node.start(currentCheckout)))
   for (const node of nodes) {
     await ready(node, 3)
     t.like(await node.call('GET', '/upgrade'), { state: 'current', level: commandLevel })
@@ -470,7 +470,7 @@ async function assertMixedCluster(t: ExecutionContext): Promise<Stored> {
   if (isNewestRelease) await takeSnapshots([first])
   for (const [name, checkout] of Object.entries({ downgraded: release, 'upgraded-again': currentCheckout })) {
     await first.stop()
-    first.start(checkout)
+    await first.start(checkout)
     await ready(first, 3)
     await assertReplicates(t, name, first, [first, second])
     if (isNewestRelease && checkout === release) await assertStored(t, first)
@@ -492,7 +492,7 @@ function upgradesNodeByNode(t: ExecutionContext): Promise<void> {
       await assertSessions(t)
       await features?.assertUsable(t, running[0]!)
 
-      machine.start(currentCheckout)
+      await machine.start(currentCheckout)
       for (const node of nodes) await ready(node, 3)
       for (const writer of nodes) await assertReplicates(t, `${machine.id}-upgraded-via-${writer.id}`, writer, nodes)
       await assertSessions(t)

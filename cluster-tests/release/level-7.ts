@@ -164,7 +164,7 @@ export class Level7Data implements FeatureData {
     const address = `${loopbackAddress()}:${await freePort()}`
     await witness.stop()
     await witness.cli(release, 'node', 'set-address', '--offline', '--address', address)
-    witness.start(release)
+    await witness.start(release)
     await takeSnapshots([first, second])
     await writeHistory(second, 'between-snapshots', this.#kubernetes)
     await until('the new address of the witness', async () => (await addressesOf(first)).includes(address))

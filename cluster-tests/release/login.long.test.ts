@@ -60,7 +60,7 @@ skipIf(test.serial, unavailableReason(commit) ?? '')(
     await logInAndCheckAll()
     for (const node of [first, second]) {
       await node.stop()
-      node.start(currentCheckout)
+      await node.start(currentCheckout)
       await logInAndCheckAll()
     }
     t.deepEqual(provider.refreshes, [])

@@ -59,7 +59,12 @@ export class Machine {
       const { token } = await existing.call<{ token: string }>('POST', '/nodes/tokens', { role: this.role })
       await this.cli(checkout, 'node', 'join', token, '--role', this.role, ...identity)
     }
-    this.start(checkout)
+    await this.start(checkout)
+  }
+
+  /** Starts its processes, and waits for a node's API. */
+  async start(checkout: Checkout): Promise<void> {
+    this.launch(checkout)
     await this.#waitForApi()
   }
 
@@ -78,8 +83,8 @@ export class Machine {
       .stdout
   }
 
-  /** Returns at once, so that a test can watch an upgrade. The next `call` waits for the API. */
-  start(checkout: Checkout): void {
+  /** As `start`, but returns at once, for callers that measure or disturb the start. The next `call` waits. */
+  launch(checkout: Checkout): void {
     this.#isStarting = this.role === 'node'
     const options = { node: checkout.node, program: programOf(checkout), env: this.#environment() }
     this.#process = new NodeProcess(this.directory, (text) => (this.log = (this.log + text).slice(-4000)), options)

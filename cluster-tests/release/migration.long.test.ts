@@ -59,9 +59,9 @@ releaseTest(`kills during the migration from b4c5c4df lose no revision ${unavail
     const killAfter = async (ms) => {
       await sleep(ms)
       await node.kill()
-      node.start(currentCheckout)
+      node.launch(currentCheckout)
     }
-    node.start(currentCheckout)
+    node.launch(currentCheckout)
     await killAfter(4000 * random())
     confirmed.set(await change(1000), 1000)
     await node.call('POST', '/upgrade/finish')

@@ -66,7 +66,7 @@ async function upgrade(t: ExecutionContext, commit: string, hasDistantClients = 
           await node.stop()
           lastStop.toMs = monotonicMs()
           node.checkout = currentCheckout
-          node.start()
+          node.launch()
           // For a moment, its peers still count it as reachable because of its earlier process.
           await waitFor(
             `${node.name} with this version`,

@@ -32,7 +32,7 @@ interface Kind {
 }
 
 const nothing = async (): Promise<void> => {}
-const restart = async ({ target }: Injection): Promise<void> => target.start()
+const restart = async ({ target }: Injection): Promise<void> => target.launch()
 const healTable = ({ lab, table }: Injection): Promise<void> => lab.heal(table)
 
 const losing = (losses: (injection: Injection) => LinkLoss[]): Kind => ({
@@ -89,7 +89,7 @@ const kinds: Readonly<Record<FaultKind, Kind>> = {
     mend: async ({ target }) => {
       await target.host.reset()
       await target.linkUp()
-      target.start()
+      target.launch()
     },
   },
   'freeze-heart': frozen(
@@ -162,6 +162,6 @@ export async function mendAll(lab: Lab): Promise<void> {
     freeDisk(node)
     if (node.heartPid() !== undefined) node.thaw()
     await node.linkUp()
-    node.start()
+    node.launch()
   }
 }

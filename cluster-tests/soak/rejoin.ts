@@ -70,7 +70,7 @@ async function fill(lab: Lab, node: LabNode, sessions: number, log: (line: strin
   if (result.code !== 0) throw new Error(`the table could not be filled: ${result.stderr.trim().slice(-1000)}`)
   const { entries, batches, ms } = JSON.parse(result.stdout) as { entries: number; batches: number; ms: number }
   log(`${entries} sessions in ${batches} batches, ${ms} ms (${Math.round(entries / (ms / 1000))} a second)`)
-  node.start()
+  node.launch()
   await calm(lab, 120_000)
   return ms
 }
@@ -94,7 +94,7 @@ async function comeBack(node: LabNode, through: LabNode): Promise<{ commandsMs: 
     '--api',
     `${node.host.address}:${ports.api}`,
   )
-  node.start()
+  node.launch()
   const commandsMs = Math.round(monotonicMs() - startMs)
   await waitFor(
     `${node.name} a voter`,

@@ -207,7 +207,7 @@ class Torture {
       ),
     )
     this.#endedByThemselves(injected.map(({ injected: one }) => one))
-    for (const node of this.#lab.nodes()) node.start()
+    for (const node of this.#lab.nodes()) node.launch()
     const mendedMs = monotonicMs()
     if ((await this.#calm(`the cluster did not recover from round ${round.number}`)) !== undefined)
       report.calm_after_ms = Math.round(monotonicMs() - mendedMs)

@@ -41,8 +41,8 @@ class Appliance extends Machine {
     await this.create(currentCheckout, existing)
   }
 
-  override start(): void {
-    super.start(currentCheckout)
+  override launch(): void {
+    super.launch(currentCheckout)
     if (this.role === 'node') return
     const main = join(import.meta.dirname, '../../../appliance-image/witness/main.ts')
     const env = { ...process.env, HAECHI_AGENT: this.agentSocket }

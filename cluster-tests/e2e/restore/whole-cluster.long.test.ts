@@ -209,12 +209,12 @@ test('a restored cluster gives the same responses, also after a failover and a r
   await untilVoters(survivor, 2)
   await site.edge.assertUsable(t, survivor)
   t.false(await isServed(site, bannedClient))
-  failed.start()
+  await failed.start(currentCheckout)
   await untilVoters(first, 3)
   await assertSame(first, 'after a failover')
 
   await Promise.all(fresh.map((machine) => machine.kill()))
-  for (const machine of fresh) machine.start()
+  await Promise.all(fresh.map((machine) => machine.start(currentCheckout)))
   for (const node of [first, second]) await untilVoters(node, 3)
   await assertSame(first, 'after a restart')
   // The renewal must use the restored ACME accounts.

@@ -71,7 +71,7 @@ export class Stage {
   async upgrade(): Promise<void> {
     this.visitors.close()
     await this.#node.stop()
-    this.#node.start(currentCheckout)
+    await this.#node.start(currentCheckout)
     await this.#node.call('POST', '/upgrade/finish')
     this.revision = (await this.get<ConfigView>('/config')).revision
   }

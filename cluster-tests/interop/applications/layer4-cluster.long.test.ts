@@ -243,7 +243,7 @@ step('after the holder is killed, RDP users and forwarded connections keep their
 
 step('traffic is undisturbed while the killed node rejoins', async (t) => {
   t.timeout(120_000)
-  for (const node of lab.cluster.serving()) node.start()
+  for (const node of lab.cluster.serving()) node.launch()
   // The later steps need only the started node.
   isIntact = true
   await checkTraffic(t, original)
