@@ -67,6 +67,11 @@ export class EngineQueue {
     return this.#open.size > 0 || [...this.#links.values()].some((link) => link.entries.length > 0)
   }
 
+  /** It has neither a request nor a connection. */
+  get isClosed(): boolean {
+    return this.#open.size === 0 && this.#links.size === 0
+  }
+
   /** @param state undefined: the rule set is no longer used */
   update(state: RuleSetState | undefined): void {
     this.#state = state ?? { engines: [], phase: 'failed' }

@@ -6,7 +6,7 @@ import type { Head } from '../../../traffic/proxy/http/message/head.ts'
 import { MemberProtocol } from '../../../traffic/proxy/route/member-protocol.ts'
 import type { ErrorCode } from '../../../traffic/proxy/shared/error-codes.ts'
 import type { BodyBudget } from '../../../traffic/proxy/filters/core/body-budget.ts'
-import type { EngineQueue, Inspection } from './engine-queue.ts'
+import type { Inspection } from './engine-queue.ts'
 import { BodyExclusions } from './body-exclusions.ts'
 import { grpcEncodingOf, type GrpcEncoding } from './grpc-call.ts'
 import { decodeRequest, type Failure, type Finding, type Policy, type WorkerEvent } from './protocol.ts'
@@ -38,7 +38,7 @@ export class Guard {
   readonly #place: { readonly listener: string; readonly route: string }
   readonly #servesGrpc: boolean
   readonly #worker: WorkerState
-  readonly #queue: EngineQueue
+  readonly #ruleSet: string
   readonly #ownExclusions: Policy['exclusions'] | undefined
   /** They are built for the first request with a body. */
   #bodyExclusions: BodyExclusions | undefined
@@ -58,7 +58,8 @@ export class Guard {
     const hasKnownPools = route?.poolMap === undefined && !reroutes
     this.#servesGrpc = hasKnownPools && pools.every((pool) => pool.plan.protocol !== MemberProtocol.http1)
     this.#worker = WorkerState.of(runtime)
-    this.#queue = this.#worker.queueOf(settings.ruleSet ?? '')
+    this.#ruleSet = settings.ruleSet ?? ''
+    this.#worker.connect(this.#ruleSet)
     this.bodies = this.#worker.bodies[settings.mode]
   }
 
@@ -93,11 +94,11 @@ export class Guard {
 
   /** @returns why the request cannot be inspected */
   submit(inspection: Inspection): Failure | undefined {
-    return this.#worker.submit(this.#queue, inspection)
+    return this.#worker.submit(this.#ruleSet, inspection)
   }
 
   cancel(inspection: Inspection): void {
-    this.#queue.remove(inspection)
+    this.#worker.cancel(this.#ruleSet, inspection)
   }
 
   /** Reports the outcome of `block` mode. @returns the error for the request; empty: it passes */

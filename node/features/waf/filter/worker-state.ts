@@ -36,11 +36,29 @@ export class WorkerState {
     this.bodies = { block: new BodyBudget(maxBytes), detect: new BodyBudget(maxBytes) }
     channel.onState = () => {
       for (const [name, queue] of this.#queues) queue.update(channel.state?.ruleSets.get(name))
+      this.#dropUnusedQueues()
     }
   }
 
-  /** @param ruleSet empty: the installed one */
-  queueOf(ruleSet: string): EngineQueue {
+  /** The number of rule sets that have a queue. */
+  get queueCount(): number {
+    return this.#queues.size
+  }
+
+  /**
+   * Connects to the engines before the first request needs them.
+   * @param ruleSet empty: the installed one
+   */
+  connect(ruleSet: string): void {
+    this.#queueOf(ruleSet)
+  }
+
+  #dropUnusedQueues(): void {
+    for (const [name, queue] of this.#queues)
+      if (this.#channel.state?.ruleSets.has(name) !== true && queue.isClosed) this.#queues.delete(name)
+  }
+
+  #queueOf(ruleSet: string): EngineQueue {
     let queue = this.#queues.get(ruleSet)
     if (queue === undefined) {
       this.#queues.set(ruleSet, (queue = new EngineQueue((path) => this.#channel.post({ type: 'stuck', path }))))
@@ -50,10 +68,14 @@ export class WorkerState {
   }
 
   /** @returns why the request cannot be inspected */
-  submit(queue: EngineQueue, inspection: Inspection): Failure | undefined {
+  submit(ruleSet: string, inspection: Inspection): Failure | undefined {
     const limits = this.#channel.state
     this.#keepTicking()
-    return limits === undefined ? 'unavailable' : queue.add(inspection, limits)
+    return limits === undefined ? 'unavailable' : this.#queueOf(ruleSet).add(inspection, limits)
+  }
+
+  cancel(ruleSet: string, inspection: Inspection): void {
+    this.#queues.get(ruleSet)?.remove(inspection)
   }
 
   count(listener: string, result: Result): void {
@@ -85,6 +107,7 @@ export class WorkerState {
   #tick(): void {
     for (const [ruleSet, queue] of this.#queues)
       if (queue.sweep(performance.now())) this.#channel.post({ type: 'slow', ruleSet })
+    this.#dropUnusedQueues()
     for (const [type, { reports }] of this.#batches) this.#channel.post({ type, reports })
     this.#batches.clear()
     if (this.#counts.size > 0) {
