@@ -1,5 +1,5 @@
 /**
- * `npm run load -- plateau [--rounds 300] [--no-history] [--snapshots DIRECTORY] [--program FILE]` fills the bounded
+ * `npm run load -- plateau [--rounds 1200] [--no-history] [--snapshots DIRECTORY] [--program FILE]` fills the bounded
  * stores of a node, does as much work again, and fails if either process has then grown by more than 3 %. A round is a
  * change, a replaced certificate and some traffic. Needs root and ModSecurity.
  *
@@ -22,13 +22,13 @@ import { LoopbackCluster } from '../e2e/loopback-cluster.ts'
 import { cli } from '../e2e/node-process.ts'
 import { hostName, memberAddress, memberPort, sitePort, siteVip } from './large-site/site.ts'
 import { fillHistory } from './plateau/history.ts'
-import { certificateCount, certificateName, documentOf, sitesOf } from './plateau/sites.ts'
+import { certificateCount, certificateName, documentOf, hasWaf, hostOf, sitesOf } from './plateau/sites.ts'
 import { finish, folder, say } from './proxy.ts'
 
 const { values } = parseArgs({
   allowNegative: true,
   options: {
-    rounds: { type: 'string', default: '300' },
+    rounds: { type: 'string', default: '1200' },
     history: { type: 'boolean', default: true },
     snapshots: { type: 'string' },
     program: { type: 'string', default: cli },
@@ -44,6 +44,8 @@ if (!values.isolated) {
 execFileSync('ip', ['link', 'set', 'lo', 'up'])
 
 const maxGrowthPercent = 3
+/** The stores of 1,000 entries are full after this share of the default rounds, and the measurement begins. */
+const fillingShare = 5 / 6
 const mebibyte = 1024 * 1024
 const until = untilWith({ everyMs: 50, retriesErrors: true })
 const cluster = new LoopbackCluster('127.0.0.1', ['node1'], {
@@ -86,9 +88,9 @@ async function replaceCertificate(index: number): Promise<void> {
 }
 
 /** @returns the status, or 0 if the connection failed */
-function request(agent: Agent, site: number, path: string, host = hostName(site)): Promise<number> {
+function request(agent: Agent, site: number, path: string, host = hostOf(site)): Promise<number> {
   const headers = { host, 'x-user': randomUUID(), 'accept-encoding': 'gzip' }
-  const options = { host: siteVip, port: sitePort, servername: hostName(site), path, headers, agent }
+  const options = { host: siteVip, port: sitePort, servername: hostOf(site), path, headers, agent }
   return new Promise((done) => {
     get({ ...options, signal: AbortSignal.timeout(30_000) }, (response) => {
       response.resume().on('close', () => done(response.statusCode!))
@@ -96,7 +98,7 @@ function request(agent: Agent, site: number, path: string, host = hostName(site)
   })
 }
 
-/** New URLs and users fill the cache and the session table, and the failures fill the failed-request records. */
+/** New URLs and users fill the cache and the session table, and the failures fill the failed-request records and WAF events. */
 async function visit(site: number, round: number): Promise<void> {
   const localAddress = `127.2.${round % 250}.${1 + (site % 250)}`
   const agent = new Agent({ keepAlive: true, secureContext, localAddress })
@@ -104,6 +106,7 @@ async function visit(site: number, round: number): Promise<void> {
   for (let left = 4; left > 0; left--) count(await request(agent, site, `/${randomUUID()}`))
   for (let left = 8; left > 0; left--) count(await request(agent, site, '/', `${randomUUID()}.test`))
   if ((site + round) % 20 === 0) count(await request(agent, site, '/broken'))
+  for (let left = hasWaf(site) ? 3 : 0; left > 0; left--) count(await request(agent, site, '/?file=../../etc/passwd'))
   agent.destroy()
 }
 
@@ -113,7 +116,7 @@ async function work(round: number): Promise<void> {
   const sites = sitesOf(round).filter(({ number }) => (number + round) % 2 === 0)
   await Promise.all(sites.map(({ number }) => visit(number, round)))
   if (round % 5 === 0) await Promise.all(['/status', '/metrics'].map((path) => api('GET', path)))
-  if (round % 10 === 0) await api('POST', '/cache/purge', { tags: [randomUUID()] })
+  await api('POST', '/cache/purge', { tags: [randomUUID()] })
   if (round % 20 === 0) brokenMember = memberAddress((round / 20) % 10, 0)
 }
 
@@ -130,7 +133,7 @@ async function measure(pids: Readonly<Record<string, number>>): Promise<[string,
   return figures
 }
 
-/** @returns the median of each figure over the second half of its rounds, in MiB */
+/** @returns the median of each figure over its last rounds, in MiB */
 async function runHalf(half: number, pids: Readonly<Record<string, number>>): Promise<Map<string, number>> {
   const samples: [string, number][] = []
   for (let round = 0; round < rounds; round++) {
@@ -139,8 +142,8 @@ async function runHalf(half: number, pids: Readonly<Record<string, number>>): Pr
     if ([0.1, 0.3].some((share) => round === Math.floor(share * rounds)))
       await probe(pids['data plane']!, 'end proxy-1')
     const figures = await measure(pids)
-    if (round >= rounds / 2) samples.push(...figures)
-    if (round % 20 === 19)
+    if (round >= rounds * fillingShare) samples.push(...figures)
+    if (round % 50 === 49)
       say(`round ${half * rounds + round + 1}: ${figures.map(([, bytes]) => (bytes / mebibyte).toFixed(0)).join(' ')}`)
   }
   if (values.snapshots !== undefined) {

@@ -4,6 +4,10 @@ import { hostName, memberAddress, memberPort, sitePort, siteVip } from '../large
 const steadySites = 10
 /** A temporary site exists for this many rounds, and is renamed halfway. */
 const lifeRounds = 4
+/** The history of a removed site stays for a day, so it stops growing only if host names repeat. */
+const hostCount = 1000
+export const hostOf = (site: number): string => hostName(site < steadySites ? site : steadySites + (site % hostCount))
+export const hasWaf = (site: number): boolean => site % 7 === 1
 export const certificateCount = 10
 export const certificateName = (index: number): string => `certificate-${index % certificateCount}`
 
@@ -32,13 +36,13 @@ const poolOf = ({ number, name }: Site): object => ({
 
 const routeOf = ({ number, name }: Site): object => ({
   name,
-  hosts: [hostName(number)],
+  hosts: [hostOf(number)],
   pool: name,
   rateLimit: { requests: 10_000, per: '1s' },
   headers: { setRequest: [{ name: 'X-Site', value: name }] },
   ...(number % 2 === 0 && { cache: {} }),
   ...(number % 5 < 2 && { compression: {} }),
-  ...(number % 7 === 1 && { waf: {} }),
+  ...(hasWaf(number) && { waf: {} }),
   ...(number % 4 === 3 && { scripts: ['mark'] }),
 })
 
