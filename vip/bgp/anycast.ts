@@ -108,9 +108,9 @@ function bits(address: string): number {
 /** Raises the kernel's ARP sysctls to the minimums in `arpSettings`. Returns an error, or empty. */
 function restrictArp(): Reason {
   for (const [name, least] of arpSettings) {
-    const file = `/proc/sys/net/ipv4/conf/all/${name}`
     try {
-      if (Number(readFileSync(file, 'utf8')) < least) writeFileSync(file, String(least))
+      const value = Number(readFileSync(`/proc/sys/net/ipv4/conf/all/${name}`, 'utf8'))
+      if (value < least) writeFileSync(`/proc/sys/net/ipv4/conf/all/${name}`, String(least))
     } catch {
       return nodeMessages.arpSettingFailed({ setting: `net.ipv4.conf.all.${name}`, value: least })
     }

@@ -39,7 +39,7 @@ export function protocolName(index: number): string {
   return `router_${index + 1}`
 }
 
-/** Returns the text of bird.conf. @throws Error for an invalid value, which is a bug in the caller. */
+/** Returns BIRD's configuration. @throws Error for an invalid value, which is a bug in the caller. */
 export function birdConfig(plan: BirdPlan): string {
   const { bfd, neighbors, addresses } = plan
   const of = (family: 4 | 6): string[] => addresses.map(address).filter((text) => text.includes(':') === (family === 6))

@@ -1,12 +1,22 @@
 /** A BIRD of its own on a real host, with a router beside it. Needs root. */
 import type { ChildProcessByStdio } from 'node:child_process'
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, readlinkSync, rmSync, writeFileSync } from 'node:fs'
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  readlinkSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import type { Readable, Writable } from 'node:stream'
 import { fileURLToPath } from 'node:url'
 import anyTest, { type TestFn } from 'ava'
+import { testDisk } from '../testing/disk.ts'
 import { Hosts, until, whyNoHosts } from '../testing/hosts.ts'
 import type { BirdPlan } from './bird-config.ts'
 import { Bird, type BirdStatus } from './bird.ts'
@@ -159,6 +169,54 @@ onHosts('BIRD and its route end at once when the announcing process dies', async
   t.pass()
 })
 
+onHosts('bug: on a stalled disk, BIRD keeps its route and can withdraw it', async (t) => {
+  router(t)
+  const node = announcer(t)
+  await node.ask(JSON.stringify(plan))
+  await until('the route', () => hasRoute(t))
+  const before = birds(t)
+  await node.ask('stall')
+  t.deepEqual(readdirSync(join(t.context.folder, 'node')), ['bird.ctl'], 'the configuration is not on the disk')
+  t.like(await node.ask(JSON.stringify({ ...plan, med: 5 })), { state: 'running', error: '' })
+  t.true(await hasRoute(t))
+  await node.ask(JSON.stringify({ ...plan, addresses: [] }))
+  await until('no route', async () => !(await hasRoute(t)), 1000)
+  await node.ask(JSON.stringify(plan))
+  await until('the route again', () => hasRoute(t))
+  t.deepEqual(birds(t), before)
+})
+
+onHosts('a start that waits for a stalled disk starts one BIRD, with the newest plan', async (t) => {
+  router(t)
+  const node = announcer(t)
+  await node.ask('stall')
+  const lines = [JSON.stringify({ ...plan, addresses: [] }), 'stop', JSON.stringify(plan)]
+  for (const { state } of await Promise.all(lines.map((line) => node.ask(line)))) t.is(state, 'starting')
+  t.deepEqual(birds(t), [])
+  await node.ask('resume')
+  await until('the route', () => hasRoute(t))
+  t.is(birds(t).length, 1)
+})
+
+for (const end of ['stop', 'abandon'] as const)
+  test(`a start that waits for a stalled disk starts nothing after ${end}`, async (t) => {
+    const folder = mkdtempSync(join(tmpdir(), 'haechi-bgp-'))
+    t.teardown(() => rmSync(folder, { recursive: true, force: true }))
+    for (const program of ['bird', 'setpriv']) writeFileSync(join(folder, program), '', { mode: 0o755 })
+    const disk = testDisk()
+    const directory = join(folder, 'own')
+    const prepareProgram = async () => ({ spawn: (): never => t.fail('BIRD was started') })
+    const bird = new Bird({ directory, disk: { ...disk, prepareProgram }, log: () => undefined, path: [folder] })
+    disk.stall()
+    const started = bird.configure(plan)
+    const ended = bird[end]()
+    disk.resume()
+    await Promise.all([started, ended])
+    t.is(bird.status().state, 'off')
+    await bird.stop()
+    t.false(existsSync(directory))
+  })
+
 onHosts('an unnumbered session carries IPv4 and IPv6 routes over link-local addresses', async (t) => {
   const { hosts, folder } = t.context
   const addressOf = (host: 'a' | 'client') =>
@@ -208,7 +266,7 @@ test('bug: router passwords are deleted from the disk when BGP is no longer conf
   // Files that a killed process has left.
   mkdirSync(join(folder, 'bird'))
   writeFileSync(join(folder, 'bird', 'bird.conf'), 'password "secret";')
-  await new Bird({ directory: join(folder, 'bird'), log: () => undefined }).configure(undefined)
+  await new Bird({ directory: join(folder, 'bird'), disk: testDisk(), log: () => undefined }).configure(undefined)
   t.deepEqual(readdirSync(folder), [])
 })
 
@@ -217,6 +275,7 @@ test('bug: connections to the BGP port cannot flood the log', async (t) => {
   const logged: string[] = []
   const bird = new Bird({
     directory: join(folder, 'own'),
+    disk: testDisk(),
     log: (_level, message) => void logged.push(message),
     path: [folder],
   })
@@ -238,7 +297,7 @@ test('bug: connections to the BGP port cannot flood the log', async (t) => {
 
 test('a missing BIRD is reported', async (t) => {
   const folder = mkdtempSync(join(tmpdir(), 'haechi-bgp-'))
-  const bird = new Bird({ directory: join(folder, 'bird'), log: () => undefined, path: [] })
+  const bird = new Bird({ directory: join(folder, 'bird'), disk: testDisk(), log: () => undefined, path: [] })
   t.teardown(async () => {
     await bird.stop()
     rmSync(folder, { recursive: true, force: true })

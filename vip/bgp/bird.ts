@@ -3,40 +3,25 @@
  * process that decides whether the node is ready. The kernel kills it when that process dies, so the BGP sessions end
  * at once and routers drop the routes. It has its own directory and control socket, separate from any system BIRD.
  */
-import { spawn, type ChildProcess } from 'node:child_process'
-import {
-  accessSync,
-  chownSync,
-  constants,
-  mkdirSync,
-  readdirSync,
-  readFileSync,
-  readlinkSync,
-  renameSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs'
-import { connect, type Socket } from 'node:net'
+import type { ChildProcess } from 'node:child_process'
 import { setPriority } from 'node:os'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
-import { mainThreadOf, setStallTimeout, StallClock, type Threads } from '../../libc/scheduler.ts'
+import { mainThreadOf } from '../../libc/scheduler.ts'
 import { nodeMessages } from '../../messages/en/node.ts'
 import { causeOf, coded, type Message, textOf } from '../../messages/message.ts'
 import type { Reason } from '../../messages/reason.ts'
 import { birdConfig, type BirdPlan } from './bird-config.ts'
+import { Control, replyTimeoutMs } from './bird-control.ts'
+import { ConfigFile, controlSocket, prepareLaunch, type LaunchOptions } from './bird-launch.ts'
 import { routerStates, type RouterState } from './bird-state.ts'
+import { waitAtMost } from './disk.ts'
 
-export interface BirdOptions {
-  /** Holds BIRD's configuration and control socket. Recreated at each start. */
-  readonly directory: string
-  readonly log: (level: 'debug' | 'info' | 'warn' | 'error', message: string, fields?: Record<string, unknown>) => void
+export interface BirdOptions extends LaunchOptions {
   /** Called when the state of a BGP session or of BIRD itself has changed. */
   readonly onChange?: () => void
   /** Called when the BFD session with another node of the cluster goes up or down. */
   readonly onPeer?: (address: string, up: boolean) => void
-  /** Directories to search for `bird` and `setpriv`. */
-  readonly path?: readonly string[]
 }
 
 export interface BirdStatus {
@@ -54,18 +39,14 @@ const stableMs = 30_000
 const pollEveryMs = 1000
 /** Log lines forwarded per poll; the rest are only counted. BIRD logs every connection from an unknown peer. */
 const maxLines = 20
-/** The control socket normally replies within milliseconds. After this time, BIRD is considered hung. */
-const replyTimeoutMs = 3000
-/** Time for a new BIRD process to open its control socket. */
-const startMs = 5000
-const programPath = ['/usr/local/sbin', '/usr/sbin', '/sbin', '/usr/local/bin', '/usr/bin', '/bin']
-/** What BIRD needs without root: ports below 1024, socket priorities, and binding to interfaces. */
-const capabilities = '-all,+net_bind_service,+net_admin,+net_raw,+net_broadcast'
+/** How long `configure` waits for a step that needs the disk. The step then goes on in the background. */
+const diskWaitMs = replyTimeoutMs + 1000
 /** BIRD's scheduling priority (nice value). It is raised so that other processes do not delay BFD packets. */
 const birdPriority = -10
 
 export class Bird {
   readonly #options: BirdOptions
+  readonly #config = new ConfigFile()
   #plan: BirdPlan | undefined
   /** The configuration text that BIRD has loaded. */
   #loadedConfig = ''
@@ -82,15 +63,26 @@ export class Bird {
   /** Serializes the use of the control socket. */
   #queue: Promise<void> = Promise.resolve()
   #pollTimer: NodeJS.Timeout | undefined
+  /** Serializes the starts and the removals of the directory. */
+  #diskQueue: Promise<void> = Promise.resolve()
+  /** Resolves when `#diskQueue` is empty, or `diskWaitMs` after its last step was added. */
+  #diskWait: Promise<void> = Promise.resolve()
+  #isStartQueued = false
+  /** True at first: an earlier version may have left BGP passwords in the directory. */
+  #mayHaveDirectory = true
 
   constructor(options: BirdOptions) {
     this.#options = options
   }
 
-  /** Configures BIRD from `plan`, or stops it if undefined. Resolves when that is done or has failed (see `status`). */
+  /**
+   * Configures BIRD from `plan`, or stops it if undefined. Resolves when that is done, has failed (see `status`), or
+   * waits for a stalled disk.
+   */
   async configure(plan: BirdPlan | undefined): Promise<void> {
     this.#plan = plan
     if (plan === undefined) return await this.#end()
+    this.#mayHaveDirectory = true
     this.#pollTimer ??= setInterval(() => {
       if (this.#lines > maxLines)
         this.#options.log('warn', `BIRD: ${this.#lines - maxLines} more lines within a second`)
@@ -99,6 +91,7 @@ export class Bird {
     }, pollEveryMs).unref()
     if (this.#process === undefined) {
       if (this.#timer === undefined) this.#start()
+      await this.#diskWait
       await this.#queue
       return
     }
@@ -146,13 +139,19 @@ export class Bird {
     return this.#queue
   }
 
+  /** `step` must not reject. */
+  #enqueueDiskStep(step: () => Promise<void>): void {
+    this.#diskQueue = this.#diskQueue.then(step)
+    this.#diskWait = waitAtMost(diskWaitMs, this.#diskQueue)
+  }
+
   async #reconfigure(): Promise<void> {
     const plan = this.#plan
     const control = this.#control
     if (plan === undefined || control === undefined) return
     const text = birdConfig(plan)
     if (text === this.#loadedConfig) return
-    this.#write(text)
+    this.#config.write(text)
     const answer = await control.run('configure')
     if (/^(0003|0004|0018) /m.test(answer)) {
       this.#loadedConfig = text
@@ -169,50 +168,31 @@ export class Bird {
 
   #start(): void {
     this.#timer = undefined
-    const { directory, log } = this.#options
-    const plan = this.#plan
-    if (plan === undefined) return
-    const bird = this.#find('bird')
-    const setpriv = this.#find('setpriv')
-    if (bird === undefined || setpriv === undefined) {
-      this.#fail(bird === undefined ? nodeMessages.birdMissing() : nodeMessages.setprivMissing())
+    if (this.#plan === undefined || this.#isStartQueued) return
+    this.#isStartQueued = true
+    this.#enqueueDiskStep(async () => {
+      const error = await this.#launch().catch((cause) => nodeMessages.birdNotStarted({ reason: causeOf(cause) }))
+      this.#isStartQueued = false
+      if (this.#plan === undefined || this.#process !== undefined) return
+      if (error !== '') this.#fail(error)
       this.#scheduleRestart()
-      return
-    }
-    const left = endLeftover(directory)
-    if (left.length > 0) log('warn', `ended a BIRD that an earlier process had left behind: ${left.join(', ')}`)
-    const user = process.getuid?.() === 0 ? birdUser() : undefined
-    try {
-      rmSync(directory, { recursive: true, force: true })
-      mkdirSync(directory, { mode: 0o700, recursive: true })
-      if (user !== undefined) chownSync(directory, user.uid, user.gid)
-      this.#loadedConfig = birdConfig(plan)
-      this.#write(this.#loadedConfig)
-    } catch (error) {
-      this.#fail(nodeMessages.birdNotStarted({ reason: causeOf(error) }))
-      this.#scheduleRestart()
-      return
-    }
-    const dropped =
-      user === undefined
-        ? []
-        : [
-            '--reuid',
-            String(user.uid),
-            '--regid',
-            String(user.gid),
-            '--clear-groups',
-            '--inh-caps',
-            capabilities,
-            '--ambient-caps',
-            capabilities,
-          ]
-    // Relative paths, because BIRD's user cannot access the parent directories.
-    const child = spawn(setpriv, ['--pdeathsig', 'KILL', ...dropped, bird, '-f', '-c', 'bird.conf', '-s', 'bird.ctl'], {
-      cwd: directory,
-      stdio: ['ignore', 'ignore', 'pipe'],
-      env: { PATH: programPath.join(':'), LANG: 'C' },
     })
+  }
+
+  async #launch(): Promise<Reason> {
+    const launch = await prepareLaunch(this.#options)
+    if (typeof launch !== 'function') return launch
+    // BIRD may have been stopped during the wait for the disk.
+    if (this.#plan === undefined) return ''
+    // Routes follow through the control socket, so that BIRD never has one that cannot be withdrawn.
+    this.#loadedConfig = birdConfig({ ...this.#plan, addresses: [] })
+    this.#config.write(this.#loadedConfig)
+    this.#supervise(launch(this.#config))
+    return ''
+  }
+
+  #supervise(child: ChildProcess): void {
+    const { directory, disk, log } = this.#options
     this.#process = child
     this.#startedMs = performance.now()
     let lastLine = ''
@@ -236,7 +216,8 @@ export class Bird {
         // Raising BIRD's priority is optional. It fails without the permission, or if BIRD has already exited.
       }
       const control = await Control.open(
-        join(directory, 'bird.ctl'),
+        disk,
+        join(directory, controlSocket),
         mainThreadOf(child.pid),
         () => this.#process === child,
       )
@@ -245,7 +226,6 @@ export class Bird {
       this.#running = true
       this.#fail('')
       log('info', 'BIRD runs', { pid: child.pid })
-      // The desired configuration may have changed while BIRD was starting.
       await this.#reconfigure()
     })
   }
@@ -277,13 +257,23 @@ export class Bird {
     this.#pollTimer = undefined
     this.#restarts = 0
     this.#error = ''
-    await this.#endProcess()
+    // BIRD removes its socket when it exits, which waits for the disk.
+    await waitAtMost(diskWaitMs, this.#endProcess())
+    if (this.#plan === undefined && this.#mayHaveDirectory) {
+      this.#mayHaveDirectory = false
+      this.#enqueueDiskStep(() => this.#removeDirectory())
+    }
+    await this.#diskWait
+  }
+
+  async #removeDirectory(): Promise<void> {
+    const { directory, disk, log } = this.#options
     if (this.#plan !== undefined) return
     try {
-      // Delete the directory even if this process never started BIRD: an earlier one may have left BGP passwords.
-      rmSync(this.#options.directory, { recursive: true, force: true })
+      await disk.rm(directory, { recursive: true, force: true })
     } catch (error) {
-      this.#options.log('warn', `the configuration of BIRD cannot be removed: ${(error as Error).message}`)
+      this.#mayHaveDirectory = true
+      log('warn', `the directory of BIRD cannot be removed: ${(error as Error).message}`)
     }
   }
 
@@ -295,128 +285,5 @@ export class Bird {
     const timer = setTimeout(() => child.kill('SIGKILL'), replyTimeoutMs)
     await ended
     clearTimeout(timer)
-  }
-
-  #write(text: string): void {
-    const { directory } = this.#options
-    const file = join(directory, 'bird.conf')
-    // Only the owner may read the file, because it contains the BGP passwords.
-    writeFileSync(`${file}.new`, text, { mode: 0o600 })
-    const user = process.getuid?.() === 0 ? birdUser() : undefined
-    if (user !== undefined) chownSync(`${file}.new`, user.uid, user.gid)
-    renameSync(`${file}.new`, file)
-  }
-
-  #find(program: string): string | undefined {
-    return (this.#options.path ?? programPath)
-      .map((folder) => join(folder, program))
-      .find((file) => {
-        try {
-          accessSync(file, constants.X_OK)
-          return true
-        } catch {
-          return false
-        }
-      })
-  }
-}
-
-/** The `bird` user, which Debian's package creates. Undefined if it does not exist; BIRD then runs as root. */
-function birdUser(): { readonly uid: number; readonly gid: number } | undefined {
-  const fields = readFileSync('/etc/passwd', 'utf8')
-    .split('\n')
-    .map((line) => line.split(':'))
-    .find(([name]) => name === 'bird')
-  return fields === undefined ? undefined : { uid: Number(fields[2]), gid: Number(fields[3]) }
-}
-
-/** Kills any BIRD that runs in this directory, in case the kernel did not kill it with its parent. */
-function endLeftover(directory: string): number[] {
-  const ended: number[] = []
-  for (const name of readdirSync('/proc')) {
-    if (!/^\d+$/.test(name)) continue
-    try {
-      if (readFileSync(`/proc/${name}/comm`, 'utf8').trim() !== 'bird') continue
-      if (readlinkSync(`/proc/${name}/cwd`).replace(/ \(deleted\)$/, '') !== directory) continue
-      process.kill(Number(name), 'SIGKILL')
-      ended.push(Number(name))
-    } catch {
-      // The process has exited, or belongs to another user.
-    }
-  }
-  return ended
-}
-
-/** A client of BIRD's control socket. It runs one command at a time. */
-class Control {
-  readonly #socket: Socket
-  readonly #bird: Threads
-  #text = ''
-  #answered: ((text: string) => void) | undefined
-
-  private constructor(socket: Socket, bird: Threads) {
-    this.#bird = bird
-    this.#socket = socket
-    socket.setEncoding('utf8')
-    socket.on('data', (text: string) => this.#data(text))
-    socket.on('error', () => socket.destroy())
-  }
-
-  /** Retries until connected; undefined if `wanted` turns false first. @throws Error on timeout. */
-  static async open(path: string, bird: Threads, wanted: () => boolean): Promise<Control | undefined> {
-    const clock = new StallClock(bird)
-    const retryMs = 20
-    while (wanted()) {
-      const socket = await new Promise<Socket | undefined>((resolve) => {
-        const attempt = connect(path)
-        attempt.once('connect', () => resolve(attempt)).once('error', () => resolve(undefined))
-      })
-      if (socket !== undefined) {
-        const control = new Control(socket, bird)
-        await control.#answer()
-        return control
-      }
-      if (clock.add(retryMs) > startMs) throw new Error('it does not answer on its control socket')
-      await new Promise((resolve) => setTimeout(resolve, retryMs))
-    }
-    return undefined
-  }
-
-  /** Sends a command and resolves with the reply. @throws Error on timeout. */
-  async run(command: string): Promise<string> {
-    this.#socket.write(`${command}\n`)
-    return await this.#answer()
-  }
-
-  close(): void {
-    this.#socket.destroy()
-  }
-
-  #answer(): Promise<string> {
-    return new Promise((resolve, reject) => {
-      const timer = setStallTimeout(this.#bird, replyTimeoutMs, () =>
-        reject(new Error('no answer on its control socket')),
-      )
-      const gone = (): void => reject(new Error('its control socket was closed'))
-      this.#socket.once('close', gone)
-      this.#answered = (text) => {
-        clearTimeout(timer)
-        this.#socket.off('close', gone)
-        resolve(text)
-      }
-      this.#data('')
-    })
-  }
-
-  /** Collects BIRD's output until a reply is complete. A reply's last line has a space after its four-digit code. */
-  #data(text: string): void {
-    this.#text += text
-    const end = /^\d{4} .*\n/m.exec(this.#text)
-    if (end === null || this.#answered === undefined) return
-    const answered = this.#answered
-    this.#answered = undefined
-    const answer = this.#text.slice(0, end.index + end[0].length)
-    this.#text = this.#text.slice(answer.length)
-    answered(answer)
   }
 }

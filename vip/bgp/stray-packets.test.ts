@@ -138,8 +138,9 @@ onHosts('bug: the rules of a dead process are deleted even if its VIPs were remo
       'a',
       `
     import { StrayPackets } from ${JSON.stringify(new URL('stray.ts', import.meta.url).href)}
+    import { testDisk } from ${JSON.stringify(new URL('../testing/disk.ts', import.meta.url).href)}
     const next = { address: '10.77.0.2', interface: 'eth0' }
-    console.log(await new StrayPackets().apply({ addresses: ${JSON.stringify(addresses)}, nodes: 2, next: { 4: next, 6: undefined } }))
+    console.log(await new StrayPackets(testDisk()).apply({ addresses: ${JSON.stringify(addresses)}, nodes: 2, next: { 4: next, 6: undefined } }))
     process.exit(0)`,
     )
   const tables = async () => (await hosts.in('a', 'nft', 'list', 'tables')).output

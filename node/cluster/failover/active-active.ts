@@ -15,9 +15,11 @@ import { AnycastAddresses } from '../../../vip/bgp/anycast.ts'
 import type { BirdPlan } from '../../../vip/bgp/bird-config.ts'
 import { Bird, type BirdStatus } from '../../../vip/bgp/bird.ts'
 import { DefaultRoutes } from '../../../vip/bgp/default-routes.ts'
+import { waitAtMost } from '../../../vip/bgp/disk.ts'
 import { StrayPackets } from '../../../vip/bgp/stray.ts'
 import { nextInRing, type NextNode } from '../../../vip/bgp/stray-packets.ts'
 import type { LeaseMap } from '../../../vip/fence/lease-map.ts'
+import { disk, waitingDisk } from '../../base/disk/disk.ts'
 import { isStorageStalled } from '../../base/threads/storage-flag.ts'
 import { fileResponds } from '../../state/disk-stalls/disk-access.ts'
 import type { VipState } from '../../../vip/kernel/types.ts'
@@ -33,6 +35,8 @@ import { vipListeners } from '../../config/schema/vip-listeners.ts'
 
 /** Time between setting the GRACEFUL_SHUTDOWN community and withdrawing the routes, for routers to move traffic. */
 const leavingMs = 1000
+/** How long a change of the routes waits for nft, which needs the disk. */
+const strayWaitMs = 1000
 
 export interface ActiveActiveOptions {
   readonly nodeId: string
@@ -73,7 +77,10 @@ export class ActiveActive {
   /** Why a configured VIP is not advertised, by name. */
   #withheld = new Map<string, Reason>()
   #problems: readonly Reason[] = []
-  readonly #stray = new StrayPackets(async () => !isStorageStalled() && (await fileResponds('/usr/sbin/nft', 200)))
+  readonly #stray = new StrayPackets(
+    disk,
+    async () => !isStorageStalled() && (await fileResponds('/usr/sbin/nft', 200)),
+  )
   #strayError: Reason = ''
   /** The other nodes that share a directly attached network with this one. */
   #peers: readonly Peer[] = []
@@ -88,6 +95,7 @@ export class ActiveActive {
     this.#addresses = new AnycastAddresses(options.leaseMap)
     this.#bird = new Bird({
       directory: join(options.directory, 'bird'),
+      disk: waitingDisk,
       log: options.log,
       onChange: options.changed,
       onPeer: (address, up) => {
@@ -139,7 +147,8 @@ export class ActiveActive {
     if (this.wanted) this.#defaultRoutes.update()
     const peersBefore = JSON.stringify(this.#peers)
     this.#peers = peersOf(fitness.others)
-    await this.#updateStrayRing()
+    await waitAtMost(strayWaitMs, this.#updateStrayRing())
+    if (this.#stopping) return
     const leaving = this.#settings()?.drain === true
     const before = this.#drainingSinceMs
     this.#drainingSinceMs = leaving ? (before ?? performance.now()) : undefined
