@@ -10,10 +10,10 @@
  *     members.json       the last known members; see ../recovery/damage.ts for this file and repair.json
  */
 import { createPrivateKey, randomUUID, X509Certificate } from 'node:crypto'
-import { existsSync, readFileSync } from 'node:fs'
+import { existsSync } from 'node:fs'
 import { mkdir, mkdtemp, open, readdir, rename, rm } from 'node:fs/promises'
 import { join, resolve } from 'node:path'
-import { heldText, readHeld } from '../storage/held-files.ts'
+import { heldText, readHeld, readHeldIfPresent } from '../storage/held-files.ts'
 import { emptyMembership, encodeMembership, find, isMembership } from '../core/membership.ts'
 import type { Entry, Membership, NodeRole, Peer } from '../core/types.ts'
 import type { Credentials, JoinResponse } from '../contract/consensus.ts'
@@ -168,14 +168,10 @@ export interface SignedPeer {
  */
 export async function signCsr(directory: string, csrPem: string, asked: Peer): Promise<SignedPeer> {
   const peer = checkedPeer(asked)
-  if (!existsSync(join(directory, 'ca.key'))) throw new Error('this node does not have the key of the CA')
+  const keyPem = readHeldIfPresent(directory, 'ca.key')
+  if (keyPem === undefined) throw new Error('this node does not have the key of the CA')
   const { issue } = await import('./certificates.ts')
-  const certificatePem = readFileSync(join(directory, 'ca.pem'), 'utf8')
-  const certificate = await issue(
-    { certificatePem, keyPem: readFileSync(join(directory, 'ca.key'), 'utf8') },
-    csrPem,
-    peer,
-  )
+  const certificate = await issue({ certificatePem: readHeld(directory, 'ca.pem'), keyPem }, csrPem, peer)
   return { certificate, peer: { ...peer, fingerprint: certificateFingerprint(certificate) } }
 }
 

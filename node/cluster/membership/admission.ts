@@ -4,11 +4,15 @@ import type { JoinRequest, JoinResponse } from '../../../consensus/contract/cons
 import type { Membership, Peer } from '../../../consensus/core/types.ts'
 import { signCsr, type Identity } from '../../../consensus/identity/identity.ts'
 import { readHeld } from '../../../consensus/storage/held-files.ts'
+import { disk } from '../../base/disk/disk.ts'
 import type { Log } from '../../observe/node-log/log.ts'
 import { hasVoted } from '../../state/encoding/membership.ts'
 import type { ClusterState } from '../../state/machine/state.ts'
 import type { Command, Outcome } from '../../state/types.ts'
 import type { IncompleteJoins } from './incomplete-joins.ts'
+
+/** `signCsr` imports this module, which is read synchronously unless it is already loaded. */
+const importCertificates = disk.lazy(() => import('../../../consensus/identity/certificates.ts'))
 
 type Admission = { readonly ok: true; readonly response: JoinResponse } | { readonly ok: false; readonly error: string }
 type Change = { readonly ok: true; readonly index?: number } | { readonly ok: false; readonly detail: string }
@@ -62,6 +66,7 @@ async function tryToAdmit(request: JoinRequest, options: AdmissionOptions): Prom
   // A guessed token must cost neither a signature nor a log entry.
   const problem = replica.state.joinProblem(claim)
   if (problem !== undefined) return { ok: false, error: problem.detail }
+  await importCertificates()
   // The certificate is made before the token is spent, so that a faulty request leaves the token usable.
   const { certificate, peer: member } = await signCsr(directory, request.csr, peer)
   if (namesake !== undefined) {
