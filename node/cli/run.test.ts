@@ -1,11 +1,21 @@
 /** `haechi run` as a process: configuration loading and signal handling. */
 import { execFileSync, spawn, type ChildProcess } from 'node:child_process'
-import { constants, existsSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import {
+  constants,
+  existsSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs'
 import { open, type FileHandle } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import test from 'ava'
 import { readConfiguration } from './run.ts'
+import { poolSizeFor } from '../base/disk/queue.ts'
 import { Backend, Client, until } from '../traffic/proxy/testing/proxy.ts'
 import { freePort } from '../../testing/ports.ts'
 
@@ -90,6 +100,20 @@ listeners: [{name: db, vip: v, port: 5432, protocol: tcp, pool: db, forward: nat
   } finally {
     running.end()
   }
+})
+
+test.serial('bug: the thread pool is larger than what a stalled disk can hold', async (t) => {
+  const member = await Backend.answering('one')
+  const port = await freePort()
+  const running = new Running(config(port, member.port))
+  t.teardown(() => {
+    running.end()
+    void member.close()
+  })
+  await until('it serves', async () => (await once(port).catch(() => '')).endsWith('one'), 20_000)
+  const tasks = `/proc/${running.child.pid}/task`
+  const names = readdirSync(tasks).map((id) => readFileSync(`${tasks}/${id}/comm`, 'utf8').trim())
+  t.is(names.filter((name) => name === 'libuv-worker').length, poolSizeFor(1))
 })
 
 test.serial('SIGHUP reloads a changed file, and keeps the configuration if the file is invalid', async (t) => {

@@ -117,6 +117,7 @@ export function addRunCommands(program: Command, context: CommandContext): void 
         accessLog?: string
       }) => {
         useTransport(options.transport)
+        await sizeThreadPool(options.workers)
         const { runStandalone } = await import('./run.ts')
         await runStandalone({
           file: resolve(terminal.cwd, options.config),
@@ -146,6 +147,14 @@ function transportOption(): Option {
     'network I/O of the proxy; auto: io_uring where it is available, else net (default: HAECHI_TRANSPORT, or auto)',
   ).choices(transportNames)
 }
+
+/** libuv reads the size when its pool is first used, so no asynchronous file operation may come before this. */
+async function sizeThreadPool(workers: number | undefined): Promise<void> {
+  const { poolSizeFor } = await import('../base/disk/queue.ts')
+  const { defaultWorkers } = await import('../traffic/proxy/control/default-workers.ts')
+  process.env['UV_THREADPOOL_SIZE'] ??= String(poolSizeFor(workers ?? defaultWorkers(() => undefined)))
+}
+
 /** Sets the transport for this process and its children. */
 function useTransport(name: TransportName | undefined): void {
   if (name !== undefined) process.env['HAECHI_TRANSPORT'] = name
