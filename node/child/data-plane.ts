@@ -60,6 +60,7 @@ export function createDataPlane(options: Options) {
     interception,
     persistenceSecret: options.secret,
     openSecrets: listenerSecretOpener(sealer, log),
+    beforeDocument: (document) => services.wait('probeFiles', document),
     prepareDocument: (document) => services.prepare(document),
     onDocument: (document) => services.configure(document),
     extendTable: (document, table) => services.extendTable(document, table),

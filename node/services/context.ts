@@ -129,6 +129,8 @@ export interface MonitorState {
 export interface Service {
   /** After the workers have started. */
   start?(): void
+  /** Waits until the disk serves the files that `configure` or the workers will load synchronously for the first time. */
+  probeFiles?(document: ConfigurationDocument): Promise<void>
   /** Does the slow part of `configure` ahead, and caches it. */
   prepare?(document: ConfigurationDocument): Steps
   /** Before the table of this document goes to the workers. The document has only the proxy's listeners. */

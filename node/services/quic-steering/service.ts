@@ -4,10 +4,11 @@ import { parseHostPort } from '../../../consensus/transport/address.ts'
 import { quicSteeringMessages } from '../../../messages/en/quicSteering.ts'
 import { MessageError, type Message } from '../../../messages/message.ts'
 import type { VipStatus } from '../../../vip/kernel/types.ts'
+import { waitingDisk } from '../../base/disk/disk.ts'
 import { hasHttp3 } from '../../config/rules/http3.ts'
 import type { ConfigurationDocument } from '../../config/schema/document.ts'
 import type { Page } from '../../observe/metrics/metrics.ts'
-import { loadQuicAddon } from '../../traffic/proxy/transport/quic/load.ts'
+import { loadQuicAddon, quicAddonFile } from '../../traffic/proxy/transport/quic/load.ts'
 import {
   Steering,
   type ForwardingAddress,
@@ -44,6 +45,10 @@ export class QuicService implements Service {
 
   constructor(context: ServiceContext) {
     this.#context = context
+  }
+
+  async probeFiles({ listeners }: ConfigurationDocument): Promise<void> {
+    if (this.#steering === undefined && listeners.some(hasHttp3)) await waitingDisk.probe(quicAddonFile)
   }
 
   configure(document: ConfigurationDocument): void {

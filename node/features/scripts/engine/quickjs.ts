@@ -53,6 +53,9 @@ const unsupported = (): number => 52
 
 let compiled: object | undefined
 
+/** Finding the file reads the disk synchronously. */
+export const findWasmFile = (): string => createRequire(import.meta.url).resolve('quickjs-wasi/quickjs.wasm')
+
 export class QuickJS {
   readonly api: Exports
   readonly #undefined: Handle
@@ -60,9 +63,7 @@ export class QuickJS {
   #view: Buffer = Buffer.alloc(0)
 
   constructor(imports: Imports) {
-    compiled ??= new WebAssembly.Module(
-      readFileSync(createRequire(import.meta.url).resolve('quickjs-wasi/quickjs.wasm')),
-    )
+    compiled ??= new WebAssembly.Module(readFileSync(findWasmFile()))
     const instance = new WebAssembly.Instance(compiled, {
       env: {
         host_call: (name: number, _length: number, _this: Handle, count: number, list: number) =>

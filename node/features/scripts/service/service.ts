@@ -6,12 +6,14 @@ import type { Page } from '../../../observe/metrics/metrics.ts'
 import type { NodeTrouble } from '../../../observe/report.ts'
 import type { ServiceChannel } from '../../../traffic/proxy/control/channels.ts'
 import type { Service, ServiceContext } from '../../../services/context.ts'
+import { waitingDisk } from '../../../base/disk/disk.ts'
 import { mapSteps, type Steps } from '../../../base/slices/steps.ts'
 import { compileAccepted } from '../engine/compile.ts'
 import type { ScriptFailure } from '../engine/host.ts'
+import { findWasmFile } from '../engine/quickjs.ts'
 import { addToCounter, failureMessage, type ScriptChannel, type ScriptReport } from '../filter/channel.ts'
 import { scriptLimits } from '../limits.ts'
-import { loadAddon } from '../watchdog/watchdog.ts'
+import { addonFile, loadAddon } from '../watchdog/watchdog.ts'
 
 /** The alarm ends this long after the last failure, or when the script is changed. */
 const alarmMs = 300_000
@@ -34,6 +36,12 @@ export class ScriptService implements Service {
     this.#log = log
     this.#channel = channels.get('scripts')
     this.#channel.onMessage = (_worker, reports) => reports.forEach((report) => this.#onReport(report))
+  }
+
+  async probeFiles({ scripts = [] }: Pick<ConfigurationDocument, 'scripts'>): Promise<void> {
+    if (scripts.length === 0 || this.#scripts.size > 0) return
+    await waitingDisk.probe(addonFile)
+    await waitingDisk.probe(findWasmFile())
   }
 
   *prepare({ scripts = [] }: Pick<ConfigurationDocument, 'scripts'>): Steps {

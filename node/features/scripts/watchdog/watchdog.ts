@@ -1,5 +1,6 @@
 /** Ends a script that runs for too long. QuickJS polls `isOverdue`, but not in every built-in, so V8 is the backstop. */
 import { createRequire } from 'node:module'
+import { fileURLToPath } from 'node:url'
 import { createContext, Script } from 'node:vm'
 import { scriptLimits } from '../limits.ts'
 
@@ -19,10 +20,12 @@ interface Addon {
 const Flag = { state: 0, overdue: 1 } as const
 const State = { host: 0, guest: 1 } as const
 
+export const addonFile: string = fileURLToPath(new URL('watchdog.node', import.meta.url))
+
 /** Undefined: it is not built. */
 export function loadAddon(): Addon | undefined {
   try {
-    return createRequire(import.meta.url)('./watchdog.node') as Addon
+    return createRequire(import.meta.url)(addonFile) as Addon
   } catch {
     return undefined
   }

@@ -148,7 +148,8 @@ export class DirectForwarding {
     // The process gets the lease map only when it starts, so another attempt would fail too.
     const lacksLeaseMap = this.#error?.code === 'direct.noLeaseMap'
     if (this.#services.length > 0 && this.#loaded === undefined && !lacksLeaseMap) {
-      const { loadProgram } = await importProgramModule()
+      const { loadProgram, objectFile } = await importProgramModule()
+      await waitingDisk.probe(objectFile)
       if (this.#services.length > 0 && this.#loaded === undefined && !this.#isStopped) {
         const { secret, leaseMapFd } = this.#options
         const hashKey = createHmac('sha256', secret).update('direct flow hash').digest()

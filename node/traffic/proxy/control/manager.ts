@@ -426,6 +426,7 @@ class Manager implements Proxy {
     const work = this.#working.then(async () => {
       // A newer call is queued, and its result covers this one.
       if (mine !== this.#newest) return { revision: this.#table.revision, failures: this.#failures }
+      await this.#options.beforeDocument?.(document)
       await inSlices(this.#compile(revision, document, false))
       return this.#applyTableOnAll()
     })

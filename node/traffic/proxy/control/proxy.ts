@@ -46,6 +46,8 @@ export interface ProxyOptions {
   readonly log: (level: 'debug' | 'info' | 'warn' | 'error', message: string, fields?: Record<string, unknown>) => void
   /** Called when a worker has exhausted its restart budget, so the node cannot serve. */
   readonly failed: (reason: string, reasonCoded: Message) => void
+  /** Awaited before a document is compiled. */
+  readonly beforeDocument?: (document: ConfigurationDocument) => Promise<void>
   /** The slow work that `onDocument` depends on. */
   readonly prepareDocument?: (document: ConfigurationDocument) => Steps
   /** A document has been compiled, and its table is about to go to the workers. */

@@ -20,6 +20,8 @@ import {
   type Unavailable,
 } from './types.ts'
 
+export { objectFile } from './object.ts'
+
 const defaultFlowEntries = 1 << 21
 const serviceCounterCount = dropReasons.length + 2
 /** Keeps expiry times within 32 bits. */

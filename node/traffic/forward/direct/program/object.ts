@@ -7,7 +7,7 @@ import type { Programs } from './attach.ts'
 import { BpfMap, native, type Pointer } from './libbpf.ts'
 import type { Unavailable } from './types.ts'
 
-const objectFile = fileURLToPath(new URL('direct.o', import.meta.url))
+export const objectFile: string = fileURLToPath(new URL('direct.o', import.meta.url))
 const programNames = { xdp: 'haechi_xdp', tc: 'haechi_tc', tcEntry: 'haechi_tc_entry' } as const
 
 export interface LoadedObject {

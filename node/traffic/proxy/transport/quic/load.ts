@@ -14,6 +14,7 @@ export interface AddonIdentity {
 }
 
 const require = createRequire(import.meta.url)
+export const quicAddonFile: string = fileURLToPath(new URL('quic.node', import.meta.url))
 let loaded: AddonIdentity | undefined
 
 /**
@@ -22,11 +23,10 @@ let loaded: AddonIdentity | undefined
  */
 export function loadQuicAddon<Exports>(): Exports {
   if (loaded === undefined) {
-    const path = fileURLToPath(new URL('quic.node', import.meta.url))
-    if (!existsSync(path)) throw new MessageError(quicAddonMessages.notBuilt())
+    if (!existsSync(quicAddonFile)) throw new MessageError(quicAddonMessages.notBuilt())
     let addon: AddonIdentity
     try {
-      addon = require(path) as AddonIdentity
+      addon = require(quicAddonFile) as AddonIdentity
     } catch (error) {
       throw new MessageError(explainLoadError((error as Error).message), { cause: error })
     }
