@@ -24,7 +24,10 @@ export interface Versions {
 /** Longest accepted `Versions.product`, in UTF-16 code units. */
 export const maxProductLength = 64
 
-/** The protocols of this build. Raise `max` for every wire format change that an older node would not ignore. */
+/**
+ * The protocols of this build. Raise `max` for every wire format change that an older node would not ignore, and send
+ * the new format only where the stream's `protocol` allows it. A datagram has the version of the stream that keyed it.
+ */
 export const spokenProtocols: ProtocolRange = { min: 1, max: 1 }
 
 export const defaultVersions: Versions = { protocol: spokenProtocols, commandLevel: 1, product: '' }
