@@ -15,6 +15,7 @@ export const watchLimits = {
   kept: 50,
   minMs: 10_000,
   maxMs: 3600_000,
+  /** UTF-16 code units of a guard's plan, which is replicated. A longer one loses its quietest objects. */
   planLength: 2 * 1024 * 1024,
 } as const
 

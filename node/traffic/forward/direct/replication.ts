@@ -21,7 +21,10 @@ const states = { established: 0, closing: 1, unconfirmed: 2 } as const
 /** In a request: every node. */
 const everyStream = 0
 
-/** The hearts relay each message, so one turn sends at most three of about 15 KiB. */
+/**
+ * The hearts relay each message, so one turn sends at most three of about 15 KiB. With 100 turns a second, that is
+ * 160,000 flow changes and 80,000 entries of a copy.
+ */
 export const flowsPerMessage = 800
 const eventMessagesPerTurn = 2
 /** A copy reads the table in steps of this many entries, until it has a message's worth or has done `stepsPerTurn`. */
