@@ -80,6 +80,7 @@ export class Anchor {
       if (typeof setting === 'object' && now - Math.max(ackedMs, this.#electedMs) >= setting.afterMs) silent += 1
     }
     const needed = majority(voters.length)
+    // A witness serves nothing, so as the leader it ends the role instead of taking it over.
     const mayHold = voters.some(({ id, role }) => id === this.#self && role === 'node')
     // Without a majority, a change of anchor could not commit, and merely appending it would end the anchor's lease.
     const mayChange = responding >= needed

@@ -56,7 +56,10 @@ export class Preferred {
     return this.id !== leader && this.mayLead(membership) ? 'second' : 'any'
   }
 
-  /** Records a failed leadership transfer to `id`, so that `id` is not chosen automatically for a while. */
+  /**
+   * Records a failed leadership transfer to `id`, so that `id` is not chosen automatically for a while. The pause
+   * starts short and doubles, because no node serves while a witness leads and waits for it.
+   */
   avoid(id: NodeId, now: number): void {
     const before = this.#failures.get(id)
     const isRepeated = before !== undefined && now - before.atMs < 2 * this.#pauseMs

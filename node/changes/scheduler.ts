@@ -18,7 +18,7 @@ import { problemText } from '../config/problem-text.ts'
 import { planChange, type ChangePlan, type Refusal } from './plan.ts'
 import { documentAt, madeFrom, rebase, type Draft } from './rebase.ts'
 
-/** A change that is later than this is not applied. */
+/** A change that is later than this is not applied, because its maintenance window may be over. */
 const maxLateMs = 15 * 60_000
 
 interface Obstacle {

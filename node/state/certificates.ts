@@ -105,7 +105,10 @@ export class CertificateStore {
     if (level >= replacedLevel && known !== undefined && !isSameCertificate(known, stored)) this.keep(known)
   }
 
-  /** Keeps a certificate's previous version for rollback. Above the total size limit, the oldest ones are dropped. */
+  /**
+   * Keeps a certificate's previous version for rollback. These have their own size limit, above which the oldest are
+   * dropped, so that they never block a renewal.
+   */
   keep(stored: StoredCertificate): void {
     this.#hash(stored)
     this.#forget(stored.name)

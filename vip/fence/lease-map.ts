@@ -6,6 +6,7 @@
  *
  * A program forwards for a VIP only while its entry exists and lies in the future. The deadline is absolute, so a pause
  * before it is written cannot extend it. The control process creates the map; the data plane inherits it.
+ * A draining VIP has no entry: direct flows have no socket on this node, and continue through the new holder.
  */
 import { readFileSync } from 'node:fs'
 import { createHashMap, HashMap, type MapLayout } from '../kernel/bpf-map.ts'

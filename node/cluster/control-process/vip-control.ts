@@ -120,6 +120,7 @@ export class VipControl {
     if (!own.ready || !node.vips.blockNewConnections(2 * finishMs, addresses)) return
     await Promise.all([
       this.#announceClose(finishMs, addresses, node.vips.relayable(drain)),
+      // The fence stays open until the relays are confirmed, or the next holder would reset these connections.
       node.vips.prepareDrain(drain),
     ])
   }

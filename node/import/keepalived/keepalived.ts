@@ -10,7 +10,7 @@ import { readVrrp } from './vrrp.ts'
 export interface KeepalivedOptions {
   /** The node that replaces the machine of this file; also the id for `@id` lines. Default: from the file. */
   readonly node?: string | undefined
-  /** The import of a proxy's file, to add to. */
+  /** The import of a proxy's file, to add to. One draft keeps the names of both files unique. */
   readonly draft?: Draft
   /** How notes name this file when it is not the only one. */
   readonly file?: string

@@ -129,7 +129,10 @@ export function userRoutes(app: FastifyInstance, options: RouteOptions): void {
   )
 }
 
-/** The preconditions of a `user-put` command, as far as the cluster's command level supports them. */
+/**
+ * The preconditions of a `user-put` command, as far as the cluster's command level supports them. Clients need no
+ * If-Match, because a request changes only the fields that it names.
+ */
 function expectation(
   known: StoredUser | undefined,
   level: number,

@@ -88,6 +88,7 @@ export class AuthAllowance {
     return true
   }
 
+  /** The client has access to this target, so guesses in its earlier requests there would gain it nothing. */
   #refundUnanswered(high: number, low: number, target: number, atMs: number): void {
     const leftMs = this.#flags.take(readFlag, high ^ salts.unanswered, low ^ target, atMs)
     const count = Math.ceil((leftMs - minFlagMs) / unansweredCount.intervalMs)

@@ -68,7 +68,7 @@ export async function saveConnection(
   }
 }
 
-/** The names depend on the content, so that no upload changes a certificate that is in use. */
+/** The names depend on the content, so that no upload changes a certificate that is in use or that a rollback needs. */
 function uploadsOf(name: string, { authority, certificate }: KubernetesAccess) {
   const upload = (field: string, pem: string, body: object) => [
     { field, body, name: uniqueName(`kube-${name}-${field}`, pem) },

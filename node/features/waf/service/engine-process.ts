@@ -22,7 +22,8 @@ const allocatorSettings = 'glibc.malloc.hugetlb=1:glibc.malloc.top_pad=4194304:g
 
 /**
  * Nice values for inspections. Requests wait for them, so an engine runs at the workers' priority: below it, a busy
- * machine can keep it waiting most of the time. Under heavy load it gives way to the routes without the WAF.
+ * machine can keep it waiting most of the time. Under heavy load it gives way to the routes without the WAF:
+ * five steps lower, it gets a third of a worker's share of a contended core.
  */
 const priorities = { normal: -10, heavy: -5 }
 /** Shares of a core in the last second. */

@@ -3,7 +3,8 @@
  *
  * Gossip is authenticated and ordered, but may lose messages. So every node numbers its messages, also sends them
  * when idle, and sends a copy of its whole table to a node that has missed one or has just started. Entries are only
- * added or renewed; they end by their idle timeout.
+ * added or renewed; they end by their idle timeout. Holders and standbys do the same, so active-active VIPs need no
+ * case of their own.
  *
  *   message  "HDF1", kind (1 byte), stream (4), number (4), flows
  *   flow     flow id (8), member id (6), idle seconds (4), state (1)

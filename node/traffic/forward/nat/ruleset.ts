@@ -204,7 +204,8 @@ export function rulesetOf(services: readonly Service[], options: RulesetOptions)
         ({ name }) => `"${which}-${name}"`,
       ),
     )
-  // Selecting only the `label` event, which never occurs, turns off events for other connections.
+  // Selecting only the `label` event, which never occurs, turns off events for other connections. Those of a busy
+  // HTTP listener would cost more than the forwarded ones.
   chains.set('others', [
     'ct event set label',
     ...versions.map(({ version, ip }) => `meta nfproto ipv${version} meta l4proto tcp ct timeout set "brief-${ip}"`),
