@@ -52,8 +52,8 @@ interface FeaturePage {
   readonly after: string
   /**
    * When the sidebar lists it; otherwise the More page does. Left out: when the document has one of the sections in the
-   * feature's `places`. The feature's text `pageSummary` describes it on the More page. A new cluster's sidebar may have
-   * at most 15 entries.
+   * feature's `places`. The feature's text `pageSummary` describes it on the More page. A new cluster's sidebar
+   * may have at most 15 entries.
    */
   readonly inSidebar?: SidebarRule
   /** Ctrl+K synonyms of both languages, in lower case and separated by spaces. */
