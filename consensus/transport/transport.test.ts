@@ -4,6 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { connect as connectTls } from 'node:tls'
 import test, { type ExecutionContext } from 'ava'
 import { WebSocket } from 'ws'
+import { useSteadyClock } from '../../testing/steady-clock.ts'
 import { until } from '../../testing/until.ts'
 import { createAuthority, createRequest, issue, type CertificateAuthority } from '../identity/certificates.ts'
 import type { Message, NodeId, Peer, PeerMessage } from '../core/types.ts'
@@ -215,6 +216,8 @@ test.serial('bug: pending requests end when a silently dead stream is replaced',
 })
 
 test.serial('bug: handshakes from a non-member cannot saturate the heartbeat thread', async (t) => {
+  // The limit is a rate, which a busy machine would not reach in real time.
+  useSteadyClock(t)
   const [a, b] = await pair(t)
   const shakesHands = (localAddress: string) =>
     new Promise<boolean>((resolve) => {
