@@ -1,8 +1,9 @@
 /** Waits for a condition by polling. */
 import { setTimeout as delay } from 'node:timers/promises'
+import { cpuClock } from './cpu-clock.ts'
 
 export interface UntilOptions {
-  /** Default 60 s. */
+  /** Default 60 s by `cpuClock`: no test asserts that bound, so a busy machine must not reach it. */
   readonly timeoutMs?: number
   /** The pause between two attempts. Default 5 ms. */
   readonly everyMs?: number
@@ -10,7 +11,7 @@ export interface UntilOptions {
   readonly retriesErrors?: boolean
   /** `0`, `''` and `null` are results too; only `false` and `undefined` mean "not yet". */
   readonly acceptsEmpty?: boolean
-  /** The clock of the timeout, in milliseconds. Default: `performance.now`. */
+  /** The clock of the timeout, in milliseconds. Default for a stated timeout: `performance.now`. */
   readonly now?: () => number
 }
 
@@ -28,8 +29,9 @@ interface Until {
 /** Makes an `until` with other options. */
 export function untilWith(options: UntilOptions): Until {
   return async <T>(what: string | Attempt<T>, attempt = what as Attempt<T>, option?: number | (() => string)) => {
-    const timeoutMs = typeof option === 'number' ? option : (options.timeoutMs ?? 60_000)
-    const now = options.now ?? (() => performance.now())
+    const statedMs = typeof option === 'number' ? option : options.timeoutMs
+    const timeoutMs = statedMs ?? 60_000
+    const now = options.now ?? (statedMs === undefined ? cpuClock() : () => performance.now())
     for (let waitedMs = 0, lastMs = now(); ; await delay(options.everyMs ?? 5)) {
       let cause = ''
       try {

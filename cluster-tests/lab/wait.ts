@@ -1,6 +1,6 @@
 /** Waiting for a condition of a lab with a limit, instead of sleeping for a fixed time. */
+import { cpuClock } from '../../testing/cpu-clock.ts'
 import { untilWith } from '../../testing/until.ts'
-import { cpuClock } from './cpu-clock.ts'
 
 /** A `look` throws this to end the wait at once. */
 export class Hopeless extends Error {}

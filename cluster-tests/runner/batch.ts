@@ -2,7 +2,7 @@
 import { spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
 import { join } from 'node:path'
-import { cpuClock } from '../lab/cpu-clock.ts'
+import { cpuClock } from '../../testing/cpu-clock.ts'
 import type { HostEvent } from './host.ts'
 import { interruption } from './interruption.ts'
 import { Leftovers } from './leftovers.ts'

@@ -1,9 +1,9 @@
 /**
  * A clock for waits on other processes. It skips the time in which this process or one of its descendants was ready to
- * run but got no CPU. `testing/steady-clock.ts` does the same for peers within one process.
+ * run but got no CPU. `steady-clock.ts` does the same for peers within one process.
  */
-import { readdirSync, readFileSync } from 'node:fs'
-import { processTree } from './processes.ts'
+import { existsSync, readdirSync, readFileSync } from 'node:fs'
+import { processTree } from './process-tree.ts'
 
 const sampleEveryMs: number = 2000
 /** The clock advances by at least this share of the real time, so that every wait ends. */
@@ -12,7 +12,7 @@ const minRate: number = 0.25
 /** How long each thread has waited on a run queue: field 2 of /proc/PID/task/TID/schedstat. */
 function queuedMsByThread(): Map<string, number> {
   const queued = new Map<string, number>()
-  for (const pid of processTree(process.pid)) {
+  for (const pid of existsSync('/proc') ? processTree(process.pid) : []) {
     try {
       for (const thread of readdirSync(`/proc/${pid}/task`))
         queued.set(thread, Number(readFileSync(`/proc/${pid}/task/${thread}/schedstat`, 'latin1').split(' ')[1]) / 1e6)
