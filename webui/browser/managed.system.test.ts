@@ -1,6 +1,6 @@
 /** The console in a browser: objects that a Kubernetes controller manages. */
 import { validateDocument } from '../../node/config/validate.ts'
-import { opened, screenshot, settled, withBrowser } from '../fixture/browser.ts'
+import { opened, screenshot, settled, unfold, withBrowser } from '../fixture/browser.ts'
 import { demand } from '../../testing/demands.ts'
 
 demand('whole-core')
@@ -25,6 +25,7 @@ for (const [language, note] of [
       await page.getByRole('link', { name }).click()
       await page.getByText(note).waitFor()
       await settled(page)
+      await unfold(page)
       for (const button of ['remove', 'add-member'])
         t.is(await page.getByTestId(button).first().getAttribute('aria-disabled'), 'true')
       t.true((await page.locator('main input:visible').count()) > 0)
