@@ -165,6 +165,7 @@ export class PathFindings {
     if (!isDown(own)) return false
     const { peers } = this.#probed
     const others = peers.flatMap(({ checks }) => checks?.[check] ?? [])
+    // An older release reports no checks, so it confirms no failure. Beside it alone, the result is "not checked".
     const isWitness = ({ checks, probes }: Measurement): boolean => {
       const state = checks?.[check]
       // A node whose link is lossy is a witness too. Other loss may be a rate limit, which needs longer evidence.
