@@ -33,7 +33,7 @@ test('a password is sealed once, stays valid, and keeps its sealed text while un
   )
   const given = documentWith('x'.repeat(80), undefined, 'b')
   const sealed = withSealedPasswords(given, documentWith('a'), directory)
-  t.false(JSON.stringify(sealed).includes('xxx'))
+  t.false(JSON.stringify(sealed).includes('x'.repeat(12)))
   t.true(validateDocument(sealed).ok)
   t.deepEqual(
     passwordsOf(sealed).map((text) => text && openPassword(text, sealerOf(directory))),

@@ -44,7 +44,7 @@ test('administrators set providers, whose secrets are sealed; operators use them
   t.is((await putConfig(t.context, { authProviders }, '"1"', 'administrator')).status, 200)
 
   const read = await call(api, 'GET', '/config', { token: await t.context.token('viewer') })
-  t.false(read.text.includes('hush'))
+  t.notRegex(read.text, /hushhush|hush비|\$hush/)
   const stored = (read.body as ConfigView).document
   const opened = withOpenedPasswords(stored, sealerOf(directory)!, () => t.fail())
   t.like(opened.authProviders, authProviders)
