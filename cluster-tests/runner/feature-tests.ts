@@ -33,7 +33,7 @@ export const featureTests: Readonly<Record<string, string>> = {
   reports: 'node/features/reports/reports.test.ts',
   scripts: example('scripts'),
   servers: example('servers'),
-  sites: interop('publish-site.long'),
+  sites: example('sites'),
   snat: example('source-addresses.long'),
   snmp: interop('snmp'),
   spiffe: example('spiffe.long'),

@@ -37,7 +37,7 @@ export const gate: readonly Shard[] = [
   {
     name: 'gate-failover',
     files: [
-      'cluster-tests/e2e/{drain,grey-failures,networks,pair,persistence,returning-node,stalled-storage}.test.ts',
+      'cluster-tests/e2e/{drain,grey-failures,pair,persistence,stalled-storage}.test.ts',
       'cluster-tests/examples/{active-active,dynamic-quorum}.test.ts',
       'cluster-tests/lab/lab.test.ts',
       'vip/{kernel,fence/*.system}.test.ts',
@@ -49,7 +49,7 @@ export const gate: readonly Shard[] = [
     files: [
       ...Object.values(featureTests),
       'cluster-tests/examples/!(*.long|alarm-services|cluster|health-passive|pair).test.ts',
-      'cluster-tests/interop/{nginx,haproxy-import,sloppy-responses,redis,waf/verdicts}.test.ts',
+      'cluster-tests/interop/{nginx,haproxy-import,waf/verdicts}.test.ts',
       'cluster-tests/interop/harmless/{complete,protections.system}.test.ts',
       'cluster-tests/interop/waf/screen/{core-rules,history}.test.ts',
       'cluster-tests/interop/http3/gtlsclient.test.ts',
@@ -88,7 +88,7 @@ export const shards: readonly Shard[] = [
   },
   { name: 'distant', files: ['cluster-tests/distant/**'] },
   { name: 'incidents', files: named('incidents') },
-  { name: 'membership', files: named('addresses,cluster,restore,serve-alone') },
+  { name: 'membership', files: named('addresses,cluster,networks,restore,returning-node,serve-alone') },
   { name: 'kubernetes', files: named('kubernetes,gateway-api,ingress') },
   { name: 'discovery', files: named('consul,discovery,dns,gslb,spiffe,xds') },
   { name: 'guards', files: named('abuse,active-directory,auth,ldap,login,maps,paths,radius,scripts,waf') },
@@ -97,7 +97,7 @@ export const shards: readonly Shard[] = [
   { name: 'site-policies', files: ['cluster-tests/e2e/sites-policy/**'] },
   { name: 'changes', files: named('automation,guarded-apply,review,sites,terraform,writers') },
   { name: 'cache', files: named('cache,files,static') },
-  { name: 'applications', files: named('applications') },
+  { name: 'applications', files: named('applications,publish-site') },
   { name: 'daily-jobs', files: named('daily-jobs'), usesFreshSeed: true },
   { name: 'protocols', files: ['{node/traffic/proxy,cluster-tests/interop}/**', ...named('http3')] },
   { name: 'releases', files: ['{cluster-tests/{release,package,pairs},node/operations/updates}/**'] },

@@ -20,6 +20,7 @@ const systemFiles: readonly string[] = [
 export const gateIntegrationFiles: readonly string[] = [
   'node/{child/history-compressor,cli/commands/cluster/recover,config/parts}.test.ts',
   'node/features/{acme/service/manager,backups/service/transfer}.test.ts',
+  'node/api/{auth/current-state,core/masking,routes/config/activation}.test.ts',
   'cluster-tests/docs/manual.test.ts',
 ]
 
@@ -29,20 +30,24 @@ export const gateIntegrationFiles: readonly string[] = [
  */
 export const integrationFiles: readonly string[] = [
   ...gateIntegrationFiles,
-  'node/cli/{cli,run}.test.ts',
-  'node/changes/every-writer.test.ts',
+  'node/cli/{cli,identity,run}.test.ts',
+  'node/changes/{every-writer,effects/soft-warnings}.test.ts',
+  'node/{child/placement/moves,cluster/control-process/systemd,import/nginx/nginx,operations/updates/rolling}.test.ts',
   'node/config/skipped-parts.test.ts',
-  'node/features/buffering/filter/spooled-body.test.ts',
+  'node/features/{buffering/filter/spooled-body,files/api,forecast/service/demand,tracing/service/proxy}.test.ts',
   'node/features/kubernetes/service/ingress/migration.test.ts',
-  'node/api/{access,server,client/client,core/document,live/live}.test.ts',
+  'node/api/{access,server,client/client,core/{change,document},live/{events,live}}.test.ts',
+  'node/api/routes/{cluster/{cluster,session-table},config/{bgp-prepend,managed,schedules,watches}}.test.ts',
   'node/api/routes/config/{addresses,backup,certificates,certificates-openssl,change-effects,config,import,registrations}.test.ts',
   'node/api/routes/users/{api-tokens,second-factor,session}.test.ts',
   'node/traffic/proxy/{connections,member-health,control/proxy,filters/limits,pool/persistence,udp/udp}.test.ts',
   'node/traffic/proxy/http/{application-settings,exchange,real-members,reuse,strictness}.test.ts',
   'node/traffic/proxy/{http2/{node-http2,proxying},tcp/{layer4,proxy-tls},telemetry/{observer,request-tap}}.test.ts',
   'node/traffic/proxy/{tls/{identity,members,tls},transport/{key-updates,net,ring-safety,uring},worker/{worker,worker-table}}.test.ts',
+  'node/traffic/{certificates/{ocsp,pkcs12},proxy/{listener/challenges,shared/descriptors,tcp/passthrough,warm-up/warm-up}}.test.ts',
   'consensus/{driver/{driver,preferred,replaced,snapshots},transport/transport}.test.ts',
-  'cluster-tests/{fuzz/api,history/linearizability}.test.ts',
+  'cluster-tests/{fuzz/{api,proxy},history/linearizability,placement/simulation}.test.ts',
+  'appliance-image/menu/recovery-sign-in.test.ts',
 ]
 
 /** The tests that the gate runs on io_uring under the sanitizers, whatever their tier. */
