@@ -1,14 +1,12 @@
 /** V8's heap settings in a data plane. With the defaults, garbage takes most of the memory at the large site. */
 import { setFlagsFromString } from 'node:v8'
 import { trimHeap } from '../../libc/free-memory.ts'
+import { HeapTrimmer } from './heap-trimmer.ts'
 
 /** A start allocates much that stays, so early collections would be wasted. */
 const startMs = 10_000
 
 const trimEveryMs = 10_000
-const trimAfterBytes = 8 * 1024 * 1024
-/** Trimming locks malloc for a time that grows with its heap, which would delay the requests of a large process. */
-const maxTrimmedBytes = 1024 * 1024 * 1024
 
 /** Call it before any thread starts. */
 export function configureHeap(): void {
@@ -17,19 +15,7 @@ export function configureHeap(): void {
   setFlagsFromString('--min-semi-space-size=0')
   // Not on the command line: this flag invalidates the code cache of Node.js, which costs each new thread 50 ms.
   setTimeout(() => setFlagsFromString('--heap-growing-percent=25'), startMs).unref()
-  trimAfterGrowth()
-}
-
-/** Returns the memory that malloc keeps after compilations, changes and ended threads. */
-function trimAfterGrowth(): void {
-  let lowestBytes = 0
-  const check = async (): Promise<void> => {
-    const bytes = process.memoryUsage.rss()
-    lowestBytes = Math.min(lowestBytes, bytes)
-    if (bytes < lowestBytes + trimAfterBytes || bytes > maxTrimmedBytes) return
-    await trimHeap()
-    lowestBytes = process.memoryUsage.rss()
-  }
+  const trimmer = new HeapTrimmer(() => process.memoryUsage.rss(), trimHeap)
   // It fails without glibc, and while no file descriptor is free.
-  setInterval(() => void check().catch(() => undefined), trimEveryMs).unref()
+  setInterval(() => void trimmer.check().catch(() => undefined), trimEveryMs).unref()
 }
