@@ -13,6 +13,7 @@ import { Agent, get } from 'node:https'
 import { connect } from 'node:net'
 import { join, resolve } from 'node:path'
 import { json } from 'node:stream/consumers'
+import { setTimeout as delay } from 'node:timers/promises'
 import { createSecureContext } from 'node:tls'
 import { parseArgs } from 'node:util'
 import type { ConfigView } from '../../node/api/contract/types.ts'
@@ -46,6 +47,8 @@ execFileSync('ip', ['link', 'set', 'lo', 'up'])
 const maxGrowthPercent = 3
 /** The stores of 1,000 entries are full after this share of the default rounds, and the measurement begins. */
 const fillingShare = 5 / 6
+/** Long enough for a snapshot to begin, and too short for V8 to shrink an idle heap. */
+const snapshotPauseMs = 2500
 const mebibyte = 1024 * 1024
 const until = untilWith({ everyMs: 50, retriesErrors: true })
 const cluster = new LoopbackCluster('127.0.0.1', ['node1'], {
@@ -117,6 +120,8 @@ async function work(round: number): Promise<void> {
   await Promise.all(sites.map(({ number }) => visit(number, round)))
   if (round % 5 === 0) await Promise.all(['/status', '/metrics'].map((path) => api('GET', path)))
   await api('POST', '/cache/purge', { tags: [randomUUID()] })
+  // A snapshot follows a pause, and is the largest allocation. Without pauses, a half would have only one or two.
+  if (round % 150 === 149) await delay(snapshotPauseMs)
   if (round % 20 === 0) brokenMember = memberAddress((round / 20) % 10, 0)
 }
 
