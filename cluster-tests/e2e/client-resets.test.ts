@@ -77,7 +77,7 @@ onLab(
 
     await old.host.reset()
     await old.linkUp()
-    old.start()
+    await old.start()
     // The node that has started again asks for the list.
     await waitFor('the API', () => metric(old, 'haechi_').then(Boolean, String), { timeoutMs })
     await knows(old, next, 6)
