@@ -13,7 +13,7 @@ const exceptions: Record<string, string> = {
   'libc/scheduler.ts': 'reads only /proc, through a function that takes the path',
   'node/api/routes/cluster/node-address.ts': "probes the file before consensus/'s synchronous read",
   'node/cluster/control-process/repair-audit.ts': 'only the control process calls these functions',
-  'node/features/scripts/engine/quickjs.ts': 'compiles WebAssembly synchronously, once',
+  'node/features/scripts/engine/quickjs.ts': 'the main thread reads it at startup, and a worker after a probe',
   'node/features/scripts/watchdog/watchdog.ts': addon,
   'node/features/waf/service/engine-process.ts': 'starts Node.js, which is locked in memory',
   'node/features/waf/service/rules/source.ts': "only the engine's process reads the rules",

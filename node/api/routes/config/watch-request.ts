@@ -51,7 +51,6 @@ export async function watchOfRequest(
   if (total >= watchLimits.open / 2 && !hasRole(identityOfRequest(request), 'operator'))
     return refuse(guard === undefined ? 'confirmWithin' : 'guard', grantMessages.tooManyWatches({ total }))
   // A team's change is rolled back as an operator's, so that the guard outlasts a revoked grant.
-  // An author with a grant counts as an operator, so that removing the grant cannot block the rollback.
   const role = hasRole(identityOfRequest(request), 'administrator') ? 'administrator' : 'operator'
   const expectations = outlook && { outlook, acceptance: acceptRefusals ?? 'none' }
   const plan =

@@ -52,9 +52,19 @@ const firstName = 0x30
 const unsupported = (): number => 52
 
 let compiled: object | undefined
+let preloaded: Uint8Array | undefined
 
 /** Finding the file reads the disk synchronously. */
 export const findWasmFile = (): string => createRequire(import.meta.url).resolve('quickjs-wasi/quickjs.wasm')
+
+/** Call it at startup. Validation is synchronous, so it cannot wait for a stalled disk when the first script arrives. */
+export function preloadWasm(): void {
+  try {
+    if (compiled === undefined) preloaded ??= readFileSync(findWasmFile())
+  } catch {
+    // Only scripts need the file, and their first use reports the error.
+  }
+}
 
 export class QuickJS {
   readonly api: Exports
@@ -63,7 +73,8 @@ export class QuickJS {
   #view: Buffer = Buffer.alloc(0)
 
   constructor(imports: Imports) {
-    compiled ??= new WebAssembly.Module(readFileSync(findWasmFile()))
+    compiled ??= new WebAssembly.Module(preloaded ?? readFileSync(findWasmFile()))
+    preloaded = undefined
     const instance = new WebAssembly.Instance(compiled, {
       env: {
         host_call: (name: number, _length: number, _this: Handle, count: number, list: number) =>

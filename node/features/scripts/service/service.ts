@@ -10,7 +10,7 @@ import { waitingDisk } from '../../../base/disk/disk.ts'
 import { mapSteps, type Steps } from '../../../base/slices/steps.ts'
 import { compileAccepted } from '../engine/compile.ts'
 import type { ScriptFailure } from '../engine/host.ts'
-import { findWasmFile } from '../engine/quickjs.ts'
+import { findWasmFile, preloadWasm } from '../engine/quickjs.ts'
 import { addToCounter, failureMessage, type ScriptChannel, type ScriptReport } from '../filter/channel.ts'
 import { scriptLimits } from '../limits.ts'
 import { addonFile, loadAddon } from '../watchdog/watchdog.ts'
@@ -36,6 +36,7 @@ export class ScriptService implements Service {
     this.#log = log
     this.#channel = channels.get('scripts')
     this.#channel.onMessage = (_worker, reports) => reports.forEach((report) => this.#onReport(report))
+    preloadWasm()
   }
 
   async probeFiles({ scripts = [] }: Pick<ConfigurationDocument, 'scripts'>): Promise<void> {
