@@ -35,3 +35,10 @@ test('a compressed command that is damaged, cut off or too large is invalid', (t
       detail: 'the compressed command is damaged or too large',
     })
 })
+
+test('a node that is too old for the log does not wait to catch up', async (t) => {
+  const heart = { request: async () => ({ ok: true, index: 5 }) }
+  const replica = { outdated: 'upgrade this node', outdatedReason: 'upgrade this node', appliedUpTo: () => t.fail() }
+  const barrier = await new Proposals('n1', heart, replica).readBarrier()
+  t.like(barrier, { ok: false, code: 'not-ready', isOutdated: true, detail: 'upgrade this node' })
+})

@@ -81,10 +81,12 @@ export class Proposals {
         ...detail,
       }
     }
-    if (await this.#replica.appliedUpTo(confirmed.index, deadlineMs - performance.now()))
+    const replica = this.#replica
+    if (replica.outdated === '' && (await replica.appliedUpTo(confirmed.index, deadlineMs - performance.now())))
       return confirmed.mayBeStale === true ? { ok: true, mayBeStale: true } : { ok: true }
-    const { appliedIndex } = this.#replica.state
-    const detail = clusterMessages.notCaughtUp({ applied: appliedIndex, needed: confirmed.index })
+    if (replica.outdated !== '')
+      return { ok: false, code: 'not-ready', isOutdated: true, ...coded('detail', replica.outdatedReason) }
+    const detail = clusterMessages.notCaughtUp({ applied: replica.state.appliedIndex, needed: confirmed.index })
     return { ok: false, code: 'not-ready', ...coded('detail', detail) }
   }
 

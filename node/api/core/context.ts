@@ -28,6 +28,8 @@ export type ReadBarrier =
       readonly ok: false
       readonly code: 'no-quorum' | 'not-ready' | 'overloaded' | 'stopping'
       readonly detail: string
+      /** The node cannot catch up until it is upgraded. */
+      readonly isOutdated?: true
     }
 
 export interface NodeContext extends Pick<AuthContext, 'accessState' | 'confirmAccess' | 'awaitReplay'> {

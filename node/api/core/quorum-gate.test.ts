@@ -13,6 +13,12 @@ test('a cut-off node claims neither "no change" nor "not found", and still serve
   t.is((await call(api, 'PUT', '/config?dryRun=true', { body: document, token })).status, 200)
 })
 
+test('a node that is too old for the log names the remedy, and does not ask for a retry', async (t) => {
+  t.context.node.barrier = () => ({ ok: false, code: 'not-ready', isOutdated: true, detail: 'upgrade this node' })
+  const { detail } = problemOf(t, await putConfig(t.context, document, '"1"'), 409, 'not-supported')
+  t.is(detail, 'Nothing was changed: upgrade this node.')
+})
+
 test('a node that is behind catches up before it compares If-Match', async (t) => {
   const { node } = t.context
   const { barrier } = node

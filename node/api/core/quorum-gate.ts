@@ -23,7 +23,9 @@ export async function confirmQuorum(reply: FastifyReply, context: NodeContext): 
   const barrier = await context.readBarrier(catchUpMs)
   if (barrier.ok) return true
   const message = barrier.code === 'no-quorum' ? apiMessages.noQuorum : apiMessages.unchanged
-  problem(reply, barrier.code, message({ cause: messageAt(barrier, 'detail') }), { retryAfterMs: 1000 })
+  const detail = message({ cause: messageAt(barrier, 'detail') })
+  if (barrier.isOutdated) problem(reply, 'not-supported', detail)
+  else problem(reply, barrier.code, detail, { retryAfterMs: 1000 })
   return false
 }
 
