@@ -165,16 +165,16 @@ async function runHalf(half: number, pids: Readonly<Record<string, number>>): Pr
 }
 
 const currentConfig = (): Promise<ConfigView> =>
-  until('the API', () => api<ConfigView>('GET', '/config?consistency=linearizable'), 300_000)
+  until('the API', () => api<ConfigView>('GET', '/config?consistency=linearizable'), 900_000)
 
 const faults = values.snapshots === undefined ? [] : ['the snapshots have collected garbage']
 try {
   await cluster.create()
-  const empty = await currentConfig()
-  revision = empty.revision
+  revision = (await currentConfig()).revision
+  for (let index = 0; index < certificateCount; index++) await replaceCertificate(index)
   if (values.history) {
     await cluster.stop('node1')
-    revision = await fillHistory(join(cluster.directory, 'node1'), revision, empty.document)
+    revision = await fillHistory(join(cluster.directory, 'node1'), revision)
     say('the history is in the log')
     cluster.launch('node1')
     const reached = (await currentConfig()).revision
@@ -185,7 +185,6 @@ try {
     cluster.launch('node1')
     await currentConfig()
   }
-  for (let index = 0; index < certificateCount; index++) await replaceCertificate(index)
   await api('PUT', '/config', documentOf(-1))
   await until('a response', async () => (await request(new Agent({ secureContext }), 1, '/')) === 200, 120_000)
 

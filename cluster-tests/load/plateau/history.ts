@@ -7,18 +7,18 @@ import { encodeCommand } from '../../../node/state/encoding/command.ts'
 import { historyLimits } from '../../../node/state/revisions/history.ts'
 import type { Command } from '../../../node/state/types.ts'
 import { until } from '../../../testing/until.ts'
+import { documentOf } from './sites.ts'
 
 const inFlight = 250
+
+type Without<Union, Key extends PropertyKey> = Union extends unknown ? Omit<Union, Key> : never
+type Body = Without<Extract<Command, { kind: 'audit' | 'config-apply' }>, 'id' | 'actor' | 'atEpochMs'>
 
 /**
  * Appends changes and audit entries of a person to the log. The node applies them when it starts.
  * @returns the revision after them
  */
-export async function fillHistory(
-  directory: string,
-  revision: number,
-  document: ConfigurationDocument,
-): Promise<number> {
+export async function fillHistory(directory: string, revision: number): Promise<number> {
   const consensus = await openConsensus({
     directory,
     hooks: {
@@ -36,19 +36,26 @@ export async function fillHistory(
   })
   await until('the node leads', () => consensus.status().leader !== '', 60_000)
   const actor = { name: 'admin', from: '', node: consensus.status().id }
-  const changesFrom = stateLimits.auditEntries - historyLimits.revisions
-  const commandOf = (index: number): Command => {
-    const base = { id: randomUUID(), actor, atEpochMs: Date.now() }
-    if (index < changesFrom) return { ...base, kind: 'audit', action: 'certificate.put', detail: `name ${base.id}` }
-    const changed = { ...document, failedRequests: { retentionDays: 1 + (index % 7) } }
-    const expectRevision = revision + index - changesFrom
-    return { ...base, kind: 'config-apply', expectRevision, document: changed, comment: `change ${index}` }
+  const append = async (count: number, bodyOf: (index: number) => Body): Promise<void> => {
+    for (let first = 0; first < count; first += inFlight) {
+      const commands = Array.from({ length: inFlight }, (_, at) =>
+        encodeCommand({ id: randomUUID(), actor, atEpochMs: Date.now(), ...bodyOf(first + at) }),
+      )
+      for (const result of await Promise.all(commands.map((data) => consensus.propose(data, 'normal'))))
+        if (!result.ok) throw new Error(`the history could not be filled: ${result.detail}`)
+    }
   }
-  for (let first = 0; first < stateLimits.auditEntries; first += inFlight) {
-    const commands = Array.from({ length: inFlight }, (_, at) => encodeCommand(commandOf(first + at)))
-    for (const result of await Promise.all(commands.map((data) => consensus.propose(data, 'normal'))))
-      if (!result.ok) throw new Error(`the history could not be filled: ${result.detail}`)
-  }
+  const { auditEntries } = stateLimits
+  const { revisions } = historyLimits
+  await append(auditEntries, () => ({ kind: 'audit', action: 'cache.purge', detail: `tag ${randomUUID()}` }))
+  await append(auditEntries - revisions, () => ({ kind: 'audit', action: 'certificate.put', detail: randomUUID() }))
+  // Smaller changes would fill the limits of count, but the stores would grow as the rounds replace them.
+  await append(revisions, (index) => ({
+    kind: 'config-apply',
+    expectRevision: revision + index,
+    document: documentOf(index) as ConfigurationDocument,
+    comment: '',
+  }))
   await consensus.stop()
-  return revision + historyLimits.revisions
+  return revision + revisions
 }
