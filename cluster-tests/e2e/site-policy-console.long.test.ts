@@ -56,13 +56,17 @@ async function publish(page: Page, origin: string, server: string, port: number)
   await page.locator('.h-page-head a[href="/sites/shop.test"]').click()
 }
 
+async function apply(page: Page): Promise<void> {
+  await page.getByTestId('site-apply').click()
+  await page.getByRole('dialog').waitFor({ state: 'detached' })
+}
+
 async function restrict(page: Page, fields: Readonly<Record<string, string>>): Promise<void> {
   await page.getByRole('button', { name: 'Restrict access' }).click()
   for (const [label, value] of Object.entries(fields))
     await page.getByRole('dialog').getByLabel(label, { exact: true }).fill(value)
   await page.getByRole('button', { name: 'Review and apply' }).and(page.getByTestId('access-review')).click()
-  await page.getByTestId('apply').click()
-  await page.getByTestId('applied-close').click()
+  await apply(page)
 }
 
 const withBrowser = skipIf(test.serial, whyNoBrowser())
@@ -111,8 +115,7 @@ withBrowser('an office-only path holds in every spelling, after a site-wide bloc
 
   await page.getByTestId('site-edit').click()
   await page.getByTestId('site-servers').fill(newServer)
-  await page.getByTestId('site-apply').click()
-  await page.getByRole('dialog').waitFor({ state: 'detached' })
+  await apply(page)
   for (const port of [first, second]) {
     await judge(t, port, guarded('new', 403))
     const rows = page
