@@ -1,6 +1,7 @@
 /** Reads every GET route of the OpenAPI description, except for those that the manual lists as different. */
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import type { ExpiryView } from '../../../node/api/contract/types.ts'
 import type { Machine } from '../../release/machine.ts'
 
 /** The path prefixes and the fields that the manual lists. */
@@ -25,6 +26,12 @@ const queries: Record<string, string> = {
   '/maps/{name}/lookup': '?key=/a',
 }
 
+/** The entries of the expiry list, without the differences that the manual lists. */
+function lastingEntries({ entries }: ExpiryView): string[] {
+  const lasting = entries.filter(({ kind }) => kind !== 'api-token' && kind !== 'cluster-certificate')
+  return lasting.map(({ kind, name }) => `${kind} ${name}`).sort()
+}
+
 /** The responses by route. `objects` has the path parameter for each first segment. An error is kept as a failure. */
 export async function readRoutes(
   node: Machine,
@@ -41,7 +48,8 @@ export async function readRoutes(
   for (const route of routes) {
     const path = route.replace(/\{\w+\}/, objects[route.split('/')[1]!] ?? '$&') + (queries[route] ?? '')
     responses[route] = await node.call('GET', path).then(
-      (body) => JSON.parse(JSON.stringify(body ?? null, comparable)),
+      (body) =>
+        route === '/expiry' ? lastingEntries(body as ExpiryView) : JSON.parse(JSON.stringify(body ?? null, comparable)),
       (error: Error) => ({ failedRequest: error.message }),
     )
   }

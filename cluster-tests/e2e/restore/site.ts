@@ -21,6 +21,8 @@ import type { Appliances } from './appliance.ts'
 
 export const passphrase: string = 'the passphrase of the backup'
 export const bannedClient: string = '127.0.0.77'
+/** Only a downloaded list names it. */
+export const listedClient: string = '127.0.0.79'
 const sshKey: string = 'ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIJ7mDo8iQqg9aB0cYxg0c1pM0m3zjTq0mW4q1h6n0x2y operator'
 
 export class Site {
@@ -51,6 +53,7 @@ export class Site {
     for (const data of [operations, this.edge]) await data.start(t, this.host)
     const consul = await startConsul(t, loopbackAddress(), ['connect { enabled = true }'])
     const origin = createServer((incoming, response) => {
+      if (incoming.url === '/blocklist') return void response.end(listedClient)
       const store = (body: Buffer): unknown => incoming.method === 'PUT' && this.uploads.push(body)
       buffer(incoming)
         .then(store)
@@ -65,6 +68,7 @@ export class Site {
     this.port = await freePort()
     const members = [{ name: 'origin', address: '127.0.0.1', port }]
     const routes = [{ name: 'shop', hosts: ['shop.test'], pool: 'sticky', cache: {} }]
+    const access = { denyLists: ['blocklist'] }
     const base = {
       failover: { timing: 'wan' },
       vips: [{ name: 'main', address: this.host, prefixLength: 32, interface: 'lo' }],
@@ -72,7 +76,9 @@ export class Site {
       sites: [{ name: 'shop', hosts: ['shop.test'], paths: [{ path: '/.git', deny: true }] }],
       monitors: [{ name: 'shop', url: `http://shop.test:${this.port}/`, listener: 'web', interval: '20s' }],
       pools: [{ name: 'app', members }],
-      listeners: [{ name: 'web', vip: 'main', port: this.port, pool: 'app', routes, ban: { errors: 1000 } }],
+      accessLists: [{ name: 'blocklist', prefixes: ['198.51.100.0/24'] }],
+      listSources: [{ accessList: 'blocklist', urls: [`http://127.0.0.1:${port}/blocklist`] }],
+      listeners: [{ name: 'web', vip: 'main', port: this.port, pool: 'app', routes, access, ban: { errors: 1000 } }],
     }
     const first = await operations.write(node, currentCheckout, ['db'], base)
     await this.edge.write(node, currentCheckout, ['first'], first)

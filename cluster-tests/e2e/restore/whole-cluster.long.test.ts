@@ -20,7 +20,7 @@ import { until } from '../../release/machine.ts'
 import { launchBrowser, newPage, password, screenshot, signIn, whyNoBrowser } from '../browser.ts'
 import { installCluster, untilVoters } from './appliance.ts'
 import { documentedDifferences, isBelow, readingRoutes, readRoutes } from './routes.ts'
-import { asUser, bannedClient, passphrase, registerServer, Site } from './site.ts'
+import { asUser, bannedClient, listedClient, passphrase, registerServer, Site } from './site.ts'
 
 demand('whole-core')
 const missing = whyNoBrowser() || whyNoPrograms('pebble', 'knotd') || (findProgram(consulProgram) ? '' : 'needs consul')
@@ -152,6 +152,7 @@ test('a restored cluster gives the same responses, also after a failover and a r
     t.deepEqual(found, expected, when)
     await until('the site to be served', () => isServed(site, '127.0.0.78'))
     t.false(await isServed(site, bannedClient), `the ban ${when}`)
+    t.false(await isServed(site, listedClient), `the downloaded list ${when}`)
   }
   t.deepEqual(
     Object.values(expected).flatMap((response) => response?.failedRequest ?? []),
@@ -170,6 +171,7 @@ test('a restored cluster gives the same responses, also after a failover and a r
   for (const text of [
     'CHG-1',
     'Manual bans: 1',
+    'Downloaded lists: 1',
     'tokens: admin/vms',
     'pools vms',
     'alarms member-down',
