@@ -113,6 +113,16 @@ async function visit(site: number, round: number): Promise<void> {
   agent.destroy()
 }
 
+/** The session table gets its memory page by page, as users of a site with header persistence arrive. */
+async function fillSessionTable(): Promise<void> {
+  const agent = new Agent({ keepAlive: true, secureContext })
+  const visitMany = async (): Promise<void> => {
+    for (let left = 2500; left > 0; left--) await request(agent, 4, `/${randomUUID()}`)
+  }
+  await Promise.all(Array.from({ length: 16 }, visitMany))
+  agent.destroy()
+}
+
 async function work(round: number): Promise<void> {
   await api('PUT', '/config', documentOf(round))
   await replaceCertificate(round)
@@ -187,6 +197,7 @@ try {
   }
   await api('PUT', '/config', documentOf(-1))
   await until('a response', async () => (await request(new Agent({ secureContext }), 1, '/')) === 200, 120_000)
+  await fillSessionTable()
 
   const pids = { 'control process': cluster.pid('node1'), 'data plane': cluster.childPid('node1') }
   const [first, second] = [await runHalf(0, pids), await runHalf(1, pids)]

@@ -56,6 +56,12 @@ const memory: Readonly<Record<string, string>> = {
 }
 
 /**
+ * The child keeps an arena for each busy thread, and larger blocks. By default, one large snapshot or document would
+ * let each arena keep up to 64 MiB of free memory at its end, where malloc_trim(3) does not reach.
+ */
+const childMemory = { MALLOC_MMAP_THRESHOLD_: '1048576', MALLOC_TRIM_THRESHOLD_: '2097152' }
+
+/**
  * A stalled disk holds one thread of libuv's pool for each writer (log, history, access log, probes). Name lookups and
  * hashing share that pool, and its default of 4 would leave them none.
  */
@@ -80,5 +86,5 @@ export function environmentOfChild(workers: number = defaultWorkers(() => undefi
   if (environment['UV_THREADPOOL_SIZE'] === threadPool.UV_THREADPOOL_SIZE)
     environment['UV_THREADPOOL_SIZE'] = String(poolSizeFor(workers))
   for (const name of supervisionVariables) delete environment[name]
-  return environment
+  return { ...childMemory, ...environment }
 }
