@@ -1,5 +1,5 @@
 /**
- * `npm run load -- plateau [--rounds 1200] [--no-history] [--snapshots DIRECTORY] [--program FILE]` fills the bounded
+ * `npm run load -- plateau [--rounds 1800] [--no-history] [--snapshots DIRECTORY] [--program FILE]` fills the bounded
  * stores of a node, does as much work again, and fails if either process has then grown by more than 3 %. A round is a
  * change, a replaced certificate and some traffic. Needs root and ModSecurity.
  *
@@ -29,7 +29,7 @@ import { finish, folder, say } from './proxy.ts'
 const { values } = parseArgs({
   allowNegative: true,
   options: {
-    rounds: { type: 'string', default: '1200' },
+    rounds: { type: 'string', default: '1800' },
     history: { type: 'boolean', default: true },
     snapshots: { type: 'string' },
     program: { type: 'string', default: cli },
@@ -45,7 +45,10 @@ if (!values.isolated) {
 execFileSync('ip', ['link', 'set', 'lo', 'up'])
 
 const maxGrowthPercent = 3
-/** The stores of 1,000 entries are full after this share of the default rounds, and the measurement begins. */
+/**
+ * The measurement begins after this share of the rounds. By then, the stores of 1,000 entries are full, and so is the
+ * file of failed requests, whose first rewrite raises the memory for good. That takes ten minutes.
+ */
 const fillingShare = 5 / 6
 /** Long enough for a snapshot to begin, and too short for V8 to shrink an idle heap. */
 const snapshotPauseMs = 2500
