@@ -47,7 +47,7 @@ execFileSync('ip', ['link', 'set', 'lo', 'up'])
 const maxGrowthPercent = 3
 /**
  * The measurement begins after this share of the rounds. By then, the stores of 1,000 entries are full, and so is the
- * file of failed requests, whose first rewrite raises the memory for good. That takes ten minutes.
+ * file of failed requests, whose rewrites cause peaks. That takes ten minutes.
  */
 const fillingShare = 5 / 6
 /** Long enough for a snapshot to begin, and too short for V8 to shrink an idle heap. */
