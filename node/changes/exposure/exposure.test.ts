@@ -452,6 +452,17 @@ test('bug: a route for all hosts silently takes other names to the shared server
   t.notRegex(effects(policy(guard, web(routes)), policy(guard, web([{ ...common, pool: 'next' }, ...routes]))), /!/)
 })
 
+test('bug: the loss of a refused method hides a way around the maintenance of another site', (t) => {
+  const noTrace = { name: 'trace', match: { methods: ['TRACE'] }, respond: { status: 405 } }
+  const routes = [noTrace, shop, { name: 'copy', hosts: ['copy.test'], pool: 'copy' }, blog]
+  const withFirst = (...first: object[]) => policy({ maintenance: {} }, beside(web([...first, ...routes]), { routes }))
+  const draft = withFirst({ name: 'common', paths: ['/admin'], pool: 'copy' })
+  const texts = atOnce(exposureHazards(documentOf(withFirst()), documentOf(draft), [])).map(
+    ({ message }) => message.text,
+  )
+  t.regex(texts.join('\n'), /blog.test\/admin.* around the maintenance/)
+})
+
 test('findings that follow each change equal those of a full search', (t) => {
   let survey: Survey | undefined
   for (const [title, [before, after]] of Object.entries(cases).filter(([name]) => !name.includes('many')))

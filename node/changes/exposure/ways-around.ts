@@ -110,11 +110,14 @@ export class WaysAround {
     }
     if (view.host === unknownHost && neighbors.length >= maxNeighbors && neighbors.some((one) => one.hasGuards))
       this.incomplete.add(view)
-    if (losses.length > 0) return losses
-    const restricted = yield* this.#toRestrictedServers(view, former, neighbors)
-    if (restricted.length > 0) return restricted
-    const toPools = yield* this.#toGuardedPools(view, former, neighbors)
-    return toPools.length > 0 || former === undefined ? toPools : yield* this.#byCommonRoute(view, former, others)
+    // A change is accepted as a whole, so one loss, such as a refused method, must not hide another.
+    if (losses.length > 0 && view.model === this.#model) return losses
+    return [
+      ...losses,
+      ...(yield* this.#toRestrictedServers(view, former, neighbors)),
+      ...(yield* this.#toGuardedPools(view, former, neighbors)),
+      ...(former === undefined ? [] : yield* this.#byCommonRoute(view, former, others)),
+    ]
   }
 
   /** A route for all hosts leads a name to further servers. They do not know it, and may serve any of their sites. */
@@ -127,12 +130,11 @@ export class WaysAround {
       isCommon(loss.open.route) &&
       !isCommon(loss.guarded.route) &&
       sharesServers(loss.guarded, loss.open)
-    for (const other of others) {
-      if (!other.hasGuards || other.servers.isDisjointFrom(gained)) continue
-      const losses = (yield* this.#around(other, view, former)).filter(isNewWay)
-      if (losses.length > 0) return losses
-    }
-    return []
+    const losses: Loss[] = []
+    for (const other of others)
+      if (other.hasGuards && !other.servers.isDisjointFrom(gained))
+        for (const loss of yield* this.#around(other, view, former)) if (isNewWay(loss)) losses.push(loss)
+    return losses
   }
 
   /** A change that leads a further name to a pool, without guards that each earlier name of that pool has. */
