@@ -124,6 +124,19 @@ for (const version of [1, 2] as const) {
     })
   }
 
+  test(`bug: an HTTP/${version} client that stops reading in a drain without a deadline is never closed`, async (t) => {
+    const { client, member, records, drain, wait } = start(version)
+    drain()
+    client.stuck = true
+    member.receives(head + body)
+    await turn()
+    wait(59_000)
+    t.false(client.isClosed)
+    wait(3000)
+    t.true(client.isAborted)
+    t.like(records, [{ status: 200, code: 'client-timeout' }])
+  })
+
   test(`the deadline resets an HTTP/${version} response in progress, and does not blame the client`, async (t) => {
     const { proxy, client, member, records, deliver } = start(version)
     member.receives(head + body.slice(100))

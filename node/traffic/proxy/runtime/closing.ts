@@ -127,7 +127,9 @@ export class Closing {
   linger(sinceMs: number, respondedMs = -Infinity): void {
     const { nowMs } = this.#runtime
     const { flushed } = this.#connection
-    if (flushed ? nowMs - sinceMs < reactionMs : nowMs - Math.max(sinceMs, this.#pendingMs) < progressCheckMs) return
+    // While records are held, `sweep` has just measured, and does so every time.
+    const isCheckDue = this.#pendingMs === nowMs || nowMs - Math.max(sinceMs, this.#pendingMs) >= progressCheckMs
+    if (flushed ? nowMs - sinceMs < reactionMs : !isCheckDue) return
     const { acknowledged, roundTripMs } = this.#measure()
     if (this.#pendingMs === nowMs) return this.#isStalled ? this.cut('client-timeout') : undefined
     const { clientIdleMs } = this.#listener.plan
