@@ -459,6 +459,13 @@ export class Listening {
     if (lost) for (const client of this.#clients) if (client instanceof UdpPort) client.close()
   }
 
+  /** After `remove`: waits for no further request, because the guards have changed again. */
+  stopWaiting(): void {
+    this.#drainMs = 0
+    for (const client of this.#clients)
+      if (client instanceof HttpClient || client instanceof Http2Client) client.drain(0)
+  }
+
   /** Call when the VIPs have changed, so that idle clients stay counted. */
   followDestinations(): void {
     if (isWildcard(this.runtime.plan.address)) for (const client of this.#clients) client.destination?.follow()

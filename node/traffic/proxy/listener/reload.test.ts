@@ -48,3 +48,12 @@ test('bug: a removed listener takes requests under its old guards for 2 s, and a
     t.deepEqual([http1.isEnded, codesOf(http2, Frame.goaway).length], stops ? [false, 1] : [true, 2])
   }
 })
+
+test('bug: a removed listener takes no request under its old guards after a further change', async (t) => {
+  const { listening, connect } = await start()
+  const client = connect('192.0.2.1')
+  listening.remove(0, false)
+  t.false(client.isEnded)
+  listening.stopWaiting()
+  t.true(client.isEnded)
+})

@@ -220,8 +220,10 @@ class ProxyWorker {
       const table = this.#table
       const { listeners, sites } = table
       const departed = await inSlices(table.commit())
-      if (table.listeners !== listeners || table.sites !== sites)
+      if (table.listeners !== listeners || table.sites !== sites) {
         this.#runtime.clusterRates.configure(table.listeners, table.sites)
+        for (const listening of this.#leaving) listening.stopWaiting()
+      }
       this.#runtime.sites = table.siteIndex
       this.#runtime.revision = revision
       activateMaps(this.#runtime.channels)
