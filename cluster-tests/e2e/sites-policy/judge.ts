@@ -7,6 +7,7 @@ import {
   isSameGuard,
   isSamePort,
   plainPaths,
+  resourceOf,
   siteOf,
   spellings,
   violationsOf,
@@ -45,8 +46,8 @@ const isAboutNginxDefault = ({ text }: Effect): boolean =>
   /the body size limit|refusal of route \S+\/trace\b/.test(text)
 
 /** Names a way around a guard, whichever client takes it. */
-const gapOf = (intent: Intent, { site, guard, visit }: Violation): string =>
-  [site.name, guard?.kind, guard?.path, siteOf(intent, visit.host)?.name === site.name, visit.path].join()
+const gapOf = (intent: Intent, { site, guard, visit }: Violation, path = visit.path): string =>
+  [site.name, guard?.kind, guard?.path, siteOf(intent, visit.host)?.name === site.name, path].join()
 
 /** It breaks no wish, but repeats a gap of the first file on a new port, or opens a server that its site has left. */
 function deservesWarning(before: Intent, next: Intent, visit: Visit): boolean {
@@ -94,8 +95,11 @@ export class Judge {
     // The first file may leave ways around its own guards, such as the IP address. No change is to blame for those.
     const initial = (await visitAll(stage, first)).flatMap((visit) => violationsOf(first, visit))
     const gaps = new Set(initial.filter(({ kind }) => kind === 'open').map((one) => gapOf(first, one)))
+    // Another spelling of a path that was open already is no new way.
+    const isKnownGap = (intent: Intent, one: Violation): boolean =>
+      gaps.has(gapOf(intent, one)) || gaps.has(gapOf(intent, one, resourceOf(one.visit.path)))
     const violations = (intent: Intent, visits: readonly Visit[]): Violation[] =>
-      visits.flatMap((visit) => violationsOf(intent, visit)).filter((one) => !gaps.has(gapOf(intent, one)))
+      visits.flatMap((visit) => violationsOf(intent, visit)).filter((one) => !isKnownGap(intent, one))
     const favorite = pick([0, 0, 1, 2])
     counts.sequences++
     for (let count = 0; count < stepsPerSequence; count++) {

@@ -97,14 +97,15 @@ export function siteOf({ sites }: Intent, host: string): Site | undefined {
   return sites.find(({ hosts }) => hosts.some((one) => concrete(one) === name))
 }
 
-/** Whether a lenient server reads `path` as a resource below `prefix`. */
-export function isBelow(path: string, prefix: string): boolean {
-  const resource = decodeURIComponent(path)
+/** How a lenient server reads a path. */
+export const resourceOf = (path: string): string =>
+  decodeURIComponent(path)
     .replace(/;[^/]*/, '')
     .replace(/[^/]+\/\.\.\//, '')
     .replace('//', '/')
-  return `${resource.toLowerCase()}/`.startsWith(`${prefix}/`)
-}
+    .toLowerCase()
+
+export const isBelow = (path: string, prefix: string): boolean => `${resourceOf(path)}/`.startsWith(`${prefix}/`)
 
 function guardsAgainst({ staff }: Intent, site: Site, client: Client, paths: readonly string[]): Guard[] {
   return site.guards.filter(({ kind, path, addresses }) => {

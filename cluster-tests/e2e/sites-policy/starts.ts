@@ -64,7 +64,7 @@ const handWritten: Start = async (stage, sites, pick) => {
 }
 
 function applyImport(stage: Stage, text: string, format: 'haproxy' | 'nginx'): Promise<void> {
-  const result = convert(text, format)
+  const result = convert(text, format, undefined, { level: stage.level })
   if (typeof result === 'string' || result.problems.length > 0) throw new Error(JSON.stringify(result))
   return stage.change('PUT', '/config', { ...(result.document as object), ...common })
 }
