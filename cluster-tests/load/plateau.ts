@@ -178,7 +178,7 @@ async function runHalf(half: number, pids: Readonly<Record<string, number>>): Pr
 }
 
 const currentConfig = (): Promise<ConfigView> =>
-  until('the API', () => api<ConfigView>('GET', '/config?consistency=linearizable'), 900_000)
+  until('the API', () => api<ConfigView>('GET', '/config?consistency=linearizable'), 300_000)
 
 const faults = values.snapshots === undefined ? [] : ['the snapshots have collected garbage']
 try {

@@ -1,6 +1,7 @@
-import { appendFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
+import { appendFileSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
 import test, { type ExecutionContext } from 'ava'
 import type { ServiceCluster } from '../../../services/context.ts'
 import { testContext } from '../../../services/testing/context.ts'
@@ -67,4 +68,19 @@ test.serial('a stalled or failing disk keeps no record from being found, and get
   mkdirSync(directory)
   await service.stop()
   t.regex(readFileSync(file, 'utf8'), /day-0/)
+})
+
+test.serial('bug: many records are decompressed at once for the file; only a stop may do that', async (t) => {
+  const { file, start } = machine(t)
+  const service = start()
+  await service.stop()
+  const pathOf = (at: number): string => `/${'가'.repeat(100)}${at}`
+  for (let at = 0; at < 600; at++) service.add({ ...aged(0), id: `id-${at}`, path: pathOf(at) })
+  service.everySecond()
+  await sleep(500)
+  t.false(existsSync(file))
+  await service.stop()
+  const lines = readFileSync(file, 'utf8').trimEnd().split('\n')
+  const paths = lines.map((line) => JSON.parse(line.split('\t')[1]!).path)
+  t.deepEqual(paths, [...Array(600).keys()].map(pathOf))
 })

@@ -3,6 +3,7 @@
  * when it is full or has expired records. A disk that fails only delays this: the records are served from memory.
  */
 import { join } from 'node:path'
+import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises'
 import { ifPresent, replaceFile } from '../../../../consensus/storage/durable-file.ts'
 import { inSlices } from '../../../base/slices/slices.ts'
 import type { Steps } from '../../../base/slices/steps.ts'
@@ -16,6 +17,8 @@ const fileName = 'failed-requests.log'
 const maxBytes = { appended: 20 * 1024 * 1024, rewritten: 12 * 1024 * 1024 } as const
 /** The Raft log shares the disk, so a flood is written in part: only what is still in memory when its turn comes. */
 const appendBytesPerMs = 32
+/** Decompressing a record leaves 8 KB that only a full garbage collection frees, so all at once would cause a peak. */
+const pace = { records: 50, ms: 100 } as const
 const retryMs = 30_000
 /** Expired records stay in the file for this long, so that it is not rewritten for each of them. */
 const expiryGraceMs = 3600_000
@@ -27,6 +30,7 @@ export class RecordFile {
   #operation: Promise<void> | undefined
   #isLoaded = false
   #isFailing = false
+  #isFlushing = false
   #needsRewrite = false
   /** The number of the last record that was written. */
   #savedNumber = 0
@@ -57,9 +61,11 @@ export class RecordFile {
 
   /** Writes what is not saved yet. Never rejects. */
   async flush(): Promise<void> {
+    this.#isFlushing = true
     await this.#operation
     this.#dueMs = 0
     await this.sync()
+    this.#isFlushing = false
   }
 
   async #load(): Promise<void> {
@@ -87,14 +93,14 @@ export class RecordFile {
     if (this.#oldestTime < Date.now() - maxAgeMs - expiryGraceMs) this.#needsRewrite = true
     if (!this.#needsRewrite && lastNumber === this.#savedNumber) return
     const all = [...this.#records.events.values()]
-    const added = this.#needsRewrite ? undefined : await inSlices(linesOf(all, this.#savedNumber))
+    const added = this.#needsRewrite ? undefined : await this.#linesOf(all, this.#savedNumber)
     if (added !== undefined && this.#bytes + added.bytes.length <= maxBytes.appended) {
       await waitingDisk.appendFile(join(this.#directory, fileName), added.bytes, { mode: 0o600 })
       this.#bytes += added.bytes.length
       this.#oldestTime = Math.min(this.#oldestTime, added.oldestTime)
       this.#dueMs = performance.now() + added.bytes.length / appendBytesPerMs
     } else {
-      const { bytes, oldestTime } = await inSlices(linesOf(all, 0))
+      const { bytes, oldestTime } = await this.#linesOf(all, 0)
       await waitingDisk.run(this.#directory, () => replaceFile(this.#directory, fileName, bytes, 0o600))
       this.#bytes = bytes.length
       this.#oldestTime = oldestTime
@@ -102,20 +108,26 @@ export class RecordFile {
     }
     this.#savedNumber = lastNumber
   }
+
+  /** The lines of the records that are numbered above `after`. If they are too long, the newest. */
+  async #linesOf(all: readonly CompressedEvent[], after: number): Promise<{ bytes: Buffer; oldestTime: number }> {
+    const records = all.filter(({ number }) => number > after).reverse()
+    // A character takes at most three bytes. The unused start of a large buffer gets no memory.
+    const mostBytes = records.reduce((sum, record) => sum + 3 * (maxHeadCharacters(record) + record.characters), 0)
+    const bytes = Buffer.allocUnsafeSlow(Math.min(mostBytes, maxBytes.rewritten))
+    let [start, oldestTime] = [bytes.length, Infinity]
+    for (const [index, { id, time, kind, client, json }] of records.entries()) {
+      const line = `${JSON.stringify([id, time, kind, client])}\t${json}\n`
+      const length = Buffer.byteLength(line)
+      if (length > start) break
+      bytes.write(line, (start -= length))
+      oldestTime = Math.min(oldestTime, time)
+      if (index % pace.records === pace.records - 1) await (this.#isFlushing ? nextTurn() : sleep(pace.ms))
+    }
+    return { bytes: bytes.subarray(start), oldestTime }
+  }
 }
 
-/** The lines of the records that are numbered above `after`. If they are too long, the newest. */
-function* linesOf(records: readonly CompressedEvent[], after: number): Steps<{ bytes: Buffer; oldestTime: number }> {
-  const lines: Buffer[] = []
-  let [length, oldestTime] = [0, Infinity]
-  for (const record of records.toReversed()) {
-    if (record.number <= after) break
-    const { id, time, kind, client, json } = record
-    const line = Buffer.from(`${JSON.stringify([id, time, kind, client])}\t${json}\n`)
-    if ((length += line.length) > maxBytes.rewritten) break
-    lines.push(line)
-    oldestTime = Math.min(oldestTime, time)
-    yield
-  }
-  return { bytes: Buffer.concat(lines.reverse()), oldestTime }
-}
+/** An escaped character takes six bytes, which is twice the three of any other. The rest is the time and punctuation. */
+const maxHeadCharacters = ({ id, kind, client }: CompressedEvent): number =>
+  2 * (id.length + kind.length + client.length) + 16
