@@ -39,7 +39,7 @@ withBrowser('an administrator sets up a zone, tests what clients get, and drains
     await page.getByTestId('add-zone').click()
     await field('Zone name').fill('gslb.example.com')
     await enter('Name servers', 'ns1')
-    await page.getByTestId('gslb-problem').getByText('nameServers').waitFor()
+    await page.getByTestId('gslb-problem').getByText('Name servers').waitFor()
     await page.getByTestId('add-record').click()
     await field('Record 1: Name').fill('ns1')
     await field('Record 1: Value').fill(address)

@@ -29,7 +29,12 @@ const queries: Record<string, string> = {
 /** The entries of the expiry list, without the differences that the manual lists. */
 function lastingEntries({ entries }: ExpiryView): string[] {
   const lasting = entries.filter(({ kind }) => kind !== 'api-token' && kind !== 'cluster-certificate')
-  return lasting.map(({ kind, name }) => `${kind} ${name}`).sort()
+  // Without a date, the state only tells how the last contact went.
+  return lasting
+    .map(({ lastSuccessEpochMs: _, lastFailure: __, state, ...rest }) =>
+      JSON.stringify(rest.expiresEpochMs === null ? rest : { ...rest, state }),
+    )
+    .sort()
 }
 
 /** The responses by route. `objects` has the path parameter for each first segment. An error is kept as a failure. */
