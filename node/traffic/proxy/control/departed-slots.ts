@@ -1,15 +1,22 @@
 /** Releases the shared-memory slots of whatever a new table no longer has. Pure. */
 import type { Steps } from '../../../base/slices/steps.ts'
 import { changedPlans } from '../route/changes.ts'
-import type { RouteTable } from '../route/table.ts'
-import type { NamedSlots } from '../shared/slots.ts'
+import type { PoolPlan, RouteTable } from '../route/table.ts'
+import { keptMs, type NamedSlots } from '../shared/slots.ts'
+
+/** The entries of a removed pool are cleared at once, and cookies have names instead of slots. */
+function entryLifetimeMs(pool: PoolPlan | undefined): number {
+  const persistence = pool?.persistence
+  if (persistence === undefined || persistence.type === 'cookie' || persistence.type === 'prefix-cookie') return 0
+  return persistence.ttlMs + keptMs
+}
 
 export function* releaseDeparted(slots: NamedSlots, before: RouteTable, after: RouteTable): Steps {
   for (const [old, pool] of changedPlans(before.pools, after.pools)) {
     if (old === undefined) continue
     if (pool === undefined) slots.releasePool(old.name)
     for (const [member, next] of changedPlans(old.members, pool?.members))
-      if (next === undefined) slots.releaseMember(old.name, member!.name)
+      if (next === undefined) slots.releaseMember(old.name, member!.name, entryLifetimeMs(pool))
     yield
   }
   for (const [old, listener] of changedPlans(before.listeners, after.listeners)) {

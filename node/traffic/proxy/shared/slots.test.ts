@@ -1,9 +1,9 @@
 import test from 'ava'
-import { NamedSlots, type SlotUse } from './slots.ts'
+import { keptMs, keptNames, NamedSlots, type SlotUse } from './slots.ts'
 
 const idle: SlotUse = { idle: () => true, renew: () => undefined }
 
-test('a name keeps its slot across changes, and slots are not reused while fresh ones remain', (t) => {
+test('a name keeps its slot across changes, also if it was removed for a while', (t) => {
   const slots = new NamedSlots(
     { listeners: 4, routes: 4, pools: 4, members: 4 },
     { listeners: idle, routes: idle, pools: idle, members: idle },
@@ -59,4 +59,44 @@ test('a lookup between two documents does not keep old names allocated', (t) => 
     )
     t.false(places.includes(slots.borrowMember('p', `${document}-unknown`)))
   }
+})
+
+function churning(use = idle) {
+  const clock = { ms: 0 }
+  const limits = { listeners: 1, routes: 1, pools: 1, members: 100_000 }
+  const slots = new NamedSlots(limits, { listeners: idle, routes: idle, pools: idle, members: use }, () => clock.ms)
+  let names = 0
+  /** Adds and removes members. @returns the slots that they had */
+  const churn = (count: number, everyMs: number): Set<number> =>
+    new Set(
+      Array.from({ length: count }, () => {
+        const name = `m${names++}`
+        const slot = slots.member('p', name)
+        slots.releaseMember('p', name)
+        clock.ms += everyMs
+        return slot
+      }),
+    )
+  return { slots, churn }
+}
+
+test('bug: each member that ever existed takes a fresh slot, so that memory grows with the changes', (t) => {
+  t.is(churning().churn(20_000, 1000).size, keptNames + 1)
+})
+
+test('a slot is not reused within a minute, however many names are removed', (t) => {
+  t.is(churning().churn(20_000, 10).size, keptMs / 10)
+})
+
+test('a slot is not reused while it has connections or persistence entries, and blocks no other', (t) => {
+  let isBusy = true
+  const { slots, churn } = churning({ ...idle, idle: (slot) => slot !== 0 || !isBusy })
+  const [busy, held] = [slots.member('p', 'busy'), slots.member('p', 'held')]
+  slots.releaseMember('p', 'busy')
+  slots.releaseMember('p', 'held', 10_000_000)
+  const early = churn(9999, 1000)
+  t.deepEqual([early.has(busy), early.has(held), early.size], [false, false, keptNames - 1])
+  isBusy = false
+  const late = churn(2 * keptNames, 1000)
+  t.deepEqual([late.has(busy), late.has(held)], [true, true])
 })

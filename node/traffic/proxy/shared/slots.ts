@@ -1,4 +1,4 @@
-/** Shared-memory slots by name. A name keeps its slot, so that counts survive a configuration change. Pure. */
+/** Shared-memory slots by name. A name keeps its slot, so that counts survive a configuration change. */
 
 /** Callbacks for reassigning a shared-memory slot to another name. */
 export interface SlotUse {
@@ -8,54 +8,82 @@ export interface SlotUse {
   renew(slot: number): void
 }
 
+/** This many removed names keep their slots and counts, in case they return. Each costs up to 2 KB per worker. */
+export const keptNames = 1024
+/** A removed name keeps its slot for at least this long, so that its late counts do not go to a new one. */
+export const keptMs = 60_000
+/** How many removed names are tried before a fresh slot is taken. */
+const maxTries = 4
+
+interface Gone {
+  readonly slot: number
+  readonly sinceMs: number
+  readonly holdMs: number
+}
+
 class Places {
   readonly #limit: number
   readonly #use: SlotUse
+  readonly #now: () => number
   readonly #byName = new Map<string, number>()
   /** Names of earlier documents, in order of removal. */
-  readonly #gone = new Map<string, number>()
+  readonly #gone = new Map<string, Gone>()
   #next = 0
 
-  constructor(limit: number, use: SlotUse) {
+  constructor(limit: number, use: SlotUse, now: () => number) {
     this.#limit = limit
     this.#use = use
+    this.#now = now
   }
 
-  /**
-   * A slot is reused only when no fresh one is left. It is then the idle slot whose name has been gone longest, because
-   * late counts of an old name must not go to a new one.
-   */
+  /** An unused slot is preferred to a fresh one, whose memory the process would keep for good. */
   of(name: string): number {
     const known = this.#byName.get(name)
     if (known !== undefined) {
       this.#gone.delete(name)
       return known
     }
-    const slot = this.#next < this.#limit ? this.#next++ : this.#recycle()
+    const former = this.#unusedName() ?? (this.#next < this.#limit ? undefined : this.#longestGoneName())
+    const slot = former === undefined ? this.#next++ : this.#takeFrom(former)
     this.#byName.set(name, slot)
     return slot
   }
 
-  #recycle(): number {
-    let chosen: string | undefined
-    for (const [name, slot] of this.#gone) {
-      chosen ??= name
-      if (!this.#use.idle(slot)) continue
-      chosen = name
-      break
+  #unusedName(): string | undefined {
+    if (this.#gone.size <= keptNames) return undefined
+    let tries = 0
+    for (const [name, gone] of this.#gone) {
+      const ageMs = this.#now() - gone.sinceMs
+      if (ageMs < keptMs || tries++ === maxTries) break
+      if (ageMs >= gone.holdMs && this.#use.idle(gone.slot)) return name
+      // It goes to the back, so that it does not block the others.
+      this.#gone.delete(name)
+      this.#gone.set(name, gone)
     }
+    return undefined
+  }
+
+  /** For when no fresh slot is left. Prefers an idle one. */
+  #longestGoneName(): string {
+    for (const [name, { slot }] of this.#gone) if (this.#use.idle(slot)) return name
+    const [first] = this.#gone.keys()
     // There are twice as many slots as a document can name.
-    if (chosen === undefined) throw new Error(`more than ${this.#limit} names at once`)
-    const slot = this.#gone.get(chosen)!
-    this.#gone.delete(chosen)
-    this.#byName.delete(chosen)
+    if (first === undefined) throw new Error(`more than ${this.#limit} names at once`)
+    return first
+  }
+
+  #takeFrom(name: string): number {
+    const { slot } = this.#gone.get(name)!
+    this.#gone.delete(name)
+    this.#byName.delete(name)
     this.#use.renew(slot)
     return slot
   }
 
-  release(name: string): void {
+  /** @param holdMs how long other data may refer to the slot */
+  release(name: string, holdMs = 0): void {
     const slot = this.#byName.get(name)
-    if (slot !== undefined) this.#gone.set(name, slot)
+    if (slot !== undefined) this.#gone.set(name, { slot, sinceMs: this.#now(), holdMs })
   }
 
   isGone(name: string): boolean {
@@ -88,11 +116,12 @@ export class NamedSlots {
   constructor(
     limits: SlotLimits,
     use: { readonly listeners: SlotUse; readonly routes: SlotUse; readonly pools: SlotUse; readonly members: SlotUse },
+    now: () => number = () => performance.now(),
   ) {
-    this.#listeners = new Places(limits.listeners, use.listeners)
-    this.#routes = new Places(limits.routes, use.routes)
-    this.#pools = new Places(limits.pools, use.pools)
-    this.#members = new Places(limits.members, use.members)
+    this.#listeners = new Places(limits.listeners, use.listeners, now)
+    this.#routes = new Places(limits.routes, use.routes, now)
+    this.#pools = new Places(limits.pools, use.pools, now)
+    this.#members = new Places(limits.members, use.members, now)
   }
 
   listener(name: string): number {
@@ -120,8 +149,9 @@ export class NamedSlots {
   releasePool(name: string): void {
     this.#pools.release(name)
   }
-  releaseMember(pool: string, name: string): void {
-    this.#members.release(`${pool}/${name}`)
+  /** @param holdMs how long persistence entries may still have the member's slot */
+  releaseMember(pool: string, name: string, holdMs = 0): void {
+    this.#members.release(`${pool}/${name}`, holdMs)
   }
   isMemberGone(pool: string, name: string): boolean {
     return this.#members.isGone(`${pool}/${name}`)
