@@ -52,7 +52,8 @@ async function visitPages(t, startBrowser) {
   }
   const proxy = createServer((request, response) => {
     const { url: path, method, headers } = request
-    if (path === '/report') return void json(request).then((report) => response.end(record(report)))
+    if (method === 'POST' && path === '/report')
+      return void json(request).then((report) => response.end(record(report)))
     if (path === '/color-scheme.js') {
       response.writeHead(200, { 'content-type': 'text/javascript', 'set-cookie': cookie })
       return void response.end(`${firstScript};(${reportPage})()`)
