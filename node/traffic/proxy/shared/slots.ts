@@ -8,7 +8,7 @@ export interface SlotUse {
   renew(slot: number): void
 }
 
-/** This many removed names keep their slots and counts, in case they return. Each costs up to 2 KB per worker. */
+/** This many removed names keep their slots and counts, in case they return. Each costs about 1 KB per worker. */
 export const keptNames = 1024
 /** A removed name keeps its slot for at least this long, so that its late counts do not go to a new one. */
 export const keptMs = 60_000
