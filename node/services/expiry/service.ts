@@ -7,6 +7,7 @@ import { expiryMetric } from '../../observe/metrics/expiry-metric.ts'
 import type { Page } from '../../observe/metrics/metrics.ts'
 import type { NodeReport, ReportedDependency } from '../../observe/report.ts'
 import type { ClusterServiceContext, Service } from '../context.ts'
+import { withDiscoveryScope } from './discovery-scope.ts'
 import { secretDateFinder, type SecretDates } from './secrets.ts'
 import { type Store, storeEntries, tokenEntries } from './stored.ts'
 
@@ -57,7 +58,8 @@ export class ExpiryService implements Service {
     const collected = [...services.call('dependencies'), ...this.#sources.map((source) => source())].flat()
     const own = withKnownSuccesses(collected, this.#entries)
     const replicated = [...this.#stored, ...this.#secrets.entries, ...this.#tokens]
-    this.#entries = mergeEntries(nodeId, [...own, ...replicated], reports(), nowEpochMs)
+    const merged = mergeEntries(nodeId, [...own, ...replicated], reports(), nowEpochMs)
+    this.#entries = merged.map((entry) => withDiscoveryScope(entry, cluster.state().document))
     const failing = this.#entries.filter(({ failingNodes }) => failingNodes?.length)
     const key = failing.map((entry) => `${nameOf(entry)} ${entry.failingNodes!.join()}`).join()
     const atMs = performance.now()
