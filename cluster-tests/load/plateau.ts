@@ -23,7 +23,7 @@ import { LoopbackCluster } from '../e2e/loopback-cluster.ts'
 import { cli } from '../e2e/node-process.ts'
 import { hostName, memberAddress, memberPort, sitePort, siteVip } from './large-site/site.ts'
 import { fillHistory } from './plateau/history.ts'
-import { certificateCount, certificateName, documentOf, hasWaf, hostOf, sitesOf } from './plateau/sites.ts'
+import { certificateCount, certificateName, documentOf, fillingSite, hasWaf, hostOf, sitesOf } from './plateau/sites.ts'
 import { finish, folder, say } from './proxy.ts'
 
 const { values } = parseArgs({
@@ -120,7 +120,7 @@ async function visit(site: number, round: number): Promise<void> {
 async function fillSessionTable(): Promise<void> {
   const agent = new Agent({ keepAlive: true, secureContext })
   const visitMany = async (): Promise<void> => {
-    for (let left = 2500; left > 0; left--) await request(agent, 4, `/${randomUUID()}`)
+    for (let left = 2500; left > 0; left--) await request(agent, fillingSite, `/${randomUUID()}`)
   }
   await Promise.all(Array.from({ length: 16 }, visitMany))
   agent.destroy()

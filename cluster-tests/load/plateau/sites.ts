@@ -26,10 +26,13 @@ export function sitesOf(round: number): Site[] {
 }
 
 const persistence = [{ type: 'cookie' }, { type: 'header', header: 'x-user', maxEntries: 100 }, { type: 'source' }]
+/** It fills the session table, and the first round removes it. Its entries expire long before a measurement. */
+export const fillingSite = steadySites
+const fillingPersistence = { ...persistence[1], maxEntries: 50_000, ttl: '1m' }
 
 const poolOf = ({ number, name }: Site): object => ({
   name,
-  persistence: persistence[number % persistence.length],
+  persistence: number === fillingSite ? fillingPersistence : persistence[number % persistence.length],
   healthCheck: { type: 'http', path: '/health', interval: '1s' },
   members: [0, 1].map((at) => ({ name: `${name}-${at}`, address: memberAddress(number, at), port: memberPort })),
 })
