@@ -31,7 +31,7 @@ function lastingEntries({ entries }: ExpiryView): string[] {
   const lasting = entries.filter(({ kind }) => kind !== 'api-token' && kind !== 'cluster-certificate')
   // Without a date, the state only tells how the last contact went.
   return lasting
-    .map(({ lastSuccessEpochMs: _, lastFailure: __, state, ...rest }) =>
+    .map(({ lastSuccessEpochMs: _success, lastFailure: _failure, state, ...rest }) =>
       JSON.stringify(rest.expiresEpochMs === null ? rest : { ...rest, state }),
     )
     .sort()

@@ -5,7 +5,7 @@ const steadySites = 10
 /** A temporary site exists for this many rounds, and is renamed halfway. */
 const lifeRounds = 4
 /** The history of a removed site stays for a day, so it stops growing only if host names repeat. */
-const hostCount = 1000
+const hostCount = 100
 export const hostOf = (site: number): string => hostName(site < steadySites ? site : steadySites + (site % hostCount))
 export const hasWaf = (site: number): boolean => site % 7 === 1
 export const certificateCount = 10
