@@ -45,10 +45,7 @@ if (!values.isolated) {
 execFileSync('ip', ['link', 'set', 'lo', 'up'])
 
 const maxGrowthPercent = 3
-/**
- * The measurement begins after this share of the rounds. By then, the stores of 1,000 entries are full, and so is the
- * file of failed requests, whose rewrites cause peaks. That takes ten minutes.
- */
+/** The measurement begins after this share of the rounds. By then, the stores of 1,000 entries are full. */
 const fillingShare = 5 / 6
 /** Long enough for a snapshot to begin, and too short for V8 to shrink an idle heap. */
 const snapshotPauseMs = 2500
@@ -180,6 +177,11 @@ async function runHalf(half: number, pids: Readonly<Record<string, number>>): Pr
 const currentConfig = (): Promise<ConfigView> =>
   until('the API', () => api<ConfigView>('GET', '/config?consistency=linearizable'), 300_000)
 
+async function logIndex(name: 'commit' | 'snapshot'): Promise<number> {
+  const metrics = await api<string>('GET', '/metrics')
+  return Number(new RegExp(`^haechi_consensus_${name}_index\\S* (\\d+)`, 'm').exec(metrics)![1])
+}
+
 const faults = values.snapshots === undefined ? [] : ['the snapshots have collected garbage']
 try {
   await cluster.create()
@@ -193,7 +195,9 @@ try {
     const reached = (await currentConfig()).revision
     if (reached !== revision) throw new Error(`the node is at revision ${reached}, not ${revision}\n${cluster.log}`)
     say(`the node has applied ${revision} revisions`)
-    // The garbage of the replay would count in the first half, and hide growth.
+    // The garbage of the replay would count in the first half, and hide growth. So the node restarts from a snapshot.
+    const replayed = await logIndex('commit')
+    await until('a snapshot of the history', async () => (await logIndex('snapshot')) >= replayed, 120_000)
     await cluster.stop('node1')
     cluster.launch('node1')
     await currentConfig()
@@ -210,6 +214,8 @@ try {
     const percent = (after / before - 1) * 100
     console.log(`${name.padEnd(50)}${[before, after, percent].map((one) => one.toFixed(1).padStart(8)).join('')} %`)
     if (name in pids && percent > maxGrowthPercent) faults.push(`the ${name} grew by ${percent.toFixed(1)} %`)
+    if (name === 'data plane' && percent < -maxGrowthPercent)
+      faults.push('the data plane shrank, which can hide growth')
   }
   say(`responses by status: ${JSON.stringify(Object.fromEntries(statuses))}`)
   const metrics = await api<string>('GET', '/metrics')
