@@ -108,8 +108,8 @@ test('a port is exchanged and the MTU raised on the running bond', (t) => {
   t.deepEqual(commandsOf(`{ bonds: [{ bond: 1, cards: [1, 3], mode: lacp, mtu: 9000 }], ${vlanOnBond} }`, running), [
     'link set dev card2 nomaster',
     'link set dev card3 down',
-    'address flush dev card3',
     'link set dev card3 master bond1',
+    'address flush dev card3',
     'link set dev bond1 mtu 9000 up',
     'link set dev bond1.20 mtu 9000 up',
   ])

@@ -98,8 +98,9 @@ export function linkCommands(
     }
     for (const port of ports.filter((card) => links.get(card.name)?.master !== name)) {
       ip(name, `link set dev ${port.name} down`)
-      ip(name, `address flush dev ${port.name}`)
       ip(name, `link set dev ${port.name} master ${name}`)
+      // Last, because the node may give the card a route anchor until it is a port.
+      ip(name, `address flush dev ${port.name}`)
     }
     activate(name, bond.mtu ?? defaultMtu)
   }

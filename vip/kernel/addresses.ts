@@ -38,6 +38,7 @@ const IFF_UP = 0x1
 const IFF_LOOPBACK = 0x8
 const IFF_RUNNING = 0x40
 const IFF_NOARP = 0x80
+const IFF_SLAVE = 0x800
 const IFF_LOWER_UP = 0x10000
 const RTN_LOCAL = 2
 const RT_SCOPE_UNIVERSE = 0
@@ -178,6 +179,8 @@ export class Addresses {
    */
   anchorRoutes(index: number): Reason {
     if (this.foreign().some((one) => one.index === index && !one.address.includes(':'))) return ''
+    // An interface that has become a port of a bond has no routes, and its VIPs are about to leave.
+    if (((this.#linkBody(index)?.readUInt32LE(8) ?? 0) & IFF_SLAVE) !== 0) return ''
     const what = (): Message => nodeMessages.addressOnDevice({ address: routeAnchor, device: index })
     return this.#request(RTM.NEWADDR, NLM_F_CREATE, addressBody(routeAnchor, 32, index), what, ['EEXIST', 'ENODEV'])
   }
@@ -239,14 +242,17 @@ export class Addresses {
   }
 
   link(device: string): Link | undefined {
-    const index = interfaceIndex(device)
+    const body = this.#linkBody(interfaceIndex(device))
+    return body && parseLink(body)
+  }
+
+  #linkBody(index: number): Buffer | undefined {
     if (index === 0) return undefined
     const body = Buffer.alloc(16)
     body.writeInt32LE(index, 4)
     this.#netlink.receive()
     this.#netlink.send(netlinkMessage(RTM.GETLINK, NLM_F_REQUEST, this.#sequence++, body))
-    for (const answer of this.#netlink.receive()) if (answer.type === RTM.NEWLINK) return parseLink(answer.body)
-    return undefined
+    return this.#netlink.receive().find(({ type }) => type === RTM.NEWLINK)?.body
   }
 
   /** Adds a MAC address to a link's receive filter, or removes it. Returns an error, or empty. */
