@@ -51,3 +51,12 @@ test('the payload cache stays correct after many times its capacity has passed t
   t.is(shown(cache.range(4991, 4992, Infinity)), '4991.1 4992.1')
   t.is(cache.range(4990, 4990, Infinity), undefined)
 })
+
+test('bug: a small cached payload keeps the whole buffer that it arrived in', (t) => {
+  const cache = new PayloadCache(10_000)
+  const received = Buffer.alloc(65_536)
+  received.write('payload', 100)
+  cache.put({ ...entry(1), data: received.subarray(100, 107) })
+  const [{ data }] = cache.range(1, 1, Infinity)
+  t.deepEqual([data.toString(), data.buffer.byteLength], ['payload', 7])
+})

@@ -5,6 +5,15 @@ import type { Entry } from '../core/types.ts'
 const overheadBytes = 200
 const bytesOf = ({ data }: Entry): number => data.length + overheadBytes
 
+/** A payload is usually a view of a read buffer or of Node's pool, and would keep all 64 KiB of it alive. */
+function withOwnMemory(entry: Entry): Entry {
+  const { data } = entry
+  if (data.buffer.byteLength <= 2 * bytesOf(entry)) return entry
+  const copy = Buffer.allocUnsafeSlow(data.length)
+  copy.set(data)
+  return { ...entry, data: copy }
+}
+
 export class PayloadCache {
   readonly #maxBytes: number
   /** The cached entries start at `#entries[#head]`. */
@@ -31,7 +40,7 @@ export class PayloadCache {
         while (this.#head < this.#entries.length && this.#entries.at(-1)!.index >= entry.index)
           this.#bytes -= bytesOf(this.#entries.pop()!)
     }
-    this.#entries.push(entry)
+    this.#entries.push(withOwnMemory(entry))
     this.#bytes += bytesOf(entry)
   }
 
