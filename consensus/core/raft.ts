@@ -1168,6 +1168,11 @@ export class Raft {
     return leading.transferTarget(this.membership, to, this.#preferred, now)
   }
 
+  /** Until when this leader is so new that a peer without an acknowledgement may still be responsive. */
+  get newLeaderUntilMs(): number {
+    return (this.#leading?.electedMs ?? -Infinity) + atLeastBalanced(this.timing).minElectionMs
+  }
+
   /** Sets the preferred leader. There is none until the driver calls this. */
   prefer(preference: Preference, now: number): void {
     this.#advance(now)

@@ -272,6 +272,27 @@ test.serial('a planned hand-over closes the fence first, and is passed on by a f
   t.like(await cluster.leader()!.consensus.transfer('nobody'), { ok: false })
 })
 
+test.serial('a leader can hand over at once after its election, before a peer has acknowledged it', async (t) => {
+  const cluster = await Cluster.start(t, ['a', 'b', 'c'])
+  const first = await cluster.waitForLeader()
+  const second = cluster.get(first.id === 'a' ? 'b' : 'a')
+  let isArmed = false
+  const handedBack = Promise.withResolvers()
+  await second.consensus.abort()
+  await second.open({
+    changed: () => {
+      if (!isArmed || second.consensus.status().role !== 'leader') return
+      isArmed = false
+      handedBack.resolve(second.consensus.transfer(first.id))
+    },
+  })
+  await cluster.waitForLeader()
+  isArmed = true
+  await until('the restarted node has been elected', async () => (await first.consensus.transfer(second.id)).ok)
+  t.deepEqual(await handedBack.promise, { ok: true })
+  t.is(await cluster.waitForLeader(), first)
+})
+
 test.serial(
   'a stopping leader stays until its successor has the lease, even if that needs its acknowledgement',
   async (t) => {

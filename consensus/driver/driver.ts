@@ -23,6 +23,7 @@ import type {
 } from '../contract/consensus.ts'
 import { find, isMembership, isVoter } from '../core/membership.ts'
 import { Claims } from '../core/claims.ts'
+import type { TransferResult } from '../core/leadership.ts'
 import type { Preference } from '../core/options.ts'
 import { Raft } from '../core/raft.ts'
 import type { Probe } from '../core/succession.ts'
@@ -831,12 +832,12 @@ export class Driver implements AbortableConsensus {
 
   async transfer(to?: NodeId): Promise<Outcome> {
     if (this.#transferring) return { ok: false, ...coded('detail', clusterMessages.handOverRunning()) }
-    // Check the target before stopping VIP service, so that a refused transfer does not interrupt traffic.
-    const target = this.#raft.transferTarget(to, this.#clock.now())
-    if (!target.ok) return target
     const { term } = this.#raft
     this.#transferring = true
     try {
+      // Check the target before stopping VIP service, so that a refused transfer does not interrupt traffic.
+      const target = await this.#transferTarget(to)
+      if (!target.ok) return target
       if (!(await this.#couldWin(target.to))) {
         if (this.#raft.role !== 'leader' || this.#raft.term !== term)
           return { ok: false, ...coded('detail', clusterMessages.leaderChangedMeanwhile()) }
@@ -874,6 +875,15 @@ export class Driver implements AbortableConsensus {
     } finally {
       this.#transferring = false
     }
+  }
+
+  /** A new leader first gives its peers time to acknowledge a heartbeat. */
+  async #transferTarget(to: NodeId | undefined): Promise<TransferResult> {
+    const raft = this.#raft
+    const choose = (): TransferResult => raft.transferTarget(to, this.#clock.now())
+    const waitMs = raft.newLeaderUntilMs - this.#clock.now()
+    if (waitMs > 0) await this.#until(() => raft.role !== 'leader' || choose().ok, waitMs)
+    return choose()
   }
 
   /** Tests whether `to` can win an election, so that the lease is not given up in vain (safety rule 9). */

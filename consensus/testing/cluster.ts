@@ -207,8 +207,8 @@ export class Cluster {
   }
 
   /**
-   * Transfers leadership from `from` to `to`. Waits until `to` has responded in this term, because a new leader refuses
-   * to hand over to a peer that it has not heard from.
+   * Transfers leadership from `from` to `to`. Waits until `to` has responded in this term, because a new leader waits
+   * for that only briefly.
    */
   async handOver(from: Member, to: string): ReturnType<Member['consensus']['transfer']> {
     const answered = (): boolean =>
