@@ -87,16 +87,16 @@ async function watchReaction(
   return found
 }
 
-/** The end of both nodes' logs, without the lines that each VIP writes. */
+/** The end of all members' logs, with the lines of only one VIP. */
 export function recentLogs(lab: Lab): string {
   const linesOf = (node: LabNode): string[] =>
     node
       .logTail(10_000)
       .split('\n')
-      .filter((line) => !line.includes('"msg":"VIP vip'))
-      .slice(-15)
+      .filter((line) => !/"msg":"(VIP (vip|front6)|\d+ more VIPs)/.test(line))
+      .slice(-30)
       .map((line) => `  ${node.name}: ${line}`)
-  return lab.cluster.serving().flatMap(linesOf).join('\n')
+  return lab.nodes().flatMap(linesOf).join('\n')
 }
 
 /** Ends its fault in any case, but leaves its configuration changes. @throws Error if the run cannot be measured */

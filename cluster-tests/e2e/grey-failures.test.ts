@@ -4,7 +4,8 @@ import { demand } from '../../testing/demands.ts'
 import { skipIf, whyNoPrograms, whyNoRoot } from '../../vip/testing/prerequisites.ts'
 import { DatacenterSite } from './datacenter-site.ts'
 
-demand('real-timing')
+// The tests count moves, and the start or removal of another lab can stall a node for longer than its lease.
+demand('whole-machine', 'real-timing')
 
 const rootTest = skipIf(test.serial, whyNoRoot(), whyNoPrograms('ip', 'nft', 'ping'))
 const site = new DatacenterSite()
