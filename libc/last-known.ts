@@ -3,6 +3,7 @@
  * periodic work calls these versions, which return the last result instead.
  */
 import os from 'node:os'
+import { isNetworkLocked } from './network-lock.ts'
 import { routeAnchor } from './rtnetlink.ts'
 
 function orLastResult<Result>(query: () => Result, initial: Result): () => Result {
@@ -27,3 +28,11 @@ export const networkInterfaces: typeof os.networkInterfaces = orLastResult(() =>
     interfaces[name] = list?.filter(({ address }) => address !== routeAnchor)
   return interfaces
 }, {})
+
+let polled: ReturnType<typeof networkInterfaces> | undefined
+
+/** For callers that ask again soon: it also returns the last result while the network configuration is locked. */
+export function polledInterfaces(): ReturnType<typeof networkInterfaces> {
+  if (polled === undefined || !isNetworkLocked()) polled = networkInterfaces()
+  return polled
+}

@@ -9,6 +9,10 @@ import type Koffi from 'koffi'
 /** koffi has no ssize_t; intptr_t has the same size and sign. A uintptr_t is an address passed as a number. */
 const prototypes = {
   accept4: 'int accept4(int fd, void *address, void *length, int flags)',
+  aioError: 'int aio_error(void *control)',
+  aioInit: 'void aio_init(void *settings)',
+  aioSuspend: 'int aio_suspend(void *controls, int count, void *timeout)',
+  aioWrite: 'int aio_write(void *control)',
   bind: 'int bind(int fd, void *address, uint32_t length)',
   clockGettime: 'int clock_gettime(int clock, void *time)',
   close: 'int close(int fd)',

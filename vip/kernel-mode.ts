@@ -2,6 +2,7 @@
  * Applies the output of `VipMachine` to the kernel. To acquire: open the fence, add the address, announce. To release:
  * close the fence, remove the address. The fence changes within the call; the work for each address follows in slices.
  */
+import { isNetworkLocked } from '../libc/network-lock.ts'
 import { nodeMessages } from '../messages/en/node.ts'
 import type { Reason } from '../messages/reason.ts'
 import type { ClusterMacs } from './conflict/cluster-macs.ts'
@@ -106,6 +107,8 @@ export class KernelMode {
   #open: readonly VipSpec[] = []
   #wanted: readonly VipSpec[] = []
   #wantedAddresses: readonly string[] = []
+  /** A notification has arrived since all links were queried. */
+  #areLinksStale = false
   #pollTimer: NodeJS.Timeout | undefined
   #stopSavedRulesetCheck: (() => void) | undefined
   drains: Drains | undefined
@@ -215,7 +218,8 @@ export class KernelMode {
 
   /** Checks links and unresolved conflicts during a lease renewal, which wakes this process anyway. */
   checkOnRenewal(): void {
-    if (this.#kernel.addresses.linksChanged()) this.#checkLinks('all')
+    this.#areLinksStale ||= this.#kernel.addresses.linksChanged()
+    if (this.#areLinksStale && this.#mayQueryLinks()) this.#checkLinks('all')
     if (this.#conflicts.isUndecided) this.#conflicts.check()
   }
 
@@ -356,12 +360,19 @@ export class KernelMode {
   /** Periodic check. It queries the links, because the kernel may delay link notifications by up to a second. */
   #poll(): void {
     if (this.#guard.verify()) this.#owner.handle([{ type: 'tick' }])
-    this.#checkLinks(this.#kernel.addresses.linksChanged() ? 'all' : 'some')
+    this.#areLinksStale ||= this.#kernel.addresses.linksChanged()
+    if (this.#mayQueryLinks()) this.#checkLinks(this.#areLinksStale ? 'all' : 'some')
     this.#conflicts.check()
-    if (this.#guard.hasOccupationChanged()) this.#owner.setUp()
+    if (!isNetworkLocked() && this.#guard.hasOccupationChanged()) this.#owner.setUp()
+  }
+
+  /** A holder that may have lost a link does wait for the kernel's lock: its lease then expires, and the VIPs move. */
+  #mayQueryLinks(): boolean {
+    return !isNetworkLocked() || this.#links.hasCarrierChanged(this.#wanted)
   }
 
   #checkLinks(which: 'all' | 'some'): void {
+    if (which === 'all') this.#areLinksStale = false
     this.#owner.handle(this.#links.check(which).map((change) => ({ type: 'link', ...change })))
     const reconnected = this.#links.takeReconnected()
     if (which === 'all') this.#owner.macs.setOwn(this.#links.hostMacs(), this.#links.virtualMacs())

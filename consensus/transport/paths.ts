@@ -5,7 +5,7 @@
  */
 import { createSocket } from 'node:dgram'
 import { BlockList, createServer, isIPv6, type Server, type Socket } from 'node:net'
-import { networkInterfaces } from '../../libc/last-known.ts'
+import { networkInterfaces, polledInterfaces } from '../../libc/last-known.ts'
 import type { HostPort } from './address.ts'
 import { DatagramSocket } from './datagrams.ts'
 import type { PathStatus } from '../contract/consensus.ts'
@@ -167,7 +167,7 @@ export class Paths {
 
   #listNetworks(): readonly Network[] {
     if (this.#listed !== undefined && performance.now() < this.#listed.untilMs) return this.#listed.networks
-    const interfaces = networkInterfaces()
+    const interfaces = polledInterfaces()
     const count = Object.values(interfaces).flat().length
     const networks = otherNetworks(interfaces, this.#options.main.host)
     this.#listed =

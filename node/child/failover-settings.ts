@@ -1,5 +1,6 @@
 /** Translates the configuration into the VIPs and failover settings that the heart works with. */
 import ipaddr from 'ipaddr.js'
+import { isNetworkLocked } from '../../libc/network-lock.ts'
 import { parsedAddress } from '../../vip/kernel/parsed-addresses.ts'
 import type { VipSpec } from '../../vip/kernel/types.ts'
 import type { ConfigurationDocument } from '../config/schema/document.ts'
@@ -65,7 +66,7 @@ export class FailoverSettings {
 
   /** Sends the VIPs again when an interface has appeared or a subnet has moved to another one. */
   retryInterfaces(document: ConfigurationDocument): void {
-    if (this.#homes.follow()) this.#sendVips(document)
+    if (!isNetworkLocked() && this.#homes.follow()) this.#sendVips(document)
   }
 
   #sendVips(document: ConfigurationDocument): void {

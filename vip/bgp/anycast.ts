@@ -4,6 +4,7 @@
  * to the addresses of the interface in use (arp_ignore 1, arp_announce 2). IPv6 behaves that way by default.
  */
 import { readFileSync, writeFileSync } from 'node:fs'
+import { isNetworkLocked } from '../../libc/network-lock.ts'
 import { nodeMessages } from '../../messages/en/node.ts'
 import type { Reason } from '../../messages/reason.ts'
 import type { LeaseMap } from '../fence/lease-map.ts'
@@ -65,7 +66,8 @@ export class AnycastAddresses {
     )
     stale.sort((a, b) => this.#present.get(a)! - this.#present.get(b)!)
     const isUrgent = (address: string): boolean => nowMs - this.#present.get(address)! >= 3 * renewMs
-    const due = [...fresh, ...stale.filter((address, index) => index < renewalsPerCall || isUrgent(address))]
+    const count = stale.length === 0 || isNetworkLocked() ? 0 : renewalsPerCall
+    const due = [...fresh, ...stale.filter((address, index) => index < count || isUrgent(address))]
     if (due.length === 0) return errors
     const quiet = due.some((address) => !address.includes(':')) ? restrictArp() : ''
     const loopback = interfaceIndex('lo')

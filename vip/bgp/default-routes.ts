@@ -1,4 +1,5 @@
 /** Follows in which address families this host has a default route, in any routing table. */
+import { isNetworkLocked } from '../../libc/network-lock.ts'
 import { RouteDump } from '../gateways/routes.ts'
 import { SyscallError } from '../kernel/syscalls.ts'
 
@@ -13,7 +14,8 @@ export class DefaultRoutes {
 
   /** Starts reading the routes if that is due. Call it once a second. */
   update(): void {
-    if (this.#dump === undefined && performance.now() - this.#readMs >= readEveryMs) this.#step()
+    const isDue = this.#dump === undefined && performance.now() - this.#readMs >= readEveryMs
+    if (isDue && !isNetworkLocked()) this.#step()
   }
 
   #step(): void {

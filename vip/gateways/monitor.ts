@@ -1,5 +1,6 @@
 /** Keeps measuring whether this host reaches the gateways of its VIPs' networks, and how many probes are lost. */
 import { libc } from '../../libc/libc.ts'
+import { isNetworkLocked } from '../../libc/network-lock.ts'
 import { parsedAddress, sharePrefix } from '../kernel/parsed-addresses.ts'
 import { interfaceIndex, SyscallError } from '../kernel/syscalls.ts'
 import { Probe } from './probe.ts'
@@ -99,8 +100,9 @@ export class GatewayMonitor {
   }
 
   #readRoutes(): void {
+    const isLocked = isNetworkLocked()
     try {
-      const routes = (this.#dump ??= new RouteDump()).step()
+      const routes = isLocked ? undefined : (this.#dump ??= new RouteDump()).step()
       if (routes !== undefined) {
         this.#endDump()
         this.routes = routes
@@ -113,7 +115,8 @@ export class GatewayMonitor {
       this.#lastError = error.message
     }
     clearTimeout(this.#timer)
-    this.#timer = setTimeout(() => this.#readRoutes(), this.#dump ? dumpStepEveryMs : readRoutesEveryMs).unref()
+    const delayMs = isLocked || this.#dump !== undefined ? dumpStepEveryMs : readRoutesEveryMs
+    this.#timer = setTimeout(() => this.#readRoutes(), delayMs).unref()
   }
 
   #endDump(): void {

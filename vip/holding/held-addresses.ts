@@ -2,6 +2,7 @@
  * Adds, renews, announces and removes the addresses of VIPs, in slices. The fence alone decides whether an address is
  * served, so this work may lag behind it. The lease is checked before every step except a removal.
  */
+import { isNetworkLocked } from '../../libc/network-lock.ts'
 import { textOf } from '../../messages/message.ts'
 import type { Reason } from '../../messages/reason.ts'
 import { addressLifetimeS, renewMsPerAddress, type Addresses, type PresentAddress } from '../kernel/addresses.ts'
@@ -128,10 +129,16 @@ export class HeldAddresses {
     if (removal !== undefined) this.#remove(...removal)
     else if (this.#afterRemovals.length > 0) this.#afterRemovals.shift()!()
     else if (performance.now() >= this.#untilMs) return false
-    else if (this.#toPut.size > 0) this.#put(takeFirst(this.#toPut)!)
+    else if (this.#mayPut()) this.#put(takeFirst(this.#toPut)!)
     else if (this.#outcomes.length > 0) this.#options.report(this.#outcomes.splice(0))
     else return this.#announcements.step()
     return true
+  }
+
+  /** Renewals wait while the network configuration is locked. The kernel cannot expire an address then either. */
+  #mayPut(): boolean {
+    const [next] = this.#toPut
+    return next !== undefined && !(this.#present.has(next) && isNetworkLocked())
   }
 
   #placeOf({ address, prefixLength, interface: device }: VipSpec): Placed {

@@ -1,4 +1,5 @@
 /** Tracks the interfaces of the VIPs, and keeps their egress chains and virtual MAC addresses in the kernel. */
+import { readFileSync } from 'node:fs'
 import { nodeMessages } from '../../messages/en/node.ts'
 import { textOf } from '../../messages/message.ts'
 import type { Reason } from '../../messages/reason.ts'
@@ -9,6 +10,15 @@ import type { VipLog, VipSpec } from '../kernel/types.ts'
 
 /** The most interfaces that one periodic check queries. Others wait for their turn or for a notification. */
 const maxPolled = 16
+
+/** Unlike a netlink query, it does not wait for the network lock. Undefined if the interface is gone. */
+function carrierChangesOf(device: string): number | undefined {
+  try {
+    return Number(readFileSync(`/sys/class/net/${device}/carrier_changes`, 'latin1'))
+  } catch {
+    return undefined
+  }
+}
 
 export class Links {
   readonly #addresses: Addresses
@@ -69,6 +79,12 @@ export class Links {
     if (egressError !== egressBefore)
       this.#log('info', `announcements are guarded by the lease check alone: ${egressError}`)
     return changes
+  }
+
+  /** Whether the carrier of one of these VIPs' interfaces has come or gone since the last check. */
+  hasCarrierChanged(specs: readonly VipSpec[]): boolean {
+    const devices = [...new Set(specs.map((spec) => spec.interface))]
+    return devices.some((device) => carrierChangesOf(device) !== this.#links.get(device)?.carrierChanges)
   }
 
   /** The interfaces that seemed to stay up, but have a new MAC address or lost their carrier between two checks. */

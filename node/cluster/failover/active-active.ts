@@ -3,7 +3,7 @@
  * while the node can serve. Such a VIP has many holders, so it needs no lease. A clean shutdown withdraws the routes
  * first; after a crash, BIRD dies with its parent, the data plane process.
  */
-import { networkInterfaces } from '../../../libc/last-known.ts'
+import { polledInterfaces } from '../../../libc/last-known.ts'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import ipaddr from 'ipaddr.js'
@@ -314,7 +314,7 @@ interface Peer extends NextNode {
 function peersOf(others: readonly NodeReport[]): Peer[] {
   return others.flatMap(({ id, bgp }) =>
     (bgp?.takesStrayAt ?? []).flatMap((address) => {
-      const found = interfaceFor(address)
+      const found = interfaceFor(address, polledInterfaces())
       return found === undefined ? [] : [{ id, address, interface: found.interface }]
     }),
   )
@@ -323,7 +323,7 @@ function peersOf(others: readonly NodeReport[]): Peer[] {
 /** One address per family, from the interface that has this node's cluster address. */
 function ownAddresses(address: string, document: ConfigurationDocument | undefined): string[] {
   const vips = new Set(document?.vips.map((vip) => vip.address))
-  const all = Object.values(networkInterfaces()).find((list) => list?.some((one) => one.address === address)) ?? []
+  const all = Object.values(polledInterfaces()).find((list) => list?.some((one) => one.address === address)) ?? []
   const of = (family: string): string | undefined =>
     all.find(
       (one) => one.family === family && !one.internal && !one.address.startsWith('fe80') && !vips.has(one.address),

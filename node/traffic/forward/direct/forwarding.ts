@@ -1,6 +1,7 @@
 /** Runs the `forward: direct` listeners in the child: loads the program when one exists, and keeps it up to date. */
 import { createHmac, randomInt } from 'node:crypto'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { isNetworkLocked } from '../../../../libc/network-lock.ts'
 import { directMessages } from '../../../../messages/en/direct.ts'
 import { coded, type Message } from '../../../../messages/message.ts'
 import type { ConfigurationDocument } from '../../../config/schema/document.ts'
@@ -200,7 +201,8 @@ export class DirectForwarding {
     if (this.#services.length === 0) this.#unload()
     else {
       const delayMs = this.#loaded === undefined ? loadRetryMs : this.#update(this.#loaded)
-      this.#timer = setTimeout(() => void this.#loadAndRefresh(), delayMs)
+      const refresh = (): void => void (isNetworkLocked() ? this.#timer?.refresh() : this.#loadAndRefresh())
+      this.#timer = setTimeout(refresh, delayMs)
     }
     this.#logChanges()
   }

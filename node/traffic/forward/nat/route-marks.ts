@@ -2,7 +2,7 @@
  * On an appliance with several gateways, a response must leave by the interface of its VIP. The kernel routes a
  * forwarded response before it restores the VIP as its source, so a packet mark selects that interface's table.
  */
-import { networkInterfaces } from '../../../../libc/last-known.ts'
+import { polledInterfaces } from '../../../../libc/last-known.ts'
 import { interfaceFinder } from '../../../../vip/kernel/addresses.ts'
 import type { ConfigurationDocument } from '../../../config/schema/document.ts'
 import { routeMarksFile } from '../../../config/values/appliance-network.ts'
@@ -24,7 +24,7 @@ export async function readRouteMarks({ vips, listeners }: ConfigurationDocument)
   }
   if (marks.size === 0) return {}
   const forwarded = new Set(listeners.filter(({ forward }) => forward === 'nat').map(({ vip }) => vip))
-  const find = interfaceFinder(networkInterfaces())
+  const find = interfaceFinder(polledInterfaces())
   return Object.fromEntries(
     vips
       .filter(({ name }) => forwarded.has(name))

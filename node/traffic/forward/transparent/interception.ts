@@ -2,6 +2,7 @@
  * Delivers members' responses, which are addressed to clients, to the proxy's transparent sockets: an nftables rule
  * marks every packet that has such a socket, and a policy route (`./routes.ts`) makes marked packets local.
  */
+import { isNetworkLocked } from '../../../../libc/network-lock.ts'
 import { transparentMessages } from '../../../../messages/en/transparent.ts'
 import type { Message } from '../../../../messages/message.ts'
 import { tableExists } from '../../../../vip/fence/exists.ts'
@@ -90,7 +91,7 @@ export class KernelInterception implements Interception {
   }
 
   async #reinstall(): Promise<void> {
-    if (!this.#isInstalled) return
+    if (!this.#isInstalled || isNetworkLocked()) return
     const wasRemoved = !tableExists('inet', table)
     const error = await this.#install(this.#reassembles)
     if (wasRemoved && error === undefined)

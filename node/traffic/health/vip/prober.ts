@@ -2,7 +2,7 @@
 import { randomInt } from 'node:crypto'
 import { createSocket } from 'node:dgram'
 import { once } from 'node:events'
-import { networkInterfaces } from '../../../../libc/last-known.ts'
+import { polledInterfaces } from '../../../../libc/last-known.ts'
 import { vipCheckMessages } from '../../../../messages/en/vipCheck.ts'
 import type { Message } from '../../../../messages/message.ts'
 import { interfaceIndex, PacketSocket } from '../../../../vip/kernel/syscalls.ts'
@@ -67,7 +67,7 @@ export class PacketProber implements VipProber {
 
   #refreshSources(): readonly Source[] {
     if (performance.now() < this.#sourcesExpireMs) return this.#sources
-    this.#sources = sourcesOf(networkInterfaces(), this.#allVips)
+    this.#sources = sourcesOf(polledInterfaces(), this.#allVips)
     const own = this.#sources.map(({ address }) => address)
     this.#capture.listen(this.#probedVips, own)
     this.#sender ??= new PacketSocket()
