@@ -202,7 +202,10 @@ test.serial(
     const residentKiB = Number(/^VmRSS:\s+(\d+)/m.exec(read(pid, 'status'))?.[1])
     t.true(residentKiB <= 96 * 1024, `${residentKiB} KiB`)
     const child = (await until('the child', () => node.child()))!
-    t.notRegex(read(child, 'environ'), /MALLOC_/)
+    t.deepEqual(read(child, 'environ').match(/MALLOC_\w+=\d+/g), [
+      'MALLOC_MMAP_THRESHOLD_=1048576',
+      'MALLOC_TRIM_THRESHOLD_=2097152',
+    ])
   },
 )
 
