@@ -73,11 +73,22 @@ let loaded: typeof Koffi | undefined
 const koffi = (): typeof Koffi => (loaded ??= createRequire(import.meta.url)('koffi') as typeof Koffi)
 let library: ReturnType<typeof Koffi.load> | undefined
 
+function bindFunction(prototype: string): unknown {
+  // `null` selects the symbols of the process itself, so any C library works.
+  library ??= koffi().load(null)
+  try {
+    return library.func(prototype)
+  } catch (error) {
+    if (!prototype.includes(' aio_')) throw error
+    // Before 2.34, glibc has these functions in a library of their own.
+    return koffi().load('librt.so.1').func(prototype)
+  }
+}
+
 export const libc = {} as Readonly<Record<keyof typeof prototypes, CFunction>>
 for (const [name, prototype] of Object.entries(prototypes)) {
   let bound: unknown
-  // `null` selects the symbols of the process itself, so any C library works.
-  Object.defineProperty(libc, name, { get: () => (bound ??= (library ??= koffi().load(null)).func(prototype)) })
+  Object.defineProperty(libc, name, { get: () => (bound ??= bindFunction(prototype)) })
 }
 
 /** The error number of this thread's last call through koffi. */

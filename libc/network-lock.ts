@@ -60,7 +60,7 @@ class LinkRequest implements LockRequest {
   readonly #response = Buffer.alloc(64)
   #fd = -1
 
-  /** @throws Error without glibc 2.34 or later */
+  /** @throws Error without glibc */
   constructor() {
     // struct aioinit: one thread, which does not end when it is idle.
     libc.aioInit(Int32Array.of(1, 1, 0, 0, 0, 0, 0x7fff_ffff, 0))
