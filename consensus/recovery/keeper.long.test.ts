@@ -11,6 +11,7 @@ import { Cluster, type Member, text, until } from '../testing/cluster.ts'
 const hasEntry = (member: Member, wanted: string): boolean => member.entries.some((entry) => text(entry) === wanted)
 const isRewritten = (member: Member): boolean => member.logText.includes('were rewritten')
 
+/** No read may be under way: LevelDB maps its tables into memory, so that would end this process with SIGBUS. */
 function emptyTables({ directory }: Member): void {
   const log = join(directory, 'log')
   for (const name of readdirSync(log)) if (name.endsWith('.ldb')) truncateSync(join(log, name))
@@ -45,10 +46,12 @@ test.serial('a single node replaces lost entries, and then a lost snapshot, from
 })
 
 test.serial('a witness that has lost entries restarts and fetches them', async (t) => {
-  const w = (await Cluster.start(t, ['a', 'b', 'w'], { w: 'witness' })).get('w')
+  const cluster = await Cluster.start(t, ['a', 'b', 'w'], { w: 'witness' })
+  const w = cluster.get('w')
   await w.consensus.abort()
   await w.open()
-  await until('it has read its log', () => hasEntry(w, 'first') && w.consensus.status().leader !== '')
+  const leader = await cluster.waitForLeader()
+  await until('it has read its whole log', () => w.entries.at(-1)?.index === leader.consensus.status().lastIndex)
   emptyTables(w)
   await until('it ends', () => w.crashed !== undefined)
   await until('it starts again', () =>
