@@ -98,10 +98,11 @@ onLab('a month’s totals match the client’s within 1% through a power failure
   await lab.waitHealthy(timeoutMs, true)
   for (const node of [first, second]) {
     const report = await waitFor(
-      'a report from both nodes',
+      'a report from both nodes that extends beyond their stop',
       async () => {
         const one = await reportOn(node)
-        return one.missing.length === 0 && one
+        // A report ends with its last sample, which may still be the one before the stop.
+        return one.missing.length === 0 && one.untilEpochMs > stoppedMs && one
       },
       { timeoutMs },
     )
