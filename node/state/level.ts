@@ -22,9 +22,10 @@ import type { NodeId } from '../../consensus/core/types.ts'
  * - 6: what release db377591 added.
  * - 7: what release b4c5c4df added.
  * - 8: what release a74f7e2a added.
- * - 9: everything added since.
+ * - 9: what release e16902404 added.
+ * - 10: everything added since.
  */
-export const commandLevel = 9
+export const commandLevel = 10
 
 /** The command level from which audit entries and refused schedules store a translatable message beside the English. */
 export const messageLevel = 5
