@@ -24,7 +24,7 @@ const pure = [
   'node/config/{validate,values/{duration,host-name,sha256},change/{diff,unified}}.ts',
   'node/state/{,!(sessions|disk-stalls|uploads)/**/}*.ts',
   'node/{changes/guarded-apply/{scope,counts,plan,judge,expectations,shortfall,monitors},config/change/{revert,three-way}}.ts',
-  'node/traffic/health/{transitions,eligible,ejection,slow-start,circuit,answer,probe/payload,status-line,timing}.ts',
+  'node/traffic/health/{transitions,eligible,ejection,comparison,slow-start,circuit,answer,probe/payload,status-line,timing}.ts',
   'node/traffic/discovery/{dns-message,expand,loops,members,overlap,source-update}.ts',
   'node/traffic/forward/shared/listeners.ts',
   'node/traffic/forward/direct/{plan,replication,counters}.ts',

@@ -85,6 +85,7 @@ export function createDataPlane(options: Options) {
     descriptors: softLimit(),
     openPassword: (password) => openPassword(password, sealer, 'check-password'),
     onWeight: (pool, member, percent) => proxy.setMemberWeight(pool, member, percent),
+    onProbe: (pool, member, { success }) => proxy.setCheckResult(pool, member, success),
     onChange: (pool, member, state, detail) => {
       proxy.setMemberHealth(pool, member, state)
       services.call('healthChanged', pool)

@@ -47,8 +47,12 @@ export interface EjectionInput {
   readonly failures: number
   /** The number of clients that got those failures. */
   readonly clients?: number
+  /** Where members are compared: how many of those failures it had while others succeeded (`comparison.ts`). */
+  readonly ownFailures?: number
   /** Its error rate is too high. */
   readonly failing?: boolean
+  /** A health check has shown that the cause of its ejection is gone. */
+  readonly hasRecovered?: boolean
 }
 
 /**
@@ -65,7 +69,7 @@ export function ejectMembers(
 ): Ejection[] {
   const after = before.map((one, at) => {
     // A member that is down or disabled is released: its health check or the operator decides when it returns.
-    if (one.untilMs > 0 && (!members[at]!.candidate || nowMs >= one.untilMs))
+    if (one.untilMs > 0 && (!members[at]!.candidate || members[at]!.hasRecovered === true || nowMs >= one.untilMs))
       return { ...one, untilMs: 0, changedMs: nowMs }
     if (one.untilMs === 0 && one.times > 0 && nowMs - one.changedMs >= policy.ejectionMs)
       return { ...one, times: one.times - 1, changedMs: nowMs }
@@ -76,10 +80,11 @@ export function ejectMembers(
   const hasFailed = ({ failures, clients = 1 }: EjectionInput): boolean =>
     failures >= policy.failures && clients >= minimumClients
   const serving = members.filter(({ candidate }, at) => candidate && after[at]!.untilMs === 0)
-  // A fault that all members share is no reason to load the others more. An ejected member may be the last good one.
-  const isShared = minimumClients > 1 && serving.every(({ failures }) => failures > 0)
+  const failsAlone = (member: EjectionInput): boolean =>
+    hasFailed(member) && (member.ownFailures ?? member.failures) >= policy.failures
+  // When all the others fail too, an ejected member may be the last good one.
   const allowed =
-    candidates < 2 || (isShared && serving.every(hasFailed))
+    candidates < 2 || (minimumClients > 1 && serving.every(hasFailed))
       ? 0
       : Math.min(candidates - 1, Math.max(1, Math.floor((candidates * policy.maxEjected) / 100)))
   const ejected = [...after.keys()]
@@ -96,7 +101,7 @@ export function ejectMembers(
     .filter(
       (at) =>
         members[at]!.candidate &&
-        ((hasFailed(members[at]!) && !isShared) || members[at]!.failing === true) &&
+        (failsAlone(members[at]!) || members[at]!.failing === true) &&
         after[at]!.untilMs === 0 &&
         before[at]!.untilMs === 0,
     )

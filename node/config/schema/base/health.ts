@@ -279,7 +279,7 @@ export const PassiveHealth = Type.Object(
         minimum: 1,
         maximum: 8,
         description:
-          'For `failures`: the number of client addresses (IPv6: /64 networks) that they must come from, so that one client cannot eject a member. Above 1, another member must also be serving without failures, and ejected members return early if all others fail. Left out: 1.',
+          'For `failures`: the number of client addresses (IPv6: /64 networks) that they must come from, so that one client cannot eject a member. Above 1, a member is ejected only if it goes on failing while the others succeed, and returns early if all others fail. Left out: 1.',
       }),
       { implied: 1, level: 9 },
     ),
@@ -318,7 +318,7 @@ export const PassiveHealth = Type.Object(
   {
     ...closed,
     description:
-      'Passive health checks: members that fail live traffic are ejected temporarily. A passed active check does not end an ejection. Clients that leave or stall, and shortages on the node, do not count. Left out: only the active check counts.',
+      'Passive health checks: members that fail live traffic are ejected temporarily. A passed active check ends an ejection only if refused connections caused it. A change of health clears a member’s failures. Clients that leave or stall, and shortages on the node, do not count. Left out: only the active check counts.',
   },
 )
 export type PassiveHealth = Static<typeof PassiveHealth>

@@ -524,6 +524,11 @@ class Manager implements Proxy {
     this.#memberWatch.setHealth(this.#slots.borrowMember(pool, member), health, performance.now())
   }
 
+  setCheckResult(pool: string, member: string, hasPassed: boolean): void {
+    if (isDiscoveredName(member) && this.#slots.isMemberGone(pool, member)) return
+    this.#memberWatch.setCheckResult(this.#slots.borrowMember(pool, member), hasPassed)
+  }
+
   setMemberWeight(pool: string, member: string, percent: number): void {
     if (isDiscoveredName(member) && this.#slots.isMemberGone(pool, member)) return
     const factor = Math.max(1, Math.ceil((percent * sixteenths) / 100))

@@ -105,14 +105,17 @@ test('consecutive failures of any kind eject a member, which gets no traffic unt
   t.is(bench.watch.ejection(0).sinceEpochMs, 0)
 })
 
-/** Sends two requests from each source, so that both of two members get one. */
+/** For two seconds, each source keeps sending two requests, so that both of two members get one. */
 function visit(bench: Bench, sources: readonly string[], broken: RegExp): string {
-  for (const source of sources.flatMap((one) => [one, one]))
-    bench.ask((member) => {
-      member.connects()
-      member.receives(answer(broken.test(member.address) ? 500 : 200))
-    }, source)
-  bench.passes(250)
+  const before = bench.health
+  for (let update = 0; update < 8 && bench.health === before; update++) {
+    for (const source of sources.flatMap((one) => [one, one]))
+      bench.ask((member) => {
+        member.connects()
+        member.receives(answer(broken.test(member.address) ? 500 : 200))
+      }, source)
+    bench.passes(250)
+  }
   return bench.health
 }
 const cautious = { ...base, passiveHealth: { failures: 3, minimumClients: 3 } }
@@ -139,6 +142,55 @@ test('with minimumClients, a fault of all members ejects none, and the last good
   t.is(visit(bench, visitors, first), 'eu')
   t.is(visit(bench, visitors, second), 'uu')
   t.is(visit(bench, visitors, second), 'ue')
+})
+
+const refusing = { ...passive, balance: 'first-available', retries: 0, healthCheck: { type: 'tcp', interval: '2s' } }
+function refuse(bench: Bench, count: number): void {
+  for (let i = 0; i < count; i++) bench.ask((member) => member.breaks('ECONNREFUSED'))
+}
+
+test('bug: failures from before a member went down do not eject it when it is up again', (t) => {
+  const bench = new Bench(2, refusing)
+  refuse(bench, 5)
+  bench.watch.setHealth(0, 'down', bench.nowMs)
+  bench.passes(5000)
+  bench.watch.setHealth(0, 'up', bench.nowMs)
+  bench.passes(250)
+  t.is(bench.health, 'uu')
+})
+
+test('bug: a passed check ends an ejection that refused connections caused, and no other', (t) => {
+  const ejected = (fail: (bench: Bench) => void, pool: object = refusing): Bench => {
+    const bench = new Bench(2, pool)
+    fail(bench)
+    bench.passes(250)
+    t.is(bench.health, 'eu')
+    return bench
+  }
+  const seenByProbe = ejected((bench) => refuse(bench, 3))
+  seenByProbe.watch.setCheckResult(0, false)
+  seenByProbe.passes(3000)
+  t.is(seenByProbe.health, 'eu')
+  seenByProbe.watch.setCheckResult(0, true)
+  seenByProbe.passes(250)
+  t.is(seenByProbe.health, 'uu')
+
+  const betweenProbes = ejected((bench) => refuse(bench, 3))
+  betweenProbes.passes(1000)
+  t.is(betweenProbes.health, 'eu')
+  betweenProbes.passes(1500)
+  t.is(betweenProbes.health, 'uu')
+
+  for (const bench of [
+    ejected((one) => [500, 500, 500].forEach((status) => one.answers(status))),
+    ejected((one) => refuse(one, 3), { ...refusing, healthCheck: { type: 'tcp', port: 9000 } }),
+    ejected((one) => refuse(one, 3), { ...refusing, healthCheck: { type: 'none' } }),
+  ]) {
+    bench.watch.setCheckResult(0, false)
+    bench.watch.setCheckResult(0, true)
+    bench.passes(5000)
+    t.is(bench.health, 'eu')
+  }
 })
 
 test('aborted and malformed responses count as failures', (t) => {

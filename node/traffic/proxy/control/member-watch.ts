@@ -6,7 +6,7 @@
 import { isDiscoveredName } from '../../../config/values/host-name.ts'
 import { same } from '../../../config/values/same.ts'
 import { circuitCells, resetCircuit, watchCircuit, type CircuitState, type CircuitWatch } from '../../health/circuit.ts'
-import { ejectMembers, failsTooOften, neverEjected, type Ejection } from '../../health/ejection.ts'
+import { ejectMembers, neverEjected, type Ejection } from '../../health/ejection.ts'
 import { slowStartFactors } from '../../health/slow-start.ts'
 import type { MemberHealth } from '../../../observe/counters.ts'
 import type { Steps } from '../../../base/slices/steps.ts'
@@ -14,8 +14,9 @@ import { changedPlans } from '../route/changes.ts'
 import type { MemberPlan, PoolPlan, RouteTable } from '../route/table.ts'
 import { sixteenths } from '../pool/balance/weights.ts'
 import { sameMember } from '../runtime/runtime.ts'
-import { Factor, MemberField, type Shared } from '../shared/memory.ts'
+import { Factor, type Shared } from '../shared/memory.ts'
 import { GateCell } from '../shared/gate.ts'
+import { PassiveResults } from './passive-results.ts'
 import { StrayMembers } from './stray-members.ts'
 
 /** The interval between updates, in milliseconds. */
@@ -25,7 +26,6 @@ export const lookEveryMs = 250
 const convertMs = 1000
 
 const noDrain = { drainMs: 0 }
-const nobody: ReadonlySet<number> = new Set()
 
 type Log = (level: 'info' | 'warn', message: string, fields?: Record<string, unknown>) => void
 
@@ -39,12 +39,10 @@ interface Watched {
   ejection: Ejection
   ejectedSinceEpochMs: number
   ejections: number
-}
-
-/** Requests and failures of a pool's members when a window began, by slot. */
-interface Window {
-  readonly sinceMs: number
-  readonly counted: ReadonlyMap<number, readonly [requests: number, failures: number]>
+  /** Whether the latest probe failed. */
+  failsCheck: boolean
+  /** From when a passed probe ends the ejection; Infinity if refused connections did not cause it. */
+  recheckedMs: number
 }
 
 export class MemberWatch {
@@ -72,8 +70,7 @@ export class MemberWatch {
    */
   readonly #firstVerdicts = new Map<number, number>()
   readonly #circuits = new Map<number, CircuitWatch>()
-  /** The error-rate windows, by pool slot. */
-  readonly #windows = new Map<number, Window>()
+  readonly #results: PassiveResults
   /** Drain deadlines of members removed from the table, by slot, in monotonic milliseconds. */
   readonly #leaving = new Map<number, number>()
   /** By slot: pools that have just become `single-active`, and since when they have been without connections. */
@@ -83,6 +80,7 @@ export class MemberWatch {
   constructor(shared: Shared, log: Log) {
     this.#shared = shared
     this.#log = log
+    this.#results = new PassiveResults(shared)
     this.#strays = new StrayMembers(shared)
   }
 
@@ -117,10 +115,10 @@ export class MemberWatch {
       this.#ejecting,
       this.#oldestUp,
       this.#circuits,
-      this.#windows,
       this.#converting,
     ])
       bySlot.delete(pool.slot)
+    this.#results.removePool(pool.slot)
   }
 
   #updatePool(before: PoolPlan | undefined, pool: PoolPlan, nowMs: number): void {
@@ -144,6 +142,7 @@ export class MemberWatch {
       resetCircuit(this.#shared.circuits, slot * circuitCells)
       this.#circuits.delete(slot)
     }
+    if (before !== undefined && health.ejection === undefined) this.#results.removePool(slot)
     this.#oldestUp.delete(slot)
     if (health.slowStartMs > 0) this.#growing.add(slot)
     else this.#growing.delete(slot)
@@ -205,6 +204,8 @@ export class MemberWatch {
       this.#firstVerdicts.delete(slot)
       if (one.base === 'down') this.#shared.cut(slot, false)
       one.base = health
+      // Failures from before a member went down say nothing about it once it is back.
+      this.#results.clear(slot, this.#poolSlots.get(slot))
       if (out) this.#draining.add(slot)
       else if (this.#draining.delete(slot)) this.#shared.cut(slot, false)
       // Begin slow start now, so that it already applies to the first requests.
@@ -214,6 +215,14 @@ export class MemberWatch {
     this.#show(slot, one)
     // After the health is published: workers read the reason for the cut from it.
     if (health === 'down' && this.#poolOf(slot)?.health.closeOnDown === true) this.#shared.cut(slot, true)
+  }
+
+  /** Call when a probe's result differs from the one before. */
+  setCheckResult(slot: number, hasPassed: boolean): void {
+    const one = this.#members.get(slot)
+    if (one === undefined) return
+    if (hasPassed && one.failsCheck && one.recheckedMs < Infinity) one.recheckedMs = 0
+    one.failsCheck = !hasPassed
   }
 
   /** Visits the pools and members that have failed or that wait for a deadline. */
@@ -278,6 +287,8 @@ export class MemberWatch {
         ejection: neverEjected,
         ejectedSinceEpochMs: 0,
         ejections: 0,
+        failsCheck: false,
+        recheckedMs: Infinity,
       }
       this.#members.set(slot, one)
     }
@@ -294,27 +305,25 @@ export class MemberWatch {
   /** @returns whether the pool needs another update even if nothing more fails */
   #eject(pool: PoolPlan, nowMs: number): boolean {
     const policy = pool.health.ejection!
-    const { failures } = this.#shared
-    const failing = this.#failing(pool, nowMs)
-    // Fast path: usually no member has failed.
-    if (
-      failing.size === 0 &&
-      !this.#ejecting.has(pool.slot) &&
-      !pool.members.some(({ slot }) => Atomics.load(failures, slot) >= policy.failures)
-    )
-      return pool.health.errorRate !== undefined
     const watched = pool.members.map(({ slot }) => this.#watched(slot))
+    const isCandidate = ({ slot, weight }: MemberPlan): boolean =>
+      weight > 0 && ['up', 'checking'].includes(this.#watched(slot).base)
+    const getsTraffic = (member: MemberPlan): boolean =>
+      isCandidate(member) && this.#watched(member.slot).ejection.untilMs === 0
+    const results = this.#results.read(pool, getsTraffic, nowMs)
+    // Fast path: usually no member has failed often enough.
+    if (
+      !this.#ejecting.has(pool.slot) &&
+      !results.some((one) => one.failing === true || one.failures >= policy.failures)
+    )
+      return this.#results.isUnsettled(pool)
     const after = ejectMembers(
       watched.map((one) => one.ejection),
-      pool.members.map(({ slot, weight }, at) => {
-        const { base } = watched[at]!
-        return {
-          candidate: weight > 0 && (base === 'up' || base === 'checking'),
-          failures: Atomics.load(failures, slot),
-          ...((policy.minimumClients ?? 1) > 1 && { clients: this.#shared.failedClients.count(slot) }),
-          failing: failing.has(slot),
-        }
-      }),
+      pool.members.map((member, at) => ({
+        ...results[at]!,
+        candidate: isCandidate(member),
+        hasRecovered: !watched[at]!.failsCheck && nowMs >= watched[at]!.recheckedMs,
+      })),
       policy,
       nowMs,
     )
@@ -324,36 +333,14 @@ export class MemberWatch {
     return true
   }
 
-  /** Slots of the members whose error rate in the window that has just ended was too high. */
-  #failing({ slot: poolSlot, members, health: { errorRate } }: PoolPlan, nowMs: number): ReadonlySet<number> {
-    if (errorRate === undefined) {
-      this.#windows.delete(poolSlot)
-      return nobody
-    }
-    const window = this.#windows.get(poolSlot)
-    if (window !== undefined && nowMs - window.sinceMs < errorRate.windowMs) return nobody
-    const shared = this.#shared
-    const counted = new Map<number, readonly [number, number]>()
-    const failing = new Set<number>()
-    for (const { slot } of members) {
-      const requests =
-        shared.memberTotal(slot, MemberField.requests) + shared.memberTotal(slot, MemberField.connectFailures)
-      const failures = Atomics.load(shared.failuresTotal, slot)
-      counted.set(slot, [requests, failures])
-      const before = window?.counted.get(slot)
-      if (before !== undefined && failsTooOften(requests - before[0], (failures - before[1]) | 0, errorRate))
-        failing.add(slot)
-    }
-    this.#windows.set(poolSlot, { sinceMs: nowMs, counted })
-    return failing
-  }
-
   #ejected(pool: PoolPlan, { name, slot }: MemberPlan, one: Watched, after: Ejection, nowMs: number): void {
     const before = one.ejection
     if (before === after) return
     one.ejection = after
     if (before.untilMs > 0 === after.untilMs > 0) return
-    const count = Atomics.exchange(this.#shared.failures, slot, 0)
+    const count = this.#results.clear(slot, pool.slot)
+    const wasRefused = count > 0 && Atomics.load(this.#shared.refusals, slot) === 1
+    one.recheckedMs = after.untilMs > 0 && wasRefused ? nowMs + pool.health.recheckMs : Infinity
     if (after.untilMs > 0) {
       one.ejections++
       one.ejectedSinceEpochMs = Date.now()

@@ -104,6 +104,8 @@ export interface Proxy {
   setRestoredSecrets(secrets: readonly string[]): void
   /** From the health monitor; written to shared memory, and applies to the next pick. */
   setMemberHealth(pool: string, member: string, health: MemberHealth): void
+  /** The result of a member's latest probe, whenever it differs from the one before. */
+  setCheckResult(pool: string, member: string, hasPassed: boolean): void
   /** From the member's agent: the percentage of its weight that it gets, rounded up to sixteenths. */
   setMemberWeight(pool: string, member: string, percent: number): void
   /** The session table; undefined while no pool has needed one. */

@@ -425,6 +425,7 @@ export class Exchange implements FilterExchange, UpstreamOwner, QueueOwner, Fini
     const pool = this.choosePool()?.current
     if (pool === undefined) return this.fail('no-route')
     const upstream = (this.#upstream = this.#upstreams.select(pool, head))
+    this.attempts.request = upstream
     attempts.begin(pool, action)
     if (pool.plan.abortOnClose && client.hasEnded === true) return this.#drop('client-closed')
     const { layer4, slot } = this.#listener.plan

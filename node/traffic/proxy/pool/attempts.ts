@@ -12,6 +12,7 @@ import { isHandedOver, sharesPorts, type SourceAddress } from '../route/source-p
 import type { MemberPlan } from '../route/table.ts'
 import { clientNameOf } from '../shared/client-name.ts'
 import type { ErrorCode } from '../shared/error-codes.ts'
+import type { RequestSource } from '../shared/failed-paths.ts'
 import { ListenerField, maxMembers, MemberField, type Shared } from '../shared/memory.ts'
 import { clientHash } from '../shared/sticky-clients.ts'
 import { proxyHeader } from '../transport/proxy-protocol.ts'
@@ -105,6 +106,8 @@ export class Attempts implements Waiter {
   /** How many of `#tried` were skipped because `source` cannot reach them. */
   #skipped = 0
   readonly #host: AttemptsHost
+  /** HTTP: the request that the member has got. Passive health checks compare members by its path. */
+  request: RequestSource | undefined = undefined
   /** Indexes into the pool's members; -1 for one that has left the pool or may be picked again. */
   #tried: number[] = []
   #policy: RetryPolicy | undefined
@@ -524,7 +527,7 @@ export class Attempts implements Waiter {
     this.confirmMember()
     const { health } = this.pool!
     this.#trialOf = undefined
-    if (health.counts) health.answered(this.member.slot, status, this.#client)
+    if (health.counts) health.answered(this.member.slot, status, this.#client, this.request)
   }
 
   /** The response is not retried: counts it for the member's errors or latency. */
@@ -551,14 +554,15 @@ export class Attempts implements Waiter {
     return true
   }
 
-  #countFailure(slot: number, field: number, unhealthy: boolean): void {
+  #countFailure(slot: number, field: number, unhealthy: boolean, code?: ErrorCode): void {
     if (unhealthy && isLost(this.snat)) return
     const { shared } = this.#host
     const { health, measures } = this.pool!
     shared.addMember(slot, field, 1)
     if (measures) shared.recordFailure(slot)
     if (this.pool!.isAdaptive) shared.estimates.recordFailure(slot, shared.nowMs)
-    if (unhealthy && health.counts) health.failed(slot, this.#client)
+    const request = field === MemberField.connectFailures ? undefined : this.request
+    if (unhealthy && health.counts) health.failed(slot, this.#client, request, code === 'member-connect-failed')
   }
 
   /**
@@ -583,7 +587,7 @@ export class Attempts implements Waiter {
 
   #countConnectFailure(code: ErrorCode | undefined): void {
     const isExcused = code === 'member-connect-timeout' && this.suspectReturnPath()
-    this.#countFailure(this.member.slot, MemberField.connectFailures, !isExcused)
+    this.#countFailure(this.member.slot, MemberField.connectFailures, !isExcused, code)
   }
 
   // — retries —

@@ -6,7 +6,8 @@ import { Circuit, circuitCells } from '../../health/circuit.ts'
 import { maintenanceReply, type ErrorPages, type LocalReply } from '../http/message/errors.ts'
 import type { PoolPlan } from '../route/table.ts'
 import type { ErrorCode } from '../shared/error-codes.ts'
-import type { Shared } from '../shared/memory.ts'
+import type { RequestSource } from '../shared/failed-paths.ts'
+import { MemberField, type Shared } from '../shared/memory.ts'
 
 /** Failures for which a pool may have a reply of its own: no member got the request. */
 const ownCodes: readonly ErrorCode[] = [
@@ -26,7 +27,7 @@ export class PoolHealth {
   readonly #shared: Shared
   readonly #poolSlot: number
   readonly #ejects: boolean
-  readonly #countsClients: boolean
+  readonly #comparesMembers: boolean
   readonly #failing: readonly number[]
   readonly #circuit: Circuit | undefined
   readonly #closed: boolean
@@ -40,7 +41,7 @@ export class PoolHealth {
     this.#shared = shared
     this.#poolSlot = slot
     this.#ejects = health.ejection !== undefined
-    this.#countsClients = (health.ejection?.minimumClients ?? 1) > 1
+    this.#comparesMembers = (health.ejection?.minimumClients ?? 1) > 1
     this.#failing = health.failing
     this.#circuit = circuit === undefined ? undefined : new Circuit(shared.circuits, slot * circuitCells, circuit)
     this.#closed = maintenance?.enabled === true
@@ -70,27 +71,35 @@ export class PoolHealth {
   }
 
   /** The response of a member has begun. `slot`: the member's. */
-  answered(slot: number, sent: number, client: Uint8Array | undefined): void {
+  answered(slot: number, sent: number, client: Uint8Array | undefined, request?: RequestSource): void {
     // A status above 599 counts as a server error (RFC 9110 §15).
     const status = sent > 599 ? 500 : sent
     const failing = this.#failing
     for (let i = 0; i < failing.length; i += 2) {
-      if (status >= failing[i]! && status <= failing[i + 1]!) return this.failed(slot, client)
+      if (status >= failing[i]! && status <= failing[i + 1]!) return this.failed(slot, client, request)
     }
-    this.succeeded(slot)
+    this.succeeded(slot, request)
   }
 
-  succeeded(slot: number): void {
+  succeeded(slot: number, request?: RequestSource): void {
+    if (this.#comparesMembers) {
+      this.#shared.addMember(slot, MemberField.successes, 1)
+      this.#shared.failedPaths.noteSuccess(this.#poolSlot, request)
+    }
     // Only read while the member is healthy, so that workers do not contend for the cache line.
     if (this.#ejects && Atomics.load(this.#shared.failures, slot) !== 0) Atomics.store(this.#shared.failures, slot, 0)
     this.#circuit?.succeeded()
   }
 
   /** The connection failed, the response timed out, or it was invalid. */
-  failed(slot: number, client?: Uint8Array): void {
+  failed(slot: number, client?: Uint8Array, request?: RequestSource, wasRefused = false): void {
     if (this.#ejects) {
       const isFirst = Atomics.add(this.#shared.failures, slot, 1) === 0
-      if (this.#countsClients) this.#shared.failedClients.note(slot, client, isFirst)
+      if (this.#comparesMembers) {
+        this.#shared.failedClients.note(slot, client, isFirst)
+        this.#shared.failedPaths.noteFailure(slot, request, isFirst)
+      }
+      Atomics.store(this.#shared.refusals, slot, wasRefused ? 1 : 0)
       Atomics.add(this.#shared.failuresTotal, slot, 1)
     }
     this.#circuit?.failed()

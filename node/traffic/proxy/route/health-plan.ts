@@ -11,6 +11,8 @@ export interface HealthPlan {
   /** Undefined: passive health checks are off. */
   readonly ejection: EjectionPolicy | undefined
   readonly errorRate: ErrorRate | undefined
+  /** The time within which a probe connects to a member's port again; Infinity: the pool has no such check. */
+  readonly recheckMs: number
   /** Status codes of responses that are failures: low and high in turn, both inclusive. */
   readonly failing: readonly number[]
   /** Percent; 0: never. */
@@ -52,6 +54,7 @@ export function healthPlan(pool: Pool): HealthPlan {
             windowMs: durationMs(passiveHealth.window),
             minimumRequests: passiveHealth.minimumRequests,
           },
+    recheckMs: recheckMs(pool),
     failing: rangesOf(passiveHealth?.statuses ?? defaultFailures),
     panicThreshold: panicThreshold ?? 0,
     slowStartMs: optionalMs(slowStart),
@@ -70,6 +73,12 @@ export function healthPlan(pool: Pool): HealthPlan {
     maintenance,
     unavailableOnConnectFailure: pool.unavailableOnConnectFailure === true,
   }
+}
+
+/** The interval with its jitter of 10 %, and as much again for the result to arrive. */
+function recheckMs({ healthCheck: check, members }: Pool): number {
+  if (check.type === 'none' || (check.address ?? check.port) !== undefined) return Infinity
+  return members.some(({ checkPort }) => checkPort !== undefined) ? Infinity : 1.2 * durationMs(check.interval)
 }
 
 function rangesOf(statuses: string): number[] {

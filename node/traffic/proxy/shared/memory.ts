@@ -12,6 +12,7 @@ import { KeyHash } from './rate-table.ts'
 import { allocateConnectionTurns, ConnectionTurns } from './connection-turns.ts'
 import { allocateSourceConnections, SourceConnections } from './source-connections.ts'
 import { allocateFailedClients, FailedClients } from './failed-clients.ts'
+import { allocateFailedPaths, FailedPaths } from './failed-paths.ts'
 import { allocateStickyClients, StickyClients } from './sticky-clients.ts'
 import { circuitCells } from '../../health/circuit.ts'
 import { estimateBytesPerMember, Estimates } from '../pool/balance/estimates.ts'
@@ -74,6 +75,8 @@ export const MemberField = {
   certificateRejections: 9,
   /** Handshakes in which the pool did not accept the member's certificate. */
   unverifiedCertificates: 10,
+  /** By the rules of passive health checks, and only where they compare members. */
+  successes: 11,
 } as const
 
 const fullTrafficSizes: TrafficSizes = {
@@ -138,6 +141,9 @@ export interface SharedBuffers {
   readonly cuts: SharedArrayBuffer
   readonly stickyClients: SharedArrayBuffer
   readonly failedClients: SharedArrayBuffer
+  readonly failedPaths: SharedArrayBuffer
+  /** Per member, 1: its latest failure was a refused connection. */
+  readonly refusals: SharedArrayBuffer
   /** Per pool: the cells of its circuit breaker. */
   readonly circuits: SharedArrayBuffer
   /** Per pool, 1: a member has failed since the main thread last looked. */
@@ -205,6 +211,8 @@ export function allocate(
     cuts: new SharedArrayBuffer(slots.members),
     stickyClients: allocateStickyClients(),
     failedClients: allocateFailedClients(slots.members),
+    failedPaths: allocateFailedPaths(slots.members, slots.pools),
+    refusals: new SharedArrayBuffer(slots.members),
     circuits: new SharedArrayBuffer(4 * circuitCells * slots.pools),
     failedPools: new SharedArrayBuffer(slots.pools),
   }
@@ -247,6 +255,8 @@ export class Shared {
   /** Failures in all per member. It wraps, so only differences are used. */
   readonly failuresTotal: Int32Array
   readonly failedClients: FailedClients
+  readonly failedPaths: FailedPaths
+  readonly refusals: Uint8Array
   readonly circuits: Int32Array
   readonly #failedPools: Buffer
   readonly #cuts: Uint8Array
@@ -291,6 +301,8 @@ export class Shared {
     this.failures = new Int32Array(buffers.failures, 0, this.#active.length)
     this.failuresTotal = new Int32Array(buffers.failures, 4 * this.#active.length)
     this.failedClients = new FailedClients(buffers.failedClients)
+    this.failedPaths = new FailedPaths(buffers.failedPaths, this.#poolActive.length)
+    this.refusals = new Uint8Array(buffers.refusals)
     this.circuits = new Int32Array(buffers.circuits)
     this.#failedPools = Buffer.from(buffers.failedPools)
     this.#cuts = new Uint8Array(buffers.cuts)
