@@ -68,6 +68,7 @@ ${scenarioNames.map((name) => `  ${name.padEnd(17)} the same as run ${scenarioFi
   compare           the same faults against keepalived and the cluster, in turn on the same hosts
   apply-under-kill  the holder is killed while changes are applied through both nodes and 200 clients poll
   grey              half-working nodes in the reference datacenter: recovery time, moves, alarms and redundancy
+  ordinary          harmless events, such as pauses and reloads, beside keepalived with HAProxy (ordinary --help)
   placement         drawn layouts and faults: do VIPs move when clients gain, and is the status true? (placement --help)
   recovery          reverted and damaged disks: does the advice of haechi recover lead out? (recovery --help)
   routers           a late uplink, and a crash behind a router that ignores gratuitous ARP, beside keepalived (routers --help)
@@ -490,10 +491,11 @@ async function main(): Promise<number> {
 }
 
 /** These drills are programs of their own, because their folders import this one. */
-const ownProgram = ['distant', 'placement', 'recovery', 'routers'].find((name) => name === process.argv[2])
+const ownFolders = ['distant', 'drills/ordinary', 'placement', 'recovery', 'routers']
+const ownProgram = ownFolders.find((folder) => basename(folder) === process.argv[2])
 
-function startProgram(name: string): never {
-  const program = fileURLToPath(new URL(`../${name}/main.ts`, import.meta.url))
+function startProgram(folder: string): never {
+  const program = fileURLToPath(new URL(`../${folder}/main.ts`, import.meta.url))
   return process.execve!(
     process.execPath,
     [process.execPath, ...process.execArgv, program, ...process.argv.slice(3)],

@@ -1,0 +1,83 @@
+/** The sites that every system serves, and the haproxy.cfg for them. Pure. */
+
+export type Origin = 'published' | 'imported'
+/** `app` and `database` are played by `server-program.ts`; the others are the real programs. */
+export type Software = 'app' | 'gunicorn' | 'apache' | 'database'
+
+export interface Site {
+  /** Also the name of its pool in an import. */
+  readonly name: string
+  readonly host: string
+  readonly origin: Origin
+  readonly software: Software
+  /** The port on the VIP. */
+  readonly port: number
+  /** The port of its servers. */
+  readonly serverPort: number
+}
+
+export const vip: string = '10.77.0.100'
+/** The two servers of every site. The first is a database's writer, and the second its backup. */
+export const serverHosts: readonly string[] = ['backend1', 'backend2']
+export const serverAddresses: readonly string[] = ['10.77.0.21', '10.77.0.22']
+/** The operator's sites share one port on the usual servers, and move to two ports of a third host. */
+export const operatorPort: number = 9100
+export const newServers = { host: 'backend3', address: '10.77.0.23', ports: [9101, 9102] } as const
+/** Protections count client addresses, so the clients have many. */
+export const clientAddresses: readonly string[] = Array.from({ length: 40 }, (_, i) => `10.77.0.${130 + i}`)
+
+const webSoftware: readonly Software[] = ['app', 'app', 'app', 'gunicorn', 'apache']
+
+function siteOf(origin: Origin, software: Software, number: number): Site {
+  const name = `${software}${number + 10}`
+  const port = origin === 'published' ? 80 : 8100 + number
+  return { name, host: `${name}.test`, origin, software, port, serverPort: 9000 + number }
+}
+
+export const sites: readonly Site[] = [
+  ...webSoftware.map((software, i) => siteOf('published', software, i)),
+  ...[...webSoftware, 'database' as const].map((software, i) => siteOf('imported', software, 10 + i)),
+]
+
+/** An operator's event changes its site for good, so each has its own. */
+export function operatorSite(eventNumber: number): Site {
+  const name = `shop${eventNumber}x`
+  return { name, host: `${name}.test`, origin: 'published', software: 'app', port: 80, serverPort: operatorPort }
+}
+
+/** The timeouts are those of Debian's haproxy.cfg. HAProxy has no defaults for them. */
+const defaults: string = `defaults
+  mode http
+  timeout connect 5s
+  timeout client 50s
+  timeout server 50s
+`
+
+function poolLines({ software, serverPort }: Site): string {
+  const [first, second] = serverAddresses.map((address) => `${address}:${serverPort} check`)
+  if (software === 'database') return `  mode tcp\n  server writer ${first}\n  server spare ${second} backup\n`
+  return `  balance roundrobin
+  option httpchk GET /
+  cookie SERVER insert indirect nocache
+  server s1 ${first} cookie s1
+  server s2 ${second} cookie s2
+`
+}
+
+/** The file that HAProxy runs and Haechi imports. */
+export function importedConfiguration(used: readonly Site[]): string {
+  const imported = used.filter(({ origin }) => origin === 'imported')
+  return (
+    defaults + imported.map((site) => `listen ${site.name}\n  bind ${vip}:${site.port}\n${poolLines(site)}`).join('')
+  )
+}
+
+/** HAProxy's second file: the equivalent of `site publish` with `site sticky`. */
+export function publishedConfiguration(used: readonly Site[]): string {
+  const published = used.filter(({ origin }) => origin === 'published')
+  return [
+    `${defaults}frontend published\n  bind ${vip}:80\n`,
+    ...published.map(({ name, host }) => `  use_backend ${name} if { hdr(host) -i ${host} }\n`),
+    ...published.map((site) => `backend ${site.name}\n${poolLines(site)}`),
+  ].join('')
+}
