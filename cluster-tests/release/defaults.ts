@@ -19,6 +19,8 @@ import { defaultFact } from './facts.ts'
 import { defaultHealth } from '../../node/features/consul/schema.ts'
 import { bufferBytes, bufferDefaults } from '../../node/config/values/request-buffering.ts'
 import { withDefaults } from '../../node/features/syslog/values.ts'
+import { defaultRetentionDays } from '../../node/features/explain/values.ts'
+import { defaultExpiryLimit } from '../../node/observe/dependencies/schemas.ts'
 
 const { name, host, ...collectorDefaults } = withDefaults({ name: '', host: '' })
 
@@ -37,6 +39,8 @@ const defaults: Readonly<Record<string, object>> = {
   requestBuffers: bufferDefaults,
   requestBuffering: { maxBytes: bufferBytes.bodyDefault, ingressMaxBytes: bufferBytes.ingressDefault },
   syslog: { ...collectorDefaults, tlsPort: withDefaults({ name, host, transport: 'tls' }).port },
+  failedRequests: { retentionDays: defaultRetentionDays },
+  expiry: { limit: defaultExpiryLimit },
 }
 
 export function defaultFacts(): string[] {

@@ -51,6 +51,16 @@ import { maxChain } from '../../node/traffic/certificates/parts.ts'
 import { maxFindings } from '../../node/observe/finding-schemas.ts'
 import { maxAlarms } from '../../node/operations/alarms/candidates.ts'
 import { maxQueuedRequests } from '../../node/traffic/proxy/http/queued-request.ts'
+import { maxProbes as maxExposureProbes } from '../../node/changes/exposure/probes.ts'
+import { maxNeighbors } from '../../node/changes/exposure/ways-around.ts'
+import { maxDerivedSites } from '../../node/config/sites/derived-guards.ts'
+import { ruleLimits } from '../../node/config/values/rule-limits.ts'
+import { maxDiskBytes as maxReportBytes } from '../../node/features/reports/service/sheet-files.ts'
+import { keptMonths } from '../../node/features/reports/values.ts'
+import { maxReported as maxReportedDependencies } from '../../node/observe/dependencies/entry.ts'
+import { maxDelayedRequests } from '../../node/traffic/proxy/filters/rate-delay.ts'
+import { maxQueuedConnections } from '../../node/traffic/proxy/listener/connection-queue.ts'
+import { maxGrowthBytes } from '../../node/traffic/proxy/rules/actions.ts'
 import { limitFact } from './facts.ts'
 
 const maximums: Readonly<Record<string, Readonly<Record<string, number>>>> = {
@@ -102,7 +112,16 @@ const maximums: Readonly<Record<string, Readonly<Record<string, number>>>> = {
   syslogQueueBytes: queueBytes,
   system: { resultBytes: maxOutcomeBytes },
   status: { findings: maxFindings, alarms: maxAlarms },
-  worker: { queuedRequests: maxQueuedRequests },
+  worker: {
+    queuedRequests: maxQueuedRequests,
+    queuedConnections: maxQueuedConnections,
+    delayedRequests: maxDelayedRequests,
+  },
+  rules: { ...ruleLimits, growthBytes: maxGrowthBytes },
+  sites: { derived: maxDerivedSites },
+  exposure: { probes: maxExposureProbes, neighbors: maxNeighbors },
+  reports: { months: keptMonths, diskBytes: maxReportBytes },
+  expiry: { entriesPerNode: maxReportedDependencies },
 }
 
 export function limitFacts(): string[] {

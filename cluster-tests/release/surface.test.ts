@@ -55,6 +55,9 @@ for (const [subject, path] of [
   ['appliance settings', 'network.allowedSources'],
   ['limits', 'grants.grants'],
   ['defaults', 'syslog.tlsPort'],
+  ['configuration', 'listSources'],
+  ['limits', 'rules.perList'],
+  ['defaults', 'failedRequests.retentionDays'],
 ] as const) {
   test(`removing ${path} from the subject "${subject}" is reported`, (t) => {
     const facts = current[subject]!.filter((fact) => !fact.startsWith(path))
