@@ -8,7 +8,6 @@ import type { UpgradeView } from '../../node/api/contract/types.ts'
 import { commandLevel } from '../../node/state/level.ts'
 import { skipIf, whyNoPrograms, whyNoRoot } from '../../vip/testing/prerequisites.ts'
 import { handOver } from '../drills/faults.ts'
-import { monotonicMs } from '../drills/measure/clock.ts'
 import { runDrill } from '../drills/run.ts'
 import { describe, seedDocument } from '../lab/cluster.ts'
 import { whyNoInternetClients } from '../lab/internet/clients.ts'
@@ -28,7 +27,7 @@ for (const commit of releases) {
 
 const newest = releases.at(-1)!
 skipIf(test.serial, whyNoInternetClients() || (unavailableReason(newest) ?? ''))(
-  `an upgrade from ${newest} loses requests of distant clients only while that release hands over`,
+  `an upgrade from ${newest} loses no request of distant clients`,
   (t) => upgrade(t, newest, true),
 )
 
@@ -47,7 +46,6 @@ async function upgrade(t: ExecutionContext, commit: string, hasDistantClients = 
   const protocols = ['HTTP/1.1', 'HTTP/2', 'gRPC'] as const
   // With all groups beside the drill's probes, two cores are saturated.
   const distant = hasDistantClients ? await visitCluster(t, lab, { protocols, only: ['300 ms'] }) : undefined
-  const lastStop = { fromMs: 0, toMs: 0 }
 
   const result = await runDrill({
     lab,
@@ -62,9 +60,7 @@ async function upgrade(t: ExecutionContext, commit: string, hasDistantClients = 
       async inject({ holder }) {
         const standby = lab.cluster.serving().find((node) => node !== holder)!
         for (const node of [lab.node('witness'), standby, holder]) {
-          lastStop.fromMs = monotonicMs()
           await node.stop()
-          lastStop.toMs = monotonicMs()
           node.checkout = currentCheckout
           node.launch()
           // For a moment, its peers still count it as reachable because of its earlier process.
@@ -100,10 +96,8 @@ async function upgrade(t: ExecutionContext, commit: string, hasDistantClients = 
   const scores = await distant.stop()
   t.log(scoreSummary(scores))
   t.true(scores.every(({ complete }) => complete > 0))
-  // The released holder closes its connections too early for distant clients. No other step may lose a request.
-  const failures = scores.flatMap((score) => score.failures)
   t.deepEqual(
-    failures.filter(({ previousMs, doneMs }) => doneMs < lastStop.fromMs || previousMs > lastStop.toMs),
+    scores.flatMap((score) => score.failures),
     [],
   )
 }
