@@ -2,44 +2,34 @@
  * Data of command level 8: the new settings, and sites whose guards, refused paths and maintenance the release's own
  * site calls stored as routes. It includes the data of level 7, whose long history this level compresses.
  */
-import { get } from 'node:http'
-import { text } from 'node:stream/consumers'
 import type { ExecutionContext } from 'ava'
 import { freePort } from '../../testing/ports.ts'
 import type { Owner } from '../interop/programs.ts'
 import type { Checkout } from './checkout.ts'
 import type { Document, FeatureData, Machines } from './compatibility.ts'
 import { Level7Data } from './level-7.ts'
-import { until, type Machine } from './machine.ts'
+import type { Machine } from './machine.ts'
+import { Visitor } from './visitor.ts'
 
 const office: string = '127.0.0.50'
-const outsider: string = '127.0.0.51'
 const user = { name: 'staff', password: 'the password of the wiki' } as const
-
-interface Visit {
-  /** Left out: the IP address. */
-  readonly host?: string
-  readonly path?: string
-  readonly from?: string
-  readonly auth?: string
-}
 
 export class Level8Data implements FeatureData {
   readonly #level7 = new Level7Data()
   #batches: readonly string[] = []
-  #vipAddress: string = ''
-  #port: number = 0
+  #visitor!: Visitor
+  /** The servers `a`, `b` and `c` of the sites. Undefined: they share the servers of the first pool. */
+  members: readonly object[] | undefined
 
   async start(owner: Owner, vipAddress: string): Promise<void> {
     await this.#level7.start(owner, vipAddress)
-    this.#vipAddress = vipAddress
-    this.#port = await freePort()
+    this.#visitor = new Visitor(vipAddress, await freePort())
   }
 
   async write(node: Machine, release: Checkout, batches: readonly string[], document: Document): Promise<Document> {
     this.#batches = batches
     const earlier = await this.#level7.write(node, release, batches, document)
-    const { members } = document.pools[0] as { members: readonly object[] }
+    const members = this.members ?? (document.pools[0] as { members: readonly object[] }).members
     const pools = ['intranet', 'wiki', 'shop'].map((name, at) => ({
       name,
       members: [members[at]],
@@ -79,7 +69,7 @@ export class Level8Data implements FeatureData {
       ...shops,
       placeholder,
     ]
-    return { name: 'sites', vip: 'main', port: this.#port, pool: 'intranet', routes }
+    return { name: 'sites', vip: 'main', port: this.#visitor.port, pool: 'intranet', routes }
   }
 
   fillLog(machines: Machines, release: Checkout): Promise<void> {
@@ -102,17 +92,19 @@ export class Level8Data implements FeatureData {
   async assertUsable(t: ExecutionContext, node: Machine): Promise<void> {
     await this.#level7.assertUsable(t, node)
     for (const intranet of [{ host: 'intranet.test' }, {}]) {
-      t.is(await this.#bodyOnce(200, { ...intranet, from: office }), 'a')
-      t.like(await this.#visit(intranet), { status: 403 })
+      t.is(await this.#visitor.bodyOnce(200, { ...intranet, from: office }), 'a')
+      t.like(await this.#visitor.send(intranet), { status: 403 })
       for (const batch of this.#batches)
-        t.like(await this.#visit({ ...intranet, path: `/${batch.toUpperCase()}/a`, from: office }), { status: 403 })
+        t.like(await this.#visitor.send({ ...intranet, path: `/${batch.toUpperCase()}/a`, from: office }), {
+          status: 403,
+        })
     }
-    t.is(await this.#bodyOnce(200, { host: 'wiki.test', auth: `${user.name}:${user.password}` }), 'b')
-    t.like(await this.#visit({ host: 'wiki.test' }), { status: 401 })
+    t.is(await this.#visitor.bodyOnce(200, { host: 'wiki.test', auth: `${user.name}:${user.password}` }), 'b')
+    t.like(await this.#visitor.send({ host: 'wiki.test' }), { status: 401 })
     for (const batch of this.#batches) {
       const host = `${batch}.test`
-      t.is(await this.#bodyOnce(200, { host, from: office }), 'c')
-      t.deepEqual(await this.#visit({ host }), { status: 503, body: `${batch} is closed` })
+      t.is(await this.#visitor.bodyOnce(200, { host, from: office }), 'c')
+      t.like(await this.#visitor.send({ host }), { status: 503, body: `${batch} is closed` })
       t.like(await node.call('GET', `/sites/${host}/settings`), { maintenance: { enabled: true, allow: [office] } })
     }
   }
@@ -137,30 +129,8 @@ export class Level8Data implements FeatureData {
     for (const [node, edit, status] of steps) {
       await node.call('GET', '/config?consistency=linearizable')
       await node.call('PATCH', '/sites/intranet.test', edit, true)
-      for (const name of [{ host: 'intranet.test' }, {}]) await this.#bodyOnce(status, { ...name, path, from: office })
+      for (const name of [{ host: 'intranet.test' }, {}])
+        await this.#visitor.bodyOnce(status, { ...name, path, from: office })
     }
-  }
-
-  /** Waits for a response with this status, and returns its body. */
-  #bodyOnce(status: number, visit: Visit): Promise<string> {
-    return until(`status ${status} for ${JSON.stringify(visit)}`, async () => {
-      const response = await this.#visit(visit)
-      return response.status === status && response.body
-    })
-  }
-
-  /** The first response. Waits while no node holds the VIP. */
-  #visit({ host, path = '/', from = outsider, auth }: Visit): Promise<{ status: number; body: string }> {
-    const target = { host: this.#vipAddress, port: this.#port, path, auth, localAddress: from, agent: false }
-    const headers = { host: host ?? this.#vipAddress }
-    return until(
-      `a response for ${headers.host}${path}`,
-      () =>
-        new Promise<{ status: number; body: string }>((resolve, reject) => {
-          get({ ...target, headers, signal: AbortSignal.timeout(10_000) }, (response) => {
-            text(response).then((body) => resolve({ status: response.statusCode!, body }), reject)
-          }).on('error', reject)
-        }),
-    )
   }
 }

@@ -1,0 +1,9 @@
+import { demand } from '../../testing/demands.ts'
+import { testRelease } from './compatibility.ts'
+import { Level9Data } from './level-9.ts'
+import { testReserve } from './reserve.ts'
+
+demand('whole-core', 'host-network')
+
+testRelease('e16902404', new Level9Data())
+testReserve('e16902404')
