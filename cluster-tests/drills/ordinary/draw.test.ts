@@ -6,8 +6,8 @@ test('the same seed draws the same events, and another seed draws others', (t) =
   t.notDeepEqual(drawRounds(7, 60), drawRounds(8, 60))
 })
 
-test('23 events cover every event and both controls', (t) => {
-  const events = drawRounds(1, 23).flat()
+test('19 events cover every event and both controls', (t) => {
+  const events = drawRounds(1, 19).flat()
   t.deepEqual([...new Set(events.map(({ name }) => name))].toSorted(), kinds.flatMap(namesOf).toSorted())
 })
 

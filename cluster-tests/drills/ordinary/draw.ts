@@ -2,6 +2,8 @@
 import { seededRandom } from '../measure/random.ts'
 import { operatorSite, sites, type Origin, type Site, type Software } from './sites.ts'
 
+const frequent = ['pause-holder', 'pause-others', 'pause-together', 'silent-port'] as const
+
 /** The harmless events of each kind, dealt in turn. A name that is listed twice comes twice as often. */
 const decks = {
   servers: [
@@ -24,10 +26,11 @@ const decks = {
     'slow-disk',
     'slow-disk-pause',
     'restart',
-    'pause-holder',
-    'pause-others',
-    'pause-together',
-    'silent-port',
+    // A restart in turn waits for two drains, and takes as long as seven other events.
+    ...frequent,
+    ...frequent,
+    'silent-switch',
+    'slow-disk-pause',
   ],
 } as const
 /** The real faults that are mixed in. */

@@ -7,7 +7,11 @@ import { ordinaryDrill } from './drill.ts'
 
 demand('real-timing')
 
-const rootTest = skipIf(test.serial, whyNoRoot(), whyNoPrograms('ip', 'nft', 'ping', 'socat', 'haproxy', 'keepalived'))
+const rootTest = skipIf(
+  test.serial,
+  whyNoRoot(),
+  whyNoPrograms('ip', 'nft', 'ping', 'socat', 'openssl', 'haproxy', 'keepalived'),
+)
 
 const names: readonly EventName[] = ['database-away', 'polled-url', 'refused-database', 'broken-server']
 

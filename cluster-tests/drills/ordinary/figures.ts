@@ -11,6 +11,8 @@ export interface Figures {
   readonly broken: number
   /** Requests that got the load balancer's error or no response, although a server would have served them. */
   readonly failed: number
+  /** The first of them, with their status (0: none) and their time since the event began. */
+  readonly failures: readonly string[]
   /** Errors of the servers themselves, and requests that every server would have failed. */
   readonly serverErrors: number
   /** Signed-in visitors who changed servers. */
@@ -93,7 +95,7 @@ export function figuresOf(played: Played, evidence: Evidence): Figures {
   const breaks = evidence.breaks.filter(({ site, atMs }) => isOwn(site) && isDuring(atMs))
   const claims = evidence.claims.filter(({ atMs }) => isDuring(atMs))
   const errors = requests.filter((request) => !isServed(request))
-  const failed = errors.filter((request) => request.server === '' && !isUnservable(played, request)).length
+  const failed = errors.filter((request) => request.server === '' && !isUnservable(played, request))
   const newClients = requests.filter(({ visitor }) => visitor === undefined)
   const alarms = evidence.alarms.filter(
     ({ key, sinceMs }) => isDuring(sinceMs) && (event.kind !== 'servers' || key.includes(event.sites[0]!.name)),
@@ -101,8 +103,13 @@ export function figuresOf(played: Played, evidence: Evidence): Figures {
   return {
     requests: requests.length,
     broken: breaks.length,
-    failed,
-    serverErrors: errors.length - failed,
+    failed: failed.length,
+    failures: failed
+      .slice(0, 5)
+      .map(
+        ({ site, path, status, sentMs }) => `${site}${path}: ${status} at ${Math.round(sentMs - played.beganMs)} ms`,
+      ),
+    serverErrors: errors.length - failed.length,
     moved: movedVisitors(requests),
     postedTwice: requests.filter(({ path }) => evidence.repeatedForms.has(path)).length,
     onBackup: requests.filter(({ path, server }) => path === '' && server === serverHosts[1]).length,

@@ -10,7 +10,7 @@ import { waitFor } from '../../lab/wait.ts'
 import { currentCheckout, type Checkout } from '../../release/checkout.ts'
 import { monotonicMs } from '../measure/clock.ts'
 import { writePeerFiles } from './peer.ts'
-import { serverAddresses, type Site } from './sites.ts'
+import { hasTls, serverAddresses, type Site } from './sites.ts'
 import type { CriticalAlarm, System } from './system.ts'
 import { Unit } from './unit.ts'
 
@@ -28,13 +28,16 @@ export class Haechi implements System {
 
   async start(sites: readonly Site[]): Promise<void> {
     const file = (name: string): string => join(this.lab.directory, name)
-    writePeerFiles(this.lab, sites)
+    await writePeerFiles(this.lab, sites)
     await this.lab.cluster.form(120_000)
+    await this.command('certificate', 'put', 'sites', file('sites.pem'))
     await this.command('import', file('haproxy.cfg'), file('node1.conf'), '--output', file('imported.yaml'))
     await this.command('config', 'apply', '--file', file('imported.yaml'), '--yes')
-    for (const { host, serverPort } of sites.filter(({ origin }) => origin === 'published')) {
+    for (const site of sites.filter(({ origin }) => origin === 'published')) {
+      const { host, serverPort } = site
+      const tls = hasTls(site) ? ['--certificate', 'sites'] : ['--no-tls']
       const servers = serverAddresses.map((address) => `${address}:${serverPort}`)
-      await this.command('site', 'publish', host, '--to', ...servers, '--no-tls', '--no-test', '--yes')
+      await this.command('site', 'publish', host, '--to', ...servers, ...tls, '--no-test', '--yes')
       await this.command('site', 'sticky', host, 'on', '--yes')
     }
   }

@@ -14,7 +14,7 @@ import { scoreTable } from './table.ts'
 const usage: string = `Usage: npm run drill -- ordinary [options]
 Plays harmless events against Haechi and against keepalived with HAProxy, and fails if Haechi's clients are worse off.
   --seed S       draws the events and the clients' schedule (default: random)
-  --events N     harmless events; controls are added (default 23, which covers all)
+  --events N     harmless events; controls are added (default 19, which covers all)
   --only NAME    one kind of event, or one event:
 ${kinds.map((kind) => `                   ${kind}: ${namesOf(kind).join(', ')}`).join('\n')}
   --replay N,M   play only the events with these numbers
@@ -31,6 +31,7 @@ function missingFor(rounds: readonly Round[], systems: readonly string[]): strin
   const software = new Set(rounds.flat().flatMap(({ sites }) => sites.map((site) => site.software)))
   const programs = [
     'socat',
+    'openssl',
     ...(systems.includes(peerName) ? ['keepalived', 'haproxy'] : []),
     ...(software.has('gunicorn') ? ['gunicorn'] : []),
     ...(software.has('apache') ? ['apache2'] : []),
@@ -56,7 +57,7 @@ async function main(): Promise<number> {
   const { values } = parseArgs({
     options: {
       seed: { type: 'string', default: String(randomInt(2 ** 31)) },
-      events: { type: 'string', default: '23' },
+      events: { type: 'string', default: '19' },
       only: { type: 'string' },
       replay: { type: 'string' },
       systems: { type: 'string', default: `${treeName},${peerName}` },

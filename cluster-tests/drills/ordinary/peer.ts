@@ -3,7 +3,7 @@ import { rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { serviceEnvironment } from '../../lab/cluster.ts'
 import type { Lab } from '../../lab/lab.ts'
-import { runCommand } from '../../lab/network.ts'
+import { must, runCommand } from '../../lab/network.ts'
 import { isAlive, signal, signalTree } from '../../lab/processes.ts'
 import { waitFor } from '../../lab/wait.ts'
 import { keepalivedConfiguration } from '../keepalived.ts'
@@ -14,10 +14,14 @@ const machines: readonly string[] = ['node1', 'node2']
 const services: readonly string[] = ['keepalived', 'haproxy']
 
 /** Writes the files that HAProxy and keepalived run, and that Haechi imports, into the lab's directory. */
-export function writePeerFiles(lab: Lab, sites: readonly Site[]): void {
+export async function writePeerFiles(lab: Lab, sites: readonly Site[]): Promise<void> {
   const write = (name: string, text: string): void => writeFileSync(join(lab.directory, name), text, { mode: 0o600 })
-  write('haproxy.cfg', importedConfiguration(sites))
-  write('published.cfg', publishedConfiguration(sites))
+  const names = `subjectAltName=${sites.map(({ host }) => `DNS:${host}`).join(',')}`
+  const request =
+    'openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 365 -keyout - -subj /CN=sites'
+  write('sites.pem', await must('certificate', [...request.split(' '), '-addext', names]))
+  write('haproxy.cfg', importedConfiguration(sites, join(lab.directory, 'sites.pem')))
+  write('published.cfg', publishedConfiguration(sites, join(lab.directory, 'sites.pem')))
   for (const [i, machine] of machines.entries()) {
     write(`${machine}.conf`, keepalivedConfiguration(vip, 150 - 50 * i, 1))
     write(`${machine}.cfg`, `global\n  stats socket ${join(lab.directory, `${machine}.sock`)}\n`)
@@ -32,7 +36,7 @@ export class Peer implements System {
   }
 
   async start(sites: readonly Site[]): Promise<void> {
-    writePeerFiles(this.#lab, sites)
+    await writePeerFiles(this.#lab, sites)
     for (const machine of machines) this.launch(machine)
   }
 

@@ -28,9 +28,14 @@ export const clientAddresses: readonly string[] = Array.from({ length: 40 }, (_,
 
 const webSoftware: readonly Software[] = ['app', 'app', 'app', 'gunicorn', 'apache']
 
+/** The real programs are behind HTTPS, because a reload affects HTTP/2 clients differently. */
+export const hasTls = ({ software }: Pick<Site, 'software'>): boolean =>
+  software === 'gunicorn' || software === 'apache'
+
 function siteOf(origin: Origin, software: Software, number: number): Site {
   const name = `${software}${number + 10}`
-  const port = origin === 'published' ? 80 : 8100 + number
+  const publishedPort = hasTls({ software }) ? 443 : 80
+  const port = origin === 'published' ? publishedPort : 8100 + number
   return { name, host: `${name}.test`, origin, software, port, serverPort: 9000 + number }
 }
 
@@ -64,19 +69,22 @@ function poolLines({ software, serverPort }: Site): string {
 `
 }
 
+function bindLine(port: number, certificateFile: string | undefined): string {
+  return `  bind ${vip}:${port}${certificateFile === undefined ? '' : ` ssl crt ${certificateFile} alpn h2,http/1.1`}\n`
+}
+
 /** The file that HAProxy runs and Haechi imports. */
-export function importedConfiguration(used: readonly Site[]): string {
-  const imported = used.filter(({ origin }) => origin === 'imported')
-  return (
-    defaults + imported.map((site) => `listen ${site.name}\n  bind ${vip}:${site.port}\n${poolLines(site)}`).join('')
-  )
+export function importedConfiguration(used: readonly Site[], certificateFile: string): string {
+  const section = (site: Site): string =>
+    `listen ${site.name}\n${bindLine(site.port, hasTls(site) ? certificateFile : undefined)}${poolLines(site)}`
+  return [defaults, ...used.filter(({ origin }) => origin === 'imported').map(section)].join('')
 }
 
 /** HAProxy's second file: the equivalent of `site publish` with `site sticky`. */
-export function publishedConfiguration(used: readonly Site[]): string {
+export function publishedConfiguration(used: readonly Site[], certificateFile: string): string {
   const published = used.filter(({ origin }) => origin === 'published')
   return [
-    `${defaults}frontend published\n  bind ${vip}:80\n`,
+    `${defaults}frontend published\n${bindLine(80, undefined)}${bindLine(443, certificateFile)}`,
     ...published.map(({ name, host }) => `  use_backend ${name} if { hdr(host) -i ${host} }\n`),
     ...published.map((site) => `backend ${site.name}\n${poolLines(site)}`),
   ].join('')

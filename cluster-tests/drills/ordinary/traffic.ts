@@ -14,6 +14,9 @@ const signInMs: number = 1000
 const newClientEveryMs: number = 50
 
 const addressOf = (number: number): string => clientAddresses[number % clientAddresses.length]!
+/** Three of four browsers offer HTTP/2. */
+const browserOf = (site: Site, number: number): Browser =>
+  new Browser(site, addressOf(number), Math.floor(number / 2) % 4 !== 0)
 
 /** The shares of a site's requests. The rest are page views of signed-in visitors. */
 function sharesOf({ name }: DrawnEvent): { newClients: number; forms: number; polls: number } {
@@ -70,7 +73,7 @@ export class Traffic {
   }
 
   #newClient(site: Site, number: number): void {
-    const browser = new Browser(site, addressOf(number))
+    const browser = browserOf(site, number)
     const reply = browser.fetch('/page').finally(() => browser.close())
     this.#record(site, undefined, '/page', reply)
   }
@@ -78,7 +81,7 @@ export class Traffic {
   async #visit(site: Site, random: () => number): Promise<void> {
     const { rate, number, kind } = this.#event
     const count = kind === 'servers' ? Math.max(20, 3 * rate) : 20
-    const browsers = Array.from({ length: count }, (_, i) => new Browser(site, addressOf(i)))
+    const browsers = Array.from({ length: count }, (_, i) => browserOf(site, i))
     this.#browsers.push(...browsers)
     const signIns: Promise<Reply>[] = []
     for (const [i, browser] of browsers.entries()) {

@@ -19,15 +19,17 @@ function tolerancesOf({ name, kind, rate }: DrawnEvent, peer: Figures): Toleranc
   const usual: Tolerances = { outageMs: maxOutageMs, waitMs: maxOutageMs + (mayRetry ? retryMs : 0) }
   const perCheck = rate * checkIntervalSeconds
   switch (name) {
+    // Only the visitors of the later server move.
     case 'deployment':
-      return { ...usual, failed: perCheck, moved: perCheck }
+      return { ...usual, failed: perCheck, moved: perCheck / 2 }
     // A restart loses the server's sessions wherever its visitors go. A client may need all three retries, or none.
     case 'rolling-restart':
       return { ...usual, failed: peer.failed > 0 ? perCheck : 0, moved: Infinity, waitMs: maxOutageMs + 3 * retryMs }
     // An exiting worker may close a connection that it has just accepted. No proxy may repeat that POST.
+    // The server also accepts nothing for up to a second, which a new client may or may not meet.
     case 'reload-gunicorn':
     case 'reload-apache':
-      return { ...usual, failed: 1 }
+      return { ...usual, failed: 1, waitMs: maxOutageMs + retryMs }
     // Both systems lose all long-lived connections, and earlier events decide how many there are.
     default:
       return endsConnections(name) ? { ...usual, broken: Infinity } : usual
