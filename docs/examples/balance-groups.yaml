@@ -5,6 +5,8 @@ pools:
   # The second site also gets traffic while the first has fewer than two available servers. The backup serves when no other is available.
   - name: sites
     minimumMembers: 2
+    # A failed request waits for an active server, and is not retried on the second site or the backup.
+    retryOnBackup: false
     members:
       - { name: near1, address: 127.10.3.11, port: 9001 }
       - { name: near2, address: 127.10.3.12, port: 9001 }

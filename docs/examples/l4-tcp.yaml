@@ -12,8 +12,8 @@ pools:
       interval: 1s
       fall: 2
     connectTimeout: 2s
-    # If a server fails before the health check detects it, the connection is retried on the other server.
-    retries: 1
+    # A refused connection is retried once a second, until the primary is back or its health check has failed.
+    retries: 4
     # A server that loses power is noticed on idle connections after 10 + 3 x 5 seconds.
     tcpKeepalive: { idle: 10s, interval: 5s, count: 3 }
 listeners:

@@ -139,6 +139,8 @@ export const haproxyMessages = defineMessages('haproxy', {
   consistentHash: 'Haechi always uses consistent hashing (Maglev), so keys map to different members than in HAProxy',
   checkWaits: 'a check may take 2 s, not one interval, so a dead member is noticed later; set `healthCheck.timeout`',
   retryOtherMember: 'a retry goes to another member immediately, if there is one',
+  backupGetsRetries:
+    'a request that fails on the other servers is retried on this backup; finish the upgrade of the cluster to command level 10, then set `retryOnBackup: false` on the pool',
   reuseAlways: 'every request may use an idle connection',
   persistenceNeedsHttp: 'persistence by cookie or header needs `mode http`',
   onePersistence: 'a pool has one kind of persistence',

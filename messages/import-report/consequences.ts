@@ -25,7 +25,7 @@ const names: Readonly<Record<string, Partial<Record<Consequence, string>>>> = {
     protection: 'everySourceTrusted forwardedKept checkPasswordVisible refusedAtOnce halfClosedTimeout',
     failure: `serverWithoutFallback serverPool singleActive checkWithoutUser disableOn404 allChecked checkNeedsPort
       checkProxyHeader observe agentLimits settingsOfFirstServer logForwarded checkWaits dnsTiming abortOnCloseTcp
-      smtpHello reuseAlways retryMovesClient`,
+      smtpHello reuseAlways retryMovesClient backupGetsRetries`,
     general: 'forwardedRemoved',
     minor: `globalMaxconn acceptsHttp1 prefersHttp2 accessLogJson longestTimeout backendUnused sectionDisabled
       localSyslog compressionVary wordsAfterPattern weightAdded retryOtherMember`,

@@ -143,6 +143,7 @@ export const fieldMetadata: Readonly<Record<string, FieldMetadata>> = {
   '/pools/[]/keepAlive': {"type":"duration","min":"1ms","max":"576h","default":"30s"},
   '/pools/[]/protocol': {"type":"choice","optional":true,"choices":["http1","http2","auto"],"implied":"http1"},
   '/pools/[]/connectionReuse': {"type":"choice","optional":true,"choices":["safe","retryable","always","never"],"implied":"safe"},
+  '/pools/[]/retryOnBackup': {"type":"boolean","optional":true,"implied":true},
   '/pools/[]/abortOnClose': {"type":"boolean","optional":true,"implied":false},
   '/pools/[]/passiveHealth': {"type":"object","optional":true},
   '/pools/[]/passiveHealth/failures': {"type":"integer","min":1,"max":1000,"default":5},

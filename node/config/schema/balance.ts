@@ -91,7 +91,7 @@ export const poolBalanceFields = {
       minimum: 1,
       maximum: 4096,
       description:
-        'Minimum number of available members. Below it, the next `priority` group also receives traffic. A request that cannot connect to any active member is also tried on later groups and backups, within `retries`. Left out: 1.',
+        'Minimum number of available members. Below it, the next `priority` group also receives traffic. For retries, see `retryOnBackup`. Left out: 1.',
     }),
     { implied: 1 },
   ),
@@ -115,7 +115,10 @@ export const memberBalanceFields = {
     }),
     { implied: 0 },
   ),
-  backup: Switch(false, 'Backup server: receives traffic only while no other member is available.'),
+  backup: Switch(
+    false,
+    'Backup server: receives traffic while no other member is available. It also gets the retries of HTTP requests that have failed on all active members, unless the pool has `retryOnBackup: false`.',
+  ),
 }
 
 export type Balance = Static<typeof Balance>

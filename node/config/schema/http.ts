@@ -163,6 +163,13 @@ export const poolHttpFields = {
     }),
     { implied: 'safe' },
   ),
+  retryOnBackup: OptionalField(
+    Type.Boolean({
+      description:
+        'http: whether a request that has failed on all active members is retried on later `priority` groups and `backup` members. false: it waits for an active member, as tcp connections always do; see `retryDelay`. Left out: true.',
+    }),
+    { implied: true, level: 10 },
+  ),
   abortOnClose: OptionalField(
     Type.Boolean({
       description:

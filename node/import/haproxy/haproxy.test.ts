@@ -477,3 +477,18 @@ test('retries are paced as in HAProxy, except for a cluster below level 8', (t) 
   t.like(pool('retries 0'), { retries: 0, retryDelay: undefined })
   t.like(pool('', 7), { retries: 3, retryDelay: undefined })
 })
+
+test('bug: an HTTP backend with a backup server retries on no backup, or has a note below level 10', (t) => {
+  const outcome = (lines: string, level?: number): unknown[] => {
+    const text = `listen web\n bind :80\n server a 192.0.2.1:80\n ${lines}\n`
+    const { document, notes, problems } = convert(text, 'haproxy', undefined, { level })
+    const { retryOnBackup } = document.pools[0] as { retryOnBackup?: boolean }
+    return [retryOnBackup, JSON.stringify(notes).includes('retryOnBackup'), problems.length]
+  }
+  const backup = 'server b 192.0.2.2:80 backup'
+  t.deepEqual(outcome(`mode http\n${backup}`), [false, false, 0])
+  t.deepEqual(outcome(`mode http\n${backup}\nserver c 192.0.2.3:80 backup`, 10), [false, false, 0])
+  t.deepEqual(outcome(`mode http\n${backup}`, 9), [undefined, true, 0])
+  t.deepEqual(outcome(`mode tcp\n${backup}`, 9), [undefined, false, 0])
+  t.deepEqual(outcome('mode http', 9), [undefined, false, 0])
+})

@@ -179,6 +179,7 @@ export class PoolDraft implements BackendPool {
       serverIdleTimeout: server || isHttp ? duration(server?.ms ?? Infinity) : undefined,
       tcpKeepalive: keepaliveField(proxy.keepalive.srv),
       ...this.#retrySettings(draft),
+      retryOnBackup: isHttp ? retryOnBackupOf(servers, draft) : undefined,
       sourceAddresses: sourceAddressesOf(this.#servers, this.#fixedSource, draft),
       protocol: isHttp ? first.protocol : undefined,
       connectionReuse: this.#reuse(isHttp, draft),
@@ -383,6 +384,14 @@ export class PoolDraft implements BackendPool {
     else if (reuse !== line.words[1]) draft.note('differs', line, haproxyMessages.reuseAlways())
     return reuse
   }
+}
+
+/** HAProxy sends no retry to a backup server while another server is up. */
+function retryOnBackupOf(servers: readonly Server[], draft: Draft): false | undefined {
+  const backup = servers.find(({ flags }) => flags.has('backup'))
+  if (backup === undefined) return undefined
+  if ((draft.level ?? 10) >= 10) return false
+  return void draft.note('differs', backup.line, haproxyMessages.backupGetsRetries())
 }
 
 /** Reports a server's own settings that Haechi has only per pool. */

@@ -75,6 +75,11 @@ const portConflictMs = 1000
 const maxPortChanges = 2
 /** How often one pick starts over because another request of the same client has chosen first. */
 const maxConflicts = 4
+/**
+ * The delay of a pool without `retryDelay`, where a member on standby may not take the retry. It is HAProxy's: with
+ * less, the retries would end before a server has restarted or its checks have failed.
+ */
+const standbyRetryDelayMs = 1000
 
 /** Tells apart the pooled connections of members. One without a port has some for each port that clients use. */
 export function connectionKey({ slot, port }: MemberPlan, clientPort: number): number {
@@ -108,6 +113,7 @@ export class Attempts implements Waiter {
   readonly #host: AttemptsHost
   /** HTTP: the request that the member has got. Passive health checks compare members by its path. */
   request: RequestSource | undefined = undefined
+  readonly #isLayer4: boolean
   /** Indexes into the pool's members; -1 for one that has left the pool or may be picked again. */
   #tried: number[] = []
   #policy: RetryPolicy | undefined
@@ -135,8 +141,17 @@ export class Attempts implements Waiter {
   /** The half-open circuit that awaits the verdict of this request. */
   #trialOf: Circuit | undefined = undefined
 
-  constructor(host: AttemptsHost) {
+  constructor(host: AttemptsHost, layer: 'http' | 'layer4' = 'http') {
     this.#host = host
+    this.#isLayer4 = layer === 'layer4'
+  }
+
+  /**
+   * Whether a retry may go to a member on standby. A connection would stay there for hours beside those to the active
+   * member, so that a database's clients would write to two servers.
+   */
+  get #usesSpares(): boolean {
+    return !this.#isLayer4 && this.pool!.plan.retryOnBackup
   }
 
   /** How many members have been picked. */
@@ -273,7 +288,9 @@ export class Attempts implements Waiter {
     const pinned = this.preferred?.pinnedMember(pool) ?? -1
     let index = pinned
     if (index < 0 || this.#tried.length > 0 || !pool.take(index))
-      index = this.#persistent ? this.#pickPersistent(pool) : pool.pick(this.#tried, this.key)
+      index = this.#persistent
+        ? this.#pickPersistent(pool)
+        : pool.pick(this.#tried, this.key, undefined, this.#usesSpares)
     if (index < 0) return false
     this.index = index
     this.#tried.push(index)
@@ -319,7 +336,7 @@ export class Attempts implements Waiter {
     // Until the entry has moved, only a hash makes the client's concurrent requests agree on the replacement.
     const isMoving = !stick.stays && this.#hasMember(stick)
     const seeds = isMoving ? persistence.replacementSeeds : stick.keyed ? persistence.seeds : undefined
-    return pool.pick(this.#tried, seeds === undefined ? this.key : stick.low, seeds)
+    return pool.pick(this.#tried, seeds === undefined ? this.key : stick.low, seeds, this.#usesSpares)
   }
 
   /** Whether the client has an entry for one of the pool's members, from an earlier request or attempt. */
@@ -604,12 +621,14 @@ export class Attempts implements Waiter {
   }
 
   /**
-   * Call before `connectFailed`: schedules a retry of the same member if the pool has `retryDelay` and no other member
-   * is left. The connection slot stays taken, so that limits and the order of the queue hold during the wait.
+   * Call before `connectFailed`: schedules a retry of the same member if no other member is left, and the pool has
+   * `retryDelay` or a member on standby that may not be used. The connection slot stays taken, so that limits and the
+   * order of the queue hold during the wait.
    * @returns true: the failure is counted, and the owner calls `resumeRetry` at `retryAtMs`
    */
   delayRetry(code: ErrorCode): boolean {
-    const { retryDelayMs } = this.pool!.plan
+    const pool = this.pool!
+    const retryDelayMs = pool.plan.retryDelayMs || (!this.#usesSpares && pool.hasSpares ? standbyRetryDelayMs : 0)
     if (retryDelayMs === 0 || (code !== 'member-connect-failed' && code !== 'member-connect-timeout')) return false
     if (!this.#hasConnectRetries() || this.#hasUntriedMember()) return false
     const { nowMs } = this.#host
@@ -624,7 +643,10 @@ export class Attempts implements Waiter {
     const { pool, source } = this
     return pool!.plan.members.some(
       ({ address }, index) =>
-        pool!.isEligible(index) && !this.#tried.includes(index) && (source === '' || canReach(source, address)),
+        pool!.isEligible(index, this.#usesSpares) &&
+        !pool!.isAtLimit(index) &&
+        !this.#tried.includes(index) &&
+        (source === '' || canReach(source, address)),
     )
   }
 
@@ -632,7 +654,7 @@ export class Attempts implements Waiter {
   resumeRetry(): boolean {
     const pool = this.pool!
     this.retryAtMs = 0
-    if (pool.current === pool && pool.isEligible(this.index)) this.#tried.push(this.index)
+    if (pool.current === pool && pool.isEligible(this.index, this.#usesSpares)) this.#tried.push(this.index)
     else {
       this.release()
       this.#tried.fill(-1)

@@ -149,15 +149,16 @@ export class PoolRuntime {
    * @param excluded members already tried for this request
    * @param key from `keyOf` or `keyOfAddress`, if the choice depends on the request
    * @param seeds of the members, to choose by rendezvous hashing of `key` instead of the pool's method
+   * @param usesSpares members on standby may be picked once `excluded` leaves no active one
    * @returns an index into `plan.members`, or -1: see `full`
    */
-  pick(excluded: readonly number[], key: number, seeds?: readonly number[]): number {
+  pick(excluded: readonly number[], key: number, seeds?: readonly number[], usesSpares = true): number {
     this.#follow()
     const { slot, maxConnections } = this.plan
     if (!this.#shared.claimPool(slot, maxConnections)) return -1
     let index =
       seeds === undefined ? this.#choose(excluded, key) : rendezvous(seeds, this.#weights, key, excluded, this.#take)
-    if (index < 0 && excluded.length > 0 && this.#spares.length > 0)
+    if (index < 0 && usesSpares && excluded.length > 0 && this.#spares.length > 0)
       index = firstAvailable(this.#spares, 0, excluded, this.#take)
     if (index < 0) this.#shared.releasePool(slot)
     return index
@@ -211,11 +212,23 @@ export class PoolRuntime {
     return this.#shared.keepsClients(slot)
   }
 
-  /** Whether a retry may go to this member, if it is not full. */
-  isEligible(member: number): boolean {
+  /** Whether a retry may go to this member, if it is not full. @param usesSpares as in `pick` */
+  isEligible(member: number, usesSpares: boolean): boolean {
     if (this.plan.balance === 'single-active') return member === this.#activeMember()
     this.#follow()
-    return this.#weights[member]! > 0 || this.#spares[member] === 1
+    return this.#weights[member]! > 0 || (usesSpares && this.#spares[member] === 1)
+  }
+
+  /** Whether the member is at its `maxConnections`. */
+  isAtLimit(member: number): boolean {
+    const { slot, maxConnections } = this.plan.members[member]!
+    return maxConnections > 0 && this.#shared.active(slot) >= maxConnections
+  }
+
+  /** Whether a backup or a member of a later priority group is on standby. */
+  get hasSpares(): boolean {
+    this.#follow()
+    return this.#spares.includes(1)
   }
 
   /** Whether any members are active. If `pick` has found none, all are at their limits, so waiting may help. */

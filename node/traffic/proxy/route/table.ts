@@ -118,6 +118,8 @@ export interface PoolPlan {
   readonly retries: number
   /** 0: a member is never retried. */
   readonly retryDelayMs: number
+  /** The retry of an HTTP request may go to a backup or a later priority group. */
+  readonly retryOnBackup: boolean
   readonly maxIdle: number
   /** One of `MemberProtocol`. */
   readonly protocol: number
@@ -211,6 +213,7 @@ export function poolPlanOf(pool: Pool, slot: number, members: readonly MemberPla
     keepAliveMs: durationMs(pool.keepAlive),
     retries: pool.retries,
     retryDelayMs: durationMs(pool.retryDelay ?? '0s'),
+    retryOnBackup: pool.retryOnBackup !== false,
     maxIdle: pool.connectionReuse === 'never' ? 0 : pool.maxIdleConnections,
     rdpRoutingToken: pool.rdpRoutingToken === true,
     protocol: MemberProtocol[pool.protocol ?? 'http1'],

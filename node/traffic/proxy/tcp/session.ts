@@ -93,7 +93,7 @@ export class TcpSession implements ConnectionOwner, Timed, QueueOwner {
       Math.max(index, noRoute),
       named?.serverName,
     )
-    this.#attempts = new Attempts(runtime)
+    this.#attempts = new Attempts(runtime, 'layer4')
     client.owner = this
     this.#timed = runtime.timed.add(this)
     runtime.shared.addListener(listener.plan.slot, ListenerField.requests, 1)

@@ -58,7 +58,7 @@ export class UdpSession implements DatagramOwner {
     const route = listener.connectionRoute()
     const pool = selection?.pool ?? listener.pools.get(listener.choosePool(route))?.current
     this.#facts = new SessionFacts(pool, listener.observer, route)
-    this.#attempts = new Attempts(runtime)
+    this.#attempts = new Attempts(runtime, 'layer4')
     if (pool === undefined) return
     this.#attempts.begin(pool)
     if (listener.plan.layer4.transparent) this.#attempts.useSource(plain, listener.plan.slot)

@@ -38,6 +38,7 @@ const connectionFields = [
   'protocol',
   'retries',
   'retryDelay',
+  'retryOnBackup',
   'connectTimeout',
   'serverIdleTimeout',
   'maxIdleConnections',
@@ -126,6 +127,7 @@ function Editor({ pool, pointer }: { readonly pool: Pool; readonly pointer: stri
             <PoolProtocolField pool={pool} pointer={pointer} />
             <SchemaField {...bind.field('retries')} textKey="pool.retries" />
             <DurationField {...bind.optional('retryDelay')} textKey="pool.retryDelay" />
+            <SchemaField {...bind.field('retryOnBackup')} textKey="http.retryOnBackup" />
             <SchemaField {...bind.field('connectTimeout')} textKey="pool.connectTimeout" />
             <SchemaField {...bind.field('serverIdleTimeout')} textKey="pool.serverIdleTimeout" />
             <SchemaField {...bind.field('maxIdleConnections')} textKey="pool.maxIdle" />

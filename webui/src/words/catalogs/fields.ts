@@ -502,6 +502,7 @@ export const fieldLabels: Readonly<Record<string, readonly [en: string, ko: stri
   retries: ['Retries', '재시도'],
   retryAfter: ['Retry-After', 'Retry-After'],
   retryDelay: ['Retry delay', '재시도 간격'],
+  retryOnBackup: ['Retry on backup members', '백업 멤버로 재시도'],
   returnParameter: ['Return parameter', '복귀 매개변수'],
   rewrite: ['Rewrite', '재작성'],
   rewriteRedirects: ['Rewrite redirects to members', '멤버로 향하는 리다이렉트 재작성'],

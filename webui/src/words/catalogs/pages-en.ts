@@ -378,6 +378,8 @@ export const pagesEn = {
     removePage: 'Remove error page {{n}}',
     abortOnClose: 'Abort on client close',
     abortOnCloseHint: 'Frees the member when an HTTP/1.x client leaves. Clients that half-close get no response.',
+    retryOnBackup: 'Retry on backup members',
+    retryOnBackupHint: 'HTTP only. Off: a request waits for an active member, as TCP connections do.',
     reuse: 'Connection reuse',
     safe: 'Safe',
     retryable: 'Retryable requests only',

@@ -377,6 +377,8 @@ export const pagesKo: WithoutSingular<typeof pagesEn> = {
     abortOnClose: '클라이언트가 닫으면 요청 중단',
     abortOnCloseHint:
       'HTTP/1.x 클라이언트가 떠나면 멤버 연결을 닫습니다. 절반만 닫은 클라이언트도 응답을 받지 못합니다.',
+    retryOnBackup: '백업 멤버로 재시도',
+    retryOnBackupHint: 'HTTP에만 적용됩니다. 끄면 요청이 TCP 연결처럼 활성 멤버를 기다립니다.',
     reuse: '연결 재사용',
     safe: '안전',
     retryable: '재시도 가능한 요청만',

@@ -135,6 +135,8 @@ export const haproxy: Translation<typeof haproxyMessages> = {
   checkWaits:
     '검사가 한 주기가 아니라 2초까지 기다리므로 응답 없는 멤버를 더 늦게 감지합니다. `healthCheck.timeout`을 설정하십시오.',
   retryOtherMember: '다른 멤버가 있으면 기다리지 않고 그 멤버로 재시도합니다.',
+  backupGetsRetries:
+    '다른 서버에서 실패한 요청을 이 백업 서버로 재시도합니다. 클러스터를 명령 레벨 10으로 업그레이드한 뒤 풀에 `retryOnBackup: false`를 설정하세요.',
   reuseAlways: '모든 요청이 유휴 연결을 사용할 수 있습니다.',
   persistenceNeedsHttp: '쿠키와 헤더 필드는 HTTP 요청에만 있습니다.',
   onePersistence: '풀에는 세션 유지 방식을 하나만 설정할 수 있습니다.',
