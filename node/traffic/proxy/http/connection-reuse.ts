@@ -4,13 +4,13 @@
  */
 import type { PoolRuntime } from '../pool/pool.ts'
 import { isIdempotent } from './message/head.ts'
-import type { Downstream } from './stream.ts'
+import type { Downstream, Upstream } from './stream.ts'
 
 interface Request {
   /** One of `Method`. */
   readonly method: number
   readonly hasBody: boolean
-  readonly client: Pick<Downstream, 'reused' | 'retriesOnClose'>
+  readonly client: Pick<Downstream, 'reused' | 'refuseStream'>
 }
 
 /** Whether the proxy can send the request again if its pooled connection turns out to be closed. */
@@ -18,9 +18,18 @@ export function proxyRetriesOnClose(request: Request): boolean {
   return !request.hasBody && isIdempotent(request.method)
 }
 
-/** Whether such a retry is left to the client, by closing the client's connection without a response. */
-export function clientRetriesOnClose({ client }: Request, pool: PoolRuntime): boolean {
-  return client.reused && client.retriesOnClose && pool.plan.connectionReuse !== 'always'
+/**
+ * After a refused stream, the requests of its connection do not count as `reused` for this long. The client's retry then
+ * gets a new connection, and a 502 if that fails too, as in HTTP/1.1. It must exceed the round trip to the client.
+ */
+export const clientRetryMs = 1000
+
+/**
+ * Whether the retry is left to the client, as HAProxy leaves it after every close without a response. An HTTP/1.x client
+ * sees its own connection close. A refused stream states that the request was not processed, so it needs evidence.
+ */
+export function clientRetriesOnClose({ client }: Request, upstream: Pick<Upstream, 'stale' | 'unread'>): boolean {
+  return client.reused && (upstream.unread || (upstream.stale && client.refuseStream === undefined))
 }
 
 /**

@@ -689,11 +689,19 @@ export class Exchange implements FilterExchange, UpstreamOwner, QueueOwner, Fini
       return this.#failWithoutBlame(code, cause)
     if (this.phase === Phase.awaited && this.action.retries?.onReset === true && this.#retry(!rejected, code)) return
     // A stale connection or an unfinished request says nothing about the member's health.
-    if (!stale || !clientRetriesOnClose(this, this.pool!))
-      return this.#memberFailed(code, cause, !stale && !rejected && this.#isRequestSent)
-    this.attempts.failed(false)
+    const unhealthy = !stale && !rejected && this.#isRequestSent
+    if (!clientRetriesOnClose(this, upstream)) return this.#memberFailed(code, cause, unhealthy)
+    this.attempts.failed(unhealthy)
     logFailure(this, this.#router, code, cause)
-    this.#drop(code)
+    this.#leaveRetryToClient(code)
+  }
+
+  #leaveRetryToClient(code: ErrorCode): void {
+    this.#permit?.ended(code)
+    if (proxyRetriesOnClose(this) && this.#replaceFailure(code)) return
+    if (this.client.refuseStream === undefined) return this.#drop(code)
+    this.abort(code)
+    this.client.refuseStream()
   }
 
   /** A filter may still hold a part of a body that the client has finished. */

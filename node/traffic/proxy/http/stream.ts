@@ -69,14 +69,14 @@ export interface Downstream extends Stream, Peer {
   readonly requestComplete: boolean
   /** The client has closed or half-closed its connection. Absent: the codec aborts the exchange when a client leaves. */
   readonly hasEnded?: boolean
-  /** The connection has carried an earlier request. */
+  /** The connection has carried an earlier request, and this one is not likely to be the client's retry. */
   readonly reused: boolean
-  /** The client sends a request again if a reused connection closes without a response (RFC 9112 §9.3.1). */
-  readonly retriesOnClose: boolean
   /** Set to end the connection after this exchange. */
   lastExchange: boolean
   /** Coarse time of the last progress, for idle timeouts. */
   activeMs: number
+  /** Resets the stream with the code that asks the client to send its request again. Absent: HTTP/1.x. */
+  refuseStream?(): void
   /** Whether the client is to repeat its request over HTTP/1.1 instead of getting this 401. */
   needsHttp1?(challenge: Head): boolean
   /** Writes a head that was held back to share a write with the first body bytes. @returns as `data` */
@@ -137,6 +137,8 @@ export interface Upstream extends Stream {
   readonly cause: string
   /** The response was reset because a pooled connection closed before any byte of it arrived. */
   readonly stale: boolean
+  /** The connection closed before any byte of the response, in a way that shows that the request was not read. */
+  readonly unread: boolean
   /** The member has said that it did not process the request. With `stale`, it may get the request again. */
   readonly refused: boolean
   /** The member has ended the request for a reason that its client can cause, which says nothing about its health. */

@@ -53,7 +53,6 @@ export class HttpClient implements ConnectionOwner, Downstream, Timed, Closable 
   isTrustedProxy: boolean | undefined = undefined
   secure: boolean
   readonly certificateFields: Uint8Array | undefined
-  readonly retriesOnClose = true
   lastExchange = false
   activeMs: number
 

@@ -21,6 +21,13 @@ const usualHeadBytes = 4096
 const spareHeads: Buffer[] = []
 const maxSpareHeads = 256
 
+/**
+ * A member's close of an idle connection arrives within this time of a request that has crossed it. With less, a busy
+ * worker or a distant member would turn that race into a 502. With more, more of the requests that have crashed a
+ * member would be sent again by their clients.
+ */
+const crossedCloseMs = 1000
+
 const nothing = Buffer.alloc(0)
 
 /** The part of the response that is expected next. */
@@ -30,6 +37,7 @@ export class MemberStream implements Upstream, MemberUser {
   readonly relaysChunks = true
   cause = ''
   stale = false
+  unread = false
   readonly refused = false
   readonly rejected = false
   readonly #runtime: Runtime
@@ -54,6 +62,8 @@ export class MemberStream implements Upstream, MemberUser {
   #upgradesWithBody = false
   #addsChunks = false
   #requestEnded = false
+  /** When the request ended, by the worker's coarse clock. */
+  #sentMs = 0
 
   #state: number = State.head
   readonly #reader = new ResponseReader()
@@ -139,6 +149,7 @@ export class MemberStream implements Upstream, MemberUser {
   #endRequest(): void {
     const held = this.#earlySwitch
     this.#requestEnded = true
+    this.#sentMs = this.#runtime.nowMs
     if (held === undefined) return
     // The client's codec is still delivering the body, and cannot hand its connection to a tunnel before it returns.
     setImmediate(() => {
@@ -198,6 +209,7 @@ export class MemberStream implements Upstream, MemberUser {
     const member = this.#member!
     if (this.#signsIn) member.signedIn = true
     this.#requestEnded = !this.#hasBody
+    this.#sentMs = this.#runtime.nowMs
     const { connection } = member
     if (connection.writePart === undefined) connection.write(this.#head.subarray(0, this.#headLength))
     else connection.writePart(this.#head, 0, this.#headLength)
@@ -358,18 +370,28 @@ export class MemberStream implements Upstream, MemberUser {
     if (!member.established || isShortage(code)) return this.#fail(code, error)
     if (this.#state === State.body && this.#body.framing === Framing.close && error === '')
       return void this.#owner.data(nothing, 0, 0, true)
-    const stale = member.uses > 1 && this.#state === State.head && this.#interims === 0 && this.#reader.empty
+    const isSilent = this.#state === State.head && this.#interims === 0 && this.#reader.empty
+    const stale = isSilent && member.uses > 1
+    // The kernel resets a connection that is closed with unread data, however long that data has waited.
+    const wasReset = error === 'ECONNRESET' || error === 'EPIPE'
+    const hasCrossed = stale && (!this.#requestEnded || this.#runtime.nowMs - this.#sentMs < crossedCloseMs)
     const when = stale
       ? 'as a request was sent on an idle connection'
       : this.#state === State.head
         ? 'before a complete response head'
         : 'during the response'
-    this.#fail('member-closed', `${error === '' ? 'closed' : error} ${when}`, stale)
+    this.#fail(
+      'member-closed',
+      `${error === '' ? 'closed' : error} ${when}`,
+      stale,
+      isSilent && (wasReset || hasCrossed),
+    )
   }
 
-  #fail(code: ErrorCode, cause: string, stale = false): void {
+  #fail(code: ErrorCode, cause: string, stale = false, unread = false): void {
     this.cause = cause
     this.stale = stale
+    this.unread = unread
     this.#keeps = false
     this.#owner.reset(code)
   }

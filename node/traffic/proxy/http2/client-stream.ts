@@ -1,6 +1,7 @@
 /** The client side of an exchange over HTTP/2. A connection uses the object for one stream after the other. */
 import { randomBytes } from 'node:crypto'
 import { writeLines } from '../../../base/hpack/encoder.ts'
+import { clientRetryMs } from '../http/connection-reuse.ts'
 import { DeferredRequest, expectsNoBody } from '../http/deferred-request.ts'
 import { Exchange, Phase } from '../http/exchange.ts'
 import { grpcErrorFields } from '../http/grpc.ts'
@@ -31,6 +32,8 @@ export interface ClientConnection extends Omit<Peer, 'replaceForwarded'> {
   readonly coalescing: Coalescing | undefined
   /** A request on it has had credentials that authenticate a connection. */
   triedSignIn: boolean
+  /** Until then, a request may be the retry of a refused stream. */
+  expectsRetryUntilMs: number
   readonly destination: Destination | undefined
   readonly closing: Closing | undefined
   recycle(stream: ClientStream): void
@@ -54,7 +57,7 @@ export class ClientStream implements Downstream, StreamHandler {
   secure: boolean
   readonly certificateFields: Uint8Array | undefined
   readonly relaysChunks = false
-  readonly retriesOnClose = false
+  reused = false
   requestComplete = false
   /** Unused here, because a stream carries only one exchange. */
   lastExchange = false
@@ -102,9 +105,6 @@ export class ClientStream implements Downstream, StreamHandler {
   get maxHeadBytes(): number {
     return this.#listener.plan.maxHeadBytes
   }
-  get reused(): boolean {
-    return this.#stream.id > 1
-  }
 
   // — the request, from the stream —
 
@@ -113,6 +113,7 @@ export class ClientStream implements Downstream, StreamHandler {
     const { shared, requestHead: head } = this.#runtime
     const { protocol } = fields
     this.activeMs = this.#runtime.nowMs
+    this.reused = this.#stream.id > 1 && this.activeMs >= this.#client.expectsRetryUntilMs
     this.lastExchange = false
     this.#method = Method.other
     this.#deferred = undefined
@@ -283,6 +284,12 @@ export class ClientStream implements Downstream, StreamHandler {
   onWritable(): void {
     this.activeMs = this.#runtime.nowMs
     this.#exchange.resumeResponse()
+  }
+
+  refuseStream(): void {
+    this.#client.expectsRetryUntilMs = this.#runtime.nowMs + clientRetryMs
+    this.#stream.abort(Code.REFUSED_STREAM)
+    this.#client.recycle(this)
   }
 
   /** A gRPC response that has begun ends with a status that names the cause; any other one is reset. */

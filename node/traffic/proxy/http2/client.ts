@@ -29,6 +29,7 @@ export class Http2Client implements ConnectionOwner, SessionOwner, ClientConnect
   readonly certificateFields: Uint8Array | undefined
   readonly coalescing: Coalescing | undefined
   triedSignIn = false
+  expectsRetryUntilMs = 0
   closing: Closing | undefined
   /** Set on a wildcard listener. */
   destination: Destination | undefined

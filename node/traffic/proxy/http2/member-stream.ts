@@ -50,6 +50,7 @@ export class Http2MemberStream implements Upstream, StreamHandler, SessionWaiter
   readonly isPrivate = false
   cause = ''
   stale = false
+  readonly unread = false
   refused = false
   rejected = false
   /** The member has reset the stream with HTTP_1_1_REQUIRED. */

@@ -1,4 +1,5 @@
 /** The client side of an exchange over HTTP/3. A connection uses the object for one stream after the other. */
+import { clientRetryMs } from '../http/connection-reuse.ts'
 import { DeferredRequest, expectsNoBody } from '../http/deferred-request.ts'
 import { DiscardBudget, maxDiscardIdleMs } from '../http/discard-budget.ts'
 import { Exchange, Phase } from '../http/exchange.ts'
@@ -33,6 +34,8 @@ export interface ClientConnection {
   readonly coalescing: Coalescing | undefined
   /** A request on it has had credentials that authenticate a connection. */
   triedSignIn: boolean
+  /** Until then, a request may be the retry of a refused stream. */
+  expectsRetryUntilMs: number
   readonly destination: Destination | undefined
   /** What is recorded for a request that ends early. */
   readonly abortCode: ErrorCode
@@ -68,7 +71,7 @@ export class ClientStream implements Downstream, QuicStreamHandler {
   secure = true
   readonly certificateFields: Uint8Array | undefined
   readonly relaysChunks = false
-  readonly retriesOnClose = false
+  reused = false
   requestComplete = false
   /** Unused here, because a stream carries only one exchange. */
   lastExchange = false
@@ -117,9 +120,6 @@ export class ClientStream implements Downstream, QuicStreamHandler {
   get replaceForwarded(): boolean {
     return this.#listener.plan.replaceForwarded || this.isTrustedProxy === false
   }
-  get reused(): boolean {
-    return this.#stream.id > 0
-  }
 
   // — the request, from the stream —
 
@@ -127,6 +127,7 @@ export class ClientStream implements Downstream, QuicStreamHandler {
     const { plan, tls } = this.#listener
     const { shared, requestHead: head } = this.#runtime
     this.activeMs = this.#runtime.nowMs
+    this.reused = this.#stream.id > 0 && this.activeMs >= this.#client.expectsRetryUntilMs
     this.lastExchange = this.#responseComplete = false
     this.requestComplete = last
     this.#method = Method.other
@@ -278,6 +279,12 @@ export class ClientStream implements Downstream, QuicStreamHandler {
   onWritable(): void {
     this.activeMs = this.#runtime.nowMs
     this.#exchange.resumeResponse()
+  }
+
+  refuseStream(): void {
+    this.#client.expectsRetryUntilMs = this.#runtime.nowMs + clientRetryMs
+    this.#stream.abort(H3Code.REQUEST_REJECTED)
+    this.#client.recycle(this)
   }
 
   /** A gRPC response that has begun ends with a status that names the cause; any other one is reset. */

@@ -35,6 +35,7 @@ const spareMs = 1000
 export class Http3Client implements QuicConnectionHandler, ClientConnection, Timed, Closable {
   readonly coalescing: Coalescing | undefined
   triedSignIn = false
+  expectsRetryUntilMs = 0
   abortCode: ErrorCode = 'client-closed'
   /** Set on a wildcard listener. */
   destination: Destination | undefined

@@ -72,6 +72,9 @@ class NegotiatedStream implements Upstream {
   get stale(): boolean {
     return this.#current.stale
   }
+  get unread(): boolean {
+    return this.#current.unread
+  }
   get refused(): boolean {
     return this.#current.refused
   }
