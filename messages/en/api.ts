@@ -110,6 +110,7 @@ export const apiMessages = defineMessages('api', {
   memberDrains: 'Member {{member}} receives no new traffic: {{impact}}.',
   memberMoves: 'Member {{member}} gets its traffic at {{after}} instead of {{before}}: {{impact}}.',
   poolEmpty: 'Pool {{name}} has no available member left: its clients are refused.',
+  poolUnchecked: 'No remaining member of pool {{name}} has passed a health check yet: its clients may be refused.',
   busyPoolEmpty: {
     one: 'Pool {{name}} has no available member left: its clients are refused (now {{count}} request per second).',
     other: 'Pool {{name}} has no available member left: its clients are refused (now {{count}} requests per second).',

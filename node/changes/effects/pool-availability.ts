@@ -31,8 +31,14 @@ const probeFields = ['healthCheck', 'additionalChecks', 'minimumChecks', 'trackP
 /**
  * A member that has not been probed with its new settings counts as available.
  * @param active the pool as it is applied, which `live` describes
+ * @param unavailable the states in which a running member does not count
  */
-export function canServe(pool: Pool, active: Pool | undefined, live: LivePool | undefined): boolean {
+export function canServe(
+  pool: Pool,
+  active: Pool | undefined,
+  live: LivePool | undefined,
+  unavailable: readonly MemberView['health'][] = ['down', 'ejected'],
+): boolean {
   const enabled = entriesOf(pool).filter(({ state, weight }) => state === 'enabled' && weight !== 0)
   if (active === undefined || live === undefined || probeFields.some((field) => !same(active[field], pool[field])))
     return enabled.length > 0
@@ -44,7 +50,7 @@ export function canServe(pool: Pool, active: Pool | undefined, live: LivePool | 
     if (old?.state !== 'enabled') return true
     const withdrawn = new Set(entry.overrides?.map(({ name }) => name))
     const members = probed.get(old.name) ?? []
-    return members.some(({ name, health }) => !withdrawn.has(name) && health !== 'down' && health !== 'ejected')
+    return members.some(({ name, health }) => !withdrawn.has(name) && !unavailable.includes(health))
   })
 }
 

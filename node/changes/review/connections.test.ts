@@ -101,6 +101,21 @@ test('drained, removed and moved members get no new traffic, and a pool without 
   )
 })
 
+test('bug: draining a member is a hard effect while the only other one has never passed a check', (t) => {
+  const hardEffects = (first: string, change: (raw: Raw) => void): string[] => {
+    const pools = [{ ...live.pools[0]!, members: [member('a', 2, first), member('b', 0, 'checking')] }]
+    return effectsOf(document(), document(change), { ...live, pools } as unknown as ClusterOverview)
+      .filter(({ isHard }) => isHard)
+      .map(({ kind, text }) => `${kind}: ${text}`)
+  }
+  const drain = (at: number) => (raw: Raw) => void (raw['pools'][0].members[at].state = 'drain')
+  t.deepEqual(hardEffects('up', drain(0)), [
+    'pool-empty: No remaining member of pool web has passed a health check yet: its clients may be refused.',
+  ])
+  t.deepEqual(hardEffects('up', drain(1)), [])
+  t.deepEqual(hardEffects('checking', drain(0)), [], 'no healthy member is lost')
+})
+
 test('removing a VIP address is reported to end its connections', (t) => {
   const [first] = effectsOf(
     document(),

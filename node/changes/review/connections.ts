@@ -195,8 +195,13 @@ function poolEffects(before: ConfigurationDocument, after: ConfigurationDocument
     if (next === undefined) return drained
     const view = counters.get(pool.name)
     const couldServe = takesNew(pool).some(({ name }) => now.get(name)?.health === 'up') && canServe(pool, pool, view)
-    if (!couldServe || canServe(next, pool, view) || !(isUsed ??= usedPools(after))(pool.name)) return drained
+    const keepsChecked = canServe(next, pool, view, ['down', 'ejected', 'checking'])
+    if (!couldServe || keepsChecked || !(isUsed ??= usedPools(after))(pool.name)) return drained
     const rate = Math.round(counters.get(pool.name)?.requestsPerSecond ?? 0)
+    const empty =
+      rate === 0
+        ? apiMessages.poolEmpty({ name: pool.name })
+        : apiMessages.busyPoolEmpty({ name: pool.name, count: rate })
     return [
       ...drained,
       {
@@ -205,12 +210,7 @@ function poolEffects(before: ConfigurationDocument, after: ConfigurationDocument
         isHard: true,
         connections: 0,
         withinMs: null,
-        ...coded(
-          'text',
-          rate === 0
-            ? apiMessages.poolEmpty({ name: pool.name })
-            : apiMessages.busyPoolEmpty({ name: pool.name, count: rate }),
-        ),
+        ...coded('text', canServe(next, pool, view) ? apiMessages.poolUnchecked({ name: pool.name }) : empty),
       },
     ]
   })

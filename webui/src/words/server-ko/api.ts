@@ -109,6 +109,7 @@ export const api: Translation<typeof apiMessages> = {
   memberDrains: '멤버 {{member}}에 새 트래픽을 보내지 않습니다. {{impact}}.',
   memberMoves: '멤버 {{member}}의 트래픽을 {{before}} 대신 {{after}}(으)로 보냅니다. {{impact}}.',
   poolEmpty: '풀 {{name}}에 사용할 수 있는 멤버가 없어 클라이언트를 거부합니다.',
+  poolUnchecked: '풀 {{name}}의 남은 멤버 중 헬스 체크를 통과한 멤버가 아직 없어 클라이언트가 거부될 수 있습니다.',
   busyPoolEmpty: '풀 {{name}}에 사용할 수 있는 멤버가 없어 클라이언트를 거부합니다(현재 초당 요청 {{count}}건).',
   noConnections: '현재 연결은 없습니다.',
   connectionsLost: '연결 {{count}}개가 끊깁니다.',
