@@ -68,7 +68,7 @@ export function listenerTlsOf(
       .map(({ name, hosts }) => ({ name, hosts: hosts.map((host) => host.toLowerCase()) })),
     strict: tls.strictSni,
     ...policyOf(tls),
-    alpn: listener.protocol === 'https' ? [...(offersHttp2 ? ['h2'] : []), 'http/1.1'] : tls.alpn,
+    alpn: listener.protocol === 'https' ? [...(offersHttp2 ? ['h2'] : []), 'http/1.1', 'http/1.0'] : tls.alpn,
     tickets: tls.sessionTickets,
     clientCertificate: tls.clientAuth.mode,
     authority: tls.clientAuth.authority ?? '',

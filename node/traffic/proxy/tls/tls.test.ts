@@ -92,6 +92,16 @@ test('requests go through with X-Forwarded-Proto: https, over ALPN http/1.1, sev
   })
 })
 
+test('bug: a client that offers only http/1.0 by ALPN is served, and one that offers no HTTP is refused', async (t) => {
+  await running(async ({ client }) => {
+    const old = await client({ ALPNProtocols: ['http/1.0'] }).ready()
+    t.is(old.socket.alpnProtocol, 'http/1.0')
+    t.regex(await old.get(), /^HTTP\/1\.1 200/)
+    t.is((await client({ ALPNProtocols: ['http/1.0', 'http/1.1'] }).ready()).socket.alpnProtocol, 'http/1.1')
+    t.not(await client({ ALPNProtocols: ['smtp'] }).refused(), '')
+  })
+})
+
 test('strict: an unknown name and no name are refused and counted', async (t) => {
   await running(
     async ({ client, errors }) => {

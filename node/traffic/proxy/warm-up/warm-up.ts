@@ -42,7 +42,8 @@ export class WarmUp {
     let responses = 0
     for (let round = 0; round < pace.rounds; round++) {
       for (const plan of this.#table.listeners) {
-        for (const protocol of (plan.tls?.alpn ?? ['plain']) as Protocol[]) {
+        const protocols = plan.tls?.alpn.filter((name) => name !== 'http/1.0') ?? ['plain']
+        for (const protocol of protocols as Protocol[]) {
           // It fails without a free port, a descriptor or memory.
           const count = await takeTurn(() => this.#round(plan, protocol, pace, round).catch(() => 0))
           if (count === undefined) return responses
