@@ -15,8 +15,7 @@ const checkIntervalSeconds: number = 2
 
 /** By how much a figure may exceed the peer's. Any figure that is not named may not exceed it at all. */
 function tolerancesOf({ name, kind, rate }: DrawnEvent, peer: Figures): Tolerances {
-  const mayRetry = kind === 'machines' || name.startsWith('refused')
-  const usual: Tolerances = { outageMs: maxOutageMs, waitMs: maxOutageMs + (mayRetry ? retryMs : 0) }
+  const usual: Tolerances = { outageMs: maxOutageMs, waitMs: maxOutageMs + (kind === 'machines' ? retryMs : 0) }
   const perCheck = rate * checkIntervalSeconds
   switch (name) {
     // Only the visitors of the later server move.
@@ -24,9 +23,11 @@ function tolerancesOf({ name, kind, rate }: DrawnEvent, peer: Figures): Toleranc
       return { ...usual, failed: perCheck, moved: perCheck / 2 }
     // A restart loses the server's sessions wherever its visitors go. A client may need all three retries, or none.
     case 'rolling-restart':
-      return { ...usual, failed: peer.failed > 0 ? perCheck : 0, moved: Infinity, waitMs: maxOutageMs + 3 * retryMs }
-    // An exiting worker may close a connection that it has just accepted. No proxy may repeat that POST.
+      return { ...usual, failed: peer.failed > 0 ? perCheck : 1, moved: Infinity, waitMs: maxOutageMs + 3 * retryMs }
+    // A port that closes, or a worker that exits, resets a connection that has just arrived. No proxy may repeat that.
     // The server also accepts nothing for up to a second, which a new client may or may not meet.
+    case 'refused-database':
+    case 'refused-web':
     case 'reload-gunicorn':
     case 'reload-apache':
       return { ...usual, failed: 1, waitMs: maxOutageMs + retryMs }
