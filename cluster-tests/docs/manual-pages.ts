@@ -14,7 +14,7 @@ export interface Code {
 export const readPage = (page: string): string => readFileSync(join(docs, page), 'utf8')
 export const pagesMatching = (pattern: string): string[] => globSync(pattern, { cwd: docs }).sort()
 /** Counts as `wc -w` does, so examples and the borders of tables count too. */
-export const wordCount = (text: string): number => text.match(/\S+/g)?.length ?? 0
+const wordCount = (text: string): number => text.match(/\S+/g)?.length ?? 0
 
 export function codeIn(markdown: string): Code[] {
   const found: Code[] = []

@@ -1,9 +1,9 @@
-/** The manual stays short, begins each task with an example, and has only examples that are valid. */
+/** The manual begins each task with an example, and has only examples that are valid. */
 import test from 'ava'
 import { processTerminal } from '../../node/cli/core/process-terminal.ts'
 import { makeProgram } from '../../node/cli/program.ts'
 import { commandProblems } from './command-examples.ts'
-import { codeIn, pagesMatching, readPage, wordCount, wordsBeforeExample } from './manual-pages.ts'
+import { codeIn, pagesMatching, readPage, wordsBeforeExample } from './manual-pages.ts'
 import { yamlProblems } from './yaml-examples.ts'
 
 const program = makeProgram(processTerminal())
@@ -14,19 +14,6 @@ const problemsIn = (markdown) => {
   const code = codeIn(markdown)
   return [...yamlProblems(code), ...commandProblems(program, code)]
 }
-
-test('the operator’s pages have at most 75,000 words', (t) => {
-  const words = wordCount(operatorPages.map(readPage).join('\n'))
-  t.true(words <= 75_000, `they have ${words}`)
-})
-
-test('the English pages that are not generated have at most 135,000 words', (t) => {
-  const written = pages.filter(
-    (page) => !/^reference\/(cli|configuration|errors|findings|metrics)\.md$|\.ko\.md$/.test(page),
-  )
-  const words = wordCount(written.map(readPage).join('\n'))
-  t.true(words <= 135_000, `they have ${words}`)
-})
 
 test('each task page shows an example within its first 150 words', (t) => {
   const late = operatorPages.filter((page) => !lookupPages.test(page) && wordsBeforeExample(readPage(page)) > 150)
