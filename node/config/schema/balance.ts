@@ -117,7 +117,7 @@ export const memberBalanceFields = {
   ),
   backup: Switch(
     false,
-    'Backup server: receives traffic while no other member is available. It also gets the retries of HTTP requests that have failed on all active members, unless the pool has `retryOnBackup: false`. For tcp and udp, it takes over only when health checks have taken the others out of service.',
+    'Backup server: receives traffic while no other member is available. It also gets the retries of HTTP requests that have failed on all active members, unless the pool has `retryOnBackup: false`.',
   ),
 }
 

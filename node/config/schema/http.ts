@@ -159,7 +159,7 @@ export const poolHttpFields = {
   connectionReuse: OptionalField(
     OneOf(['safe', 'retryable', 'always', 'never'], {
       description:
-        'http: which requests may use an idle connection to a member. safe: all, except a request that cannot be retried (such as POST) and is the first on its client connection. retryable: only requests that can be retried. always: all. Such a first request then gets 502 `member-closed` if the member has just closed the connection. never: none. If a member resets a connection without a response, or closes an idle one within 1 s of the request, a later request of an HTTP/2 or HTTP/3 client is refused (`REFUSED_STREAM`, `H3_REQUEST_REJECTED`), so that the client sends it again. For HTTP/2 members, only never has an effect. Connections with NTLM or Negotiate are exempt. Left out: safe.',
+        'http: which requests may use an idle connection to a member. safe: all, except a request that cannot be retried (such as POST) and is the first on its client connection. retryable: only requests that can be retried. always: all. Such a first request then gets 502 `member-closed` if the member has just closed the connection. never: none. For HTTP/2 members, only never has an effect. Connections with NTLM or Negotiate are exempt. Left out: safe.',
     }),
     { implied: 'safe' },
   ),
