@@ -21,9 +21,14 @@ function tolerancesOf({ name, kind, rate }: DrawnEvent, peer: Figures): Toleranc
     // Only the visitors of the later server move.
     case 'deployment':
       return { ...usual, failed: perCheck, moved: perCheck / 2 }
-    // A restart loses the server's sessions wherever its visitors go. A client may need all three retries, or none.
+    // A visitor whose request the peer fails may be served by the other server. A client may need all three retries, or none.
     case 'rolling-restart':
-      return { ...usual, failed: peer.failed > 0 ? perCheck : 1, moved: Infinity, waitMs: maxOutageMs + 3 * retryMs }
+      return {
+        ...usual,
+        failed: peer.failed > 0 ? perCheck : 1,
+        moved: peer.failed + (peer.failed > 0 ? perCheck / 2 : 0),
+        waitMs: maxOutageMs + 3 * retryMs,
+      }
     // A port that closes, or a worker that exits, resets a connection that has just arrived. No proxy may repeat that.
     // The server also accepts nothing for up to a second, which a new client may or may not meet.
     case 'refused-database':

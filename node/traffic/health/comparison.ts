@@ -11,6 +11,8 @@ export interface Results {
   /** Wraps at 32 bits. */
   readonly failuresTotal: number
   readonly consecutiveFailures: number
+  /** Its latest failure was a refused connection. */
+  readonly isRefusing: boolean
 }
 
 /**
@@ -24,6 +26,8 @@ const toleratedShare = 0.1
 const minimumSuccesses = 3
 /** A shared fault reaches the members at slightly different times. Each further second costs a broken member's requests. */
 const minimumSeriesMs = 1000
+/** Refused requests are retried, so waiting fails none. HAProxy's default checks also give a restart at least this long. */
+const minimumRefusalsMs = 4000
 /** Successes since an update that is older than this say nothing about the present. */
 const maxUpdateGapMs = 1000
 
@@ -86,8 +90,9 @@ export class MemberComparison {
         }
       else {
         series.failures = Math.min(series.failures + newFailures, results.consecutiveFailures)
+        const leastMs = results.isRefusing ? minimumRefusalsMs : minimumSeriesMs
         // The successes since the last update may have come after these failures, at the end of a shared fault.
-        const isProven = series.successesOfOthers >= minimumSuccesses && nowMs - series.sinceMs >= minimumSeriesMs
+        const isProven = series.successesOfOthers >= minimumSuccesses && nowMs - series.sinceMs >= leastMs
         if (isProven && newFailures > 0) ownFailures = series.failures
         series.successesOfOthers += successes
       }

@@ -79,6 +79,7 @@ export class PassiveResults {
       successesTotal: shared.memberTotal(slot, MemberField.successes),
       failuresTotal: Atomics.load(shared.failuresTotal, slot),
       consecutiveFailures: Atomics.load(shared.failures, slot),
+      isRefusing: Atomics.load(shared.refusals, slot) === 1,
     }))
     const verdicts = comparison.update(results, nowMs)
     const suspects = results.filter((one) => one.consecutiveFailures > 0 && verdicts.get(one.slot)!.othersWork)

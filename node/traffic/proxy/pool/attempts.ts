@@ -108,8 +108,10 @@ export class Attempts implements Waiter {
   /** From `SourceAddresses.keyOf`. */
   #snatKey = 0
   #sourceListenerSlot = 0
-  /** How many of `#tried` were skipped because `source` cannot reach them. */
+  /** How many of `#tried` do not count: `source` cannot reach them, or they are `#ownRetries`. */
   #skipped = 0
+  /** How often a persistent client has waited for its own member. */
+  #ownRetries = 0
   readonly #host: AttemptsHost
   /** HTTP: the request that the member has got. Passive health checks compare members by its path. */
   request: RequestSource | undefined = undefined
@@ -172,7 +174,7 @@ export class Attempts implements Waiter {
     this.#policy = policy
     this.#persistent = false
     this.#isReplacement = false
-    this.#shortageRetries = this.#portChanges = 0
+    this.#shortageRetries = this.#portChanges = this.#ownRetries = 0
     this.source = ''
     this.snat = undefined
   }
@@ -622,7 +624,7 @@ export class Attempts implements Waiter {
 
   /**
    * Call before `connectFailed`: schedules a retry of the same member if no other member is left, and the pool has
-   * `retryDelay` or a member on standby that may not be used. The connection slot stays taken, so that limits and the
+   * `retryDelay` or a member on standby that may not be used. A persistent client first waits for its own member. The connection slot stays taken, so that limits and the
    * order of the queue hold during the wait.
    * @returns true: the failure is counted, and the owner calls `resumeRetry` at `retryAtMs`
    */
@@ -630,13 +632,30 @@ export class Attempts implements Waiter {
     const pool = this.pool!
     const retryDelayMs = pool.plan.retryDelayMs || (!this.#usesSpares && pool.hasSpares ? standbyRetryDelayMs : 0)
     if (retryDelayMs === 0 || (code !== 'member-connect-failed' && code !== 'member-connect-timeout')) return false
-    if (!this.#hasConnectRetries() || this.#hasUntriedMember()) return false
+    if (!this.#hasConnectRetries()) return false
+    const hasOthers = this.#hasUntriedMember()
+    if (hasOthers && !this.#waitsForOwnMember(code)) return false
     const { nowMs } = this.#host
     if (this.#policy?.retries !== undefined && !this.#policy.budget!.take(nowMs)) return false
+    if (hasOthers) {
+      this.#ownRetries++
+      this.#skipped++
+    }
     this.#countConnectFailure(code)
     // A timeout has paced the attempts already.
     this.retryAtMs = nowMs + (code === 'member-connect-timeout' ? 1 : retryDelayMs)
     return true
+  }
+
+  /**
+   * A server refuses connections for a moment when it restarts, and another member does not have the client's session.
+   * After a timeout the client has waited long enough.
+   */
+  #waitsForOwnMember(code: ErrorCode): boolean {
+    const pool = this.pool!
+    const { retries, retryDelayMs } = pool.plan
+    if (code !== 'member-connect-failed' || retryDelayMs === 0 || this.#ownRetries >= retries) return false
+    return this.#persistent && this.stick!.named === this.index && pool.isEligible(this.index, this.#usesSpares)
   }
 
   #hasUntriedMember(): boolean {

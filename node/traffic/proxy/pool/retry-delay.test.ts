@@ -45,6 +45,36 @@ for (const protocol of ['http1', 'http2'])
     t.deepEqual([proxy.connections.length, proxy.active()], [3, 0])
   })
 
+test('bug: a sticky client waits for its restarting member, and moves only after the retries', (t) => {
+  const proxy = FakeProxy.with(
+    2,
+    {},
+    { retries: 3, retryDelay: '1s', maxIdleConnections: 0, persistence: { type: 'cookie' } },
+  )
+  const ask = (cookie: string, refusals: number): { tried: string[]; response: string } => {
+    const before = proxy.connections.length
+    const client = proxy.client()
+    client.receives(`GET / HTTP/1.1\r\nHost: a\r\nCookie: ${cookie}\r\n\r\n`)
+    for (let i = 0; i < refusals; i++) {
+      proxy.last.breaks('ECONNREFUSED')
+      proxy.passes(1001)
+    }
+    proxy.last.connects()
+    proxy.last.receives('HTTP/1.1 204 No Content\r\n\r\n')
+    return { tried: proxy.connections.slice(before).map(({ address }) => address), response: client.sent }
+  }
+  const first = ask('other=1', 1)
+  const [other, own] = first.tried
+  t.not(own, other, 'a new client waits for no member')
+  const cookie = /Set-Cookie: ([^;]+)/.exec(first.response)![1]!
+  const waited = ask(cookie, 3)
+  t.deepEqual(waited.tried, [own, own, own, own])
+  t.notRegex(waited.response, /Set-Cookie/)
+  const moved = ask(cookie, 4)
+  t.deepEqual(moved.tried, [own, own, own, own, other])
+  t.regex(moved.response, /^HTTP\/1.1 204 .*Set-Cookie/s)
+})
+
 test('a connect timeout is retried without a delay', (t) => {
   const { proxy } = refusedOnce(1)
   for (const ms of [1001, 5001, 100]) proxy.passes(ms)
