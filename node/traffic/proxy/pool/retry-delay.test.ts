@@ -6,6 +6,7 @@ import { Subrequest } from '../http/subrequest.ts'
 import { ListenerField, MemberField } from '../shared/memory.ts'
 import { TcpSession } from '../tcp/session.ts'
 import { FakeConnection, FakeProxy } from '../testing/fake-transport.ts'
+import { WorkerPersistence } from './persistence.ts'
 
 /** Sends a request whose first connection is refused. */
 function refusedOnce(members: number, pool: object = {}, route: object = {}) {
@@ -51,6 +52,7 @@ test('bug: a sticky client waits for its restarting member, and moves only after
     {},
     { retries: 3, retryDelay: '1s', maxIdleConnections: 0, persistence: { type: 'cookie' } },
   )
+  new WorkerPersistence(new Uint8Array(32), 0, () => undefined).equip(proxy.listener.pools.get(0)!)
   const ask = (cookie: string, refusals: number): { tried: string[]; response: string } => {
     const before = proxy.connections.length
     const client = proxy.client()
