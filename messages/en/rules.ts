@@ -165,6 +165,8 @@ export const rulesMessages = defineMessages('rules', {
   natAgentCheck: 'the kernel does not apply the weights that agents report',
   closeOnDownWithPanic: 'cannot be combined with `panicThreshold`, which sends traffic to members that are down',
   slowWithRole: 'cannot be combined with a check of a `role`, because the role of a slow member is unknown',
+  unusedBackup:
+    'The backup members never take over, because no health check notices that an active member has failed. Give the pool a health check.',
   writesToReplica:
     'sends traffic to members that fail the check for the primary, so a replica or a former primary can get writes; remove it',
   stepsWithSend: 'cannot be combined with `send` or `expect`',

@@ -19,6 +19,7 @@ import { addressRanges } from './address-ranges.ts'
 import { idleRules } from './idle-rules.ts'
 import { idleSiteSettings } from './idle-site-settings.ts'
 import { uncheckedPrimaries } from './unchecked-primaries.ts'
+import { unusedBackups } from './unused-backups.ts'
 import { siteGapsOf, unenforcedSiteErrors, unenforcedSiteWarnings } from './unenforced-sites.ts'
 
 /** Run these first where `submissionErrors` and `warningsOf` must not block the thread. */
@@ -80,6 +81,7 @@ export function warningsOf(document: ConfigurationDocument): Problem[] {
     ...ofGuards,
     ...olderTlsWarnings(document),
     ...uncheckedPrimaries(document),
+    ...unusedBackups(document),
   ].slice(0, ProblemList.limit)
 }
 

@@ -154,6 +154,8 @@ export const rules: Translation<typeof rulesMessages> = {
   natAgentCheck: '커널은 에이전트가 보고한 가중치를 적용하지 않습니다.',
   closeOnDownWithPanic: '다운된 멤버에도 트래픽을 보내는 `panicThreshold`와 함께 사용할 수 없습니다.',
   slowWithRole: '느린 멤버의 역할은 알 수 없으므로 `role` 검사와 함께 사용할 수 없습니다.',
+  unusedBackup:
+    '활성 멤버의 장애를 감지할 헬스 체크가 없어 백업 멤버로 전환되지 않습니다. 풀에 헬스 체크를 설정하십시오.',
   writesToReplica:
     '프라이머리 검사에 실패한 멤버에도 트래픽을 보내므로 레플리카나 이전 프라이머리가 쓰기를 받을 수 있습니다. 이 설정을 제거하십시오.',
   stepsWithSend: '`send`, `expect`와 함께 사용할 수 없습니다.',
