@@ -7,7 +7,7 @@ function warned(protocol: string, pool: object): string[] {
     { name: 'a', address: '192.0.2.1', port: 5432 },
     { name: 'b', address: '192.0.2.2', port: 5432, backup: true },
   ]
-  const listeners = [{ name: 'db', port: 5432, protocol, pool: 'db' }]
+  const listeners = [{ name: 'db', address: '192.0.2.9', port: 5432, protocol, pool: 'db' }]
   const checked = validateDocument({ listeners, pools: [{ name: 'db', members, ...pool }] })
   if (!checked.ok) throw new Error(JSON.stringify(checked.problems))
   return warningsOf(checked.document).map(({ field }) => field)
