@@ -142,6 +142,7 @@ export async function runHeart(options: HeartOptions): Promise<void> {
       log,
       leaseMap: child.leaseMap,
       quic: control.quic,
+      presenceOf: (id) => peers.presenceOf(id),
       listenChange: (addresses) => channel.hold(addresses),
       sendDrainMessage: (data) => node.consensus?.gossip(tagged(gossipTag.drains, data)),
     })

@@ -15,6 +15,7 @@ import { watchSavedRulesets } from './fence/saved-rulesets.ts'
 import { Drains } from './handover/drains.ts'
 import { encodeMessage } from './handover/messages.ts'
 import type { QuicConnections } from './handover/quic-drains.ts'
+import type { Presence, SilentNodes } from './handover/silent-nodes.ts'
 import { SynRelay } from './handover/syn-relay.ts'
 import { Guard } from './holding/guard.ts'
 import { HeldAddresses, type Outcome } from './holding/held-addresses.ts'
@@ -29,6 +30,8 @@ export interface KernelModeOptions {
   readonly log: VipLog
   /** Sends a drain message to all other nodes. If this is absent, connections are not drained at a hand-over. */
   readonly sendDrainMessage?: (data: Uint8Array) => void
+  /** If this is absent, only drain messages show that another node is alive. */
+  readonly presenceOf?: (node: string) => Presence | undefined
   /** Access to the data plane's QUIC connections. If this is absent, only TCP connections are drained. */
   readonly quic?: QuicConnections
   /** The copy of the VIP leases for eBPF programs. It is updated together with the nftables fence. */
@@ -48,10 +51,13 @@ const fenceRetryMs = 20
 /** What kernel mode needs from the manager. */
 interface Owner {
   readonly macs: ClusterMacs
+  readonly silent: SilentNodes
   readonly gatewaysOf: (spec: VipSpec) => readonly string[]
   readonly desired: () => Desired
   readonly handle: (events: readonly VipEvent[]) => void
   readonly announced: (name: string) => void
+  /** Reports a change of the status that `VipMachine` does not know. */
+  readonly changed: () => void
   /** Calls `configure` again, now or after a delay. */
   readonly setUp: () => void
   readonly retrySetUp: () => void
@@ -271,9 +277,11 @@ export class KernelMode {
   }
 
   #want(open: readonly VipSpec[]): void {
+    const before = new Set(this.#wanted)
     this.#open = open
     this.#wanted = open.filter(({ announcer }) => announcer === 'kernel')
     this.#wantedAddresses = this.#wanted.map(({ address }) => address)
+    this.drains?.follow(this.#wanted.flatMap((spec) => (before.has(spec) ? [] : spec.address)))
     const wanted = new Set(this.#wanted)
     const { kept = [], released = [] } = Object.groupBy(this.#held.specs, (spec) =>
       wanted.has(spec) ? 'kept' : 'released',
@@ -389,12 +397,27 @@ export class KernelMode {
       table,
       log,
       quic,
+      silent: this.#owner.silent,
       desired: this.#owner.desired,
+      changed: this.#owner.changed,
+      keep: () => this.#keep(),
+      followsPause: (taken) => {
+        const specs = taken.flatMap((address) => this.#byAddress.get(address) ?? [])
+        this.#owner.handle(specs.map(({ name }) => ({ type: 'follows-pause', name })))
+      },
       drained: (names) => this.#owner.handle(names.map((name) => ({ type: 'drained', name }))),
       send: (message) => sendDrainMessage(encodeMessage(message)),
       members: () => this.#owner.macs.ofNodes(),
       linkOf: (address) => this.#ethernetLinkOf(address),
     })
+  }
+
+  /** Returns the VIPs that have begun to drain. */
+  #keep(): VipSpec[] {
+    const draining = (): VipSpec[] => this.#owner.desired().drains.map(({ spec }) => spec)
+    const before = new Set(draining())
+    if (this.#owner.silent.toleranceMs > 0) this.#owner.handle([{ type: 'keep' }])
+    return draining().filter((spec) => !before.has(spec))
   }
 
   /** Puts the draining connections back into nftables after a repair, but only after the more urgent lease renewal. */

@@ -8,7 +8,8 @@
  * - Every step first checks the lease against the current time, so nothing is renewed or announced after a long pause.
  *
  * A VIP that was held when its hand-over was planned keeps its established connections after its release, until a
- * deadline. During this drain it is neither open nor announced.
+ * deadline. During this drain it is neither open nor announced. A VIP that was lost without a hand-over, as in a pause
+ * of the machine, drains without a deadline once its new holder asks for that.
  */
 import type { Reason } from '../messages/reason.ts'
 import { AnnouncementSchedule } from './announce/schedule.ts'
@@ -21,7 +22,8 @@ export type VipEvent =
   /** The machine owns the specs from now on. */
   | { readonly type: 'configure'; readonly vips: readonly VipSpec[] }
   | { readonly type: 'lease'; readonly lease: VipLease }
-  | { readonly type: 'ready'; readonly ready: boolean }
+  /** `hasDataPlane`: a node that is not ready still has its connections, as while it catches up after a pause. */
+  | { readonly type: 'ready'; readonly ready: boolean; readonly hasDataPlane?: boolean }
   | { readonly type: 'close' }
   /** The state of an interface: empty when it can carry VIPs, else why not. Unknown counts as usable. */
   | { readonly type: 'link'; readonly interface: string; readonly error: Reason }
@@ -37,8 +39,17 @@ export type VipEvent =
   | { readonly type: 'failed'; readonly name: string; readonly error: Reason; readonly retryMs: number }
   /** The VIP cannot be acquired yet. The sender of this event keeps retrying. */
   | { readonly type: 'blocked'; readonly name: string; readonly error: Reason }
-  /** A hand-over is planned: once released, the VIP drains for at most `timeoutMs`. Ignored unless it is held. */
-  | { readonly type: 'drain'; readonly name: string; readonly timeoutMs: number }
+  /**
+   * A hand-over is planned: once released, the VIP drains for at most `timeoutMs`. Ignored unless it is held.
+   * `mayUndoPause`: if a pause brought the VIP here, there is no deadline, because the pause also caused this move.
+   */
+  | { readonly type: 'drain'; readonly name: string; readonly timeoutMs: number; readonly mayUndoPause?: boolean }
+  /** This node has taken the VIP from a node that was only paused. */
+  | { readonly type: 'follows-pause'; readonly name: string }
+  /** Another node has taken VIPs. Those that this node has lost without a hand-over begin to drain. */
+  | { readonly type: 'keep' }
+  /** Every drain ends within `timeoutMs`, and the connections of VIPs that were lost before are given up. */
+  | { readonly type: 'limit-drains'; readonly timeoutMs: number }
   /** The VIP's drain has ended: no connection is left, or draining was abandoned. */
   | { readonly type: 'drained'; readonly name: string }
   /** Neighbours may have missed the VIP's announcements, so these start again. Ignored unless it is held. */
@@ -61,6 +72,11 @@ interface Entry {
   blocked: Reason
   /** `untilMs` is the deadline of the hand-over, and once `released`, the deadline of the drain. */
   drain: { readonly timeoutMs: number; readonly released: boolean; readonly untilMs: number } | undefined
+  /** A release before this time is a planned one, even if it has nothing to drain. */
+  plannedUntilMs: number
+  /** `lost`: the VIP was closed without a hand-over, and the data plane may still have its connections. */
+  tenure: 'none' | 'open' | 'lost'
+  followsPause: boolean
 }
 
 function sameSettings(a: VipSpec, b: VipSpec): boolean {
@@ -82,6 +98,7 @@ export class VipMachine {
   #entries = new Map<string, Entry>()
   #lease: VipLease = null
   #ready = false
+  #hasDataPlane = false
   /** The lease term during which `close` was last called. Leases of this or an earlier term are ignored. */
   #closedTerm = -1
   #highestTerm = -1
@@ -127,7 +144,12 @@ export class VipMachine {
       }
       case 'ready':
         this.#ready = event.ready
+        this.#hasDataPlane = event.ready || event.hasDataPlane === true
         return
+      case 'keep':
+        return this.#keep(nowMs)
+      case 'limit-drains':
+        return this.#limitDrains(event.timeoutMs, nowMs)
       case 'close':
         this.#closedTerm = this.#highestTerm
         this.#lease = null
@@ -172,7 +194,15 @@ export class VipMachine {
         return
       case 'drain':
         if (entry.heldSinceMs === undefined || !this.#opens(entry, nowMs)) return
-        entry.drain = { timeoutMs: event.timeoutMs, released: false, untilMs: nowMs + handOverWithinMs }
+        entry.plannedUntilMs = nowMs + handOverWithinMs
+        entry.drain = {
+          timeoutMs: event.mayUndoPause === true && entry.followsPause ? Infinity : event.timeoutMs,
+          released: false,
+          untilMs: entry.plannedUntilMs,
+        }
+        return
+      case 'follows-pause':
+        entry.followsPause = true
         return
       case 'drained':
         entry.drain = undefined
@@ -181,6 +211,34 @@ export class VipMachine {
         entry.blocked = event.error
         entry.heldSinceMs = undefined
     }
+  }
+
+  #keep(nowMs: number): void {
+    for (const entry of this.#entries.values()) {
+      this.#updateTenure(entry, nowMs)
+      if (entry.tenure !== 'lost' || entry.spec.announcer !== 'kernel') continue
+      entry.tenure = 'none'
+      entry.drain = { timeoutMs: Infinity, released: true, untilMs: Infinity }
+    }
+  }
+
+  #limitDrains(timeoutMs: number, nowMs: number): void {
+    for (const entry of this.#entries.values()) {
+      if (entry.tenure === 'lost') entry.tenure = 'none'
+      const { drain } = entry
+      if (drain === undefined) continue
+      const untilMs = drain.released ? Math.min(drain.untilMs, nowMs + timeoutMs) : drain.untilMs
+      entry.drain = { ...drain, timeoutMs: Math.min(drain.timeoutMs, timeoutMs), untilMs }
+    }
+  }
+
+  #updateTenure(entry: Entry, nowMs: number): void {
+    if (this.#opens(entry, nowMs)) entry.tenure = 'open'
+    else if (!this.#hasDataPlane || (entry.tenure === 'open' && nowMs < entry.plannedUntilMs)) {
+      entry.tenure = 'none'
+      entry.plannedUntilMs = -Infinity
+      entry.followsPause = false
+    } else if (entry.tenure === 'open') entry.tenure = 'lost'
   }
 
   #configure(vips: readonly VipSpec[]): void {
@@ -227,7 +285,7 @@ export class VipMachine {
   #nextDrain(entry: Entry, nowMs: number): Entry['drain'] {
     const { drain } = entry
     if (drain === undefined || nowMs >= drain.untilMs) return undefined
-    if (!this.#ready || !entry.guarded || this.#linkError(entry) !== '') return undefined
+    if (!this.#hasDataPlane || !entry.guarded || this.#linkError(entry) !== '') return undefined
     if (this.#opens(entry, nowMs)) return drain.released ? undefined : drain
     return drain.released ? drain : { ...drain, released: true, untilMs: nowMs + drain.timeoutMs }
   }
@@ -254,6 +312,7 @@ export class VipMachine {
         if (entry.schedule.takeDue(nowMs)) announce.push(entry.spec)
         wakeMs = Math.min(wakeMs, entry.schedule.dueMs)
       }
+      this.#updateTenure(entry, nowMs)
       entry.drain = this.#nextDrain(entry, nowMs)
       if (entry.drain !== undefined) {
         drains.push({ spec: entry.spec, deadlineMs: entry.drain.released ? entry.drain.untilMs : undefined })
@@ -295,5 +354,8 @@ function newEntry(spec: VipSpec): Entry {
     failure: '',
     blocked: '',
     drain: undefined,
+    plannedUntilMs: -Infinity,
+    tenure: 'none',
+    followsPause: false,
   }
 }

@@ -8,6 +8,7 @@ import { coded, textOf } from '../messages/message.ts'
 import type { Reason } from '../messages/reason.ts'
 import { BindAnnouncer, defaultBindLockPort } from './announce/bind.ts'
 import { ClusterMacs } from './conflict/cluster-macs.ts'
+import { SilentNodes } from './handover/silent-nodes.ts'
 import { Gateways } from './holding/gateways.ts'
 import { hasLeftoverFence, KernelMode, type KernelModeOptions } from './kernel-mode.ts'
 import { parsedAddress } from './kernel/parsed-addresses.ts'
@@ -50,6 +51,7 @@ class Manager implements VipManager {
   #kernel: KernelMode | undefined
   readonly #macs = new ClusterMacs()
   readonly #gateways = new Gateways()
+  readonly #silent: SilentNodes
   readonly #reported: ReportedStates
   readonly #listeners: ((status: readonly VipStatus[]) => void)[] = []
   #specs: readonly VipSpec[] = []
@@ -68,6 +70,7 @@ class Manager implements VipManager {
   constructor(options: VipManagerOptions) {
     this.#options = options
     this.#reported = new ReportedStates(options.log)
+    this.#silent = new SilentNodes((node) => options.presenceOf?.(node))
     this.#bind = new BindAnnouncer({
       lockPort: options.bindLockPort ?? defaultBindLockPort,
       clock: () => performance.now(),
@@ -105,9 +108,13 @@ class Manager implements VipManager {
     this.#handle([{ type: 'lease', lease }])
   }
 
-  setReady(ready: boolean): void {
+  setReady(ready: boolean, hasDataPlane = ready): void {
     this.#clearOpenFailure()
-    this.#handle([{ type: 'ready', ready }])
+    this.#handle([{ type: 'ready', ready, hasDataPlane }])
+  }
+
+  setPauseTolerance(ms: number): void {
+    this.#silent.toleranceMs = ms
   }
 
   announceAgain(only?: readonly string[]): void {
@@ -123,15 +130,20 @@ class Manager implements VipManager {
     return this.#kernel?.blockNewConnections(ms, only) ?? false
   }
 
-  async prepareDrain({ timeoutMs, peers, limitMs, only }: DrainPlan): Promise<void> {
+  async prepareDrain({ timeoutMs, peers, limitMs, only, mayUndoPause = false }: DrainPlan): Promise<void> {
     const kernel = this.#kernel
-    if (timeoutMs === 0 || kernel?.drains?.isSupportedBy(peers) !== true) return
+    if (kernel?.drains?.isSupportedBy(peers) !== true) return
     const specs = kernel.held(only)
     const { paths } = kernel.drains
-    // Without a relay, the drain only resets the connections.
-    const timeoutOf = (spec: VipSpec): number =>
-      peers.every((id) => paths.isMissing(id, spec.interface)) ? 0 : timeoutMs
-    this.#handle(specs.map((spec) => ({ type: 'drain', name: spec.name, timeoutMs: timeoutOf(spec) })))
+    this.#handle(
+      specs.map(({ name, interface: device }) =>
+        // Without a relay, the drain only resets the connections.
+        timeoutMs === 0 || peers.every((id) => paths.isMissing(id, device))
+          ? { type: 'drain', name, timeoutMs: 0 }
+          : { type: 'drain', name, timeoutMs, mayUndoPause },
+      ),
+    )
+    if (timeoutMs === 0) return
     await kernel.drains.begin(specs, peers, limitMs)
   }
 
@@ -147,6 +159,15 @@ class Manager implements VipManager {
 
   missingRelays(): MissingRelay[] {
     return this.#kernel?.drains?.paths.missing() ?? []
+  }
+
+  limitDrains(timeoutMs: number): void {
+    this.#handle([{ type: 'limit-drains', timeoutMs }])
+  }
+
+  endUnlimitedDrains(): void {
+    const unlimited = this.#desired.drains.filter(({ deadlineMs }) => deadlineMs === Infinity)
+    this.#handle(unlimited.map(({ spec }) => ({ type: 'drained', name: spec.name })))
   }
 
   endDrains(): void {
@@ -202,11 +223,14 @@ class Manager implements VipManager {
   }
 
   summary(): VipSummary {
-    const isDraining = this.#kernel?.drains?.isIdle === false
+    const drainsVersion = this.#kernel?.drains === undefined ? 0 : this.#kernel.drains.version
     const { fenceRepairs = 0, fenceGaps = [] } = this.#kernel?.fenceStatus ?? {}
     return {
       // There are at most two gaps. Their number can fall, which must not cancel out another change.
-      version: isDraining ? undefined : 3 * (this.#reported.version + fenceRepairs) + fenceGaps.length,
+      version:
+        drainsVersion === undefined
+          ? undefined
+          : 3 * (this.#reported.version + fenceRepairs + drainsVersion) + fenceGaps.length,
       fenceRemainingMs: Math.max(0, Math.floor(this.#desired.untilMs - performance.now())),
     }
   }
@@ -252,7 +276,10 @@ class Manager implements VipManager {
       this.#working = false
     }
     this.#scheduleTick()
-    if (!this.#reported.update(this.#desired.states)) return
+    if (this.#reported.update(this.#desired.states)) this.#notify()
+  }
+
+  #notify(): void {
     const status = this.status()
     for (const listener of this.#listeners) listener(status)
   }
@@ -296,6 +323,8 @@ class Manager implements VipManager {
     try {
       this.#kernel ??= new KernelMode(this.#options, {
         macs: this.#macs,
+        silent: this.#silent,
+        changed: () => this.#notify(),
         gatewaysOf: (spec) => this.#gateways.of(spec),
         desired: () => this.#desired,
         handle: (events) => this.#handle(events),

@@ -1,6 +1,7 @@
 /**
  * The production VIP machine on every simulated host, for one VIP, with drains that are planned, abandoned and
- * interrupted at random. It runs on true time and sets no timers, so it does not change what a seed does.
+ * interrupted at random, and with the question of each new holder, which makes a paused node keep its connections.
+ * It runs on true time and sets no timers, so it does not change what a seed does.
  */
 import type { Lease } from '../../consensus/contract/consensus.ts'
 import type { NodeId } from '../../consensus/core/types.ts'
@@ -22,6 +23,8 @@ interface Node {
   entitledUntilMs: number
   /** When a hand-over was last planned while it held the VIP. */
   plannedMs: number
+  /** It has held the VIP since its data plane started, and has not handed it over. Only then can it have connections to keep. */
+  hasConnections: boolean
   /** When its current drain began. */
   drainingSinceMs: number | undefined
 }
@@ -46,7 +49,10 @@ export class Drains {
     // A hand-over that is planned at any moment, and may never happen; a data plane that restarts.
     if (fault < 0.05) this.#plan(id, node)
     else if (fault < 0.06) for (const ready of [false, true]) this.#step(id, node, { type: 'ready', ready })
+    // The question may be lost, and may arrive at any later time, even when its sender has lost the VIP again.
+    else if (fault < 0.5) this.#step(id, node, { type: 'keep' })
     for (const [other, state] of this.#nodes) {
+      if (other !== id && !state.life.over && fault > 0.9) this.#step(other, state, { type: 'keep' })
       if (state.drainingSinceMs !== undefined && !state.life.over) this.#step(other, state, { type: 'tick' })
     }
   }
@@ -74,6 +80,7 @@ export class Drains {
       desired,
       entitledUntilMs: -Infinity,
       plannedMs: -Infinity,
+      hasConnections: false,
       drainingSinceMs: undefined,
     }
     this.#nodes.set(id, node)
@@ -93,11 +100,20 @@ export class Drains {
     const answers = open.length > 0 || announce.length > 0
     if (answers && now >= node.entitledUntilMs) fail('answers for the VIP without a lease')
     if (answers && isDraining) fail('answers for the VIP while it drains')
+    const hadConnections = node.hasConnections
+    if (open.length > 0) node.hasConnections = true
+    else if (isDraining || (event.type === 'ready' && !event.ready)) node.hasConnections = false
     if (!isDraining) {
       node.drainingSinceMs = undefined
       return
     }
     if (event.type === 'ready' && !event.ready) fail('drains without a data plane')
+    if (drains[0]!.deadlineMs === Infinity) {
+      if (node.drainingSinceMs === undefined && (event.type !== 'keep' || !hadConnections))
+        fail('keeps connections that it has not lost in a failover')
+      node.drainingSinceMs ??= now
+      return
+    }
     if (node.drainingSinceMs === undefined && now > node.plannedMs + handOverWithinMs) {
       fail('drains without a planned hand-over')
     }

@@ -225,6 +225,10 @@
   file: vip/machine.ts
   find: "    if (drain === undefined || nowMs >= drain.untilMs) return undefined"
   replace: "    if (drain === undefined || (!drain.released && nowMs >= drain.untilMs)) return undefined"
+- name: a node keeps connections that its data plane has lost
+  file: vip/machine.ts
+  find: "      if (entry.tenure !== 'lost' || entry.spec.announcer !== 'kernel') continue"
+  replace: "      if (entry.tenure === 'open') continue"
 - name: a name is given back before it is closed
   file: consensus/driver/driver.ts
   find: "    await this.#hooks.settled?.()\n"

@@ -50,6 +50,8 @@ export interface PeerStatus {
   readonly repairing?: true
   /** Milliseconds since the peer's last authenticated datagram or stream message; null if there was none. */
   readonly lastHeardAgoMs: number | null
+  /** Since its last message, the peer's machine has refused a connection: the process has ended, and is not just paused. */
+  readonly hasStopped?: true
   /** The networks shared with this peer; heartbeats use all of them. Empty if the peer announces no addresses. */
   readonly paths?: readonly PathStatus[]
   /** Highest index known to be durable on the peer; null when this node is not the leader. */

@@ -157,6 +157,8 @@ export interface NetworkParts {
 export interface Network {
   readonly port: number
   connected(id: NodeId): boolean
+  /** See `PeerStatus.hasStopped`. */
+  hasStopped?(id: NodeId): boolean
   readonly versions?: Versions
   /** Number of frames and requests that were ignored because only newer Haechi versions know their type. */
   readonly unknownFrames?: number

@@ -1081,6 +1081,7 @@ export class Driver implements AbortableConsensus {
           connected: this.#network.connected(peer.id),
           ...(this.#repairs.has(peer.id) && { repairing: true }),
           lastHeardAgoMs: heardMs === undefined ? null : Math.max(now - heardMs, 0),
+          ...(this.#network.hasStopped?.(peer.id) === true && { hasStopped: true }),
           paths: this.#network.paths?.(peer.id) ?? [],
           matchIndex: raft.progress(peer.id)?.matchIndex ?? null,
           protocol: this.#network.protocol?.(peer.id) ?? null,

@@ -108,6 +108,8 @@ interface PeerLink {
   datagramsSent: number
   datagramsHeard: number
   lastHeardMs: number
+  /** When the peer's machine last refused a TCP connection. */
+  portClosedMs: number
   dialing: boolean
   backoffMs: number
   /** Number of consecutive failed dials. */
@@ -211,6 +213,11 @@ export class Transport implements Network {
   lastHeardMs(id: NodeId): number | undefined {
     const at = this.#links.get(id)?.lastHeardMs
     return at === undefined || at < 0 ? undefined : at
+  }
+
+  hasStopped(id: NodeId): boolean {
+    const link = this.#links.get(id)
+    return link !== undefined && link.portClosedMs > link.lastHeardMs
   }
 
   /** Presents renewed certificates on new connections. Open connections are not affected. */
@@ -526,6 +533,7 @@ export class Transport implements Network {
         datagramsSent: 0,
         datagramsHeard: 0,
         lastHeardMs: -1,
+        portClosedMs: -1,
         dialing: false,
         backoffMs: firstBackoffMs,
         failures: 0,
@@ -574,6 +582,7 @@ export class Transport implements Network {
     } catch (error) {
       if (this.#closed) return
       this.#options.log('debug', `no stream to ${link.id}: ${(error as Error).message}`)
+      if ((error as NodeJS.ErrnoException).code === 'ECONNREFUSED') link.portClosedMs = performance.now()
       link.failures += 1
       if (link.streams.length === 0) this.#dialLater(link)
     } finally {

@@ -33,5 +33,7 @@ failover:
   dynamicQuorum: true
   # After a planned hand-over, established connections stay with the old node for up to this long.
   drainTimeout: 1m
-  # After a failure, the new holder resets the lost connections, so that waiting clients reconnect at once.
+  # A node that is only paused, as for a snapshot, keeps its connections if it returns within this time.
+  pauseTolerance: 4s
+  # Otherwise the new holder resets the lost connections, so that waiting clients reconnect.
   resetClients: true

@@ -91,6 +91,7 @@ export const nodeMessages = defineMessages('node', {
   targetIsWitness: '{{name}} is a witness and cannot hold VIPs',
   unknownNode: 'there is no node {{name}}',
   takeoverTimeout: '{{name}} did not take over in time',
+  drainingAfterPause: 'serving connections that stayed with it after a pause: {{count}} left, until they close',
   draining: 'draining connections: {{count}} left, for at most {{seconds}} s',
   notAlone: 'this node is not serving alone',
   peerIsBack: 'the other node responds again: retry when it has caught up',

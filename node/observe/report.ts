@@ -14,6 +14,10 @@ import { CodedMessage, EpochMs, List, Nullable, OneOf, type Shape } from './sche
 /** Longer lists of problems are reported as English text only. Characters. */
 export const maxCodedLength = 2000
 
+export const UnlimitedDrain = Type.Optional(
+  Type.Boolean({ description: 'A pause has moved the VIP. The connections have no deadline, and `remainingMs` is 0.' }),
+)
+
 export const AlarmCondition = Type.Enum([...conditions])
 export const AlarmSeverity = Type.Enum([...severities])
 /** The result of sending a notification to a destination. */
@@ -194,7 +198,9 @@ export const NodeReport = Type.Object({
       state: Type.String(),
       sinceEpochMs: EpochMs,
       leaseRemainingMs: Type.Number(),
-      drain: Type.Optional(Type.Object({ connections: Type.Integer(), remainingMs: Type.Number() })),
+      drain: Type.Optional(
+        Type.Object({ connections: Type.Integer(), remainingMs: Type.Number(), unlimited: UnlimitedDrain }),
+      ),
       error: Type.String(),
       errorCoded: CodedMessage,
       errorKind: Type.Optional(OneOf(['foreign-claim', 'fence-missing'])),

@@ -3,7 +3,7 @@ import { Type } from 'typebox'
 import { AnnouncerProblem, FaultView, NotChecked, Takeover } from './comparison-schemas.ts'
 import { circuitStates, concurrencyFields, MemberHealth } from './counters.ts'
 import { FindingsView, RowSeverity } from './finding-schemas.ts'
-import { latencyFields, NodeReport } from './report.ts'
+import { latencyFields, NodeReport, UnlimitedDrain } from './report.ts'
 import { CodedMessage, CodedMessages, EpochMs, List, NodeRole, Nullable, OneOf, type Shape } from './schema-kit.ts'
 
 export const LogLevel = OneOf(['debug', 'info', 'warn', 'error'])
@@ -99,6 +99,7 @@ export const VipView = Type.Object({
         node: Type.String({ description: 'A former holder that still serves established connections.' }),
         connections: Type.Integer(),
         remainingMs: Type.Number({ description: 'Time until the remaining connections are reset.' }),
+        unlimited: UnlimitedDrain,
       }),
     ),
   ),

@@ -13,6 +13,13 @@
  *
  * QUIC packets need no rule at prerouting: the holder forwards them to the draining node's own address.
  *
+ * On a new holder, while the old one may only be paused (`../handover/takeover.ts`):
+ *
+ *   set hold_resets { type mark; flags timeout }
+ *   output: tcp flags & (rst | ack) == rst, meta mark & 0 @hold_resets, ip saddr @guarded4 drop
+ *
+ * A reset without ACK is the reply to a segment of an unknown connection. A refused or aborted connection has both flags.
+ *
  * On every other node, one table per draining node, interface and IP version. It ends with the control process:
  *
  *   table netdev haechi_relay_N { chain relay { hook ingress, after the chain for virtual MAC addresses
@@ -22,6 +29,7 @@
  *     FLOW @flows: ether daddr set DRAINING_NODE, ether saddr set THIS_NODE, fwd to the same device } }
  */
 import {
+  addElements,
   changeKeys,
   countAndDrop,
   declareSet,
@@ -31,6 +39,7 @@ import {
   ifEqual,
   ifInSet,
   ifMeta,
+  ifTimer,
   ipv4Only,
   ipv6Only,
   keepBits,
@@ -40,6 +49,7 @@ import {
   newChain,
   newRule,
   newSet,
+  newTimerSet,
   NFT_SET_TIMEOUT,
   type NftMessage,
   text,
@@ -64,6 +74,9 @@ const NFT_META_PKTTYPE = 19
 const NF_NETDEV_INGRESS = 0
 const relayPriority = -480
 const SYN = 0x02
+const RST = 0x04
+const ACK = 0x10
+const holdSet = 'hold_resets'
 /** Covers the SYN-ACK's retransmissions after 1 and 3 s. A client that reuses such a port sooner has to wait. */
 const handshakeMs = 5000
 
@@ -191,6 +204,23 @@ export function quicDrainRules(table: string): NftMessage[] {
       accept,
     ])
   })
+}
+
+/** Builds the set and the output rules that keep a VIP from resetting connections that this node does not know. */
+export function resetRules(table: string): NftMessage[] {
+  const isReset = [...tcp, load('transport', 13, 1), keepBits(RST | ACK), ifEqual(Buffer.of(RST))]
+  const rules = versions.map((version) => {
+    const { bytes, source, only } = layout[version]
+    const isFromVip = [...only, load('network', source, bytes), ifInSet(`guarded${version}`, true)]
+    return newRule('inet', table, 'output', [...isReset, ...ifTimer(holdSet, true), ...isFromVip, ...countAndDrop()])
+  })
+  return [newTimerSet('inet', table, holdSet, 340), ...rules]
+}
+
+/** Turns `resetRules` on for `timeoutMs`, or off with 0. */
+export function holdResets(table: string, timeoutMs: number): NftMessage[] {
+  const add = timeoutMs === 0 ? [] : [addElements('inet', table, holdSet, [{ key: Buffer.alloc(4), timeoutMs }])]
+  return [flushSet('inet', table, holdSet), ...add]
 }
 
 /** Replaces the set of UDP ports that may send QUIC packets while their VIP is draining. */

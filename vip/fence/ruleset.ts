@@ -46,7 +46,7 @@
  */
 import ipaddr from 'ipaddr.js'
 import { bytesOf } from '../kernel/parsed-addresses.ts'
-import { drainRules, drainSets, quicDrainRules } from './drain-rules.ts'
+import { drainRules, drainSets, quicDrainRules, resetRules } from './drain-rules.ts'
 import {
   addElements,
   changeKeys,
@@ -200,7 +200,7 @@ export function tables(
     )
   }
   messages.push(newChain('inet', name, 'output', { number: NF_INET_LOCAL_OUT, priority }))
-  messages.push(...drainRules(name, 'output'), ...quicDrainRules(name))
+  messages.push(...drainRules(name, 'output'), ...quicDrainRules(name), ...resetRules(name))
   messages.push(...dropUnleased('inet', name, 'output', 4, load('network', 12, 4), ipv4Only))
   messages.push(...dropUnleased('inet', name, 'output', 6, load('network', 8, 16), ipv6Only))
   rule('inet', 'output', ...ipv6Only, ...ndTarget(neighborAdvertisement))

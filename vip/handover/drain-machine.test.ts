@@ -46,3 +46,41 @@ for (const [title, event] of Object.entries(endings)) {
     t.deepEqual(deadlines(after(plan, { type: 'close' }).step(event, 1)), [])
   })
 }
+
+const keep = { type: 'keep' } as const
+const lost = { type: 'lease', lease: null } as const
+
+test('a VIP that was lost without a hand-over drains without a deadline when its new holder asks, and opens nothing', (t) => {
+  const machine = after(lost)
+  t.deepEqual(deadlines(machine.step({ type: 'tick' }, 1)), [])
+  const kept = machine.step(keep, 2)
+  t.deepEqual(deadlines(kept), [Infinity])
+  t.like(kept, { open: [], announce: [], untilMs: 0 })
+  t.deepEqual(deadlines(machine.step({ type: 'limit-drains', timeoutMs: 30 }, 1e6)), [1e6 + 30])
+})
+
+test('a lease that has expired during a pause counts as lost in the very step that asks', (t) => {
+  t.deepEqual(deadlines(after().step(keep, 2e9)), [Infinity])
+  t.deepEqual(deadlines(after().step(keep, 1)), [])
+})
+
+test('a node that catches up after its pause keeps its connections, and one whose data plane ended has none', (t) => {
+  const catchingUp = { type: 'ready', ready: false, hasDataPlane: true } as const
+  t.deepEqual(deadlines(after(lost, catchingUp, keep).step(catchingUp, 1)), [Infinity])
+  const restart = [false, true].map((ready) => ({ type: 'ready', ready }) as const)
+  t.deepEqual(deadlines(after(lost, ...restart).step(keep, 1)), [])
+})
+
+test('a planned hand-over keeps nothing beyond its deadline, even if it had nothing to drain', (t) => {
+  t.deepEqual(deadlines(after(plan, { type: 'close' }).step(keep, 1)), [5000])
+  t.deepEqual(deadlines(after(plan, { type: 'close' }).step(keep, 6000)), [])
+  t.deepEqual(deadlines(after(plan, { type: 'drained', name }, { type: 'close' }).step(keep, 1)), [])
+})
+
+test('the move that undoes a failover after a pause has no deadline, and other hand-overs have theirs', (t) => {
+  const followsPause = { type: 'follows-pause', name } as const
+  const undo = { ...plan, mayUndoPause: true }
+  t.deepEqual(deadlines(after(followsPause, undo).step({ type: 'close' }, 0)), [Infinity])
+  t.deepEqual(deadlines(after(followsPause, plan).step({ type: 'close' }, 0)), [5000])
+  t.deepEqual(deadlines(after(undo).step({ type: 'close' }, 0)), [5000])
+})

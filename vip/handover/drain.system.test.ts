@@ -1,85 +1,12 @@
 /** Drains on real hosts, for IPv4 and IPv6 at once. Needs root. */
-import { createInterface } from 'node:readline'
-import test, { type ExecutionContext } from 'ava'
-import { handOverWithinMs } from '../machine.ts'
-import { Hosts, run, until, vip, whyNoHosts, type Holder, type HostName } from '../testing/hosts.ts'
+import test from 'ava'
+import { addresses, both, draining, hasRelay, plan, setUp } from '../testing/draining-pair.ts'
+import { run, until, whyNoHosts } from '../testing/hosts.ts'
 import { skipIf } from '../testing/prerequisites.ts'
-import type { PeerCommand } from '../testing/tcp-peer.ts'
 
 const impossible = await whyNoHosts('nft', 'bridge', 'unshare')
 const onHosts = skipIf(test, impossible)
 const alone = skipIf(test.serial, impossible)
-const addresses = ['10.77.0.100', 'fd77::100']
-const both = (result: string): string[] => [result, result]
-
-type Peer = (command: PeerCommand) => Promise<readonly string[]>
-
-async function startPeer(hosts: Hosts, host: HostName): Promise<Peer> {
-  const child = hosts.start(host, 'tcp-peer.ts', host)
-  const lines = createInterface(child.stdout)[Symbol.asyncIterator]()
-  await lines.next()
-  return async (command) => {
-    child.stdin.write(`${JSON.stringify(command)}\n`)
-    return JSON.parse((await lines.next()).value as string) as string[]
-  }
-}
-
-/** A lease that the kernel was too slow for is void, so it is given until the VIPs are held. */
-async function hold(holder: Holder, term: number): Promise<void> {
-  await until('the VIPs are held', async () => {
-    holder.lease(term, 600_000)
-    return (await holder.report()).vips.every(({ state }) => state === 'held')
-  })
-}
-
-/** A plan lapses when the hand-over does not follow soon, so a slow one is repeated. */
-async function plan(holder: Holder, timeoutMs: number, peers: readonly string[]): Promise<void> {
-  await until('a recent plan', async () => {
-    const beganMs = performance.now()
-    await holder.prepareDrain({ timeoutMs, peers, limitMs: 30_000 })
-    return performance.now() - beganMs < handOverWithinMs / 2
-  })
-}
-
-/** `a` holds the VIPs and has the connections `old`. */
-async function setUp(t: ExecutionContext, virtualMac?: number, asOnOldKernels = false) {
-  const hosts = await Hosts.make()
-  t.teardown(() => hosts.remove())
-  const vips = addresses.map((address) => ({ ...vip(address), ...(virtualMac === undefined ? {} : { virtualMac }) }))
-  const [a, b, client] = await Promise.all([
-    hosts.holder('a', { vips, asOnOldKernels }),
-    hosts.holder('b', { vips, asOnOldKernels }),
-    startPeer(hosts, 'client'),
-    startPeer(hosts, 'a'),
-    startPeer(hosts, 'b'),
-  ])
-  const heard = new Set<string>()
-  for (const [name, from, to] of [
-    ['a', a, b],
-    ['b', b, a],
-  ] as const) {
-    from.onGossip = (data) => {
-      heard.add(name)
-      to.gossip(name, data)
-    }
-  }
-  let term = 1
-  await hold(a, term)
-  t.deepEqual(await client({ type: 'open', set: 'old', addresses, localPort: 20_000 }), both('a'))
-  await until('the nodes hear each other', () => heard.size === 2)
-  const handOver = async (from: Holder, timeoutMs: number, peers = [from === a ? 'b' : 'a']): Promise<void> => {
-    const to = from === a ? b : a
-    await plan(from, timeoutMs, peers)
-    await from.close()
-    await hold(to, ++term)
-  }
-  return { hosts, a, b, client, handOver }
-}
-
-const draining = async (holder: Holder): Promise<(number | undefined)[]> =>
-  (await holder.report()).vips.map(({ drain }) => drain?.connections)
-const hasRelay = async (hosts: Hosts, host: HostName): Promise<boolean> =>
-  (await hosts.in(host, 'nft', 'list', 'tables')).output.includes('relay')
 
 for (const virtualMac of [undefined, 0x4d]) {
   const variant = virtualMac === undefined ? '' : ', with a virtual MAC address'

@@ -1,6 +1,7 @@
 /**
- * Drains a VIP's connections across a hand-over, when `VipMachine` allows it: lists them, has the other nodes forward
- * their packets here (`relays.ts`), renews the nftables entry that permits them, and resets the rest at the deadline.
+ * Drains a VIP's connections across a hand-over or after a pause, when `VipMachine` allows it: lists them, has the other
+ * nodes forward their packets here (`relays.ts`), renews the nftables entry that permits them, and resets the rest at the
+ * deadline.
  */
 import { randomUUID } from 'node:crypto'
 import { setImmediate as nextTurn, setTimeout as delay } from 'node:timers/promises'
@@ -14,7 +15,9 @@ import { hasOwnAddress, LocalAddresses } from './local-address.ts'
 import { decodeMessage, maxDrainedConnections, type DrainMessage } from './messages.ts'
 import { QuicDrainers, type QuicConnections } from './quic-drains.ts'
 import { RelayPaths } from './relay-paths.ts'
-import { Relays, silenceMs, type RelaysOptions } from './relays.ts'
+import { Relays, silenceMs, type NodeOffer, type RelaysOptions } from './relays.ts'
+import type { SilentNodes } from './silent-nodes.ts'
+import { Takeover } from './takeover.ts'
 import { expectPermit, flowsPerMessage, forgetFlows, permit, permitFlows, permitQuic } from '../fence/drain-rules.ts'
 
 /** The timeout of the nftables entry that permits a drain. Unless it is renewed, the kernel blocks the connections. */
@@ -26,14 +29,27 @@ const countPauseMs = 50
 /** How many drains ask the data plane for their QUIC connections at a time. */
 const drainsPerTurn = 32
 const maxLogLinesPerSecond = 32
+/** Further offers are dropped, and requested again. */
+const maxUnchecked = 2048
+/** A drain without a deadline can last for days, so counting its connections gets at most this share of the time. */
+const unlimitedCountShare = 0.01
+/** For how long replies to a takeover say that this node was paused, because the first reply may be lost. */
+const pausedForMs = 10_000
 
-export interface DrainsOptions extends Omit<RelaysOptions, 'warn'> {
+export interface DrainsOptions extends Omit<RelaysOptions, 'warn' | 'completed'> {
+  readonly silent: SilentNodes
+  /** Lets the VIPs that this node has lost without a hand-over drain. Returns them. */
+  readonly keep: () => readonly VipSpec[]
+  /** The VIPs with these addresses came from a node that was only paused. */
+  readonly followsPause: (addresses: readonly string[]) => void
+  /** `status` has changed, and the data plane should know at once. */
+  readonly changed: () => void
   readonly addresses: Addresses
   readonly desired: () => Desired
   readonly quic: QuicConnections | undefined
   /** Called when the VIPs with these names have nothing left to drain. */
   readonly drained: (names: readonly string[]) => void
-  readonly log: (level: 'info' | 'warn', message: string) => void
+  readonly log: (level: 'debug' | 'info' | 'warn' | 'error', message: string) => void
 }
 
 type Task = 'offer' | 'permit'
@@ -48,6 +64,8 @@ interface Drain {
   readonly halfOpen: Set<Buffer>
   /** The keys in `parts` as strings, to skip duplicates. Undefined once the VIP is released. */
   listed: Set<string> | undefined
+  /** The VIP has left this node with this drain, and has not returned. Only then does its end reset connections. */
+  isReleased: boolean
   /** The index of the next batch of connections to send to the other nodes (`offer`) and to nftables (`permit`). */
   readonly next: Record<Task, number>
   /** For each other node, how many batches of connections it has confirmed that it forwards. */
@@ -74,6 +92,7 @@ export class Drains {
   readonly paths: RelayPaths
   readonly #options: DrainsOptions
   readonly #relays: Relays
+  readonly #takeover: Takeover
   readonly #local: LocalAddresses
   readonly #quicDrainers = new QuicDrainers()
   /** This node's active drains, by VIP address. */
@@ -98,12 +117,25 @@ export class Drains {
   /** The lines logged in the current second. */
   readonly #logged = { sinceMs: -Infinity, count: 0 }
   #watching: Promise<void> | undefined
+  /** Resolves when the connections that this node keeps after its last pause are listed. */
+  #keeping: Promise<unknown> = Promise.resolve()
+  #keptMs = -Infinity
+  /** Offers of drains without a deadline, which wait for a list of this node's own connections. */
+  #unchecked: NodeOffer[] = []
+  #isChecking = false
+  #lastStatus = { text: '', version: 0 }
 
   constructor(options: DrainsOptions) {
     this.#options = options
     this.paths = new RelayPaths(options.linkOf, options.addresses)
     this.#local = new LocalAddresses(options.addresses)
-    this.#relays = new Relays({ ...options, warn: (message) => this.#log('warn', message) })
+    const completed = (): void => this.#takeover.update()
+    this.#relays = new Relays({ ...options, completed, warn: (message) => this.#log('warn', message) })
+    this.#takeover = new Takeover({
+      ...options,
+      isHeld: (address) => this.#isHeld({ address }),
+      isRelayed: ({ id, parts }) => (this.#relays.partsOf(id) ?? 0) >= parts,
+    })
     const code = this.#relays.probe()
     if (code !== '') {
       options.log('warn', `hand-overs do not drain: the kernel refused the relay rules (${code})`)
@@ -127,23 +159,30 @@ export class Drains {
     return count < maxDrainedConnections && !peers.some((id) => this.paths.isMissing(id, spec.interface))
   }
 
-  /** Whether neither this node nor another one drains anything. */
-  get isIdle(): boolean {
-    return this.#drains.size === 0 && this.#relays.list().length === 0 && this.#quicDrainers.list().length === 0
+  /** Grows whenever `status` changes. Undefined while that happens all the time. */
+  get version(): number | undefined {
+    const hasDeadline = this.#options.desired().drains.some(({ deadlineMs }) => deadlineMs !== Infinity)
+    if (hasDeadline || this.#takeover.isWaiting) return undefined
+    const text = JSON.stringify([...this.status()])
+    if (text !== this.#lastStatus.text) this.#lastStatus = { text, version: this.#lastStatus.version + 1 }
+    return this.#lastStatus.version
   }
 
   /** This node's drain and the other draining nodes, by VIP address. */
   status(): ReadonlyMap<string, Pick<VipStatus, 'drain' | 'drainers'>> {
     const status = new Map<string, Pick<VipStatus, 'drain' | 'drainers'>>()
-    for (const { node, address } of [...this.#relays.list(), ...this.#quicDrainers.list()]) {
+    for (const { node, address } of [...this.#relays.list(), ...this.#quicDrainers.list(), ...this.#takeover.list()]) {
       const known = status.get(address)?.drainers ?? []
       if (!known.includes(node)) status.set(address, { drainers: [...known, node] })
     }
     for (const { spec, deadlineMs } of this.#options.desired().drains) {
       const drain = this.#drains.get(spec.address)
       if (deadlineMs === undefined || drain === undefined) continue
-      const remainingMs = Math.max(0, Math.ceil(deadlineMs - performance.now()))
-      status.set(spec.address, { ...status.get(spec.address), drain: { connections: countOf(drain), remainingMs } })
+      const time =
+        deadlineMs === Infinity
+          ? { remainingMs: 0, unlimited: true as const }
+          : { remainingMs: Math.max(0, Math.ceil(deadlineMs - performance.now())) }
+      status.set(spec.address, { ...status.get(spec.address), drain: { connections: countOf(drain), ...time } })
     }
     return status
   }
@@ -162,12 +201,22 @@ export class Drains {
     while (started?.every(isRelayed) !== true && performance.now() < untilMs) await delay(1)
   }
 
+  /** Call it when the open VIPs have changed, and before the fence does. @param taken those that were not open before */
+  follow(taken: readonly string[]): void {
+    for (const drain of this.#drains.values())
+      drain.isReleased = !this.#isHeld(drain.spec) && (drain.isReleased || this.#allowed(drain.spec))
+    if (taken.length > 0) this.#takeover.begin(taken)
+  }
+
   received(from: string, data: Uint8Array): void {
     const message = decodeMessage(data)
     if (message === undefined || this.#timer === undefined) return
-    if (message.type === 'offer') return this.#relays.offered({ ...message, node: from })
+    if (message.type === 'offer') return this.#offered({ ...message, node: from })
+    if (message.type === 'takeover') return this.#keep(message.id, message.addresses)
+    if (message.type === 'kept') return this.#takeover.replied(from, message)
     if (message.type === 'end') {
       this.#quicDrainers.end(message.id)
+      this.#unchecked = this.#unchecked.filter(({ id }) => id !== message.id)
       return this.#relays.end(message.id)
     }
     if (message.type === 'quic') {
@@ -177,6 +226,7 @@ export class Drains {
     }
     if (message.type === 'status') {
       this.#peers.set(from, performance.now())
+      if (message.keeps === true) this.#takeover.heard(from)
       if (message.paths !== undefined) this.paths.heard(from, message.paths)
       this.#abandonUnrelayed(from, message.taken ?? [])
       return this.#relays.renew(message.drains)
@@ -184,6 +234,7 @@ export class Drains {
     const drain = this.#byId.get(message.id)
     if (message.type === 'relaying') drain?.relayedBy.set(from, message.parts)
     else if (message.type === 'forwarding') drain?.forwardedBy.add(from)
+    else if (message.type === 'too-late') this.#options.drained(drain === undefined ? [] : [drain.spec.name])
     else if (drain !== undefined && !this.#pending.offer.has(drain)) {
       drain.next.offer = 0
       this.#pending.offer.add(drain)
@@ -206,15 +257,64 @@ export class Drains {
   async dispose(): Promise<void> {
     clearInterval(this.#timer)
     this.#timer = undefined
+    this.#takeover.stop()
     await this.#watching
     this.#relays.dispose()
     this.paths.close()
   }
 
+  /** Replies to a new holder, after starting to drain the VIPs that this node has lost without a hand-over. */
+  #keep(id: string, taken: readonly string[]): void {
+    // The clock of a paused machine may have stood still, so that its lease has yet to expire. The question is repeated.
+    if (taken.some((address) => this.#isHeld({ address }))) return
+    const specs = this.#options.keep()
+    if (specs.length > 0) {
+      this.#keptMs = performance.now()
+      this.#keeping = Promise.all([this.#keeping, this.#start(specs)]).then(() => undefined)
+    }
+    void this.#keeping.then(() => {
+      const drains = [...this.#drains.values()].filter(({ spec }) => this.#allowed(spec))
+      // A drain of QUIC connections alone has no batches, which the new holder could miss.
+      for (const drain of drains) this.#announceQuic(drain)
+      this.#send({
+        type: 'kept',
+        id,
+        drains: drains.map((drain) => ({ id: drain.id, parts: drain.parts.length })),
+        wasPaused: performance.now() - this.#keptMs < pausedForMs,
+      })
+    })
+  }
+
+  #offered(offer: NodeOffer): void {
+    if (offer.unlimited !== true) return this.#relays.offered(offer)
+    const isNew = this.#relays.partsOf(offer.id) === undefined
+    if (isNew && this.#isHeld(offer) && !this.#takeover.awaits(offer.node))
+      return this.#send({ type: 'too-late', id: offer.id })
+    if (this.#unchecked.length < maxUnchecked) this.#unchecked.push(offer)
+    if (!this.#isChecking) void this.#checkOffers()
+  }
+
+  /** A client of the paused node may have connected here from the same port, as it does by retransmitting a SYN. */
+  async #checkOffers(): Promise<void> {
+    this.#isChecking = true
+    while (this.#unchecked.length > 0 && this.#timer !== undefined) {
+      const addresses = new Set(this.#unchecked.map(({ address }) => address))
+      const found = await this.#list([...addresses].map((address) => ({ address })))
+      const own = new Set([...(found?.values() ?? [])].flat().map(({ name }) => name))
+      const offers = Object.groupBy(this.#unchecked, ({ address }) => (addresses.has(address) ? 'checked' : 'later'))
+      this.#unchecked = offers.later ?? []
+      for (const offer of offers.checked ?? []) if (this.#timer !== undefined) this.#relays.offered({ ...offer, own })
+    }
+    this.#isChecking = false
+  }
+
   /** Ends the drains whose packets the new holder cannot relay, so that their connections are reset and do not hang. */
   #abandonUnrelayed(holder: string, addresses: readonly string[]): void {
     const specs = addresses.flatMap((address) => this.#drains.get(address)?.spec ?? [])
-    const unrelayed = specs.filter((spec) => !this.#isHeld(spec) && this.paths.isMissing(holder, spec.interface))
+    const tolerated = Math.ceil(this.#options.silent.toleranceMs / tickMs)
+    const unrelayed = specs.filter(
+      (spec) => !this.#isHeld(spec) && this.paths.isMissing(holder, spec.interface, tolerated),
+    )
     this.#options.drained(unrelayed.map(({ name }) => name))
   }
 
@@ -228,6 +328,10 @@ export class Drains {
 
   #allowed({ address }: VipSpec): boolean {
     return this.#addressesIn(this.#options.desired().drains).has(address)
+  }
+
+  #isUnlimited(address: string): boolean {
+    return this.#options.desired().drains.some((one) => one.deadlineMs === Infinity && one.spec.address === address)
   }
 
   #isHeld({ address }: Pick<VipSpec, 'address'>): boolean {
@@ -248,7 +352,7 @@ export class Drains {
       this.#options.log(level, `${message} (lines about other drains are omitted for a second)`)
   }
 
-  async #list(specs: readonly VipSpec[]): Promise<Map<string, Connection[]> | undefined> {
+  async #list(specs: readonly Pick<VipSpec, 'address'>[]): Promise<Map<string, Connection[]> | undefined> {
     try {
       return await listConnections(specs.map(({ address }) => address))
     } catch (error) {
@@ -266,6 +370,7 @@ export class Drains {
       const begun = this.#drains.get(spec.address)
       const drain = begun?.listed !== undefined && begun.spec === spec ? begun : this.#create(spec, open)
       if (drain === undefined) return void idle.push(spec.name)
+      drain.isReleased = !this.#isHeld(spec)
       this.#append(drain, open)
       this.#announceQuic(drain)
       drains.push(drain)
@@ -306,6 +411,7 @@ export class Drains {
       parts: [],
       halfOpen: new Set(),
       listed: new Set(),
+      isReleased: !this.#isHeld(spec),
       next: { offer: 0, permit: 0 },
       relayedBy: new Map(),
       quicPorts,
@@ -357,7 +463,8 @@ export class Drains {
     const flows = Buffer.concat(parts[part]!).toString('base64')
     const handshakes = parts[part]!.flatMap((key, at) => (halfOpen.has(key) ? at : []))
     const last = part === parts.length - 1
-    if (mac !== undefined) this.#send({ type: 'offer', id, address, mac, part, last, flows, handshakes })
+    const unlimited = this.#isUnlimited(address) && { unlimited: true as const }
+    if (mac !== undefined) this.#send({ type: 'offer', id, address, mac, part, last, flows, handshakes, ...unlimited })
   }
 
   #announceQuic({ id, spec, quicPorts }: Drain): void {
@@ -376,12 +483,17 @@ export class Drains {
   }
 
   #tick(): void {
-    this.#relays.expire()
-    this.#quicDrainers.expire(performance.now())
+    const { silent } = this.#options
+    const nowMs = performance.now()
+    silent.tick(nowMs)
+    const isDead = (node: string, heardMs: number): boolean => silent.isDead(node, heardMs, nowMs, silenceMs)
+    this.#relays.expire(isDead)
+    this.#quicDrainers.expire(isDead)
     const drains = [...this.#drains.values()]
     this.#send({
       type: 'status',
       drains: drains.map(({ id, next }) => ({ id, parts: next.offer })),
+      keeps: true,
       paths: this.paths.nextRound(),
       taken: [...new Set(this.#relays.list().flatMap((relay) => (this.#isHeld(relay) ? relay.address : [])))],
     })
@@ -423,13 +535,19 @@ export class Drains {
 
   /** Repeatedly counts each drain's connections and ends the finished drains, until no drain is left. */
   async #watch(): Promise<void> {
+    let nextCountMs = 0
     for (let pauseMs = countPauseMs; this.#drains.size > 0;) {
       await delay(pauseMs)
+      const allowed = this.#options.desired().drains
+      const isSteady = allowed.length === this.#drains.size && allowed.every((one) => one.deadlineMs === Infinity)
+      if (isSteady && performance.now() < nextCountMs) continue
       const drains = [...this.#drains.values()]
       await inTurns(drains, (drain) => this.#countQuic(drain))
       const beganMs = performance.now()
       const found = await this.#list(drains.map(({ spec }) => spec))
       pauseMs = Math.min(tickMs, Math.max(countPauseMs, 10 * (performance.now() - beganMs)))
+      nextCountMs = beganMs + Math.max(tickMs, (performance.now() - beganMs) / unlimitedCountShare)
+      if (isSteady) pauseMs = tickMs
       const over: Drain[] = []
       for (const drain of drains)
         if (this.#isActive(drain) && (await this.#update(drain, found?.get(drain.spec.address)))) over.push(drain)
@@ -446,6 +564,8 @@ export class Drains {
     const { spec } = drain
     // The VIP is not handed over yet, or has returned to this node. Its connections continue under the lease.
     if (this.#isHeld(spec)) return !this.#allowed(spec)
+    // It was lost again, or before its hand-over. Another drain may yet keep the connections.
+    if (!drain.isReleased) return true
     drain.listed = undefined
     if (open !== undefined) drain.connections = open.slice(0, maxDrainedConnections)
     if (drain.connections.length === 0 && drain.quicConnections === 0) {
@@ -464,7 +584,7 @@ export class Drains {
 
   async #end(drains: readonly Drain[]): Promise<void> {
     if (drains.length === 0) return
-    this.#options.drained(drains.map(({ spec }) => spec.name))
+    this.#options.drained(drains.flatMap(({ spec, isReleased }) => (isReleased ? spec.name : [])))
     for (const { spec } of drains) this.#drains.delete(spec.address)
     this.#renewPermit()
     await forEachInSlices(drains, (drain) => {

@@ -14,6 +14,8 @@ export interface Offer {
   readonly flows: string
   /** The positions in `flows` of the connections whose TCP handshake is incomplete. Absent from older releases. */
   readonly handshakes?: readonly number[]
+  /** The drain has no deadline. It may have begun after the receiver took the VIP. */
+  readonly unlimited?: true
 }
 
 /** A drain's id, and how many batches of its connections have been sent or confirmed. */
@@ -38,8 +40,20 @@ export interface PathProbes {
   readonly probed: readonly string[]
 }
 
+/** The reply to the `takeover` with this id: all drains of the sender, each with its full number of batches. */
+export interface Kept {
+  readonly type: 'kept'
+  readonly id: string
+  readonly drains: readonly Progress[]
+  /** The sender has lost VIPs without a hand-over. */
+  readonly wasPaused: boolean
+}
+
 export type DrainMessage =
   | Offer
+  | Kept
+  /** Repeated by a node that has taken VIPs, until all others have replied. It names at most `maxNamedAddresses`. */
+  | { readonly type: 'takeover'; readonly id: string; readonly addresses: readonly string[] }
   /** Sent periodically: the sender can forward draining connections, and lists its own active drains. */
   | {
       readonly type: 'status'
@@ -48,6 +62,8 @@ export type DrainMessage =
       readonly paths?: PathProbes
       /** The VIPs that the sender holds while another node drains them. */
       readonly taken?: readonly string[]
+      /** The sender replies to `takeover`. Absent from releases before 0.7.0. */
+      readonly keeps?: true
     }
   /** Confirms that the sender forwards the connections in the first `parts` batches of a drain. */
   | ({ readonly type: 'relaying' } & Progress)
@@ -55,9 +71,14 @@ export type DrainMessage =
   | { readonly type: 'quic'; readonly id: string; readonly address: string }
   /** Confirms a `quic` message: the sender forwards that drain's QUIC connections instead of resetting them. */
   | { readonly type: 'forwarding'; readonly id: string }
-  /** `missing`: the sender asks for the drain's connection list again. `end`: the drain is over. */
-  | { readonly type: 'missing' | 'end'; readonly id: string }
+  /**
+   * `missing`: the sender asks for the drain's connection list again. `end`: the drain is over. `too-late`: the sender
+   * holds the VIP, and has already reset the drain's clients.
+   */
+  | { readonly type: 'missing' | 'end' | 'too-late'; readonly id: string }
 
+/** Keeps a `takeover` within the size of a gossip message. */
+export const maxNamedAddresses = 1000
 /** The most connections that are drained per VIP. The VIP's new holder resets any others. */
 export const maxDrainedConnections = 50_000
 
@@ -102,7 +123,9 @@ function isMessage(message: Readonly<Record<string, unknown>>): boolean {
   if (type === 'relaying') return isProgress(message)
   if (typeof id !== 'string') return false
   if (type === 'quic') return typeof address === 'string' && isIP(address) !== 0
-  if (type !== 'offer') return type === 'missing' || type === 'end' || type === 'forwarding'
+  if (type === 'takeover') return isTexts(message.addresses)
+  if (type === 'kept') return Array.isArray(drains) && drains.every(isProgress)
+  if (type !== 'offer') return type === 'missing' || type === 'end' || type === 'forwarding' || type === 'too-late'
   if (typeof address !== 'string' || isIP(address) === 0 || typeof flows !== 'string') return false
   const count = Buffer.byteLength(flows, 'base64') / flowKeyBytes(address)
   return (

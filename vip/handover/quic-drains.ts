@@ -3,7 +3,6 @@
  * listed or relayed by address. The data plane counts them, and the holder's data plane forwards their packets to the
  * draining nodes by connection id.
  */
-import { silenceMs } from './relays.ts'
 
 /** The HTTP/3 connections of this node's data plane. Neither promise rejects. */
 export interface QuicConnections {
@@ -32,8 +31,8 @@ export class QuicDrainers {
   }
 
   /** Forgets the drains of nodes that have gone silent. Their own kernels have blocked those connections by now. */
-  expire(nowMs: number): void {
-    for (const [id, { heardMs }] of this.#drains) if (nowMs - heardMs > silenceMs) this.#drains.delete(id)
+  expire(isDead: (node: string, heardMs: number) => boolean): void {
+    for (const [id, { node, heardMs }] of this.#drains) if (isDead(node, heardMs)) this.#drains.delete(id)
   }
 
   list(): { readonly node: string; readonly address: string }[] {

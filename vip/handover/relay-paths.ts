@@ -139,9 +139,9 @@ export class RelayPaths {
     }
   }
 
-  /** False without evidence, as for a node of an older release. */
-  isMissing(node: string, device: string): boolean {
-    return (this.#peers.get(node)?.lost.get(device) ?? 0) >= maxLost
+  /** False without evidence, as for a node of an older release. @param tolerated probes that may be lost in any case */
+  isMissing(node: string, device: string, tolerated = 0): boolean {
+    return (this.#peers.get(node)?.lost.get(device) ?? 0) >= Math.max(maxLost, tolerated + 1)
   }
 
   missing(): MissingRelay[] {

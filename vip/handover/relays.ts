@@ -9,7 +9,7 @@ import { deleteTable, type NftMessage } from '../fence/nftables.ts'
 import type { DrainMessage, Offer, Progress } from './messages.ts'
 import { flowKeyBytes, relayFlows, relayHandshakes, relayTable, stopRelayingFlows } from '../fence/drain-rules.ts'
 
-/** A relay ends when its draining node has been silent for this long; the clients then get resets from the holder. */
+/** A relay outlasts at least this much silence of its draining node. After its end, the holder resets the clients. */
 export const silenceMs = 3000
 /** Limits on the batches of connections that wait to be written to nftables. Others are dropped and requested again. */
 const maxQueued = 8192
@@ -25,10 +25,16 @@ export interface RelaysOptions {
   readonly members: () => readonly Buffer[]
   readonly send: (message: DrainMessage) => void
   readonly warn: (message: string) => void
+  /** The last batch of a drain's connections is forwarded. */
+  readonly completed: () => void
 }
 
 /** A batch of draining connections, and the node that asks for them to be forwarded. */
-type NodeOffer = Offer & { readonly node: string }
+export interface NodeOffer extends Offer {
+  readonly node: string
+  /** The `Connection.name` of this node's own connections, which are not forwarded. */
+  readonly own?: ReadonlySet<string>
+}
 
 /** An nftables table, shared by the drains that take the same route. Each table costs every packet a hook. */
 interface Table {
@@ -82,6 +88,11 @@ export class Relays {
     return [...this.#relays.values(), ...this.#queue]
   }
 
+  /** How many batches of a drain are forwarded. Undefined if none has arrived. */
+  partsOf(id: string): number | undefined {
+    return this.#relays.get(id)?.parts.length
+  }
+
   offered(offer: NodeOffer): void {
     if (this.#queue.length === 0) this.#queuedBytes = 0
     if (this.#queue.length >= maxQueued || this.#queuedBytes >= maxQueuedBytes) return
@@ -115,8 +126,8 @@ export class Relays {
     this.#transact([deleteTable('netdev', table.name)])
   }
 
-  expire(): void {
-    for (const [id, { heardMs }] of this.#relays) if (performance.now() - heardMs > silenceMs) this.end(id)
+  expire(isDead: (node: string, heardMs: number) => boolean): void {
+    for (const [id, { node, heardMs }] of this.#relays) if (isDead(node, heardMs)) this.end(id)
   }
 
   /** Stops pending work. The kernel deletes the forwarding tables when the socket that owns them closes. */
@@ -144,9 +155,13 @@ export class Relays {
     const { name } = relay.table
     const keys = keysOf(offer.address, offer.flows)
     const halfOpen = offer.handshakes?.map((at) => keys[at]!) ?? []
-    if (!this.#apply(offer, [...relayFlows(name, keys), ...relayHandshakes(name, halfOpen)])) return true
+    const foreign = (some: Buffer[]): Buffer[] => some.filter((key) => offer.own?.has(key.toString('latin1')) !== true)
+    if (!this.#apply(offer, [...relayFlows(name, foreign(keys)), ...relayHandshakes(name, foreign(halfOpen))]))
+      return true
     relay.parts.push(offer.flows)
-    if (offer.last) this.#options.send({ type: 'relaying', id: offer.id, parts: relay.parts.length })
+    if (!offer.last) return true
+    this.#options.send({ type: 'relaying', id: offer.id, parts: relay.parts.length })
+    this.#options.completed()
     return true
   }
 

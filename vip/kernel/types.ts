@@ -30,11 +30,13 @@ export interface VipSpec {
 /** `acquiring`: the fence is being opened and the address added. `failed`: the VIP cannot be held (see `error`). */
 export type VipState = 'released' | 'acquiring' | 'held' | 'failed'
 
-/** Established connections that a node still serves after it has handed their VIP over. */
+/** Established connections that a node still serves after their VIP has moved. */
 export interface DrainStatus {
   readonly connections: number
-  /** Time until the remaining connections are reset. */
+  /** Time until the remaining connections are reset; 0 if the drain is `unlimited`. */
   readonly remainingMs: number
+  /** A pause has moved the VIP, so the connections continue for as long as they last. */
+  readonly unlimited?: boolean
 }
 
 /** The frames of `node` do not reach these interfaces of this node, so it cannot relay draining connections. */
@@ -52,6 +54,8 @@ export interface DrainPlan {
   readonly limitMs: number
   /** The addresses to hand over. Default: all. */
   readonly only?: readonly string[] | undefined
+  /** Nobody has asked for this hand-over. VIPs that came from a paused node then drain without a deadline. */
+  readonly mayUndoPause?: boolean
 }
 
 /** An nftables feature that the kernel lacks: table owners, owned tables that outlive a process, or the egress hook. */
@@ -77,12 +81,12 @@ export interface VipStatus {
   readonly obstructed: boolean
   /** Present only during a drain. */
   readonly drain?: DrainStatus
-  /** The other nodes that drain connections of this VIP. Absent: none. */
+  /** The other nodes that drain connections of this VIP, or may do so when their pause ends. Absent: none. */
   readonly drainers?: readonly string[]
 }
 
 export interface VipSummary {
-  /** While this stays the same, so does `status()`, except for `fenceRemainingMs`. Undefined during any drain. */
+  /** While this stays the same, so does `status()`, except for `fenceRemainingMs`. Undefined during a drain with a deadline. */
   readonly version: number | undefined
   /** The `fenceRemainingMs` of every open VIP. */
   readonly fenceRemainingMs: number
@@ -111,8 +115,10 @@ export interface VipManager {
   configure(vips: readonly VipSpec[]): Promise<void>
   /** Sets, renews or ends (null) the lease, and updates the fence synchronously. VIPs also need `setReady(true)`. */
   lease(lease: VipLease): void
-  /** Sets whether this node's data plane is up and listening. False blocks and releases all VIPs. */
-  setReady(ready: boolean): void
+  /** Sets whether this node can serve. False blocks and releases all VIPs, and ends all drains unless `hasDataPlane`. */
+  setReady(ready: boolean, hasDataPlane?: boolean): void
+  /** Sets how long the connections of a silent node are protected from resets. Initially 0. */
+  setPauseTolerance(ms: number): void
   /** Restarts the announcements of the held VIPs, or of those in `only`. Repeated calls cause at most one in 2 s. */
   announceAgain(only?: readonly string[]): void
   /** Sets the gateways that each announcement asks. One that is new or replies again restarts the announcements. */
@@ -134,6 +140,10 @@ export interface VipManager {
   drainMessage(from: string, data: Uint8Array): void
   /** The nodes to which a hand-over would reset the open connections. */
   missingRelays(): MissingRelay[]
+  /** Gives every drain a deadline of at most `timeoutMs` from now. */
+  limitDrains(timeoutMs: number): void
+  /** As `endDrains`, for the drains without a deadline. */
+  endUnlimitedDrains(): void
   /** Ends all drains now: their connections are reset. */
   endDrains(): void
   /** Stops serving all VIPs until a lease of a higher term arrives. Resolves when the kernel or data plane confirms. */
@@ -167,7 +177,7 @@ export interface Desired {
   readonly untilMs: number
   /** Held VIPs for which an announcement is due now. Each announcement is returned only once. */
   readonly announce: readonly VipSpec[]
-  /** VIPs whose established connections may continue without a lease. The deadline is set when the VIP is released. */
+  /** VIPs whose established connections may continue without a lease. The deadline is set when the VIP is released, and may be Infinity. */
   readonly drains: readonly { readonly spec: VipSpec; readonly deadlineMs: number | undefined }[]
   readonly states: readonly {
     readonly spec: VipSpec

@@ -7,7 +7,13 @@ import { createVipManager } from '../manager.ts'
 import type { DrainPlan, VipSpec } from '../kernel/types.ts'
 import type { HolderOptions } from './hosts.ts'
 
-const { vips, members = [], gateways = [], ...fence } = JSON.parse(process.argv[2]!) as HolderOptions
+const {
+  vips,
+  members = [],
+  gateways = [],
+  pauseToleranceMs = 0,
+  ...fence
+} = JSON.parse(process.argv[2]!) as HolderOptions
 const log: string[] = []
 const renewalsUs: number[] = []
 const manager = createVipManager({
@@ -70,6 +76,7 @@ async function obey(command: string, argument: string): Promise<unknown> {
 
 manager.introduce('others', Buffer.from(members.join('').replaceAll(':', ''), 'hex'))
 manager.setGateways(gateways.map((address) => ({ address, interface: 'eth0', isTracked: false, state: 'up' })))
+manager.setPauseTolerance(pauseToleranceMs)
 await manager.configure(vips)
 manager.setReady(true)
 process.stdout.write('{}\n')

@@ -211,6 +211,7 @@ export interface HolderOptions {
   /** Link-layer addresses of the cluster's nodes. Default: those of `a` and `b`. */
   readonly members?: readonly string[]
   readonly gateways?: readonly string[]
+  readonly pauseToleranceMs?: number
   readonly asOnOldKernels?: boolean
   readonly asWithoutOwners?: boolean
   readonly asWithoutNftables?: boolean

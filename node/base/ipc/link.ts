@@ -209,6 +209,7 @@ export type ToHeart =
   | { readonly type: 'dynamic-quorum'; readonly wanted: boolean }
   /** How long connections outlive a planned hand-over, by the applied document; 0: they do not. */
   | { readonly type: 'drain-timeout'; readonly timeoutMs: number }
+  | { readonly type: 'pause-tolerance'; readonly toleranceMs: number }
   /** Whether one of two nodes may continue alone, and the gateway that must then respond (empty: the default). */
   | { readonly type: 'pair'; readonly wanted: boolean; readonly gateway: string }
   | { readonly type: 'snapshot-begin'; readonly id: number; readonly index: number }
@@ -304,6 +305,7 @@ const shapes: { readonly [Type in ToHeart['type']]: (message: Fields) => boolean
   timing: ({ profile }) => profile === 'balanced' || profile === 'fast' || profile === 'wan',
   'dynamic-quorum': ({ wanted }) => typeof wanted === 'boolean',
   'drain-timeout': ({ timeoutMs }) => isCount(timeoutMs),
+  'pause-tolerance': ({ toleranceMs }) => isCount(toleranceMs),
   pair: ({ wanted, gateway }) => typeof wanted === 'boolean' && isText(gateway),
   'snapshot-begin': ({ id, index }) => isCount(id) && isCount(index),
   'snapshot-chunk': ({ id, data }) => isCount(id) && isBytes(data),

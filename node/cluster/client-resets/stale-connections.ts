@@ -21,6 +21,8 @@ export class StaleConnections {
   readonly #options: StaleConnectionsOptions
   /** The VIPs that this node neither holds nor drains, and whether their connections were closed since. */
   #released = new Map<string, boolean>()
+  /** The VIPs that were to be closed at the last call. */
+  #suspected: ReadonlySet<string> = new Set()
 
   constructor(options: StaleConnectionsOptions) {
     this.#options = options
@@ -31,10 +33,16 @@ export class StaleConnections {
     this.#released = new Map(released.map(({ address }) => [address, this.#released.get(address) ?? false]))
   }
 
-  /** @param heldElsewhere While no other node holds a VIP, this node may get it back, and its connections go on. */
+  /**
+   * Call it every second. A VIP is closed at the second call, because after a pause its drain begins only a moment
+   * after the new holder is heard.
+   * @param heldElsewhere While no other node holds a VIP, this node may get it back, and its connections go on.
+   */
   async close(heldElsewhere: readonly string[]): Promise<void> {
     const { log, closeHttp3 } = this.#options
-    const vips = heldElsewhere.filter((vip) => this.#released.get(vip) === false)
+    const stale = heldElsewhere.filter((vip) => this.#released.get(vip) === false)
+    const vips = stale.filter((vip) => this.#suspected.has(vip))
+    this.#suspected = new Set(stale)
     if (vips.length === 0) return
     for (const vip of vips) this.#released.set(vip, true)
     try {

@@ -101,6 +101,8 @@ export function routeMessage(to: Recipients, link: ChildLink, message: ToHeart):
     case 'drain-timeout':
       to.control.drainTimeoutMs = message.timeoutMs
       return
+    case 'pause-tolerance':
+      return to.control.setPauseTolerance(message.toleranceMs)
     case 'snapshot-begin':
     case 'snapshot-chunk':
     case 'snapshot-end':

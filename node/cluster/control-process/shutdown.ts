@@ -19,7 +19,7 @@ interface Dependencies {
   readonly child: Pick<ChildSupervisor, 'cancelRestart' | 'stop'>
   readonly peers: { readyPeer(): string | undefined }
   readonly own: { announce(): void }
-  readonly control: { finishRequests(): Promise<void> }
+  readonly control: { finishRequests(): Promise<void>; limitDrains(): void }
 }
 
 export class Shutdown {
@@ -56,6 +56,7 @@ export class Shutdown {
     // Groups are released as soon as this node reports that it stops.
     if (handsOver && node.groups?.divided === true) await this.#deps.control.finishRequests()
     node.stopping = true
+    this.#deps.control.limitDrains()
     node.log('info', `stopping (${why})`)
     if (next === undefined) systemd.stopping()
     else systemd.restarting()

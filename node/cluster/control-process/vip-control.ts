@@ -12,16 +12,19 @@ import type { Peers } from '../failover/peers.ts'
 import type { ServeAloneRun } from '../failover/serve-alone.ts'
 import type { Survivor } from '../failover/survivor.ts'
 import type { GroupsMessage } from '../../base/ipc/link.ts'
+import type { Fault } from '../../base/ipc/measurements.ts'
 import type { ChildChannel } from './child-channel.ts'
 import { ChildQuicConnections } from './quic-connections.ts'
 
 /** How long a hand-over waits for requests in flight. */
 const finishMs = 200
+/** For how long clients of a drain are asked to reconnect. Those in a handshake at its start have finished it by then. */
+const announceForMs = 30_000
 
 interface Dependencies {
-  readonly node: LocalNode<'id' | 'log' | 'consensus' | 'vips' | 'groups'>
+  readonly node: LocalNode<'id' | 'log' | 'consensus' | 'vips' | 'groups' | 'stopping'>
   readonly peers: Peers
-  readonly own: Pick<LocalReadiness, 'ready' | 'current'>
+  readonly own: Pick<LocalReadiness, 'ready' | 'current' | 'standbyTerm'>
   readonly comparer: Pick<Comparer, 'configure'>
   readonly channel: Pick<ChildChannel, 'request'>
   readonly pairChanged: () => void
@@ -41,6 +44,11 @@ export class VipControl {
   #gateway = ''
   /** 0: connections do not outlive a hand-over. */
   drainTimeoutMs = 0
+  #pauseToleranceMs = 0
+  /** The draining VIPs, and since when they have been the same. */
+  #draining = { addresses: '', sinceMs: 0 }
+  /** Since when clients cannot reach this node; Infinity while they can. */
+  #unreachableSinceMs = Infinity
   readonly quic: ChildQuicConnections
 
   constructor(deps: Dependencies) {
@@ -69,6 +77,19 @@ export class VipControl {
     const done =
       groups === undefined ? node.vips?.configure(vips) : this.#configuring.then(() => this.#configure(vips, groups))
     this.#configuring = Promise.resolve(done).catch((error: Error) => node.log('error', `VIPs: ${error.message}`))
+  }
+
+  setPauseTolerance(ms: number): void {
+    this.#pauseToleranceMs = ms
+    if (!this.#deps.node.stopping) this.#deps.node.vips?.setPauseTolerance(ms)
+  }
+
+  /** For a node that stops: the connections that it has kept after a pause get the time of an ordinary drain. */
+  limitDrains(): void {
+    const { vips } = this.#deps.node
+    vips?.setPauseTolerance(0)
+    vips?.limitDrains(this.drainTimeoutMs)
+    this.#draining = { addresses: '', sinceMs: 0 }
   }
 
   setPair(wanted: boolean, gateway: string): void {
@@ -105,13 +126,18 @@ export class VipControl {
   /** New connections are left to the next holder. Without `addresses`: on all VIPs. */
   async finishRequests(addresses?: readonly string[]): Promise<void> {
     const { node, peers, own } = this.#deps
-    const faults =
-      peers.comparison?.nodes.find(({ id }) => id === node.id)?.faults.filter(({ shared }) => !shared) ?? []
-    // A node that clients cannot reach has nothing to finish.
-    if (!own.ready || peers.cutOff !== '' || node.vips === undefined) return
-    if (faults.some(({ kind }) => kind === 'gateway') && peers.vipInterfaces.size === 1) return
+    const faults = this.#ownFaults()
+    // A node that clients cannot reach has nothing to finish. It keeps its connections in case it was only a pause.
+    if (!own.ready || this.#isUnreachable() || node.vips === undefined) return
     const ready = peers.otherNodes().filter((id) => peers.reports.best([id], performance.now()) !== undefined)
-    const drain = { timeoutMs: this.drainTimeoutMs, peers: ready, limitMs: 1.5 * finishMs, only: addresses }
+    const mayUndoPause = !node.stopping && own.standbyTerm < 0 && faults.length === 0
+    const drain = {
+      timeoutMs: this.drainTimeoutMs,
+      peers: ready,
+      limitMs: 1.5 * finishMs,
+      only: addresses,
+      mayUndoPause,
+    }
     // The last list of connections must have all that go to members from these VIPs.
     const leaving = this.#deps.channel.request((id) => ({ type: 'leaving', id, addresses }), finishMs)
     // The relay is set up while clients can still connect, unless they are waiting for a node that serves better.
@@ -125,10 +151,27 @@ export class VipControl {
     ])
   }
 
-  /** Catches clients that were still in their handshake at the hand-over. */
   tick(): void {
-    const draining = this.#deps.node.vips?.draining() ?? []
-    if (draining.length > 0) void this.#announceClose(0, draining, draining)
+    const { vips } = this.#deps.node
+    const nowMs = performance.now()
+    const draining = vips?.draining() ?? []
+    this.#unreachableSinceMs = this.#isUnreachable() ? Math.min(this.#unreachableSinceMs, nowMs) : Infinity
+    if (draining.join() !== this.#draining.addresses) this.#draining = { addresses: draining.join(), sinceMs: nowMs }
+    if (draining.length === 0) return
+    // The clients of a node that stays unreachable would wait without end.
+    if (nowMs - this.#unreachableSinceMs > this.#pauseToleranceMs) vips!.endUnlimitedDrains()
+    // Catches clients that were still in their handshake at the hand-over, and all of them after a pause.
+    if (nowMs - this.#draining.sinceMs < announceForMs) void this.#announceClose(0, draining, draining)
+  }
+
+  #ownFaults(): readonly Fault[] {
+    const { node, peers } = this.#deps
+    return peers.comparison?.nodes.find(({ id }) => id === node.id)?.faults.filter(({ shared }) => !shared) ?? []
+  }
+
+  #isUnreachable(): boolean {
+    const { cutOff, vipInterfaces } = this.#deps.peers
+    return cutOff !== '' || (vipInterfaces.size === 1 && this.#ownFaults().some(({ kind }) => kind === 'gateway'))
   }
 
   /** See `Proxy.finish`. */
@@ -137,7 +180,7 @@ export class VipControl {
     addresses: readonly string[] | undefined,
     relayed: readonly string[],
   ): Promise<void> {
-    const relay = { addresses: relayed, timeoutMs: this.drainTimeoutMs }
+    const relay = { addresses: relayed, timeoutMs: this.drainTimeoutMs || announceForMs }
     const only = addresses === undefined ? {} : { addresses }
     await this.#deps.channel.request((id) => ({ type: 'finish', id, limitMs, relay, ...only }), 1.5 * finishMs)
   }

@@ -36,7 +36,7 @@ export class LocalReadiness {
   setReady(isDataPlaneReady: boolean, reason: string): boolean {
     this.#isDataPlaneReady = isDataPlaneReady
     const ready = isDataPlaneReady && this.catchUp.behindIndex === undefined
-    this.#node.vips?.setReady(ready)
+    this.#node.vips?.setReady(ready, isDataPlaneReady)
     if (ready === this.ready) return false
     this.ready = ready
     if (this.#node.stopping) return false

@@ -1,5 +1,6 @@
 /** The other nodes' status reports, the state of the networks to them, and the consensus timing that these allow. */
 import type { NodeId, TimingProfile } from '../../../consensus/core/types.ts'
+import type { Presence } from '../../../vip/handover/silent-nodes.ts'
 import type { ComparedGroup, Comparison } from '../../base/ipc/measurements.ts'
 import { anchorDelayMs } from './dynamic-quorum.ts'
 import { tickMs } from './gossip.ts'
@@ -59,6 +60,11 @@ export class Peers {
     const nodes = consensus.status().peers.filter(({ peer, voter }) => voter && peer.role === 'node')
     const rank = (id: NodeId): number => Number(storage.of(id) !== undefined)
     return nodes.map(({ peer }) => peer.id).toSorted((a, b) => rank(a) - rank(b))
+  }
+
+  presenceOf(id: NodeId): Presence | undefined {
+    const status = this.#node.consensus?.status().peers.find(({ peer }) => peer.id === id)
+    return status && { silentMs: status.lastHeardAgoMs ?? Infinity, hasStopped: status.hasStopped === true }
   }
 
   /** The best other node that can serve, according to its recent status report. */

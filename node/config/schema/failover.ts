@@ -24,13 +24,21 @@ export const failoverFields = {
     Type.String({
       pattern: durationPattern,
       description:
-        'How long established TCP connections stay on the old node after a planned hand-over. Remaining connections are then reset. A graceful stop and a rolling update wait at most this long, even beyond systemd’s `TimeoutStopSec`. Before the move, active HTTP requests get 0.2 s to finish, and new connections wait. If the old node dies or freezes, it stops draining within 1.5 s, and its clients are reset within 3.5 s. 0s: connections end at the hand-over. Left out: 30s.',
+        'How long established TCP connections stay on the old node after a planned hand-over. Remaining connections are then reset. A graceful stop and a rolling update wait at most this long, even beyond systemd’s `TimeoutStopSec`. Before the move, active HTTP requests get 0.2 s to finish, and new connections wait. If the old node dies or freezes, it stops draining within 1.5 s, and its clients are reset after 3.5 s or `pauseTolerance`, whichever is longer. 0s: connections end at the hand-over. Left out: 30s.',
     }),
     { implied: '30s' },
   ),
+  pauseTolerance: OptionalField(
+    Type.String({
+      pattern: durationPattern,
+      description:
+        'How long the connections of a silent node wait for its return after the VIPs have moved, as during a snapshot or live migration. If it returns in time, they continue there until they close. Otherwise their clients are reset. New clients do not wait. 0s: they are reset at once. Left out: 3s, or 0s with `timing: fast`.',
+    }),
+    { level: 10 },
+  ),
   resetClients: Switch(
     true,
-    'After a failover, makes the clients of the failed node reconnect at once, even if they are only waiting for data: TCP clients get a tickle ACK, and HTTP/3 clients a stateless reset. false: they notice with their next packet or their own timeout. Connections that were opened while it was false are not covered. Behind a proxy that sends the PROXY protocol, that proxy’s connection is reset. VIPs on loopback are not covered. On an active-active VIP, HTTP/3 resets need a quorum, and also reach the clients of a node that is cut off only from the cluster. A frozen or cut-off node later closes its own ends only if its kernel has `CONFIG_INET_DIAG_DESTROY`.',
+    'After a failover, makes the clients of the failed node reconnect as soon as `pauseTolerance` has passed, even if they are only waiting for data: TCP clients get a tickle ACK, and HTTP/3 clients a stateless reset. false: they notice with their next packet or their own timeout. Connections that were opened while it was false are not covered. Behind a proxy that sends the PROXY protocol, that proxy’s connection is reset. VIPs on loopback are not covered. On an active-active VIP, HTTP/3 resets need a quorum, and also reach the clients of a node that is cut off only from the cluster. A frozen or cut-off node later closes its own ends only if its kernel has `CONFIG_INET_DIAG_DESTROY`.',
     { level: 6 },
   ),
   membersOutOfReach: OptionalField(

@@ -605,12 +605,12 @@ function heartMetrics(page: Page, heart: HeartStatus, reported: NodeReport['vips
   )
   leasedVips.gauge(
     'haechi_vip_draining_connections',
-    'Connections that this node still serves after it has handed the VIP over.',
+    'Connections that this node still serves after the VIP has moved.',
     (vip) => vip.drain?.connections ?? 0,
   )
   leasedVips.gauge(
     'haechi_vip_drain_remaining_seconds',
-    'Time until the draining connections of the VIP are reset; 0 without a drain.',
+    'Time until the draining connections of the VIP are reset; 0 without a drain, or without a deadline after a pause.',
     (vip) => (vip.drain?.remainingMs ?? 0) / 1000,
   )
   leasedVips.counter(

@@ -3,16 +3,27 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { nodeMessages } from '../../../messages/en/node.ts'
 import type { Message } from '../../../messages/message.ts'
 import type { DrainStatus, VipStatus } from '../../../vip/kernel/types.ts'
+import { durationMs } from '../../config/values/duration.ts'
 
 /** The default of the `failover.drainTimeout` setting. */
 export const defaultDrainTimeout = '30s'
 
+/**
+ * `failover.pauseTolerance`, or its default. Snapshots and live migrations pause a virtual machine for up to 2.5 s. An
+ * operator who chooses `timing: fast` expects no pauses, and wants clients to reconnect at once.
+ */
+export function pauseToleranceMs(
+  failover: { readonly pauseTolerance?: string; readonly timing?: string } = {},
+): number {
+  return durationMs(failover.pauseTolerance ?? (failover.timing === 'fast' ? '0s' : '3s'))
+}
+
 const lookEveryMs = 20
 const progressEveryMs = 2000
 
-/** Sums the draining connections of all VIPs, with the latest deadline. Undefined if no VIP is draining. */
+/** Sums the connections of the drains that have a deadline, with the latest one. Undefined if there is none. */
 export function drainOf(vips: readonly VipStatus[]): DrainStatus | undefined {
-  const drains = vips.flatMap(({ drain }) => drain ?? [])
+  const drains = vips.flatMap(({ drain }) => (drain === undefined || drain.unlimited === true ? [] : drain))
   if (drains.length === 0) return undefined
   return {
     connections: drains.reduce((sum, { connections }) => sum + connections, 0),
@@ -20,7 +31,8 @@ export function drainOf(vips: readonly VipStatus[]): DrainStatus | undefined {
   }
 }
 
-export function drainProgress({ connections, remainingMs }: DrainStatus): Message {
+export function drainProgress({ connections, remainingMs, unlimited }: DrainStatus): Message {
+  if (unlimited === true) return nodeMessages.drainingAfterPause({ count: connections })
   return nodeMessages.draining({ count: connections, seconds: Math.ceil(remainingMs / 1000) })
 }
 

@@ -290,6 +290,11 @@ function FailoverCard({ document }: { readonly document: ConfigurationDocument }
           />
           <SchemaField {...bind.field('dynamicQuorum')} textKey="quorum:setting" testId="failover-dynamic-quorum" />
           <DurationField {...bind.trimmed('drainTimeout')} textKey="taking.drain" testId="failover-drain-timeout" />
+          <DurationField
+            {...bind.trimmed('pauseTolerance')}
+            textKey="taking.pauseTolerance"
+            testId="failover-pause-tolerance"
+          />
           <SchemaField {...bind.field('resetClients')} textKey="taking.resetClients" testId="failover-reset-clients" />
         </FieldGrid>
         {failover.pair !== undefined && (

@@ -860,6 +860,10 @@ export const pagesEn = {
     detectHint: 'Do not claim the address while another host uses it.',
     drain: 'Drain timeout',
     drainHint: 'How long connections stay open after a planned hand-over. 0s: off.',
+    pauseTolerance: 'Pause tolerance',
+    pauseToleranceHint:
+      'How long the connections of a silent node wait for its return. Default: 3s, or 0s with fast timing.',
+    drainingAfterPause: '{{node}} keeps its connections after a pause: {{connections}} open',
     resetClients: 'Reset clients after a failover',
     resetClientsHint: 'Clients that wait on a lost connection reconnect at once (tickle ACK).',
     draining: '{{node}} draining: {{connections}} open, {{seconds}} s left',

@@ -858,6 +858,10 @@ export const pagesKo: WithoutSingular<typeof pagesEn> = {
     detectHint: '다른 장비가 사용 중인 주소는 가져오지 않습니다.',
     drain: '드레인 제한 시간',
     drainHint: '계획된 절체 후 기존 연결을 유지하는 시간입니다. 0s: 사용 안 함.',
+    pauseTolerance: '일시 정지 허용 시간',
+    pauseToleranceHint:
+      '응답 없는 노드의 연결이 노드의 복귀를 기다리는 시간입니다. 기본값은 3s이며 fast 타이밍에서는 0s입니다.',
+    drainingAfterPause: '{{node}} 일시 정지 후 연결 유지 중: {{connections}}개',
     resetClients: '절체 후 클라이언트 연결 리셋',
     resetClientsHint: '끊어진 연결에서 기다리는 클라이언트가 즉시 다시 연결합니다 (tickle ACK).',
     draining: '{{node}} 드레인 중: 연결 {{connections}}개, {{seconds}}초 남음',

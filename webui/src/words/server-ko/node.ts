@@ -79,6 +79,7 @@ export const node: Translation<typeof nodeMessages> = {
   targetIsWitness: '{{name}}은(는) 위트니스이므로 VIP를 보유할 수 없습니다.',
   unknownNode: '노드 {{name}}이(가) 없습니다.',
   takeoverTimeout: '{{name}}이(가) 제때 넘겨받지 못했습니다.',
+  drainingAfterPause: '일시 정지 후 남은 연결 처리 중: {{count}}개, 닫힐 때까지 유지',
   draining: '연결 드레인 중: {{count}}개 남음, 최대 {{seconds}}초',
   notAlone: '이 노드는 단독 상태가 아닙니다.',
   peerIsBack: '노드가 다시 응답합니다. 동기화된 뒤 다시 시도하십시오.',
