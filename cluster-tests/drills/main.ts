@@ -49,7 +49,7 @@ import { scenarioDrill } from './scenario-drill.ts'
 import { judgeInternet, judgeScenario, readScenario, verdictsInWords, type Scenario } from './scenario.ts'
 import { pairDrill } from './pair.ts'
 import { vipGroups } from './vip-groups.ts'
-import { waitingDocument } from './waiting.ts'
+import { maxResetMs, waitingDocument } from './waiting.ts'
 
 const scenarios = new URL('scenarios/', import.meta.url)
 const scenarioNames = readdirSync(scenarios)
@@ -61,7 +61,7 @@ const scenarioFile = (name: string): string =>
 const usage = `Usage: npm run drill -- NAME [options]
 ${drills.map((drill) => `  ${drill.name.padEnd(17)} ${drill.what}`).join('\n')}
   all               every drill above, one after the other
-  waiting           power-off, freeze and partition with 10,000 waiting clients, which must all be reset within 1 s
+  waiting           power-off, freeze and partition with 10,000 waiting clients, which must all be reset within the pause tolerance and 1 s
   run FILE          a drill of your own from a YAML file
 ${scenarioNames.map((name) => `  ${name.padEnd(17)} the same as run ${scenarioFile(name)}`).join('\n')}
   random            randomised drills of every kind, each 2 to 4 s where its fault allows; ends at the first two holders
@@ -123,8 +123,6 @@ const owner = new Teardowns()
 
 /** The longest random delay before a fault. It exceeds every cluster timer, so faults hit all their phases. */
 const maxPhaseMs = 1000
-/** From the fault to the reset of the last waiting client. */
-const maxResetMs = 1000
 
 async function runAll(
   lab: Lab,

@@ -14,7 +14,7 @@ import type { Drill } from './drills.ts'
 import { endWriting, type DrillNode, type DrillSystem } from './faults.ts'
 import { figuresOf, type Measured, type RunResult, type WaitingFigures } from './measure/figures.ts'
 import { Prober, type ProbeResult } from './measure/prober.ts'
-import { startWaiting } from './waiting.ts'
+import { maxResetMs, startWaiting } from './waiting.ts'
 
 /** How long a new holder may take before the run counts as failed. */
 const newHolderTimeoutMs = 15_000
@@ -85,6 +85,7 @@ async function measure<Node extends DrillNode>(options: RunOptions<Node>): Promi
     }
     if (drill.holderMayStay === true) await prober.steady()
     trace = await prober.stop()
+    if (clients !== undefined) await delay(Math.max(0, faultMs + maxResetMs - monotonicMs()))
     waiting = await clients?.stop(faultMs)
   } catch (error) {
     prober.abandon()

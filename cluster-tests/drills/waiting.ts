@@ -1,12 +1,16 @@
 /** Clients that only wait during a drill, and how long after the fault they learn that their connection is gone. */
 import { createInterface } from 'node:readline'
 import { fileURLToPath } from 'node:url'
+import { pauseToleranceMs } from '../../node/observe/takeover/draining.ts'
 import { seedDocument } from '../lab/cluster.ts'
 import type { Lab, LabHost } from '../lab/lab.ts'
 import { ports } from '../lab/plan.ts'
 import { waitFor } from '../lab/wait.ts'
 import type { WaitingFigures } from './measure/figures.ts'
 import type { WaitingResult } from './measure/waiting-client.ts'
+
+/** From the fault to the reset of the last waiting client. */
+export const maxResetMs = pauseToleranceMs() + 1000
 
 export interface WaitingClients {
   /** Closes the connections. @throws Error if one of them ended before the fault */

@@ -40,7 +40,7 @@ export const gate: readonly Shard[] = [
       'cluster-tests/e2e/{drain,grey-failures,pair,persistence,stalled-storage}.test.ts',
       'cluster-tests/examples/{active-active,dynamic-quorum}.test.ts',
       'cluster-tests/lab/lab.test.ts',
-      'vip/{kernel,fence/*.system}.test.ts',
+      'vip/{kernel,fence/*.system,handover/pause.system}.test.ts',
     ],
   },
   {
@@ -82,7 +82,7 @@ export const shards: readonly Shard[] = [
       '{consensus,vip,node/cluster/{control-process,probes},cluster-tests/{drills,lab,placement}}/**',
       'node/node.test.ts',
       ...named(
-        'client-resets,designs,drills,dynamic-quorum,giving-up,grey-failures,live-drill,pair,preferred,resumption,single-writer',
+        'client-resets,designs,drills,dynamic-quorum,giving-up,grey-failures,live-drill,pair,pauses,preferred,resumption,single-writer',
       ),
     ],
   },
