@@ -1,7 +1,10 @@
 /** Settings that templates, published sites and imports give to their pools. The console imports this file. Pure. */
 
-/** A web page can be costly and take seconds. A server that is down is checked more often, so that it returns soon. */
-export const webCheckTiming = { interval: '5s', timeout: '5s', downInterval: '2s' } as const
+/**
+ * A web page can be costly and take seconds. A server that is down is checked every second: after a deployment, the
+ * first server to return takes the visitors of those that are still down.
+ */
+export const webCheckTiming = { interval: '5s', timeout: '5s', downInterval: '1s' } as const
 
 /**
  * Leaves out the settings that nobody has asked for, and that a cluster refuses until its upgrade is finished.
