@@ -103,6 +103,9 @@ onLab('the clients of a killed service are reset without waiting for the toleran
   const { holder } = await lab.waitHealthy(timeoutMs)
   const waiter = await waitByCurl(lab.host('client'), `http://${lab.plan.vip}:8080`)
   await knows(lab.node(holder === 'node1' ? 'node2' : 'node1'), lab.node(holder), 1)
+  // Once the fence has closed, the kernel cannot tell the client itself.
+  lab.node(holder).freezeTree()
+  await delay(1000)
   lab.node(holder).kill9Tree()
   await allEnded([waiter])
   t.regex(waiter.output(), /Connection reset by peer/)
