@@ -64,8 +64,11 @@ function isUnservable({ event, beganMs, endedMs }: Played, { sentMs, path }: Req
   )
 }
 
+/** An error from another server costs no session, unless the visitor's later requests go there too. */
 function movedVisitors(requests: readonly RequestRecord[]): number {
-  const answered = requests.filter(({ visitor, server }) => visitor !== undefined && server !== '')
+  const answered = requests.filter(
+    ({ visitor, server, status }) => visitor !== undefined && server !== '' && !(Number(status) >= 500),
+  )
   const byVisitor = Map.groupBy(answered, ({ site, visitor }) => `${site}/${visitor}`)
   return [...byVisitor.values()].filter((own) => own.some(({ server }) => server !== own[0]!.server)).length
 }

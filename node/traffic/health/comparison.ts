@@ -26,8 +26,8 @@ const toleratedShare = 0.1
 const minimumSuccesses = 3
 /** A shared fault reaches the members at slightly different times. Each further second costs a broken member's requests. */
 const minimumSeriesMs = 1000
-/** Refused requests are retried, so waiting fails none. HAProxy's default checks also give a restart at least this long. */
-const minimumRefusalsMs = 4000
+/** Refused requests are retried, so waiting fails none. HAProxy's default checks give a restart up to this long. */
+const minimumRefusalsMs = 6000
 /** Successes since an update that is older than this say nothing about the present. */
 const maxUpdateGapMs = 1000
 

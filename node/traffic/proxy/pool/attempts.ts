@@ -543,7 +543,8 @@ export class Attempts implements Waiter {
 
   /** Passive health: the member has sent a response with this status. */
   responded(status: number): void {
-    this.confirmMember()
+    // A replacement that fails too is no reason to give up the client's own member.
+    if (status < 500) this.confirmMember()
     const { health } = this.pool!
     this.#trialOf = undefined
     if (health.counts) health.answered(this.member.slot, status, this.#client, this.request)

@@ -181,6 +181,8 @@ class InsertedCookie implements PoolPersistence {
 
   onResponse(stick: Stick, index: number, head: Head, secure: boolean): void {
     if (index === stick.named || stick.stays) return
+    // When all members fail alike, their checks take them down one by one. The client has gained nothing by moving.
+    if (stick.named >= 0 && head.status >= 500) return
     const isSecure = this.#secure === 'always' || (this.#secure === 'auto' && secure)
     head.addLines(isSecure ? this.#secureLines[index]! : this.#lines[index]!)
   }

@@ -53,7 +53,7 @@ test('bug: a sticky client waits for its restarting member, and moves only after
     { retries: 3, retryDelay: '1s', maxIdleConnections: 0, persistence: { type: 'cookie' } },
   )
   new WorkerPersistence(new Uint8Array(32), 0, () => undefined).equip(proxy.listener.pools.get(0)!)
-  const ask = (cookie: string, refusals: number): { tried: string[]; response: string } => {
+  const ask = (cookie: string, refusals: number, status = 204): { tried: string[]; response: string } => {
     const before = proxy.connections.length
     const client = proxy.client()
     client.receives(`GET / HTTP/1.1\r\nHost: a\r\nCookie: ${cookie}\r\n\r\n`)
@@ -62,7 +62,7 @@ test('bug: a sticky client waits for its restarting member, and moves only after
       proxy.passes(1001)
     }
     proxy.last.connects()
-    proxy.last.receives('HTTP/1.1 204 No Content\r\n\r\n')
+    proxy.last.receives(`HTTP/1.1 ${status} X\r\nContent-Length: 0\r\n\r\n`)
     return { tried: proxy.connections.slice(before).map(({ address }) => address), response: client.sent }
   }
   const first = ask('other=1', 1)
@@ -72,6 +72,7 @@ test('bug: a sticky client waits for its restarting member, and moves only after
   const waited = ask(cookie, 3)
   t.deepEqual(waited.tried, [own, own, own, own])
   t.notRegex(waited.response, /Set-Cookie/)
+  t.notRegex(ask(cookie, 4, 503).response, /Set-Cookie/, 'a replacement that fails too does not keep it')
   const moved = ask(cookie, 4)
   t.deepEqual(moved.tried, [own, own, own, own, other])
   t.regex(moved.response, /^HTTP\/1.1 204 .*Set-Cookie/s)
