@@ -404,6 +404,8 @@ export class KernelMode {
       followsPause: (taken) => {
         const specs = taken.flatMap((address) => this.#byAddress.get(address) ?? [])
         this.#owner.handle(specs.map(({ name }) => ({ type: 'follows-pause', name })))
+        // A machine whose clock stood still has just replied to the ARP requests that had queued up.
+        this.announceAgain(specs)
       },
       drained: (names) => this.#owner.handle(names.map((name) => ({ type: 'drained', name }))),
       send: (message) => sendDrainMessage(encodeMessage(message)),

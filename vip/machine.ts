@@ -285,7 +285,9 @@ export class VipMachine {
   #nextDrain(entry: Entry, nowMs: number): Entry['drain'] {
     const { drain } = entry
     if (drain === undefined || nowMs >= drain.untilMs) return undefined
-    if (!this.#hasDataPlane || !entry.guarded || this.#linkError(entry) !== '') return undefined
+    if (!this.#hasDataPlane || !entry.guarded) return undefined
+    // A live migration can drop the carrier. `Drains` ends such a drain if the link stays down.
+    if (this.#linkError(entry) !== '' && drain.untilMs !== Infinity) return undefined
     if (this.#opens(entry, nowMs)) return drain.released ? undefined : drain
     return drain.released ? drain : { ...drain, released: true, untilMs: nowMs + drain.timeoutMs }
   }

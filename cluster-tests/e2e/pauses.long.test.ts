@@ -98,6 +98,30 @@ for (const [variant, failover, group] of [
     t.true(await old.works())
   })
 
+onLab(
+  'bug: a node that loses its new lease keeps its connections, although the paused holder’s last report is recent',
+  async (t) => {
+    const { lab } = await startSite(t, { listeners: [database] })
+    const { holder } = await lab.waitHealthy(timeoutMs)
+    const [old, next, witness] = [
+      lab.node(holder),
+      lab.node(holder === 'node1' ? 'node2' : 'node1'),
+      lab.node('witness'),
+    ]
+    const talker = await talk(lab)
+    await pause(lab, old)
+    await isKept(next, old)
+    await lab.waitHealthy(timeoutMs)
+    next.freezeTree()
+    await delay(600)
+    witness.freezeTree()
+    await delay(2300)
+    for (const node of [next, witness]) node.thaw()
+    await delay(3000)
+    t.true(await talker.works())
+  },
+)
+
 onLab('the clients of a killed service are reset without waiting for the tolerance', async (t) => {
   const { lab } = await startSite(t, { failover: { pauseTolerance: '30s' } })
   const { holder } = await lab.waitHealthy(timeoutMs)

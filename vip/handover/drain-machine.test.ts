@@ -59,6 +59,12 @@ test('a VIP that was lost without a hand-over drains without a deadline when its
   t.deepEqual(deadlines(machine.step({ type: 'limit-drains', timeoutMs: 30 }, 1e6)), [1e6 + 30])
 })
 
+test('bug: a lost carrier does not end a drain without a deadline', (t) => {
+  const down = { type: 'link', interface: 'eth0', error: 'down' } as const
+  t.deepEqual(deadlines(after(lost, keep).step(down, 1)), [Infinity])
+  t.deepEqual(deadlines(after(down).step(keep, 1)), [Infinity])
+})
+
 test('a lease that has expired during a pause counts as lost in the very step that asks', (t) => {
   t.deepEqual(deadlines(after().step(keep, 2e9)), [Infinity])
   t.deepEqual(deadlines(after().step(keep, 1)), [])

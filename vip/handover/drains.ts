@@ -66,6 +66,10 @@ interface Drain {
   listed: Set<string> | undefined
   /** The VIP has left this node with this drain, and has not returned. Only then does its end reset connections. */
   isReleased: boolean
+  /** It was released without a deadline, so it may be offered after the new holder has opened its fence. */
+  isUnlimited: boolean
+  /** When the VIP's link was last seen running. */
+  linkUpMs: number
   /** The index of the next batch of connections to send to the other nodes (`offer`) and to nftables (`permit`). */
   readonly next: Record<Task, number>
   /** For each other node, how many batches of connections it has confirmed that it forwards. */
@@ -120,6 +124,8 @@ export class Drains {
   /** Resolves when the connections that this node keeps after its last pause are listed. */
   #keeping: Promise<unknown> = Promise.resolve()
   #keptMs = -Infinity
+  /** The id of the latest `takeover`. */
+  #repliedTo = ''
   /** Offers of drains without a deadline, which wait for a list of this node's own connections. */
   #unchecked: NodeOffer[] = []
   #isChecking = false
@@ -272,17 +278,21 @@ export class Drains {
       this.#keptMs = performance.now()
       this.#keeping = Promise.all([this.#keeping, this.#start(specs)]).then(() => undefined)
     }
-    void this.#keeping.then(() => {
+    const isRepeated = id === this.#repliedTo
+    this.#repliedTo = id
+    const reply = (): void => {
       const drains = [...this.#drains.values()].filter(({ spec }) => this.#allowed(spec))
-      // A drain of QUIC connections alone has no batches, which the new holder could miss.
-      for (const drain of drains) this.#announceQuic(drain)
       this.#send({
         type: 'kept',
         id,
         drains: drains.map((drain) => ({ id: drain.id, parts: drain.parts.length })),
         wasPaused: performance.now() - this.#keptMs < pausedForMs,
       })
-    })
+    }
+    // A drain of QUIC connections alone has no batches, so the new holder would not wait for it.
+    const announce = (): Promise<void> => forEachInSlices([...this.#drains.values()], (one) => this.#announceQuic(one))
+    if (!isRepeated) this.#keeping = this.#keeping.then(announce)
+    void this.#keeping.then(reply)
   }
 
   #offered(offer: NodeOffer): void {
@@ -411,6 +421,8 @@ export class Drains {
       parts: [],
       halfOpen: new Set(),
       listed: new Set(),
+      isUnlimited: false,
+      linkUpMs: performance.now(),
       isReleased: !this.#isHeld(spec),
       next: { offer: 0, permit: 0 },
       relayedBy: new Map(),
@@ -458,12 +470,17 @@ export class Drains {
     this.#options.drained([name])
   }
 
-  #offer({ id, spec: { address }, parts, halfOpen }: Drain, part: number): void {
+  #offer(drain: Drain, part: number): void {
+    const { id, parts, halfOpen } = drain
+    const { address } = drain.spec
+    // A drain that has just been refused or ended must not be relayed again.
+    if (!this.#allowed(drain.spec)) return
+    drain.isUnlimited ||= this.#isUnlimited(address)
     const mac = this.#options.linkOf(address)?.mac.toString('hex')
     const flows = Buffer.concat(parts[part]!).toString('base64')
     const handshakes = parts[part]!.flatMap((key, at) => (halfOpen.has(key) ? at : []))
     const last = part === parts.length - 1
-    const unlimited = this.#isUnlimited(address) && { unlimited: true as const }
+    const unlimited = drain.isUnlimited && { unlimited: true as const }
     if (mac !== undefined) this.#send({ type: 'offer', id, address, mac, part, last, flows, handshakes, ...unlimited })
   }
 
@@ -500,17 +517,20 @@ export class Drains {
     void forEachInSlices(drains, (drain) => {
       if (!this.#isActive(drain)) return
       this.#announceQuic(drain)
+      if (this.#options.linkOf(drain.spec.address)?.running === true) drain.linkUpMs = nowMs
+      else if (silent.hasElapsed(drain.linkUpMs, nowMs)) this.#options.drained([drain.spec.name])
       // Keep the VIP on `lo` as long as nftables permits the drain, or a routing host would forward its packets away.
       if (this.#allowed(drain.spec)) this.#local.keep(drain.spec, permitMs)
     })
     if (drains.length > 0) this.#renewPermit()
-    else void this.#forgetConnections()
+    void this.#forgetConnections()
   }
 
   /** Deletes drained connections from nftables in batches: flushing a large set would block for longer than a lease. */
   async #forgetConnections(): Promise<void> {
     for (const [keys, address] of this.#installed) {
-      if (this.#drains.size > 0 || this.#timer === undefined) return
+      if (this.#timer === undefined) return
+      if (this.#drains.has(address)) continue
       this.#installed.delete(keys)
       this.#options.fence.drain((table) => forgetFlows(table, address, keys))
       await nextTurn()

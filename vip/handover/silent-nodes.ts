@@ -23,6 +23,8 @@ export class SilentNodes {
   /** `failover.pauseTolerance`. */
   toleranceMs = 0
   readonly #presenceOf: (node: string) => Presence | undefined
+  /** Read once for each `tick`, because a node may have a drain on each of a thousand VIPs. */
+  readonly #presences = new Map<string, Presence | undefined>()
   #tickedMs = -Infinity
   #resumedMs = -Infinity
 
@@ -34,6 +36,12 @@ export class SilentNodes {
   tick(nowMs: number): void {
     if (nowMs - this.#tickedMs > maxTickGapMs) this.#resumedMs = nowMs
     this.#tickedMs = nowMs
+    this.#presences.clear()
+  }
+
+  /** Whether the tolerance has passed since `sinceMs`, without a pause of this node. */
+  hasElapsed(sinceMs: number, nowMs: number): boolean {
+    return nowMs - Math.max(sinceMs, this.#resumedMs) > this.toleranceMs
   }
 
   /**
@@ -41,7 +49,8 @@ export class SilentNodes {
    * @param leastMs the time that it gets even without any tolerance
    */
   isDead(node: string, sinceMs: number, nowMs: number, leastMs = 0): boolean {
-    const { silentMs = Infinity, hasStopped = false } = this.#presenceOf(node) ?? {}
+    if (!this.#presences.has(node)) this.#presences.set(node, this.#presenceOf(node))
+    const { silentMs = Infinity, hasStopped = false } = this.#presences.get(node) ?? {}
     if (hasStopped) return true
     const waitedMs = nowMs - Math.max(sinceMs, this.#resumedMs)
     if (waitedMs < Math.max(leastMs, this.toleranceMs)) return false

@@ -36,10 +36,9 @@ export class Takeover {
   /** When each node last said that it keeps its connections through a pause. Older releases do not. */
   readonly #keepers = new Map<string, number>()
   /** The nodes whose connections are not relayed yet, each with its reply. */
-  readonly #awaited = new Map<string, Kept | undefined>()
+  readonly #awaited = new Map<string, { readonly sinceMs: number; reply?: Kept }>()
   #id = ''
   #addresses = new Set<string>()
-  #sinceMs = 0
   #timer: NodeJS.Timeout | undefined
 
   constructor(options: TakeoverOptions) {
@@ -70,17 +69,19 @@ export class Takeover {
     for (const [node, heardMs] of this.#keepers) if (nowMs - heardMs > forgetAfterMs) this.#keepers.delete(node)
     if (this.#options.silent.toleranceMs === 0 || this.#keepers.size === 0) return
     this.#id = randomUUID()
-    this.#sinceMs = nowMs
     for (const address of addresses) this.#addresses.add(address)
-    for (const node of this.#keepers.keys()) this.#awaited.set(node, undefined)
+    // A VIP that fails is acquired again every second, which must not give a dead node more time.
+    for (const node of this.#keepers.keys())
+      this.#awaited.set(node, { sinceMs: this.#awaited.get(node)?.sinceMs ?? nowMs })
     this.#options.fence.drain((table) => holdResets(table, holdMs))
     this.#timer ??= setInterval(() => this.#ask(), askEveryMs).unref()
     setImmediate(() => this.#ask())
   }
 
   replied(node: string, reply: Kept): void {
-    if (reply.id !== this.#id || !this.#awaited.has(node)) return
-    this.#awaited.set(node, reply)
+    const awaited = this.#awaited.get(node)
+    if (reply.id !== this.#id || awaited === undefined) return
+    awaited.reply = reply
     this.update()
   }
 
@@ -91,16 +92,13 @@ export class Takeover {
     const nowMs = performance.now()
     const before = this.#awaited.size
     silent.tick(nowMs)
-    for (const [node, reply] of this.#awaited) {
+    for (const [node, { sinceMs, reply }] of this.#awaited) {
       if (reply?.drains.every(isRelayed) === true) {
         this.#awaited.delete(node)
         if (!reply.wasPaused) continue
         followsPause([...this.#addresses])
-        log(
-          'info',
-          `${node} is back ${Math.round(nowMs - this.#sinceMs)} ms after the takeover, and keeps its connections`,
-        )
-      } else if (silent.isDead(node, this.#sinceMs, nowMs)) {
+        log('info', `${node} is back ${Math.round(nowMs - sinceMs)} ms after the takeover, and keeps its connections`)
+      } else if (silent.isDead(node, sinceMs, nowMs)) {
         this.#awaited.delete(node)
         this.#keepers.delete(node)
       }

@@ -25,6 +25,7 @@ export class ClientResets implements Service {
   /** The addresses of all VIPs whose clients are reset. */
   #vips: readonly string[] = []
   #activeActive: readonly string[] = []
+  readonly #seenReports = new WeakSet<object>()
   #hasLeader = false
   #dropped = 0
 
@@ -105,7 +106,9 @@ export class ClientResets implements Service {
 
   everySecond(): void {
     const { nodeId, peers, reports } = this.#context
-    const others = reports().filter(({ id }) => id !== nodeId)
+    // A paused node's last report stays valid for some seconds, although its lease has ended.
+    const others = reports().filter((report) => report.id !== nodeId && !this.#seenReports.has(report))
+    for (const report of others) this.#seenReports.add(report)
     const held = others.flatMap(({ vips }) => vips.flatMap(({ state, address }) => (state === 'held' ? address : [])))
     void this.#stale.close([...new Set(this.#vips).intersection(new Set(held))])
     for (const [id, node] of this.#nodes) {

@@ -124,13 +124,13 @@ export class VipControl {
   }
 
   /** New connections are left to the next holder. Without `addresses`: on all VIPs. */
-  async finishRequests(addresses?: readonly string[]): Promise<void> {
+  async finishRequests(addresses?: readonly string[], isByOperator = this.#deps.own.standbyTerm >= 0): Promise<void> {
     const { node, peers, own } = this.#deps
     const faults = this.#ownFaults()
     // A node that clients cannot reach has nothing to finish. It keeps its connections in case it was only a pause.
     if (!own.ready || this.#isUnreachable() || node.vips === undefined) return
     const ready = peers.otherNodes().filter((id) => peers.reports.best([id], performance.now()) !== undefined)
-    const mayUndoPause = !node.stopping && own.standbyTerm < 0 && faults.length === 0
+    const mayUndoPause = !node.stopping && !isByOperator && faults.length === 0
     const drain = {
       timeoutMs: this.drainTimeoutMs,
       peers: ready,
@@ -203,7 +203,7 @@ export class VipControl {
       isolated: () => peers.isolatedNodes(),
       compared: () => peers.comparison?.groups ?? [],
       steadyMs: (id) => peers.isolation.steadyMs(id, performance.now()),
-      finish: (addresses) => this.finishRequests(addresses),
+      finish: (addresses, isByOperator) => this.finishRequests(addresses, isByOperator),
       log: node.log,
     })
     const { leader, term } = node.consensus.status()

@@ -29,7 +29,7 @@ export interface GroupsOptions {
   /** For how long the number of VIP networks that a node reaches has been unchanged. */
   readonly steadyMs: (id: NodeId) => number
   /** Waits briefly for requests in flight to these addresses, before they move to another node. Never rejects. */
-  readonly finish: (addresses: readonly string[]) => Promise<void>
+  readonly finish: (addresses: readonly string[], isByOperator: boolean) => Promise<void>
   readonly log: (level: 'info' | 'warn', message: string) => void
 }
 
@@ -374,7 +374,11 @@ export class Groups {
 
   async #finish(addresses: readonly string[]): Promise<void> {
     for (const address of addresses) this.#finishing.add(address)
-    await this.#options.finish(addresses)
+    const leaving = new Set(addresses)
+    const isByOperator = [...this.#pinned.keys()].some((group) =>
+      this.#addresses.get(group)?.some((one) => leaving.has(one)),
+    )
+    await this.#options.finish(addresses, isByOperator)
     for (const address of addresses) this.#finishing.delete(address)
     this.#claimInputs = ''
     this.#claim()

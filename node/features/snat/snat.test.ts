@@ -82,6 +82,7 @@ test("bug: the node's own address replaces a VIP from the start of its hand-over
   }
   const [held, standby, draining] = [{ state: 'held' }, { state: 'standby' }, { state: 'standby', drain: {} }]
   t.is(takenWith(standby, draining), first)
+  t.is(takenWith(standby, { drain: { unlimited: true } }), '', 'also for clients that stay after a pause')
   t.is(takenWith(held), first)
   service.vipsLeaving([second])
   t.is(takenWith(held), first)

@@ -77,19 +77,24 @@ export class SnatService implements Service {
     if (this.#addresses.size === 0) return
     const byAddress = new Map(statuses.map((status) => [status.address, status]))
     const isDraining = statuses.some(({ drain }) => drain !== undefined)
+    const wasPaused = statuses.some(({ drain }) => drain?.unlimited === true)
     for (const [address, source] of this.#addresses) {
       if (!this.#vips.has(address)) continue
       const status = byAddress.get(address)
       if (status?.state !== 'held') this.#leaving.delete(source)
-      source.state.set([this.#stateOf(source, status, isDraining), Number(status?.drainers !== undefined)])
+      source.state.set([
+        this.#stateOf(source, status, wasPaused || (isDraining && isHandedOver(source))),
+        Number(status?.drainers !== undefined),
+      ])
     }
   }
 
-  #stateOf(source: SourceAddress, status: VipStatus | undefined, isDraining: boolean): number {
+  /** @param hasClients this node still serves clients from the time when it had the address */
+  #stateOf(source: SourceAddress, status: VipStatus | undefined, hasClients: boolean): number {
     if (status?.state === 'held')
       return performance.now() < (this.#leaving.get(source) ?? 0) ? SourceState.draining : SourceState.owned
     if (status?.drain !== undefined) return SourceState.draining
-    return isDraining && isHandedOver(source) ? SourceState.released : SourceState.standby
+    return hasClients ? SourceState.released : SourceState.standby
   }
 
   vipsLeaving(addresses: readonly string[] | undefined): void {
