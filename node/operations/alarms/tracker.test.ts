@@ -35,6 +35,16 @@ test('a member that flaps for minutes raises a single alarm', (t) => {
   t.deepEqual([tracker.present.length, tracker.recent.length], [0, 1])
 })
 
+test('bug: two short pauses raise no alarm, but a VIP that keeps losing its holder does', (t) => {
+  const tracker = new AlarmTracker()
+  const unheld: Candidate = { condition: 'vip-unheld', object: 'main', severity: 'critical', detail: '', stage: '' }
+  const isRaisedAt = Array.from({ length: 100 }, (_, second) => {
+    tracker.update(second % 20 < 3 ? [unheld] : [], second * 1000, epoch + second * 1000)
+    return tracker.isRaised('vip-unheld', 'main')
+  })
+  t.is(isRaisedAt.indexOf(true), 61)
+})
+
 test('a node that has just started takes the age of an alarm from the others', (t) => {
   const tracker = new AlarmTracker()
   watch(tracker, 0, 1, () => true)

@@ -17,13 +17,28 @@ export interface Alarm extends Candidate {
 
 interface Watched {
   alarm: Alarm
-  readonly firstMs: number
+  /** When the delay began. It moves on while a condition in `interruptions` is absent. */
+  firstMs: number
   lastMs: number
   lastEpochMs: number
   raised: boolean
 }
 
 const rank = { critical: 0, warning: 1, info: 2 } as const
+
+/**
+ * What any pause, restart or failover causes for a moment. Only the time in which such a condition is present counts
+ * towards its delay. Otherwise the two pauses of a backup, or a restart in turn, would raise a critical alarm.
+ */
+const interruptions: ReadonlySet<Condition> = new Set([
+  'no-quorum',
+  'vip-unheld',
+  'node-gone',
+  'witness-gone',
+  'node-lagging',
+  'gateway-down',
+  'network-down',
+])
 
 /** The number of resolved alarms that are kept. */
 const maxRecent = 200
@@ -35,6 +50,7 @@ export const keyOf = ({ condition, object }: { readonly condition: Condition; re
 export class AlarmTracker {
   readonly #watched = new Map<string, Watched>()
   #recent: readonly Alarm[] = []
+  #updatedMs = 0
 
   /** Raises and resolves alarms according to the current findings. `nowMs` is monotonic. */
   update(candidates: readonly Candidate[], nowMs: number, nowEpochMs: number): void {
@@ -49,9 +65,11 @@ export class AlarmTracker {
     const isHidden = hides(candidates)
     const absent = [...this.#watched].filter(([key]) => !found.has(key))
     for (const [key, watched] of absent) {
+      if (interruptions.has(watched.alarm.condition)) watched.firstMs += nowMs - this.#updatedMs
       if (isHidden(watched.alarm)) Object.assign(watched, { lastMs: nowMs, lastEpochMs: nowEpochMs })
       if (nowMs - watched.lastMs >= catalogue[watched.alarm.condition].clearMs) this.#resolve(key)
     }
+    this.#updatedMs = nowMs
     // A consequence that has ended must not outlast its cause, or it would be notified as a new problem.
     for (const [key, { alarm }] of absent)
       if (alarm.causedBy !== undefined && !this.#watched.has(alarm.causedBy) && !isHidden(alarm)) this.#resolve(key)
