@@ -173,6 +173,7 @@ export function buildSummary(sources: ReportSources): ReportSummary {
     concurrencyLimits: proxy.concurrencyLimits(),
     ...(proxy.transport === undefined ? {} : { transport: proxy.transport }),
     heartLoopGapMs: heart?.loopGapMs ?? 0,
+    ...(heart?.wasPaused === true && { heartWasPaused: true }),
     ...(heart === undefined ? {} : { heartLoopGapMaxMs: heart.loopGapMaxMs }),
     heartResidentBytes: heart?.residentBytes ?? 0,
     residentBytes: residentBytes(),

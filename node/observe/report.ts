@@ -260,6 +260,7 @@ export const NodeReport = Type.Object({
   /** Process id of the heart, the parent of all processes of the node. */
   heartPid: Type.Optional(Type.Integer()),
   heartLoopGapMs: Type.Number(),
+  heartWasPaused: Type.Optional(Type.Boolean({ description: '`heartLoopGapMs` was a pause of the machine.' })),
   /** Longest event loop gap of the last minute. Absent from older versions. */
   heartLoopGapMaxMs: Type.Optional(Type.Number()),
   /** The proxy responds to the ACME challenges as of this log index. Left out: it has none. */

@@ -3,6 +3,7 @@ import { Type } from 'typebox'
 import { AnnouncerProblem, FaultView, NotChecked, Takeover } from './comparison-schemas.ts'
 import { circuitStates, concurrencyFields, MemberHealth } from './counters.ts'
 import { FindingsView, RowSeverity } from './finding-schemas.ts'
+import { HolderPause, LastPause } from './pause.ts'
 import { latencyFields, NodeReport, UnlimitedDrain } from './report.ts'
 import { CodedMessage, CodedMessages, EpochMs, List, NodeRole, Nullable, OneOf, type Shape } from './schema-kit.ts'
 
@@ -29,6 +30,7 @@ export const NodeView = Type.Object({
   /** Heard from within the last 2 seconds. */
   reachable: Type.Boolean(),
   lastHeardAgoMs: Nullable(Type.Number()),
+  lastPause: Type.Optional(LastPause),
   paths: Type.Optional(
     List(
       Type.Object({
@@ -423,6 +425,7 @@ export const ChartEvent = Type.Object({
   object: Type.String({ description: 'The VIP, or `pool/member`; empty for a revision.' }),
   from: Type.String({ description: 'The previous revision, holder or member state.' }),
   to: Type.String(),
+  pause: Type.Optional(HolderPause),
 })
 export type ChartEvent = Shape<typeof ChartEvent>
 

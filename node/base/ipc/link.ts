@@ -4,6 +4,7 @@
  */
 import { isIP, type Socket } from 'node:net'
 import { Packr } from 'msgpackr'
+import type { Pause } from '../../observe/pause.ts'
 import type { Message } from '../../../messages/message.ts'
 import type { Reason } from '../../../messages/reason.ts'
 import type { Entry, Peer, SnapshotMeta, TimingProfile, NodeId } from '../../../consensus/core/types.ts'
@@ -81,6 +82,8 @@ export interface HeartStatus {
   readonly restartedForWorker?: boolean
   /** Longest event-loop gap of the heart within about the last second, milliseconds. */
   readonly loopGapMs: number
+  /** `loopGapMs` was a pause of the machine, and no stall of the heart. */
+  readonly wasPaused?: boolean
   /** Longest event-loop gap of the last minute in milliseconds, so that one scrape per minute misses none. */
   readonly loopGapMaxMs: number
   readonly residentBytes: number
@@ -98,6 +101,8 @@ export interface HeartStatus {
   /** The members whose storage is stalled or failing, this one included. */
   readonly storage?: Readonly<Record<string, StorageFault>>
   readonly storageRewrites?: Readonly<Record<string, StorageRewrites>>
+  /** The last pause of each member that has had one, this one included. */
+  readonly pauses?: Readonly<Record<string, Pause & { readonly agoMs: number }>> | undefined
   /** Log lines that the heart has dropped. */
   readonly droppedLogLines?: number
 }

@@ -27,6 +27,9 @@ export interface ConnectionOptions {
 export const systemDirectory = '/var/lib/haechi'
 export const applianceDirectory = '/data/haechi'
 
+/** A failure that may end by itself, as while the node starts. */
+export class Unavailable extends Failure {}
+
 /** A node's API, with failures turned into `Failure`. */
 export class Connection {
   readonly target: Target
@@ -72,8 +75,10 @@ export class Connection {
 
   #checked(answer: ApiAnswer | ConnectionFailed): ApiAnswer {
     if (answer instanceof ConnectionFailed) throw unreachable(this, answer)
-    if (answer.status >= 400) throw problemFailure(answer, this)
-    return answer
+    if (answer.status < 400) return answer
+    const failure = problemFailure(answer, this)
+    if (answer.status < 502) throw failure
+    throw new Unavailable(failure.message, failure.exitCode, failure.hint, failure.problem, failure.fields)
   }
 }
 
@@ -103,7 +108,7 @@ export async function connection(options: ConnectionOptions, terminal: Terminal)
   const repair = inRepair(systemDirectory) ?? inRepair(applianceDirectory)
   if (repair !== undefined) throw repair
   if ([systemDirectory, applianceDirectory].some(isWitnessDirectory)) throw onWitness()
-  throw new Failure(
+  throw new Unavailable(
     'no node found on this machine',
     exit.error,
     'Name one with --server https://HOST:PORT (after haechi login) or --dir DIRECTORY, or start a cluster to try: npm start',
@@ -114,7 +119,7 @@ export async function connection(options: ConnectionOptions, terminal: Terminal)
 function inRepair(directory: string): Failure | undefined {
   const progress = readRepairProgress(directory)
   const hint = `See the next step: haechi recover --dir ${directory}`
-  return progress && new Failure(printable(describeRepair(progress)), exit.error, hint)
+  return progress && new Unavailable(printable(describeRepair(progress)), exit.error, hint)
 }
 
 function isWitnessDirectory(directory: string): boolean {
@@ -202,7 +207,7 @@ function unreachable({ name, target }: Connection, error: ConnectionFailed): Fai
     )
   }
   if (!('socketPath' in target)) {
-    return new Failure(
+    return new Unavailable(
       `${name} does not respond: ${error.message}`,
       exit.error,
       'Any node can serve this request: try another one with --server.',
@@ -218,7 +223,11 @@ function unreachable({ name, target }: Connection, error: ConnectionFailed): Fai
   const repair = inRepair(name)
   if (repair !== undefined) return repair
   if (isWitnessDirectory(name)) return onWitness()
-  return new Failure(`no node runs in ${name} (${error.code})`, exit.error, `Start it with: haechi start --dir ${name}`)
+  return new Unavailable(
+    `no node runs in ${name} (${error.code})`,
+    exit.error,
+    `Start it with: haechi start --dir ${name}`,
+  )
 }
 
 /** Converts an API error into a `Failure` with the invalid fields and a hint. */

@@ -4,6 +4,7 @@ import type { CommandContext } from '../../cli/core/context.ts'
 import { bytes, duration, exit, Failure, printable, table, type Terminal } from '../../cli/core/terminal.ts'
 import type { Figures, MonthReport } from './api-schemas.ts'
 import { atOnce } from '../../base/slices/steps.ts'
+import { pauseText } from '../../observe/pause-text.ts'
 import { csvOf } from './csv.ts'
 import { utcTime } from './values.ts'
 
@@ -72,8 +73,10 @@ function reportText(terminal: Terminal, report: MonthReport): string {
     ),
     section(
       'No failovers were recorded.\n',
-      ['FAILOVER', 'FROM', 'TO', 'VIPS'],
-      failovers.map(({ atEpochMs, from, to, vips }) => [utcTime(atEpochMs), from, to, vips.join(', ')].map(printable)),
+      ['FAILOVER', 'FROM', 'TO', 'VIPS', 'PAUSE'],
+      failovers.map(({ atEpochMs, from, to, vips, pause }) =>
+        [utcTime(atEpochMs), from, to, vips.join(', '), pause ? pauseText(from, pause) : '-'].map(printable),
+      ),
     ),
     section(
       'No incidents were recorded.\n',

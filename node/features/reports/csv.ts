@@ -1,6 +1,7 @@
 /** A report as one table, whose first column says what each row is. Pure. */
 import { csvRow } from '../../base/encodings/csv.ts'
 import { mapSteps, type Steps } from '../../base/slices/steps.ts'
+import { pauseText } from '../../observe/pause-text.ts'
 import type { Figures, MonthReport } from './api-schemas.ts'
 
 const figureNames = [
@@ -28,9 +29,9 @@ export function* csvOf(report: MonthReport): Steps<string> {
     ...(report.isTruncated ? [['truncated', 'A day had more sites or events than are kept']] : []),
     ...report.days.map(({ day, noDataMs, figures }) => ['day', day, '', '', seconds(noDataMs), ...cellsOf(figures)]),
     ...(yield* mapSteps(report.sites, ({ host, figures }) => ['site', host, ...period, ...cellsOf(figures)])),
-    ...report.failovers.map(({ atEpochMs, from, to, vips }) => [
+    ...report.failovers.map(({ atEpochMs, from, to, vips, pause }) => [
       'failover',
-      `${from} to ${to}: ${vips.join(' ')}`,
+      `${from} to ${to}: ${vips.join(' ')}${pause ? ` (${pauseText(from, pause)})` : ''}`,
       time(atEpochMs),
     ]),
     ...report.incidents.map((one) => ['incident', one.title, time(one.fromEpochMs), time(one.untilEpochMs)]),

@@ -47,6 +47,14 @@ test('time in which no node recorded is without data, and neither up nor down', 
   t.like(reportOf(), { totals: null, noDataMs: 29 * dayMs })
 })
 
+test('a failover keeps the pause that only a later record of it has', (t) => {
+  const move = { atEpochMs: february, from: 'a', to: 'b', vips: ['web'] }
+  const paused = { ...move, pause: { kind: 'paused', forMs: 1500 } } as const
+  const report = reportOf({ failovers: [move, paused, move] })
+  t.deepEqual(report.failovers, [paused])
+  t.regex(atOnce(csvOf(report)), /^failover,a to b: web \(a was paused for 1\.5 s\),/m)
+})
+
 test('an event that two nodes saw counts once, and CSV has no formula and no zero for missing data', (t) => {
   const move = (at: number, vip: string) => ({ atEpochMs: february + at, from: 'a', to: 'b', vips: [vip] })
   const alarm = { condition: 'pool-empty', object: 'shop', title: '=1+1, "x"' }

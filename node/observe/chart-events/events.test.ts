@@ -7,8 +7,9 @@ import { EventFile } from './event-file.ts'
 import { ChartEvents, maxEventsPerKind } from './events.ts'
 
 /** Only the fields that events are made of. */
-const overview = (atEpochMs: number, revision: number, holder: string, health: string) =>
+const overview = (atEpochMs: number, revision: number, holder: string, health: string, nodes: object[] = []) =>
   ({
+    nodes,
     atEpochMs,
     revision,
     vips: [{ name: 'main', holder }],
@@ -30,6 +31,21 @@ function recorded(): ChartEvents {
 
 test('revisions, failovers and member state changes are events; the states in between are not', (t) => {
   t.deepEqual(texts(recorded().all), ['2 revision  7>8', '4 failover main n1>n2', '5 member web/a up>down'])
+})
+
+test('a failover gets the pause of its old holder when that returns, and no later pause', (t) => {
+  const events = new ChartEvents()
+  const paused = (forMs: number) => [{ id: 'n1', lastPause: { kind: 'paused', forMs, agoMs: 500 } }]
+  events.observe(overview(1000, 7, 'n1', 'up'))
+  events.observe(overview(2000, 7, 'n2', 'up'))
+  events.observe(overview(3500, 7, 'n2', 'up', paused(1500)))
+  events.observe(overview(20_000, 7, 'n1', 'up'))
+  events.observe(overview(30_000, 7, 'n2', 'up'))
+  events.observe(overview(60_000, 7, 'n2', 'up', paused(2000)))
+  t.deepEqual(
+    events.all.map(({ pause }) => pause),
+    [{ kind: 'paused', forMs: 1500 }, undefined, undefined],
+  )
 })
 
 test('a series has the events of its range, and a pool only those of its own members', (t) => {

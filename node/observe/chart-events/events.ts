@@ -1,12 +1,14 @@
 /** The events that charts mark: revisions, failovers and member state changes, found by comparing overviews. Pure. */
 import { diffRows } from '../rows/diff.ts'
-import type { ChartEvent, ClusterOverview, PoolView } from '../schemas.ts'
+import type { ChartEvent, ClusterOverview, NodeView, PoolView } from '../schemas.ts'
 
 /** Each kind has its own limit, so that flapping members do not push out the failovers. */
 export const maxEventsPerKind = 300
 /** The overview goes to every console each second, so it has only the newest events of the live charts' range. */
 const maxLiveEvents = 50
 const liveRangeMs = 300_000
+/** The node that was paused sees the failover only after it has reconnected and received a report. */
+const seenLateMs = 5000
 
 export class ChartEvents {
   /** Oldest first. */
@@ -22,7 +24,7 @@ export class ChartEvents {
   }
 
   /** Records what has changed since the last call. */
-  observe({ atEpochMs, revision, vips, pools }: ClusterOverview): void {
+  observe({ atEpochMs, revision, vips, pools, nodes }: ClusterOverview): void {
     const values = new Map<string, string>()
     const found: ChartEvent[] = []
     /** An empty `to` is a transient state: the value before it stays in effect. */
@@ -45,6 +47,22 @@ export class ChartEvents {
     found.push(...ofMembers.slice(-maxEventsPerKind))
     this.#values = values
     if (found.length > 0) this.add(found)
+    for (const node of nodes) this.#addPause(node, atEpochMs)
+  }
+
+  /** Notes a pause on the failovers that it has caused. It is known only when the node has returned. */
+  #addPause({ id, lastPause }: NodeView, nowEpochMs: number): void {
+    if (lastPause === undefined || lastPause.agoMs > liveRangeMs) return
+    const { agoMs, ...pause } = lastPause
+    const endEpochMs = nowEpochMs - agoMs
+    const lacksPause = (event: ChartEvent): boolean =>
+      event.kind === 'failover' &&
+      event.from === id &&
+      event.atEpochMs >= endEpochMs - pause.forMs &&
+      event.atEpochMs <= endEpochMs + seenLateMs &&
+      (event.pause === undefined || (event.pause.kind === 'silent' && pause.kind === 'paused'))
+    if (this.#events.some(lacksPause))
+      this.#events = this.#events.map((event) => (lacksPause(event) ? { ...event, pause } : event))
   }
 
   /** Adds the changes of the pool's members to `found`, and returns their health. */

@@ -121,6 +121,7 @@ const cases = {
     'info fence-limited n1, info io-uring-unavailable n1, info software-missing n2',
   ],
   'a stalled control process': [reports({ heartLoopGapMs: 150 }, {}, {}), 'warning control-stalled n1'],
+  'a machine that was paused': [reports({ heartLoopGapMs: 1500, heartWasPaused: true }, {}, {}), ''],
   'a monitor of a site without servers': [
     { ...reports({ troubles: [monitor] }, {}, {}), ...pools([down('1.1')]) },
     'critical pool-empty p0 +1',

@@ -126,7 +126,7 @@ function* checkReport(id: string, report: NodeReport, { document }: Evidence): G
   const vip = report.vips.find(({ errorKind }) => errorKind === 'fence-missing')
   const explains = [`node/${id}`, `vips/${id}`, `vip-fault/${id}`]
   if (vip !== undefined) yield finding('critical', 'fence-missing', id, { detail: messageAt(vip, 'error'), explains })
-  if (heartLoopGapMs >= maxStallMs)
+  if (heartLoopGapMs >= maxStallMs && report.heartWasPaused !== true)
     yield finding('warning', 'control-stalled', id, { detail: `${Math.round(heartLoopGapMs)} ms` })
 }
 

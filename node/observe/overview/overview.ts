@@ -143,6 +143,7 @@ function nodeViews(input: OverviewInput): NodeView[] {
       const ago = own ? 0 : heardAgo(peer.id, status?.lastHeardAgoMs ?? null, reports)
       const storage = new Map(Object.entries(heart.storage ?? {})).get(peer.id)
       const storageRewrites = new Map(Object.entries(heart.storageRewrites ?? {})).get(peer.id)
+      const lastPause = new Map(Object.entries(heart.pauses ?? {})).get(peer.id)
       views.push({
         id: peer.id,
         role: peer.role,
@@ -153,6 +154,7 @@ function nodeViews(input: OverviewInput): NodeView[] {
         self: own,
         reachable: ago !== null && ago <= freshMs,
         lastHeardAgoMs: ago,
+        ...(lastPause === undefined ? {} : { lastPause }),
         ...(own || status?.paths === undefined ? {} : { paths: status.paths }),
         ...(storage === undefined ? {} : { storage }),
         ...(status?.repairing && { repairing: true }),

@@ -9,6 +9,7 @@ import type {
   PoolView,
   VipView,
 } from '../../../api/contract/types.ts'
+import { pauseText } from '../../../observe/pause-text.ts'
 import { drainText } from '../../../observe/takeover/draining.ts'
 import { drainWarnings, handOverWarnings } from '../../../observe/takeover/hand-over-warnings.ts'
 import type { CommandContext } from '../../core/context.ts'
@@ -27,6 +28,7 @@ import {
 import { findingsText } from '../../core/findings-text.ts'
 import { disabledListenerLine, listenerTable, selectListeners } from './lists.ts'
 import { confirmWarnings, takeoverLines } from './takeovers.ts'
+import { type WaitOptions, waitUntilRedundant, withRedundancyWait } from './status-wait.ts'
 import { quorumLines } from './quorum.ts'
 import { bytes, duration, paint, printable, rate, table, type Terminal } from '../../core/terminal.ts'
 import { Pager, withPagingOptions } from '../../core/paging.ts'
@@ -34,11 +36,14 @@ import { Pager, withPagingOptions } from '../../core/paging.ts'
 export function addStatusCommands(program: Command, context: CommandContext): void {
   const { terminal } = context
 
-  withPagingOptions(program.command('status'))
+  withRedundancyWait(withPagingOptions(program.command('status')))
     .description('whether traffic is served and redundant; nodes, VIPs, listeners and pools')
-    .action(async (_options: unknown, command: Command) => {
+    .action(async ({ wait, timeout }: WaitOptions, command: Command) => {
       const pager = new Pager(terminal, command)
-      const overview = await context.call<ClusterOverview>(command, 'GET', '/status')
+      const overview =
+        wait === undefined
+          ? await context.call<ClusterOverview>(command, 'GET', '/status')
+          : await waitUntilRedundant(() => context.connect(command), terminal, timeout)
       context.print(command, overview, () => statusText(terminal, overview, pager) + pager.footer())
     })
 
@@ -211,7 +216,7 @@ function statusText(terminal: Terminal, overview: ClusterOverview, pager: Pager)
         `${bytes(newest.bytesOutPerSecond)}/s out, ${newest.connections} connections`,
     )
   }
-  let text = `${lines.join('\n')}\n\n${findingsText(terminal, overview)}${nodeTable(terminal, overview)}`
+  let text = `${lines.join('\n')}\n\n${findingsText(terminal, overview)}${nodeTable(terminal, overview)}${pauseLines(overview.nodes)}`
   if (overview.vips.length > 0)
     text += `\n${vipTable(terminal, overview.vips, overview.atEpochMs)}${drainLines(overview.vips)}`
   const { listeners, busyPools, poolMembers, sources, limitedPools } = selectRows(overview, pager)
@@ -375,6 +380,13 @@ export function nodeTable(
       ]
     }),
   )
+}
+
+function pauseLines(nodes: readonly NodeView[]): string {
+  const lines = nodes.flatMap(({ id, lastPause }) =>
+    lastPause === undefined ? [] : `${printable(pauseText(id, lastPause))}, ${duration(lastPause.agoMs)} ago.\n`,
+  )
+  return lines.join('')
 }
 
 function nodeState(terminal: Terminal, node: NodeView): string {

@@ -26,7 +26,7 @@ export const withWaitOptions = (command: Command, noun: string): Command =>
         .implies({ wait: true }),
     )
 
-function parseTimeout(text: string): number {
+export function parseTimeout(text: string): number {
   const ms = parseDuration(text)
   if (ms === undefined) throw new InvalidArgumentError('Expected a duration, such as 90s or 5m.')
   return ms

@@ -132,6 +132,10 @@ function Report({ report }: { readonly report: MonthReport }) {
           { title: t('start'), width: 180, cell: ({ atEpochMs }) => utcTime(atEpochMs) },
           { title: t('nodes'), width: 180, cell: ({ from, to }) => `${from} → ${to}` },
           { title: t('vips'), cell: ({ vips }) => vips.join(', ') },
+          {
+            title: t('pause'),
+            cell: ({ from, pause }) => (pause ? t(pause.kind, { node: from, seconds: pause.forMs / 1000 }) : '–'),
+          },
         ]}
       />
       <Section<MonthReport['incidents'][number]>

@@ -109,7 +109,13 @@ export class ReportService implements Service {
     const dayStartMs = Date.parse(this.#sheet.day)
     const failovers = events
       .filter(({ kind, atEpochMs }) => kind === 'failover' && atEpochMs >= dayStartMs - maxSampleGapMs)
-      .map(({ atEpochMs, from, to, object }) => ({ atEpochMs, from, to, vips: [object] }))
+      .map(({ atEpochMs, from, to, object, pause }) => ({
+        atEpochMs,
+        from,
+        to,
+        vips: [object],
+        ...(pause && { pause }),
+      }))
     // A node that is cut off sees failures that clients do not.
     const isCutOff = leader === '' && pair?.state !== 'alone' && serveAlone?.state !== 'serving'
     const incidents = activeAlarms()

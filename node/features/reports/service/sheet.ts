@@ -69,7 +69,11 @@ export function joinFailovers(failovers: readonly Failover[]): Failover[] {
     const last = joined[at]
     if (last === undefined || failover.atEpochMs > last.atEpochMs + sameEventMs)
       latest.set(key, joined.push(failover) - 1)
-    else joined[at] = { ...last, vips: [...new Set([...last.vips, ...failover.vips])].slice(0, maxListedVips) }
+    else {
+      const vips = [...new Set([...last.vips, ...failover.vips])].slice(0, maxListedVips)
+      const pause = last.pause?.kind === 'paused' ? last.pause : (failover.pause ?? last.pause)
+      joined[at] = { ...last, vips, ...(pause && { pause }) }
+    }
   }
   return joined
 }

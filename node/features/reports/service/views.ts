@@ -1,5 +1,6 @@
 /** A month's report as the API shows it. Its spans, failovers and incidents are also stored. */
 import { Type } from 'typebox'
+import { HolderPause } from '../../../observe/pause.ts'
 import { EpochMs, List, Nullable, type Shape } from '../../../observe/schema-kit.ts'
 
 const span = { fromEpochMs: EpochMs, untilEpochMs: EpochMs }
@@ -11,6 +12,7 @@ const Failover = Type.Object({
   from: Type.String(),
   to: Type.String(),
   vips: Type.Array(Type.String(), { description: 'At most 50 of the VIPs that moved.' }),
+  pause: Type.Optional(HolderPause),
 })
 export type Failover = Shape<typeof Failover>
 

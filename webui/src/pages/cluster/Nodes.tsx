@@ -142,7 +142,22 @@ function useConsensusColumns(overview: ClusterOverview): Column<NodeView>[] {
         </span>
       ),
     },
-    { title: t('column.state'), cell: (node) => <NodeState node={node} revision={overview.revision} /> },
+    {
+      title: t('column.state'),
+      cell: (node) => (
+        <>
+          <NodeState node={node} revision={overview.revision} />
+          {node.lastPause && (
+            <div className="h-dim">
+              {t(`node.${node.lastPause.kind}`, {
+                seconds: node.lastPause.forMs / 1000,
+                span: format.span(node.lastPause.agoMs),
+              })}
+            </div>
+          )}
+        </>
+      ),
+    },
     {
       title: t('node.heard'),
       numeric: true,

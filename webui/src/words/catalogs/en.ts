@@ -353,6 +353,8 @@ export const en = {
       revision: 'Revision {{to}}',
       failover: 'VIP {{object}} moved from {{from}} to {{to}}',
       member: 'Member {{object}}: {{to}}',
+      paused: '({{from}} was paused for {{seconds}} s)',
+      silent: '({{from}} was silent for {{seconds}} s)',
     },
   },
   vip: {
@@ -426,6 +428,8 @@ export const en = {
     position: 'Log position',
     heard: 'Last seen',
     ago: '{{span}} ago',
+    paused: 'Paused for {{seconds}} s, {{span}} ago',
+    silent: 'Silent for {{seconds}} s, {{span}} ago',
     never: 'never',
     paths: 'Networks',
     pathsHint:

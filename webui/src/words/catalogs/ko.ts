@@ -347,6 +347,8 @@ export const ko: Translation = {
       revision: '리비전 {{to}}',
       failover: 'VIP {{object}} 이동: {{from}} → {{to}}',
       member: '멤버 {{object}}: {{to}}',
+      paused: '({{from}} {{seconds}}초 동안 일시 정지)',
+      silent: '({{from}} {{seconds}}초 동안 응답 없음)',
     },
   },
   vip: {
@@ -420,6 +422,8 @@ export const ko: Translation = {
     position: '로그 위치',
     heard: '마지막 수신',
     ago: '{{span}} 전',
+    paused: '{{span}} 전에 {{seconds}}초 동안 일시 정지',
+    silent: '{{span}} 전에 {{seconds}}초 동안 응답 없음',
     never: '없음',
     paths: '네트워크',
     pathsHint: '하트비트는 두 노드가 함께 속한 모든 네트워크로 전송됩니다. 왕복 시간 또는 끊긴 시간을 표시합니다.',
