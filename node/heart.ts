@@ -21,6 +21,8 @@ import { ChildSupervisor } from './cluster/control-process/child-supervisor.ts'
 import { consensusHooks } from './cluster/control-process/consensus-hooks.ts'
 import { CredentialExchange } from './cluster/control-process/credentials.ts'
 import { endLeftoverChildren } from './cluster/control-process/leftover.ts'
+import { MemberLifecycle } from './cluster/control-process/lifecycle.ts'
+import { sampleEveryMs } from './cluster/control-process/pauses.ts'
 import { raisePriority } from './cluster/control-process/priority.ts'
 import { auditRepair } from './cluster/control-process/repair-audit.ts'
 import type { HeartOptions } from './cluster/control-process/settings.ts'
@@ -60,6 +62,7 @@ export async function runHeart(options: HeartOptions): Promise<void> {
   const own: LocalReadiness = new LocalReadiness(node, peers, () => status.queue())
   const policy = new HandOverPolicy(node, peers, own)
   const comparer = new Comparer(node, peers, own)
+  const lifecycle = new MemberLifecycle({ node, own, peers })
   const compareNodes = (): void => {
     if (!comparer.update()) return
     policy.checkComparison()
@@ -77,7 +80,14 @@ export async function runHeart(options: HeartOptions): Promise<void> {
   const snapshots = new Snapshots(node)
   const control: VipControl = new VipControl({ node, peers, own, comparer, channel, pairChanged: () => status.queue() })
   const pair = () => control.survivor?.status
-  const status = new StatusReporter({ node, channel, pair, measured, serveAlone: () => control.override?.status })
+  const status = new StatusReporter({
+    node,
+    channel,
+    lifecycle,
+    pair,
+    measured,
+    serveAlone: () => control.override?.status,
+  })
   const setReady = (ready: boolean, reason: string): void => {
     if (!own.setReady(ready, reason)) return
     if (!ready) policy.resign(reason)
@@ -94,7 +104,7 @@ export async function runHeart(options: HeartOptions): Promise<void> {
     received,
     setReady,
   })
-  const shutdown = new Shutdown({ node, options, pair, systemd, child, peers, own, control })
+  const shutdown = new Shutdown({ node, options, pair, systemd, child, peers, own, control, lifecycle })
   const forks: Forks = createForks(node, options.directory, shutdown)
   const recipients = {
     forks,
@@ -114,13 +124,14 @@ export async function runHeart(options: HeartOptions): Promise<void> {
 
   // A witness is never ready, and consensus moves the leadership away from it.
   const checkReadiness = (): void => void (witness || policy.checkReadiness())
-  const hooks = consensusHooks({ ...recipients, storage, status, checkReadiness }, witness)
+  const hooks = consensusHooks({ ...recipients, lifecycle, storage, status, checkReadiness }, witness)
   const tick = (): void => {
     if (!witness) own.catchUp.update()
     storage.tick()
     if (storage.isDamaged && channel.link !== undefined) snapshots.requestIfDue(channel.link, false)
     credentials.tick()
     forks.tick()
+    lifecycle.tick()
     peers.updateTiming()
     peers.updateDynamicQuorum()
     peers.checkNetworks()
@@ -182,10 +193,11 @@ export async function runHeart(options: HeartOptions): Promise<void> {
   setInterval(compareNodes, compareEveryMs).unref()
   setInterval(() => status.queue(), statusEveryMs).unref()
   setInterval(tick, tickMs).unref()
+  setInterval(() => lifecycle.sample(), sampleEveryMs).unref()
   setInterval(() => child.checkLiveness(), aliveEveryMs).unref()
   const { keepWorkingSetSmall } = await import('./cluster/control-process/working-set.ts')
   keepWorkingSetSmall(witness ? 'witness' : 'node')
   const { lockCode } = await import('./state/disk-stalls/locked-code.ts')
   void lockCode('touched', log)
-  systemd.ready(() => node.vips?.works() ?? true)
+  void lifecycle.started().then(() => node.stopping || systemd.ready(() => node.vips?.works() ?? true))
 }

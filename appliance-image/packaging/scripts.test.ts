@@ -4,7 +4,11 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import test from 'ava'
 import { skipIf, whyNoPrograms } from '../../vip/testing/prerequisites.ts'
-import { holdDowngrade, purge } from './scripts.ts'
+import { activate, holdDowngrade, purge } from './scripts.ts'
+
+test('an upgrade returns only when systemd reports the restarted service as started', (t) => {
+  t.regex(activate, /^ *systemctl try-restart haechi\.service$/m)
+})
 
 test('bug: purging a removed deb keeps the data of the tar that has replaced it', (t) => {
   const cwd = mkdtempSync(join(tmpdir(), 'haechi-purge-'))

@@ -19,7 +19,8 @@ export const activate = `if [ -d /run/systemd/system ]; then
   systemctl daemon-reload
   # Without a path, a file of this name in /etc/sysctl.d takes precedence.
   /lib/systemd/systemd-sysctl 60-haechi.conf || true
-  # The node hands over its VIPs first. Upgrade one machine at a time.
+  # The node hands over its VIPs first. The command returns when the node can take over again, so the next machine
+  # may follow at once. Upgrade one machine at a time.
   systemctl try-restart haechi.service
   # A waiting join would fail to load the files of the old version.
   systemctl --no-block try-restart haechi-join.service

@@ -10,6 +10,7 @@ import type { Peers } from '../failover/peers.ts'
 import type { Forks } from '../forks/forks.ts'
 import type { ChildChannel } from './child-channel.ts'
 import type { CredentialExchange } from './credentials.ts'
+import type { MemberLifecycle } from './lifecycle.ts'
 import type { StatusReporter } from './status.ts'
 import type { VipControl } from './vip-control.ts'
 
@@ -23,6 +24,7 @@ interface Recipients {
   readonly control: VipControl
   readonly forks: Forks
   readonly credentials: CredentialExchange
+  readonly lifecycle: MemberLifecycle
   readonly storage: StorageWatch
   readonly status: StatusReporter
   readonly compareNodes: () => void
@@ -70,6 +72,7 @@ function routeGossip(recipients: Recipients, from: string, message: Uint8Array):
   else if (tag === gossipTag.groups && !peers.forked.includes(from)) node.groups?.heard(data)
   else if (tag === gossipTag.drains) node.vips?.drainMessage(from, data)
   else if (tag === gossipTag.storage) storage.heard(from, data)
+  else if (tag === gossipTag.lifecycle) recipients.lifecycle.heard(from, data)
   else if (tag === gossipTag.certificates) credentials.heard(from, data)
   else if (tag === gossipTag.forkReport) forks.survey.heard(from, data)
   else if (tag === gossipTag.forkChoice && node.consensus !== undefined) forks.choice.heard(from, data)

@@ -1,4 +1,7 @@
-/** The orderly stop: hand over, close the fence, wait for drains, then stop consensus, the VIPs and the child. */
+/**
+ * The orderly stop: wait for members that are starting, hand over, close the fence, wait for drains, then stop
+ * consensus, the VIPs and the child.
+ */
 import { getPriority, setPriority } from 'node:os'
 import { nodeMessages } from '../../../messages/en/node.ts'
 import { causeOf, coded } from '../../../messages/message.ts'
@@ -8,6 +11,8 @@ import type { LocalNode } from '../failover/local-node.ts'
 import type { LinkResult, PairStatus } from '../../base/ipc/link.ts'
 import { stderrSink } from '../../observe/node-log/log-sink.ts'
 import { childStopMs, type ChildSupervisor } from './child-supervisor.ts'
+import type { MemberLifecycle } from './lifecycle.ts'
+import { stopWaitMs } from './restart-rules.ts'
 import type { HeartOptions } from './settings.ts'
 import type { Supervision } from './systemd.ts'
 
@@ -18,6 +23,7 @@ interface Dependencies {
   readonly systemd: Supervision
   readonly child: Pick<ChildSupervisor, 'cancelRestart' | 'stop'>
   readonly peers: { readyPeer(): string | undefined }
+  readonly lifecycle: Pick<MemberLifecycle, 'announce' | 'awaited' | 'waitForStarting'>
   readonly own: { announce(): void }
   readonly control: { finishRequests(): Promise<void>; limitDrains(): void }
 }
@@ -26,6 +32,9 @@ export class Shutdown {
   readonly #deps: Dependencies
   #requested = false
   #mustExit = false
+  #isRepeated = false
+  /** Whoever started this process has gone, and restarts nothing. */
+  #isOrphan = false
   #continuingAlone = false
 
   constructor(deps: Dependencies) {
@@ -39,7 +48,10 @@ export class Shutdown {
 
   /** Stops when standard input ends, also during the repair of a damaged log. */
   watchStarter(): void {
-    const stop = (why: string) => () => void this.stop(why)
+    const stop = (why: string) => (): void => {
+      this.#isOrphan = true
+      void this.stop(why)
+    }
     process.stdin.on('end', stop('standard input ended')).on('error', stop('standard input failed')).resume()
     // An open standard input must not keep a failed start alive.
     const { stdin } = process as { readonly stdin: { unref?: () => void } }
@@ -50,9 +62,11 @@ export class Shutdown {
   async stop(why: string, next?: () => Promise<void>, handsOver = true): Promise<void> {
     const { node, systemd, child, peers, own } = this.#deps
     if (next === undefined) this.#mustExit = true
-    // A second signal does not wait for the drain.
+    // A second signal waits neither for another member nor for the drain.
+    this.#isRepeated = this.#requested
     if (this.#requested) return node.vips?.endDrains()
     this.#requested = true
+    if (handsOver && !this.#isOrphan) await this.#waitForStartingMembers(next === undefined)
     // Groups are released as soon as this node reports that it stops.
     if (handsOver && node.groups?.divided === true) await this.#deps.control.finishRequests()
     node.stopping = true
@@ -64,6 +78,7 @@ export class Shutdown {
     // A node that cannot stop cleanly must still stop: the lease then does the rest.
     const limit = setTimeout(() => process.exit(1), childStopMs + 4000).unref()
     own.announce()
+    this.#deps.lifecycle.announce()
     node.groups?.leave()
     const leads = (): boolean => node.consensus?.status().role === 'leader'
     if (handsOver) {
@@ -72,6 +87,7 @@ export class Shutdown {
       await (to === undefined ? undefined : node.consensus.transfer(to))
     }
     await node.vips?.close()
+    if (this.#isRepeated) node.vips?.endDrains()
     // Before consensus stops: it carries the messages that keep the relay up.
     // A node that still leads does not wait, because no other node could serve meanwhile.
     await waitForDrains(
@@ -91,6 +107,17 @@ export class Shutdown {
       await next()
     }
     process.exit(0)
+  }
+
+  /** The node serves as usual meanwhile. */
+  async #waitForStartingMembers(isExit: boolean): Promise<void> {
+    const { node, systemd, lifecycle } = this.#deps
+    const awaited = lifecycle.awaited()
+    if (awaited.length === 0) return
+    const text = `waiting up to ${stopWaitMs / 1000} s for ${awaited.join(' and ')} to start`
+    node.log('info', `${text} before stopping`)
+    if (isExit) systemd.extendStop(stopWaitMs + 2 * childStopMs, text)
+    await lifecycle.waitForStarting(() => this.#isRepeated)
   }
 
   /** The other node of a pair is lost for good: rewrites the log, with `command` as audit entry, and restarts. */

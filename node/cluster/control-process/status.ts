@@ -5,6 +5,7 @@ import type { HeartStatus, PairStatus, ServeAloneStatus } from '../../base/ipc/l
 import { droppedLogLines } from '../../observe/node-log/log-sink.ts'
 import { LoopDelay } from '../../observe/scrape/loop-delay.ts'
 import type { ChildChannel } from './child-channel.ts'
+import type { MemberLifecycle } from './lifecycle.ts'
 
 export const statusEveryMs = 250
 const sampleEveryMs = 20
@@ -16,6 +17,7 @@ interface Dependencies {
     HeartStatus,
     'comparison' | 'gateways' | 'cutOff' | 'pairForecast' | 'restartedForWorker' | 'behindIndex' | 'fork'
   >
+  readonly lifecycle: Pick<MemberLifecycle, 'pauses' | 'isPause'>
   readonly pair: () => PairStatus | undefined
   readonly serveAlone: () => ServeAloneStatus | undefined
 }
@@ -58,6 +60,8 @@ export class StatusReporter {
       vips: hasSameVips ? [] : (node.vips?.status() ?? []),
       missingRelays: node.vips?.missingRelays(),
       loopGapMs: this.#loopDelay.recentMs,
+      wasPaused: this.#deps.lifecycle.isPause(this.#loopDelay.recentMs),
+      pauses: this.#deps.lifecycle.pauses(),
       loopGapMaxMs: this.#loopDelay.longestMs,
       residentBytes: residentBytes(),
       ...this.#deps.measured(),

@@ -11,7 +11,7 @@ const startExtensionEveryMs = 10_000
 const restartMs = 300_000
 
 export interface Supervision {
-  /** Reports readiness, then sends watchdog messages whenever `works` returns true. */
+  /** Reports the end of the start (`restart-rules.ts`), then sends watchdog messages whenever `works` returns true. */
   ready(works: () => boolean): void
   /** The process is about to be replaced by its successor. */
   restarting(): void

@@ -15,6 +15,7 @@ export const gossipTag = {
   portProbes: 21,
   forkReport: 24,
   forkChoice: 25,
+  lifecycle: 28,
 } as const
 
 export function tagged(tag: number, data: Uint8Array): Uint8Array {
