@@ -175,7 +175,15 @@
   replace: "    if (this.#now > -Infinity) {"
 - name: a leader without a quorum goes on leading
   file: consensus/core/raft.ts
-  find: "    if (!leading.isAnchor && this.#now >= leading.quorumDueMs(this.membership, this.#now)) return this.#stepDown()\n"
+  find: "    if (!leading.isAnchor && this.#now >= leading.quorumDueMs(this.membership, this.#now)) return this.#suspend(leading)\n"
+  replace: ""
+- name: a slow write counts as a disk stall
+  file: consensus/driver/driver.ts
+  find: "watchWrite(this.#world, diskStallMs,"
+  replace: "watchWrite(this.#world, 240,"
+- name: a leader does not resume its term after a shared pause
+  file: consensus/core/raft.ts
+  find: "    this.#suspended = leading\n"
   replace: ""
 - name: a leader whose disk stalls never hands over
   file: consensus/core/leader-policy.ts

@@ -9,11 +9,16 @@ import { Clients } from './clients.ts'
 import { anchors, earlierTerm, forgottenPromises, lateAnswers, rivalChanges, unwrittenAdmission } from './plots.ts'
 import { SimulatedCluster } from './cluster.ts'
 import type { Outcome } from './environment/simulation.ts'
-import { trial } from './trials.ts'
+import { slowDiskTrial, trial } from './trials.ts'
 
 /** Clock rates of machines lie within 1 ± this. */
 const drift = 0.05
 const safetyMs = 3000
+/**
+ * How many writes in a row one step of the heal phase may take on slow disks. An election needs three, and a witness
+ * that wins needs a second election. The rest is for split votes, writes in progress, restarts and snapshots.
+ */
+const writesPerStep: number = 20
 
 const shapes = [
   ['a', 'b', 'w!'],
@@ -402,7 +407,8 @@ export function runSeed(seed: number, trace = false): Outcome {
 
   well = true
   cluster.onLeader = undefined
-  heal(cluster, clients, fastDisk, divides)
+  slowDownDisks(cluster, randomFrom(seed ^ 0x510d15c))
+  heal(cluster, clients, divides)
   return {
     counts: { ...cluster.counts },
     simulatedMs: time.now,
@@ -411,9 +417,26 @@ export function runSeed(seed: number, trace = false): Outcome {
   }
 }
 
-/** Everything works again: there must be a leader, a lease, progress, and equal states. */
-function heal(cluster: SimulatedCluster, clients: Clients, writeMs: readonly [number, number], divides: boolean): void {
+/** In every fourth run, one disk or all take up to 2 s for each write from now on, steadily or not. */
+function slowDownDisks({ hosts }: SimulatedCluster, random: () => number): void {
+  if (random() >= 0.25) return
+  const all = [...hosts.values()]
+  const slowestMs = [100, 300, 700, 2000][Math.floor(random() * 4)]!
+  const fastestMs = random() < 0.5 ? slowestMs : 100
+  for (const { disk } of random() < 0.7 ? all : [all[Math.floor(random() * all.length)]!])
+    disk.faults.writeMs = [fastestMs, slowestMs]
+}
+
+/** The faults end, but slow disks stay slow: there must be a leader, a lease, progress, and equal states. */
+function heal(cluster: SimulatedCluster, clients: Clients, divides: boolean): void {
   const { hosts, wires } = cluster
+  const writeMs = Math.max(...[...hosts.values()].map(({ disk }) => disk.faults.writeMs[1]))
+  const isSlow = writeMs > 30
+  if (isSlow) {
+    cluster.diskAllowanceMs = writesPerStep * writeMs
+    // The history checker tries every order of overlapping writes, and slow ones all overlap.
+    clients.stop()
+  }
   wires.heal()
   Object.assign(wires.faults, {
     loss: 0,
@@ -430,12 +453,11 @@ function heal(cluster: SimulatedCluster, clients: Clients, writeMs: readonly [nu
   for (const { id, disk } of hosts.values()) {
     if (cluster.stopped.has(id)) cluster.crash(id)
     disk.faults.full = false
-    disk.faults.writeMs = writeMs
     cluster.thaw(id)
     cluster.start(id)
   }
-  cluster.note('', '— all is well again —')
-  cluster.run(1500)
+  cluster.note('', `— all is well again, and a write takes up to ${writeMs} ms —`)
+  cluster.run(1500 + 2 * writeMs)
   // Without a majority of sound logs there is nothing to expect but safety.
   const membership = newestMembership(cluster)
   const sound = membership.filter((id) => hosts.get(id)?.driver !== undefined).length
@@ -483,7 +505,7 @@ function heal(cluster: SimulatedCluster, clients: Clients, writeMs: readonly [nu
   cluster.until(
     () => {
       const { leader } = cluster
-      if (!wrote && leader !== undefined && cluster.time.now - asked > 300) {
+      if (!wrote && leader !== undefined && cluster.time.now - asked > 300 + 2 * writeMs) {
         asked = cluster.time.now
         clients.once(leader, 'write', (ok) => {
           wrote ||= ok
@@ -532,11 +554,9 @@ function heal(cluster: SimulatedCluster, clients: Clients, writeMs: readonly [nu
     5000,
     'everybody has applied everything',
   )
-  trial(
-    cluster,
-    clients,
-    members().map(({ id }) => id),
-  )
+  const running = members().map(({ id }) => id)
+  if (isSlow) slowDiskTrial(cluster, clients, running, writeMs)
+  else trial(cluster, clients, running)
   cluster.run(100)
   cluster.checks.finish(members())
   clients.check()

@@ -4,7 +4,7 @@
  */
 import type { ServeAlone } from '../../consensus/contract/consensus.ts'
 import { majority } from '../../consensus/core/quorum.ts'
-import { atLeastBalanced } from '../../consensus/core/timing.ts'
+import { atLeastBalanced, diskStallMs } from '../../consensus/core/timing.ts'
 import type { NodeId } from '../../consensus/core/types.ts'
 import type { Clients } from './clients.ts'
 import type { SimulatedCluster } from './cluster.ts'
@@ -55,8 +55,63 @@ export function trial(cluster: SimulatedCluster, clients: Clients, members: read
   for (const id of members) cluster.awake(id)?.prefer({ preferred: '', preempt: false, preemptDelayMs: 0 })
   cluster.run(300)
   if (cluster.leader !== leader || !cluster.names.holds(leader, 'x')) return
-  if (choice < 0.85 || cluster.anchorAfterMs === undefined) disksStall(cluster, clients, leader, others)
+  if (choice < 0.79) sharedPause(cluster, leader, others)
+  else if (choice < 0.87 || cluster.anchorAfterMs === undefined) disksStall(cluster, clients, leader, others)
   else votersFail(cluster, leader, others)
+}
+
+/** On slow disks, the holder keeps its lease through writes and shared pauses, and is replaced when it dies. */
+export function slowDiskTrial(
+  cluster: SimulatedCluster,
+  clients: Clients,
+  members: readonly NodeId[],
+  writeMs: number,
+): void {
+  if (!members.some((id) => cluster.host(id).role === 'node')) return
+  for (const id of members) cluster.awake(id)?.prefer({ preferred: '', preempt: false, preemptDelayMs: 0 })
+  const isSettled = (): boolean => {
+    const core = cluster.core(cluster.leader ?? '')
+    if (core?.lease(cluster.host(core.id).life!.now()) === undefined) return false
+    return members.every(
+      (id) => cluster.core(id)?.leader === core.id && cluster.core(id)!.stableIndex === core.lastIndex,
+    )
+  }
+  // A hand-over that has been requested may still begin.
+  cluster.run(1000)
+  cluster.until(isSettled, 5000, 'all members follow a holder')
+  const leader = cluster.leader!
+  const { voters, anchor } = cluster.core(leader)!.membership
+  const others = voters.map(({ id }) => id).filter((id) => id !== leader)
+  if (anchor !== undefined || others.some((id) => !members.includes(id)) || !cluster.names.holds(leader, 'x')) return
+  cluster.note(leader, 'trial: slow disks')
+  clients.once(leader, 'write')
+  keepsFor(cluster, leader, 2 * writeMs + 300, 'the disks are slow')
+  if (others.length < 2) return
+  if (cluster.random() < 0.3) return sharedPause(cluster, leader, others)
+  const nodes = others.filter((id) => cluster.host(id).role === 'node')
+  if (nodes.length === 0) return
+  cluster.note(leader, 'trial: dead')
+  cluster.crash(leader)
+  cluster.until(() => nodes.some((id) => cluster.names.holds(id, 'x')), 4000, 'another node holds the lease')
+}
+
+/** The network is silent, or the other voters or all are frozen. The holder must then serve again without a write. */
+function sharedPause(cluster: SimulatedCluster, leader: NodeId, others: readonly NodeId[]): void {
+  const { random, wires } = cluster
+  const all = [leader, ...others]
+  const frozen = [[], others, all][Math.floor(random() * 3)]!
+  const { term, timing } = cluster.core(leader)!
+  cluster.note(leader, `trial: a shared pause of ${frozen.join(', ') || 'the network'}`)
+  boundAnchorDelay(cluster, leader)
+  for (const id of frozen) cluster.freeze(id)
+  if (frozen.length === 0) for (const id of all) for (const other of all) wires.cut(id, other)
+  // A silence that ends just as the first election timeout does looks like a dead leader.
+  cluster.run(1.5 * timing.maxElectionMs + random() * 1500)
+  wires.heal()
+  for (const id of frozen) cluster.thaw(id)
+  cluster.until(() => all.some((id) => cluster.names.holds(id, 'x')), 1000, 'a holder after a shared pause')
+  if (!cluster.names.holds(leader, 'x') || cluster.core(leader)!.term !== term)
+    cluster.fail(`${leader} has not continued its term after a shared pause`)
 }
 
 /**
@@ -137,7 +192,7 @@ function disksStall(cluster: SimulatedCluster, clients: Clients, leader: NodeId,
   if (!isFull && random() < 0.5) cluster.run(20)
   for (const id of others.toSorted(() => random() - 0.5).slice(working)) stall(id)
   if (random() < 0.5) void cluster.awake(leader)?.transfer()
-  keepsFor(cluster, leader, 1400, 'the disks stall')
+  keepsFor(cluster, leader, diskStallMs + 1200, 'the disks stall')
 }
 
 /** Rule 11: the voters fail one after the other, and the last one keeps serving. */

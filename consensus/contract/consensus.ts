@@ -136,6 +136,8 @@ export interface ConsensusStatus {
   readonly unknownFrames?: number
   /** Set while the local disk is stalled or failing. The node keeps its lease, but cannot store anything. */
   readonly storage?: { readonly state: 'stalled' | 'failing'; readonly forMs: number }
+  /** How long the last write of the log took, if the disk was slow. */
+  readonly slowWriteMs?: number
   /** Why the log cannot be written at the moment; absent when it can. */
   readonly storageError?: string
   readonly storageErrorCoded?: Message

@@ -25,7 +25,8 @@ export interface AnchorView {
 
 export class Anchor {
   readonly #self: NodeId
-  readonly #electedMs: number
+  /** A voter's silence counts from this time at the earliest. */
+  electedMs: number
   /** When this leader learned that the entry making it the anchor had committed; `Infinity` if it is not the anchor. */
   sinceMs = Infinity
   /** Expiry time of the lease that this leader, as the anchor, grants itself without a majority. */
@@ -41,7 +42,7 @@ export class Anchor {
 
   constructor(self: NodeId, electedMs: number) {
     this.#self = self
-    this.#electedMs = electedMs
+    this.electedMs = electedMs
   }
 
   /** Records that the voter `id` is about to stop, so that this leader becomes the anchor while it still has its vote. */
@@ -77,7 +78,7 @@ export class Anchor {
         continue
       }
       if (id === this.#self || (ackedMs > recentMs && now - progress!.answeringSinceMs >= returnMs)) steady += 1
-      if (typeof setting === 'object' && now - Math.max(ackedMs, this.#electedMs) >= setting.afterMs) silent += 1
+      if (typeof setting === 'object' && now - Math.max(ackedMs, this.electedMs) >= setting.afterMs) silent += 1
     }
     const needed = majority(voters.length)
     // A witness serves nothing, so as the leader it ends the role instead of taking it over.

@@ -1,5 +1,5 @@
 /**
- * The state of a leader, discarded when it steps down: heartbeats and their acknowledgements (for the lease and
+ * The state of one term's leader: heartbeats and their acknowledgements (for the lease and
  * check-quorum), replication, and a transfer in progress. Pure.
  */
 import { clusterMessages } from '../../messages/en/cluster.ts'
@@ -19,7 +19,7 @@ import type { Membership, NodeId, Timing, TimingProfile } from './types.ts'
 /** A peer at most this many entries behind (one message) has caught up: it can be promoted, or take over. */
 export const caughtUpEntries = 256
 
-/** Minimum interval between the extra heartbeats that reads trigger, so that many reads share one. */
+/** Minimum interval between the extra heartbeats that reads and pre-votes trigger, so that many share one. */
 const readHeartbeatMs = 2
 
 export interface Transfer {
@@ -50,7 +50,8 @@ export class Leadership {
   readonly #self: NodeId
   readonly timing: LeaderTiming
   readonly #term: number
-  readonly electedMs: number
+  /** When this leader was elected, or has last resumed its term. */
+  electedMs: number
   readonly #votesDurable: boolean
   readonly #clock = new HeartbeatClock()
   readonly #reads = new Reads()
@@ -75,6 +76,16 @@ export class Leadership {
     this.electedMs = options.now
     this.#votesDurable = options.votesDurable
     this.heartbeatDueMs = options.now
+  }
+
+  /**
+   * Continues after a step-down by check-quorum, with a log that ends at `lastIndex`. As after an election, the peers
+   * get time to respond, and nothing is assumed about their logs: one may have been lost or reverted meanwhile.
+   */
+  resume(lastIndex: number, now: number): void {
+    for (const [id, { leavingIndex }] of this.replication.peers)
+      if (leavingIndex === undefined) this.replication.resetPeer(id, lastIndex, now)
+    this.electedMs = this.anchor.electedMs = this.heartbeatDueMs = now
   }
 
   /** Send time of the newest heartbeat that a majority has acknowledged. The leader counts itself as current. */
@@ -129,6 +140,11 @@ export class Leadership {
   /** Queues a read until a majority acknowledges the next heartbeat, and brings that heartbeat forward. */
   waitToRead(id: number, index: number, now: number): void {
     this.#reads.wait(id, index, this.#clock.sequence + 1)
+    this.heartbeatSoon(now)
+  }
+
+  /** Brings the next heartbeat forward. */
+  heartbeatSoon(now: number): void {
     this.heartbeatDueMs = Math.min(this.heartbeatDueMs, Math.max(now, this.#lastHeartbeatMs + readHeartbeatMs))
   }
 

@@ -49,6 +49,7 @@ import type {
   Checkpoint,
   Entry,
   EntryType,
+  HardState,
   Membership,
   Message,
   NodeId,
@@ -117,6 +118,8 @@ export class Raft {
   /** The timing profile that this node uses as leader. If undefined, it keeps the previous leader's. */
   #ownTiming: Timing | undefined
   #leading: Leadership | undefined
+  /** This term's leadership after check-quorum has ended it. It continues if a majority is still in this term. */
+  #suspended: Leadership | undefined
   #policy: LeaderPolicy | undefined
   readonly #preferred: Preferred
   #lostEntries = false
@@ -308,8 +311,20 @@ export class Raft {
     }
   }
 
+  /** Reports that this process did not run for a while. The leader may have been paused with it, so it gets time. */
+  resumed(now: number): void {
+    this.#advance(now)
+    if (this.#leading === undefined) this.#election.yieldToLastLeader(this.timing.minElectionMs, this.#now)
+  }
+
+  /** Whether this node waits for the last holder to return after a pause or a network outage. */
+  #yields(): boolean {
+    const { lastLeader, yieldsUntilMs } = this.#election
+    return this.#now < yieldsUntilMs && lastLeader !== this.id && find(this.membership, lastLeader)?.role === 'node'
+  }
+
   #tickLeader(leading: Leadership): void {
-    if (!leading.isAnchor && this.#now >= leading.quorumDueMs(this.membership, this.#now)) return this.#stepDown()
+    if (!leading.isAnchor && this.#now >= leading.quorumDueMs(this.membership, this.#now)) return this.#suspend(leading)
     const { transfer } = leading
     if (transfer !== undefined && this.#now >= transfer.deadlineMs) {
       this.#preferred.avoid(transfer.to, this.#now)
@@ -395,7 +410,29 @@ export class Raft {
   #enterTerm(term: number, vote: NodeId): void {
     this.#term = term
     this.#vote = vote
+    this.#suspended = undefined
+    this.#election.writingSinceMs = this.#now
     this.#outbox.hardState({ term, vote })
+  }
+
+  /** Reports that `Ready.hardState` is durable. The timers of an election count from here, when its messages leave. */
+  hardStateStored({ term, vote }: HardState, now: number): void {
+    this.#advance(now)
+    const { writingSinceMs } = this.#election
+    if (writingSinceMs === undefined || term !== this.#term || vote !== this.#vote) return
+    this.#election.writingSinceMs = undefined
+    if (vote === '') return
+    const writeMs = this.#now - writingSinceMs
+    if (this.#leader === '') this.#election.voteStored(writeMs, this.#now)
+    else this.#election.voteWriteMs = writeMs
+  }
+
+  /** Steps down for lack of a quorum. A node that could still serve asks for pre-votes at once, to resume its term. */
+  #suspend(leading: Leadership): void {
+    this.#stepDown()
+    if (leading.leaseGivenUp || this.nodeRole !== 'node') return
+    this.#suspended = leading
+    this.#election.dueMs = this.#now
   }
 
   /** Steps down without changing the term, so this node cannot vote a second time in this term. */
@@ -424,16 +461,18 @@ export class Raft {
   }
 
   #mayCampaign(): boolean {
-    if (this.#installing !== undefined || this.#now < this.#election.stalledUntilMs || !this.isLogRestored) return false
+    if (this.#installing !== undefined || !this.isLogRestored) return false
+    // Resuming a term whose first entry has committed needs no write.
+    const needsDisk = this.#commitIndex < (this.#suspended?.noopIndex ?? Infinity)
+    if (needsDisk && this.#now < this.#election.stalledUntilMs) return false
     if (this.#now < this.defersUntilMs) return false
     // A voter whose removal is not known to be committed still campaigns: it may be the only electable one (§4.2.2).
     return this.#memberships.mayVote(this.id, this.#commitIndex)
   }
 
   /** Whether a majority voted for this node, including the dynamic quorum anchor unless overridden (safety rule 11). */
-  #hasWon(): boolean {
+  #hasWon(answers: ReadonlyMap<NodeId, boolean>): boolean {
     const { voters, anchor } = this.membership
-    const { answers } = this.#election
     if (tally(voters, answers) !== 'won') return false
     if (anchor === undefined || answers.get(anchor) === true) return true
     return anchor === this.#override.anchor && this.#now < this.#override.untilMs
@@ -442,6 +481,11 @@ export class Raft {
   /** Runs on an election timeout. The pre-vote keeps a node that cannot win from raising the term (§9.6). */
   #startPreVote(): void {
     this.#leader = ''
+    if (this.#election.writingSinceMs !== undefined) {
+      // No message can leave before the term and vote are durable, so a new campaign could only undo the current one.
+      this.#election.dueMs = this.#now + this.#election.retryDelay()
+      return
+    }
     if (!this.#mayCampaign()) {
       this.#role = 'follower'
       this.#election.end()
@@ -452,9 +496,13 @@ export class Raft {
       this.#election.dueMs = this.#election.stickyUntilMs
       return
     }
+    if (this.#yields()) {
+      this.#election.dueMs = this.#election.yieldsUntilMs
+      return
+    }
     this.#role = 'pre-candidate'
-    this.#election.begin(this.id)
-    if (this.#hasWon()) return this.#startElection(false)
+    this.#election.beginPreVote(this.id, this.#now)
+    if (this.#hasWon(this.#election.preVotes)) return this.#onPreVoteWon()
     for (const { id } of this.membership.voters) {
       if (id === this.id) continue
       this.#outbox.send({
@@ -469,13 +517,23 @@ export class Raft {
     this.#election.dueMs = this.#now + this.#election.retryDelay()
   }
 
+  /** A majority is in no later term, so a suspended leader continues without an election, and so without a write. */
+  #onPreVoteWon(): void {
+    const leading = this.#suspended
+    if (leading === undefined) return this.#startElection(false)
+    this.#suspended = undefined
+    leading.resume(this.#log.lastIndex, this.#now)
+    this.#lead(leading)
+    leading.sendHeartbeats(this.#outbox, this.#commitIndex, this.#stable.index, this.#now)
+  }
+
   #startElection(transfer: boolean): void {
     this.#role = 'candidate'
     this.#leader = ''
     this.#enterTerm(this.#term + 1, this.id)
     this.#election.begin(this.id)
     this.#election.isTransfer = transfer
-    if (this.#hasWon()) return this.#becomeLeader()
+    if (this.#hasWon(this.#election.votes)) return this.#becomeLeader()
     this.#election.voted(this.#now)
     this.#election.dueMs = this.#now + this.#election.campaignTimeout()
     this.#sendVotes()
@@ -485,7 +543,7 @@ export class Raft {
   #sendVotes(): void {
     this.#election.resendMs = this.#now + this.timing.heartbeatMs
     for (const { id } of this.membership.voters) {
-      if (this.#election.answers.has(id)) continue
+      if (this.#election.votes.has(id)) continue
       // The candidate counts its own vote towards the majority, so that vote must be durable first (safety rule 7).
       this.#outbox.sendDurable({
         type: 'vote',
@@ -500,9 +558,6 @@ export class Raft {
   }
 
   #becomeLeader(): void {
-    this.#role = 'leader'
-    this.#leader = this.id
-    this.#election.resetBackoff()
     const replication = new Replication(this.id, this.#log, this.timing)
     replication.follow(this.membership, this.membershipIndex, this.#now)
     const leading = new Leadership({
@@ -512,8 +567,17 @@ export class Raft {
       replication,
       now: this.#now,
       noopIndex: this.#log.lastIndex + 1,
-      votesDurable: this.#election.answers.size > 1,
+      votesDurable: this.#election.votes.size > 1,
     })
+    this.#lead(leading)
+    this.#appendOwn('noop', noBytes)
+    leading.sendHeartbeats(this.#outbox, this.#commitIndex, this.#stable.index, this.#now)
+  }
+
+  #lead(leading: Leadership): void {
+    this.#role = 'leader'
+    this.#leader = this.id
+    this.#election.leaderKnown(this.id)
     this.#leading = leading
     this.#policy = new LeaderPolicy({
       raft: this,
@@ -523,8 +587,6 @@ export class Raft {
       requestTransfer: (to) => (this.#outbox.transferWanted = to),
     })
     if (this.#ownTiming !== undefined) leading.setTiming(this.#ownTiming, this.#now)
-    this.#appendOwn('noop', noBytes)
-    leading.sendHeartbeats(this.#outbox, this.#commitIndex, this.#stable.index, this.#now)
   }
 
   // ---- messages -----------------------------------------------------------------------------------------------------
@@ -593,9 +655,20 @@ export class Raft {
         // A reply with a later term deposes the leader only if it comes from a peer that the leader replicates to.
         if (this.#leading !== undefined && this.#leading.replication.get(message.from) === undefined) return false
         if (this.#leading?.isAnchor === true && !this.#couldBeReelected(this.#leading, message.from)) return false
-        this.#becomeFollower(message.term, '')
-        return true
+        return this.#onDeposed(message.term)
     }
+  }
+
+  /**
+   * Handles a reply with a later term, and returns whether this node is now in that term. A lease proves that nobody
+   * has won it, so its holder campaigns at once, and stores the new term and its vote in one write.
+   */
+  #onDeposed(term: number): boolean {
+    const hadLease = this.lease(this.#now) !== undefined
+    this.#becomeFollower(term, '')
+    if (!hadLease || !this.#mayCampaign()) return true
+    this.#startElection(false)
+    return false
   }
 
   /**
@@ -616,6 +689,8 @@ export class Raft {
     if (message.type === 'vote') {
       this.#outbox.sendDurable({ type: 'vote-reply', from: this.id, to: from, term: this.#term, granted: false })
     } else if (message.type === 'heartbeat') {
+      // The last leader is back and will campaign. Its voters refuse for a minimum election timeout, so wait longer.
+      if (from === this.#election.lastLeader) this.#election.yieldsUntilMs = this.#now + this.timing.maxElectionMs
       this.#outbox.sendDurable({
         type: 'heartbeat-ack',
         from: this.id,
@@ -652,13 +727,25 @@ export class Raft {
   }
 
   #onPreVote(message: Message & { type: 'pre-vote' }): void {
+    const election = this.#election
+    if (isVoter(this.membership, message.from)) election.heardVoter(this.#now)
+    // A reply would wait for the disk. If it then overtook the vote request, the voter would need one more write.
+    if (election.writingSinceMs !== undefined && this.#vote !== '') return
+    // This node waits for the sake of the last leader, so not if that one asks. A vote still obeys safety rule 3.
+    const isLastLeader = message.from === election.lastLeader
     const granted =
       this.#mayVoteFor(message) &&
       message.term > this.#term &&
       this.#role !== 'leader' &&
-      !this.#isSticky() &&
-      this.#now >= this.#election.graceUntilMs &&
+      (isLastLeader || !(this.#isSticky() || this.#yields())) &&
+      this.#now >= election.graceUntilMs &&
       this.#isUpToDate(message.lastIndex, message.lastTerm)
+    // Of two nodes whose requests cross, one leaves this round to the other: a split vote costs each a write.
+    const goesFirst = isLastLeader || (election.lastLeader !== this.id && message.from < this.id)
+    if (granted && goesFirst) election.preVotes.clear()
+    // The sender misses the leader, so a holder shows at once that it is there.
+    if (this.#suspended !== undefined) election.dueMs = this.#now
+    else if (this.#leading !== undefined) this.#leading.heartbeatSoon(this.#now)
     // A refusal carries this node's term, so that a candidate with an older term catches up and can succeed later.
     this.#outbox.send({
       type: 'pre-vote-reply',
@@ -671,10 +758,12 @@ export class Raft {
 
   #onPreVoteReply(message: Message & { type: 'pre-vote-reply' }): void {
     if (this.#role !== 'pre-candidate') return
+    this.#election.heardVoter(this.#now)
     if (message.granted) {
-      if (message.term !== this.#term + 1) return
-      this.#election.answers.set(message.from, true)
-      if (this.#hasWon()) this.#startElection(false)
+      const { preVotes } = this.#election
+      if (message.term !== this.#term + 1 || preVotes.size === 0 || this.#yields()) return
+      preVotes.set(message.from, true)
+      if (this.#hasWon(preVotes)) this.#onPreVoteWon()
     } else if (message.term > this.#term) {
       this.#becomeFollower(message.term, '')
     }
@@ -694,6 +783,7 @@ export class Raft {
       if (this.#vote === '') {
         this.#enterTerm(this.#term, message.from)
         this.#election.voted(this.#now)
+        if (message.from !== this.#election.lastLeader) this.#election.lastLeader = ''
       }
       this.#election.dueMs = this.#nextElection()
     }
@@ -701,13 +791,14 @@ export class Raft {
   }
 
   #onVoteReply(message: Message & { type: 'vote-reply' }): void {
-    if (this.#role !== 'candidate') return
-    this.#election.answers.set(message.from, message.granted)
-    if (this.#hasWon()) return this.#becomeLeader()
+    const { votes, graceUntilMs } = this.#election
+    if (votes.size === 0) return
+    votes.set(message.from, message.granted)
+    if (this.#hasWon(votes)) return this.#becomeLeader()
     // This voter supports another candidate or has a newer log, so campaign again before the full election timeout.
     if (!message.granted) {
       const again = this.#now + this.#election.retryDelay() + this.timing.heartbeatMs
-      this.#election.dueMs = Math.min(this.#election.dueMs, again)
+      this.#election.dueMs = Math.min(this.#election.dueMs, Math.max(again, graceUntilMs))
     }
   }
 
@@ -719,7 +810,7 @@ export class Raft {
     }
     if (this.#role !== 'follower' || this.#leader !== from) this.#becomeFollower(this.#term, from)
     this.#election.timing = timing
-    this.#election.heardLeader(this.#now)
+    this.#election.heardLeader(from, this.#now)
     this.#election.dueMs = this.#nextElection()
     return true
   }
@@ -762,6 +853,7 @@ export class Raft {
   #onTimeoutNow(message: Message & { type: 'timeout-now' }): void {
     // Only the current leader may trigger an election: a stale request would break a later lease (safety rule 4).
     if (this.#role !== 'follower' || this.#leader !== message.from) return
+    this.#election.lastLeader = ''
     if (this.#mayCampaign()) this.#startElection(true)
   }
 
@@ -1012,19 +1104,21 @@ export class Raft {
   }
 
   /**
-   * Reports a write that failed or took longer than a minimum election timeout (safety rule 9). This node stops
-   * campaigning. A leader that may hold a lease keeps leading and looks for a successor; any other steps down.
+   * Reports a write that failed or took longer than `diskStallMs` (safety rule 9). This node stops campaigning. A
+   * leader that may hold a lease keeps leading and looks for a successor; any other steps down.
    */
   diskStalled(now: number): void {
     this.#advance(now)
     this.#election.stalledUntilMs = this.#now + atLeastBalanced(this.timing).maxElectionMs * 10
     const leading = this.#leading
     if (leading === undefined) return
+    // A disk that was as slow for the vote still works. If that ended the term, equally slow disks would end every term.
+    if (this.#now < leading.electedMs + 2 * this.#election.voteWriteMs) return
     if (this.nodeRole !== 'node' || this.#commitIndex < leading.noopIndex) this.#stepDownForOthers()
     else this.#policy?.probeIfStalled(this.#now)
   }
 
-  /** Ends a disk stall. Call it after writing only the term and vote; `persisted` and `installed` call it anyway. */
+  /** Ends a disk stall. Call it after any write; `persisted` and `installed` call it anyway. */
   diskRecovered(): void {
     this.#election.stalledUntilMs = -Infinity
   }
@@ -1211,6 +1305,7 @@ export class Raft {
       // Start a new term: the lease of the current one may have been given up for a transfer (safety rule 4).
       this.#becomeFollower(this.#term + 1, '')
       this.#standsAlone = true
+      this.#election.lastLeader = this.id
     }
     this.#aloneUntilMs = Math.max(this.#aloneUntilMs, untilMs)
     return true

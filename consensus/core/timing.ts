@@ -19,6 +19,15 @@ export function timingOf(name: string | undefined): Timing {
 /** The longest time for which any profile refuses votes after a heartbeat. A restarted node waits this long. */
 export const longestPromiseMs = Math.max(...Object.values(timings).map(({ minElectionMs }) => minElectionMs))
 
+/**
+ * A write that takes longer is a disk stall (safety rule 9). Shared storage needs up to 2 s for a sync during a backup,
+ * so a lower limit moves VIPs for nothing. A higher one delays the hand-over from a node whose disk has failed.
+ */
+export const diskStallMs: number = 2500
+
+/** A disk is reported as slow from this time per write, at which the writes of an election double a failover's time. */
+export const slowDiskMs: number = 100
+
 /** `timing`, or `balanced` if that is slower. For timeouts that include a disk write, which no profile speeds up. */
 export function atLeastBalanced(timing: Timing): Timing {
   return timing.minElectionMs < balancedTiming.minElectionMs ? balancedTiming : timing

@@ -6,6 +6,7 @@ import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import test, { type ExecutionContext } from 'ava'
 import { ClassicLevel } from 'classic-level'
+import { diskStallMs } from '../core/timing.ts'
 import { initCluster } from '../identity/identity.ts'
 import { assertInOrder, Cluster, digest, Member, text, until } from '../testing/cluster.ts'
 import { stall } from '../../testing/steady-clock.ts'
@@ -174,7 +175,7 @@ test.serial('a write during which the process gets no CPU time is no disk stall'
   const written = Promise.withResolvers<void>()
   beforeBatch = async () => {
     beforeBatch = async () => undefined
-    stall(1000)
+    stall(diskStallMs + 500)
     await sleep(1)
     written.resolve()
   }

@@ -27,7 +27,7 @@ import type { TransferResult } from '../core/leadership.ts'
 import type { Preference } from '../core/options.ts'
 import { Raft } from '../core/raft.ts'
 import type { Probe } from '../core/succession.ts'
-import { atLeastBalanced, longestPromiseMs, timingOf } from '../core/timing.ts'
+import { atLeastBalanced, diskStallMs, longestPromiseMs, slowDiskMs, timingOf } from '../core/timing.ts'
 import {
   balancedTiming,
   type Entry,
@@ -77,6 +77,12 @@ const maxLoads = 16
 const maxHeldMessages = 4096
 /** A timer that fires later than this indicates a process pause. Queued messages are then read before timeouts run. */
 const pauseThresholdMs = 20
+/**
+ * The longest time between ticks. A timer that is late by as much is reported to the core as a pause, so every pause
+ * of twice this length is noticed. That must stay below the default election timeout. A lower value would take a busy
+ * CPU for a pause, which delays a failover.
+ */
+const pauseCheckMs: number = 110
 const stopTransferMs = 1000
 /** How long a leadership transfer waits for proof that its target can win an election. */
 const probeMs = 800
@@ -160,6 +166,7 @@ export class Driver implements AbortableConsensus {
   #storageFaultLoggedMs = -Infinity
   #storageFaultState: 'stalled' | 'failing' = 'stalled'
   #storageFaultSinceMs = 0
+  #lastWriteMs: number = 0
   #pumping = false
   #pumpAgain = false
 
@@ -500,12 +507,12 @@ export class Driver implements AbortableConsensus {
 
   async #persist(batch: WriteBatch): Promise<void> {
     // Report a disk stall repeatedly while the write hangs, because the core forgets it after a time (safety rule 9).
-    const { minElectionMs: limitMs } = atLeastBalanced(this.#raft.timing)
-    const endWatch = watchWrite(this.#world, limitMs, () => {
-      this.#reportStorageFault('warn', clusterMessages.diskStalled({ limitMs }))
+    const endWatch = watchWrite(this.#world, diskStallMs, () => {
+      this.#reportStorageFault('warn', clusterMessages.diskStalled({ limitMs: diskStallMs }))
       this.#raft.diskStalled(this.#clock.now())
       this.#pump()
     })
+    const startedMs = this.#clock.now()
     let written = false
     try {
       written = await this.#write(batch)
@@ -514,10 +521,12 @@ export class Driver implements AbortableConsensus {
     }
     if (!written || this.#stopped) return
     const now = this.#clock.now()
+    this.#lastWriteMs = now - startedMs
     this.#clearStorageFault()
     this.#checkLease(now)
     this.#writing = undefined
     for (const message of batch.messages) this.#send(message)
+    if (batch.hardState !== undefined) this.#raft.hardStateStored(batch.hardState, now)
     const last = batch.append.at(-1)
     if (batch.install !== undefined) {
       this.#raft.installed(batch.install, now)
@@ -651,8 +660,9 @@ export class Driver implements AbortableConsensus {
   // — time and lease —
 
   #scheduleTick(): void {
-    const dueMs = Math.min(this.#raft.nextDeadline(), this.#claims.nextDeadline(), this.#lease?.untilMs ?? Infinity)
-    if (dueMs >= this.#timerDueMs || this.#stopped || this.#retired || dueMs === Infinity) return
+    const nextMs = Math.min(this.#raft.nextDeadline(), this.#claims.nextDeadline(), this.#lease?.untilMs ?? Infinity)
+    const dueMs = Math.min(nextMs, this.#clock.now() + pauseCheckMs)
+    if (dueMs >= this.#timerDueMs || this.#stopped || this.#retired || nextMs === Infinity) return
     this.#clock.cancel(this.#timer)
     this.#timerDueMs = dueMs
     this.#timer = this.#clock.after(Math.max(Math.ceil(dueMs - this.#clock.now()), 1), () => this.#timerFired())
@@ -664,6 +674,7 @@ export class Driver implements AbortableConsensus {
     this.#timerDueMs = Infinity
     this.#checkLease(now)
     if (lateMs <= pauseThresholdMs) return this.#tick()
+    if (lateMs > pauseCheckMs) this.#raft.resumed(now)
     // The process was paused. Defer the tick until the messages that arrived meanwhile have been read.
     if (this.#tickDeferred) return
     this.#tickDeferred = true
@@ -1116,6 +1127,7 @@ export class Driver implements AbortableConsensus {
             ...coded('storageError', this.#storageError),
             storage: { state: this.#storageFaultState, forMs: now - this.#storageFaultSinceMs },
           }),
+      ...(this.#lastWriteMs >= slowDiskMs && { slowWriteMs: Math.round(this.#lastWriteMs) }),
       ...(identityError === undefined ? {} : coded('identityError', identityError)),
     }
   }

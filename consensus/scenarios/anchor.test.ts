@@ -126,5 +126,5 @@ test('a voter that returns with a later term deposes the anchor only when an ele
   leader.hear('d', later)
   t.truthy(leader.raft.lease(leader.now), 'two of five could elect nobody')
   leader.hear('e', later)
-  t.is(leader.raft.role, 'follower')
+  t.is(leader.raft.role, 'candidate')
 })

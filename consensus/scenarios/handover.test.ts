@@ -3,6 +3,7 @@
  * stalls.
  */
 import test from 'ava'
+import { diskStallMs } from '../core/timing.ts'
 import { balancedTiming as timing } from '../core/types.ts'
 import { Cluster, members } from './harness.ts'
 import { only, Solo } from './solo.ts'
@@ -274,9 +275,9 @@ test("the cluster goes on when the leader's disk stalls", (t) => {
   const cluster = new Cluster({ membership: abc })
   const first = cluster.settle()
   cluster.run(200)
-  cluster.host(first).diskFactor = 2000
+  cluster.host(first).diskFactor = 20_000
   cluster.propose(first, 'slow')
-  cluster.settleWithout(first, 2000)
+  cluster.settleWithout(first, diskStallMs + 200)
   cluster.propose(cluster.leader!, 'fast')
   cluster.host(first).diskFactor = 1
   cluster.run(3000)

@@ -7,6 +7,7 @@
  */
 import { emptyMembership, find, isVoter } from '../core/membership.ts'
 import { Raft } from '../core/raft.ts'
+import { diskStallMs } from '../core/timing.ts'
 import type { Preference } from '../core/options.ts'
 import { balancedTiming } from '../core/types.ts'
 import type { Entry, HardState, Membership, Message, NodeId, Peer, Ready, SnapshotMeta, Timing } from '../core/types.ts'
@@ -308,6 +309,7 @@ export class Cluster {
     if (waiting === undefined) return
     this.note(id, 'resumes')
     host.paused = undefined
+    host.raft?.resumed(this.#local(host))
     // Run the timer before the queued messages, which is the worst order for a node that was paused.
     this.#tick(host)
     for (const run of waiting) run()
@@ -497,9 +499,12 @@ export class Cluster {
       }
       this.#checkMembership(host)
     }
-    for (const message of ready.immediate) this.#send(host, message)
-    if (writesSomething(ready) || ready.afterPersist.length > 0) {
-      host.writes.push({ ready })
+    // Like the driver, hold every message back while an earlier term or vote is not durable (safety rule 7).
+    const isHeld = host.writes.some((write) => write.ready.hardState !== undefined)
+    const afterPersist = isHeld ? [...ready.immediate, ...ready.afterPersist] : ready.afterPersist
+    if (!isHeld) for (const message of ready.immediate) this.#send(host, message)
+    if (writesSomething(ready) || afterPersist.length > 0) {
+      host.writes.push({ ready: { ...ready, afterPersist } })
       if (host.writes.length === 1) this.#write(host)
     }
     const { transferWanted } = ready
@@ -529,19 +534,25 @@ export class Cluster {
     const nothing = !host.writes.some(({ ready }) => writesSomething(ready))
     const [low, high] = this.diskMs
     const takesMs = nothing ? 0 : (low + this.random() * (high - low)) * host.diskFactor
-    const stallMs = this.timing.minElectionMs
-    if (takesMs > stallMs) {
-      this.#later(host, stallMs, () => {
+    let isDone = false
+    const watch = (leftMs: number): void => {
+      if (leftMs <= diskStallMs) return
+      this.#later(host, diskStallMs, () => {
+        if (isDone) return
         host.raft!.diskStalled(this.#local(host))
         this.#pump(host)
+        watch(leftMs - diskStallMs)
       })
     }
+    watch(takesMs)
     this.#later(host, takesMs, () => {
       const raft = host.raft!
+      isDone = true
       if (!nothing) raft.diskRecovered()
       for (const { ready } of host.writes.splice(0, batch)) {
         this.#writeToDisk(host, ready)
         const last = ready.append[ready.append.length - 1]
+        if (ready.hardState !== undefined) raft.hardStateStored(ready.hardState, this.#local(host))
         if (ready.install !== undefined) raft.installed(ready.install, this.#local(host))
         if (last !== undefined) raft.persisted(last.index, last.term, this.#local(host))
         for (const message of ready.afterPersist) this.#send(host, message)

@@ -113,6 +113,8 @@ test('a leader that steps down does not help to elect another while its lease ma
   leader.pass(timing.heartbeatMs)
   leader.flush()
   leader.beat('b', 2)
+  // With a working disk it would campaign itself.
+  leader.raft.diskStalled(leader.now)
   leader.hear('c', { type: 'append-reply', term: 5, ok: false, matchIndex: 0, hintIndex: 0, hintTerm: 0 })
   t.is(leader.raft.role, 'follower')
   leader.hear('c', { type: 'vote', term: 5, lastIndex: 99, lastTerm: 4, transfer: false })
@@ -134,7 +136,7 @@ test('a leader without acknowledgements steps down within an election timeout (r
   leader.pass(timing.maxElectionMs - 1)
   t.is(leader.raft.role, 'leader')
   leader.pass(1)
-  t.is(leader.raft.role, 'follower')
+  t.is(leader.raft.role, 'pre-candidate')
 })
 
 test('a leader that can send but not receive does not block an election by the majority', (t) => {

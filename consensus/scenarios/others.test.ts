@@ -6,6 +6,7 @@
 import test from 'ava'
 import { encodeMembership } from '../core/membership.ts'
 import { maxInflightBytes } from '../core/progress.ts'
+import { diskStallMs } from '../core/timing.ts'
 import { balancedTiming as timing } from '../core/types.ts'
 import type { Entry, HardState } from '../core/types.ts'
 import { Cluster, members, peer } from './harness.ts'
@@ -88,7 +89,7 @@ test('heartbeats of a leader without a quorum do not block an election by a conn
   for (const id of rest) cluster.cut(old, id)
   for (const id of [p!, q!]) cluster.cutOneWay(id, old)
   cluster.settleWithout(old, timing.maxElectionMs * 4)
-  t.is(cluster.raft(old).role, 'follower')
+  t.is(cluster.raft(old).role, 'pre-candidate')
   cluster.run(2000)
   t.not(cluster.leader, old)
   t.is(cluster.counts.elections, 2, 'and it disturbs nobody afterwards')
@@ -325,7 +326,7 @@ test('the cluster makes progress when a disk stalls while heartbeats continue', 
     return undefined
   }
   cluster.propose(first, 'stuck')
-  cluster.settleWithout(first, timing.maxElectionMs * 4)
+  cluster.settleWithout(first, diskStallMs + timing.maxElectionMs)
   t.true(beats > 2, 'its heartbeats had gone on')
   t.is(cluster.propose(cluster.leader!, 'goes on'), undefined)
   cluster.run(10_000)

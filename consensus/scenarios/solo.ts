@@ -27,6 +27,7 @@ export class Solo {
   readonly raft: Raft
   #written: { index: number; term: number } | undefined
   #install: Ready['install']
+  #hardState: Ready['hardState']
 
   /** `terms` gives the stored log as one term per entry, from index 1. Election timeouts are fixed at mid-range. */
   constructor(id: NodeId, membership: Membership, options: Partial<RaftOptions> & { terms?: readonly number[] } = {}) {
@@ -76,11 +77,14 @@ export class Solo {
     const last = taken.append[taken.append.length - 1]
     if (last !== undefined) this.#written = { index: last.index, term: last.term }
     this.#install = taken.install ?? this.#install
+    this.#hardState = taken.hardState ?? this.#hardState
     return taken
   }
 
   /** Reports the output of earlier `take` calls as durable. */
   persist(): void {
+    if (this.#hardState !== undefined) this.raft.hardStateStored(this.#hardState, this.now)
+    this.#hardState = undefined
     if (this.#install !== undefined) this.raft.installed(this.#install, this.now)
     if (this.#written !== undefined) this.raft.persisted(this.#written.index, this.#written.term, this.now)
     this.#install = undefined
@@ -101,6 +105,7 @@ export class Solo {
 
   /** Makes this core the leader with the votes of `voters`. Its first entry is then durable only on this node. */
   lead(...voters: readonly NodeId[]): void {
+    this.flush()
     this.pass(Math.max(0, this.raft.nextDeadline() - this.now))
     this.flush()
     for (const voter of voters) this.hear(voter, { type: 'pre-vote-reply', term: this.raft.term + 1, granted: true })

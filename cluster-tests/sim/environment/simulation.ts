@@ -38,8 +38,12 @@ export class Simulation {
     if (this.#failure !== undefined) throw this.#failure
   }
 
-  /** Runs until the condition holds; fails after `withinMs`. */
-  until(condition: () => boolean, withinMs: number, what: string): void {
+  /** Added to every limit of `until` while disks are slow, for the writes that the awaited step needs. */
+  diskAllowanceMs: number = 0
+
+  /** Runs until the condition holds; fails after `limitMs` and the allowance for slow disks. */
+  until(condition: () => boolean, limitMs: number, what: string): void {
+    const withinMs = limitMs + this.diskAllowanceMs
     const end = this.time.now + withinMs
     this.time.settle()
     while (!condition()) {
