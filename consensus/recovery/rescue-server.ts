@@ -51,6 +51,7 @@ export interface MemberReport {
   readonly hasLease: boolean
   readonly quorum?: QuorumStatus | undefined
   readonly storageError?: string | undefined
+  readonly slowWriteMs?: number | undefined
   readonly isForked?: boolean
   readonly unlistedForks?: ConsensusStatus['unlistedForks']
   /** Set while the member waits for a repair. */
@@ -138,6 +139,7 @@ export class RescueServer {
       hasLease: (status?.leaseRemainingMs ?? 0) > 0,
       quorum: status?.quorum,
       storageError: status?.storageError,
+      slowWriteMs: status?.slowWriteMs,
       isForked: status?.fork !== undefined,
       unlistedForks: isMember ? status?.unlistedForks : undefined,
       repair: status === undefined ? this.#repair() : undefined,

@@ -20,6 +20,8 @@ export const alarmsMessages = defineMessages('alarms', {
   clockAhead: '{{seconds}} s ahead',
   clockBehind: '{{seconds}} s behind',
   storageStalled: 'writes do not complete',
+  slowWrites: 'a write takes {{ms}} ms, which adds up to {{seconds}} s to a failover',
+  electionSlow: 'a majority is reachable, but slow disks on {{nodes}} delay the election',
   storageFull: 'its disk is full, and elections depend on a limited reserve',
   releaseOutdated: 'its release cannot read the cluster’s data; do not revert another machine alone',
   storageDamaged: 'its data files are missing or damaged',

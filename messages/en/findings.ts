@@ -9,6 +9,7 @@ export const findingsMessages = defineMessages('findings', {
   noQuorum: 'Node {{object}} has no quorum',
   diskFull: 'The disk of node {{object}} is nearly full',
   storageDamaged: 'Data files of {{object}} are missing or damaged',
+  storageSlow: 'The disk of {{object}} is slow',
   storageRewritten: 'Data files of {{object}} were damaged and have been rewritten',
   storageFailing: 'Node {{object}} cannot write to its storage',
   memoryLow: 'Node {{object}} is low on memory',

@@ -10,10 +10,12 @@ export const remediesMessages = defineMessages('remedies', {
   witnessGone:
     'If a node fails now, the cluster loses its quorum. Check its power, its network and the haechi service.',
   noQuorum:
-    'Changes are refused, and VIPs may have no holder. Bring back enough nodes for a majority, or check the network between them. If all are running, run haechi recover. If a node of a pair serves alone while the other still runs, both may hold the VIPs.',
+    'Changes are refused, and VIPs may have no holder. If slow disks delay the election, wait. Otherwise bring back enough nodes for a majority, or check the network between them. If all are running, run haechi recover. If a node of a pair serves alone while the other still runs, both may hold the VIPs.',
   diskFull: 'Without space the node cannot take part in changes. Free some in the file system of its data directory.',
   storageDamaged:
     'Keep it running: it rewrites them from memory. If this lasts, take a backup, and check its log, disk and free space. If it has stopped, run haechi recover on it.',
+  storageSlow:
+    'Traffic is not affected, but changes and failovers take longer. If it lasts beyond a backup, move the data directory to faster storage.',
   storageRewritten:
     'Nothing was lost. Find what deleted or changed them. The *.log files in its folder log are the database, so exclude that folder from log cleanup.',
   storageFailing:

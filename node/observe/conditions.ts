@@ -101,6 +101,7 @@ export const advisories = [
   'no-witness',
   'single-node',
   'several-primaries',
+  'storage-slow',
   'storage-rewritten',
   'fence-limited',
   'io-uring-unavailable',

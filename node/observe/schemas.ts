@@ -60,6 +60,9 @@ export const NodeView = Type.Object({
       },
     ),
   ),
+  slowWriteMs: Type.Optional(
+    Type.Number({ description: 'How long its disk takes for a synced write. Absent below 100 ms.' }),
+  ),
   storageRewrites: Type.Optional(
     Type.Object(
       { count: Type.Integer(), agoMs: Type.Number() },

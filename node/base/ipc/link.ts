@@ -100,6 +100,8 @@ export interface HeartStatus {
   readonly serveAlone?: ServeAloneStatus
   /** The members whose storage is stalled or failing, this one included. */
   readonly storage?: Readonly<Record<string, StorageFault>>
+  /** The members whose disks are slow, each with its milliseconds per write. */
+  readonly slowDisks?: Readonly<Record<string, number>>
   readonly storageRewrites?: Readonly<Record<string, StorageRewrites>>
   /** The last pause of each member that has had one, this one included. */
   readonly pauses?: Readonly<Record<string, Pause & { readonly agoMs: number }>> | undefined

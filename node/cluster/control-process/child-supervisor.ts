@@ -105,7 +105,7 @@ export class ChildSupervisor {
     const peer = peers.readyPeer()
     const canHandOver = peer !== undefined && node.storage.of(peer) === undefined
     // The child may be waiting for the disk while its workers serve, and no new one could start.
-    if (!canHandOver && node.storage.own?.state === 'stalled') return own.liveness.excuse()
+    if (!canHandOver && node.storage.isBlocked) return own.liveness.excuse()
     const reason = own.liveness.turn(canHandOver)
     if (reason === '') return
     node.log('error', `the child hangs: ending it, ${reason}`, { child: child.pid })

@@ -67,6 +67,7 @@ export class StatusReporter {
       ...this.#deps.measured(),
       heartPid: process.pid,
       storage: node.storage.faults(node.id),
+      slowDisks: node.storage.slowDisks(node.id),
       storageRewrites: node.storage.rewrites(node.id),
       droppedLogLines: droppedLogLines(),
       ...(pair === undefined ? {} : { pair }),

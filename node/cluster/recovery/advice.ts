@@ -199,6 +199,12 @@ export function adviseWithoutLoss(survey: Survey): Advice | undefined {
       `The older release on ${names(older)} cannot be inspected. See haechi status, and upgrade it if this lasts.`,
     )
   if (behind.length > 0) return lossless('repairing', `The log is being copied to ${names(behind)}. Wait.`)
+  const slow = members.filter(({ report }) => report?.slowWriteMs !== undefined)
+  if (leader === undefined && slow.length > 0)
+    return lossless(
+      'repairing',
+      `A majority runs, and has no leader yet. The disk is slow on ${names(slow)}, which delays the election. Wait.`,
+    )
   if (leader === undefined)
     return lossless(
       'repairing',

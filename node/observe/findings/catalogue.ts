@@ -109,6 +109,7 @@ export const catalogue: Readonly<Record<Condition, AlarmEntry> & Record<Advisory
   'single-node': advisory('cluster'),
   'several-primaries': advisory('pool'),
   // Limits of a host.
+  'storage-slow': advisory('node'),
   'storage-rewritten': advisory('node'),
   'fence-limited': advisory('node'),
   'io-uring-unavailable': advisory('node'),

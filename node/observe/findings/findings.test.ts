@@ -19,6 +19,13 @@ const vip = overviewOf().vips[0]!
 
 test('a healthy cluster has no alarm', (t) => t.deepEqual(found({}, { n2: 150 }), []))
 
+test('a slow disk raises no alarm; a finding names its cost, and it explains a missing leader', (t) => {
+  const nodes = [nodeOf('n1'), nodeOf('n2', { slowWriteMs: 700 })]
+  t.deepEqual(found({ nodes }), [])
+  t.regex(JSON.stringify(assessed({ nodes })), /storage-slow.*700 ms, which adds up to 2\.1 s to a failover/)
+  t.regex(JSON.stringify(assessed({ nodes, quorum: false, leader: '' })), /slow disks on n2 delay the election/)
+})
+
 const cases: readonly (readonly [what: string, more: Partial<ClusterOverview>, expected: readonly string[]])[] = [
   ['no quorum', { quorum: false, leader: '' }, ['critical no-quorum n1']],
   ['one of a pair alone', { pair: { state: 'alone', obstacle: '' } }, ['critical no-quorum n1']],

@@ -14,6 +14,8 @@ const maxEntriesBehind = 10_000
 const maxClockOffsetMs = 2000
 /** A control process that stalled for this long came close to losing its lease. */
 const maxStallMs = 100
+/** An election needs these writes in a row: the candidate's vote, a voter's vote, and the new leader's first entry. */
+const electionWrites: number = 3
 const rewriteShownMs: number = 24 * 3600_000
 const storageDetails = { stalled: alarmsMessages.storageStalled(), failing: alarmsMessages.storageFailing() }
 
@@ -37,6 +39,10 @@ function checkQuorum({ self, quorum, pair, serveAlone, dynamicQuorum, nodes }: C
   if (!quorum && damaged.length > 0) return lost(alarmsMessages.votersDamaged({ nodes: damaged.join(', ') }))
   if (dynamicQuorum?.state === 'blocked')
     return lost(alarmsMessages.anchorMissing({ anchor: dynamicQuorum.anchor }), 'blocked')
+  const slow = nodes.filter(({ slowWriteMs }) => slowWriteMs !== undefined).map(({ id }) => id)
+  const voters = nodes.filter(({ voter }) => voter)
+  const hasMajority = voters.filter((node) => node.reachable || node.self).length * 2 > voters.length
+  if (!quorum && hasMajority && slow.length > 0) return lost(alarmsMessages.electionSlow({ nodes: slow.join(', ') }))
   return quorum ? [] : lost(pair && messageAt(pair, 'obstacle'))
 }
 
@@ -62,6 +68,10 @@ function* checkNode(node: NodeView, evidence: Evidence): Generator<Finding> {
     const more = storage.canVote ? atRisk(alarmsMessages.storageFull()) : { explains }
     yield finding('critical', 'storage-failing', id, { detail: storageDetails[storage.state], ...more })
   } else if ((node.storageRewrites?.agoMs ?? Infinity) < rewriteShownMs) yield finding('info', 'storage-rewritten', id)
+  if (storage === undefined && node.slowWriteMs !== undefined) {
+    const seconds = ((electionWrites * node.slowWriteMs) / 1000).toFixed(1)
+    yield finding('info', 'storage-slow', id, { detail: alarmsMessages.slowWrites({ ms: node.slowWriteMs, seconds }) })
+  }
   const lag = lagOf(node, evidence.overview)
   if (lag) yield finding('warning', 'node-lagging', id, { detail: lag, explains, dueTo: [`storage-failing/${id}`] })
   const detail = deadNetworks(node, evidence.overview.nodes)

@@ -144,6 +144,7 @@ function nodeViews(input: OverviewInput): NodeView[] {
       const storage = new Map(Object.entries(heart.storage ?? {})).get(peer.id)
       const storageRewrites = new Map(Object.entries(heart.storageRewrites ?? {})).get(peer.id)
       const lastPause = new Map(Object.entries(heart.pauses ?? {})).get(peer.id)
+      const slowWriteMs = new Map(Object.entries(heart.slowDisks ?? {})).get(peer.id)
       views.push({
         id: peer.id,
         role: peer.role,
@@ -158,6 +159,7 @@ function nodeViews(input: OverviewInput): NodeView[] {
         ...(own || status?.paths === undefined ? {} : { paths: status.paths }),
         ...(storage === undefined ? {} : { storage }),
         ...(status?.repairing && { repairing: true }),
+        ...(slowWriteMs === undefined ? {} : { slowWriteMs }),
         ...(storageRewrites === undefined ? {} : { storageRewrites }),
         matchIndex: own ? heart.consensus.lastIndex : (status?.matchIndex ?? null),
         report: reports.get(peer.id) ?? null,

@@ -87,8 +87,23 @@ test('bug: a probe that makes progress or waits for a CPU is no stall', (t) => {
   t.is(stateAt(5000, true), undefined)
   world.progress()
   t.is(stateAt(6000, false), undefined)
-  t.is(stateAt(6001, false), 'stalled')
-  t.is(stateAt(7000, true), 'stalled')
+  t.is(stateAt(7500, false), undefined)
+  t.is(stateAt(7501, false), 'stalled')
+  t.is(stateAt(8000, true), 'stalled')
+})
+
+test('a disk whose writes take 2 s is slow, not stalled, and peers learn of that and of its end', async (t) => {
+  const { world, own, peer, tickAt } = members()
+  for (const [round, writeMs] of [2000, 1500, 1800, 5].entries()) {
+    t.deepEqual(peer.slowDisks('b'), round === 3 ? { a: 1800 } : {})
+    tickAt(round * 3000)
+    tickAt(round * 3000 + writeMs)
+    t.deepEqual([own.own, own.isBlocked], [undefined, writeMs > 1000])
+    world.probes[round]!.resolve()
+    await turn()
+    tickAt(round * 3000 + 2500)
+  }
+  t.deepEqual([own.slowDisks('a'), peer.slowDisks('b')], [{}, {}])
 })
 
 test('peers learn of damaged files, and of their rewrite', (t) => {

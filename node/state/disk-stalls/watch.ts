@@ -8,12 +8,15 @@ import { open, unlink } from 'node:fs/promises'
 import { join } from 'node:path'
 import { isRunnable, threadPool } from '../../../libc/scheduler.ts'
 import type { FilesStatus } from '../../../consensus/contract/consensus.ts'
+import { diskStallMs, slowDiskMs } from '../../../consensus/core/timing.ts'
 import type { NodeId } from '../../../consensus/core/types.ts'
 import type { StorageFault, StorageRewrites } from '../../base/ipc/link.ts'
 
 const probeEveryMs = 3000
-/** A step of a probe that takes longer is a stall. */
-const stalledAfterMs = 1000
+/** A step of a probe that takes longer shows that other work may be waiting for the disk too. */
+const blockedAfterMs: number = 1000
+/** A disk is slow if this many probes in a row were. A single one may have met a pause or a busy CPU. */
+const slowProbes: number = 3
 /** A member repeats its fault twice a second; one that has fallen silent is reported by other alarms. */
 const reportValidMs = 2000
 /** Longer, so that a short network fault does not reset the metric. */
@@ -24,10 +27,11 @@ const diskErrors: ReadonlySet<string> = new Set([...spaceErrors, 'EIO', 'EROFS']
 /** By their number on the wire. */
 const states = [undefined, 'stalled', 'failing', 'damaged'] as const
 /**
- * State u8, its duration u32 (ms), rewrites u32, time since the last u32 (s), `canVote` u8. Older releases have only
- * the first two.
+ * State u8, its duration u32 (ms), rewrites u32, time since the last u32 (s), `canVote` u8, a slow disk's time per
+ * write u16 (ms). Older releases lack the last one, or have only the first two.
  */
-const reportBytes: number = 14
+const reportBytes: number = 16
+const bytesWithRewrites: number = 14
 
 /** Writes one block to a new file in `directory` and forces it to disk. Leaves nothing behind. */
 export async function probeWrite(directory: string, onProgress?: () => void): Promise<void> {
@@ -73,6 +77,9 @@ export class StorageWatch {
   #filesSinceMs = 0
   #rewrittenMs = 0
   readonly #peerRewrites = new Map<NodeId, StorageRewrites & { readonly atMs: number }>()
+  /** The longest step of each of the last probes. */
+  #probesMs: number[] = []
+  readonly #slowPeers: Map<NodeId, { readonly writeMs: number; readonly atMs: number }> = new Map()
 
   constructor(options: StorageWatchOptions) {
     this.#options = options
@@ -99,16 +106,38 @@ export class StorageWatch {
     return { count: this.#files.rewrites, agoMs: Math.round(this.#options.now() - this.#rewrittenMs) }
   }
 
+  /** The members whose disks work but are slow, each with its milliseconds per write. */
+  slowDisks(self: NodeId): Record<NodeId, number> {
+    const peers = [...this.#slowPeers].filter(([, { atMs }]) => this.#options.now() - atMs <= reportValidMs)
+    const all = [...peers.map(([id, { writeMs }]) => [id, writeMs] as const), [self, this.#slowWriteMs] as const]
+    return Object.fromEntries(all.filter(([, writeMs]) => writeMs > 0))
+  }
+
+  /** The median of the last probes if all were slow, otherwise 0. */
+  get #slowWriteMs(): number {
+    if (this.#probesMs.filter((ms) => ms >= slowDiskMs).length < slowProbes) return 0
+    return Math.round(this.#probesMs.toSorted((a, b) => a - b)[slowProbes >> 1]!)
+  }
+
+  /** Whether the disk holds work up at the moment, be it stalled or only slow. */
+  get isBlocked(): boolean {
+    return this.own?.state === 'stalled' || this.#hasWaited(blockedAfterMs)
+  }
+
+  #hasWaited(ms: number): boolean {
+    const isLate = this.#isProbing && this.#options.now() - this.#progressMs > ms
+    return isLate && !(this.#options.diskWaitsForCpu?.() ?? isRunnable(threadPool))
+  }
+
   /** Undefined while this member's storage works. */
   get own(): StorageFault | undefined {
     const now = this.#options.now()
-    const isLate = this.#isProbing && now - this.#progressMs > stalledAfterMs
-    this.#isStalled ||= isLate && !(this.#options.diskWaitsForCpu?.() ?? isRunnable(threadPool))
+    this.#isStalled ||= this.#hasWaited(diskStallMs)
     if (this.#isStalled) return { state: 'stalled', forMs: now - this.#probeStartedMs }
     if (this.isDamaged) return { state: 'damaged', forMs: now - this.#filesSinceMs }
     const fault = this.#options.logFault()
     // A single slow write of the Raft log is not a fault.
-    const logFault = fault?.state === 'stalled' && fault.forMs <= stalledAfterMs ? undefined : fault
+    const logFault = fault?.state === 'stalled' && fault.forMs <= blockedAfterMs ? undefined : fault
     if (this.#failingSinceMs === undefined && !this.#files.isFull) return logFault
     const canVote = logFault === undefined && !this.#isBroken && this.#files.lacksReserve !== true
     return { state: 'failing', forMs: now - (this.#failingSinceMs ?? this.#filesSinceMs), ...(canVote && { canVote }) }
@@ -136,7 +165,8 @@ export class StorageWatch {
       if (this.#options.now() - atMs > rewritesValidMs) this.#peerRewrites.delete(id)
     const { own } = this
     const { count, agoMs } = this.#ownRewrites
-    if (own === undefined && !this.#hasReportedFault && count === 0) return
+    const slowWriteMs = this.#slowWriteMs
+    if (own === undefined && !this.#hasReportedFault && count === 0 && slowWriteMs === 0) return
     this.#hasReportedFault = own !== undefined
     const data = Buffer.alloc(reportBytes)
     data[0] = states.indexOf(own?.state)
@@ -144,6 +174,7 @@ export class StorageWatch {
     data.writeUInt32BE(count, 5)
     data.writeUInt32BE(Math.round(agoMs / 1000), 9)
     data[13] = Number(own?.canVote === true)
+    data.writeUInt16BE(Math.min(slowWriteMs, 0xffff), 14)
     this.#options.gossip(data)
   }
 
@@ -152,10 +183,18 @@ export class StorageWatch {
     if (this.#isProbing) return
     this.#isProbing = true
     this.#probeStartedMs = this.#progressMs = this.#options.now()
+    let longestMs = 0
+    const onProgress = (): void => {
+      const now = this.#options.now()
+      longestMs = Math.max(longestMs, now - this.#progressMs)
+      this.#progressMs = now
+    }
     void this.#options
-      .probe(() => (this.#progressMs = this.#options.now()))
+      .probe(onProgress)
       .then(
         () => {
+          onProgress()
+          this.#probesMs = [...this.#probesMs, longestMs].slice(-slowProbes)
           this.#failingSinceMs = undefined
           this.#isBroken = false
         },
@@ -177,6 +216,8 @@ export class StorageWatch {
     const view = new DataView(data.buffer, data.byteOffset)
     const forMs = view.getUint32(1)
     if (data.length >= reportBytes)
+      this.#slowPeers.set(from, { writeMs: view.getUint16(14), atMs: this.#options.now() })
+    if (data.length >= bytesWithRewrites)
       this.#peerRewrites.set(from, {
         count: view.getUint32(5),
         agoMs: view.getUint32(9) * 1000,

@@ -31,6 +31,8 @@ export const alarms: Translation<typeof alarmsMessages> = {
   clockAhead: '{{seconds}}초 빠름',
   clockBehind: '{{seconds}}초 느림',
   storageStalled: '쓰기가 끝나지 않습니다.',
+  slowWrites: '쓰기 한 번에 {{ms}}ms가 걸려 페일오버가 최대 {{seconds}}초 길어집니다.',
+  electionSlow: '과반의 노드에 연결되지만 {{nodes}}의 디스크가 느려 선출이 지연되고 있습니다.',
   storageFull: '디스크가 가득 차 한정된 예비 공간으로 선출을 처리합니다.',
   releaseOutdated: '이 릴리스는 클러스터 데이터를 읽을 수 없습니다. 다른 머신을 단독으로 되돌리지 마십시오.',
   storageDamaged: '데이터 파일이 없거나 손상되었습니다.',

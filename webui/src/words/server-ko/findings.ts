@@ -10,6 +10,7 @@ export const findings: Translation<typeof findingsMessages> = {
   noQuorum: '노드 {{object}}에 쿼럼이 없습니다.',
   diskFull: '노드 {{object}}의 디스크가 거의 찼습니다.',
   storageDamaged: '{{object}}의 데이터 파일이 없거나 손상되었습니다.',
+  storageSlow: '{{object}}의 디스크가 느립니다.',
   storageRewritten: '{{object}}의 데이터 파일이 손상되어 다시 기록했습니다.',
   storageFailing: '노드 {{object}}이(가) 스토리지에 쓸 수 없습니다.',
   memoryLow: '노드 {{object}}의 메모리가 부족합니다.',
