@@ -10,15 +10,17 @@ async function repairs({
   isForked = false,
   catchesUp = false,
   restoreTerm = undefined as number | undefined,
+  leader = 'a',
+  leaderReply = reply,
 }) {
-  const raft = { id: 'x', leader: 'a', isLogRestored: false }
+  const raft = { id: 'x', leader, isLogRestored: false }
   const timers: (() => void)[] = []
   let count = 0
   watchCatchUp({
     raft,
     identity: { membership: members('a', 'b'), demotedAtIndex: 10, restoreTerm },
     clock: { after: (_ms, run) => timers.push(run) },
-    network: { request: async () => reply },
+    network: { request: async (peer) => (peer === leader ? leaderReply : reply) },
     readIndex: async () => ({ ok: true, index: readIndex }),
     isStopped: () => false,
     isForked: () => isForked,
@@ -46,6 +48,11 @@ test('a repair without a leader starts again if no voter has the awaited log any
   t.is(await repairs({ restoreTerm: 2, reply: { log: 'damaged' } }), 1)
   t.is(await repairs({ restoreTerm: 2, reply: { lastTerm: 2, lastIndex: 10 } }), 0)
   t.is(await repairs({ restoreTerm: 2, reply: 'not-sent', readIndex: 9 }), 0)
+})
+
+test('found by simulation: no second repair starts while a leader that is being removed has the log', async (t) => {
+  const [reply, leaderReply] = [9, 10].map((lastIndex) => ({ lastTerm: 2, lastIndex }))
+  t.is(await repairs({ restoreTerm: 2, reply, leader: 'c', leaderReply }), 0)
 })
 
 test('slow progress, a peer that is behind and a late reply cause no repair', async (t) => {

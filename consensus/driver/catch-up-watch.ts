@@ -54,10 +54,13 @@ export function watchCatchUp(options: Options): void {
   const check = (): void => {
     if (isOver()) return
     clock.after(checkEveryMs, check, true)
-    if (restoreTerm !== undefined)
-      return void Promise.all(voters.map(isBehind)).then((behind) =>
+    if (restoreTerm !== undefined) {
+      // A member whose removal is uncommitted is no voter here, but may have the log and lead.
+      const sources = [...new Set([...voters, raft.leader])].filter((id) => id !== '')
+      return void Promise.all(sources.map(isBehind)).then((behind) =>
         conclude(behind.length > 0 && behind.every(Boolean)),
       )
+    }
     for (const id of voters) void wasPromoted(id).then(conclude)
     // A linearizable read covers every committed entry, unless the cluster has lost it.
     if (raft.leader !== '') void options.readIndex().then((read) => conclude(read.ok && read.index < admittedAtIndex))
