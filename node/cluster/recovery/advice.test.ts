@@ -82,3 +82,14 @@ const cases: readonly (readonly [string, readonly State[], string, string])[] = 
 
 for (const [situation, states, source, expected] of cases)
   test(`when ${situation}, the advice is "${expected}"`, (t) => void t.is(advise(states, source), expected))
+
+test('the advice for a missing leader names a slow disk, and not the network', (t) => {
+  const members = ['a', 'b'].map((id) => ({
+    peer: { id, role: 'node' },
+    voter: true,
+    state: 'running',
+    report: { generation: 0, damage: '', hasAuthorityKey: true, leader: '', slowWriteMs: id === 'b' ? 700 : undefined },
+  }))
+  const survey = { self: members[0], members, generation: 0, isRemoved: false } as unknown as Survey
+  t.regex(adviseWithoutLoss(survey)!.summary, /The disk is slow on b, which delays the election\. Wait\.$/)
+})
