@@ -79,7 +79,11 @@ export async function setUp(
   await hold(a, term)
   t.deepEqual(await client({ type: 'open', set: 'old', addresses, localPort: 20_000 }), both('a'))
   await until('the nodes hear each other', () => heard.size === 2)
-  const handOver = async (from: Holder, timeoutMs: number, peers = [from === a ? 'b' : 'a']): Promise<void> => {
+  const handOver = async (
+    from: Holder,
+    timeoutMs: number,
+    peers: readonly string[] = [from === a ? 'b' : 'a'],
+  ): Promise<void> => {
     const to = from === a ? b : a
     await plan(from, timeoutMs, peers)
     await from.close()
