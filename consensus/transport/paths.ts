@@ -39,7 +39,8 @@ interface Interface extends Network {
 
 /** One network path to one peer. */
 export interface Path {
-  readonly name: string
+  /** The local interface. The main path outlives a change of its interface. */
+  name: string
   readonly to: HostPort
   readonly datagrams: DatagramSocket
   /** Time of the last probe reply; -Infinity if the path has never worked. */
@@ -104,6 +105,7 @@ export class Paths {
   #interfaces: Interface[] = []
   #timer: NodeJS.Timeout | undefined
   #listed: { readonly networks: readonly Network[]; readonly untilMs: number } | undefined
+  #mainName: string | undefined
   #refreshing = false
   #closed = false
 
@@ -121,11 +123,8 @@ export class Paths {
   /** Name of the interface with the main listen address; `main` for a wildcard, loopback or unknown address. */
   get mainName(): string {
     const { host } = this.#options.main
-    if (!isSpecificAddress(host)) return 'main'
-    return (
-      Object.entries(networkInterfaces()).find(([, infos]) => infos?.some(({ address }) => address === host))?.[0] ??
-      'main'
-    )
+    if (isSpecificAddress(host)) this.#mainName ??= interfaceWith(networkInterfaces(), host)
+    return this.#mainName ?? 'main'
   }
 
   /**
@@ -139,10 +138,12 @@ export class Paths {
     this.#refreshing = true
     const announced = this.addresses.join()
     const listed = this.#listNetworks()
-    this.#networks = [
-      ...listed,
-      ...(await stillAssigned(this.#networks.filter(({ name }) => !listed.some((network) => network.name === name)))),
-    ]
+    // An address that is listed under another name has moved: its interface was renamed, or put into a bridge or bond.
+    const unlisted = this.#networks.filter(
+      ({ name, address }) =>
+        !listed.some((network) => network.name === name) && interfaceWith(polledInterfaces(), address) === undefined,
+    )
+    this.#networks = [...listed, ...(await stillAssigned(unlisted))]
     if (this.#closed) return
     const others = peers()
     const found = this.#networks.filter((network) => others.some((address) => isOn(network, address)))
@@ -170,6 +171,8 @@ export class Paths {
     const interfaces = polledInterfaces()
     const count = Object.values(interfaces).flat().length
     const networks = otherNetworks(interfaces, this.#options.main.host)
+    // An interface without carrier is not listed, and keeps its name.
+    this.#mainName = interfaceWith(interfaces, this.#options.main.host) ?? this.#mainName
     this.#listed =
       count < manyAddresses ? undefined : { networks, untilMs: performance.now() + count * reuseMsPerAddress }
     return networks
@@ -230,6 +233,10 @@ export class Paths {
 function closeInterface({ datagrams, server }: Interface): void {
   datagrams.close()
   server.close()
+}
+
+function interfaceWith(interfaces: ReturnType<typeof networkInterfaces>, host: string): string | undefined {
+  return Object.entries(interfaces).find(([, infos]) => infos?.some(({ address }) => address === host))?.[0]
 }
 
 function isSpecificAddress(host: string): boolean {

@@ -606,6 +606,7 @@ export class Transport implements Network {
     const { datagramAddress: to, otherAddresses, paths } = link
     if (to === undefined || otherAddresses === undefined) return
     const main = paths.find((path) => path.datagrams === this.#datagrams && path.to.host === to.host)
+    if (main !== undefined) main.name = this.#paths.mainName
     link.paths = [
       main ?? newPath(this.#paths.mainName, to, this.#datagrams),
       ...this.#paths.pathsTo(otherAddresses, paths),
