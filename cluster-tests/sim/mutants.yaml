@@ -255,11 +255,11 @@
   replace: "    if (anchor !== '') return true"
 - name: the anchor holds alone before its entry has committed
   file: consensus/core/raft.ts
-  find: "    if (membership.anchor !== this.id) this.#leading.anchor.sinceMs = Infinity"
+  find: "    if (anchorOf(membership) !== this.id) this.#leading.anchor.sinceMs = Infinity"
   replace: "    this.#leading.anchor.sinceMs = membership.anchor === this.id ? this.#now : Infinity"
 - name: the anchor goes on holding alone after it has proposed the normal quorum
   file: consensus/core/raft.ts
-  find: "    if (membership.anchor !== this.id) this.#leading.anchor.sinceMs = Infinity"
+  find: "    if (anchorOf(membership) !== this.id) this.#leading.anchor.sinceMs = Infinity"
   replace: ""
 - name: the anchor steps down without a majority
   file: consensus/core/leadership.ts
@@ -279,7 +279,7 @@
   replace: ""
 - name: the anchor gives its role up while it still holds alone
   file: consensus/core/raft.ts
-  find: "    if (membership.anchor !== this.id && this.#now < leading.anchor.promisedUntilMs) {"
+  find: "    if (!needsOwnVote && this.#now < leading.anchor.promisedUntilMs) {"
   replace: "    if (this.#now < 0) {"
 - name: the anchor holds names at once that others were promised without it
   file: consensus/core/raft.ts

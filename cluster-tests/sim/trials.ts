@@ -8,6 +8,7 @@ import { atLeastBalanced, diskStallMs } from '../../consensus/core/timing.ts'
 import type { NodeId } from '../../consensus/core/types.ts'
 import type { Clients } from './clients.ts'
 import type { SimulatedCluster } from './cluster.ts'
+import { onlyNodeRemains, roomsSplit } from './witness-trials.ts'
 
 const leaderFaults = ['deaf', 'disk', 'cut', 'frozen', 'dead'] as const
 const stalledMs = [8000, 8000] as const
@@ -41,7 +42,10 @@ export function trial(cluster: SimulatedCluster, clients: Clients, members: read
     return
   }
   const others = voters().filter((id) => id !== leader)
-  if (choice < 0.75)
+  const witness = others.find((id) => cluster.host(id).role === 'witness')
+  const standby = others.find((id) => id !== witness)!
+  const hasWitnessTrial = choice < 0.35 && others.length === 2 && witness !== undefined
+  if (choice < 0.75 && !hasWitnessTrial)
     return leaderFails(
       cluster,
       clients,
@@ -55,6 +59,10 @@ export function trial(cluster: SimulatedCluster, clients: Clients, members: read
   for (const id of members) cluster.awake(id)?.prefer({ preferred: '', preempt: false, preemptDelayMs: 0 })
   cluster.run(300)
   if (cluster.leader !== leader || !cluster.names.holds(leader, 'x')) return
+  if (hasWitnessTrial) {
+    const run = choice < 0.275 ? roomsSplit : onlyNodeRemains
+    return run(cluster, { holder: leader, standby, witness }, (done, what) => keeps(cluster, leader, done, what))
+  }
   if (choice < 0.79) sharedPause(cluster, leader, others)
   else if (choice < 0.87 || cluster.anchorAfterMs === undefined) disksStall(cluster, clients, leader, others)
   else votersFail(cluster, leader, others)

@@ -3,6 +3,7 @@
  * leader commits a membership that names it as the *anchor*: its lease then needs no other voter, and no election
  * succeeds without its vote. docs/internals/leases.md has the safety argument. One instance per leadership. Pure.
  */
+import { onlyNodeOf } from './membership.ts'
 import type { Progress } from './progress.ts'
 import { majority } from './quorum.ts'
 import { atLeastBalanced, longestPromiseMs } from './timing.ts'
@@ -87,6 +88,11 @@ export class Anchor {
     const mayChange = responding >= needed
     this.#releasing = mayChange && (setting === 'off' || !mayHold || steady > needed || steady === voters.length)
     if (!mayChange) return anchor
+    if (onlyNodeOf(membership) === this.#self) {
+      // The only node is the anchor without an entry, until a learner is promoted.
+      this.#releasing = membership.learners.length > 0
+      return undefined
+    }
     if (this.#releasing) return undefined
     // A new leader takes over the anchor role at once, because the previous anchor may be about to stop.
     if (anchor !== undefined) return this.#self

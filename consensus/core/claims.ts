@@ -9,7 +9,7 @@
  * rule 2). During a timing change, the node uses the shorter of the voter's lease time and its own.
  */
 import { HeartbeatClock } from './lease.ts'
-import { find } from './membership.ts'
+import { anchorOf, find } from './membership.ts'
 import { majority, reachedByMajority } from './quorum.ts'
 import { longestPromiseMs } from './timing.ts'
 import type { Claim, ClaimMessage, ClaimReply, Membership, NodeId, Peer, Timing } from './types.ts'
@@ -379,7 +379,7 @@ export class Claims {
       if (id === this.#self) this.#onReply(this.#onClaim({ ...claim, to: id, voter: this.#life }, now)!, now)
       else this.#out.push({ ...claim, to: id, voter: this.#lives.get(id) ?? 0 })
     }
-    if (this.#view.membership.anchor === this.#self) this.#holdAsAnchor(now)
+    if (anchorOf(this.#view.membership) === this.#self) this.#holdAsAnchor(now)
   }
 
   /** Renews leases without a majority. Safe because this node is the anchor, whose grant any other holder needs. */

@@ -59,6 +59,8 @@ export class LeaderPolicy {
     // Give the preferred node one heartbeat interval to respond and catch up.
     const isEarly = now < leading.electedMs + raft.timing.heartbeatMs && preferred.mayLead(raft.membership)
     if (!target.ok || (isEarly && target.to !== preferred.id)) return
+    // The target may not reach the anchor, whose vote it would need. This leader ends that role within a heartbeat.
+    if ((raft.membership.anchor ?? target.to) !== target.to) return
     if (this.#hasCaughtUp(target.to, now)) raft.transfer(target.to, now)
   }
 

@@ -106,6 +106,17 @@ export function isPair({ voters, learners }: Membership): boolean {
   return voters.length === 2 && learners.length === 0 && voters.every(({ role }) => role === 'node')
 }
 
+/** The node of a cluster whose voters are one node and one witness. Every majority includes it. */
+export function onlyNodeOf({ voters }: Membership): NodeId | undefined {
+  if (voters.length !== 2 || voters[0]!.role === voters[1]!.role) return undefined
+  return voters.find(({ role }) => role === 'node')!.id
+}
+
+/** The node that may keep its lease without a majority, because no election succeeds without its vote. */
+export function anchorOf(membership: Membership): NodeId | undefined {
+  return membership.anchor ?? onlyNodeOf(membership)
+}
+
 export function find(membership: Membership, id: NodeId): Peer | undefined {
   return membership.voters.find((peer) => peer.id === id) ?? membership.learners.find((peer) => peer.id === id)
 }

@@ -60,12 +60,12 @@ export class Preferred {
    * Records a failed leadership transfer to `id`, so that `id` is not chosen automatically for a while. The pause
    * starts short and doubles, because no node serves while a witness leads and waits for it.
    */
-  avoid(id: NodeId, now: number): void {
+  avoid(id: NodeId, now: number, atLeastMs = 0): void {
     const before = this.#failures.get(id)
     const isRepeated = before !== undefined && now - before.atMs < 2 * this.#pauseMs
     this.#failures.set(id, {
       atMs: now,
-      pauseMs: isRepeated ? Math.min(2 * before.pauseMs, this.#pauseMs) : this.#timeoutMs,
+      pauseMs: Math.max(isRepeated ? Math.min(2 * before.pauseMs, this.#pauseMs) : this.#timeoutMs, atLeastMs),
     })
   }
 

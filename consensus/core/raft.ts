@@ -18,6 +18,7 @@ import { checkTiming } from './lease.ts'
 import { Log } from './log.ts'
 import {
   anchoredAt,
+  anchorOf,
   changed,
   decodeMembership,
   encodeMembership,
@@ -27,6 +28,7 @@ import {
   isVoter,
   type MembershipChange,
   MembershipHistory,
+  onlyNodeOf,
 } from './membership.ts'
 import type {
   CoreProposeResult,
@@ -74,6 +76,13 @@ const noOverride = { anchor: '', untilMs: -Infinity }
 
 /** While a lost log is being restored, heartbeats may rest on acknowledgements from before the loss for this long. */
 const lateHeartbeatMs = 5000
+
+/**
+ * How long a witness that was handed the leadership looks for another node before it hands back. That node must first
+ * store the entries that it missed, which a shorter time would not allow on a slow disk. A longer one delays the
+ * return to the previous holder if the other node has just failed.
+ */
+const onwardTransferMs = 2000
 
 const noBytes = new Uint8Array(0)
 
@@ -854,6 +863,8 @@ export class Raft {
     // Only the current leader may trigger an election: a stale request would break a later lease (safety rule 4).
     if (this.#role !== 'follower' || this.#leader !== message.from) return
     this.#election.lastLeader = ''
+    // A node hands over to a witness only to reach another node through it.
+    if (this.nodeRole === 'witness') this.#preferred.avoid(message.from, this.#now, onwardTransferMs)
     if (this.#mayCampaign()) this.#startElection(true)
   }
 
@@ -929,7 +940,8 @@ export class Raft {
       return refuse('membership-pending', clusterMessages.membershipPending())
     }
     // This entry would allow elections without this node's vote, so wait until its self-granted lease has expired.
-    if (membership.anchor !== this.id && this.#now < leading.anchor.promisedUntilMs) {
+    const needsOwnVote = (membership.voters.length === 1 ? membership.voters[0]!.id : anchorOf(membership)) === this.id
+    if (!needsOwnVote && this.#now < leading.anchor.promisedUntilMs) {
       return refuse('membership-pending', clusterMessages.anchorLease())
     }
     // Refuse while this node may still be serving without a majority: the new membership could form one without it.
@@ -951,7 +963,8 @@ export class Raft {
     if (change.type === 'demote' && this.#leading !== undefined && change.peer.id === this.id) {
       return { ok: false, code: 'invalid-membership', ...coded('detail', clusterMessages.demotesItself()) }
     }
-    if (change.type === 'remove' && isPair(this.membership) && this.membership.leaving !== change.id) {
+    const mayServeAlone = (id: NodeId): boolean => isPair(this.membership) || onlyNodeOf(this.membership) === id
+    if (change.type === 'remove' && mayServeAlone(change.id) && this.membership.leaving !== change.id) {
       return this.#markLeaving(change.id, now)
     }
     const commitsAlone = change.type === 'demote' && next.membership.voters.length === 1
@@ -1000,7 +1013,7 @@ export class Raft {
     if (before === this.#override.anchor && membership.anchor !== before) this.#override = noOverride
     if (this.#leading === undefined) return
     this.#leading.replication.follow(membership, entry.index, this.#now)
-    if (membership.anchor !== this.id) this.#leading.anchor.sinceMs = Infinity
+    if (anchorOf(membership) !== this.id) this.#leading.anchor.sinceMs = Infinity
   }
 
   #onAppend(message: Message & { type: 'append' }): void {
@@ -1077,7 +1090,7 @@ export class Raft {
       // This leader has committed its own removal: send the new commit index, then step down (§4.2.2).
       this.#sendPending(leading)
       this.#stepDown()
-    } else if (this.membership.anchor !== undefined) {
+    } else if (anchorOf(this.membership) !== undefined) {
       this.#considerAnchor(leading)
     }
   }
@@ -1287,14 +1300,23 @@ export class Raft {
     return isNeeded(this.membership) && isNeeded(this.certainMembership)
   }
 
+  /** Whether this node's only peer is a witness, which cannot have admitted another node without this one. */
+  get isOnlyNode(): boolean {
+    const isOnly = (membership: Membership): boolean =>
+      onlyNodeOf(membership) === this.id && membership.learners.length === 0 && membership.leaving !== this.id
+    const committedIndex = Math.max(this.knownCommitIndex, this.membershipIndex - 1)
+    return isOnly(this.membership) && isOnly(this.#memberships.committed(committedIndex))
+  }
+
   /**
-   * Gives the survivor of a two-node cluster a lease without a majority until `untilMs`. The caller must know that the
-   * peer is dead. Returns false if another lease may still exist, or if the cluster is not exactly two nodes.
+   * Gives the survivor of a two-node cluster, or a cluster's only node, a lease without a majority until `untilMs`. The
+   * caller must know that the other node of a pair is dead. Returns false if another lease may still exist.
    * `isOverride`: an operator has confirmed that the other voters are off, so the cluster may have any shape.
    */
   standAlone(untilMs: number, now: number, isOverride = false): boolean {
     this.#advance(now)
-    if (!(isOverride || this.isNeededByPeer) || this.#lostEntries || !this.isLogRestored) return false
+    if (!(isOverride || this.isNeededByPeer || this.isOnlyNode) || this.#lostEntries || !this.isLogRestored)
+      return false
     // The requested lease has already expired, for example during a pause of this process.
     if (untilMs <= this.#now) return false
     if (!this.#standsAlone || this.#now >= this.#aloneUntilMs) {
@@ -1458,7 +1480,7 @@ export class Raft {
   #considerAnchor(leading: Leadership): void {
     const { membership } = this
     if (this.#commitIndex < leading.noopIndex || this.membershipIndex > this.#commitIndex) return
-    if (membership.anchor === this.id) leading.anchor.sinceMs = Math.min(leading.anchor.sinceMs, this.#now)
+    if (anchorOf(membership) === this.id) leading.anchor.sinceMs = Math.min(leading.anchor.sinceMs, this.#now)
     const progressOf = (id: NodeId): Progress | undefined => leading.replication.get(id)
     const wanted = leading.anchor.wanted(
       { membership, setting: this.#dynamicQuorum, timing: this.timing, progressOf },

@@ -57,6 +57,7 @@ import {
 } from '../contract/environment.ts'
 import type { Identity } from '../identity/identity.ts'
 import { leavingMs, Members } from './members.ts'
+import { OnlyNode } from './only-node.ts'
 import { PayloadCache } from './payloads.ts'
 import { Proposals, refusal, type ProposalRequest } from './proposals.ts'
 import { Reads } from './reads.ts'
@@ -153,6 +154,7 @@ export class Driver implements AbortableConsensus {
   readonly #forks: Forks
   readonly unlistedForks: UnlistedForks
   readonly #quorum: DynamicQuorum
+  readonly #onlyNode: OnlyNode
   readonly serveAlone: ServeAloneOverride
   #network!: Network
 
@@ -259,6 +261,11 @@ export class Driver implements AbortableConsensus {
       hasRegularLease: () => this.#leaseOfMajority(this.#clock.now()) !== undefined,
       standAlone: (untilMs) => this.standAlone(untilMs, true),
       letGo: () => this.letGo(),
+    })
+    this.#onlyNode = new OnlyNode({
+      raft: this.#raft,
+      clock: this.#clock,
+      standAlone: (untilMs) => void (this.#identityError === undefined && this.standAlone(untilMs)),
     })
     this.#members = new Members(this.#raft, options.fingerprint, identity)
     this.#forks = new Forks({
@@ -379,6 +386,7 @@ export class Driver implements AbortableConsensus {
     this.#checkLease(now)
     if (!this.#forks.admits(message, now)) return
     this.serveAlone.heard(message)
+    this.#onlyNode.heard(message)
     this.#repairs.ended(message.from)
     if (message.type === 'claim' || message.type === 'claim-reply') {
       // A log that is being restored may not name the anchor yet, so a grant could conflict with the anchor's lease.
@@ -413,6 +421,7 @@ export class Driver implements AbortableConsensus {
     if (this.#followMembership()) changed = true
     this.#pumping = false
     this.#forks.follow()
+    this.#onlyNode.follow()
     this.#scheduleTick()
     if (this.#quorum.follow() || changed) this.#changed()
     else for (const watcher of this.#watchers) watcher()
@@ -1190,6 +1199,7 @@ export class Driver implements AbortableConsensus {
     this.#lease = undefined
     this.#feed.stop()
     this.#forks.stop()
+    this.#onlyNode.stop()
     this.#snapshots.stop()
     await this.#network.close(abruptly)
     await this.#storage.close()

@@ -82,8 +82,9 @@ export class DynamicQuorum {
     const raft = this.#raft
     const reported = this.#reported
     const { anchor } = reported !== undefined && isNewer(reported, this.#logEnd()) ? reported : raft.membership
+    const isAlone = raft.lacksMajority(now) || (raft.isOnlyNode && raft.alone(now) !== undefined)
+    if (isAlone) return { state: 'alone', anchor: raft.id }
     if (anchor === undefined) return undefined
-    if (raft.lacksMajority(now)) return { state: 'alone', anchor }
     const isBlocked = raft.leader === '' && anchor !== raft.id && !this.#options.network().connected(anchor)
     return { state: isBlocked ? 'blocked' : 'anchored', anchor }
   }

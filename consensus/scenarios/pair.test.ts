@@ -169,7 +169,8 @@ test('standing alone needs a cluster of two nodes with no join in progress', (t)
   t.false(ask(three))
   const { voters } = members('a', 'b')
   for (const membership of [
-    { voters: [voters[0]!, { ...voters[1]!, role: 'witness' as const }], learners: [] },
+    members('a', 'b', 'w!'),
+    members('a!', 'b'),
     { voters, learners: members('c').voters },
     { voters: [voters[0]!], learners: [] },
   ]) {

@@ -217,8 +217,8 @@ export class Monitoring {
     // Traffic would appear to be zero until every node has reported twice.
     if (atMs < startupGraceMs) return
     const processors = (user + system - before.microseconds) / 1000 / (atMs - before.atMs)
-    if (overview.leader !== '' || overview.pair?.state === 'alone' || overview.serveAlone?.state === 'serving')
-      this.#connectedMs = atMs
+    const isAlone = overview.pair?.state === 'alone' || overview.dynamicQuorum?.state === 'alone'
+    if (overview.leader !== '' || isAlone || overview.serveAlone?.state === 'serving') this.#connectedMs = atMs
     const isCutOff = atMs - this.#connectedMs > reportValidMs
     const leaseMs = this.#options.heart.status?.consensus.leaseRemainingMs ?? 0
     if (!isCutOff) this.#events.observe(overview)

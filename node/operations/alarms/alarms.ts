@@ -104,6 +104,7 @@ export class Alarms {
     this.#leadsSinceMs =
       overview.leader === this.#options.nodeId ||
       overview.pair?.state === 'alone' ||
+      overview.dynamicQuorum?.state === 'alone' ||
       overview.serveAlone?.state === 'serving'
         ? (this.#leadsSinceMs ?? nowMs)
         : undefined

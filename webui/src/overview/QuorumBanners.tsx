@@ -15,13 +15,24 @@ import { AnchorBanner } from './AnchorBanner.tsx'
 export function QuorumBanners(overview: ClusterOverview) {
   const { dynamicQuorum, leader, pair, nodes } = overview
   // An anchor node serves only as the leader, and one of two voters cannot elect a leader even without it.
-  const hasAnchorBanner =
-    dynamicQuorum?.state === 'blocked' ? nodes.filter(({ voter }) => voter).length > 2 : leader !== ''
+  const voters = nodes.filter(({ voter }) => voter)
+  const hasAnchorBanner = dynamicQuorum?.state === 'blocked' ? voters.length > 2 : leader !== ''
+  if (dynamicQuorum?.state === 'alone' && voters.length === 2 && voters.some(({ role }) => role === 'witness'))
+    return <OnlyNodeBanner node={dynamicQuorum.anchor} />
   return (
     <>
       {dynamicQuorum !== undefined && hasAnchorBanner && <AnchorBanner {...dynamicQuorum} />}
       {leader === '' && pair?.state !== 'alone' && <ServeAloneBanner {...overview} />}
     </>
+  )
+}
+
+function OnlyNodeBanner({ node }: { readonly node: string }) {
+  const { t } = useTranslation('quorum')
+  return (
+    <Callout kind="bad" mb="sm" icon={<StatusIcon kind="bad" size={18} />} title={t('onlyNode', { node })}>
+      {t('onlyNodeText')}
+    </Callout>
   )
 }
 

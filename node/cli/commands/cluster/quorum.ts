@@ -96,7 +96,7 @@ export function quorumLines(terminal: Terminal, overview: ClusterOverview): stri
     return [paint(terminal, 'red', 'The history has FORKED. Run haechi recover to compare the histories and keep one.')]
   if (serveAlone?.state === 'serving') return servingAloneLines(terminal, overview)
   const lines = dynamicQuorum === undefined ? [] : anchorLines(terminal, dynamicQuorum, overview)
-  if (leader !== '' || pair?.state === 'alone') return lines
+  if (leader !== '' || pair?.state === 'alone' || dynamicQuorum?.state === 'alone') return lines
   return [
     ...lines,
     paint(terminal, 'red', `${printable(self)} has no quorum and holds no active-passive VIP.`),
@@ -121,6 +121,15 @@ function anchorLines(terminal: Terminal, view: DynamicQuorumView, { leader, node
   if (leader === '' && nodes.some(({ repairing }) => repairing)) return [`${anchor} is the anchor node.`]
   if (view.state === 'anchored' && leader === '')
     return [`${anchor} is the anchor node, but it serves only after a majority has elected a leader.`]
+  if (view.state === 'alone' && isPair && nodes.some(({ voter, role }) => voter && role === 'witness'))
+    return [
+      paint(
+        terminal,
+        'red',
+        `${anchor} is the only node, and serves without its witness. The configuration is frozen.`,
+      ),
+      'Bring the witness back. If it is lost for good, run haechi recover.',
+    ]
   switch (view.state) {
     case 'anchored':
       return [

@@ -105,7 +105,7 @@ export class ReportService implements Service {
   useOverview(overview: ClusterOverview, activeAlarms: () => readonly AlarmView[]): void {
     if (performance.now() < this.#observeAtMs) return
     this.#observeAtMs = performance.now() + observeGapMs
-    const { atEpochMs: nowMs, events = [], leader, pair, serveAlone } = overview
+    const { atEpochMs: nowMs, events = [], leader, pair, dynamicQuorum, serveAlone } = overview
     const dayStartMs = Date.parse(this.#sheet.day)
     const failovers = events
       .filter(({ kind, atEpochMs }) => kind === 'failover' && atEpochMs >= dayStartMs - maxSampleGapMs)
@@ -117,7 +117,8 @@ export class ReportService implements Service {
         ...(pause && { pause }),
       }))
     // A node that is cut off sees failures that clients do not.
-    const isCutOff = leader === '' && pair?.state !== 'alone' && serveAlone?.state !== 'serving'
+    const isAlone = pair?.state === 'alone' || dynamicQuorum?.state === 'alone' || serveAlone?.state === 'serving'
+    const isCutOff = leader === '' && !isAlone
     const incidents = activeAlarms()
       .filter(({ severity, condition }) => severity === 'critical' && (!isCutOff || condition === 'no-quorum'))
       .map(({ condition, object, title, sinceEpochMs }) => ({

@@ -27,6 +27,8 @@ export const quorumEn = {
   alone: 'The anchor node {{anchor}} serves without a majority. The configuration is frozen.',
   aloneText:
     'Bring another voter back. Do not restart {{anchor}}: it would not serve until a majority is back. If it is lost, the others need an override by an administrator.',
+  onlyNode: '{{node}} is the only node, and serves without its witness. The configuration is frozen.',
+  onlyNodeText: 'Bring the witness back. If it is lost for good, run haechi recover.',
   blocked: 'The anchor node {{anchor}} is unreachable, and no leader is elected without it.',
   blockedText:
     'It may still be serving. Start or reconnect {{anchor}}. If that is not possible, power it off and override it.',

@@ -28,6 +28,8 @@ export const quorumKo: Widen<typeof quorumEn> = {
   alone: '앵커 노드 {{anchor}}에서 과반 없이 서비스 중입니다. 구성은 변경할 수 없습니다.',
   aloneText:
     '다른 투표 노드를 복구하십시오. {{anchor}} 노드를 재시작하면 과반이 돌아올 때까지 서비스가 중단됩니다. 이 노드를 잃으면 관리자가 강제 해제해야 합니다.',
+  onlyNode: '유일한 노드 {{node}}에서 위트니스 없이 서비스 중입니다. 구성은 변경할 수 없습니다.',
+  onlyNodeText: '위트니스를 복구하십시오. 복구할 수 없으면 haechi recover를 실행하십시오.',
   blocked: '앵커 노드 {{anchor}}에 연결할 수 없으며, 이 노드 없이는 리더를 선출하지 않습니다.',
   blockedText:
     '아직 서비스 중일 수 있습니다. {{anchor}} 노드를 시작하거나 연결을 복구하십시오. 불가능하면 전원을 끈 뒤 강제 해제하십시오.',
