@@ -9,6 +9,7 @@ import { loadIdentity } from '../consensus/identity/identity.ts'
 import { openConsensus } from '../consensus/open.ts'
 import { compareEveryMs, Comparer } from './cluster/failover/comparer.ts'
 import { GatewayTraffic } from './cluster/failover/gateway-traffic.ts'
+import { GiveWay } from './cluster/failover/give-way.ts'
 import { gossipTag, tagged, tickMs } from './cluster/failover/gossip.ts'
 import { HandOverPolicy } from './cluster/failover/hand-over-policy.ts'
 import type { LocalNode } from './cluster/failover/local-node.ts'
@@ -63,6 +64,7 @@ export async function runHeart(options: HeartOptions): Promise<void> {
   const policy = new HandOverPolicy(node, peers, own)
   const comparer = new Comparer(node, peers, own)
   const lifecycle = new MemberLifecycle({ node, own, peers })
+  const giveWay = new GiveWay({ node, peers, own, view: () => comparer.view() })
   const compareNodes = (): void => {
     if (!comparer.update()) return
     policy.checkComparison()
@@ -106,21 +108,8 @@ export async function runHeart(options: HeartOptions): Promise<void> {
   })
   const shutdown = new Shutdown({ node, options, pair, systemd, child, peers, own, control, lifecycle })
   const forks: Forks = createForks(node, options.directory, shutdown)
-  const recipients = {
-    forks,
-    node,
-    channel,
-    own,
-    policy,
-    comparer,
-    compareNodes,
-    peers,
-    snapshots,
-    control,
-    shutdown,
-    credentials,
-    setReady,
-  }
+  const failover = { own, policy, comparer, compareNodes, giveWay, peers, setReady }
+  const recipients = { ...failover, forks, node, channel, snapshots, control, shutdown, credentials }
 
   // A witness is never ready, and consensus moves the leadership away from it.
   const checkReadiness = (): void => void (witness || policy.checkReadiness())
@@ -133,6 +122,7 @@ export async function runHeart(options: HeartOptions): Promise<void> {
     forks.tick()
     lifecycle.tick()
     peers.updateTiming()
+    giveWay.update(performance.now())
     peers.updateDynamicQuorum()
     peers.checkNetworks()
     comparer.announce()

@@ -14,6 +14,7 @@ import { UnsteadyPools } from '../traffic/health/unsteady.ts'
 import type { ClusterPlane } from './cluster-plane.ts'
 import type { Parts } from './parts.ts'
 import { AcceptingListeners } from './placement/accepting.ts'
+import { ActiveListeners } from './placement/activity.ts'
 import { defaultRouteFaults, failedPoolFaults, listenerFaults, poolFaults } from './placement/faults.ts'
 import { HandOvers } from './placement/hand-overs.ts'
 import { MoveCheck } from './placement/moves.ts'
@@ -58,6 +59,9 @@ export class Readiness {
   /** The services that those faults are numbered by, and the document that they come from. */
   #services: (Services & { readonly document: ConfigurationDocument }) | undefined
   readonly #accepting = new AcceptingListeners()
+  readonly #active = new ActiveListeners()
+  /** The state of the services that was last sent to the heart, serialized. */
+  #serviceState = ''
   readonly #use = new ServiceUse()
   /** The weights that were last sent to the heart. */
   #weights: readonly number[] = []
@@ -95,6 +99,7 @@ export class Readiness {
     this.unreachable = this.#reach.look(document, own.members, elsewhere, performance.now(), this.#unsteady)
     this.reportFaults()
     this.#reportAccepted(own)
+    this.#reportServiceState(own)
   }
 
   /** Tells the heart what the data plane lacks, for the comparison with the other nodes. */
@@ -130,6 +135,18 @@ export class Readiness {
     if (list === undefined) return
     const listeners = this.#accepting.update(list, own)
     if (listeners.length > 0) this.#options.heart.send({ type: 'accepted', digest: list.digest, listeners })
+  }
+
+  /** Lets the heart tell whether this node serves anybody, in case it loses contact with the other nodes. */
+  #reportServiceState(own: NodeReport): void {
+    const services = this.#services
+    if (services === undefined) return
+    const { list, document } = services
+    const downPools = poolFaults(document, services, new Map([['', [...this.#reach.deadEverywhere]]]))
+    const state = { digest: list.digest, downPools, active: this.#active.update(list, own.listeners) }
+    const serialized = JSON.stringify(state)
+    if (serialized !== this.#serviceState) this.#options.heart.send({ type: 'service-state', ...state })
+    this.#serviceState = serialized
   }
 
   /** Tells the heart which services are in use, and checks recent moves. Call it once a second. */

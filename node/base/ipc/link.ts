@@ -162,6 +162,16 @@ export interface QuicPort {
   readonly port: number
 }
 
+/** What the data plane knows of its services without the reports of other nodes. */
+export interface ServiceState {
+  /** That of the `ServiceList`. */
+  readonly digest: string
+  /** The fault of the pools that have no working member here, and are not known to have one elsewhere. */
+  readonly downPools: readonly Fault[]
+  /** The positions in the list of the listeners that have had traffic in the last second. */
+  readonly active: readonly number[]
+}
+
 export interface GroupsMessage {
   readonly type: 'groups'
   readonly groups: readonly (DesiredPlacement & { readonly vips: readonly string[] })[]
@@ -188,6 +198,8 @@ export type ToHeart =
   | { readonly type: 'service-weights'; readonly digest: string; readonly weights: readonly number[] }
   /** The positions in that list of the listeners that have accepted clients here in the last second. */
   | { readonly type: 'accepted'; readonly digest: string; readonly listeners: readonly number[] }
+  /** Sent when it changes, at most once a second. */
+  | ({ readonly type: 'service-state' } & ServiceState)
   /** The scopes that an operator has forced on this node. Sent when they change. */
   | { readonly type: 'forced'; readonly scopes: readonly string[] }
   | { readonly type: 'forwarding-probes'; readonly wanted: boolean }
@@ -295,6 +307,12 @@ const shapes: { readonly [Type in ToHeart['type']]: (message: Fields) => boolean
   'service-weights': ({ digest, weights }) =>
     isText(digest) && Array.isArray(weights) && weights.every(Number.isFinite),
   accepted: ({ digest, listeners }) => isText(digest) && Array.isArray(listeners) && listeners.every(isCount),
+  'service-state': ({ digest, downPools, active }) =>
+    isText(digest) &&
+    Array.isArray(downPools) &&
+    downPools.every(isFault) &&
+    Array.isArray(active) &&
+    active.every(isCount),
   track: hasAddresses,
   forced: ({ scopes }) => Array.isArray(scopes) && scopes.every(isText),
   'forwarding-probes': ({ wanted }) => typeof wanted === 'boolean',

@@ -2,6 +2,7 @@
 import type { LogPage } from '../../../consensus/contract/consensus.ts'
 import type { Comparer } from '../failover/comparer.ts'
 import { gossipTag, tagged } from '../failover/gossip.ts'
+import type { GiveWay } from '../failover/give-way.ts'
 import type { HandOverPolicy } from '../failover/hand-over-policy.ts'
 import type { LocalNode } from '../failover/local-node.ts'
 import type { LocalReadiness } from '../failover/local-readiness.ts'
@@ -20,6 +21,7 @@ interface Recipients {
   readonly policy: Pick<HandOverPolicy, 'prefer' | 'byOperator'>
   readonly comparer: Pick<Comparer, 'prober' | 'tracked' | 'routed' | 'preemptDelayMs' | 'useServices' | 'useWeights'>
   readonly compareNodes: () => void
+  readonly giveWay: Pick<GiveWay, 'serviceState'>
   readonly peers: Pick<Peers, 'updateTiming' | 'updateDynamicQuorum'>
   readonly credentials: Pick<CredentialExchange, 'deliver'>
   readonly snapshots: Snapshots
@@ -64,6 +66,9 @@ export function routeMessage(to: Recipients, link: ChildLink, message: ToHeart):
       return to.compareNodes()
     case 'service-weights':
       return to.comparer.useWeights(message.digest, message.weights)
+    case 'service-state':
+      to.giveWay.serviceState = message
+      return
     case 'accepted':
       return to.own.measurement.accepted(message.digest, message.listeners, performance.now())
     case 'leaving':

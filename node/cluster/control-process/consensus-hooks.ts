@@ -2,6 +2,7 @@
 import type { ConsensusHooks } from '../../../consensus/contract/consensus.ts'
 import type { StorageWatch } from '../../state/disk-stalls/watch.ts'
 import type { Comparer } from '../failover/comparer.ts'
+import type { GiveWay } from '../failover/give-way.ts'
 import { gossipTag } from '../failover/gossip.ts'
 import type { HandOverPolicy } from '../failover/hand-over-policy.ts'
 import type { LocalNode } from '../failover/local-node.ts'
@@ -20,6 +21,7 @@ interface Recipients {
   readonly own: LocalReadiness
   readonly policy: HandOverPolicy
   readonly comparer: Comparer
+  readonly giveWay: GiveWay
   readonly peers: Peers
   readonly control: VipControl
   readonly forks: Forks
@@ -70,6 +72,8 @@ function routeGossip(recipients: Recipients, from: string, message: Uint8Array):
     if (comparer.heard(from, data)) compareNodes()
   } else if (tag === gossipTag.portProbes) comparer.prober?.heard(Buffer.from(data).toString())
   else if (tag === gossipTag.groups && !peers.forked.includes(from)) node.groups?.heard(data)
+  else if (tag === gossipTag.indirectReport) recipients.giveWay.relay(from, data)
+  else if (tag === gossipTag.relayedReport) recipients.giveWay.heard(from, data, performance.now())
   else if (tag === gossipTag.drains) node.vips?.drainMessage(from, data)
   else if (tag === gossipTag.storage) storage.heard(from, data)
   else if (tag === gossipTag.lifecycle) recipients.lifecycle.heard(from, data)

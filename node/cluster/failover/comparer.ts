@@ -9,6 +9,7 @@ import { parseMeasurement, type Fault, type Measurement, type ProbedVip } from '
 import { noServices, type ServiceList } from '../../base/ipc/services.ts'
 import { compare, weighServices, type HeldGroup, type Memory, type WeighedServices } from './compare.ts'
 import type { MeasuredNode } from './evidence.ts'
+import type { OwnView } from './give-way.ts'
 import { gossipTag, tagged, tickMs } from './gossip.ts'
 import type { LocalNode } from './local-node.ts'
 import type { LocalReadiness } from './local-readiness.ts'
@@ -119,6 +120,11 @@ export class Comparer {
     this.#memory = memory
     this.#settledInput = isSettled ? input : undefined
     return true
+  }
+
+  view(): OwnView | undefined {
+    const measurement = this.#reports.get(this.#node.id)?.measurement
+    return measurement && { measurement, list: this.#list, services: this.#services, groups: this.#groups() }
   }
 
   /** Undefined without another node, since nothing is probed then. */

@@ -15,6 +15,8 @@ export const gossipTag = {
   portProbes: 21,
   forkReport: 24,
   forkChoice: 25,
+  indirectReport: 26,
+  relayedReport: 27,
   lifecycle: 28,
 } as const
 

@@ -81,6 +81,7 @@ export class Groups {
   /** Addresses that are assigned to another node, but stay claimed here until their requests in flight have ended. */
   readonly #finishing = new Set<string>()
   #leaving = false
+  #isGivingWay = false
   readonly #waiting = new Set<() => void>()
 
   constructor(options: GroupsOptions) {
@@ -181,6 +182,12 @@ export class Groups {
   leave(): void {
     this.#leaving = true
     this.#decide()
+  }
+
+  /** Claims no groups while this is set, so that a node which this one does not reach can acquire them. */
+  giveWay(isGivingWay: boolean): void {
+    this.#isGivingWay = isGivingWay
+    this.#claim()
   }
 
   /** On the leader: moves `group` (empty: all groups) to `to` (empty: another ready node), and waits for the result. */
@@ -349,7 +356,7 @@ export class Groups {
 
   #claim(): void {
     const { self, consensus, ownReadiness } = this.#options
-    const mayHold = !this.#leaving && ownReadiness() !== readiness.notReady
+    const mayHold = !this.#leaving && !this.#isGivingWay && ownReadiness() !== readiness.notReady
     const groups = [...this.#addresses.keys()].filter(
       (group) => !this.divided || (mayHold && this.#placed.get(group) === self),
     )

@@ -24,6 +24,8 @@ export class Peers {
   reached = 0
   /** The members with another history. Whatever they report, they cannot take over from this node. */
   forked: readonly NodeId[] = []
+  /** A node that only the witness reaches serves VIP groups. Kept up to date by `GiveWay`. */
+  hasIndirectHolder = false
   #timing: TimingProfile = 'balanced'
   /** The configured Raft timing and dynamic quorum. Undefined until the data plane has read the configuration. */
   #configuredTiming: TimingProfile | undefined
@@ -95,6 +97,8 @@ export class Peers {
     this.#dynamicQuorum = configured
     // A stopping node gives up its dynamic quorum role (the anchor), and must not take it again.
     if (configured === undefined || this.#node.stopping) return
-    this.#node.consensus.setDynamicQuorum(anchorDelayMs(configured, this.#node.consensus.status().peers))
+    // Every lease needs the anchor's promise, so an anchor would take the groups of a node that it does not reach.
+    const isWanted = configured && !this.hasIndirectHolder
+    this.#node.consensus.setDynamicQuorum(anchorDelayMs(isWanted, this.#node.consensus.status().peers))
   }
 }
