@@ -32,6 +32,7 @@ export const restoreMessages = defineMessages('restore', {
   acmeAccounts: 'ACME accounts: {{count}}',
   monitorDays: 'Daily availability records of monitors: {{count}}',
   bans: 'Manual bans: {{count}}',
+  persistenceNames: 'Earlier names of sticky pools and members: {{count}}',
   listCopies: 'Downloaded lists: {{count}}',
   acceptedWays: 'Accepted ways around guards: {{count}}',
   formerKeys: 'Keys for the secrets in exported files: {{count}}',

@@ -11,6 +11,7 @@ export const reviewMessages = defineMessages('review', {
   redirected: 'would be redirected ({{status}}) by {{cause}}',
   disconnected: 'would be unable to connect because of {{cause}}',
   moved: 'would move from {{source}} to pool {{pool}}',
+  movedIfNew: 'would move from {{source}} to pool {{pool}}, except for clients that have a session',
   admitted: 'would reach pool {{pool}} instead of being refused by {{cause}}',
   otherRefusals: 'would be refused for {{count}} other reasons',
   otherReplies: 'would get one of {{count}} other redirects or fixed responses',

@@ -7,12 +7,16 @@ import type { ConfigurationDocument } from '../config/schema/document.ts'
 import type { Expansion } from '../traffic/discovery/expand.ts'
 import { forProxy } from '../traffic/forward/shared/listeners.ts'
 import { effectiveDocument } from '../config/schema/effective.ts'
-import type { ApplyReport } from '../traffic/proxy/control/proxy.ts'
+import type { ApplyReport, PersistenceState } from '../traffic/proxy/control/proxy.ts'
 import { isLoopback } from '../config/values/address.ts'
 import type { ClusterPlane } from './cluster-plane.ts'
 import type { FailoverSettings } from './failover-settings.ts'
 import type { Parts } from './parts.ts'
 import type { Readiness } from './readiness.ts'
+import { noNames } from '../config/change/persistence-names.ts'
+import { persistenceNamesOf } from '../state/persistence-names.ts'
+import { persistenceNamesLevel } from '../state/records.ts'
+import type { ClusterState } from '../state/machine/state.ts'
 import { runningDocument } from '../state/passive.ts'
 
 interface Options extends Pick<Parts, 'log' | 'heart' | 'replica'> {
@@ -29,6 +33,12 @@ interface Options extends Pick<Parts, 'log' | 'heart' | 'replica'> {
 /** A status report lists all members. With more than these, a change by discovery waits for the next regular report. */
 const promptReportMembers = 256
 
+function persistenceStateOf(state: ClusterState): PersistenceState {
+  if (state.level >= persistenceNamesLevel) return { names: persistenceNamesOf(state), hasPlainPrefixes: false }
+  const hasPlainPrefixes = state.document.pools.some(({ persistence }) => persistence?.type === 'prefix-cookie')
+  return { names: noNames, hasPlainPrefixes }
+}
+
 export class Reconciler {
   /** The revision that the proxy serves; 0 before the first. */
   appliedRevision = 0
@@ -42,6 +52,8 @@ export class Reconciler {
   #served: ConfigurationDocument | undefined
   /** The running document that was queued last. */
   #queued: ConfigurationDocument | undefined
+  /** What was queued with it. */
+  #persistence: PersistenceState | undefined
   #loggedFailures = new Set<string>()
   /** VIP addresses that the heart holds in bind mode. */
   #boundVips: readonly string[] = []
@@ -61,10 +73,11 @@ export class Reconciler {
     const { replica, settings, log } = this.#options
     const { revision } = replica.state
     const document = (this.#queued = runningDocument(replica.state))
+    const persistence = (this.#persistence = persistenceStateOf(replica.state))
     this.watchNames()
     settings.sendDynamicQuorum(replica.state)
     this.#enqueue(
-      () => this.#apply(revision, effectiveDocument(document)),
+      () => this.#apply(revision, effectiveDocument(document), persistence),
       (error) => {
         // A committed revision stays committed: the previous one keeps serving, and the node reports the failure.
         this.failure = nodeMessages.revisionNotApplied({ revision, reason: causeOf(error) })
@@ -75,12 +88,21 @@ export class Reconciler {
     this.reportServed()
   }
 
-  /** Applies the revision again if one of its downloaded access lists has changed. */
+  /** Applies the revision again if one of its downloaded access lists has changed, or what its persistence depends on. */
   stateChanged(): void {
     const { state } = this.#options.replica
     const hasLists = state.document.listSources !== undefined && this.#queued !== undefined
-    if (hasLists && this.#queued !== runningDocument(state)) this.reconcile()
+    if ((hasLists && this.#queued !== runningDocument(state)) || this.#isPersistenceOutdated(state)) this.reconcile()
     else this.reportServed()
+  }
+
+  /** A restore can bring names without a revision, and the end of an upgrade allows another form of prefixes. */
+  #isPersistenceOutdated(state: ClusterState): boolean {
+    const queued = this.#persistence
+    if (queued === undefined) return false
+    return (
+      state.level >= persistenceNamesLevel && (queued.hasPlainPrefixes || queued.names !== persistenceNamesOf(state))
+    )
   }
 
   /** Tells the heart when the data plane serves the state as it is now. */
@@ -135,7 +157,7 @@ export class Reconciler {
       .then(onSettled)
   }
 
-  async #apply(revision: number, document: ConfigurationDocument): Promise<void> {
+  async #apply(revision: number, document: ConfigurationDocument, persistence: PersistenceState): Promise<void> {
     const { heart, replica, plane, settings, readiness } = this.#options
     await this.#options.beforeListening?.(document)
     if (revision !== replica.state.revision) return // A newer one is queued behind.
@@ -148,7 +170,7 @@ export class Reconciler {
     const hasBoundVips = document.vips.some((vip) => isLoopback(vip.address))
     // Until it is told otherwise the proxy listens on every VIP, and no fence guards those in bind mode.
     if (hasBoundVips) await plane.proxy.setHeld(this.#heldAddresses(this.#served ?? document))
-    const report = await plane.proxy.apply(revision, forProxy(expanded))
+    const report = await plane.proxy.apply(revision, forProxy(expanded), persistence)
     this.#served = document
     await plane.forwarding.apply(document)
     await plane.services.wait('listen', document, this.#heldAddresses(document))

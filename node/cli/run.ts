@@ -26,6 +26,7 @@ import { readCertificates, type ParsedPairs } from './commands/config/certificat
 import { serveCertificates } from './run-certificates.ts'
 import type { StandaloneState } from './run-metrics.ts'
 import { deferReloads, onReopenSignals } from './run-signals.ts'
+import { followRenames, noNames, type PersistenceNames } from '../config/change/persistence-names.ts'
 import { persistenceSecret } from '../state/sessions/keys.ts'
 import { raiseThisThread } from '../traffic/proxy/worker/thread-priority.ts'
 
@@ -231,16 +232,18 @@ export async function runStandalone(options: RunOptions): Promise<void> {
   await plane.start()
   const tls = await serveCertificates(plane, options, certificates, parsedPairs, log)
   let active = first.document
+  let names: PersistenceNames = noNames
   const apply = (document: ConfigurationDocument): Promise<Applied> => {
     const warnings = [...warningsOf(document), ...services.get(MemoryService).warningsOf(document)]
     for (const { field, message } of warnings) log('warn', `${options.file}: ${field}: ${message}`)
     tls.checkUsage(document)
+    names = followRenames(active, document, names)
     active = document
     return discovery.configure(document, applyExpanded)
   }
   const applyExpanded = async (document: ConfigurationDocument): Promise<Applied> => {
     const proxied = forProxy(document)
-    const report = await proxy.apply(++revision, proxied)
+    const report = await proxy.apply(++revision, proxied, { names, hasPlainPrefixes: false })
     await services.wait('listen', document)
     const served = [...proxied.listeners, ...document.listeners.filter(({ protocol }) => protocol === 'dns')]
     const closed = services

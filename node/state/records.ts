@@ -33,6 +33,8 @@ export const exposureRecordsLevel = 9
 export const formerKeysLevel = 9
 /** The command level of the table `lists`, and of the command `revocations-put`. */
 export const listRecordsLevel = 9
+/** The command level of the table `persistence-names`, which each revision updates. */
+export const persistenceNamesLevel = 10
 
 /** The limits of each key-value table, with sizes in UTF-16 code units. A full table does not affect the others. */
 export const recordLimits = {
@@ -62,6 +64,7 @@ export const recordTables = [
   'activation',
   'former-keys',
   'lists',
+  'persistence-names',
 ] as const
 export type RecordTable = (typeof recordTables)[number]
 
@@ -148,6 +151,7 @@ export function emptyRecords(): Readonly<Record<RecordTable, RecordStore>> {
     activation: new RecordStore(),
     'former-keys': new RecordStore(),
     lists: new RecordStore(),
+    'persistence-names': new RecordStore(),
   }
 }
 

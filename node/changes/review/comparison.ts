@@ -33,7 +33,7 @@ export function differencesOf(before: Prediction, after: Prediction): Difference
   const lost = surplus(before, after)
   const moves = surplus(after, before).flatMap((to) =>
     lost.map((from) => ({
-      ...describe(from.outcome, to.outcome),
+      ...describe(from.outcome, to.outcome, after.stickyPools),
       from: from.outcome,
       to: to.outcome,
       share: (to.share * from.share) / shareOf(lost),
@@ -73,12 +73,13 @@ function surplus(one: Prediction, other: Prediction): Chance[] {
 
 const isRefusal = (status: number): boolean => status === 0 || status >= 400
 
-function describe(from: Outcome, to: Outcome): Omit<Difference, 'share'> {
+function describe(from: Outcome, to: Outcome, stickyPools: readonly string[] = []): Omit<Difference, 'share'> {
   if ('pool' in to) {
     if ('status' in from && isRefusal(from.status))
       return { kind: 'requests-admitted', what: reviewMessages.admitted({ pool: to.pool, cause: from.cause }) }
     const source = 'pool' in from ? changesMessages.pool({ name: from.pool }) : from.cause
-    return { kind: 'requests-moved', what: reviewMessages.moved({ source, pool: to.pool }) }
+    const moved = 'pool' in from && stickyPools.includes(from.pool) ? reviewMessages.movedIfNew : reviewMessages.moved
+    return { kind: 'requests-moved', what: moved({ source, pool: to.pool }) }
   }
   const { status, cause } = to
   if (status === 0) return { kind: 'requests-refused', what: reviewMessages.disconnected({ cause }) }

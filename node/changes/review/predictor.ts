@@ -13,7 +13,7 @@ import {
 import type { Listener, Pool, Route } from '../../config/schema/document.ts'
 import type { FilterName } from '../../config/schema/filter-settings.ts'
 import { afterRedirects, beforeRateLimits } from '../../features/assessments.ts'
-import { sourceHash } from '../../traffic/proxy/http/action.ts'
+import { sourceHash } from '../../traffic/proxy/runtime/split.ts'
 import { ascii } from '../../traffic/proxy/http/message/bytes.ts'
 import type { Head } from '../../traffic/proxy/http/message/head.ts'
 import { schedule } from '../../traffic/proxy/pool/balance/schedule.ts'
@@ -34,6 +34,7 @@ import type { Layer } from '../../config/sites/policy.ts'
 import { maxReroutes } from '../../traffic/proxy/http/message/retarget.ts'
 import type { Policy } from '../../traffic/proxy/route/policy.ts'
 import type { SiteMatcher } from '../../traffic/proxy/route/site-matcher.ts'
+import { stickyPoolsOf } from '../../config/schema/sticky.ts'
 import { doubtsOfLayer, limitOfLayer, ownerOfLayer, settingsAt } from './site-layers.ts'
 import { isListed } from '../effects/address-lists.ts'
 import { accessOf } from './access-lists.ts'
@@ -107,6 +108,7 @@ export class Predictor {
   /** Of the current request. */
   #pathRoutes: string | undefined
   #layers: readonly Layer[] = []
+  #stickyPools: readonly string[] | undefined
   #doubts: Doubt[] = [];
 
   static *of(listener: Listener, context: PredictorContext): Steps<Predictor> {
@@ -160,6 +162,7 @@ export class Predictor {
     const refusal = this.#refusalOf(request.client)
     if (refusal !== undefined) return refused(request, refusal)
     this.#doubts = []
+    this.#stickyPools = undefined
     this.#context.applied.length = 0
     return this.#route(request, this.#hasRules ? head.retain() : head, 0)
   }
@@ -218,6 +221,7 @@ export class Predictor {
       limits: early === undefined ? limits.filter((limit) => limit !== undefined) : [],
       limited: [],
       doubts: this.#doubts,
+      stickyPools: this.#stickyPools,
     }
   }
 
@@ -329,6 +333,7 @@ export class Predictor {
     const pools = predictPools(this.#listener, route, this.#matcher)
     if (pools === undefined) return [{ outcome: { status: 400, cause: this.#ownerOf(route) }, share: 1 }]
     if (pools.length <= 1) return [{ outcome: this.#outcomeOf(pools[0]?.pool), share: 1 }]
+    this.#stickyPools = stickyPoolsOf(pools, (name) => this.#context.pools.get(name))
     const weights = pools.map(({ weight }) => weight)
     if (route?.split === 'source') {
       const order = this.#schedules.get(route) ?? schedule(weights)

@@ -83,6 +83,25 @@ test('refusals, redirects and moves are reported with their shares', async (t) =
   t.deepEqual(await review(split(7, 3), split(90, 10)), ['20 % would move from pool a to pool b.'])
 })
 
+test('a split between sticky pools is reported to move only clients without a session, unless a weight is 0', async (t) => {
+  const sections = { pools: pools({ persistence: { type: 'cookie' } }) }
+  const shares = (a, b) =>
+    route(
+      {
+        pools: [
+          { pool: 'a', weight: a },
+          { pool: 'b', weight: b },
+        ],
+      },
+      {},
+      sections,
+    )
+  t.deepEqual(await review(shares(7, 3), shares(9, 1)), [
+    '20 % would move from pool a to pool b, except for clients that have a session.',
+  ])
+  t.deepEqual(await review(shares(0, 1), shares(9, 1)), ['90 % would move from pool a to pool b.'])
+})
+
 test('other spellings of a denied path count as they do in the proxy', async (t) => {
   const requests = ['/%61dmin', '/x/../admin', '/admin;id=1/x', '/administrator'].flatMap((path) =>
     recorded(25, `GET ${path}`),

@@ -221,7 +221,11 @@ export const Member = Type.Object(
 )
 export type Member = Static<typeof Member>
 /** A member as the data plane gets it. `hostName`: a discovered member's DNS name, for TLS and health checks. */
-export type ExpandedMember = Member & { readonly hostName?: string; readonly identity?: MemberIdentity }
+export type ExpandedMember = Member & {
+  readonly hostName?: string
+  readonly identity?: MemberIdentity
+  readonly persistenceName?: string
+}
 /** Mutual TLS that a discovery source sets for a member. It applies even if the pool has no `tls`. */
 export interface MemberIdentity {
   /** All from one trust domain. Empty: no certificate is accepted. */

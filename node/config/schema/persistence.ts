@@ -76,7 +76,7 @@ export const Persistence = Type.Object(
         minLength: 1,
         maxLength: 128,
         description:
-          'cookie: name of the cookie; left out: `haechi-` and the name of the pool. app-cookie, prefix-cookie: name of the application’s cookie, such as JSESSIONID. Two pools that insert cookies under one host need different names or paths.',
+          'cookie: name of the cookie; left out: `haechi-` and the first name of the pool. app-cookie, prefix-cookie: name of the application’s cookie, such as JSESSIONID. Two pools that insert cookies under one host need different names or paths.',
       }),
     ),
     header: Type.Optional(
@@ -129,7 +129,7 @@ export const memberPersistenceFields = {
       pattern: cookiePrefixPattern,
       maxLength: 128,
       description:
-        'With `persistence.type: prefix-cookie`: identifies the member in the cookie. Members that share a prefix, such as the addresses of a DNS name, append their names to it. Left out: the name of the member.',
+        'With `persistence.type: prefix-cookie`: identifies the member in the cookie. Members that share a prefix, such as the addresses of a DNS name, append their names to it. Left out: the first name of the member.',
     }),
     { level: 9 },
   ),

@@ -225,7 +225,7 @@ export const Route = Type.Object(
       Type.Array(WeightedPool, {
         maxItems: 16,
         description:
-          'Splits requests between pools by weight, for canary or blue-green deployments. Each worker follows the weights exactly, and changing them is atomic and drops no connection. Persistence applies within the selected pool.',
+          'Splits requests between pools by weight, for canary or blue-green deployments. Each worker follows the weights exactly, and changing them is atomic and drops no connection. A client that the persistence of one of the pools knows stays there, unless that pool has weight 0; the weights apply to the other clients.',
       }),
     ),
     poolMap: OptionalField(
@@ -237,7 +237,7 @@ export const Route = Type.Object(
     split: Type.Optional(
       OneOf(['request', 'source'], {
         description:
-          'How traffic is split between `pools`. `request` (the default): per request. `source`: a client address stays with one pool as long as the weights do not change.',
+          'How clients without a session are split between `pools`. `request` (the default): per request. `source`: a client address stays with one pool as long as the weights do not change.',
       }),
     ),
     passthrough: Switch(

@@ -1,7 +1,13 @@
 /** What a backup does with each part of the replicated state. A new part or table does not compile without an entry. */
 import { restoreMessages } from '../../../messages/en/restore.ts'
 import type { Message } from '../../../messages/message.ts'
-import { exposureRecordsLevel, formerKeysLevel, listRecordsLevel, type RecordTable } from '../../state/records.ts'
+import {
+  exposureRecordsLevel,
+  formerKeysLevel,
+  listRecordsLevel,
+  persistenceNamesLevel,
+  type RecordTable,
+} from '../../state/records.ts'
 import type { Parts } from '../../state/encoding/snapshot.ts'
 import { formerKeyPurpose } from '../../traffic/certificates/former-keys.ts'
 
@@ -77,6 +83,7 @@ export const tableCoverage: Readonly<Record<RecordTable, Coverage | CopiedTable>
   machines: { label: restoreMessages.machines },
   monitors: { label: restoreMessages.monitorDays },
   persistence: 'saved',
+  'persistence-names': { label: restoreMessages.persistenceNames, level: persistenceNamesLevel },
   'signing-requests': 'saved',
   'active-members': 'saved',
   registrations: { leftOut: ['registrations'] },

@@ -18,6 +18,7 @@ import {
   authorityRecordsLevel,
   backupRecordsLevel,
   consulRecordsLevel,
+  persistenceNamesLevel,
   persistenceRecordsLevel,
   monitorRecordsLevel,
   exposureRecordsLevel,
@@ -507,6 +508,7 @@ function readRecordsCommand(kind: 'records', fields: Fields, base: CommonFields)
   if (fields.any('table') === 'activation') requireLevel(level, passiveLevel)
   if (fields.any('table') === 'former-keys') requireLevel(level, formerKeysLevel)
   if (fields.any('table') === 'lists') requireLevel(level, listRecordsLevel)
+  if (fields.any('table') === 'persistence-names') requireLevel(level, persistenceNamesLevel)
   requireLevel(level, recordsLevel)
   return {
     ...base,

@@ -33,6 +33,7 @@ import { StoredRevision } from '../revisions/revision.ts'
 import type { RevisionMeta } from '../revisions/history-records.ts'
 import type { Parts } from '../encoding/snapshot.ts'
 import type { Actor, Applied, Revision, Verdict } from '../types.ts'
+import { storePersistenceNames } from '../persistence-names.ts'
 import { recordChange } from '../managers.ts'
 import { dropRemovedPools } from '../accounts/grants.ts'
 import { same } from '../../config/values/same.ts'
@@ -42,7 +43,10 @@ export const maxDetailLines = 20
 /** The most revisions whose summary is cached. */
 const maxSummaries = 1000
 
-type ConfigurationParts = Pick<Parts, 'history' | 'revisions' | 'level' | 'discovery' | 'managers' | 'grants'>
+type ConfigurationParts = Pick<
+  Parts,
+  'history' | 'revisions' | 'level' | 'discovery' | 'managers' | 'grants' | 'records' | 'appliedIndex'
+>
 
 /** Who makes a revision, when and why. */
 interface RevisionOrigin {
@@ -283,6 +287,7 @@ export class Configuration {
     })
     if (origin.manager !== undefined) recordChange(parts.managers, origin.manager, this.#document, document)
     if (dropped.size > 0) parts.revisions = parts.revisions.filter(({ revision }) => !dropped.has(revision))
+    storePersistenceNames(parts, this.#document, document)
     this.#document = frozen(document)
     dropRemovedPools(parts, document)
     if (parts.discovery.size > 0) parts.discovery = withUpdates(parts.discovery, [], discoveryKeysOf(document))

@@ -17,6 +17,7 @@ import { isUnusedFirstUser, lowestGenerationOfNewUser } from './users.ts'
 import { restoreManagers } from '../managers.ts'
 import { grantMessages } from '../../../messages/en/grants.ts'
 import { dropRemovedHolders, dropRemovedPools, grantsOverflow, withGrants } from '../accounts/grants.ts'
+import { storePersistenceNames } from '../persistence-names.ts'
 import { isPassiveIn, setMode } from '../passive.ts'
 
 type RestoredParts = Pick<
@@ -33,6 +34,7 @@ type RestoredParts = Pick<
   | 'grants'
   | 'apiTokens'
   | 'schedules'
+  | 'appliedIndex'
 >
 
 /**
@@ -118,6 +120,8 @@ export function restoreBackup(
   if (becomesPassive) setMode(parts.records.activation, 'passive', index)
   if (hasRevision) configuration.addRevision(candidate.document, command)
   for (const { name, writes } of tables) parts.records[name].write(writes, index)
+  // The backup may have names of pools that were not restored, or names that other pools have here.
+  storePersistenceNames(parts, configuration.document, configuration.document)
   for (const schedule of schedules) parts.schedules.put({ ...schedule, baseRevision: configuration.revision })
   if (schedules.length > 0) configuration.keepActive()
   const detail = [

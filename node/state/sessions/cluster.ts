@@ -3,6 +3,7 @@
  * replicated. The replicated state has no clock, so the leader proposes the deletion of expired entries.
  */
 import type { ClusterState } from '../machine/state.ts'
+import { persistenceNamesOf } from '../persistence-names.ts'
 import type { SessionKeeper, SessionTableCounters, SessionUpdate } from './keeper.ts'
 import { parseEntryKey } from './keys.ts'
 import { SessionReplication, type SessionReplicationOptions } from './replication.ts'
@@ -94,8 +95,9 @@ export class ClusterSessions {
     const state = this.#options.state()
     // Use the replicated configuration: the local table's may be older than an entry, which would then look orphaned.
     const types = new Map<string, string>()
+    const names = persistenceNamesOf(state)
     for (const { name, persistence } of state.document.pools) {
-      if (persistence !== undefined) types.set(name, persistence.type)
+      if (persistence !== undefined) types.set(names.get(name) ?? name, persistence.type)
       if (persistence?.group !== undefined) types.set(`@${persistence.group}`, persistence.type)
     }
     const orphaned = (key: string): boolean => {

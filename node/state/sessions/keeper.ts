@@ -10,24 +10,29 @@ import {
   hashOfValue,
   hashText,
   parseEntryKey,
+  persistenceNameOf,
   serverNames,
   type EntryType,
+  type Named,
   type Server,
 } from './keys.ts'
 import { SessionTableWriter } from './table-writer.ts'
 import { slotsPerEntry, ticksPerSecond } from './table.ts'
-import { readUpdates, type SessionUpdateRecord } from './updates.ts'
+import { readUpdates, removedMember, type SessionUpdateRecord } from './updates.ts'
 
 export type { SessionUpdate }
 
 /** A pool or persistence group that uses the table. A `slot` is the index of a pool or member in shared memory. */
 export interface KeptPool {
+  /** As entries have it. */
   readonly name: string
+  /** Set if the configuration has another name for it. */
+  readonly configuredName?: string
   readonly slot: number
   readonly type: EntryType
   readonly ttlMs: number
   readonly maxEntries: number
-  readonly members: readonly { readonly name: string; readonly slot: number }[]
+  readonly members: readonly (Named & { readonly slot: number })[]
   /** Only for a group, whose `members` are its servers. */
   readonly pools?: readonly { readonly name: string; readonly members: readonly Server[] }[]
 }
@@ -101,10 +106,11 @@ export class SessionKeeper {
         ...pool,
         ttlTicks: Math.ceil(pool.ttlMs / tickMs),
         hashing: same ? known.hashing : undefined,
-        names: hasSameMembers ? known.names : new Map(pool.members.map(({ name, slot }) => [slot, name])),
-        slots: hasSameMembers ? known.slots : new Map(pool.members.map(({ name, slot }) => [name, slot])),
+        names: hasSameMembers ? known.names : new Map(pool.members.map((one) => [one.slot, persistenceNameOf(one)])),
+        slots: hasSameMembers ? known.slots : new Map(pool.members.map((one) => [persistenceNameOf(one), one.slot])),
       }
-      fresh ||= !same || (!hasSameMembers && pool.members.some(({ name }) => !known.slots.has(name)))
+      fresh ||=
+        !same || (!hasSameMembers && pool.members.some((one) => known.slots.get(persistenceNameOf(one)) !== one.slot))
       this.#bySlot.set(pool.slot, kept)
       this.#byName.set(pool.name, kept)
     }
@@ -164,12 +170,13 @@ export class SessionKeeper {
   #replicate({ pool: slot, member, low, high, text }: SessionUpdateRecord): void {
     const table = this.#table
     const pool = this.#bySlot.get(slot)
-    const name = pool?.names.get(member)
-    if (pool === undefined || name === undefined) return
+    if (pool === undefined) return
     // Workers' batches arrive in any order. If the client has moved since, that move has its own update.
     if (table.find(low, high) && table.member !== member) return
     const key = `${pool.name}/${pool.type}/${text === '' ? hashText(low, high) : text}`
-    this.#options.replicate?.({ key, member: `${pool.name}/${name}`, ttlMs: pool.ttlMs })
+    const name = pool.names.get(member)
+    if (member === removedMember) this.#options.replicate?.({ key, member: '', ttlMs: 0 })
+    else if (name !== undefined) this.#options.replicate?.({ key, member: `${pool.name}/${name}`, ttlMs: pool.ttlMs })
   }
 
   /** Writes a session update that the cluster has committed to the local table. */
@@ -239,7 +246,10 @@ export class SessionKeeper {
     let busyTotal = 0
     for (let worker = 0; worker < this.#options.workers; worker++) busyTotal += this.#table.dropped(worker)
     return {
-      pools: [...this.#byName.values()].map(({ name, slot }) => ({ pool: name, entries: this.#table.entriesOf(slot) })),
+      pools: [...this.#byName.values()].map(({ name, configuredName = name, slot }) => ({
+        pool: configuredName,
+        entries: this.#table.entriesOf(slot),
+      })),
       evictedTotal: this.#table.evicted,
       fullTotal: this.#table.refused,
       busyTotal,

@@ -5,7 +5,8 @@
  *     POOL/source/ADDRESS                       readable, so that an operator can find a client
  *     POOL/TYPE/HASH, for the other types       16 hex digits; the values are secret and never leave the worker
  *
- * The entries of a persistence group have `@GROUP` in place of the pool.
+ * The entries of a persistence group have `@GROUP` in place of the pool. Pools and members appear under their
+ * persistence names (`../../config/change/persistence-names.ts`).
  */
 import { createHmac, hash, hkdfSync } from 'node:crypto'
 import { sipHash } from './hash.ts'
@@ -21,9 +22,17 @@ export function persistenceSecret(material: string | Uint8Array, name: string): 
   return new Uint8Array(hkdfSync('sha256', material, name, 'haechi persistence 1', 32))
 }
 
-/** A member as a persistence group sees it. */
-export interface Server {
+/** A pool or member. */
+export interface Named {
   readonly name: string
+  /** Set if cookies and entries have another name for it. */
+  readonly persistenceName?: string
+}
+
+export const persistenceNameOf = ({ name, persistenceName = name }: Named): string => persistenceName
+
+/** A member as a persistence group sees it. */
+export interface Server extends Named {
   readonly address: string
 }
 
@@ -34,8 +43,8 @@ const maxServerName = 63
 export function serverNames(members: readonly Server[]): string[] {
   const isShared = new Map<string, boolean>()
   for (const { address } of members) isShared.set(address, isShared.has(address))
-  return members.map(({ name, address }) => {
-    const text = isShared.get(address) ? `${name}@${address}` : address
+  return members.map(({ name, persistenceName = name, address }) => {
+    const text = isShared.get(address) ? `${persistenceName}@${address}` : address
     return text.length <= maxServerName ? text : `${text.slice(0, 46)}~${hash('sha256', text).slice(0, 16)}`
   })
 }

@@ -10,6 +10,9 @@ import type { SessionTable } from './table.ts'
 /** The length limit of the readable key (the client's address) that a session update carries beside its hash. */
 export const maxTextBytes = 128
 
+/** In place of a member: the worker has removed the entry. */
+export const removedMember: number = 0xffff_ffff
+
 const headBytes = 15
 const batchBytes = 32 * 1024
 /** The most batches that may wait for the main thread. */

@@ -81,6 +81,12 @@ export const RouteTestView = Type.Object({
   route: Type.String(),
   action: OneOf(['pools', 'redirect', 'respond', 'static', 'none']),
   pools: List(Type.Object({ pool: Type.String(), weight: Type.Integer() })),
+  stickyPools: Type.Optional(
+    Type.Array(Type.String(), {
+      description:
+        'The pools of a split that keep the clients that have a session. The weights apply to the other clients.',
+    }),
+  ),
   status: Type.Integer({ description: 'The status of the local reply; 0: there is none.' }),
   location: Type.String({ description: 'Where a redirect leads.' }),
   target: Type.String({ description: 'The request target that the member receives.' }),

@@ -7,6 +7,8 @@ import type { Static } from 'typebox'
 import { auditMessages } from '../../../../messages/en/audit.ts'
 import { apiMessages } from '../../../../messages/en/api.ts'
 import { type Message, MessageError, coded, textOf } from '../../../../messages/message.ts'
+import { persistenceNamesOf } from '../../../state/persistence-names.ts'
+import { EntryNames } from '../../../state/sessions/entry-names.ts'
 import { parseEntryKey } from '../../../state/sessions/keys.ts'
 import type { SessionUpdate } from '../../../state/types.ts'
 import { submit } from '../../core/change.ts'
@@ -133,8 +135,11 @@ function matcher(context: NodeContext, filter: Filter, reply: FastifyReply): Mat
   if (pool === undefined && value !== undefined) return refuse('value', apiMessages.needsPool())
   const table = context.sessionTable()
   const keyIn = (name: string): string | undefined => (value === undefined ? undefined : table?.keyOfValue(name, value))
-  if (value !== undefined && keyIn(pool!) === undefined) return refuse('pool', apiMessages.noPersistence())
-  const inPool = entryMatcher(filter, pool, member, keyIn(pool!))
+  const names = new EntryNames(persistenceNamesOf(context.state()))
+  const storedPool = pool === undefined ? undefined : names.storedPool(pool)
+  const storedMember = member === undefined ? undefined : names.storedMember(pool!, member)
+  if (value !== undefined && keyIn(storedPool!) === undefined) return refuse('pool', apiMessages.noPersistence())
+  const inPool = entryMatcher(filter, storedPool, storedMember, keyIn(storedPool!))
   const group = pool === undefined ? undefined : table?.groupOf(pool, member)
   if (group === undefined) return inPool
   const inGroup = entryMatcher(filter, group.pool, group.member, keyIn(group.pool))
@@ -160,24 +165,34 @@ function entryMatcher({ client, key }: Filter, pool?: string, member?: string, e
 async function page(context: NodeContext, matches: Matches, after: number, limit: number): Promise<Page> {
   const state = context.state()
   const table = context.sessionTable()
+  const names = new EntryNames(persistenceNamesOf(state))
   const entries: SessionEntryView[] = []
   let from = after
   while (from >= 0 && entries.length < limit) {
-    from = state.scanSessions(from, slice, (update) => !matches(update) || entries.push(view(update, table)) < limit)
+    from = state.scanSessions(
+      from,
+      slice,
+      (update) => !matches(update) || entries.push(view(update, table, names)) < limit,
+    )
     await new Promise((resolve) => setImmediate(resolve))
   }
   return { entries, next: from < 0 ? null : from, total: state.sessionCount }
 }
 
-function view({ key, member }: SessionUpdate, table: ReturnType<NodeContext['sessionTable']>): SessionEntryView {
+function view(
+  { key, member }: SessionUpdate,
+  table: ReturnType<NodeContext['sessionTable']>,
+  names: EntryNames,
+): SessionEntryView {
   const parsed = parseEntryKey(key)
+  const pool = names.configuredPool(parsed?.pool ?? '')
+  const isOwn = parsed !== undefined && member.startsWith(`${parsed.pool}/`)
   return {
     key,
-    pool: parsed?.pool ?? '',
+    pool,
     type: parsed?.type ?? '',
     client: parsed?.text ?? key,
-    member:
-      parsed !== undefined && member.startsWith(`${parsed.pool}/`) ? member.slice(parsed.pool.length + 1) : member,
+    member: isOwn ? names.configuredMember(pool, member.slice(parsed.pool.length + 1)) : member,
     remainingMs: table?.remainingMs(key) ?? null,
   }
 }

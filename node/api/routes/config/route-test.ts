@@ -4,6 +4,7 @@ import type { FastifyInstance, FastifyReply } from 'fastify'
 import { apiMessages } from '../../../../messages/en/api.ts'
 import { messageAt } from '../../../../messages/message.ts'
 import { readAddress } from '../../../config/values/address.ts'
+import { stickyPoolsOf } from '../../../config/schema/sticky.ts'
 import { explainRouteInSlices } from '../../../traffic/proxy/control/explain.ts'
 import { maxDocumentBytes } from './config.ts'
 import { readDocument } from '../../core/document.ts'
@@ -87,8 +88,11 @@ export function routeTestRoutes(app: FastifyInstance, { context }: RouteOptions)
       const maskedRoutes = listener.routes
         .filter((one) => !isDisabled(one) && (hasMaskedRule || hasMaskedCondition(one)))
         .map((one) => one.name)
+      const poolNamed = (name: string) => document.pools.find((pool) => pool.name === name)
+      const stickyPools = routing.pools.length > 1 ? stickyPoolsOf(routing.pools, poolNamed) : []
       return {
         ...routing,
+        ...(stickyPools.length > 0 && { stickyPools }),
         ...(maskedRoutes.length > 0 && { maskedRoutes }),
         filters: await explainFilters(document, listener, client, routing, isRefused),
         ...(client !== sent.source && { client }),

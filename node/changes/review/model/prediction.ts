@@ -38,6 +38,8 @@ export interface Prediction {
   /** The refusals by those limits. They depend on the other requests, so `applyRateLimits` fills them in. */
   readonly limited: Chance[]
   readonly doubts: Doubt[]
+  /** The pools of a split that keep the clients with a session. For those, `chances` holds for new clients only. */
+  readonly stickyPools?: readonly string[] | undefined
 }
 
 export const shareOf = (chances: readonly Chance[]): number => chances.reduce((sum, { share }) => sum + share, 0)

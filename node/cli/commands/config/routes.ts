@@ -275,5 +275,8 @@ function outcome(view: RouteTestView): string {
     view.target === ''
       ? `, without decryption${view.memberHost === '' ? '' : `, for ${view.memberHost}`}`
       : ` as ${view.target} of ${view.memberHost}`
-  return `${who} sends it to pool ${pools.join(' or ')}${what}`
+  const sticky = view.stickyPools
+    ? `\nA client that has a session in ${view.stickyPools.join(' or ')} stays there.`
+    : ''
+  return `${who} sends it to pool ${pools.join(' or ')}${what}${sticky}`
 }

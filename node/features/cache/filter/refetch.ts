@@ -111,7 +111,7 @@ export class Refetch implements SubrequestHandler {
 /** Sends the request of a served response to a member, without its validators. A refusal fails the exchange. */
 export function sendAgain(exchange: FilterExchange, rules: CacheRules, subrequest: Subrequest, request: Head): void {
   const { listener, runtime } = rules.context
-  const pool = exchange.choosePool()
+  const pool = exchange.choosePool(request)
   removeValidators(request)
   if (listener.plan.via) request.via = runtime.viaFor(request)
   const options = { idleMs: exchange.action.serverIdleMs, key: pool && memberKeyOf(exchange, pool, request) }

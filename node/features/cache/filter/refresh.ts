@@ -18,7 +18,7 @@ const timeoutsMs = { memory: 60_000, disk: 3_600_000 }
 /** Takes over the fill, and closes it. */
 export function refresh(exchange: FilterExchange, fill: Fill): void {
   const { cache, rules, client } = fill.origin
-  const pool = cache.refreshes < maxRefreshes ? exchange.choosePool() : undefined
+  const pool = cache.refreshes < maxRefreshes ? exchange.choosePool(fill.request) : undefined
   if (pool === undefined) return fill.close()
   const end = (): void => {
     cache.refreshes--

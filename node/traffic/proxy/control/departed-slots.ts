@@ -5,7 +5,7 @@ import type { PoolPlan, RouteTable } from '../route/table.ts'
 import { keptMs, type NamedSlots } from '../shared/slots.ts'
 
 /** The entries of a removed pool are cleared at once, and cookies have names instead of slots. */
-function entryLifetimeMs(pool: PoolPlan | undefined): number {
+export function entryLifetimeMs(pool: PoolPlan | undefined): number {
   const persistence = pool?.persistence
   if (persistence === undefined || persistence.type === 'cookie' || persistence.type === 'prefix-cookie') return 0
   return persistence.ttlMs + keptMs
@@ -14,9 +14,9 @@ function entryLifetimeMs(pool: PoolPlan | undefined): number {
 export function* releaseDeparted(slots: NamedSlots, before: RouteTable, after: RouteTable): Steps {
   for (const [old, pool] of changedPlans(before.pools, after.pools)) {
     if (old === undefined) continue
-    if (pool === undefined) slots.releasePool(old.name)
+    if (pool === undefined) slots.releasePool(old.name, old.slot)
     for (const [member, next] of changedPlans(old.members, pool?.members))
-      if (next === undefined) slots.releaseMember(old.name, member!.name, entryLifetimeMs(pool))
+      if (next === undefined) slots.releaseMember(old.name, member!.name, entryLifetimeMs(pool), member!.slot)
     yield
   }
   for (const [old, listener] of changedPlans(before.listeners, after.listeners)) {

@@ -109,5 +109,7 @@ export interface RouteTestResult extends RouteExplanation {
   readonly client?: string
   /** The routes whose conditions were tested against a mask instead of their value. */
   readonly maskedRoutes?: readonly string[]
+  /** The pools of a split that keep the clients that have a session. */
+  readonly stickyPools?: readonly string[]
   readonly filters: readonly ActingFilter[]
 }

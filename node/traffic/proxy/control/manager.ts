@@ -32,12 +32,13 @@ import { Http3Statuses } from './http3-status.ts'
 import { DescriptorAlarm, descriptorLimits, noneLeft, softLimit } from '../shared/descriptors.ts'
 import { DynamicWeights } from './dynamic-weights.ts'
 import { releaseDeparted } from './departed-slots.ts'
+import { noRenames, Renames, withPersistenceNames } from './renames.ts'
 import { differInMembersOnly } from './member-diff.ts'
 import { lookEveryMs, MemberWatch } from './member-watch.ts'
 import type { SessionKeeper } from '../../../state/sessions/keeper.ts'
 import { WorkerRequestFeed } from './request-feed.ts'
 import { KeptSessions } from './session-table.ts'
-import type { ApplyReport, Proxy, ProxyOptions } from './proxy.ts'
+import type { ApplyReport, PersistenceState, Proxy, ProxyOptions } from './proxy.ts'
 import { TransparentListeners } from './transparent-listeners.ts'
 import { keepWarm, warmUpTable } from './warm-up-table.ts'
 import { WorkerTransports } from './worker-transports.ts'
@@ -111,6 +112,7 @@ class Manager implements Proxy {
   readonly #shared: Shared
   readonly #slots: NamedSlots
   readonly #compiler: TableCompiler
+  readonly #renames: Renames
   readonly #dynamicWeights: DynamicWeights
   readonly #memberWatch: MemberWatch
   readonly #filterMemory = new KeptFilterMemory()
@@ -127,6 +129,8 @@ class Manager implements Proxy {
   #table: RouteTable = emptyTable
   /** The document that `#table` was compiled from. */
   #document: ConfigurationDocument | undefined
+  /** What came with the last revision. */
+  #persistence: PersistenceState = noRenames
   #held: readonly string[] | undefined
   /** Until ticket keys are supplied, only this process can resume its TLS sessions. */
   readonly #tls = new SharedMaterial(randomBytes(48))
@@ -195,6 +199,7 @@ class Manager implements Proxy {
         },
       },
     )
+    this.#renames = new Renames(this.#slots, shared, memberWatch)
     this.#compiler = new TableCompiler(this.#slots, this.#filterMemory)
   }
 
@@ -421,12 +426,17 @@ class Manager implements Proxy {
     return { revision, failures: this.#failures }
   }
 
-  apply(revision: number, document: ConfigurationDocument): Promise<ApplyReport> {
+  apply(
+    revision: number,
+    document: ConfigurationDocument,
+    persistence: PersistenceState = noRenames,
+  ): Promise<ApplyReport> {
     const mine = ++this.#newest
     const work = this.#working.then(async () => {
       // A newer call is queued, and its result covers this one.
       if (mine !== this.#newest) return { revision: this.#table.revision, failures: this.#failures }
       await this.#options.beforeDocument?.(document)
+      this.#persistence = persistence
       await inSlices(this.#compile(revision, document, false))
       return this.#applyTableOnAll()
     })
@@ -436,9 +446,10 @@ class Manager implements Proxy {
 
   /** Makes the document's table the active one, in the last step. `isEdit`: only members have changed. */
   *#compile(revision: number, document: ConfigurationDocument, isEdit: boolean): Steps<{ changesListeners: boolean }> {
-    const opened = this.#options.openSecrets?.(document) ?? document
+    const opened = withPersistenceNames(this.#options.openSecrets?.(document) ?? document, this.#persistence)
     for (const map of document.maps ?? []) yield* compileMap(map)
     if (!isEdit && this.#options.prepareDocument !== undefined) yield* this.#options.prepareDocument(document)
+    if (!isEdit) this.#renames.moveSlots(this.#table.pools, opened.pools)
     const { table: compiled, members, changesListeners } = yield* this.#compiler.compile(revision, opened)
     this.#filterMemory.settle()
     yield
@@ -468,7 +479,12 @@ class Manager implements Proxy {
     if (state !== 'enabled') return set(state === 'drain' ? 'draining' : 'disabled')
     const before = this.#shared.health(slot)
     // A discovered member that returns must not start with the health it had when it left.
-    if (before === 'draining' || before === 'disabled' || (isNew && isDiscoveredName(name))) set('checking')
+    if (
+      before === 'draining' ||
+      before === 'disabled' ||
+      (isNew && isDiscoveredName(name) && !this.#renames.hasHealth(slot))
+    )
+      set('checking')
   }
 
   applyMembers(document: ConfigurationDocument): Promise<unknown> {
@@ -521,7 +537,8 @@ class Manager implements Proxy {
   setMemberHealth(pool: string, member: string, health: MemberHealth): void {
     // A late probe of a removed member must not be watched again.
     if (isDiscoveredName(member) && this.#slots.isMemberGone(pool, member)) return
-    this.#memberWatch.setHealth(this.#slots.borrowMember(pool, member), health, performance.now())
+    const slot = this.#slots.borrowMember(pool, member)
+    if (this.#renames.accepts(slot, health)) this.#memberWatch.setHealth(slot, health, performance.now())
   }
 
   setCheckResult(pool: string, member: string, hasPassed: boolean): void {

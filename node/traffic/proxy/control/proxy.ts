@@ -3,6 +3,7 @@
  * `manager.ts`: it compiles the document into a RouteTable, owns the shared memory and the workers.
  */
 import type { Coded, Message } from '../../../../messages/message.ts'
+import type { PersistenceNames } from '../../../config/change/persistence-names.ts'
 import type { ConfigurationDocument } from '../../../config/schema/document.ts'
 import type { Traffic, TrafficReport } from '../../../observe/traffic/traffic.ts'
 import type {
@@ -82,7 +83,7 @@ export interface Proxy {
   start(): Promise<void>
   /** Builds the RouteTable, swaps it on every worker, binds and closes listeners. Never cuts a connection of a listener
    *  that stays. Resolves when every worker has applied it. Calls are serialised; only the newest waiting one runs. */
-  apply(revision: number, document: ConfigurationDocument): Promise<ApplyReport>
+  apply(revision: number, document: ConfigurationDocument, persistence?: PersistenceState): Promise<ApplyReport>
   /** Applies another expansion of the last document, under the same revision. Workers get only the changed members. */
   applyMembers(document: ConfigurationDocument): Promise<unknown>
   /**
@@ -159,4 +160,11 @@ export interface Proxy {
   closeHttp3(address: string): Promise<void>
   /** Stops accepting, lets exchanges finish until the deadline, then ends the workers. */
   stop(drainMs: number): Promise<void>
+}
+
+/** What persistence needs besides the document. */
+export interface PersistenceState {
+  readonly names: PersistenceNames
+  /** See `PersistencePlan`. */
+  readonly hasPlainPrefixes: boolean
 }

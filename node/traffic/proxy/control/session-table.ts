@@ -30,12 +30,13 @@ export class KeptSessions {
 
   /** Call before a table takes effect. `made`: passes new memory to the workers. `isEdit`: only members changed. */
   configure(table: RouteTable, made: (buffer: SharedArrayBuffer) => void, isEdit = false): void {
-    const pools = table.pools.flatMap(({ name, slot, members, persistence }): KeptPool[] =>
+    const pools = table.pools.flatMap(({ name, persistenceName = name, slot, members, persistence }): KeptPool[] =>
       persistence === undefined || persistence.type === 'cookie' || persistence.type === 'prefix-cookie'
         ? []
         : [
             {
-              name,
+              name: persistenceName,
+              configuredName: name,
               slot,
               members,
               type: persistence.type,

@@ -1,21 +1,28 @@
 /** A route's filters, pools, timeouts and retries, prepared at its first request. */
 import type { RetryPolicy } from '../pool/attempts.ts'
-import { schedule } from '../pool/balance/schedule.ts'
 import type { PoolSet } from '../pool/pool-set.ts'
 import type { PoolRuntime } from '../pool/pool.ts'
 import type { Matcher } from '../route/matcher.ts'
 import type { RetriesPlan, RoutePlan } from '../route/plan.ts'
 import { RetryBudget } from '../route/retry-budget.ts'
 import { MemberProtocol } from '../route/member-protocol.ts'
+import { Split } from '../runtime/split.ts'
 import { compileFilters, type FilterChain } from './filter-chain.ts'
 import type { FilterContext, ChainEntry } from './filter.ts'
 import type { Policy } from '../route/policy.ts'
 import { errorPagesOf } from './error-pages.ts'
 import type { ErrorPages } from './message/errors.ts'
+import type { Head } from './message/head.ts'
 
 /** Statuses from here to 599 can be retried. */
 const firstStatus = 500
-const noOrder = new Uint32Array(0)
+
+/** What the choice among a route's pools reads and sets. */
+interface SplitExchange {
+  readonly persistenceKey: Buffer | undefined
+  leftPools: number
+  pinnedMember(pool: PoolRuntime | undefined): number
+}
 
 export class Action implements RetryPolicy {
   /** The route's name; empty for the listener's default. */
@@ -42,13 +49,11 @@ export class Action implements RetryPolicy {
   readonly requestMs: number
   readonly serverIdleMs: number
   readonly tunnelMs: number
+  /** Undefined: the route has no weighted pools. */
+  readonly split: Split | undefined
 
   readonly #pool: PoolRuntime | undefined
-  readonly #pools: readonly (PoolRuntime | undefined)[]
   readonly #shadow: PoolRuntime | undefined
-  readonly #order: Uint32Array
-  readonly #bySource: boolean
-  #cursor: number
 
   /** @param budget the retry budget that the route had in an earlier table */
   constructor(context: Omit<FilterContext, 'pools'>, filters: readonly ChainEntry[], budget: RetryBudget | undefined) {
@@ -82,37 +87,28 @@ export class Action implements RetryPolicy {
     this.serverIdleMs = route?.serverIdleMs ?? 0
     this.tunnelMs = route?.tunnelMs ?? 0
     this.#pool = pools.get(route === undefined ? listener.pool : route.pool)
-    this.#pools = (route?.pools ?? []).map(({ pool }) => pools.get(pool))
-    this.#order =
-      route === undefined || route.pools.length === 0 ? noOrder : schedule(route.pools.map(({ weight }) => weight))
-    this.#bySource = route?.bySource ?? false
-    // Workers begin at different positions, so that they do not all send to the same pool at once.
-    this.#cursor = this.#order.length === 0 ? 0 : runtime.randomOffset() % this.#order.length
-    const targets = [this.#pool, ...this.#pools].filter((pool) => pool !== undefined)
+    this.split = route === undefined || route.pools.length === 0 ? undefined : new Split(route, pools, runtime)
+    const targets = [this.#pool, ...(this.split?.pools ?? [])].filter((pool) => pool !== undefined)
     this.filters = compileFilters(filters, { ...context, pools: targets })
   }
 
   /** Whether all pools that it sends requests to are unchanged in `pools`. */
   isCurrent(pools: PoolSet): boolean {
-    return isIn(pools, this.#pool) && isIn(pools, this.#shadow) && this.#pools.every((pool) => isIn(pools, pool))
+    return isIn(pools, this.#pool) && isIn(pools, this.#shadow) && this.split?.isCurrent(pools) !== false
   }
 
   /**
    * The pool for the next request.
    * @param address of the client, as ASCII text
-   * @param pinned a client stays in the pool where it has a private connection
+   * @param exchange a client stays in the pool where it has a private connection
    */
-  choose(
-    address: Uint8Array,
-    pinned: { pinnedMember(pool: PoolRuntime | undefined): number },
-  ): PoolRuntime | undefined {
-    const order = this.#order
-    if (order.length === 0) return this.#pool
-    for (const pool of this.#pools) if (pinned.pinnedMember(pool) >= 0) return pool
-    if (this.#bySource) return this.#pools[order[sourceHash(address) % order.length]!]
-    const at = this.#cursor
-    this.#cursor = at + 1 === order.length ? 0 : at + 1
-    return this.#pools[order[at]!]
+  choose(address: Uint8Array, head: Head, exchange: SplitExchange): PoolRuntime | undefined {
+    const { split } = this
+    if (split === undefined) return this.#pool
+    for (const pool of split.pools) if (exchange.pinnedMember(pool) >= 0) return pool
+    const pool = split.choose(address, head, exchange.persistenceKey)
+    exchange.leftPools = split.leftPools
+    return pool
   }
 
   /** Whether another member is tried after a response with this status. */
@@ -123,12 +119,4 @@ export class Action implements RetryPolicy {
 
 function isIn(pools: PoolSet, pool: PoolRuntime | undefined): boolean {
   return pool === undefined || pools.planOf(pool.plan.slot) === pool.plan
-}
-
-/** FNV-1a, 32 bits, with a last mix, as few bits of an address differ. */
-export function sourceHash(bytes: Uint8Array): number {
-  let value = 0x811c9dc5
-  for (let i = 0; i < bytes.length; i++) value = Math.imul(value ^ bytes[i]!, 0x01000193)
-  value = Math.imul(value ^ (value >>> 15), 0x2c1b3c6d)
-  return (value ^ (value >>> 12)) >>> 0
 }

@@ -88,6 +88,7 @@ export class Exchange implements FilterExchange, UpstreamOwner, QueueOwner, Fini
   chosenMember = -1
   ruleReply: FilterExchange['ruleReply'] = undefined
   persistenceKey: Buffer | undefined = undefined
+  leftPools = 0
   variables: RequestVariables | undefined = undefined
   source: SourceKey | undefined = undefined
   /** The response waits until the client has taken what was written. */
@@ -422,7 +423,7 @@ export class Exchange implements FilterExchange, UpstreamOwner, QueueOwner, Fini
     const { action, attempts, client } = this
     const limit = action.maxRequestBodyBytes
     if (limit > 0 && head.contentLength > limit) return this.fail('body-too-large')
-    const pool = this.choosePool()?.current
+    const pool = this.choosePool(head)?.current
     if (pool === undefined) return this.fail('no-route')
     const upstream = (this.#upstream = this.#upstreams.select(pool, head))
     this.attempts.request = upstream
@@ -465,8 +466,9 @@ export class Exchange implements FilterExchange, UpstreamOwner, QueueOwner, Fini
     this.chosenMember = member
   }
 
-  choosePool(): PoolRuntime | undefined {
-    return this.chosenPool ?? this.action.choose(this.client.address, this)
+  choosePool(head: Head): PoolRuntime | undefined {
+    this.leftPools = 0
+    return this.chosenPool ?? this.action.choose(this.client.address, head, this)
   }
 
   pinnedMember(pool: PoolRuntime | undefined): number {

@@ -2,6 +2,7 @@
 import type { RequestNote } from '../../../observe/access-log/access-line.ts'
 import type { Attempts } from '../pool/attempts.ts'
 import type { PoolRuntime } from '../pool/pool.ts'
+import type { Split } from '../runtime/split.ts'
 import type { Matcher } from '../route/matcher.ts'
 import type { RoutePlan } from '../route/plan.ts'
 import type { RuleReply } from '../rules/outcome.ts'
@@ -48,7 +49,7 @@ export interface FilterExchange {
   /** Set where a filter of the route has `usesVariables`. */
   readonly variables: RequestVariables | undefined
   /** The route's action. `matcher` holds the normalized path while `onRequestHead` hooks run. */
-  readonly action: { readonly matcher: Matcher; readonly serverIdleMs: number }
+  readonly action: { readonly matcher: Matcher; readonly serverIdleMs: number; readonly split: Split | undefined }
   /** The pool and the member, once the request has passed all filters. */
   readonly attempts: Attempts
   /** The pool's member that was tried last, even if a filter has replaced its response; -1: none. */
@@ -63,6 +64,8 @@ export interface FilterExchange {
   source: SourceKey | undefined
   /** Replaces the key that the pool would take from the request, for its session table and for hash balancing. */
   persistenceKey: Buffer | undefined
+  /** After `choosePool`: the pools of the route's split that the client has left, as `Split.leftPools` has them. */
+  readonly leftPools: number
   /** For `ExchangeSlot`. */
   slots: unknown[] | undefined
   /** Set it to read the rest of the member's response after an abort. @returns whether the filter took the codec */
@@ -144,8 +147,8 @@ export interface FilterExchange {
   /** The member index from `usePool`; -1: none. */
   readonly chosenMember: number
 
-  /** Chooses one of the route's pools, as for forwarding. Each call takes a turn of a weighted split. */
-  choosePool(): PoolRuntime | undefined
+  /** Chooses one of the route's pools, as for forwarding. For a new client, each call takes a turn of a split. */
+  choosePool(head: Head): PoolRuntime | undefined
   /** The index of the member of `pool` to which the client has a private connection; -1: none. */
   pinnedMember(pool: PoolRuntime | undefined): number
 }

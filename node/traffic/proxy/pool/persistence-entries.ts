@@ -3,7 +3,7 @@ import { sipHash } from '../../../state/sessions/hash.ts'
 import { hashKey, serverNames, type EntryType } from '../../../state/sessions/keys.ts'
 import { anyMember, refreshShare, type SessionTableWriter } from '../../../state/sessions/table-writer.ts'
 import { ticksPerSecond } from '../../../state/sessions/table.ts'
-import { maxTextBytes, type SessionUpdates } from '../../../state/sessions/updates.ts'
+import { maxTextBytes, removedMember, type SessionUpdates } from '../../../state/sessions/updates.ts'
 import { ascii, equalsIgnoreCase } from '../http/message/bytes.ts'
 import { fieldStride, type Head } from '../http/message/head.ts'
 import type { PoolPlan } from '../route/table.ts'
@@ -91,6 +91,10 @@ export class Entries implements PoolPersistence {
     }
   }
 
+  peek(stick: Stick, head: Head, address: Uint8Array): void {
+    this.read(stick, head, head.buffer, address)
+  }
+
   readAddress(stick: Stick, address: Uint8Array): void {
     stick.reset()
     if (this.#type !== 'source') return
@@ -145,6 +149,12 @@ export class Entries implements PoolPersistence {
     stick.slot = slot
     stick.stale = false
     return true
+  }
+
+  forget({ slot, low, high, text }: Stick): void {
+    if (slot < 0) return
+    this.#table.remove(low, high)
+    this.#updates.add(this.#pool, removedMember, low, high, text)
   }
 
   /** @returns false: the entry has neither this member nor the expected one */

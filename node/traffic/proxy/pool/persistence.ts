@@ -2,7 +2,7 @@
  * Persistence on a worker: maps a request to its client's member, and back. As much as possible is prepared when a
  * table is applied, so a request costs one field search, and one comparison or shared-memory lookup.
  */
-import { cookieValue, cookieValueLength } from '../../../state/sessions/keys.ts'
+import { cookieValue, cookieValueLength, persistenceNameOf } from '../../../state/sessions/keys.ts'
 import { SessionTableWriter } from '../../../state/sessions/table-writer.ts'
 import { SessionUpdates } from '../../../state/sessions/updates.ts'
 import { ascii } from '../http/message/bytes.ts'
@@ -24,6 +24,13 @@ interface MemberCookie {
   readonly value: Buffer
   readonly line: Buffer
   readonly secureLine: Buffer
+  /** What it was made from, besides the member. */
+  readonly settings?: string
+}
+
+function cookieOf(name: string, text: string, attributes: string): MemberCookie {
+  const line = `Set-Cookie: ${name}=${text}${attributes}`
+  return { value: ascii(text), line: ascii(`${line}\r\n`), secureLine: ascii(`${line}; Secure\r\n`) }
 }
 
 /** What all pools of a worker share. */
@@ -64,7 +71,7 @@ export class WorkerPersistence {
       throw new Error(`pool ${plan.name} has entries, and there is no session table`)
     const shared = [this.#secret, this.#table, this.#updates] as const
     const servers = plan.members.map(({ slot }) => slot)
-    const own = new Entries(plan, { name: plan.name, slot: plan.slot, servers }, ...shared)
+    const own = new Entries(plan, { name: persistenceNameOf(plan), slot: plan.slot, servers }, ...shared)
     const { group, groupNumbers } = plan.persistence
     if (groupNumbers === undefined) return own
     return new GroupEntries(new Entries(plan, { name: group!, ...groupNumbers }, ...shared), own)
@@ -88,6 +95,7 @@ class InsertedCookie implements PoolPersistence {
   readonly #values: readonly Buffer[]
   readonly #lines: readonly Buffer[]
   readonly #secureLines: readonly Buffer[]
+  readonly #expired: MemberCookie
   readonly #plan: PoolPlan
   readonly #restored: RestoredCookies
 
@@ -98,13 +106,16 @@ class InsertedCookie implements PoolPersistence {
     this.#name = ascii(cookieName)
     this.#removed = removed
     this.#secure = secure
+    this.#expired = cookieOf(cookieName, '', `${attributes.replace(/; Max-Age=\d+/, '')}; Max-Age=0`)
+    // A member's plan outlives a change of its pool's cookie.
+    const pool = persistenceNameOf(plan)
+    const settings = `${pool} ${cookieName}${attributes}`
     const cookies = plan.members.map((member) => {
       let cookie = known.get(member)
-      if (cookie !== undefined) return cookie
-      const text = cookieValue(secret, plan.name, member.name)
-      const line = `Set-Cookie: ${cookieName}=${text}${attributes}`
-      cookie = { value: ascii(text), line: ascii(`${line}\r\n`), secureLine: ascii(`${line}; Secure\r\n`) }
-      known.set(member, cookie)
+      if (cookie?.settings !== settings) {
+        cookie = { ...cookieOf(cookieName, cookieValue(secret, pool, persistenceNameOf(member)), attributes), settings }
+        known.set(member, cookie)
+      }
       return cookie
     })
     this.#values = cookies.map((cookie) => cookie.value)
@@ -119,8 +130,16 @@ class InsertedCookie implements PoolPersistence {
   }
 
   read(stick: Stick, head: Head, buffer: Buffer): void {
+    if (this.#removed) this.#readAndRemove(stick, head, buffer)
+    else this.#readOnly(stick, head, buffer)
+  }
+
+  peek(stick: Stick, head: Head): void {
+    this.#readOnly(stick, head, head.buffer)
+  }
+
+  #readOnly(stick: Stick, head: Head, buffer: Buffer): void {
     stick.reset()
-    if (this.#removed) return this.#readAndRemove(stick, head, buffer)
     let field = 0
     let from = 0
     while (stick.named < 0 && findCookie(head, buffer, this.#name, field, from)) {
@@ -132,6 +151,7 @@ class InsertedCookie implements PoolPersistence {
 
   /** Removes all pairs of the cookie in place: the rest moves up once, and spaces pad the value (RFC 9110 §5.5). */
   #readAndRemove(stick: Stick, head: Head, buffer: Buffer): void {
+    stick.reset()
     const { fields } = head
     let found = findCookie(head, buffer, this.#name, 0, 0)
     while (found) {
@@ -183,8 +203,15 @@ class InsertedCookie implements PoolPersistence {
     if (index === stick.named || stick.stays) return
     // When all members fail alike, their checks take them down one by one. The client has gained nothing by moving.
     if (stick.named >= 0 && head.status >= 500) return
-    const isSecure = this.#secure === 'always' || (this.#secure === 'auto' && secure)
-    head.addLines(isSecure ? this.#secureLines[index]! : this.#lines[index]!)
+    head.addLines(this.#isSecure(secure) ? this.#secureLines[index]! : this.#lines[index]!)
+  }
+
+  expire(head: Head, secure: boolean): void {
+    head.addLines(this.#isSecure(secure) ? this.#expired.secureLine : this.#expired.line)
+  }
+
+  #isSecure(usesTls: boolean): boolean {
+    return this.#secure === 'always' || (this.#secure === 'auto' && usesTls)
   }
 
   #memberOf(buffer: Buffer): number {

@@ -1,10 +1,13 @@
 /**
  * Persistence by a prefix in the application's cookie: the member sets `ID=value`, and the client holds
  * `ID=prefix~value`. This is the format of HAProxy's `cookie ID prefix`, so each accepts the other's cookies.
+ * Where two pools of a split would write the same prefix, each writes `pool:prefix` instead.
  */
+import { persistenceNameOf } from '../../../state/sessions/keys.ts'
 import { ascii, find } from '../http/message/bytes.ts'
 import { FieldKind, fieldStride, type Head } from '../http/message/head.ts'
-import type { PoolPlan } from '../route/table.ts'
+import type { MemberPlan, PoolPlan } from '../route/table.ts'
+import { xxHash32 } from './balance/hash.ts'
 import { startsWithPair } from './cookie-pairs.ts'
 import type { PoolPersistence, Stick } from './stick.ts'
 
@@ -17,22 +20,61 @@ const cookieField = ascii('cookie')
 const setCookieField = ascii('set-cookie')
 const setCookieName = ascii('Set-Cookie')
 
+interface Prefix {
+  readonly bytes: Buffer
+  readonly member: number
+  readonly hasPool: boolean
+}
+
+type Lookup = Pick<Stick, 'named' | 'isAmbiguous'>
+
+/** Small enough to be stored without allocation. */
+const hashOf = (bytes: Uint8Array, start: number, end: number): number => xxHash32(bytes, start, end, 0) & 0x3fff_ffff
+
 export class PrefixCookie implements PoolPersistence {
+  readonly #plan: PoolPlan
   readonly #name: Uint8Array
   /** For each member, with the tilde. */
-  readonly #prefixes: readonly Buffer[]
-  readonly #members = new Map<string, number>()
+  #prefixes: readonly Buffer[]
+  /** Another pool of a split has one of the prefixes. */
+  #collides = false
+  readonly #byHash = new Map<number, Prefix[]>()
 
-  constructor({ persistence, members }: PoolPlan) {
+  constructor(plan: PoolPlan) {
+    const { persistence, members } = plan
+    this.#plan = plan
     this.#name = ascii(persistence!.cookieName)
-    const sharing = Map.groupBy(members, ({ name, cookiePrefix = name }) => cookiePrefix)
-    this.#prefixes = members.map(({ name, cookiePrefix = name }, index) => {
-      // Both forms are always accepted, because a DNS name may gain or lose addresses.
-      const unique = `${cookiePrefix}/${name}`
-      this.#members.set(unique, index)
-      if (!this.#members.has(cookiePrefix)) this.#members.set(cookiePrefix, index)
-      return ascii(`${sharing.get(cookiePrefix)!.length > 1 ? unique : cookiePrefix}~`)
+    const sharing = Map.groupBy(members, prefixOf)
+    this.#prefixes = members.map((member, index) => {
+      const prefix = prefixOf(member)
+      const unique = `${prefix}/${persistenceNameOf(member)}`
+      // All forms are always accepted, because a DNS name may gain or lose addresses, and a split may end.
+      for (const text of sharing.get(prefix)![0] === member ? [unique, prefix] : [unique]) {
+        this.#accept({ bytes: ascii(text), member: index, hasPool: false })
+        this.#accept({ bytes: ascii(`${persistenceNameOf(plan)}:${text}`), member: index, hasPool: true })
+      }
+      return ascii(`${sharing.get(prefix)!.length > 1 ? unique : prefix}~`)
     })
+  }
+
+  #accept(prefix: Prefix): void {
+    const hash = hashOf(prefix.bytes, 0, prefix.bytes.length)
+    this.#byHash.set(hash, [...(this.#byHash.get(hash) ?? []), prefix])
+  }
+
+  joinSplit(others: readonly PoolPlan[]): void {
+    const { persistence, members } = this.#plan
+    const name = persistenceNameOf(this.#plan)
+    if (this.#collides) return
+    const own = new Set(members.map(prefixOf))
+    this.#collides = others.some(
+      (other) =>
+        other.persistence?.type === 'prefix-cookie' &&
+        other.persistence.cookieName === persistence!.cookieName &&
+        other.members.some((member) => own.has(prefixOf(member))),
+    )
+    if (this.#collides && persistence!.hasPlainPrefixes !== true)
+      this.#prefixes = this.#prefixes.map((prefix) => ascii(`${name}:${prefix.toString('latin1')}`))
   }
 
   read(stick: Stick, head: Head, buffer: Buffer): void {
@@ -40,17 +82,25 @@ export class PrefixCookie implements PoolPersistence {
     this.#stripAll(stick, head, buffer)
   }
 
+  peek(stick: Stick, head: Head): void {
+    stick.reset()
+    for (let field = head.find(cookieField); field >= 0; field = head.find(cookieField, field + 1))
+      this.#scan(stick, head.buffer, head.valueStart(field), head.valueEnd(field), false)
+    for (let at = head.findAdded(cookieField); at >= 0; at = head.findAdded(cookieField, head.addedLineEnd(at)))
+      this.#scan(stick, head.added, at + cookieField.length + 1, head.addedLineEnd(at) - 2, false)
+  }
+
   /** A copy of the request with the cookie that a member gets. */
   withoutPrefix(head: Head): Head {
     const copy = head.retain()
-    this.#stripAll({ named: -1 }, copy, copy.buffer)
+    this.#stripAll({ named: -1, isAmbiguous: false }, copy, copy.buffer)
     return copy
   }
 
-  #stripAll(stick: Pick<Stick, 'named'>, head: Head, buffer: Buffer): void {
+  #stripAll(stick: Lookup, head: Head, buffer: Buffer): void {
     for (let field = head.find(cookieField); field >= 0; field = head.find(cookieField, field + 1)) {
       const oldEnd = head.valueEnd(field)
-      const end = this.#strip(stick, buffer, head.valueStart(field), oldEnd)
+      const end = this.#scan(stick, buffer, head.valueStart(field), oldEnd, true)
       // Codecs copy whole lines, so spaces pad the value (RFC 9110 §5.5).
       buffer.fill(SPACE, end, oldEnd)
       head.fields[field * fieldStride + 3] = end
@@ -58,17 +108,17 @@ export class PrefixCookie implements PoolPersistence {
     // A filter that edits cookies has moved them to the overlay.
     for (let at = head.findAdded(cookieField); at >= 0; at = head.findAdded(cookieField, head.addedLineEnd(at))) {
       const oldEnd = head.addedLineEnd(at) - 2
-      const end = this.#strip(stick, head.added, at + cookieField.length + 1, oldEnd)
+      const end = this.#scan(stick, head.added, at + cookieField.length + 1, oldEnd, true)
       head.added.copyWithin(end, oldEnd, head.addedLength)
       head.addedLength -= oldEnd - end
     }
   }
 
   /**
-   * Removes the prefixes from a list of cookies in place. An unknown prefix is removed too: its member may have left,
-   * and the others may share its sessions. @returns the new end
+   * Finds the member in a list of cookies. With `strips`, removes the prefixes in place. An unknown prefix is removed
+   * too: its member may have left, and the others may share its sessions. @returns the new end
    */
-  #strip(stick: Pick<Stick, 'named'>, buffer: Buffer, start: number, end: number): number {
+  #scan(stick: Lookup, buffer: Buffer, start: number, end: number, strips: boolean): number {
     let to = start
     let from = start
     for (let at = start; at < end; at++) {
@@ -78,13 +128,28 @@ export class PrefixCookie implements PoolPersistence {
       const valueStart = pairStart + this.#name.length + 1
       const tilde = find(buffer, TILDE, valueStart, at)
       if (tilde < 0) continue
-      if (stick.named < 0) stick.named = this.#members.get(buffer.toString('latin1', valueStart, tilde)) ?? -1
+      if (stick.named < 0) this.#look(stick, buffer, valueStart, tilde)
+      if (!strips) continue
       if (to < from) buffer.copyWithin(to, from, valueStart)
       to += valueStart - from
       from = tilde + 1
     }
     if (to < from) buffer.copyWithin(to, from, end)
     return to + end - from
+  }
+
+  #look(stick: Lookup, buffer: Buffer, start: number, end: number): void {
+    const candidates = this.#byHash.get(hashOf(buffer, start, end))
+    if (candidates === undefined) return
+    for (let i = 0; i < candidates.length; i++) {
+      const { bytes, member, hasPool } = candidates[i]!
+      let at = 0
+      while (at < bytes.length && bytes[at] === buffer[start + at]) at++
+      if (at !== bytes.length || at !== end - start) continue
+      stick.named = member
+      stick.isAmbiguous = !hasPool && this.#collides
+      return
+    }
   }
 
   readAddress(stick: Stick): void {
@@ -117,6 +182,10 @@ export class PrefixCookie implements PoolPersistence {
       head.addedLength += prefix.length
     }
   }
+}
+
+function prefixOf(member: MemberPlan): string {
+  return member.cookiePrefix ?? persistenceNameOf(member)
 }
 
 function skipSpace(buffer: Buffer, start: number, end: number): number {

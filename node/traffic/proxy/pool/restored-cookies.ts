@@ -1,5 +1,5 @@
 /** Recognizes the inserted cookies of the clusters whose backups were restored into this one. */
-import { cookieValue, cookieValueLength } from '../../../state/sessions/keys.ts'
+import { cookieValue, cookieValueLength, persistenceNameOf } from '../../../state/sessions/keys.ts'
 import type { PoolPlan } from '../route/table.ts'
 
 export class RestoredCookies {
@@ -22,7 +22,8 @@ export class RestoredCookies {
   #index(pool: PoolPlan): ReadonlyMap<string, number> {
     const indexes = new Map<string, number>()
     for (const secret of this.#secrets)
-      for (const [index, { name }] of pool.members.entries()) indexes.set(cookieValue(secret, pool.name, name), index)
+      for (const [index, member] of pool.members.entries())
+        indexes.set(cookieValue(secret, persistenceNameOf(pool), persistenceNameOf(member)), index)
     this.#indexes.set(pool, indexes)
     return indexes
   }

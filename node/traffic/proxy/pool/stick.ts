@@ -1,5 +1,6 @@
 /** A client's persistence state during one exchange, and the interface of the persistence types. */
 import type { Head } from '../http/message/head.ts'
+import type { PoolPlan } from '../route/table.ts'
 
 const nothing = new Uint8Array(0)
 
@@ -9,6 +10,8 @@ export class Stick {
   named = -1
   /** The client keeps its member although another serves this request, because its own was only at its limit. */
   stays = false
+  /** What names the member could name one of another pool too: a group's entry, or a prefix without its pool. */
+  isAmbiguous = false
   // — session-table persistence —
   /** There is a key: the hash is set. */
   keyed = false
@@ -26,6 +29,7 @@ export class Stick {
   reset(): void {
     this.named = -1
     this.stays = false
+    this.isAmbiguous = false
     this.keyed = false
     this.slot = -1
     this.stale = false
@@ -40,6 +44,8 @@ export interface PoolPersistence {
   readonly replacementSeeds?: readonly number[] | undefined
   /** Reads a request's persistence key, and may remove the cookie. Call before anything else uses the head. */
   read(stick: Stick, head: Head, buffer: Buffer, address: Uint8Array): void
+  /** The same without changing the request, for the choice among the pools of a split. */
+  peek(stick: Stick, head: Head, address: Uint8Array): void
   /** The same for a client of which only the address is known (as ASCII text). */
   readAddress(stick: Stick, address: Uint8Array): void
   /** The same for a key that a filter has chosen. An inserted cookie has no key. */
@@ -51,4 +57,10 @@ export interface PoolPersistence {
   chosen(stick: Stick, index: number): boolean
   /** The member's response has arrived: may add a cookie, or learn one. @param secure the client uses TLS */
   onResponse(stick: Stick, index: number, head: Head, secure: boolean): void
+  /** The pool shares a route with `others` from now on, so its clients must be told from theirs. */
+  joinSplit?(others: readonly PoolPlan[]): void
+  /** The client has left for another pool of a split: removes the entry that the lookup has found. */
+  forget?(stick: Stick): void
+  /** The same for an inserted cookie, which this response removes. */
+  expire?(head: Head, secure: boolean): void
 }

@@ -5,6 +5,7 @@ import { same } from '../../../config/values/same.ts'
 import { atOnce, type Steps } from '../../../base/slices/steps.ts'
 import type { FilterMemory } from './filter-plan.ts'
 import { healthPlan, type HealthPlan } from './health-plan.ts'
+import type { RunningPool } from './persistence-plan.ts'
 import { routePlanOf, type RoutePlan } from './plan.ts'
 import {
   listenerPlanOf,
@@ -84,8 +85,11 @@ export class TableCompiler {
     }
     const pools = poolList.plans()
     const hasSamePools =
-      pools.length === this.#pools.length && poolList.candidates.every(([, { name }]) => this.#poolSlots.has(name))
+      pools.length === this.#pools.length &&
+      poolList.candidates.every(([index, { name }]) => this.#poolSlots.get(name) === pools[index]!.slot)
     const poolSlots = hasSamePools ? this.#poolSlots : new Map(pools.map(({ name, slot }) => [name, slot]))
+    // A renamed pool takes its slot along, so a name that stays can have another one now.
+    const hasMovedSlots = !hasSamePools && pools.some(({ name, slot }) => (this.#poolSlots.get(name) ?? slot) !== slot)
 
     yield* this.#compileSites(document)
     const { byListener: guardsByListener } = yield* derivedGuardsOf(document)
@@ -98,7 +102,7 @@ export class TableCompiler {
     const listeners = new Map<string, CompiledListener>()
     for (const listener of document.listeners) {
       yield
-      const before = this.#listeners.get(listener.name)
+      const before = hasMovedSlots ? undefined : this.#listeners.get(listener.name)
       const routes = yield* this.#compileRoutes(listener, before, poolSlots)
       const needs = isHttp(listener) ? this.#siteNeedsOf(listener.name) : undefined
       const siteNeeds = needs && narrow(listener, needs)
@@ -156,7 +160,13 @@ export class TableCompiler {
     this.#sitePlans = after.map(({ plan }) => plan)
   }
 
-  *#compilePool(pool: Pool, before: Compiled<Pool, PoolPlan> | undefined, changed: ChangedMember[]): Steps<PoolPlan> {
+  *#compilePool(
+    pool: RunningPool,
+    namesake: Compiled<Pool, PoolPlan> | undefined,
+    changed: ChangedMember[],
+  ): Steps<PoolPlan> {
+    const slot = this.#slots.pool(pool.name)
+    const before = namesake?.plan.slot === slot ? namesake : undefined
     if (before !== undefined && same(before.source, pool)) return before.plan
     // A member's plan includes the TLS settings of its pool.
     const hasSameTls = same(before?.source.tls, pool.tls)
@@ -171,7 +181,7 @@ export class TableCompiler {
     }
     const health = healthPlan(pool)
     if (this.#lastHealth === undefined || !same(this.#lastHealth, health)) this.#lastHealth = health
-    return poolPlanOf(pool, this.#slots.pool(pool.name), list.plans(), this.#lastHealth)
+    return poolPlanOf(pool, slot, list.plans(), this.#lastHealth)
   }
 
   /** An unchanged route keeps its plan: the pools that it names are in both documents, so they keep their slots. */

@@ -22,18 +22,23 @@ export interface PersistencePlan {
   readonly groupNumbers?: { readonly slot: number; readonly servers: readonly number[] } | undefined
   /** A hash of the key places new clients, so that the nodes of an active-active VIP agree. */
   readonly isHashed?: boolean
+  /** A prefix never names its pool, because the cluster may have nodes that cannot read that form. */
+  readonly hasPlainPrefixes?: boolean
 }
+
+/** A pool with what `../control/renames.ts` adds. */
+export type RunningPool = Pool & { readonly persistenceName?: string; readonly hasPlainPrefixes?: boolean }
 
 const sameSites = { lax: '; SameSite=Lax', strict: '; SameSite=Strict', none: '; SameSite=None', unset: '' } as const
 
-export function persistencePlan(pool: Pool): PersistencePlan | undefined {
+export function persistencePlan(pool: RunningPool): PersistencePlan | undefined {
   const { persistence } = pool
   if (persistence === undefined || persistence.type === 'none') return undefined
   const { type, cookieName, header, ttl, maxEntries, ipv6PrefixLength, cookie } = persistence
   const maxAge = Math.floor(durationMs(cookie.maxAge) / 1000)
   return {
     type,
-    cookieName: cookieName ?? `haechi-${pool.name}`,
+    cookieName: cookieName ?? `haechi-${pool.persistenceName ?? pool.name}`,
     header: (header ?? '').toLowerCase(),
     ttlMs: durationMs(ttl),
     maxEntries,
@@ -47,5 +52,6 @@ export function persistencePlan(pool: Pool): PersistencePlan | undefined {
     secure: cookie.secure,
     removed: type === 'cookie' && !cookie.toMember,
     group: persistence.group === undefined ? undefined : `@${persistence.group}`,
+    ...(pool.hasPlainPrefixes === true && { hasPlainPrefixes: true }),
   }
 }

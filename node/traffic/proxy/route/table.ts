@@ -11,7 +11,7 @@ import * as planners from '../../../features/plans.ts'
 import type { Keepalive } from '../transport/keepalive.ts'
 import type { HealthPlan } from './health-plan.ts'
 import { MemberProtocol } from './member-protocol.ts'
-import { persistencePlan, type PersistencePlan } from './persistence-plan.ts'
+import { persistencePlan, type PersistencePlan, type RunningPool } from './persistence-plan.ts'
 import { filtersOf, queueOf, type FilterMemory, type FiltersPlan, type QueuePlan } from './filter-plan.ts'
 import { keepaliveOf } from './keepalive-plan.ts'
 import { layer4Of, proxyVersionOf, type Layer4Plan } from './layer4.ts'
@@ -98,6 +98,8 @@ export interface ListenerPlan extends FeaturePlans {
 }
 export interface PoolPlan {
   readonly name: string
+  /** Set if cookies and entries have another name for it, as after a rename. */
+  readonly persistenceName?: string
   /** Index of its cursor in shared memory. */
   readonly slot: number
   readonly balance: Balance
@@ -148,6 +150,8 @@ export interface PoolPlan {
 }
 export interface MemberPlan {
   readonly name: string
+  /** As in `PoolPlan`. */
+  readonly persistenceName?: string
   readonly slot: number
   readonly address: string
   /** The DNS name that resolved to `address`, in lower case. */
@@ -183,6 +187,7 @@ export function memberPlansOf(pool: Pool, slots: Slots): (member: ExpandedMember
   const tlsOf = memberTlsOf(pool)
   return (member) => ({
     name: member.name,
+    ...(member.persistenceName !== undefined && { persistenceName: member.persistenceName }),
     slot: slots.member(pool.name, member.name),
     address: member.address,
     ...(member.cookiePrefix !== undefined && { cookiePrefix: member.cookiePrefix }),
@@ -196,9 +201,15 @@ export function memberPlansOf(pool: Pool, slots: Slots): (member: ExpandedMember
   })
 }
 
-export function poolPlanOf(pool: Pool, slot: number, members: readonly MemberPlan[], health: HealthPlan): PoolPlan {
+export function poolPlanOf(
+  pool: RunningPool,
+  slot: number,
+  members: readonly MemberPlan[],
+  health: HealthPlan,
+): PoolPlan {
   return {
     name: pool.name,
+    ...(pool.persistenceName !== undefined && { persistenceName: pool.persistenceName }),
     slot,
     balance: pool.balance,
     hashOn: pool.hash?.on ?? 'source',

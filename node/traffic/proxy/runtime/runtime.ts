@@ -35,7 +35,10 @@ import { LinkedList } from '../shared/linked-list.ts'
 import { Matcher, noRoute, RuleCache } from '../route/matcher.ts'
 import { ConnectionMatcher, undecided, type RoutedConnection } from '../route/connection-matcher.ts'
 import { ServerNames } from '../route/server-names.ts'
-import { ConnectionSplit } from './connection-split.ts'
+import type { RoutePlan } from '../route/plan.ts'
+import type { PoolRuntime } from '../pool/pool.ts'
+import { PoolUsage } from './pool-usage.ts'
+import { Split } from './split.ts'
 import type { ListenerPlan, MemberPlan } from '../route/table.ts'
 import type { ErrorCode } from '../shared/error-codes.ts'
 import type { Shared } from '../shared/memory.ts'
@@ -58,6 +61,8 @@ export const sweepEveryMs = 100
  */
 export const sweepTurnMs = 0.2
 export const sweepPauseMs = 1
+
+const noAddress = new Uint8Array(0)
 
 /** Something with a deadline. */
 export interface Timed {
@@ -83,7 +88,7 @@ export class ListenerRuntime {
   errorPages: ErrorPages
   readonly #runtime: Runtime
   #connectionMatcher: ConnectionMatcher | undefined
-  #split: ConnectionSplit | undefined
+  #splits: WeakMap<RoutePlan, Split> | undefined
   /** For new handshakes; undefined: the plan has none, or it could not be prepared. */
   tls: ServerTls | undefined
   /** Why the TLS of the newest plan could not be applied. The previous settings stay. */
@@ -157,11 +162,25 @@ export class ListenerRuntime {
       : (this.#connectionMatcher ??= new ConnectionMatcher(routes)).find(client, this.matcher.poolHealth)
   }
 
-  /** The slot of the pool for a new connection or UDP session. Each call takes a turn of a weighted split. */
-  choosePool(route: number): number {
-    if (route === noRoute) return this.plan.pool
-    if (route === undecided) return -1
-    return (this.#split ??= new ConnectionSplit()).choose(this.plan.routes[route]!, this.#runtime)
+  /** The split of a route for connections or UDP sessions; undefined: it has no weighted pools. */
+  splitOf(route: number): Split | undefined {
+    const plan = route < 0 ? undefined : this.plan.routes[route]!
+    if (plan === undefined || plan.pools.length === 0) return undefined
+    let split = (this.#splits ??= new WeakMap()).get(plan)
+    if (split?.isCurrent(this.pools) !== true)
+      this.#splits.set(plan, (split = new Split(plan, this.pools, this.#runtime)))
+    return split
+  }
+
+  /**
+   * The pool for a new connection or UDP session. For a new client, each call takes a turn of a split.
+   * @param address of the client, as text
+   */
+  choosePool(route: number, address: Uint8Array | string): PoolRuntime | undefined {
+    if (route === undecided) return undefined
+    const split = this.splitOf(route)
+    if (split === undefined) return this.pools.get(route === noRoute ? this.plan.pool : this.plan.routes[route]!.pool)
+    return split.choose(typeof address !== 'string' ? address : split.isSticky ? ascii(address) : noAddress)
   }
 
   /** Replaces the pools and keeps the plan. */
@@ -202,6 +221,8 @@ export class Runtime {
   revision = 0
   /** The sites of the newest table; undefined: it has none. */
   sites: SiteIndex | undefined = undefined
+  /** Follows the listeners of the newest table. */
+  poolUsage: PoolUsage = new PoolUsage([])
   readonly timed = new LinkedList<Timed>()
   readonly tls = new TlsContexts(undefined, this.timed)
   readonly rules = new RuleCache()

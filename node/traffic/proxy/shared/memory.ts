@@ -388,16 +388,20 @@ export class Shared {
     )
   }
   renewMember(slot: number): void {
-    const base = this.#memberBase.get(slot)
-    this.#memberBase.set(
-      slot,
-      Array.from({ length: memberStride }, (_, field) => this.memberTotal(slot, field) + (base?.[field] ?? 0)),
-    )
+    this.restartMemberCounts(slot)
     this.#latencies[2 * slot] = 0
     this.estimates.clear(slot)
     this.setFactor(slot, Factor.slowStart, sixteenths)
     this.setFactor(slot, Factor.dynamic, sixteenths)
     this.setHealth(slot, 'checking')
+  }
+
+  restartMemberCounts(slot: number): void {
+    const base = this.#memberBase.get(slot)
+    this.#memberBase.set(
+      slot,
+      Array.from({ length: memberStride }, (_, field) => this.memberTotal(slot, field) + (base?.[field] ?? 0)),
+    )
   }
 
   // — several writers —

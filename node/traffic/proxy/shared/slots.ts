@@ -15,6 +15,15 @@ export const keptMs = 60_000
 /** How many removed names are tried before a fresh slot is taken. */
 const maxTries = 4
 
+/** Members are named `pool/member`. */
+export interface SlotMove {
+  readonly from: string
+  /** Undefined: the slot only loses its name. */
+  readonly to: string | undefined
+  /** How long other data may refer to a slot that the move releases. */
+  readonly holdMs: number
+}
+
 interface Gone {
   readonly slot: number
   readonly sinceMs: number
@@ -80,10 +89,37 @@ class Places {
     return slot
   }
 
-  /** @param holdMs how long other data may refer to the slot */
-  release(name: string, holdMs = 0): void {
+  /**
+   * @param holdMs how long other data may refer to the slot
+   * @param expected the slot that the name had; after `move`, it may belong to something else with another slot
+   */
+  release(name: string, holdMs = 0, expected?: number): void {
     const slot = this.#byName.get(name)
-    if (slot !== undefined) this.#gone.set(name, { slot, sinceMs: this.#now(), holdMs })
+    if (slot !== undefined && slot === (expected ?? slot)) this.#gone.set(name, { slot, sinceMs: this.#now(), holdMs })
+  }
+
+  /** Gives slots to other names, all at once. A slot that is left without a name is released. */
+  move(moves: readonly SlotMove[]): void {
+    const slots = moves.map(({ from }) => this.#detach(from))
+    for (const [at, { to, holdMs }] of moves.entries()) {
+      const slot = slots[at]
+      if (slot === undefined) continue
+      this.#releaseUnnamed(to === undefined ? slot : this.#detach(to), holdMs)
+      if (to !== undefined) this.#byName.set(to, slot)
+    }
+  }
+
+  #detach(name: string): number | undefined {
+    const slot = this.#byName.get(name)
+    this.#byName.delete(name)
+    this.#gone.delete(name)
+    return slot
+  }
+
+  #releaseUnnamed(slot: number | undefined, holdMs: number): void {
+    if (slot === undefined) return
+    this.#byName.set(`#${slot}`, slot)
+    this.release(`#${slot}`, holdMs)
   }
 
   isGone(name: string): boolean {
@@ -146,12 +182,16 @@ export class NamedSlots {
   releaseRoute(listener: string, name: string): void {
     this.#routes.release(`${listener}/${name}`)
   }
-  releasePool(name: string): void {
-    this.#pools.release(name)
+  move(pools: readonly SlotMove[], members: readonly SlotMove[]): void {
+    this.#pools.move(pools)
+    this.#members.move(members)
+  }
+  releasePool(name: string, slot?: number): void {
+    this.#pools.release(name, 0, slot)
   }
   /** @param holdMs how long persistence entries may still have the member's slot */
-  releaseMember(pool: string, name: string, holdMs = 0): void {
-    this.#members.release(`${pool}/${name}`, holdMs)
+  releaseMember(pool: string, name: string, holdMs = 0, slot?: number): void {
+    this.#members.release(`${pool}/${name}`, holdMs, slot)
   }
   isMemberGone(pool: string, name: string): boolean {
     return this.#members.isGone(`${pool}/${name}`)

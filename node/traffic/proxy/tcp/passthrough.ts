@@ -88,8 +88,8 @@ export class Passthrough implements ConnectionOwner, Timed {
   }
 
   #go(route: number, serverName: string): void {
-    const { pools, admission } = this.#listener
-    const pool = pools.get(this.#listener.choosePool(route))
+    const { admission } = this.#listener
+    const pool = this.#listener.choosePool(route, this.#address)
     if (pool === undefined) return this.#fail('tls-name-refused', serverName)
     if (admission.refusesConnection(route, this.#address)) return this.#fail('rate-limited', serverName, route)
     const kept = this.#kept

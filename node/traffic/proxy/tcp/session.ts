@@ -10,6 +10,7 @@ import { withMemberRemedy } from '../../../config/values/tls-remedy.ts'
 import type { ListenerRuntime, Runtime, Timed } from '../runtime/runtime.ts'
 import { SessionFacts } from '../telemetry/observer.ts'
 import type { Connection, ConnectionOwner } from '../transport/transport.ts'
+import type { Split } from '../runtime/split.ts'
 import { readRdpRequest, type RdpRequest } from './rdp.ts'
 import { Tunnel } from './tunnel.ts'
 import { noRoute } from '../route/matcher.ts'
@@ -43,6 +44,8 @@ export class TcpSession implements ConnectionOwner, Timed, QueueOwner {
   readonly #priority: number | undefined
   /** The pool, while the choice of its member waits for the client's RDP request. */
   #rdpPool: PoolRuntime | undefined
+  /** Set if the choice of the pool waits for that request too. */
+  #rdpSplit: Split | undefined
   #member: Connection | undefined
   #deadlineMs = Infinity
   /** When the wait for the member's connection or response began. */
@@ -74,7 +77,10 @@ export class TcpSession implements ConnectionOwner, Timed, QueueOwner {
     this.#port = port
     this.#gone = gone
     const index = named?.route ?? listener.connectionRoute(client)
-    const pool = (named?.pool ?? listener.pools.get(listener.choosePool(index)))?.current
+    this.#address = unpooledAscii(client.remoteAddress)
+    const split = named === undefined ? listener.splitOf(index) : undefined
+    if (split?.rdpPool !== undefined) this.#rdpSplit = split
+    const pool = (named?.pool ?? split?.rdpPool ?? listener.choosePool(index, this.#address))?.current
     const route = index < 0 ? undefined : listener.plan.routes[index]
     if (named === undefined && route?.rateLimit !== undefined)
       denial ||= listener.admission.refusesConnection(index, client.remoteAddress) ? 'rate-limited' : ''
@@ -86,7 +92,6 @@ export class TcpSession implements ConnectionOwner, Timed, QueueOwner {
         : route === undefined || route.serverIdleMs === 0
           ? named.pool.plan.serverIdleMs
           : route.serverIdleMs
-    this.#address = unpooledAscii(client.remoteAddress)
     this.#facts = new SessionFacts(
       denial === '' ? pool : undefined,
       listener.observer,
@@ -105,10 +110,12 @@ export class TcpSession implements ConnectionOwner, Timed, QueueOwner {
     } else this.#selectMember(pool)
   }
 
-  #selectMember(pool: PoolRuntime, rdp?: RdpRequest): void {
+  #selectMember(candidate: PoolRuntime, rdp?: RdpRequest): void {
+    const pool = this.#rdpSplit?.choose(this.#address, undefined, rdp?.user)?.current ?? candidate
+    this.#facts.pool = pool
     const attempts = this.#attempts
     const { layer4, slot } = this.#listener.plan
-    this.#rdpPool = undefined
+    this.#rdpPool = this.#rdpSplit = undefined
     this.#deadlineMs = Infinity
     this.#client.pause()
     attempts.begin(pool)

@@ -89,7 +89,7 @@ export class UdpPort implements DatagramOwner, Timed {
   /** Selects a member for one datagram. The client has a session with each member, which relays that one's responses. */
   #balance(clientKey: string, client: DatagramPeer): UdpSession | undefined {
     const { listener } = this
-    const pool = listener.pools.get(listener.choosePool(listener.connectionRoute()))?.current
+    const pool = listener.choosePool(listener.connectionRoute(), client.address)?.current
     const index = pool?.pick(noMembers, 0) ?? -1
     // An ordinary session counts and logs the refusal.
     if (pool === undefined || index < 0) return this.#sessions.get(clientKey) ?? this.#open(clientKey, client)

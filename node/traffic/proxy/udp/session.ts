@@ -56,7 +56,7 @@ export class UdpSession implements DatagramOwner {
     this.#address = ascii(plain)
     this.activeMs = runtime.nowMs
     const route = listener.connectionRoute()
-    const pool = selection?.pool ?? listener.pools.get(listener.choosePool(route))?.current
+    const pool = selection?.pool ?? listener.choosePool(route, this.#address)?.current
     this.#facts = new SessionFacts(pool, listener.observer, route)
     this.#attempts = new Attempts(runtime, 'layer4')
     if (pool === undefined) return

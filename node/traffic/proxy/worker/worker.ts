@@ -16,6 +16,7 @@ import { PoolRuntime } from '../pool/pool.ts'
 import { Listening } from '../listener/listener.ts'
 import type { Http3Status, QuicPorts } from '../listener/quic-ports.ts'
 import { MemberPool } from '../listener/upstreams.ts'
+import { PoolUsage } from '../runtime/pool-usage.ts'
 import { activateMaps } from '../runtime/maps.ts'
 import { Runtime, sameMember, sweepEveryMs, sweepPauseMs, sweepTurnMs } from '../runtime/runtime.ts'
 import type { Challenges } from '../runtime/challenges.ts'
@@ -224,6 +225,8 @@ class ProxyWorker {
         this.#runtime.clusterRates.configure(table.listeners, table.sites)
         for (const listening of this.#leaving) listening.stopWaiting()
       }
+      if (table.listeners !== this.#runtime.poolUsage.listeners)
+        this.#runtime.poolUsage = new PoolUsage(table.listeners)
       this.#runtime.sites = table.siteIndex
       this.#runtime.revision = revision
       activateMaps(this.#runtime.channels)

@@ -238,6 +238,9 @@ function Answer({ view, listener }: { readonly view: RouteTestView; readonly lis
             ))}
           </Fact>
         )}
+        {view.stickyPools !== undefined && (
+          <Fact label={t('routeTest.stickyPools')}>{view.stickyPools.join(' · ')}</Fact>
+        )}
         {view.status > 0 && <Fact label={t('routeTest.answered')}>{view.status}</Fact>}
         {view.location !== '' && (
           <Fact label={t('routeTest.location')} className="h-mono">

@@ -661,6 +661,7 @@ export const en = {
     byListener: 'No route: the default pool',
     bySelf: 'The listener: redirect to HTTPS',
     goesTo: 'Forwarded to',
+    stickyPools: 'Existing sessions stay in',
     answered: 'Response',
     location: 'Redirects to',
     target: 'Forwarded URI',

@@ -647,6 +647,7 @@ export const ko: Translation = {
     byListener: '일치하는 라우트 없음: 기본 풀',
     bySelf: '리스너: 모두 https로 리디렉션',
     goesTo: '보낼 풀',
+    stickyPools: '기존 세션이 유지되는 풀',
     answered: '응답 상태',
     location: '이동할 위치',
     target: '멤버에 요청하는 경로',

@@ -8,6 +8,7 @@ export const review: Translation<typeof reviewMessages> = {
   redirected: '{{cause}} 때문에 리디렉션({{status}})됩니다',
   disconnected: '{{cause}} 때문에 연결할 수 없게 됩니다',
   moved: '{{source}}에서 풀 {{pool}}(으)로 이동합니다',
+  movedIfNew: '세션이 있는 클라이언트를 제외하고 {{source}}에서 풀 {{pool}}(으)로 이동합니다',
   admitted: '더 이상 {{cause}} 때문에 거부되지 않고 풀 {{pool}}에 전달됩니다',
   otherRefusals: '그 밖의 {{count}}가지 이유로 거부됩니다',
   otherReplies: '그 밖의 리디렉션이나 고정 응답 {{count}}가지 중 하나를 받게 됩니다',

@@ -1,0 +1,42 @@
+/** The replicated persistence names of pools and members (`../config/change/persistence-names.ts`). */
+import { followRenames, noNames, type PersistenceNames } from '../config/change/persistence-names.ts'
+import type { ConfigurationDocument } from '../config/schema/document.ts'
+import { persistenceNamesLevel, recordLimits, type Records, type RecordStore, type RecordWrite } from './records.ts'
+
+/** A backup is the only other source of records. */
+const validName: RegExp = /^[a-z0-9-]{1,63}$/
+
+function namesIn({ entries }: Records): PersistenceNames {
+  return new Map([...entries].flatMap(([key, { value }]) => (validName.test(value) ? [[key, value] as const] : [])))
+}
+
+interface NameParts {
+  readonly level: number
+  readonly appliedIndex: number
+  readonly records: { readonly 'persistence-names': RecordStore }
+}
+
+/** Updates the replicated names for a new revision. */
+export function storePersistenceNames(
+  { level, appliedIndex, records }: NameParts,
+  before: ConfigurationDocument,
+  after: ConfigurationDocument,
+): void {
+  if (level < persistenceNamesLevel) return
+  const table = records['persistence-names']
+  const next = new Map([...followRenames(before, after, namesIn(table))].slice(0, recordLimits.records))
+  const writes: RecordWrite[] = []
+  for (const key of table.entries.keys()) if (!next.has(key)) writes.push({ key, value: null })
+  for (const [key, value] of next) if (table.entries.get(key)?.value !== value) writes.push({ key, value })
+  if (writes.length > 0) table.write(writes, appliedIndex)
+}
+
+const known = new WeakMap<Records, { readonly changes: number; readonly names: PersistenceNames }>()
+
+/** The replicated names. Returns the same object until they change. */
+export function persistenceNamesOf(state: { records(table: 'persistence-names'): Records }): PersistenceNames {
+  const table = state.records('persistence-names')
+  if (table.entries.size === 0) return noNames
+  if (known.get(table)?.changes !== table.changes) known.set(table, { changes: table.changes, names: namesIn(table) })
+  return known.get(table)!.names
+}
