@@ -279,6 +279,8 @@ function powerCut(cluster: SimulatedCluster, first: NodeId, voters: readonly Nod
   cluster.servesAlone = first
   const { commitIndex } = cluster.core(first)!
   cluster.run(2200)
+  // An operator's request to remove it was still on its way.
+  if (cluster.core(first)?.membership.voters.some(({ id }) => id === first) !== true) return
   for (const id of cluster.hosts.keys()) cluster.crash(id)
   cluster.start(first)
   cluster.run(300)

@@ -6,7 +6,7 @@ import { defaultUdpTimeout } from '../../../config/schema/layer4.ts'
 import { durationMs } from '../../../config/values/duration.ts'
 import { eligibleMembers } from '../../health/eligible.ts'
 import type { MemberHealth } from '../../../observe/counters.ts'
-import { usableMembers } from '../../proxy/pool/balance/groups.ts'
+import { usableMembers, withUncheckedPrimaries } from '../../proxy/pool/balance/groups.ts'
 
 /** The health check's result for an enabled member, by pool and name. */
 export type HealthOf = (pool: string, member: string) => MemberHealth
@@ -48,5 +48,6 @@ export function selectMembers(pool: Pool, health: readonly MemberHealth[]): Uint
   // A member with weight 0 gets no traffic, so it must not block a backup or a lower priority.
   const weighted = health.map((now, member) => (pool.members[member]!.weight === 0 ? 'disabled' : now))
   const eligible = eligibleMembers(weighted, pool.panicThreshold ?? 0, checksRole(pool))
-  return usableMembers(members, eligible, pool.minimumMembers ?? 1)
+  const isUnchecked = (at: number): boolean => weighted[at] === 'checking' && !checksRole(pool)
+  return usableMembers(members, withUncheckedPrimaries(members, eligible, isUnchecked), pool.minimumMembers ?? 1)
 }

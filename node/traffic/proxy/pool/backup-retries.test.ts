@@ -38,6 +38,17 @@ for (const [name, standby, pool] of [
     t.deepEqual([addressesOf(proxy), proxy.last.sent], [[writer, writer], 'ping'])
   })
 
+test('bug: after a start, a backup whose check passes first gets nothing until the writer is down', (t) => {
+  for (const standby of [{ backup: true }, { priority: 1 }]) {
+    const proxy = proxyWith('tcp', standby)
+    for (const health of ['checking', 'down'] as const) {
+      proxy.shared.setHealth(0, health)
+      openTcp(proxy)
+    }
+    t.deepEqual(addressesOf(proxy), [writer, spare])
+  }
+})
+
 test('a TCP connection that has used up its retries is reset, and does not go to the backup', (t) => {
   const proxy = proxyWith('tcp', { backup: true })
   const client = openTcp(proxy)

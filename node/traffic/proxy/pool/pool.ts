@@ -2,7 +2,7 @@
 import { AdaptivePicker } from './balance/adaptive.ts'
 import { hasCapacity } from './balance/bounded-load.ts'
 import { firstAvailable } from './balance/first-available.ts'
-import { usableMembers } from './balance/groups.ts'
+import { usableMembers, withUncheckedPrimaries } from './balance/groups.ts'
 import { mix32, xxHash32 } from './balance/hash.ts'
 import { cookieKey, headerKey, noKey, pathKey, uriKey } from './hash-key.ts'
 import { leastConnections } from './balance/least-connections.ts'
@@ -384,7 +384,11 @@ export class PoolRuntime {
   #eligible(): boolean[] {
     // A member with weight 0 serves no traffic, so it does not count towards the pool's health.
     const health = this.plan.members.map(({ slot, weight }) => (weight === 0 ? 'disabled' : this.#shared.health(slot)))
-    return eligibleMembers(health, this.plan.health.panicThreshold, this.plan.health.checksRole)
+    const { panicThreshold, checksRole } = this.plan.health
+    const eligible = eligibleMembers(health, panicThreshold, checksRole)
+    return checksRole
+      ? eligible
+      : withUncheckedPrimaries(this.plan.members, eligible, (at) => health[at] === 'checking')
   }
 
   #refresh(): void {

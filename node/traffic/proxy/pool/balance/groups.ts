@@ -7,6 +7,23 @@ interface GroupMember {
 }
 
 /**
+ * Adds the members without a check result that rank before all eligible ones. Otherwise, after a start, a backup whose
+ * probe came first would get connections, and keep them beside those of the active member.
+ */
+export function withUncheckedPrimaries(
+  members: readonly GroupMember[],
+  eligible: readonly boolean[],
+  isUnchecked: (member: number) => boolean,
+): boolean[] {
+  const rankOf = ({ backup, priority }: GroupMember): number => (backup ? Number.MAX_SAFE_INTEGER : priority)
+  const best = members.reduce(
+    (least, member, at) => (eligible[at] === true ? Math.min(least, rankOf(member)) : least),
+    Infinity,
+  )
+  return members.map((member, at) => eligible[at] === true || (rankOf(member) < best && isUnchecked(at)))
+}
+
+/**
  * Takes groups in numeric order until at least `minimum` members are eligible; backups only while no other member is.
  * @param eligible per member
  * @returns per member, 1: active
