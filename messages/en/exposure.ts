@@ -52,6 +52,7 @@ export const exposureMessages = defineMessages('exposure', {
   uncheckedError: 'Not checked: some guards, because of an internal error. The log of the node has the cause.',
   uncheckedRest: 'Not checked: the remaining names, because the table is full. Ask for one host.',
   andMore: '{{guard}} and {{more}} more',
+  sameCause: '{{way}}; the same holds for {{more}} more: {{urls}}',
   oneOf: '{{way}} (1 of {{total}})',
   notAccepted: 'No way around a guard is accepted with the id {{id}}.',
   revoked: '{{id}} is no longer accepted',

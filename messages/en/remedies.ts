@@ -89,7 +89,7 @@ export const remediesMessages = defineMessages('remedies', {
   wafRulesOutdated:
     'Upload a release of version 4 with `haechi files put crs4 FILE`. Set `ruleSet: crs4` and `mode: detect` in each `waf`. After ordinary use, run `haechi waf review HOST`, and block again with `--accept IDS --block`. Your own rule files, and the plugins for profiles such as `wordpress`, must be in the archive.',
   guardBypassable:
-    'Run `haechi site exposure`. Move the guard to the site with `haechi site adopt`, or accept the way if it is intended.',
+    'Run `haechi site exposure`. If the guard is on a route, move it to the site with `haechi site adopt`. Otherwise guard the other way too, or accept it if it is intended.',
   secretUnreadable:
     'Enter the secret again. It was sealed by another cluster or is damaged, so whatever uses it fails.',
   kubernetesFailing:

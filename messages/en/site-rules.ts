@@ -27,6 +27,8 @@ export const siteRuleMessages = defineMessages('siteRule', {
     'passes {{host}} through without reading its requests, so the policy of site {{site}} does not apply; terminate TLS for this host, or remove it from the site',
   reachesServers:
     'lets clients reach the servers of site {{site}} without its policy, which only http and https listeners enforce',
+  unserved:
+    'no listener of this site serves {{host}}, so its policy guards nothing there; correct the name, or add a route for it',
   needsExactHosts: 'needs a site without wildcard hosts, because the TLS handshake selects the CA by server name',
   otherAuthority: 'a host can have only one client CA, and {{field}} names {{name}}',
   listenerVerifies:

@@ -27,7 +27,7 @@ function compare(intent: Intent, old: Visit, now: Visit): 'same' | 'closed' | 'a
 }
 
 /** Whether a finding has an example that covers a request. One for a site also stands for its copies for unknown hosts. */
-function reports({ host, text }: Exposure['findings'][number], visit: Visit, intent: Intent): boolean {
+function reports({ host, text }: Exposure['findings'][number]['ways'][number], visit: Visit, intent: Intent): boolean {
   const [reported, named] = [siteOf(intent, concrete(host)), siteOf(intent, visit.host)]
   const folders = text.toLowerCase().matchAll(new RegExp(`:${visit.to.port}(/[\\w.]+)?`, 'g'))
   const isSameSite = reported === named || (named === undefined && reported!.server === visit.reached!.server)
@@ -79,7 +79,7 @@ releaseTest(
       )
       counts.stillOpen += open.length
       const { findings } = await stage.get<Exposure>('/exposure')
-      const unreported = open.find((one) => !findings.some((finding) => reports(finding, one, intent)))
+      const unreported = open.find((one) => !findings.some(({ ways }) => ways.some((way) => reports(way, one, intent))))
       if (unreported !== undefined) faults.push(`sequence ${number}, no finding: ${describeVisit(unreported)}`)
     }
     t.log([`${release} with ${judge.score}`, JSON.stringify(counts), ...faults].join('\n'))

@@ -70,7 +70,7 @@ export async function checkExposure(stage: Stage): Promise<{ requests: number; d
       const isRight = isSpelling
         ? !(reached && isStranger(visit)) ||
           row?.audience === 'everyone' ||
-          findings.some((one) => one.listener === name)
+          findings.some(({ ways }) => ways.some((one) => one.listener === name))
         : agrees(row, visit, document) ||
           (visit.status === 403 && rowFor(own.map(inLowerCase), path)?.audience === 'nobody')
       result.requests++

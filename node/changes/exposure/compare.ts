@@ -10,7 +10,7 @@ import { lossesOf, type Loss } from './losses.ts'
 import { Model } from './model.ts'
 import { describeGuard, exampleOf, placeOf, urlOf } from './texts.ts'
 import type { View } from './view.ts'
-import { samplesFor } from './ways-around.ts'
+import { samplesFor } from './samples.ts'
 
 interface Difference {
   /** Empty: unknown hosts. */
@@ -71,6 +71,8 @@ function* relativesOf({ host, sites }: View, before: Model): Steps<View[]> {
 function wasGuarded({ guard, open }: Loss, relatives: readonly View[]): boolean {
   const { probe, client, target } = open
   const paths = [...new Set([probe.path, probe.spellingOf ?? probe.path, target, target.toLowerCase()])]
+  // Servers treat a directory alike with and without its slash.
+  if (!target.endsWith('/')) paths.push(`${target}/`, `${target.toLowerCase()}/`)
   return relatives
     .flatMap((view) => paths.flatMap((path) => lossesOf(view.trace({ ...probe, path }, client), open)))
     .some(({ guard: old }) => old.kind === guard.kind || old.verdict === 'refuses')

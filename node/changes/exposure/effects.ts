@@ -19,7 +19,8 @@ import { describeGuard, exampleOf, ownerOf, shortList } from './texts.ts'
 import { checksAddress, hidesRequests, nameOf, ownersOfOpaqueRules, unlimitedTrustIn } from './unchecked.ts'
 import { untriedRefusal, waysOfRoutes, type Way } from './untried-rules.ts'
 import { clientConditionsOf, hasGuards, isServed, type Trace, type View } from './view.ts'
-import { samplesFor, WaysAround } from './ways-around.ts'
+import { samplesFor } from './samples.ts'
+import { WaysAround } from './ways-around.ts'
 
 type Kind = 'guard-removed' | 'guard-bypassed' | 'access-widened'
 

@@ -134,6 +134,8 @@ const trusting = (prefix: string) => route({}, { clientAddress: { trusted: [pref
 const proxied = { proxyProtocol: 'accept' }
 const aliased = { hosts: ['shop.test', 'www.shop.test'] }
 
+const mount = { ...blog, name: 'mount', paths: ['/shop'], pool: 'copy', rewrite: { prefix: '/' } }
+
 const cases: Record<string, [before: object, after: object, expected: string]> = {
   'a deny route is removed': [web([deny, shop]), web([shop]), removed('/admin')],
   'the only route of a name is a deny route, and is removed': [
@@ -284,6 +286,31 @@ const cases: Record<string, [before: object, after: object, expected: string]> =
     web([deny, shop]),
     web([deny, { ...admin, paths: ['/a'], rewrite: { prefix: '/admin' } }, shop]),
     'guard-bypassed! http://shop.test/a',
+  ],
+  'bug: a mount with its own pool strips its prefix before a guarded path': [
+    policy({ paths }, web([shop, blog])),
+    policy({ paths }, web([mount, shop, blog])),
+    'guard-bypassed! http://blog.test/shop/admin',
+  ],
+  'bug: a mount rewrites by a pattern to a path that a route refuses': [
+    web([deny, shop, blog]),
+    web([{ ...mount, rewrite: { regex: '^/shop/', replacement: '/' } }, deny, shop, blog]),
+    'guard-bypassed! http://blog.test/shop/admin',
+  ],
+  'bug: a mount leads into a guarded path': [
+    policy({ paths }, web([shop, blog])),
+    policy({ paths }, web([{ ...mount, rewrite: { prefix: '/admin/users' } }, shop, blog])),
+    'guard-bypassed! http://blog.test/shop',
+  ],
+  'bug: a name sends the host of a guarded site to its servers': [
+    policy({ paths }),
+    policy({ paths }, web([shop, { ...blog, pool: 'copy', rewrite: { host: 'shop.test' } }])),
+    'guard-bypassed! http://blog.test/admin',
+  ],
+  'a mount does not reach the guarded path': [
+    policy({ paths }, web([shop, blog])),
+    policy({ paths }, web([{ ...mount, rewrite: { prefix: '/public' } }, shop, blog])),
+    '',
   ],
   'an address is allowed': [policy(office, withDefault), policy(wider, withDefault), widened()],
   'a long access list grows': [
@@ -461,6 +488,24 @@ test('bug: the loss of a refused method hides a way around the maintenance of an
     ({ message }) => message.text,
   )
   t.regex(texts.join('\n'), /blog.test\/admin.* around the maintenance/)
+})
+
+test('bug: a guard that comes after a mount has a way around it, on whichever name it is set', (t) => {
+  const mounted = web([mount, shop, blog])
+  const urlsWith = (host: string, settings: object, base: object = mounted) => {
+    const document = documentOf(policy({ hosts: [host], ...settings }, base))
+    return waysOf(atOnce(surveyOf(document, atOnce(surveyOf(documentOf(base)))))).map(({ url }) => url)
+  }
+  t.deepEqual(urlsWith('shop.test', { paths }), ['http://blog.test/shop/admin'])
+  t.deepEqual(urlsWith('blog.test', { paths: [{ path: '/shop/admin', ...office }] }), ['http://shop.test/admin'])
+  t.true(
+    urlsWith('shop.test', { paths }, web([{ ...mount, hosts: [] }, blog, shop])).includes(
+      'http://blog.test/shop/admin',
+    ),
+  )
+  // `/admin` is for the application of the mounting name, although it also matches after the rewrite.
+  const both = [...paths, { path: '/shop/x', ...office }]
+  t.deepEqual(urlsWith('blog.test', { paths: both }), ['http://shop.test/x'])
 })
 
 test('findings that follow each change equal those of a full search', (t) => {

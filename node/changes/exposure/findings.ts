@@ -7,15 +7,19 @@ import { unknownHost } from '../../config/sites/derived-guards.ts'
 import { isEnabled } from '../../config/values/guards.ts'
 import { shortHash } from '../effects/acceptance.ts'
 import { keepsExposure, visitChangedViews } from './changed-views.ts'
+import type { Loss } from './losses.ts'
 import { Model } from './model.ts'
 import { addLoss, guardKeyOf, type Opening } from './openings.ts'
-import { describeGuard, placeOf, urlOf } from './texts.ts'
+import { describeGuard, ownerOf, placeOf, urlOf } from './texts.ts'
 import { hasGuards, viewKey, type View } from './view.ts'
-import { maxNeighbors, namesOfSite, WaysAround } from './ways-around.ts'
+import { namesOfSite } from './samples.ts'
+import { maxNeighbors, WaysAround } from './ways-around.ts'
 
 export interface WayAround {
   /** It changes with the requests and with the kinds of guards that they avoid, but not with the names of routes. */
   readonly id: string
+  /** Equal for the ways around one guard, also if several listeners have a copy of its route. */
+  readonly cause: string
   readonly host: string
   readonly listener: string
   readonly url: string
@@ -32,6 +36,12 @@ export interface Survey {
   readonly incomplete: ReadonlySet<string>
 }
 
+function causeOf({ guard, guarded }: Loss): string {
+  const { isSite, part } = ownerOf(guard)
+  const place = isSite || part === '' ? guard.setting : `${part} ${guarded.probe.path}`
+  return [place, guard.kind, guard.key, guard.values].join(' ')
+}
+
 function* waysThrough(view: View, search: WaysAround): Steps<WayAround[]> {
   const openings = new Map<string, Opening>()
   for (const loss of yield* search.existing(view))
@@ -45,6 +55,7 @@ function* waysThrough(view: View, search: WaysAround): Steps<WayAround[]> {
     const guard = group.length === 1 ? main : exposureMessages.andMore({ guard: main, more: group.length - 1 })
     return {
       id: shortHash([requests, ...kinds, ...guardedHosts].join()),
+      cause: [...new Set(group.map((one) => causeOf(one.first)))].sort().join(),
       ...placeOf(view),
       url: urlOf(first.open),
       guardedHosts,

@@ -2,7 +2,7 @@
 import { weakenedSettings } from '../../features/assessments.ts'
 import { setsPath } from '../../config/sites/rule-effects.ts'
 import { stranger } from './clients.ts'
-import { isAsStrict, isOfRule, type Guard } from './guards.ts'
+import { isAsStrict, isOfRule, restricts, type Guard } from './guards.ts'
 import { clientConditionsOf, isServed, type Trace } from './view.ts'
 
 /** A guard that `guarded` must pass, and `open` need not. */
@@ -54,6 +54,18 @@ export const isOtherLimit = ({ guard, guarded, open }: Loss): boolean =>
       !(verdict === 'admits' && open.client.isPublic) &&
       (setting === guard.setting || !guarded.guards.some((old) => old.kind === kind && old.setting === setting)),
   )
+
+/** Whether a loss makes a way around a guard. */
+export const isRelevant = (loss: Loss): boolean =>
+  !loss.guard.isDerived && loss.guard.kind !== 'scripts' && loss.guard.kind !== 'wafBody' && !isOtherLimit(loss)
+
+export const keepsClientsOut = ({ guard }: Loss): boolean =>
+  restricts(guard) || guard.kind === 'blocked' || guard.kind === 'maintenance'
+
+export const reachesServers = (trace: Trace): boolean =>
+  trace.action === 'forward' &&
+  isServed(trace) &&
+  !trace.probe.path.toLowerCase().startsWith('/.well-known/acme-challenge')
 
 const clientValues: ReadonlySet<string> = new Set(['sources', 'equals', 'secret', 'description'])
 const shapeOf = ({ view }: Trace): string =>

@@ -12,7 +12,7 @@ import { unnamed } from './probes.ts'
 import { conditionsOf, labelOf, placeOf, urlOf } from './texts.ts'
 import { uncheckedIn } from './unchecked.ts'
 import { selectsClients, viewKey, type Trace, type View } from './view.ts'
-import { samplesFor } from './ways-around.ts'
+import { samplesFor } from './samples.ts'
 
 type Place = ReturnType<typeof placeOf>
 

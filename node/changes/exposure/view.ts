@@ -7,7 +7,7 @@ import type { SitePolicy } from '../../config/schema/site.ts'
 import { unknownHost, type DerivedGuards } from '../../config/sites/derived-guards.ts'
 import { partsOf } from '../../config/sites/policy.ts'
 import { isHttp } from '../../config/sites/reach.ts'
-import { coveredHosts, isUnconditional, poolsOf } from '../../config/sites/route-hosts.ts'
+import { coveredHosts, isUnconditional, matchesAllPaths, poolsOf } from '../../config/sites/route-hosts.ts'
 import { overlaps } from '../../config/sites/route-paths.ts'
 import type { RouteServers } from '../../config/sites/route-servers.ts'
 import { conditionsIn, hostsSetBy, rulesFor, setsPath } from '../../config/sites/rule-effects.ts'
@@ -149,6 +149,7 @@ export class View {
   #computed: Map<string, View> | undefined
   readonly #keepsHost: boolean
   readonly #reached: readonly Route[]
+  #mainServers: ReadonlySet<string> | undefined
   #matchers: Matchers | undefined
   #match: Probe['match']
 
@@ -237,6 +238,11 @@ export class View {
       ...routes.flatMap(({ wafExclusions }) => wafExclusions ?? []),
       ...(listener.defaultPoolWafExclusions ?? []),
     ].filter(endsInspection)
+  }
+
+  /** Those of its routes for all paths. */
+  get mainServers(): ReadonlySet<string> {
+    return (this.#mainServers ??= new Set(this.#reached.filter(matchesAllPaths).flatMap((one) => this.#serversOf(one))))
   }
 
   get serversByRoute(): (readonly string[])[] {

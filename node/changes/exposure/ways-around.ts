@@ -2,65 +2,26 @@
 import type { Steps } from '../../base/slices/steps.ts'
 import { unknownHost } from '../../config/sites/derived-guards.ts'
 import { isUnconditional } from '../../config/sites/route-hosts.ts'
-import { clientsFor, type Client } from './clients.ts'
 import { isOfRule, restricts } from './guards.ts'
-import { isOtherLimit, lossesBySpelling, lossesOf, sharesServers, type Loss } from './losses.ts'
-import { listedNames, type Model } from './model.ts'
-import { maxProbes, probesFor, unnamed, type Probe } from './probes.ts'
-import { isServed, type Trace, type View } from './view.ts'
+import {
+  isRelevant,
+  keepsClientsOut,
+  lossesBySpelling,
+  lossesOf,
+  reachesServers,
+  sharesServers,
+  type Loss,
+} from './losses.ts'
+import type { Model } from './model.ts'
+import { lossesByMounts, type MountLoss } from './mounts.ts'
+import { unnamed } from './probes.ts'
+import { namesOfSite, samplesFor } from './samples.ts'
+import type { Trace, View } from './view.ts'
 import type { Route } from '../../config/schema/document.ts'
 import { setsPath } from '../../config/sites/rule-effects.ts'
-import { ruleSamples } from './rule-samples.ts'
 
 /** How many other names of each server a name is compared with. */
 export const maxNeighbors = 64
-const maxRequests = 30_000
-
-interface Samples {
-  readonly requests: readonly (readonly [Probe, Client])[]
-  readonly isComplete: boolean
-}
-
-/** The requests that tell all cases of these views apart. Those of the public come first. */
-export function* samplesFor(views: readonly View[], focus?: readonly Route[]): Steps<Samples> {
-  const routes = views.flatMap((view) => view.routes)
-  const ofRules = ruleSamples([...new Set(views.flatMap(({ rules }) => rules))], routes)
-  const probes = yield* probesFor(
-    [...routes, ...ofRules.routes],
-    views.flatMap(({ sites }) => sites),
-    views.flatMap(({ wafGaps }) => wafGaps).flatMap(({ path, pathPattern }) => path ?? pathPattern ?? []),
-    focus,
-  )
-  const refused = views[0]!.refused.filter((list) => views.every((view) => view.refused.includes(list)))
-  const { clients: all, isComplete } = yield* clientsFor(
-    views.flatMap(({ prefixes }) => prefixes),
-    refused,
-  )
-  const clients = all.slice(0, maxRequests / probes.length)
-  const requests = clients.flatMap((client) => probes.map((probe) => [probe, client] as const))
-  return {
-    requests,
-    isComplete: isComplete && ofRules.isComplete && probes.length < maxProbes && clients.length === all.length,
-  }
-}
-
-/** A name, and the others whose paths have the same content. */
-export function namesOfSite({ host, routes }: View): string[] {
-  if (host === unknownHost) return []
-  const aliases = routes.filter((route) => isUnconditional(route) && route.hosts.length <= 8).flatMap(listedNames)
-  return [...new Set([host, host.startsWith('www.') ? host.slice(4) : `www.${host}`, ...aliases])]
-}
-
-const isRelevant = (loss: Loss): boolean =>
-  !loss.guard.isDerived && loss.guard.kind !== 'scripts' && loss.guard.kind !== 'wafBody' && !isOtherLimit(loss)
-
-const keepsClientsOut = ({ guard }: Loss): boolean =>
-  restricts(guard) || guard.kind === 'blocked' || guard.kind === 'maintenance'
-
-const reachesServers = (trace: Trace): boolean =>
-  trace.action === 'forward' &&
-  isServed(trace) &&
-  !trace.probe.path.toLowerCase().startsWith('/.well-known/acme-challenge')
 
 /** A rule that refuses all but some paths says nothing about the paths that those are rewritten to. */
 function refusesOtherPaths({ view, probe, client, guards }: Trace): boolean {
@@ -110,6 +71,7 @@ export class WaysAround {
     }
     if (view.host === unknownHost && neighbors.length >= maxNeighbors && neighbors.some((one) => one.hasGuards))
       this.incomplete.add(view)
+    losses.push(...(yield* this.#byMounts(view, neighbors, former)))
     // A change is accepted as a whole, so one loss, such as a refused method, must not hide another.
     if (losses.length > 0 && view.model === this.#model) return losses
     return [
@@ -118,6 +80,17 @@ export class WaysAround {
       ...(yield* this.#toGuardedPools(view, former, neighbors)),
       ...(former === undefined ? [] : yield* this.#byCommonRoute(view, former, others)),
     ]
+  }
+
+  /** Only the ways through mounts. */
+  *byMounts(view: View): Steps<MountLoss[]> {
+    return yield* this.#byMounts(view, yield* this.#neighborsOf(view), undefined)
+  }
+
+  *#byMounts(view: View, neighbors: readonly View[], former: View | undefined): Steps<MountLoss[]> {
+    const { losses, isComplete } = yield* lossesByMounts(view, neighbors, former)
+    if (!isComplete) this.incomplete.add(view)
+    return losses
   }
 
   /** A route for all hosts leads a name to further servers. They do not know it, and may serve any of their sites. */

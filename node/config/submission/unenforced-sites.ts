@@ -2,15 +2,18 @@
 import { siteRuleMessages } from '../../../messages/en/site-rules.ts'
 import { coded, type Message } from '../../../messages/message.ts'
 import { atOnce, type Steps } from '../../base/slices/steps.ts'
+import { ProblemList } from '../schema/complete.ts'
 import type { ConfigurationDocument, Listener, Problem, Route } from '../schema/document.ts'
 import { effectiveDocument, isDisabled } from '../schema/effective.ts'
+import { isServing } from '../schema/maintenance.ts'
 import { settingNamesOf, type SitePolicy } from '../schema/site.ts'
-import { derivedGuardsOf, restricts, unknownHost } from '../sites/derived-guards.ts'
-import { isHttp, reachedRoutes, routesWithDefault, siteNames } from '../sites/reach.ts'
+import { derivedGuardsOf, isCommonService, restricts, unknownHost } from '../sites/derived-guards.ts'
+import { coveringRoutes, isHttp, reachedRoutes, routesWithDefault, siteNames } from '../sites/reach.ts'
 import { namesOf } from '../sites/route-hosts.ts'
 import { RouteServers } from '../sites/route-servers.ts'
+import { changesHosts } from '../sites/rule-effects.ts'
 import { holdsOn, siteIndexOf } from '../sites/site-index.ts'
-import { routeHostCovers } from '../values/host-patterns.ts'
+import { routeHostCovers, routeHostsCovering } from '../values/host-patterns.ts'
 import { entriesWith } from '../values/per-part.ts'
 
 interface Gap {
@@ -53,7 +56,11 @@ export function* siteGapsOf(document: ConfigurationDocument): Steps<readonly Gap
     const listed = new Set(siteNames(effectiveDocument(document)))
     const unlisted = document.sites.filter(({ hosts }) => !hosts.some((host) => listed.has(host.toLowerCase())))
     const ambiguous = unlisted.length === 0 ? [] : yield* ambiguousSites(document)
-    results.set(document, [...ambiguous, ...(yield* opaqueGaps(document, unlisted))])
+    results.set(document, [
+      ...ambiguous,
+      ...(yield* opaqueGaps(document, unlisted)),
+      ...(yield* unservedHosts(document)),
+    ])
   }
   return results.get(document)!
 }
@@ -65,6 +72,38 @@ function* ambiguousSites(document: ConfigurationDocument): Steps<Gap[]> {
     const message = siteRuleMessages.ambiguous({ site: site.name })
     return { field: `/sites/${index}/hosts`, message, ...(restricts(site) && { errorKey: site.name }) }
   })
+}
+
+/** A typing error in a host guards nothing. A disabled route or listener counts, because it may be enabled again. */
+function* unservedHosts(document: ConfigurationDocument): Steps<Gap[]> {
+  const gaps: Gap[] = []
+  const names = siteNames(document)
+  const listed = new Set(names)
+  const listeners = document.listeners.filter(isHttp)
+  // A redirect, a refusal or one path for all hosts does not show that a name is meant.
+  const serves = (route: Route): boolean => route.hosts.length > 0 || (isServing(route) && !isCommonService(route))
+  const takesOtherNames = (listener: Listener): boolean =>
+    changesHosts(listener) ||
+    routesWithDefault(listener).some((route) => route.hosts.length === 0 || route.match?.hostRegex !== undefined)
+  let open: Listener[] | undefined
+  for (const [i, site] of document.sites!.entries())
+    for (const [j, host] of namesOf(site).entries()) {
+      if (site.listeners === undefined && listed.has(host)) continue
+      yield
+      const below = host.startsWith('*.') ? names.filter((name) => routeHostCovers(host, name)) : []
+      if (site.listeners === undefined && (below.length > 0 || routeHostsCovering(host).some((one) => listed.has(one))))
+        continue
+      const candidates =
+        site.listeners === undefined
+          ? (open ??= listeners.filter(takesOtherNames))
+          : listeners.filter(({ name }) => holdsOn(site, name))
+      const isServed = candidates.some(
+        (one) => changesHosts(one) || [host, ...below].some((name) => coveringRoutes(one, name).some(serves)),
+      )
+      if (!isServed) gaps.push({ field: `/sites/${i}/hosts/${j}`, message: siteRuleMessages.unserved({ host }) })
+      if (gaps.length === ProblemList.limit) return gaps
+    }
+  return gaps
 }
 
 function* opaqueRoutes({ listeners }: ConfigurationDocument): Generator<OpaqueRoute> {

@@ -38,13 +38,16 @@ const ExposureFinding = Type.Object({
   url: Type.String({ description: 'A request that avoids the guard.' }),
   guardedUrl: Type.String({ description: 'A request for the same content that must pass it.' }),
   ...texts,
+  ways: Type.Array(Type.Object({ id: Type.String(), ...place, url: Type.String(), ...texts }), {
+    description: 'Each name and listener with a way around this guard. Its `id` accepts that way alone.',
+  }),
   accepted: Nullable(Type.Object({ by: Type.String(), atEpochMs: EpochMs, comment: Type.String() })),
 })
 
 export const Exposure = Type.Object({
   revision: Type.Integer(),
   rows: List(ExposureRow),
-  findings: Type.Array(ExposureFinding, { description: 'The ways around guards.' }),
+  findings: Type.Array(ExposureFinding, { description: 'The ways around guards, with one entry for each guard.' }),
   notChecked: List(Type.Object({ ...place, ...texts })),
   canAccept: Type.Boolean({ description: 'False until `haechi upgrade finish`.' }),
 })

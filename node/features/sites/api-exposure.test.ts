@@ -79,3 +79,24 @@ test('a way around a guard is an informational finding until an operator accepts
   t.like(await cli(`site exposure --revoke ${findings[0].id}`), { code: 0 })
   t.is(advisories().length, 1)
 })
+
+test('bug: one rule for many names is one finding, which is accepted as a whole or way by way', async (t) => {
+  const { node } = t.context
+  const { send } = await setUp(t.context)
+  const support = ['n1', 'n2', 'w'].map((id) => ({ id, commandLevel, version: '' }))
+  await node.submit({ kind: 'raise-level', actor: { name: 'system', from: '', node: 'n1' }, to: commandLevel, support })
+  const sites = [...'abcdefg'].map((name) => ({ ...shop, name, hosts: [`${name}.test`] }))
+  await send('PUT', '/config', withRoutes({ ...deny('metrics'), hosts: [] }, ...sites))
+  const findings = async (query = '') => (await send('GET', `/exposure${query}`)).body.findings
+  const [first, ...others] = await findings()
+  t.deepEqual([first.ways.length, others], [8, []])
+  t.like(await findings('?host=c.test'), [{ id: first.id, host: 'c.test' }, undefined])
+  await send('PUT', `/exposure/accepted/${first.id}`, {})
+  t.deepEqual(node.services.get(ExposureService).advisories(), [])
+  t.is((await send('DELETE', `/exposure/accepted/${first.id}`)).status, 204)
+  await send('PUT', `/exposure/accepted/${first.ways[0].id}`, {})
+  t.deepEqual((await findings()).map(({ ways, accepted }) => `${ways.length} ${accepted !== null}`).sort(), [
+    '1 true',
+    '7 false',
+  ])
+})

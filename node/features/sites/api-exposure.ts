@@ -13,6 +13,8 @@ import { parseJson } from '../../base/json/parse.ts'
 import { jsonBody } from '../../base/slices/json.ts'
 import { inSlices } from '../../base/slices/slices.ts'
 import { mapSteps } from '../../base/slices/steps.ts'
+import { causesOf, describeWays } from '../../changes/exposure/causes.ts'
+import type { Survey, WayAround } from '../../changes/exposure/findings.ts'
 import { tableOf } from '../../changes/exposure/table.ts'
 import { routeHostCovers } from '../../config/values/host-patterns.ts'
 import { exposureRecordsLevel, recordLimits, type RecordWrite } from '../../state/records.ts'
@@ -54,19 +56,20 @@ export function exposureRoutes(app: FastifyInstance, { context }: RouteOptions):
     async (request, reply) => {
       const { id } = request.params
       const survey = await context.services.get(ExposureService).survey(context.state().document)
-      const ways = new Map([...survey.ways.values()].flat().map((way) => [way.id, way.message]))
-      const way = ways.get(id)
-      if (way === undefined) return problem(reply, 'not-found', exposureMessages.noFinding({ id }))
+      const ways = new Map([...survey.ways.values()].flat().map((way) => [way.id, way]))
+      const named = waysWithId(context, survey, id)
+      if (named.length === 0) return problem(reply, 'not-found', exposureMessages.noFinding({ id }))
       const { comment = '' } = request.body
       const acceptance: Acceptance = { by: actorOf(request, context).name, atEpochMs: Date.now(), comment }
       const { entries } = context.state().records('exposure')
       const stale = entries.size < maxKeptAcceptances ? [] : [...entries.keys()].filter((key) => !ways.has(key))
-      const writes = [{ key: id, value: JSON.stringify(acceptance) }, ...stale.map((key) => ({ key, value: null }))]
+      const value = JSON.stringify(acceptance)
+      const writes = [...named.map((way) => ({ key: way.id, value })), ...stale.map((key) => ({ key, value: null }))]
       return commit(
         reply,
         context,
         'exposure.accept',
-        exposureMessages.withId({ effect: way, id }),
+        exposureMessages.withId({ effect: describeWays(named), id }),
         writes.slice(0, recordLimits.writes),
       )
     },
@@ -82,11 +85,25 @@ export function exposureRoutes(app: FastifyInstance, { context }: RouteOptions):
       response: { 204: { type: 'null' } },
     },
     async ({ params: { id } }, reply) => {
-      if (!context.state().records('exposure').entries.has(id))
-        return problem(reply, 'not-found', exposureMessages.notAccepted({ id }))
-      return commit(reply, context, 'exposure.revoke', exposureMessages.revoked({ id }), [{ key: id, value: null }])
+      const { entries } = context.state().records('exposure')
+      // The record of a way that no longer exists can be removed too.
+      const survey = entries.has(id)
+        ? undefined
+        : await context.services.get(ExposureService).survey(context.state().document)
+      const keys = survey === undefined ? [id] : waysWithId(context, survey, id).map((way) => way.id)
+      const writes = keys.filter((key) => entries.has(key)).map((key) => ({ key, value: null }))
+      if (writes.length === 0) return problem(reply, 'not-found', exposureMessages.notAccepted({ id }))
+      return commit(reply, context, 'exposure.revoke', exposureMessages.revoked({ id }), writes)
     },
   )
+}
+
+/** The ways of a finding, or a single one of them. */
+function waysWithId(context: NodeContext, survey: Survey, id: string): readonly WayAround[] {
+  const { entries } = context.state().records('exposure')
+  const causes = causesOf(survey, (key) => entries.has(key))
+  const single = causes.flatMap(({ ways }) => ways).filter((way) => way.id === id)
+  return causes.find((cause) => cause.id === id)?.ways ?? single
 }
 
 const withText = <Item extends { readonly message: Message }>({ message, ...item }: Item) => ({
@@ -94,24 +111,31 @@ const withText = <Item extends { readonly message: Message }>({ message, ...item
   ...coded('text', message),
 })
 
+const placeOfWay = ({ id, host, listener, url }: WayAround) => ({ id, host, listener, url })
+
 async function exposureOf(context: NodeContext, host: string | undefined): Promise<Exposure> {
   const { document, revision, level } = context.state()
   const survey = await context.services.get(ExposureService).survey(document)
   const { rows, notChecked } = await inSlices(tableOf(survey, host))
   const { entries } = context.state().records('exposure')
   const withUnknownHosts = new Set(rows.filter((row) => row.host === '').map(({ listener }) => listener))
-  const findings = [...survey.ways.values()]
-    .flat()
-    .filter(
-      (way) =>
-        host === undefined ||
-        [way.host, ...way.guardedHosts].some((name) => routeHostCovers(name, host)) ||
-        (way.guardedHosts.includes('') && way.host === '' && withUnknownHosts.has(way.listener)),
-    )
-    .map(({ guardedHosts: _hosts, ...way }) => ({
-      ...withText(way),
-      accepted: (parseJson(entries.get(way.id)?.value ?? 'null') ?? null) as Acceptance,
-    }))
+  const concerns = (way: WayAround): boolean =>
+    host === undefined ||
+    [way.host, ...way.guardedHosts].some((name) => routeHostCovers(name, host)) ||
+    (way.guardedHosts.includes('') && way.host === '' && withUnknownHosts.has(way.listener))
+  const findings = causesOf(survey, (id) => entries.has(id)).flatMap(({ id, ways }) => {
+    const first = ways.find((way) => way.host === host) ?? ways.find(concerns)
+    if (first === undefined) return []
+    const others = ways.filter((way) => way !== first)
+    return {
+      ...placeOfWay(first),
+      id,
+      guardedUrl: first.guardedUrl,
+      ...coded('text', describeWays([first, ...others])),
+      ways: [first, ...others].map((way) => ({ ...placeOfWay(way), ...coded('text', way.message) })),
+      accepted: (parseJson(entries.get(first.id)?.value ?? 'null') ?? null) as Acceptance,
+    }
+  })
   return {
     revision,
     rows: await inSlices(mapSteps(rows, (row) => ({ ...row, guards: row.guards.map(withText) }))),

@@ -41,6 +41,9 @@ export function addExposureCommand(site: Command, context: CommandContext): void
 const placeOf = ({ host, listener }: { readonly host: string; readonly listener: string }): string =>
   `${host} ${listener}`
 
+/** Older nodes list each way by itself. */
+const waysOf = (finding: Exposure['findings'][number]) => finding.ways ?? [finding]
+
 function rowsText(terminal: Terminal, exposure: Exposure, pager: Pager): string {
   if (exposure.rows.length === 0) return 'Nothing is served.\n'
   const rows = exposure.rows.map(({ host, listener, path, condition, action, pools, audience, guards }) =>
@@ -53,7 +56,12 @@ function rowsText(terminal: Terminal, exposure: Exposure, pager: Pager): string 
       guards.map(({ text }) => text).join('; ') || '-',
     ].map((cell) => printable(cell)),
   )
-  const open = new Set(exposure.findings.filter(({ accepted }) => accepted === null).map(placeOf))
+  const open = new Set(
+    exposure.findings
+      .filter(({ accepted }) => accepted === null)
+      .flatMap(waysOf)
+      .map(placeOf),
+  )
   const faulty = new Set(rows.filter((_row, at) => open.has(placeOf(exposure.rows[at]!))))
   const shown = pager.select({
     noun: 'rows',
@@ -69,7 +77,7 @@ function notesText({ findings, notChecked, canAccept }: Exposure, pager: Pager):
     .select({
       noun: 'ways around guards',
       rows: findings,
-      searchText: ({ text, guardedUrl }) => `${text} ${guardedUrl}`,
+      searchText: (one) => [one.text, one.guardedUrl, ...waysOf(one).map(({ url }) => url)].join(' '),
       severity: ({ accepted }) => Number(accepted === null),
     })
     .map(({ id, text, accepted }) => `  ${id}  ${text}${accepted === null ? '' : ` (accepted by ${accepted.by})`}`)

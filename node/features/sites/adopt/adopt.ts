@@ -4,6 +4,7 @@ import { type Message, messageAt } from '../../../../messages/message.ts'
 import type { Steps } from '../../../base/slices/steps.ts'
 import { compareGuards } from '../../../changes/exposure/compare.ts'
 import type { ConfigurationDocument, Route } from '../../../config/schema/document.ts'
+import { isServing } from '../../../config/schema/maintenance.ts'
 import type { SitePath, SitePolicy } from '../../../config/schema/site.ts'
 import { aliasesOf } from '../../../config/sites/reach.ts'
 import { nameLike } from '../../../config/sites/route-hosts.ts'
@@ -95,11 +96,21 @@ function* withMoves(document: ConfigurationDocument, moves: readonly Move[]): St
   )
   const listeners = document.listeners.map((listener) => {
     const byRoute = Map.groupBy(moved.get(listener) ?? [], ({ route }) => route)
-    const rest = (route: Route): Route[] => {
-      const guards = byRoute.get(route)?.flatMap((one) => one.guards)
-      return guards === undefined ? [route] : guards.includes('deny') ? [] : [without(route, ...guards)]
+    const replacements = new Map<Route, Route[]>()
+    for (const [route, own] of byRoute) {
+      const [guards, { fold }] = [own.flatMap((one) => one.guards), own[0]!]
+      const rest = guards.includes('deny') ? [] : [without(route, ...guards)]
+      if (fold === undefined) replacements.set(route, rest)
+      // Other guards are no reason to reshape the routes.
+      else if (!guards.includes('access') && !guards.includes('auth'))
+        for (const one of fold.routes.filter(isServing)) replacements.set(one, [without(one, ...guards)])
+      else
+        for (const [at, one] of fold.routes.entries())
+          replacements.set(one, [...(at === 0 ? rest : []), ...(fold.isPartial ? [one] : [])])
     }
-    return byRoute.size === 0 ? listener : { ...listener, routes: listener.routes.flatMap(rest) }
+    return byRoute.size === 0
+      ? listener
+      : { ...listener, routes: listener.routes.flatMap((route) => replacements.get(route) ?? route) }
   })
   return { ...document, listeners, sites: [...sites.values()] }
 }

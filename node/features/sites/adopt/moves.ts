@@ -6,12 +6,13 @@ import type { SitePath } from '../../../config/schema/site.ts'
 import { partsOf } from '../../../config/sites/policy.ts'
 import { listenersOf, reachedRoutes } from '../../../config/sites/reach.ts'
 import { hasConditions, isUnconditional, matchesAllPaths, namesOf } from '../../../config/sites/route-hosts.ts'
-import { isBelow, overlaps, prefixOf, startsOf, takesAll } from '../../../config/sites/route-paths.ts'
+import { isBelow, literalStarts, overlaps, prefixOf, startsOf, takesAll } from '../../../config/sites/route-paths.ts'
 import { isDenyRoute, isEnabled, refusesByRule, siteGuardNames } from '../../../config/values/guards.ts'
 import { same } from '../../../config/values/same.ts'
 import { isDivided, namesBelow, pathIn, pathKey, wholeEntry } from '../edit/entries.ts'
 import { refusalOf } from '../edit/refusals.ts'
 import { siteMessages } from '../messages/en.ts'
+import { type Fold, Folds } from './folds.ts'
 
 type Guard = (typeof siteGuardNames)[number]
 type Field = Exclude<Guard, 'deny'>
@@ -29,6 +30,8 @@ export interface Move {
 export interface Placed {
   readonly listener: Listener
   readonly route: Route
+  /** The stored routes that `route` stands for. Undefined: it is stored itself. */
+  readonly fold?: Fold | undefined
 }
 
 /** The routes that one name reaches on one listener. */
@@ -49,9 +52,11 @@ const hasAny = (owner: Pick<Route, Field>, group: readonly Field[]): boolean =>
 function prefixesOf(route: Route): string[] | undefined {
   if (isUnconditional(route)) return ['']
   const { pathRegex, pathsExact = [] } = route.match ?? {}
-  return hasConditions(route) || pathRegex !== undefined || pathsExact.length > 0
+  const starts = literalStarts(pathRegex)
+  const isPrefix = pathRegex === undefined || (starts.length > 0 && starts.every((start) => start.endsWith('/')))
+  return hasConditions(route) || !isPrefix || pathsExact.length > 0
     ? undefined
-    : route.paths.map(prefixOf)
+    : [...route.paths, ...starts].map(prefixOf)
 }
 
 const mayMatchBelow = (route: Route, path: string): boolean =>
@@ -71,13 +76,17 @@ export class SiteMoves {
   readonly kept: Message[] = []
   readonly #site: { readonly document: ConfigurationDocument; readonly hosts: readonly string[] }
   readonly #tables: readonly Table[]
+  readonly #folds = new Folds((listener, route) => this.#isOwn({ listener, route }))
 
   constructor(document: ConfigurationDocument, hosts: readonly string[]) {
     this.#site = { document, hosts }
     this.#tables = hosts.flatMap((host) =>
       listenersOf(document, host).map((listener) => ({
         listener,
-        routes: reachedRoutes(listener, host).filter(({ passthrough }) => passthrough !== true),
+        routes: this.#folds.fold(
+          listener,
+          reachedRoutes(listener, host).filter(({ passthrough }) => passthrough !== true),
+        ),
       })),
     )
     for (const group of this.#groups()) this.#addFilters(group)
@@ -92,7 +101,11 @@ export class SiteMoves {
 
   #placed(test: (route: Route) => boolean): Placed[] {
     return [...Map.groupBy(this.#tables, ({ listener }) => listener)].flatMap(([listener, tables]) =>
-      [...new Set(tables.flatMap(({ routes }) => routes.filter(test)))].map((route) => ({ listener, route })),
+      [...new Set(tables.flatMap(({ routes }) => routes.filter(test)))].map((route) => ({
+        listener,
+        route,
+        fold: this.#folds.of(route),
+      })),
     )
   }
 

@@ -60,6 +60,7 @@ export function setAccess(draft: SiteDraft, body: AccessBody): void {
   const access = withClients(old, { allow, deny })
   const change = <Part extends object>(part: Part): Part => (access ? { ...part, access } : without(part, 'access'))
   changeEntry(draft, (one) => withoutSpareExceptions(path === '' ? change(one) : withPath(one, path, change), 'access'))
+  draft.allowedClients = body.allow ?? []
   const place = host + path
   if (allow.length > 0) draft.results.push(siteMessages.resultAllowed({ place, clients: allow }))
   if (deny.length > 0) draft.results.push(siteMessages.resultDenied({ place, clients: deny }))

@@ -13,9 +13,11 @@ import { isValidAt } from '../../../traffic/proxy/tls/certificate-choice.ts'
 import { siteMessages } from '../messages/en.ts'
 import { selectionOf } from '../served-certificate.ts'
 import { urlOf } from '../site.ts'
+import { checkAllowedClients } from './allowed-clients.ts'
 import { neighborsOn, tlsListenersOf } from './certificates.ts'
 import { stateCoverage } from './coverage.ts'
 import type { SiteDraft } from './draft.ts'
+import { checkMounts } from './mounts.ts'
 import { isSameOutcome, type Observation, type Outcome, probesFor, Routers } from './probes.ts'
 
 /**
@@ -49,6 +51,9 @@ export function* checkResult(draft: SiteDraft, next: ConfigurationDocument): Ste
       yield* checkCertificates(draft, old, listener)
     if (draft.out.problems.length > 0) return []
   }
+  yield* checkAllowedClients(draft, next)
+  yield* checkMounts(draft, next, statements)
+  if (draft.out.problems.length > 0) return []
   yield* stateCoverage(draft, next, statements)
   draft.out.warnings.push(...statements.values())
   const { claims, certificate: name, hosts } = draft

@@ -72,6 +72,10 @@ export class SiteDraft {
   readonly guardedPaths: string[] = []
   /** The paths that the edit refuses with routes. */
   readonly refusedPaths: string[] = []
+  /** The paths that the edit forwards by a rule, each with its field of the request. */
+  readonly forwardedPaths = new Map<string, string>()
+  /** The clients that the edit allows at `guardedPaths`. */
+  allowedClients: readonly string[] = []
   /** Routes whose guards the user has agreed to bypass. */
   bypassed: readonly string[] = []
   /** Other names that the edit redirects to the site. */

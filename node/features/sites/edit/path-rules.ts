@@ -30,6 +30,8 @@ import { serves } from '../publish/placement.ts'
 import { poolOf } from '../publish/publish.ts'
 import { type Claim, type PlacedRoute, routesFor, type SiteDraft } from './draft.ts'
 import { usesEntry } from './entries.ts'
+import { carryGuards } from './mounts.ts'
+import { withPrefixInResponses } from './mounted-responses.ts'
 import type { Bypass } from './names.ts'
 import { unnamed } from './probes.ts'
 import { originFields, originText } from './redirect-routes.ts'
@@ -92,6 +94,10 @@ export function* putRule(draft: SiteDraft, given: PathRule, field: string, bypas
     }
   }
   if (isDenyRoute(action)) draft.refusedPaths.push(path)
+  if (action.pool !== undefined) {
+    draft.forwardedPaths.set(path, field)
+    yield* carryGuards(draft, path, bypass)
+  }
   draft.claims.push(ruleClaim(draft, rule, field, listeners))
 }
 
@@ -134,7 +140,8 @@ function insertRule(draft: SiteDraft, listener: HttpListener, hosts: string[], r
   const name = isReplaced ? old.name : freeName(`${hosts[0]}${path.toLowerCase()}`, [...front, ...rest])
   const isCaseless = old === undefined || isDenyRoute(old) ? keepsServers(draft, anchor, rule) : ignoresCase(old)
   const match = isCaseless && { match: { ignoreCase: true } }
-  const route = withPrefix({ ...base, name, hosts, paths: [path], ...match, ...action } as Route, rule)
+  const plain = withPrefix({ ...base, name, hosts, paths: [path], ...match, ...action } as Route, rule)
+  const route = action.pool === undefined ? plain : withPrefixInResponses(draft, listener, plain, sources.at(-1)!)
   // A redirect has no use for a refusing rule, but a later change could forward the path again.
   const replaced = action.pool !== undefined ? sources : isReplaced && !isDenyRoute(action) ? [old] : []
   for (const source of replaced) if (!keepsRefusals(source, route)) bypass(source, listener)

@@ -153,6 +153,13 @@ export const siteMessages = defineMessages('site', {
   noAccessList: '"{{client}}" is neither an address nor the name of an access list',
   otherAccess: 'These client restrictions still apply as well: {{names}}.',
   appliesBelow: 'This also applies to the sites below the wildcard, such as {{hosts}}.',
+  lockedOut:
+    '{{client}} still could not open {{url}}, because of {{guard}}; change that guard, or if it is on a route, run haechi site adopt {{host}} first',
+  carriesGuards: 'Copy the guards that these servers have at {{host}} to {{paths}}.',
+  resultCarried: 'The guards that these servers have at {{host}} also hold at {{paths}}. Later changes are not copied.',
+  mountOpens:
+    '{{url}} would be a way around {{guard}}, which protects {{guarded}} and cannot be copied; guard that path first, or confirm the bypass of {{route}}',
+  resultMountOpen: '{{url}} leads to the same path of the same servers without {{guard}}. Guard that path too.',
   resultAllowed: 'Only these clients may use {{place}}: {{clients}}.',
   resultDenied: 'These clients get status 403 for {{place}}: {{clients}}.',
   resultNoClients: 'The site policy lists no clients for {{place}}.',

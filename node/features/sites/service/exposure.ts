@@ -1,6 +1,7 @@
 /** Keeps the ways around guards up to date in the background, and reports those that nobody has accepted. */
 import { exposureMessages } from '../../../../messages/en/exposure.ts'
 import { inSlices } from '../../../base/slices/slices.ts'
+import { causesOf, describeWays } from '../../../changes/exposure/causes.ts'
 import { surveyOf, type Survey } from '../../../changes/exposure/findings.ts'
 import type { ConfigurationDocument } from '../../../config/schema/document.ts'
 import { finding, type Finding } from '../../../observe/findings/finding.ts'
@@ -47,13 +48,15 @@ export class ExposureService implements Service {
     const accepted = this.#context.cluster.state().records('exposure')
     const inputs = [this.#latest?.ways, accepted, accepted.changes]
     if (this.#reported?.inputs.every((one, at) => one === inputs[at])) return this.#reported.findings
-    const open = [...(this.#latest?.ways.values() ?? [])].flat().filter(({ id }) => !accepted.entries.has(id))
-    const findings = [...Map.groupBy(open, ({ listener }) => listener)]
+    const isAccepted = (id: string): boolean => accepted.entries.has(id)
+    const causes = this.#latest === undefined ? [] : causesOf(this.#latest, isAccepted)
+    const open = causes.map(({ ways }) => ways).filter((ways) => !isAccepted(ways[0]!.id))
+    const findings = [...Map.groupBy(open, (ways) => ways[0]!.listener)]
       .slice(0, maxListeners)
-      .map(([listener, ways]) => {
-        const { message } = ways[0]!
-        const detail = ways.length === 1 ? message : exposureMessages.oneOf({ way: message, total: ways.length })
-        const sites = [...new Set(ways.flatMap(({ guardedHosts }) => guardedHosts))].filter(Boolean)
+      .map(([listener, lists]) => {
+        const way = describeWays(lists[0]!)
+        const detail = lists.length === 1 ? way : exposureMessages.oneOf({ way, total: lists.length })
+        const sites = [...new Set(lists.flat().flatMap(({ guardedHosts }) => guardedHosts))].filter(Boolean)
         return finding('info', 'guard-bypassable', listener, { ...related, detail, sites })
       })
     this.#reported = { inputs, findings }

@@ -28,6 +28,7 @@ const names = {
   httpOnly: ascii('httponly'),
   sameSite: ascii('samesite'),
 }
+const hostPrefix = ascii('__host-')
 const sameSiteValues = { strict: 'Strict', lax: 'Lax', none: 'None' } as const
 const requestOrigin = new ByteTemplate('$scheme://$http_host')
 const noRules: RewriteResponse = { location: [], cookieDomain: [], cookiePath: [] }
@@ -80,7 +81,7 @@ export const rewriteResponse: FilterFactory = ({ listener, route, pools, policy 
   const settings = mostSpecific('rewriteResponse', listener.plan, route, policy?.layers ?? [])?.settings
   const redirectPools = route?.rewritesRedirects === true ? pools : undefined
   if (settings === undefined && redirectPools === undefined) return undefined
-  const rewriting = new ResponseRewriting(settings ?? noRules, redirectPools)
+  const rewriting = new ResponseRewriting(settings ?? noRules, redirectPools, route?.rewrite?.prefix !== undefined)
   return {
     usesVariables: true,
     ...(redirectPools && { onArrival: noteTarget }),
@@ -99,6 +100,8 @@ class ResponseRewriting {
   readonly #changesUrls: boolean
   /** The pools whose members' URLs are rewritten; undefined without `rewriteRedirects`. */
   readonly #pools: readonly PoolRuntime[] | undefined
+  /** The route replaces a prefix, so the path of a member's URL is not a path of the site either. */
+  readonly #replacesPrefix: boolean
 
   constructor(
     {
@@ -111,8 +114,10 @@ class ResponseRewriting {
       cookieFlags = [],
     }: RewriteResponse,
     pools: readonly PoolRuntime[] | undefined,
+    replacesPrefix: boolean,
   ) {
     this.#pools = pools
+    this.#replacesPrefix = replacesPrefix
     this.#changesUrls = location.length > 0 || pools !== undefined
     this.#locations = location.map(({ from, to }) => ({ from: new ByteTemplate(from), to: new ByteTemplate(to) }))
     this.#domains = cookieDomain.map(({ from, to }) => ({
@@ -183,7 +188,8 @@ class ResponseRewriting {
     const { originalHost } = variables!
     if (originalHost) add(ascii(`${exchange.client.secure ? 'https' : 'http'}://${originalHost}`))
     else length = requestOrigin.write(lines, length, variables!)
-    addRange(buffer, start + originLength, end)
+    const path = start + originLength
+    if (!this.#replacesPrefix || !this.#url(buffer, path, end, exchange)) addRange(buffer, path, end)
     return true
   }
 
@@ -191,10 +197,12 @@ class ResponseRewriting {
   #cookie(buffer: Buffer, start: number, end: number): void {
     let at = endOf(buffer, SEMICOLON, start, end)
     const flags = this.#flagsFor(buffer, start, at)
+    // Browsers drop such a cookie unless its path is `/` (RFC 6265bis §4.1.3.2).
+    const keepsPath = equalsIgnoreCase(buffer, start, Math.min(start + hostPrefix.length, at), hostPrefix)
     addRange(buffer, start, at)
     while (at < end) {
       const next = endOf(buffer, SEMICOLON, at + 1, end)
-      this.#attribute(buffer, at, next, flags)
+      this.#attribute(buffer, at, next, flags, keepsPath && this.#replacesPrefix)
       at = next
     }
     add(flags.appended)
@@ -209,7 +217,7 @@ class ResponseRewriting {
   }
 
   /** `[start, end)` begins with its semicolon. */
-  #attribute(buffer: Buffer, start: number, end: number, flags: FlagEdit): void {
+  #attribute(buffer: Buffer, start: number, end: number, flags: FlagEdit, keepsPath: boolean): void {
     const equals = endOf(buffer, EQUALS, start, end)
     const name = skipSpace(buffer, start + 1, equals)
     const nameEnd = trimEnd(buffer, name, equals)
@@ -223,7 +231,7 @@ class ResponseRewriting {
         if (to.length > 0) addRange(buffer, start, value)
         return add(to)
       }
-    } else if (equalsIgnoreCase(buffer, name, nameEnd, names.path)) {
+    } else if (!keepsPath && equalsIgnoreCase(buffer, name, nameEnd, names.path)) {
       for (const { from, to } of this.#paths) {
         const rest = value + from.length
         if (rest > valueEnd || buffer.compare(from, 0, from.length, value, rest) !== 0) continue

@@ -53,6 +53,7 @@ export const exposure: Translation<typeof exposureMessages> = {
   uncheckedError: '검사하지 않음: 내부 오류로 일부 보호 설정을 확인하지 못했습니다. 원인은 노드의 로그에 있습니다.',
   uncheckedRest: '검사하지 않음: 표가 가득 차서 나머지 이름을 생략했습니다. 호스트 하나를 지정하십시오.',
   andMore: '{{guard}} 외 {{more}}개',
+  sameCause: '{{way}} 다음 {{more}}개도 마찬가지입니다: {{urls}}',
   oneOf: '{{way}} ({{total}}개 중 1개)',
   notAccepted: 'ID {{id}}(으)로 수락된 우회 경로가 없습니다.',
   revoked: '{{id}} 수락을 취소했습니다.',

@@ -75,7 +75,7 @@ export const remedies: Translation<typeof remediesMessages> = {
   wafRulesOutdated:
     '`haechi files put crs4 FILE`로 버전 4 릴리스를 업로드하십시오. 각 `waf`에 `ruleSet: crs4`와 `mode: detect`를 설정하십시오. 평소대로 사용한 뒤 `haechi waf review HOST`를 실행하고 `--accept IDS --block`으로 다시 차단하십시오. 직접 작성한 규칙 파일과 `wordpress` 같은 프로필의 플러그인은 아카이브에 넣어야 합니다.',
   guardBypassable:
-    '`haechi site exposure`를 실행하십시오. `haechi site adopt`로 보호 설정을 사이트로 옮기거나, 의도한 경로이면 수락하십시오.',
+    '`haechi site exposure`를 실행하십시오. 보호 설정이 라우트에 있으면 `haechi site adopt`로 사이트로 옮기십시오. 그렇지 않으면 우회 경로도 보호하거나, 의도한 경로이면 수락하십시오.',
   secretUnreadable:
     '비밀 값을 다시 입력하십시오. 다른 클러스터에서 암호화했거나 손상되어, 이 값을 쓰는 기능이 동작하지 않습니다.',
   kubernetesFailing: '마지막 구성을 계속 사용합니다. API 서버, 자격 증명과 권한을 확인하십시오.',

@@ -30,6 +30,8 @@ export const siteRule: Translation<typeof siteRuleMessages> = {
     '{{host}} 요청을 읽지 않고 그대로 전달하므로 {{site}} 사이트의 정책이 적용되지 않습니다. 이 호스트의 TLS를 종료하거나 사이트에서 호스트를 제거하세요',
   reachesServers:
     '클라이언트가 정책을 거치지 않고 {{site}} 사이트의 서버에 접근할 수 있습니다. 정책은 http 및 https 리스너만 적용합니다',
+  unserved:
+    '이 사이트의 어떤 리스너도 {{host}}을(를) 서비스하지 않으므로 정책이 아무것도 보호하지 않습니다. 이름을 고치거나 라우트를 추가하세요',
   needsExactHosts: 'TLS 핸드셰이크가 서버 이름으로 CA를 선택하므로, 와일드카드 호스트가 없는 사이트여야 합니다',
   otherAuthority: '호스트마다 클라이언트 CA는 하나만 쓸 수 있으며, {{field}}에 이미 {{name}} CA가 지정되어 있습니다',
   listenerVerifies: '이 사이트를 서비스하는 {{listener}} 리스너가 이미 tls.clientAuth로 클라이언트 인증서를 검증합니다',

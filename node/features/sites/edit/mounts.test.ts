@@ -1,0 +1,244 @@
+/** Guards and redirects follow an application into a mount, into `sites`, and to a further client. */
+import test from 'ava'
+import { atOnce } from '../../../base/slices/steps.ts'
+import { exposureHazards } from '../../../changes/exposure/effects.ts'
+import { surveyOf } from '../../../changes/exposure/findings.ts'
+import { Model } from '../../../changes/exposure/model.ts'
+import { clientsFor } from '../../../changes/exposure/clients.ts'
+import { isServed } from '../../../changes/exposure/view.ts'
+import type { ConfigurationDocument } from '../../../config/schema/document.ts'
+import { unenforcedSiteWarnings } from '../../../config/submission/unenforced-sites.ts'
+import { validateInput } from '../../../config/typed.ts'
+import { convert } from '../../../import/import.ts'
+import { FakeProxy } from '../../../traffic/proxy/testing/fake-transport.ts'
+import { adopt } from '../adopt/adopt.ts'
+import type { AccessBody, EditBody } from '../api-schemas.ts'
+import { Findings } from '../publish/findings.ts'
+import { setAccess } from './access.ts'
+import { checkResult } from './check.ts'
+import { SiteDraft } from './draft.ts'
+import { editSite } from './edit.ts'
+
+const store = { certificates: [], hostsOf: () => undefined }
+const [office, branch, stranger] = ['10.1.0.5', '10.2.0.5', '203.0.113.9']
+const access = { allowSources: ['10.1.0.0/16'] }
+const [shop, blog] = ['shop', 'blog'].map((name) => ({ name, hosts: [`${name}.test`], pool: name }))
+const pools = ['shop', 'blog'].map((name, at) => ({
+  name,
+  members: [{ name: 'a', address: '192.0.2.1', port: 1 + at }],
+}))
+const web = (routes: unknown[], fields = {}) => ({ name: 'web', address: '127.0.0.1', port: 80, routes, ...fields })
+const mount = { path: '/blog', servers: ['192.0.2.1:2'], replacePrefix: '/' }
+
+function valid(input: object): ConfigurationDocument {
+  const result = validateInput(input)
+  if (!result.ok) throw new Error(JSON.stringify(result.problems))
+  return result.document
+}
+
+const withPolicies = (ofBlog: object, ofShop: object = {}) =>
+  valid({
+    pools,
+    listeners: [web([shop, blog])],
+    sites: Object.entries({ blog: ofBlog, shop: ofShop }).map(([name, one]) => ({
+      name,
+      hosts: [`${name}.test`],
+      ...one,
+    })),
+  })
+
+function changed(document: ConfigurationDocument, host: string, change: (draft: SiteDraft) => void) {
+  const draft = SiteDraft.of(document, host, store)!
+  change(draft)
+  const results = draft.out.problems.length === 0 ? atOnce(checkResult(draft, valid(draft.document))) : []
+  if (draft.out.problems.length > 0) throw new Error(draft.out.problems.map((one) => one.messageCoded?.code).join())
+  return { document: valid(draft.document), results: results.map(({ text }) => text).join('\n') }
+}
+
+const edited = (document: ConfigurationDocument, body: EditBody = { rules: [mount] }) =>
+  changed(document, 'shop.test', (draft) => atOnce(editSite(draft, body))).document
+const allowed = (document: ConfigurationDocument, host: string, body: AccessBody) =>
+  changed(document, host, (draft) => setAccess(draft, body))
+const waysIn = (document: ConfigurationDocument) =>
+  [...atOnce(surveyOf(document)).ways.values()].flat().map(({ url }) => url)
+
+/** Those of the three clients that get in, with a `?` if they need a password. */
+function visitors(document: ConfigurationDocument, url: string): string[] {
+  const { host, pathname: path } = new URL(`http://${url}`)
+  const view = atOnce(Model.of(document)).view(document.listeners[0]!, host)
+  atOnce(clientsFor(view.prefixes, []))
+  return [office, branch, stranger].flatMap((address) => {
+    const trace = view.trace({ path, method: 'GET' }, { address, isPublic: false })
+    const asks = trace.guards.some(({ kind, verdict }) => kind === 'auth' && verdict === undefined)
+    return isServed(trace) ? address + (asks ? '?' : '') : []
+  })
+}
+const everyone = [office, branch, stranger]
+
+test('bug: a mount gets the guards and exceptions of its servers, and the change has no hard effect', (t) => {
+  const before = withPolicies(
+    {
+      rateLimit: { requests: 5 },
+      paths: [
+        { path: '/wp-admin', access },
+        { path: '/wp-admin/ajax', except: ['access'] },
+      ],
+    },
+    { paths: [{ path: '/admin', access }] },
+  )
+  const after = edited(before)
+  t.deepEqual(visitors(after, 'shop.test/blog/WP-admin/x'), [office])
+  for (const path of ['/blog/', '/blog/wp-admin/ajax']) t.deepEqual(visitors(after, `shop.test${path}`), everyone)
+  t.deepEqual([atOnce(exposureHazards(before, after, [])), waysIn(after)], [[], []])
+  t.deepEqual(edited(after, { rules: [{ path: '/blog', pool: 'shop-test-blog' }] }), after)
+})
+
+test('a copied exception does not lift a guard of the mounting site', (t) => {
+  const paths = [{ path: '/hook', except: ['access'] }]
+  const after = edited(withPolicies({ access, paths }, { access: { allowSources: ['10.0.0.0/8'] } }))
+  t.deepEqual(visitors(after, 'shop.test/blog/hook'), [office])
+})
+
+test('a mount of a part gets the guards above and below that part', (t) => {
+  const paths = [
+    { path: '/a', access },
+    { path: '/a/b/c', deny: true },
+    { path: '/other', deny: true },
+  ]
+  const after = edited(withPolicies({ paths }), { rules: [{ ...mount, replacePrefix: '/a/b' }] })
+  t.deepEqual(
+    after.sites![1]!.paths!.map(({ path }) => path),
+    ['/blog', '/blog/c'],
+  )
+})
+
+test('guards on routes are copied too, and one that cannot be copied needs a confirmation', (t) => {
+  const admin = { ...blog, name: 'admin', paths: ['/wp-admin'] }
+  const onRoute = valid({ pools, listeners: [web([shop, { ...admin, access }, blog])] })
+  t.deepEqual(visitors(edited(onRoute), 'shop.test/blog/wp-admin'), [office])
+  const onListener = valid({ pools, listeners: [web([shop]), web([blog], { name: 'inner', port: 81, access })] })
+  t.throws(() => edited(onListener), { message: 'site.mountOpens' })
+  t.deepEqual(visitors(edited(onListener, { rules: [mount], bypass: ['blog'] }), 'shop.test/blog/'), everyone)
+})
+
+test('a guard that comes after the mount names the way around it, and the rule then copies it', (t) => {
+  const { document, results } = allowed(edited(withPolicies({})), 'blog.test', { path: '/wp-admin', allow: [office] })
+  t.regex(results, /shop\.test\/blog\/wp-admin leads to the same path/)
+  t.deepEqual(waysIn(edited(document)), [])
+})
+
+test('bug: the redirects and cookies of a mounted application stay below its path', (t) => {
+  const before = valid({
+    pools,
+    listeners: [web([{ ...shop, rewriteRedirects: true }], { rewriteResponse: { cookieSecure: true } })],
+  })
+  const after = edited(before)
+  const { rewrite, rewriteResponse, rewriteRedirects, paths } = after.listeners[0]!.routes[0]!
+  const responseTo = (field: string): string | undefined => {
+    const route = { name: 'r', pool: 'web', paths, rewrite, rewriteResponse, rewriteRedirects }
+    const proxy = FakeProxy.with(1, { routes: [route] }, { members: [{ name: 'a', address: '192.0.2.1', port: 8001 }] })
+    const client = proxy.client()
+    client.receives('GET /blog/x HTTP/1.1\r\nHost: shop.test\r\n\r\n')
+    proxy.last!.connects()
+    proxy.last!.receives(`HTTP/1.1 302 Found\r\n${field}\r\nContent-Length: 0\r\n\r\n`)
+    return /^(?:Location|Set-Cookie): (.*)\r$/m.exec(client.sent)?.[1]
+  }
+  for (const [field, expected] of Object.entries({
+    'Location: /login': '/blog/login',
+    'Location: /blog/login': '/blog/login',
+    'Location: https://shop.test/login': 'https://shop.test/blog/login',
+    'Location: http://shop.test:8001/login': 'http://shop.test/blog/login',
+    'Location: //cdn.test/a': '//cdn.test/a',
+    'Location: https://other.test/a': 'https://other.test/a',
+    'Set-Cookie: a=1; Path=/': 'a=1; Path=/blog/; Secure',
+    'Set-Cookie: __Host-a=1; Path=/': '__Host-a=1; Path=/; Secure',
+  }))
+    t.is(responseTo(field), expected, field)
+  // Neither a rule without the rewrite, nor one below it, keeps the replacements.
+  for (const rule of [
+    { ...mount, replacePrefix: '/blog' },
+    { path: '/blog/api', pool: 'shop' },
+  ])
+    t.is(edited(after, { rules: [rule] }).listeners[0]!.routes[0]!.rewriteResponse, undefined)
+})
+
+function imported(text: string, format: 'nginx' | 'haproxy'): ConfigurationDocument {
+  const result = convert(text, format)
+  if (typeof result === 'string') throw new Error(result)
+  return valid(result.document as object)
+}
+const pass = 'proxy_pass http://192.0.2.1:1;'
+const list = 'allow 10.1.0.0/16; deny all;'
+const nginx = (text: string) =>
+  imported(`http { server { listen 127.0.0.1:80; server_name app.test; ${text} location / { ${pass} } } }`, 'nginx')
+const haproxy = (line: string) =>
+  imported(
+    `defaults\n mode http\nuserlist u\n user ann insecure-password only-for-this-test\nfrontend f\n bind 127.0.0.1:80
+     use_backend a if { hdr(host) -i app.test }\nbackend a\n ${line}\n server a 192.0.2.1:1\n`,
+    'haproxy',
+  )
+const adopted = (document: ConfigurationDocument) => atOnce(adopt(document, ['app.test'], new Findings())).document
+
+for (const [title, path, before] of [
+  ['an nginx location', '/manager', nginx(`location /manager/ { ${list} ${pass} }`)],
+  ['an nginx location without a slash', '/manager', nginx(`location /manager { ${list} ${pass} }`)],
+  ['a location that also denies', '/manager', nginx(`location /manager/ { deny 10.1.0.9; ${list} ${pass} }`)],
+  ['an nginx server', '/', nginx(`${list} location /manager/ { proxy_pass http://192.0.2.1:2; }`)],
+  ['a HAProxy rule', '/manager', haproxy('http-request deny if { path_beg /manager/ } !{ src 10.1.0.0/16 }')],
+] as const)
+  test(`bug: the allow list of ${title} takes a second office only after adoption`, (t) => {
+    const body = { path, allow: ['10.2.0.0/16'] }
+    t.throws(() => allowed(before, 'app.test', body), { message: 'site.lockedOut' })
+    const after = adopted(before)
+    t.deepEqual(adopted(after), after)
+    t.deepEqual(
+      atOnce(exposureHazards(before, after, [])).filter(({ isHard }) => isHard),
+      [],
+    )
+    const { document } = allowed(after, 'app.test', body)
+    for (const url of ['app.test/manager/', 'app.test/MANAGER/x'])
+      t.deepEqual(visitors(document, url), [office, branch])
+    t.deepEqual(
+      visitors(document, 'app.test/manager2'),
+      visitors(before, 'app.test/manager2').concat(path === '/' ? branch : []),
+    )
+  })
+
+test('bug: adoption moves imported passwords, also with addresses that need none', (t) => {
+  const asked = everyone.map((address) => `${address}?`)
+  for (const start of ['/manager', '/manager/']) {
+    const after = adopted(haproxy(`http-request auth if { path_beg ${start} } !{ http_auth(u) }`))
+    t.deepEqual(visitors(after, 'app.test/MANAGER/'), asked, start)
+  }
+  const manager = { hosts: ['app.test'], paths: ['/manager'], pool: 'shop' }
+  const routes = [
+    { ...manager, name: 'office', match: { sources: access.allowSources } },
+    { ...manager, name: 'others', auth: { provider: 'u' } },
+    { ...shop, hosts: ['app.test'] },
+  ]
+  const { authProviders } = haproxy('http-request auth if !{ http_auth(u) }')
+  const after = adopted(valid({ pools, authProviders, listeners: [web(routes)] }))
+  t.deepEqual(visitors(after, 'app.test/MANAGER/'), [office, ...asked.slice(1)])
+})
+
+test('a client that the list of the whole site refuses cannot be allowed for a path', (t) => {
+  const allow = (client: string) => allowed(withPolicies({ access }), 'blog.test', { path: '/a', allow: [client] })
+  t.throws(() => allow(branch), { message: 'site.lockedOut' })
+  t.deepEqual(visitors(allow('10.0.0.0/8').document, 'blog.test/a'), [office])
+})
+
+test('a host in `sites` that no listener serves gets a warning', (t) => {
+  const fieldsFor = (site: object, ...listeners: object[]) =>
+    unenforcedSiteWarnings(valid({ pools, listeners, sites: [{ name: 's', access, ...site }] })).map(
+      ({ field }) => field,
+    )
+  const hosts = ['shop.test', 'shpo.test', '*.test']
+  const forAll = [
+    { name: 'api', paths: ['/api'], pool: 'blog' },
+    { name: 'rest', respond: { status: 404 } },
+  ]
+  t.deepEqual(fieldsFor({ hosts }, web([shop, ...forAll])), ['/sites/0/hosts/1'])
+  t.deepEqual(fieldsFor({ hosts }, web([shop], { pool: 'shop' })), [])
+  const other = web([blog], { name: 'other', port: 81 })
+  t.deepEqual(fieldsFor({ hosts: ['shop.test'], listeners: ['other'] }, web([shop]), other), ['/sites/0/hosts/0'])
+})
