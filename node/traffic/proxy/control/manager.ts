@@ -103,6 +103,15 @@ interface ProxyWorker {
   dead: boolean
 }
 
+interface Compilation {
+  readonly changesListeners: boolean
+  /**
+   * Members to drain or disable once the workers have the table. Shared memory reaches the workers first, and would
+   * leave them without a member until they know the new ones.
+   */
+  readonly replaced: readonly ChangedMember[]
+}
+
 class Manager implements Proxy {
   readonly requests = new WorkerRequestFeed((watches) => this.#broadcast({ type: 'watch', watches }))
   readonly channels: ServiceChannels
@@ -437,15 +446,15 @@ class Manager implements Proxy {
       if (mine !== this.#newest) return { revision: this.#table.revision, failures: this.#failures }
       await this.#options.beforeDocument?.(document)
       this.#persistence = persistence
-      await inSlices(this.#compile(revision, document, false))
-      return this.#applyTableOnAll()
+      const { replaced } = await inSlices(this.#compile(revision, document, false))
+      return this.#applyTableOnAll().finally(() => inSlices(this.#setStates(replaced)))
     })
     this.#working = work.catch(() => undefined)
     return work
   }
 
   /** Makes the document's table the active one, in the last step. `isEdit`: only members have changed. */
-  *#compile(revision: number, document: ConfigurationDocument, isEdit: boolean): Steps<{ changesListeners: boolean }> {
+  *#compile(revision: number, document: ConfigurationDocument, isEdit: boolean): Steps<Compilation> {
     const opened = withPersistenceNames(this.#options.openSecrets?.(document) ?? document, this.#persistence)
     for (const map of document.maps ?? []) yield* compileMap(map)
     if (!isEdit && this.#options.prepareDocument !== undefined) yield* this.#options.prepareDocument(document)
@@ -458,19 +467,27 @@ class Manager implements Proxy {
       this.#sessions.groups.extend(document, this.#options.extendTable?.(document, compiled) ?? compiled),
     )
     yield* this.#memberWatch.configure(table, performance.now())
-    for (const member of members) yield this.#setState(member)
+    const { enabled = [], withdrawn = [] } = Object.groupBy(members, ({ member }) =>
+      member.state === 'enabled' ? 'enabled' : 'withdrawn',
+    )
+    const hasNew = enabled.some(({ isNew }) => isNew)
+    yield* this.#setStates([...enabled, ...withdrawn.filter(({ isNew }) => isNew || !hasNew)])
     yield* releaseDeparted(this.#slots, this.#table, table)
     this.#table = table
     this.#document = document
     if (!isEdit) this.#options.onDocument?.(document)
     this.#configureSessions(isEdit)
     if (table.listeners.some(({ filters }) => filters.accessLog !== undefined)) this.#accessLog.start()
-    return { changesListeners }
+    return { changesListeners, replaced: withdrawn.filter(({ isNew }) => hasNew && !isNew) }
   }
 
   #configureSessions(isEdit: boolean): void {
     const made = (buffer: SharedArrayBuffer): void => this.#broadcast({ type: 'sessions', buffer })
     this.#sessions.configure(this.#table, made, isEdit)
+  }
+
+  *#setStates(members: readonly ChangedMember[]): Steps {
+    for (const member of members) yield this.#setState(member)
   }
 
   /** Publishes the administrative state of a member. */
@@ -490,8 +507,9 @@ class Manager implements Proxy {
   applyMembers(document: ConfigurationDocument): Promise<unknown> {
     const work = this.#working.then(async (): Promise<unknown> => {
       const isEdit = this.#document !== undefined && differInMembersOnly(this.#document, document)
-      const { changesListeners } = await inSlices(this.#compile(this.#table.revision, document, isEdit))
-      return isEdit && !changesListeners ? this.#applyTableOn(this.#threads, 'members') : this.#applyTableOnAll()
+      const { changesListeners, replaced } = await inSlices(this.#compile(this.#table.revision, document, isEdit))
+      const sent = isEdit && !changesListeners ? this.#applyTableOn(this.#threads, 'members') : this.#applyTableOnAll()
+      return sent.finally(() => inSlices(this.#setStates(replaced)))
     })
     this.#working = work.catch(() => undefined)
     return work
