@@ -399,6 +399,7 @@ test('the routes and their required roles match the expected list', async (t) =>
     'POST /api/v1/site-adoption operator',
     'POST /api/v1/sites operator',
     'POST /api/v1/sites/:host/adopt operator',
+    'POST /api/v1/sites/:host/canary/preview operator',
     'POST /api/v1/sites/:host/preview operator',
     'POST /api/v1/sites/:host/test operator',
     'POST /api/v1/sites/preview operator',

@@ -37,6 +37,8 @@ export interface EffectOptions extends Accepted {
   readonly manager?: string | undefined
   /** The stores of a change that brings its own certificates or files. Default: the cluster's. */
   readonly stores?: Stores
+  /** Pools in which a new member has just passed a probe, and which are therefore not left without a checked member. */
+  readonly triedPools?: readonly string[]
 }
 
 interface Caller extends EffectOptions {
@@ -89,7 +91,7 @@ async function allEffects(
   draft: ConfigurationDocument,
   { findings, outlook }: Review,
   context: ChangeContext,
-  { manager, stores, accept, bypass }: EffectOptions,
+  { manager, stores, accept, bypass, triedPools = [] }: EffectOptions,
 ): Promise<Effect[]> {
   const overview = await context.overviewInSlices(false)
   const { discovery } = context.state()
@@ -128,7 +130,9 @@ async function allEffects(
     ...foreign.map((one) => withId(one, one.text)),
     ...sampled,
     ...hazards,
-    ...live.map((one) => withId(one)),
+    ...live
+      .filter(({ kind, object }) => kind !== 'pool-empty' || !triedPools.includes(object))
+      .map((one) => withId(one)),
   ]
   // However many effects there are, what was not assessed stays in the list.
   const isGap = ({ kind, isHard }: Effect): boolean => kind === 'not-assessed' && !isHard

@@ -9,12 +9,14 @@ import type { NodeContext } from '../../api/core/context.ts'
 import { readDocument } from '../../api/core/document.ts'
 import { type RouteOptions, routesOf } from '../../api/core/route-kit.ts'
 import { applyDocument, changeRoutesOf, invalid } from '../../api/routes/config/config.ts'
-import { inSlices } from '../../base/slices/slices.ts'
+import { inSlices, inTurn } from '../../base/slices/slices.ts'
+import { authorize } from '../../changes/authorization/authorize.ts'
 import { hasRole } from '../../changes/authorization/principal.ts'
 import type { ConfigurationDocument } from '../../config/schema/document.ts'
 import { ClosedObject } from '../../observe/schema-kit.ts'
 import { SiteMoves } from './adopt/moves.ts'
 import { tryHealthPath } from './api-health-path.ts'
+import { tryNewServers } from './api-new-servers.ts'
 import {
   AccessBody,
   CanaryBody,
@@ -24,6 +26,7 @@ import {
   HostParameter as params,
   RemovalPreview,
   RemovalQuery,
+  SettingsQuery,
   SiteSettings,
 } from './api-schemas.ts'
 import { setAccess } from './edit/access.ts'
@@ -33,12 +36,22 @@ import { SiteDraft } from './edit/draft.ts'
 import { editSite } from './edit/edit.ts'
 import { setMaintenance } from './edit/maintenance.ts'
 import { originOf } from './edit/origin.ts'
+import { previousOf } from './edit/previous.ts'
 import { removeSite } from './edit/removal.ts'
 import { settingsOf } from './edit/settings.ts'
 import { siteMessages } from './messages/en.ts'
 import { storeOf } from './served-certificate.ts'
 
 type Change<Result> = (draft: SiteDraft) => Result | Promise<Result>
+
+interface Prepared<Result> {
+  readonly document: ConfigurationDocument
+  readonly preview: EditPreview
+  readonly results: readonly Message[]
+  readonly result: Result
+  /** The pools in which a new server has passed its check. */
+  readonly triedPools: readonly string[]
+}
 
 export function siteEditRoutes(app: FastifyInstance, options: RouteOptions): void {
   const { context } = options
@@ -53,7 +66,8 @@ export function siteEditRoutes(app: FastifyInstance, options: RouteOptions): voi
   const apply = async (reply: FastifyReply, expected: number, host: string, change: Change<unknown>) => {
     const next = await prepare(reply, context, host, change)
     if (next !== undefined) results.set(reply.request, next.results)
-    return next === undefined ? reply : applyDocument(reply.request, reply, options, expected, next.document)
+    if (next === undefined) return reply
+    return applyDocument(reply.request, reply, options, expected, next.document, false, next.triedPools)
   }
   const removal = (reply: FastifyReply, query: RemovalQuery) => async (draft: SiteDraft) => {
     const origin = await inSlices(originOf(context.state(), draft.hosts))
@@ -67,13 +81,16 @@ export function siteEditRoutes(app: FastifyInstance, options: RouteOptions): voi
       access: 'viewer',
       summary: 'The settings of a site that its own routes can change',
       params,
+      querystring: SettingsQuery,
       response: { 200: SiteSettings },
     },
-    ({ params: { host } }, reply) => {
+    async ({ params: { host }, query }, reply) => {
       const draft = draftOf(reply, context, host)
       if (draft === undefined) return reply
       const adoptable = draft.canUsePolicy ? new SiteMoves(draft.document, draft.hosts).moves.length : 0
-      return { revision: context.state().revision, ...settingsOf(draft), adoptable }
+      const settings = { revision: context.state().revision, ...settingsOf(draft), adoptable }
+      const previous = query.previous === true ? await inSlices(previousOf(context.state(), draft)) : undefined
+      return { ...settings, ...(previous && { previous }) }
     },
   )
 
@@ -81,7 +98,8 @@ export function siteEditRoutes(app: FastifyInstance, options: RouteOptions): voi
     '/sites/:host',
     {
       summary: 'Change the names, servers, certificate, addresses, redirects or other settings of a site',
-      description: '`hosts` and `servers` replace their lists. New names and rules get the guards of the site.',
+      description:
+        '`hosts` and `servers` replace their lists. New servers are tried first. New names and rules get the guards of the site.',
       params,
       body: EditBody,
     },
@@ -130,6 +148,20 @@ export function siteEditRoutes(app: FastifyInstance, options: RouteOptions): voi
     ({ params: { host }, body }, reply, expected) => apply(reply, expected, host, (draft) => setCanary(draft, body)),
   )
 
+  routes.post(
+    '/sites/:host/canary/preview',
+    {
+      access: 'operator',
+      changes: false,
+      summary: 'Describe what a step of a canary would do',
+      params,
+      body: CanaryBody,
+      response: { 200: EditPreview },
+    },
+    async ({ params: { host }, body }, reply) =>
+      (await prepare(reply, context, host, (draft) => setCanary(draft, body)))?.preview ?? reply,
+  )
+
   routes.get(
     '/sites/:host/removal',
     {
@@ -169,7 +201,7 @@ async function prepare<Result>(
   context: NodeContext,
   host: string,
   change: Change<Result>,
-): Promise<{ document: ConfigurationDocument; preview: EditPreview; results: Message[]; result: Result } | undefined> {
+): Promise<Prepared<Result> | undefined> {
   const { document, revision } = context.state()
   const draft = draftOf(reply, context, host)
   if (draft === undefined) return undefined
@@ -185,7 +217,14 @@ async function prepare<Result>(
   const results = await inSlices(checkResult(draft, read.document))
   if (draft.hasNewHealthPath && out.problems.length === 0 && !context.state().isPassive)
     await tryHealthPath(draft, read.document, context)
+  // A probe can carry a pool's credentials, so it is sent only for a caller who may make the change.
+  const mayTry =
+    draft.trials.length > 0 &&
+    out.problems.length === 0 &&
+    !context.state().isPassive &&
+    (await inTurn(() => authorize(identityOfRequest(reply.request), document, read.document))) === undefined
+  const triedPools = mayTry ? await tryNewServers(draft, read.document, context) : []
   if (out.problems.length > 0) return void invalid(reply, out.problems)
   const texts = { ...codedList('steps', out.steps), ...codedList('warnings', out.warnings) }
-  return { document: read.document, preview: { revision, host: draft.host, ...texts }, results, result }
+  return { document: read.document, preview: { revision, host: draft.host, ...texts }, results, result, triedPools }
 }

@@ -169,10 +169,19 @@ export type PathRule = Shape<typeof PathRule>
 
 const certificate = OptionalText('Name of a stored or managed certificate.', 63)
 const alone = 'It cannot be combined with other changes.'
+const force = Type.Optional(
+  Type.Boolean({ description: 'true: applies the change even if no new server passes its check.' }),
+)
 
 export const EditBody = ClosedObject({
   hosts: Type.Optional(hosts),
   servers: Type.Optional(servers),
+  pool: OptionalText('Instead of `servers`: moves the site to this pool.', 63),
+  drain: OptionalText(
+    'With `servers`: how long sticky visitors stay on the old servers, such as `30m`. Left out: they move at once.',
+    20,
+  ),
+  force,
   certificate: Type.Optional(Text('Name of the stored or managed certificate to serve from now on.', 63)),
   acme,
   rules: Type.Optional(
@@ -262,13 +271,19 @@ export const AccessBody = ClosedObject({
 export type AccessBody = Shape<typeof AccessBody>
 
 export const CanaryBody = ClosedObject({
-  pool: Text('Name of the canary pool.', 63),
+  pool: OptionalText('Name of the canary pool. Set it or `servers`.', 63),
+  servers: Type.Optional(servers),
+  force,
   percent: Type.Number({ minimum: 0, maximum: 100, description: 'Its share of the requests, in steps of 0.1.' }),
   finish: Type.Optional(
     Type.Boolean({ description: 'true ends the split: with 100 the pool replaces the others, and with 0 it leaves.' }),
   ),
 })
 export type CanaryBody = Shape<typeof CanaryBody>
+
+export const SettingsQuery = Type.Object({
+  previous: Type.Optional(Type.Boolean({ description: 'true: also looks for the servers before the last move.' })),
+})
 
 export const SiteSettings = Type.Object({
   revision: Type.Integer(),
@@ -312,7 +327,16 @@ export const SiteSettings = Type.Object({
   ),
   tls: Type.Boolean(),
   pool: Nullable(Type.String({ description: 'The pool of the main route, if it has exactly one.' })),
-  servers: List(Type.String()),
+  servers: List(Type.String({ description: 'A member of that pool, unless it drains until a deadline.' })),
+  previous: Type.Optional(
+    Type.Object(
+      {
+        pool: Type.Optional(Type.String({ description: 'The pool that still has them.' })),
+        servers: List(Type.String()),
+      },
+      { description: 'The servers before the last move, if it was within the last 25 revisions.' },
+    ),
+  ),
   sticky: Type.Optional(Type.String({ description: 'The `persistence.type` of the main pool.' })),
   healthPath: Type.Optional(Nullable(Type.String({ description: 'Null: the check asks for no particular path.' }))),
   errorPages: Type.Optional(List(Type.Object({ statuses: List(Type.Integer()) }))),

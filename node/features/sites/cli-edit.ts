@@ -14,12 +14,14 @@ import {
   planText,
   wordsOf,
 } from './cli-change.ts'
+import { askForDrain, forceOption, nameForceOption, printWayBack } from './cli-move.ts'
 
 type Lists<Name extends string> = Partial<Record<Name, readonly string[]>>
 type Texts<Name extends string> = Partial<Record<Name, string>>
 type EditOptions = ChangeOptions &
   Lists<'addHost' | 'removeHost' | 'to' | 'bypass'> &
-  Texts<'certificate' | 'acmeAccount' | 'dnsProvider'> & { readonly acme?: true }
+  Texts<'certificate' | 'acmeAccount' | 'dnsProvider' | 'pool' | 'drain'> &
+  Partial<Record<'acme' | 'force', true>>
 type RuleOptions = ChangeOptions &
   Lists<'to' | 'bypass'> &
   Texts<'pool' | 'redirect' | 'status' | 'replacePrefix'> &
@@ -31,27 +33,45 @@ export function addEditCommands(parent: Command, context: CommandContext): void 
   changeCommand(parent, 'edit', 'change the names, servers or certificate of a site')
     .option('--add-host <host...>', 'names to add; a managed certificate is ordered again with them')
     .option('--remove-host <host...>', 'names to remove')
-    .option('--to <server...>', 'all servers of the site, such as 10.0.0.21:8080')
+    .option('--to <server...>', 'all servers of the site, such as 10.0.0.21:8080; new ones are tried first')
+    .addOption(new Option('--pool <name>', 'move the site to this pool').conflicts('to'))
+    .option('--drain <duration>', 'with --to: keep sticky visitors on the old servers for this long, such as 30m')
+    .addOption(forceOption())
     .option('--certificate <name>', 'serve this stored or managed certificate')
     .option('--acme', 'order a new certificate by ACME')
     .option('--acme-account <name>', 'ACME account (default: the only one)')
     .option('--dns-provider <name>', 'DNS provider for the DNS-01 challenge')
     .option('--bypass <route...>', bypassHelp)
     .action(async (host: string, options: EditOptions, command: Command) => {
-      const { addHost, removeHost, to, certificate, acme, acmeAccount: account, dnsProvider, bypass } = options
+      const {
+        addHost,
+        removeHost,
+        to,
+        pool,
+        force,
+        certificate,
+        acme,
+        acmeAccount: account,
+        dnsProvider,
+        bypass,
+      } = options
       if (acme === undefined && (account ?? dnsProvider) !== undefined)
         throw new Failure('--acme-account and --dns-provider require --acme', exit.usage)
-      if ((addHost ?? removeHost ?? to ?? certificate ?? acme) === undefined)
-        throw new Failure('give --add-host, --remove-host, --to, --certificate or --acme', exit.usage)
+      if ((addHost ?? removeHost ?? to ?? pool ?? certificate ?? acme) === undefined)
+        throw new Failure('give --add-host, --remove-host, --to, --pool, --certificate or --acme', exit.usage)
       const site = await openSite(context, command, host)
       const hosts = (addHost ?? removeHost) && hostsAfter(site, options)
       await applyEdit(site, options, {
         hosts,
         servers: to && wordsOf(to),
+        pool,
+        drain: options.drain ?? (to && (await askForDrain(site, options, wordsOf(to)))),
+        force,
         certificate,
         acme: acme && { account, dnsProvider },
         bypass,
-      })
+      }).catch(nameForceOption)
+      if ((to ?? pool) !== undefined && hosts === undefined) await printWayBack(site, options, pool !== undefined)
     })
 
   changeCommand(parent, 'rule', 'add, change or remove the rule for a path of a site')

@@ -6,6 +6,7 @@ import { errorRateText, latencyText } from '../../cli/core/state-text.ts'
 import { exit, Failure, printable, rate, table, type Terminal } from '../../cli/core/terminal.ts'
 import type { SiteSettings, Site } from './api-schemas.ts'
 import { applyChange, changeCommand, type ChangeOptions, openSite, planText, wordsOf } from './cli-change.ts'
+import { forceOption, nameForceOption, previewCanary, printWayBack } from './cli-move.ts'
 
 type MaintenanceOptions = ChangeOptions & { readonly allow?: readonly string[] | false; readonly body?: string }
 
@@ -37,28 +38,36 @@ export function addTrafficCommands(parent: Command, context: CommandContext): vo
     })
 
   changeCommand(parent, 'canary', 'give a pool a share of the requests of a site, by default under a guard of 2m')
-    .argument('<pool>')
+    .argument('<pool>', 'a pool, or servers with their ports, such as 10.0.0.31:8080,10.0.0.32:8080')
     .argument('<percent>', 'from 0 to 100; a step to 0 has no guard by default', parsePercent)
     .option('--finish', 'end the split: with 100 the pool replaces the others, and with 0 it leaves')
+    .addOption(forceOption())
     .option('--no-guard', 'do not watch the change')
     .action(
       async (
         host: string,
         pool: string,
         percent: number,
-        given: Omit<ChangeOptions, 'guard'> & { guard?: string | false; finish?: true },
+        given: Omit<ChangeOptions, 'guard'> & { guard?: string | false; finish?: true; force?: true },
         command: Command,
       ) => {
         const site = await openSite(context, command, host)
-        const { guard = percent > 0 && '2m', finish, ...options } = given
+        const { guard = percent > 0 && '2m', finish, force, ...options } = given
         const { pools } = await site.api.call<ClusterOverview>('GET', '/status')
+        // The name of a pool has none of these characters.
+        const isList = /[.:,]/.test(pool)
+        const body = { ...(isList ? { servers: wordsOf([pool]) } : { pool }), percent, finish, force }
+        const preview = await previewCanary(site, body).catch(nameForceOption)
+        const step = `Send ${percent}% of the requests to ${isList ? '' : 'pool '}${printable(pool)}.\n`
         await applyChange(site, guard === false ? options : { ...options, guard }, {
           method: 'PUT',
           suffix: '/canary',
-          body: { pool, percent, finish },
+          body,
           comment: `${percent}% of ${site.host} to ${pool}`,
-          plan: `${shareTable(context.terminal, site.settings, pools)}Send ${percent}% of the requests to pool ${printable(pool)}.\n`,
-        })
+          plan: shareTable(context.terminal, site.settings, pools) + step + (preview ? planText(preview) : ''),
+          ...(preview && { preview }),
+        }).catch(nameForceOption)
+        if (finish && percent === 100) await printWayBack(site, options, true)
       },
     )
 }

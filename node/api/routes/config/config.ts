@@ -321,11 +321,18 @@ export async function applyDocument(
   expected: number,
   written: ConfigurationDocument,
   isBody: boolean = false,
+  triedPools: readonly string[] = [],
 ): Promise<FastifyReply> {
   const { context } = options
   const { comment = '' } = request.query as Static<typeof ChangeQuery>
   const revision = isBody ? (baseOf(request)?.revision ?? expected) : expected
-  const plan = await planChange(context, { source: 'written', document: written, revision, ...callerOf(request) })
+  const plan = await planChange(context, {
+    source: 'written',
+    document: written,
+    revision,
+    triedPools,
+    ...callerOf(request),
+  })
   if ('document' in plan) return applyPlan(reply, context, plan, comment)
   if ('problems' in plan && isBody) return invalid(reply, withLines(request.body, plan.problems))
   return refuseChange(reply, context, expected, plan)

@@ -38,6 +38,16 @@ export interface Claim {
   holds(seen: Observation): boolean
 }
 
+/** Members that are new to the site, and that the API probes before it applies the change. */
+interface Trial {
+  /** The field of the request that is refused if all of them fail. */
+  readonly field: string
+  readonly pool: string
+  readonly members: readonly string[]
+  /** False: they only add to the servers, so that a failure is a warning. */
+  readonly isNeeded: boolean
+}
+
 export const routesListing = (
   document: ConfigurationDocument,
   hosts: readonly string[],
@@ -81,6 +91,9 @@ export class SiteDraft {
   /** Other names that the edit redirects to the site. */
   redirectedHosts: readonly string[] = []
   hasNewHealthPath = false
+  readonly trials: Trial[] = []
+  /** The change is applied even if a trial fails. */
+  isForced = false
   /** The certificate that all names must get. */
   certificate: string | undefined
   /** New parts lack their defaults until the caller validates it. It has no extensions until `extendGuards`. */

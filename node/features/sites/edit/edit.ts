@@ -10,12 +10,12 @@ import { addAddress, removeAddress, setHttps } from './endpoints.ts'
 import { setErrorPage } from './error-page.ts'
 import { updateFormerPools } from './former-pools.ts'
 import { updateChecks } from './health-checks.ts'
+import { moveSite } from './move.ts'
 import { addNames, type Bypass, namesClaim, retarget } from './names.ts'
 import { putRule, removeRule } from './path-rules.ts'
 import { setHealthPath, setSticky } from './pool-settings.ts'
 import { refuseLoops } from './redirect-routes.ts'
 import { removeSite } from './removal.ts'
-import { setServers } from './servers.ts'
 import { keepNames } from './split.ts'
 import { extendGuards } from './unknown-hosts.ts'
 import { withdrawNames } from './withdrawal.ts'
@@ -66,7 +66,7 @@ export function* editSite(draft: SiteDraft, body: EditBody): Steps {
     retarget(draft, removed)
   }
   yield* updateCertificates(draft, body, added, removed)
-  if (body.servers !== undefined) setServers(draft, body.servers)
+  moveSite(draft, body)
   if (body.sticky !== undefined) setSticky(draft, body.sticky)
   if (body.healthPath !== undefined) setHealthPath(draft, body.healthPath)
   if (body.errorPage !== undefined) setErrorPage(draft, body.errorPage)

@@ -287,6 +287,19 @@ export function* addAddress(draft: SiteDraft, wanted: NonNullable<EditBody['addA
   if (others.length > 0) out.warnings.push(siteMessages.redirectsStay({ hosts: others }))
 }
 
+/** A spare VIP would make the next site ask which one it gets. A listener can also use one by its address or a wildcard. */
+function removeUnusedVip(draft: SiteDraft, name: string): void {
+  const { document, out } = draft
+  const vip = document.vips.find((one) => one.name === name)!
+  if (isUsed(document, 'vip', name)) return
+  if (
+    document.listeners.some(({ address }) => address !== undefined && (address === vip.address || isWildcard(address)))
+  )
+    return void out.warnings.push(siteMessages.vipStays({ name }))
+  draft.set({ vips: document.vips.filter((one) => one !== vip) })
+  out.steps.push(siteMessages.removesVip({ name }))
+}
+
 /** @param text an address or the name of a VIP, with an optional port */
 export function* removeAddress(draft: SiteDraft, text: string): Steps {
   const { document, host, hosts, out } = draft
@@ -329,8 +342,7 @@ export function* removeAddress(draft: SiteDraft, text: string): Steps {
     draft.set({ listeners: draft.document.listeners.filter((one) => one.name !== name) })
     out.steps.push(siteMessages.removesListener({ name }))
   }
-  for (const name of new Set(gone.flatMap(({ vip }) => vip ?? [])))
-    if (!isUsed(draft.document, 'vip', name)) out.warnings.push(siteMessages.vipStays({ name }))
+  for (const name of new Set(gone.flatMap(({ vip }) => vip ?? []))) removeUnusedVip(draft, name)
   draft.claims.push({
     field,
     text: siteMessages.resultNotServedAt({ address: text }),

@@ -106,6 +106,12 @@ test('a second address gets the guards, certificate and redirect, and is removed
   t.like(edited(published, { addAddress: { newVip: '192.0.2.3/24' } }).listeners[2], { vip: 'main-2' })
 })
 
+test('bug: leaving an address removes the VIP that nothing else uses', (t) => {
+  const added = edited(published, { addAddress: { newVip: '192.0.2.3' } })
+  t.deepEqual(edited(added, { removeAddress: '192.0.2.3' }), published)
+  t.is(edited(added, { removeAddress: '192.0.2.3:80' }).vips.length, 2)
+})
+
 test('a second address warns that a redirected domain does not get it', (t) => {
   const warnings = (document: ConfigurationDocument): string => {
     const draft = SiteDraft.of(document, shop, store)!

@@ -9,7 +9,7 @@ export interface Origin {
   readonly after: ConfigurationDocument
 }
 
-interface History {
+export interface History {
   readonly revision: number
   findRevision(revision: number): { readonly document: ConfigurationDocument } | undefined
 }

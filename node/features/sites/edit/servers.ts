@@ -1,27 +1,45 @@
-/** Replaces the servers of a site. A server that stays keeps its name and settings. Pure. */
+/** Replaces the members of a site's pools. A server that stays keeps its name and settings. Pure. */
 import { mappedPools } from '../../../config/rules/pool-maps.ts'
-import type { Member, Pool } from '../../../config/schema/document.ts'
+import type { Member, Pool, Route } from '../../../config/schema/document.ts'
 import { isHttp, routesWithDefault } from '../../../config/sites/reach.ts'
-import { isCatchAll, listsAny, listsOnly, matchesAllPaths, poolsOf } from '../../../config/sites/route-hosts.ts'
+import { listsAny, listsOnly, matchesAllPaths, poolsOf } from '../../../config/sites/route-hosts.ts'
+import { formatDuration } from '../../../config/values/duration.ts'
 import { without } from '../../../config/values/fields.ts'
+import { isSticky } from '../../../config/schema/sticky.ts'
 import { siteMessages } from '../messages/en.ts'
-import { readServers, refuseLabels, type Server, serverUrl } from '../publish/addresses.ts'
+import { readServers, type Server, serverUrl } from '../publish/addresses.ts'
 import { Findings, freeName } from '../publish/findings.ts'
 import { addressOf } from '../site.ts'
+import { commonSettings, nameLostMemberSettings } from './carry-over.ts'
 import type { SiteDraft } from './draft.ts'
 import { withOwnChecks } from './health-checks.ts'
 import { changeRoutes, nestedSites } from './split.ts'
 import { matchesOf } from '../../../config/schema/rule-parts.ts'
 
+type Endpoint = Pick<Member, 'address' | 'port'>
+
 const schemeOf = ({ tls }: Pool): Server['scheme'] => (tls === undefined ? 'http' : 'https')
 
-export const serverText = (pool: Pool, { address, port }: Pick<Member, 'address' | 'port'>): string =>
+export const serverText = (pool: Pool, { address, port }: Endpoint): string =>
   serverUrl({ scheme: schemeOf(pool), address, port }).replace('http://', '')
 
-/** A pool for some paths is the main one only if the site has nothing else. */
-export function mainPoolOf({ document, hosts, main: { route } }: SiteDraft): Pool | undefined {
-  if (route.poolMap !== undefined || !(matchesAllPaths(route) || listsAny(route, hosts))) return undefined
-  return document.pools.find(({ name }) => name === route.pool)
+/** A member that drains until a deadline is on its way out of the site. */
+const isLeaving = ({ state, disableAt }: Member): boolean => state === 'drain' && disableAt !== undefined
+
+/** The servers of a pool without those that are leaving it, unless it has no others. */
+export function serversOf(pool: Pool): string[] {
+  const staying = pool.members.filter((member) => !isLeaving(member))
+  return (staying.length > 0 ? staying : pool.members).map((member) => serverText(pool, member))
+}
+
+/** A route for some paths is the main one only if the site has nothing else. Undefined also if a map selects its pool. */
+export function mainRouteOf({ hosts, main: { route } }: SiteDraft): Route | undefined {
+  return route.poolMap === undefined && (matchesAllPaths(route) || listsAny(route, hosts)) ? route : undefined
+}
+
+export function mainPoolOf(draft: SiteDraft): Pool | undefined {
+  const route = mainRouteOf(draft)
+  return route && draft.document.pools.find(({ name }) => name === route.pool)
 }
 
 /** Reads servers, and reports their problems at `field`. */
@@ -38,65 +56,95 @@ export function serversAt({ document, listeners, out }: SiteDraft, texts: readon
   return servers
 }
 
-/** The site's other addresses change too, unless they lead to other servers, and so perhaps to another application. */
-export function setServers(draft: SiteDraft, texts: readonly string[]): void {
-  const { document, hosts, routes, main, out } = draft
-  const pool = mainPoolOf(draft)
-  if (pool === undefined) return out.refuse('/servers', siteMessages.noSinglePool())
-  refuseLabels(texts, '/servers', out)
-  const present = pool.members.map((member) => serverText(pool, member))
-  const pools = new Set([pool])
-  for (const { listener, route, hosts: reaching } of routes) {
-    if (reaching.length === 0 || !isCatchAll(route) || !listsAny(route, hosts) || route.pool === main.route.pool)
-      continue
-    const other = document.pools.find(({ name }) => name === route.pool)
-    if (other === undefined) continue
-    if (other.members.some((member) => present.includes(serverText(other, member)))) pools.add(other)
-    else out.warnings.push(siteMessages.otherServersStay({ listener: listener.name, name: other.name }))
-  }
-  for (const one of pools) if (out.problems.length === 0) setMembers(draft, one, texts)
-}
-
-function setMembers(draft: SiteDraft, pool: Pool, texts: readonly string[]): void {
-  const { hosts, out } = draft
+/** Reads the servers that `pool` should have. Those that it has already need not be valid as input. */
+export function readTargets(draft: SiteDraft, pool: Pool, texts: readonly string[]): Endpoint[] {
   const scheme = schemeOf(pool)
-  const present = new Set(pool.members.map((member) => serverText(pool, member)))
-  const wanted = new Set(texts.filter((text) => present.has(text)))
+  const present = new Map(pool.members.map((member) => [serverText(pool, member), member]))
   const fresh = texts.filter((text) => !present.has(text))
   const urls = fresh.map((text) => (scheme === 'https' && !text.includes('://') ? `https://${text.trim()}` : text))
   const servers = serversAt(draft, urls, '/servers')
   if (servers.some((server) => server.scheme !== scheme))
-    return out.refuse('/servers', siteMessages.otherScheme({ name: pool.name, scheme }))
+    draft.out.refuse('/servers', siteMessages.otherScheme({ name: pool.name, scheme }))
+  const all = [...texts.flatMap((text) => present.get(text) ?? []), ...servers]
+  return [...new Map(all.map(({ address, port }) => [serverText(pool, { address, port }), { address, port }])).values()]
+}
 
-  const taken = new Set(pool.members.map((member) => member.name))
-  const added: Member[] = []
+/** Members for `servers`, with names that none of `present` has. */
+export function newMembers(
+  present: readonly Member[],
+  servers: readonly Endpoint[],
+  settings: Partial<Member>,
+): Member[] {
+  const taken = new Set(present.map(({ name }) => name))
   let number = 0
-  for (const { address, port } of servers) {
-    const text = serverText(pool, { address, port })
-    wanted.add(text)
-    if (present.has(text)) continue
+  return servers.map((server) => {
     do number++
     while (taken.has(`server-${number}`))
-    added.push({ name: `server-${number}`, address, port } as Member)
-  }
-  const gone = [...present].filter((text) => !wanted.has(text))
-  if (added.length + gone.length === 0) return
-  const own = isShared(draft, pool.name) ? ownCopyOf(draft, pool, '/servers') : pool
+    return { name: `server-${number}`, ...server, ...settings } as Member
+  })
+}
+
+/** @param drainMs how long the servers that leave keep their sessions; undefined: only those that drain already do */
+export function setMembers(
+  draft: SiteDraft,
+  pool: Pool,
+  servers: readonly Endpoint[],
+  drainMs: number | undefined,
+): void {
+  const { hosts, out } = draft
+  const textOf = (server: Endpoint): string => serverText(pool, server)
+  const [present, wanted] = [new Set(pool.members.map(textOf)), new Set(servers.map(textOf))]
+  const serving = pool.members.filter((member) => !isLeaving(member))
+  const fresh = servers.filter((server) => !present.has(textOf(server)))
+  const added = newMembers(pool.members, fresh, commonSettings(serving))
+  const unwanted = pool.members.filter((member) => !wanted.has(textOf(member)))
+  const replaced = unwanted.filter((member) => !isLeaving(member) && member.state !== 'disabled')
+  // Only a switch ends a drain. A script that repeats its list must not enable a server that is being patched.
+  const returning = replaced.length === 0 ? [] : pool.members.filter((one) => isLeaving(one) && wanted.has(textOf(one)))
+  const isCopied = isShared(draft, pool.name)
+  const nowMs = Date.now()
+  const keepsSessions = isSticky(pool) && !isCopied && drainMs !== 0
+  const draining = keepsSessions && drainMs !== undefined ? replaced : []
+  const isStillDraining = (one: Member): boolean =>
+    keepsSessions && isLeaving(one) && Date.parse(one.disableAt!) > nowMs
+  const gone = unwanted.filter((member) => !draining.includes(member) && !isStillDraining(member))
+  if (added.length + gone.length + draining.length === 0) return
+
+  const own = isCopied ? ownCopyOf(draft, pool, '/servers') : pool
   const { name } = own
-  if (added.length > 0)
-    out.steps.push(siteMessages.addsServers({ name, servers: added.map((one) => serverText(pool, one)) }))
-  if (gone.length > 0) out.steps.push(siteMessages.removesServers({ name, servers: gone }))
+  for (const [list, step] of [
+    [added, siteMessages.addsServers],
+    [returning, siteMessages.enablesServers],
+    [gone, siteMessages.removesServers],
+  ] as const)
+    if (list.length > 0) out.steps.push(step({ name, servers: list.map(textOf) }))
+  if (draining.length > 0)
+    out.steps.push(siteMessages.drainsServers({ servers: draining.map(textOf), time: formatDuration(drainMs!) }))
+  else if (isSticky(pool) && isCopied) out.warnings.push(siteMessages.copyLosesSessions({ name: pool.name }))
+  else if (keepsSessions && replaced.length > 0)
+    out.warnings.push(siteMessages.sessionsEnd({ servers: replaced.map(textOf) }))
+  if (added.length > 0 && replaced.length > 0) nameLostMemberSettings(draft, name, serving)
+
+  const kept = pool.members.flatMap((member): Member | [] => {
+    if (returning.includes(member)) return { ...without(member, 'disableAt'), state: 'enabled' }
+    if (draining.includes(member))
+      return { ...member, state: 'drain', disableAt: new Date(nowMs + drainMs!).toISOString() }
+    return gone.includes(member) ? [] : member
+  })
+  const members = [...kept, ...added]
   const { pools } = draft.document
   out.trace(`/pools/${pools.indexOf(own)}`, '/servers')
-  const members = [...pool.members.filter((member) => wanted.has(serverText(pool, member))), ...added]
   draft.set({ pools: pools.map((one) => (one === own ? { ...own, members } : one)) })
+  const arrivals = [...added, ...returning].map((member) => member.name)
+  draft.trials.push({ field: '/servers', pool: name, members: arrivals, isNeeded: replaced.length > 0 })
+  const listed = new Set(members.map(textOf))
   draft.claims.push({
     field: '/servers',
     text: siteMessages.resultServers({ hosts, servers: [...wanted] }),
     covers: ({ host, before }) => hosts.includes(host) && before.pools.some((one) => one.name === pool.name),
     holds: ({ after }) =>
       after.pools.some(
-        (one) => new Set(one.members.map((member) => serverText(one, member))).symmetricDifference(wanted).size === 0,
+        (one) => new Set(one.members.map((member) => serverText(one, member))).symmetricDifference(listed).size === 0,
       ),
   })
 }

@@ -18,7 +18,7 @@ import { inheritedOf } from './inherited.ts'
 import { maintainedRoutes, maintenanceOf } from './maintenance.ts'
 import { healthPathOf, mainPoolsOf, stickyOf } from './pool-settings.ts'
 import { ruleOf } from './rule-routes.ts'
-import { mainPoolOf, serverText } from './servers.ts'
+import { mainPoolOf, serversOf } from './servers.ts'
 
 export function settingsOf(draft: SiteDraft): Omit<SiteSettings, 'revision' | 'adoptable'> {
   const { document, host, hosts, main, routes } = draft
@@ -44,7 +44,7 @@ export function settingsOf(draft: SiteDraft): Omit<SiteSettings, 'revision' | 'a
     inherited: inheritedOf(draft),
     tls: tlsListenersOf(draft).length > 0,
     pool: pool?.name ?? null,
-    servers: pool?.members.map((member) => serverText(pool, member)) ?? [],
+    servers: pool === undefined ? [] : serversOf(pool),
     sticky: stickyOf(firstPool),
     healthPath: healthPathOf(firstPool),
     errorPages: ownEntries(draft).flatMap(({ errorPages = [] }) => errorPages.map(({ statuses }) => ({ statuses }))),

@@ -82,6 +82,23 @@ export const siteMessages = defineMessages('site', {
   movesCheck: 'Use the host {{host}} in the health check of pool {{name}}.',
   addsServers: 'Add {{servers}} to pool {{name}}.',
   removesServers: 'Remove {{servers}} from pool {{name}}.',
+  enablesServers: 'Put {{servers}} back into service in pool {{name}}.',
+  drainsServers: 'Keep sticky visitors on {{servers}} for {{time}}. These servers get no new visitors.',
+  addsCanaryPool: 'Add pool {{name}} with {{servers}}, and with the settings of pool {{old}}.',
+  inheritsSettings: 'Give pool {{name}} these settings of pool {{old}}: {{fields}}.',
+  lostSettings: 'These settings of pool {{old}} are not carried over to pool {{name}}: {{fields}}.',
+  lostMemberSettings: 'The new servers of pool {{name}} do not get these settings of single old servers: {{fields}}.',
+  routeStays: 'Route {{route}} of listener {{listener}} still leads to {{servers}}. Change it before they stop.',
+  sessionsEnd: 'Visitors on {{servers}} lose their sessions, unless you let these servers drain.',
+  poolSessionsEnd:
+    'Visitors in pool {{name}} lose their sessions. To let the sessions drain first, give pool {{target}} 99.9% as a canary, and finish it later.',
+  copyLosesSessions: 'The sessions belong to the shared pool {{name}}, so the visitors of the site lose them.',
+  invalidDrain: 'must be a duration of at most 720h, such as 30m',
+  drainNeedsServers:
+    'applies only to a list of servers; to drain a whole pool, give the new pool 99.9% as a canary, and finish it later',
+  noServerWorks: 'no new server passes its health check, so requests would fail; {{server}}: {{cause}}',
+  serverFails: 'Server {{server}} fails its health check ({{cause}}).',
+  resultPool: 'Pool {{name}} serves {{hosts}}.',
   extendsOrder: 'Order certificate {{name}} again with {{hosts}}. The present one is served until then.',
   shrinksOrder: 'Order certificate {{name}} again without {{hosts}}.',
   keepsUntilIssued:
@@ -222,7 +239,7 @@ export const siteMessages = defineMessages('site', {
   lastAddress: 'no other address serves the site; remove the site instead',
   redirectNeedsPort:
     'listener {{name}} redirects to this port; remove the whole address, or turn the redirect off first',
-  vipStays: 'VIP {{name}} stays, although no listener uses it.',
+  vipStays: 'VIP {{name}} stays, because another listener accepts its traffic.',
   failsPath: 'Server {{server}} fails the check of {{path}} ({{cause}}), and will get no requests.',
   allFailPath: 'no server passes the check of {{path}}, so the site would be down; {{server}}: {{cause}}',
   notOnListener: 'Listener {{listener}} has no route for {{host}}.',

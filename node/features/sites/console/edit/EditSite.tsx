@@ -1,7 +1,7 @@
 /** Edits the names, servers, certificate and path rules of a site. */
 import { useState } from 'react'
 import { useTranslation } from 'react-i18next'
-import { Select, Textarea } from '@mantine/core'
+import { Select } from '@mantine/core'
 import { useLocation } from 'wouter'
 import { call } from '../../../../../webui/src/api/client.ts'
 import { useCertificates } from '../../../../../webui/src/api/queries.ts'
@@ -14,6 +14,7 @@ import type { EditPreview } from '../../api-schemas.ts'
 import { sitePath } from '../data/queries.ts'
 import { BypassField, ChangeDialog, type DialogProps, type SiteProps, useChange } from './change.tsx'
 import { editBodyOf, type EditValues, valuesOf } from './edit-form.ts'
+import { moveBodyOf, MoveFields, noMove } from './MoveFields.tsx'
 import { RuleFields } from './RuleFields.tsx'
 
 export function EditSite(props: SiteProps) {
@@ -33,12 +34,13 @@ function EditDialog({ host, settings, close }: DialogProps) {
   const { t } = useTranslation('sites')
   const [, navigate] = useLocation()
   // The lists replace those that the user saw, so a later change by someone else must conflict.
-  const [{ old, baseRevision }] = useState(() => ({ old: valuesOf(settings), baseRevision: settings.revision }))
+  const [{ old, seen }] = useState(() => ({ old: valuesOf(settings), seen: settings }))
+  const [move, setMove] = useState(() => noMove(settings))
   const [values, setValues] = useState(old)
   const set = (fields: Partial<EditValues>): void => setValues((now) => ({ ...now, bypass: [], ...fields }))
-  const [path, body] = [sitePath(host), editBodyOf(old, values)]
+  const [path, body] = [sitePath(host), { ...editBodyOf(old, values), ...moveBodyOf(seen, move) }]
   const change = useChange(
-    { method: 'PATCH', path, body, baseRevision, query: { comment: t('edit.editTitle', { host }) } },
+    { method: 'PATCH', path, body, baseRevision: seen.revision, query: { comment: t('edit.editTitle', { host }) } },
     (preview) => {
       close()
       if (preview !== undefined && preview.host !== host) navigate(sitePath(preview.host), { replace: true })
@@ -58,19 +60,7 @@ function EditDialog({ host, settings, close }: DialogProps) {
         data-autofocus
         data-testid="site-hosts"
       />
-      <Textarea
-        rows={2}
-        resize="vertical"
-        spellCheck={false}
-        label={t('publish.servers')}
-        description={settings.pool === null ? t('edit.noSinglePool') : t('edit.serversHint', { pool: settings.pool })}
-        disabled={settings.pool === null}
-        value={values.servers}
-        error={isWrong('/servers')}
-        onChange={(event) => set({ servers: event.currentTarget.value })}
-        autoCapitalize="none"
-        data-testid="site-servers"
-      />
+      <MoveFields host={host} settings={seen} problems={change.problems} value={move} onChange={setMove} />
       {settings.tls && <CertificateField value={values.certificate} onChange={(certificate) => set({ certificate })} />}
       <RuleFields rows={values.rules} onChange={(rules) => set({ rules })} />
       <BypassField problems={change.problems} value={values.bypass} onChange={(bypass) => set({ bypass })} />

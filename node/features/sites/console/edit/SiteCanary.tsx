@@ -2,18 +2,22 @@
 import { useState } from 'react'
 import { useTranslation } from 'react-i18next'
 import { Checkbox, Group, NumberInput, Select } from '@mantine/core'
+import { call } from '../../../../../webui/src/api/client.ts'
 import { useOverviewPart } from '../../../../../webui/src/api/queries.ts'
 import { PanelButton, RoleButton, GrantedContext } from '../../../../../webui/src/display/Allowed.tsx'
 import { DataTable, type Column } from '../../../../../webui/src/display/DataTable.tsx'
+import { LiteralInput } from '../../../../../webui/src/display/Form.tsx'
 import { useLongChoices } from '../../../../../webui/src/display/long-choices.ts'
 import { PageLink } from '../../../../../webui/src/display/Text.tsx'
 import { Rate, Unit } from '../../../../../webui/src/display/Values.tsx'
 import { useEditing } from '../../../../../webui/src/draft/document.tsx'
 import { ErrorRate } from '../../../../../webui/src/overview/service-columns.tsx'
 import { canarySteps } from '../../../../../webui/src/draft/model/shares.ts'
-import type { SiteSettings } from '../../api-schemas.ts'
+import type { EditPreview, SiteSettings } from '../../api-schemas.ts'
+import { wordsIn } from '../data/lists.ts'
 import { sitePath } from '../data/queries.ts'
 import { ChangeDialog, type DialogProps, type SiteProps, useChange } from './change.tsx'
+import { ForceField } from './MoveFields.tsx'
 import { useMay } from '../../../../../webui/src/api/session.ts'
 import { useGranted } from '../../../../../webui/src/api/grants.ts'
 
@@ -57,7 +61,7 @@ export function SiteCanary(props: SiteProps) {
   const all = useEditing().current?.document.pools ?? []
   const hasSplit = shares.length > 1
   const pools = hasSplit ? shares.map(({ pool }) => pool) : all.map(({ name }) => name).filter((name) => name !== main)
-  if (!hasSplit && (main === null || pools.length === 0)) return null
+  if (!hasSplit && main === null) return null
   return (
     <GrantedContext value={isGranted && hasSplit}>
       <RoleButton
@@ -78,37 +82,67 @@ function CanaryDialog({ host, settings, pools, close }: DialogProps & { readonly
   const longChoices = useLongChoices()
   const shares = settings.shares.length > 1 ? settings.shares : [{ pool: settings.pool!, percent: 100 }]
   const shareOf = (name: string): number => shares.find((share) => share.pool === name)?.percent ?? 0
-  const [pool, setPool] = useState(pools.at(-1)!)
+  const hasSplit = settings.shares.length > 1
+  // Without a split, any other pool may belong to another site.
+  const [pool, setPool] = useState(hasSplit ? pools.at(-1)! : '')
+  const [servers, setServers] = useState('')
+  const [force, setForce] = useState(false)
+  const setTarget = (name: string, text: string): void => {
+    setPool(name)
+    setServers(text)
+    setForce(false)
+  }
   const [typed, setTyped] = useState<number | string>()
   const [wantsGuard, setWantsGuard] = useState<boolean>()
   const percent = typed === undefined || typed === '' ? shareOf(pool) : Number(typed)
   // A rollback of the step to 0 would bring a failing canary back.
   const isGuarded = wantsGuard ?? typed !== 0
   const [wantsFinish, setWantsFinish] = useState(false)
-  const mayFinish = useMay('operator') && settings.shares.length > 1
+  const isOperator = useMay('operator')
+  const mayFinish = isOperator && hasSplit
   const finish = wantsFinish && percent % 100 === 0
+  const path = `${sitePath(host)}/canary`
+  const target = pool === '' ? { servers: wordsIn(servers) } : { pool }
+  const body = { ...target, percent, ...(finish && { finish }), ...(force && { force }) }
+  const comment = t('canaryComment', { host, pool: pool || wordsIn(servers).slice(0, 3).join(', '), percent })
   const change = useChange(
     {
       method: 'PUT',
-      path: `${sitePath(host)}/canary`,
-      body: { pool, percent, ...(finish && { finish }) },
+      path,
+      body,
       baseRevision: settings.revision,
-      query: { comment: t('canaryComment', { host, pool, percent }), ...(isGuarded && { guard: '2m' }) },
+      query: { comment, ...(isGuarded && { guard: '2m' }) },
     },
     close,
+    isOperator ? () => call<EditPreview>('POST', `${path}/preview`, { body }) : undefined,
+    (pool + servers).trim() !== '',
   )
   return (
     <ChangeDialog title={t('canaryTitle', { host })} label={t('apply')} change={change} close={close}>
-      <ShareTable shares={shares.some((share) => share.pool === pool) ? shares : [...shares, { pool, percent: 0 }]} />
-      <Group grow>
-        <Select
-          {...longChoices(pools.length)}
-          label={t('canaryPool')}
-          data={pools}
-          value={pool}
-          onChange={(name) => setPool(name ?? pool)}
-          data-testid="canary-pool"
+      <ShareTable shares={hasSplit || pool === '' ? shares : [...shares, { pool, percent: 0 }]} />
+      {!hasSplit && (
+        <LiteralInput
+          label={t('canaryServers')}
+          description={t('canaryServersHint', { pool: settings.pool })}
+          value={servers}
+          error={change.problems.some(({ field }) => field === '/servers')}
+          onChange={(text) => setTarget('', text)}
+          autoCapitalize="none"
+          data-autofocus
+          data-testid="canary-servers"
         />
+      )}
+      <Group grow>
+        {pools.length > 0 && (
+          <Select
+            {...longChoices(pools.length)}
+            label={t(hasSplit ? 'canaryPool' : 'existingPool')}
+            data={pools}
+            value={pool || null}
+            onChange={(name) => setTarget(name ?? pool, '')}
+            data-testid="canary-pool"
+          />
+        )}
         <NumberInput
           label={t('newShare')}
           min={0}
@@ -141,6 +175,7 @@ function CanaryDialog({ host, settings, pools, close }: DialogProps & { readonly
         checked={isGuarded}
         onChange={(event) => setWantsGuard(event.currentTarget.checked)}
       />
+      <ForceField problems={change.problems} value={force} onChange={setForce} />
     </ChangeDialog>
   )
 }

@@ -18,14 +18,13 @@ export interface RuleRow {
 
 export interface EditValues {
   readonly hosts: string
-  readonly servers: string
   /** `keep`, `stored=NAME` or `acme=ACCOUNT`. */
   readonly certificate: string
   readonly rules: readonly RuleRow[]
   readonly bypass: readonly string[]
 }
 
-export function valuesOf({ hosts, servers, rules }: SiteSettings): EditValues {
+export function valuesOf({ hosts, rules }: SiteSettings): EditValues {
   const rows = rules.map((rule: PathRule, id) => {
     const kind = ruleKinds.find((one) => one in rule)!
     const options = { permanent: rule.permanent === true, keepPath: rule.keepPath === true }
@@ -39,7 +38,7 @@ export function valuesOf({ hosts, servers, rules }: SiteSettings): EditValues {
       isNew: false,
     }
   })
-  return { hosts: hosts.join(' '), servers: servers.join(' '), certificate: 'keep', rules: rows, bypass: [] }
+  return { hosts: hosts.join(' '), certificate: 'keep', rules: rows, bypass: [] }
 }
 
 export const forwards = ({ kind }: RuleRow): boolean => kind === 'servers' || kind === 'pool'
@@ -63,10 +62,9 @@ export function certificateOf(choice: string): Pick<EditBody, 'certificate' | 'a
 }
 
 /** Has only what the user has changed. */
-export function editBodyOf(old: EditValues, { hosts, servers, certificate, rules, bypass }: EditValues): EditBody {
+export function editBodyOf(old: EditValues, { hosts, certificate, rules, bypass }: EditValues): EditBody {
   return {
     ...(hosts !== old.hosts && { hosts: wordsIn(hosts) }),
-    ...(servers !== old.servers && { servers: wordsIn(servers) }),
     ...certificateOf(certificate),
     rules: rules
       .filter((row) => !old.rules.includes(row) && row.path + row.value !== '')

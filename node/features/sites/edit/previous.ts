@@ -1,0 +1,32 @@
+/** Finds the servers that a site had before its last move. Pure. */
+import type { Steps } from '../../../base/slices/steps.ts'
+import { same } from '../../../config/values/same.ts'
+import type { SiteSettings } from '../api-schemas.ts'
+import { SiteDraft } from './draft.ts'
+import { poolNamed } from './move.ts'
+import type { History } from './origin.ts'
+import { mainPoolOf, serversOf } from './servers.ts'
+
+/** Each revision is rebuilt and its routes are read, so more would delay the console's dialog on a large site. */
+const maxRevisions: number = 25
+
+/** Undefined: the site has not moved in the last revisions. */
+export function* previousOf(history: History, draft: SiteDraft): Steps<SiteSettings['previous']> {
+  const pool = mainPoolOf(draft)
+  if (pool === undefined) return undefined
+  const present = serversOf(pool).toSorted()
+  for (let revision = history.revision - 1; revision >= Math.max(1, history.revision - maxRevisions); revision--) {
+    yield
+    const document = history.findRevision(revision)?.document
+    yield
+    const earlier = document && SiteDraft.of(document, draft.host, draft.store)
+    if (earlier === undefined) return undefined
+    const old = mainPoolOf(earlier)
+    if (old === undefined || same(serversOf(old).toSorted(), present)) continue
+    const servers = serversOf(old)
+    const kept = poolNamed(draft, old.name)
+    if (kept !== undefined && same(serversOf(kept), servers)) return { pool: old.name, servers }
+    return servers.length === 0 ? undefined : { servers }
+  }
+  return undefined
+}
