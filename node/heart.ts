@@ -8,7 +8,6 @@ import { CredentialStore } from '../consensus/identity/credential-store.ts'
 import { loadIdentity } from '../consensus/identity/identity.ts'
 import { openConsensus } from '../consensus/open.ts'
 import { compareEveryMs, Comparer } from './cluster/failover/comparer.ts'
-import { GatewayTraffic } from './cluster/failover/gateway-traffic.ts'
 import { GiveWay } from './cluster/failover/give-way.ts'
 import { gossipTag, tagged, tickMs } from './cluster/failover/gossip.ts'
 import { HandOverPolicy } from './cluster/failover/hand-over-policy.ts'
@@ -29,11 +28,12 @@ import { auditRepair } from './cluster/control-process/repair-audit.ts'
 import type { HeartOptions } from './cluster/control-process/settings.ts'
 import { Shutdown } from './cluster/control-process/shutdown.ts'
 import { Snapshots } from './cluster/control-process/snapshots.ts'
+import { settleMemory, startProbes } from './cluster/control-process/start-up.ts'
 import { statusEveryMs, StatusReporter } from './cluster/control-process/status.ts'
 import { supervise } from './cluster/control-process/systemd.ts'
 import { VipControl } from './cluster/control-process/vip-control.ts'
 import { aliveEveryMs, type ToHeart } from './base/ipc/link.ts'
-import { createLog, type Log } from './observe/node-log/log.ts'
+import { createLog } from './observe/node-log/log.ts'
 import { commandLevel } from './state/level.ts'
 import { probeWrite, StorageWatch } from './state/disk-stalls/watch.ts'
 import { version } from './operations/support/version.ts'
@@ -180,24 +180,4 @@ export async function runHeart(options: HeartOptions): Promise<void> {
   setInterval(() => child.checkLiveness(), aliveEveryMs).unref()
   await settleMemory(witness, log)
   void lifecycle.started().then(() => node.stopping || systemd.ready(() => node.vips?.works() ?? true))
-}
-
-/** Starts measuring a node's gateways and ports. The code is imported here to keep it out of a witness's memory. */
-async function startProbes(node: LocalNode, peers: Peers, own: LocalReadiness, comparer: Comparer): Promise<void> {
-  comparer.gateways = new (await import('../vip/gateways/monitor.ts')).GatewayMonitor(node.log)
-  comparer.gateways.onChange = (gateways) => node.vips?.setGateways(gateways)
-  own.measurement.traffic = new GatewayTraffic(new (await import('./cluster/probes/traffic-table.ts')).TrafficTable())
-  comparer.prober = new (await import('./cluster/probes/prober.ts')).PathProber({
-    gateways: comparer.gateways,
-    hasPeers: () => peers.otherNodes().length > 0,
-    gossip: (text) => node.consensus.gossip(tagged(gossipTag.portProbes, Buffer.from(text))),
-  })
-}
-
-/** Limits the working set, and locks the code that the start has touched into memory. */
-async function settleMemory(witness: boolean, log: Log): Promise<void> {
-  const { keepWorkingSetSmall } = await import('./cluster/control-process/working-set.ts')
-  keepWorkingSetSmall(witness ? 'witness' : 'node')
-  const { lockCode } = await import('./state/disk-stalls/locked-code.ts')
-  void lockCode('touched', log)
 }

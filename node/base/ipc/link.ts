@@ -4,7 +4,6 @@
  */
 import { isIP, type Socket } from 'node:net'
 import { Packr } from 'msgpackr'
-import type { Pause } from '../../observe/pause.ts'
 import type { Message } from '../../../messages/message.ts'
 import type { Reason } from '../../../messages/reason.ts'
 import type { Entry, Peer, SnapshotMeta, TimingProfile, NodeId } from '../../../consensus/core/types.ts'
@@ -104,7 +103,9 @@ export interface HeartStatus {
   readonly slowDisks?: Readonly<Record<string, number>>
   readonly storageRewrites?: Readonly<Record<string, StorageRewrites>>
   /** The last pause of each member that has had one, this one included. */
-  readonly pauses?: Readonly<Record<string, Pause & { readonly agoMs: number }>> | undefined
+  readonly pauses?:
+    | Readonly<Record<string, { readonly kind: 'paused' | 'silent'; readonly forMs: number; readonly agoMs: number }>>
+    | undefined
   /** Log lines that the heart has dropped. */
   readonly droppedLogLines?: number
 }

@@ -1,5 +1,5 @@
 /**
- * Finds out which members were paused or silent, for the status only: no decision reads it. A process knows of its own
+ * Finds out which members were paused or silent, for the status and alarms: no move depends on it. A process knows of its own
  * pause if its clock kept running. Otherwise only the others notice that they did not hear it, and they cannot tell a
  * paused machine from a silent port. Pure; times are monotonic milliseconds.
  */

@@ -56,6 +56,8 @@ const deliverWithinMs = 10_000
 const settleMs = 5000
 /** Uptime before a node may resolve an alarm that it never saw. By then it would have raised any that still applies. */
 const warmUpMs = 90_000
+/** The findings that a pause causes have ended within this time, when the nodes have exchanged new reports. */
+const afterPauseMs = 5000
 /** How long this node keeps sending its alarm history after another node has reported a different one. */
 const shareHistoryMs = 5000
 
@@ -99,6 +101,8 @@ export class Alarms {
     const { overview } = assessment
     const { clusterId, level } = this.#options.state()
     this.#tracker.update(candidatesOf(assessment, level), nowMs, this.#nowEpochMs())
+    if (overview.nodes.some(({ lastPause }) => (lastPause?.agoMs ?? Infinity) < afterPauseMs))
+      this.#tracker.forgetInterruptions()
     this.#leader = overview.leader
     // A node that serves alone sends notifications like a leader, because no other node can.
     this.#leadsSinceMs =

@@ -45,6 +45,17 @@ test('bug: two short pauses raise no alarm, but a VIP that keeps losing its hold
   t.is(isRaisedAt.indexOf(true), 61)
 })
 
+test('bug: interruptions that pauses explain never add up to an alarm, but a lasting one is raised', (t) => {
+  const tracker = new AlarmTracker()
+  const unheld: Candidate = { condition: 'vip-unheld', object: 'main', severity: 'critical', detail: '', stage: '' }
+  const isRaisedAt = Array.from({ length: 200 }, (_, second) => {
+    tracker.update(second % 10 < 3 || second >= 100 ? [unheld] : [], second * 1000, epoch + second * 1000)
+    tracker.forgetInterruptions()
+    return tracker.isRaised('vip-unheld', 'main')
+  })
+  t.is(isRaisedAt.indexOf(true), 110)
+})
+
 test('a node that has just started takes the age of an alarm from the others', (t) => {
   const tracker = new AlarmTracker()
   watch(tracker, 0, 1, () => true)

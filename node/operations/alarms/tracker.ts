@@ -75,6 +75,12 @@ export class AlarmTracker {
       if (alarm.causedBy !== undefined && !this.#watched.has(alarm.causedBy) && !isHidden(alarm)) this.#resolve(key)
   }
 
+  /** A pause explains the interruptions that have ended, so they do not add up to an alarm however often it recurs. */
+  forgetInterruptions(): void {
+    for (const [key, { alarm, raised, lastMs }] of this.#watched)
+      if (!raised && interruptions.has(alarm.condition) && lastMs < this.#updatedMs) this.#watched.delete(key)
+  }
+
   #watch(candidate: Candidate, found: ReadonlySet<string>, nowMs: number, nowEpochMs: number): Watched {
     const known = this.#watched.get(keyOf(candidate))
     const before: Omit<Alarm, 'clearedEpochMs'> = known?.alarm ?? { ...candidate, sinceEpochMs: nowEpochMs }
