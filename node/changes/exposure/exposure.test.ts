@@ -307,6 +307,11 @@ const cases: Record<string, [before: object, after: object, expected: string]> =
     policy({ paths }, web([shop, { ...blog, pool: 'copy', rewrite: { host: 'shop.test' } }])),
     'guard-bypassed! http://blog.test/admin',
   ],
+  'bug: a name is published beside a path for all hosts, whose servers have a rate limit': [
+    policy(limit(5), web([{ ...mount, hosts: [] }, shop])),
+    policy(limit(5), web([{ ...mount, hosts: [] }, shop, blog])),
+    'access-widened http://blog.test/shop',
+  ],
   'a mount does not reach the guarded path': [
     policy({ paths }, web([shop, blog])),
     policy({ paths }, web([{ ...mount, rewrite: { prefix: '/public' } }, shop, blog])),

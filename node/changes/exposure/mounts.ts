@@ -50,8 +50,8 @@ interface Uses {
 
 const usesByView = new WeakMap<View, Uses>()
 
-const restrictsClients = (part: Pick<Route, 'access' | 'auth'>): boolean =>
-  isEnabled(part.access) || isEnabled(part.auth)
+const restrictsClients = (part: Pick<Route, 'access' | 'auth' | 'spiffe'>): boolean =>
+  isEnabled(part.access) || isEnabled(part.auth) || isEnabled(part.spiffe)
 
 function usesOf(view: View): Uses {
   if (usesByView.has(view)) return usesByView.get(view)!
@@ -101,6 +101,8 @@ export function* lossesByMounts(view: View, neighbors: readonly View[], former?:
       const shared = isOwner
         ? other.mainServers.intersection(isNamed ? view.servers : mounted)
         : usesOf(other).restricted.intersection(exposed)
+      if (isOwner && shared.size > 0 && shared.isDisjointFrom(chosen) && !isNamed && !mayBeRestricted(view, other))
+        continue
       if (shared.size > 0) yield void pairs.set(`${isOwner} ${other.behaviorKey}`, [other, shared])
     }
   let isComplete = pairs.size <= maxCompared
@@ -110,6 +112,23 @@ export function* lossesByMounts(view: View, neighbors: readonly View[], former?:
     isComplete &&= found.isComplete
   }
   return { losses, isComplete }
+}
+
+/** A quick test that saves thousands of names a comparison for their common path. False: `owner` restricts none of it. */
+function mayBeRestricted({ routes, rules }: View, owner: View): boolean {
+  const common = routes.filter((route) => route.hosts.length === 0 && !matchesAllPaths(route))
+  if (rules.length > 0 || common.some((route) => route.rewrite !== undefined || startsOf(route).length === 0))
+    return true
+  const starts = common.flatMap(startsOf).map((start) => prefixOf(start).toLowerCase())
+  const overlaps = (path: string): boolean => starts.some((start) => start.startsWith(path) || path.startsWith(start))
+  return (
+    owner.hasOwnGuards ||
+    owner.routes.some(({ rewrite }) => rewrite !== undefined) ||
+    owner.sites.some(
+      (site) =>
+        restrictsClients(site) || site.paths?.some(({ path }) => overlaps(prefixOf(path).toLowerCase())) === true,
+    )
+  )
 }
 
 /** Reads the mappings from sample requests, so that it does not matter whether a prefix, a pattern or a rule rewrites. */
@@ -136,10 +155,11 @@ function* mappingsOf(
 
 /** The guards of a mounting name as a whole are not those of the application that it mounts. */
 function isOfApplication(loss: Loss): boolean {
-  const { guard, guarded } = loss
+  const { guard, guarded, open } = loss
   const { view, probe, client, servers } = guarded
   if (guard.kind === 'maintenance' || guard.kind === 'maxRequestBodyBytes') return false
-  if (!view.mainServers.isDisjointFrom(servers)) return true
+  // Every name has a path for all hosts, so a limit or WAF that it lacks would stop each new site.
+  if (!view.mainServers.isDisjointFrom(servers)) return open.route?.hosts.length !== 0 || keepsClientsOut(loss)
   const { isSite, part } = ownerOf(guard)
   // The paths of a site also match after a rewrite, but were written for its own servers.
   if (!keepsClientsOut(loss) || (isSite && !startsWith(probe.path, prefixOf(part)))) return false

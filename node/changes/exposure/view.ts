@@ -189,13 +189,15 @@ export class View {
 
   /** False: no request meets a guard. */
   get hasGuards(): boolean {
-    const { listener, routes, sites, host, model } = this
+    const { listener, sites, host, model } = this
     return (
-      sites.length > 0 ||
-      (host === unknownHost && model.derived.byListener.has(listener.name)) ||
-      isGuardedListener(listener) ||
-      routes.some(isGuardedRoute)
+      sites.length > 0 || (host === unknownHost && model.derived.byListener.has(listener.name)) || this.hasOwnGuards
     )
+  }
+
+  /** Whether its listener or one of its routes has a guard. */
+  get hasOwnGuards(): boolean {
+    return isGuardedListener(this.listener) || this.routes.some(isGuardedRoute)
   }
 
   /** Equal for the names of one document whose requests all get the same results, such as aliases. */
