@@ -77,7 +77,9 @@ function* ambiguousSites(document: ConfigurationDocument): Steps<Gap[]> {
 /** A typing error in a host guards nothing. A disabled route or listener counts, because it may be enabled again. */
 function* unservedHosts(document: ConfigurationDocument): Steps<Gap[]> {
   const gaps: Gap[] = []
-  const names = siteNames(document)
+  // A name that is passed through has a warning of its own.
+  const passed = document.listeners.filter((one) => !isHttp(one)).flatMap(({ routes }) => routes.flatMap(namesOf))
+  const names = [...siteNames(document), ...passed]
   const listed = new Set(names)
   const listeners = document.listeners.filter(isHttp)
   // A redirect, a refusal or one path for all hosts does not show that a name is meant.
