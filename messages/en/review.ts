@@ -13,6 +13,7 @@ export const reviewMessages = defineMessages('review', {
   moved: 'would move from {{source}} to pool {{pool}}',
   movedIfNew: 'would move from {{source}} to pool {{pool}}, except for clients that have a session',
   admitted: 'would reach pool {{pool}} instead of being refused by {{cause}}',
+  refusedInstead: '{{what}}, instead of being refused by {{cause}}',
   otherRefusals: 'would be refused for {{count}} other reasons',
   otherReplies: 'would get one of {{count}} other redirects or fixed responses',
   otherMoves: 'would move between {{count}} other pairs of pools',

@@ -4,6 +4,7 @@ import { coded } from '../../messages/message.ts'
 import type { ConfigurationDocument } from '../config/schema/document.ts'
 import { same } from '../config/values/same.ts'
 import type { Finding } from './review/findings.ts'
+import type { RequestedRefusals } from './review/harmless-refusals.ts'
 import { gap, reviewDraft, type Review } from './review/review.ts'
 import { withServerOverrides } from './effects/server-overrides.ts'
 import { effectiveDocument } from '../config/schema/effective.ts'
@@ -39,6 +40,7 @@ export interface EffectOptions extends Accepted {
   readonly stores?: Stores
   /** Pools in which a new member has just passed a probe, and which are therefore not left without a checked member. */
   readonly triedPools?: readonly string[]
+  readonly requestedRefusals?: RequestedRefusals | undefined
 }
 
 interface Caller extends EffectOptions {
@@ -74,16 +76,20 @@ export async function reviewOf(
   }
 }
 
-/** The hard effects of a change. Its replay waits for its turn, and is never skipped. */
+/** The hard effects of a change, and the refusals that it requests. Its replay waits for its turn, and is never skipped. */
 export async function hardEffectsOf(
   active: ConfigurationDocument,
   draft: ConfigurationDocument,
   options: EffectOptions,
   context: ChangeContext,
 ): Promise<{ readonly effects: Effect[]; readonly outlook: Review['outlook'] }> {
-  const review: Review = options.wantsReplay ? await replayInTurn(active, draft, context) : { findings: [] }
+  const review: Review = options.wantsReplay
+    ? await replayInTurn(active, draft, context, options.requestedRefusals)
+    : { findings: [] }
   const effects = await allEffects(active, draft, review, context, options)
-  return { effects: effects.filter(({ isHard }) => isHard), outlook: review.outlook }
+  const isReported = ({ kind, isHard, isAccepted }: Effect): boolean =>
+    isHard || (kind === 'requests-refused' && isAccepted === true)
+  return { effects: effects.filter(isReported), outlook: review.outlook }
 }
 
 async function allEffects(
@@ -136,7 +142,10 @@ async function allEffects(
   ]
   // However many effects there are, what was not assessed stays in the list.
   const isGap = ({ kind, isHard }: Effect): boolean => kind === 'not-assessed' && !isHard
-  const gaps = all.filter(isGap).slice(0, maxEffects / 4)
+  const gaps = all
+    .filter(isGap)
+    .toSorted((a, b) => Number(a.isMinor === true) - Number(b.isMinor === true))
+    .slice(0, maxEffects / 4)
   return all
     .filter((effect) => !isGap(effect))
     .map((effect) => withAcceptance(effect, { accept, bypass }))
@@ -154,7 +163,7 @@ async function assess(
   if (!wantsReplay) return { findings: [gap(reviewMessages.notRequested())] }
   // Viewers may not see requests, and even a share would tell them whether a path or a client is in the sample.
   if (!hasRole(principal, 'operator')) return { findings: [gap(reviewMessages.needsOperator())] }
-  if (running.size >= maxConcurrentReviews) return { findings: [gap(reviewMessages.busy())] }
+  if (running.size >= maxConcurrentReviews) return { findings: [gap(reviewMessages.busy(), false)] }
   return replayInTurn(active, draft, context)
 }
 
@@ -162,19 +171,24 @@ async function replayInTurn(
   active: ConfigurationDocument,
   draft: ConfigurationDocument,
   context: ChangeContext,
+  requested?: RequestedRefusals,
 ): Promise<Review> {
   while (running.size >= maxConcurrentReviews) await Promise.race(running).catch(() => undefined)
   const enforced = (document: ConfigurationDocument) => effectiveDocument(withListCopies(document, context.state()))
-  const review: Promise<Review> = reviewDraft(enforced(active), enforced(draft), context.services).finally(() =>
-    running.delete(review),
+  const review: Promise<Review> = reviewDraft(enforced(active), enforced(draft), context.services, requested).finally(
+    () => running.delete(review),
   )
   running.add(review)
   return review
 }
 
-function effectOf({ message, ...finding }: Finding): Effect {
-  const isHard = finding.kind === 'requests-refused'
+function effectOf({ message, harmless, ...finding }: Finding): Effect {
+  const isHard = finding.kind === 'requests-refused' && harmless === undefined
+  const accepted = harmless === 'requested' && { isAccepted: true }
   // The share changes with the traffic, but what happens to it does not.
   const identity = JSON.stringify(message.params['what'] ?? message.text)
-  return withId({ ...finding, isHard, connections: 0, withinMs: null, ...coded('text', message) }, identity)
+  return withId(
+    { ...finding, isHard, ...accepted, connections: 0, withinMs: null, ...coded('text', message) },
+    identity,
+  )
 }

@@ -45,6 +45,11 @@ export const Effect = Type.Object({
   field: Type.Optional(Type.String({ description: 'The JSON pointer of the setting at fault, if it is known.' })),
   isHard: Type.Boolean({ description: 'Clients are refused or disconnected, or a guard does not protect.' }),
   isAccepted: Type.Optional(Type.Boolean({ description: 'The request accepts it, so `strict` allows it.' })),
+  isMinor: Type.Optional(
+    Type.Boolean({
+      description: 'With `not-assessed`: a limit of the review that most changes meet. Show it on request.',
+    }),
+  ),
   connections: Type.Integer({ description: 'Open connections; for a member, requests in progress.' }),
   withinMs: Nullable(
     Type.Integer({ description: 'The time after which remaining connections are closed; null: no limit.' }),
@@ -63,6 +68,6 @@ export type Effect = Shape<typeof Effect>
 export const HardEffects = Type.Optional(
   Type.Array(Effect, {
     description:
-      'The hard effects; absent if there are none. Recent requests are replayed only with `dryRun`, `strict` or `guard`.',
+      'The hard effects, and the refusals that the request asks for; absent if there are none. Recent requests are replayed only with `dryRun`, `strict` or `guard`.',
   }),
 )

@@ -22,6 +22,8 @@ export interface Difference {
   /** The outcomes with both documents, if they were assessed. */
   readonly from?: Outcome
   readonly to?: Outcome
+  /** Why a refusal is no hard effect. */
+  readonly harmless?: 'requested' | 'existing'
 }
 
 /** Smaller shares are rounding errors. */

@@ -39,6 +39,8 @@ export interface Coverage {
   readonly settings: string[]
   /** `pool/member` of each member that is new or has a new address. */
   readonly members: string[]
+  /** The pools that keep none of their members' addresses. */
+  readonly movedPools: string[]
   readonly newListeners: string[]
   /** The listeners whose changed access lists may admit clients that are refused now, and so are in no sample. */
   readonly restricted: string[]
@@ -84,7 +86,15 @@ export function* coverageOf(active: ConfigurationDocument, draft: ConfigurationD
     active.accessLists?.filter((list) => !same(list, lists.get(list.name))).map(({ name }) => name),
   )
   const sites = yield* siteChangesOf(active, draft, changedLists)
-  const coverage: Coverage = { replayed: [], sites, settings, members: [], newListeners: [], restricted: [] }
+  const coverage: Coverage = {
+    replayed: [],
+    sites,
+    settings,
+    members: [],
+    movedPools: [],
+    newListeners: [],
+    restricted: [],
+  }
   const vips = byName(active.vips)
   for (const vip of draft.vips) if (!same(vip, vips.get(vip.name))) settings.push(`vips/${vip.name}`)
 
@@ -101,7 +111,7 @@ export function* coverageOf(active: ConfigurationDocument, draft: ConfigurationD
 }
 
 /** Members that stop getting traffic are reported from the live counters. */
-function* coverPool(before: Pool | undefined, pool: Pool, { settings, members }: Coverage): Steps {
+function* coverPool(before: Pool | undefined, pool: Pool, { settings, members, movedPools }: Coverage): Steps {
   for (const field of changedFields(before ?? pool, pool, ['members', 'maintenance', ...monitoringFields]))
     settings.push(`pools/${pool.name}/${field}`)
   const known = byName(before?.members)
@@ -109,6 +119,9 @@ function* coverPool(before: Pool | undefined, pool: Pool, { settings, members }:
   const keptNames = (one: Map<string, unknown>, other: Map<string, unknown>): string[] =>
     [...one.keys()].filter((name) => other.has(name))
   if (!same(keptNames(known, places), keptNames(places, known))) settings.push(`pools/${pool.name}/members`)
+  const endpoints = new Set(before?.members.map(({ address, port }) => `${address} ${port}`))
+  const keepsEndpoint = pool.members.some(({ address, port }) => endpoints.has(`${address} ${port}`))
+  if (endpoints.size > 0 && !keepsEndpoint) movedPools.push(pool.name)
   for (const member of pool.members) {
     const old = known.get(member.name)
     if (old?.address !== member.address || old.port !== member.port) members.push(`${pool.name}/${member.name}`)

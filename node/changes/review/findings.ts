@@ -19,54 +19,85 @@ export interface Finding {
   /** The estimated number of requests. */
   readonly requests?: number
   readonly examples?: Example[]
+  readonly harmless?: Difference['harmless']
+  /** A limit of the review that most changes meet. It is shown on request. */
+  readonly isMinor?: boolean
 }
 
 interface Total extends Omit<Difference, 'share'> {
   readonly weight: number
   readonly sampled: readonly SampledRequest[]
+  readonly isMinor: boolean
 }
 
 const maxExamples = 3
 /** Further findings of a listener and a kind are summed into one. */
 const maxPerKind = 5
 
+/** These doubts only repeat the diff, or arise with any change of the listener. */
+const minorDoubts: ReadonlySet<string> = new Set(
+  [
+    reviewMessages.routeSettings({ name: '', fields: [] }),
+    reviewMessages.siteSetting({ field: '', owner: '' }),
+    reviewMessages.rerouted(),
+    reviewMessages.staticFiles(),
+    reviewMessages.truncated(),
+  ].map(({ code }) => code),
+)
+
 export function* findingsOf(listener: string, differences: Replayed['differences'], minutes: number): Steps<Finding[]> {
   const rows = [...differences].flatMap(([request, list]) => list.map((difference) => ({ request, difference })))
   const totals = yield* mapSteps(
-    Map.groupBy(rows, ({ difference }) => difference.what.text).values(),
+    Map.groupBy(rows, ({ difference }) => `${difference.harmless} ${difference.what.text}`).values(),
     (group): Total => ({
       ...group[0]!.difference,
+      isMinor: minorDoubts.has(group[0]!.difference.what.code),
       weight: group.reduce((sum, { request, difference }) => sum + request.weight * difference.share, 0),
       sampled: group.map(({ request }) => request),
     }),
   )
   const byKind = Map.groupBy(
     totals.toSorted((a, b) => b.weight - a.weight),
-    ({ kind }) => kind,
+    ({ kind, harmless, isMinor }) => `${kind} ${harmless} ${isMinor}`,
   )
   const all = weightOf([...differences.keys()])
-  return yield* mapSteps([...byKind.values()].flatMap(abridge), ({ kind, what, weight, sampled }) => {
-    const percent = Number(((100 * weight) / all).toPrecision(3))
-    const params = { listener, what, percent: percentText(percent) }
-    const message =
-      kind === 'not-assessed'
-        ? reviewMessages.shareNotAssessed(params)
-        : reviewMessages.share({ ...params, count: minutes })
-    return { kind, object: listener, message, percent, requests: Math.round(weight), examples: examplesOf(sampled) }
-  })
+  return yield* mapSteps(
+    [...byKind.values()].flatMap(abridge),
+    ({ kind, what, weight, sampled, harmless, isMinor }) => {
+      const percent = Number(((100 * weight) / all).toPrecision(3))
+      const params = { listener, what, percent: percentText(percent) }
+      const message =
+        kind === 'not-assessed'
+          ? reviewMessages.shareNotAssessed(params)
+          : reviewMessages.share({ ...params, count: minutes })
+      return {
+        kind,
+        object: listener,
+        message,
+        percent,
+        requests: Math.round(weight),
+        examples: examplesOf(sampled),
+        ...(harmless && { harmless }),
+        ...(isMinor && { isMinor }),
+      }
+    },
+  )
 }
 
 function abridge(totals: readonly Total[]): readonly Total[] {
   const rest = totals.slice(maxPerKind)
   if (rest.length < 2) return totals
-  const { kind } = rest[0]!
+  const first = rest[0]!
   const sampled = [...new Set(rest.flatMap((total) => total.sampled))]
   // One request can have several doubts.
   const weight = Math.min(
     weightOf(sampled),
     rest.reduce((sum, total) => sum + total.weight, 0),
   )
-  return [...totals.slice(0, maxPerKind), { kind, weight, sampled, what: others[kind]({ count: rest.length }) }]
+  return [
+    ...totals.slice(0, maxPerKind),
+    { ...first, weight, sampled, what: others[first.kind]({ count: rest.length }) },
+  ]
 }
 
 const others = {

@@ -75,8 +75,12 @@ const recordedVariables: ReadonlySet<string> = new Set([
 ])
 
 /** The reply of a pool that its configuration keeps from serving. */
-export function poolRefusal({ name, maintenance, members, discover = [] }: Pool): Reply | undefined {
-  if (maintenance?.enabled === true) return { status: maintenance.status, cause: reviewMessages.maintenance({ name }) }
+export function poolRefusal(
+  { name, maintenance, members, discover = [] }: Pool,
+  skipsMaintenance: boolean = false,
+): Reply | undefined {
+  if (maintenance?.enabled === true && !skipsMaintenance)
+    return { status: maintenance.status, cause: reviewMessages.maintenance({ name }), isMaintenance: true }
   const canServe = [...members, ...discover].some(({ state }) => state === 'enabled')
   return canServe ? undefined : { status: 503, cause: reviewMessages.emptyPool({ name }), isOutage: true }
 }
@@ -105,6 +109,7 @@ export class Predictor {
   /** By the settings of a filter. */
   readonly #judges = new WeakMap<object, (request: SampledRequest) => Verdict>()
   readonly #schedules = new Map<Route, Uint32Array>()
+  #skipsMaintenance = false
   /** Of the current request. */
   #pathRoutes: string | undefined
   #layers: readonly Layer[] = []
@@ -156,6 +161,16 @@ export class Predictor {
       const settings = [this.#doubts.length, route ? routeOf.get(route) : listener.rules]
       if (!recordedVariables.has(variable)) this.#doubts.push({ reason: reviewMessages.unknownVariables(), settings })
     }
+  }
+
+  /** As `predict`, and for a request that gets a maintenance page also what is behind that page. */
+  predictThroughMaintenance(request: SampledRequest, head: Head): Prediction {
+    const prediction = this.predict(request, head)
+    if (!prediction.chances.some(({ outcome }) => 'status' in outcome && outcome.isMaintenance)) return prediction
+    this.#skipsMaintenance = true
+    const { chances } = this.predict(request, head)
+    this.#skipsMaintenance = false
+    return { ...prediction, withoutMaintenance: chances }
   }
 
   predict(request: SampledRequest, head: Head): Prediction {
@@ -248,6 +263,7 @@ export class Predictor {
     let first: Reply | undefined
     for (const assessment of assessments as readonly Assessment<FilterName>[]) {
       for (const { settings, owner } of settingsAt(assessment.filter, this.#listener, route, this.#layers)) {
+        if (assessment.filter === 'maintenance' && this.#skipsMaintenance) continue
         if (assessment.filter === 'auth' && this.#isExempt('authExempt', owner, route, request)) continue
         if (!this.#judges.has(settings)) this.#judges.set(settings, assessment.prepare(settings, this.#context))
         const { reply, doubt } = this.#judges.get(settings)!(request)
@@ -347,6 +363,6 @@ export class Predictor {
 
   #outcomeOf(pool: string | undefined): Outcome {
     if (pool === undefined) return { status: 404, cause: reviewMessages.noRoute(), isOutage: true }
-    return poolRefusal(this.#context.pools.get(pool)!) ?? { pool }
+    return poolRefusal(this.#context.pools.get(pool)!, this.#skipsMaintenance) ?? { pool }
   }
 }

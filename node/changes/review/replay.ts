@@ -12,6 +12,7 @@ import { Assumptions } from './assumptions.ts'
 import { disabledListenersOf, isDisabled } from '../../config/schema/effective.ts'
 import { differencesOf, notAssessed, type Difference } from './comparison.ts'
 import { addressOf, byName } from './coverage.ts'
+import { markHarmless, type RequestedRefusals } from './harmless-refusals.ts'
 import type { AssessmentContext } from './model/assessment.ts'
 import type { Prediction } from './model/prediction.ts'
 import type { SampledRequest } from './model/request.ts'
@@ -42,8 +43,15 @@ export class Replay {
   readonly #head = new Head()
   readonly #active: Context
   readonly #draft: Context
+  readonly #requested: RequestedRefusals | undefined
 
-  constructor(active: ConfigurationDocument, draft: ConfigurationDocument, services: AssessmentContext['services']) {
+  constructor(
+    active: ConfigurationDocument,
+    draft: ConfigurationDocument,
+    services: AssessmentContext['services'],
+    requested?: RequestedRefusals,
+  ) {
+    this.#requested = requested
     const plans = new Map<Route, RoutePlan>()
     const rules = new RuleCache((valueRules) => this.#assumptions.matcherOf(valueRules))
     const poolSlots = new Map([...active.pools, ...draft.pools].map(({ name }, slot) => [name, slot]))
@@ -77,7 +85,7 @@ export class Replay {
     for (const { listener, pairs, differences } of results) {
       const next = this.#successorOf(listener)
       for (const pair of pairs) {
-        const found = differencesOf(...pair)
+        const found = differencesOf(...pair).map((one) => markHarmless(one, pair[0], this.#requested))
         differences.set(pair[0].request, found)
         this.outlook.add(next ?? listener, ...pair, found)
         yield
@@ -117,7 +125,7 @@ export class Replay {
         continue
       }
       const cases = this.#assumptions.cases(request, (): Pair => [
-        before.predict(request, this.#head),
+        before.predictThroughMaintenance(request, this.#head),
         after?.predict(request, this.#head) ?? refused(request, closed),
       ])
       for (const prediction of cases?.flat() ?? []) {

@@ -6,6 +6,7 @@ import { inSlices } from '../../base/slices/slices.ts'
 import type { Steps } from '../../base/slices/steps.ts'
 import { coverageOf } from './coverage.ts'
 import { findingsOf, type Finding } from './findings.ts'
+import type { RequestedRefusals } from './harmless-refusals.ts'
 import type { AssessmentContext } from './model/assessment.ts'
 import type { Sample, SampledRequest } from './model/request.ts'
 import { proxiedClients } from './proxied-clients.ts'
@@ -28,15 +29,16 @@ const minSamples = 100
 const maxNames = 8
 
 /** A finding that something was not assessed. */
-export const gap = (what: Message): Finding => ({
+export const gap = (what: Message, isMinor: boolean = true): Finding => ({
   kind: 'not-assessed',
   object: '',
   message: reviewMessages.notAssessed({ what }),
+  ...(isMinor && { isMinor }),
 })
 
-function gapFor(all: readonly string[], describe: (params: { names: string[] }) => Message): Finding[] {
+function gapFor(all: readonly string[], describe: (params: { names: string[] }) => Message, isMinor = true): Finding[] {
   const names = all.length > maxNames ? [...all.slice(0, maxNames), `… (${all.length})`] : [...all]
-  return all.length === 0 ? [] : [gap(describe({ names }))]
+  return all.length === 0 ? [] : [gap(describe({ names }), isMinor)]
 }
 
 /** @param draft a document with its secrets sealed, as they are in `active` */
@@ -44,17 +46,19 @@ export async function reviewDraft(
   active: ConfigurationDocument,
   draft: ConfigurationDocument,
   services: AssessmentContext['services'],
+  requested?: RequestedRefusals,
 ): Promise<Review> {
-  const { replayed, sites, settings, members, newListeners, restricted } = await inSlices(coverageOf(active, draft))
+  const coverage = await inSlices(coverageOf(active, draft))
+  const { replayed, sites, settings, members, newListeners, restricted } = coverage
   const gaps = [
     ...gapFor(settings, reviewMessages.settings),
-    ...gapFor(members, reviewMessages.members),
+    ...gapFor(members, reviewMessages.members, coverage.movedPools.length === 0),
     ...gapFor(newListeners, reviewMessages.newListeners),
     ...gapFor(restricted, reviewMessages.refusedClients),
   ]
   if (replayed.length + sites.listeners.length === 0) return { findings: gaps }
   const sample = await services.get(RequestSamples).read()
-  const review = await inSlices(replayAll(new Replay(active, draft, services), replayed, sites, sample))
+  const review = await inSlices(replayAll(new Replay(active, draft, services, requested), replayed, sites, sample))
   return { ...review, findings: [...review.findings, ...proxiedClients(active, draft, sample), ...gaps] }
 }
 
@@ -77,7 +81,7 @@ function* replayAll(replay: Replay, listeners: readonly Listener[], sites: SiteC
     for (const route of untestedRoutes) routes.push(`${listener.name}/${route}`)
   }
   findings.push(
-    ...gapFor(missingNodes, reviewMessages.missingNodes),
+    ...gapFor(missingNodes, reviewMessages.missingNodes, false),
     ...gapFor(idle, reviewMessages.noSamples),
     ...gapFor(quiet, reviewMessages.fewSamples),
     ...gapFor(routes, reviewMessages.untestedRoutes),

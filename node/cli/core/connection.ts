@@ -17,6 +17,7 @@ import { type ApiAnswer, type ApiRequest, ConnectionFailed, request, type Target
 import { readCredentials, serverUrl } from './credentials.ts'
 import { exit, Failure, printable, type Terminal } from './terminal.ts'
 import { requestWithFallback } from './base-revision.ts'
+import { strictFailure } from './strict-failure.ts'
 
 export interface ConnectionOptions {
   readonly server?: string
@@ -238,6 +239,15 @@ function problemFailure(answer: ApiAnswer, { name }: Connection): Failure {
       `${name} responded with status ${answer.status}`,
       exit.error,
       'Is this the address of a Haechi node?',
+    )
+  }
+  if (problem.code === 'hard-effects' && problem.problems !== undefined) {
+    // The node lists the ids in the order of the problems. Its own hint names the API's parameter.
+    const ids = problem.detailCoded?.params['ids']
+    const idAt = typeof ids === 'string' ? ids.split(',') : []
+    return strictFailure(
+      problem.problems.map(({ message }, at) => ({ id: idAt[at], text: message })),
+      problem.problems,
     )
   }
   const fields = (problem.problems ?? []).map(

@@ -2,7 +2,8 @@
 import { type Command, Option } from 'commander'
 import type { ApplyResult, Effect } from '../../api/contract/types.ts'
 import type { Connection } from './connection.ts'
-import { confirm, exit, Failure, printable, type Terminal } from './terminal.ts'
+import { strictFailure } from './strict-failure.ts'
+import { confirm, printable, type Terminal } from './terminal.ts'
 
 export const strictOption = (): Option =>
   new Option('--strict', 'fail if there is a hard effect, such as a pool without an available member')
@@ -33,19 +34,8 @@ export function failIfStrict(
   effects: readonly Pick<Effect, 'id' | 'isHard' | 'isAccepted' | 'text'>[] = [],
 ): void {
   const { strict, acceptEffect: accept = [] } = command.opts<StrictOptions>()
-  const lines = effects
-    .filter(({ id = '', isHard, isAccepted }) => isHard && !isAccepted && !accept.includes(id))
-    .map(
-      ({ id, text }) =>
-        `\n  ${printable(text)}${id === undefined ? '' : `\n    If this is intended: --accept-effect ${printable(id)}`}`,
-    )
-  if (strict === true && lines.length > 0)
-    throw new Failure(
-      `nothing was changed, because --strict allows no hard effect:${lines.join('')}`,
-      exit.error,
-      '',
-      'hard-effects',
-    )
+  const refused = effects.filter(({ id = '', isHard, isAccepted }) => isHard && !isAccepted && !accept.includes(id))
+  if (strict === true && refused.length > 0) throw strictFailure(refused)
 }
 
 /** `api.change` for a command that shows no plan. */

@@ -47,6 +47,7 @@ type Change<Result> = (draft: SiteDraft) => Result | Promise<Result>
 interface Prepared<Result> {
   readonly document: ConfigurationDocument
   readonly preview: EditPreview
+  readonly hosts: readonly string[]
   readonly results: readonly Message[]
   readonly result: Result
   /** The pools in which a new server has passed its check. */
@@ -63,11 +64,19 @@ export function siteEditRoutes(app: FastifyInstance, options: RouteOptions): voi
       ? { ...payload, ...codedList('results', results.get(request)!) }
       : payload,
   )
-  const apply = async (reply: FastifyReply, expected: number, host: string, change: Change<unknown>) => {
+  /** @param statuses those with which the change is meant to refuse the site's requests */
+  const apply = async (
+    reply: FastifyReply,
+    expected: number,
+    host: string,
+    change: Change<unknown>,
+    statuses: readonly number[] = [],
+  ) => {
     const next = await prepare(reply, context, host, change)
-    if (next !== undefined) results.set(reply.request, next.results)
     if (next === undefined) return reply
-    return applyDocument(reply.request, reply, options, expected, next.document, false, next.triedPools)
+    results.set(reply.request, next.results)
+    const known = { triedPools: next.triedPools, requestedRefusals: { hosts: next.hosts, statuses } }
+    return applyDocument(reply.request, reply, options, expected, next.document, false, known)
   }
   const removal = (reply: FastifyReply, query: RemovalQuery) => async (draft: SiteDraft) => {
     const origin = await inSlices(originOf(context.state(), draft.hosts))
@@ -104,7 +113,13 @@ export function siteEditRoutes(app: FastifyInstance, options: RouteOptions): voi
       body: EditBody,
     },
     ({ params: { host }, body }, reply, expected) =>
-      apply(reply, expected, host, (draft) => inSlices(editSite(draft, body))),
+      apply(
+        reply,
+        expected,
+        host,
+        (draft) => inSlices(editSite(draft, body)),
+        body.rules?.flatMap(({ status }) => status ?? []),
+      ),
   )
 
   routes.post(
@@ -125,15 +140,20 @@ export function siteEditRoutes(app: FastifyInstance, options: RouteOptions): voi
     '/sites/:host/maintenance',
     { grant: ['maintenance'], summary: 'Start or end the maintenance of a site', params, body: MaintenanceBody },
     ({ params: { host }, body }, reply, expected) =>
-      apply(reply, expected, host, (draft) =>
-        setMaintenance(draft, body, !hasRole(identityOfRequest(reply.request), 'operator')),
+      apply(
+        reply,
+        expected,
+        host,
+        (draft) => setMaintenance(draft, body, !hasRole(identityOfRequest(reply.request), 'operator')),
+        body.enabled ? [503] : [],
       ),
   )
 
   changeRoutes.put(
     '/sites/:host/access',
     { summary: 'Change which clients may use a site, or one of its paths', params, body: AccessBody },
-    ({ params: { host }, body }, reply, expected) => apply(reply, expected, host, (draft) => setAccess(draft, body)),
+    ({ params: { host }, body }, reply, expected) =>
+      apply(reply, expected, host, (draft) => setAccess(draft, body), [403]),
   )
 
   changeRoutes.put(
@@ -226,5 +246,6 @@ async function prepare<Result>(
   const triedPools = mayTry ? await tryNewServers(draft, read.document, context) : []
   if (out.problems.length > 0) return void invalid(reply, out.problems)
   const texts = { ...codedList('steps', out.steps), ...codedList('warnings', out.warnings) }
-  return { document: read.document, preview: { revision, host: draft.host, ...texts }, results, result, triedPools }
+  const preview = { revision, host: draft.host, ...texts }
+  return { document: read.document, preview, hosts: draft.hosts, results, result, triedPools }
 }

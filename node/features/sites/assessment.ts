@@ -8,7 +8,7 @@ export const maintenanceAssessment: Assessment<'maintenance'> = {
   filter: 'maintenance',
   prepare({ allow }) {
     const allowed = buildAddressSet(allow)
-    const reply = { status: 503, cause: siteMessages.maintenanceMode() }
+    const reply = { status: 503, cause: siteMessages.maintenanceMode(), isMaintenance: true }
     const words = new Uint32Array(4)
     return ({ client }) => {
       const family = parseAddress(client, words)

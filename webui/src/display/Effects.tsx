@@ -27,6 +27,7 @@ export function EffectList({
   readonly replay?: ValidateResult['replay']
 }) {
   const { t } = useTranslation()
+  const minor = effects.filter(({ isMinor }) => isMinor)
   return (
     <section aria-label={t('effect.title')} data-testid="effects" data-count={effects.length}>
       <Text fw={600}>{t('effect.title')}</Text>
@@ -35,7 +36,13 @@ export function EffectList({
       )}
       <Rows effects={effects.filter(({ kind }) => opensAccess.has(kind))} shown={Infinity} />
       <Rows effects={effects.filter(({ kind }) => kind !== 'not-assessed' && !opensAccess.has(kind))} />
-      <Rows effects={effects.filter(({ kind }) => kind === 'not-assessed')} />
+      <Rows effects={effects.filter(({ kind, isMinor }) => kind === 'not-assessed' && !isMinor)} />
+      {minor.length > 0 && (
+        <details data-testid="review-limits">
+          <summary className="h-dim">{t('effect.limits', { total: minor.length })}</summary>
+          <Rows effects={minor} />
+        </details>
+      )}
       {replay !== undefined && <Hint>{localize(replay.text, replay.textCoded)}</Hint>}
     </section>
   )
@@ -46,9 +53,11 @@ function Rows({ effects, shown = 12 }: { readonly effects: readonly Effect[]; re
   if (effects.length === 0) return null
   return (
     <ul className="h-effects" tabIndex={0}>
-      {effects.slice(0, shown).map(({ kind, isHard, text, textCoded, examples = [] }) => (
+      {effects.slice(0, shown).map(({ kind, isHard, isMinor, text, textCoded, examples = [] }) => (
         <li key={text}>
-          <Status kind={isHard ? 'bad' : notable.has(kind) ? 'warn' : 'info'}>{localizeEffect(text, textCoded)}</Status>
+          <Status kind={isHard ? 'bad' : notable.has(kind) && !isMinor ? 'warn' : 'info'}>
+            {localizeEffect(text, textCoded)}
+          </Status>
           {kind !== 'not-assessed' &&
             examples.map(({ method, host, path, client }, at) => (
               <Hint key={at} ff="monospace" pl="lg" truncate>

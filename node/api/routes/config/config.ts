@@ -69,7 +69,7 @@ import { inTurn } from '../../../base/slices/slices.ts'
 import { reviewMessages } from '../../../../messages/en/review.ts'
 import { writersMessages } from '../../../../messages/en/writers.ts'
 import { pathList } from '../../../changes/effects/managed-objects.ts'
-import { planChange, type ChangePlan, type Harmful, type Refusal } from '../../../changes/plan.ts'
+import { planChange, type ChangePlan, type ChangeRequest, type Harmful, type Refusal } from '../../../changes/plan.ts'
 import { hashesFor, isViewer, visibleTo } from '../../core/masking.ts'
 
 /** The size limit of a document in a request. */
@@ -321,7 +321,7 @@ export async function applyDocument(
   expected: number,
   written: ConfigurationDocument,
   isBody: boolean = false,
-  triedPools: readonly string[] = [],
+  known: Pick<ChangeRequest, 'triedPools' | 'requestedRefusals'> = {},
 ): Promise<FastifyReply> {
   const { context } = options
   const { comment = '' } = request.query as Static<typeof ChangeQuery>
@@ -330,7 +330,7 @@ export async function applyDocument(
     source: 'written',
     document: written,
     revision,
-    triedPools,
+    ...known,
     ...callerOf(request),
   })
   if ('document' in plan) return applyPlan(reply, context, plan, comment)

@@ -13,6 +13,7 @@ export interface Reply {
   readonly cause: Message
   /** No rule refuses the request: a route, a member or the listener is missing. */
   readonly isOutage?: boolean
+  readonly isMaintenance?: boolean
   /** Tells two replies with the same status apart, such as by their location. */
   readonly content?: string
 }

@@ -33,6 +33,8 @@ export interface Prediction {
   readonly layers: readonly Layer[]
   /** If no rate limit refuses the request. */
   readonly chances: readonly Chance[]
+  /** For a request that gets a maintenance page: its chances if only the maintenance ended. */
+  readonly withoutMaintenance?: readonly Chance[]
   /** The rate limits that the request reaches. */
   readonly limits: readonly Limit[]
   /** The refusals by those limits. They depend on the other requests, so `applyRateLimits` fills them in. */

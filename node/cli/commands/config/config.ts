@@ -440,7 +440,7 @@ async function confirmChange(
     terminal.out(
       removalLines(terminal, effects) +
         changeText(terminal, changes, plan.unified, plan) +
-        effectLines(terminal, effects, replay),
+        effectLines(terminal, effects, replay, options.dryRun),
     )
   failIfStrict(command, effects)
   if (options.dryRun === true) {
@@ -539,7 +539,7 @@ function diffText(terminal: Terminal, view: DiffView & Partial<Preview>): string
   return (
     removalLines(terminal, view.effects) +
     changeText(terminal, view.changes, view.unified, view.plan) +
-    effectLines(terminal, view.effects, view.replay)
+    effectLines(terminal, view.effects, view.replay, true)
   )
 }
 

@@ -11,13 +11,16 @@ const notable: ReadonlySet<Effect['kind']> = new Set([
   'unknown-hosts-guarded',
 ])
 
+/** @param showsMinor also lists the limits of the review that most changes meet */
 export function effectLines(
   terminal: Terminal,
   effects: readonly Effect[] = [],
   replay?: ValidateResult['replay'],
+  showsMinor: boolean = false,
 ): string {
-  const lines = effects.flatMap(({ kind, isHard, text, percent, examples = [] }) => {
-    const isNotable = isHard || notable.has(kind) || percent !== undefined
+  const lines = effects.flatMap(({ kind, isHard, isMinor, text, percent, examples = [] }) => {
+    if (isMinor && !showsMinor) return []
+    const isNotable = !isMinor && (isHard || notable.has(kind) || percent !== undefined)
     return [
       paint(terminal, isNotable ? 'yellow' : 'dim', `${isHard ? 'warning: ' : ''}${printable(text)}`),
       ...examples.map(({ method, host, path, client }) => printable(`    ${method} ${host}${path} from ${client}`)),

@@ -1472,6 +1472,7 @@ export const pagesEn = {
     title: 'Impact on current traffic',
     none: 'Connected clients are not affected.',
     noneReplayed: 'No replayed request would be refused, redirected or moved.',
+    limits: 'Limits of this review ({{total}})',
     undo: 'Undo',
     undoTitle: 'Undo revision {{revision}}',
   },

@@ -1458,6 +1458,7 @@ export const pagesKo: WithoutSingular<typeof pagesEn> = {
     title: '현재 트래픽에 미치는 영향',
     none: '지금 연결된 클라이언트에는 영향이 없습니다.',
     noneReplayed: '평가한 요청 중 새로 거부되거나 리디렉션되거나 다른 풀로 이동하는 요청은 없습니다.',
+    limits: '이 검토의 한계 ({{total}})',
     undo: '되돌리기',
     undoTitle: '리비전 {{revision}} 되돌리기',
   },

@@ -10,6 +10,7 @@ export const review: Translation<typeof reviewMessages> = {
   moved: '{{source}}에서 풀 {{pool}}(으)로 이동합니다',
   movedIfNew: '세션이 있는 클라이언트를 제외하고 {{source}}에서 풀 {{pool}}(으)로 이동합니다',
   admitted: '더 이상 {{cause}} 때문에 거부되지 않고 풀 {{pool}}에 전달됩니다',
+  refusedInstead: '{{what}}(지금은 {{cause}} 때문에 거부됨)',
   otherRefusals: '그 밖의 {{count}}가지 이유로 거부됩니다',
   otherReplies: '그 밖의 리디렉션이나 고정 응답 {{count}}가지 중 하나를 받게 됩니다',
   otherMoves: '그 밖의 풀 {{count}}쌍 사이에서 이동합니다',
