@@ -3,17 +3,17 @@ import { defineMessages } from '../message.ts'
 
 export const remediesMessages = defineMessages('remedies', {
   historyForked:
-    'A disk was probably reverted to a snapshot. Run haechi recover on a node to compare the histories and keep one.',
+    'A disk was probably reverted to a snapshot. Run `haechi recover` on a node to compare the histories and keep one.',
   stateDiffers:
     'This indicates a bug. Save a support bundle of each node, then remove a differing node and join it again.',
   nodeGone: 'Check its power, its network and the haechi service.',
   witnessGone:
     'If a node fails now, the cluster loses its quorum. Check its power, its network and the haechi service.',
   noQuorum:
-    'Changes are refused, and VIPs may have no holder. If slow disks delay the election, wait. Otherwise bring back enough nodes for a majority, or check the network between them. If all are running, run haechi recover. If a node of a pair serves alone while the other still runs, both may hold the VIPs.',
+    'Changes are refused, and VIPs may have no holder. If slow disks delay the election, wait. Otherwise bring back enough nodes for a majority, or check the network between them. If all are running, run `haechi recover`. If a node of a pair serves alone while the other still runs, both may hold the VIPs.',
   diskFull: 'Without space the node cannot take part in changes. Free some in the file system of its data directory.',
   storageDamaged:
-    'Keep it running: it rewrites them from memory. If this lasts, take a backup, and check its log, disk and free space. If it has stopped, run haechi recover on it.',
+    'Keep it running: it rewrites them from memory. If this lasts, take a backup, and check its log, disk and free space. If it has stopped, run `haechi recover` on it.',
   storageSlow:
     'Traffic is not affected, but changes and failovers take longer. If it lasts beyond a backup, move the data directory to faster storage.',
   storageRewritten:
@@ -59,7 +59,7 @@ export const remediesMessages = defineMessages('remedies', {
   memberExcluded: 'Set the member up as the listener’s page describes.',
   http3Failing: 'Clients use TCP meanwhile. Fix the cause, or turn HTTP/3 off.',
   acmeFailing:
-    'The current certificate, if any, stays in use. Fix the cause, then run haechi acme renew or wait for the next attempt.',
+    'The current certificate, if any, stays in use. Fix the cause, then run `haechi acme renew` or wait for the next attempt.',
   certificateExpired: 'Connections that need it fail. Replace the certificate or revocation list.',
   chainIncomplete:
     'Clients that lack it refuse the connection. Upload the certificate again with its intermediate. If the issuer is your own root CA, add that to the certificate store.',
@@ -72,7 +72,7 @@ export const remediesMessages = defineMessages('remedies', {
   secretDateUnmatched:
     'Its object may have been renamed or removed. Correct or remove the entry in secretDates; until then its date still warns.',
   monitorFailing:
-    'Clients may be affected even if all members are healthy. Fix the cause, then check with haechi monitor run.',
+    'Clients may be affected even if all members are healthy. Fix the cause, then check with `haechi monitor run`.',
   outageSuspected: 'If this lasts, another finding names the cause within seconds.',
   nodeLagging:
     'If it takes over now it serves an older configuration. Check its disk and its network, and look at its log.',
@@ -83,9 +83,9 @@ export const remediesMessages = defineMessages('remedies', {
   releaseGivenUp:
     'The node is serving. Check its log for the reason, then update it again. The alarm stays active until then and can be acknowledged.',
   changeFailed:
-    'If it was not rolled back, correct it. Then dismiss the alarm in the console, or with haechi config dismiss.',
+    'If it was not rolled back, correct it. Then dismiss the alarm in the console, or with `haechi config dismiss`.',
   scheduleRefused:
-    'Load it into the draft (console: Revisions), review it against later changes and apply it. Then remove the scheduled change there, or with haechi schedule cancel.',
+    'Load it into the draft (console: Revisions), review it against later changes and apply it. Then remove the scheduled change there, or with `haechi schedule cancel`.',
   wafRulesOutdated:
     'Upload a release of version 4 with `haechi files put crs4 FILE`. Set `ruleSet: crs4` and `mode: detect` in each `waf`. After ordinary use, run `haechi waf review HOST`, and block again with `--accept IDS --block`. Your own rule files, and the plugins for profiles such as `wordpress`, must be in the archive.',
   guardBypassable:
@@ -95,7 +95,7 @@ export const remediesMessages = defineMessages('remedies', {
   kubernetesFailing:
     'The last configuration stays active. Check the API server, the credentials and their permissions.',
   kubernetesRefused: 'See the reasons on the Kubernetes page, and correct the objects.',
-  backupFailing: 'Fix the cause, then check with haechi backups run or wait for the next attempt.',
+  backupFailing: 'Fix the cause, then check with `haechi backups run` or wait for the next attempt.',
   syslogFailing: 'Check the collector and the network. Audit entries are sent when it is back.',
   destinationFailing:
     'The alarms that it missed are in this list. Check its address and the network, then send it a test.',

@@ -1345,6 +1345,15 @@ test('update: uploads, starts and cancels a release, and fails on a non-applianc
   t.regex((await haechi('update rollback --yes --without n2 w')).err, /n1: The other slot is empty/)
 })
 
+test('status names a dead node in its first line, before the anchor node', async (t) => {
+  const { haechi, node } = t.context
+  t.regex((await haechi('status')).out, /^Traffic /)
+  const overview = node.overview(false)
+  const nodes = overview.nodes.map((one) => ({ ...one, reachable: one.id !== 'n2' }))
+  node.overview = () => ({ ...overview, nodes, dynamicQuorum: { state: 'anchored', anchor: 'n1' } })
+  t.regex((await haechi('status')).out, /^Node n2 is unreachable\.\nTraffic .*n1 is the ANCHOR NODE/s)
+})
+
 test('quorum: status shows the failover risk, and override needs the typed name or --yes', async (t) => {
   const { haechi, node } = t.context
   t.is((await haechi('quorum')).out, 'No anchor node: a leader needs a majority of the voters.\n')

@@ -33,6 +33,7 @@ export type AlarmAnswer = Shape<typeof AlarmAnswer>
 export const AlarmHistoryEntry = Type.Object({
   condition: AlarmCondition,
   object: Type.String(),
+  server: Type.Optional(Type.String({ description: 'For a member: its `address:port`. Older nodes record none.' })),
   severity: AlarmSeverity,
   detail: Type.String({ description: 'As of the time when the alarm reached its highest severity.' }),
   detailCoded: CodedMessage,

@@ -427,6 +427,19 @@ withBrowser(
   },
 )
 
+withBrowser('the banner names a dead node before the anchor node', async (t) => {
+  await opened({ scene: 'troubled' }, async ({ page, fixture, errors }) => {
+    fixture.dynamicQuorum = { state: 'anchored', anchor: 'haechi-1' }
+    await page.goto('/')
+    t.regex(
+      await page.getByTestId('anchor-banner').innerText(),
+      /^Node \S+ is unreachable\.\s+Node haechi-1 is the anchor/,
+    )
+    await screenshot(page, 'dead-node-en-light')
+    t.deepEqual(errors, [])
+  })
+})
+
 withBrowser('a fork shows both histories, and one is kept after its name is typed', async (t) => {
   await opened({}, async ({ page, fixture, errors }) => {
     const banner = page.getByTestId('fork-banner')

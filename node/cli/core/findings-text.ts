@@ -49,10 +49,13 @@ const totalOf = ({ findingCounts }: Pick<FindingsView, 'findingCounts'>): number
 const headline = (terminal: Terminal, { severity, cause }: FindingView): string =>
   `${paint(terminal, severityColours[severity], severity.padEnd(8))}  ${printable(cause)}`
 
-function detailLines({ affects, consequences, consequenceCount, remedy }: FindingView): string[] {
+function detailLines({ kind: objectKind, affects, consequences, consequenceCount, remedy }: FindingView): string[] {
   const affected = (['sites', 'listeners', 'pools'] as const)
     .filter((kind) => affects[kind].length > 0)
     .map((kind) => `Affected ${kind}: ${affects[kind].join(', ')}${affects.truncated.includes(kind) ? ', …' : ''}`)
+  const more = affects.truncated.includes('servers') ? ', …' : ''
+  if (objectKind === 'pool' && affects.servers.length > 0)
+    affected.unshift(`Servers: ${affects.servers.join(', ')}${more}`)
   const results = consequences.map(({ cause }) => `- ${cause}`)
   if (consequenceCount > results.length) results.push(`- and ${consequenceCount - results.length} more`)
   return [...results, ...affected, remedy].map((line) => `          ${printable(line)}`)

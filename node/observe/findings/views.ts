@@ -12,6 +12,7 @@ import {
 import { type Usage, usageOf } from '../usage/usage.ts'
 import { catalogue, describe, remedyOf } from './catalogue.ts'
 import type { Evidence, Finding, Incident, Scope } from './finding.ts'
+import { memberServer, withServer } from './member-state.ts'
 
 interface Source extends Pick<Evidence, 'document'> {
   readonly incidents: readonly Incident[]
@@ -63,8 +64,9 @@ function viewOf({ cause, consequences }: Incident, usage: Usage): FindingView {
   }
 }
 
-function summaryOf({ code, object, severity, detail }: Finding): FindingView['consequences'][number] {
-  return { code, object, kind: catalogue[code].kind, severity, ...coded('cause', describe(code, object, detail)) }
+function summaryOf({ code, object, severity, detail, servers }: Finding): FindingView['consequences'][number] {
+  const name = withServer(object, memberServer(code, { servers }))
+  return { code, object, kind: catalogue[code].kind, severity, ...coded('cause', describe(code, name, detail)) }
 }
 
 export function affectedBy(scopes: readonly Scope[], usage: Usage): Affected {

@@ -347,7 +347,7 @@ test('the history continues through a failover, and a node that was down catches
   const history = cluster.nodes['n1']!.history()
   t.deepEqual(
     history.map(({ title, sinceEpochMs, clearedEpochMs }) => [title, sinceEpochMs, clearedEpochMs]),
-    [['Member web/a is down', epoch + 2000, epoch + 30_000]],
+    [['Member web/a (192.0.2.10:80) is down', epoch + 2000, epoch + 30_000]],
   )
   t.deepEqual(cluster.nodes['n2']!.history(), history)
   t.deepEqual(cluster.nodes['n2']!.sharedHistory.entries, [], 'equal histories are not sent')

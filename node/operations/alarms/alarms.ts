@@ -17,6 +17,7 @@ import type { ClusterState } from '../../state/machine/state.ts'
 import type { Assessment } from '../../observe/findings/assess.ts'
 import { atLeast, type Condition, isCondition } from '../../observe/conditions.ts'
 import { catalogue, describe, remedyOf } from '../../observe/findings/catalogue.ts'
+import { alarmObject } from '../../observe/findings/member-state.ts'
 import { type Answer, answerOf, failed } from './connection.ts'
 import { Destination, type DestinationPlan, destinationPlans } from './destination.ts'
 import { candidatesOf } from './candidates.ts'
@@ -318,7 +319,7 @@ export class Alarms {
   history(): readonly AlarmHistoryItem[] {
     return this.#history.entries.map((entry) => ({
       ...entry,
-      title: describe(entry.condition, entry.object, entry.detail).text,
+      title: describe(entry.condition, alarmObject(entry), entry.detail).text,
     }))
   }
 
@@ -337,7 +338,7 @@ export class Alarms {
         object,
         severity,
         ...coded('detail', messageAt(alarm, 'detail')),
-        title: describe(condition, object, detail).text,
+        title: describe(condition, alarmObject(alarm), detail).text,
         next: remedyOf(condition).text,
         kind,
         ...(affects && { affects }),

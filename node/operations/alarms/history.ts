@@ -7,6 +7,7 @@ import { coded } from '../../../messages/message.ts'
 import { isMessage } from '../../../messages/reason.ts'
 import type { AlarmHistoryEntry, AlarmHistoryPage } from '../../observe/report.ts'
 import { isCondition, severities } from '../../observe/conditions.ts'
+import { memberServer } from '../../observe/findings/member-state.ts'
 import type { Situation } from './notices.ts'
 import { type Alarm, keyOf } from './tracker.ts'
 
@@ -38,6 +39,11 @@ function isEntry(value: unknown): value is AlarmHistoryEntry {
   )
 }
 
+function entryOf(alarm: Alarm): AlarmHistoryEntry {
+  const server = memberServer(alarm.condition, alarm.affects)
+  return server === undefined ? alarm : { ...alarm, server }
+}
+
 export class AlarmHistory {
   #entries: readonly AlarmHistoryEntry[] = []
   #digest = ''
@@ -57,16 +63,16 @@ export class AlarmHistory {
     const active = new Map(present.map((alarm) => [keyOf(alarm), alarm]))
     const open = this.#entries.filter(({ clearedEpochMs }) => clearedEpochMs === null)
     const recorded = new Set(open.map(keyOf))
-    const changes: AlarmHistoryEntry[] = present.filter(
-      (alarm) => !recorded.has(keyOf(alarm)) && mine(keyOf(alarm), false),
-    )
+    const changes: AlarmHistoryEntry[] = present
+      .filter((alarm) => !recorded.has(keyOf(alarm)) && mine(keyOf(alarm), false))
+      .map(entryOf)
     for (const entry of open) {
       const key = keyOf(entry)
       const alarm = active.get(key)
       if (!mine(key, alarm === undefined)) continue
       if (alarm === undefined) changes.push({ ...entry, clearedEpochMs: endOf(entry, recent, nowEpochMs) })
       else if (severities.indexOf(alarm.severity) > severities.indexOf(entry.severity))
-        changes.push({ ...alarm, sinceEpochMs: entry.sinceEpochMs })
+        changes.push({ ...entryOf(alarm), sinceEpochMs: entry.sinceEpochMs })
     }
     this.merge(changes)
   }
@@ -76,24 +82,32 @@ export class AlarmHistory {
     if (!Array.isArray(entries) || entries.length === 0) return
     const all = new Map(this.#entries.map((entry) => [idOf(entry), entry]))
     let isChanged = false
-    for (const { condition, object, severity, detail, detailCoded, sinceEpochMs, clearedEpochMs } of entries.filter(
-      isEntry,
-    )) {
+    for (const {
+      condition,
+      object,
+      server,
+      severity,
+      detail,
+      detailCoded,
+      sinceEpochMs,
+      clearedEpochMs,
+    } of entries.filter(isEntry)) {
       const text = detail.slice(0, maxText).toWellFormed()
       // Keep the translatable form of the detail only if truncation has not changed its text.
       const message = isMessage(detailCoded) && detailCoded.text === text ? detailCoded : text
       const entry = { condition, object, severity, ...coded('detail', message), sinceEpochMs, clearedEpochMs }
       const known = all.get(idOf(entry))
       if (known !== undefined && compareVersions(entry, known) <= 0) continue
-      all.set(idOf(entry), entry)
+      const address = typeof server === 'string' && server.length <= maxText ? server : known?.server
+      all.set(idOf(entry), address === undefined ? entry : { ...entry, server: address })
       isChanged = true
     }
     if (!isChanged) return
     this.#entries = [...all.values()]
       .toSorted((a, b) => b.sinceEpochMs - a.sinceEpochMs || (keyOf(a) < keyOf(b) ? -1 : 1))
       .slice(0, maxHistory)
-    // Leave translatable messages out of the hash: merging ignores them, so nodes that differ there would never agree.
-    const json = JSON.stringify(this.#entries.map((entry) => ({ ...entry, detailCoded: undefined })))
+    // Leave messages and addresses out of the hash: merging ignores them, so nodes that differ there would never agree.
+    const json = JSON.stringify(this.#entries.map((entry) => ({ ...entry, detailCoded: undefined, server: undefined })))
     this.#digest = createHash('sha256').update(json).digest('hex').slice(0, 16)
   }
 

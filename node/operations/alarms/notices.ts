@@ -4,6 +4,7 @@
  */
 import { type Condition, severities, type Severity } from '../../observe/conditions.ts'
 import { describe, remedyOf } from '../../observe/findings/catalogue.ts'
+import { alarmObject } from '../../observe/findings/member-state.ts'
 import { type Alarm, keyOf } from './tracker.ts'
 
 export interface Notice {
@@ -118,12 +119,6 @@ export function afterDelivery(told: DeliveryState, notices: readonly Notice[]): 
 const maxNamed = 5
 const maxImpactLength = 800
 
-/** A name such as `server-2` does not say which machine to check. A member's own server is the first that it affects. */
-function withAddress({ condition, object, affects }: Pick<Alarm, 'condition' | 'object' | 'affects'>): string {
-  const server = condition.startsWith('member-') ? affects?.servers[0] : undefined
-  return server === undefined ? object : `${object} (${server})`
-}
-
 /** The consequences of an alarm and what it affects, as sentences that follow its remedy. */
 function impactOf({ affects, ...alarm }: Alarm, present: readonly Alarm[]): string {
   const key = keyOf(alarm)
@@ -132,7 +127,7 @@ function impactOf({ affects, ...alarm }: Alarm, present: readonly Alarm[]): stri
     names.length === 0
       ? ''
       : ` ${label}: ${names.slice(0, maxNamed).join(', ')}${names.length > maxNamed ? ' and more' : ''}.`
-  const titles = results.map((result) => describe(result.condition, withAddress(result)).text)
+  const titles = results.map((result) => describe(result.condition, alarmObject(result)).text)
   const servers = alarm.condition.startsWith('pool-') ? list('Servers', affects?.servers) : ''
   return (servers + list('Affected sites', affects?.sites) + list('Consequences', titles)).slice(0, maxImpactLength)
 }
@@ -145,7 +140,7 @@ function raisedOf(alarm: Alarm, { present, covered }: Situation): Notice {
     condition,
     object,
     severity,
-    title: describe(condition, withAddress(alarm), detail).text,
+    title: describe(condition, alarmObject(alarm), detail).text,
     next: remedyOf(condition).text + impactOf(alarm, present),
     ...(covered?.(alarm) && { causedBy }),
     ...(affects && { affects }),
@@ -166,7 +161,7 @@ function clearedOf(key: string, recent: readonly Alarm[]): Notice {
     condition,
     object,
     severity: known?.severity ?? 'warning',
-    title: describe(condition, known === undefined ? object : withAddress(known)).text,
+    title: describe(condition, known === undefined ? object : alarmObject(known)).text,
     next: '',
     sinceEpochMs: known?.sinceEpochMs ?? null,
     clearedEpochMs: known?.clearedEpochMs ?? null,

@@ -9,7 +9,8 @@ import { StatusIcon, type StatusKind } from '../display/Status.tsx'
 import { usePaging } from '../display/use-paging.tsx'
 import { DrainButton } from '../members/MemberActions.tsx'
 import { localize } from '../words/localize.ts'
-import { AffectedSites, ObjectLink } from './links.tsx'
+import { AffectedServers, AffectedSites, ObjectLink } from './links.tsx'
+import { ServerText } from './ServerText.tsx'
 
 const shownAtFirst = 6
 const consequencesShown = 3
@@ -88,15 +89,22 @@ function Item({ finding }: { readonly finding: FindingView }) {
     <li data-code={code}>
       <StatusIcon kind={iconOf(finding)} size={16} />
       <div>
-        <strong>{causeOf(finding)}</strong>{' '}
+        <strong>
+          <ServerText text={finding.cause} coded={finding.causeCoded} />
+        </strong>{' '}
         {code === 'member-failing' && <DrainButton pool={object.slice(0, slash)} member={object.slice(slash + 1)} />}
-        <div className="h-dim">{localize(remedy, remedyCoded)}</div>
+        <div className="h-dim">
+          <ServerText text={remedy} coded={remedyCoded} />
+        </div>
         {consequences.slice(0, consequencesShown).map((one) => (
-          <div key={keyOf(one)}>{causeOf(one)}</div>
+          <div key={keyOf(one)}>
+            <ServerText text={one.cause} coded={one.causeCoded} />
+          </div>
         ))}
         {consequenceCount > consequencesShown && (
           <div className="h-dim">{t('attention.others', { count: consequenceCount - consequencesShown })}</div>
         )}
+        {kind === 'pool' && <AffectedServers affects={affects} />}
         <AffectedSites affects={affects} />
       </div>
       <ObjectLink kind={kind} object={object} />

@@ -38,6 +38,18 @@ export function ObjectLink({ kind, object }: Pick<FindingView, 'kind' | 'object'
   )
 }
 
+/** The title of a pool's finding does not say which machines to check. */
+export function AffectedServers({ affects }: { readonly affects: Affected }) {
+  const { t } = useTranslation()
+  if (affects.servers.length === 0) return null
+  return (
+    <div>
+      <span className="h-dim">{t('attention.servers')}</span> {affects.servers.join(', ')}
+      {affects.truncated.includes('servers') && ', …'}
+    </div>
+  )
+}
+
 /** Services without a host name are named by their listeners. */
 export function AffectedSites({ affects }: { readonly affects: Affected }) {
   const { t } = useTranslation()

@@ -1,16 +1,17 @@
 /** Dynamic quorum: the state, its risk, and the override for a lost anchor node. */
 import { useState } from 'react'
 import { useTranslation } from 'react-i18next'
-import { Alert, Stack, Text } from '@mantine/core'
-import type { DynamicQuorumView } from '../../../node/api/contract/types.ts'
+import { Stack, Text } from '@mantine/core'
+import type { ClusterOverview, DynamicQuorumView } from '../../../node/api/contract/types.ts'
 import { call } from '../api/client.ts'
 import { invalidate } from '../api/queries.ts'
 import { RoleButton } from '../display/Allowed.tsx'
 import { Confirm } from '../display/Confirm.tsx'
-import { Status, StatusIcon } from '../display/Status.tsx'
+import { Status } from '../display/Status.tsx'
 import '../words/quorum.ts'
+import { QuorumCallout } from './QuorumCallout.tsx'
 
-export function AnchorBanner({ state, anchor }: DynamicQuorumView) {
+export function AnchorBanner({ state, anchor, nodes }: DynamicQuorumView & Pick<ClusterOverview, 'nodes'>) {
   const { t } = useTranslation('quorum')
   const [isOverriding, setOverriding] = useState(false)
   const kind = state === 'anchored' ? 'warn' : 'bad'
@@ -20,12 +21,9 @@ export function AnchorBanner({ state, anchor }: DynamicQuorumView) {
   }
   return (
     <>
-      <Alert
-        color={kind === 'warn' ? 'yellow' : 'red'}
-        variant="light"
-        mb="sm"
-        className={`h-alert-${kind}`}
-        icon={<StatusIcon kind={kind} size={18} />}
+      <QuorumCallout
+        kind={kind}
+        nodes={nodes}
         title={t(state, { anchor })}
         data-testid="anchor-banner"
         data-state={state}
@@ -38,7 +36,7 @@ export function AnchorBanner({ state, anchor }: DynamicQuorumView) {
             </RoleButton>
           )}
         </Stack>
-      </Alert>
+      </QuorumCallout>
       <Confirm
         opened={isOverriding}
         title={t('overrideTitle', { anchor })}

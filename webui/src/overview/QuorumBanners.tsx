@@ -7,10 +7,11 @@ import { call } from '../api/client.ts'
 import { invalidate } from '../api/queries.ts'
 import { RoleButton } from '../display/Allowed.tsx'
 import { Confirm } from '../display/Confirm.tsx'
-import { Callout, Status, StatusIcon } from '../display/Status.tsx'
+import { Status } from '../display/Status.tsx'
 import { localize } from '../words/localize.ts'
 import '../words/quorum.ts'
 import { AnchorBanner } from './AnchorBanner.tsx'
+import { QuorumCallout } from './QuorumCallout.tsx'
 
 export function QuorumBanners(overview: ClusterOverview) {
   const { dynamicQuorum, leader, pair, nodes } = overview
@@ -18,21 +19,21 @@ export function QuorumBanners(overview: ClusterOverview) {
   const voters = nodes.filter(({ voter }) => voter)
   const hasAnchorBanner = dynamicQuorum?.state === 'blocked' ? voters.length > 2 : leader !== ''
   if (dynamicQuorum?.state === 'alone' && voters.length === 2 && voters.some(({ role }) => role === 'witness'))
-    return <OnlyNodeBanner node={dynamicQuorum.anchor} />
+    return <OnlyNodeBanner node={dynamicQuorum.anchor} nodes={nodes} />
   return (
     <>
-      {dynamicQuorum !== undefined && hasAnchorBanner && <AnchorBanner {...dynamicQuorum} />}
+      {dynamicQuorum !== undefined && hasAnchorBanner && <AnchorBanner {...dynamicQuorum} nodes={nodes} />}
       {leader === '' && pair?.state !== 'alone' && <ServeAloneBanner {...overview} />}
     </>
   )
 }
 
-function OnlyNodeBanner({ node }: { readonly node: string }) {
+function OnlyNodeBanner({ node, nodes }: { readonly node: string } & Pick<ClusterOverview, 'nodes'>) {
   const { t } = useTranslation('quorum')
   return (
-    <Callout kind="bad" mb="sm" icon={<StatusIcon kind="bad" size={18} />} title={t('onlyNode', { node })}>
+    <QuorumCallout kind="bad" nodes={nodes} title={t('onlyNode', { node })}>
       {t('onlyNodeText')}
-    </Callout>
+    </QuorumCallout>
   )
 }
 
@@ -51,13 +52,7 @@ function ServeAloneBanner({ self: node, revision, serveAlone, nodes }: ClusterOv
   const dialog = { dangerous: true, run, close: () => setAsking(undefined) }
   return (
     <>
-      <Callout
-        kind="bad"
-        mb="sm"
-        icon={<StatusIcon kind="bad" size={18} />}
-        title={t(state, { node, revision })}
-        data-testid="serve-alone-banner"
-      >
+      <QuorumCallout kind="bad" nodes={nodes} title={t(state, { node, revision })} data-testid="serve-alone-banner">
         <Stack gap="xs" align="flex-start">
           {isServing ? `${t('serveRisk')} ${t('serveEnds')}` : t(needsRecovery ? 'recoverText' : 'waitingText')}
           {serveAlone?.state === 'ended' && (
@@ -67,7 +62,7 @@ function ServeAloneBanner({ self: node, revision, serveAlone, nodes }: ClusterOv
             {t(isServing ? 'end' : 'serve')}
           </RoleButton>
         </Stack>
-      </Callout>
+      </QuorumCallout>
       <Confirm
         {...dialog}
         opened={asking === 'start'}

@@ -160,9 +160,10 @@ function PartBox({ data: { part } }: NodeProps<PartNode>) {
       <Handle type="source" position={Position.Right} isConnectable={false} aria-hidden />
       <div className="t-name">
         <span className="h-hidden">{part.kind === 'route' ? t('routeTest.route') : t(`word.${part.kind}`)} </span>
-        <Link href={part.href} title={name}>
+        <Link href={part.href} title={part.server === undefined ? name : `${name} (${part.server})`}>
           {name}
         </Link>
+        {part.server !== undefined && <span className="h-dim"> {part.server}</span>}
       </div>
       <div className="t-state">{stateOf(part, live, t)}</div>
       {part.kind === 'member' && part.name !== '' && <MemberActions menu pool={part.of} member={part.name} />}

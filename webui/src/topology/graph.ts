@@ -23,6 +23,8 @@ export interface Part {
   readonly modes?: readonly ('nat' | 'direct' | 'transparent')[]
   /** Hosts and paths of a route. */
   readonly takes?: string
+  /** The server of a member. */
+  readonly server?: string
   /** The number of members that this box stands for. */
   readonly members?: number
 }
@@ -95,6 +97,17 @@ function addListener(listener: Listener, parts: Part[], join: Join): void {
   join(rest, `pool/${pool}`)
 }
 
+/** A member's `address:port`. Undefined if that is its name. */
+export function serverLabel({
+  name,
+  address,
+  port,
+}: Pick<Pool['members'][number], 'name' | 'address' | 'port'>): string | undefined {
+  const host = address.includes(':') ? `[${address}]` : address
+  const server = port === 0 || address.startsWith('unix:') ? address : `${host}:${port}`
+  return name.endsWith(server) ? undefined : server
+}
+
 /** A discovery source is drawn like a member. Its members come and go without a revision, and would move the layout. */
 function addPool({ name, members, discover = [] }: Pool, whole: boolean, parts: Part[], join: Join): void {
   const id = `pool/${name}`
@@ -106,7 +119,15 @@ function addPool({ name, members, discover = [] }: Pool, whole: boolean, parts: 
     join(id, `member/${name}/`)
   }
   for (const member of [...(isCollapsed ? [] : members), ...discover]) {
-    parts.push({ id: `member/${name}/${member.name}`, kind: 'member', name: member.name, of: name, href })
+    const server = 'address' in member ? serverLabel(member) : undefined
+    parts.push({
+      id: `member/${name}/${member.name}`,
+      kind: 'member',
+      name: member.name,
+      of: name,
+      href,
+      ...(server && { server }),
+    })
     join(id, `member/${name}/${member.name}`)
   }
 }
@@ -140,7 +161,7 @@ export function reachable(graph: Graph, ids: Iterable<string>): ReadonlySet<stri
 }
 
 /**
- * The parts connected to `focus`, narrowed to those connected to parts whose names have all words of `filter`.
+ * The parts connected to `focus`, narrowed to those connected to parts whose names or addresses have all words of `filter`.
  * Either may be empty.
  */
 export function chosenOf(graph: Graph, focus: string, filter: string): Graph {
@@ -163,7 +184,9 @@ export function chosenOf(graph: Graph, focus: string, filter: string): Graph {
     focused,
     reachable(
       focused,
-      focused.parts.filter(({ name }) => words.every((word) => name.toLowerCase().includes(word))).map(({ id }) => id),
+      focused.parts
+        .filter(({ name, server = '' }) => words.every((word) => `${name} ${server}`.toLowerCase().includes(word)))
+        .map(({ id }) => id),
     ),
   )
 }

@@ -304,3 +304,9 @@ test('the layout has no avoidable edge crossings', (t) => {
   const order = Object.keys(joined).toSorted((a, b) => places.get(`listener/${a}`)!.y - places.get(`listener/${b}`)!.y)
   t.deepEqual(order, ['a', 'c', 'b', 'd'])
 })
+
+test('a member has its address, and the filter finds it by that', (t) => {
+  const members = [{ ...newMember('server-1'), address: '2001:db8::1', port: 8080 }, member('server-2')]
+  const graph = graphOf({ ...document, listeners: [], pools: [{ ...newPool('shop'), members }] })
+  t.like(chosenOf(graph, '', 'db8::1').parts, [{ id: 'pool/shop' }, { server: '[2001:db8::1]:8080' }, undefined])
+})

@@ -31,7 +31,7 @@ test('an operator acknowledges and silences an alarm, and a viewer sees who did'
   t.like((await view()).present[0], {
     ...down,
     severity: 'warning',
-    title: 'Member web/a is down: refused',
+    title: 'Member web/a (192.0.2.10:80) is down: refused',
     acknowledged: null,
     silenced: false,
   })

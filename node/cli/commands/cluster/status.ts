@@ -29,6 +29,7 @@ import { findingsText } from '../../core/findings-text.ts'
 import { disabledListenerLine, listenerTable, selectListeners } from './lists.ts'
 import { confirmWarnings, takeoverLines } from './takeovers.ts'
 import { type WaitOptions, waitUntilRedundant, withRedundancyWait } from './status-wait.ts'
+import { findingsMessages } from '../../../../messages/en/findings.ts'
 import { quorumLines } from './quorum.ts'
 import { bytes, duration, paint, printable, rate, table, type Terminal } from '../../core/terminal.ts'
 import { Pager, withPagingOptions } from '../../core/paging.ts'
@@ -184,6 +185,7 @@ function statusText(terminal: Terminal, overview: ClusterOverview, pager: Pager)
       ? paint(terminal, 'red', 'NO MAJORITY: changes are refused')
       : paint(terminal, 'red', 'NO QUORUM: changes are refused, and this status may be stale')
   const lines = [
+    ...lostLines(terminal, overview),
     ...stateLines(terminal, overview),
     ...maintenanceLines(terminal, overview),
     ...takeoverLines(terminal, overview),
@@ -268,6 +270,15 @@ function statusText(terminal: Terminal, overview: ClusterOverview, pager: Pager)
       text += `\n${paint(terminal, 'yellow', `The circuit of pool ${name} is half-open: trial requests test whether it has recovered.`)}\n`
   }
   return text
+}
+
+/** A lost machine is the cause of what follows, such as an anchor node, so it comes first. */
+function lostLines(terminal: Terminal, { nodes }: ClusterOverview): string[] {
+  const sentences = nodes
+    .filter(({ reachable, self }) => !reachable && !self)
+    .toSorted((a, b) => Number(a.role === 'witness') - Number(b.role === 'witness'))
+    .map(({ id, role }) => `${findingsMessages[role === 'witness' ? 'witnessGone' : 'nodeGone']({ object: id }).text}.`)
+  return sentences.length === 0 ? [] : [paint(terminal, 'red', printable(sentences.join(' ')))]
 }
 
 /** The traffic and redundancy lines. Older nodes report neither. */

@@ -20,12 +20,12 @@ import { EmptyState, PageHead, Panel, QueryFallback } from '../../display/Panel.
 import { Status, type StatusKind } from '../../display/Status.tsx'
 import { Instant, Since } from '../../display/Values.tsx'
 import { Slot } from '../../features/Slot.tsx'
-import { AffectedSites, ObjectLink } from '../../findings/links.tsx'
-import { remedyOf, titleOf } from '../../findings/texts.ts'
+import { AffectedServers, AffectedSites, ObjectLink } from '../../findings/links.tsx'
+import { ServerText } from '../../findings/ServerText.tsx'
+import { alarmTitle, remedyOf, titleOf } from '../../findings/texts.ts'
 import { DrainFailingMembers } from '../../members/FailingMembers.tsx'
 import { AlarmDestinations } from './AlarmDestinations.tsx'
 import { AlarmThresholds } from './AlarmThresholds.tsx'
-import { localize } from '../../words/localize.ts'
 import { defaultPageSize } from '../../display/paging.ts'
 import '../../words/alarms.ts'
 
@@ -69,11 +69,17 @@ export function Alarms() {
   )
 }
 
-function Summary({ alarm: { condition, object, detail, detailCoded } }: { readonly alarm: AlarmHistoryItem }) {
+function Summary({ alarm }: { readonly alarm: AlarmHistoryItem }) {
+  const { detail, detailCoded } = alarm
   return (
     <>
-      <strong>{titleOf(condition, object)}</strong>
-      {detail !== '' && <span className="h-dim"> {localize(detail, detailCoded)}</span>}
+      <strong>{alarmTitle(alarm)}</strong>
+      {detail !== '' && (
+        <span className="h-dim">
+          {' '}
+          <ServerText text={detail} coded={detailCoded} />
+        </span>
+      )}
     </>
   )
 }
@@ -81,12 +87,18 @@ function Summary({ alarm: { condition, object, detail, detailCoded } }: { readon
 function What({ alarm, among }: { readonly alarm: AlarmView; readonly among: readonly AlarmView[] }) {
   const { t } = useTranslation()
   const cause = among.find(({ condition, object }) => `${condition}/${object}` === alarm.causedBy)
+  const remedy = remedyOf(alarm.condition)
   return (
     <div>
       <Summary alarm={alarm} />
       <div className="h-dim">
-        {cause ? t('attention.causedBy', { title: titleOf(cause.condition, cause.object) }) : remedyOf(alarm.condition)}
+        {cause ? (
+          t('attention.causedBy', { title: alarmTitle(cause) })
+        ) : (
+          <ServerText text={remedy.text} coded={remedy} />
+        )}
       </div>
+      {alarm.affects && alarm.kind === 'pool' && <AffectedServers affects={alarm.affects} />}
       {alarm.affects && <AffectedSites affects={alarm.affects} />}
       {alarm.kind && (
         <div>
@@ -156,11 +168,7 @@ function Present({
       caption={t('alarm.present')}
       columns={columns}
       rows={alarms}
-      searchText={
-        alarms.length > defaultPageSize
-          ? ({ condition, object }) => `${titleOf(condition, object)} ${condition}`
-          : undefined
-      }
+      searchText={alarms.length > defaultPageSize ? (alarm) => `${alarmTitle(alarm)} ${alarm.condition}` : undefined}
       rowKey={keyOf}
       top
       minWidth={900}
@@ -205,9 +213,7 @@ function History() {
           columns={columns}
           rows={data.entries}
           rowKey={keyOf}
-          searchText={({ condition, object, severity }) =>
-            `${titleOf(condition, object)} ${condition} ${t(`alarm.severities.${severity}`)}`
-          }
+          searchText={(alarm) => `${alarmTitle(alarm)} ${alarm.condition} ${t(`alarm.severities.${alarm.severity}`)}`}
           top
           pageSize={10}
           minWidth={700}

@@ -17,7 +17,7 @@ import { useEditing } from '../../draft/document.tsx'
 import { MemberActions } from '../../members/MemberActions.tsx'
 import { Health, LivePoolState } from '../../overview/health.tsx'
 import { Diagram } from '../../topology/Diagram.tsx'
-import { chosenOf, graphOf, type Graph, type Part } from '../../topology/graph.ts'
+import { chosenOf, graphOf, serverLabel, type Graph, type Part } from '../../topology/graph.ts'
 import { livePartsOf, rateOf, type LiveParts } from '../../topology/live.ts'
 import { waysOf, type Way } from '../../topology/rows.ts'
 import { urgentOf } from '../../topology/urgent.ts'
@@ -215,7 +215,7 @@ function Members({ pool }: { readonly pool: PoolView | undefined }) {
     <span className="h-inline" style={{ columnGap: 14 }}>
       {pool.members.map((member) => (
         <span key={member.name} className="h-inline">
-          {member.name}{' '}
+          {member.name} <span className="h-dim">{serverLabel(member)}</span>{' '}
           <Health health={member.health} slow={member.slow} standby={member.standby} failure={member.failure} />
           <MemberActions menu pool={pool.name} member={member.name} />
         </span>

@@ -252,6 +252,7 @@ export const en = {
     others_other: 'and {{count}} more',
     sites: 'Affected sites:',
     listeners: 'Affected listeners:',
+    servers: 'Servers:',
     causedBy: 'Cause: {{title}}',
   },
   alarm: {

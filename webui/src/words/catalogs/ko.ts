@@ -247,6 +247,7 @@ export const ko: Translation = {
     others_other: '외 {{count}}건',
     sites: '영향받는 사이트:',
     listeners: '영향받는 리스너:',
+    servers: '서버:',
     causedBy: '원인: {{title}}',
   },
   alarm: {
