@@ -28,7 +28,7 @@ export interface MountLoss extends Loss {
   readonly mappings: readonly [guarded: Mapping, open: Mapping]
 }
 
-export interface MountLosses {
+interface MountLosses {
   readonly losses: MountLoss[]
   readonly isComplete: boolean
 }
