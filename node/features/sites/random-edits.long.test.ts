@@ -21,10 +21,12 @@ import { setMaintenance } from './edit/maintenance.ts'
 import { removeSite } from './edit/removal.ts'
 import { settingsOf } from './edit/settings.ts'
 import { completed, initialSites, sources } from './testing/configurations.ts'
+import { MoveSequence } from './testing/move-sequence.ts'
 import { startServer, visit, type Visit } from './testing/visits.ts'
 
 const seed = process.env['HAECHI_SEED'] ?? '1'
 const [editCount, editsPerConfiguration] = [500, 10]
+const [sequenceCount, stepsPerSequence] = [100, 10]
 const paths = '/ /api /api/x /apix /api/v2/x /blog/x /docs/x /docs/x.php /admin/x /new/x'.split(' ')
 const wildcards = ['*.corp.test', '*.apps.test']
 const certificates = { old: wildcards, next: wildcards, third: wildcards, pair: ['crm.corp.test', 'www.corp.test'] }
@@ -290,6 +292,27 @@ for (const level of [8, 9])
     `${editCount} random edits at level ${level} have their effect and change no other site; at most 5% are refused`,
     (t) => judgeEdits(t, level),
   )
+
+test.serial(
+  `in ${sequenceCount} sequences of moves, canaries, renames and mounts, visitors keep their servers and guards hold`,
+  async (t) => {
+    draws = 0
+    t.timeout(900_000)
+    const proxy = await TestProxy.start(1, { replicate: () => undefined })
+    t.teardown(() => proxy.stop())
+    const [wrong, refused]: string[][] = [[], []]
+    for (let round = 0; round < sequenceCount; round++) {
+      const sequence = new MoveSequence({ proxy, pick, newServer })
+      const fault = await sequence.play(stepsPerSequence)
+      if (fault !== undefined) wrong.push(`${round} ${sequence.titles.join(', ')}: ${fault}`)
+      refused.push(...sequence.refusals.map((line) => `${round} ${line}`))
+    }
+    const score = `HAECHI_SEED=${seed}: ${wrong.length} of ${sequenceCount} sequences wrong, ${refused.length} steps refused`
+    t.log([score, ...refused.map((line) => `refused ${line}`), ...wrong.map((line) => `wrong ${line}`)].join('\n'))
+    t.is(wrong.length, 0, score)
+    t.true(refused.length <= 0.05 * sequenceCount * stepsPerSequence, score)
+  },
+)
 
 async function judgeEdits(t: ExecutionContext, level: number): Promise<void> {
   draws = 0
