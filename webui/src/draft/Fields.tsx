@@ -2,13 +2,14 @@
 import { useState, type ClipboardEventHandler, type ComponentProps } from 'react'
 import type { FlatNamespace, ParseKeys } from 'i18next'
 import { useTranslation } from 'react-i18next'
-import { NumberInput, Select, Switch, TagsInput, Textarea, TextInput } from '@mantine/core'
+import { NumberInput, Select, Switch, Textarea, TextInput } from '@mantine/core'
 import { IconTrash } from '@tabler/icons-react'
 import { useEditing, useProblem } from './document.tsx'
 import { useFeatureText } from '../features/installed.ts'
 import { metadataAt } from './model/metadata.ts'
 import { useLongChoices } from '../display/long-choices.ts'
 import { IconButton } from '../display/IconButton.tsx'
+import { ListInput } from '../display/ListInput.tsx'
 
 /** A catalog key that has a hint: `probe.rise` for `probe.rise` and `probe.riseHint`. */
 type Hinted<Key> = Key extends `${infer Label}Hint` ? Label : never
@@ -202,10 +203,10 @@ export function ListField(
   const problemOf = useProblem()
   const inner = props.values.map((_, at) => problemOf(`${props.pointer}/${at}`)).find((text) => text !== undefined)
   return (
-    <TagsInput
+    <ListInput
       {...bound}
       error={bound.error ?? inner}
-      value={[...props.values]}
+      value={props.values}
       onChange={props.onChange}
       splitChars={props.verbatim === true ? ['\n'] : [',', ' ', '\t', '\n']}
       {...(props.suggestions === undefined ? {} : { data: [...props.suggestions] })}

@@ -1,10 +1,11 @@
 /** Adds or edits the grant of an application team. */
 import { useState } from 'react'
 import { useTranslation } from 'react-i18next'
-import { Checkbox, MultiSelect, Stack, TagsInput, TextInput } from '@mantine/core'
+import { Checkbox, MultiSelect, Stack, TextInput } from '@mantine/core'
 import type { ApiTokensView, GrantView, Right } from '../../../../node/api/contract/types.ts'
 import { call } from '../../api/client.ts'
 import { invalidate, useConfig, useGet, useUsers } from '../../api/queries.ts'
+import { ListInput } from '../../display/ListInput.tsx'
 import { Confirm } from '../../display/Confirm.tsx'
 import { useLongChoices } from '../../display/long-choices.ts'
 import { notify } from '../../display/notify.ts'
@@ -109,7 +110,7 @@ export function GrantDialog(props: {
       {select('pools')}
       {select('users')}
       {/* A DN contains commas. */}
-      <TagsInput {...bind('groups')} description={t('grants:groupsHint')} splitChars={['\n']} />
+      <ListInput {...bind('groups')} description={t('grants:groupsHint')} splitChars={['\n']} />
       {select('tokens')}
     </Confirm>
   )

@@ -1,10 +1,11 @@
 /** Signing in through an OpenID provider: its settings, and what has to be registered there. */
 import { useState } from 'react'
 import { useTranslation } from 'react-i18next'
-import { Button, Group, NativeSelect, PasswordInput, Stack, TagsInput, Text, TextInput } from '@mantine/core'
+import { Button, Group, NativeSelect, PasswordInput, Stack, Text, TextInput } from '@mantine/core'
 import type { Change, ProviderSettings, ProviderView, UserRole } from '../../../../node/api/contract/types.ts'
 import { ApiFailure, call } from '../../api/client.ts'
 import { queries, useCertificates, useGet, useOverviewPart } from '../../api/queries.ts'
+import { ListInput } from '../../display/ListInput.tsx'
 import { ChangeList } from '../../display/Changes.tsx'
 import { Confirm } from '../../display/Confirm.tsx'
 import { Dialog, DialogActions, DialogForm } from '../../display/Dialog.tsx'
@@ -195,14 +196,13 @@ function Settings({ view, close }: { readonly view: ProviderView; readonly close
         <TextInput {...text('roleClaim')} />
       </FieldGrid>
       {roles.map((role) => (
-        <TagsInput
+        <ListInput
           key={role}
           label={t('provider.valuesOf', { role: t(`role.${role}`) })}
           description={role === 'administrator' ? t('provider.valuesHint') : undefined}
           value={[...settings.roles[role]]}
           onChange={(values) => change({ roles: { ...settings.roles, [role]: values } })}
           splitChars={[',', '\n']}
-          acceptValueOnBlur
           data-testid={`provider-${role}`}
         />
       ))}
