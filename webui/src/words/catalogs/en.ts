@@ -637,6 +637,8 @@ export const en = {
     drainAtMost_one: '{{count}} connection will drain, for {{time}} at most.',
     drainAtMost_other: '{{count}} connections will drain, for {{time}} at most.',
     idle: 'The member has no active connections.',
+    allIdle: 'These members have no active connections.',
+    further: 'Include other members',
     unprobed: 'Health checks stop until the member is enabled again.',
     enableText: 'The member gets requests again as soon as it is up.',
     others_one: '{{count}} other member takes new requests.',

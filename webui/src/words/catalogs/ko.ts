@@ -624,6 +624,8 @@ export const ko: Translation = {
     drainText_other: '연결 {{count}}개를 드레인합니다. 끝날 때까지 기다립니다.',
     drainAtMost_other: '연결 {{count}}개를 최대 {{time}} 동안 드레인합니다.',
     idle: '진행 중인 연결이 없습니다.',
+    allIdle: '선택한 멤버에 진행 중인 연결이 없습니다.',
+    further: '다른 멤버도 포함',
     unprobed: '다시 사용할 때까지 상태를 확인하지 않습니다.',
     enableText: '정상으로 확인되면 바로 요청을 받습니다.',
     others_other: '새 요청은 다른 멤버 {{count}}개가 받습니다.',
