@@ -62,10 +62,9 @@ async function apply(page: Page): Promise<void> {
 }
 
 async function restrict(page: Page, fields: Readonly<Record<string, string>>): Promise<void> {
-  await page.getByRole('button', { name: 'Restrict access' }).click()
+  await page.getByRole('button', { name: 'Path' in fields ? 'Add path' : 'Restrict access' }).click()
   for (const [label, value] of Object.entries(fields))
     await page.getByRole('dialog').getByLabel(label, { exact: true }).fill(value)
-  await page.getByRole('button', { name: 'Review and apply' }).and(page.getByTestId('access-review')).click()
   await apply(page)
 }
 

@@ -316,6 +316,7 @@ test('the routes and their required roles match the expected list', async (t) =>
     'GET /api/v1/site-adoption operator',
     'GET /api/v1/site-policies viewer',
     'GET /api/v1/site-policies/:name viewer',
+    'GET /api/v1/site-status viewer',
     'GET /api/v1/sites viewer',
     'GET /api/v1/sites/:host viewer',
     'GET /api/v1/sites/:host/adoption operator',

@@ -22,11 +22,11 @@ for (const { name, size, ...options } of [
         await page.getByRole('dialog').waitFor({ state: 'detached' })
       }
       await page.goto('/sites/site-1.example.test')
-      await page.getByTestId('site-edit').click()
-      await page.getByTestId('site-add-rule').click()
-      await page.getByPlaceholder('/api').fill('/api/*')
-      await page.getByPlaceholder('10.0.0.31:8080').fill('192.0.2.31:8080')
-      await page.getByTestId('site-rule-prefix').fill('/')
+      await page.getByTestId('site-add-path').click()
+      await page.getByTestId('path-path').fill('/api/*')
+      await page.getByTestId('path-kind').selectOption('servers')
+      await page.getByTestId('path-target').fill('192.0.2.31:8080')
+      await page.getByTestId('path-prefix').fill('/')
       await page.getByTestId('site-preview').getByText('/api/page').waitFor()
       await apply('edit')
       t.like(routes(), [

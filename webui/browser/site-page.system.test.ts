@@ -17,6 +17,8 @@ async function click(page: Page, ...testIds: string[]): Promise<void> {
 /** The node refuses the preview of a form that is not filled in yet, and the browser logs that. */
 const withoutPreviews = (errors: readonly string[]) => errors.filter((text) => !text.includes('status of 422'))
 
+const pathRow = (page: Page, path: string) => page.getByTestId('site-paths').locator(`[data-row="${path}"]`)
+
 async function apply(page: Page): Promise<void> {
   await click(page, 'site-apply')
   await page.getByRole('dialog').waitFor({ state: 'detached' })
@@ -48,7 +50,6 @@ for (const { name, ...options } of [
         ['https', 'https', {}],
         ['address', 'address-192.0.2.251', { ip: '192.0.2.251' }],
         ['domain', 'domain-old.test', { oldDomain: 'old.test' }],
-        ['path', 'path-/old', { oldPath: '/old', newPath: '/new' }],
       ] as const
       for (const [job, row, fields] of jobs) {
         await click(page, 'site-add', `add-job-${job}`)
@@ -62,6 +63,12 @@ for (const { name, ...options } of [
         await apply(page)
         await page.getByTestId(`job-${row}`).waitFor()
       }
+      await click(page, 'site-add-path')
+      await page.getByTestId('path-path').fill('/old')
+      await page.getByTestId('path-kind').selectOption('redirect')
+      await page.getByTestId('path-target').fill('/new')
+      await apply(page)
+      await pathRow(page, '/old').getByText('/new').waitFor()
       const { pools, sites, listeners } = fixture.current.document
       t.like(pools.at(-1), { persistence: { type: 'cookie' }, healthCheck: { path: '/healthz' } })
       t.like(sites, [{ errorPages: [{ statuses: [502, 503, 504] }] }])
@@ -73,6 +80,9 @@ for (const { name, ...options } of [
       t.deepEqual(await seriousFaults(page), [])
       t.true((await overflow(page)) <= 0)
       await wholePage(page, `site-jobs-${name}`)
+      await pathRow(page, '/old').getByRole('button').last().click()
+      await apply(page)
+      await pathRow(page, '/old').waitFor({ state: 'detached' })
       for (const [, row] of jobs.toReversed()) {
         await click(page, `off-job-${row}`)
         await apply(page)
@@ -176,22 +186,20 @@ for (const { name, ...options } of [
       fixture.otherApplies(withSitePolicies, 'site policies')
       const [company] = fixture.current.document.sites!
       await page.goto('/sites/api.example.com')
-      await click(page, 'site-restrict')
-      await page.getByTestId('access-path').fill('/staff/*')
-      await page.getByTestId('access-allow').fill('ofice')
-      await click(page, 'access-review')
-      await page.getByTestId('access-allow').and(page.locator('[aria-invalid=true]')).fill('192.0.2.9')
+      await click(page, 'site-add-path')
+      await page.getByTestId('path-path').fill('/staff/*')
+      await page.getByTestId('path-allow').fill('ofice')
+      await page.getByTestId('path-allow').and(page.locator('[aria-invalid=true]')).fill('192.0.2.9')
       await page.getByRole('dialog').getByRole('button', { name: 'office' }).first().click()
       await screenshot(page, `site-access-${name}`)
-      await click(page, 'access-review')
       await apply(page)
-      await page.getByTestId('site-path').getByText('/staff').waitFor()
+      await pathRow(page, '/staff').waitFor()
       await click(page, 'site-add-path')
-      await page.getByTestId('path-prefix').fill('/hooks')
+      await page.getByTestId('path-path').fill('/hooks')
       await page.getByRole('dialog').locator('[value=rateLimit]').check()
       await screenshot(page, `site-path-${name}`)
       await apply(page)
-      await page.getByTestId('site-path').getByText('/hooks').waitFor()
+      await pathRow(page, '/hooks').waitFor()
       await page.getByTestId('site-exposure').getByText('api.example.com/staff').first().waitFor()
       t.regex(await page.getByTestId('site-exposure').innerText(), /· (policy api \/staff|api \/staff 정책)/)
       await page.getByTestId('site-exposure').evaluate((panel) => panel.scrollIntoView())
@@ -200,7 +208,7 @@ for (const { name, ...options } of [
       t.true((await overflow(page)) <= 0)
       await wholePage(page, `site-policy-${name}`)
 
-      await page.getByTestId('site-path').first().getByRole('button').last().click()
+      await pathRow(page, '/admin').getByRole('button').last().click()
       await page
         .getByTestId('site-preview')
         .locator('.h-status-bad')
@@ -252,7 +260,7 @@ withBrowser('a way around the guard of a route is accepted and revoked, and adop
     await page.getByTestId('site-preview').getByText('/admin').first().waitFor()
     await screenshot(page, 'site-adopt')
     await click(page, 'site-apply')
-    await page.getByTestId('site-path').getByText('Only 10.0.0.0/8').waitFor()
+    await pathRow(page, '/admin').getByText('Only 10.0.0.0/8').waitFor()
     for (const gone of [ways.first(), page.getByTestId('site-adopt')]) await gone.waitFor({ state: 'detached' })
     t.deepEqual(errors, [])
   })
@@ -265,9 +273,75 @@ withBrowser('before the upgrade is finished, the page shows the filters of route
     await settled(page)
     await wholePage(page, 'site-before-upgrade')
     t.is(await page.getByTestId('site-filters').getByRole('switch').count(), 0)
-    t.is(await page.getByRole('button', { name: /^(Restrict access|Add path|Adopt|Accept)$/ }).count(), 0)
+    t.is(await page.getByRole('button', { name: /(Restrict access|^Adopt|^Accept)$/ }).count(), 0)
+    await click(page, 'site-add-path')
+    await page.getByTestId('path-timeout').waitFor()
+    t.is(
+      await page
+        .getByRole('dialog')
+        .getByLabel(/Allow only|Block|Body limit|Exceptions/)
+        .count(),
+      0,
+    )
+    await page.getByRole('button', { name: 'Cancel' }).click()
     await page.getByTestId('filter-waf').getByRole('link', { name: 'route web/api' }).click()
     await page.getByTestId('route-details').waitFor()
     t.deepEqual(errors, [])
   })
 })
+
+withBrowser('the first click on Apply counts while a list field has unfinished text', async (t) => {
+  await opened({}, async ({ page, fixture }) => {
+    fixture.otherApplies(withSitePolicies, 'site policies')
+    const { hosts } = fixture.current.document.sites![1]!
+    await page.goto('/sites/api.example.com')
+    await click(page, 'change-site-policy')
+    await page.getByRole('dialog').getByLabel('Host names').first().pressSequentially('a.test b.tesx')
+    await page.keyboard.press('Backspace')
+    await page.keyboard.type('t')
+    await page.locator('[data-testid=site-apply]:enabled').click({ delay: 150 })
+    await page.getByRole('dialog').waitFor({ state: 'detached' })
+    t.deepEqual(fixture.current.document.sites![1]!.hosts, [...hosts, 'a.test', 'b.test'])
+  })
+})
+
+withBrowser(
+  'the Overview lists sites with traffic and expiry, and two members are drained in one revision',
+  async (t) => {
+    await opened({}, async ({ page, fixture, errors }) => {
+      const routes = [{ name: 'shop', hosts: [host], pool: 'shop' }]
+      const secure = {
+        name: 'secure',
+        address: '192.0.2.250',
+        port: 443,
+        protocol: 'https',
+        tls: { certificates: ['shop'] },
+        routes,
+      }
+      fixture.otherApplies((old) => completed({ ...old, listeners: [...old.listeners, secure] } as typeof old), 'site')
+      for (const [path, list] of [
+        ['/sites', 'site-list'],
+        ['/', 'overview-sites'],
+      ] as const) {
+        await page.goto(path)
+        const row = page.getByTestId(list).locator(`[data-row="${host}"]`)
+        await row.getByText(/\d+ days left/).waitFor()
+        t.regex(await row.innerText(), /\/s/)
+        await screenshot(page, list)
+      }
+      await page.getByTestId('overview-sites').getByRole('link', { name: host }).click()
+      const members = () => fixture.current.document.pools.find(({ name }) => name === 'shop')!.members
+      const [first, second, ...others] = members()
+      const { revision } = fixture.current
+      await page.getByTestId('site-paths').waitFor()
+      await click(page, `actions-${first!.name}`, `drain-${first!.name}`, `also-${second!.name}`)
+      await page.getByRole('dialog', { name: `Drain ${first!.name}, ${second!.name}` }).waitFor()
+      await screenshot(page, 'drain-several')
+      await click(page, 'confirm')
+      await page.getByRole('dialog').waitFor({ state: 'detached' })
+      t.deepEqual(members(), [{ ...first!, state: 'drain' }, { ...second!, state: 'drain' }, ...others])
+      t.is(fixture.current.revision, revision + 1)
+      t.deepEqual(errors, [])
+    })
+  },
+)

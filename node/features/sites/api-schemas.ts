@@ -1,6 +1,6 @@
 /** Schemas for listing, publishing, changing and testing sites. */
 import { Type } from 'typebox'
-import { Name, Port } from '../../config/schema/base/parts.ts'
+import { durationPattern, Name, Port } from '../../config/schema/base/parts.ts'
 import { closed, ClosedObject, CodedMessage, List, Nullable, OneOf, type Shape } from '../../observe/schema-kit.ts'
 
 export const HostParameter = Type.Object({ host: Type.String({ minLength: 1, maxLength: 253 }) })
@@ -14,7 +14,7 @@ const SiteListener = Type.Object({
 })
 export type SiteListener = Shape<typeof SiteListener>
 
-export type { SiteCertificate, SiteTraffic } from './api-status-schemas.ts'
+export type { SiteCertificate, SiteStatus, SiteTraffic } from './api-status-schemas.ts'
 
 export const Site = Type.Object({
   host: Type.String({ description: 'In lower case. It may start with `*.`.' }),
@@ -167,6 +167,39 @@ const PathRule = Type.Object(
 )
 export type PathRule = Shape<typeof PathRule>
 
+const PathLimits = Type.Object(
+  {
+    path: Path,
+    timeout: Type.Optional(
+      Type.String({
+        pattern: `^$|${durationPattern}`,
+        description: 'How long a server may be silent: `timeouts.serverIdle`. Empty: as without the path.',
+      }),
+    ),
+    maxRequestBodyBytes: Type.Optional(
+      Type.Integer({
+        minimum: 0,
+        description:
+          'Raises a lower limit of the listener or route to this. 0: as without the path. To enforce a limit, set it in `pathPolicies`.',
+      }),
+    ),
+  },
+  {
+    ...closed,
+    description: 'Limits of the route of a path. A path without one gets a copy of the route that serves it.',
+  },
+)
+
+/** The rest is validated with the document. */
+const PathPolicy = Type.Object(
+  {
+    path: Path,
+    deny: Type.Optional(Type.Boolean()),
+    except: Type.Optional(Type.Array(Text('A guard.', 63), { maxItems: 16 })),
+  },
+  { additionalProperties: true, description: 'As in `sites[].paths`.' },
+)
+
 const certificate = OptionalText('Name of a stored or managed certificate.', 63)
 const alone = 'It cannot be combined with other changes.'
 const force = Type.Optional(
@@ -188,6 +221,13 @@ export const EditBody = ClosedObject({
     Type.Array(PathRule, { maxItems: 50, description: 'Each adds or replaces the rule for its path.' }),
   ),
   removeRules: Type.Optional(Type.Array(Path, { maxItems: 50 })),
+  pathLimits: Type.Optional(PathLimits),
+  pathPolicies: Type.Optional(
+    Type.Array(PathPolicy, {
+      maxItems: 256,
+      description: 'Replaces the `paths` of the site’s policy, before `rules` apply.',
+    }),
+  ),
   sticky: Type.Optional(OneOf(['cookie', 'source', 'none'], { description: 'What keeps a client on one server.' })),
   healthPath: OptionalText('Path that must return 200-399. Empty: `/` must return a status below 500.', 2048),
   errorPage: Type.Optional(
@@ -359,6 +399,14 @@ export const SiteSettings = Type.Object({
     ),
   ),
   rules: List(Type.Omit(PathRule, ['servers'])),
+  forwardedPaths: Type.Optional(
+    List(
+      Type.Object(
+        { ...PathLimits.properties, pools: List(Type.String()) },
+        { description: 'A path with a forwarding route of its own, and the limits of that route.' },
+      ),
+    ),
+  ),
   maintenance: Type.Object({
     enabled: Type.Boolean(),
     isPartial: Type.Optional(Type.Boolean({ description: 'true: some requests still reach the servers.' })),

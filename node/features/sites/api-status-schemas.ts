@@ -27,6 +27,18 @@ export const SiteTraffic = Type.Object({
 })
 export type SiteTraffic = Shape<typeof SiteTraffic>
 
+export const SiteStatus = Type.Object({
+  host: Type.String(),
+  requestsPerSecond: Type.Number({ description: 'On all nodes, over the last minute.' }),
+  serverErrorsPerSecond: Type.Number(),
+  certificate: Type.Optional(
+    Type.Pick(CertificateView, ['state', 'notAfterEpochMs'], {
+      description: 'Of the certificates that its listeners have for the host, the one that expires first.',
+    }),
+  ),
+})
+export type SiteStatus = Shape<typeof SiteStatus>
+
 export const SiteCertificate = Type.Object({
   listener: Type.String(),
   certificate: Type.Union([Type.Omit(CertificateView, ['usedBy']), Type.Null()], {

@@ -1,22 +1,59 @@
-/** The routes for the traffic and the certificates of a site. */
+/** The routes for the traffic and the certificates of sites. */
 import type { FastifyInstance } from 'fastify'
 import { Type } from 'typebox'
 import { problem } from '../../api/contract/problems.ts'
 import { type RouteOptions, routesOf } from '../../api/core/route-kit.ts'
 import { viewOf } from '../../api/routes/config/certificates.ts'
 import { inSlices } from '../../base/slices/slices.ts'
+import type { Steps } from '../../base/slices/steps.ts'
 import { ClosedObject } from '../../config/schema/base/parts.ts'
+import { listenersOf, siteNames } from '../../config/sites/reach.ts'
+import { siteIndexOf } from '../../config/sites/site-index.ts'
 import { HostParameter } from './api-schemas.ts'
-import { SiteCertificate, SiteTraffic, TrafficRange } from './api-status-schemas.ts'
+import { SiteCertificate, SiteStatus, SiteTraffic, TrafficRange } from './api-status-schemas.ts'
 import { siteMessages } from './messages/en.ts'
-import { selectionOf, storeOf } from './served-certificate.ts'
+import { type Selection, selectionOf, storeOf } from './served-certificate.ts'
 import { SiteTrafficService } from './service/traffic.ts'
 import { siteOf } from './site.ts'
 
 const Query = ClosedObject({ range: Type.Optional(TrafficRange) })
 
+function* statusOfSites(context: RouteOptions['context']): Steps<SiteStatus[]> {
+  const state = context.state()
+  const { document, certificates } = state
+  const store = storeOf(certificates)
+  const traffic = context.services.get(SiteTrafficService)
+  const selections = new Map<string, Selection>()
+  const found: SiteStatus[] = []
+  for (const host of new Set([...siteNames(document), ...siteIndexOf(document.sites).byHost.keys()])) {
+    const listeners = listenersOf(document, host)
+    let certificate: SiteStatus['certificate']
+    for (const { name, tls } of listeners) {
+      if (tls === undefined) continue
+      if (!selections.has(name)) selections.set(name, yield* selectionOf(tls, store))
+      const stored = state.certificate(selections.get(name)!(host) ?? '')
+      const view = stored && viewOf(stored, new Map())
+      if (view !== undefined && view.notAfterEpochMs < (certificate?.notAfterEpochMs ?? Infinity))
+        certificate = { state: view.state, notAfterEpochMs: view.notAfterEpochMs }
+    }
+    if (listeners.length > 0) found.push({ host, ...traffic.ratesOf(host), ...(certificate && { certificate }) })
+    yield
+  }
+  return found
+}
+
 export function siteStatusRoutes(app: FastifyInstance, { context }: RouteOptions): void {
   const routes = routesOf(app, 'cluster')
+  routes.get(
+    '/site-status',
+    {
+      access: 'viewer',
+      summary: 'The request rate and the certificate expiry of all sites',
+      response: { 200: Type.Array(SiteStatus) },
+    },
+    () => inSlices(statusOfSites(context)),
+  )
+
   routes.get(
     '/sites/:host/traffic',
     {

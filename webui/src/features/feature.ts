@@ -14,6 +14,8 @@ export interface ConsoleFeature {
   /** Modules with its Korean server messages. Each export is named after its message area. */
   readonly serverKo?: () => readonly Promise<object>[]
   readonly pages?: readonly FeaturePage[]
+  /** Its panel on the Overview. It counts toward the first load, so its texts are `labels`. */
+  readonly overview?: () => Promise<ComponentType>
   /** Its tab of Edge filters. It needs the label `nav.NAME`, the text `note` and the slot `edge:NAME`. */
   readonly edgeView?: {
     readonly name: string

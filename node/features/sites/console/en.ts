@@ -18,8 +18,6 @@ export const en = {
     host: 'Host name',
     none: 'No sites yet',
     noneNext: 'Publish a site, or add a host name to a route of an HTTP or HTTPS listener.',
-    servers: 'Servers',
-    up: '{{up}} of {{all}} up',
     address: 'Address',
     listeners: 'Listeners',
     pools: 'Pools',

@@ -4,7 +4,21 @@ import type { ConsoleFeature } from '../../../../webui/src/features/feature.ts'
 
 export const sites: ConsoleFeature = {
   words: { en: () => import('./en.ts'), ko: () => import('./ko.ts') },
-  labels: { 'nav.sites': ['Sites', '사이트'], 'nav.publish': ['Publish a site', '사이트 게시'] },
+  labels: {
+    'nav.sites': ['Sites', '사이트'],
+    'nav.publish': ['Publish a site', '사이트 게시'],
+    'siteList.site': ['Site', '사이트'],
+    'siteList.servers': ['Servers', '서버'],
+    'siteList.up': ['{{up}} of {{all}} up', '{{all}}개 중 {{up}}개 정상'],
+    'siteList.disabled': ['Disabled', '사용 안 함'],
+    'siteList.inMaintenance': ['In maintenance', '점검 중'],
+    'siteList.certificate': ['Certificate', '인증서'],
+    'siteList.dayLeft': ['1 day left', '1일 남음'],
+    'siteList.daysLeft': ['{{days}} days left', '{{days}}일 남음'],
+    'siteList.expired': ['Expired', '만료됨'],
+    'siteList.notYet': ['Not valid yet', '아직 유효하지 않음'],
+  },
+  overview: async () => (await import('./OverviewSites.tsx')).OverviewSites,
   serverKo: () => [import('../messages/ko.ts')],
   slots: { forms: async () => ({ filters: { maintenance: { order: 95, main: ['allow'] } } }) },
   publishHref: '/sites?publish',
@@ -43,7 +57,12 @@ export const sites: ConsoleFeature = {
       terms: 'force ssl',
     },
     {
-      label: ['Redirect a domain or path', '도메인·경로 리디렉션'],
+      label: ['Paths of a site', '사이트 경로'],
+      href: '/sites/:site#site-access',
+      terms: 'rule redirect upload body limit timeout 규칙 리디렉션 업로드 제한 시간',
+    },
+    {
+      label: ['Redirect a domain', '도메인 리디렉션'],
       href: '/sites/:site#site-settings',
       terms: '301 permanent www 영구 리다이렉트',
     },

@@ -19,8 +19,6 @@ export const ko: typeof en = {
     host: '호스트 이름',
     none: '아직 사이트가 없습니다',
     noneNext: '사이트를 게시하거나 HTTP 또는 HTTPS 리스너의 라우트에 호스트 이름을 추가하세요.',
-    servers: '서버',
-    up: '{{all}}개 중 {{up}}개 정상',
     address: '주소',
     listeners: '리스너',
     pools: '풀',

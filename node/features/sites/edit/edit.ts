@@ -13,6 +13,7 @@ import { updateChecks } from './health-checks.ts'
 import { moveSite } from './move.ts'
 import { addNames, type Bypass, namesClaim, retarget } from './names.ts'
 import { putRule, removeRule } from './path-rules.ts'
+import { setPathLimits, setPathPolicies } from './path-settings.ts'
 import { setHealthPath, setSticky } from './pool-settings.ts'
 import { refuseLoops } from './redirect-routes.ts'
 import { removeSite } from './removal.ts'
@@ -70,12 +71,14 @@ export function* editSite(draft: SiteDraft, body: EditBody): Steps {
   if (body.sticky !== undefined) setSticky(draft, body.sticky)
   if (body.healthPath !== undefined) setHealthPath(draft, body.healthPath)
   if (body.errorPage !== undefined) setErrorPage(draft, body.errorPage)
+  if (body.pathPolicies !== undefined) setPathPolicies(draft, body.pathPolicies)
   for (const [at, path] of removeRules.entries()) yield* removeRule(draft, path, `/removeRules/${at}`, bypass)
   for (const [at, rule] of rules.entries()) {
     if (rules.findIndex(({ path }) => path === rule.path) < at)
       out.refuse(`/rules/${at}/path`, siteMessages.pathTwice({ path: rule.path }))
     else yield* putRule(draft, rule, `/rules/${at}`, bypass)
   }
+  if (body.pathLimits !== undefined && out.problems.length === 0) yield* setPathLimits(draft, body.pathLimits, body)
   if (out.problems.length === 0 && rules.some(({ redirect }) => redirect !== undefined))
     refuseLoops(draft, hosts, '/rules')
   if (added.length > 0) draft.claims.push(namesClaim(draft, added))

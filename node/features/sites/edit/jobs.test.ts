@@ -37,13 +37,17 @@ const published = on(http([upgrade]), https([admin, main, other]))
 const settings = (document: ConfigurationDocument, host = shop) => settingsOf(SiteDraft.of(document, host, store)!)
 const refusal = (code: string) => ({ message: new RegExp(`^site\\.${code}`) })
 
-/** Fails if the edit opens a guard. */
-function edited(document: ConfigurationDocument, body: EditBody, host = shop): ConfigurationDocument {
+function applied(document: ConfigurationDocument, body: EditBody, host = shop): ConfigurationDocument {
   const draft = SiteDraft.of(document, host, store)!
   atOnce(editSite(draft, body))
   if (draft.out.problems.length === 0) atOnce(checkResult(draft, valid(draft.document)))
   if (draft.out.problems.length > 0) throw new Error(draft.out.problems.map((one) => one.messageCoded?.code).join())
-  const next = valid(draft.document)
+  return valid(draft.document)
+}
+
+/** Fails if the edit opens a guard. */
+function edited(document: ConfigurationDocument, body: EditBody, host = shop): ConfigurationDocument {
+  const next = applied(document, body, host)
   const { opened } = atOnce(compareGuards(document, next))
   if (opened.length > 0) throw new Error(`opened ${JSON.stringify(opened)}`)
   return next
@@ -175,4 +179,50 @@ test('a permanent redirect replaces the prefix, and two that lead to each other 
   t.throws(() => edited(after, { rules: [{ ...rule, path: '/new', redirect: '/old' }] }), refusal('redirectsLoop'))
   t.throws(() => edited(after, { rules: [{ ...rule, redirect: '/new?a' }] }), refusal('invalidPath'))
   t.deepEqual(edited(after, { removeRules: ['/old'] }), published)
+})
+
+test('a path gets its own timeout and a higher body limit on a copy of its route, with the guards of that route', (t) => {
+  const limited = on(http([admin, main], { maxRequestBodyBytes: 1000 }))
+  const pathPolicies = [{ path: '/admin/export', maxRequestBodyBytes: 5000 }]
+  const pathLimits = { path: '/admin/export', timeout: '5m', maxRequestBodyBytes: 5000 }
+  const next = applied(limited, { pathPolicies, pathLimits })
+  t.like(next.listeners[0]!.routes[0], {
+    paths: ['/admin/export'],
+    pool: 'shop',
+    access,
+    timeouts: { serverIdle: '5m' },
+    maxRequestBodyBytes: 5000,
+  })
+  t.deepEqual(next.sites![0]!.paths, pathPolicies)
+  t.deepEqual(settings(next).forwardedPaths![0], { ...pathLimits, pools: ['shop'] })
+  const cleared = applied(next, {
+    pathPolicies: [],
+    pathLimits: { ...pathLimits, timeout: '', maxRequestBodyBytes: 0 },
+  })
+  t.like(cleared.listeners[0]!.routes[0], { timeouts: undefined, maxRequestBodyBytes: undefined })
+  t.is(cleared.sites, undefined)
+})
+
+test('the timeout of a path keeps its split and its rewritten path, and raises a shorter request timeout', (t) => {
+  const pools = [
+    { pool: 'shop', weight: 9 },
+    { pool: 'blog', weight: 1 },
+  ]
+  const api = { ...main, name: 'api', paths: ['/api'], rewrite: { prefix: '/v2' }, timeouts: { request: '10s' } }
+  const site = on(http([api, { name: 'both', hosts: [shop], pools }]))
+  const routeFor = (path: string) =>
+    edited(site, { pathLimits: { path, timeout: '5m' } }).listeners[0]!.routes.find(({ paths }) => paths[0] === path)
+  t.like(routeFor('/api/report'), { rewrite: { prefix: '/v2/report' }, timeouts: { request: '5m', serverIdle: '5m' } })
+  t.like(routeFor('/report'), { pools, timeouts: { serverIdle: '5m' } })
+})
+
+test('a timeout applies to a new rule of the same request, and is refused for a redirect', (t) => {
+  const pathLimits = { path: '/api', timeout: '5m' }
+  const next = edited(published, { rules: [{ path: '/api', servers: ['192.0.2.99:80'] }], pathLimits })
+  t.deepEqual(settings(next).forwardedPaths!.at(-1), { ...pathLimits, pools: ['shop-a-test-api'] })
+  t.like(settings(edited(next, { removeRules: ['/api'], pathLimits })).forwardedPaths!.at(-1), { pools: ['shop'] })
+  t.throws(
+    () => edited(published, { rules: [{ path: '/api', redirect: '/new' }], pathLimits }),
+    refusal('notForwarded'),
+  )
 })

@@ -16,6 +16,7 @@ import { addressesOf } from './endpoints.ts'
 import { ownEntries } from './entries.ts'
 import { inheritedOf } from './inherited.ts'
 import { maintainedRoutes, maintenanceOf } from './maintenance.ts'
+import { forwardedPathsOf } from './path-settings.ts'
 import { healthPathOf, mainPoolsOf, stickyOf } from './pool-settings.ts'
 import { ruleOf } from './rule-routes.ts'
 import { mainPoolOf, serversOf } from './servers.ts'
@@ -51,6 +52,7 @@ export function settingsOf(draft: SiteDraft): Omit<SiteSettings, 'revision' | 'a
     addresses: addressesOf(draft),
     redirects: domainRedirectsOf(draft),
     rules,
+    forwardedPaths: forwardedPathsOf(draft),
     maintenance: { enabled, ...(isPartial && { isPartial }), allow, body },
     shares: shares.map((share) => ({ pool: share.pool, percent: percentOf(shares, share.pool) })),
   }

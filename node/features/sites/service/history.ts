@@ -90,6 +90,11 @@ export class SiteHistory {
     for (const [host, series] of this.#series) if (series.isExpired(nowEpochMs)) this.#series.delete(host)
   }
 
+  /** This node's copy, without asking the others. */
+  local(host: string): Series | undefined {
+    return this.#series.get(host)
+  }
+
   async read(host: string): Promise<SiteRecord> {
     const { byNode, missing } = await this.#peers.query('site-history', { host, seriesBytes }, readTimeoutMs)
     const copies = [this.#copies({ host, seriesBytes }), ...byNode.values()].filter(isUsable)

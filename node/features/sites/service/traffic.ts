@@ -5,7 +5,7 @@ import type { Page } from '../../../observe/metrics/metrics.ts'
 import { byFigure, figures } from '../../../observe/traffic/route-totals.ts'
 import type { RouteTable } from '../../../traffic/proxy/route/table.ts'
 import type { Service, ServiceContext } from '../../../services/context.ts'
-import type { SiteTraffic } from '../api-status-schemas.ts'
+import type { SiteStatus, SiteTraffic } from '../api-status-schemas.ts'
 import { figureTexts } from '../figures.ts'
 import { SiteHistory } from './history.ts'
 import { hostsOf, Sampler, type SiteCounts } from './sampler.ts'
@@ -16,6 +16,8 @@ const sampleMs = 5000
 /** With the longest host names and the largest counts, a message has 190 KiB. */
 const sitesPerMessage = 500
 const messageGapMs = 10
+/** The steps of the shortest range that make a minute. */
+const stepsPerMinute = 60_000 / rings['5m'].stepMs
 
 export class SiteTrafficService implements Service {
   readonly history: SiteHistory
@@ -98,6 +100,15 @@ export class SiteTrafficService implements Service {
     const lookups = totals.cacheHits + totals.cacheMisses
     const cacheHitRatio = lookups === 0 ? null : totals.cacheHits / lookups
     return { range, sinceEpochMs, untilEpochMs, totals, cacheHitRatio, missing, ...steps }
+  }
+
+  /** The means of the last minute, in whole steps. @param host in lower case */
+  ratesOf(host: string): Pick<SiteStatus, 'requestsPerSecond' | 'serverErrorsPerSecond'> {
+    const { stepMs } = rings['5m']
+    const values = this.history.local(host)?.read('5m', Math.floor(Date.now() / stepMs) * stepMs).values
+    const rateOf = (counts: readonly number[] = []): number =>
+      counts.slice(-stepsPerMinute).reduce((sum, count) => sum + count, 0) / 60
+    return { requestsPerSecond: rateOf(values?.requests), serverErrorsPerSecond: rateOf(values?.serverErrors) }
   }
 
   metrics(page: Page): void {

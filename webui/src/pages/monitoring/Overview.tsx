@@ -1,4 +1,5 @@
-/** The start page: the two states, what needs attention, listeners and pools, charts, then VIPs and nodes. */
+/** The start page: the two states, what needs attention, sites, listeners and pools, charts, then VIPs and nodes. */
+import { lazy } from 'react'
 import { useTranslation } from 'react-i18next'
 import { Button } from '@mantine/core'
 import { Link, Redirect, useLocation, useSearch } from 'wouter'
@@ -7,6 +8,7 @@ import { useOverview } from '../../api/queries.ts'
 import { useMay } from '../../api/session.ts'
 import { Later } from '../../display/Later.tsx'
 import { EmptyState, PageHead, Panel, QueryFallback } from '../../display/Panel.tsx'
+import { features } from '../../features/installed.ts'
 import { AnchorNotice } from '../../overview/AnchorNotice.tsx'
 import { AttentionList } from '../../overview/AttentionList.tsx'
 import { NodeTable, VipTable } from '../../overview/ClusterTables.tsx'
@@ -21,6 +23,11 @@ import { lazyPart } from '../../display/lazy-part.ts'
 import { MaintenanceNote } from '../../overview/MaintenanceNote.tsx'
 
 const HandOver = lazyPart(async () => (await import('../../overview/HandOver.tsx')).HandOver)
+
+const FeaturePanels = lazy(async () => {
+  const panels = await Promise.all(features.flatMap(({ overview }) => overview?.() ?? []))
+  return { default: () => panels.map((Content, at) => <Content key={at} />) }
+})
 
 export function Overview() {
   const { t } = useTranslation()
@@ -83,6 +90,9 @@ function Loaded({ overview }: { readonly overview: ClusterOverview }) {
       )}
       <AttentionList overview={overview} />
       <MaintenanceNote overview={overview} />
+      <Later wanted={!isEmpty}>
+        <FeaturePanels />
+      </Later>
       <ListenerTable listeners={overview.listeners} hasPools={overview.pools.length > 0} />
       <PoolTable pools={overview.pools} />
       <Traffic series="cluster" live={overview} />

@@ -52,7 +52,7 @@ export function useChange(
     gcTime: 0,
   })
   const problems = (error instanceof ApiFailure && error.problem?.problems) || []
-  const isReady = data !== undefined && data.result.changes.length > 0
+  const isReady = isComplete && data !== undefined && data.result.changes.length > 0
   const apply = async (): Promise<void> => {
     await send(request)
     done(data?.preview)

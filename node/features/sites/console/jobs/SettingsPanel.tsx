@@ -84,7 +84,7 @@ export function SettingsPanel({ jobs, filters, mark }: Props) {
   )
 }
 
-export function Row(props: { readonly name: ReactNode; readonly summary: ReactNode; readonly children: ReactNode }) {
+function Row(props: { readonly name: ReactNode; readonly summary: ReactNode; readonly children: ReactNode }) {
   return (
     <div className="h-site-path">
       <strong>{props.name}</strong>

@@ -1,13 +1,13 @@
 /** The dialogs of a site's daily jobs. Each sends one part of the site edit. */
 import { useState, type ReactNode } from 'react'
 import { useTranslation } from 'react-i18next'
-import { Checkbox, Group, Radio, Select, Stack } from '@mantine/core'
+import { Group, Radio, Select, Stack } from '@mantine/core'
 import { useLocation } from 'wouter'
 import { call } from '../../../../../webui/src/api/client.ts'
 import { LiteralInput } from '../../../../../webui/src/display/Form.tsx'
 import { Hint } from '../../../../../webui/src/display/Text.tsx'
 import { useEditing } from '../../../../../webui/src/draft/document.tsx'
-import type { EditBody, EditPreview, PathRule } from '../../api-schemas.ts'
+import type { EditBody, EditPreview } from '../../api-schemas.ts'
 import { sitePath, useSites } from '../data/queries.ts'
 import { BypassField, ChangeDialog, type DialogProps, useChange } from '../edit/change.tsx'
 import { certificateOf } from '../edit/edit-form.ts'
@@ -51,7 +51,7 @@ export function JobDialog({ host, settings, close, title, body: given, target = 
 const useJobText = () => useTranslation('sites', { keyPrefix: 'jobs' }).t
 
 function Field(props: {
-  readonly name: 'healthPath' | 'oldDomain' | 'newDomain' | 'oldPath' | 'newPath' | 'ip' | 'httpPort' | 'httpsPort'
+  readonly name: 'healthPath' | 'oldDomain' | 'newDomain' | 'ip' | 'httpPort' | 'httpsPort'
   readonly placeholder: string
   readonly value: string
   readonly onChange: (value: string) => void
@@ -189,33 +189,6 @@ export function DomainJob({ old, ...props }: DialogProps & { readonly old?: { fr
       {!isSite && settings.tls && (
         <CertificateField keep={t('anyCertificate')} value={certificate} onChange={setCertificate} />
       )}
-    </JobDialog>
-  )
-}
-
-export function PathJob({ old, ...props }: DialogProps & { readonly old?: Omit<PathRule, 'servers'> }) {
-  const t = useJobText()
-  const [path, setPath] = useState(old?.path ?? '')
-  const [redirect, setRedirect] = useState(old?.redirect ?? '')
-  const [permanent, setPermanent] = useState(old === undefined || old.permanent === true)
-  const [keepPath, setKeepPath] = useState(old === undefined || old.keepPath === true)
-  const rules = [{ path, redirect: redirect.trim(), permanent, keepPath }]
-  return (
-    <JobDialog {...props} title={t('path')} body={path === '' || redirect === '' ? undefined : { rules }}>
-      <Field name="oldPath" placeholder="/old" value={path} onChange={setPath} readOnly={old !== undefined} />
-      <Field name="newPath" placeholder="/new" value={redirect} onChange={setRedirect} />
-      <Checkbox
-        label={t('permanent')}
-        description={t('permanentHint')}
-        checked={permanent}
-        onChange={(event) => setPermanent(event.currentTarget.checked)}
-      />
-      <Checkbox
-        label={t('keepPath')}
-        description={t('keepPathHint')}
-        checked={keepPath}
-        onChange={(event) => setKeepPath(event.currentTarget.checked)}
-      />
     </JobDialog>
   )
 }

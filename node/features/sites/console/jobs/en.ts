@@ -38,12 +38,5 @@ export const jobs = {
     'A permanent redirect (301) that keeps the path and the query, also over HTTPS. One of the two domains must be a site.',
   oldDomain: 'Old domain',
   newDomain: 'New domain',
-  path: 'Redirect a path',
-  oldPath: 'Old path',
-  newPath: 'New path or URL',
-  permanent: 'Permanent (301)',
-  permanentHint: 'Browsers remember it, even after you turn it off.',
-  keepPath: 'Keep the rest of the path',
-  keepPathHint: '/old/page?q=1 goes to /new/page?q=1.',
   places: { newVip: 'A new VIP', address: 'An address of every node', port: 'Another port on the present address' },
 }

@@ -40,12 +40,5 @@ export const jobs: typeof en = {
     '경로와 쿼리를 유지하는 영구 리디렉션(301)이며 HTTPS에도 적용됩니다. 두 도메인 중 하나는 사이트여야 합니다.',
   oldDomain: '이전 도메인',
   newDomain: '새 도메인',
-  path: '경로 리디렉션',
-  oldPath: '이전 경로',
-  newPath: '새 경로 또는 URL',
-  permanent: '영구(301)',
-  permanentHint: '끈 뒤에도 브라우저가 기억합니다.',
-  keepPath: '나머지 경로 유지',
-  keepPathHint: '/old/page?q=1 요청을 /new/page?q=1 주소로 보냅니다.',
   places: { newVip: '새 VIP', address: '모든 노드의 주소', port: '현재 주소의 다른 포트' },
 }

@@ -3,7 +3,7 @@ import { useState, type ReactNode } from 'react'
 import { useTranslation } from 'react-i18next'
 import type { EditBody } from '../../api-schemas.ts'
 import type { SiteProps } from '../edit/change.tsx'
-import { AddressJob, DomainJob, HealthJob, HttpsJob, JobDialog, PathJob, StickyJob } from './dialogs.tsx'
+import { AddressJob, DomainJob, HealthJob, HttpsJob, JobDialog, StickyJob } from './dialogs.tsx'
 import type { Setting } from './SettingsPanel.tsx'
 
 /** @param site undefined: its routes cannot be edited */
@@ -12,7 +12,7 @@ export function useJobs(site: SiteProps | undefined): { readonly jobs: Setting[]
   const [dialog, setDialog] = useState<ReactNode>()
   // An older node does not have these jobs.
   if (site?.settings.sticky === undefined) return { jobs: [], dialog }
-  const { sticky, healthPath, addresses = [], redirects = [], rules, pool, shares } = site.settings
+  const { sticky, healthPath, addresses = [], redirects = [], pool, shares } = site.settings
   const props = { ...site, close: () => setDialog(undefined) }
   const show = (next: ReactNode) => () => setDialog(next)
   const off = (title: string, body: EditBody, host = site.host) =>
@@ -67,18 +67,6 @@ export function useJobs(site: SiteProps | undefined): { readonly jobs: Setting[]
       turnOff: off(one.from, { redirectTo: '' }, one.from),
     })),
     { id: 'job-domain', title: t('domain'), open: show(<DomainJob {...props} />) },
-    ...rules
-      .filter(({ redirect }) => redirect !== undefined)
-      .map((rule) => ({
-        id: `job-path-${rule.path}`,
-        title: t('path'),
-        summary: [`${rule.path} → ${rule.redirect}`, rule.permanent && t('permanent'), rule.keepPath && t('keepPath')]
-          .filter(Boolean)
-          .join(' · '),
-        open: show(<PathJob {...props} old={rule} />),
-        turnOff: off(rule.path, { removeRules: [rule.path] }),
-      })),
-    { id: 'job-path', title: t('path'), open: show(<PathJob {...props} />) },
   ]
   return { jobs, dialog }
 }

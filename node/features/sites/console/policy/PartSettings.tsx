@@ -80,7 +80,7 @@ export function PartSettings<Part extends SitePart>(
       ))}
       <div className="h-site-filter h-site-folds">
         {shows('scripts') && <Slot name="afterFilters" owner={part} pointer={pointer} onChange={put} />}
-        {shows('maxRequestBodyBytes') && (
+        {only === 'maxRequestBodyBytes' && (
           <FoldingPart {...fold('maxRequestBodyBytes')} columns={2}>
             <BodyLimitField {...bound('maxRequestBodyBytes')} value={part.maxRequestBodyBytes} hint={t('bodyLimit')} />
           </FoldingPart>

@@ -1,12 +1,17 @@
 /** Changes a site's entry of `sites` as a revision of its own. The draft's fields edit a copy that only this dialog has. */
 import { useMemo, useState, type ReactNode } from 'react'
 import { useTranslation } from 'react-i18next'
+import { call } from '../../../../../webui/src/api/client.ts'
 import { EditingContext, useEditing } from '../../../../../webui/src/draft/document.tsx'
+import { sameValue } from '../../../../../webui/src/draft/model/difference.ts'
 import type { SitePolicy } from '../../../../../webui/src/draft/model/sites.ts'
 import type { Edited } from '../../../../../webui/src/features/feature.ts'
 import { localize } from '../../../../../webui/src/words/localize.ts'
-import { ChangeDialog, useChange } from '../edit/change.tsx'
+import type { EditBody, EditPreview } from '../../api-schemas.ts'
+import { sitePath } from '../data/queries.ts'
+import { BypassField, ChangeDialog, useChange } from '../edit/change.tsx'
 import { withEntry, withoutEntry } from './entry.ts'
+import { withLimitExceptions } from './path-form.ts'
 
 export interface PolicyChange {
   readonly title: string
@@ -23,23 +28,53 @@ interface Props extends PolicyChange {
   readonly close: () => void
 }
 
-export function PolicyDialog({ title, start, fields, name, hosts, scope, close }: Props) {
+export function PolicyDialog({ start, fields, ...props }: Props) {
+  const [entry, setEntry] = useState(start)
+  const complete = useMemo(() => entry && withLimitExceptions(entry), [entry])
+  return (
+    <EntryDialog {...props} entry={complete} isWide={fields !== undefined}>
+      {(pointer) => entry !== null && fields?.({ pointer, value: entry, onChange: (_field, next) => setEntry(next) })}
+    </EntryDialog>
+  )
+}
+
+interface EntryProps extends Omit<Props, 'start' | 'fields'> {
+  /** Null: removed. */
+  readonly entry: SitePolicy | null
+  /** With changes of routes, the node makes the next document. It then takes only the entry's paths. */
+  readonly routes?: EditBody | undefined
+  /** False: there is nothing to check yet. */
+  readonly isComplete?: boolean
+  readonly isWide?: boolean
+  readonly children?: (pointer: string) => ReactNode
+}
+
+export function EntryDialog(props: EntryProps) {
+  const { title, entry, routes, name, hosts, scope, close, isComplete = true, isWide = false } = props
   const { t } = useTranslation('sites')
   const editing = useEditing()
   const [{ base, names }] = useState({ base: editing.current!, names: hosts })
   // A field can add another object, such as an authentication provider.
   const [rest, setRest] = useState(base.document)
-  const [entry, setEntry] = useState(start)
   const document = useMemo(
     () => (entry === null ? withoutEntry(rest, name) : withEntry(rest, entry, names)),
     [rest, entry, name, names],
   )
-  const query = { comment: `${hosts[0]}: ${title}` }
+  // A confirmation holds only for the change that it was given for.
+  const [confirmed, setConfirmed] = useState<{ readonly routes?: EditBody; readonly names: readonly string[] }>()
+  const bypass = confirmed !== undefined && sameValue(confirmed.routes, routes) ? confirmed.names : []
+  const paths = entry?.paths ?? []
+  const stored = base.document.sites?.find((site) => site.name === name)?.paths ?? []
+  const body = { ...routes, ...(!sameValue(paths, stored) && { pathPolicies: paths }), bypass }
+  const path = sitePath(names[0]!)
+  const common = { baseRevision: base.revision, query: { comment: `${hosts[0]}: ${title}` } }
   const change = useChange(
-    { method: 'PUT', path: '/config', body: document, baseRevision: base.revision, query },
+    routes === undefined
+      ? { ...common, method: 'PUT', path: '/config', body: document }
+      : { ...common, method: 'PATCH', path, body },
     close,
-    undefined,
-    editing.mayEdit,
+    routes && (() => call<EditPreview>('POST', `${path}/preview`, { body })),
+    editing.mayEdit && isComplete,
   )
   const problems = change.problems.map(({ field, message, messageCoded }) => ({
     field,
@@ -48,12 +83,16 @@ export function PolicyDialog({ title, start, fields, name, hosts, scope, close }
   }))
   const sites = document.sites ?? []
   const at = sites.findIndex((site) => site.name === name)
-  const pointer = `/sites/${at < 0 ? sites.length : at}`
   return (
     <EditingContext value={{ ...editing, document, problems, edit: (_field, apply) => setRest(apply) }}>
-      <ChangeDialog title={title} label={t('edit.apply')} change={change} close={close} isWide={fields !== undefined}>
+      <ChangeDialog title={title} label={t('edit.apply')} change={change} close={close} isWide={isWide}>
         {scope}
-        {entry !== null && <div>{fields?.({ pointer, value: entry, onChange: (_field, next) => setEntry(next) })}</div>}
+        <div>{props.children?.(`/sites/${at < 0 ? sites.length : at}`)}</div>
+        <BypassField
+          problems={change.problems}
+          value={bypass}
+          onChange={(next) => setConfirmed({ ...(routes && { routes }), names: next })}
+        />
       </ChangeDialog>
     </EditingContext>
   )

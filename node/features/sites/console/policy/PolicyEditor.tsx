@@ -59,6 +59,8 @@ export function PolicyEditor({ isShown, document, hosts, routes, settings, site,
   const { errorPage, filters } = useFilters(entry, around, open)
   const isKnown = isShown && (settings ?? level) !== undefined
   const hasPolicy = isKnown && (settings?.canUsePolicy === true || (level ?? 0) >= sitesLevel)
+  // The routes belong to this site, and not to another entry that the page shows.
+  const isOwn = entry.name === settings?.policy || (settings?.policy === null && !document.sites?.includes(entry))
   const scope = <ScopeNotes entry={entry} hosts={hosts} others={[]} />
   return (
     <>
@@ -70,7 +72,13 @@ export function PolicyEditor({ isShown, document, hosts, routes, settings, site,
           mark={<ManagerMark path={`sites/${entry.name}`} />}
         />
       )}
-      {hasPolicy && <SitePaths site={entry} around={around} scope={scope} open={open} />}
+      {isKnown && (hasPolicy || site !== undefined) && (
+        <SitePaths
+          site={entry}
+          settings={isOwn ? site?.settings : undefined}
+          {...{ hosts, hasPolicy, around, scope }}
+        />
+      )}
       {children}
       {isKnown && !hasPolicy && <FiltersBeforeUpgrade around={around} />}
       {dialog}

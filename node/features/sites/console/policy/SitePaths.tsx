@@ -1,185 +1,124 @@
-/** Who may open a site and each of its paths, and the paths' own settings. */
+/** The table of a site's paths: where each goes, who may open it, and its limits. */
 import { useState, type ReactNode } from 'react'
 import { useTranslation } from 'react-i18next'
-import { Checkbox, Group } from '@mantine/core'
-import { AddButton, RoleButton, RowAction, RowButton } from '../../../../../webui/src/display/Allowed.tsx'
-import { FieldGrid, Panel } from '../../../../../webui/src/display/Panel.tsx'
-import { bindEdited, itemOf, listAt } from '../../../../../webui/src/draft/bind.ts'
-import { useEditing } from '../../../../../webui/src/draft/document.tsx'
-import { RemoveButton, SwitchField, TextField } from '../../../../../webui/src/draft/Fields.tsx'
-import { FoldingPart } from '../../../../../webui/src/draft/Fold.tsx'
-import { isOn, settingsOf } from '../../../../../webui/src/draft/model/filters.ts'
-import { withOptional } from '../../../../../webui/src/draft/model/operations.ts'
-import { partsOf, type SitePath, type SitePolicy } from '../../../../../webui/src/draft/model/sites.ts'
-import { SchemaField } from '../../../../../webui/src/draft/SchemaField.tsx'
-import type { Edited } from '../../../../../webui/src/features/feature.ts'
-import { Row } from '../jobs/SettingsPanel.tsx'
-import { AccessDialog, useClientsText } from './AccessDialog.tsx'
+import { Group } from '@mantine/core'
+import { AddButton, RowButton } from '../../../../../webui/src/display/Allowed.tsx'
+import { actionsColumn, DataTable, type Column } from '../../../../../webui/src/display/DataTable.tsx'
+import { Panel } from '../../../../../webui/src/display/Panel.tsx'
+import { Hint, PageLink } from '../../../../../webui/src/display/Text.tsx'
+import { RemoveButton } from '../../../../../webui/src/draft/Fields.tsx'
 import { clientsOf } from './clients.ts'
-import { guardNames, type Surroundings } from './filters.ts'
-import { PartSettings, useSettingTitles } from './PartSettings.tsx'
-import type { PolicyChange } from './PolicyDialog.tsx'
+import { outerRowOf, type PathRow, removalOf, rowsOf, sizeText, valuesOf } from './path-form.ts'
+import { PathDialog, type PathsProps } from './PathDialog.tsx'
+import { usePathTexts } from './PathFilters.tsx'
+import { EntryDialog } from './PolicyDialog.tsx'
 import { Sources } from './Sources.tsx'
 
-interface Props {
-  readonly site: SitePolicy
-  readonly around: Surroundings
-  /** Notes on what the entry covers, which the dialog repeats. */
-  readonly scope: ReactNode
-  readonly open: (change: PolicyChange) => void
-}
+const maxClientsShown = 6
 
-export function SitePaths({ site, around, scope, open }: Props) {
+const listed = (all: readonly string[]) => ({
+  clients:
+    all.slice(0, maxClientsShown).join(', ') +
+    (all.length > maxClientsShown ? ` (+${all.length - maxClientsShown})` : ''),
+})
+
+const poolLinks = (names: readonly string[]) => (
+  <span className="h-inline">
+    {names.map((name) => (
+      <PageLink key={name} href={`/pools/${name}`} inherit>
+        {name}
+      </PageLink>
+    ))}
+  </span>
+)
+
+export function SitePaths(props: PathsProps) {
+  const { site, hosts, settings, hasPolicy, around, scope } = props
   const { t } = useTranslation('sites', { keyPrefix: 'policy' })
-  const describe = useClientsText()
   const { filtersOf, titleOf } = usePathTexts()
-  const [dialog, setDialog] = useState<{ readonly path?: string }>()
-  const { paths = [] } = site
-  const edit = (title: string, start: SitePolicy, at: number): void =>
-    open({
-      title,
-      start,
-      fields: (edited) => <PathSettings {...itemOf(listAt(edited, 'paths'), at)} site={edited.value} around={around} />,
-    })
-  const add = (): void => edit(t('addPath'), { ...site, paths: [...paths, { path: '' }] }, paths.length)
-  const remove = (at: number): void =>
-    open({
-      title: t('removePath', { path: paths[at]!.path }),
-      start: withOptional(site, 'paths', paths.length === 1 ? undefined : paths.toSpliced(at, 1)),
-    })
-  const clientsButton = (path: string) => (
-    <RowAction label={`${path || t('wholeSite')}: ${t('clients')}`} onClick={() => setDialog({ path })}>
-      {t('clients')}
-    </RowAction>
-  )
-  const summaryOf = (one: SitePath): string => {
-    const own = one.deny === true ? t('refused', { status: one.status ?? 403 }) : describe(clientsOf(one))
-    const except = one.except?.length ? [t('exempt', { guards: one.except.map(titleOf).join(', ') })] : []
-    const filters = filtersOf(one.access?.clientAuthority === undefined ? withOptional(one, 'access', undefined) : one)
-    return [own, ...except, ...filters].join(' · ')
+  const [edited, setEdited] = useState<{ readonly row?: PathRow }>()
+  const [removal, setRemoval] = useState<ReturnType<typeof removalOf> & { readonly title: string }>()
+  const rows: PathRow[] = [{ path: '' }, ...rowsOf(site, settings)]
+  const nameOf = ({ path }: PathRow): string => path || t('wholeSite')
+  const targetOf = ({ path, policy, rule, route }: PathRow): ReactNode => {
+    const status = policy?.deny === true ? (policy.status ?? 403) : rule?.status
+    if (status !== undefined) return t('refused', { status })
+    if (rule?.redirect !== undefined)
+      return t('redirected', { target: rule.redirect, status: rule.permanent ? 301 : 302 })
+    const pools = route?.pools ?? (rule?.pool === undefined ? [] : [rule.pool])
+    if (pools.length > 0)
+      return (
+        <>
+          {poolLinks(pools)}
+          {rule?.replacePrefix !== undefined && <Hint>{`${t('prefix')}: ${rule.replacePrefix}`}</Hint>}
+        </>
+      )
+    if (path === '')
+      return poolLinks(settings?.pool ? [settings.pool] : (settings?.shares.map(({ pool }) => pool) ?? []))
+    const outer = outerRowOf(rows, path)
+    return <span className="h-dim">{outer ? t('sameAs', { path: outer.path }) : t('kinds.inherited')}</span>
   }
-  const actions = (
-    <>
-      <RoleButton size="compact-sm" onClick={() => setDialog({})} testId="site-restrict">
-        {t('restrict')}
-      </RoleButton>
-      <AddButton compact onClick={add} testId="site-add-path">
-        {t('addPath')}
-      </AddButton>
-    </>
+  const accessOf = ({ path, policy }: PathRow): ReactNode => {
+    const { allow, deny } = clientsOf(path === '' ? site : policy)
+    const except = policy?.except?.filter((name) => name !== 'maxRequestBodyBytes' || !policy[name]) ?? []
+    const parts = [
+      ...(allow.length > 0 ? [t('only', listed(allow))] : []),
+      ...(deny.length > 0 ? [t('blocked', listed(deny))] : []),
+      ...(except.length > 0 ? [t('exempt', { guards: except.map(titleOf).join(', ') })] : []),
+      ...(policy === undefined ? [] : filtersOf(policy)),
+    ]
+    return (
+      <>
+        {parts.join(' · ') || '–'}
+        {path === '' && <Sources around={around} field="access" />}
+      </>
+    )
+  }
+  const limitOf = (row: PathRow): string =>
+    row.path === '' && site.maxRequestBodyBytes ? sizeText(site.maxRequestBodyBytes) : valuesOf(row, site, null).limit
+  const actionsOf = (row: PathRow) => {
+    const title = t('removePath', { path: row.path })
+    const label = t(row.path === '' ? 'restrict' : 'edit')
+    return (
+      <Group gap="xs" justify="flex-end" wrap="nowrap">
+        {(hasPolicy || row.path !== '') && (
+          <RowButton aria-label={`${nameOf(row)}: ${label}`} onClick={() => setEdited({ row })} data-testid="path-edit">
+            {label}
+          </RowButton>
+        )}
+        {row.path !== '' && (
+          <RemoveButton label={title} onClick={() => setRemoval({ title, ...removalOf(site, row) })} />
+        )}
+      </Group>
+    )
+  }
+  const columns: Column<PathRow>[] = [
+    { title: t('path'), cell: (row) => <strong className={row.path && 'h-mono h-site-url'}>{nameOf(row)}</strong> },
+    { title: t('target'), cell: (row) => <div className="h-site-url">{targetOf(row)}</div> },
+    { title: t('clients'), cell: (row) => <div className="h-site-url">{accessOf(row)}</div> },
+    { title: t('limit'), cell: (row) => limitOf(row) || '–' },
+    { title: t('timeout'), cell: ({ route }) => route?.timeout ?? '–' },
+    actionsColumn(130, actionsOf),
+  ]
+  const add = (
+    <AddButton compact onClick={() => setEdited({})} testId="site-add-path">
+      {t('addPath')}
+    </AddButton>
   )
   return (
-    <Panel title={t('access')} note={t('accessNote')} actions={actions} flush testId="site-access">
-      <div className="h-site-filter">
-        <Row name={t('wholeSite')} summary={describe(clientsOf(site))}>
-          {clientsButton('')}
-        </Row>
-        <Sources around={around} field="access" />
-      </div>
-      {paths.map((one, at) => (
-        <div key={at} className="h-site-filter" data-testid="site-path">
-          <Row name={<span className="h-mono">{one.path}</span>} summary={summaryOf(one)}>
-            {one.path !== '' && one.deny !== true && clientsButton(one.path)}
-            <RowButton aria-label={`${one.path}: ${t('settings')}`} onClick={() => edit(one.path, site, at)}>
-              {t('settings')}
-            </RowButton>
-            <RemoveButton label={t('removePath', { path: one.path })} onClick={() => remove(at)} />
-          </Row>
-        </div>
-      ))}
-      {dialog !== undefined && (
-        <AccessDialog
-          {...dialog}
-          scope={scope}
-          site={site}
-          onChange={(start, summary) => open({ title: t('restrict'), start, fields: () => summary })}
-          close={() => setDialog(undefined)}
-        />
+    <Panel title={t('access')} note={t('accessNote')} actions={add} flush testId="site-access">
+      <DataTable
+        stacked
+        caption={t('access')}
+        columns={columns}
+        rows={rows}
+        rowKey={({ path }) => path}
+        testId="site-paths"
+      />
+      {edited && <PathDialog {...props} row={edited.row} close={() => setEdited(undefined)} />}
+      {removal && (
+        <EntryDialog {...removal} {...{ hosts, scope }} name={site.name} close={() => setRemoval(undefined)} />
       )}
     </Panel>
-  )
-}
-
-function usePathTexts() {
-  const { t } = useTranslation('sites', { keyPrefix: 'policy' })
-  const titles = useSettingTitles()
-  return {
-    fields: [...titles.keys()],
-    titleOf: (field: string): string => (field === 'deny' ? t('refuse') : (titles.get(field) ?? field)),
-    /** A guard that is turned off has no effect, so it is left out. */
-    filtersOf: (path: SitePath): string[] =>
-      [...titles].flatMap(([field, title]) => {
-        if (isOn(settingsOf(path, field))) return title
-        return field in path && !guardNames.includes(field) ? `${title} (${t('off')})` : []
-      }),
-  }
-}
-
-function PathSettings({
-  site,
-  around,
-  ...edited
-}: Edited<SitePath> & { readonly site: SitePolicy; readonly around: Surroundings }) {
-  const { t } = useTranslation('sites', { keyPrefix: 'policy' })
-  const { mayEdit, problems } = useEditing()
-  const { fields, filtersOf, titleOf } = usePathTexts()
-  const { pointer, value: path, onChange } = edited
-  const bind = bindEdited(edited)
-  const except = bind.list('except')
-  const { deny: _deny, status: _status, ...admitting } = path
-  const above = partsOf(site).filter(
-    (part) => !('path' in part) || (part !== path && path.path.startsWith(part.path.replace(/\/?$/, '/'))),
-  )
-  const liftable = guardNames.filter(
-    (name) =>
-      name === 'maintenance' ||
-      except.values.includes(name) ||
-      above.some((part) => isOn(settingsOf(part, name) || undefined)),
-  )
-  const parent = ['paths', ...except.values].reduce(
-    (rest, field) => withOptional(rest, field as keyof SitePolicy, undefined),
-    site,
-  )
-  return (
-    <div className="h-site-filter-form">
-      <FieldGrid columns={3}>
-        <TextField
-          mono
-          {...bind.trimmed('path')}
-          textKey="sites:policy.path"
-          placeholder="/admin"
-          testId="path-prefix"
-        />
-        <SwitchField
-          pointer={`${pointer}/deny`}
-          textKey="sites:policy.refuse"
-          value={path.deny === true}
-          onChange={(deny) => onChange('', deny ? { ...path, deny } : admitting)}
-        />
-        {path.deny === true && <SchemaField {...bind.field('status')} label={t('status')} />}
-      </FieldGrid>
-      <Checkbox.Group
-        my="sm"
-        label={t('except')}
-        description={t('exceptHint')}
-        error={problems.find(({ field }) => field.startsWith(except.pointer))?.text}
-        value={[...except.values]}
-        onChange={except.onChange}
-      >
-        <Group my={4}>
-          {liftable.map((name) => (
-            <Checkbox key={name} value={name} label={titleOf(name)} disabled={!mayEdit} />
-          ))}
-        </Group>
-      </Checkbox.Group>
-      <FoldingPart
-        folded
-        title={t('pathFilters')}
-        pointers={fields.map((field) => `${pointer}/${field}`)}
-        holds={filtersOf(path)}
-      >
-        <PartSettings {...edited} around={{ ...around, sites: [...around.sites, parent] }} />
-      </FoldingPart>
-    </div>
   )
 }

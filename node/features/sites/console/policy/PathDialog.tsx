@@ -1,0 +1,263 @@
+/** The editor of a path: its target, clients, body limit, timeout and filters, applied as one change. */
+import { useMemo, useState, type ReactNode } from 'react'
+import { useTranslation } from 'react-i18next'
+import { Checkbox, Group, NativeSelect, Select, Stack } from '@mantine/core'
+import { useDebouncedValue } from '@mantine/hooks'
+import { RowButton } from '../../../../../webui/src/display/Allowed.tsx'
+import { LiteralInput } from '../../../../../webui/src/display/Form.tsx'
+import { useLongChoices } from '../../../../../webui/src/display/long-choices.ts'
+import { FieldGrid } from '../../../../../webui/src/display/Panel.tsx'
+import { Hint } from '../../../../../webui/src/display/Text.tsx'
+import { useEditing } from '../../../../../webui/src/draft/document.tsx'
+import { namesOf } from '../../../../../webui/src/draft/Fields.tsx'
+import type { SitePath, SitePolicy } from '../../../../../webui/src/draft/model/sites.ts'
+import type { SiteSettings } from '../../api-schemas.ts'
+import { wordsIn } from '../data/lists.ts'
+import { isNetwork, prefixOf } from './clients.ts'
+import type { Surroundings } from './filters.ts'
+import {
+  bytesOf,
+  changeOf,
+  durationOf,
+  forwards,
+  keyOf,
+  outerRowOf,
+  type PathRow,
+  type PathValues,
+  rowsOf,
+  targetKinds,
+  valuesOf,
+} from './path-form.ts'
+import { PathFilters } from './PathFilters.tsx'
+import { EntryDialog } from './PolicyDialog.tsx'
+
+export interface PathsProps {
+  readonly site: SitePolicy
+  readonly hosts: readonly string[]
+  /** Undefined: the routes cannot be edited together with this entry. */
+  readonly settings: SiteSettings | undefined
+  /** False: the cluster cannot store site policies yet. */
+  readonly hasPolicy: boolean
+  readonly around: Surroundings
+  /** Notes on what the entry covers. */
+  readonly scope: ReactNode
+}
+
+type TextName = 'path' | 'target' | 'prefix' | 'allow' | 'deny' | 'limit' | 'timeout'
+
+interface Form {
+  readonly values: PathValues
+  readonly set: (fields: Partial<PathValues>) => void
+  /** The props of a text input. */
+  readonly bind: (name: TextName) => {
+    readonly value: string
+    readonly onChange: (text: string) => void
+    readonly error: string | undefined
+    readonly readOnly: boolean
+  }
+}
+
+const maxListsOffered = 8
+/** An error waits for a pause in typing. */
+const pauseMs = 700
+const examples = { servers: '10.0.0.31:8080', redirect: '/new', status: '403' } as const
+
+/** Without `row`, it adds a path. */
+export function PathDialog(props: PathsProps & { readonly row?: PathRow | undefined; readonly close: () => void }) {
+  const { hosts, hasPolicy, around, scope, close } = props
+  const { t } = useTranslation('sites', { keyPrefix: 'policy' })
+  const { current, mayEdit } = useEditing()
+  const isNew = props.row === undefined
+  const isWhole = props.row?.path === ''
+  // The change replaces what the user saw, so a later change by someone else must conflict.
+  const [{ site, row, rows, old, hasRoutes, hasRouteLimit }] = useState(() => {
+    const [all, own] = [rowsOf(props.site, props.settings), props.row ?? { path: '' }]
+    const outer = outerRowOf(all, own.path)
+    return {
+      site: props.site,
+      row: own,
+      rows: all,
+      old: valuesOf(own, isNew ? { name: '', hosts: [] } : props.site, outer ? outer.rule?.pool : props.settings?.pool),
+      hasRoutes: props.settings?.forwardedPaths !== undefined,
+      hasRouteLimit: around.routes.some(
+        ({ route, listener }) => route.maxRequestBodyBytes || listener.maxRequestBodyBytes,
+      ),
+    }
+  })
+  const [values, setValues] = useState(old)
+  const [policy, setPolicy] = useState<SitePath>(row.policy ?? { path: '' })
+  const [paused] = useDebouncedValue(values, pauseMs)
+  const path = isNew ? prefixOf(values.path) : row.path
+  const lists = namesOf(current?.document.accessLists ?? [])
+  const faultOf = (name: TextName): string | undefined => {
+    const text = values[name].trim()
+    if (text === '' || values[name] === old[name]) return undefined
+    if (name === 'path' && !path) return t('badPath')
+    if (name === 'path' && rows.some((one) => keyOf(one.path) === keyOf(path!))) return t('pathExists')
+    if (name === 'limit' && forwards(values) && bytesOf(text) === undefined) return t('badLimit')
+    if (name === 'timeout' && forwards(values) && durationOf(text) === undefined) return t('badTimeout')
+    const isClients = name === 'allow' || name === 'deny'
+    const client = isClients ? wordsIn(text).find((one) => !isNetwork(one) && !lists.includes(one)) : undefined
+    return client && t('unknownClient', { client })
+  }
+  const isComplete =
+    (isWhole || Boolean(path)) &&
+    (values.kind === 'inherited' || values.target.trim() !== '') &&
+    (['path', 'allow', 'deny', 'limit', 'timeout'] as const).every((name) => faultOf(name) === undefined)
+  const { entry, routes } = useMemo(
+    () => changeOf({ site, row, old, values, policy, hasRoutes, hasRouteLimit }),
+    [site, row, old, values, policy, hasRoutes, hasRouteLimit],
+  )
+  const set = (fields: Partial<PathValues>): void => setValues((now) => ({ ...now, ...fields }))
+  const form: Form = {
+    values,
+    set,
+    bind: (name) => ({
+      value: values[name],
+      onChange: (text) => set({ [name]: text }),
+      error: paused[name] === values[name] ? faultOf(name) : undefined,
+      readOnly: !mayEdit,
+      autoCapitalize: 'none',
+      'data-testid': `path-${name}`,
+    }),
+  }
+  const title = isNew ? t('addPath') : isWhole ? t('restrict') : t('editPath', { path: row.path })
+  const at = row.policy === undefined ? (site.paths?.length ?? 0) : site.paths!.indexOf(row.policy)
+  return (
+    <EntryDialog {...{ title, entry, routes, hosts, scope, close, isComplete }} name={site.name} isWide>
+      {(pointer) => (
+        <Stack gap="sm">
+          {!isWhole && (
+            <TargetFields {...form} isNew={isNew} hasRoutes={hasRoutes} outer={outerRowOf(rows, path ?? '')?.path} />
+          )}
+          {!isWhole && forwards(values) && (
+            <FieldGrid columns={2}>
+              {hasPolicy && <LiteralInput {...form.bind('limit')} label={t('limit')} description={t('limitHint')} />}
+              {hasRoutes && (
+                <LiteralInput {...form.bind('timeout')} label={t('timeout')} description={t('timeoutHint')} />
+              )}
+            </FieldGrid>
+          )}
+          {hasPolicy && (
+            <FieldGrid columns={2}>
+              <ClientsField {...form} name="allow" lists={lists} />
+              <ClientsField {...form} name="deny" lists={lists} />
+            </FieldGrid>
+          )}
+          {hasPolicy && !isWhole && (
+            <PathFilters
+              site={site}
+              around={around}
+              pointer={`${pointer}/paths/${at}`}
+              value={{ ...policy, path: path ?? '' }}
+              onChange={(_field, next) => setPolicy(next)}
+              hasOwnLimit={old.limit + values.limit !== ''}
+            />
+          )}
+        </Stack>
+      )}
+    </EntryDialog>
+  )
+}
+
+/** `outer`: the longest path above that has a target of its own. */
+function TargetFields(
+  props: Form & { readonly isNew: boolean; readonly hasRoutes: boolean; readonly outer: string | undefined },
+) {
+  const { values, set, bind, isNew, hasRoutes, outer } = props
+  const { t } = useTranslation('sites', { keyPrefix: 'policy' })
+  const { current, mayEdit } = useEditing()
+  const longChoices = useLongChoices()
+  const pools = namesOf(current?.document.pools ?? [])
+  const { kind } = values
+  const labelOf = (one: PathValues['kind']): string =>
+    one === 'inherited' && outer !== undefined ? t('sameAs', { path: outer }) : t(`kinds.${one}`)
+  const option = (name: 'permanent' | 'keepPath') => (
+    <Checkbox
+      label={t(name)}
+      description={t(`${name}Hint`)}
+      checked={values[name]}
+      disabled={!mayEdit}
+      onChange={(event) => set({ [name]: event.currentTarget.checked })}
+    />
+  )
+  return (
+    <FieldGrid columns={2}>
+      <LiteralInput
+        mono
+        {...bind('path')}
+        label={t('path')}
+        description={t('pathHint')}
+        placeholder="/api"
+        {...(isNew ? { 'data-autofocus': true } : { disabled: true })}
+      />
+      <NativeSelect
+        label={t('target')}
+        description={t('targetHint')}
+        value={kind}
+        disabled={!mayEdit}
+        data={targetKinds
+          .filter((one) => hasRoutes || one === 'inherited' || one === 'status')
+          .map((value) => ({ value, label: labelOf(value) }))}
+        onChange={({ currentTarget: { value } }) =>
+          set({ kind: value as PathValues['kind'], target: value === 'status' ? examples.status : '' })
+        }
+        data-testid="path-kind"
+      />
+      {kind === 'pool' && (
+        <Select
+          {...longChoices(pools.length)}
+          label={t('targets.pool')}
+          description={t('targetHints.pool')}
+          data={pools}
+          value={values.target}
+          disabled={!mayEdit}
+          onChange={(target) => set({ target: target ?? '' })}
+          data-testid="path-pool"
+        />
+      )}
+      {kind !== 'pool' && kind !== 'inherited' && (
+        <LiteralInput
+          {...bind('target')}
+          label={t(`targets.${kind}`)}
+          description={t(`targetHints.${kind}`)}
+          placeholder={examples[kind]}
+        />
+      )}
+      {(kind === 'pool' || kind === 'servers') && (
+        <LiteralInput mono {...bind('prefix')} label={t('prefix')} description={t('prefixHint')} />
+      )}
+      {kind === 'redirect' && (
+        <Stack gap="xs">
+          {option('permanent')}
+          {option('keepPath')}
+        </Stack>
+      )}
+    </FieldGrid>
+  )
+}
+
+function ClientsField(props: Form & { readonly name: 'allow' | 'deny'; readonly lists: readonly string[] }) {
+  const { name, lists, values, set, bind } = props
+  const { t } = useTranslation('sites', { keyPrefix: 'policy' })
+  const { mayEdit } = useEditing()
+  return (
+    <Stack gap={4}>
+      <LiteralInput {...bind(name)} label={t(name)} description={t(`${name}Hint`)} />
+      {mayEdit && lists.length > 0 && (
+        <Group gap={6}>
+          <Hint>{t('lists')}</Hint>
+          {lists.slice(0, maxListsOffered).map((list) => (
+            <RowButton
+              key={list}
+              aria-label={`${t(name)}: ${list}`}
+              onClick={() => set({ [name]: [...new Set([...wordsIn(values[name]), list])].join(' ') })}
+            >
+              {list}
+            </RowButton>
+          ))}
+        </Group>
+      )}
+    </Stack>
+  )
+}
