@@ -14,7 +14,7 @@ import { authorize } from '../../changes/authorization/authorize.ts'
 import { hasRole } from '../../changes/authorization/principal.ts'
 import type { ConfigurationDocument } from '../../config/schema/document.ts'
 import { ClosedObject } from '../../observe/schema-kit.ts'
-import { SiteMoves } from './adopt/moves.ts'
+import { SiteMoves } from './edit/guard-moves.ts'
 import { tryHealthPath } from './api-health-path.ts'
 import { tryNewServers } from './api-new-servers.ts'
 import {

@@ -14,7 +14,7 @@ import { without } from '../../../config/values/fields.ts'
 import { wholeEntry, withPath } from '../edit/entries.ts'
 import { siteMessages } from '../messages/en.ts'
 import { type Findings, freeName } from '../publish/findings.ts'
-import { type Move, SiteMoves, stays } from './moves.ts'
+import { type Move, SiteMoves, stays } from '../edit/guard-moves.ts'
 
 export interface Adoption {
   readonly document: ConfigurationDocument

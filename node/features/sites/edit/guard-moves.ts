@@ -9,8 +9,8 @@ import { hasConditions, isUnconditional, matchesAllPaths, namesOf } from '../../
 import { isBelow, literalStarts, overlaps, prefixOf, startsOf, takesAll } from '../../../config/sites/route-paths.ts'
 import { isDenyRoute, isEnabled, refusesByRule, siteGuardNames } from '../../../config/values/guards.ts'
 import { same } from '../../../config/values/same.ts'
-import { isDivided, namesBelow, pathIn, pathKey, wholeEntry } from '../edit/entries.ts'
-import { refusalOf } from '../edit/refusals.ts'
+import { isDivided, namesBelow, pathIn, pathKey, wholeEntry } from './entries.ts'
+import { refusalOf } from './refusals.ts'
 import { siteMessages } from '../messages/en.ts'
 import { type Fold, Folds } from './folds.ts'
 
