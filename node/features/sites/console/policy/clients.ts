@@ -5,7 +5,7 @@ import { withOptional } from '../../../../../webui/src/draft/model/operations.ts
 import type { SitePart, SitePath, SitePolicy } from '../../../../../webui/src/draft/model/sites.ts'
 
 /** Addresses, networks and names of access lists. */
-export interface Clients {
+interface Clients {
   readonly allow: readonly string[]
   readonly deny: readonly string[]
 }

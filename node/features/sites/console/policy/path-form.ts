@@ -32,7 +32,7 @@ export interface PathValues {
   readonly timeout: string
 }
 
-export interface PathChange {
+interface PathChange {
   readonly entry: SitePolicy
   /** The parts that change routes. Undefined: only the entry changes. */
   readonly routes: EditBody | undefined
@@ -140,7 +140,7 @@ function ruleOf(path: string, old: PathValues, values: PathValues): PathRule {
   }
 }
 
-export interface PathEdit {
+interface PathEdit {
   readonly site: SitePolicy
   readonly row: PathRow
   readonly old: PathValues
