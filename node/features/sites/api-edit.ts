@@ -54,16 +54,22 @@ interface Prepared<Result> {
   readonly triedPools: readonly string[]
 }
 
-export function siteEditRoutes(app: FastifyInstance, options: RouteOptions): void {
-  const { context } = options
-  const routes = routesOf(app, 'configuration')
-  const changeRoutes = changeRoutesOf(app, context)
+/** Returns where a route notes the results of its change, which are then added to its response. */
+function addResults(app: FastifyInstance): WeakMap<FastifyRequest, readonly Message[]> {
   const results = new WeakMap<FastifyRequest, readonly Message[]>()
   app.addHook('preSerialization', async (request, reply, payload: object) =>
     reply.statusCode === 200 && results.has(request)
       ? { ...payload, ...codedList('results', results.get(request)!) }
       : payload,
   )
+  return results
+}
+
+export function siteEditRoutes(app: FastifyInstance, options: RouteOptions): void {
+  const { context } = options
+  const routes = routesOf(app, 'configuration')
+  const changeRoutes = changeRoutesOf(app, context)
+  const results = addResults(app)
   /** @param statuses those with which the change is meant to refuse the site's requests */
   const apply = async (
     reply: FastifyReply,

@@ -242,3 +242,10 @@ test('a host in `sites` that no listener serves gets a warning', (t) => {
   const other = web([blog], { name: 'other', port: 81 })
   t.deepEqual(fieldsFor({ hosts: ['shop.test'], listeners: ['other'] }, web([shop]), other), ['/sites/0/hosts/0'])
 })
+
+test('bug: a mount gets its own guard although the site guards the same path alike, and may open that later', (t) => {
+  const guarded = { paths: [{ path: '/admin', access }] }
+  const { document } = allowed(edited(withPolicies(guarded, guarded)), 'shop.test', { path: '/admin', allow: [branch] })
+  t.deepEqual(visitors(document, 'shop.test/admin/x'), [office, branch])
+  t.deepEqual(visitors(document, 'shop.test/blog/admin/x'), [office])
+})

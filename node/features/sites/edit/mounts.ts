@@ -48,6 +48,10 @@ export function* carryGuards(draft: SiteDraft, path: string, bypass: Bypass): St
   const checked = yield* checkSteps(draft.document, draft.original.document)
   if (!checked.ok) return
   const losses = yield* lossesAt(yield* Model.of(checked.document), draft.host, path)
+  // The site's own guards may happen to cover the mount, but they change without regard to the mounted application.
+  const sites = checked.document.sites?.filter(({ hosts }) => !hosts.every((host) => draft.hosts.includes(host)))
+  if (sites !== undefined && sites.length < checked.document.sites!.length)
+    losses.push(...(yield* lossesAt(yield* Model.of({ ...checked.document, sites }), draft.host, path)))
   const isConfirmed = (loss: MountLoss): boolean => draft.bypassed.includes(bypassNameOf(loss))
   for (const loss of losses.filter(isConfirmed)) bypass({ name: bypassNameOf(loss) }, loss.guarded.view.listener)
   if (!usesEntry(draft)) return

@@ -78,7 +78,7 @@ export class MoveSequence {
       host: `${name}.test`,
       service: { stable: this.#newServers(), draining: [] },
       visitors: [],
-      adminPath: `/${name}-admin`,
+      adminPath: '/admin',
       allowed: [office],
       mounts: new Set(),
     }))

@@ -1,4 +1,4 @@
-/** Edits the names, servers, certificate and path rules of a site. */
+/** Edits the names, servers and certificate of a site. */
 import { useState } from 'react'
 import { useTranslation } from 'react-i18next'
 import { Select } from '@mantine/core'
@@ -15,7 +15,6 @@ import { sitePath } from '../data/queries.ts'
 import { BypassField, ChangeDialog, type DialogProps, type SiteProps, useChange } from './change.tsx'
 import { editBodyOf, type EditValues, valuesOf } from './edit-form.ts'
 import { moveBodyOf, MoveFields, noMove } from './MoveFields.tsx'
-import { RuleFields } from './RuleFields.tsx'
 
 export function EditSite(props: SiteProps) {
   const { t } = useTranslation('sites')
@@ -62,7 +61,6 @@ function EditDialog({ host, settings, close }: DialogProps) {
       />
       <MoveFields host={host} settings={seen} problems={change.problems} value={move} onChange={setMove} />
       {settings.tls && <CertificateField value={values.certificate} onChange={(certificate) => set({ certificate })} />}
-      <RuleFields rows={values.rules} onChange={(rules) => set({ rules })} />
       <BypassField problems={change.problems} value={values.bypass} onChange={(bypass) => set({ bypass })} />
     </ChangeDialog>
   )
