@@ -53,8 +53,9 @@ export function onlyNodeRemains(cluster: SimulatedCluster, { holder, standby, wi
     cluster.core(holder)?.role === 'leader' && cluster.core(witness)?.commitIndex === core().lastIndex
   keeps(isSettled, 'the witness returns')
   keeps(after(cluster, 700), 'the witness is back')
-  // With slow responses, the holder renews its lease by itself until the promotion.
-  wires.faults.delayMs = [1, 1 + 60 * random()]
+  // With slow responses, the holder renews its lease by itself until the promotion. They stay within what the
+  // timing profile is for: the promotion has to wait for a majority that can renew the lease.
+  wires.faults.delayMs = [1, 1 + Math.min(60, 0.3 * core().timing.leaseMs) * random()]
   cluster.readmit(standby, cluster.awake(holder)!, false)
   cluster.until(() => core().membership.voters.length === 3, 8000, 'the second node is promoted')
   cluster.run(100 * random())

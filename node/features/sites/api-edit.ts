@@ -34,6 +34,7 @@ import { setCanary } from './edit/canary.ts'
 import { checkResult } from './edit/check.ts'
 import { SiteDraft } from './edit/draft.ts'
 import { editSite } from './edit/edit.ts'
+import { followMounts } from './edit/follow-mounts.ts'
 import { setMaintenance } from './edit/maintenance.ts'
 import { originOf } from './edit/origin.ts'
 import { previousOf } from './edit/previous.ts'
@@ -232,6 +233,7 @@ async function prepare<Result>(
   const draft = draftOf(reply, context, host)
   if (draft === undefined) return undefined
   const result = await change(draft)
+  await inSlices(followMounts(draft))
   const { out } = draft
   if (out.problems.length > 0) return void invalid(reply, out.problems)
   const read = await readDocument(draft.document, document)

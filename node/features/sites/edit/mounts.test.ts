@@ -18,6 +18,7 @@ import { setAccess } from './access.ts'
 import { checkResult } from './check.ts'
 import { SiteDraft } from './draft.ts'
 import { editSite } from './edit.ts'
+import { followMounts } from './follow-mounts.ts'
 
 const store = { certificates: [], hostsOf: () => undefined }
 const [office, branch, stranger] = ['10.1.0.5', '10.2.0.5', '203.0.113.9']
@@ -248,4 +249,22 @@ test('bug: a mount gets its own guard although the site guards the same path ali
   const { document } = allowed(edited(withPolicies(guarded, guarded)), 'shop.test', { path: '/admin', allow: [branch] })
   t.deepEqual(visitors(document, 'shop.test/admin/x'), [office, branch])
   t.deepEqual(visitors(document, 'shop.test/blog/admin/x'), [office])
+})
+
+test('bug: a guard that is added or narrowed after the mount holds there too', (t) => {
+  const guard = (document: ConfigurationDocument, body: AccessBody) =>
+    changed(document, 'blog.test', (draft) => {
+      setAccess(draft, body)
+      atOnce(followMounts(draft))
+    })
+  const added = guard(edited(withPolicies({ compression: {} }, { compression: {} })), {
+    path: '/admin',
+    allow: [office, branch],
+  })
+  t.deepEqual(visitors(added.document, 'shop.test/blog/admin/x'), [office, branch])
+  t.regex(added.results, /also hold at shop\.test\/blog\/admin/)
+  const { document } = guard(added.document, { path: '/admin', removeAllow: [branch] })
+  t.deepEqual(visitors(document, 'shop.test/blog/admin/x'), [office])
+  t.deepEqual(visitors(document, 'shop.test/admin/x'), [office, branch, stranger])
+  t.deepEqual(waysIn(document), [])
 })

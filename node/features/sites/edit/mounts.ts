@@ -84,7 +84,7 @@ function policiesOf(document: ConfigurationDocument, { guarded: { view, servers 
 }
 
 /** The parts at the paths of the mount, the shortest first. Those for a parent path land on the mount itself. */
-function translated(parts: readonly SitePath[], { mappings: [guarded, open] }: MountLoss): SitePath[] {
+export function translated(parts: readonly SitePath[], { mappings: [guarded, open] }: MountLoss): SitePath[] {
   const moved = (path: string | undefined, from: string, to: string): string | undefined => {
     if (path === undefined) return undefined
     if (isBelow(pathKey(path), pathKey(from))) return to + prefixOf(path).slice(from.length)
@@ -103,7 +103,7 @@ function translated(parts: readonly SitePath[], { mappings: [guarded, open] }: M
  * An exception is copied only where it lifts nothing but copies, and a setting that the entry has already stays.
  * @param changed collects the paths that get a guard
  */
-function withCopies(entry: SitePolicy, parts: readonly SitePath[], changed: Set<string>): SitePolicy {
+export function withCopies(entry: SitePolicy, parts: readonly SitePath[], changed: Set<string>): SitePolicy {
   const merged = new Map<string, SitePath>()
   for (const part of parts) {
     const outer = merged.get(part.path)

@@ -176,7 +176,7 @@ export const siteMessages = defineMessages('site', {
   lockedOut:
     '{{client}} still could not open {{url}}, because of {{guard}}; change that guard, or if it is on a route, run haechi site adopt {{host}} first',
   carriesGuards: 'Copy the guards that these servers have at {{host}} to {{paths}}.',
-  resultCarried: 'The guards that these servers have at {{host}} also hold at {{paths}}. Later changes are not copied.',
+  resultCarried: 'The guards that these servers have at {{host}} also hold at {{paths}}.',
   mountOpens:
     '{{url}} would be a way around {{guard}}, which protects {{guarded}} and cannot be copied; guard that path first, or confirm the bypass of {{route}}',
   resultMountOpen: '{{url}} leads to the same path of the same servers without {{guard}}. Guard that path too.',

@@ -178,7 +178,7 @@ export const site: Translation<typeof siteMessages> = {
   lockedOut:
     '{{guard}} 때문에 {{client}}은(는) 여전히 {{url}}에 접근할 수 없습니다. 그 보호 설정을 변경하거나, 라우트에 있다면 먼저 haechi site adopt {{host}}를 실행하세요',
   carriesGuards: '이 서버가 {{host}}에서 받는 보호 설정을 {{paths}}에 복사합니다.',
-  resultCarried: '이 서버가 {{host}}에서 받는 보호 설정이 {{paths}}에도 적용됩니다. 이후의 변경은 복사되지 않습니다.',
+  resultCarried: '이 서버가 {{host}}에서 받는 보호 설정이 {{paths}}에도 적용됩니다.',
   mountOpens:
     '{{url}} 요청이 {{guarded}}을(를) 보호하는 {{guard}}을(를) 우회하게 되며, 이 설정은 복사할 수 없습니다. 먼저 그 경로를 보호하거나 {{route}} 우회를 확인하세요',
   resultMountOpen: '{{url}} 요청은 {{guard}} 없이 같은 서버의 같은 경로에 도달합니다. 그 경로도 보호하세요.',
