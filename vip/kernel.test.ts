@@ -494,6 +494,8 @@ onHosts('nft lists the expected rules of the fence', async (t) => {
       'tcp flags syn / fin,syn,rst,ack ip6 daddr @leaving6 drop',
       'chain output {',
       'type filter hook output; policy accept;',
+      'tcp flags rst / rst,ack meta mark & 0x00000000 == @hold_resets ip saddr @guarded4 drop',
+      'tcp flags rst / rst,ack meta mark & 0x00000000 == @hold_resets ip6 saddr @guarded6 drop',
       'ip saddr @guarded4 ip saddr != @lease4 drop',
       'meta mark & 0x00000000 != @lease ip saddr @guarded4 drop',
       'ip6 saddr @guarded6 ip6 saddr != @lease6 drop',

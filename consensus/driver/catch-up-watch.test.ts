@@ -12,21 +12,25 @@ async function repairs({
   restoreTerm = undefined as number | undefined,
   leader = 'a',
   leaderReply = reply,
+  campaigns = false,
 }) {
-  const raft = { id: 'x', leader, isLogRestored: false }
+  const raft = { id: 'x', leader: campaigns ? '' : leader, isLogRestored: false }
   const timers: (() => void)[] = []
+  const candidates = new Set<string>()
   let count = 0
   watchCatchUp({
     raft,
     identity: { membership: members('a', 'b'), demotedAtIndex: 10, restoreTerm },
     clock: { after: (_ms, run) => timers.push(run) },
     network: { request: async (peer) => (peer === leader ? leaderReply : reply) },
+    candidates,
     readIndex: async () => ({ ok: true, index: readIndex }),
     isStopped: () => false,
     isForked: () => isForked,
     repair: () => (count += 1),
   })
   for (let check = 0; check < 3; check += 1) {
+    if (campaigns) candidates.add(leader)
     timers.shift()?.()
     raft.isLogRestored = catchesUp
     await setImmediate()
@@ -53,6 +57,7 @@ test('a repair without a leader starts again if no voter has the awaited log any
 test('found by simulation: no second repair starts while a leader that is being removed has the log', async (t) => {
   const [reply, leaderReply] = [9, 10].map((lastIndex) => ({ lastTerm: 2, lastIndex }))
   t.is(await repairs({ restoreTerm: 2, reply, leader: 'c', leaderReply }), 0)
+  t.is(await repairs({ restoreTerm: 2, reply, leader: 'c', leaderReply, campaigns: true }), 0, 'or is not elected yet')
 })
 
 test('slow progress, a peer that is behind and a late reply cause no repair', async (t) => {

@@ -16,6 +16,8 @@ interface Options {
   readonly identity: Pick<Identity, 'membership' | 'demotedAtIndex' | 'restoreTerm'>
   readonly clock: Clock
   readonly network: Pick<Network, 'request'>
+  /** The members that have asked for a pre-vote. Each check empties it. */
+  readonly candidates: Set<NodeId>
   readonly readIndex: () => Promise<ReadIndexResult>
   readonly isStopped: () => boolean
   readonly isForked: () => boolean
@@ -55,8 +57,9 @@ export function watchCatchUp(options: Options): void {
     if (isOver()) return
     clock.after(checkEveryMs, check, true)
     if (restoreTerm !== undefined) {
-      // A member whose removal is uncommitted is no voter here, but may have the log and lead.
-      const sources = [...new Set([...voters, raft.leader])].filter((id) => id !== '')
+      // A member whose removal is uncommitted is no voter here, but may have the log, and lead or campaign.
+      const sources = [...new Set([...voters, raft.leader, ...options.candidates])].filter((id) => id !== '')
+      options.candidates.clear()
       return void Promise.all(sources.map(isBehind)).then((behind) =>
         conclude(behind.length > 0 && behind.every(Boolean)),
       )

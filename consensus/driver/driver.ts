@@ -186,6 +186,8 @@ export class Driver implements AbortableConsensus {
   #transferring = false
   /** Peers that rejected this node as a non-member and have not connected since. */
   readonly #membershipRejectedBy = new Set<NodeId>()
+  /** See `watchCatchUp`. */
+  readonly #candidates = new Set<NodeId>()
   /** True during an automatic leadership transfer. `#preemptFailure` is why the last one failed, or empty. */
   #preempting = false
   #preemptFailure = ''
@@ -322,7 +324,10 @@ export class Driver implements AbortableConsensus {
       mayConnect: (id) =>
         this.#started && !this.#retired ? this.#members.mayConnect(id, this.#clock.now()) : undefined,
       handlers: {
-        message: (message) => this.#step(message),
+        message: (message) => {
+          if (message.type === 'pre-vote') this.#candidates.add(message.from)
+          this.#step(message)
+        },
         gossip: (from, data) => this.#hooks.gossip(from, data),
         request: (from, request) => this.#serve(from, request),
         snapshot: (from, message, sha256) => {
@@ -363,6 +368,7 @@ export class Driver implements AbortableConsensus {
       identity: this.#identity,
       clock: this.#clock,
       network: this.#network,
+      candidates: this.#candidates,
       readIndex: () => this.readIndex(),
       isStopped: () => this.#stopping !== undefined || this.#retired,
       isForked: () => this.#forks.status !== undefined,
