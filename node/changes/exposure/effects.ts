@@ -72,7 +72,7 @@ function* assessAllListeners(
   reported: readonly Hazard[],
   attempt: Attempt,
 ): Steps<Hazard[]> {
-  if (keepsExposure(active, draft) || !(hasGuards(active) || draft.sites !== undefined)) return []
+  if (keepsExposure(active, draft) || !(hasGuards(active) || hasGuards(draft) || draft.sites !== undefined)) return []
   const hazards = yield* assess(active, draft, reported, attempt)
   // The change that enables a listener cannot show what it lost while it was disabled.
   const disabled = new Set([...active.listeners, ...draft.listeners].filter(isDisabled).map(({ name }) => name))
@@ -179,9 +179,27 @@ class Assessment {
     if (former?.hasGuards) yield* this.#compare(former, view, focus)
     if (isRerouted)
       for (const loss of yield* this.#ways.added(view, former, focus)) yield this.#add('guard-bypassed', loss)
+    if (view.hasGuards && onlyLists === undefined)
+      for (const loss of yield* this.#unguardedMounts(former, view)) yield this.#add('guard-bypassed', loss)
     if (view.isListed && former?.isListed !== true) yield* this.#noteOtherListeners(view)
-    if (this.#ways.incomplete.delete(view)) this.#noteLimit(view)
+    if (this.#ways.incomplete.delete(view) || this.#remainingWays.incomplete.delete(view)) this.#noteLimit(view)
     if (view.host === unknownHost) yield* this.#noteDerived(former, view)
+  }
+
+  /** The mounts of its servers that lack a guard which the change gives to `view`, or makes stricter. */
+  *#unguardedMounts(former: View | undefined, view: View): Steps<Loss[]> {
+    const losses: Loss[] = []
+    for (const loss of yield* this.#remainingWays.throughMountsOf(view)) {
+      const { guard, guarded, open } = loss
+      const old = former?.trace(guarded.probe, guarded.client)
+      const wasWayAround = (one: View): boolean => {
+        const trace = one.trace(open.probe, open.client)
+        return sharesServers(old!, trace) && lossesOf(old!, trace).some((lost) => lost.guard.kind === guard.kind)
+      }
+      if (old === undefined || !(yield* this.#before.viewsOf(open.view.host)).some(wasWayAround)) losses.push(loss)
+      yield
+    }
+    return losses
   }
 
   *#noteTrust(former: View | undefined, view: View): Steps {

@@ -16,7 +16,7 @@ import type { Model } from './model.ts'
 import { lossesByMounts, type MountLoss } from './mounts.ts'
 import { unnamed } from './probes.ts'
 import { namesOfSite, samplesFor } from './samples.ts'
-import type { Trace, View } from './view.ts'
+import { viewKey, type Trace, type View } from './view.ts'
 import type { Route } from '../../config/schema/document.ts'
 import { setsPath } from '../../config/sites/rule-effects.ts'
 
@@ -36,6 +36,7 @@ export class WaysAround {
   readonly incomplete = new Set<View>()
   readonly #model: Model
   readonly #neighbors = new Map<string, View[]>()
+  readonly #mountLosses = new Map<string, MountLoss[]>()
   readonly #publicTraces = new WeakMap<View, Trace[]>()
 
   /** @param model the document whose guards count */
@@ -85,6 +86,19 @@ export class WaysAround {
   /** Only the ways through mounts. */
   *byMounts(view: View): Steps<MountLoss[]> {
     return yield* this.#byMounts(view, yield* this.#neighborsOf(view), undefined)
+  }
+
+  /** The ways around the guards of `view` that other names have because of a mount. */
+  *throughMountsOf(view: View): Steps<MountLoss[]> {
+    const losses: MountLoss[] = []
+    for (const other of yield* this.#neighborsOf(view)) {
+      const key = viewKey(other)
+      if (other.host === view.host) continue
+      if (!this.#mountLosses.has(key)) this.#mountLosses.set(key, yield* this.byMounts(other))
+      if (this.incomplete.has(other)) this.incomplete.add(view)
+      losses.push(...this.#mountLosses.get(key)!.filter(({ guarded }) => viewKey(guarded.view) === viewKey(view)))
+    }
+    return losses
   }
 
   *#byMounts(view: View, neighbors: readonly View[], former: View | undefined): Steps<MountLoss[]> {

@@ -19,7 +19,7 @@ import { encodeReport, RelayedReports, relayReport, type RelayedReport } from '.
 
 /**
  * How long a holder must have served nobody. A switch that fails over is silent for up to 2.5 s, and the probes need
- * about as long again to recover, so less would move VIPs in vain. More prolongs the outage.
+ * about as long again to recover, so a shorter time would cause needless moves. A longer one prolongs a real outage.
  */
 export const servesNobodyMs = 5000
 /** A node whose direct report is this late may be reachable only through the witness. It allows for one lost report. */

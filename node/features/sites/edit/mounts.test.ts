@@ -268,3 +268,35 @@ test('bug: a guard that is added or narrowed after the mount holds there too', (
   t.deepEqual(visitors(document, 'shop.test/admin/x'), [office, branch, stranger])
   t.deepEqual(waysIn(document), [])
 })
+
+const hardEffects = (before: ConfigurationDocument, after: ConfigurationDocument) =>
+  atOnce(exposureHazards(before, after, [])).flatMap(({ isHard, kind, message }) =>
+    isHard ? `${kind}: ${message.text}` : [],
+  )
+const guardedAt = (path: string, allowSources = [office, branch]) => ({ paths: [{ path, access: { allowSources } }] })
+const mounted = (ofBlog: object, ofShop: object = {}) => ({
+  ...edited(withPolicies({})),
+  sites: withPolicies(ofBlog, ofShop).sites,
+})
+
+test('bug: a file that adds or narrows a guard, but not at the mount, has a hard effect', (t) => {
+  const both = mounted(guardedAt('/admin'), guardedAt('/blog/admin'))
+  for (const [before, after] of [
+    [mounted({}), mounted(guardedAt('/admin'))],
+    [withPolicies({}), mounted(guardedAt('/admin'))],
+    [both, mounted(guardedAt('/admin', [office]), guardedAt('/blog/admin'))],
+  ])
+    t.regex(hardEffects(before, after).join(), /^guard-bypassed: .*shop\.test\/blog\/admin/)
+  t.deepEqual(hardEffects(mounted({}), both), [])
+})
+
+test('a guard on a route that the mount lacks has a hard effect, also as the first guard of a document', (t) => {
+  const before = valid({ pools, listeners: [web([{ ...shop, name: 'mount', paths: ['/b'], pool: 'blog' }, shop, blog])] })
+  const routes = before.listeners[0]!.routes.toSpliced(2, 0, { ...blog, name: 'admin', paths: ['/b/admin'], access })
+  t.regex(hardEffects(before, valid({ pools, listeners: [web(routes)] })).join(), /shop\.test\/b\/admin/)
+})
+
+test('a way through a mount that exists already is no effect of another change to the site', (t) => {
+  const before = mounted(guardedAt('/admin'))
+  t.deepEqual(hardEffects(before, mounted({ ...guardedAt('/admin'), compression: {} })), [])
+})

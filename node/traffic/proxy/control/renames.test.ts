@@ -43,7 +43,7 @@ for (const kind of ['cookie', 'source'])
     t.deepEqual([await serversOf(visitors), await serversOf(visitors, '/other')], [first, others])
   })
 
-test('hash balancing: a renamed member keeps its health and its clients while its checks start anew', async (t) => {
+test('hash balancing: a renamed member keeps its health and its clients while its checks restart', async (t) => {
   const { proxy } = site.proxy
   const apply = (members: Record<string, number>) =>
     site.apply([site.pool('shop', members, { balance: 'hash' })], { pool: 'shop' })

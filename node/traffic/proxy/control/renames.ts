@@ -117,7 +117,7 @@ export class Renames {
     return this.#withHealth.has(slot)
   }
 
-  /** Whether a report of the checks counts. They start anew under a new name, but the server has not changed. */
+  /** Whether a report of the checks counts. They restart under a new name, but the server has not changed. */
   accepts(slot: number, health: MemberHealth): boolean {
     return !this.#withHealth.delete(slot) || health !== 'checking'
   }
