@@ -1,6 +1,7 @@
 /** Chromium for the end-to-end tests: launch, sign-in, screenshots, and a visit to the main pages of a real node. */
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
+import type { ExecutionContext } from 'ava'
 import { chromium, type Browser, type Page } from 'playwright-core'
 
 const executablePath = '/usr/bin/chromium'
@@ -71,6 +72,17 @@ export async function signIn(page: Page, url: string, name: string): Promise<voi
   await page.locator('input[autocomplete=current-password]').fill(password)
   await page.getByTestId('sign-in').click()
   await live(page)
+}
+
+/** Starts a browser for the length of a test, and signs in as `admin`. `errors` collects the page's exceptions. */
+export async function openConsole(t: ExecutionContext, url: string): Promise<{ page: Page; errors: Error[] }> {
+  const browser = await launchBrowser()
+  t.teardown(() => browser.close())
+  const page = await newPage(browser)
+  const errors: Error[] = []
+  page.on('pageerror', (error) => errors.push(error)).setDefaultTimeout(60_000)
+  await signIn(page, url, 'admin')
+  return { page, errors }
 }
 
 /** Waits until the page has finished loading its data. */

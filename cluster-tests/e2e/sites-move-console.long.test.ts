@@ -9,7 +9,7 @@ import type { Page } from 'playwright-core'
 import { demand } from '../../testing/demands.ts'
 import { freePort } from '../../testing/ports.ts'
 import { skipIf } from '../../vip/testing/prerequisites.ts'
-import { launchBrowser, newPage, password, screenshot, signIn, whyNoBrowser } from './browser.ts'
+import { openConsole, password, screenshot, whyNoBrowser } from './browser.ts'
 import { until } from './dev-cluster.ts'
 import { LoopbackCluster } from './loopback-cluster.ts'
 
@@ -78,13 +78,8 @@ withBrowser('a sticky site switches to green and back in few clicks, and no requ
   await site('publish', 'shop.test', '--to', ...blue, '--no-tls', '--address', address, '--http-port', String(port))
   await site('sticky', 'shop.test')
   t.is((await cluster.api('node1', 'PUT', '/users/admin', { password, mustChangePassword: false })).status, 200)
-  const browser = await launchBrowser()
-  t.teardown(() => browser.close())
-  const page = await newPage(browser)
-  const errors: Error[] = []
-  page.on('pageerror', (error) => errors.push(error)).setDefaultTimeout(60_000)
   const origin = `http://${cluster.apiAddress('node1')}`
-  await signIn(page, `${origin}/sites`, 'admin')
+  const { page, errors } = await openConsole(t, `${origin}/sites`)
 
   const faults: string[] = []
   const sessions: { readonly click: () => Promise<string>; readonly server: string }[] = []

@@ -10,7 +10,7 @@ import type { ConfigView } from '../../node/api/contract/types.ts'
 import { demand } from '../../testing/demands.ts'
 import { freePort } from '../../testing/ports.ts'
 import { skipIf } from '../../vip/testing/prerequisites.ts'
-import { launchBrowser, newPage, password, screenshot, settled, signIn, whyNoBrowser } from './browser.ts'
+import { openConsole, password, screenshot, settled, whyNoBrowser } from './browser.ts'
 import { until } from './dev-cluster.ts'
 import { LoopbackCluster } from './loopback-cluster.ts'
 
@@ -90,12 +90,7 @@ withBrowser(
     const raised = (server: string): Visit[] => [...elsewhere, ['/upload/a?slow', 16, server], ['/upload/a', 17, 413]]
     const before = await config()
 
-    const browser = await launchBrowser()
-    t.teardown(() => browser.close())
-    const page = await newPage(browser)
-    const errors: Error[] = []
-    page.on('pageerror', (error) => errors.push(error)).setDefaultTimeout(60_000)
-    await signIn(page, `http://${cluster.apiAddress('node1')}/`, 'admin')
+    const { page, errors } = await openConsole(t, `http://${cluster.apiAddress('node1')}/`)
     await judge(t, port, plain)
     const dialog = page.getByRole('dialog')
     let clicks = 0

@@ -291,7 +291,10 @@ test('bug: a file that adds or narrows a guard, but not at the mount, has a hard
 })
 
 test('a guard on a route that the mount lacks has a hard effect, also as the first guard of a document', (t) => {
-  const before = valid({ pools, listeners: [web([{ ...shop, name: 'mount', paths: ['/b'], pool: 'blog' }, shop, blog])] })
+  const before = valid({
+    pools,
+    listeners: [web([{ ...shop, name: 'mount', paths: ['/b'], pool: 'blog' }, shop, blog])],
+  })
   const routes = before.listeners[0]!.routes.toSpliced(2, 0, { ...blog, name: 'admin', paths: ['/b/admin'], access })
   t.regex(hardEffects(before, valid({ pools, listeners: [web(routes)] })).join(), /shop\.test\/b\/admin/)
 })
