@@ -104,7 +104,7 @@ export function PoolPersistence({ pool, pointer: poolPointer }: { readonly pool:
           mono
           {...bindNow.optionalTrimmed('cookieName')}
           textKey="persistence.name"
-          placeholder={`haechi-${pool.name}`}
+          placeholder={t('persistence.automaticName')}
         />
       )}
       {usesAppCookie(type) && (

@@ -52,7 +52,9 @@ export const pagesKo: WithoutSingular<typeof pagesEn> = {
     sourceHint: '주소가 같은 클라이언트를 같은 멤버로 보냅니다.',
     headerHint: '값이 같은 요청을 같은 멤버로 보냅니다. http 전용입니다.',
     name: '쿠키 이름',
-    nameHint: '비우면 “haechi-” 뒤에 풀 이름을 붙입니다.',
+    nameHint:
+      '비우면 “haechi-” 뒤에 풀의 처음 이름을 붙이고, 이미 사용 중이면 번호를 더합니다. 풀 이름을 바꿔도 유지됩니다.',
+    automaticName: '자동',
     'prefix-cookie': '쿠키 접두사',
     'prefix-cookieHint': '애플리케이션 쿠키에 멤버의 접두사를 붙입니다. 저장하는 항목은 없습니다. http 전용입니다.',
     prefixOf: '{{name}}의 접두사',
