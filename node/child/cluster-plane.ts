@@ -15,7 +15,7 @@ import { DirectForwarding } from '../traffic/forward/direct/forwarding.ts'
 import { VipChecks } from '../traffic/health/vip/checks.ts'
 import { PacketProber } from '../traffic/health/vip/prober.ts'
 import { Forwarding } from '../traffic/forward/nat/forwarding.ts'
-import type { HealthOf } from '../traffic/forward/shared/listeners.ts'
+import { CarriedHealth } from '../traffic/forward/shared/carried-health.ts'
 import { commit } from '../traffic/forward/nat/kernel.ts'
 import { RequestSamples } from '../changes/review/sample/service.ts'
 import { ProviderWatch } from '../api/auth/provider-watch.ts'
@@ -127,7 +127,8 @@ export function createClusterPlane(options: Options) {
     health: {
       checksDirectory: join(directory, 'checks'),
       afterSuccess: (subject, result, signal) => vipChecks.afterSuccess(subject, result, signal),
-      onChange: (pool) => {
+      onChange: (pool, member, health) => {
+        carriedHealth.onChange(pool, member, health)
         forwarding.onHealthChanged(pool)
         direct.onHealthChanged(pool)
         changed()
@@ -168,7 +169,10 @@ export function createClusterPlane(options: Options) {
   const consensus = tcpPortAt(identity.address)
   const heartbeats: PortUse | undefined = consensus && { ...consensus, transport: 'UDP' }
   const ownPorts = [apiPort, consensus, heartbeats].filter((use) => use !== undefined)
-  const healthOf: HealthOf = (pool, member) => plane.health.healthOf(pool, member) ?? 'checking'
+  const carriedHealth: CarriedHealth = new CarriedHealth(
+    (pool, member) => plane.health.healthOf(pool, member) ?? 'checking',
+  )
+  const { healthOf } = carriedHealth
   const forwarding: Forwarding = new Forwarding({ log, ownPorts, healthOf, gossip: peerLink.broadcast, changed })
   const direct: DirectForwarding = new DirectForwarding({
     vipFaultOf: (listener, member) => vipChecks.faultOf(listener, member),
@@ -184,7 +188,7 @@ export function createClusterPlane(options: Options) {
   const address = parseHostPort(identity.address)?.host ?? ''
   const peerLost = (node: string): void => void plane.services.wait('peerLost', node)
   const activeActive = new ActiveActive({ nodeId, address, directory, sealer, log, changed, peerLost, leaseMap })
-  const parts = { sessions, forwarding, direct, vipChecks, certificates, activeActive, peers, peerLink }
+  const parts = { sessions, forwarding, direct, carriedHealth, vipChecks, certificates, activeActive, peers, peerLink }
   return {
     ...plane,
     ...parts,

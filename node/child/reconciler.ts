@@ -172,6 +172,7 @@ export class Reconciler {
     if (hasBoundVips) await plane.proxy.setHeld(this.#heldAddresses(this.#served ?? document))
     const report = await plane.proxy.apply(revision, forProxy(expanded), persistence)
     this.#served = document
+    plane.carriedHealth.follow(expanded)
     await plane.forwarding.apply(document)
     await plane.services.wait('listen', document, this.#heldAddresses(document))
     if (hasBoundVips) await plane.proxy.setHeld(this.#heldAddresses(document))
@@ -198,6 +199,7 @@ export class Reconciler {
     if (document.listSources && this.#served?.accessLists !== effectiveDocument(document).accessLists) return
     const expanded = plane.members.update(document, discovery)
     await plane.proxy.applyMembers(forProxy(expanded))
+    plane.carriedHealth.follow(expanded)
     await this.#applyHealthChecks(revision, effectiveDocument(document), expanded)
   }
 

@@ -21,9 +21,9 @@ function setUp(listeners: readonly object[], outcomes: Record<string, VipOutcome
     onChange: () => changes.push(['a', 'b'].map((name) => checks.faultOf(name, 'm')?.code ?? 'usable').join()),
     log: () => undefined,
   })
-  const configure = (given: readonly object[]) => {
+  const configure = (given: readonly object[], member = 'm') => {
     const pools = [
-      { name: 'p', members: [{ name: 'm', address: '192.0.2.1' }], healthCheck: { port: 80, rise: 2, fall: 2 } },
+      { name: 'p', members: [{ name: member, address: '192.0.2.1' }], healthCheck: { port: 80, rise: 2, fall: 2 } },
     ]
     const result = validateDocument({ vips: [{ name: 'v', address: '192.0.2.10' }], pools, listeners: given })
     if (!result.ok) throw new Error(JSON.stringify(result.problems))
@@ -73,6 +73,13 @@ test('a fault outlasts an unrelated change, but not a change of the port', async
   t.is(checks.faultOf('a', 'm'), missing)
   configure([direct('a', 82)])
   t.is(checks.faultOf('a', 'm'), undefined)
+})
+
+test('a fault outlasts a rename of the listener and the member', async (t) => {
+  const { probe, checks, configure } = setUp([direct('a', 80)], { a: missing })
+  await probe()
+  configure([direct('renamed', 80)], 'other')
+  t.is(checks.faultOf('renamed', 'other'), missing)
 })
 
 test('a node that cannot send the probe does not blame the member', async (t) => {

@@ -47,6 +47,8 @@ export class VipChecks {
   configure(document: ConfigurationDocument): void {
     this.#pools = vipsByPool(document)
     const before = this.#verdicts
+    // A renamed listener or member keeps its verdict.
+    const bySubject = new Map([...before.values()].map((verdict) => [verdict.subject, verdict]))
     this.#verdicts = new Map()
     for (const { name, members, healthCheck } of this.#pools.size === 0 ? [] : document.pools) {
       if (healthCheck.type === 'none') this.#pools.delete(name)
@@ -56,7 +58,9 @@ export class VipChecks {
           const known = before.get(key)
           this.#verdicts.set(
             key,
-            known?.subject === subject ? known : { subject, transitions: unchecked, fault: undefined },
+            known?.subject === subject
+              ? known
+              : { subject, transitions: unchecked, fault: undefined, ...bySubject.get(subject) },
           )
         }
       }
