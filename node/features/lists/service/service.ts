@@ -2,7 +2,7 @@
 import { causeOf, MessageError } from '../../../../messages/message.ts'
 import type { Reason } from '../../../../messages/reason.ts'
 import { explainConnectionError } from '../../../base/http-client/connection-error.ts'
-import { inSlices, inTurn } from '../../../base/slices/slices.ts'
+import { inSlices } from '../../../base/slices/slices.ts'
 import { fieldsUsingList } from '../../../config/schema/list-uses.ts'
 import { durationMs } from '../../../config/values/duration.ts'
 import { ContactRecord } from '../../../observe/dependencies/contact.ts'
@@ -10,24 +10,20 @@ import type { Dependency } from '../../../observe/dependencies/dependency.ts'
 import type { Page } from '../../../observe/metrics/metrics.ts'
 import type { ClusterServiceContext, Service } from '../../../services/context.ts'
 import { scopeOfFields } from '../../../services/expiry/stored.ts'
-import { stateLimits } from '../../../state/bounded.ts'
 import { copyKeyOf, copyOf, originOf, readCopy, type ListCopy } from '../../../state/list-copies.ts'
 import { listRecordsLevel as level, recordLimits } from '../../../state/records.ts'
-import type { StoredCertificate, Submission } from '../../../state/types.ts'
-import { revocationBlocks } from '../../../traffic/certificates/revocation-list.ts'
 import { listsMessages } from '../messages/en.ts'
 import type { ListSource } from '../schema.ts'
 import { checkCoverage, readAddresses } from './addresses.ts'
 import { download, type Download } from './download.ts'
-import { mergedLists, renewalDueOf, verifiedLists } from './revocations.ts'
+import { submit, type Refresh } from './refresh.ts'
+import { RevocationSources } from './revocation-sources.ts'
 
 const maxAddressBytes = 8 * 1024 * 1024
 const maxRunning = 4
 const firstRetryMs = 5000
 const maxRetryMs = 300_000
 const keepRemovedMs = 7 * 86_400_000
-
-type Authority = Extract<StoredCertificate, { kind: 'authority' }>
 
 interface Job {
   readonly source: ListSource
@@ -45,6 +41,7 @@ const failureAt = ({ urls }: ListSource, at: number, cause: Reason): MessageErro
 
 export class ListService implements Service {
   readonly #context: ClusterServiceContext
+  readonly #revocations: RevocationSources
   readonly #stopping = new AbortController()
   /** By the key of the copy. Empty unless this node leads. */
   #jobs = new Map<string, Job>()
@@ -53,6 +50,7 @@ export class ListService implements Service {
 
   constructor(context: ClusterServiceContext) {
     this.#context = context
+    this.#revocations = new RevocationSources(context.cluster)
   }
 
   stateChanged(): void {
@@ -62,12 +60,11 @@ export class ListService implements Service {
     const jobs = [...this.#jobs.values()]
     let running = jobs.filter(({ isRunning }) => isRunning).length
     for (const job of jobs) {
-      const authority = this.#authority(job.source)
-      if (authority?.index !== job.uploadIndex) {
-        job.uploadIndex = authority?.index
+      const uploadIndex = this.#revocations.uploadIndex(job.source)
+      if (uploadIndex !== job.uploadIndex) {
+        job.uploadIndex = uploadIndex
         job.dueMs = 0
-        // An upload may lack the downloaded lists. The refresh tries again, and reports a failure.
-        this.#install(job.source, []).catch(() => undefined)
+        this.#revocations.uploaded(job.source)
       }
       if (job.isRunning || job.dueMs > performance.now() || running >= maxRunning) continue
       running++
@@ -95,15 +92,8 @@ export class ListService implements Service {
   }
 
   renewalDue(kind: 'certificate' | 'revocation-list', name: string): number | undefined {
-    const state = this.#context.cluster.state()
-    if (kind !== 'revocation-list' || state.isPassive) return undefined
-    const source = state.document.listSources?.find(({ authority }) => authority === name)
-    const revocations = source && this.#authority(source)?.revocations
-    if (source === undefined || revocations === undefined) return undefined
-    // A list that no URL supplies is still a person's job.
-    const downloaded = copyOf(source, state)?.items ?? []
-    const isRefreshed = revocationBlocks(revocations).every((pem) => downloaded.includes(`${pem.trim()}\n`))
-    return isRefreshed ? renewalDueOf(revocations) : undefined
+    if (kind !== 'revocation-list' || this.#context.cluster.state().isPassive) return undefined
+    return this.#revocations.renewalDue(name)
   }
 
   metrics(page: Page): void {
@@ -128,22 +118,22 @@ export class ListService implements Service {
     this.#jobs = new Map(jobs)
   }
 
-  #authority({ authority }: ListSource): Authority | undefined {
-    const stored = authority === undefined ? undefined : this.#context.cluster.state().certificate(authority)
-    return stored?.kind === 'authority' ? stored : undefined
-  }
-
   async #run(job: Job): Promise<void> {
     const { source, contact } = job
     let waitMs = durationMs(source.refreshInterval ?? '1h')
+    const refresh: Refresh = {
+      source,
+      read: (at, maxBytes, parse) => this.#read(source, at, maxBytes, parse),
+      isCurrent: () => this.#isCurrent(job),
+      store: (copy) => this.#store(job, copy),
+    }
     job.isRunning = true
     job.dueMs = Infinity
     try {
-      await (source.accessList === undefined ? this.#refreshRevocations(job) : this.#refreshAddresses(job))
+      await (source.accessList === undefined ? this.#revocations.refresh(refresh) : this.#refreshAddresses(job))
       contact.succeeded(Date.now())
       job.retryMs = firstRetryMs
-      const dueEpochMs = renewalDueOf(this.#authority(source)?.revocations ?? '') ?? Infinity
-      waitMs = Math.min(waitMs, Math.max(2 * firstRetryMs, (dueEpochMs - Date.now()) / 2))
+      waitMs = Math.min(waitMs, Math.max(2 * firstRetryMs, this.#revocations.nextDownloadInMs(source, Date.now())))
     } catch (error) {
       if (job.retryMs === firstRetryMs && !this.#stopping.signal.aborted)
         this.#context.log('warn', `${copyKeyOf(source)} was not refreshed: ${(error as Error).message}`)
@@ -198,47 +188,6 @@ export class ListService implements Service {
     await this.#store(job, { origin, items, versions: isSame ? (known.versions ?? versions) : versions })
   }
 
-  /** One CA's broken URL does not hold back the lists of the others. */
-  async #refreshRevocations(job: Job): Promise<void> {
-    const { source } = job
-    const authority = this.#authority(source)
-    if (authority === undefined) return
-    const results = await Promise.allSettled(
-      source.urls.map((_url, at) =>
-        this.#read(source, at, stateLimits.certificateBytes, ({ body }) =>
-          inTurn(() => verifiedLists(body, authority, Date.now())),
-        ),
-      ),
-    )
-    const fresh = results.flatMap((result) => (result.status === 'fulfilled' ? result.value : []))
-    const failure = results.find((result) => result.status === 'rejected')
-    try {
-      if (fresh.length > 0) await this.#install(source, fresh, job)
-    } catch (error) {
-      throw failure?.reason ?? error
-    }
-    if (failure !== undefined) throw failure.reason
-  }
-
-  /** Puts the newest lists into the authority. With `job`, the downloaded ones among them become its copy. */
-  async #install(source: ListSource, fresh: readonly string[], job?: Job): Promise<void> {
-    const { cluster } = this.#context
-    const downloaded = [...(copyOf(source, cluster.state())?.items ?? []), ...fresh.map((pem) => `${pem.trim()}\n`)]
-    const authority = this.#authority(source)
-    if (authority === undefined || downloaded.length === 0) return
-    const merged = await inTurn(() => mergedLists(authority, downloaded))
-    const revocations = merged.join('')
-    if (authority.certificates.length + revocations.length > stateLimits.certificateBytes)
-      throw new MessageError(listsMessages.tooLarge({ max: stateLimits.certificateBytes }))
-    if (job !== undefined) {
-      if (!this.#isCurrent(job)) return
-      await this.#store(job, { origin: originOf(source), items: merged.filter((pem) => downloaded.includes(pem)) })
-    }
-    if (revocations === authority.revocations || this.#authority(source) !== authority) return
-    const { name, index: expect } = authority
-    await this.#submit({ kind: 'revocations-put', level, actor: cluster.systemActor, name, expect, revocations })
-  }
-
   #isCurrent(job: Job): boolean {
     return this.#jobs.get(copyKeyOf(job.source)) === job
   }
@@ -256,13 +205,7 @@ export class ListService implements Service {
     if (value !== null && copy?.removedEpochMs === undefined && value.length > recordLimits.value - 64)
       throw new MessageError(listsMessages.tooLarge({ max: recordLimits.value }))
     const writes = [{ key, value, expect: stored?.version ?? 0 }]
-    await this.#submit({ kind: 'records', level, actor: cluster.systemActor, table: 'lists', writes })
-  }
-
-  async #submit(submission: Submission): Promise<void> {
-    const result = await this.#context.cluster.submit(submission)
-    if (result.ok && result.outcome.code === 'ok') return
-    throw new MessageError(listsMessages.notStored({ cause: result.ok ? result.outcome.detail : result.refusal.code }))
+    await submit(cluster, { kind: 'records', level, actor: cluster.systemActor, table: 'lists', writes })
   }
 
   /** Marks one copy whose source is gone, or removes it after a while. */
