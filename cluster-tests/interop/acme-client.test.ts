@@ -52,7 +52,16 @@ const rfc2136 = (changes: Partial<Rfc2136Settings> = {}, server = knot): DnsProv
 
 async function start(): Promise<void> {
   const zones = {
-    'example.test': [`*.web A ${address}`, '_acme-challenge.alias CNAME hop', 'hop CNAME target.challenges'],
+    'example.test': [
+      `*.web A ${address}`,
+      '_acme-challenge.alias CNAME hop',
+      'hop CNAME target.challenges',
+      `lb A ${address}`,
+      '*.apps CNAME lb',
+      '*.both CNAME lb',
+      '_acme-challenge.both CNAME target.challenges',
+      '*.far CNAME lb.other.test.',
+    ],
     'sub.example.test': [
       '_acme-challenge.away CNAME away.other.test.',
       '_acme-challenge.loop CNAME _acme-challenge.loop',
@@ -212,11 +221,27 @@ shared('a CNAME delegation is followed across zones, and a loop is not', async (
   t.is(await rfc2136().recordName('loop.sub.example.test'), '_acme-challenge.loop.sub.example.test')
 })
 
+shared('a wildcard CNAME is no delegation: the wildcard certificate is validated at its own name', async (t) => {
+  const order = await authorize(['*.apps.example.test', 'apps.example.test'], 'dns-01', rfc2136())
+  t.is(order.status, 'ready', order.error?.reason.text)
+  t.is((await knot.txt('_acme-challenge.apps.example.test')).length, 2)
+  t.deepEqual(await knot.txt('lb.example.test'), [])
+  t.is(await rfc2136().recordName('*.far.example.test'), '_acme-challenge.far.example.test')
+  t.is(await rfc2136().recordName('*.both.example.test'), 'target.challenges.example.test')
+})
+
+shared('a wildcard CNAME is followed if the own name is out of reach, or would hide its host', async (t) => {
+  t.is(await rfc2136({ zone: 'other.test' }).recordName('*.far.example.test'), 'lb.other.test')
+  // The failure then asks for the missing delegation, and does not call the wildcard a wrong one.
+  t.is(await rfc2136({ zone: 'sub.example.test' }).recordName('*.far.example.test'), '_acme-challenge.far.example.test')
+  t.is(await rfc2136().recordName('shop.far.example.test'), 'lb.other.test')
+})
+
 shared('a refused update names its cause', async (t) => {
   const record = { name: '_acme-challenge.refused.example.test', value: 'one' }
   const reason = (result: DnsResult): string => (result.ok ? 'accepted' : result.reason.text)
   t.regex(reason(await rfc2136({ secret: 'd3Jvbmc=' }).add(record)), /BADSIG/)
-  t.regex(reason(await rfc2136({ keyName: 'other' }).add(record)), /BADKEY/)
+  t.regex(reason(await rfc2136({ keyName: 'other' }).add(record)), /update _acme-challenge\.refused\S+ \(BADKEY/)
   t.regex(reason(await rfc2136({ algorithm: 'hmac-sha512' }).add(record)), /BADKEY/)
   t.regex(reason(await rfc2136({ zone: 'other.test' }).add(record)), /is not in the zone other\.test/)
   t.regex(reason(await rfc2136({ zone: 'test' }).add(record)), /refused the update of zone test with NOTAUTH/)

@@ -31,7 +31,9 @@ export const acmeProtocolMessages = defineMessages('acmeProtocol', {
   noZone: 'no zone was found for {{name}}',
   outsideZone: '{{name}} is not in the zone {{zone}}',
   updateRefused: 'DNS server {{server}} refused the update of zone {{zone}} with {{code}}',
-  badKey: 'DNS server {{server}} does not accept the TSIG key {{key}} (BADKEY); check keyName and algorithm',
+  keyOrNameRefused:
+    'DNS server {{server}} does not know the TSIG key {{key}}, or does not let it update {{name}} (BADKEY); check keyName, algorithm and the update policy of the server',
+  atAliasTarget: 'a CNAME leads from {{name}} to {{target}}, so the TXT record belongs there: {{cause}}',
   badSignature: 'DNS server {{server}} rejected the TSIG signature (BADSIG); check the secret',
   badTime: 'the clocks of this node and DNS server {{server}} differ by more than {{seconds}} s (BADTIME)',
   unverified: 'the response of DNS server {{server}} has no valid TSIG signature',

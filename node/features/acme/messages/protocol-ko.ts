@@ -32,7 +32,9 @@ export const acmeProtocol: Translation<typeof acmeProtocolMessages> = {
   noZone: '{{name}}의 영역을 찾지 못했습니다.',
   outsideZone: '{{name}}은(는) {{zone}} 영역에 속하지 않습니다.',
   updateRefused: 'DNS 서버 {{server}}이(가) {{zone}} 영역의 업데이트를 거부했습니다({{code}}).',
-  badKey: 'DNS 서버 {{server}}이(가) TSIG 키 {{key}}을(를) 거부했습니다(BADKEY). keyName과 algorithm을 확인하세요.',
+  keyOrNameRefused:
+    'DNS 서버 {{server}}이(가) TSIG 키 {{key}}을(를) 모르거나, 이 키로 {{name}}을(를) 업데이트하도록 허용하지 않습니다(BADKEY). keyName, algorithm과 서버의 업데이트 정책을 확인하세요.',
+  atAliasTarget: 'CNAME이 {{name}}을(를) {{target}}(으)로 연결하므로 TXT 레코드를 그곳에 만들어야 합니다: {{cause}}',
   badSignature: 'DNS 서버 {{server}}이(가) TSIG 서명을 거부했습니다(BADSIG). secret을 확인하세요.',
   badTime: '이 노드와 DNS 서버 {{server}}의 시계가 {{seconds}}초 넘게 차이 납니다(BADTIME).',
   unverified: 'DNS 서버 {{server}}의 응답에 올바른 TSIG 서명이 없습니다.',

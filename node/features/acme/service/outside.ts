@@ -58,6 +58,7 @@ export function createOutside({ state, sealer }: AcmeRecords, contacts: AcmeCont
         remove: (record) => provider.remove(record).then(recorded),
       }
     },
-    recordNameIn: async (zone, host, signal) => challengeName(host, anyQuery(undefined, await networkOf(signal)), zone),
+    recordNameIn: async (zone, host, signal) =>
+      challengeName(host, anyQuery(undefined, await networkOf(signal)), { zone, endsInZone: true }),
   }
 }

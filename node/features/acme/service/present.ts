@@ -1,5 +1,6 @@
 /** Makes the responses to challenges available, waits until the CA can see them, and removes TXT records afterwards. */
 import { acmeMessages } from '../messages/en.ts'
+import { acmeProtocolMessages } from '../messages/protocol-en.ts'
 import { causeOf, textOf } from '../../../../messages/message.ts'
 import { baseOf, challengeName, challengeProtocols } from '../rules.ts'
 import type { AcmeDnsProvider } from '../schema.ts'
@@ -100,10 +101,14 @@ async function presentInDns(
   const idOf = (txt: PublishedTxt): string => `${txt.provider.name} ${txt.name} ${txt.value}`
   const all = new Map([...(session.record.txt ?? []), ...wanted].map((txt) => [idOf(txt), txt]))
   await session.save({ txt: [...all.values()].slice(-maxTxt), cleanup: undefined })
-  for (const { name, value } of wanted) {
+  for (const [at, { name, value }] of wanted.entries()) {
     session.check()
     const added = await dns.add({ name, value })
-    if (!added.ok) return failure('temporary', acmeMessages.dnsFailed({ name: provider.name, cause: added.reason }))
+    if (added.ok) continue
+    const own = challengeName(proofs[at]!.host)
+    const cause =
+      name === own ? added.reason : acmeProtocolMessages.atAliasTarget({ name: own, target: name, cause: added.reason })
+    return failure('temporary', acmeMessages.dnsFailed({ name: provider.name, cause }))
   }
   const startedEpochMs = environment.nowEpochMs()
   await session.wait(durationMs(provider.propagationDelay))

@@ -56,20 +56,53 @@ export function valuesOf(response: Found<DnsMessage>, type: RecordType): string[
   return response.ok ? response.value.answer.filter((record) => record.type === type).map(({ value }) => value) : []
 }
 
-/**
- * `_acme-challenge.HOST`, or the last name of its CNAME chain that could be read. A loop counts as no CNAME.
- * The chain ends at its first name in `finalZone`.
- */
-export async function challengeName(host: string, query: Query, finalZone?: string): Promise<string> {
-  const first = `_acme-challenge.${canonicalName(host).replace(/^\*\./, '')}`
+async function aliasOf(name: string, query: Query): Promise<string | undefined> {
+  const [target] = valuesOf(await query(name, 'CNAME'), 'CNAME')
+  return target !== undefined && isName(target) ? target : undefined
+}
+
+/** The target of a wildcard CNAME (RFC 4592) that covers the children of `parent`, found with a name that nobody uses. */
+const wildcardTarget = (parent: string, query: Query): Promise<string | undefined> =>
+  aliasOf(`_haechi-check.${parent}`, query)
+
+/** The last name of a CNAME chain that could be read, or its first name in `finalZone`. A loop counts as no CNAME. */
+async function chainEnd(first: string, query: Query, finalZone: string | undefined): Promise<string> {
   let name = first
   for (let aliases = 0; aliases <= maxAliases; aliases++) {
     if (finalZone !== undefined && isWithin(name, finalZone)) return name
-    const [target] = valuesOf(await query(name, 'CNAME'), 'CNAME')
-    if (target === undefined || !isName(target)) return name
+    const target = await aliasOf(name, query)
+    if (target === undefined) return name
     name = target
   }
   return first
+}
+
+interface UpdateScope {
+  /** The only zone that can be updated, if it is known. */
+  readonly zone?: string | undefined
+  /** A CNAME chain ends at its first name in `zone`. */
+  readonly endsInZone?: boolean
+}
+
+/**
+ * Where the TXT value for `host` belongs: `_acme-challenge.HOST`, or the end of its CNAME chain. A CNAME that comes from
+ * a wildcard is no delegation, and a record of the name's own replaces it. It is followed only where that record is
+ * impossible or harmful.
+ */
+export async function challengeName(host: string, query: Query, scope: UpdateScope = {}): Promise<string> {
+  const { zone, endsInZone = false } = scope
+  const base = canonicalName(host).replace(/^\*\./, '')
+  const first = `_acme-challenge.${base}`
+  const end = await chainEnd(first, query, endsInZone ? zone : undefined)
+  if (end === first) return first
+  const wildcard = await wildcardTarget(base, query)
+  if (wildcard === undefined || wildcard !== (await aliasOf(first, query))) return end
+  if (zone !== undefined && !isWithin(first, zone)) return isWithin(end, zone) ? end : first
+  // A record below a host that only a wildcard defines would stop the host from resolving (RFC 4592 §2.2.2).
+  const isHostSynthesized =
+    (await aliasOf(base, query)) === wildcard &&
+    (await wildcardTarget(base.slice(base.indexOf('.') + 1), query)) === wildcard
+  return isHostSynthesized ? end : first
 }
 
 /** The zone that holds `name`. Its SOA record is in the answer at the apex, and in the authority section below it. */

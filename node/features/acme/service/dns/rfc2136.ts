@@ -43,7 +43,8 @@ export async function sendUpdate(
   if (!response.ok) return response
   const server = serverText(primary)
   const verdict = verify(response.value, key, request.mac, Date.now())
-  if (verdict === 'badKey') return failed(acmeProtocolMessages.badKey({ server, key: key.name }))
+  if (verdict === 'badKey')
+    return failed(acmeProtocolMessages.keyOrNameRefused({ server, key: key.name, name: record.name }))
   if (verdict === 'badSignature') return failed(acmeProtocolMessages.badSignature({ server }))
   if (verdict === 'badTime') return failed(acmeProtocolMessages.badTime({ server, seconds: fudgeSeconds }))
   const { code } = response.value
