@@ -16,6 +16,7 @@ import * as features from '../features/services.ts'
 import { KernelInterception } from '../traffic/forward/transparent/interception.ts'
 import { createHealthMonitor, type HealthMonitorOptions } from '../traffic/health/monitor.ts'
 import { startHealthThread } from '../traffic/health/thread/supervisor.ts'
+import { BudgetService } from '../services/budget/service.ts'
 import { MemoryService } from '../services/memory/service.ts'
 import { OverloadService } from '../services/overload/service.ts'
 import type { ListenerCounters } from '../observe/counters.ts'
@@ -30,6 +31,7 @@ import { FileService } from '../services/file-service.ts'
 import { Services, type ServiceClass, type ServicesOptions } from '../services/services.ts'
 
 export const sharedServices: readonly ServiceClass<ServiceContext>[] = [
+  BudgetService,
   FileService,
   MemoryService,
   OverloadService,
