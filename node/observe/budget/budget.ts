@@ -29,7 +29,7 @@ export interface BudgetsOptions {
 
 export const refusalPauseMs: number = 4 * 3600_000
 /** When a user's request may try a refused credential again, after one and after two refusals within the pause. */
-const userRetriesMs: readonly number[] = [2 * 60_000, 3600_000]
+const userRetriesMs: readonly number[] = [3 * 60_000, 3600_000]
 /** Nodes try a doubtful credential this far apart, so that each hears the result of the one before. */
 const turnMs = 2000
 

@@ -72,7 +72,7 @@ test.serial('constant user requests cause at most 3 refusals in any 4 hours', (t
       times.push(second)
       budget.record({ result: 'refused' })
     }
-  t.deepEqual(times.slice(0, 3), [0, 120, 3720])
+  t.deepEqual(times.slice(0, 3), [0, 180, 3780])
   t.true(times.slice(3).every((second, index) => second - times[index]! > 4 * 3600))
 })
 

@@ -1,13 +1,15 @@
 /** Checks the credentials of Basic authentication against the directory of an LDAP provider. */
 import { isUtf8 } from 'node:buffer'
+import type { Budgets } from '../../../observe/budget/budget.ts'
 import { normalizeDn } from '../../directory/exports.ts'
-import { DirectoryContact, LdapDirectory } from '../../directory/service/exports.ts'
+import { type Account, DirectoryContact, ldapAccount, LdapDirectory } from '../../directory/service/exports.ts'
 import type { PasswordResult } from '../filter/channel.ts'
 import type { LdapProvider } from '../schema.ts'
 import type { StateContext } from './provider-states.ts'
 import { decodeCredentials } from './users.ts'
 
 interface LdapContext extends Pick<StateContext, 'open' | 'complain'> {
+  readonly budgets: Budgets
   /** The PEM of a CA in the store. */
   authority(name: string): string | undefined
 }
@@ -22,25 +24,25 @@ export class LdapUsers {
   readonly #provider: LdapProvider
   readonly #context: LdapContext
   readonly #requiredGroups: ReadonlySet<string | undefined>
+  readonly #bindPassword: string | undefined
+  readonly #account: Account
   #client: { readonly ca: string | undefined; readonly directory: LdapDirectory } | undefined
   #loggedMs = -Infinity
 
   /** @param contact the record under the previous settings */
-  constructor(provider: LdapProvider, context: LdapContext, contact = new DirectoryContact('ldap')) {
-    this.contact = contact
+  constructor(provider: LdapProvider, context: LdapContext, contact?: DirectoryContact) {
+    this.contact = contact ?? new DirectoryContact('ldap', context.budgets, `provider ${provider.name}`)
     this.#provider = provider
     this.#context = context
     this.#requiredGroups = new Set(provider.requiredGroups.map(normalizeDn))
-    contact.settingsChanged()
+    this.#bindPassword = provider.bindPassword === undefined ? undefined : context.open(provider.bindPassword)
+    this.#account = ldapAccount(context.budgets, provider, this.#bindPassword)
+    contact?.settingsChanged()
   }
 
   /** Call once a second. */
   checkIfDue(): void {
-    this.contact.checkIfDue(async () => {
-      const record = this.contact.recorder()
-      const steps = await this.#directory()?.probe()
-      if (steps !== undefined) record.probe(steps)
-    })
+    this.contact.checkIfDue(this.#account, async () => this.#directory()?.probe())
   }
 
   /** @param credentials `USER:PASSWORD` in base64 */
@@ -53,7 +55,7 @@ export class LdapUsers {
     const record = this.contact.recorder()
     const check = await this.#directory()?.check(name.toString(), password.toString())
     if (check === undefined) return 'unavailable'
-    record.signIn(check)
+    record(check)
     this.checks[check.result]++
     if (check.result === 'accepted') {
       const { name: sub, groups } = check.user
@@ -74,10 +76,10 @@ export class LdapUsers {
     const ca = authority === undefined ? undefined : this.#context.authority(authority)
     if (authority !== undefined && ca === undefined) return this.#unusable(`there is no CA named ${authority}`)
     if (this.#client !== undefined && this.#client.ca === ca) return this.#client.directory
-    const bindPassword = sealed === undefined ? undefined : this.#context.open(sealed)
+    const bindPassword = this.#bindPassword
     if (sealed !== undefined && bindPassword === undefined)
       return this.#unusable('bindPassword was encrypted by another cluster; enter it again')
-    this.#client = { ca, directory: new LdapDirectory(this.#provider, { bindPassword, ca }) }
+    this.#client = { ca, directory: new LdapDirectory(this.#provider, { account: this.#account, bindPassword, ca }) }
     return this.#client.directory
   }
 

@@ -17,6 +17,7 @@ import {
 } from '../filter/channel.ts'
 import { resultsChannel } from '../filter/core/results.ts'
 import type { TlsMaterial } from '../../../traffic/proxy/tls/material.ts'
+import { BudgetService } from '../../../services/budget/service.ts'
 import type { ServiceContext, Service } from '../../../services/context.ts'
 import { providerDependency } from './dependency.ts'
 import { Hasher } from './hasher.ts'
@@ -208,7 +209,8 @@ export class AuthService implements Service {
   #ldapEntry(provider: LdapProvider): LdapEntry {
     const context = this.#stateContext(provider.name)
     const contact = this.#ldap.get(provider.name)?.users.contact
-    const users = new LdapUsers(provider, { ...context, authority: (name) => this.#authority(name) }, contact)
+    const { budgets } = this.#context.services.get(BudgetService)
+    const users = new LdapUsers(provider, { ...context, budgets, authority: (name) => this.#authority(name) }, contact)
     return { provider, state: ldapState(provider, context), users }
   }
 

@@ -1,7 +1,9 @@
 /** Checks passwords and looks up users on the first LDAP server that works. The library loads on first use. */
 import { durationMs } from '../../../config/values/duration.ts'
+import { refusalPauseMs } from '../../../observe/budget/budget.ts'
 import { directoryMessages } from '../messages/en.ts'
 import type { LdapSettings } from '../schema.ts'
+import type { Account, Sender } from './account.ts'
 import { type Check, type DirectoryUser, isRefusedBind, type Step, unknownUser } from './check.ts'
 import type { LdapConnection } from './ldap-connection.ts'
 import { disk } from '../../../base/disk/disk.ts'
@@ -17,6 +19,7 @@ const notChecked: ReadonlySet<unknown> = new Set([51, 52])
 const maxLookupPasses = 4
 
 interface LdapAccess {
+  readonly account: Account
   /** In clear. */
   readonly bindPassword?: string | undefined
   /** PEM; undefined: the system’s CAs. */
@@ -36,7 +39,7 @@ export class LdapDirectory {
   }
 
   /** Never rejects. A password that may be wrong goes to one server only, because each attempt counts for a lockout. */
-  async check(name: string, password: string, options: { readonly groups?: boolean } = {}): Promise<Check> {
+  async check(name: string, password: string, sender: Sender = 'user'): Promise<Check> {
     // A bind without a password succeeds as anonymous (RFC 4513 §5.1.2), and some servers stop reading at a NUL.
     if (password === '' || password.includes('\0')) {
       const detail = directoryMessages.emptyPassword()
@@ -44,7 +47,7 @@ export class LdapDirectory {
     }
     const { findAccount, findGroups, Rejection } = await importLdapQueries()
     const steps: Step[] = []
-    const check = await this.#withServer(steps, async (connection, server): Promise<Check> => {
+    const check = await this.#withServer(steps, sender, async (connection, server): Promise<Check> => {
       const { client } = connection
       const readGroups = async (account: Parameters<typeof findGroups>[2]): Promise<string[]> => {
         await this.#bind(connection)
@@ -57,7 +60,7 @@ export class LdapDirectory {
           ({ dn }) => dn,
         )
         await connection.step('password', () => client.bind(account.dn, password))
-        const groups = options.groups === false ? [] : await connection.step('groups', () => readGroups(account))
+        const groups = await connection.step('groups', () => readGroups(account))
         return { result: 'accepted', user: { name: account.name, id: account.id, groups }, steps }
       } catch (error) {
         if (error instanceof Rejection) return { result: 'rejected', steps }
@@ -84,8 +87,7 @@ export class LdapDirectory {
       await connection.step('search', () => findAccount(client, this.#settings, unknownUser).catch(allowRejection))
       await connection.step('groups', () => findGroups(client, this.#settings, account))
     }
-    // Each further server would add a wrong password to the count that locks the service account.
-    await this.#withServer(steps, search, () => steps.some(isRefusedBind))
+    await this.#withServer(steps, 'background', search)
     return steps
   }
 
@@ -109,7 +111,7 @@ export class LdapDirectory {
   /** Uses one connection to each server, until a lookup stalls. */
   async #lookUpInto(users: Map<string, DirectoryUser | null>, names: readonly string[], steps: Step[]): Promise<void> {
     const { findAccount, findGroups, Rejection } = await importLdapQueries()
-    await this.#withServer(steps, async (connection) => {
+    await this.#withServer(steps, 'background', async (connection) => {
       const { client } = connection
       let failure: unknown
       for (const name of names.filter((one) => !users.has(one))) {
@@ -134,9 +136,13 @@ export class LdapDirectory {
   /** Tries the next server if `use` throws. Undefined: all have failed, and `steps` says why. */
   async #withServer<T>(
     steps: Step[],
+    sender: Sender,
     use: (connection: LdapConnection, server: string) => Promise<T>,
-    isFinal?: () => boolean,
   ): Promise<T | undefined> {
+    const { account } = this.#access
+    const withhold = (): undefined =>
+      void steps.push({ server: '', step: 'bind', ok: false, detail: directoryMessages.accountRefused() })
+    if (account.isRefused && !account.allows(sender)) return withhold()
     const connections = await importLdapConnection()
     const recentMs = performance.now() - deadTimeMs
     const rank = (server: string): number => Math.max(this.#failedMs.get(server) ?? recentMs, recentMs)
@@ -144,16 +150,29 @@ export class LdapDirectory {
       const connection = new connections.LdapConnection(server, durationMs(this.#settings.serverTimeout), steps)
       try {
         await connection.open(this.#access.ca)
-        await connection.step('bind', () => this.#bind(connection))
+        if (!(await account.send(sender, () => this.#bindAndRecord(connection, steps)))) return withhold()
         return await use(connection, server)
       } catch {
-        this.#failedMs.set(server, performance.now())
-        if (isFinal?.() === true) break
+        const isRefused = steps.slice(-1).some(isRefusedBind)
+        // It may be a replica that still has the old password, so the next attempt begins with another server.
+        this.#failedMs.set(server, performance.now() + (isRefused ? refusalPauseMs : 0))
+        // Each further server would add a wrong password to the count that locks the service account.
+        if (isRefused) break
       } finally {
         connection.close()
       }
     }
     return undefined
+  }
+
+  async #bindAndRecord(connection: LdapConnection, steps: readonly Step[]): Promise<void> {
+    try {
+      await connection.step('bind', () => this.#bind(connection))
+      this.#access.account.record('ok')
+    } catch (error) {
+      if (steps.slice(-1).some(isRefusedBind)) this.#access.account.record('refused')
+      throw error
+    }
   }
 
   #bind({ client }: LdapConnection): Promise<void> {

@@ -34,10 +34,15 @@ function groupsOf({ attributes }: RadiusResponse, groupType: number): string[] {
 export class RadiusDirectory {
   readonly #settings: RadiusSettings
   readonly #secret: string
+  readonly #onVerified: (() => void) | undefined
   readonly #deadUntilMs = new Map<Server, number>()
 
-  /** @param secret the shared secret, unsealed */
-  constructor(settings: RadiusSettings, secret: string) {
+  /**
+   * @param secret the shared secret, unsealed
+   * @param onVerified a server has signed a response with it
+   */
+  constructor(settings: RadiusSettings, secret: string, onVerified?: () => void) {
+    this.#onVerified = onVerified
     this.#settings = settings
     this.#secret = secret
   }
@@ -64,6 +69,7 @@ export class RadiusDirectory {
         continue
       }
       this.#deadUntilMs.delete(target)
+      this.#onVerified?.()
       steps.push({ server, step: 'request', ok: true, detail: radiusMessages.verified() })
       const check = this.#interpret(response, name, server)
       return { ...check, steps: [...steps, ...check.steps] }

@@ -6,9 +6,11 @@ import { isDeepStrictEqual } from 'node:util'
 import { type Message, textOf } from '../../../../messages/message.ts'
 import { usersMessages } from '../../../../messages/en/users.ts'
 import { durationMs } from '../../../config/values/duration.ts'
+import type { Budget, Budgets } from '../../../observe/budget/budget.ts'
 import type { Dependency } from '../../../observe/dependencies/dependency.ts'
 import type { Page } from '../../../observe/metrics/metrics.ts'
 import type { ExternalAccounts, SignInResult } from '../../../services/accounts.ts'
+import { BudgetService } from '../../../services/budget/service.ts'
 import type { ClusterServiceContext, Service } from '../../../services/context.ts'
 import type { StoredUser } from '../../../state/types.ts'
 import { directoryMessages } from '../messages/en.ts'
@@ -25,12 +27,14 @@ const maxConcurrentSignIns = 16
 export class DirectoryService implements Service, ExternalAccounts {
   readonly #context: ClusterServiceContext
   readonly #signIns = { accepted: 0, rejected: 0, unavailable: 0 }
-  readonly #contacts = { ldap: new DirectoryContact('ldap'), radius: new DirectoryContact('radius') }
+  readonly #budgets: Budgets
+  readonly #contacts: Readonly<Record<'ldap' | 'radius', DirectoryContact>>
   #source: Source | undefined
   #pendingSignIns = 0
   #isRechecking = false
   #wasFailing = false
-  #recheckedMs = -Infinity
+  #rechecks: Budget | undefined
+  #recheckVersion = 0
   /** When LDAP last gave a result for every user. Before the first check, when the node started. */
   #verifiedMs = performance.now()
   /** When LDAP last gave a result for each user, if that was after `#verifiedMs`. */
@@ -40,7 +44,13 @@ export class DirectoryService implements Service, ExternalAccounts {
   readonly #outdated = new Map<string, number>()
 
   constructor(context: ClusterServiceContext) {
+    const { budgets } = context.services.get(BudgetService)
     this.#context = context
+    this.#budgets = budgets
+    this.#contacts = {
+      ldap: new DirectoryContact('ldap', budgets, 'console'),
+      radius: new DirectoryContact('radius', budgets, 'console'),
+    }
   }
 
   accounts(): ExternalAccounts {
@@ -74,27 +84,33 @@ export class DirectoryService implements Service, ExternalAccounts {
     return unverifiedMs < durationMs(maxUnverifiedTime) ? undefined : directoryMessages.unverified()
   }
 
-  /** Tries a sign-in with any settings, and changes nothing. */
+  /** Tries a sign-in with any settings, and stores no user. It also sends a password that was refused. */
   test(settings: Directory, name: string, password: string): Promise<Authentication> {
-    return new Source(settings, this.#caOf(settings), this.#context.sealer).authenticate(name, password)
+    const source = new Source(settings, this.#caOf(settings), this.#context.sealer, this.#budgets)
+    return source.authenticate(name, password, 'operator')
   }
 
   everySecond(): void {
     const source = this.#currentSource()
-    if (source !== undefined && !this.#context.cluster.state().isPassive) {
-      const contact = this.#contactOf(source)
-      contact.checkIfDue(async () => contact.recorder().probe(await source.probe()))
-    }
+    if (source !== undefined && !this.#context.cluster.state().isPassive)
+      this.#contactOf(source).checkIfDue(source.account, () => source.probe())
     if (source?.settings.ldap === undefined || this.#isRechecking) return
     const { isFailing } = this.#contacts.ldap
     if (this.#wasFailing && !isFailing) this.#recheckSoon()
     this.#wasFailing = isFailing
-    if (performance.now() - this.#recheckedMs < durationMs(source.settings.recheckInterval)) return
-    this.#isRechecking = true
-    this.#recheckedMs = performance.now()
-    void this.#recheck(source)
-      .catch((error: unknown) => this.#context.log('error', 'directory users could not be checked', { error }))
-      .finally(() => (this.#isRechecking = false))
+    if (!source.account.allows('background')) return
+    const intervalMs = durationMs(source.settings.recheckInterval)
+    const task = `recheck ${this.#recheckVersion}`
+    this.#rechecks ??= this.#budgets.of({ service: 'ldap console', task, scope: 'node', intervalMs, minIntervalMs: 0 })
+    void this.#rechecks.runIfDue(async () => {
+      const startedMs = performance.now()
+      this.#isRechecking = true
+      await this.#recheck(source)
+        .catch((error: unknown) => this.#context.log('error', 'directory users could not be checked', { error }))
+        .finally(() => (this.#isRechecking = false))
+      // Sessions end unless their users are confirmed in time, so neither a failure nor a slow check slows the pace.
+      return { result: 'ok', nextInMs: intervalMs - (performance.now() - startedMs) }
+    })
   }
 
   /** A directory that fails altogether has a finding of its own. */
@@ -133,8 +149,8 @@ export class DirectoryService implements Service, ExternalAccounts {
     const source = this.#currentSource()
     if (source === undefined) return { result: 'rejected' }
     const record = this.#contactOf(source).recorder()
-    const authentication = await source.authenticate(name, password)
-    record.signIn(authentication)
+    const authentication = await source.authenticate(name, password, 'user')
+    record(authentication)
     const { result, steps, grant } = authentication
     if (result === 'unavailable' || source !== this.#currentSource()) {
       log('warn', 'the directory is unavailable', { reason: textOf(failuresOf(steps)) })
@@ -164,7 +180,7 @@ export class DirectoryService implements Service, ExternalAccounts {
     if (source !== this.#currentSource()) return
     const isComplete = grants.size === users.length
     if (grants.size > 0) this.#contacts.ldap.succeeded()
-    else if (!isComplete) this.#contacts.ldap.recorder().signIn({ result: 'unavailable', steps })
+    else if (!isComplete) this.#contacts.ldap.recorder()({ result: 'unavailable', steps })
     this.#failure = isComplete ? undefined : directoryMessages.recheckFailed({ cause: failuresOf(steps) })
     for (const { name } of grants.keys()) {
       this.#userVerifiedMs.set(name, performance.now())
@@ -189,8 +205,8 @@ export class DirectoryService implements Service, ExternalAccounts {
     const settings = this.#context.cluster.accessState().document.directory
     const ca = settings && this.#caOf(settings)
     if (ca !== this.#source?.ca || !isDeepStrictEqual(settings, this.#source?.settings)) {
-      this.#source =
-        settings && new Source(settings, ca, this.#context.sealer, () => this.#context.cluster.accessState().grants)
+      const { sealer, cluster } = this.#context
+      this.#source = settings && new Source(settings, ca, sealer, this.#budgets, () => cluster.accessState().grants)
       this.#recheckSoon()
       for (const contact of Object.values(this.#contacts)) contact.settingsChanged()
     }
@@ -198,7 +214,8 @@ export class DirectoryService implements Service, ExternalAccounts {
   }
 
   #recheckSoon(): void {
-    this.#recheckedMs = -Infinity
+    this.#rechecks = undefined
+    this.#recheckVersion++
     this.#failure = undefined
   }
 

@@ -2,12 +2,14 @@
 import { createHash } from 'node:crypto'
 import type { Message } from '../../../../messages/message.ts'
 import { roleName } from '../../../../messages/en/audit.ts'
+import type { Budgets } from '../../../observe/budget/budget.ts'
 import { openPassword } from '../../../traffic/certificates/passwords.ts'
 import type { Sealer } from '../../../traffic/certificates/seal.ts'
 import type { Grant as TeamGrant, StoredUser } from '../../../state/types.ts'
 import { directoryMessages } from '../messages/en.ts'
 import { accountOf, isAmong, roleOf, userNameOf } from '../names.ts'
 import type { Directory } from '../schema.ts'
+import { type Account, ldapAccount, radiusAccount, type Sender } from './account.ts'
 import type { Check, DirectoryUser, Step } from './check.ts'
 import { LdapDirectory } from './ldap-directory.ts'
 import { RadiusDirectory } from './radius-client.ts'
@@ -26,6 +28,7 @@ const failed = (step: Step['step'], detail: Message): Step => ({ server: '', ste
 export class Source {
   readonly settings: Directory
   readonly ca: string | undefined
+  readonly account: Account
   /** A step says why there is no client. */
   readonly #client: LdapDirectory | RadiusDirectory | Step
   readonly #prefix: string
@@ -36,6 +39,7 @@ export class Source {
     settings: Directory,
     ca: string | undefined,
     sealer: Sealer,
+    budgets: Budgets,
     teamGrants: () => readonly TeamGrant[] = () => [],
   ) {
     const { ldap, radius } = settings
@@ -44,11 +48,12 @@ export class Source {
     this.#teamGrants = teamGrants
     this.#prefix = `${externalPrefix}${ldap === undefined ? 'radius' : 'ldap'} `
     const secret = openPassword(ldap?.bindPassword ?? radius?.secret ?? '', sealer, 'directory-secret')
+    this.account = ldap === undefined ? radiusAccount(budgets, radius!, secret) : ldapAccount(budgets, ldap, secret)
     if (secret === undefined) this.#client = failed('bind', directoryMessages.secretUnreadable())
-    else if (ldap === undefined) this.#client = new RadiusDirectory(radius!, secret)
+    else if (ldap === undefined) this.#client = new RadiusDirectory(radius!, secret, () => this.account.record('ok'))
     else if (ldap.authority !== undefined && ca === undefined)
       this.#client = failed('tls', directoryMessages.unknownAuthority({ name: ldap.authority }))
-    else this.#client = new LdapDirectory(ldap, { bindPassword: secret, ca })
+    else this.#client = new LdapDirectory(ldap, { account: this.account, bindPassword: secret, ca })
   }
 
   /** Whether the user has signed in by this protocol. */
@@ -57,12 +62,12 @@ export class Source {
   }
 
   /** The user may sign in only if the result has a `grant`. */
-  async authenticate(typed: string, password: string): Promise<Authentication> {
+  async authenticate(typed: string, password: string, sender: Sender): Promise<Authentication> {
     if ('step' in this.#client) return { result: 'unavailable', steps: [this.#client] }
     const account = accountOf(typed, this.settings)
     if (userNameOf(account) === undefined)
       return { result: 'rejected', steps: [failed('search', directoryMessages.invalidName())] }
-    const check = await this.#client.check(account.toLowerCase(), password)
+    const check = await this.#client.check(account.toLowerCase(), password, sender)
     if (check.result !== 'accepted') return check
     const grant = this.#grantOf(check.user)
     if (grant !== undefined) {
