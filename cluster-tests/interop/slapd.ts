@@ -49,16 +49,21 @@ interface Slapd {
   readonly admin: Client
 }
 
+/** An LDIF entry. With it, five wrong passwords lock an account. */
+export const lockoutPolicy: string = `dn: cn=policy,${baseDn}\nobjectClass: device\nobjectClass: pwdPolicy\ncn: policy\npwdAttribute: userPassword\npwdLockout: TRUE\npwdMaxFailure: 5`
+
 /** Like Active Directory, it accepts a bind with an empty password. */
 export async function startSlapd(t: Owner, entries: readonly string[], hasTls = true): Promise<Slapd> {
   const directory = scratchDirectory(t)
   const ca = await writeServerCertificate(directory, '127.0.0.1')
   const [config, data] = [join(directory, 'slapd.conf'), join(directory, 'data.ldif')]
+  const hasLockout = entries.includes(lockoutPolicy)
   const lines = [
     ...['core', 'cosine', 'inetorgperson', 'nis'].map((name) => `include /etc/ldap/schema/${name}.schema`),
     ...(hasTls ? [`TLSCertificateFile ${directory}/cert.pem`, `TLSCertificateKeyFile ${directory}/key.pem`] : []),
     'modulepath /usr/lib/ldap',
     'moduleload back_mdb',
+    ...(hasLockout ? ['moduleload ppolicy'] : []),
     'allow bind_anon_dn',
     'database mdb',
     `suffix "${baseDn}"`,
@@ -68,6 +73,7 @@ export async function startSlapd(t: Owner, entries: readonly string[], hasTls = 
     'dbnosync',
     'index objectClass,uid,member,uniqueMember,memberUid eq',
     `access to * by dn.exact="${readerDn}" read by * auth`,
+    ...(hasLockout ? ['overlay ppolicy', `ppolicy_default "cn=policy,${baseDn}"`] : []),
   ]
   writeFileSync(config, `${lines.join('\n')}\n`)
   writeFileSync(data, `${[`dn: ${baseDn}\nobjectClass: domain\ndc: example`, ...entries].join('\n\n')}\n`)
