@@ -127,6 +127,7 @@ export const metricTopics: readonly MetricTopic[] = [
       haechi_site_requests_total: ['host', 'Redirects and refusals are included.'],
       haechi_site_client_errors_total: ['host'],
       haechi_site_server_errors_total: ['host', 'This includes 5xx responses, but not maintenance pages.'],
+      haechi_site_redirected_or_refused_total: ['host', 'Subtract them from the requests to compute an error rate.'],
       haechi_site_received_bytes_total: ['host'],
       haechi_site_sent_bytes_total: ['host'],
       haechi_site_cache_hits_total: ['host'],

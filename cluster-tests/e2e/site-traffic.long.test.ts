@@ -47,6 +47,7 @@ async function visit(path: string, host = 'shop.test'): Promise<Omit<SiteTraffic
     wafBlocks: Number(status === 403),
     rateLimited: Number(status === 429),
     timedResponses: Number(status !== 403 && status !== 429),
+    redirectedOrRefused: Number(status === 403 || status === 429),
   }
 }
 

@@ -14,6 +14,9 @@ const ResponsesTotal = Type.Unsafe<readonly [number, number, number, number, num
   description: '1xx to 5xx.',
 })
 
+/** Requests that Haechi itself redirected or refused. Absent without any, and from older versions. */
+const RedirectedOrRefusedTotal = Type.Optional(Type.Number())
+
 const SlowTotal = Type.Optional(
   Type.Array(Type.Number(), {
     description: 'Responses that began after more than 0.1, 0.3, 1, 3 and 10 seconds. Trailing zeros are omitted.',
@@ -118,6 +121,7 @@ export const ListenerCounters = Type.Object({
         serverErrorsTotal: Type.Optional(Type.Number()),
         /** 4xx responses. Absent: none. */
         clientErrorsTotal: Type.Optional(Type.Number()),
+        redirectedOrRefusedTotal: RedirectedOrRefusedTotal,
         slowTotal: SlowTotal,
       }),
     ),
@@ -137,6 +141,7 @@ export const ServiceCounters = Type.Object({
   requestsTotal: Type.Number(),
   serverErrorsTotal: Type.Number(),
   responsesTotal: ResponsesTotal,
+  redirectedOrRefusedTotal: RedirectedOrRefusedTotal,
   slowTotal: SlowTotal,
   /** Time to first byte over the last 30 seconds, as counts by histogram bucket. Absent without responses. */
   latencyBuckets: Type.Optional(List(Type.Number())),

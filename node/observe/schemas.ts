@@ -126,7 +126,12 @@ export const ServiceView = Type.Object(
   {
     requestsPerSecond: Type.Number({ description: 'Completed requests, or TCP and UDP sessions.' }),
     serverErrorsPerSecond,
-    errorRatio: Type.Number({ description: 'Server errors divided by requests, 0 to 1; 0 without requests.' }),
+    redirectedOrRefusedPerSecond: Type.Optional(
+      Type.Number({ description: 'Requests that Haechi itself redirected or refused. Absent: none.' }),
+    ),
+    errorRatio: Type.Number({
+      description: 'Server errors divided by the requests that Haechi did not redirect or refuse, 0 to 1; 0 without such requests.',
+    }),
     responsesPerSecond: Type.Object({
       '1xx': Type.Number(),
       '2xx': Type.Number(),

@@ -86,6 +86,7 @@ function judged(
         slowTotal: [slow, slow],
         serverErrorsTotal: errors,
         clientErrorsTotal: refused + notFound,
+        redirectedOrRefusedTotal: refused,
       },
       { name: 'big', requestsTotal: big, errorsTotal: 0, serverErrorsTotal: bigErrors },
     ]
@@ -145,6 +146,8 @@ const cases: readonly (readonly [title: string, edit: Edit, before: Second, afte
     { errors: 5 },
     /^route web\/small: 100% of 15 .*before: 0%/,
   ],
+  ['errors among many refusals', editSmallRoute, { ok: 5, refused: 500 }, { errors: 5, refused: 500 }, /web\/small: 100% of 15 /],
+  ['the end of a flood of refusals', editSmallRoute, { ok: 8, errors: 2, refused: 500 }, { ok: 8, errors: 2 }, /^passed/],
   ['errors of an untouched site', movePort, good, { ok: 5, bigErrors: 10_000 }, /^passed/],
   ['a site that was failing before', movePort, { ok: 5, errors: 5 }, { ok: 4, errors: 6 }, /^passed/],
   ['no traffic', movePort, {}, {}, /^not-assessed/],

@@ -79,7 +79,14 @@ interface Surroundings {
 
 const notSlow = { counts: noCounts, samples: 0 }
 const emptyWindow = (): Window => ({ counts: noCounts, worse: noCounts })
-const shareOf = (counts: Counts, column: number): number => Math.min(1, counts[column]! / Math.max(1, counts[0]))
+/** Haechi's own redirects and refusals cannot fail at a server, so they would dilute the share of errors. */
+const totalOf = (counts: Counts, column: number): number =>
+  column === 1 ? Math.max(0, counts[0] - (counts[4] ?? 0)) : counts[0]
+const shareOf = (counts: Counts, column: number): number => Math.min(1, counts[column]! / Math.max(1, totalOf(counts, column)))
+const ofAllRequests = ([total, errors, refusals, clientErrors]: Counts): Counts => [total, errors, refusals, clientErrors]
+/** The baseline of an older version, and the errors that the author has accepted, are shares of all requests. */
+const comparesAllRequests = ({ before, accepted = noCounts }: Check): boolean =>
+  (before[0] > 0 && before[4] === undefined) || accepted[1] > 0
 /** The share that is no harm. */
 const levelOf = ({ before, accepted = noCounts }: Check, column: number): number =>
   Math.min(1, shareOf(before, column) + accepted[column]!)
@@ -101,7 +108,7 @@ export class Judge {
     this.#monitors = new MonitorWatch(monitors)
     const paced = checks.filter(({ pace }) => pace !== undefined).length
     this.#tallies = checks.map((check) => ({
-      check,
+      check: comparesAllRequests(check) ? { ...check, before: ofAllRequests(check.before) } : check,
       whole: emptyWindow(),
       recent: emptyWindow(),
       faulty: 0,
@@ -130,7 +137,7 @@ export class Judge {
     for (const tally of this.#tallies) {
       const { check, shortfall } = tally
       const { owner, slow } = check
-      const counts = countsOf(check)
+      const counts = comparesAllRequests(check) ? ofAllRequests(countsOf(check)) : countsOf(check)
       if (startsWindow) tally.recent = emptyWindow()
       if (counts[0] > 0) this.harm ??= rise(check, tally.whole, counts) ?? rise(check, tally.recent, counts)
       if (counts[0] > 0 && slow !== undefined)
@@ -185,11 +192,12 @@ function rise(check: Check, window: Window, sample: Counts): Message | undefined
     if (column === 3 && !check.isDirect) continue
     const [share, level] = [shareOf(counts, column), levelOf(check, column)]
     const isBroken = check.isDirect && column === 1 && level === 0 && share >= brokenShare
-    if (!isBroken && !isClearRise(level, before[0], share, counts[0], column === 1 ? marginOf(check, margin) : margin))
+    const total = totalOf(counts, column)
+    if (!isBroken && !isClearRise(level, totalOf(before, column), share, total, column === 1 ? marginOf(check, margin) : margin))
       continue
     const earlier = before[0] === 0 ? watchMessages.noTraffic() : percent(shareOf(before, column))
     const describe = errorMessages[check.kind] ?? message
-    return about(nameOf(check), describe({ share: percent(share), total: counts[0], earlier }))
+    return about(nameOf(check), describe({ share: percent(share), total, earlier }))
   }
   return undefined
 }

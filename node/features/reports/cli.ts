@@ -52,7 +52,7 @@ function reportText(terminal: Terminal, report: MonthReport): string {
   const noData = (ms: number): string => (ms === 0 ? '-' : duration(ms))
   const notes = [
     `${month}, ${site === null ? 'all HTTP listeners' : printable(site)}, until ${utcTime(report.untilEpochMs)}. Times are in UTC.`,
-    'Availability is the share of requests without a server error. Requests that reached no node are not counted.',
+    'Availability is the share of requests without a server error. It leaves out Haechi’s own redirects and refusals, and requests that reached no node.',
     ...missing.map((node) => `Node ${printable(node)} did not respond. Its figures may be incomplete.`),
     ...(report.isTruncated ? ['A day had more sites or events than are kept. The totals are complete.'] : []),
   ]

@@ -12,6 +12,7 @@ const figureNames = [
   'meanLatencyMs',
   'bytesIn',
   'bytesOut',
+  'redirectedOrRefused',
 ] as const
 const head = ['kind', 'name', 'from', 'until', 'noDataSeconds', ...figureNames]
 

@@ -10,7 +10,7 @@ import { MonthSum } from './service/month.ts'
 import { OpenSheet } from './service/open-sheet.ts'
 import type { ReportService } from './service/service.ts'
 import { encodeSheet, SheetFiles } from './service/sheet-files.ts'
-import type { Sheet } from './service/sheet.ts'
+import { countsOf, type Sheet } from './service/sheet.ts'
 import { sampleOf, startNode } from './testing/nodes.ts'
 import { dayMs, monthOf, recentMonths } from './values.ts'
 import { stallDisk } from '../../base/disk/testing/stall.ts'
@@ -47,6 +47,17 @@ test('time in which no node recorded is without data, and neither up nor down', 
   t.like(reportOf(), { totals: null, noDataMs: 29 * dayMs })
 })
 
+test('redirects and refusals count as neither available nor failed', (t) => {
+  const totalsOf = (...samples: number[][]) =>
+    reportOf(...samples.map((counts): Partial<Sheet> => ({ spans: [span(0, 1000)], counts: [['', counts]] }))).totals
+  const down = countsOf(sampleOf({ requests: 80, serverErrors: 40, redirectedOrRefused: 40 }))
+  t.like(totalsOf(down), { availabilityPercent: 0, requests: 80, redirectedOrRefused: 40 })
+  t.like(totalsOf(countsOf(sampleOf({ requests: 9, redirectedOrRefused: 9 }))), { availabilityPercent: null })
+  const ofVersion060 = [60, 0, 0, 10, 20, 60, 3000]
+  t.like(totalsOf(ofVersion060), { availabilityPercent: 100, redirectedOrRefused: 0 })
+  t.like(totalsOf(ofVersion060, down), { availabilityPercent: 60 })
+})
+
 test('a failover keeps the pause that only a later record of it has', (t) => {
   const move = { atEpochMs: february, from: 'a', to: 'b', vips: ['web'] }
   const paused = { ...move, pause: { kind: 'paused', forMs: 1500 } } as const
@@ -65,7 +76,7 @@ test('an event that two nodes saw counts once, and CSV has no formula and no zer
   t.deepEqual(report.failovers, [{ ...move(0, ''), vips: ['web', 'mail'] }, move(60_000, 'web')])
   t.deepEqual(report.incidents, [{ ...alarm, ...span(0, 20_000) }])
   const lines = atOnce(csvOf(report)).split('\r\n')
-  t.deepEqual(lines.slice(2, 4), ['missing-node,node2,,,,,,,,,,', 'day,2028-02-01,,,86400,,,,,,,'])
+  t.deepEqual(lines.slice(2, 4), ['missing-node,node2,,,,,,,,,,,', 'day,2028-02-01,,,86400,,,,,,,,'])
   t.true(lines.some((line) => line.startsWith(`incident,"'=1+1, ""x""",2028-02-01T00:00:00.000Z,`)))
 })
 

@@ -99,6 +99,7 @@ function trafficText({ sinceEpochMs, fromEpochMs, totals, cacheHitRatio, missing
     Requests: `${totals.requests} (${bytes(totals.bytesIn)} received, ${bytes(totals.bytesOut)} sent)`,
     'Mean latency': totals.timedResponses > 0 ? latencyText(totals.firstByteUs / 1000 / totals.timedResponses) : '-',
     'Server errors': totals.serverErrors,
+    'Redirected/refused': totals.redirectedOrRefused,
     '4xx responses': totals.clientErrors,
     'WAF blocks': totals.wafBlocks,
     'Rate limited (429)': totals.rateLimited,

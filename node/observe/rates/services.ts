@@ -4,6 +4,7 @@
  */
 import type { ServiceCounters } from '../counters.ts'
 import { bucketCount, countOf, emptyHistogram, type Histogram, quantile, slowCounts } from '../traffic/histogram.ts'
+import { errorRatioOf } from '../traffic/route-totals.ts'
 import { keptEveryMs, LatencyWindow } from '../traffic/latency.ts'
 import { diffRows, isSameData } from '../rows/diff.ts'
 import { withRows } from '../rows/next-list.ts'
@@ -18,9 +19,9 @@ export const serviceSamples = 5
 
 export const serviceKey = (kind: ServiceKind, name: string): string => `${kind}/${name}`
 
-/** Requests, server errors, then responses from 1xx to 5xx: as totals or per second. */
+/** Requests, server errors, responses from 1xx to 5xx, then Haechi's own redirects and refusals: as totals or per second. */
 export type Tally = readonly number[]
-export const noTally: Tally = [0, 0, 0, 0, 0, 0, 0]
+export const noTally: Tally = [0, 0, 0, 0, 0, 0, 0, 0]
 
 interface Totals {
   readonly window: LatencyWindow
@@ -99,12 +100,13 @@ function totalsOf(
   before: Totals | undefined,
   nowMs: number,
 ): Totals | undefined {
-  const { duration, firstByte, responsesTotal, serverErrorsTotal = 0 } = counters
+  const { duration, firstByte, responsesTotal, serverErrorsTotal = 0, redirectedOrRefusedTotal } = counters
   const requestsTotal = countOf(duration)
   if (requestsTotal === 0) return undefined
   const window = before?.window ?? new LatencyWindow()
   if (before === undefined) window.recent(emptyHistogram, nowMs - keptEveryMs)
-  const row = { kind, name, requestsTotal, serverErrorsTotal, responsesTotal }
+  const totals = { kind, name, requestsTotal, serverErrorsTotal, responsesTotal }
+  const row = redirectedOrRefusedTotal === undefined ? totals : { ...totals, redirectedOrRefusedTotal }
   const slowTotal = slowCounts((from) =>
     firstByte.counts.reduce((sum, count, at) => (at < from ? sum : sum + count), 0),
   )
@@ -116,12 +118,13 @@ function moveWindow(totals: Totals, nowMs: number): void {
   if (recent.counts === totals.row.latencyBuckets) return
   const latencyBuckets = countOf(recent) === 0 ? undefined : recent.counts
   if (isSameData(latencyBuckets, totals.row.latencyBuckets)) return
-  const { kind, name, requestsTotal, serverErrorsTotal, responsesTotal, slowTotal } = totals.row
+  const { kind, name, requestsTotal, serverErrorsTotal, responsesTotal, slowTotal, redirectedOrRefusedTotal } = totals.row
   const row =
     latencyBuckets === undefined
       ? { kind, name, requestsTotal, serverErrorsTotal, responsesTotal }
       : { kind, name, requestsTotal, serverErrorsTotal, responsesTotal, latencyBuckets }
-  totals.row = slowTotal === undefined ? row : { ...row, slowTotal }
+  const withSlow = slowTotal === undefined ? row : { ...row, slowTotal }
+  totals.row = redirectedOrRefusedTotal === undefined ? withSlow : { ...withSlow, redirectedOrRefusedTotal }
 }
 
 /** The totals in a report. For a node of an older version they are estimated from its listeners. */
@@ -138,13 +141,14 @@ export const tallyOf = (row: ServiceCounters): Tally => [
   row.requestsTotal,
   row.serverErrorsTotal,
   ...row.responsesTotal,
+  row.redirectedOrRefusedTotal ?? 0,
 ]
 
 /** Adds `tally`, times `weight`, to the entry of `key`. */
 export function addTally(sums: Map<string, Tally>, key: string, tally: Tally, weight = 1): void {
   sums.set(
     key,
-    (sums.get(key) ?? noTally).map((sum, at) => sum + tally[at]! * weight),
+    (sums.get(key) ?? noTally).map((sum, at) => sum + (tally[at] ?? 0) * weight),
   )
 }
 
@@ -161,11 +165,13 @@ export function mergedLatency(rows: readonly (ServiceCounters | undefined)[]): r
 /** @param perSecond from `Rates.service` @param counts from `mergedLatency` */
 export function serviceView(perSecond: Tally, counts: readonly number[] | undefined): ServiceView {
   const [requestsPerSecond = 0, serverErrorsPerSecond = 0, ...classes] = perSecond
+  const redirectedOrRefusedPerSecond = classes[5] ?? 0
   const percentile = (share: number): number => quantile({ counts: counts!, sumMs: 0 }, share) ?? 0
   return {
     requestsPerSecond,
     serverErrorsPerSecond,
-    errorRatio: requestsPerSecond === 0 ? 0 : Math.min(1, serverErrorsPerSecond / requestsPerSecond),
+    ...(redirectedOrRefusedPerSecond > 0 && { redirectedOrRefusedPerSecond }),
+    errorRatio: errorRatioOf(serverErrorsPerSecond, requestsPerSecond, redirectedOrRefusedPerSecond),
     responsesPerSecond: {
       '1xx': classes[0]!,
       '2xx': classes[1]!,

@@ -30,12 +30,13 @@ export class TrafficWindows {
     this.#windows.set(name, { samples: [], ignoreUntilMs: this.#nowMs! + averagedMs })
   }
 
-  /** Adds a sample, and returns the sums of the last minute. */
+  /** Adds a sample, and returns the sums of the last minute, without Haechi's own redirects and refusals. */
   add(name: string, view: ServiceView | undefined): { requests: number; errors: number } {
     const window = this.#windows.get(name) ?? { samples: [], ignoreUntilMs: -Infinity }
     const { samples } = window
     if (view?.requestsPerSecond && this.#nowMs! > window.ignoreUntilMs) {
-      samples.push(this.#nowMs!, view.requestsPerSecond * this.#seconds, view.serverErrorsPerSecond * this.#seconds)
+      const requestsPerSecond = Math.max(view.serverErrorsPerSecond, view.requestsPerSecond - (view.redirectedOrRefusedPerSecond ?? 0))
+      samples.push(this.#nowMs!, requestsPerSecond * this.#seconds, view.serverErrorsPerSecond * this.#seconds)
       this.#windows.set(name, window)
     }
     const sums = { requests: 0, errors: 0 }

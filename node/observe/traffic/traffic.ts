@@ -34,9 +34,10 @@ const Field = {
   firstByte: 10,
   duration: 10 + histogramStride,
   savings: 10 + 2 * histogramStride,
+  redirectedOrRefused: 14 + 2 * histogramStride,
   /** This field is 1 once any failure was counted. Until then, readers skip the many error codes. */
-  hasFailures: 14 + 2 * histogramStride,
-  failures: 15 + 2 * histogramStride,
+  hasFailures: 15 + 2 * histogramStride,
+  failures: 16 + 2 * histogramStride,
 } as const
 
 /** A cause is an HTTP status, or `firstCodeCause` plus the number of an error code. */
@@ -55,6 +56,8 @@ export interface TrafficCounters {
   readonly failuresTotal: Readonly<Record<string, number>>
   /** Requests and sessions that failed on the server side, each counted once. Absent: none. */
   readonly serverErrorsTotal?: number
+  /** Requests that Haechi itself redirected or refused. Absent: none. */
+  readonly redirectedOrRefusedTotal?: number
   readonly bytesInTotal: number
   readonly bytesOutTotal: number
   /** From the request head to the response head; HTTP only. */
@@ -212,6 +215,13 @@ export class Traffic {
     this.#rows[row + Field.version * step]! += 1
   }
 
+  /** Counts the request that was just given to `add` as one that Haechi itself redirected or refused. */
+  addRedirectOrRefusal(row: number): void {
+    const step = this.#step(row - this.#own)
+    this.#rows[row + Field.redirectedOrRefused * step]! += 1
+    this.#rows[row + Field.version * step]! += 1
+  }
+
   /** Records the cause of a member's server error. `status` and `failure` are as in `add`. */
   setLastError(row: number, status: number, failure: number, atEpochMs: number): void {
     const cause = failure < 0 ? status : firstCodeCause + failure
@@ -251,6 +261,7 @@ export class Traffic {
       rateLimited: total(Field.failures + this.#codes.indexOf('rate-limited')),
       timedResponses: this.#sum(offset, Field.firstByte, bucketCount),
       firstByteUs: Math.round(1000 * total(Field.firstByte + bucketCount)),
+      redirectedOrRefused: total(Field.redirectedOrRefused),
     }
   }
 
@@ -306,7 +317,9 @@ export class Traffic {
       duration: histogramAt(sums, Field.duration),
     }
     const serverErrorsTotal = sums[Field.serverErrors]!
-    return serverErrorsTotal === 0 ? counters : { ...counters, serverErrorsTotal }
+    const redirectedOrRefusedTotal = sums[Field.redirectedOrRefused]!
+    const withErrors = serverErrorsTotal === 0 ? counters : { ...counters, serverErrorsTotal }
+    return redirectedOrRefusedTotal === 0 ? withErrors : { ...withErrors, redirectedOrRefusedTotal }
   }
 
   /** A slot's requests and sessions, and how many failed. Cheaper than `read`, which builds whole histograms. */
@@ -331,6 +344,10 @@ export class Traffic {
 
   serverErrors(kind: TrafficKind, slot: number): number {
     return this.#sum(this.#offset(kind, slot), Field.serverErrors, 1)
+  }
+
+  redirectedOrRefused(kind: TrafficKind, slot: number): number {
+    return this.#sum(this.#offset(kind, slot), Field.redirectedOrRefused, 1)
   }
 
   /** The sum of `count` adjacent fields over all workers. */

@@ -7,6 +7,7 @@ import { Rate, Speed } from '../display/Values.tsx'
 import { PageLink } from '../display/Text.tsx'
 import { localize } from '../words/localize.ts'
 import { OverallState } from './health.tsx'
+import { errorRatioOf } from '../../../node/observe/traffic/route-totals.ts'
 import { ErrorRate } from './service-columns.tsx'
 
 export function Summary({ overview }: { readonly overview: ClusterOverview }) {
@@ -19,10 +20,11 @@ export function Summary({ overview }: { readonly overview: ClusterOverview }) {
   const held = vips.filter((vip) => vip.holder !== '').length
   const gaps = state?.traffic.notChecked?.map(({ text, textCoded }) => localize(text, textCoded)).join('\n')
   const last = overview.traffic.at(-1)
-  let [requests, errors] = [0, 0]
+  let [requests, errors, redirectedOrRefused] = [0, 0, 0]
   for (const { service, requestsPerSecond } of listeners) {
     requests += service?.requestsPerSecond || requestsPerSecond
     errors += service?.serverErrorsPerSecond ?? 0
+    redirectedOrRefused += service?.redirectedOrRefusedPerSecond ?? 0
   }
   return (
     <dl
@@ -52,7 +54,7 @@ export function Summary({ overview }: { readonly overview: ClusterOverview }) {
         <Rate value={requests} />
       </Figure>
       <Figure label={t('overview.errorRate')} note={t('overview.errors', { rate: format.rate(errors) })}>
-        <ErrorRate ratio={errors === 0 ? 0 : Math.min(1, errors / requests)} />
+        <ErrorRate ratio={errorRatioOf(errors, requests, redirectedOrRefused)} />
       </Figure>
       <Figure
         label={t('overview.throughput')}

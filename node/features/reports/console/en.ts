@@ -2,7 +2,7 @@
 export const en = {
   pageSummary: 'Availability, traffic, failovers and incidents by month.',
   title: 'Monthly report',
-  note: 'Availability is the share of requests without a server error. Requests that reached no node are not counted.',
+  note: 'Availability is the share of requests without a server error. It leaves out Haechi’s own redirects and refusals, and requests that reached no node.',
   period: '{{scope}}, from {{from}} until {{until}}. Times are in UTC.',
   allListeners: 'All HTTP listeners',
   month: 'Month',

@@ -4,7 +4,7 @@ import type { en } from './en.ts'
 export const ko: typeof en = {
   pageSummary: '월별 가용성, 트래픽, 페일오버, 장애를 확인합니다.',
   title: '월간 보고서',
-  note: '가용성은 서버 오류 없이 처리된 요청의 비율입니다. 어느 노드에도 도달하지 못한 요청은 집계되지 않습니다.',
+  note: '가용성은 서버 오류 없이 처리된 요청의 비율입니다. Haechi가 직접 리디렉션하거나 거부한 요청과 어느 노드에도 도달하지 못한 요청은 제외됩니다.',
   period: '{{scope}}, {{from}}부터 {{until}}까지. 시각은 UTC 기준입니다.',
   allListeners: '모든 HTTP 리스너',
   month: '월',

@@ -73,11 +73,12 @@ export class MonthSum {
 function figuresOf(counts: readonly number[] = []): Figures {
   const [requests = 0, clientErrors = 0, serverErrors = 0, bytesIn = 0, bytesOut = 0, timed = 0, firstByteUs = 0] =
     counts
+  const redirectedOrRefused = counts[7] ?? 0
+  const admitted = Math.max(serverErrors, requests - redirectedOrRefused)
   // Rounded down, so that errors never show as 100%.
-  const availabilityPercent =
-    requests === 0 ? null : Math.floor((Math.max(0, requests - serverErrors) * 100_000) / requests) / 1000
+  const availabilityPercent = admitted === 0 ? null : Math.floor(((admitted - serverErrors) * 100_000) / admitted) / 1000
   const meanLatencyMs = timed === 0 ? null : Math.round(firstByteUs / timed / 100) / 10
-  return { availabilityPercent, requests, serverErrors, clientErrors, meanLatencyMs, bytesIn, bytesOut }
+  return { availabilityPercent, requests, serverErrors, clientErrors, meanLatencyMs, bytesIn, bytesOut, redirectedOrRefused }
 }
 
 /** @param recorded sorted, without overlaps */

@@ -11,6 +11,7 @@ const columns = [
   'bytesOut',
   'timedResponses',
   'firstByteUs',
+  'redirectedOrRefused',
 ] as const
 const positions = columns.map((column) => figures.indexOf(column))
 

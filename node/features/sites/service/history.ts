@@ -4,10 +4,10 @@
  */
 import type { Peers } from '../../../services/peers.ts'
 import type { SiteCounts } from './sampler.ts'
-import { baseFigures, baseSeriesBytes, Series, seriesBytes } from './series.ts'
+import { baseFigures, baseSeriesBytes, isSeriesLength, Series, seriesBytes } from './series.ts'
 
 export const maxSites = 10_000
-/** A page has about 190 KiB. */
+/** A page has about 195 KiB. */
 const sitesPerPage = 24
 const readTimeoutMs = 500
 /** The times of a node whose clock differs by more are not used. */
@@ -50,7 +50,7 @@ function isUsable(body: unknown): body is Copies {
     Array.isArray(site) &&
     typeof site[0] === 'string' &&
     site[1] instanceof Uint8Array &&
-    (site[1].length === seriesBytes || site[1].length === baseSeriesBytes)
+    isSeriesLength(site[1].length)
   return isNow(nowEpochMs) && Number.isFinite(sinceEpochMs) && Array.isArray(sites) && sites.every(isCopy)
 }
 

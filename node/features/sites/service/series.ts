@@ -23,6 +23,10 @@ const cellWords = 1 + baseFigures
 export const baseSeriesBytes = 4 * cellWords * cells
 export const seriesBytes = baseSeriesBytes + 4 * addedFigures * cells
 
+/** Whether a series of this or an older version has this length. */
+export const isSeriesLength = (bytes: number): boolean =>
+  bytes >= baseSeriesBytes && bytes <= seriesBytes && (bytes - baseSeriesBytes) % (4 * cells) === 0
+
 const cellOf = ({ first, length }: Ring, step: number): number => (first + (step % length)) * cellWords
 
 /** The position of a cell's count of the figure with this index. */

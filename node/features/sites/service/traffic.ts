@@ -13,7 +13,7 @@ import { rings, type Range } from './series.ts'
 
 /** Samples are taken at multiples of this on the wall clock, so that each lies within one step of every range. */
 const sampleMs = 5000
-/** With the longest host names and the largest counts, a message has 190 KiB. */
+/** With the longest host names and the largest counts, a message has 200 KiB. */
 const sitesPerMessage = 500
 const messageGapMs = 10
 /** The steps of the shortest range that make a minute. */

@@ -13,7 +13,7 @@ import { errorCodes, type ErrorCode } from '../shared/error-codes.ts'
 import type { ConnectionFacts } from '../transport/transport.ts'
 import { RandomWords } from './random-words.ts'
 import { RequestTap } from './request-tap.ts'
-import { isServerError } from './server-error.ts'
+import { isRedirectOrRefusal, isServerError } from './server-error.ts'
 
 /** Reused for the traffic rows that one request counts in: listener, route, pool and member. */
 const rows = [0, 0, 0, 0]
@@ -237,6 +237,8 @@ export class Observer {
     for (let i = 0; i < count; i++)
       traffic.add(rows[i]!, status, failure, bytesIn, bytesOut, firstByteMs, firstByteBucket, totalMs, totalBucket)
     if (isServerError(status, what.grpcStatus, code)) this.#countServerError(what, failure, endMs)
+    else if (isRedirectOrRefusal(status, code, firstByteMs >= 0))
+      for (let i = 0; i < count; i++) traffic.addRedirectOrRefusal(rows[i]!)
     if (what.grpcStatus >= 0) {
       traffic.grpc.add('listeners', this.#plan.slot, what.grpcStatus)
       if (pool !== undefined) traffic.grpc.add('pools', pool.plan.slot, what.grpcStatus)

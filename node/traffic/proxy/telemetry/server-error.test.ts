@@ -1,6 +1,6 @@
 import test from 'ava'
 import { grpcStatusNames } from '../../../config/values/grpc.ts'
-import { isServerError } from './server-error.ts'
+import { isRedirectOrRefusal, isServerError } from './server-error.ts'
 
 test('5xx responses and failures of members are errors; what the client caused is not', (t) => {
   t.true(isServerError(500, -1, ''), "a member's 500")
@@ -24,4 +24,15 @@ test('maintenance is no error, in HTTP, gRPC or TCP', (t) => {
   t.false(isServerError(503, -1, 'maintenance'))
   t.false(isServerError(200, grpcStatusNames.indexOf('unavailable'), 'maintenance'))
   t.false(isServerError(0, -1, 'maintenance'))
+})
+
+test('only a redirect or refusal of Haechi itself is left out of error rates', (t) => {
+  t.true(isRedirectOrRefusal(308, '', false))
+  t.true(isRedirectOrRefusal(403, '', false), 'a deny rule')
+  t.true(isRedirectOrRefusal(200, 'rate-limited', false), 'a refused gRPC call')
+  t.true(isRedirectOrRefusal(503, 'maintenance', false))
+  t.false(isRedirectOrRefusal(302, '', true), 'the redirect of a member')
+  t.false(isRedirectOrRefusal(404, '', true), 'the 404 of a member')
+  t.false(isRedirectOrRefusal(200, '', false), 'a fixed response')
+  t.false(isRedirectOrRefusal(0, '', false), 'a TCP session')
 })

@@ -23,3 +23,12 @@ export function isServerError(status: number, grpcStatus: number, code: ErrorCod
   if (code !== '') return errorKinds[code].isServerError === true
   return grpcStatus > 0 && isServerGrpcStatus[grpcStatus] !== false
 }
+
+/**
+ * Whether Haechi itself redirected or refused a request that is no server error. Such a request succeeds or fails
+ * whatever the state of the servers, so error rates and availability leave it out.
+ * @param hasResponse a member, the cache or a static file has responded
+ */
+export function isRedirectOrRefusal(status: number, code: ErrorCode | '', hasResponse: boolean): boolean {
+  return !hasResponse && (status >= 300 || (code !== '' && errorKinds[code].refuses !== undefined))
+}

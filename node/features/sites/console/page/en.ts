@@ -7,6 +7,7 @@ export const page = {
   since: 'All nodes, since {{since}}',
   missing: 'No response from {{nodes}}. Traffic reported earlier is included.',
   historyFull: 'This site is not recorded, because too many sites have traffic. Its figures are in the metrics.',
+  errorShare: '{{percent}}% of requests, excluding redirects and refusals',
   share: '{{percent}}% of requests',
   sent: '{{size}} sent',
   lookups: 'Hits {{hits}}, misses {{misses}}',

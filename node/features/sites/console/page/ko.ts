@@ -9,6 +9,7 @@ export const page: typeof en = {
   since: '전체 노드, {{since}} 이후',
   missing: '{{nodes}}에서 응답이 없습니다. 이전에 보고된 트래픽은 포함되어 있습니다.',
   historyFull: '트래픽이 있는 사이트가 너무 많아 이 사이트는 기록되지 않습니다. 수치는 메트릭에서 확인하세요.',
+  errorShare: '리디렉션과 거부를 제외한 요청의 {{percent}}%',
   share: '요청의 {{percent}}%',
   sent: '{{size}} 전송',
   lookups: '적중 {{hits}}, 미스 {{misses}}',

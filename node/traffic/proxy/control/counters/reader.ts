@@ -174,7 +174,9 @@ export class CounterReader {
         : { name, requestsTotal, errorsTotal, serverErrorsTotal }
     const withErrors = clientErrorsTotal === 0 ? totals : { ...totals, clientErrorsTotal }
     const slowTotal = traffic.slowResponses('routes', slot)
-    const row = slowTotal === undefined ? withErrors : { ...withErrors, slowTotal }
+    const withSlow = slowTotal === undefined ? withErrors : { ...withErrors, slowTotal }
+    const redirectedOrRefusedTotal = traffic.redirectedOrRefused('routes', slot)
+    const row = redirectedOrRefusedTotal === 0 ? withSlow : { ...withSlow, redirectedOrRefusedTotal }
     this.#routeRows[slot] = { version, row }
     return row
   }
