@@ -130,7 +130,8 @@ export const ServiceView = Type.Object(
       Type.Number({ description: 'Requests that Haechi itself redirected or refused. Absent: none.' }),
     ),
     errorRatio: Type.Number({
-      description: 'Server errors divided by the requests that Haechi did not redirect or refuse, 0 to 1; 0 without such requests.',
+      description:
+        'Server errors divided by the requests that Haechi did not redirect or refuse, 0 to 1; 0 without such requests.',
     }),
     responsesPerSecond: Type.Object({
       '1xx': Type.Number(),

@@ -29,10 +29,22 @@ export interface Subject {
  * `refusals`: Haechi's own 4xx responses. `clientErrors`: all 4xx responses. `redirectedOrRefused`: the requests that
  * the share of errors leaves out; the plans of older versions lack it.
  */
-export type Counts = readonly [total: number, errors: number, refusals: number, clientErrors: number, redirectedOrRefused?: number]
+export type Counts = readonly [
+  total: number,
+  errors: number,
+  refusals: number,
+  clientErrors: number,
+  redirectedOrRefused?: number,
+]
 export const noCounts: Counts = [0, 0, 0, 0]
 
-export const add = (a: Counts, b: Counts): Counts => [a[0] + b[0], a[1] + b[1], a[2] + b[2], a[3] + b[3], (a[4] ?? 0) + (b[4] ?? 0)]
+export const add = (a: Counts, b: Counts): Counts => [
+  a[0] + b[0],
+  a[1] + b[1],
+  a[2] + b[2],
+  a[3] + b[3],
+  (a[4] ?? 0) + (b[4] ?? 0),
+]
 export const sum = (all: readonly Counts[]): Counts => all.reduce(add, noCounts)
 
 const refusedRequests = errorCodes.filter((code) => errorKinds[code].refuses === 'request')
@@ -137,7 +149,13 @@ export function slowBetween(
 /** A total that has fallen was reset, because its object was removed and added again. */
 function growth(before: Counts | undefined, after: Counts): Counts {
   if (before === undefined || after.some((count, at) => (count ?? 0) < (before[at] ?? 0))) return after
-  return [after[0] - before[0], after[1] - before[1], after[2] - before[2], after[3] - before[3], (after[4] ?? 0) - (before[4] ?? 0)]
+  return [
+    after[0] - before[0],
+    after[1] - before[1],
+    after[2] - before[2],
+    after[3] - before[3],
+    (after[4] ?? 0) - (before[4] ?? 0),
+  ]
 }
 
 /** The reports count error codes and 4xx responses separately. A refusal is both. */
@@ -162,7 +180,13 @@ function serviceTotals(rows: Rows, kind: ServiceCounters['kind'], name: string):
 const routeTotals = (row: RouteCounters | undefined): Counts =>
   row === undefined
     ? noCounts
-    : [row.requestsTotal, row.serverErrorsTotal ?? 0, row.errorsTotal, row.clientErrorsTotal ?? 0, row.redirectedOrRefusedTotal ?? 0]
+    : [
+        row.requestsTotal,
+        row.serverErrorsTotal ?? 0,
+        row.errorsTotal,
+        row.clientErrorsTotal ?? 0,
+        row.redirectedOrRefusedTotal ?? 0,
+      ]
 
 const memberTotals = ({ requestsTotal, connectFailuresTotal, errorsTotal }: MemberCounters): Counts => [
   requestsTotal + connectFailuresTotal,

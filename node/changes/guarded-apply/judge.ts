@@ -82,8 +82,14 @@ const emptyWindow = (): Window => ({ counts: noCounts, worse: noCounts })
 /** Haechi's own redirects and refusals cannot fail at a server, so they would dilute the share of errors. */
 const totalOf = (counts: Counts, column: number): number =>
   column === 1 ? Math.max(0, counts[0] - (counts[4] ?? 0)) : counts[0]
-const shareOf = (counts: Counts, column: number): number => Math.min(1, counts[column]! / Math.max(1, totalOf(counts, column)))
-const ofAllRequests = ([total, errors, refusals, clientErrors]: Counts): Counts => [total, errors, refusals, clientErrors]
+const shareOf = (counts: Counts, column: number): number =>
+  Math.min(1, counts[column]! / Math.max(1, totalOf(counts, column)))
+const ofAllRequests = ([total, errors, refusals, clientErrors]: Counts): Counts => [
+  total,
+  errors,
+  refusals,
+  clientErrors,
+]
 /** The baseline of an older version, and the errors that the author has accepted, are shares of all requests. */
 const comparesAllRequests = ({ before, accepted = noCounts }: Check): boolean =>
   (before[0] > 0 && before[4] === undefined) || accepted[1] > 0
@@ -193,7 +199,10 @@ function rise(check: Check, window: Window, sample: Counts): Message | undefined
     const [share, level] = [shareOf(counts, column), levelOf(check, column)]
     const isBroken = check.isDirect && column === 1 && level === 0 && share >= brokenShare
     const total = totalOf(counts, column)
-    if (!isBroken && !isClearRise(level, totalOf(before, column), share, total, column === 1 ? marginOf(check, margin) : margin))
+    if (
+      !isBroken &&
+      !isClearRise(level, totalOf(before, column), share, total, column === 1 ? marginOf(check, margin) : margin)
+    )
       continue
     const earlier = before[0] === 0 ? watchMessages.noTraffic() : percent(shareOf(before, column))
     const describe = errorMessages[check.kind] ?? message

@@ -208,9 +208,12 @@ function keptShare({ subject, keepsRequests }: Touched, expectations: Expectatio
 function paceOf(route: Subject, share: number, recent: Period, lately: Period): Pace | undefined {
   if (share < 0.5) return undefined
   const { owner } = route
-  const [requests] = recent.counts(route)
-  const others = recent.counts({ kind: 'listener', owner })[0] - requests
-  const perSecond = lately.counts(route)[0] / lately.seconds
+  // Refused clients are not expected to come back: the end of a flood is no harm.
+  const admitted = ([total, , refusals]: Counts): number => total - refusals
+  const counts = recent.counts(route)
+  const requests = admitted(counts)
+  const others = recent.counts({ kind: 'listener', owner })[0] - counts[0]
+  const perSecond = admitted(lately.counts(route)) / lately.seconds
   if (requests < minRecent / 2 || others <= 0 || perSecond === 0) return undefined
   const failures = recent.counts({ kind: 'connections', owner })[1]
   return [rounded(share * perSecond), rounded((share * requests) / others), rounded(failures / recent.seconds)]

@@ -15,5 +15,8 @@ export const figureTexts: Readonly<Record<Figure, readonly [metric: string, desc
   rateLimited: ['haechi_site_rate_limited_total', 'Requests that a rate limit refused with 429.'],
   timedResponses: ['haechi_site_timed_responses_total', 'Responses whose time to first byte was measured.'],
   firstByteUs: ['haechi_site_first_byte_seconds_total', 'The sum of the times to first byte of the timed responses.'],
-  redirectedOrRefused: ['haechi_site_redirected_or_refused_total', 'Requests that Haechi itself redirected or refused, including maintenance pages.'],
+  redirectedOrRefused: [
+    'haechi_site_redirected_or_refused_total',
+    'Requests that Haechi itself redirected or refused, including maintenance pages.',
+  ],
 }

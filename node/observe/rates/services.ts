@@ -118,7 +118,8 @@ function moveWindow(totals: Totals, nowMs: number): void {
   if (recent.counts === totals.row.latencyBuckets) return
   const latencyBuckets = countOf(recent) === 0 ? undefined : recent.counts
   if (isSameData(latencyBuckets, totals.row.latencyBuckets)) return
-  const { kind, name, requestsTotal, serverErrorsTotal, responsesTotal, slowTotal, redirectedOrRefusedTotal } = totals.row
+  const { kind, name, requestsTotal, serverErrorsTotal, responsesTotal, slowTotal, redirectedOrRefusedTotal } =
+    totals.row
   const row =
     latencyBuckets === undefined
       ? { kind, name, requestsTotal, serverErrorsTotal, responsesTotal }

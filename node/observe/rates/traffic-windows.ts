@@ -35,7 +35,10 @@ export class TrafficWindows {
     const window = this.#windows.get(name) ?? { samples: [], ignoreUntilMs: -Infinity }
     const { samples } = window
     if (view?.requestsPerSecond && this.#nowMs! > window.ignoreUntilMs) {
-      const requestsPerSecond = Math.max(view.serverErrorsPerSecond, view.requestsPerSecond - (view.redirectedOrRefusedPerSecond ?? 0))
+      const requestsPerSecond = Math.max(
+        view.serverErrorsPerSecond,
+        view.requestsPerSecond - (view.redirectedOrRefusedPerSecond ?? 0),
+      )
       samples.push(this.#nowMs!, requestsPerSecond * this.#seconds, view.serverErrorsPerSecond * this.#seconds)
       this.#windows.set(name, window)
     }

@@ -76,9 +76,19 @@ function figuresOf(counts: readonly number[] = []): Figures {
   const redirectedOrRefused = counts[7] ?? 0
   const admitted = Math.max(serverErrors, requests - redirectedOrRefused)
   // Rounded down, so that errors never show as 100%.
-  const availabilityPercent = admitted === 0 ? null : Math.floor(((admitted - serverErrors) * 100_000) / admitted) / 1000
+  const availabilityPercent =
+    admitted === 0 ? null : Math.floor(((admitted - serverErrors) * 100_000) / admitted) / 1000
   const meanLatencyMs = timed === 0 ? null : Math.round(firstByteUs / timed / 100) / 10
-  return { availabilityPercent, requests, serverErrors, clientErrors, meanLatencyMs, bytesIn, bytesOut, redirectedOrRefused }
+  return {
+    availabilityPercent,
+    requests,
+    serverErrors,
+    clientErrors,
+    meanLatencyMs,
+    bytesIn,
+    bytesOut,
+    redirectedOrRefused,
+  }
 }
 
 /** @param recorded sorted, without overlaps */

@@ -26,7 +26,10 @@ export type Incident = Shape<typeof Incident>
 
 const Figures = Type.Object({
   availabilityPercent: Nullable(
-    Type.Number({ description: 'The share of requests without a server error, rounded down. `redirectedOrRefused` is left out. Null without other requests.' }),
+    Type.Number({
+      description:
+        'The share of requests without a server error, rounded down. `redirectedOrRefused` is left out. Null without other requests.',
+    }),
   ),
   requests: Type.Number(),
   serverErrors: Type.Number(),
@@ -34,7 +37,10 @@ const Figures = Type.Object({
   meanLatencyMs: Nullable(Type.Number({ description: 'The time to the first byte of the response.' })),
   bytesIn: Type.Number(),
   bytesOut: Type.Number(),
-  redirectedOrRefused: Type.Number({ description: 'Requests that Haechi itself redirected or refused, including maintenance pages. Versions before 0.7.0 did not record them.' }),
+  redirectedOrRefused: Type.Number({
+    description:
+      'Requests that Haechi itself redirected or refused, including maintenance pages. Versions before 0.7.0 did not record them.',
+  }),
 })
 export type Figures = Shape<typeof Figures>
 
