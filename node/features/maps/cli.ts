@@ -18,6 +18,9 @@ interface EntryOptions {
 type LoadOptions = EntryOptions &
   Pick<NamedMap, 'key' | 'default' | 'ignoreCase' | 'order'> & { readonly header?: boolean; readonly encoding?: string }
 
+/** The options of `map load` that are fields of the map. */
+const settingOptions: ReadonlySet<string> = new Set(['key', 'default', 'ignoreCase', 'order'])
+
 /** A busy node validates a large map slowly, and a retry would conflict with the first attempt. */
 const changeTimeoutMs = 120_000
 
@@ -166,34 +169,29 @@ function addChanges(map: Command, context: CommandContext): void {
     .option('--default <value>', 'the result if no entry matches')
     .option('--ignore-case', 'ignore the letter case of keys')
     .addOption(new Option('--order <order>', 'which of several matching entries wins').choices(['specific', 'listed']))
-    .action(
-      async (
-        name: string,
-        file: string,
-        { match: _match, header, encoding, comment: _comment, ...given }: LoadOptions,
-        command: Command,
-      ) => {
-        const match = givenMatch(command)
-        const text = await mapText(file, Buffer.from(await fileBytes(file, context.terminal)), encoding)
-        await change(command, 'PUT', name, async (present, read) => {
-          const settings = { ...present, ...given }
-          const { entries, problems } = readMapFile(text, {
-            match,
-            present: match === undefined ? await read(Infinity) : [],
-            key: settings.key,
-            header,
-            ignoreCase: settings.ignoreCase,
-            isCsv: /\.[ct]sv$/i.test(file),
-          })
-          if (problems.length > 0)
-            throw new Failure(
-              `${problemLines(problems.map((problem) => ({ ...problem, file })))}\nNothing was changed.`,
-            )
-          if (entries.length === 0) throw new Failure(`${file} has no entry; nothing was changed`)
-          return { ...settings, entries }
+    .action(async (name: string, file: string, options: LoadOptions, command: Command) => {
+      const { header, encoding } = options
+      const given: Partial<NamedMap> = Object.fromEntries(
+        Object.entries(options).filter(([option]) => settingOptions.has(option)),
+      )
+      const match = givenMatch(command)
+      const text = await mapText(file, Buffer.from(await fileBytes(file, context.terminal)), encoding)
+      await change(command, 'PUT', name, async (present, read) => {
+        const settings = { ...present, ...given }
+        const { entries, problems } = readMapFile(text, {
+          match,
+          present: match === undefined ? await read(Infinity) : [],
+          key: settings.key,
+          header,
+          ignoreCase: settings.ignoreCase,
+          isCsv: /\.[ct]sv$/i.test(file),
         })
-      },
-    )
+        if (problems.length > 0)
+          throw new Failure(`${problemLines(problems.map((problem) => ({ ...problem, file })))}\nNothing was changed.`)
+        if (entries.length === 0) throw new Failure(`${file} has no entry; nothing was changed`)
+        return { ...settings, entries }
+      })
+    })
 
   changing('delete', 'delete a whole map; refused while it is in use').action(
     (name: string, _options: unknown, command: Command) => change(command, 'DELETE', name),

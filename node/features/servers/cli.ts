@@ -70,12 +70,11 @@ function addChange(
   context: CommandContext,
 ): void {
   const { terminal } = context
-  const added = server
-    .command(name)
+  const added = withEffectOptions(server.command(name))
     .description(description)
     .argument('<address>', addressHelp)
     .option('-m, --comment <text>', 'comment stored with the revision')
-  if (state !== 'enabled') withWaitOptions(withEffectOptions(added), 'server')
+  if (state !== 'enabled') withWaitOptions(added, 'server')
   if (state === 'drain') withDeadlineOption(added)
   added.action(
     async (

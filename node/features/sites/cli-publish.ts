@@ -9,7 +9,7 @@ import type { SitePreview } from './api-schemas.ts'
 import { hasPassed, settledTest, testText } from './cli-trial.ts'
 import { readHosts } from './publish/addresses.ts'
 import { Findings, freeName } from './publish/findings.ts'
-import { checkedChange, withEffectOptions } from '../../cli/core/hard-effects.ts'
+import { checkedChange, failIfStrict, withEffectOptions } from '../../cli/core/hard-effects.ts'
 import { basedOn } from '../../cli/core/base-revision.ts'
 
 type TextOption =
@@ -98,8 +98,10 @@ export function addPublishCommand(site: Command, context: CommandContext): void 
       const certificateHosts = upload?.checked.certificate.certificates[0]?.names
       const preview = await api.call<SitePreview>('POST', '/sites/preview', { body: { ...body, certificateHosts } })
       const plan = previewText(terminal, preview, upload)
-      if (options.dryRun === true)
+      if (options.dryRun === true) {
+        if (options.strict) await checkStrictly({ api, command, terminal }, body, preview, upload)
         return context.print(command, { ...preview, changed: false }, () => `${plan}Dry run: nothing was changed.\n`)
+      }
 
       if (preview.rejectsServers === true) await confirmRejected(terminal, preview, options)
       const result = await apply(
@@ -208,6 +210,28 @@ async function checkUpload(
     }
   }
   return withPassphrase(check, input, terminal)
+}
+
+/** Fails a dry run wherever `--strict` would stop the change. */
+async function checkStrictly(
+  { api, command, terminal }: Parameters<typeof checkedChange>[0],
+  body: object,
+  preview: SitePreview,
+  upload: Upload | undefined,
+): Promise<void> {
+  if (preview.rejectsServers === true) await confirmRejected(terminal, preview, command.opts())
+  // The node plans a change only with certificates that it has.
+  if (upload !== undefined)
+    throw new Failure(
+      '--dry-run --strict cannot check a site with --cert-file',
+      exit.usage,
+      'Store the certificate with haechi certificate put, and use --certificate.',
+    )
+  const { effects } = await api.call<ApplyResult>('POST', '/sites?dryRun=true', {
+    body,
+    headers: basedOn(preview.revision),
+  })
+  failIfStrict(command, effects)
 }
 
 async function apply(

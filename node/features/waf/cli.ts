@@ -3,10 +3,11 @@ import { type Command, InvalidArgumentError } from 'commander'
 import type { WafEventsView, WafStatusView } from './api-schemas.ts'
 import { optionsOf } from './cli-options.ts'
 import { addReviewCommand } from './cli-review.ts'
-import type { ApplyResult, ConfigView } from '../../api/contract/types.ts'
+import type { ConfigView } from '../../api/contract/types.ts'
 import type { CommandContext } from '../../cli/core/context.ts'
 import { exit, Failure, table } from '../../cli/core/terminal.ts'
 import { basedOn } from '../../cli/core/base-revision.ts'
+import { checkedChange, withEffectOptions } from '../../cli/core/hard-effects.ts'
 import { sitesSharingWaf } from './exclusion-reach.ts'
 import type { WafExclusion } from './schema.ts'
 import { wafExclusionKinds } from './values.ts'
@@ -65,8 +66,7 @@ export function addWafCommands(program: Command, context: CommandContext): void 
       )
     })
 
-  waf
-    .command('exclude')
+  withEffectOptions(waf.command('exclude'))
     .description('add an exclusion for a false positive')
     .argument('[listener]', 'name of the listener')
     .option('--site <name>', 'instead of a listener: an entry of sites, or one of its hosts')
@@ -96,7 +96,7 @@ export function addWafCommands(program: Command, context: CommandContext): void 
       const api = await context.connect(command)
       const { revision, document } = await api.call<ConfigView>('GET', '/config')
       const comment = encodeURIComponent(`add a WAF exclusion to ${listener ?? site}${route ? `/${route}` : ''}`)
-      const result = await api.change<ApplyResult>('POST', `/waf/exclusions?comment=${comment}`, {
+      const result = await checkedChange({ api, command, terminal }, 'POST', `/waf/exclusions?comment=${comment}`, {
         body: {
           listener,
           site,

@@ -1,6 +1,6 @@
 /** `haechi access-list …`: manages lists of client addresses, and loads them from block list files. */
 import type { Command } from 'commander'
-import type { ApplyResult, ConfigView } from '../../../api/contract/types.ts'
+import type { ConfigView } from '../../../api/contract/types.ts'
 import { readAccessList } from './access-list-file.ts'
 import { fileBytes, problemLines, textOf } from '../../core/config-files.ts'
 import type { CommandContext } from '../../core/context.ts'
@@ -97,16 +97,18 @@ export function addAccessListCommands(program: Command, context: CommandContext)
       )
     })
 
-  list
-    .command('remove')
+  withEffectOptions(list.command('remove'))
     .description('remove a list; refused while a listener references it')
     .argument('<name>')
     .action(async (name: string, _options: unknown, command: Command) => {
       const api = await context.connect(command)
       const { revision } = await api.call<ConfigView>('GET', '/config')
-      const result = await api.change<ApplyResult>('DELETE', `/access-lists/${encodeURIComponent(name)}`, {
-        headers: basedOn(revision),
-      })
+      const result = await checkedChange(
+        { api, command, terminal },
+        'DELETE',
+        `/access-lists/${encodeURIComponent(name)}`,
+        { headers: basedOn(revision) },
+      )
       context.print(command, result, () => `${name} is removed (revision ${result.revision}).\n`)
     })
 }

@@ -25,8 +25,7 @@ const commands = [
 /** Adds them to `haechi node`. */
 export function addDrainCommands(node: Command, context: CommandContext): void {
   for (const { name: command, drain, description, done } of commands) {
-    const added = node
-      .command(command)
+    withEffectOptions(node.command(command))
       .description(description)
       .argument('<name>')
       .option('-m, --comment <text>', 'comment stored with the revision')
@@ -58,7 +57,6 @@ export function addDrainCommands(node: Command, context: CommandContext): void {
             : `Nothing to change: ${name} ${done} already.\n`,
         )
       })
-    if (drain) withEffectOptions(added)
   }
 }
 

@@ -46,8 +46,7 @@ export const unknownMember = (which: string): Failure =>
   new Failure(`there is no member ${which}`, exit.error, 'See haechi status.', 'not-found')
 
 export function addMemberEditCommands(member: Command, context: CommandContext): void {
-  member
-    .command('add')
+  withEffectOptions(member.command('add'))
     .description('add a server to a pool')
     .argument('<pool/member>', 'the pool and a name for the new member, such as web/web3')
     .argument('<address:port>', 'such as 192.0.2.12:8080, [2001:db8::12]:8080 or web3.example.com:8080')

@@ -75,12 +75,11 @@ export function addMemberCommands(program: Command, context: CommandContext): vo
   addRegistrationCommands(member, context)
   addMemberSetupCommand(member, context)
   for (const { name: command, state, description, done } of commands) {
-    const added = member
-      .command(command)
+    const added = withEffectOptions(member.command(command))
       .description(description)
       .argument('<pool/member>', 'such as web/web1, or web/app@192.0.2.7 for one discovered member')
       .option('-m, --comment <text>', 'comment stored with the revision')
-    if (state !== 'enabled') withWaitOptions(withEffectOptions(added), 'member')
+    if (state !== 'enabled') withWaitOptions(added, 'member')
     if (state === 'drain') withDeadlineOption(added)
     added.action(
       async (which: string, options: { wait?: true; timeout?: number; deadline?: number }, self: Command) => {
