@@ -4,7 +4,6 @@
  */
 import type { ServiceCounters } from '../counters.ts'
 import { bucketCount, countOf, emptyHistogram, type Histogram, quantile, slowCounts } from '../traffic/histogram.ts'
-import { errorRatioOf } from '../traffic/route-totals.ts'
 import { keptEveryMs, LatencyWindow } from '../traffic/latency.ts'
 import { diffRows, isSameData } from '../rows/diff.ts'
 import { withRows } from '../rows/next-list.ts'
@@ -161,6 +160,11 @@ export function mergedLatency(rows: readonly (ServiceCounters | undefined)[]): r
     if (counts?.length === bucketCount) merged = merged?.map((count, at) => count + counts[at]!) ?? counts
   }
   return merged
+}
+
+/** Server errors as a share of the requests that Haechi did not redirect or refuse itself, from 0 to 1. */
+function errorRatioOf(serverErrors: number, requests: number, redirectedOrRefused: number): number {
+  return serverErrors === 0 ? 0 : serverErrors / Math.max(serverErrors, requests - redirectedOrRefused)
 }
 
 /** @param perSecond from `Rates.service` @param counts from `mergedLatency` */

@@ -26,8 +26,3 @@ export type RouteTotals = Readonly<Record<Figure, number>>
 export function byFigure<Value>(valueOf: (figure: Figure, index: number) => Value): Record<Figure, Value> {
   return Object.fromEntries(figures.map((figure, index) => [figure, valueOf(figure, index)])) as Record<Figure, Value>
 }
-
-/** Server errors as a share of the requests that Haechi did not redirect or refuse itself, from 0 to 1. */
-export function errorRatioOf(serverErrors: number, requests: number, redirectedOrRefused: number): number {
-  return serverErrors === 0 ? 0 : serverErrors / Math.max(serverErrors, requests - redirectedOrRefused)
-}

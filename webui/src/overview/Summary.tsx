@@ -7,7 +7,6 @@ import { Rate, Speed } from '../display/Values.tsx'
 import { PageLink } from '../display/Text.tsx'
 import { localize } from '../words/localize.ts'
 import { OverallState } from './health.tsx'
-import { errorRatioOf } from '../../../node/observe/traffic/route-totals.ts'
 import { ErrorRate } from './service-columns.tsx'
 
 export function Summary({ overview }: { readonly overview: ClusterOverview }) {
@@ -54,7 +53,7 @@ export function Summary({ overview }: { readonly overview: ClusterOverview }) {
         <Rate value={requests} />
       </Figure>
       <Figure label={t('overview.errorRate')} note={t('overview.errors', { rate: format.rate(errors) })}>
-        <ErrorRate ratio={errorRatioOf(errors, requests, redirectedOrRefused)} />
+        <ErrorRate ratio={errors === 0 ? 0 : errors / Math.max(errors, requests - redirectedOrRefused)} />
       </Figure>
       <Figure
         label={t('overview.throughput')}

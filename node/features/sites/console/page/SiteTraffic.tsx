@@ -12,7 +12,6 @@ import { Unit } from '../../../../../webui/src/display/Values.tsx'
 import { Figure } from '../../../../../webui/src/overview/Summary.tsx'
 import TrafficPlot, { type Line } from '../../../../../webui/src/overview/TrafficPlot.tsx'
 import { refreshMs } from '../../../../../webui/src/pages/edge/parts.tsx'
-import { errorRatioOf } from '../../../../observe/traffic/route-totals.ts'
 import type { SiteTraffic as View } from '../../api-schemas.ts'
 import type { page } from './en.ts'
 import { featuresInUse, type SiteRoute } from './model.ts'
@@ -79,7 +78,8 @@ function Totals({ view: { totals, cacheHitRatio } }: { readonly view: View }) {
   const size = (bytes: number): string => `${volume(bytes).value}\u00a0${volume(bytes).unit}`
   const share = (part: number): string => t('share', { percent: percent(part / Math.max(1, totals.requests)).value })
   const { cacheSavedBytes, compressionSavedBytes } = totals
-  const errorRatio = errorRatioOf(totals.serverErrors, totals.requests, totals.redirectedOrRefused)
+  const errorRatio =
+    totals.serverErrors / Math.max(1, totals.serverErrors, totals.requests - totals.redirectedOrRefused)
   return (
     <dl className="h-strip" data-testid="site-totals">
       <Figure label={t('figures.requests')} note={t('sent', { size: size(totals.bytesOut) })}>
