@@ -131,7 +131,7 @@ onLab('a month’s totals match the client’s within 1% through a power failure
   const { stdout } = await haechi('report')
   t.log(stdout)
   t.regex(stdout, /^www\.shop\.test +9\d\.\d{3}% /m, 'a removed site keeps its figures')
-  t.regex((await haechi('report', '--month', 'last', '--csv')).stdout, /^total,,.*,\d+,,,,,,,\r$/m)
+  t.regex((await haechi('report', '--month', 'last', '--csv')).stdout, /^total,,.*,\d+,,,,,,,,\r$/m)
   t.regex((await haechi('report', '--month', '2020-13')).stderr, /The month must be/)
   t.regex((await haechi('report', '--site', 'shpo.test')).stderr, /There is no site/)
   t.regex((await haechi('explain', '--status', '502')).stdout, /502 +member-response .*GET shop\.test\/502$/m)
