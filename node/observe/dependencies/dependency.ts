@@ -31,6 +31,8 @@ export interface Deadline {
   readonly renewalDueEpochMs?: number | undefined
   /** The part that ends, such as the subject of an intermediate certificate. */
   readonly what?: Reason | undefined
+  /** It is one of several roots in a bundle, and Haechi cannot see whether anybody needs this one. */
+  readonly mayBeUnused?: boolean | undefined
   /** Why the register does not warn: nothing needs it, or its owner has a finding for the date. */
   readonly silence?: 'unused' | 'own-finding' | undefined
 }

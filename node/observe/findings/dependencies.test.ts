@@ -1,6 +1,7 @@
 /** From the register's entries, on one or several nodes, to findings, alarms and the API's view. */
 import test from 'ava'
 import { atOnce } from '../../base/slices/steps.ts'
+import { validateDocument } from '../../config/validate.ts'
 import { candidatesOf } from '../../operations/alarms/candidates.ts'
 import { assessed, overviewOf } from '../../operations/alarms/testing/overview.ts'
 import { ContactRecord } from '../dependencies/contact.ts'
@@ -53,6 +54,35 @@ test('bug: a weekly revocation list warns with a third of its lifetime left, in 
 test('what renews itself warns only when the renewal is late', (t) => {
   const due = (days: number) => alarms([dated('certificate', 90, 10, { renewalDueEpochMs: now + days * dayMs })])
   t.deepEqual([due(2), due(-1), due(-4)], [[], [], ['warning certificate-expiring a']])
+})
+
+test('bug: an OCSP response that Haechi fetches is critical only when it has expired', (t) => {
+  const fetched = { renewalDueEpochMs: now - 3 * dayMs }
+  t.deepEqual(alarms([dated('ocsp-response', 7, 0.1, fetched)]), ['warning dependency-expiring ocsp-response/a'])
+  t.deepEqual(alarms([dated('ocsp-response', 7, -0.1, fetched)]), ['critical dependency-expired ocsp-response/a'])
+  t.deepEqual(alarms([dated('ocsp-response', 7, 0.1)]), ['critical dependency-expiring ocsp-response/a'])
+})
+
+test('bug: one of several roots in a bundle only warns on its last day', (t) => {
+  t.deepEqual(alarms([dated('authority', 3000, 0.5, { mayBeUnused: true })]), ['warning certificate-expiring a'])
+  t.deepEqual(alarms([dated('authority', 3000, 0.5)]), ['critical certificate-expiring a'])
+})
+
+test('bug: a provider that fails only on a standby warns, and no traffic is called failing', (t) => {
+  const routes = [{ name: 'shop', hosts: ['shop.test'], redirect: { status: 301, host: 'other.test' } }]
+  const checked = validateDocument({
+    haechi: 1,
+    vips: [{ name: 'front', address: '192.0.2.100', prefixLength: 24 }],
+    listeners: [{ name: 'web', vip: 'front', port: 80, routes }],
+  })
+  if (!checked.ok) throw new Error(JSON.stringify(checked.problems))
+  const judge = (own: readonly Dependency[], other: readonly Dependency[]) => {
+    const { findings, state } = assessed({}, { dependencies: merge(own, other), document: checked.document }).overview
+    return [findings!.find(({ kind }) => kind === 'dependency')!.severity, state!.traffic.reasons.length]
+  }
+  const [idle, failed] = [[provider({})], [provider({ failed: 0 })]]
+  t.deepEqual(judge(idle, failed), ['warning', 0])
+  t.deepEqual(judge(failed, idle), ['critical', 1])
 })
 
 test('what is unused, or has a finding of its own, raises no alarm', (t) => {

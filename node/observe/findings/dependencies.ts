@@ -9,6 +9,7 @@ import { requestPathKinds } from '../dependencies/impact.ts'
 import { type Stage, stageOf } from '../dependencies/warning.ts'
 import { usageOf } from '../usage/usage.ts'
 import { type Evidence, type Finding, finding } from './finding.ts'
+import { listenersOn } from './listeners.ts'
 
 /** Of each of the two sorts. `GET /expiry` has all entries. */
 const maxFindings = 100
@@ -43,7 +44,19 @@ export function checkDependencies(evidence: Evidence): Finding[] {
   ]
 }
 
-function expiring({ entry, deadline, stage }: Due): Finding {
+/** Only an end that clients meet, or certainly will, is critical. */
+function severityOfDue({ entry: { kind }, deadline, stage }: Due): Finding['severity'] {
+  // The token or secret may have been replaced already, which Haechi cannot see.
+  const mayBeReplaced = kind === 'api-token' || kind === 'secret'
+  // A responder need not publish the next response before the current one ends.
+  const mayBeRenewed = kind === 'ocsp-response' && deadline.renewalDueEpochMs !== undefined && stage !== 'expired'
+  const isUncertain = mayBeReplaced || mayBeRenewed || deadline.mayBeUnused === true
+  return isUncertain && stage !== 'early' ? 'warning' : severityOf[stage]
+}
+
+function expiring(due: Due): Finding {
+  const { entry, deadline, stage } = due
+  const severity = severityOfDue(due)
   const { kind, name } = entry
   const { what, endEpochMs, renewalDueEpochMs } = deadline
   const time = `${new Date(endEpochMs).toISOString().slice(0, 16)}Z`
@@ -52,14 +65,9 @@ function expiring({ entry, deadline, stage }: Due): Finding {
   const more = { ...entry.affects?.(), detail, stage: alarmStages[stage] }
   const ending = stage === 'expired' ? 'expired' : 'expiring'
   if (storeKinds.has(kind))
-    return finding(severityOf[stage], `certificate-${ending}`, name, { ...more, dueTo: [`acme-failing/${name}`] })
-  // The token or secret may have been replaced already, which Haechi cannot see.
-  const isUncertain = kind === 'api-token' || kind === 'secret'
+    return finding(severity, `certificate-${ending}`, name, { ...more, dueTo: [`acme-failing/${name}`] })
   const links = { explains: [`dependency-failing/${nameOf(entry)}`] }
-  return finding(isUncertain ? 'warning' : severityOf[stage], `dependency-${ending}`, nameOf(entry), {
-    ...more,
-    ...links,
-  })
+  return finding(severity, `dependency-${ending}`, nameOf(entry), { ...more, ...links })
 }
 
 function failure(entry: Entry, evidence: Evidence): Finding {
@@ -69,19 +77,31 @@ function failure(entry: Entry, evidence: Evidence): Finding {
   const cause: Reason = lastFailure?.cause ?? ''
   const worksElsewhere = lastSuccessEpochMs > (lastFailure?.atEpochMs ?? 0)
   const detail = worksElsewhere ? expiryMessages.onNodes({ nodes: failingNodes.join(', '), cause }) : cause
-  const failsClients = requestPathKinds.has(kind) && Boolean(scope.sites?.length || scope.listeners?.length)
+  const failsClients = requestPathKinds.has(kind) && hasClientsOn(failingNodes, scope, evidence)
   const severity = failsClients ? 'critical' : 'warning'
   const traffic = failsClients ? [{ code: 'dependency-failing', object } as const] : []
   const explains = consequencesOf(scope, evidence)
   return finding(severity, 'dependency-failing', object, { ...scope, detail, stage: severity, traffic, explains })
 }
 
-function consequencesOf({ sites = [], listeners = [], pools = [] }: Scope, { document }: Evidence): string[] {
-  const failing = new Set(listeners)
-  for (const site of sites) for (const { listener } of usageOf(document).of('site', site)) failing.add(listener)
+function listenersOf({ sites = [], listeners = [] }: Scope, { document }: Evidence): Set<string> {
+  const names = new Set(listeners)
+  for (const site of sites) for (const { listener } of usageOf(document).of('site', site)) names.add(listener)
+  return names
+}
+
+/** Whether clients of the scope arrive at one of the nodes. On a standby, only Haechi's own checks fail. */
+function hasClientsOn(nodes: readonly string[], scope: Scope, evidence: Evidence): boolean {
+  const names = listenersOf(scope, evidence)
+  if (names.size === 0) return Boolean(scope.sites?.length)
+  return nodes.some((node) => listenersOn(node, evidence).some(({ name }) => names.has(name)))
+}
+
+function consequencesOf(scope: Scope, evidence: Evidence): string[] {
+  const { sites = [], pools = [] } = scope
   return [
     ...sites.map((site) => `site/${site}`),
-    ...[...failing].map((listener) => `listener-errors/${listener}`),
+    ...[...listenersOf(scope, evidence)].map((listener) => `listener-errors/${listener}`),
     ...pools.flatMap((pool) => [`pool-empty/${pool}`, `pool-errors/${pool}`]),
   ]
 }

@@ -59,7 +59,10 @@ function ofAuthority(stored: Extract<StoredCertificate, { kind: 'authority' }>, 
     ? undefined
     : sorted.find((one) => latest.get(one.subject) === one && one.notAfterEpochMs > nowEpochMs)
   const first = next ?? sorted.at(-1)
-  const all: Dated[] = first === undefined ? [] : [{ kind: 'authority', name, deadline: periodOf(first) }]
+  const roots = sorted.filter(({ subject, issuer }) => subject === issuer)
+  const isOutlived = next !== undefined && roots.includes(next) && next.notAfterEpochMs < roots.at(-1)!.notAfterEpochMs
+  const deadline = first && { ...periodOf(first), ...(isOutlived && { mayBeUnused: true }) }
+  const all: Dated[] = deadline === undefined ? [] : [{ kind: 'authority', name, deadline }]
   const list = revocationPeriodOf(stored.revocations)
   if (list === undefined) return all
   const { thisUpdateEpochMs: startEpochMs, nextUpdateEpochMs: endEpochMs } = list
