@@ -27,4 +27,10 @@ export class ContactRecord implements Contact {
     this.lastFailure = { atEpochMs: nowEpochMs, cause }
     this.#failures++
   }
+
+  /** The service has refused Haechi's credential, which causes a finding at once. */
+  refused(nowEpochMs: number, cause: Reason): void {
+    this.#failures = Math.max(this.#failures, this.#tolerated)
+    this.failed(nowEpochMs, cause)
+  }
 }

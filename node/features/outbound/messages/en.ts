@@ -14,6 +14,8 @@ export const outboundMessages = defineMessages('outbound', {
   unresolved:
     'this node cannot resolve {{host}} to check its address; if only the proxy resolves such names, set `outboundProxy.allowUnresolved`',
   credentialsRefused: 'the outbound proxy {{proxy}} requires a valid user and password (HTTP {{status}})',
+  credentialsPaused:
+    'the outbound proxy {{proxy}} requires a valid user and password; requests are paused so that the account is not locked. Change the password, or run `haechi outbound-proxy test URL` after a repair at the proxy',
   refused: 'the outbound proxy {{proxy}} did not connect to {{host}} (HTTP {{status}})',
   secretUnreadable: '`outboundProxy.password` cannot be decrypted; enter it again',
   testUrl: '`url` must be an http or https URL.',

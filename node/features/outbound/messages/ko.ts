@@ -15,6 +15,8 @@ export const outbound: Translation<typeof outboundMessages> = {
   unresolved:
     '이 노드에서 이름({{host}})을 조회할 수 없어 주소를 검사하지 못했습니다. 프록시만 조회할 수 있는 이름이면 `outboundProxy.allowUnresolved`를 설정하십시오.',
   credentialsRefused: '아웃바운드 프록시({{proxy}})에 올바른 사용자 이름과 비밀번호가 필요합니다(HTTP {{status}}).',
+  credentialsPaused:
+    '아웃바운드 프록시({{proxy}})에 올바른 사용자 이름과 비밀번호가 필요합니다. 계정이 잠기지 않도록 요청을 일시 중지했습니다. 비밀번호를 변경하거나, 프록시에서 문제를 해결한 뒤 `haechi outbound-proxy test URL`을 실행하십시오.',
   refused: '아웃바운드 프록시({{proxy}})가 {{host}}에 연결하지 않았습니다(HTTP {{status}}).',
   secretUnreadable: '`outboundProxy.password`를 복호화할 수 없습니다. 다시 입력하십시오.',
   testUrl: '`url`은 http 또는 https URL이어야 합니다.',
