@@ -1,15 +1,22 @@
 /** OpenID provider client: authorization code flow with PKCE, state and nonce (OpenID Connect Core §3.1, RFC 7636). */
 import * as oidc from 'openid-client'
 import { usersMessages } from '../../../messages/en/users.ts'
-import { MessageError } from '../../../messages/message.ts'
-import type { Reason } from '../../../messages/reason.ts'
+import { MessageError, textOf } from '../../../messages/message.ts'
 import { secretAuthentication } from '../../base/http-client/client-secret.ts'
 import { isComplete, isRoleClaimOmitted, userNameOf } from './provider-claims.ts'
 import { type Access, reasonOf } from './provider-access.ts'
 import { sendOutbound } from '../../base/http-client/outbound.ts'
 import { readBody } from '../../base/http-client/send.ts'
 import { describeOAuthError } from '../../base/http-client/oauth-error.ts'
-import { redeemUnknownCode, refusesClient, statusOf } from '../../base/http-client/token-endpoint.ts'
+import {
+  headersOf,
+  refreshUnknownToken,
+  refusesClient,
+  statusOf,
+  type TokenFault,
+  tokenFaultOf,
+} from '../../base/http-client/token-endpoint.ts'
+import { retryAfterOf } from '../../observe/budget/outcome.ts'
 import type { TokenCheck } from '../../observe/dependencies/token-contact.ts'
 
 /** The timeout of one request to the provider. */
@@ -26,8 +33,15 @@ export interface PendingSignIn {
   readonly redirectUri: string
 }
 
-/** The provider has refused Haechi's own credential. */
-export class ClientRefusal extends Error {}
+/** A token request has failed, perhaps because of the provider or of Haechi's own credential. */
+export class TokenFailure extends Error {
+  readonly fault: TokenFault
+
+  constructor(fault: TokenFault, message: string) {
+    super(message)
+    this.fault = fault
+  }
+}
 
 export class ProviderClient {
   #known:
@@ -70,8 +84,9 @@ export class ProviderClient {
       })
       .catch((error: unknown) => {
         const refusal = describeOAuthError(error, [access.secret, verifier, new URLSearchParams(query).get('code')])
-        if (refusal === undefined) throw error
-        throw refusesClient(error) ? new ClientRefusal(refusal) : new Error(refusal)
+        const fault = tokenFaultOf(error)
+        if (fault !== undefined) throw new TokenFailure(fault, refusal ?? textOf(reasonOf(error)))
+        throw refusal === undefined ? error : new Error(refusal)
       })
     const claims = tokens.claims()
     if (claims === undefined) throw new Error('the provider gave no ID token')
@@ -104,12 +119,14 @@ export class ProviderClient {
 }
 
 /** Why the provider's metadata cannot be read, if it cannot. Never rejects. @param open may throw */
-export async function checkMetadata(open: () => Access): Promise<Reason | undefined> {
+export async function checkMetadata(
+  open: () => Access,
+): Promise<Pick<TokenCheck, 'cause' | 'retryAfterMs'> | undefined> {
   try {
     await discover(open())
     return undefined
   } catch (error) {
-    return reasonOf(error)
+    return { cause: reasonOf(error), retryAfterMs: retryAfterOf(headersOf(error), Date.now()) }
   }
 }
 
@@ -117,11 +134,12 @@ export async function checkMetadata(open: () => Access): Promise<Reason | undefi
 export async function checkTokenEndpoint(open: () => Access): Promise<TokenCheck> {
   try {
     const access = open()
-    const error = await redeemUnknownCode(await discover(access))
+    const error = await refreshUnknownToken(await discover(access))
     const status = statusOf(error)
     const cause = describeOAuthError(error, [access.secret]) ?? reasonOf(error)
     if (refusesClient(error)) return { result: 'refused', status, cause }
-    return { result: error !== undefined && status === 0 ? 'unreachable' : 'responded', status, cause }
+    const retryAfterMs = retryAfterOf(headersOf(error), Date.now())
+    return { result: error !== undefined && status === 0 ? 'unreachable' : 'responded', status, cause, retryAfterMs }
   } catch (error) {
     return { result: 'unreachable', status: 0, cause: reasonOf(error) }
   }

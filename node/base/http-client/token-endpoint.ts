@@ -18,14 +18,30 @@ export function refusesClient(error: unknown): boolean {
   return code === 'invalid_client' || (code === 'access_denied' && text === 'Unauthorized')
 }
 
-/** Redeems a code that does not exist. It concerns no user, and gets no token. @returns the error, if any */
-export function redeemUnknownCode(configuration: oidc.Configuration): Promise<unknown> {
-  const parameters = {
-    code: `haechi-check-${randomBytes(16).toString('hex')}`,
-    code_verifier: oidc.randomPKCECodeVerifier(),
-    redirect_uri: 'https://haechi.invalid/',
+/**
+ * What a failed token request shows. `refused`: the client's credential. `ambiguous`: either that or the redirect URI,
+ * for which authentik sends the same response. `unavailable`: no regular response, which a forged code can also cause.
+ */
+export type TokenFault = 'refused' | 'ambiguous' | 'unavailable'
+
+/** Undefined: the failure concerns only this user's grant. */
+export function tokenFaultOf(error: unknown): TokenFault | undefined {
+  if (refusesClient(error)) {
+    const { error: code, error_description: description } = oauthFieldsOf(error)
+    return code === 'invalid_client' && !/\ssecret\b/i.test(String(description)) ? 'ambiguous' : 'refused'
   }
-  return oidc.genericGrantRequest(configuration, 'authorization_code', parameters).then(
+  const status = statusOf(error)
+  if (status !== 0) return status >= 500 || status === 404 ? 'unavailable' : undefined
+  const isInvalid = error instanceof oidc.ClientError && /^OAUTH_(INVALID_RESPONSE|JWT_)/.test(error.code ?? '')
+  return isInvalid || error instanceof oidc.AuthorizationResponseError ? undefined : 'unavailable'
+}
+
+/**
+ * Sends the client's credential with a refresh token that does not exist. Providers treat that like any expired
+ * session, and the request has no redirect URI and nothing from a visitor. @returns the error, if any
+ */
+export function refreshUnknownToken(configuration: oidc.Configuration): Promise<unknown> {
+  return oidc.refreshTokenGrant(configuration, `haechi-check-${randomBytes(16).toString('hex')}`).then(
     () => undefined,
     (error: unknown) => error,
   )
@@ -37,4 +53,12 @@ export function statusOf(error: unknown): number {
     return error.status
   if (error instanceof Response) return error.status
   return error instanceof Error ? statusOf(error.cause) : 0
+}
+
+/** Of the provider's response; empty if the error has none. */
+export function headersOf(error: unknown): Record<string, string> {
+  if (error instanceof oidc.ResponseBodyError || error instanceof oidc.WWWAuthenticateChallengeError)
+    return headersOf(error.response)
+  if (error instanceof Response) return Object.fromEntries(error.headers)
+  return error instanceof Error ? headersOf(error.cause) : {}
 }

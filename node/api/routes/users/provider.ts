@@ -12,7 +12,7 @@ import type { StoredUser } from '../../../state/types.ts'
 import { clientAddress } from '../../auth/guard.ts'
 import { problem } from '../../contract/problems.ts'
 import { isRoleClaimOmitted, levelOfName, roleOf, userNameOf, valuesOf } from '../../auth/provider-claims.ts'
-import { ClientRefusal, type PendingSignIn, ProviderClient } from '../../auth/provider-client.ts'
+import { type PendingSignIn, ProviderClient, TokenFailure } from '../../auth/provider-client.ts'
 import { reasonOf } from '../../auth/provider-access.ts'
 import { ProviderWatch } from '../../auth/provider-watch.ts'
 import { type RouteOptions, type Routes, routesOf } from '../../core/route-kit.ts'
@@ -98,7 +98,7 @@ function addBeginRoute(
         })
         url = begun.url
       } catch (error) {
-        context.services.get(ProviderWatch).metadata.checkSoon()
+        context.services.get(ProviderWatch).readMetadataSoon()
         return refuse(log, reply, 'failed', error)
       }
       return reply.redirect(url)
@@ -141,11 +141,10 @@ function addCallbackRoute(
       try {
         claims = await runExchange(() => client.finish(accessOf(provider), pending, query))
       } catch (error) {
-        if (error instanceof ClientRefusal) tokens.refused(error.message)
-        else tokens.checkSoon()
+        if (error instanceof TokenFailure) tokens.failed(error.fault, error.message, pending.redirectUri)
         return refuse(log, reply, 'failed', error)
       }
-      tokens.succeeded()
+      tokens.succeeded(pending.redirectUri)
       return signIn(reply, options, provider, claims, pending.to)
     },
   )

@@ -1,7 +1,9 @@
 /** The guards and CORS on a `FakeProxy` that is connected to the real service, and their parts. */
 import { createPublicKey, generateKeyPairSync, randomBytes, type KeyObject } from 'node:crypto'
+import { once } from 'node:events'
 import { createServer } from 'node:http'
 import { createServer as createTcpServer, type AddressInfo, type Socket } from 'node:net'
+import { mock } from 'node:test'
 import test, { type ExecutionContext } from 'ava'
 import { SignJWT } from 'jose'
 import type { ConfigurationDocument } from '../../../config/schema/document.ts'
@@ -19,7 +21,8 @@ import { Frame } from '../../../base/http2/frames.ts'
 import { FakeProxy, type FakeConnection } from '../../../traffic/proxy/testing/fake-transport.ts'
 import * as h2 from '../../../traffic/proxy/testing/http2-peer.ts'
 import { until } from '../../../traffic/proxy/testing/proxy.ts'
-import { Peers } from '../../../services/peers.ts'
+import { testContext } from '../../../services/testing/context.ts'
+import { Budgets } from '../../../observe/budget/budget.ts'
 import { KeySet, refetchMs } from './key-set.ts'
 import { algorithmsOf, readKeySet } from './keys.ts'
 import { AuthService } from './service.ts'
@@ -68,8 +71,7 @@ function start(t: ExecutionContext, providers: object, listener: object = {}) {
     posted.push(message)
     channels.get(name).onMessage?.(0, message)
   }
-  const context = { nodeId: 'test', log: () => undefined, cluster: undefined, sealer: undefined }
-  const service = new AuthService({ ...context, channels, peers: new Peers(), key: () => randomBytes(32) })
+  const service = new AuthService(testContext({ channels, key: () => randomBytes(32) }))
   t.teardown(() => service.stop())
   const configure = (next: object): void => service.configure(documentOf(inputOf(next, listener)))
   configure(providers)
@@ -283,13 +285,16 @@ test('JWT: requests wait for the first keys, and are denied if there are none', 
   t.regex(metrics(), /jwt_keys\{provider="p"\} 0\n[^]*fetches_total\{provider="p",result="failure"\} [1-9]/)
 })
 
-test('a key set limits refetches, and keeps its keys for jwksMaxStale', async (t) => {
+test.serial('a key set limits refetches, and keeps its keys for jwksMaxStale', async (t) => {
   const { state, jwksUrl } = await startKeyServer(t)
   const provider = documentOf(inputOf({ jwt: [{ name: 'p', jwksUrl, jwksRefresh: '1m', jwksMaxStale: '2m' }] }))
     .authProviders!.jwt[0]!
   let nowMs = 0
   let changes = 0
+  const now = mock.method(Date, 'now', () => nowMs)
+  t.teardown(() => now.mock.restore())
   const keySet = new KeySet(provider, {
+    budgets: new Budgets(),
     log: () => undefined,
     nowMs: () => nowMs,
     authority: () => undefined,
@@ -321,7 +326,32 @@ test('a key set limits refetches, and keeps its keys for jwksMaxStale', async (t
     ],
   )
   state.body = body
-  t.deepEqual(await after(190_000), [5, 1])
+  t.deepEqual(await after(190_000), [4, 0], 'the second failure has doubled the pause')
+  await keySet.refetch()
+  t.deepEqual(await after(190_000), [5, 1], 'a client does not wait for it')
+})
+
+test.serial('a key set obeys Retry-After, unless a client waits and there is no key', async (t) => {
+  let [nowMs, requests, isBusy] = [0, 0, true]
+  const server = createServer((_request, response) => {
+    requests++
+    if (isBusy) response.writeHead(503, { 'retry-after': '3600' }).end()
+    else response.end(JSON.stringify({ keys: [jwk] }))
+  })
+  await once(server.listen(0, '127.0.0.1'), 'listening')
+  const now = mock.method(Date, 'now', () => nowMs)
+  t.teardown(() => (now.mock.restore(), server.close()))
+  const jwksUrl = `http://127.0.0.1:${(server.address() as AddressInfo).port}/`
+  const provider = documentOf(inputOf({ jwt: [{ name: 'p', jwksUrl }] })).authProviders!.jwt[0]!
+  const options = { log: () => undefined, nowMs: () => nowMs, authority: () => undefined, onChange: () => undefined }
+  const keySet = new KeySet(provider, { ...options, budgets: new Budgets() })
+  for (; nowMs < 600_000; nowMs += 10_000) await keySet.tick()
+  t.is(requests, 1)
+  isBusy = false
+  await keySet.refetch()
+  t.deepEqual([requests, keySet.keys.length], [2, 1])
+  nowMs += refetchMs
+  t.deepEqual([await keySet.refetch(), requests], [refetchMs, 2])
 })
 
 test('a key set has only signature keys that are public and strong', (t) => {

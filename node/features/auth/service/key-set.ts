@@ -4,19 +4,23 @@ import type { Reason } from '../../../../messages/reason.ts'
 import type { JwtProvider } from '../schema.ts'
 import { durationMs } from '../../../config/values/duration.ts'
 import { sendRequest } from '../../../base/http-client/request.ts'
+import type { Budget, Budgets } from '../../../observe/budget/budget.ts'
+import { type Outcome, retryAfterOf } from '../../../observe/budget/outcome.ts'
 import { ContactRecord } from '../../../observe/dependencies/contact.ts'
 import type { Log } from '../../../observe/node-log/log.ts'
 import type { VerificationKey } from '../filter/channel.ts'
 import { authMessages } from '../messages/en.ts'
 import { readKeySet } from './keys.ts'
 
-/** Between two fetches that clients cause, and after a failure. */
+/** Between two fetches that clients cause, and after a first failure. */
 export const refetchMs = 10_000
+const maxBackoffMs = 60_000
 const timeoutMs = 5000
 const maxBytes = 256 * 1024
 
 export interface KeySetOptions {
   readonly log: Log
+  readonly budgets: Budgets
   /** Monotonic. */
   nowMs(): number
   /** PEM of a CA in the certificate store. */
@@ -34,10 +38,8 @@ export class KeySet {
   readonly #abort = new AbortController()
   #text = ''
   #fault = ''
-  #fetching: Promise<void> | undefined
-  #triedMs = -Infinity
+  #fetching: Promise<Outcome> | undefined
   #fetchedMs = -Infinity
-  #refetchedMs = -Infinity
 
   constructor(provider: JwtProvider, options: KeySetOptions) {
     this.provider = provider
@@ -52,48 +54,73 @@ export class KeySet {
       this.#options.log('error', `JWT provider ${this.provider.name}: the keys are too old, so tokens are refused`)
       this.#use('', [])
     }
-    if (nowMs >= (this.#fault === '' && this.keys.length > 0 ? dueMs : this.#triedMs + refetchMs)) await this.#fetch()
+    const budget = this.#budget('refresh', durationMs(this.provider.jwksRefresh), maxBackoffMs)
+    await budget.runIfDue(() => this.#fetch(), this.#fault === '' && this.keys.length > 0 ? undefined : 'early')
   }
 
-  /** The CAs have changed, which may end a failure. */
-  retry(): void {
-    this.#triedMs = -Infinity
-  }
-
-  /** For a token with an unknown key. @returns how long further calls will not fetch, in milliseconds */
+  /**
+   * For a token with an unknown key. It does not back off, so that clients get in soon after a repair.
+   * @returns how long further calls will not fetch, in milliseconds
+   */
   async refetch(): Promise<number> {
-    if (this.#fetching === undefined && this.#options.nowMs() >= this.#refetchedMs + refetchMs) {
-      this.#refetchedMs = this.#options.nowMs()
-      await this.#fetch()
+    const budget = this.#budget('unknown key', refetchMs, refetchMs)
+    // Without keys all clients are refused, which no `Retry-After` may prolong.
+    const limit =
+      this.keys.length > 0 ? budget : this.#budget('no key', refetchMs, refetchMs, 'JWKS for waiting clients')
+    if (this.#fetching === undefined && limit.waitMs === 0) {
+      const outcome = await this.#fetch()
+      budget.record(outcome)
+      if (limit !== budget) limit.record({ result: outcome.result })
     } else await this.#fetching
-    return Math.max(0, this.#refetchedMs + refetchMs - this.#options.nowMs())
+    return Math.min(refetchMs, limit.waitMs)
   }
 
   stop(): void {
     this.#abort.abort()
   }
 
-  #fetch(): Promise<void> {
-    return (this.#fetching ??= this.#download()
-      .then((text) => this.#succeed(text))
-      .catch((error: unknown) => this.#fail(causeOf(error)))
-      .finally(() => {
-        this.#triedMs = this.#options.nowMs()
-        this.#fetching = undefined
-      }))
+  /** A change of the CA makes it due at once. */
+  #budget(task: string, intervalMs: number, backoffMs: number, service = this.provider.jwksUrl!): Budget {
+    const { name, jwksUrl } = this.provider
+    return this.#options.budgets.of({
+      service,
+      task: JSON.stringify([task, name, jwksUrl, this.#ca()]),
+      scope: 'node',
+      intervalMs,
+      minIntervalMs: Math.min(refetchMs, intervalMs),
+      maxBackoffMs: backoffMs,
+    })
   }
 
-  async #download(): Promise<string> {
+  #ca(): string | undefined {
+    const { authority } = this.provider
+    return authority === undefined ? undefined : this.#options.authority(authority)
+  }
+
+  #fetch(): Promise<Outcome> {
+    return (this.#fetching ??= this.#download()
+      .catch((error: unknown): Outcome => {
+        this.#fail(causeOf(error))
+        return { result: 'failed' }
+      })
+      .finally(() => (this.#fetching = undefined)))
+  }
+
+  async #download(): Promise<Outcome> {
     const { jwksUrl, authority } = this.provider
-    const ca = authority === undefined ? undefined : this.#options.authority(authority)
+    const ca = this.#ca()
     if (authority !== undefined && ca === undefined) throw new Error(`there is no CA named ${authority}`)
     const { origin, pathname, search } = new URL(jwksUrl!)
     const headers = { accept: 'application/jwk-set+json, application/json' }
     const request = { path: pathname + search, headers, signal: this.#abort.signal, timeoutMs, maxBytes }
     const response = await sendRequest({ url: origin, ca, isOutbound: true }, request)
     const text = await response.text()
-    if (response.status !== 200) throw new Error(`the response has status ${response.status}`)
-    return text
+    if (response.status !== 200) {
+      this.#fail(`the response has status ${response.status}`)
+      return { result: 'failed', retryAfterMs: retryAfterOf(response.headers, Date.now()) }
+    }
+    this.#succeed(text)
+    return { result: this.keys.length > 0 ? 'ok' : 'failed' }
   }
 
   #succeed(text: string): void {

@@ -7,6 +7,7 @@ import { providersOf } from '../schema-providers.ts'
 import type { BasicProvider, JwtProvider, LdapProvider, SignedUrlProvider } from '../schema.ts'
 import type { Dependency } from '../../../observe/dependencies/dependency.ts'
 import type { Page } from '../../../observe/metrics/metrics.ts'
+import { BudgetService } from '../../../services/budget/service.ts'
 import type { ServiceChannel } from '../../../traffic/proxy/control/channels.ts'
 import {
   authChannel,
@@ -107,7 +108,6 @@ export class AuthService implements Service {
 
   useCertificates({ authorities }: TlsMaterial): void {
     this.#authorities = authorities
-    for (const keySet of this.#keySets()) keySet.retry()
   }
 
   everySecond(): void {
@@ -184,6 +184,7 @@ export class AuthService implements Service {
     else if (keySet?.provider.jwksUrl === jwksUrl && keySet.provider.authority === authority) keySet.provider = provider
     else {
       keySet = new KeySet(provider, {
+        budgets: this.#context.services.get(BudgetService).budgets,
         log: this.#context.log,
         nowMs: () => performance.now(),
         authority: (wanted) => this.#authority(wanted),

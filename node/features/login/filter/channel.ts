@@ -20,7 +20,7 @@ export const forwardFaults: readonly string[] = [
 
 /**
  * Positions in `ForwardPlan.counters`. `lastFault`: a 5xx status, or a position in `forwardFaults`, plus one.
- * `mayProbe`: 1 until a worker sends the probe of this second.
+ * `mayProbe`: 1 from when the budget allows a probe until a worker sends it.
  */
 export const ForwardCounter = { hasVerdict: 0, lastFault: 1, mayProbe: 2 } as const
 

@@ -14,7 +14,7 @@ export function recordFault({ counters }: ForwardPlan, cause: string): void {
   if (fault > 0) Atomics.store(counters, ForwardCounter.lastFault, fault)
 }
 
-/** A node sends at most one probe a second, and only after a second without any verdict. */
+/** The service allows a probe when the budget does, and only after a second without any verdict. */
 export function probeIfAllowed(
   context: FilterContext,
   provider: ForwardPlan,

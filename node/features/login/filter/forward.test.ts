@@ -1,4 +1,5 @@
 /** Forward auth, on fake connections. The interop test with oauth2-proxy is `cluster-tests/examples/login.test.ts`. */
+import { mock } from 'node:test'
 import test from 'ava'
 import { protectManaged } from '../../../config/change/managed.ts'
 import { validateDocument } from '../../../config/validate.ts'
@@ -7,6 +8,7 @@ import { Frame } from '../../../base/http2/frames.ts'
 import { FakeProxy, type FakeConnection } from '../../../traffic/proxy/testing/fake-transport.ts'
 import * as peer from '../../../traffic/proxy/testing/http2-peer.ts'
 import { textOf } from '../../../../messages/message.ts'
+import { Budgets } from '../../../observe/budget/budget.ts'
 import { ForwardContact } from '../service/forward-contact.ts'
 import { loginChannel } from './channel.ts'
 import { maskReferences } from '../../../traffic/proxy/testing/reference.ts'
@@ -298,13 +300,15 @@ test('the providers of a site and a listener are both asked, and the client gets
   t.deepEqual(client.sent.match(/(?<=Set-Cookie: ).*/g), ['sso=1', 'outer=1'])
 })
 
-/** Three clients' subrequests fail, a second apart. @returns the cause of the finding, if there is one */
+/** Four clients' subrequests fail, a second apart. @returns the cause of the finding, if there is one */
 function findingAfter(
   fail: (proxy: FakeProxy, service: FakeConnection) => void,
   probeReply?: string,
 ): string | undefined {
-  const record = new ForwardContact({ pool: 'sso' })
-  for (let second = 0; second < 3; second++) {
+  const record = new ForwardContact({ pool: 'sso' }, new Budgets())
+  const now = mock.method(Date, 'now')
+  for (let second = 0; second < 4; second++) {
+    now.mock.mockImplementation(() => second * 1000)
     const proxy = proxyWith({ authTimeout: '1s' }, {}, record.counters)
     const { service } = ask(proxy, request('GET /odd', 'Cookie: odd\r\n'))
     fail(proxy, service)
@@ -317,6 +321,7 @@ function findingAfter(
     }
     record.collect()
   }
+  now.mock.restore()
   const { isFailing, lastFailure } = record.contact
   return isFailing ? textOf(lastFailure!.cause) : undefined
 }

@@ -7,7 +7,15 @@ import { sendRequest } from '../../../base/http-client/request.ts'
 import { satisfies, type Claims } from '../../auth/filter/exports.ts'
 import type { Callback, Refresh } from '../filter/channel.ts'
 import { describeOAuthError } from '../../../base/http-client/oauth-error.ts'
-import { redeemUnknownCode, refusesClient, statusOf } from '../../../base/http-client/token-endpoint.ts'
+import {
+  headersOf,
+  refreshUnknownToken,
+  refusesClient,
+  statusOf,
+  type TokenFault,
+  tokenFaultOf,
+} from '../../../base/http-client/token-endpoint.ts'
+import { retryAfterOf } from '../../../observe/budget/outcome.ts'
 import type { TokenCheck } from '../../../observe/dependencies/token-contact.ts'
 import type { Grant } from './grants.ts'
 
@@ -25,11 +33,16 @@ export interface Access extends Pick<OidcProvider, 'issuer' | 'clientId' | 'scop
   readonly ca: string | undefined
 }
 
+export interface DiscoveryFailure {
+  readonly cause: string
+  readonly retryAfterMs?: number | undefined
+}
+
 interface Refused {
   readonly result: 'invalid' | 'forbidden' | 'unavailable'
   readonly cause: string
-  /** The provider has refused Haechi's own credential, which is no verdict on the user. */
-  readonly isClientRefused?: boolean
+  /** What the failure shows about the provider or about Haechi's own credential. */
+  readonly fault?: TokenFault | undefined
 }
 
 export type Redeemed = Refused | (Grant & { readonly result: 'allowed'; readonly claims: Claims })
@@ -46,7 +59,7 @@ export class OidcClient {
   readonly #secret: string | undefined
 
   /** Reads the provider's metadata (OpenID Connect Discovery §4). @param signal ends all requests of the client */
-  static async discover(access: Access, signal: AbortSignal): Promise<OidcClient | { readonly cause: string }> {
+  static async discover(access: Access, signal: AbortSignal): Promise<OidcClient | DiscoveryFailure> {
     const { issuer, clientId, clientSecret, ca } = access
     const authentication = clientSecret === undefined ? oidc.None() : secretAuthentication(clientSecret)
     try {
@@ -57,7 +70,7 @@ export class OidcClient {
       })
       return new OidcClient(configuration, access)
     } catch (error) {
-      return { cause: describe(error) }
+      return { cause: describe(error), retryAfterMs: retryAfterOf(headersOf(error), Date.now()) }
     }
   }
 
@@ -84,7 +97,7 @@ export class OidcClient {
       const more = hasAll(claims, wanted) ? {} : await this.#userInfo(tokens.access_token, claims.sub)
       return { result: 'allowed', claims: { ...more, ...claims }, ...grantOf(tokens) }
     } catch (error) {
-      return { result: refusalOf(error), cause: describe(error, secrets), isClientRefused: refusesClient(error) }
+      return { result: refusalOf(error), cause: describe(error, secrets), fault: tokenFaultOf(error) }
     }
   }
 
@@ -108,15 +121,16 @@ export class OidcClient {
       // A response without an OAuth error, such as a 404 from the provider's proxy, is no verdict on the user.
       const isVerdict = isOAuthError(error) || statusOf(error) === 0
       const cause = describe(error, [this.#secret, token])
-      return { result: isVerdict ? refusalOf(error) : 'unavailable', cause, isClientRefused: refusesClient(error) }
+      return { result: isVerdict ? refusalOf(error) : 'unavailable', cause, fault: tokenFaultOf(error) }
     }
   }
 
   /** Asks the token endpoint without a user. Never rejects. */
   async check(): Promise<TokenCheck> {
-    const error = await redeemUnknownCode(this.#configuration)
+    const error = await refreshUnknownToken(this.#configuration)
     const result = refusesClient(error) ? 'refused' : isUnreachable(error) ? 'unreachable' : 'responded'
-    return { result, status: statusOf(error), cause: describe(error, [this.#secret]) }
+    const retryAfterMs = retryAfterOf(headersOf(error), Date.now())
+    return { result, status: statusOf(error), cause: describe(error, [this.#secret]), retryAfterMs }
   }
 
   /** Revokes a refresh token, if the provider can (RFC 7009). @returns why it failed, if it did */

@@ -1,17 +1,17 @@
 /** A node's connection to one OpenID provider: it keeps the metadata current, and bounds the token exchanges. */
+import type { Budget, Budgets } from '../../../observe/budget/budget.ts'
+import type { Outcome } from '../../../observe/budget/outcome.ts'
 import { ContactRecord } from '../../../observe/dependencies/contact.ts'
 import type { Contact } from '../../../observe/dependencies/dependency.ts'
+import { metadataBudget } from '../../../observe/dependencies/metadata-budget.ts'
 import { TokenContact } from '../../../observe/dependencies/token-contact.ts'
 import type { Callback, Refresh } from '../filter/channel.ts'
-import type { Access, OidcClient, Redeemed, Refreshed } from './client.ts'
+import type { Access, DiscoveryFailure, OidcClient, Redeemed, Refreshed } from './client.ts'
 import { waitingDisk } from '../../../base/disk/disk.ts'
 
 const importClient = waitingDisk.lazy(() => import('./client.ts'))
 
-/** Time between discoveries while the provider is reachable, and while it is not. */
-const refreshMs = 300_000
-const retryMs = 5000
-/** Logins cause no discovery sooner than this after the last one. */
+/** Visitors do not wait for the budget, but cause no discovery sooner than this after the last one. */
 const minPauseMs = 1000
 
 /** Concurrent token exchanges. Anybody can cause one with a made-up code, so one address cannot take them all. */
@@ -29,12 +29,13 @@ export class Connection {
   failure = ''
   readonly #metadata: ContactRecord
   readonly #tokens: TokenContact
+  readonly #budget: Budget
   readonly #onChange: () => void
   readonly #closed = new AbortController()
   /** The client address of each exchange in progress. */
   readonly #exchanges: string[] = []
   #tokenRequests = 0
-  #discovery: Promise<void> | undefined
+  #discovery: Promise<Outcome> | undefined
   #discoveredMs = -Infinity
 
   /**
@@ -42,12 +43,14 @@ export class Connection {
    * @param onChange called after each discovery
    * @param before the connection under the previous settings, whose records continue
    */
-  constructor(access: Access | string, onChange: () => void, before?: Connection) {
+  constructor(name: string, access: Access | string, budgets: Budgets, onChange: () => void, before?: Connection) {
     this.access = access
     this.#onChange = onChange
     this.#metadata = before === undefined ? new ContactRecord() : before.#metadata
     this.#tokens = before === undefined ? new TokenContact() : before.#tokens
-    this.#tokens.settingsChanged()
+    const usable = typeof access === 'string' ? undefined : access
+    this.#tokens.configure(budgets, name, usable)
+    this.#budget = metadataBudget(budgets, usable?.issuer ?? '', [name, access])
   }
 
   get contact(): Contact {
@@ -60,18 +63,15 @@ export class Connection {
 
   /** Begins a discovery or a check of the token endpoint, if one is due. */
   poll(): void {
-    if (performance.now() - this.#discoveredMs >= (this.isUp ? refreshMs : retryMs)) void this.discover()
-    if (!this.isUp) return
-    this.#tokens.checkIfDue(async () => {
-      const check = await this.client!.check()
-      if (!this.#closed.signal.aborted) this.#tokens.checked(check)
-    })
+    void this.#budget.runIfDue(() => (this.#discovery ??= this.#readMetadata()), this.isUp ? undefined : 'early')
+    if (this.isUp) void this.#tokens.checkIfNeeded(() => this.client!.check())
   }
 
   /** Concurrent calls share one discovery. Never rejects. */
   async discover(): Promise<void> {
-    if (performance.now() - this.#discoveredMs >= minPauseMs) this.#discovery ??= this.#readMetadata()
-    await this.#discovery
+    if (this.#discovery === undefined && performance.now() - this.#discoveredMs >= minPauseMs)
+      this.#budget.record(await (this.#discovery = this.#readMetadata()))
+    else await this.#discovery
   }
 
   /** Never rejects. @param wanted names of the claims that the settings use */
@@ -84,14 +84,17 @@ export class Connection {
     if (this.client === undefined) await this.discover()
     const redeemed = await this.client?.redeem(callback, wanted)
     exchanges.splice(exchanges.indexOf(callback.client), 1)
-    if (redeemed !== undefined) this.#record(redeemed)
+    if (redeemed !== undefined) this.#record(redeemed, callback.url.split('?')[0])
     return redeemed ?? { result: 'unavailable', cause: this.failure }
   }
 
   /** Never rejects. While the provider is known to be down, it fails at once. */
   async refresh(refresh: Refresh, wanted: readonly string[]): Promise<Refreshed> {
     if (this.client === undefined && this.failure === '') await this.discover()
-    if (!this.isUp) return { result: 'unavailable', cause: this.failure }
+    if (!this.isUp) {
+      void this.discover()
+      return { result: 'unavailable', cause: this.failure }
+    }
     if (this.#tokenRequests >= maxTokenRequests) return { result: 'unavailable', cause: tooManyTokenRequests }
     this.#tokenRequests++
     const refreshed = await this.client!.refresh(refresh, wanted)
@@ -113,31 +116,31 @@ export class Connection {
     this.#closed.abort()
   }
 
-  #record(outcome: Redeemed | Refreshed): void {
+  #record(outcome: Redeemed | Refreshed, redirectUri?: string): void {
     if (this.#closed.signal.aborted) return
-    if (outcome.result === 'allowed') this.#tokens.succeeded()
-    else if (outcome.isClientRefused === true) this.#tokens.refused(outcome.cause)
-    else if (outcome.result === 'unavailable') {
-      this.#tokens.checkSoon()
-      void this.discover()
-    }
+    if (outcome.result === 'allowed') return this.#tokens.succeeded(redirectUri)
+    if (outcome.fault !== undefined) this.#tokens.failed(outcome.fault, outcome.cause, redirectUri)
+    if (outcome.result === 'unavailable' && outcome.fault === 'unavailable') void this.discover()
   }
 
-  async #readMetadata(): Promise<void> {
+  async #readMetadata(): Promise<Outcome> {
     const { signal } = this.#closed
-    const found = await discoverWith(this.access, signal).catch((error: unknown) => ({ cause: String(error) }))
+    const found: OidcClient | DiscoveryFailure = await discoverWith(this.access, signal).catch((error: unknown) => ({
+      cause: String(error),
+    }))
     this.#discovery = undefined
     this.#discoveredMs = performance.now()
     this.failure = 'cause' in found ? found.cause : ''
     if (!('cause' in found)) this.client = found
-    if (signal.aborted) return
+    if (signal.aborted) return { result: 'failed' }
     if ('cause' in found) this.#metadata.failed(Date.now(), found.cause)
     else this.#metadata.succeeded(Date.now())
     this.#onChange()
+    return 'cause' in found ? { result: 'failed', retryAfterMs: found.retryAfterMs } : { result: 'ok' }
   }
 }
 
-async function discoverWith(access: Access | string, signal: AbortSignal): Promise<OidcClient | { cause: string }> {
+async function discoverWith(access: Access | string, signal: AbortSignal): Promise<OidcClient | DiscoveryFailure> {
   if (typeof access === 'string') return { cause: access }
   const { OidcClient } = await importClient()
   return OidcClient.discover(access, signal)

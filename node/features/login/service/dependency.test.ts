@@ -8,15 +8,20 @@ import { documentOf, type Node, setUp, useClock } from '../testing/login-node.ts
 
 const expired = { status: 401, error: 'invalid_client', error_description: 'the secret has expired' }
 
+/** authentik's response to a wrong secret, and also to a redirect URI that is not registered. */
+const ambiguous = { status: 400, error: 'invalid_client', error_description: 'Client authentication failed' }
+
 const entryOf = (node: Node) => node.service.dependencies().find(({ name }) => name === 'sso')!
 const isFailing = (node: Node): boolean => entryOf(node).contact!.isFailing
 
 /** Lets the service's time pass, ten seconds at each turn, until the condition holds. */
 function useChecks(t: ExecutionContext, node: Node): (what: string, condition: () => boolean) => Promise<unknown> {
-  const real = performance.now.bind(performance)
   let aheadMs = 0
-  const now = mock.method(performance, 'now', () => real() + aheadMs)
-  t.teardown(() => now.mock.restore())
+  for (const clock of [performance, Date]) {
+    const real = clock.now.bind(clock)
+    const now = mock.method(clock, 'now', () => real() + aheadMs)
+    t.teardown(() => now.mock.restore())
+  }
   return async (what, condition) => {
     for (let turn = 0; !condition(); turn++) {
       if (turn === 5000) throw new Error(`${what} did not happen`)
@@ -27,33 +32,43 @@ function useChecks(t: ExecutionContext, node: Node): (what: string, condition: (
   }
 }
 
+/** A condition that holds after this long. */
+function after(minutes: number): () => boolean {
+  const endEpochMs = Date.now() + minutes * 60_000
+  return () => Date.now() >= endEpochMs
+}
+
 for (const refusal of [
+  ambiguous,
   expired,
   { status: 401, error: 'unauthorized_client', error_description: 'Invalid client or Invalid client credentials' },
   { status: 401, error: 'access_denied', error_description: 'Unauthorized' },
 ]) {
-  test.serial(`${refusal.error} fails logins with 503, and sessions last for sessionLifetime`, async (t) => {
-    const { provider, node, jar, logIn } = await setUp(t, { sessionLifetime: '1h' })
-    const advance = useClock(t)
-    provider.refreshTokens = 'rotating'
-    await logIn()
-    provider.refusal = refusal
-    const other = new CookieJar()
-    const page = await node.visit(other, provider.authorize((await node.visit(other, '/')).location))
-    t.is(page.status, 503)
-    t.notRegex(page.text, /cookies/)
-    t.true(isFailing(node))
-    t.true(textOf(entryOf(node).contact!.lastFailure!.cause).startsWith(refusal.error))
-    t.deepEqual(entryOf(node).affects!(), { sites: ['app', 'wiki'], listeners: [] })
-    advance(59)
-    t.is(await node.status(jar, '/'), 200)
-    advance(1)
-    t.is(await node.status(jar, '/'), 503)
-    provider.refusal = undefined
-    advance(1)
-    t.is(await node.status(jar, '/'), 200)
-    t.false(isFailing(node))
-  })
+  test.serial(
+    `${refusal.error} (${refusal.error_description}) fails logins with 503, and sessions last for sessionLifetime`,
+    async (t) => {
+      const { provider, node, jar, logIn } = await setUp(t, { sessionLifetime: '1h' })
+      const advance = useClock(t)
+      provider.refreshTokens = 'rotating'
+      await logIn()
+      provider.refusal = refusal
+      const other = new CookieJar()
+      const page = await node.visit(other, provider.authorize((await node.visit(other, '/')).location))
+      t.is(page.status, 503)
+      t.notRegex(page.text, /cookies/)
+      t.true(isFailing(node))
+      t.true(textOf(entryOf(node).contact!.lastFailure!.cause).startsWith(refusal.error))
+      t.deepEqual(entryOf(node).affects!(), { sites: ['app', 'wiki'], listeners: [] })
+      advance(59)
+      t.is(await node.status(jar, '/'), 200)
+      advance(1)
+      t.is(await node.status(jar, '/'), 503)
+      provider.refusal = undefined
+      advance(1)
+      t.is(await node.status(jar, '/'), 200)
+      t.false(isFailing(node))
+    },
+  )
 }
 
 test.serial('a user whom the provider has blocked loses the session, and that is no failure', async (t) => {
@@ -81,11 +96,40 @@ test.serial('forged codes, forged errors and a wrong redirect URI do not count a
   t.is(entryOf(node).contact!.lastFailure, undefined)
 })
 
-test.serial('without any login, checks find an expired secret, a stopped provider, and their repair', async (t) => {
+test.serial('bug: a provider gets no token request while nobody logs in', async (t) => {
   const { provider, node } = await setUp(t)
+  await useChecks(t, node)('two hours', after(120))
+  t.deepEqual([provider.tokenRequests, isFailing(node)], [0, false])
+})
+
+test.serial('bug: invalid_client for the redirect URI of a visitor’s own Host header is no failure', async (t) => {
+  const { provider, node, logIn } = await setUp(t)
+  provider.redirectUri = 'http://app/.haechi/callback'
+  await logIn('/', {}, { host: 'wiki' })
+  await useChecks(t, node)('ten minutes', after(10))
+  t.deepEqual([provider.tokenRequests, entryOf(node).contact!.lastFailure], [2, undefined])
+  t.is((await logIn()).status, 302)
+})
+
+test.serial('one login finds a wrong secret, checks repeat it every 4 hours, and logins never wait', async (t) => {
+  const { provider, node, logIn } = await setUp(t)
   const passTimeUntil = useChecks(t, node)
-  for (const fault of [{ refusal: expired }, { isDown: true }]) {
+  provider.refusal = ambiguous
+  t.is((await logIn()).status, 503)
+  await passTimeUntil('the failure', () => isFailing(node))
+  await passTimeUntil('five hours', after(300))
+  t.deepEqual([provider.refusals, isFailing(node)], [3, true])
+  provider.refusal = undefined
+  t.is((await logIn()).status, 302)
+  t.false(isFailing(node))
+})
+
+test.serial('checks find a stopped provider, a token endpoint that failed a login, and their repair', async (t) => {
+  const { provider, node, logIn } = await setUp(t)
+  const passTimeUntil = useChecks(t, node)
+  for (const fault of [{ refusal: ambiguous }, { refusal: { status: 502, error: 'bad' } }, { isDown: true }]) {
     Object.assign(provider, fault)
+    if ('refusal' in fault) await logIn()
     await passTimeUntil('the failure', () => isFailing(node))
     Object.assign(provider, { refusal: undefined, isDown: false })
     await passTimeUntil('the repair', () => !isFailing(node))
@@ -99,7 +143,7 @@ test.serial('a provider that reads the code before the secret stays failing unti
   await logIn()
   provider.refusal = undefined
   const passTimeUntil = useChecks(t, node)
-  await passTimeUntil('several checks', () => provider.tokenRequests >= 6)
+  await passTimeUntil('five hours', after(300))
   t.true(isFailing(node))
   node.configure(documentOf(provider.issuer, { clientSecret: 'the-new-secret' }))
   await until('the repair', () => (node.service.everySecond(), !isFailing(node)))

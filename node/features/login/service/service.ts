@@ -4,6 +4,7 @@ import { openPassword } from '../../../traffic/certificates/passwords.ts'
 import type { ConfigurationDocument } from '../../../config/schema/document.ts'
 import { impliedMaxSessionLifetime, type OidcProvider } from '../schema.ts'
 import { durationMs } from '../../../config/values/duration.ts'
+import type { Budgets } from '../../../observe/budget/budget.ts'
 import type { Dependency } from '../../../observe/dependencies/dependency.ts'
 import type { Page } from '../../../observe/metrics/metrics.ts'
 import type { ServiceChannel } from '../../../traffic/proxy/control/channels.ts'
@@ -11,6 +12,7 @@ import { type LoginChannel, loginChannel, type OidcPlan, type Outcome, type Ques
 import { allocateNotices, Notices } from '../../../traffic/proxy/shared/notices.ts'
 import { FailureLog } from '../../../traffic/proxy/telemetry/failure-log.ts'
 import type { TlsMaterial } from '../../../traffic/proxy/tls/material.ts'
+import { BudgetService } from '../../../services/budget/service.ts'
 import type { ServiceContext, Service } from '../../../services/context.ts'
 import { providerDependency } from '../../auth/service/exports.ts'
 import type { Access } from './client.ts'
@@ -37,6 +39,7 @@ interface Provider extends ProviderParts {
 
 export class LoginService implements Service {
   readonly #context: ServiceContext
+  readonly #budgets: Budgets
   readonly #channel: ServiceChannel<LoginChannel>
   readonly #failures = new FailureLog()
   /** Holds more ids than a worker keeps, although both the worker and the service write a logout. */
@@ -54,6 +57,7 @@ export class LoginService implements Service {
   constructor(context: ServiceContext, optionalWaitMs: number = 2000) {
     this.#optionalWaitMs = optionalWaitMs
     this.#context = context
+    this.#budgets = context.services.get(BudgetService).budgets
     const channel = (this.#channel = context.channels.get<LoginChannel>(loginChannel))
     this.#isUpgraded = context.cluster === undefined
     this.#refresher = new Refresher(context.nodeId, context.peers, (id) => this.#ended.write(id))
@@ -71,7 +75,7 @@ export class LoginService implements Service {
     this.#document = document
     this.#forward = new Map(
       document.authProviders?.forward.map((provider) => {
-        const known = this.#forward.get(provider.name) ?? new ForwardContact(provider)
+        const known = this.#forward.get(provider.name) ?? new ForwardContact(provider, this.#budgets)
         known.provider = provider
         return [provider.name, known]
       }),
@@ -153,7 +157,7 @@ export class LoginService implements Service {
     const access = this.#accessOf(settings)
     if (before !== undefined && JSON.stringify(before.access) === JSON.stringify(access)) return before
     before?.close()
-    return new Connection(access, () => this.#discovered(settings.name), before)
+    return new Connection(settings.name, access, this.#budgets, () => this.#discovered(settings.name), before)
   }
 
   /** @returns a text if the provider cannot be used */

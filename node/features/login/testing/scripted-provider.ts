@@ -24,6 +24,10 @@ export class ScriptedProvider {
   /** Token requests wait for this. */
   hold: Promise<void> | undefined
   tokenRequests = 0
+  /** Token requests that got `refusal`. */
+  refusals = 0
+  /** Any other redirect URI gets `invalid_client` before the code is read, as from authentik. */
+  redirectUri: string | undefined
   /** `rotating`: each refresh token works once, and a second use revokes its successors too. */
   refreshTokens: 'none' | 'rotating' | 'fixed' = 'none'
   refreshTokenBytes = 40
@@ -62,13 +66,15 @@ export class ScriptedProvider {
   async #serve(request: IncomingMessage, response: ServerResponse): Promise<void> {
     if (this.isDown) return void request.socket.destroy()
     if (request.url === '/token' && this.refusal !== undefined) {
+      this.refusals++
       const { status, ...body } = this.refusal
       return void response.writeHead(status, { 'content-type': 'application/json' }).end(JSON.stringify(body))
     }
     const result = await this.#resultOf(request)
     if (result === 404) return void response.writeHead(404).end('no such page')
+    const error = result === 401 && this.redirectUri !== undefined ? 'invalid_client' : 'invalid_grant'
     response.writeHead(typeof result === 'number' ? result : 200, { 'content-type': 'application/json' })
-    response.end(JSON.stringify(typeof result === 'number' ? { error: 'invalid_grant' } : result))
+    response.end(JSON.stringify(typeof result === 'number' ? { error } : result))
   }
 
   async #resultOf(request: IncomingMessage): Promise<object | number> {
@@ -91,6 +97,7 @@ export class ScriptedProvider {
     this.tokenRequests++
     await this.hold
     if (form.has('refresh_token')) return this.#refresh(form)
+    if (this.redirectUri !== undefined && form.get('redirect_uri') !== this.redirectUri) return 401
     const grant = this.#codes.get(form.get('code')!)
     this.#codes.delete(form.get('code')!)
     if (grant === undefined || grant.request.get('redirect_uri') !== form.get('redirect_uri')) return 400
