@@ -7,7 +7,6 @@ import { providersOf } from '../schema-providers.ts'
 import type { BasicProvider, JwtProvider, LdapProvider, SignedUrlProvider } from '../schema.ts'
 import type { Dependency } from '../../../observe/dependencies/dependency.ts'
 import type { Page } from '../../../observe/metrics/metrics.ts'
-import { BudgetService } from '../../../services/budget/service.ts'
 import type { ServiceChannel } from '../../../traffic/proxy/control/channels.ts'
 import {
   authChannel,
