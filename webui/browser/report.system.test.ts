@@ -32,7 +32,7 @@ for (const language of ['en', 'ko'] as const) {
       t.is(await overflow(page), 0)
       await wholePage(page, `report-${language}`)
       const csv = await page.request.get((await page.getByTestId('report-csv').getAttribute('href'))!)
-      t.regex(await csv.text(), /^site,site-59\.example\.com,.*,99\.95,2000,1,0,11,0,5000000000\r$/m)
+      t.regex(await csv.text(), /^site,site-59\.example\.com,.*,99\.95,2000,1,0,11,0,5000000000,0\r$/m)
 
       await page.emulateMedia({ media: 'print' })
       await page.evaluate(() => window.dispatchEvent(new Event('beforeprint')))
