@@ -18,7 +18,7 @@ export const addressMessages = defineMessages('address', {
   sourceOfWitness: '{{address}} belongs to the witness {{node}}; use a VIP or an address of a node',
   range: '"{{address}}" is a range; list each address',
   labels:
-    'names beside addresses would become further servers: {{names}}; remove them, or add a port to each one that is a server',
+    'column titles or names beside addresses would become further servers: {{names}}; remove them, or add a port to each one that is a server',
   socketPath: '`unix:` and an absolute path of at most 107 ASCII characters without spaces, such as unix:/run/app.sock',
   socketPort: 'a Unix socket has no port; remove it',
   socketConflict: 'a Unix socket cannot be used with `{{setting}}` of {{name}}',

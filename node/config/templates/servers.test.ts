@@ -16,6 +16,27 @@ test('a column of names beside addresses is found, and servers with DNS names ar
   for (const text of ['web1 web2', '10.0.0.21 app.internal', '10.0.0.21 web1:80 http://web2']) t.is(labels(text), '')
 })
 
+test('bug: the title of a pasted column is found above names as well as above addresses', (t) => {
+  const titled = [
+    'Hostname web1 web2',
+    'Server a.corp',
+    '서버명 web1 web2',
+    'Production a.corp:80 b.corp:80',
+    'IP-Address web1',
+  ]
+  for (const text of [...titled, 'Addr. 10.0.0.21', 'No. 10.0.0.21 10.0.0.22', 'URL http://a http://b'])
+    t.deepEqual(labelsIn(text.split(' ')), text.split(' ', 1), text)
+  for (const text of [
+    'server',
+    'server:80 web2',
+    'server1 server2',
+    'blue green',
+    'host.name b.corp',
+    'web1 a.corp b.corp',
+  ])
+    t.deepEqual(labelsIn(text.split(' ')), [], text)
+})
+
 test('bug: a new member whose address is a range is refused, and a stored one blocks no change', (t) => {
   const result = validateInput({ pools: [{ name: 'a', members: [{ name: 'a', address: '10.0.0.21-22', port: 80 }] }] })
   if (!result.ok) return t.fail()

@@ -18,7 +18,8 @@ export const address: Translation<typeof addressMessages> = {
   vipOfMachine: '{{address}}은(는) {{node}}의 주소입니다. VIP에는 사용하지 않는 주소가 필요합니다',
   sourceOfWitness: '{{address}}은(는) 위트니스 {{node}}의 주소입니다. VIP나 노드의 주소를 사용하세요',
   range: '"{{address}}"은(는) 범위입니다. 주소를 하나씩 나열하세요',
-  labels: '주소 옆의 이름이 별도의 서버로 추가됩니다: {{names}}. 이름을 지우거나, 서버가 맞다면 포트를 붙이세요',
+  labels:
+    '열 제목이나 주소 옆의 이름이 별도의 서버로 추가됩니다: {{names}}. 이름을 지우거나, 서버가 맞다면 포트를 붙이세요',
   socketPath: '`unix:`와 공백 없는 ASCII 107자 이하의 절대 경로(예: unix:/run/app.sock)',
   socketPort: 'Unix 소켓에는 포트가 없습니다. 삭제하세요',
   socketConflict: 'Unix 소켓은 {{name}}의 `{{setting}}` 설정과 함께 사용할 수 없습니다',
