@@ -1,7 +1,7 @@
 /** The example's source and a CRL on a real cluster, with a local publisher. */
 import { once } from 'node:events'
 import { readFileSync } from 'node:fs'
-import { createServer } from 'node:http'
+import { createServer } from 'node:https'
 import type { AddressInfo } from 'node:net'
 import { join } from 'node:path'
 import test from 'ava'
@@ -25,11 +25,14 @@ test('list-sources: lists refresh without a revision, and survive a bad response
     ['front', 'ann', 'bob'].map((name) => staff.issue(name, [`${name}.test`])),
   )
   staff.revoke(bob.serial)
+  const pki = await staff.issue('pki', ['localhost'])
   const bodies = { '/ranges': ranges('192.0.2.0/24'), '/crl': (await staff.material()).revocations }
-  const publisher = createServer((request, response) => response.end(bodies[request.url!])).listen(0, '127.0.0.1')
+  const publisher = createServer({ cert: pki.chain, key: pki.key }, (request, response) =>
+    response.end(bodies[request.url!]),
+  ).listen(0, '127.0.0.1')
   await once(publisher, 'listening')
   t.teardown(() => void publisher.close())
-  const url = `http://127.0.0.1:${(publisher.address() as AddressInfo).port}`
+  const url = `https://localhost:${(publisher.address() as AddressInfo).port}`
   const cluster = new LoopbackCluster(host, ['node1', 'node2', 'witness'], { workers: 2 })
   t.teardown(() => cluster.destroy())
   await cluster.create()
@@ -46,7 +49,13 @@ test('list-sources: lists refresh without a revision, and survive a bad response
     haechi: 1,
     accessLists: [{ name }],
     listSources: [
-      { ...example.listSources[0], accessList: name, urls: [`${url}/ranges`], refreshInterval: '1s' },
+      {
+        ...example.listSources[0],
+        accessList: name,
+        urls: [`${url}/ranges`],
+        serverAuthority: 'staff',
+        refreshInterval: '1s',
+      },
       { ...example.listSources[1], urls: [`${url}/crl`], refreshInterval: '1s' },
     ],
   })
@@ -83,6 +92,8 @@ test('list-sources: lists refresh without a revision, and survive a bad response
   await until('the lists can be used', () => apply(site('cdn')).then(() => true))
   await until('a valid client is served', async () => (await statusFor(ann)) === 200)
   t.is(await statusFor(bob), 0)
+
+  t.is(await get('/downloaded-lists'), '[{"name":"cdn","downloaded":1}]')
 
   const stored = await get('/config')
   bodies['/ranges'] = ranges('127.0.0.0/8')

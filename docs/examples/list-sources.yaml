@@ -10,4 +10,5 @@ listSources:
     select: CLOUDFRONT_ORIGIN_FACING
     refreshInterval: 6h
   - authority: staff
-    urls: [http://pki.example.com/staff.crl]
+    urls: [https://pki.example.com/staff.crl]
+    serverAuthority: staff # the same private CA has issued the certificate of pki.example.com

@@ -258,6 +258,7 @@ test('the routes and their required roles match the expected list', async (t) =>
     'GET /api/v1/config/undo operator',
     'GET /api/v1/config/watches viewer',
     'GET /api/v1/consul/connect viewer',
+    'GET /api/v1/downloaded-lists viewer',
     'GET /api/v1/drills viewer',
     'GET /api/v1/drills/:id viewer',
     'GET /api/v1/drills/:id/page viewer',

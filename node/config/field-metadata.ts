@@ -2550,6 +2550,7 @@ export const fieldMetadata: Readonly<Record<string, FieldMetadata>> = {
   '/listSources/[]/authority': {"type":"name","optional":true},
   '/listSources/[]/urls': {"type":"list"},
   '/listSources/[]/urls/[]': {"type":"text"},
+  '/listSources/[]/serverAuthority': {"type":"name","optional":true},
   '/listSources/[]/select': {"type":"text","optional":true},
   '/listSources/[]/refreshInterval': {"type":"duration","optional":true,"min":"1s","max":"168h","implied":"1h"},
   '/maps': {"type":"list","optional":true},

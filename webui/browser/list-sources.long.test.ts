@@ -25,6 +25,8 @@ for (const [language, words] of [
       await page.getByTestId('draft-review').click()
       await page.getByTestId('apply').click()
       await page.getByTestId('applied').waitFor()
+      await page.reload()
+      await page.getByTestId('access-list-downloaded').waitFor()
       t.deepEqual(fixture.current.document.listSources, [{ accessList: 'cdn', urls: ['https://cdn.example.com/ips'] }])
     })
   })

@@ -13,13 +13,15 @@ export const listsRules: FeatureRules = {
     if (listSources === undefined) return
     const lists = new Map(accessLists.map((list) => [list.name, list]))
     const seen = new Set<string>()
-    for (const [index, { accessList, authority, urls, select }] of listSources.entries()) {
+    for (const [index, { accessList, authority, urls, select, serverAuthority }] of listSources.entries()) {
       const field = `/listSources/${index}`
       const target = JSON.stringify([accessList, authority])
       if ((accessList === undefined) === (authority === undefined)) out.add(field, listsMessages.oneTarget())
       else if (seen.has(target)) out.add(field, listsMessages.secondSource())
       seen.add(target)
       if (urls.length === 0) out.add(`${field}/urls`, listsMessages.needsUrl())
+      if (serverAuthority !== undefined && !urls.some((url) => url.startsWith('https:')))
+        out.add(`${field}/serverAuthority`, listsMessages.authorityNeedsHttps())
       if (accessList === undefined) {
         if (select !== undefined) out.add(`${field}/select`, listsMessages.selectNeedsAddresses())
         continue

@@ -18,8 +18,14 @@ const ListSource = Type.Object(
     urls: Type.Array(annotated(Type.String({ pattern: urlPattern, maxLength: 1024 }), { hidden: true }), {
       maxItems: 16,
       description:
-        'Where the list is published. Addresses are plain text or JSON, need https, and change only if all URLs work. CRLs are DER or PEM.',
+        'Where the list is published. Addresses are plain text, JSON or JSON Lines, need https, and change only if all URLs work. CRLs are DER or PEM.',
     }),
+    serverAuthority: OptionalField(
+      NameOf(
+        'The CA in the certificate store that must have issued the certificates of the https servers in `urls`. Left out: the system’s CAs.',
+      ),
+      { refersTo: 'authority', level: 10 },
+    ),
     select: Type.Optional(
       TextLine(
         128,

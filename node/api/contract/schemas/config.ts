@@ -307,3 +307,13 @@ export const ApplyResult = Type.Object({
   plan: Type.Optional(Plan),
 })
 export type ApplyResult = Shape<typeof ApplyResult>
+
+export const DownloadedList = Type.Object({
+  name: Type.String({ description: 'An access list that has a source in `listSources`.' }),
+  downloaded: Nullable(
+    Type.Integer({
+      description: 'The prefixes from the source, in addition to the list’s own. Null: no download yet.',
+    }),
+  ),
+})
+export type DownloadedList = Shape<typeof DownloadedList>

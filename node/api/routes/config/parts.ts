@@ -13,10 +13,11 @@ import { refuseGuess } from './guesses.ts'
 import { visibleTo } from '../../core/masking.ts'
 import { problem } from '../../contract/problems.ts'
 import { type RouteOptions, routesOf } from '../../core/route-kit.ts'
-import { partInput, partReference } from '../../contract/schemas/config.ts'
+import { DownloadedList, partInput, partReference } from '../../contract/schemas/config.ts'
 import { NameParameter } from '../../contract/schemas/common.ts'
 import { changesMessages } from '../../../../messages/en/changes.ts'
 import { poolRights } from '../../../changes/authorization/grant-scope.ts'
+import { copyOf } from '../../../state/list-copies.ts'
 import type { Right } from '../../../state/types.ts'
 
 /** A list of the document. */
@@ -51,6 +52,22 @@ const kinds: readonly Kind[] = [
 
 export function partRoutes(app: FastifyInstance, options: RouteOptions): void {
   for (const kind of kinds) addPart(app, options, kind)
+  routesOf(app, 'configuration').get(
+    '/downloaded-lists',
+    {
+      access: 'viewer',
+      summary: 'The number of prefixes that each access list gets from its source',
+      response: { 200: Type.Array(DownloadedList) },
+    },
+    (): DownloadedList[] => {
+      const state = options.context.state()
+      return (state.document.listSources ?? []).flatMap((source) =>
+        source.accessList === undefined
+          ? []
+          : [{ name: source.accessList, downloaded: copyOf(source, state)?.items.length ?? null }],
+      )
+    },
+  )
 }
 
 function addPart(app: FastifyInstance, options: RouteOptions, { kind, path, noun, several, grant }: Kind): void {

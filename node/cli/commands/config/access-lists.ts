@@ -1,6 +1,6 @@
 /** `haechi access-list …`: manages lists of client addresses, and loads them from block list files. */
 import type { Command } from 'commander'
-import type { ConfigView } from '../../../api/contract/types.ts'
+import type { ConfigView, DownloadedList } from '../../../api/contract/types.ts'
 import { readAccessList } from './access-list-file.ts'
 import { fileBytes, problemLines, textOf } from '../../core/config-files.ts'
 import type { CommandContext } from '../../core/context.ts'
@@ -31,6 +31,16 @@ function usersByList(
   return users
 }
 
+/** Empty on a node that has not been upgraded yet. */
+async function downloadedLists(context: CommandContext, command: Command): Promise<DownloadedList[]> {
+  try {
+    return await context.call<DownloadedList[]>(command, 'GET', '/downloaded-lists')
+  } catch (error) {
+    if (error instanceof Failure && error.problem === 'not-found') return []
+    throw error
+  }
+}
+
 export function addAccessListCommands(program: Command, context: CommandContext): void {
   const { terminal } = context
   const list = program
@@ -43,9 +53,12 @@ export function addAccessListCommands(program: Command, context: CommandContext)
     .action(async (_options: unknown, command: Command) => {
       const { document } = await context.call<ConfigView>(command, 'GET', '/config')
       const [allowing, denying] = [usersByList(document, 'allow'), usersByList(document, 'deny')]
+      const sources = document.listSources === undefined ? [] : await downloadedLists(context, command)
+      const downloads = new Map(sources.map(({ name, downloaded }) => [name, downloaded]))
       const lists = (document.accessLists ?? []).map(({ name, prefixes }) => ({
         name,
-        prefixes: prefixes.length,
+        prefixes: prefixes.length + (downloads.get(name) ?? 0),
+        downloaded: downloads.get(name),
         allowedOn: [...(allowing.get(name) ?? [])],
         deniedOn: [...(denying.get(name) ?? [])],
       }))
@@ -54,12 +67,13 @@ export function addAccessListCommands(program: Command, context: CommandContext)
           ? 'There are no access lists. Add one with haechi access-list put NAME FILE.\n'
           : table(
               terminal,
-              ['NAME', '>PREFIXES', 'ALLOWED ON', 'DENIED ON'],
+              ['NAME', '>PREFIXES', 'ALLOWED ON', 'DENIED ON', ...(sources.length > 0 ? ['>DOWNLOADED'] : [])],
               lists.map((one) => [
                 one.name,
                 String(one.prefixes),
                 one.allowedOn.join(', ') || '-',
                 one.deniedOn.join(', ') || '-',
+                ...(sources.length > 0 ? [one.downloaded === null ? 'not yet' : String(one.downloaded ?? '-')] : []),
               ]),
             ),
       )

@@ -1,11 +1,12 @@
 /** The sources of access lists and revocation lists, on the Listeners page. */
 import { useTranslation } from 'react-i18next'
 import { Group, Stack } from '@mantine/core'
+import { useCertificates } from '../../../../webui/src/api/queries.ts'
 import { RoleButton } from '../../../../webui/src/display/Allowed.tsx'
 import { FieldGrid } from '../../../../webui/src/display/Panel.tsx'
 import { bindEdited } from '../../../../webui/src/draft/bind.ts'
 import { EditingFor, useEditing } from '../../../../webui/src/draft/document.tsx'
-import { ListField, TextField } from '../../../../webui/src/draft/Fields.tsx'
+import { ChoiceField, ListField, TextField } from '../../../../webui/src/draft/Fields.tsx'
 import { FoldingPanel } from '../../../../webui/src/draft/Fold.tsx'
 import { withOptional } from '../../../../webui/src/draft/model/operations.ts'
 import { SchemaField } from '../../../../webui/src/draft/SchemaField.tsx'
@@ -17,6 +18,7 @@ const pointer = '/listSources'
 export function SourcesPanel() {
   const { t } = useTranslation('lists')
   const { document, edit } = useEditing()
+  const authorities = (useCertificates().data ?? []).filter(({ kind }) => kind === 'authority').map(({ name }) => name)
   if (document === undefined) return null
   const sources = document.listSources ?? []
   const put = (field: string, change: (old: readonly Source[]) => Source[]) =>
@@ -52,6 +54,14 @@ export function SourcesPanel() {
                   <ListField {...bind.list('urls')} textKey="lists:urls" placeholder="https://example.com/list" />
                   <SchemaField {...bind.field('refreshInterval')} textKey="lists:refreshInterval" />
                   {target === 'accessList' && <TextField {...bind.optional('select')} textKey="lists:select" />}
+                  {(source.serverAuthority !== undefined || source.urls.some((url) => url.startsWith('https:'))) && (
+                    <ChoiceField
+                      {...bind.optional('serverAuthority')}
+                      textKey="lists:serverAuthority"
+                      choices={[...new Set(['', ...authorities, source.serverAuthority ?? ''])]}
+                      emptyLabel={t('systemCas')}
+                    />
+                  )}
                 </FieldGrid>
                 <Group>
                   <RoleButton role="administrator" onClick={() => put('', (old) => old.toSpliced(at, 1))}>

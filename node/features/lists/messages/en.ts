@@ -10,6 +10,8 @@ export const listsMessages = defineMessages('lists', {
   oneTarget: 'set either `accessList` or `authority`',
   secondSource: 'this list already has a source; add the URLs there',
   selectNeedsAddresses: '`select` applies only to an `accessList`',
+  authorityNeedsHttps: '`serverAuthority` applies only to https URLs',
+  unknownAuthority: 'the certificate store has no authority {{name}}',
   managed: 'a controller manages this access list',
   needsHttps: 'an address list has no signature, so its URL must use https',
   needsCluster:
@@ -21,6 +23,8 @@ export const listsMessages = defineMessages('lists', {
   empty: 'the response contains no addresses',
   badLine: 'line {{line}} is not an address or a network',
   badJson: 'the response is not valid JSON',
+  badJsonLine: 'line {{line}} is not valid JSON',
+  severalKeys: 'the list has single addresses under several keys, and no network; name one key in `select`',
   badNetwork: '{{network}} is not a valid network',
   selectNeedsJson: '`select` is set, but the response is not JSON',
   needsSelect: 'the list covers several services; name one in `select`',

@@ -11,6 +11,8 @@ export const lists: Translation<typeof listsMessages> = {
   oneTarget: '`accessList`와 `authority` 중 하나만 지정하세요.',
   secondSource: '이 목록에는 이미 소스가 있습니다. 그 소스에 URL을 추가하세요.',
   selectNeedsAddresses: '`select`는 `accessList`에만 적용됩니다.',
+  authorityNeedsHttps: '`serverAuthority`는 https URL에만 적용됩니다.',
+  unknownAuthority: '인증서 저장소에 인증 기관 {{name}}이(가) 없습니다.',
   managed: '컨트롤러가 관리하는 접근 목록입니다.',
   needsHttps: '주소 목록에는 서명이 없으므로 https URL이 필요합니다.',
   needsCluster:
@@ -22,6 +24,8 @@ export const lists: Translation<typeof listsMessages> = {
   empty: '응답에 주소가 없습니다.',
   badLine: '{{line}}번째 줄이 주소나 네트워크가 아닙니다.',
   badJson: '응답이 올바른 JSON이 아닙니다.',
+  badJsonLine: '{{line}}번째 줄이 올바른 JSON이 아닙니다.',
+  severalKeys: '목록에 네트워크가 없고 여러 키에 단일 주소가 있습니다. `select`에 키 하나를 지정하세요.',
   badNetwork: '{{network}}은(는) 올바른 네트워크가 아닙니다.',
   selectNeedsJson: '`select`가 지정되었지만 응답이 JSON이 아닙니다.',
   needsSelect: '목록에 여러 서비스가 있습니다. `select`에 하나를 지정하세요.',

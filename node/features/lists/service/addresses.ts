@@ -1,4 +1,4 @@
-/** Reads and checks a published address list: plain text, or JSON of any shape. */
+/** Reads and checks a published address list: plain text, JSON of any shape, or JSON Lines. */
 import { MessageError } from '../../../../messages/message.ts'
 import type { Steps } from '../../../base/slices/steps.ts'
 import { prefixPattern } from '../../../config/schema/base/parts.ts'
@@ -12,6 +12,9 @@ interface Published {
 }
 
 const prefixSyntax = new RegExp(prefixPattern)
+const linePattern = /[^\r\n]*\r?\n?/g
+/** Keys whose value looks like an address, but describes the request, the list or another entry. */
+const notAnEntry = /^(client|caller|remote|your|request(er|or)?)[_-]?(ip|addr)|version|mask/i
 const maxDepth = 16
 /** The largest share of all addresses that a list may cover. Lists of unrouted IPv4 networks cover a seventh. */
 const maxShare = { 4: 1 / 4, 16: 1 / 32 }
@@ -34,7 +37,7 @@ export function* readAddresses(body: string, select: string | undefined): Steps<
 function* readLines(text: string): Steps<string[]> {
   const networks: string[] = []
   let line = 0
-  for (const [content] of text.matchAll(/[^\r\n]*\r?\n?/g)) {
+  for (const [content] of text.matchAll(linePattern)) {
     if (++line % 256 === 0) yield
     const entry = content.split(/[#;]/, 1)[0]!.trim()
     if (entry === '') continue
@@ -44,14 +47,35 @@ function* readLines(text: string): Steps<string[]> {
   return networks
 }
 
-function* readJson(text: string, select: string | undefined): Steps<Published> {
-  let root: Record<string, unknown>
-  try {
-    root = JSON.parse(text) as Record<string, unknown>
-  } catch {
-    throw new MessageError(listsMessages.badJson())
+/** One JSON value, or an array of the values of JSON Lines. */
+function* parseJson(text: string): Steps<object> {
+  const parse = (json: string): unknown => {
+    try {
+      return JSON.parse(json)
+    } catch {
+      return undefined
+    }
   }
+  const whole = parse(text)
+  if (whole !== undefined) return whole as object
+  const values: unknown[] = []
+  let line = 0
+  for (const [content] of text.matchAll(linePattern)) {
+    if (++line % 256 === 0) yield
+    if (content.trim() === '') continue
+    const value = parse(content)
+    if (value === undefined)
+      throw new MessageError(line === 1 ? listsMessages.badJson() : listsMessages.badJsonLine({ line }))
+    values.push(value)
+  }
+  return values
+}
+
+function* readJson(text: string, select: string | undefined): Steps<Published> {
+  const root = yield* parseJson(text)
   const networks: string[] = []
+  /** Single addresses that are the value of a key. */
+  const singles: { readonly key: string; readonly address: string }[] = []
   const services = new Set<unknown>()
   let visited = 0
   function* visit(parent: object, isSelected: boolean, depth: number): Steps {
@@ -62,18 +86,34 @@ function* readJson(text: string, select: string | undefined): Steps<Published> {
       const isWanted = isInside || key === select
       if (key === 'service' || key === 'systemService') services.add(value)
       if (typeof value === 'object' && value !== null && depth < maxDepth) yield* visit(value, isWanted, depth + 1)
-      // A single address outside an array is more likely the caller's own, in an error response.
-      if (!isWanted || typeof value !== 'string' || !(isList || value.includes('/'))) continue
-      if (networkOf(value) !== undefined) networks.push(value)
-      else if (prefixSyntax.test(value) && /[.:].*\//.test(value))
-        throw new MessageError(listsMessages.badNetwork({ network: value }))
+      if (!isWanted || typeof value !== 'string') continue
+      if (networkOf(value) === undefined) {
+        if (prefixSyntax.test(value) && /[.:].*\//.test(value))
+          throw new MessageError(listsMessages.badNetwork({ network: value }))
+      } else if (typeof key === 'number' || value.includes('/')) networks.push(value)
+      else if (key === select || !notAnEntry.test(key)) singles.push({ key, address: value })
     }
   }
   yield* visit(root, select === undefined, 0)
   // The whole list of a cloud includes the machines that anybody can rent.
   if (select === undefined && services.size > 1) throw new MessageError(listsMessages.needsSelect())
-  const version = Number(root['syncToken'] ?? root['changeNumber'])
-  return { networks, version: Number.isFinite(version) ? version : 0 }
+  if (networks.length === 0) {
+    // Without a network, several keys may be the ends of ranges, and one address the caller's own in an error response.
+    const keys = [...new Set(singles.map(({ key }) => key))]
+    if (keys.length > 1) throw new MessageError(listsMessages.severalKeys())
+    if (singles.length === 1 && keys[0] !== select) singles.pop()
+  }
+  return { networks: [...networks, ...singles.map(({ address }) => address)], version: versionOf(root) }
+}
+
+/** AWS has `syncToken`, Azure `changeNumber`, and Spamhaus a last line with `timestamp` in seconds. */
+function versionOf(root: object): number {
+  const fields = ((Array.isArray(root) ? root.at(-1) : root) ?? {}) as Record<string, unknown>
+  const version =
+    fields['type'] === 'metadata'
+      ? Number(fields['timestamp']) * 1000
+      : Number(fields['syncToken'] ?? fields['changeNumber'])
+  return Number.isFinite(version) ? version : 0
 }
 
 /** Throws if the valid networks together cover far more than any publisher has. */

@@ -14,10 +14,19 @@ export interface Download {
   readonly modifiedEpochMs: number
 }
 
-export async function download(url: URL, maxBytes: number, signal: AbortSignal, redirects = 0): Promise<Download> {
+interface Options {
+  readonly maxBytes: number
+  /** PEM of the CAs to trust in place of the system's. */
+  readonly ca: string | undefined
+  readonly signal: AbortSignal
+}
+
+export async function download(url: URL, options: Options, redirects = 0): Promise<Download> {
+  const { maxBytes, ca, signal } = options
   const { status, headers, body } = await sendOutbound(url, {
     allowed: collectorRule,
     headers: { 'user-agent': 'haechi', 'accept-encoding': 'identity' },
+    ...(ca !== undefined && { ca }),
     signal,
     timeoutMs,
     timeoutError: (ms) => new MessageError(listsMessages.timeout({ seconds: ms / 1000 })),
@@ -35,5 +44,5 @@ export async function download(url: URL, maxBytes: number, signal: AbortSignal, 
   const isSameServer = next?.origin === url.origin || next?.origin === `https://${url.hostname}`
   if (next === null || !isSameServer || redirects === maxRedirects)
     throw new MessageError(listsMessages.status({ status }))
-  return download(next, maxBytes, signal, redirects + 1)
+  return download(next, options, redirects + 1)
 }

@@ -2,6 +2,7 @@
 import { webcrypto } from 'node:crypto'
 import test from 'ava'
 import { atOnce } from '../../../base/slices/steps.ts'
+import { certificateNamesOf } from '../../../config/schema/certificate-names.ts'
 import { standaloneErrors } from '../../../config/submission/submission.ts'
 import { validateDocument } from '../../../config/validate.ts'
 import { TestAuthority } from '../../../traffic/proxy/testing/certificates.ts'
@@ -35,6 +36,25 @@ test('addresses are read from text and from the JSON of CDNs', (t) => {
   t.deepEqual(read({ values: [{ name: 'Door', properties: { addressPrefixes: [v4] } }, { name: v6 }] }, 'Door'), [v4])
 })
 
+test('bug: Spamhaus’s JSON Lines are read, with the time of the metadata line as their version', (t) => {
+  const lines = [{ cidr: v4, sblid: 'SBL1' }, { cidr: v6 }, { type: 'metadata', timestamp: 1_790_000_000, records: 2 }]
+  for (const end of ['\n', '\r\n\r\n']) {
+    const body = lines.map((line) => JSON.stringify(line) + end).join('')
+    t.deepEqual(atOnce(readAddresses(body, undefined)), { networks: [v4, v6], version: 1_790_000_000_000 })
+  }
+  t.throws(() => read(`{"cidr":"${v4}"}\n{"cidr":"2001:`), { message: 'line 2 is not valid JSON' })
+})
+
+test('bug: single addresses in JSON count beside networks, but not the caller’s own or the ends of a range', (t) => {
+  const [one, two] = ['198.51.100.7', '198.51.100.9']
+  t.deepEqual(read([{ ip: v4 }, { ip: one }]), [v4, one])
+  t.deepEqual(read({ office: v4, vpn: one }), [v4, one])
+  t.deepEqual(read({ data: [{ ip: one }, { ip: two }] }), [one, two])
+  t.deepEqual(read({ data: [{ ip: one, seenBy: two }] }, 'ip'), [one])
+  t.deepEqual(read({ client_ip: one, version: '1.0.0.2', prefixes: [{ cidr: v4, netmask: '255.255.255.0' }] }), [v4])
+  t.throws(() => read([{ start: one, end: two }]), { message: /several keys/ })
+})
+
 test('error pages, empty lists, whole clouds and lists of everybody are refused', (t) => {
   const refused: [string | object, RegExp][] = [
     [`<html>\n${v4}\n</html>`, /line 1/],
@@ -59,6 +79,14 @@ test('a source needs https for addresses, and a cluster', (t) => {
   }
   const valid = using('https://cdn.example/')
   t.like(valid.ok && standaloneErrors(valid.document), [{ field: '/listSources' }])
+})
+
+test('`serverAuthority` needs an https URL, and makes its certificate used', (t) => {
+  const using = (url: string) =>
+    validateDocument({ haechi: 1, listSources: [{ authority: 'staff', urls: [url], serverAuthority: 'web' }] })
+  t.like(using('http://pki.example/'), { problems: [{ field: '/listSources/0/serverAuthority' }] })
+  const valid = using('https://pki.example/')
+  t.like(valid.ok && certificateNamesOf(valid.document), [{ name: 'staff' }, { name: 'web', kind: 'authority' }])
 })
 
 const signingAlgorithm = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' }

@@ -145,6 +145,13 @@ export class ListService implements Service {
     job.dueMs = Math.min(job.dueMs, performance.now() + waitMs)
   }
 
+  #serverCas({ serverAuthority: name }: ListSource): string | undefined {
+    if (name === undefined) return undefined
+    const stored = this.#context.cluster.state().certificate(name)
+    if (stored?.kind !== 'authority') throw new MessageError(listsMessages.unknownAuthority({ name }))
+    return stored.certificates
+  }
+
   async #read<Result>(
     source: ListSource,
     at: number,
@@ -153,7 +160,7 @@ export class ListService implements Service {
   ): Promise<Result> {
     const url = new URL(source.urls[at]!)
     try {
-      return await read(await download(url, maxBytes, this.#stopping.signal))
+      return await read(await download(url, { maxBytes, ca: this.#serverCas(source), signal: this.#stopping.signal }))
     } catch (error) {
       const cause =
         (error instanceof MessageError ? undefined : explainConnectionError(error)) ?? causeOf(error as Error)

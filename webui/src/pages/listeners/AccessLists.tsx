@@ -3,7 +3,8 @@ import { useState } from 'react'
 import { useTranslation } from 'react-i18next'
 import { ActionIcon, Group, Stack, Text, Textarea, Tooltip } from '@mantine/core'
 import { IconTrash } from '@tabler/icons-react'
-import type { ConfigurationDocument } from '../../../../node/api/contract/types.ts'
+import type { ConfigurationDocument, DownloadedList } from '../../../../node/api/contract/types.ts'
+import { useGet } from '../../api/queries.ts'
 import { AddButton, RowButton } from '../../display/Allowed.tsx'
 import { useFormat } from '../../display/format.ts'
 import { Panel } from '../../display/Panel.tsx'
@@ -72,6 +73,9 @@ export function AccessLists({ document }: { readonly document: ConfigurationDocu
                     )
                   }
                 />
+                {document.listSources?.some(({ accessList }) => accessList === list.name) && (
+                  <Downloaded name={list.name} />
+                )}
               </Stack>
               <Prefixes
                 list={list}
@@ -105,6 +109,22 @@ export function AccessLists({ document }: { readonly document: ConfigurationDocu
         )
       })}
     </Panel>
+  )
+}
+
+/** What the list's source adds to the prefixes in the form. */
+function Downloaded({ name }: { readonly name: string }) {
+  const { t } = useTranslation()
+  const format = useFormat()
+  const { data } = useGet<readonly DownloadedList[]>(['downloaded-lists'], '/downloaded-lists', {
+    refetchInterval: 5000,
+  })
+  const count = data?.find((list) => list.name === name)?.downloaded
+  if (count === undefined) return null
+  return (
+    <Text fz="sm" data-testid="access-list-downloaded">
+      {count === null ? t('accessList.notDownloaded') : t('accessList.downloaded', { shown: format.count(count) })}
+    </Text>
   )
 }
 

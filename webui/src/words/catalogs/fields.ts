@@ -537,6 +537,7 @@ export const fieldLabels: Readonly<Record<string, readonly [en: string, ko: stri
   send: ['Send', '보낼 내용'],
   sendProxyProtocol: ['Send PROXY protocol', '멤버로 보내는 PROXY 헤더'],
   server: ['Server', '서버'],
+  serverAuthority: ['CA of the server', '서버의 CA'],
   serverIdle: ['Response timeout', '응답 제한 시간'],
   serverIdleTimeout: ['Response timeout', '응답 제한 시간'],
   serverName: ['Server name', '서버 이름'],

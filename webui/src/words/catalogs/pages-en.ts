@@ -1283,6 +1283,8 @@ export const pagesEn = {
     unused: 'Not used.',
     prefixes: 'Addresses and CIDRs',
     prefixesHint: 'One per line.',
+    downloaded: 'Downloaded prefixes: {{shown}}',
+    notDownloaded: 'Not downloaded yet.',
     take: 'Update draft',
     long_one: '{{shown}} entry; edit it with the CLI or the API.',
     long_other: '{{shown}} entries; edit them with the CLI or the API.',

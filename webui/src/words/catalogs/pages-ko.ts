@@ -1276,6 +1276,8 @@ export const pagesKo: WithoutSingular<typeof pagesEn> = {
     add: '목록 추가',
     remove: '{{name}} 삭제',
     unused: '사용하지 않음',
+    downloaded: '내려받은 접두어: {{shown}}개',
+    notDownloaded: '아직 내려받지 않았습니다.',
     prefixes: '주소와 접두어',
     prefixesHint: '한 줄에 하나씩.',
     take: '반영',
