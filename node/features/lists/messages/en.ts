@@ -17,6 +17,7 @@ export const listsMessages = defineMessages('lists', {
   needsCluster:
     '`listSources` needs a cluster, which keeps the last good copy; use `haechi start`, or update the files and send SIGHUP',
   failed: '{{url}}: {{cause}}',
+  notAllowed: 'the server was asked recently; the next download is at {{time}}',
   status: 'the server responded with HTTP {{status}}',
   timeout: 'no complete response within {{seconds}} s',
   tooLarge: 'the list is larger than {{max}} bytes',

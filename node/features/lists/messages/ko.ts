@@ -18,6 +18,7 @@ export const lists: Translation<typeof listsMessages> = {
   needsCluster:
     '`listSources`에는 마지막 정상 사본을 보관할 클러스터가 필요합니다. `haechi start`를 사용하거나, 파일을 갱신하고 SIGHUP을 보내세요.',
   failed: '{{url}}: {{cause}}',
+  notAllowed: '최근에 서버에 요청했습니다. 다음 다운로드는 {{time}}입니다.',
   status: '서버가 HTTP {{status}}(으)로 응답했습니다.',
   timeout: '{{seconds}}초 안에 응답이 끝나지 않았습니다.',
   tooLarge: '목록이 {{max}}바이트보다 큽니다.',

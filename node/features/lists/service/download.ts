@@ -1,11 +1,15 @@
 /** Downloads one list through the outbound proxy. */
-import { MessageError } from '../../../../messages/message.ts'
+import { causeOf, MessageError } from '../../../../messages/message.ts'
+import type { Reason } from '../../../../messages/reason.ts'
+import { explainConnectionError } from '../../../base/http-client/connection-error.ts'
 import { sendOutbound } from '../../../base/http-client/outbound.ts'
 import { collectorRule } from '../../../base/http-client/responder-address.ts'
 import { readBody } from '../../../base/http-client/send.ts'
+import { retryAfterOf } from '../../../observe/budget/outcome.ts'
 import { listsMessages } from '../messages/en.ts'
 
 const timeoutMs = 30_000
+const connectTimeoutMs = 20_000
 const maxRedirects = 3
 
 export interface Download {
@@ -21,7 +25,43 @@ interface Options {
   readonly signal: AbortSignal
 }
 
-export async function download(url: URL, options: Options, redirects = 0): Promise<Download> {
+export class DownloadFailure extends Error {
+  readonly reason: Reason
+  /** False only if the server has certainly not got the request. */
+  readonly wasSent: boolean
+  readonly retryAfterMs: number | undefined
+
+  constructor(error: unknown, { wasSent, retryAfterMs }: Progress) {
+    super('the download failed', { cause: error })
+    this.reason = (error instanceof MessageError ? undefined : explainConnectionError(error)) ?? causeOf(error)
+    this.wasSent = wasSent || !isConnectionError(error)
+    this.retryAfterMs = retryAfterMs
+  }
+}
+
+interface Progress {
+  wasSent: boolean
+  retryAfterMs?: number | undefined
+}
+
+/** Before a response, the errors with a message are those of the outbound proxy, the address rule and the time limits. */
+const isConnectionError = (error: unknown): boolean =>
+  error instanceof MessageError ||
+  error instanceof AggregateError ||
+  (error as NodeJS.ErrnoException).syscall === 'connect' ||
+  explainConnectionError(error) !== undefined
+
+/** @throws DownloadFailure */
+export async function download(url: URL, options: Options): Promise<Download> {
+  const progress: Progress = { wasSent: false }
+  try {
+    return await follow(url, options, progress, 0)
+  } catch (error) {
+    throw new DownloadFailure(error, progress)
+  }
+}
+
+async function follow(url: URL, options: Options, progress: Progress, redirects: number): Promise<Download> {
   const { maxBytes, ca, signal } = options
   const { status, headers, body } = await sendOutbound(url, {
     allowed: collectorRule,
@@ -29,8 +69,13 @@ export async function download(url: URL, options: Options, redirects = 0): Promi
     ...(ca !== undefined && { ca }),
     signal,
     timeoutMs,
-    timeoutError: (ms) => new MessageError(listsMessages.timeout({ seconds: ms / 1000 })),
+    connectTimeoutMs,
+    timeoutError: (ms) => {
+      progress.wasSent ||= ms === timeoutMs
+      return new MessageError(listsMessages.timeout({ seconds: ms / 1000 }))
+    },
   })
+  progress.wasSent = true
   if (status === 200) {
     const modifiedEpochMs = Date.parse(headers['last-modified'] ?? '')
     return {
@@ -42,7 +87,9 @@ export async function download(url: URL, options: Options, redirects = 0): Promi
   const next = status >= 301 && status <= 308 && headers.location ? URL.parse(headers.location, url.href) : null
   // An administrator chose this server, so a redirect may lead to no other, and never from https to http.
   const isSameServer = next?.origin === url.origin || next?.origin === `https://${url.hostname}`
-  if (next === null || !isSameServer || redirects === maxRedirects)
+  if (next === null || !isSameServer || redirects === maxRedirects) {
+    progress.retryAfterMs = retryAfterOf(headers, Date.now())
     throw new MessageError(listsMessages.status({ status }))
-  return download(next, options, redirects + 1)
+  }
+  return follow(next, options, progress, redirects + 1)
 }

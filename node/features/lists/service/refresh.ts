@@ -19,9 +19,12 @@ export interface Refresh {
   store(copy: ListCopy): Promise<void>
 }
 
+/** The list was good, so the same response can be tried again. */
+export class NotStored extends MessageError {}
+
 /** Throws unless the cluster applies the command. */
 export async function submit(cluster: Cluster, submission: Submission): Promise<void> {
   const result = await cluster.submit(submission)
   if (result.ok && result.outcome.code === 'ok') return
-  throw new MessageError(listsMessages.notStored({ cause: result.ok ? result.outcome.detail : result.refusal.code }))
+  throw new NotStored(listsMessages.notStored({ cause: result.ok ? result.outcome.detail : result.refusal.code }))
 }

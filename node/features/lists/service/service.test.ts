@@ -5,6 +5,7 @@ import test from 'ava'
 import { textOf } from '../../../../messages/message.ts'
 import { missingLists } from '../../../changes/missing-lists.ts'
 import { validateDocument } from '../../../config/validate.ts'
+import { Budgets } from '../../../observe/budget/budget.ts'
 import { planRecords } from '../../../operations/backup/records.ts'
 import { copyKeyOf, originOf, withListCopies } from '../../../state/list-copies.ts'
 import { emptyRecords } from '../../../state/records.ts'
@@ -63,7 +64,11 @@ test('bug: an older date fails only a different list, and the failure shows no p
   const document = documentOf('bad', `${origin}/hunter2/list?key=hunter2`)
   const failureWith = async (network: string): Promise<string> => {
     const state = stateOf(document, copyFor(document, network, { versions: [1.5e12] }))
-    const service = new ListService({ cluster: { isLeader: () => true, state: () => state }, log: () => {} })
+    const service = new ListService({
+      cluster: { isLeader: () => true, state: () => state },
+      services: { get: () => ({ budgets: new Budgets() }) },
+      log: () => {},
+    })
     service.stateChanged()
     const { contact } = service.dependencies()[0]
     await until('the download', () => (contact.lastSuccessEpochMs ?? contact.lastFailure) !== undefined)

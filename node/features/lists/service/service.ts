@@ -1,13 +1,14 @@
 /** On the leader: downloads the lists of `listSources`, and stores the good ones for all nodes. */
 import { causeOf, MessageError } from '../../../../messages/message.ts'
 import type { Reason } from '../../../../messages/reason.ts'
-import { explainConnectionError } from '../../../base/http-client/connection-error.ts'
 import { inSlices } from '../../../base/slices/slices.ts'
 import { fieldsUsingList } from '../../../config/schema/list-uses.ts'
-import { durationMs } from '../../../config/values/duration.ts'
+import type { Budget, Budgets } from '../../../observe/budget/budget.ts'
+import type { Outcome } from '../../../observe/budget/outcome.ts'
 import { ContactRecord } from '../../../observe/dependencies/contact.ts'
 import type { Dependency } from '../../../observe/dependencies/dependency.ts'
 import type { Page } from '../../../observe/metrics/metrics.ts'
+import { BudgetService } from '../../../services/budget/service.ts'
 import type { ClusterServiceContext, Service } from '../../../services/context.ts'
 import { scopeOfFields } from '../../../services/expiry/stored.ts'
 import { copyKeyOf, copyOf, originOf, readCopy, type ListCopy } from '../../../state/list-copies.ts'
@@ -15,24 +16,30 @@ import { listRecordsLevel as level, recordLimits } from '../../../state/records.
 import { listsMessages } from '../messages/en.ts'
 import type { ListSource } from '../schema.ts'
 import { checkCoverage, readAddresses } from './addresses.ts'
-import { download, type Download } from './download.ts'
-import { submit, type Refresh } from './refresh.ts'
+import { download, type Download, DownloadFailure } from './download.ts'
+import { firstRetryMs, intervalOf, maxRetryMs, Publishers } from './publishers.ts'
+import { NotStored, submit, type Refresh } from './refresh.ts'
 import { RevocationSources } from './revocation-sources.ts'
 
 const maxAddressBytes = 8 * 1024 * 1024
 const maxRunning = 4
-const firstRetryMs = 5000
-const maxRetryMs = 300_000
 const keepRemovedMs = 7 * 86_400_000
 
 interface Job {
   readonly source: ListSource
-  readonly contact: ContactRecord
-  dueMs: number
-  retryMs: number
-  isRunning: boolean
   /** The log index of the last upload of its authority. */
-  uploadIndex?: number | undefined
+  readonly uploadIndex: number | undefined
+  readonly contact: ContactRecord
+  /** When the source wants a refresh. `Publishers` decides when its URLs may be asked. */
+  budget: Budget
+  /** The responses that it has read. Reading one again would count the same failure twice. */
+  seen: WeakSet<Promise<Download>>
+  /** The position of the URL that it read last. */
+  lastRead: number
+  /** It has not run yet, and no copy comes from its URLs. */
+  lacksCopy: boolean
+  hasFailed: boolean
+  isRunning: boolean
 }
 
 /** Names the URL by its origin and position, because its path or query may hold a token. */
@@ -41,6 +48,8 @@ const failureAt = ({ urls }: ListSource, at: number, cause: Reason): MessageErro
 
 export class ListService implements Service {
   readonly #context: ClusterServiceContext
+  readonly #budgets: Budgets
+  readonly #publishers: Publishers
   readonly #revocations: RevocationSources
   readonly #stopping = new AbortController()
   /** By the key of the copy. Empty unless this node leads. */
@@ -50,30 +59,29 @@ export class ListService implements Service {
 
   constructor(context: ClusterServiceContext) {
     this.#context = context
+    this.#budgets = context.services.get(BudgetService).budgets
+    this.#publishers = new Publishers(this.#budgets)
     this.#revocations = new RevocationSources(context.cluster)
   }
 
   stateChanged(): void {
     const { cluster } = this.#context
     const sources = cluster.isLeader() ? cluster.state().document.listSources : undefined
-    if (sources !== this.#sources) this.#plan(sources)
+    const isUploaded = ({ source, uploadIndex }: Job): boolean => this.#revocations.uploadIndex(source) !== uploadIndex
+    if (sources !== this.#sources || this.#jobs.values().some(isUploaded)) this.#plan(sources)
+    if (this.#budgets.isLoading) return
     const jobs = [...this.#jobs.values()]
     let running = jobs.filter(({ isRunning }) => isRunning).length
     for (const job of jobs) {
-      const uploadIndex = this.#revocations.uploadIndex(job.source)
-      if (uploadIndex !== job.uploadIndex) {
-        job.uploadIndex = uploadIndex
-        job.dueMs = 0
-        this.#revocations.uploaded(job.source)
-      }
-      if (job.isRunning || job.dueMs > performance.now() || running >= maxRunning) continue
-      running++
-      void this.#run(job)
+      if (running >= maxRunning) break
+      if (job.isRunning || (!job.lacksCopy && job.budget.waitMs > 0) || !this.#canRun(job)) continue
+      if (job.budget.runIfDue(() => this.#run(job), job.lacksCopy ? 'early' : undefined) !== undefined) running++
     }
   }
 
   everySecond(): void {
     this.stateChanged()
+    this.#publishers.removeOld()
     if (this.#isTidying || !this.#context.cluster.isLeader()) return
     this.#isTidying = true
     this.#tidy()
@@ -109,40 +117,91 @@ export class ListService implements Service {
 
   #plan(sources: readonly ListSource[] | undefined): void {
     this.#sources = sources
-    const jobs = (sources ?? []).map((source): [string, Job] => {
-      const known = this.#jobs.get(copyKeyOf(source))
-      if (JSON.stringify(known?.source) === JSON.stringify(source)) return [copyKeyOf(source), known!]
-      const contact = new ContactRecord(copyOf(source, this.#context.cluster.state()) === undefined ? 0 : 2)
-      return [copyKeyOf(source), { source, contact, dueMs: 0, retryMs: firstRetryMs, isRunning: false }]
-    })
+    this.#publishers.use(sources ?? [])
+    const jobs = (sources ?? []).map((source): [string, Job] => [copyKeyOf(source), this.#jobOf(source)])
     this.#jobs = new Map(jobs)
   }
 
-  async #run(job: Job): Promise<void> {
+  /** A changed source, or one whose authority was uploaded, starts over. */
+  #jobOf(source: ListSource): Job {
+    const known = this.#jobs.get(copyKeyOf(source))
+    const isSame = JSON.stringify(known?.source) === JSON.stringify(source)
+    const uploadIndex = this.#revocations.uploadIndex(source)
+    if (isSame && known!.uploadIndex === uploadIndex) return known!
+    if (uploadIndex !== undefined) this.#revocations.uploaded(source)
+    const copy = copyOf(source, this.#context.cluster.state())
+    return {
+      source,
+      uploadIndex,
+      contact: isSame ? known!.contact : new ContactRecord(copy === undefined ? 0 : 2),
+      budget: this.#budgetOf(source, uploadIndex),
+      seen: new WeakSet(),
+      lastRead: source.urls.length - 1,
+      lacksCopy: copy?.origin !== originOf(source),
+      hasFailed: false,
+      isRunning: false,
+    }
+  }
+
+  #budgetOf(source: ListSource, uploadIndex: number | undefined): Budget {
+    const intervalMs = intervalOf(source)
+    // The back-off must not delay a revocation list that is due.
+    const patienceMs = this.#revocations.nextDownloadInMs(source, Date.now())
+    return this.#budgets.of({
+      service: 'list source',
+      task: JSON.stringify([source, uploadIndex]),
+      scope: 'cluster',
+      intervalMs,
+      minIntervalMs: Math.min(intervalMs, firstRetryMs),
+      maxBackoffMs: Math.min(intervalMs, Math.max(firstRetryMs, Math.min(patienceMs, maxRetryMs))),
+    })
+  }
+
+  /** Whether a URL has something new. Addresses change only with all their URLs, so none is asked before the others. */
+  #canRun(job: Job): boolean {
     const { source, contact } = job
-    let waitMs = durationMs(source.refreshInterval ?? '1h')
+    const responses = source.urls.map((_url, at) => this.#publishers.peek(source, at))
+    // An address list stops at its first failed URL, and only news up to there can change the result.
+    const hasNews = responses
+      .slice(0, source.accessList === undefined ? undefined : job.lastRead + 1)
+      .some((one) => one === 'due' || (one !== undefined && !job.seen.has(one)))
+    const waiting = responses.indexOf(undefined)
+    if (hasNews && (waiting < 0 || source.accessList === undefined)) return true
+    // The response went to an earlier leader.
+    if (waiting >= 0 && job.lacksCopy && contact.lastFailure === undefined)
+      contact.failed(Date.now(), failureAt(source, waiting, this.#publishers.notAllowed(source, waiting).coded).coded)
+    return false
+  }
+
+  async #run(job: Job): Promise<Outcome> {
+    const { source, contact } = job
     const refresh: Refresh = {
       source,
-      read: (at, maxBytes, parse) => this.#read(source, at, maxBytes, parse),
+      read: (at, maxBytes, parse) => this.#read(job, at, maxBytes, parse),
       isCurrent: () => this.#isCurrent(job),
       store: (copy) => this.#store(job, copy),
     }
     job.isRunning = true
-    job.dueMs = Infinity
+    job.lacksCopy = false
     try {
       await (source.accessList === undefined ? this.#revocations.refresh(refresh) : this.#refreshAddresses(job))
+      // The result was not stored, so the next leader must not take it for a refresh.
+      if (!this.#isCurrent(job)) return { result: 'failed' }
       contact.succeeded(Date.now())
-      job.retryMs = firstRetryMs
-      waitMs = Math.min(waitMs, Math.max(2 * firstRetryMs, this.#revocations.nextDownloadInMs(source, Date.now())))
+      job.hasFailed = false
+      const nextInMs = Math.min(intervalOf(source), this.#revocations.nextDownloadInMs(source, Date.now()))
+      return { result: 'ok', nextInMs }
     } catch (error) {
-      if (job.retryMs === firstRetryMs && !this.#stopping.signal.aborted)
+      if (!job.hasFailed && !this.#stopping.signal.aborted)
         this.#context.log('warn', `${copyKeyOf(source)} was not refreshed: ${(error as Error).message}`)
+      job.hasFailed = true
       contact.failed(Date.now(), causeOf(error))
-      waitMs = Math.min(waitMs, job.retryMs)
-      job.retryMs = Math.min(maxRetryMs, job.retryMs * 2)
+      if (error instanceof NotStored) job.seen = new WeakSet()
+      job.budget = this.#budgetOf(source, job.uploadIndex)
+      return { result: 'failed' }
+    } finally {
+      job.isRunning = false
     }
-    job.isRunning = false
-    job.dueMs = Math.min(job.dueMs, performance.now() + waitMs)
   }
 
   #serverCas({ serverAuthority: name }: ListSource): string | undefined {
@@ -153,18 +212,20 @@ export class ListService implements Service {
   }
 
   async #read<Result>(
-    source: ListSource,
+    job: Job,
     at: number,
     maxBytes: number,
     read: (got: Download) => Promise<Result>,
   ): Promise<Result> {
-    const url = new URL(source.urls[at]!)
+    const { source, seen } = job
+    job.lastRead = at
     try {
-      return await read(await download(url, { maxBytes, ca: this.#serverCas(source), signal: this.#stopping.signal }))
+      const options = { maxBytes, ca: this.#serverCas(source), signal: this.#stopping.signal }
+      const response = this.#publishers.get(source, at, () => download(new URL(source.urls[at]!), options))
+      seen.add(response)
+      return await read(await response)
     } catch (error) {
-      const cause =
-        (error instanceof MessageError ? undefined : explainConnectionError(error)) ?? causeOf(error as Error)
-      throw failureAt(source, at, cause)
+      throw failureAt(source, at, error instanceof DownloadFailure ? error.reason : causeOf(error))
     }
   }
 
@@ -176,7 +237,7 @@ export class ListService implements Service {
     const versions: number[] = []
     const older: number[] = []
     for (const at of source.urls.keys())
-      await this.#read(source, at, maxAddressBytes, async ({ body, modifiedEpochMs }) => {
+      await this.#read(job, at, maxAddressBytes, async ({ body, modifiedEpochMs }) => {
         const published = await inSlices(readAddresses(body.toString(), source.select))
         const version = published.version || modifiedEpochMs
         const previous = (known?.origin === origin && known.versions?.[at]) || 0
