@@ -33,7 +33,9 @@ const ListSource = Type.Object(
       ),
     ),
     refreshInterval: annotated(
-      optionalDuration('Time between downloads. Below 1h, it also allows earlier retries. A CRL that expires sooner is downloaded earlier. Left out: 1h.'),
+      optionalDuration(
+        'Time between downloads. Below 1h, it also allows earlier retries. A CRL that expires sooner is downloaded earlier. Left out: 1h.',
+      ),
       { implied: '1h' },
     ),
   },

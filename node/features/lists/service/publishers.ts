@@ -104,6 +104,8 @@ export class Publishers {
 
   notAllowed(source: ListSource, at: number): MessageError {
     const waitMs = this.#budgetsByKey.get(keyOf(source, at))?.waitMs ?? 0
-    return new MessageError(listsMessages.notAllowed({ time: new Date(Date.now() + waitMs).toISOString().replace(/\.\d+/, '') }))
+    return new MessageError(
+      listsMessages.notAllowed({ time: new Date(Date.now() + waitMs).toISOString().replace(/\.\d+/, '') }),
+    )
   }
 }
