@@ -94,6 +94,7 @@ test('list-sources: lists refresh without a revision, and survive a bad response
   t.is(await statusFor(bob), 0)
 
   t.is(await get('/downloaded-lists'), '[{"name":"cdn","downloaded":1}]')
+  t.regex((await cluster.haechi('node1', 'access-list', 'list')).output, /^cdn +1 +- +web +1$/m)
 
   const stored = await get('/config')
   bodies['/ranges'] = ranges('127.0.0.0/8')
