@@ -1,4 +1,4 @@
-/** Ways to combine messages. */
+/** Ways to combine messages, and the messages that callers of all outside services share. */
 import { defineMessages, textOf, type Message, type Parameter } from '../message.ts'
 
 export const commonMessages = defineMessages('common', {
@@ -9,6 +9,8 @@ export const commonMessages = defineMessages('common', {
   about: '{{subject}}: {{message}}',
   and: '{{others}} and {{last}}',
   or: '{{others}} or {{last}}',
+  credentialPaused: 'the credential was refused, so Haechi tries it automatically at most 3 times in 4 hours',
+  retryAfter: 'the service asked for a pause (Retry-After), which ends in {{seconds}} s',
 })
 
 type Part = Message | string

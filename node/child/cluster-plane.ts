@@ -5,6 +5,7 @@ import { parseHostPort } from '../../consensus/transport/address.ts'
 import { tableExists } from '../../vip/fence/exists.ts'
 import type { LeaseMap } from '../../vip/fence/lease-map.ts'
 import { AuthorityService } from '../cluster/certificate-authority/service.ts'
+import { BudgetService } from '../services/budget/service.ts'
 import { CertificateFeed } from '../traffic/certificates/feed.ts'
 import { sealerOf } from '../traffic/certificates/seal.ts'
 import type { ServiceCluster } from '../services/context.ts'
@@ -183,7 +184,8 @@ export function createClusterPlane(options: Options) {
     leaseMapFd: leaseMap?.descriptor,
     healthOf,
   })
-  const certificates = new CertificateFeed({ sealer, nodeId, log, submit, use: plane.useCertificates })
+  const { budgets } = plane.services.get(BudgetService)
+  const certificates = new CertificateFeed({ budgets, sealer, nodeId, log, submit, use: plane.useCertificates })
   plane.services.get(ExpiryService).addSource(() => [...plane.dependencies(), ...certificates.responders()])
   const address = parseHostPort(identity.address)?.host ?? ''
   const peerLost = (node: string): void => void plane.services.wait('peerLost', node)

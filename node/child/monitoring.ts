@@ -1,6 +1,7 @@
 /** What this node derives from the status reports: the cluster overview, traffic rates, history and alarms. */
 import { join } from 'node:path'
 import { setImmediate as nextTurn } from 'node:timers/promises'
+import { BudgetService } from '../services/budget/service.ts'
 import { Alarms } from '../operations/alarms/alarms.ts'
 import { DiskWatch } from '../operations/alarms/disk.ts'
 import type { ClusterOverview, NodeReport } from '../api/contract/types.ts'
@@ -76,6 +77,7 @@ export class Monitoring {
       directory,
       log,
       sealer,
+      budgets: options.plane.services.get(BudgetService).budgets,
       state: () => replica.state,
       assessment: () => this.#recorded ?? atOnce(this.#build(this.#overviewInput(false))),
       told: () => void reports.publish(),

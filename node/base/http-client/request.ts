@@ -5,7 +5,7 @@
  */
 import type { IncomingHttpHeaders } from 'node:http'
 import { discoveryMessages } from '../../../messages/en/discovery.ts'
-import { MessageError } from '../../../messages/message.ts'
+import { type Message, MessageError } from '../../../messages/message.ts'
 import { explainConnectionError } from './connection-error.ts'
 import { sendOutbound } from './outbound.ts'
 import { collectorRule } from './responder-address.ts'
@@ -46,6 +46,16 @@ export interface HttpResponse {
   text(): Promise<string>
   /** The non-empty lines of the body, as they arrive. */
   lines(): AsyncGenerator<string, void>
+}
+
+/** A response whose status the caller cannot use. */
+export class StatusError extends MessageError {
+  readonly status: number
+
+  constructor(message: Message, status: number) {
+    super(message)
+    this.status = status
+  }
 }
 
 /** Includes the TLS handshake. A long poll has a long `timeoutMs`, which must not hide an unreachable server. */

@@ -18,6 +18,10 @@ export interface BudgetRules {
   readonly maxBackoffMs?: number | undefined
   /** The account and the secret in clear. Only a keyed fingerprint is kept. */
   readonly credential?: string | undefined
+  /** When `allowsUserRequest` permits another attempt, after one and after two refusals. Left out: as for logins. */
+  readonly retriesMs?: readonly [number, number] | undefined
+  /** A success restores all attempts of the credential, so that several short faults do not add up to hours. */
+  readonly resetsOnSuccess?: boolean | undefined
 }
 
 export interface BudgetsOptions {
@@ -98,7 +102,11 @@ export class Budget {
     if (!this.isRefused) return true
     const nowMs = Date.now()
     const recent = this.#refusalsMs().filter((ms) => nowMs - ms <= refusalPauseMs + this.#turnMs())
-    return recent.length === 0 || nowMs >= recent.at(-1)! + (userRetriesMs[recent.length - 1] ?? Infinity) + this.#turnMs()
+    return (
+      recent.length === 0 ||
+      nowMs >=
+        recent.at(-1)! + ((this.#rules.retriesMs ?? userRetriesMs)[recent.length - 1] ?? Infinity) + this.#turnMs()
+    )
   }
 
   /**
@@ -135,9 +143,10 @@ export class Budget {
       this.#write(this.#schedules, this.#taskKey, 0, outcome.nextInMs)
       if (!this.isRefused) return
       // The times stay, so that a credential that works now and then gets no more attempts.
+      const reset = this.#rules.resetsOnSuccess === true ? { epochsMs: [nowMs - 2 * refusalPauseMs] } : {}
       for (const node of nodes) {
         const entry = shared.read(`${key} ${node}`, nowMs)
-        if (entry !== undefined) shared.write(`${key} ${node}`, { ...entry, failures: 0 }, nowMs)
+        if (entry !== undefined) shared.write(`${key} ${node}`, { ...entry, ...reset, failures: 0 }, nowMs)
       }
       return
     }

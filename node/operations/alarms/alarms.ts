@@ -2,6 +2,8 @@
  * A node's alarm service. Every node watches the whole cluster, but only the leader notifies the destinations. Its
  * status report lists what it has sent, so that the next leader continues from there.
  */
+import { Budgets } from '../../observe/budget/budget.ts'
+import { BudgetGate } from '../../observe/budget/gate.ts'
 import type { Dependency } from '../../observe/dependencies/dependency.ts'
 import { alarmsMessages } from '../../../messages/en/alarms.ts'
 import { coded, messageAt } from '../../../messages/message.ts'
@@ -40,6 +42,8 @@ export interface AlarmsOptions {
     'document' | 'isPassive' | 'certificates' | 'membership' | 'clusterId' | 'level' | 'auditTotal' | 'auditSince'
   >
   readonly assessment: () => Assessment
+  /** Left out: budgets that no other node shares. */
+  readonly budgets?: Budgets
   /** Called after each delivery attempt, so that the other nodes learn of it soon. */
   readonly told: () => void
   /** Monotonic and wall-clock milliseconds; for tests. */
@@ -70,6 +74,7 @@ export class Alarms {
   readonly #options: AlarmsOptions
   readonly #nowMs: () => number
   readonly #nowEpochMs: () => number
+  readonly #gate: BudgetGate
   readonly #tracker = new AlarmTracker()
   readonly #record = new AlarmRecord()
   readonly #destinations = new Map<string, Destination>()
@@ -86,6 +91,7 @@ export class Alarms {
 
   constructor(options: AlarmsOptions) {
     this.#options = options
+    this.#gate = new BudgetGate(options.budgets ?? new Budgets())
     this.#nowMs = options.nowMs ?? (() => performance.now())
     this.#nowEpochMs = options.nowEpochMs ?? (() => Date.now())
     if (options.directory !== undefined)
@@ -218,7 +224,8 @@ export class Alarms {
   }
 
   /** Sends notifications to one destination. A failure is returned as the result; the promise never rejects. */
-  async #deliver({ deliver, authority }: DestinationPlan, notices: readonly Notice[]): Promise<Answer> {
+  async #deliver(plan: DestinationPlan, notices: readonly Notice[], isOnDemand = false): Promise<Answer> {
+    const { deliver, authority, call } = plan
     const { state, nodeId, rule = responderRule, timeoutMs = deliverWithinMs } = this.#options
     try {
       const { document, membership, certificates, clusterId } = state()
@@ -234,11 +241,13 @@ export class Alarms {
       if (authority !== undefined && stored?.kind !== 'authority')
         return answerOf(false, alarmsMessages.unknownAuthority({ name: authority }))
       const authorities = stored?.kind === 'authority' ? stored.certificates : undefined
-      return await deliver(
-        notices,
-        { clusterId, nodeId, nowEpochMs: this.#nowEpochMs() },
-        { allowed: await rule(own), authorities, timeoutMs },
+      const rules = { allowed: await rule(own), authorities, timeoutMs }
+      const result = await this.#gate.run({ ...call, isOnDemand }, () =>
+        deliver(notices, { clusterId, nodeId, nowEpochMs: this.#nowEpochMs() }, rules),
       )
+      return 'isHeld' in result
+        ? { ok: false, ...coded('text', result.reason) }
+        : { ok: result.ok, ...coded('text', messageAt(result, 'text')) }
     } catch (error) {
       return failed(error)
     }
@@ -373,20 +382,24 @@ export class Alarms {
     const destination = this.#destinations.get(name)
     if (destination === undefined) return undefined
     const { plan } = destination
-    const answer = await this.#deliver(plan, [
-      {
-        status: 'raised',
-        key: `test/${name}`,
-        condition: 'test',
-        object: name,
-        severity: 'info',
-        title: `This is a test, sent by ${by}: alarms reach ${name}`,
-        next: 'Nothing has to be done',
-        sinceEpochMs: this.#nowEpochMs(),
-        clearedEpochMs: null,
-        stage: '',
-      },
-    ])
+    const answer = await this.#deliver(
+      plan,
+      [
+        {
+          status: 'raised',
+          key: `test/${name}`,
+          condition: 'test',
+          object: name,
+          severity: 'info',
+          title: `This is a test, sent by ${by}: alarms reach ${name}`,
+          next: 'Nothing has to be done',
+          sinceEpochMs: this.#nowEpochMs(),
+          clearedEpochMs: null,
+          stage: '',
+        },
+      ],
+      true,
+    )
     destination.record({ ...answer, atEpochMs: this.#nowEpochMs() })
     if (answer.ok && destination.plan === plan) destination.use(plan)
     return answer

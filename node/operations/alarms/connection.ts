@@ -6,6 +6,7 @@ import { coded, type Message, MessageError, textOf } from '../../../messages/mes
 import type { Reason } from '../../../messages/reason.ts'
 import { checkHost, type ResponderRule, ruledLookup } from '../../base/http-client/responder-address.ts'
 import { explainConnectionError } from '../../base/http-client/connection-error.ts'
+import type { GatedResult } from '../../observe/budget/gate.ts'
 import type { Notice } from './notices.ts'
 import { trustSystemCas } from '../../base/x509/system-cas.ts'
 
@@ -33,7 +34,7 @@ export interface Answer {
 }
 
 /** Sends notifications to a destination. A failure is returned as the result; the promise never rejects. */
-export type Deliver = (notices: readonly Notice[], sender: Sender, way: DialRules) => Promise<Answer>
+export type Deliver = (notices: readonly Notice[], sender: Sender, way: DialRules) => Promise<Answer & GatedResult>
 
 /** Reduces untrusted text to one line of bounded length without control characters. */
 export const toShortLine = (text: string): string =>

@@ -179,6 +179,7 @@ test('mail is sent with STARTTLS and a login, and an unknown recipient does not 
     ok: false,
     text: 'the mail server rejected the sign-in: 535 5.7.8 bad credentials',
     textCoded: alarmsMessages.signInRejected({ response: '535 5.7.8 bad credentials' }),
+    refusal: alarmsMessages.signInRejected({ response: '535 5.7.8 bad credentials' }),
   })
   t.regex(
     (await mail(settings, 'pass word')([raised], sender, way)).text,

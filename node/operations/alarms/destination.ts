@@ -3,6 +3,7 @@ import { alarmsMessages } from '../../../messages/en/alarms.ts'
 import { messageAt } from '../../../messages/message.ts'
 import type { Reason } from '../../../messages/reason.ts'
 import type { AlarmSettings, AlarmWebhook, WebhookFormat } from '../../config/schema/alarm.ts'
+import type { GatedCall } from '../../observe/budget/gate.ts'
 import type { Severity } from '../../observe/conditions.ts'
 import type { Contact, Dependency } from '../../observe/dependencies/dependency.ts'
 import { type Answer, answerOf, type Deliver } from './connection.ts'
@@ -23,6 +24,8 @@ export interface DestinationPlan {
   readonly minimumSeverity: Severity
   readonly authority: string | undefined
   readonly heartbeatInterval?: string | undefined
+  /** What its budget belongs to. */
+  readonly call: GatedCall
   readonly deliver: Deliver
 }
 
@@ -61,18 +64,24 @@ export function destinationPlans(
       kind: 'webhook',
       format: one.format ?? 'haechi',
       to: URL.parse(one.url)?.host ?? one.url,
+      call: { service: `alarms ${one.url}`, credential: JSON.stringify([one.secret, one.routingKey]) },
       deliver: opened(one.secret, (secret) => hook(one, secret)),
     })),
     ...settings.mail.map((one): DestinationPlan => ({
       ...common(one),
       kind: 'mail',
       to: one.to.join(', '),
+      call: {
+        service: `smtp ${one.host}:${one.port}`,
+        credential: JSON.stringify([one.user, one.password, one.oauth]),
+      },
       deliver: opened(one.oauth?.clientSecret ?? one.password, (secret) => mail(one, secret)),
     })),
     ...settings.syslog.map((one): DestinationPlan => ({
       ...common(one),
       kind: 'syslog',
       to: `${one.host}:${one.port} (${one.transport})`,
+      call: { service: `syslog ${one.host}:${one.port}`, credential: '' },
       deliver: syslog(one),
     })),
   ]

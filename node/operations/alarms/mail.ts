@@ -2,9 +2,10 @@
 import { isIPv6, type Socket } from 'node:net'
 import { alarmsMessages } from '../../../messages/en/alarms.ts'
 import { clauses } from '../../../messages/en/common.ts'
-import { causeOf, type Message, MessageError } from '../../../messages/message.ts'
+import { causeOf, type Message, messageAt, MessageError } from '../../../messages/message.ts'
 import type { Reason } from '../../../messages/reason.ts'
 import type { AlarmMail } from '../../config/schema/alarm.ts'
+import { CredentialRefused } from '../../observe/budget/gate.ts'
 import { answerOf, type Deliver, failed, toShortLine, onConnection, type Sender, type DialRules } from './connection.ts'
 import { type MailToken, requestToken } from './mail-token.ts'
 import type { Notice } from './notices.ts'
@@ -52,6 +53,7 @@ export function mail(settings: Settings, secret: string | undefined): Deliver {
   }
   return async (notices, sender, way) => {
     let connected: Socket | undefined
+    const earlierToken = token
     try {
       const credential = await credentialOf(way)
       const limits = { ...way, timeoutMs: timeoutFactor * way.timeoutMs }
@@ -61,12 +63,15 @@ export function mail(settings: Settings, secret: string | undefined): Deliver {
       })
       return answerOf(true, response)
     } catch (error) {
+      const isCachedToken = token !== undefined && token === earlierToken
+      const isRefused = error instanceof CredentialRefused || (isSignInRefused(error as MailError) && !isCachedToken)
       // The token may have been revoked.
       if ((error as MailError).code === 'EAUTH') token = undefined
       // A port with implicit TLS waits for the client to begin.
       if (security !== 'tls' && connected?.bytesRead === 0)
         return answerOf(false, alarmsMessages.noGreeting({ cause: causeOf(error) }))
-      return failed(explain(error as MailError))
+      const answer = failed(explain(error as MailError))
+      return isRefused ? { ...answer, refusal: messageAt(answer, 'text') } : answer
     }
   }
 }
@@ -127,6 +132,9 @@ interface MailError extends Error {
   readonly recipient?: string | undefined
   readonly rejectedErrors?: readonly MailError[] | undefined
 }
+
+/** A 4xx reply is temporary, and a 50x reply concerns the command and not the credential (RFC 4954 §6). */
+const isSignInRefused = ({ code, response = '' }: MailError): boolean => code === 'EAUTH' && /^5[1-9]/.test(response)
 
 const refusalOf = ({ recipient = '', response, message }: MailError): Message =>
   alarmsMessages.recipientRefused({ recipient, reason: toShortLine(response ?? message) })

@@ -2,6 +2,8 @@
 import { alarmsMessages } from '../../../messages/en/alarms.ts'
 import { MessageError } from '../../../messages/message.ts'
 import { sendOutbound } from '../../base/http-client/outbound.ts'
+import type { GatedResult } from '../../observe/budget/gate.ts'
+import { retryAfterOf } from '../../observe/budget/outcome.ts'
 import type { WebhookFormat } from '../../config/schema/alarm.ts'
 import { signatureOf, withoutSecrets } from '../../base/http-client/webhook.ts'
 import { alertmanagerBody, alertmanagerRepeatMs, pagerDutyBatch, pagerDutyBodies } from './alert-formats.ts'
@@ -12,6 +14,8 @@ import { inOneLine, type Notice, type Policy } from './notices.ts'
 
 /** The most characters that are read from a response body. */
 const maxAnswer = 1000
+/** The longest `Retry-After` that delays alarms. A maintenance page often names far more than its outage lasts. */
+const maxRetryAfterMs = { rateLimit: 3600_000, other: 600_000 } as const
 
 const instant = (epochMs: number | null): string | null => (epochMs === null ? null : new Date(epochMs).toISOString())
 
@@ -96,10 +100,14 @@ interface Post {
   readonly routingKey: string
 }
 
-async function post({ url, body, signature, routingKey }: Post, rules: DialRules): Promise<Answer> {
+async function post({ url, body, signature, routingKey }: Post, rules: DialRules): Promise<Answer & GatedResult> {
   try {
     const to = new URL(url)
-    const { status, body: incoming } = await sendOutbound(to, {
+    const {
+      status,
+      headers,
+      body: incoming,
+    } = await sendOutbound(to, {
       method: 'POST',
       headers: {
         'content-type': 'application/json',
@@ -119,10 +127,12 @@ async function post({ url, body, signature, routingKey }: Post, rules: DialRules
       // Ignore a truncated response body: the HTTP status alone decides whether the delivery succeeded.
     }
     const quoted = withoutSecrets(excerpt.slice(0, maxAnswer), to, routingKey)
-    return {
-      ok: status >= 200 && status < 300,
-      text: toShortLine(`HTTP ${status} ${incoming.statusMessage} ${quoted}`),
-    }
+    const text = toShortLine(`HTTP ${status} ${incoming.statusMessage} ${quoted}`)
+    if (status >= 200 && status < 300) return { ok: true, text }
+    if (status === 401) return { ok: false, text, refusal: text }
+    const askedMs = retryAfterOf(headers, Date.now())
+    const limitMs = status === 429 ? maxRetryAfterMs.rateLimit : maxRetryAfterMs.other
+    return { ok: false, text, ...(askedMs === undefined ? {} : { retryAfterMs: Math.min(askedMs, limitMs) }) }
   } catch (error) {
     return failed(error, url.startsWith('http:'))
   }

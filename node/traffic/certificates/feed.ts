@@ -11,6 +11,7 @@ import type { StoredCertificate, StoredTicketKeys, Submission, SubmitResult } fr
 import type { ConfigurationDocument } from '../../config/schema/document.ts'
 import { certificateNamesOf, issuedKeyPairsOf } from '../../config/schema/certificate-names.ts'
 import type { Dependency } from '../../observe/dependencies/dependency.ts'
+import type { Budgets } from '../../observe/budget/budget.ts'
 import type { Log } from '../../observe/node-log/log.ts'
 import type { AuthorityMaterial, KeyPairMaterial, TlsMaterial } from '../proxy/tls/material.ts'
 import { certificateLevel } from '../../state/certificates.ts'
@@ -35,6 +36,7 @@ export interface CertificateState {
 }
 
 export interface FeedOptions {
+  readonly budgets?: Budgets
   /** Undefined: this machine lacks the cluster CA's key, so it can decrypt nothing. */
   readonly sealer: Sealer | undefined
   readonly nodeId: string
@@ -101,6 +103,7 @@ export class CertificateFeed {
     this.#nowMs = options.nowMs ?? (() => performance.now())
     this.#ocsp = new OcspAsker({
       log: options.log,
+      budgets: options.budgets,
       nowEpochMs: this.#nowEpochMs,
       nowMs: this.#nowMs,
       store: (of, response) => this.#propose(of, response),

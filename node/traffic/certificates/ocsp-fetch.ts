@@ -4,6 +4,8 @@
  */
 import { X509Certificate } from 'node:crypto'
 import { certificatesMessages } from '../../../messages/en/certificates.ts'
+import { type Budget, Budgets } from '../../observe/budget/budget.ts'
+import { retryAfterOf } from '../../observe/budget/outcome.ts'
 import { combineContacts } from '../../observe/dependencies/combine.ts'
 import { ContactRecord } from '../../observe/dependencies/contact.ts'
 import type { Dependency } from '../../observe/dependencies/dependency.ts'
@@ -25,6 +27,8 @@ export interface OcspAskerOptions {
   readonly nowEpochMs: () => number
   /** Monotonic milliseconds. */
   readonly nowMs: () => number
+  /** Left out: budgets that no other node shares. */
+  readonly budgets?: Budgets | undefined
   readonly timeoutMs?: number
   /** Which addresses may be called, given the cluster's. For tests, whose responders are on loopback. */
   readonly rule?: (own: readonly string[]) => Promise<ResponderRule>
@@ -74,6 +78,7 @@ function scheduleOf({ chain, ocspResponse }: KeyPair): Schedule {
 
 export class OcspAsker {
   readonly #options: OcspAskerOptions
+  readonly #budgets: Budgets
   readonly #attempts = new Map<string, Attempt>()
   readonly #schedules = new WeakMap<KeyPair, Schedule>()
   #pairs: readonly KeyPair[] = []
@@ -81,6 +86,12 @@ export class OcspAsker {
 
   constructor(options: OcspAskerOptions) {
     this.#options = options
+    this.#budgets = options.budgets ?? new Budgets()
+  }
+
+  /** A responder's `Retry-After` holds for all its certificates. */
+  #budgetOf(url: string): Budget {
+    return this.#budgets.of({ service: url, scope: 'node', intervalMs: 0, minIntervalMs: 0 })
   }
 
   /** Starts the fetches that are due, without waiting. `own`: the cluster's hosts, which are refused as responders. */
@@ -89,6 +100,7 @@ export class OcspAsker {
     const names = new Set(pairs.map(({ name }) => name))
     for (const name of this.#attempts.keys()) if (!names.has(name)) this.#attempts.delete(name)
     const nowEpochMs = this.#options.nowEpochMs()
+    const deferred = new Set<string>()
     let parsed = 0
     for (const pair of pairs) {
       if (this.#asking >= maxAsking) return
@@ -105,8 +117,9 @@ export class OcspAsker {
           ? known
           : { of: pair, contact: new ContactRecord(), asking: false, failures: 0, againMs: -Infinity, said: '' }
       this.#attempts.set(pair.name, attempt)
-      if (attempt.asking || this.#options.nowMs() < attempt.againMs) continue
-      void this.#ask(pair, url, attempt, own)
+      if (attempt.asking || this.#options.nowMs() < attempt.againMs || deferred.has(url)) continue
+      if (this.#budgetOf(url).waitMs > 0) deferred.add(url)
+      else void this.#ask(pair, url, attempt, own)
     }
   }
 
@@ -134,6 +147,7 @@ export class OcspAsker {
       const chain = certificatesOf(pair.chain)
       const rule = await (this.#options.rule ?? responderRule)(own)
       const answer = await post(url, ocspRequest(chain[0]!, chain[1]!), rule, this.#options.timeoutMs ?? timeoutMs)
+      if (!answer.ok) this.#budgetOf(url).record({ result: 'failed', retryAfterMs: answer.retryAfterMs })
       const received = answer.ok ? checkOcspResponse(answer.response, chain, nowEpochMs()) : answer
       const check = afterRevocation(received, attempt)
       // The stored response may stay valid for days, and would vouch for a revoked certificate.
@@ -176,7 +190,9 @@ function afterRevocation(check: OcspCheck, attempt: Attempt): OcspCheck {
   return check
 }
 
-type Answer = { readonly ok: true; readonly response: Uint8Array } | { readonly ok: false; readonly message: string }
+type Answer =
+  | { readonly ok: true; readonly response: Uint8Array }
+  | { readonly ok: false; readonly message: string; readonly retryAfterMs?: number }
 
 /** Never rejects. Any status but 200 is a failure, and redirects are not followed. */
 async function post(url: string, body: Uint8Array, allowed: ResponderRule, limitMs: number): Promise<Answer> {
@@ -187,7 +203,9 @@ async function post(url: string, body: Uint8Array, allowed: ResponderRule, limit
     const options = { method: 'POST', headers, body, allowed, timeoutMs: limitMs, timeoutError: () => late }
     const { status, body: incoming } = await sendOutbound(new URL(url), options)
     const response = new Uint8Array(await readBody(incoming, maxResponseBytes, () => tooLarge))
-    return status === 200 ? { ok: true, response } : { ok: false, message: `did not come: status ${status}` }
+    if (status === 200) return { ok: true, response }
+    const retryAfterMs = Math.min(retryAfterOf(incoming.headers, Date.now()) ?? 0, maxRetryMs)
+    return { ok: false, message: `did not come: status ${status}`, retryAfterMs }
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException
     if (error === late || error === tooLarge) return { ok: false, message }

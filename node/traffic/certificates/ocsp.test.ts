@@ -112,6 +112,7 @@ test('a malformed OCSP response is refused without an exception', async (t) => {
 function serve(
   t: ExecutionContext,
   answer: (request: Uint8Array) => Uint8Array | number,
+  errorHeaders: Readonly<Record<string, string>> = {},
 ): Promise<{ url: string; asked: () => number }> {
   let asked = 0
   const server: Server = createServer((incoming, outgoing) => {
@@ -120,7 +121,7 @@ function serve(
     incoming.on('end', () => {
       asked++
       const said = answer(new Uint8Array(Buffer.concat(chunks)))
-      if (typeof said === 'number') outgoing.writeHead(said).end()
+      if (typeof said === 'number') outgoing.writeHead(said, errorHeaders).end()
       else outgoing.writeHead(200, { 'content-type': 'application/ocsp-response' }).end(said)
     })
   })
@@ -427,4 +428,26 @@ test('a redirect is not followed', async (t) => {
   await until('it is logged', () => lines.length === 1)
   t.regex(lines[0]!, /did not come: status 307$/)
   t.is(other.asked(), 0)
+})
+
+test("a responder's Retry-After also holds for its other certificates", async (t) => {
+  const { url, asked } = await serve(t, () => 429, { 'retry-after': '600' })
+  const pair = stored(await chainOf('ec', url))
+  const lines: string[] = []
+  let [nowMs, started] = [0, 0]
+  const asker = new OcspAsker({
+    log: (_level, line) => void lines.push(line),
+    store: async () => true,
+    nowMs: () => nowMs,
+    nowEpochMs: Date.now,
+    rule: async () => {
+      started++
+      return () => true
+    },
+  })
+  asker.look([pair])
+  await until('the failure is logged', () => lines.length === 1)
+  nowMs += 120_000
+  asker.look([pair, { ...pair, name: 'other' }])
+  t.deepEqual([started, asked()], [1, 1])
 })

@@ -3,11 +3,13 @@ import { hash } from 'node:crypto'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { discoveryMessages } from '../../../messages/en/discovery.ts'
 import { causeOf, MessageError, type Message } from '../../../messages/message.ts'
+import { StatusError } from '../../base/http-client/request.ts'
 import { queryFields, resultKeysOf } from '../../config/rules/discovery.ts'
 import { sourceDefaults, type DiscoverySource } from '../../config/schema/discovery.ts'
 import type { ConfigurationDocument } from '../../config/schema/document.ts'
 import { durationMs } from '../../config/values/duration.ts'
 import { same } from '../../config/values/same.ts'
+import { RefusedStream } from '../../observe/budget/refused-stream.ts'
 import { ContactRecords } from '../../observe/dependencies/contact-records.ts'
 import type { Dependency } from '../../observe/dependencies/dependency.ts'
 import type { Log } from '../../observe/node-log/log.ts'
@@ -185,6 +187,7 @@ export class SourceWatcher {
 
   async #run(watched: Watched, source: Source<SourceContext>, pool: string, settings: DiscoverySource): Promise<void> {
     const stopped = watched.controller.signal
+    const refused = new RefusedStream()
     for (let delayMs: number = restartMs.first; !stopped.aborted; delayMs = Math.min(restartMs.last, 2 * delayMs)) {
       // Whatever an attempt leaves running ends with it.
       const attempt = new AbortController()
@@ -199,14 +202,17 @@ export class SourceWatcher {
         this.#publishSoon()
       }
       const { log } = this.#options
+      let status = 0
       try {
         await source({ pool, settings, signal, log, report: note, fail: (reason) => note(null, reason) })
       } catch (error) {
+        if (error instanceof StatusError && !watched.latest?.endpoints) status = error.status
         note(null, causeOf(error))
       }
       stopped.removeEventListener('abort', abort)
       abort()
-      await sleep(delayMs * (0.75 + Math.random() / 4), undefined, { signal: stopped, ref: false }).catch(() => {})
+      const waitMs = Math.max(delayMs, refused.pauseAfter(status, performance.now()))
+      await sleep(waitMs * (0.75 + Math.random() / 4), undefined, { signal: stopped, ref: false }).catch(() => {})
     }
   }
 

@@ -3,6 +3,7 @@ import type { AcmeAccount } from '../schema.ts'
 import type { RecordWrite } from '../../../state/records.ts'
 import { accountIdOf } from './plan.ts'
 import { generateKey } from '../../../base/x509/keys.ts'
+import { failure } from './protocol/failures.ts'
 import type { Account, AcmeClient, Failure, Result } from './protocol/types.ts'
 import { commitRecords, type Environment, type Session } from './session.ts'
 
@@ -48,7 +49,13 @@ export class Accounts {
       value === undefined
         ? await commitRecords(environment, [records.write('account', id, { keyPem }, version)])
         : version
-    const result = await client.register({ keyPem, email, agreeToTerms, externalAccount })
+    const credential = JSON.stringify([id, externalAccount])
+    const call = { service: settings.directory, credential, isOnDemand: session.isOnDemand }
+    const result = await environment.gate.run(call, async () => {
+      const response = await client.register({ keyPem, email, agreeToTerms, externalAccount })
+      return { ...response, refusal: !response.ok && response.type === 'unauthorized' ? response.reason : undefined }
+    })
+    if ('isHeld' in result) return failure('rejected', result.reason)
     if (result.ok) await commitRecords(environment, [records.write('account', id, { ...result.value, email }, stored)])
     else this.#deferred.set(id, result)
     return result

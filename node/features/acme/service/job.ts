@@ -64,6 +64,7 @@ async function claim(session: Session): Promise<void> {
   const { records } = session.environment
   const { value, version } = records.read('request', session.name)
   if (version === 0) return session.save({})
+  session.isOnDemand = true
   const { failure: last, order } = session.record
   const change = { failure: last && resetBackoff(last), order: order && { ...order, isRenewalRequested: true } }
   await session.save({ requestedFor: value?.requestedFor, ...change }, [

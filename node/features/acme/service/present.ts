@@ -7,7 +7,7 @@ import type { AcmeDnsProvider } from '../schema.ts'
 import { durationMs } from '../../../config/values/duration.ts'
 import type { AlpnChallenge } from '../../../traffic/proxy/runtime/challenges.ts'
 import { mayValidate } from './dns/propagation.ts'
-import type { TxtRecord } from './dns/types.ts'
+import type { DnsFailure, DnsResult, TxtRecord } from './dns/types.ts'
 import type { Plan } from './plan.ts'
 import { alpnCertificate, dnsValue } from './protocol/challenges.ts'
 import type { Failure } from './protocol/types.ts'
@@ -84,6 +84,26 @@ async function presentOnNodes(session: Session, plan: Plan, proofs: readonly Pro
   }
 }
 
+/**
+ * Changes the record `name`, unless the provider has refused its credential. Knot DNS also responds with BADKEY to a name
+ * that a valid key may not update, so that refusal must not hold up the other names.
+ */
+function withinBudget(
+  { environment: { gate }, isOnDemand }: Session,
+  { server, port, url, keyName, algorithm, secret }: AcmeDnsProvider,
+  name: string,
+  change: () => Promise<DnsResult>,
+): Promise<DnsResult> {
+  const service = url ?? `dns ${server}:${port ?? 53}`
+  const gated = (scope: DnsFailure['refused'], parts: readonly unknown[], attempt: typeof change): Promise<DnsResult> =>
+    gate.run({ service, credential: JSON.stringify(parts), isOnDemand }, async () => {
+      const result = await attempt()
+      return { ...result, refusal: !result.ok && result.refused === scope ? result.reason : undefined }
+    })
+  const key = [keyName, algorithm, secret]
+  return gated('credential', key, () => gated('name', [...key, name], change))
+}
+
 async function presentInDns(
   session: Session,
   provider: AcmeDnsProvider,
@@ -103,7 +123,7 @@ async function presentInDns(
   await session.save({ txt: [...all.values()].slice(-maxTxt), cleanup: undefined })
   for (const [at, { name, value }] of wanted.entries()) {
     session.check()
-    const added = await dns.add({ name, value })
+    const added = await withinBudget(session, provider, name, () => dns.add({ name, value }))
     if (added.ok) continue
     const own = challengeName(proofs[at]!.host)
     const cause =
@@ -130,7 +150,7 @@ export async function removeTxt(session: Session): Promise<void> {
     const provider = providers.find(({ name }) => name === txt.provider.name) ?? txt.provider
     if (!causes.has(provider.name)) {
       const removed = await environment.outside.dnsProvider(provider, session.signal).then(
-        (dns) => dns.remove({ name: txt.name, value: txt.value }),
+        (dns) => withinBudget(session, provider, txt.name, () => dns.remove({ name: txt.name, value: txt.value })),
         (error: unknown) => ({ ok: false, reason: causeOf(error) }) as const,
       )
       if (removed.ok) continue

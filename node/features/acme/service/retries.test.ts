@@ -205,3 +205,30 @@ test('a temporary ARI error is retried five times with backoff, and other errors
   t.deepEqual(await minutesAfter(notFound, 2), [360, 360])
   t.deepEqual(await minutesAfter(fault('temporary', { retryAtEpochMs: world.nowEpochMs + 7 * dayMs }), 1), [24 * 60])
 })
+
+const many = ['a', 'b', 'c', 'd', 'shop'].map((name) => ({
+  name,
+  hosts: [`${name}.example.test`],
+  challenge: 'dns-01',
+}))
+for (const [title, steps, refusal] of [
+  ['DNS key', ['add', 'remove'], fault('temporary', { refused: 'credential' })],
+  ['external account', ['register'], fault('rejected', { type: 'unauthorized' })],
+] as const) {
+  test.serial(`five certificates try a wrong ${title} 3 times in any 4 hours, and at once on demand`, async (t) => {
+    const world = new World(many)
+    const { now } = Date
+    Date.now = () => world.nowEpochMs
+    t.teardown(() => void (Date.now = now))
+    const attemptsMs: number[] = []
+    for (const step of steps) world.faults.set(step, refusal)
+    world.afterStep = (step) => void (world.faults.has(step) && attemptsMs.push(world.nowEpochMs))
+    await pass(world, dayMs)
+    t.true(attemptsMs.length >= 6)
+    for (const [at, ms] of attemptsMs.entries()) t.true((attemptsMs[at + 3] ?? Infinity) - ms > 4 * hourMs)
+    world.faults.clear()
+    await world.requestRenewal()
+    await world.run()
+    t.is(world.status().state, 'valid')
+  })
+}

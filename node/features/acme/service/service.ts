@@ -1,7 +1,9 @@
 /** Connects managed certificates to the replicated state, the proxy and the node's report. */
+import { BudgetGate } from '../../../observe/budget/gate.ts'
 import type { Dependency } from '../../../observe/dependencies/dependency.ts'
 import type { Page } from '../../../observe/metrics/metrics.ts'
 import type { NodeReport, NodeTrouble } from '../../../observe/report.ts'
+import { BudgetService } from '../../../services/budget/service.ts'
 import type { ClusterServiceContext, Service, ServiceCluster } from '../../../services/context.ts'
 import { ChallengeFeed } from './challenge-feed.ts'
 import { AcmeContacts } from './contacts.ts'
@@ -28,10 +30,21 @@ export class AcmeService implements Service {
     }
     const { systemActor: actor, submit, isLeader: leads } = cluster
     const outside = createOutside(records, this.#contacts)
+    const gate = new BudgetGate(services.get(BudgetService).budgets)
     this.#cluster = cluster
     this.#records = records
     this.#challenges = new ChallengeFeed(records, serve, cluster.reportChanged)
-    this.#manager = new AcmeManager({ records, outside, actor, log, submit, leads, reports, nowEpochMs: Date.now })
+    this.#manager = new AcmeManager({
+      records,
+      outside,
+      gate,
+      actor,
+      log,
+      submit,
+      leads,
+      reports,
+      nowEpochMs: Date.now,
+    })
     this.#troubles = new AcmeTroubles(records)
   }
 

@@ -3,6 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { MessageError, messageAt } from '../../../../messages/message.ts'
 import { acmeMessages } from '../messages/en.ts'
 import type { AcmeAccount, AcmeDnsProvider } from '../schema.ts'
+import type { BudgetGate } from '../../../observe/budget/gate.ts'
 import type { Log } from '../../../observe/node-log/log.ts'
 import { recordsLevel, type RecordWrite } from '../../../state/records.ts'
 import type { Actor, Submission, SubmitResult } from '../../../state/types.ts'
@@ -23,6 +24,7 @@ export interface Outside {
 export interface Environment {
   readonly records: AcmeRecords
   readonly outside: Outside
+  readonly gate: BudgetGate
   readonly actor: Actor
   readonly log: Log
   submit(submission: Submission): Promise<SubmitResult>
@@ -59,6 +61,8 @@ export class Session {
   /** As last read or written. Only this class writes these two. */
   record: CertificateRecord
   version: number
+  /** An operator asked for this round, so it also tries a refused credential. */
+  isOnDemand: boolean = false
 
   constructor(environment: Environment, name: string, signal: AbortSignal) {
     this.environment = environment

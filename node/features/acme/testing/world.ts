@@ -2,6 +2,8 @@
 import { generateKeyPairSync } from 'node:crypto'
 import { setImmediate as turn } from 'node:timers/promises'
 import type { Message } from '../../../../messages/message.ts'
+import { Budgets } from '../../../observe/budget/budget.ts'
+import { BudgetGate } from '../../../observe/budget/gate.ts'
 import { Sealer } from '../../../traffic/certificates/seal.ts'
 import { dayMs, makeCertificate } from '../../../traffic/certificates/testing/chain.ts'
 import type { ConfigurationDocument } from '../../../config/schema/document.ts'
@@ -67,6 +69,7 @@ export class World {
   /** Called after each step has had its effect. */
   afterStep: (step: string) => void = () => undefined
   #document!: ConfigurationDocument
+  readonly #budgets = new Budgets()
   #index = 0
   #manager!: AcmeManager
   #term = 0
@@ -98,6 +101,7 @@ export class World {
     const term = this.#term
     this.#manager = new AcmeManager({
       records: this.records,
+      gate: new BudgetGate(this.#budgets),
       actor,
       log: (level, text) => void (level === 'error' && this.errors.push(text)),
       submit: (submission) => this.submit(submission),

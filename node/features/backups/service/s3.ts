@@ -8,6 +8,7 @@ import { collectorRule } from '../../../base/http-client/responder-address.ts'
 import { readBody } from '../../../base/http-client/send.ts'
 import { inSlices } from '../../../base/slices/slices.ts'
 import type { Steps } from '../../../base/slices/steps.ts'
+import { CredentialRefused } from '../../../observe/budget/gate.ts'
 import { backupsMessages } from '../messages/en.ts'
 import type { S3 } from '../schema.ts'
 import type { Store } from './store.ts'
@@ -15,6 +16,8 @@ import type { Store } from './store.ts'
 const mebibyte: number = 1024 * 1024
 const defaultRegion: string = 'us-east-1'
 const maxListPages: number = 100
+/** Not `AccessDenied`, which concerns one permission, nor `RequestTimeTooSkewed`. */
+const refusalCodes: ReadonlySet<string | undefined> = new Set(['InvalidAccessKeyId', 'SignatureDoesNotMatch'])
 const entities: Readonly<Record<string, string>> = { amp: '&', lt: '<', gt: '>', quot: '"', apos: "'" }
 
 /** The texts of all XML elements with this name. */
@@ -65,7 +68,9 @@ export function s3Store(settings: S3, ca: string | undefined, signal: AbortSigna
       .join(' ')
       .replaceAll(/\p{Cc}/gu, ' ')
       .slice(0, 300)
-    throw new MessageError(backupsMessages.s3Failed({ method, cause: withRemedy(cause, incoming, xml, settings) }))
+    const message = backupsMessages.s3Failed({ method, cause: withRemedy(cause, incoming, xml, settings) })
+    const isRefused = status === 401 || refusalCodes.has(textsOf(xml, 'Code')[0])
+    throw isRefused ? new CredentialRefused(message) : new MessageError(message)
   }
 
   return {

@@ -1,9 +1,11 @@
 /** Runs the due backups on the leader, one at a time. Every node reports their state from the replicated records. */
 import { hash } from 'node:crypto'
 import { coded, textOf } from '../../../../messages/message.ts'
+import { BudgetGate, type GatedCall } from '../../../observe/budget/gate.ts'
 import type { Dependency } from '../../../observe/dependencies/dependency.ts'
 import type { Page } from '../../../observe/metrics/metrics.ts'
 import type { NodeTrouble } from '../../../observe/report.ts'
+import { BudgetService } from '../../../services/budget/service.ts'
 import type { ClusterServiceContext, Service } from '../../../services/context.ts'
 import { backupRecordsLevel, type RecordWrite } from '../../../state/records.ts'
 import type { BackupScheduleView } from '../api-schemas.ts'
@@ -26,11 +28,13 @@ interface Entry {
 
 export class BackupService implements Service {
   readonly #context: ClusterServiceContext
+  readonly #gate: BudgetGate
   #job: Promise<void> | undefined
   #attempt: { readonly digest: string; readonly cancel: AbortController } | undefined
 
   constructor(context: ClusterServiceContext) {
     this.#context = context
+    this.#gate = new BudgetGate(context.services.get(BudgetService).budgets)
   }
 
   #entries(): Entry[] {
@@ -90,8 +94,14 @@ export class BackupService implements Service {
     if (!(await this.#replace(entry, run))) return
     const claimed = this.#entries().find((other) => JSON.stringify(other.run) === JSON.stringify(run))
     if (claimed === undefined) return
-    const result = await transfer(this.#context, entry.schedule, run, cancel.signal)
-    if (!cancel.signal.aborted) await this.#finish(claimed, result)
+    const isOnDemand = entry.run.state === 'pending' && entry.version > 0
+    const result = await this.#gate.run({ ...callOf(entry.schedule), isOnDemand }, async () => {
+      const transferred = await transfer(this.#context, entry.schedule, run, cancel.signal)
+      // A stored file proves the credential, whatever failed afterwards.
+      return { ...transferred, ok: transferred.last !== run.last }
+    })
+    if (cancel.signal.aborted) return
+    await this.#finish(claimed, 'isHeld' in result ? { last: run.last, error: result.reason } : result)
   }
 
   /** If the write is lost, the record stays `running`, and the leader resumes the run. */
@@ -187,6 +197,14 @@ export class BackupService implements Service {
   stop(): void {
     this.#attempt?.cancel.abort()
   }
+}
+
+/** Schedules with the same account share its attempts. */
+function callOf({ sftp, s3 }: Schedule): GatedCall {
+  if (s3 !== undefined)
+    return { service: s3.endpoint, credential: JSON.stringify([s3.accessKeyId, s3.secretAccessKey, s3.region]) }
+  const { host, port = 22, user, password, privateKey } = sftp!
+  return { service: `sftp ${host}:${port}`, credential: JSON.stringify([user, password, privateKey]) }
 }
 
 function destinationOf({ sftp, s3 }: Schedule): string {

@@ -5,6 +5,7 @@ import { join } from 'node:path'
 import { MessageError } from '../../../../messages/message.ts'
 import { checkHost, collectorRule } from '../../../base/http-client/responder-address.ts'
 import { readHostKey } from '../host-key.ts'
+import { CredentialRefused } from '../../../observe/budget/gate.ts'
 import { backupsMessages } from '../messages/en.ts'
 import type { Sftp } from '../schema.ts'
 import type { Store } from './store.ts'
@@ -103,7 +104,10 @@ async function runBatch(
           .replaceAll(/[\p{Cc}\s]+/gu, ' ')
           .trim()
           .slice(-300) || String(error.code ?? error.signal)
-      reject(new MessageError(backupsMessages.sftpFailed({ cause })))
+      const message = backupsMessages.sftpFailed({ cause })
+      // ssh lists the login methods after a refused login, and not after a file that may not be written.
+      const isRefused = /Permission denied \(|Too many authentication failures/.test(stderr)
+      reject(isRefused ? new CredentialRefused(message) : new MessageError(message))
     })
   })
 }

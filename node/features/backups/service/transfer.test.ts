@@ -24,11 +24,11 @@ async function start(t, ...days) {
   const directory = mkdtempSync(join(tmpdir(), 'haechi-transfer-'))
   const caKey = generateKeyPairSync('ed25519').privateKey.export({ type: 'pkcs8', format: 'pem' })
   writeFileSync(join(directory, 'ca.key'), caKey)
-  const bucket = { names: new Set(days.map(file)), uploads: 0, refuses: '', hides: '' }
+  const bucket = { names: new Set(days.map(file)), uploads: 0, refuses: '', code: '', hides: '' }
   const server = createServer(async (request, response) => {
     const [{ method }, name] = [request, request.url.split('/')[2]]
     await buffer(request)
-    if (method === bucket.refuses) return response.writeHead(403).end()
+    if (method === bucket.refuses) return response.writeHead(403).end(`<Code>${bucket.code}</Code>`)
     if (method === 'PUT') bucket.uploads++
     if (method === 'PUT') bucket.names.add(name)
     if (method === 'DELETE') bucket.names.delete(name)
@@ -88,7 +88,7 @@ test('nothing is deleted unless the server has taken and listed the new file', a
   const { bucket, attempt, stored } = await start(t, 1)
   bucket.refuses = 'PUT'
   t.like(await attempt(2, { keep: 1 }), { last: null, error: { code: 'backups.s3Failed' } })
-  Object.assign(bucket, { refuses: '', hides: file(2) })
+  Object.assign(bucket, { refuses: '', code: '', hides: file(2) })
   t.like(await attempt(2, { keep: 1 }), { error: { code: 'backups.retentionFailed' } })
   t.deepEqual(stored(), [file(1), file(2)])
 })
@@ -120,4 +120,15 @@ test('a bucket in another region is reported with that region or its endpoint', 
     server.once('request', (_request, response) => response.writeHead(status, headers).end(xml))
     await t.throwsAsync(s3Store(s3, undefined, new AbortController().signal).list(''), { message })
   }
+})
+
+test('a refused key ends a retry after one request, and a missing permission is no refusal', async (t) => {
+  const { bucket, attempt } = await start(t)
+  bucket.refuses = 'PUT'
+  bucket.code = 'AccessDenied'
+  t.like(await attempt(1, {}), { error: { code: 'backups.s3Failed' }, refusal: undefined })
+  bucket.refuses = 'GET'
+  bucket.code = 'SignatureDoesNotMatch'
+  t.like(await attempt(1, { attempts: 2 }), { refusal: { code: 'backups.s3Failed' } })
+  t.is(bucket.uploads, 0)
 })

@@ -2,6 +2,7 @@
 import { join } from 'node:path'
 import { causeOf, coded, MessageError } from '../../../../messages/message.ts'
 import type { Reason } from '../../../../messages/reason.ts'
+import { CredentialRefused, type GatedResult } from '../../../observe/budget/gate.ts'
 import { fileSuffix, makeBackup } from '../../../operations/backup/make.ts'
 import { expiredFiles, incompleteNameOf } from '../../../operations/backup/retention.ts'
 import { version } from '../../../operations/support/version.ts'
@@ -26,7 +27,7 @@ export async function transfer(
   schedule: Schedule,
   run: Run,
   cancelled: AbortSignal,
-): Promise<Pick<Run, 'last' | 'error'>> {
+): Promise<Pick<Run, 'last' | 'error'> & Pick<GatedResult, 'refusal'>> {
   const { cluster, sealer, nodeId: node } = context
   const expired = AbortSignal.timeout(limitMinutes * 60_000)
   const prefix = prefixOf(cluster.state().clusterId, schedule.name)
@@ -39,7 +40,7 @@ export async function transfer(
     const name = prefix + fileSuffix(run.startEpochMs)
     const file = made.unreadable.length === 0 ? name : incompleteNameOf(name)
     // An earlier attempt may have stored the file. An account that may not list uploads it again.
-    const exists = run.attempts > 1 && (await store.list(prefix).catch((): string[] => [])).includes(file)
+    const exists = run.attempts > 1 && (await store.list(prefix).catch(emptyUnlessRefused)).includes(file)
     if (!exists) {
       await store.put(file, made.file)
       const detail = backupsMessages.stored({ file, content: made.detail })
@@ -67,9 +68,14 @@ export async function transfer(
       : (explainConnectionError(error, schedule.s3?.endpoint.startsWith('http:')) ??
         (causeOf(error) || String((error as NodeJS.ErrnoException).code)))
     return stored === null
-      ? { last: run.last, error: cause }
+      ? { last: run.last, error: cause, ...(error instanceof CredentialRefused ? { refusal: cause } : {}) }
       : { last: stored, error: backupsMessages.retentionFailed({ cause }) }
   }
+}
+
+function emptyUnlessRefused(error: unknown): string[] {
+  if (error instanceof CredentialRefused) throw error
+  return []
 }
 
 function openSecret({ sealer }: ClusterServiceContext, sealed: string, purpose: string): string {

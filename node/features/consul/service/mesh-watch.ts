@@ -2,7 +2,8 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { causeOf, type Message } from '../../../../messages/message.ts'
 import { same } from '../../../config/values/same.ts'
-import type { Server } from '../../../base/http-client/request.ts'
+import { type Server, StatusError } from '../../../base/http-client/request.ts'
+import { RefusedStream } from '../../../observe/budget/refused-stream.ts'
 import { trustDomainOf } from '../../../base/x509/spiffe-id.ts'
 import { consulMessages } from '../messages/en.ts'
 import {
@@ -102,8 +103,10 @@ export class MeshWatch {
 
   async #follow<Value>(query: MeshQuery<Value>, followed: Followed<Value>): Promise<void> {
     const { signal } = this.#controller
+    const refused = new RefusedStream()
     for (let delayMs: number = retryMs.first; !signal.aborted; delayMs = Math.min(retryMs.last, 2 * delayMs)) {
       let lastBody: string | undefined
+      let status = 0
       try {
         await followQuery(this.access.server, query, signal, ({ body }) => {
           if (body === lastBody) return
@@ -115,11 +118,13 @@ export class MeshWatch {
           this.#notify()
         })
       } catch (error) {
+        if (error instanceof StatusError && lastBody === undefined) status = error.status
         const before = followed.problem
         followed.problem = consulMessages.watchFailed({ cause: causeOf(error) })
         if (followed.problem.text !== before?.text) this.#notify()
       }
-      await sleep(delayMs, undefined, { signal, ref: false }).catch(() => undefined)
+      const waitMs = Math.max(delayMs, refused.pauseAfter(status, performance.now()))
+      await sleep(waitMs, undefined, { signal, ref: false }).catch(() => undefined)
     }
   }
 

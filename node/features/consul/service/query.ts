@@ -3,7 +3,7 @@ import type { IncomingHttpHeaders } from 'node:http'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { discoveryMessages } from '../../../../messages/en/discovery.ts'
 import { MessageError } from '../../../../messages/message.ts'
-import { sendRequest, type Server } from '../../../base/http-client/request.ts'
+import { sendRequest, StatusError, type Server } from '../../../base/http-client/request.ts'
 import { consulMessages } from '../messages/en.ts'
 import { nextIndex, QueryRate, queryTimeoutMs, readIndex, waitSeconds } from './blocking.ts'
 import { excerpt } from './instances.ts'
@@ -39,7 +39,10 @@ export async function sendQuery(server: Server, query: Query, signal: AbortSigna
   // A proxy's error page may repeat the request headers, and a proxy may pass a key on with another status.
   const text = (server.token === undefined ? body : body.replaceAll(server.token, '***')).split('-----BEGIN', 1)[0]
   const cause = discoveryMessages.consulStatus({ status, body: excerpt(text) })
-  throw new MessageError(status === 403 && query.needs ? consulMessages.permission({ ...query.needs, cause }) : cause)
+  throw new StatusError(
+    status === 403 && query.needs ? consulMessages.permission({ ...query.needs, cause }) : cause,
+    status,
+  )
 }
 
 /** Calls `use` with the result, and again after each change or wait. Rejects on the first failure. */

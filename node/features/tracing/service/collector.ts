@@ -8,6 +8,8 @@ import { readBody, send, type Received } from '../../../base/http-client/send.ts
 import type { CollectorSettings } from '../../../observe/rings/span-queue.ts'
 import { version } from '../../../operations/support/version.ts'
 import { explainConnectionError } from '../../../base/http-client/connection-error.ts'
+import { retryAfterOf } from '../../../observe/budget/outcome.ts'
+import { RefusedStream } from '../../../observe/budget/refused-stream.ts'
 import type { Span } from './spans.ts'
 import { trustSystemCas } from '../../../base/x509/system-cas.ts'
 
@@ -23,6 +25,7 @@ export type ExportResult =
 
 export class Collector {
   readonly settings: CollectorSettings
+  readonly #refused = new RefusedStream()
   readonly #url: URL
   readonly #agent: HttpAgent
 
@@ -44,9 +47,10 @@ export class Collector {
       // The status decides, even if the body is too long or breaks off.
       const body = await readBody(response.body, maxResponseBytes, Error).catch(() => Buffer.alloc(0))
       const { status } = response
+      const refusedMs = this.#refused.pauseAfter(status, performance.now())
       if (status >= 200 && status < 300) return { ok: true, rejected: Math.min(spans.length, rejectedIn(body)) }
       const retryable = retryableStatuses.has(status)
-      const retryAfterMs = retryable ? delayOf(response.headers['retry-after'] ?? '') : 0
+      const retryAfterMs = retryable ? (retryAfterOf(response.headers, Date.now()) ?? 0) : refusedMs
       return { ok: false, cause: `HTTP ${status}`, retryable, retryAfterMs }
     } catch (error) {
       const { message, code = '' } = error as NodeJS.ErrnoException
@@ -82,9 +86,4 @@ function rejectedIn(body: Buffer): number {
     // Some receivers respond with JSON or text.
     return 0
   }
-}
-
-/** `Retry-After` is seconds or a date (RFC 9110 §10.2.3). @returns milliseconds; 0: it is missing or invalid */
-function delayOf(value: string): number {
-  return /^\d+$/.test(value) ? Number(value) * 1000 : Math.max(0, Date.parse(value) - Date.now()) || 0
 }

@@ -106,14 +106,19 @@ interface MailOptions {
   readonly keys?: Keys
   /** The accepted `user\0password`, or the message of XOAUTH2; absent: no authentication is needed. */
   readonly login?: string
+  /** The reply to another password. */
+  readonly loginError?: string
   /** Recipients to refuse. */
   readonly unknown?: readonly string[]
 }
 
 /** A minimal SMTP server. With `keys`, it requires STARTTLS. */
-export function mailReceiver({ keys, login, unknown = [] }: MailOptions = {}): Promise<
-  Receiver<{ to: string[]; text: string; secure: boolean }>
-> {
+export function mailReceiver({
+  keys,
+  login,
+  loginError = '535 5.7.8 bad credentials',
+  unknown = [],
+}: MailOptions = {}): Promise<Receiver<{ to: string[]; text: string; secure: boolean }>> {
   const got: { to: string[]; text: string; secure: boolean }[] = []
   const talk = (socket: Socket, secure: boolean): void => {
     let [text, data, signedIn] = ['', false, login === undefined]
@@ -145,7 +150,7 @@ export function mailReceiver({ keys, login, unknown = [] }: MailOptions = {}): P
         else if (keys !== undefined && !secure) say('530 Must issue a STARTTLS command first')
         else if (line.startsWith('AUTH PLAIN ')) {
           signedIn = Buffer.from(line.slice(11), 'base64').toString() === `\0${login}`
-          say(signedIn ? '235 welcome' : '535 5.7.8 bad credentials')
+          say(signedIn ? '235 welcome' : loginError)
         } else if (line.startsWith('AUTH XOAUTH2 ')) {
           signedIn = Buffer.from(line.slice(13), 'base64').toString() === login
           say(signedIn ? '235 welcome' : '535 5.7.3 Authentication unsuccessful')

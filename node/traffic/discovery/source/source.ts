@@ -56,7 +56,8 @@ export interface RegistrationContext extends SourceContext {
 
 /**
  * Runs until `signal` is aborted. A rejection counts as `fail`. After a rejection or an early return the source is
- * started again, with a backoff from 0.5 to 5 seconds, so it needs no retry loop of its own.
+ * started again, with a backoff from 0.5 to 5 seconds, or up to a minute while its token is refused. It needs no retry
+ * loop of its own.
  */
 export type Source<Context> = (context: Context) => Promise<void>
 

@@ -44,8 +44,12 @@ export async function sendUpdate(
   const server = serverText(primary)
   const verdict = verify(response.value, key, request.mac, Date.now())
   if (verdict === 'badKey')
-    return failed(acmeProtocolMessages.keyOrNameRefused({ server, key: key.name, name: record.name }))
-  if (verdict === 'badSignature') return failed(acmeProtocolMessages.badSignature({ server }))
+    return {
+      ...failed(acmeProtocolMessages.keyOrNameRefused({ server, key: key.name, name: record.name })),
+      refused: 'name',
+    }
+  if (verdict === 'badSignature')
+    return { ...failed(acmeProtocolMessages.badSignature({ server })), refused: 'credential' }
   if (verdict === 'badTime') return failed(acmeProtocolMessages.badTime({ server, seconds: fudgeSeconds }))
   const { code } = response.value
   if (code !== responseCodes.ok)

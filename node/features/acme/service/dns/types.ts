@@ -51,6 +51,9 @@ export interface DnsNetwork {
 export interface DnsFailure {
   readonly ok: false
   readonly reason: Message
+  /** The provider refused the credential: for any name, or perhaps only for this one. */
+  readonly refused?: 'credential' | 'name'
+  readonly retryAfterMs?: number | undefined
 }
 
 export type DnsResult = { readonly ok: true } | DnsFailure

@@ -5,6 +5,7 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { kubernetesMessages } from '../../messages/en.ts'
 import { causeOf } from '../../../../../messages/message.ts'
+import { RefusedStream } from '../../../../observe/budget/refused-stream.ts'
 import {
   KubernetesError,
   type Collection,
@@ -102,6 +103,7 @@ export class ListWatch<T extends KubernetesObject, Kept = T> {
   async #run(): Promise<void> {
     const { signal } = this.#stop
     const { minBackoffMs, maxBackoffMs } = this.#options
+    const refused = new RefusedStream()
     for (let failures = 0; !signal.aborted;) {
       let watchStartMs = Infinity
       let failure: KubernetesError | undefined
@@ -117,9 +119,12 @@ export class ListWatch<T extends KubernetesObject, Kept = T> {
       // Expired history and a closed connection are routine. They are reported when the next attempt fails too.
       const isRoutine = failure?.status === 410 || (wasHealthy && failure?.kind === 'connection')
       if (failure !== undefined && (!isRoutine || failures > 1)) this.#setError(failure)
+      const refusedMs = refused.pauseAfter(wasHealthy ? 0 : (failure?.status ?? 0), performance.now())
       if (wasHealthy && failure === undefined) continue
       const backoffMs = Math.min(maxBackoffMs, minBackoffMs * 2 ** failures++) * (0.5 + Math.random() / 2)
-      await delay(Math.max(backoffMs, failure?.retryAfterMs ?? 0), undefined, { signal }).catch(() => undefined)
+      await delay(Math.max(backoffMs, refusedMs, failure?.retryAfterMs ?? 0), undefined, { signal }).catch(
+        () => undefined,
+      )
     }
   }
 
