@@ -13,7 +13,13 @@ testWith('slapd')('bug: rechecks and sign-ins with a wrong bindPassword do not l
   const settings = (bindPassword: string, recheckInterval = '1s'): object => ({
     roles: { viewer: [`cn=staff,${baseDn}`] },
     recheckInterval,
-    ldap: { servers: [slapd.ldapsUrl, slapd.ldapUrl], authority: 'directory-ca', bindDn: readerDn, bindPassword, baseDn },
+    ldap: {
+      servers: [slapd.ldapsUrl, slapd.ldapUrl],
+      authority: 'directory-ca',
+      bindDn: readerDn,
+      bindPassword,
+      baseDn,
+    },
   })
   const refusals = async (): Promise<number> => {
     const { searchEntries } = await slapd.admin.search(readerDn, { scope: 'base', attributes: ['pwdFailureTime'] })

@@ -49,7 +49,9 @@ export class Ledger {
     const { entries, nowEpochMs: writtenEpochMs } = (copy ?? {}) as Partial<LedgerCopy>
     if (!Array.isArray(entries) || !Number.isFinite(writtenEpochMs)) return false
     const offsetMs = nowEpochMs === undefined ? 0 : nowEpochMs - writtenEpochMs!
-    const newer = entries.filter(isPair).filter(([key, { version }]) => version > (this.entries.get(key)?.version ?? -1))
+    const newer = entries
+      .filter(isPair)
+      .filter(([key, { version }]) => version > (this.entries.get(key)?.version ?? -1))
     for (const [key, entry] of newer) this.#set(key, shifted(entry, offsetMs))
     return newer.length > 0
   }

@@ -71,16 +71,18 @@ export class BudgetService implements Service {
     this.#isSaving = true
     this.#isUnsaved = false
     const copy: LedgerCopy = { nowEpochMs: Date.now(), entries: [...this.budgets.shared.entries] }
-    void waitingDisk.run(directory, () => replaceFile(directory, fileName, JSON.stringify(copy), 0o600)).then(
-      () => {
-        this.#isSaving = false
-        if (this.#isUnsaved) this.#save()
-      },
-      () => {
-        // The next repetition tries again. A failed disk has a finding of its own.
-        this.#isSaving = false
-        this.#isUnsaved = true
-      },
-    )
+    void waitingDisk
+      .run(directory, () => replaceFile(directory, fileName, JSON.stringify(copy), 0o600))
+      .then(
+        () => {
+          this.#isSaving = false
+          if (this.#isUnsaved) this.#save()
+        },
+        () => {
+          // The next repetition tries again. A failed disk has a finding of its own.
+          this.#isSaving = false
+          this.#isUnsaved = true
+        },
+      )
   }
 }

@@ -63,7 +63,8 @@ export class Account {
 
 /** @param password in clear */
 export function ldapAccount(budgets: Budgets, { servers, bindDn }: LdapSettings, password = ''): Account {
-  const hosts = bindDn === undefined ? [] : servers.map((url) => `ldap ${URL.parse(url)?.hostname.toLowerCase() ?? url}`)
+  const hosts =
+    bindDn === undefined ? [] : servers.map((url) => `ldap ${URL.parse(url)?.hostname.toLowerCase() ?? url}`)
   return new Account(budgets, hosts, JSON.stringify([normalizeDn(bindDn ?? '') ?? bindDn?.toLowerCase(), password]))
 }
 

@@ -85,7 +85,12 @@ function providersOf(t: ExecutionContext) {
   const withPassword = (bindPassword: string) =>
     nodes.flatMap((budgets) =>
       ['cn=reader', 'CN=Reader'].map((bindDn, index) => {
-        const settings = { servers: servers.slice(index), serverTimeout: '1s', baseDn: 'dc=test', bindDn } as LdapSettings
+        const settings = {
+          servers: servers.slice(index),
+          serverTimeout: '1s',
+          baseDn: 'dc=test',
+          bindDn,
+        } as LdapSettings
         const account = ldapAccount(budgets, settings, bindPassword)
         const directory = new LdapDirectory(settings, { account, bindPassword })
         return { account, directory, contact: new DirectoryContact('ldap', budgets, bindDn) }
@@ -107,16 +112,20 @@ test.serial('bug: checks of all nodes and providers send a refused password once
   t.true(providers.every(({ contact }) => contact.isFailing))
 })
 
-test.serial('bug: bursts of logins cause at most 3 refused binds in 4 hours, and a corrected password works at once', async (t) => {
-  const { refusedMs, withPassword } = providersOf(t)
-  const providers = withPassword('wrong')
-  for (const endMs = nowMs + 9 * 3600_000; nowMs < endMs; nowMs += 120_000)
-    for (const { directory } of providers) await Promise.all([1, 2, 3, 4].map(() => directory.check('kim', 'password')))
-  t.true(refusedMs.length > 3)
-  t.true(refusedMs.slice(3).every((ms, index) => ms - refusedMs[index]! > 4 * 3600_000))
-  const before = refusedMs.length
-  await providers[0]!.directory.check('kim', 'password', 'operator')
-  t.is(refusedMs.length, before + 1)
-  const { steps } = await withPassword('right')[5]!.directory.check('kim', 'password')
-  t.like(steps[0], { step: 'bind', ok: true })
-})
+test.serial(
+  'bug: bursts of logins cause at most 3 refused binds in 4 hours, and a corrected password works at once',
+  async (t) => {
+    const { refusedMs, withPassword } = providersOf(t)
+    const providers = withPassword('wrong')
+    for (const endMs = nowMs + 9 * 3600_000; nowMs < endMs; nowMs += 120_000)
+      for (const { directory } of providers)
+        await Promise.all([1, 2, 3, 4].map(() => directory.check('kim', 'password')))
+    t.true(refusedMs.length > 3)
+    t.true(refusedMs.slice(3).every((ms, index) => ms - refusedMs[index]! > 4 * 3600_000))
+    const before = refusedMs.length
+    await providers[0]!.directory.check('kim', 'password', 'operator')
+    t.is(refusedMs.length, before + 1)
+    const { steps } = await withPassword('right')[5]!.directory.check('kim', 'password')
+    t.like(steps[0], { step: 'bind', ok: true })
+  },
+)
