@@ -61,7 +61,8 @@ const connectors: readonly RegExp[] = [
   /(await|void|return|=>?|\() ?fetch\(|\bnew WebSocket\(/,
   /\bprepareProgram\('(sftp|ssh|curl)'/,
 ]
-const asksBudget = /\.(runIfDue\(|allowsUserRequest\b)|[bB]udget\w*\)?\??\.waitMs\b|\bnew BudgetGate\(/
+const asksBudget =
+  /\.(runIfDue\(|allowsUserRequest\b)|[bB]udget\w*\)?\??\.waitMs\b|budgetOf\(\w+\)\.waitMs\b|\bnew BudgetGate\(/
 
 const read = (file: string): string => readFileSync(join(root, file), 'utf8')
 const connects = (text: string): boolean => connectors.some((pattern) => pattern.test(text))
