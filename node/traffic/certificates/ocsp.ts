@@ -6,7 +6,7 @@ import { createHash, X509Certificate } from 'node:crypto'
 import { certificatesMessages } from '../../../messages/en/certificates.ts'
 import { coded, type Coded, type Message } from '../../../messages/message.ts'
 import { hexOf, inside, readDer, readTime, tags, writeDer as der, type DerValue } from '../../base/x509/der.ts'
-import { hashOf, isSignedWith, type Signed } from './signature.ts'
+import { hashOf, isSignedWith, type Signed } from '../../base/x509/signature.ts'
 
 export interface OcspFacts {
   readonly thisUpdateEpochMs: number

@@ -5,7 +5,7 @@ import type { Message } from '../../../messages/message.ts'
 import { hexOf, inside, readDer, readTime, tags, type DerValue } from '../../base/x509/der.ts'
 import { derOf } from './facts.ts'
 import { blocksOf } from './forms.ts'
-import { isSignedWith, isSupported, type Signed } from './signature.ts'
+import { isSignedWith, isSupported, type Signed } from '../../base/x509/signature.ts'
 
 export interface RevocationList extends Signed {
   /** Issuer name, comparable with that of `identityOf`. */

@@ -10,7 +10,7 @@ import {
   revocationBlocks,
   type RevocationList,
 } from '../../../traffic/certificates/revocation-list.ts'
-import { isSignedWith, isSupported } from '../../../traffic/certificates/signature.ts'
+import { isSignedWith, isSupported } from '../../../base/x509/signature.ts'
 import { listsMessages } from '../messages/en.ts'
 
 interface Authority {

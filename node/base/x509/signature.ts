@@ -1,6 +1,6 @@
 /** Verifies the signatures of revocation lists and OCSP responses (RFC 3279, RFC 4055, RFC 5758, RFC 8410). */
 import { constants, createPublicKey, verify, type KeyObject } from 'node:crypto'
-import { hexOf, inside, readDer, tags, writeDer, type DerValue } from '../../base/x509/der.ts'
+import { hexOf, inside, readDer, tags, writeDer, type DerValue } from './der.ts'
 
 /** The three parts with which every signed X.509 structure begins. */
 export interface Signed {
