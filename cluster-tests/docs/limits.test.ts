@@ -45,6 +45,7 @@ test('the table of size limits has the values of the code', (t) => {
     'certificates of one listener, or of all Ingresses': maxItems('/listeners/[]/tls/certificates'),
     'stored certificates': stateLimits.certificates,
     'one stored certificate': stateLimits.certificateBytes,
+    'revocation lists of one authority, as PEM': stateLimits.revocationsBytes,
     'all stored certificates': stateLimits.certificatesBytes,
     'previous certificate versions; the oldest are dropped': stateLimits.replacedCertificatesBytes,
     'unused join tokens': stateLimits.tokens,

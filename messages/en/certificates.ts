@@ -31,6 +31,9 @@ export const certificatesMessages = defineMessages('certificates', {
   intermediateExpired: 'the intermediate certificate {{subject}} has expired on {{day}}',
   unreadableList: 'list {{position}} cannot be read',
   listAlgorithm: 'list {{position}} has an unsupported signature algorithm',
+  listUnsupported:
+    'list {{position}} is an indirect CRL, covers only some revocation reasons, or has an unknown critical extension',
+  deltaAlone: 'list {{position}} is a delta CRL; give the full CRL of its CA too',
   listSigner: 'list {{position}} is not signed by any of the authorities',
   busy: 'Too many certificates are being read at once.',
   readTimeout: 'cannot be read within {{seconds}} s',
@@ -60,6 +63,9 @@ export const certificatesMessages = defineMessages('certificates', {
   expired: '{{subject}} has expired on {{day}}.',
   rootMissing: 'Certificates issued by {{subject}} are refused until its issuer {{issuer}} is added to the authority.',
   listMissing: 'Certificates issued by {{subject}} are refused until its revocation list is added to the other lists.',
+  deltaMissing:
+    '{{subject}} publishes delta CRLs. Add the delta CRL or its URL, or a revocation takes effect only with the next full CRL.',
+  listScope: 'Certificates issued by {{subject}} are refused unless they name this CRL distribution point: {{points}}.',
   listNotYetValid:
     'Certificates issued by {{subject}} are refused until its revocation list becomes valid at {{from}}.',
   listExpired:

@@ -23,7 +23,7 @@ import type { ExternalAccounts } from './accounts.ts'
 import type { Peers } from './peers.ts'
 import type { Services } from './services.ts'
 import type { Steps } from '../base/slices/steps.ts'
-import type { Dependency } from '../observe/dependencies/dependency.ts'
+import type { Deadline, Dependency } from '../observe/dependencies/dependency.ts'
 import type { Finding } from '../observe/findings/finding.ts'
 
 export interface ServiceCluster {
@@ -197,8 +197,10 @@ export interface Service {
   advisories?(): readonly Finding[]
   /** What it uses that expires, and the outside services that it needs. Called every second. */
   dependencies?(): readonly Dependency[]
-  /** When it is due to renew a key pair, or an authority's revocation lists, in the store. Undefined: it does not. */
-  renewalDue?(kind: 'certificate' | 'revocation-list', name: string): number | undefined
+  /** When it is due to renew a key pair in the store. Undefined: it does not. */
+  renewalDue?(kind: 'certificate', name: string): number | undefined
+  /** The most urgent date of an authority's revocation lists, if it refreshes any of them. */
+  revocationDeadline?(name: string): Deadline | undefined
   /** Its fields of this node's status report. */
   report?(): Partial<NodeReport>
   metrics?(page: Page): void

@@ -21,8 +21,10 @@ export const stateLimits = {
   apiTokens: 5000,
   apiTokensOfUser: 100,
   certificates: 5000,
-  /** The size of one certificate, including its chain, sealed key and revocation lists. */
+  /** The size of one certificate, including its chain and sealed key. */
   certificateBytes: 256 * 1024,
+  /** An authority's revocation lists as PEM: 100,000 entries with long serial numbers, reasons and invalidity dates. */
+  revocationsBytes: 12 * 1024 * 1024,
   certificatesBytes: 48 * 1024 * 1024,
   /** The total size of the previous certificate versions that are kept for rollback. */
   replacedCertificatesBytes: 16 * 1024 * 1024,

@@ -17,6 +17,9 @@ export const certificateLevel = 2
 /** The cluster command level (replication format version) from which a certificate's previous version is kept. */
 export const replacedLevel = 3
 
+/** The cluster command level from which revocation lists have a limit of their own, and delta lists are applied. */
+export const largeListsLevel = 10
+
 /** The limits on the number and total size of certificates, which depend on the cluster's command level. */
 export function certificateLimitsAt(level: number): { readonly count: number; readonly bytes: number } {
   if (level < 6) return { count: 2000, bytes: 16 * 1024 * 1024 }
@@ -83,7 +86,7 @@ export class CertificateStore {
       })
     if (known === undefined && this.#entries.size >= limits.count)
       return clusterMessages.tooManyCertificates({ max: limits.count })
-    const tooLarge = sizeProblem(content)
+    const tooLarge = sizeProblem(content, level)
     if (tooLarge !== undefined) return tooLarge
     const total = this.#bytes - (known === undefined ? 0 : bytesOf(known)) + bytes
     if (total > limits.bytes) return clusterMessages.certificatesTooLarge({ bytes: total, max: limits.bytes })
@@ -241,8 +244,11 @@ export function isSameCertificate(one: CertificateContent, other: CertificateCon
 }
 
 /** Why a certificate is too large, or undefined. Check it before proposing, as nodes cannot decode an oversized one. */
-export function sizeProblem(content: CertificateContent): Message | undefined {
-  const bytes = bytesOf(content)
+export function sizeProblem(content: CertificateContent, level: number = certificateLevel): Message | undefined {
+  const listBytes = content.kind === 'authority' && level >= largeListsLevel ? content.revocations.length : 0
+  if (listBytes > stateLimits.revocationsBytes)
+    return clusterMessages.certificateTooLarge({ bytes: listBytes, max: stateLimits.revocationsBytes })
+  const bytes = bytesOf(content) - listBytes
   if (bytes > stateLimits.certificateBytes)
     return clusterMessages.certificateTooLarge({ bytes, max: stateLimits.certificateBytes })
   if (content.kind === 'key-pair' && content.sealedKey.length > maxSealedBytes)
@@ -251,15 +257,21 @@ export function sizeProblem(content: CertificateContent): Message | undefined {
 }
 
 /** Throws `FormatError`. */
-export function readPem(fields: Fields, key: string, minLength: number): string {
-  const text = fields.text(key, stateLimits.certificateBytes, minLength)
+function readPem(fields: Fields, key: string, minLength: number, maxLength: number = stateLimits.certificateBytes): string {
+  const text = fields.text(key, maxLength, minLength)
   // ASCII only, so that lengths are byte counts on every node.
   if (!/^[\n\r\t\x20-\x7e]*$/.test(text)) throw new FormatError(`certificate: ${key} is not ASCII`)
   return text
 }
 
-/** Reads a certificate from a command. Throws `FormatError`. */
-export function readCertificate(fields: Fields): CertificateContent {
+/** `level`: that of the command. Throws `FormatError`. */
+export function readRevocations(fields: Fields, level: number): string {
+  const { certificateBytes, revocationsBytes } = stateLimits
+  return readPem(fields, 'revocations', 0, level < largeListsLevel ? certificateBytes : revocationsBytes)
+}
+
+/** Reads a certificate from a command of this level, or from a snapshot or backup. Throws `FormatError`. */
+export function readCertificate(fields: Fields, level: number = largeListsLevel): CertificateContent {
   const name = fields.text('name', 63, 1)
   if (!namePattern.test(name)) throw new FormatError('certificate: the name is not one')
   const kind = fields.choice('kind', ['key-pair', 'authority'])
@@ -268,7 +280,7 @@ export function readCertificate(fields: Fields): CertificateContent {
       kind,
       name,
       certificates: readPem(fields, 'certificates', 1),
-      revocations: readPem(fields, 'revocations', 0),
+      revocations: readRevocations(fields, level),
     }
   return {
     kind,

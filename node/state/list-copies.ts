@@ -8,10 +8,12 @@ type AccessList = NonNullable<ConfigurationDocument['accessLists']>[number]
 export interface ListCopy {
   /** `originOf` the source at the time of the download. */
   readonly origin: string
-  /** Networks, or revocation lists in PEM. */
+  /** Networks, or revocation lists: in PEM, or the SHA-256 of a large one, which only its authority holds. */
   readonly items: readonly string[]
   /** For each URL of an address list, the publisher's version; 0: it has none. */
   readonly versions?: readonly number[]
+  /** For each series of revocation lists: how long before their end the last ones were replaced, in milliseconds. */
+  readonly leads?: Readonly<Record<string, readonly number[]>>
   /** When its source was removed. It is kept for a while, for a rename or a rollback. */
   readonly removedEpochMs?: number
 }

@@ -52,7 +52,7 @@ export function extensionsOf(der: Uint8Array, fields: readonly DerValue[] = fiel
     inside(extensions.find(([id]) => id !== undefined && oid.equals(id.content))?.at(-1), tags.octetString)?.[0]
 }
 
-/** The fields of the TBSCertificate or TBSCertList. */
+/** The fields of the TBSCertificate. */
 function fieldsOf(der: Uint8Array): DerValue[] {
   const [certificate] = readDer(new Uint8Array(der.buffer, der.byteOffset, der.length)) ?? []
   return itemsOf(itemsOf(certificate)[0])
@@ -60,12 +60,4 @@ function fieldsOf(der: Uint8Array): DerValue[] {
 
 function itemsOf(sequence: DerValue | undefined): DerValue[] {
   return inside(sequence, tags.sequence) ?? []
-}
-
-/** The `nextUpdate` of each revocation list of a PEM text that has one (RFC 5280 §5.1), in epoch milliseconds. */
-export function nextUpdatesOf(pem: string): number[] {
-  return [...pem.matchAll(/-----BEGIN X509 CRL-----([^-]+)-/g)].flatMap(([, base64]) => {
-    const fields = fieldsOf(Buffer.from(base64!, 'base64'))
-    return readTime(fields[fields[0]?.tag === tags.integer ? 4 : 3]) ?? []
-  })
 }

@@ -29,6 +29,8 @@ export interface Deadline {
   readonly endEpochMs: number
   /** When it should have renewed itself. Undefined: a person renews it. */
   readonly renewalDueEpochMs?: number | undefined
+  /** For a renewal time that is a guess: until then, a late renewal is only a warning. */
+  readonly criticalEpochMs?: number | undefined
   /** The part that ends, such as the subject of an intermediate certificate. */
   readonly what?: Reason | undefined
   /** It is one of several roots in a bundle, and Haechi cannot see whether anybody needs this one. */

@@ -24,6 +24,7 @@ export function stageOf(deadline: Deadline, nowEpochMs: number): Stage {
   const leftMs = deadline.endEpochMs - nowEpochMs
   if (leftMs <= 0) return 'expired'
   const lifetimeMs = lifetimeOf(deadline)
-  if (nowEpochMs >= warnsEpochMs(deadline)) return leftMs <= Math.min(dayMs, lifetimeMs / 10) ? 'last' : 'warning'
+  const isLast = leftMs <= Math.min(dayMs, lifetimeMs / 10) && nowEpochMs >= (deadline.criticalEpochMs ?? -Infinity)
+  if (nowEpochMs >= warnsEpochMs(deadline)) return isLast ? 'last' : 'warning'
   return leftMs < Math.min(30 * dayMs, lifetimeMs / 4) && nowEpochMs >= lateEpochMs(deadline) ? 'early' : 'ok'
 }

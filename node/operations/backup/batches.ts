@@ -1,7 +1,7 @@
 /** Splits the certificates of a restore that does not fit into one log entry of 16 MiB. Pure. */
 import { clusterMessages } from '../../../messages/en/cluster.ts'
 import type { Message } from '../../../messages/message.ts'
-import { bytesOf, certificateLimitsAt } from '../../state/certificates.ts'
+import { bytesOf, certificateLimitsAt, sizeProblem } from '../../state/certificates.ts'
 import type { CertificateContent } from '../../state/types.ts'
 
 /** Leaves room for the users. */
@@ -28,6 +28,8 @@ export function capacityRefusal(
   restored: readonly CertificateContent[],
   level: number,
 ): Message | undefined {
+  const tooLarge = restored.map((one) => sizeProblem(one, level)).find((problem) => problem !== undefined)
+  if (tooLarge !== undefined) return tooLarge
   const limits = certificateLimitsAt(level)
   const sizes = new Map([...stored, ...restored].map((certificate) => [certificate.name, bytesOf(certificate)]))
   if (sizes.size > limits.count) return clusterMessages.tooManyCertificates({ max: limits.count })

@@ -9,7 +9,7 @@ import type { NodeReport, ReportedDependency } from '../../observe/report.ts'
 import type { ClusterServiceContext, Service } from '../context.ts'
 import { withDiscoveryScope } from './discovery-scope.ts'
 import { secretDateFinder, type SecretDates } from './secrets.ts'
-import { type Store, storeEntries, tokenEntries } from './stored.ts'
+import { type Renewal, type Store, storeEntries, tokenEntries } from './stored.ts'
 
 /** The store is read again after this time even without a change, because renewal times move. */
 const rereadMs = 60_000
@@ -97,9 +97,13 @@ export class ExpiryService implements Service {
   }
 
   async #readInSlices(store: Store, nowEpochMs: number): Promise<void> {
-    const renewalDue = (kind: 'certificate' | 'revocation-list', name: string): number | undefined =>
-      this.#context.services.call('renewalDue', kind, name).find((epochMs) => epochMs !== undefined)
-    this.#stored = await inSlices(storeEntries(store, renewalDue, nowEpochMs))
+    const { services } = this.#context
+    const renewalOf: Renewal = (kind, name) => {
+      if (kind === 'revocation-list') return services.call('revocationDeadline', name).find((one) => one !== undefined)
+      if (kind !== 'certificate') return undefined
+      return { renewalDueEpochMs: services.call('renewalDue', kind, name).find((epochMs) => epochMs !== undefined) }
+    }
+    this.#stored = await inSlices(storeEntries(store, renewalOf, nowEpochMs))
     this.#secrets = await inSlices(this.#findSecretDates(store))
   }
 }

@@ -3,7 +3,7 @@ import { parseJson } from '../../base/json/parse.ts'
 import type { Steps } from '../../base/slices/steps.ts'
 import { certificateNamesOf, issuedKeyPairsOf } from '../../config/schema/certificate-names.ts'
 import type { ConfigurationDocument } from '../../config/schema/document.ts'
-import type { Dependency, Scope } from '../../observe/dependencies/dependency.ts'
+import type { Deadline, Dependency, Scope } from '../../observe/dependencies/dependency.ts'
 import { scopeOfProvider } from '../../observe/dependencies/filter-scope.ts'
 import type { ClusterState } from '../../state/machine/state.ts'
 import type { StoredApiToken, StoredCertificate } from '../../state/types.ts'
@@ -17,7 +17,8 @@ const tokenUseMs = 100 * dayMs
 const tokenExpiredMs = 7 * dayMs
 
 export type Store = Pick<ClusterState, 'certificates' | 'document' | 'provider'>
-type RenewalDue = (kind: 'certificate' | 'revocation-list', name: string) => number | undefined
+/** What the service that renews an entry knows of its deadline. */
+export type Renewal = (kind: Dependency['kind'], name: string) => Partial<Deadline> | undefined
 
 /** What depends on the settings at these JSON pointers. */
 export function scopeOfFields(document: ConfigurationDocument, fields: readonly string[]): Scope {
@@ -50,7 +51,7 @@ function scopeOf(stored: StoredCertificate, fields: readonly string[], document:
   return { ...scope, sites: [...names.map((name) => name.toLowerCase()), ...(scope.sites ?? [])] }
 }
 
-export function* storeEntries(store: Store, renewalDue: RenewalDue, nowEpochMs: number): Steps<Dependency[]> {
+export function* storeEntries(store: Store, renewalOf: Renewal, nowEpochMs: number): Steps<Dependency[]> {
   const { certificates, document, provider } = store
   const uses = Map.groupBy(certificateNamesOf(document), ({ name }) => name)
   yield
@@ -63,10 +64,8 @@ export function* storeEntries(store: Store, renewalDue: RenewalDue, nowEpochMs: 
     const fields = uses.get(name)?.map(({ field }) => field) ?? []
     const affects = (): Scope => scopeOf(stored, fields, document)
     for (const { kind, deadline } of deadlinesOf(stored, nowEpochMs)) {
-      const isRenewable = kind === 'certificate' || kind === 'revocation-list'
-      const renewalDueEpochMs = isRenewable ? renewalDue(kind, name) : deadline.renewalDueEpochMs
       const silence = fields.length > 0 || usedOtherwise.has(name) ? deadline.silence : 'unused'
-      entries.push({ kind, name, affects, deadline: { ...deadline, renewalDueEpochMs, silence } })
+      entries.push({ kind, name, affects, deadline: { ...deadline, ...renewalOf(kind, name), silence } })
     }
     yield
   }

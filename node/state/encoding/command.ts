@@ -6,7 +6,7 @@ import {
   certificateLimitsAt,
   readCertificate,
   readExpectation,
-  readPem,
+  readRevocations,
   readSealed,
   replacedLevel,
 } from '../certificates.ts'
@@ -413,7 +413,7 @@ function readCertificateCommand(
       return {
         ...base,
         kind,
-        certificate: readCertificate(fields.fields('certificate')),
+        certificate: readCertificate(fields.fields('certificate'), level),
         summary: fields.prose('summary'),
         ...fields.message('summaryCoded'),
         ...readExpectation(fields),
@@ -447,7 +447,7 @@ function readCertificateCommand(
         kind,
         name: fields.text('name', commandLimits.name, 1),
         expect: fields.number('expect'),
-        revocations: readPem(fields, 'revocations', 0),
+        revocations: readRevocations(fields, level),
       }
     case 'ticket-keys':
       requireLevel(level, certificateLevel)
@@ -529,7 +529,7 @@ function readRestoreCommand(kind: 'restore', fields: Fields, base: CommonFields)
     comment: fields.prose('comment'),
     certificates: fields.list('certificates', certificateLimitsAt(level).count).map((item) => {
       const one = new Fields(item, 'certificate')
-      return { ...readCertificate(one), expect: one.number('expect') }
+      return { ...readCertificate(one, level), expect: one.number('expect') }
     }),
     users: fields.list('users', stateLimits.users).map((item) => readUser(new Fields(item, 'user'), level)),
     secondFactors: fields

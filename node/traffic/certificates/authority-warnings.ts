@@ -1,13 +1,13 @@
 /**
- * Finds the CA certificates of an authority whose clients every handshake would refuse. OpenSSL needs a chain up to a
+ * Finds the CA certificates of an authority whose clients every handshake would refuse. A handshake needs a chain up to a
  * self-signed root and, once there is any revocation list, a current list from each CA in that chain.
  * Only names and key identifiers are compared, no signatures, so this is cheap enough for the main thread.
  */
 import type { X509Certificate } from 'node:crypto'
 import { certificatesMessages } from '../../../messages/en/certificates.ts'
 import type { Message } from '../../../messages/message.ts'
+import { identityOf, isDelta, isFull, isListOf, listsOf, type RevocationList } from '../../base/x509/crl.ts'
 import { certificatesOf, day, factsOf, type CertificateFacts } from './facts.ts'
-import { identityOf, isListOf, readRevocationList, revocationBlocks, type RevocationList } from './revocation-list.ts'
 
 /** Both texts are PEM. */
 interface Authority {
@@ -20,6 +20,8 @@ type Period = Pick<RevocationList, 'thisUpdateEpochMs' | 'nextUpdateEpochMs'>
 /** The time-independent findings about one CA certificate. */
 interface Analysis extends CertificateFacts {
   readonly hasIssuer: boolean
+  /** What its lists leave out. */
+  readonly gaps: readonly Message[]
   /** Validity periods of its revocation lists. Undefined: the authority has no lists at all. */
   readonly lists: readonly Period[] | undefined
 }
@@ -32,7 +34,7 @@ export function authorityWarnings(authority: Authority, nowEpochMs: number): Mes
   const analysis = analysed.get(authority) ?? analyse(authority)
   analysed.set(authority, analysis)
   const warnings: Message[] = []
-  for (const { subject, issuer, notBeforeEpochMs, notAfterEpochMs, hasIssuer, lists } of analysis) {
+  for (const { subject, issuer, notBeforeEpochMs, notAfterEpochMs, hasIssuer, lists, gaps } of analysis) {
     if (notAfterEpochMs < nowEpochMs)
       warnings.push(certificatesMessages.expired({ subject, day: day(notAfterEpochMs) }))
     if (notBeforeEpochMs > nowEpochMs)
@@ -40,25 +42,39 @@ export function authorityWarnings(authority: Authority, nowEpochMs: number): Mes
     if (!hasIssuer) {
       warnings.push(certificatesMessages.rootMissing({ subject, issuer }))
     }
-    if (lists !== undefined) warnings.push(...listWarnings(subject, lists, nowEpochMs))
+    if (lists !== undefined) warnings.push(...listWarnings(subject, lists, nowEpochMs), ...gaps)
   }
   return [...new Map(warnings.map((warning) => [warning.text, warning])).values()]
 }
 
 function analyse(authority: Authority): Analysis[] {
   const certificates = certificatesOf(authority.certificates)
-  const lists = revocationBlocks(authority.revocations).flatMap((block) => readRevocationList(block) ?? [])
+  const lists = listsOf(authority.revocations)
   const issued = certificates.filter((certificate) => isIssuedByAny(certificate, certificates))
   return certificates.map((certificate) => {
     const identity = identityOf(certificate)
     const own = lists.filter((list) => isListOf(list, identity))
-    const periods = own.map(({ thisUpdateEpochMs, nextUpdateEpochMs }) => ({ thisUpdateEpochMs, nextUpdateEpochMs }))
+    const periods = own.filter(isFull).map(({ thisUpdateEpochMs, nextUpdateEpochMs }) => ({ thisUpdateEpochMs, nextUpdateEpochMs }))
     // A cross-signed CA needs an issuer for only one of its certificates.
     const hasIssuer = issued.some(
       (other) => other.subject === certificate.subject && other.publicKey.equals(certificate.publicKey),
     )
-    return { ...factsOf(certificate), hasIssuer, lists: lists.length === 0 ? undefined : periods }
+    const facts = factsOf(certificate)
+    return { ...facts, hasIssuer, gaps: gapsOf(facts.subject, own), lists: lists.length === 0 ? undefined : periods }
   })
+}
+
+/** `lists`: those of this CA. */
+function gapsOf(subject: string, lists: readonly RevocationList[]): Message[] {
+  const full = lists.filter(isFull)
+  const gaps: Message[] = []
+  if (full.some(({ announcesDeltas }) => announcesDeltas) && !lists.some(isDelta))
+    gaps.push(certificatesMessages.deltaMissing({ subject }))
+  if (full.length > 0 && full.every(({ scope }) => scope.names.length > 0)) {
+    const points = full.flatMap(({ scope }) => scope.names).join(', ')
+    gaps.push(certificatesMessages.listScope({ subject, points: points.replaceAll(/[^ -~]/g, '?').slice(0, 300) }))
+  }
+  return gaps
 }
 
 /** A root is its own issuer. */

@@ -1,4 +1,5 @@
 /** Describes stored certificates for the API and metrics: names, issuer, validity. Each is parsed once. */
+import { listsOf } from '../../base/x509/crl.ts'
 import { summariesOf } from '../../base/x509/summary.ts'
 import { pemBlocks, certificatesOf, factsOf, revocationPeriodOf, type CertificateFacts } from './facts.ts'
 import { daysLeft, expiryOf, type ExpiryState, type Validity } from './expiry.ts'
@@ -43,7 +44,7 @@ export function describe(stored: StoredCertificate): Description {
       stored.kind === 'key-pair'
         ? Math.min(...certificates.map(({ notAfterEpochMs }) => notAfterEpochMs))
         : Math.max(...certificates.map(({ notAfterEpochMs }) => notAfterEpochMs)),
-    revocationLists: stored.kind === 'authority' ? pemBlocks(stored.revocations).length : 0,
+    revocationLists: stored.kind === 'authority' ? listsOf(stored.revocations).length : 0,
     revocationsNextUpdateEpochMs:
       stored.kind === 'authority' ? revocationPeriodOf(stored.revocations)?.nextUpdateEpochMs : undefined,
     ocsp: stored.kind === 'key-pair' && stored.ocspResponse.length > 0 ? ocspFactsOf(stored.ocspResponse) : undefined,

@@ -1,6 +1,6 @@
 /** Extracts the displayed fields of certificates and revocation lists. */
 import { X509Certificate, type KeyObject } from 'node:crypto'
-import { inside, readTime, tags } from '../../base/x509/der.ts'
+import { isFull, listsOf, withoutFullList } from '../../base/x509/crl.ts'
 import { readSvid } from '../../base/x509/svid.ts'
 import type { CertificateFacts } from './schemas.ts'
 
@@ -43,6 +43,11 @@ export function pemBlocks(text: string): PemBlock[] {
 
 /** With the line ends that OpenSSL expects. A traditional encrypted key has two header lines (RFC 1421 §4.6.1). */
 function bodyOf(saved: string): string {
+  // The usual case, which must be quick for a revocation list of several megabytes.
+  if (!/[^A-Za-z0-9+/=\r\n]/.test(saved)) {
+    const plain = saved.replaceAll('\r', '\n').trim()
+    return plain.includes('\n\n') ? plain.replaceAll(/\n\n+/g, '\n') : plain
+  }
   const body = saved.replaceAll(/\\[rn]/g, '\n').trim()
   const [head = '', cipher] = /^Proc-Type: *4, *ENCRYPTED\s+DEK-Info: *(\S+)\s+/.exec(body) ?? []
   const lines = body.slice(head.length).split(/\s+/).join('\n')
@@ -107,30 +112,23 @@ interface ListPeriod {
   readonly nextUpdateEpochMs: number
 }
 
-/** The period of the first issuer that is left without a current list. Undefined if no list has a next update. */
+/** The period of the first CA that is left without a current full list. Undefined if no list has a next update. */
 export function revocationPeriodOf(revocations: string): ListPeriod | undefined {
-  const lists = pemBlocks(revocations).flatMap(({ text }) => revocationTimes(text) ?? [])
-  const byEnd = lists.toSorted((a, b) => Math.sign(a.nextUpdateEpochMs - b.nextUpdateEpochMs) || 0)
-  const latest = new Map(byEnd.map((list) => [list.issuer, list]))
-  return byEnd.find((list) => latest.get(list.issuer) === list && list.nextUpdateEpochMs < Infinity)
-}
-
-/** Times of a revocation list (RFC 5280 §5.1.2); undefined if it is not one. Without a next update, that is Infinity. */
-function revocationTimes(pem: string): (ListPeriod & { readonly issuer: string }) | undefined {
-  const outer = inside(rootOf(pem), tags.sequence)
-  const list = inside(outer?.[0], tags.sequence)
-  if (list === undefined) return undefined
-  // TBSCertList: version (optional), signature, issuer, thisUpdate, nextUpdate (optional), …
-  const at = list.findIndex(({ tag }) => tag === tags.utcTime || tag === tags.generalizedTime)
-  const thisUpdateEpochMs = readTime(list[at])
-  if (thisUpdateEpochMs === undefined) return undefined
-  const issuer = Buffer.from(list[at - 1]?.whole ?? []).toString('hex')
-  return { issuer, thisUpdateEpochMs, nextUpdateEpochMs: readTime(list[at + 1]) ?? Infinity }
-}
-
-function rootOf(pem: string): { tag: number; content: Uint8Array; whole: Uint8Array } | undefined {
-  const der = derOf(pem)
-  return inside({ tag: 0, content: der, whole: der }, 0)?.[0]
+  const lists = listsOf(revocations)
+  // Earlier releases stored a delta list without its full list. It was never valid, so it counts as expired.
+  const [alone] = withoutFullList(lists)
+  if (alone !== undefined)
+    return { thisUpdateEpochMs: alone.thisUpdateEpochMs, nextUpdateEpochMs: alone.thisUpdateEpochMs }
+  const byEnd = lists
+    .filter(isFull)
+    .map(({ issuer, scope, thisUpdateEpochMs, nextUpdateEpochMs = Infinity }) => ({
+      series: issuer + scope.key,
+      thisUpdateEpochMs,
+      nextUpdateEpochMs,
+    }))
+    .sort((a, b) => Math.sign(a.nextUpdateEpochMs - b.nextUpdateEpochMs) || 0)
+  const latest = new Map(byEnd.map((list) => [list.series, list]))
+  return byEnd.find((list) => latest.get(list.series) === list && list.nextUpdateEpochMs < Infinity)
 }
 
 /** The bytes of one PEM block. */

@@ -77,7 +77,7 @@ export class CertificateFeed {
   readonly #pairs = new WeakMap<StoredCertificate, OpenedPair>()
   readonly #authorities = new WeakMap<StoredCertificate, AuthorityMaterial>()
   #fed:
-    | { readonly certificates: readonly StoredCertificate[]; readonly ticketKeys: StoredTicketKeys | undefined }
+    | (Pick<CertificateState, 'certificates' | 'ticketKeys'> & { readonly refreshed: string })
     | undefined
   /** The certificate list that was last parsed completely. */
   #described: readonly StoredCertificate[] | undefined
@@ -123,8 +123,10 @@ export class CertificateFeed {
   /** Resolves once the proxy has what `state` holds. Costs nothing when it has it already. */
   feed(state: CertificateState): Promise<void> {
     const { certificates, ticketKeys } = state
-    if (this.#fed?.certificates === certificates && this.#fed.ticketKeys === ticketKeys) return this.#feeding
-    this.#fed = { certificates, ticketKeys }
+    const refreshed = (state.document.listSources ?? []).flatMap(({ authority }) => authority ?? []).join()
+    const fed = this.#fed
+    if (fed?.certificates === certificates && fed.ticketKeys === ticketKeys && fed.refreshed === refreshed) return this.#feeding
+    this.#fed = { certificates, ticketKeys, refreshed }
     this.#notice(ticketKeys)
     return this.#deliver()
   }
@@ -178,6 +180,7 @@ export class CertificateFeed {
     const authorities: AuthorityMaterial[] = []
     const problems: Message[] = []
     const nowEpochMs = this.#nowEpochMs()
+    const refreshed = new Set(this.#fed!.refreshed.split(','))
     this.#staleEpochMs = Infinity
     for (const stored of certificates) {
       if (stored.kind === 'authority') {
@@ -187,7 +190,7 @@ export class CertificateFeed {
           revocations: stored.revocations,
         }
         this.#authorities.set(stored, authority)
-        authorities.push(authority)
+        authorities.push(refreshed.has(stored.name) ? { ...authority, isRefreshed: true } : authority)
         continue
       }
       let pair = this.#pairs.get(stored)

@@ -30,10 +30,9 @@ export function blocksOf(text: string): PemBlock[] {
 }
 
 export function blockOf(label: string, der: Uint8Array): PemBlock {
-  const lines =
-    Buffer.from(der)
-      .toString('base64')
-      .match(/.{1,64}/g) ?? []
+  const base64 = Buffer.from(der).toString('base64')
+  const lines: string[] = []
+  for (let at = 0; at < base64.length; at += 64) lines.push(base64.slice(at, at + 64))
   return { label, text: `-----BEGIN ${label}-----\n${lines.join('\n')}\n-----END ${label}-----\n` }
 }
 

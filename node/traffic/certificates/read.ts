@@ -187,7 +187,7 @@ function readAuthority(input: AuthorityInput & { readonly nowEpochMs: number }):
     throw new Refused('/revocations', certificatesMessages.noListBlock())
   for (const [at, list] of lists.entries()) {
     try {
-      // OpenSSL reads the entries, as it will for each listener.
+      // OpenSSL reads the entries, and says what is wrong with them.
       createSecureContext({ ca: certificates[0]!.toString(), crl: list })
     } catch (error) {
       throw new Refused(

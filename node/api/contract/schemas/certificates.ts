@@ -4,7 +4,8 @@ import { keyTypes } from '../../../base/x509/keys.ts'
 import { CertificateView } from '../../../traffic/certificates/schemas.ts'
 import { ClosedObject, CodedMessage, List, OneOf, type Shape } from '../../../observe/schema-kit.ts'
 
-/** Largest text of PEM in a request, characters. */
+/** Largest text of PEM in a request, characters. */import { stateLimits } from '../../../state/bounded.ts'
+
 const maxPem = 262_144
 const Pem = (description: string) => Type.String({ maxLength: maxPem, description })
 export const CertificateBody = ClosedObject({
@@ -43,7 +44,10 @@ export const CertificateBody = ClosedObject({
   ),
   certificates: Type.Optional(Pem('authority: PEM of one or more CA certificates.')),
   revocations: Type.Optional(
-    Pem('authority: PEM of revocation lists. Left out: none, or those that `listSources` refreshes.'),
+    Type.String({
+      maxLength: stateLimits.revocationsBytes,
+      description: 'authority: PEM of full and delta revocation lists. Left out: none, or those that `listSources` refreshes.',
+    }),
   ),
 })
 export const CertificateResult = Type.Object({

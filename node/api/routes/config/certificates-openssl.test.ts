@@ -57,20 +57,17 @@ withOpenssl('bug: an authority that mixes RSA, EC and EdDSA keys is stored with 
   t.deepEqual(await warningsOf(t, all.map(({ pem }) => pem).join(''), lists.join('')), [])
 })
 
-withOpenssl('bug: revocation lists are stored with 1,500 entries, and up to the size limit', async (t) => {
+withOpenssl('bug: revocation lists are stored with 1,500 entries, and with 100,000', async (t) => {
   const openssl = new Openssl(t)
   const root = openssl.authority('Root')
   const listOf = (count: number): string => openssl.revocationList(root, serialNumbers(count))
   const list = listOf(1500)
   t.deepEqual(await warningsOf(t, root.pem, list), [])
-  const entryBytes = (list.length - listOf(500).length) / 1000
-  const most = 1500 + Math.floor((stateLimits.certificateBytes - root.pem.length - list.length) / entryBytes)
-  t.true(most > 4500, 'the manual promises about 4,500')
-  t.deepEqual(await warningsOf(t, root.pem, listOf(most - 1)), [])
-  const refused = await putAuthority(t.context, root.pem, listOf(most + 2))
-  problemOf(t, refused, 422, 'invalid-certificate')
-  t.regex(refused.text, /the limit is 262144/)
-  t.deepEqual(directoryWarnings(t.context, root.pem + listOf(50_000)), [], 'a directory has a higher limit')
+  const large = listOf(100_000)
+  t.deepEqual(await warningsOf(t, root.pem, large), [])
+  const refused = await putAuthority(t.context, root.pem, large.repeat(3).slice(0, stateLimits.revocationsBytes + 1))
+  t.regex(refused.text, /revocations.*12582912/)
+  t.deepEqual(directoryWarnings(t.context, root.pem + large), [])
 })
 
 withOpenssl('bug: revocation lists signed with RSA-PSS are stored', async (t) => {

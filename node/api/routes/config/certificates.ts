@@ -28,7 +28,9 @@ import { certificateNamesOf } from '../../../config/schema/certificate-names.ts'
 import { jsonBody } from '../../../base/slices/json.ts'
 import { inSlices } from '../../../base/slices/slices.ts'
 import { mapSteps } from '../../../base/slices/steps.ts'
-import { certificateLevel, isSameCertificate, sizeProblem, replacedLevel } from '../../../state/certificates.ts'
+import { stateLimits } from '../../../state/bounded.ts'
+import { levelToStore } from '../../../traffic/certificates/revocation-level.ts'
+import { certificateLevel, largeListsLevel, isSameCertificate, sizeProblem, replacedLevel } from '../../../state/certificates.ts'
 import type { ClusterState } from '../../../state/machine/state.ts'
 import type { CertificateContent, StoredCertificate } from '../../../state/types.ts'
 import { administratorCertificates } from '../../../changes/authorization/administrator-references.ts'
@@ -108,7 +110,8 @@ export function certificateRoutes(app: FastifyInstance, options: RouteOptions): 
     {
       access: 'operator',
       needsQuorum: true,
-      bodyLimit: maxBodyBytes,
+      // JSON needs two characters for each line end.
+      bodyLimit: maxBodyBytes + Math.ceil(1.04 * stateLimits.revocationsBytes),
       summary: 'Add or replace a certificate',
       description:
         'The key must match the certificate, and nothing may have expired; the chain is sorted. New handshakes on every node use it at once, and no connection is closed. One previous version is kept for rollback. If-Match replaces only that version, and If-None-Match: * only adds. A CA that verifies the identity provider or an alarm destination can be replaced only by an administrator, and not with an API token.',
@@ -210,13 +213,13 @@ export async function putCertificate(
   if (unfit !== undefined && known?.kind === 'key-pair' && !lacksClientAuth(known.chain))
     return faulty(reply, [fieldProblem(body.pkcs12 === undefined ? '/certificate' : '/pkcs12', unfit)])
   if (unfit !== undefined) warnings.push(unfit)
-  const misfit = sizeProblem(content)
+  const misfit = sizeProblem(content, largeListsLevel)
   if (misfit !== undefined) return faulty(reply, [fieldProblem('', apiMessages.cannotStore({ cause: misfit }))])
   const said = { ...codedList('warnings', warnings), ...(await effectsOf(known, content, context.state())) }
   if (request.query.dryRun === true) return planned(reply, known, content, said, context)
   const outcome = await submitAsCaller(reply, context, {
     kind: 'certificate-put',
-    level: certificateLevel,
+    level: levelToStore(content),
     certificate: content,
     ...coded('summary', summaryOf(content)),
     // If stored parts were reused, the stored version must not have changed meanwhile.
@@ -264,7 +267,7 @@ async function rollBack(
   const outcome = await submitAsCaller(reply, context, {
     ...(content === before
       ? { kind: 'certificate-rollback', level: replacedLevel, name }
-      : { kind: 'certificate-put', level: certificateLevel, certificate: content }),
+      : { kind: 'certificate-put', level: levelToStore(content), certificate: content }),
     expect: known.index,
     ...coded('summary', summaryOf(before)),
   })

@@ -2,12 +2,13 @@
 import { webcrypto } from 'node:crypto'
 import test from 'ava'
 import { atOnce } from '../../../base/slices/steps.ts'
+import { listsOf } from '../../../base/x509/crl.ts'
 import { certificateNamesOf } from '../../../config/schema/certificate-names.ts'
 import { standaloneErrors } from '../../../config/submission/submission.ts'
 import { validateDocument } from '../../../config/validate.ts'
 import { TestAuthority } from '../../../traffic/proxy/testing/certificates.ts'
 import { checkCoverage, readAddresses } from './addresses.ts'
-import { mergedLists, renewalDueOf, verifiedLists } from './revocations.ts'
+import { mergedLists, verifiedLists } from './revocations.ts'
 
 const x509 = await import('@peculiar/x509')
 const [v4, v6] = ['192.0.2.0/24', '2001:db8::/32']
@@ -97,7 +98,7 @@ async function issuer(name: string) {
   const keys = await webcrypto.subtle.generateKey(signingAlgorithm, true, ['sign', 'verify'])
   const pem = `${(await x509.X509CertificateGenerator.createSelfSigned({ name, keys, signingAlgorithm })).toString('pem')}\n`
   const list = async (from: number, to: number, oid?: string): Promise<Buffer> => {
-    const extensions = oid === undefined ? [] : [new x509.Extension(oid, false, new Uint8Array([0x30, 0]))]
+    const extensions = oid === undefined ? [] : [new x509.Extension(oid, true, new Uint8Array([0x02, 1, 1]))]
     const times = { thisUpdate: hours(from), nextUpdate: hours(to) }
     const signing = { signingAlgorithm, signingKey: keys.privateKey }
     return Buffer.from((await x509.X509CrlGenerator.create({ issuer: name, extensions, ...times, ...signing })).rawData)
@@ -105,34 +106,53 @@ async function issuer(name: string) {
   return { pem, list }
 }
 
-test('only a current, complete, newer CRL of the authority’s own CA is accepted', async (t) => {
+type Authority = Parameters<typeof verifiedLists>[1]
+const verified = (body: Buffer, authority: Authority): string[] =>
+  atOnce(verifiedLists(body, authority, now)).map(({ pem }) => pem)
+const merged = (authority: Authority, pems: readonly string[]): string[] =>
+  atOnce(mergedLists(authority, pems.flatMap(listsOf), now)).map(({ pem }) => pem)
+
+test('a delta CRL is kept beside its full CRL until that is newer, and is refused alone', async (t) => {
+  const ca = await issuer('CN=A')
+  const empty = { certificates: ca.pem, revocations: '' }
+  const ders = [await ca.list(-9, 8), await ca.list(-1, 9, '2.5.29.27'), await ca.list(-2, 9, '2.5.29.27')]
+  const [full, delta, older] = ders.map((der) => verified(der, empty)[0]!) as [string, string, string]
+  t.throws(() => merged(empty, [delta]), { message: /CN=A has only a delta CRL/ })
+  t.deepEqual(merged({ ...empty, revocations: older }, [full, delta]), [full, delta].sort())
+  const later = atOnce(mergedLists({ ...empty, revocations: full + delta }, [], hours(7).getTime()))
+  t.is(later.length, 2)
+  const next = atOnce(verifiedLists(await ca.list(7, 30), empty, hours(12).getTime()))
+  t.deepEqual(atOnce(mergedLists({ ...empty, revocations: full + delta }, next, hours(12).getTime())), next)
+})
+
+test('only a current, supported, newer CRL of the authority’s own CA is accepted', async (t) => {
   const [ca, sameName] = [await issuer('CN=A'), await issuer('CN=A')]
   const empty = { certificates: ca.pem, revocations: '' }
-  const [pem] = verifiedLists(await ca.list(-2, 8), empty, now)
-  t.deepEqual(verifiedLists(Buffer.from(pem!), empty, now), [pem])
-  t.is(renewalDueOf(pem!), hours(7).getTime())
+  const [pem] = verified(await ca.list(-2, 8), empty)
+  t.deepEqual(verified(Buffer.from(pem!), empty), [pem])
+  t.is(verified(await ca.list(-4, -0.1), empty).length, 1, 'the CA is about to publish the next one')
   const refused: [Buffer, RegExp][] = [
     [Buffer.from('<html>'), /not a revocation list/],
     [Buffer.alloc(0), /not a revocation list/],
     [await sameName.list(-1, 9), /no CA/],
     [await ca.list(-3, 9), /older/],
-    [await ca.list(-1, 0), /expired/],
+    [await ca.list(-1, -0.1), /expired/],
     [await ca.list(1, 9), /not valid yet/],
-    [await ca.list(-1, 9, '2.5.29.27'), /delta/],
-    [await ca.list(-1, 9, '2.5.29.28'), /partial/],
+    [await ca.list(-1, 9, '1.2.3.4'), /unknown critical extension/],
+    [await ca.list(-1, 9, '2.5.29.28'), /indirect/],
   ]
   for (const [body, message] of refused)
-    t.throws(() => verifiedLists(body, { ...empty, revocations: pem! }, now), { message })
+    t.throws(() => verified(body, { ...empty, revocations: pem! }), { message })
 })
 
 test('a CRL replaces only that of its own CA, and the first ones must cover all CAs', async (t) => {
   const [a, b] = [await issuer('CN=A'), await TestAuthority.create('b')]
   b.revoke('01')
   const empty = { certificates: a.pem + b.pem, revocations: '' }
-  const [old, next] = [await a.list(-2, 8), await a.list(-1, 9)].map((der) => verifiedLists(der, empty, now)[0]!)
-  t.throws(() => mergedLists(empty, [old!]), { message: /CN=Test b has no revocation list/ })
-  const first = mergedLists(empty, [old!, (await b.material()).revocations])
-  const second = mergedLists({ ...empty, revocations: first.join('') }, [next!])
+  const [old, next] = [await a.list(-2, 8), await a.list(-1, 9)].map((der) => verified(der, empty)[0]!)
+  t.throws(() => merged(empty, [old!]), { message: /CN=Test b has no revocation list/ })
+  const first = merged(empty, [old!, (await b.material()).revocations])
+  const second = merged({ ...empty, revocations: first.join('') }, [next!])
   t.deepEqual(second, [`${next!.trim()}\n`, ...first.filter((pem) => pem.trim() !== old!.trim())].sort())
-  t.deepEqual(mergedLists({ ...empty, revocations: second.join('') }, [old!]), second)
+  t.deepEqual(merged({ ...empty, revocations: second.join('') }, [old!]), second)
 })

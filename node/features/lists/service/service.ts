@@ -6,7 +6,7 @@ import { fieldsUsingList } from '../../../config/schema/list-uses.ts'
 import type { Budget, Budgets } from '../../../observe/budget/budget.ts'
 import type { Outcome } from '../../../observe/budget/outcome.ts'
 import { ContactRecord } from '../../../observe/dependencies/contact.ts'
-import type { Dependency } from '../../../observe/dependencies/dependency.ts'
+import type { Deadline, Dependency } from '../../../observe/dependencies/dependency.ts'
 import type { Page } from '../../../observe/metrics/metrics.ts'
 import { BudgetService } from '../../../services/budget/service.ts'
 import type { ClusterServiceContext, Service } from '../../../services/context.ts'
@@ -99,9 +99,8 @@ export class ListService implements Service {
     }))
   }
 
-  renewalDue(kind: 'certificate' | 'revocation-list', name: string): number | undefined {
-    if (kind !== 'revocation-list' || this.#context.cluster.state().isPassive) return undefined
-    return this.#revocations.renewalDue(name)
+  revocationDeadline(name: string): Deadline | undefined {
+    return this.#context.cluster.state().isPassive ? undefined : this.#revocations.deadline(name)
   }
 
   metrics(page: Page): void {

@@ -1,7 +1,7 @@
 /** For tests: certificates, revocation lists, OCSP responses and PKCS#12 files, all made by the `openssl` program. */
 import { execFileSync } from 'node:child_process'
 import { randomBytes } from 'node:crypto'
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { appendFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 
@@ -68,6 +68,13 @@ export class Openssl {
     this.#index(revoked, 'R')
     const signer = ['-cert', `${issuer.path}.pem`, '-keyfile', `${issuer.path}.key`]
     return this.#run('ca', '-config', 'openssl.cnf', '-gencrl', ...signer, ...more).toString()
+  }
+
+  /** The arguments of `revocationList` for these lines of CRL extensions, which may end in further sections. */
+  listExtensions(...lines: readonly string[]): string[] {
+    const section = `list_${randomBytes(4).toString('hex')}`
+    appendFileSync(join(this.directory, 'openssl.cnf'), [`[${section}]`, ...lines, ''].join('\n'))
+    return ['-crlexts', section]
   }
 
   /** DER. `more`: further arguments of `openssl ocsp`. */

@@ -3,6 +3,7 @@
  * until its connections end. Another listener can take it over meanwhile, because a second socket on the same port
  * would get only some of the new clients.
  */
+import { X509Certificate } from 'node:crypto'
 import type { Router } from '../http/router.ts'
 import { Http3Client } from '../http3/client.ts'
 import { addressText } from '../http3/peer.ts'
@@ -20,6 +21,9 @@ import type {
 import { watchClient } from './client-trust.ts'
 import { refused, type Listening } from './listener.ts'
 
+/** The number of the TLS alert certificate_revoked (RFC 9001 §4.8). The handshake is over, so it is no real alert. */
+const revokedCode = 0x12c
+
 export class QuicPort implements QuicEndpointHandler, Timed {
   readonly address: string
   readonly port: number
@@ -32,6 +36,7 @@ export class QuicPort implements QuicEndpointHandler, Timed {
   readonly #timed: Entry
   /** The router of the last owner. The socket's counters are added to that listener's. */
   #router: Router
+  #tls: QuicSettings['tls']
   /** The counter values already added to the listener, in the order of `quicFields`. */
   readonly #counted = quicFields.map(() => 0)
 
@@ -42,6 +47,7 @@ export class QuicPort implements QuicEndpointHandler, Timed {
     this.port = port
     this.#router = owner.router
     this.#worker = owner.router.runtime
+    this.#tls = settings.tls
     this.#endpoint = open(address, port, settings, this)
     this.#timed = this.#worker.timed.add(this)
     this.#setOwner(owner)
@@ -50,6 +56,7 @@ export class QuicPort implements QuicEndpointHandler, Timed {
   /** Serves new clients for this listener, with these settings. The port must have no other owner. */
   serve(owner: Listening, settings: QuicSettings): void {
     this.#endpoint.configure(settings)
+    this.#tls = settings.tls
     this.#endpoint.setAccepting(true)
     this.#setOwner(owner)
   }
@@ -114,6 +121,11 @@ export class QuicPort implements QuicEndpointHandler, Timed {
   onConnection(connection: QuicConnection): QuicConnectionHandler | undefined {
     const { owner } = this
     if (owner === undefined) return undefined
+    const certificate = connection.tls.clientCertificate?.der
+    if (certificate !== undefined && this.#tls.checkRevocation?.(new X509Certificate(certificate)) !== undefined) {
+      connection.close(revokedCode)
+      return void this.#refuse('tls-certificate-refused')
+    }
     const { shared } = this.#worker
     const { slot, maxConnections } = owner.runtime.plan
     let place = owner.admit(addressText(connection.address))

@@ -3,9 +3,10 @@
  * expires, the contexts are rebuilt with another session id, and clients must present their chains again.
  */
 import { X509Certificate } from 'node:crypto'
-import { nextUpdatesOf } from '../../../base/x509/summary.ts'
+import { listsOf } from '../../../base/x509/crl.ts'
 import { expiryMsOf } from '../transport/certificate-expiry.ts'
 import { pemBlocks, type AuthorityMaterial } from './material.ts'
+import { listEndEpochMs } from './revocation-check.ts'
 
 /** The wall clock can be set while a timer runs. */
 const checkIntervalMs = 60_000
@@ -18,8 +19,8 @@ export function expiriesOf(authority: AuthorityMaterial): readonly number[] {
   return known.get(authority)!
 }
 
-function readExpiries({ certificates, revocations }: AuthorityMaterial): number[] {
-  const ofCertificates = pemBlocks(certificates, 'CERTIFICATE').flatMap((pem) => {
+function readExpiries(authority: AuthorityMaterial): number[] {
+  const ofCertificates = pemBlocks(authority.certificates, 'CERTIFICATE').flatMap((pem) => {
     try {
       return [expiryMsOf(new X509Certificate(pem))]
     } catch {
@@ -27,8 +28,7 @@ function readExpiries({ certificates, revocations }: AuthorityMaterial): number[
       return []
     }
   })
-  // OpenSSL compares whole seconds, and must refuse the list by the time that the contexts are rebuilt.
-  return [...ofCertificates, ...nextUpdatesOf(revocations).map((epochMs) => epochMs + 1000)]
+  return [...ofCertificates, ...listsOf(authority.revocations).map((list) => listEndEpochMs(list, authority))]
 }
 
 export class AuthorityExpiry {

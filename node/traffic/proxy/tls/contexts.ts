@@ -13,8 +13,8 @@ import type { ClientTls, Connection, ServerCertificate, ServerTls } from '../tra
 import { expiriesOf } from './authority-expiry.ts'
 import { ciphersOf, contextOptionsOf, policyOf, type TlsPolicy } from '../../../config/values/tls-policy.ts'
 import { ContextCache, LazyCertificate } from './lazy-context.ts'
-import { pemBlocks } from './material.ts'
 import { clientOf } from './member-client.ts'
+import { revocationCheckOf } from './revocation-check.ts'
 import {
   hash,
   ocspResponseOf,
@@ -27,6 +27,7 @@ import {
 import { authorityFor } from './trust-domain.ts'
 import { TrustWatch } from './trust-watch.ts'
 import { afterFirstLabel, CertificatesByName, namesOf, withValidDefault } from './certificate-choice.ts'
+import { listsOf } from '../../../base/x509/crl.ts'
 import { trustSystemCas } from '../../../base/x509/system-cas.ts'
 
 /**
@@ -194,6 +195,7 @@ export class TlsContexts {
         },
         needsName: plan.strict,
         clientCertificate: plan.clientCertificate,
+        checkRevocation: revocationCheckOf(trusted),
         alpn: plan.alpn,
       },
     }
@@ -233,7 +235,8 @@ export class TlsContexts {
         use === 'quic' ? `quic ${scope}` : scope,
         plan.clientCertificate,
         authority?.certificates ?? '',
-        authority?.revocations ?? '',
+        // Without lists, the id is the same as in earlier releases, so their sessions are resumed.
+        authority?.revocations ? authority.fingerprint : '',
         ...pastExpiriesOf(authority).map(String),
         // It accepts client certificates that the other profiles refuse.
         ...(plan.profile === 'insecure' ? [plan.profile] : []),
@@ -289,6 +292,7 @@ export class TlsContexts {
         client = clientOf(
           plan,
           this.#context(plan.verify ? 'client' : 'unverified-client', pair, authority, plan, {}),
+          plan.verify ? revocationCheckOf(authority) : undefined,
           (connection, certificate) => this.#watchMember(plan, authority, connection, certificate),
         )
       } catch {
@@ -361,18 +365,23 @@ function buildContext(
   policy: TlsPolicy,
   more: SecureContextOptions,
 ): SecureContext {
-  const lists = authority === undefined ? [] : pemBlocks(authority.revocations, 'X509 CRL')
-  // Without its list, an authority would accept what it has revoked.
-  if (lists.length === 0 && authority !== undefined && authority.revocations.trim() !== '')
+  // Report it here, or every peer would be refused without a reason.
+  if (authority !== undefined && authority.revocations.trim() !== '' && !hasLists(authority))
     throw new MessageError(proxyMessages.revocationListsUnreadable({ name: authority.name }))
   return createSecureContext({
     ...contextOptionsOf(policy),
     ...(pair === undefined ? {} : pemOf(pair)),
     // An empty text would select the system's roots.
     ...(authority === undefined ? {} : { ca: authority.certificates || [] }),
-    ...(lists.length === 0 ? {} : { crl: lists }),
     ...more,
   })
+}
+
+const readable = new WeakMap<SharedAuthority, boolean>()
+
+function hasLists(authority: SharedAuthority): boolean {
+  if (!readable.has(authority)) readable.set(authority, listsOf(authority.revocations).length > 0)
+  return readable.get(authority)!
 }
 
 const parsedNames = new WeakMap<SharedKeyPair, readonly string[]>()

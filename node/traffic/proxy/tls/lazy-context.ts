@@ -29,8 +29,8 @@ export class ContextCache {
     const key = pair.fingerprint + (authority?.fingerprint ?? '')
     let entry = this.#entries.get(key)
     if (entry === undefined) {
-      const authorityBytes = authority === undefined ? 0 : authority.certificates.length + authority.revocations.length
-      // A huge revocation list must not make a few certificates evict each other at every handshake.
+      const authorityBytes = authority?.certificates.length ?? 0
+      // A huge CA bundle must not make a few certificates evict each other at every handshake.
       const bytes = Math.min(contextBytes + bytesPerPemByte * (pair.ocspStart + authorityBytes), this.#maxBytes / 16)
       this.#bytes += bytes
       this.#evict()

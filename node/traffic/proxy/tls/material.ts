@@ -19,6 +19,8 @@ export interface AuthorityMaterial {
   readonly certificates: string
   /** PEM: revocation lists; empty: none. */
   readonly revocations: string
+  /** Its lists refresh from a URL, so each has a short grace period after its end. */
+  readonly isRefreshed?: boolean
 }
 
 export interface TlsMaterial {

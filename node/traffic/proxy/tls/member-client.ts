@@ -1,10 +1,12 @@
 /** How a worker connects to the members of one TLS plan: the check of their identity, and the sessions to resume. */
+import { X509Certificate } from 'node:crypto'
 import type { SecureContext } from 'node:tls'
 import { summaryOf } from '../../../base/x509/summary.ts'
 import { identityError } from '../../../base/x509/svid.ts'
 import type { PoolTlsPlan } from '../route/tls-plan.ts'
 import type { Entry } from '../shared/linked-list.ts'
 import type { ClientTls, Connection } from '../transport/transport.ts'
+import type { RevocationCheck } from './revocation-check.ts'
 
 /** The most cached sessions per plan. There is one for each member address and port. */
 const maxSessions = 20_000
@@ -13,17 +15,23 @@ const maxSessions = 20_000
 export function clientOf(
   plan: PoolTlsPlan,
   context: SecureContext,
+  checkRevocation: RevocationCheck | undefined,
   watch: (connection: Connection, svid: Buffer) => Entry,
 ): ClientTls {
   const { spiffeIds } = plan
   const sessions = new Map<string, { readonly session: Buffer; readonly untilEpochMs: number }>()
   const svidOfSession = new WeakMap<Buffer, Buffer>()
+  const checkIdentity = (certificate: Buffer | undefined): Error | undefined => {
+    const code = checkRevocation && (certificate ? checkRevocation(new X509Certificate(certificate)) : 'NO_CERTIFICATE')
+    if (code !== undefined) return Object.assign(new Error(code), { code })
+    return spiffeIds && identityError(spiffeIds, certificate)
+  }
   return {
     context,
     serverName: plan.serverName,
     verify: plan.verify,
     anyName: plan.anyName === true,
-    checkIdentity: spiffeIds && ((certificate) => identityError(spiffeIds, certificate)),
+    checkIdentity: (spiffeIds ?? checkRevocation) && checkIdentity,
     watch:
       spiffeIds &&
       ((connection, certificate, session) => {

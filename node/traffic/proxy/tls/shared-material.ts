@@ -117,8 +117,9 @@ function shareKeyPair({ name, chain, key, ocspResponse }: KeyPairMaterial): Shar
   return { name, fingerprint: hash([chain, key]), hosts, notBeforeEpochMs, notAfterEpochMs, bytes, keyStart, ocspStart }
 }
 
-export function shareAuthority({ name, certificates, revocations }: AuthorityMaterial): SharedAuthority {
-  return { name, certificates, revocations, fingerprint: hash([certificates, revocations]) }
+export function shareAuthority(authority: AuthorityMaterial): SharedAuthority {
+  const { name, certificates, revocations, isRefreshed = false } = authority
+  return { name, certificates, revocations, isRefreshed, fingerprint: hash([certificates, revocations, String(isRefreshed)]) }
 }
 
 function isSameKeyPair(a: KeyPairMaterial, b: KeyPairMaterial): boolean {
@@ -126,7 +127,7 @@ function isSameKeyPair(a: KeyPairMaterial, b: KeyPairMaterial): boolean {
 }
 
 function isSameAuthority(a: AuthorityMaterial, b: AuthorityMaterial): boolean {
-  return a.certificates === b.certificates && a.revocations === b.revocations
+  return a.certificates === b.certificates && a.revocations === b.revocations && a.isRefreshed === b.isRefreshed
 }
 
 function isSameBytes(a: Uint8Array | undefined, b: Uint8Array | undefined): boolean {

@@ -3,7 +3,7 @@
  * Contexts come prepared; this file only handles connections.
  */
 import type { Socket } from 'node:net'
-import { connect as connectTls, TLSSocket, type ConnectionOptions, type TLSSocketOptions } from 'node:tls'
+import { checkServerIdentity, connect as connectTls, TLSSocket, type ConnectionOptions, type TLSSocketOptions } from 'node:tls'
 import { hasExpired } from './certificate-expiry.ts'
 import { announce, descriptorOf, endpointsOf, remoteAddressOf } from './endpoints.ts'
 import { limitKeyUpdates } from './key-updates.ts'
@@ -380,6 +380,8 @@ export function secureServer(
         const fault = inner(socket)._handle?.verifyError()
         if (fault !== null && fault !== undefined) return refuse(codeOf(fault), 'certificate')
         if (socket.isSessionReused() && hasExpired(certificate)) return refuse('CERT_HAS_EXPIRED', 'certificate')
+        const revoked = tls.checkRevocation?.(certificate)
+        if (revoked !== undefined) return refuse(revoked, 'certificate')
         clientCertificate = {
           subject: certificate.subject ?? '',
           fingerprint: certificate.fingerprint256.replaceAll(':', '').toLowerCase(),
@@ -435,8 +437,8 @@ export function connectSecurely(
       host,
       secureContext: tls.context,
       rejectUnauthorized: tls.verify,
-      ...(tls.anyName === true && {
-        checkServerIdentity: (_name, peer) => tls.checkIdentity?.((certificate = peer.raw)),
+      ...((tls.anyName === true || tls.checkIdentity !== undefined) && {
+        checkServerIdentity: (name, peer) => (tls.anyName === true ? undefined : checkServerIdentity(name, peer)) ?? tls.checkIdentity?.((certificate = peer.raw)),
       }),
       ...(tls.serverName === '' ? {} : { servername: tls.serverName }),
       ...(tls.alpn.length === 0 ? {} : { ALPNProtocols: [...tls.alpn] }),

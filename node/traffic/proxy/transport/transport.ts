@@ -2,6 +2,7 @@
  * The kernel interface for plain and TLS connections, against which all protocol code is written. `net.ts` implements
  * it on `node:net`, with `tls.ts`. Every implementation passes `../testing/transport-contract.ts`.
  */
+import type { X509Certificate } from 'node:crypto'
 import type { SecureContext } from 'node:tls'
 import type { Keepalive } from './keepalive.ts'
 
@@ -135,6 +136,8 @@ export interface ServerTls {
   /** Clients without a name are refused. */
   readonly needsName: boolean
   readonly clientCertificate: 'none' | 'optional' | 'required'
+  /** Must be called for each verified client certificate, as the contexts have no CRLs. A result refuses the client. */
+  readonly checkRevocation?: ((certificate: X509Certificate) => string | undefined) | undefined
   /** Protocols offered (ALPN), preferred first; empty: ALPN is not negotiated. */
   readonly alpn: readonly string[]
 }
@@ -147,7 +150,7 @@ export interface ClientTls {
   readonly verify: boolean
   /** The certificate is verified by its CA alone. */
   readonly anyName?: boolean
-  /** With `anyName`: checks the certificate (DER) once its chain is verified. An error fails the connection. */
+  /** Checks the certificate (DER) once its chain is verified. An error fails the connection. */
   readonly checkIdentity?: ((certificate: Buffer | undefined) => Error | undefined) | undefined
   /** Called after the handshake, with the certificate or the resumed session. The result is removed on close. */
   readonly watch?:

@@ -404,6 +404,8 @@ class RingConnection implements Connection, RingUser {
       if (facts.verdict !== '') return this.#handshakeFailed(facts.verdict, 'certificate')
       const certificate = new X509Certificate(facts.certificate)
       if (facts.resumed && hasExpired(certificate)) return this.#handshakeFailed('CERT_HAS_EXPIRED', 'certificate')
+      const revoked = tls.checkRevocation?.(certificate)
+      if (revoked !== undefined) return this.#handshakeFailed(revoked, 'certificate')
       clientCertificate = {
         subject: certificate.subject ?? '',
         fingerprint: certificate.fingerprint256.replaceAll(':', '').toLowerCase(),

@@ -1,0 +1,89 @@
+/** Which certificates the revocation lists of `openssl ca` refuse. */
+import { X509Certificate } from 'node:crypto'
+import test, { type ExecutionContext } from 'ava'
+import { authorityWarnings } from '../../certificates/authority-warnings.ts'
+import { revocationPeriodOf } from '../../certificates/facts.ts'
+import { revocationFaults } from '../../certificates/revocation-list.ts'
+import { hasOpenssl, Openssl, serialNumbers, type Issued } from '../../certificates/testing/openssl.ts'
+import { revocationCheckOf } from './revocation-check.ts'
+
+const withOpenssl = hasOpenssl ? test : test.skip
+const [minuteMs, dayMs] = [60_000, 86_400_000]
+
+function setUp(t: ExecutionContext) {
+  const openssl = new Openssl(t)
+  const root = openssl.authority('Root')
+  const leaf = (...extensions: string[]): Issued => openssl.leaf('a.test', { issuer: root, extensions })
+  const list = (revoked: readonly string[], ...extensions: string[]): string =>
+    openssl.revocationList(root, revoked, extensions.length === 0 ? [] : openssl.listExtensions(...extensions))
+  const verdicts = (revocations: string, peers: readonly Issued[], more: object = {}, atEpochMs = Date.now()) => {
+    const check = revocationCheckOf({ name: 'ca', certificates: root.pem, revocations, ...more })!
+    return peers.map(({ pem }) => check(new X509Certificate(pem), atEpochMs))
+  }
+  const faults = (...lists: string[]): string =>
+    revocationFaults(lists, [new X509Certificate(root.pem)])[0]?.text ?? ''
+  const warnings = (revocations: string): string =>
+    authorityWarnings({ certificates: root.pem, revocations }, Date.now())[0]?.text ?? ''
+  return { openssl, root, leaf, list, verdicts, faults, warnings }
+}
+
+withOpenssl('a delta list revokes beside its full list, and alone it is refused and reported', (t) => {
+  const { leaf, list, verdicts, faults, warnings } = setUp(t)
+  const peers = [leaf(), leaf(), leaf()]
+  const full = list([peers[0]!.serial], 'freshestCRL=URI:http://ca.test/delta.crl')
+  const delta = list([peers[1]!.serial], '2.5.29.27=critical,ASN1:INTEGER:0')
+  for (const both of [full + delta, delta + full])
+    t.deepEqual(verdicts(both, peers), ['CERT_REVOKED', 'CERT_REVOKED', undefined])
+  t.deepEqual([faults(full, delta), warnings(full + delta)], ['', ''])
+  t.regex(warnings(full), /publishes delta CRLs/)
+  t.regex(faults(delta), /list 1 is a delta CRL/)
+  t.deepEqual(verdicts(delta, [peers[2]!]), ['UNABLE_TO_GET_CRL'])
+  t.regex(warnings(delta), /are refused/)
+  t.true(revocationPeriodOf(delta)!.nextUpdateEpochMs <= Date.now())
+})
+
+withOpenssl('a list with an issuing distribution point counts only for the certificates that it covers', (t) => {
+  const { leaf, list, verdicts, faults } = setUp(t)
+  const at = (path: string): Issued => leaf(`crlDistributionPoints=URI:http://ca.test/${path}`)
+  const peers = [at('crl'), at('crl'), at('other'), leaf()]
+  const scoped = (name: string, ...lines: string[]): string =>
+    list([peers[0]!.serial], `issuingDistributionPoint=critical,@${name}`, `[${name}]`, ...lines)
+  const uncovered = 'UNABLE_TO_GET_CRL'
+  const stepCa = scoped('step', 'fullname=URI:http://ca.test/crl', 'onlyuser=TRUE')
+  t.deepEqual(verdicts(stepCa, peers), ['CERT_REVOKED', undefined, uncovered, uncovered])
+  t.is(faults(stepCa), '')
+  t.deepEqual(verdicts(scoped('cas', 'onlyCA=TRUE'), [peers[1]!]), [uncovered])
+  for (const unsupported of [scoped('some', 'onlysomereasons=keyCompromise'), scoped('other', 'indirectCRL=TRUE')]) {
+    t.deepEqual(verdicts(unsupported, [peers[1]!]), [uncovered])
+    t.regex(faults(unsupported), /indirect CRL, covers only some/)
+  }
+})
+
+withOpenssl('only a list that a source refreshes outlives its end, and by 15 minutes', (t) => {
+  const { leaf, list, verdicts } = setUp(t)
+  const peers = [leaf(), leaf()]
+  const pem = list([peers[0]!.serial])
+  const after = (ms: number, isRefreshed: boolean) =>
+    verdicts(pem, peers, { isRefreshed }, revocationPeriodOf(pem)!.nextUpdateEpochMs + ms)
+  t.deepEqual(after(15 * minuteMs - 1, true), ['CERT_REVOKED', undefined])
+  t.deepEqual(after(15 * minuteMs, true), ['CRL_HAS_EXPIRED', 'CRL_HAS_EXPIRED'])
+  t.deepEqual(after(0, false), ['CRL_HAS_EXPIRED', 'CRL_HAS_EXPIRED'])
+  t.deepEqual(after(-dayMs, false), ['CERT_REVOKED', undefined])
+})
+
+withOpenssl('each CA of the chain needs its own list, and a CA of the same name cannot stand in', (t) => {
+  const { openssl, root, list, verdicts } = setUp(t)
+  const [issuer, twin] = [openssl.authority('Sub', { issuer: root }), openssl.authority('Sub', { issuer: root })]
+  const peers = [openssl.leaf('a.test', { issuer }), openssl.leaf('b.test', { issuer: twin })]
+  const own = openssl.revocationList(issuer)
+  const check = (revocations: string) => verdicts(revocations, peers, { certificates: root.pem + issuer.pem })
+  t.deepEqual(check(own + list([])), [undefined, 'UNABLE_TO_GET_CRL'])
+  t.is(check(own + list([issuer.serial]))[0], 'CERT_REVOKED')
+  for (const lists of [own, list([]), list([]) + openssl.revocationList(twin)]) t.is(check(lists)[0], 'UNABLE_TO_GET_CRL')
+})
+
+withOpenssl('a certificate is found among 100,000 entries', (t) => {
+  const { leaf, list, verdicts } = setUp(t)
+  const peers = [leaf(), leaf()]
+  t.deepEqual(verdicts(list([...serialNumbers(99_999), peers[0]!.serial]), peers), ['CERT_REVOKED', undefined])
+})
