@@ -9,6 +9,8 @@ export type Leads = readonly number[]
 
 /** Two leads that differ by more are no schedule: a revocation has caused one of the lists. */
 const sameLeadMs = 5 * 60_000
+/** A shorter overlap gives nobody time to act on a warning, and a CA's own timer varies by a good part of it. */
+const minLeadMs = 3_600_000
 /** The time that a CA gets to put a list on its server. */
 const publishMs = 30_000
 /** Most CAs have published by then, so one download at this time before the end needs no grace period. */
@@ -26,7 +28,7 @@ function publicationOf(list: Period, leads: Leads): { readonly epochMs: number; 
   const { thisUpdateEpochMs: start, nextUpdateEpochMs: end = Infinity, nextPublishEpochMs: announced } = list
   if (announced !== undefined && announced > start && announced <= end) return { epochMs: announced, isGuess: false }
   const leadMs = Math.min(...leads)
-  const isHabit = leads.length === 2 && Math.max(...leads) - leadMs <= sameLeadMs && leadMs > 0
+  const isHabit = leads.length === 2 && Math.max(...leads) - leadMs <= sameLeadMs && leadMs >= minLeadMs
   // A CA that issues a list for each revocation has long leads, but none when nothing is revoked.
   return isHabit ? { epochMs: end - Math.min(leadMs, (end - start) / 10), isGuess: true } : { epochMs: end, isGuess: false }
 }

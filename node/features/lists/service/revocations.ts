@@ -76,7 +76,7 @@ export function* mergedLists(
       const newest = own.filter((one) => isSameKind(list, one)).reduce((best, one) => (isOlder(best, one) ? one : best))
       // The CA has changed its distribution point, or no longer publishes delta lists.
       const isLeftOver =
-        hasCurrent && hasEnded(list, nowEpochMs) && (isFull(list) || full.every((one) => isOlder(list, one)))
+        hasCurrent && hasEnded(list, nowEpochMs) && (isFull(list) || full.some((one) => isOlder(list, one)))
       if (list === newest && !isLeftOver) kept.add(list)
       else kept.delete(list)
     }
