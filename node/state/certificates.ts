@@ -257,7 +257,12 @@ export function sizeProblem(content: CertificateContent, level: number = certifi
 }
 
 /** Throws `FormatError`. */
-function readPem(fields: Fields, key: string, minLength: number, maxLength: number = stateLimits.certificateBytes): string {
+function readPem(
+  fields: Fields,
+  key: string,
+  minLength: number,
+  maxLength: number = stateLimits.certificateBytes,
+): string {
   const text = fields.text(key, maxLength, minLength)
   // ASCII only, so that lengths are byte counts on every node.
   if (!/^[\n\r\t\x20-\x7e]*$/.test(text)) throw new FormatError(`certificate: ${key} is not ASCII`)
@@ -276,12 +281,7 @@ export function readCertificate(fields: Fields, level: number = largeListsLevel)
   if (!namePattern.test(name)) throw new FormatError('certificate: the name is not one')
   const kind = fields.choice('kind', ['key-pair', 'authority'])
   if (kind === 'authority')
-    return {
-      kind,
-      name,
-      certificates: readPem(fields, 'certificates', 1),
-      revocations: readRevocations(fields, level),
-    }
+    return { kind, name, certificates: readPem(fields, 'certificates', 1), revocations: readRevocations(fields, level) }
   return {
     kind,
     name,

@@ -54,7 +54,9 @@ function analyse(authority: Authority): Analysis[] {
   return certificates.map((certificate) => {
     const identity = identityOf(certificate)
     const own = lists.filter((list) => isListOf(list, identity))
-    const periods = own.filter(isFull).map(({ thisUpdateEpochMs, nextUpdateEpochMs }) => ({ thisUpdateEpochMs, nextUpdateEpochMs }))
+    const periods = own
+      .filter(isFull)
+      .map(({ thisUpdateEpochMs, nextUpdateEpochMs }) => ({ thisUpdateEpochMs, nextUpdateEpochMs }))
     // A cross-signed CA needs an issuer for only one of its certificates.
     const hasIssuer = issued.some(
       (other) => other.subject === certificate.subject && other.publicKey.equals(certificate.publicKey),

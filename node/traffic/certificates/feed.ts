@@ -76,9 +76,7 @@ export class CertificateFeed {
   readonly #nowMs: () => number
   readonly #pairs = new WeakMap<StoredCertificate, OpenedPair>()
   readonly #authorities = new WeakMap<StoredCertificate, AuthorityMaterial>()
-  #fed:
-    | (Pick<CertificateState, 'certificates' | 'ticketKeys'> & { readonly refreshed: string })
-    | undefined
+  #fed: (Pick<CertificateState, 'certificates' | 'ticketKeys'> & { readonly refreshed: string }) | undefined
   /** The certificate list that was last parsed completely. */
   #described: readonly StoredCertificate[] | undefined
   #isQueued = false
@@ -125,7 +123,8 @@ export class CertificateFeed {
     const { certificates, ticketKeys } = state
     const refreshed = (state.document.listSources ?? []).flatMap(({ authority }) => authority ?? []).join()
     const fed = this.#fed
-    if (fed?.certificates === certificates && fed.ticketKeys === ticketKeys && fed.refreshed === refreshed) return this.#feeding
+    if (fed?.certificates === certificates && fed.ticketKeys === ticketKeys && fed.refreshed === refreshed)
+      return this.#feeding
     this.#fed = { certificates, ticketKeys, refreshed }
     this.#notice(ticketKeys)
     return this.#deliver()

@@ -4,7 +4,7 @@ import { keyTypes } from '../../../base/x509/keys.ts'
 import { CertificateView } from '../../../traffic/certificates/schemas.ts'
 import { ClosedObject, CodedMessage, List, OneOf, type Shape } from '../../../observe/schema-kit.ts'
 
-/** Largest text of PEM in a request, characters. */import { stateLimits } from '../../../state/bounded.ts'
+/** Largest text of PEM in a request, characters. */ import { stateLimits } from '../../../state/bounded.ts'
 
 const maxPem = 262_144
 const Pem = (description: string) => Type.String({ maxLength: maxPem, description })
@@ -46,7 +46,8 @@ export const CertificateBody = ClosedObject({
   revocations: Type.Optional(
     Type.String({
       maxLength: stateLimits.revocationsBytes,
-      description: 'authority: PEM of full and delta revocation lists. Left out: none, or those that `listSources` refreshes.',
+      description:
+        'authority: PEM of full and delta revocation lists. Left out: none, or those that `listSources` refreshes.',
     }),
   ),
 })

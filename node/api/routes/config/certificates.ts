@@ -30,7 +30,13 @@ import { inSlices } from '../../../base/slices/slices.ts'
 import { mapSteps } from '../../../base/slices/steps.ts'
 import { stateLimits } from '../../../state/bounded.ts'
 import { levelToStore } from '../../../traffic/certificates/revocation-level.ts'
-import { certificateLevel, largeListsLevel, isSameCertificate, sizeProblem, replacedLevel } from '../../../state/certificates.ts'
+import {
+  certificateLevel,
+  largeListsLevel,
+  isSameCertificate,
+  sizeProblem,
+  replacedLevel,
+} from '../../../state/certificates.ts'
 import type { ClusterState } from '../../../state/machine/state.ts'
 import type { CertificateContent, StoredCertificate } from '../../../state/types.ts'
 import { administratorCertificates } from '../../../changes/authorization/administrator-references.ts'

@@ -141,8 +141,7 @@ test('only a current, supported, newer CRL of the authority’s own CA is accept
     [await ca.list(-1, 9, '1.2.3.4'), /unknown critical extension/],
     [await ca.list(-1, 9, '2.5.29.28'), /indirect/],
   ]
-  for (const [body, message] of refused)
-    t.throws(() => verified(body, { ...empty, revocations: pem! }), { message })
+  for (const [body, message] of refused) t.throws(() => verified(body, { ...empty, revocations: pem! }), { message })
 })
 
 test('a CRL replaces only that of its own CA, and the first ones must cover all CAs', async (t) => {

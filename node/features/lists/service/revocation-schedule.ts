@@ -30,7 +30,9 @@ function publicationOf(list: Period, leads: Leads): { readonly epochMs: number; 
   const leadMs = Math.min(...leads)
   const isHabit = leads.length === 2 && Math.max(...leads) - leadMs <= sameLeadMs && leadMs >= minLeadMs
   // A CA that issues a list for each revocation has long leads, but none when nothing is revoked.
-  return isHabit ? { epochMs: end - Math.min(leadMs, (end - start) / 10), isGuess: true } : { epochMs: end, isGuess: false }
+  return isHabit
+    ? { epochMs: end - Math.min(leadMs, (end - start) / 10), isGuess: true }
+    : { epochMs: end, isGuess: false }
 }
 
 /** It ends when clients are refused. */
@@ -51,5 +53,9 @@ export function nextDownloadInMs(list: Period, leads: Leads, downloadedEpochMs: 
     downloadedEpochMs < epochMs + slackMs ? epochMs + slackMs - downloadedEpochMs : downloadedEpochMs - epochMs
   if (downloadedEpochMs >= end) return Math.min(after(end), maxOverdueWaitMs)
   const untilLastCallMs = end - Math.min(lastCallMs, graceMs) - downloadedEpochMs
-  return Math.min(after(publicationOf(list, leads).epochMs), after(end), untilLastCallMs > 0 ? untilLastCallMs : Infinity)
+  return Math.min(
+    after(publicationOf(list, leads).epochMs),
+    after(end),
+    untilLastCallMs > 0 ? untilLastCallMs : Infinity,
+  )
 }

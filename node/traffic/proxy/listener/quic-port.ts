@@ -121,7 +121,7 @@ export class QuicPort implements QuicEndpointHandler, Timed {
   onConnection(connection: QuicConnection): QuicConnectionHandler | undefined {
     const { owner } = this
     if (owner === undefined) return undefined
-    const certificate = connection.tls.clientCertificate?.der
+    const { certificate } = connection.handshake
     if (certificate !== undefined && this.#tls.checkRevocation?.(new X509Certificate(certificate)) !== undefined) {
       connection.close(revokedCode)
       return void this.#refuse('tls-certificate-refused')

@@ -21,8 +21,7 @@ function setUp(t: ExecutionContext) {
     const check = revocationCheckOf({ name: 'ca', certificates: root.pem, revocations, ...more })!
     return peers.map(({ pem }) => check(new X509Certificate(pem), atEpochMs))
   }
-  const faults = (...lists: string[]): string =>
-    revocationFaults(lists, [new X509Certificate(root.pem)])[0]?.text ?? ''
+  const faults = (...lists: string[]): string => revocationFaults(lists, [new X509Certificate(root.pem)])[0]?.text ?? ''
   const warnings = (revocations: string): string =>
     authorityWarnings({ certificates: root.pem, revocations }, Date.now())[0]?.text ?? ''
   return { openssl, root, leaf, list, verdicts, faults, warnings }
@@ -80,7 +79,8 @@ withOpenssl('each CA of the chain needs its own list, and a CA of the same name 
   const check = (revocations: string) => verdicts(revocations, peers, { certificates: root.pem + issuer.pem })
   t.deepEqual(check(own + list([])), [undefined, 'UNABLE_TO_GET_CRL'])
   t.is(check(own + list([issuer.serial]))[0], 'CERT_REVOKED')
-  for (const lists of [own, list([]), list([]) + openssl.revocationList(twin)]) t.is(check(lists)[0], 'UNABLE_TO_GET_CRL')
+  for (const lists of [own, list([]), list([]) + openssl.revocationList(twin)])
+    t.is(check(lists)[0], 'UNABLE_TO_GET_CRL')
 })
 
 withOpenssl('a certificate is found among 100,000 entries', (t) => {

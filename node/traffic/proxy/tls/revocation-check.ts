@@ -75,7 +75,12 @@ function buildCheck(authority: AuthorityMaterial): RevocationCheck {
       })))
 
   /** One path to a root on which nothing is revoked is enough, as a CA may be cross-signed. */
-  const pathFault = (subject: Subject, issuers: readonly Ca[], path: readonly Ca[], nowMs: number): Fault | undefined => {
+  const pathFault = (
+    subject: Subject,
+    issuers: readonly Ca[],
+    path: readonly Ca[],
+    nowMs: number,
+  ): Fault | undefined => {
     let fault: Fault | undefined = 'UNABLE_TO_GET_CRL'
     for (const ca of issuers) {
       const { certificate } = ca

@@ -119,7 +119,13 @@ function shareKeyPair({ name, chain, key, ocspResponse }: KeyPairMaterial): Shar
 
 export function shareAuthority(authority: AuthorityMaterial): SharedAuthority {
   const { name, certificates, revocations, isRefreshed = false } = authority
-  return { name, certificates, revocations, isRefreshed, fingerprint: hash([certificates, revocations, String(isRefreshed)]) }
+  return {
+    name,
+    certificates,
+    revocations,
+    isRefreshed,
+    fingerprint: hash([certificates, revocations, String(isRefreshed)]),
+  }
 }
 
 function isSameKeyPair(a: KeyPairMaterial, b: KeyPairMaterial): boolean {

@@ -3,7 +3,13 @@
  * Contexts come prepared; this file only handles connections.
  */
 import type { Socket } from 'node:net'
-import { checkServerIdentity, connect as connectTls, TLSSocket, type ConnectionOptions, type TLSSocketOptions } from 'node:tls'
+import {
+  checkServerIdentity,
+  connect as connectTls,
+  TLSSocket,
+  type ConnectionOptions,
+  type TLSSocketOptions,
+} from 'node:tls'
 import { hasExpired } from './certificate-expiry.ts'
 import { announce, descriptorOf, endpointsOf, remoteAddressOf } from './endpoints.ts'
 import { limitKeyUpdates } from './key-updates.ts'
@@ -438,7 +444,9 @@ export function connectSecurely(
       secureContext: tls.context,
       rejectUnauthorized: tls.verify,
       ...((tls.anyName === true || tls.checkIdentity !== undefined) && {
-        checkServerIdentity: (name, peer) => (tls.anyName === true ? undefined : checkServerIdentity(name, peer)) ?? tls.checkIdentity?.((certificate = peer.raw)),
+        checkServerIdentity: (name, peer) =>
+          (tls.anyName === true ? undefined : checkServerIdentity(name, peer)) ??
+          tls.checkIdentity?.((certificate = peer.raw)),
       }),
       ...(tls.serverName === '' ? {} : { servername: tls.serverName }),
       ...(tls.alpn.length === 0 ? {} : { ALPNProtocols: [...tls.alpn] }),

@@ -31,7 +31,8 @@ export const certificates: Translation<typeof certificatesMessages> = {
   intermediateExpired: '중간 인증서 {{subject}}이(가) {{day}}에 만료되었습니다.',
   unreadableList: '{{position}}번째 목록을 읽을 수 없습니다.',
   listAlgorithm: '{{position}}번째 목록의 서명 알고리즘은 지원하지 않습니다.',
-  listUnsupported: '{{position}}번째 목록은 간접 CRL이거나, 일부 폐기 사유만 다루거나, 알 수 없는 필수 확장을 포함합니다.',
+  listUnsupported:
+    '{{position}}번째 목록은 간접 CRL이거나, 일부 폐기 사유만 다루거나, 알 수 없는 필수 확장을 포함합니다.',
   deltaAlone: '{{position}}번째 목록은 델타 CRL입니다. 해당 CA의 전체 CRL도 함께 입력하세요.',
   listSigner: '{{position}}번째 목록에 서명한 인증 기관이 없습니다.',
   busy: '동시에 읽는 인증서가 너무 많습니다.',
@@ -59,7 +60,8 @@ export const certificates: Translation<typeof certificatesMessages> = {
   expired: '{{subject}}이(가) {{day}}에 만료되었습니다.',
   rootMissing: '발급자 {{issuer}}의 인증서를 인증 기관에 추가할 때까지 {{subject}} 아래의 인증서를 거부합니다.',
   listMissing: '{{subject}}의 폐기 목록을 다른 목록과 함께 추가할 때까지 이 기관 아래의 인증서를 거부합니다.',
-  deltaMissing: '{{subject}}에서 델타 CRL을 게시합니다. 델타 CRL이나 그 URL을 추가하지 않으면 다음 전체 CRL이 나와야 폐기가 적용됩니다.',
+  deltaMissing:
+    '{{subject}}에서 델타 CRL을 게시합니다. 델타 CRL이나 그 URL을 추가하지 않으면 다음 전체 CRL이 나와야 폐기가 적용됩니다.',
   listScope: '{{subject}}에서 발급한 인증서는 다음 CRL 배포 지점이 없으면 거부됩니다: {{points}}.',
   listNotYetValid: '{{subject}}의 폐기 목록이 유효해지는 {{from}}까지 이 기관 아래의 인증서를 거부합니다.',
   listExpired:
