@@ -292,7 +292,7 @@ test('an invalid certificate upload is refused with the field at fault', async (
   }
   problemOf(t, await put(world, 'web', { ...pairOf(web), unknown: 1 }), 400, 'invalid-request')
   problemOf(t, await put(world, 'Not-A-Name', pairOf(web)), 400, 'invalid-request')
-  problemOf(t, await put(world, 'web', { certificate: 'x'.repeat(2 ** 21) }), 413, 'too-large')
+  problemOf(t, await put(world, 'web', { certificate: 'x'.repeat(14 * 1024 * 1024) }), 413, 'too-large')
   t.deepEqual(world.node.state().certificates, [])
   problemOf(
     t,
