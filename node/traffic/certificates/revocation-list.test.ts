@@ -1,12 +1,12 @@
 /** Which certificates the revocation lists of `openssl ca` refuse. */
 import { X509Certificate } from 'node:crypto'
 import test, { type ExecutionContext } from 'ava'
-import { skipIf, whyNoPrograms } from '../../../../vip/testing/prerequisites.ts'
-import { authorityWarnings } from '../../certificates/authority-warnings.ts'
-import { revocationPeriodOf } from '../../certificates/facts.ts'
-import { revocationFaults } from '../../certificates/revocation-list.ts'
-import { Openssl, serialNumbers, type Issued } from '../../certificates/testing/openssl.ts'
-import { revocationCheckOf } from './revocation-check.ts'
+import { skipIf, whyNoPrograms } from '../../../vip/testing/prerequisites.ts'
+import { authorityWarnings } from './authority-warnings.ts'
+import { revocationPeriodOf } from './facts.ts'
+import { revocationFaults } from './revocation-list.ts'
+import { Openssl, serialNumbers, type Issued } from './testing/openssl.ts'
+import { revocationCheckOf } from '../proxy/tls/revocation-check.ts'
 
 const withOpenssl = skipIf(test, whyNoPrograms('openssl'))
 const [minuteMs, dayMs] = [60_000, 86_400_000]
