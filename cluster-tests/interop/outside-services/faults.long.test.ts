@@ -16,7 +16,7 @@ import { skipIf } from '../../../vip/testing/prerequisites.ts'
 import { LoopbackCluster } from '../../e2e/loopback-cluster.ts'
 import { scratchDirectory, Teardowns } from '../../lab/program.ts'
 import { apply } from '../snmp.ts'
-import { front, type Row, type Running, sitesPort, type Stage, testNetwork } from './stage.ts'
+import { front, merged, type Row, type Running, sitesPort, type Stage, testNetwork } from './stage.ts'
 import { table } from './table.ts'
 
 const limitMs = 240_000
@@ -29,13 +29,6 @@ const relevant =
   /^(dependency|discovery|acme|backup|syslog|destination|kubernetes|pool|member|server|listener)-|^node-degraded/
 
 type Started = Row & Running & { readonly kind: string }
-
-function merged(a: unknown, b: unknown): unknown {
-  if (Array.isArray(a) && Array.isArray(b)) return [...a, ...b]
-  if (a === undefined || b === undefined) return a ?? b
-  const [first, second] = [a, b] as Record<string, unknown>[]
-  return Object.fromEntries(Object.keys({ ...first, ...second }).map((key) => [key, merged(first![key], second![key])]))
-}
 
 async function read<T>({ cluster }: Stage, path: string): Promise<T> {
   return (await cluster.api<T>('node1', 'GET', path)).body

@@ -158,3 +158,11 @@ export function occasionally(use: () => Promise<unknown>): () => Promise<unknown
     await use()
   }
 }
+
+/** Merges two parts of a document. */
+export function merged(a: unknown, b: unknown): unknown {
+  if (Array.isArray(a) && Array.isArray(b)) return [...a, ...b]
+  if (a === undefined || b === undefined) return a ?? b
+  const [first, second] = [a, b] as Record<string, unknown>[]
+  return Object.fromEntries(Object.keys({ ...first, ...second }).map((key) => [key, merged(first![key], second![key])]))
+}
