@@ -60,6 +60,9 @@ const samples: Readonly<Record<string, readonly string[]>> = {
   'access-list remove': ['office', 'access-list put office list.txt'],
   'waf exclude': ['front --route shop --rule 942100'],
   'waf review': ['shop.test --block'],
+  'requests log': ['front'],
+  'expiry note': ['provider/clientSecret 2032-06-30'],
+  'expiry forget': ['provider/clientSecret'],
   'node drain': ['n2'],
   'node return': ['n2', 'node drain n2'],
   'certificate put': ['shop shop.pem'],
@@ -77,6 +80,7 @@ const samples: Readonly<Record<string, readonly string[]>> = {
  */
 const withoutNode: Readonly<Record<string, string>> = {
   'certificate request complete': 'shop shop.pem',
+  'bans add': '192.0.2.7',
   'drill run': 'hand-over',
   'quorum serve-alone': '',
   'quorum override': 'n2',
@@ -102,6 +106,7 @@ const member = (name: string, host: number): object => ({ name, address: `127.0.
 const input = {
   vips: [{ name: 'main', address: '192.0.2.100' }],
   bgp: { localAs: 65_001, neighbors: [{ name: 'tor', address: '192.0.2.254', remoteAs: 65_000 }] },
+  secretDates: [{ path: 'provider/clientSecret', expires: '2031-06-30' }],
   pools: [
     { name: 'web', members: [member('a', 11), member('b', 12)] },
     { name: 'next', members: [member('a', 21)] },

@@ -1,5 +1,6 @@
 /** `haechi bans add` on a cluster that has no `ban` setting. */
 import test from 'ava'
+import { Command } from 'commander'
 import { Failure } from '../../cli/core/terminal.ts'
 import { addBan } from './cli-add.ts'
 
@@ -24,6 +25,10 @@ test('bug: bans add neither waits for a disabled listener nor warns about it', a
   }
   const lines: string[] = []
   const terminal = { err: (line: string) => lines.push(line) }
-  await addBan(api as never, { client: '192.0.2.7', duration: '1h', listener: undefined }, terminal as never)
+  await addBan({ api, command: new Command(), terminal } as never, {
+    client: '192.0.2.7',
+    duration: '1h',
+    listener: undefined,
+  })
   t.deepEqual(lines, ['Turned on manual bans for web (revision 2).\n'])
 })

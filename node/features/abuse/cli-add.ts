@@ -3,7 +3,8 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import type { ApplyResult, ConfigView, Listener } from '../../api/contract/types.ts'
 import { basedOn } from '../../cli/core/base-revision.ts'
 import type { Connection } from '../../cli/core/connection.ts'
-import { Failure, printable, type Terminal } from '../../cli/core/terminal.ts'
+import { checkedChange } from '../../cli/core/hard-effects.ts'
+import { Failure, printable } from '../../cli/core/terminal.ts'
 import { isEnabled } from '../../config/values/guards.ts'
 import type { BanChangeView, BanStatusView } from './api-schemas.ts'
 
@@ -16,7 +17,10 @@ interface Ban {
   readonly listener: string | undefined
 }
 
-export async function addBan(api: Connection, body: Ban, terminal: Terminal): Promise<BanChangeView> {
+type Caller = Parameters<typeof checkedChange>[0]
+
+export async function addBan(caller: Caller, body: Ban): Promise<BanChangeView> {
+  const { api, terminal } = caller
   const post = (): Promise<BanChangeView> => api.call('POST', '/bans', { body })
   // A token that is limited to bans cannot read the configuration.
   const readConfig = () => api.call<ConfigView>('GET', '/config').catch(() => undefined)
@@ -26,7 +30,7 @@ export async function addBan(api: Connection, body: Ban, terminal: Terminal): Pr
     const config = await readConfig()
     const off = config?.document.listeners.filter((one) => canTurnOn(one) && (body.listener ?? one.name) === one.name)
     if (config === undefined || !off?.length) throw error
-    const { revision } = await turnOn(api, config, new Set(off))
+    const { revision } = await turnOn(caller, config, new Set(off))
     terminal.err(`Turned on manual bans for ${namesOf(off)} (revision ${revision}).\n`)
     await untilActive(api, off[0]!.name)
     return post()
@@ -46,12 +50,12 @@ const canTurnOn = (listener: Listener): boolean =>
   listener.managedBy === undefined &&
   (listener.ban === undefined || listener.ban.enabled === false)
 
-function turnOn(api: Connection, { document, revision }: ConfigView, off: ReadonlySet<Listener>): Promise<ApplyResult> {
+function turnOn(caller: Caller, { document, revision }: ConfigView, off: ReadonlySet<Listener>): Promise<ApplyResult> {
   // Thresholds that were turned off must not start to ban other clients.
   const listeners = document.listeners.map((one) =>
     off.has(one) ? { ...one, ban: { exempt: one.ban?.exempt ?? [] } } : one,
   )
-  return api.change('PUT', `/config?comment=${encodeURIComponent('turn on manual bans')}`, {
+  return checkedChange(caller, 'PUT', `/config?comment=${encodeURIComponent('turn on manual bans')}`, {
     body: { ...document, listeners },
     headers: basedOn(revision),
   })

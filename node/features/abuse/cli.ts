@@ -2,6 +2,7 @@
 import type { Command } from 'commander'
 import type { BanChangeView, BanStatusView, BansView, BanView } from './api-schemas.ts'
 import type { CommandContext } from '../../cli/core/context.ts'
+import { withEffectOptions } from '../../cli/core/hard-effects.ts'
 import { table } from '../../cli/core/terminal.ts'
 import { addBan } from './cli-add.ts'
 
@@ -47,8 +48,7 @@ export function addBanCommands(program: Command, context: CommandContext): void 
       )
     })
 
-  bans
-    .command('add')
+  withEffectOptions(bans.command('add'))
     .description(
       'ban a client on all nodes; turns manual bans on if no listener, or not the named one, has them; a disabled ban setting then loses its thresholds',
     )
@@ -57,7 +57,8 @@ export function addBanCommands(program: Command, context: CommandContext): void 
     .option('--listener <name>', listenerHelp)
     .action(
       async (client: string, { duration, listener }: { duration: string; listener?: string }, command: Command) => {
-        const added = await addBan(await context.connect(command), { client, duration, listener }, terminal)
+        const api = await context.connect(command)
+        const added = await addBan({ api, command, terminal }, { client, duration, listener })
         context.print(
           command,
           added,

@@ -1,8 +1,9 @@
 /** `haechi expiry`: the register of deadlines and outside services, and the noted dates of secrets. */
 import type { Command } from 'commander'
-import type { ApplyResult, ExpiryEntry, ExpiryView } from '../../api/contract/types.ts'
+import type { ExpiryEntry, ExpiryView } from '../../api/contract/types.ts'
 import { basedOn } from '../../cli/core/base-revision.ts'
 import type { CommandContext } from '../../cli/core/context.ts'
+import { checkedChange, withEffectOptions } from '../../cli/core/hard-effects.ts'
 import { latestConfig } from '../../cli/core/latest-config.ts'
 import { Pager, withPagingOptions } from '../../cli/core/paging.ts'
 import {
@@ -44,14 +45,12 @@ export function addExpiryCommands(program: Command, context: CommandContext): vo
         () => paths.map((path) => `${printable(path)}\n`).join('') || 'There are no secrets.\n',
       )
     })
-  expiry
-    .command('note')
+  withEffectOptions(expiry.command('note'))
     .description('note when a secret expires, to be warned two weeks ahead')
     .argument('<path>', 'as haechi expiry secrets lists it')
     .argument('<date>', 'such as 2027-06-30')
     .action((path: string, date: string, _options: unknown, command: Command) => setDate(context, command, path, date))
-  expiry
-    .command('forget')
+  withEffectOptions(expiry.command('forget'))
     .description('remove the noted date of a secret')
     .argument('<path>')
     .action((path: string, _options: unknown, command: Command) => setDate(context, command, path, undefined))
@@ -79,10 +78,12 @@ async function setDate(
   const comment = encodeURIComponent(
     expires === undefined ? 'remove the date of a secret' : 'note the date of a secret',
   )
-  const result = await api.call<ApplyResult>('PATCH', `/config?comment=${comment}`, {
-    body: { secretDates },
-    headers: basedOn(revision),
-  })
+  const result = await checkedChange(
+    { api, command, terminal: context.terminal },
+    'PATCH',
+    `/config?comment=${comment}`,
+    { body: { secretDates }, headers: basedOn(revision) },
+  )
   const done = expires === undefined ? 'has no noted date' : `expires on ${expires}`
   context.print(command, result, () => `${printable(path)} ${done} (revision ${result.revision}).\n`)
 }

@@ -1,10 +1,11 @@
 /** `haechi requests …`: the top lists, the live request view, and the switch for a listener's access log. */
 import { type Command, Option } from 'commander'
-import type { ApplyResult, LiveRequest, LiveRequestBatch, TopRequestsView } from '../../../api/contract/types.ts'
+import type { LiveRequest, LiveRequestBatch, TopRequestsView } from '../../../api/contract/types.ts'
 import { latestConfig } from '../../core/latest-config.ts'
 import { maxTopRows, topWindowsMinutes } from '../../../observe/requests/limits.ts'
 import type { CommandContext, GlobalOptions } from '../../core/context.ts'
 import { Events } from '../../core/events.ts'
+import { checkedChange, withEffectOptions } from '../../core/hard-effects.ts'
 import { bytes, exit, Failure, localTime, paint, printable, table, type Terminal } from '../../core/terminal.ts'
 import { basedOn } from '../../core/base-revision.ts'
 
@@ -129,8 +130,7 @@ function requestText(terminal: Terminal, request: LiveRequest): string {
 }
 
 function addLog(requests: Command, context: CommandContext): void {
-  requests
-    .command('log')
+  withEffectOptions(requests.command('log'))
     .description('turn on the access log of a listener, in JSON; its sample rate and destination are kept')
     .argument('<listener>', 'name of the listener')
     .option('--off', 'turn it off')
@@ -143,7 +143,8 @@ function addLog(requests: Command, context: CommandContext): void {
       const isOff = (listener.accessLog?.format ?? 'off') === 'off'
       // `format: off` keeps the sample rate and the destination for the next time.
       const accessLog = isOff === off ? listener.accessLog : { ...listener.accessLog, format: off ? 'off' : 'json' }
-      const result = await api.change<ApplyResult>(
+      const result = await checkedChange(
+        { api, command, terminal: context.terminal },
         'PUT',
         `/listeners/${encodeURIComponent(name)}?comment=${encodeURIComponent(`turn ${state} the access log of ${name}`)}`,
         { body: { ...listener, accessLog }, headers: basedOn(revision) },
