@@ -53,6 +53,7 @@ export const alarmsMessages = defineMessages('alarms', {
   moreMembersFail: '{{count}} members fail in total',
 
   // Results of a delivery.
+  retryNow: 'run `haechi alarms test {{name}}` to try again at once',
   unknownAuthority: 'there is no CA named {{name}} in the certificate store',
   secretUnreadable: 'its secret was encrypted by another cluster: set it again',
   urlUnreadable: 'its URL was encrypted by another cluster: set it again',

@@ -6,6 +6,7 @@ import { Budgets } from '../../observe/budget/budget.ts'
 import { BudgetGate } from '../../observe/budget/gate.ts'
 import type { Dependency } from '../../observe/dependencies/dependency.ts'
 import { alarmsMessages } from '../../../messages/en/alarms.ts'
+import { clauses } from '../../../messages/en/common.ts'
 import { coded, messageAt } from '../../../messages/message.ts'
 import { parseHostPort } from '../../../consensus/transport/address.ts'
 import type { AlarmHistoryItem, AlarmsView, AlarmView } from './schemas.ts'
@@ -246,7 +247,7 @@ export class Alarms {
         deliver(notices, { clusterId, nodeId, nowEpochMs: this.#nowEpochMs() }, rules),
       )
       return 'isHeld' in result
-        ? { ok: false, ...coded('text', result.reason) }
+        ? { ok: false, ...coded('text', clauses([result.reason, alarmsMessages.retryNow({ name: plan.name })])) }
         : { ok: result.ok, ...coded('text', messageAt(result, 'text')) }
     } catch (error) {
       return failed(error)

@@ -35,7 +35,7 @@ export const directoryMessages = defineMessages('directory', {
   noRole: 'None of the user’s groups is mapped to a role.',
   secretUnreadable: 'The stored secret cannot be decrypted. Enter it again.',
   accountRefused:
-    'The directory has refused the service account’s password. Further attempts are paused, so that they do not lock the account. Correct `bindPassword`, or run a directory test if the account has been repaired.',
+    'The directory has refused the service account’s password. Further attempts are paused, so that they do not lock the account. Correct `bindPassword`, or run `haechi directory test USER` if the account has been repaired.',
   unknownAuthority: 'The certificate store has no CA named {{name}}.',
   unavailable: 'The directory is unavailable. Try again later, or sign in as a local user.',
   notStored: 'The user could not be saved: {{cause}}',

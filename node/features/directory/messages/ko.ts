@@ -36,7 +36,7 @@ export const directory: Translation<typeof directoryMessages> = {
   noRole: '역할에 매핑된 그룹에 속하지 않은 사용자입니다.',
   secretUnreadable: '저장된 비밀 값을 복호화할 수 없습니다. 다시 입력하십시오.',
   accountRefused:
-    '디렉터리가 서비스 계정의 비밀번호를 거부했습니다. 계정이 잠기지 않도록 추가 시도를 일시 중지했습니다. `bindPassword`를 수정하거나, 계정을 복구했다면 디렉터리 테스트를 실행하십시오.',
+    '디렉터리가 서비스 계정의 비밀번호를 거부했습니다. 계정이 잠기지 않도록 추가 시도를 일시 중지했습니다. `bindPassword`를 수정하거나, 계정을 복구했다면 `haechi directory test USER`를 실행하십시오.',
   unknownAuthority: '인증서 저장소에 {{name}} CA가 없습니다.',
   unavailable: '디렉터리를 사용할 수 없습니다. 나중에 다시 시도하거나 로컬 사용자로 로그인하십시오.',
   notStored: '사용자를 저장하지 못했습니다: {{cause}}',

@@ -50,6 +50,7 @@ export const alarms: Translation<typeof alarmsMessages> = {
   expiry: '{{what}}, {{time}}',
   revocationList: '폐기 목록',
 
+  retryNow: '바로 다시 시도하려면 `haechi alarms test {{name}}` 명령을 실행하십시오.',
   unknownAuthority: '인증서 저장소에 인증 기관 {{name}}이(가) 없습니다.',
   secretUnreadable: '비밀 키가 다른 클러스터에서 암호화되었습니다. 다시 설정하십시오.',
   urlUnreadable: '주소가 다른 클러스터에서 암호화되었습니다. 다시 설정하십시오.',
