@@ -65,7 +65,8 @@ export const certificatesMessages = defineMessages('certificates', {
   listMissing: 'Certificates issued by {{subject}} are refused until its revocation list is added to the other lists.',
   deltaMissing:
     '{{subject}} publishes delta CRLs. Add the delta CRL or its URL, or a revocation takes effect only with the next full CRL.',
-  listScope: 'Certificates issued by {{subject}} are refused unless they name this CRL distribution point: {{points}}.',
+  listScope:
+    'Certificates issued by {{subject}} are refused unless they name this CRL distribution point: {{points}}. Certificates from step-ca need not name one.',
   listNotYetValid:
     'Certificates issued by {{subject}} are refused until its revocation list becomes valid at {{from}}.',
   listExpired:

@@ -50,6 +50,7 @@ const oids = {
   authorityKeyId: '551d23',
   freshestList: '551d2e',
   nextPublish: '2b0601040182371504',
+  stepProvisioner: '2b0601040182a464c6284001',
 } as const
 const mayBeCritical: ReadonlySet<string> = new Set([oids.deltaIndicator, oids.issuingPoint, oids.authorityKeyId])
 const bmpString = 0x1e
@@ -153,6 +154,8 @@ export interface Subject {
   readonly isCa: boolean
   /** The names of its CRL distribution points. */
   readonly points: readonly string[]
+  /** step-ca has issued it without a distribution point. That CA has one list for all its certificates. */
+  readonly matchesAnyPoint: boolean
 }
 
 export function subjectOf(certificate: X509Certificate): Subject {
@@ -165,12 +168,14 @@ export function subjectOf(certificate: X509Certificate): Subject {
     isCa: certificate.ca,
     // The issuer's name is a distribution point of every certificate (§6.3.3).
     points: [issuer, ...points.flatMap((point) => fullNamesOf(inside(point, tags.sequence)?.[0]))],
+    matchesAnyPoint: extensions.has(oids.stepProvisioner) && !extensions.has(oids.distributionPoints),
   }
 }
 
 /** Whether a list of the certificate's CA says anything about this certificate. */
-export function covers({ scope: { only, names } }: RevocationList, { isCa, points }: Subject): boolean {
-  return only !== (isCa ? 'users' : 'cas') && (names.length === 0 || names.some((name) => points.includes(name)))
+export function covers({ scope: { only, names } }: RevocationList, subject: Subject): boolean {
+  if (only === (subject.isCa ? 'users' : 'cas')) return false
+  return names.length === 0 || subject.matchesAnyPoint || names.some((name) => subject.points.includes(name))
 }
 
 export function identityOf(certificate: X509Certificate): Identity {

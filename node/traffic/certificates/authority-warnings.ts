@@ -6,7 +6,7 @@
 import type { X509Certificate } from 'node:crypto'
 import { certificatesMessages } from '../../../messages/en/certificates.ts'
 import type { Message } from '../../../messages/message.ts'
-import { identityOf, isDelta, isFull, isListOf, listsOf, type RevocationList } from '../../base/x509/crl.ts'
+import { graceMsOf, identityOf, isDelta, isFull, isListOf, listsOf, type RevocationList } from '../../base/x509/crl.ts'
 import { certificatesOf, day, factsOf, type CertificateFacts } from './facts.ts'
 
 /** Both texts are PEM. */
@@ -29,8 +29,11 @@ interface Analysis extends CertificateFacts {
 /** Stored authorities never change, and any viewer can ask for their warnings. */
 const analysed = new WeakMap<Authority, readonly Analysis[]>()
 
-/** One message for each problem. */
-export function authorityWarnings(authority: Authority, nowEpochMs: number): Message[] {
+/**
+ * One message for each problem.
+ * @param isRefreshed a list source supplies its lists, so they have a grace period
+ */
+export function authorityWarnings(authority: Authority, nowEpochMs: number, isRefreshed = false): Message[] {
   const analysis = analysed.get(authority) ?? analyse(authority)
   analysed.set(authority, analysis)
   const warnings: Message[] = []
@@ -42,7 +45,7 @@ export function authorityWarnings(authority: Authority, nowEpochMs: number): Mes
     if (!hasIssuer) {
       warnings.push(certificatesMessages.rootMissing({ subject, issuer }))
     }
-    if (lists !== undefined) warnings.push(...listWarnings(subject, lists, nowEpochMs), ...gaps)
+    if (lists !== undefined) warnings.push(...listWarnings(subject, lists, nowEpochMs, isRefreshed), ...gaps)
   }
   return [...new Map(warnings.map((warning) => [warning.text, warning])).values()]
 }
@@ -87,7 +90,7 @@ function isIssuedByAny(certificate: X509Certificate, all: readonly X509Certifica
 }
 
 /** `lists`: those of this CA. One current list is enough. */
-function listWarnings(subject: string, lists: readonly Period[], nowEpochMs: number): Message[] {
+function listWarnings(subject: string, lists: readonly Period[], nowEpochMs: number, isRefreshed: boolean): Message[] {
   if (lists.length === 0) {
     return [certificatesMessages.listMissing({ subject })]
   }
@@ -96,7 +99,8 @@ function listWarnings(subject: string, lists: readonly Period[], nowEpochMs: num
     const from = new Date(Math.min(...lists.map(({ thisUpdateEpochMs }) => thisUpdateEpochMs))).toISOString()
     return [certificatesMessages.listNotYetValid({ subject, from })]
   }
-  const endEpochMs = Math.max(...begun.map(({ nextUpdateEpochMs = Infinity }) => nextUpdateEpochMs))
-  if (endEpochMs >= nowEpochMs) return []
+  const endOf = ({ nextUpdateEpochMs = Infinity }: Period): number => nextUpdateEpochMs
+  if (begun.some((list) => nowEpochMs < endOf(list) + (isRefreshed ? graceMsOf(list) : 0))) return []
+  const endEpochMs = Math.max(...begun.map(endOf))
   return [certificatesMessages.listExpired({ subject, day: day(endEpochMs) })]
 }

@@ -4,6 +4,7 @@ import test, { type ExecutionContext } from 'ava'
 import { skipIf, whyNoPrograms } from '../../../vip/testing/prerequisites.ts'
 import { authorityWarnings } from './authority-warnings.ts'
 import { revocationPeriodOf } from './facts.ts'
+import { levelToStore } from './revocation-level.ts'
 import { revocationFaults } from './revocation-list.ts'
 import { Openssl, serialNumbers, type Issued } from './testing/openssl.ts'
 import { revocationCheckOf } from '../proxy/tls/revocation-check.ts'
@@ -42,6 +43,37 @@ withOpenssl('a delta list revokes beside its full list, and alone it is refused 
   t.true(revocationPeriodOf(delta)!.nextUpdateEpochMs <= Date.now())
 })
 
+withOpenssl('a delta list lifts a hold, but only of a full list that it extends', (t) => {
+  const { leaf, list, verdicts } = setUp(t)
+  const peers = [leaf(), leaf()]
+  const held = peers.map(({ serial }) => `${serial},certificateHold`)
+  const full = list(held, '2.5.29.20=ASN1:INTEGER:5')
+  const delta = (base: number): string =>
+    list([`${peers[0]!.serial},removeFromCRL`], '2.5.29.20=ASN1:INTEGER:7', `2.5.29.27=critical,ASN1:INTEGER:${base}`)
+  const release = delta(5)
+  t.deepEqual(verdicts(full + release, peers), [undefined, 'CERT_REVOKED'])
+  t.deepEqual(verdicts(full + delta(6), peers), ['CERT_REVOKED', 'CERT_REVOKED'])
+  const heldAgain = list(held, '2.5.29.20=ASN1:INTEGER:8')
+  t.deepEqual(verdicts(heldAgain + release, peers), ['CERT_REVOKED', 'CERT_REVOKED'])
+})
+
+withOpenssl('a delta list and a list above 256 KiB need command level 10', (t) => {
+  const { root, list } = setUp(t)
+  const full = list([])
+  const levels = [full, full + list([], '2.5.29.27=critical,ASN1:INTEGER:0'), list(serialNumbers(6000))].map(
+    (revocations) => levelToStore({ kind: 'authority', name: 'ca', certificates: root.pem, revocations }),
+  )
+  t.deepEqual(levels, [2, 10, 10])
+})
+
+withOpenssl('the list of step-ca covers its certificates that name no distribution point', (t) => {
+  const { leaf, list, verdicts } = setUp(t)
+  const provisioner = '1.3.6.1.4.1.37476.9000.64.1=DER:3000'
+  const peers = [leaf(provisioner), leaf(provisioner), leaf(provisioner, 'crlDistributionPoints=URI:http://ca.test/2')]
+  const scope = ['issuingDistributionPoint=critical,@step', '[step]', 'fullname=URI:https://ca.test/1.0/crl']
+  t.deepEqual(verdicts(list([peers[0]!.serial], ...scope), peers), ['CERT_REVOKED', undefined, 'UNABLE_TO_GET_CRL'])
+})
+
 withOpenssl('a list with an issuing distribution point counts only for the certificates that it covers', (t) => {
   const { leaf, list, verdicts, faults } = setUp(t)
   const at = (path: string): Issued => leaf(`crlDistributionPoints=URI:http://ca.test/${path}`)
@@ -60,7 +92,7 @@ withOpenssl('a list with an issuing distribution point counts only for the certi
 })
 
 withOpenssl('only a list that a source refreshes outlives its end, and by 15 minutes', (t) => {
-  const { leaf, list, verdicts } = setUp(t)
+  const { root, leaf, list, verdicts } = setUp(t)
   const peers = [leaf(), leaf()]
   const pem = list([peers[0]!.serial])
   const after = (ms: number, isRefreshed: boolean) =>
@@ -69,6 +101,10 @@ withOpenssl('only a list that a source refreshes outlives its end, and by 15 min
   t.deepEqual(after(15 * minuteMs, true), ['CRL_HAS_EXPIRED', 'CRL_HAS_EXPIRED'])
   t.deepEqual(after(0, false), ['CRL_HAS_EXPIRED', 'CRL_HAS_EXPIRED'])
   t.deepEqual(after(-dayMs, false), ['CERT_REVOKED', undefined])
+  const authority = { certificates: root.pem, revocations: pem }
+  const warningsAfter = (ms: number, isRefreshed: boolean): number =>
+    authorityWarnings(authority, revocationPeriodOf(pem)!.nextUpdateEpochMs + ms, isRefreshed).length
+  t.deepEqual([warningsAfter(1, true), warningsAfter(15 * minuteMs, true), warningsAfter(1, false)], [0, 1, 1])
 })
 
 withOpenssl('each CA of the chain needs its own list, and a CA of the same name cannot stand in', (t) => {

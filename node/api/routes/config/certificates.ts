@@ -105,7 +105,7 @@ export function certificateRoutes(app: FastifyInstance, options: RouteOptions): 
         pem: stored.kind === 'key-pair' ? stored.chain : stored.certificates,
         revocations: stored.kind === 'authority' ? stored.revocations : '',
         replaced: replaced === undefined ? null : versionOf(replaced),
-        ...codedList('warnings', currentWarnings(stored)),
+        ...codedList('warnings', currentWarnings(stored, state)),
       }
       return reply.header('etag', `"${stored.index}"`).send(detail)
     },
@@ -212,7 +212,10 @@ export async function putCertificate(
   const read = await contentOf(name, { ...body, ...signed?.pair }, known, sealer)
   if (!read.ok) return faulty(reply, read.faults)
   const content = withRefreshedLists(read.content, context.state())
-  const found = content === read.content ? read.warnings : currentWarnings({ ...content, index: 0, atEpochMs: 0 })
+  const found =
+    content.kind === 'key-pair' && content === read.content
+      ? read.warnings
+      : currentWarnings({ ...content, index: 0, atEpochMs: 0 }, context.state())
   const warnings = [...found, ...(signed?.warnings ?? [])]
   const unfit =
     content.kind === 'key-pair' ? clientUsageFault(context.state().document, name, content.chain) : undefined
@@ -266,7 +269,7 @@ async function rollBack(
   const before = state.replacedCertificate(name)
   if (before === undefined) return problem(reply, 'not-found', apiMessages.noEarlierVersion({ name }))
   const unfit = before.kind === 'key-pair' ? clientUsageFault(state.document, name, before.chain) : undefined
-  const warnings = [...currentWarnings(before), ...(unfit === undefined ? [] : [unfit])]
+  const warnings = [...currentWarnings(before, state), ...(unfit === undefined ? [] : [unfit])]
   const said = { ...codedList('warnings', warnings), ...(await effectsOf(known, before, state)) }
   if (isDry) return planned(reply, known, before, said, context)
   const content = withRefreshedLists(before, state)
@@ -332,9 +335,13 @@ export function hostsOf(content: CertificateContent | undefined): ReadonlySet<st
 }
 
 /** The warnings for a stored certificate as of now; they may differ from those at its upload. */
-function currentWarnings(stored: StoredCertificate): readonly (Message | string)[] {
+function currentWarnings(
+  stored: StoredCertificate,
+  { document }: Pick<ClusterState, 'document'>,
+): readonly (Message | string)[] {
   const nowEpochMs = Date.now()
-  if (stored.kind === 'authority') return authorityWarnings(stored, nowEpochMs)
+  const isRefreshed = document.listSources?.some(({ authority }) => authority === stored.name)
+  if (stored.kind === 'authority') return authorityWarnings(stored, nowEpochMs, isRefreshed)
   const { certificates, notBeforeEpochMs, notAfterEpochMs } = describe(stored)
   const subject = certificates[0]?.subject ?? stored.name
   return [

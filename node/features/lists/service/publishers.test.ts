@@ -4,11 +4,15 @@ import { createServer, type ServerResponse } from 'node:http'
 import { mock } from 'node:test'
 import test, { type ExecutionContext } from 'ava'
 import { textOf } from '../../../../messages/message.ts'
+import { skipIf, whyNoPrograms } from '../../../../vip/testing/prerequisites.ts'
+import { graceMsOf, listsOf } from '../../../base/x509/crl.ts'
 import { Budgets } from '../../../observe/budget/budget.ts'
 import { copyOf } from '../../../state/list-copies.ts'
 import { emptyRecords } from '../../../state/records.ts'
+import { Openssl } from '../../../traffic/certificates/testing/openssl.ts'
 import { TestAuthority } from '../../../traffic/proxy/testing/certificates.ts'
 import { until } from '../../../traffic/proxy/testing/proxy.ts'
+import { listsMessages } from '../messages/en.ts'
 import { ListService } from './service.ts'
 
 const [v4, v6] = ['192.0.2.0/24', '2001:db8::/32']
@@ -29,7 +33,11 @@ async function setUp(t: ExecutionContext, respond: (response: ServerResponse, pa
   const [budgets, tables] = [new Budgets(), emptyRecords()]
   const state = { document: {}, records: (table) => tables[table], certificate: () => undefined }
   let index = 0
-  const submit = async ({ writes = [] }) => {
+  const submit = async ({ writes = [], revocations }) => {
+    if (revocations !== undefined) {
+      const authority = { ...state.certificate(), revocations }
+      state.certificate = () => authority
+    }
     tables.lists.write(writes, ++index)
     return { ok: true, outcome: { code: 'ok' } }
   }
@@ -136,4 +144,44 @@ test.serial('bug: a failing CRL is requested at most once a minute, also if its 
     await site.pass(0.25)
   }
   t.is(site.requests.length, 3)
+})
+
+const withOpenssl = skipIf(test.serial, whyNoPrograms('openssl'))
+
+async function withAuthority(t: ExecutionContext, certificates: string, level: number, published: () => string) {
+  const site = await setUp(t, (response) => response.end(published()))
+  const authority = { kind: 'authority', name: 'staff', certificates, revocations: '', index: 1 }
+  Object.assign(site.state, { level, certificate: () => authority })
+  await site.apply({ authority: 'staff', urls: [site.url] })
+  return site
+}
+
+withOpenssl('bug: a CRL of 3 minutes that is published at its end is replaced within its grace period', async (t) => {
+  const openssl = new Openssl(t)
+  const root = openssl.authority('Root')
+  const [startMs, lifetimeMs] = [Date.now() - 1000, 180_000]
+  const time = (at: number): string => new Date(startMs + at * lifetimeMs).toISOString().replaceAll(/[-:T]|\.\d+/g, '')
+  const lists = [0, 1, 2, 3].map((at) =>
+    openssl.revocationList(root, [], ['-crl_lastupdate', time(at), '-crl_nextupdate', time(at + 1)]),
+  )
+  const site = await withAuthority(t, root.pem, 10, () => lists[Math.floor((Date.now() - startMs) / lifetimeMs)]!)
+  for (let step = 0; step < 120; step++) {
+    await site.pass(1 / 12)
+    const [list] = listsOf(site.state.certificate().revocations)
+    t.true(Date.now() < list.nextUpdateEpochMs + graceMsOf(list), `step ${step}`)
+  }
+  t.true(site.requests.length <= 10, `${site.requests.length} requests`)
+})
+
+withOpenssl('a delta CRL is not stored before every node can apply it', async (t) => {
+  const openssl = new Openssl(t)
+  const root = openssl.authority('Root')
+  const delta = openssl.listExtensions('2.5.29.27=critical,ASN1:INTEGER:0')
+  const lists = openssl.revocationList(root) + openssl.revocationList(root, [], delta)
+  const site = await withAuthority(t, root.pem, 9, () => lists)
+  t.is(site.state.certificate().revocations, '')
+  t.is(textOf(site.contact().lastFailure.cause), listsMessages.needsUpgrade().text)
+  site.state.level = 10
+  await site.pass(2)
+  t.is(listsOf(site.state.certificate().revocations).length, 2)
 })

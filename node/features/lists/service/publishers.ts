@@ -20,8 +20,11 @@ const maxKeptBytes = 64 * 1024 * 1024
 export const intervalOf = (source: ListSource): number => durationMs(source.refreshInterval ?? '1h')
 
 /** The least time between two requests that reach the server. A shorter `refreshInterval` overrides it. */
-const gapOf = (source: ListSource): number =>
-  Math.min(intervalOf(source), source.accessList === undefined ? revocationGapMs : addressGapMs)
+function gapMsOf(source: ListSource, graceMs: number): number {
+  if (source.accessList !== undefined) return Math.min(intervalOf(source), addressGapMs)
+  // Several requests must fit into the grace period of a CRL that is valid for only a few minutes.
+  return Math.min(intervalOf(source), revocationGapMs, Math.max(firstRetryMs, graceMs / 4))
+}
 
 /** A source that names a CA gets no response that another CA has verified. */
 const keyOf = ({ urls, serverAuthority = '' }: ListSource, at: number): string => `${urls[at]} ${serverAuthority}`
@@ -42,8 +45,12 @@ export class Publishers {
     this.#budgets = budgets
   }
 
-  /** Forgets the responses of other URLs. A node that does not lead has no sources. */
-  use(sources: readonly ListSource[]): void {
+  /**
+   * Forgets the responses of other URLs. A node that does not lead has no sources.
+   * @param graceMsOf the shortest grace period of a source's CRLs
+   */
+  use(sources: readonly ListSource[], graceMsOf: (source: ListSource) => number): void {
+    const gapOf = (source: ListSource): number => gapMsOf(source, graceMsOf(source))
     this.#budgetsByKey = new Map()
     // Of several sources for one URL, that with the shortest gap is last.
     for (const source of sources.toSorted((one, other) => gapOf(other) - gapOf(one)))

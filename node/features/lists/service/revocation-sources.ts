@@ -1,7 +1,15 @@
 /** Refreshes the revocation lists of authorities, and decides when the next download is due. */
 import { MessageError } from '../../../../messages/message.ts'
 import { inSlices } from '../../../base/slices/slices.ts'
-import { isDelta, isOlder, listsOf, seriesOf, withoutFullList, type RevocationList } from '../../../base/x509/crl.ts'
+import {
+  graceMsOf,
+  isDelta,
+  isOlder,
+  listsOf,
+  seriesOf,
+  withoutFullList,
+  type RevocationList,
+} from '../../../base/x509/crl.ts'
 import { sha256Hex } from '../../../config/values/sha256.ts'
 import type { Deadline } from '../../../observe/dependencies/dependency.ts'
 import { stageOf } from '../../../observe/dependencies/warning.ts'
@@ -57,6 +65,12 @@ export class RevocationSources {
   nextDownloadInMs(source: ListSource, downloadedEpochMs: number): number {
     const lists = this.#heldLists(source).filter(({ isDownloaded }) => isDownloaded)
     return Math.min(...lists.map(({ period, leads }) => nextDownloadInMs(period, leads, downloadedEpochMs)))
+  }
+
+  /** Of the downloaded lists; Infinity without any. */
+  shortestGraceMs(source: ListSource): number {
+    const lists = this.#heldLists(source).filter(({ isDownloaded }) => isDownloaded)
+    return Math.min(...lists.map(({ period }) => graceMsOf(period)))
   }
 
   /** The most urgent date of the full lists of the authority `name`, if a source supplies any of them. */

@@ -116,9 +116,13 @@ export class ListService implements Service {
 
   #plan(sources: readonly ListSource[] | undefined): void {
     this.#sources = sources
-    this.#publishers.use(sources ?? [])
+    this.#updatePublishers()
     const jobs = (sources ?? []).map((source): [string, Job] => [copyKeyOf(source), this.#jobOf(source)])
     this.#jobs = new Map(jobs)
+  }
+
+  #updatePublishers(): void {
+    this.#publishers.use(this.#sources ?? [], (source) => this.#revocations.shortestGraceMs(source))
   }
 
   /** A changed source, or one whose authority was uploaded, starts over. */
@@ -200,6 +204,7 @@ export class ListService implements Service {
       return { result: 'failed' }
     } finally {
       job.isRunning = false
+      if (source.authority !== undefined) this.#updatePublishers()
     }
   }
 

@@ -63,7 +63,7 @@ export class Openssl {
     return this.#issue(name, options, ['basicConstraints=CA:FALSE', `subjectAltName=DNS:${name}`])
   }
 
-  /** PEM. `revoked`: serial numbers; `more`: further arguments of `openssl ca`. */
+  /** PEM. `revoked`: serial numbers, each with an optional `,reason`; `more`: further arguments of `openssl ca`. */
   revocationList(issuer: Issued, revoked: readonly string[] = [], more: readonly string[] = []): string {
     this.#index(revoked, 'R')
     const signer = ['-cert', `${issuer.path}.pem`, '-keyfile', `${issuer.path}.key`]
@@ -134,8 +134,11 @@ export class Openssl {
   }
 
   #index(serials: readonly string[], status: 'V' | 'R'): void {
-    const revocation = status === 'R' ? '250101000000Z,keyCompromise' : ''
-    const line = (serial: string): string => `${status}\t491231235959Z\t${revocation}\t${serial}\tunknown\t/CN=x\n`
+    const line = (entry: string): string => {
+      const [serial, reason = 'keyCompromise'] = entry.split(',')
+      const revocation = status === 'R' ? `250101000000Z,${reason}` : ''
+      return `${status}\t491231235959Z\t${revocation}\t${serial}\tunknown\t/CN=x\n`
+    }
     this.#write('index.txt', serials.map(line).join(''))
   }
 
