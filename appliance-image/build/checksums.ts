@@ -1,8 +1,15 @@
 /** The signed list of a release's checksums. */
+import { createHash } from 'node:crypto'
+import { createReadStream } from 'node:fs'
 import { copyFile, readdir, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { sha256 } from './convert.ts'
 import { certificateFile, sign } from './keys.ts'
+
+async function sha256(file: string): Promise<string> {
+  const hash = createHash('sha256')
+  for await (const chunk of createReadStream(file)) hash.update(chunk as Buffer)
+  return hash.digest('hex')
+}
 
 /** Writes SHA256SUMS for the files in `folder` whose names start with `prefix`, its signature, and the certificate. */
 export async function writeChecksums(folder: string, prefix = ''): Promise<void> {

@@ -1,16 +1,8 @@
 /** Converts a raw disk to the formats of hypervisors. */
-import { createHash } from 'node:crypto'
-import { createReadStream } from 'node:fs'
 import { rename, rm, stat, writeFile } from 'node:fs/promises'
 import { basename, dirname, join, resolve } from 'node:path'
 import { ovfDescriptor } from './ovf.ts'
 import { run } from './programs.ts'
-
-export async function sha256(file: string): Promise<string> {
-  const hash = createHash('sha256')
-  for await (const chunk of createReadStream(file)) hash.update(chunk as Buffer)
-  return hash.digest('hex')
-}
 
 /** For KVM, Proxmox and whatever else has QEMU 5.1 or newer. */
 export async function makeQcow2(disk: string, file: string): Promise<void> {
@@ -33,21 +25,21 @@ export async function makeVhdx(disk: string, file: string): Promise<void> {
   await convertEnlarged(disk, file, 'vhdx', 'subformat=dynamic,block_size=1M')
 }
 
-/** For VMware: one file with the machine's description and its disk. */
+/**
+ * For VMware: one file with the machine's description and its disk. It has no manifest, which OVF makes optional:
+ * qemu-img pads the disk after its end-of-stream marker, and VMware's tools are reported to compute another digest for
+ * such a disk and to reject it. The signed SHA256SUMS covers the whole file.
+ */
 export async function makeOva(disk: string, file: string, version: string, epoch: number): Promise<void> {
   const folder = dirname(file)
   const name = basename(file, '.ova')
-  const [vmdk, ovf, manifest] = [`${name}-disk1.vmdk`, `${name}.ovf`, `${name}.mf`]
+  const [vmdk, ovf] = [`${name}-disk1.vmdk`, `${name}.ovf`]
   try {
     await convertEnlarged(disk, join(folder, vmdk), 'vmdk', 'subformat=streamOptimized,adapter_type=lsilogic')
     await writeFile(
       join(folder, ovf),
       ovfDescriptor({ version, disk: vmdk, diskFileBytes: (await stat(join(folder, vmdk))).size, diskBytes }),
     )
-    const sums = await Promise.all(
-      [ovf, vmdk].map(async (one) => `SHA256(${one})= ${await sha256(join(folder, one))}\n`),
-    )
-    await writeFile(join(folder, manifest), sums.join(''))
     const unfinished = `${file}.new`
     // The OVF descriptor must be the first file in the archive.
     await run('tar', [
@@ -60,11 +52,10 @@ export async function makeOva(disk: string, file: string, version: string, epoch
       '-cf',
       unfinished,
       ovf,
-      manifest,
       vmdk,
     ])
     await rename(unfinished, file)
   } finally {
-    for (const one of [vmdk, ovf, manifest]) await rm(join(folder, one), { force: true })
+    for (const one of [vmdk, ovf]) await rm(join(folder, one), { force: true })
   }
 }
