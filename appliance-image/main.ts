@@ -12,19 +12,20 @@ function releaseOptions(command: Command): Command {
   return command
     .option('--release <version>', 'override the version in package.json, for update tests')
     .option('--overlay <folder>', 'copy this folder over the root file system, for tests of broken releases')
-    .option('--any-packages', "use Debian's current packages if packages.lock is outdated, for tests")
+    .option('--locked', "fail unless Debian's packages have the versions in packages.lock, as for a release")
+    .addOption(new Option('--any-packages', 'the default').conflicts('locked').hideHelp())
 }
 
 interface ReleaseOptions {
   readonly release?: string
   readonly overlay?: string
-  readonly anyPackages?: boolean
+  readonly locked?: boolean
 }
 
-const optionsOf = ({ release, overlay, anyPackages }: ReleaseOptions): BuildOptions => ({
+const optionsOf = ({ release, overlay, locked }: ReleaseOptions): BuildOptions => ({
   version: release,
   overlay,
-  anyPackages,
+  locked,
 })
 
 releaseOptions(program.command('build'))

@@ -69,6 +69,7 @@ testBuilt(
       await addProduct(tree, await currentRelease())
       await bundlePrograms(tree)
       t.false(existsSync(join(product, 'node/main.ts')))
+      t.is(globSync('licenses/{node-linux,pretendard}-*.txt', { cwd: product }).length, 2)
       t.deepEqual(globSync('node/**/*.{tsx,css}', { cwd: product }), [], 'the console is shipped only as its build')
       t.regex(await readFile(join(tree, 'usr/bin/haechi'), 'utf8'), /main\.js/)
       t.is((await stat(join(tree, 'usr/bin/haechi'))).mode & 0o777, 0o755)

@@ -3,29 +3,34 @@
  * most of the build time, so it is cached under a hash of its inputs.
  */
 import { createHash } from 'node:crypto'
-import { existsSync } from 'node:fs'
+import { existsSync, statSync } from 'node:fs'
 import { glob, mkdir, mkdtemp, readFile, readdir, rename, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { dataFormat, diskBytes, partition, sectorBytes } from '../boot/layout.ts'
 import { addAccountsCommand } from './accounts.ts'
+import { architecture } from './architecture.ts'
 import { writeSources } from './apt-sources.ts'
 import {
   debianRelease,
   formatLock,
   lockDifferences,
+  lockReport,
   parseLock,
   wantedPackages,
   type LockedPackage,
 } from './packages.ts'
 import { cacheFolder, imageFolder, lockFile } from './places.ts'
 import { BuildFailure, run, step } from './programs.ts'
+import { sourceQueryFormat } from './source-offer.ts'
 import { keptModules, leftovers, startModules, unwantedFiles } from './trim.ts'
 
 export interface DebianBase {
   /** The root of the file system tree. It belongs to the cache and must not be changed. */
   readonly tree: string
   readonly packages: readonly LockedPackage[]
+  /** The source packages of everything from Debian on the disk, in `sourceQueryFormat`. */
+  readonly sources: string
 }
 
 /** The fixed timestamp of the base (2025-01-01). Many releases share one base, so it is not the release date. */
@@ -149,38 +154,50 @@ export async function keep(folder: string, fill: (unfinished: string) => Promise
   }
 }
 
-/**
- * The base as `packages.lock` says, from the cache when it is there.
- * Throws if the mirror's versions differ from the lock file. With `anyPackages`, it reports and uses them.
- */
-export async function debianBase(anyPackages: boolean): Promise<DebianBase> {
-  if (!existsSync(lockFile)) throw new BuildFailure('packages.lock is missing. Make it: npm run image -- packages')
-  let lock = await readFile(lockFile, 'utf8')
-  let packages = parseLock(lock)
-  if (!existsSync(await baseFolder(lock)) && !existsSync(installedFolder(lock))) {
-    const found = await installNewest()
-    const differences = lockDifferences(packages, found).join('\n  ')
-    if (differences !== '' && !anyPackages) {
-      throw new BuildFailure(
-        `Debian's mirror has moved on since packages.lock was made:\n  ${differences}\n` +
-          'Accept the new versions with `npm run image -- packages`, point apt at a snapshot from the date of packages.lock, or test them first with --any-packages.',
-      )
-    }
-    if (differences !== '') console.log(`  Not as packages.lock says:\n  ${differences}`)
-    lock = formatLock(found)
-    packages = found
+/** The versions of the last installation from the mirror. */
+const newestLock = join(cacheFolder, 'newest.lock')
+/** Longer, and a build misses Debian's security updates. Shorter, and more builds take minutes to install. */
+const newestLockLifetimeMs = 24 * 3600_000
+
+/** The mirror's current packages, from the cache if a recent build has installed them. */
+async function recentPackages(): Promise<readonly LockedPackage[]> {
+  if (existsSync(newestLock) && Date.now() - statSync(newestLock).mtimeMs < newestLockLifetimeMs) {
+    const lock = await readFile(newestLock, 'utf8')
+    if (existsSync(installedFolder(lock))) return parseLock(lock)
   }
-  const tree = await baseFolder(lock)
-  if (existsSync(tree)) return { tree, packages }
+  return installNewest()
+}
+
+async function querySources(installed: string): Promise<string> {
+  const query = ['-W', '-f', sourceQueryFormat]
+  // The BIOS boot loader is the build machine's (disk.ts, installer.ts).
+  const bootLoader = architecture.isPc ? await run('dpkg-query', [...query, 'grub-pc-bin']) : ''
+  return bootLoader + (await run('chroot', [installed, 'dpkg-query', ...query]))
+}
+
+/**
+ * The base with the packages of `packages.lock` if the cache or the mirror has them, and otherwise with the mirror's.
+ * Prints which it uses. With `locked`, it rejects with a `BuildFailure` instead of using other versions.
+ */
+export async function debianBase(locked: boolean): Promise<DebianBase> {
+  if (!existsSync(lockFile)) throw new BuildFailure('packages.lock is missing. Make it: npm run image -- packages')
+  const pinned = parseLock(await readFile(lockFile, 'utf8'))
+  const isCached = existsSync(installedFolder(formatLock(pinned)))
+  const packages = isCached ? pinned : await (locked ? installNewest() : recentPackages())
+  console.log(lockReport(pinned, packages, locked))
+  const lock = formatLock(packages)
   const installed = installedFolder(lock)
-  await step('kernel and initramfs', () =>
-    keep(tree, async (unfinished) => {
-      await run('cp', ['-a', '--reflink=auto', installed, unfinished])
-      await makeInitramfs(unfinished, await trimKernel(unfinished))
-      await remove(unfinished, leftovers)
-    }),
-  )
-  return { tree, packages }
+  const tree = await baseFolder(lock)
+  if (!existsSync(tree)) {
+    await step('kernel and initramfs', () =>
+      keep(tree, async (unfinished) => {
+        await run('cp', ['-a', '--reflink=auto', installed, unfinished])
+        await makeInitramfs(unfinished, await trimKernel(unfinished))
+        await remove(unfinished, leftovers)
+      }),
+    )
+  }
+  return { tree, packages, sources: await querySources(installed) }
 }
 
 /** Rewrites `packages.lock` from the mirror, caches the packages for the next build, and returns the changes. */
@@ -199,5 +216,6 @@ async function installNewest(): Promise<readonly LockedPackage[]> {
   const kept = installedFolder(formatLock(packages))
   await rm(kept, { recursive: true, force: true })
   await rename(fresh, kept)
+  await writeFile(newestLock, formatLock(packages))
   return packages
 }

@@ -8,6 +8,6 @@ export interface BuildOptions {
   readonly version?: string | undefined
   /** A directory to copy over the root file system, for tests of broken releases. */
   readonly overlay?: string | undefined
-  /** Uses Debian's current packages if `packages.lock` is outdated. For tests, not for releases. */
-  readonly anyPackages?: boolean | undefined
+  /** Fails unless Debian's packages have the versions in `packages.lock`. For releases. */
+  readonly locked?: boolean | undefined
 }

@@ -20,11 +20,13 @@ import { slotImageName } from './rauc.ts'
 import { currentRelease, epochOf, type Release } from './release.ts'
 import { assembleRoot } from './root.ts'
 import { makeSlotImage, type SlotImage } from './slot-image.ts'
+import { sourceOffer } from './source-offer.ts'
 import { verifyInImage, writeBundle } from './update-bundle.ts'
 
 interface BuiltSlot extends SlotImage {
   readonly release: Release
   readonly materials: string
+  readonly sources: string
 }
 
 const fileName = (release: Release, ending: string): string =>
@@ -44,7 +46,7 @@ async function withWorkFolder<T>(work: (folder: string) => Promise<T>): Promise<
 async function buildSlot(
   folder: string,
   signer: X509Certificate,
-  { version, overlay, anyPackages = false }: BuildOptions,
+  { version, overlay, locked = false }: BuildOptions,
 ): Promise<BuiltSlot> {
   if (process.getuid?.() !== 0)
     throw new BuildFailure('An image can only be built by root: its files belong to several users.')
@@ -53,17 +55,18 @@ async function buildSlot(
   if (!existsSync(join(repository, 'webui/dist/.vite/licenses.json')))
     throw new BuildFailure('The web console is not built. Start the build with `npm run image -- build`.')
   const release = await currentRelease(version)
-  const base = await debianBase(anyPackages)
+  const base = await debianBase(locked)
   const materials = billOfMaterials(release, base.packages, await shippedModules())
+  const sources = sourceOffer(release, base.sources)
   const tree = join(folder, 'root')
   const keyring = await keyringOf(signer)
   const warning = keyringWarning(keyring, signer)
   if (warning !== undefined) console.log(`  ${warning}`)
-  await step('root file system', () => assembleRoot(tree, { base, release, keyring, materials, overlay }))
+  await step('root file system', () => assembleRoot(tree, { base, release, keyring, materials, sources, overlay }))
   const slot = await step('slot: ext4 and dm-verity', () =>
     makeSlotImage(tree, join(folder, slotImageName), release.version, epochOf(release)),
   )
-  return { ...slot, release, materials }
+  return { ...slot, release, materials, sources }
 }
 
 async function report(files: readonly string[], { rootHash }: SlotImage): Promise<void> {
@@ -80,7 +83,7 @@ async function buildBundle({ release, file: image }: BuiltSlot, folder: string, 
   return isWanted ? [file] : []
 }
 
-/** Builds the image in the formats that are asked for, with bill of materials and signed checksums. */
+/** Builds the image in the formats that are asked for, with bill of materials, source offer and signed checksums. */
 export async function buildImage(wanted: readonly Format[], withBundle: boolean, options: BuildOptions): Promise<void> {
   if (!architecture.isPc && wanted.some((format) => format !== 'raw' && format !== 'qcow2'))
     throw new BuildFailure(`For ${architecture.name} there are the formats raw and qcow2 only.`)
@@ -107,8 +110,11 @@ export async function buildImage(wanted: readonly Format[], withBundle: boolean,
     }
     const materials = fileName(release, 'spdx.json')
     await writeFile(materials, slot.materials)
+    const sources = fileName(release, 'sources.txt')
+    await writeFile(sources, slot.sources)
     await step('checksums', () => writeChecksums(outputFolder, basename(fileName(release, ''))))
     await report(files, slot)
+    console.log(`versions of all packages: ${materials}\nsource code: ${sources}`)
     console.log(`signing key: ${fingerprintOf(signer)}`)
   })
 }

@@ -1,5 +1,6 @@
 import test from 'ava'
 import { billOfMaterials } from './materials.ts'
+import { runtimeLibraries } from './modules.ts'
 
 const release = { version: '1.2.3', built: '2026-01-02T03:04:05.000Z', revision: 'abc' }
 
@@ -23,4 +24,11 @@ test('every package is in the bill of materials, with the name that scanners loo
   )
   t.is(document.relationships.length, 3)
   t.is(document.creationInfo.created, '2026-01-02T03:04:05Z')
+})
+
+test('the bill of materials lists OpenSSL and the other libraries inside Node.js', async (t) => {
+  const text = billOfMaterials(release, [], await runtimeLibraries())
+  for (const name of ['node', 'openssl', 'v8', 'zlib', 'nghttp2', 'c-ares', 'libuv'])
+    t.regex(text, new RegExp(`"pkg:generic/${name}@\\d`))
+  t.notRegex(text, /pkg:generic\/(napi|modules)@|@"/)
 })

@@ -4,6 +4,7 @@ import { cp, readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { Material } from './materials.ts'
 import { repository, runtimeFolder, runtimePackage } from './places.ts'
+import { BuildFailure, run } from './programs.ts'
 import { ruleSetMaterials } from './rule-set.ts'
 
 type Versions = Readonly<Record<string, string>>
@@ -24,33 +25,61 @@ export interface NodeModule extends Material {
   readonly optionalDependencies: Versions
 }
 
-/** The modules that run in production, as package-lock.json pins them, with the Node.js in the folder `runtime`. */
-export async function productionModules(runtime: string = runtimeFolder): Promise<readonly NodeModule[]> {
+/** The entries of package-lock.json that are installed, by path. */
+async function lockedModules(): Promise<[string, LockedModule][]> {
   const lock = JSON.parse(await readFile(join(repository, 'package-lock.json'), 'utf8')) as {
     packages: Record<string, LockedModule>
   }
-  const node = JSON.parse(await readFile(join(runtime, 'package.json'), 'utf8')) as { version: string }
-  return Object.entries(lock.packages)
-    .filter(([path, { dev, devOptional }]) => path !== '' && !dev && !devOptional && existsSync(join(repository, path)))
-    .map(([path, { version, license, dependencies = {}, optionalDependencies = {} }]) => ({
-      path,
-      name: path.slice(path.lastIndexOf('node_modules/') + 13),
-      version: path === `node_modules/${runtimePackage}` ? node.version : version,
-      licence: license,
-      dependencies,
-      optionalDependencies,
-    }))
+  return Object.entries(lock.packages).filter(([path]) => path !== '' && existsSync(join(repository, path)))
 }
 
-/** The production modules, a bundled rule set, and the libraries and fonts that Vite has built into the console. */
-export async function shippedModules(): Promise<readonly Material[]> {
+function nodeModule(path: string, locked: LockedModule): NodeModule {
+  const { version, license, dependencies = {}, optionalDependencies = {} } = locked
+  const name = path.slice(path.lastIndexOf('node_modules/') + 13)
+  return { path, name, version, licence: license, dependencies, optionalDependencies }
+}
+
+/** The modules that run in production, as package-lock.json pins them, with the Node.js in the folder `runtime`. */
+export async function productionModules(runtime: string = runtimeFolder): Promise<readonly NodeModule[]> {
+  const { version } = JSON.parse(await readFile(join(runtime, 'package.json'), 'utf8')) as { version: string }
+  return (await lockedModules())
+    .filter(([, { dev, devOptional }]) => !dev && !devOptional)
+    .map(([path, module]) =>
+      nodeModule(path, path === `node_modules/${runtimePackage}` ? { ...module, version } : module),
+    )
+}
+
+/** The libraries and fonts that Vite has built into the console. */
+export async function consoleModules(): Promise<readonly NodeModule[]> {
   const text = await readFile(join(repository, 'webui/dist/.vite/licenses.json'), 'utf8')
-  const libraries = JSON.parse(text) as { name: string; version: string; identifier?: string }[]
-  return [
-    ...(await productionModules()),
-    ...(await ruleSetMaterials()),
-    ...libraries.map(({ name, version, identifier }) => ({ name, version, licence: identifier })),
-  ]
+  const installed = (await lockedModules()).map(([path, module]) => nodeModule(path, module))
+  return (JSON.parse(text) as { name: string; version: string }[]).map(({ name, version }) => {
+    const module = installed.find((one) => one.name === name && one.version === version)
+    if (module === undefined)
+      throw new BuildFailure(`The console contains ${name} ${version}, but package-lock.json does not. Run npm ci.`)
+    return module
+  })
+}
+
+/** Entries of `process.versions` that number an interface or a standard, not a library. */
+const notLibraries = new Set(['modules', 'napi', 'unicode'])
+/** The names by which vulnerability databases know a library. */
+const libraryNames: Versions = { ares: 'c-ares', uv: 'libuv' }
+
+/** Node.js and the libraries that are built into it, such as OpenSSL, as the shipped binary reports them. */
+export async function runtimeLibraries(): Promise<readonly Material[]> {
+  const text = await run(join(runtimeFolder, 'bin/node'), ['-p', 'JSON.stringify(process.versions)'])
+  return Object.entries(JSON.parse(text) as Versions)
+    .filter(([key, version]) => version !== '' && !notLibraries.has(key))
+    .map(([key, version]) => {
+      const name = libraryNames[key] ?? key
+      return { name, version, licence: undefined, purl: `pkg:generic/${name}@${encodeURIComponent(version)}` }
+    })
+}
+
+/** The production modules, the libraries inside Node.js, a bundled rule set, and the console's libraries and fonts. */
+export async function shippedModules(): Promise<readonly Material[]> {
+  return (await Promise.all([productionModules(), runtimeLibraries(), ruleSetMaterials(), consoleModules()])).flat()
 }
 
 /** Files of modules that only developers read. Licences stay. */

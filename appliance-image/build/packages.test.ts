@@ -1,5 +1,6 @@
 import test from 'ava'
-import { formatLock, lockDifferences, parseLock } from './packages.ts'
+import { formatLock, lockDifferences, lockReport, parseLock } from './packages.ts'
+import { BuildFailure } from './programs.ts'
 
 const openssl = { name: 'openssl', version: '3.0.17-1~deb12u2', architecture: 'amd64' }
 const tzdata = { name: 'tzdata', version: '2025b-0+deb12u1', architecture: 'all' }
@@ -22,4 +23,12 @@ test('differences between the lock file and the mirror are listed per package', 
     'openssl: 3.0.17-1~deb12u2 → 3.0.18-1',
     `tzdata: gone, was ${tzdata.version}`,
   ])
+})
+
+test('a build reports packages that differ from the lock file, and only a locked build fails', (t) => {
+  const used = [{ ...openssl, version: '3.0.18-1' }]
+  const difference = /openssl: 3\.0\.17-1~deb12u2 → 3\.0\.18-1/
+  t.regex(lockReport([openssl], used, false), difference)
+  t.throws(() => lockReport([openssl], used, true), { instanceOf: BuildFailure, message: difference })
+  t.is(lockReport([openssl], [openssl], true), "Debian's packages have the versions in packages.lock.")
 })

@@ -2,9 +2,10 @@
  * Which of Debian's packages are in the appliance, and the file that pins all of them.
  *
  * Packages come from the build machine's apt sources, and apt checks their signatures. The lock file pins a release's
- * versions. A mirror has only the newest ones, so the build reports the differences when the lock is outdated.
+ * versions. A mirror has only the newest ones, so any other build uses those, and reports the differences.
  */
 import { architecture } from './architecture.ts'
+import { BuildFailure } from './programs.ts'
 
 export const debianRelease = 'trixie'
 
@@ -126,4 +127,15 @@ export function lockDifferences(
           : `${name}: ${old} → ${now}`,
     ]
   })
+}
+
+/** Says which packages a build uses. With `locked`, throws a `BuildFailure` if they are not the pinned ones. */
+export function lockReport(pinned: readonly LockedPackage[], used: readonly LockedPackage[], locked: boolean): string {
+  const differences = lockDifferences(pinned, used).join('\n  ')
+  if (differences === '') return "Debian's packages have the versions in packages.lock."
+  if (!locked) return `Using Debian's current packages, which differ from packages.lock:\n  ${differences}`
+  throw new BuildFailure(
+    `Debian's mirror no longer has the versions in packages.lock:\n  ${differences}\n` +
+      'Accept the new versions with `npm run image -- packages`, or point apt at a snapshot from the date of packages.lock.',
+  )
 }

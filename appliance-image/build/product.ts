@@ -4,6 +4,7 @@ import { createRequire } from 'node:module'
 import { dirname, join } from 'node:path'
 import { buildDirectProgram } from './direct-program.ts'
 import { missingProtections } from './hardening.ts'
+import { addLicences } from './licences.ts'
 import { copyModule, productionModules } from './modules.ts'
 import { repository, runtimeFolder, runtimePackage } from './places.ts'
 import { BuildFailure, run } from './programs.ts'
@@ -52,6 +53,7 @@ export async function addProduct(tree: string, release: Release, flags: readonly
     filter: (source) => !source.endsWith('.map'),
   })
   await cp(join(repository, 'LICENSE'), join(product, 'LICENSE'))
+  await addLicences(product)
   const manifest = JSON.parse(await readFile(join(repository, 'package.json'), 'utf8')) as Record<string, unknown>
   await writeFile(
     join(product, 'package.json'),

@@ -3,6 +3,7 @@ import { mkdir, rm, symlink, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { partition } from '../boot/layout.ts'
 import type { DebianBase } from './debian.ts'
+import { licenceFolder } from './licences.ts'
 import { debianRelease } from './packages.ts'
 import { imageFolder } from './places.ts'
 import { bundlePrograms } from './bundle.ts'
@@ -43,6 +44,8 @@ export interface RootOptions {
   readonly keyring: string
   /** Bill of materials, as text. */
   readonly materials: string
+  /** The source offer, as text. */
+  readonly sources: string
   /** A folder whose files are laid over all others: for tests of broken releases. */
   readonly overlay?: string | undefined
 }
@@ -50,7 +53,7 @@ export interface RootOptions {
 /** Recreates the directory `tree` and fills it with the root file system. */
 export async function assembleRoot(
   tree: string,
-  { base, release, keyring, materials, overlay }: RootOptions,
+  { base, release, keyring, materials, sources, overlay }: RootOptions,
 ): Promise<void> {
   await rm(tree, { recursive: true, force: true })
   await mkdir(tree, { recursive: true })
@@ -83,6 +86,7 @@ export async function assembleRoot(
   await rm(join(tree, 'README.md'), { force: true })
   await addProduct(tree, release)
   await write('usr/lib/haechi/sbom.spdx.json', materials)
+  await write(`usr/lib/haechi/${licenceFolder}/SOURCES.txt`, sources)
   await bundlePrograms(tree)
   if (overlay) await lay(overlay)
   // systemd-sysusers records each account's creation date, so fix the date.

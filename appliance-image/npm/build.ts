@@ -8,6 +8,7 @@ import { createRequire } from 'node:module'
 import { join, relative } from 'node:path'
 import { bundle, nodePrograms } from '../build/bundle.ts'
 import { buildDirectProgram } from '../build/direct-program.ts'
+import { addLicences } from '../build/licences.ts'
 import { productionModules } from '../build/modules.ts'
 import { repository } from '../build/places.ts'
 import { addons } from '../build/product.ts'
@@ -24,6 +25,7 @@ await bundle(repository, nodePrograms, output)
 for (const path of [join(repository, 'webui/dist'), ...addonSources]) {
   await cp(path, join(output, relative(repository, path)), { recursive: true })
 }
+await addLicences(output)
 // An installation from a git URL runs this too, and must work without clang.
 const programFault = buildDirectProgram(output)
 if (programFault !== '' && process.env['npm_command'] === 'publish') throw new Error(programFault)

@@ -2,11 +2,8 @@
  * Puts the libraries that cannot be bundled into the tarball, in their locked versions. As dependencies, npm would run
  * their install scripts and check them against the user's Node, on which Haechi does not run.
  */
-import { cp, readdir } from 'node:fs/promises'
-import { join, relative } from 'node:path'
 import { packagesLeftAlone } from '../build/bundle.ts'
 import { copyModule, productionModules, type NodeModule } from '../build/modules.ts'
-import { repository } from '../build/places.ts'
 
 /** The product loads files of these with `createRequire`, which the bundler does not follow. */
 const requiredPackages = ['mmdb-lib', 'quickjs-wasi']
@@ -26,20 +23,12 @@ export function unbundledModules(modules: readonly NodeModule[]): readonly NodeM
 }
 
 /**
- * Copies those modules, and the licences of the bundled ones, below `output`.
+ * Copies those modules below `output`.
  * @returns the packages with their native code for each architecture, which npm must still install
  */
 export async function addLibraries(output: string): Promise<Record<string, string>> {
-  const modules = await productionModules()
-  const unbundled = unbundledModules(modules)
+  const unbundled = unbundledModules(await productionModules())
   for (const module of unbundled) await copyModule(module, output, omitted)
-  for (const { path } of modules.filter((module) => !unbundled.includes(module))) {
-    for (const name of await readdir(join(repository, path))) {
-      if (!/^(licen[cs]e|notice|copying)/i.test(name)) continue
-      const copy = `${relative('node_modules', path).replaceAll('/', '-')}.${name}`
-      await cp(join(repository, path, name), join(output, 'licenses', copy), { recursive: true })
-    }
-  }
   const optional = unbundled.flatMap(({ optionalDependencies }) => Object.entries(optionalDependencies))
   return Object.fromEntries(optional.filter(([name]) => /-linux-(x64|arm64)$/.test(name)))
 }

@@ -2,6 +2,7 @@
 import { copyFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { architecture } from '../build/architecture.ts'
+import { licenceFolder } from '../build/licences.ts'
 import type { Material } from '../build/materials.ts'
 import { run } from '../build/programs.ts'
 
@@ -10,14 +11,14 @@ const libraries = [
   { name: 'libnghttp3-9', file: 'libnghttp3.so.9' },
 ] as const
 
-/** Copies the libraries beside the addon, and their licences into `documents`. */
-export async function addHttp3Libraries(product: string, documents: string): Promise<void> {
+/** Copies the libraries beside the addon, and their licences to the product's others. */
+export async function addHttp3Libraries(product: string): Promise<void> {
   for (const { name, file } of libraries) {
     await copyFile(
       join('/usr/lib', architecture.triplet, file),
       join(product, 'node/traffic/proxy/transport/quic', file),
     )
-    await copyFile(`/usr/share/doc/${name}/copyright`, join(documents, `copyright.${name}`))
+    await copyFile(`/usr/share/doc/${name}/copyright`, join(product, licenceFolder, `${name}.txt`))
   }
 }
 

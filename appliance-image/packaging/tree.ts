@@ -2,6 +2,7 @@
 import { chmod, cp, mkdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { bundlePrograms, productPath } from '../build/bundle.ts'
+import { licenceFolder } from '../build/licences.ts'
 import { imageFolder } from '../build/places.ts'
 import { addProduct } from '../build/product.ts'
 import { BuildFailure, run } from '../build/programs.ts'
@@ -23,8 +24,7 @@ const documents = 'usr/share/doc/haechi'
 export const ownedPaths: readonly string[] = [productPath, 'usr/bin/haechi', ...units, dropIns, sysctls, documents]
 
 const copyright = `Licence: Apache-2.0, in /usr/lib/haechi/LICENSE.
-The packages in /usr/lib/haechi/node_modules have their licences beside them.
-The licences of ngtcp2 and nghttp3 are in this folder.
+The licences of Node.js, the libraries and the console's font are in /${productPath}/${licenceFolder}.
 `
 
 export async function put(path: string, text: string, mode = 0o644): Promise<void> {
@@ -42,7 +42,7 @@ export async function buildTree(tree: string, release: Release): Promise<void> {
   for (const name of ['join.ts', 'contents.ts', 'container.sh'])
     await cp(join(imageFolder, 'deb', name), join(product, 'appliance-image/deb', name))
   await addSystemFiles(tree)
-  await addHttp3Libraries(product, join(tree, documents))
+  await addHttp3Libraries(product)
   const problems = await portabilityProblems(product)
   if (problems.length > 0) throw new BuildFailure(`The packages would not run on every host:\n${problems.join('\n')}`)
   await bundlePrograms(tree)

@@ -44,7 +44,7 @@ async function buildPackages(folder: string, release: Release): Promise<void> {
 }
 
 async function buildAppliance(folder: string, version: string, formats: readonly Format[]): Promise<void> {
-  runImageCommand(folder, 'build', '--bundle', '--release', version, '--format', ...formats)
+  runImageCommand(folder, 'build', '--locked', '--bundle', '--release', version, '--format', ...formats)
   // These formats have no compression of their own, and a download does not keep a file sparse.
   for (const name of await readdir(folder))
     if (/\.(img|vhdx)$/.test(name)) await step(`${name}.zst`, () => run('zstd', ['-q', '--rm', join(folder, name)]))

@@ -67,7 +67,7 @@ async function built(name: BundleName, ...argv: readonly string[]): Promise<void
 /** A whole release. `overlay`: files laid over its root. */
 async function release(name: 'next' | 'rebuild' | 'later' | 'broken', overlay?: string): Promise<void> {
   const more = overlay === undefined ? [] : ['--overlay', overlay]
-  await built(name, 'bundle', '--any-packages', '--release', releases[name], ...more)
+  await built(name, 'bundle', '--release', releases[name], ...more)
 }
 
 /** An almost empty bundle, for cases that do not install it. */

@@ -33,6 +33,11 @@ test.serial(
     const paths = (await pack()).files.map(({ path }) => path)
     t.true(paths.includes('dist/node/cli/main.js'))
     t.true(paths.includes('dist/webui/dist/index.html'))
+    for (const name of ['fastify', 'react', 'pretendard'])
+      t.true(
+        paths.some((path) => path.startsWith(`dist/licenses/${name}-`)),
+        name,
+      )
     t.true(paths.some((path) => path.startsWith('dist/webui/dist/assets/Manual-')))
     t.deepEqual(paths.filter((path) => /\.tsx?$|\.test\.|fixture|^cluster-tests|\.node$/.test(path)).sort(), [
       'dist/node_modules/classic-level/prebuilds/linux-arm64/classic-level.armv8.node',

@@ -46,7 +46,7 @@ export const nativeMutants = (): CommandStep => ({
   ...sim('every mutant of the C is caught', '--mutants', 'node/traffic/proxy/transport/uring/'),
   needs: ringNeeds(),
 })
-export const imageBuild = (): CommandStep => image('build', 'build', '--any-packages')
+export const imageBuild = (): CommandStep => image('build', 'build')
 export const imageBoot = (): CommandStep => image('a first start, until the API responds', 'boot')
 export const imageCluster = (): CommandStep =>
   image('three machines become a cluster, and the holder loses its power', 'test')
