@@ -83,6 +83,9 @@ export const findingsMessages = defineMessages('findings', {
   singleNode: 'There is only one node',
   fenceLimited: 'The kernel of node {{object}} limits the fence',
   ioUringUnavailable: 'Node {{object}} cannot use io_uring, so requests take more CPU time',
+  addressMissing: 'No node has the address of listener {{object}}',
+  portShared: 'Another program uses the port of listener {{object}}',
+  folderUnreadable: 'Listener {{object}} cannot read a folder of static files',
   softwareMissing: 'Node {{object}} lacks optional software',
   eitherClockOff: 'The clock of one of the nodes {{object}} is off',
 })

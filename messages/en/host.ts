@@ -15,4 +15,17 @@ export const hostMessages = defineMessages('host', {
   snmpd: 'SNMP needs snmpd',
   sftp: 'backups over SFTP need sftp',
   setpriv: 'active-active VIPs, SNMP and the fastest detection of a crashed proxy need setpriv of util-linux 2.33',
+  process: '{{name}} (process {{pid}})',
+  unit: 'the service {{unit}}',
+  programOfUser: 'a program of user ID {{uid}}',
+  portSplit: '{{program}} listens on {{where}} too, so clients may reach either program',
+  portTaken: '{{program}} listens on {{where}}, and gets the clients of that address',
+  portCovered: '{{program}} listens on {{where}}, which includes the listener’s address',
+  wouldSharePort: 'Listener {{name}} would not have its port to itself. {{detail}}.',
+  noAddress: 'no node has {{address}}',
+  makeVip: 'to make it a VIP, run `haechi vip add {{address}}`',
+  wouldLackAddress:
+    'Listener {{name}} is on {{address}}, which no node has, so clients cannot connect. To make it a VIP, run `haechi vip add {{address}}`.',
+  wildcardHidden:
+    'Listener {{name}} gets no clients of the VIP {{address}}, because listener {{other}} has port {{port}} there. To serve them, move its routes to {{other}}, or remove {{other}}.',
 })

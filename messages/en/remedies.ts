@@ -119,5 +119,9 @@ export const remediesMessages = defineMessages('remedies', {
   singleNode: 'There is no failover. Add a second node and a witness.',
   fenceLimited: 'The kernel still enforces the lease. Do not flush nftables on this host, or use Linux 6.9 or later.',
   ioUringUnavailable: 'All features work. Fix the cause and restart the node, or accept it with HAECHI_TRANSPORT=net.',
+  addressMissing: 'Clients cannot connect. Make the address a VIP, add it to an interface of a node, or correct it.',
+  portShared: 'Stop and disable that program, or give one of the two another address or port.',
+  folderUnreadable:
+    'Requests for its files fail. Put the folder on every node, in a place such as /srv, and let the user of the haechi service read it.',
   softwareMissing: 'Install it before you use these features. Nothing else is affected.',
 })

@@ -22,6 +22,8 @@ import { lostHosts, lostUsers, uncoveredServices } from '../features/assessments
 import { validNamesIn } from './effects/uncovered-hosts.ts'
 import { riskySettings } from './effects/risky-settings.ts'
 import { VipPlacement } from './effects/vip-placement.ts'
+import { hiddenWildcards, unreachableListeners } from './effects/listener-places.ts'
+import { ListenerChecks } from '../services/listener-checks/service.ts'
 import { splitBrainRisks } from './effects/split-brain.ts'
 import { withdrawnVips } from './effects/withdrawn-vips.ts'
 import { managerEffects } from './effects/managed-objects.ts'
@@ -112,6 +114,8 @@ async function allEffects(
   const known = await inSlices(hazardsOf(before, after, facts))
   const hazards = [
     ...(await context.services.get(VipPlacement).hazards(active.vips, draft.vips)),
+    ...(await unreachableListeners(active, draft, context.services.get(ListenerChecks))),
+    ...(await inSlices(hiddenWildcards(active, draft))),
     ...splitBrainRisks(active, draft, overview),
     ...withdrawnVips(active, effectiveDocument(after), overview),
     ...known,

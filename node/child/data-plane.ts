@@ -17,6 +17,7 @@ import { KernelInterception } from '../traffic/forward/transparent/interception.
 import { createHealthMonitor, type HealthMonitorOptions } from '../traffic/health/monitor.ts'
 import { startHealthThread } from '../traffic/health/thread/supervisor.ts'
 import { BudgetService } from '../services/budget/service.ts'
+import { ListenerChecks } from '../services/listener-checks/service.ts'
 import { MemoryService } from '../services/memory/service.ts'
 import { OverloadService } from '../services/overload/service.ts'
 import type { ListenerCounters } from '../observe/counters.ts'
@@ -33,6 +34,7 @@ import { Services, type ServiceClass, type ServicesOptions } from '../services/s
 export const sharedServices: readonly ServiceClass<ServiceContext>[] = [
   BudgetService,
   FileService,
+  ListenerChecks,
   MemoryService,
   OverloadService,
   ...Object.values(features),

@@ -61,6 +61,7 @@ const samples: Readonly<Record<string, readonly string[]>> = {
   'waf exclude': ['front --route shop --rule 942100'],
   'waf review': ['shop.test --block'],
   'requests log': ['front'],
+  'vip add': ['192.0.2.101 --name second'],
   'expiry note': ['provider/clientSecret 2032-06-30'],
   'expiry forget': ['provider/clientSecret'],
   'node drain': ['n2'],

@@ -122,6 +122,8 @@ const ReportedDependency = Type.Object({
 })
 export type ReportedDependency = Shape<typeof ReportedDependency>
 
+const listenerDetail = { listener: Type.String(), detail: Type.String(), detailCoded: CodedMessage }
+
 /** Gossiped every second (`gossip/`). */
 export const NodeReport = Type.Object({
   id: Type.String(),
@@ -255,6 +257,22 @@ export const NodeReport = Type.Object({
       },
     ),
   ),
+  /** Absent from older versions. */
+  listenerChecks: Type.Optional(
+    Type.Object({
+      absentAddresses: List(
+        Type.String({ description: 'An address of a listener that is no VIP, and that this node lacks. Up to 256.' }),
+      ),
+      sharedPorts: List(
+        Type.Object(
+          { ...listenerDetail, winner: OneOf(['both', 'other', 'haechi']) },
+          { description: 'Another program listens on the port. `winner` gets the clients. Up to 20.' },
+        ),
+      ),
+    }),
+  ),
+  /** Up to 20 directories of static files that this node cannot read. Absent: none. */
+  unreadableFolders: Type.Optional(List(Type.Object(listenerDetail))),
   restarts: Type.Optional(
     Type.Boolean({ description: 'A supervisor such as systemd restarts the node when it exits.' }),
   ),

@@ -377,6 +377,7 @@ export const trafficReasons = [
   'listener-down',
   'listener-errors',
   'pool-slow',
+  'address-missing',
   'dependency-failing',
 ] as const
 export const redundancyReasons = [

@@ -89,7 +89,7 @@ export interface ServiceContext {
   key(purpose: string): Uint8Array
   /** The current status reports of all nodes, including this one. `haechi run` manages no VIPs. */
   reports(): readonly (Pick<NodeReport, 'id' | 'listeners' | 'members'> &
-    Partial<Pick<NodeReport, 'vips' | 'memory'>>)[]
+    Partial<Pick<NodeReport, 'vips' | 'memory' | 'listenerChecks'>>)[]
 }
 
 /** For the services that only a cluster node has. */

@@ -200,15 +200,7 @@ export class Addresses {
    * asynchronously, which takes about 50 µs, or milliseconds on a busy machine.
    */
   reachable(address: string): boolean {
-    const bytes = bytesOf(address)
-    const head = Buffer.alloc(12)
-    head[0] = bytes.length === 4 ? AF.INET : AF.INET6
-    head[1] = bytes.length * 8
-    this.#netlink.receive()
-    this.#netlink.send(
-      netlinkMessage(RTM.GETROUTE, NLM_F_REQUEST, this.#sequence++, Buffer.concat([head, attribute(RTA.DST, bytes)])),
-    )
-    return this.#netlink.receive().some(({ type, body }) => type === RTM.NEWROUTE && body[7] === RTN_LOCAL)
+    return isLocalRoute(this.#netlink, address, this.#sequence++)
   }
 
   /** Every address of this host. */
@@ -400,4 +392,15 @@ function parseLink(body: Buffer): Link {
     carrierChanges: fields.get(IFLA.CARRIER_CHANGES)?.readUInt32LE(0) ?? 0,
     announces: mac?.length === 6 && (flags & (IFF_LOOPBACK | IFF_NOARP)) === 0,
   }
+}
+
+/** Whether the kernel delivers packets for this address to its own sockets. `netlink` is a NETLINK_ROUTE socket. */
+export function isLocalRoute(netlink: Netlink, address: string, sequence: number): boolean {
+  const bytes = bytesOf(address)
+  const head = Buffer.alloc(12)
+  head[0] = bytes.length === 4 ? AF.INET : AF.INET6
+  head[1] = bytes.length * 8
+  netlink.receive()
+  netlink.send(netlinkMessage(RTM.GETROUTE, NLM_F_REQUEST, sequence, Buffer.concat([head, attribute(RTA.DST, bytes)])))
+  return netlink.receive().some(({ type, body }) => type === RTM.NEWROUTE && body[7] === RTN_LOCAL)
 }

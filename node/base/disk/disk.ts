@@ -180,6 +180,11 @@ export const waitingDisk: Disk = diskOf(
   (operation) => operation,
 )
 
+const servedQueue = new DiskQueue()
+
+/** `access` for a path that routes serve. It may be on a network file system, whose stall must hold up nothing else. */
+export const checkAccess = (path: string, mode: number): Promise<void> => servedQueue.run(() => fs.access(path, mode))
+
 /** Writes to standard output, which may be a file. Waits like `waitingDisk`. @returns the bytes written */
 export function writeStdout(data: Buffer, from: number): Promise<number> {
   return otherQueue.run(

@@ -1,6 +1,6 @@
 /** Files of /proc and /sys, and descriptors. They never wait for a disk, so they may be used synchronously. */
-import { closeSync, existsSync, globSync, openSync, readFileSync, readlinkSync, writeFileSync } from 'node:fs'
-import { readFile } from 'node:fs/promises'
+import { closeSync, existsSync, globSync, openSync, readFileSync, readlinkSync, statSync, writeFileSync } from 'node:fs'
+import { readdir, readFile } from 'node:fs/promises'
 
 /** `..` and a process's links to its files lead back to a disk. */
 const kernelPath =
@@ -18,6 +18,20 @@ export const writeKernelFile = (path: string, text: string): void => writeFileSy
 export const readKernelLink = (path: string): string => readlinkSync(checked(path))
 export const hasKernelFile = (path: string): boolean => existsSync(checked(path))
 export const findKernelFiles = (pattern: string): string[] => globSync(checked(pattern))
+export const kernelInode = (path: string): number | undefined => statSync(checked(path), { throwIfNoEntry: false })?.ino
+/** Empty if the folder is gone or forbidden. A process's list of descriptors opens none of its files. */
+export const listKernelFolder = (path: string): Promise<string[]> =>
+  readdir(/^\/proc(\/(self|\d+)\/fd)?$/.test(path) ? path : checked(path)).catch(() => [])
+
+/** The inode of a process's socket. Undefined if the descriptor is something else, closed or forbidden. */
+export function socketInodeOf(pid: number | string, descriptor: string): number | undefined {
+  try {
+    const target = readlinkSync(`/proc/${pid}/fd/${descriptor}`)
+    return target.startsWith('socket:[') ? Number(target.slice('socket:['.length, -1)) : undefined
+  } catch {
+    return undefined
+  }
+}
 
 /** Closes a socket or a pipe. */
 export const closeDescriptor = (descriptor: number): void => closeSync(descriptor)

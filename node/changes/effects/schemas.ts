@@ -29,6 +29,8 @@ export const Effect = Type.Object({
     'unknown-hosts-guarded',
     'host-without-certificate',
     'vip-without-interface',
+    'address-missing',
+    'port-shared',
     'vip-withdrawn',
     'split-brain',
     'managed-removed',

@@ -21,6 +21,7 @@ const states: Readonly<Record<Part['state'], readonly [text: string, colour: Par
 
 const reasons: Readonly<Record<Part['reasons'][number]['code'], string>> = {
   'vip-unheld': 'no node holds VIP %',
+  'address-missing': 'no node has the address of listener %',
   'listener-down': 'listener % is not listening',
   'listener-errors': 'listener % returns errors',
   'pool-down': 'pool % has no available member',

@@ -8,6 +8,7 @@ import { checkDependencies } from './dependencies.ts'
 import { checkEarlySigns, checkFaults } from './faults.ts'
 import { type Evidence, finding, type Incident } from './finding.ts'
 import { checkFork } from './fork.ts'
+import { checkListenerHosts, missingAddresses, withMissingAddress } from './listener-hosts.ts'
 import { checkListeners, checkVips } from './listeners.ts'
 import { checkNodes } from './nodes.ts'
 import { checkPools, memberCounts } from './pools.ts'
@@ -35,6 +36,7 @@ export function* assessSteps(input: Evidence): Steps<Assessment> {
   const pools = yield* checkPools(overview.pools, document)
   yield
   const redundancy = checkRedundancy(evidence)
+  const missing = missingAddresses(evidence)
   const findings = [
     ...exceeded,
     ...(input.isPassive === true ? [finding('warning', 'cluster-passive', '')] : []),
@@ -43,6 +45,7 @@ export function* assessSteps(input: Evidence): Steps<Assessment> {
     ...checkFaults(evidence),
     ...checkVips(evidence),
     ...checkListeners(evidence, pools.byListener),
+    ...checkListenerHosts(evidence, missing),
     ...checkCertificates(evidence),
     ...checkDependencies(evidence),
     ...checkSecrets(evidence),
@@ -57,7 +60,7 @@ export function* assessSteps(input: Evidence): Steps<Assessment> {
   yield
   const state = stateOf(findings, evidence, pools.byListener, redundancy.survivesFailure)
   const listeners = overview.listeners.map((view) => ({
-    ...view,
+    ...withMissingAddress(view, missing.get(view.name)),
     members: memberCounts(pools.byListener.get(view.name)),
   }))
   const shown = findingsView({ incidents, document }, { limit: maxInOverview })

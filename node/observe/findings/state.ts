@@ -39,11 +39,12 @@ function trafficOf(findings: readonly Finding[], evidence: Evidence, pools: Pool
   const reasons = trafficReasons
     .flatMap((wanted) => all.filter(({ code }) => code === wanted).slice(0, maxReasons))
     .slice(0, maxReasons)
-  return { state: reporting.some(({ id }) => servesAnything(id, evidence, pools)) ? 'impaired' : 'down', reasons }
+  const lost = new Set(all.flatMap(({ code, object }) => (code === 'address-missing' ? object : [])))
+  return { state: reporting.some(({ id }) => servesAnything(id, evidence, pools, lost)) ? 'impaired' : 'down', reasons }
 }
 
-/** Whether some client can still be served by this node. */
-function servesAnything(id: string, evidence: Evidence, pools: Pools): boolean {
+/** Whether some client can still be served by this node. `lost`: the listeners whose address no node has. */
+function servesAnything(id: string, evidence: Evidence, pools: Pools, lost: ReadonlySet<string>): boolean {
   const { overview, document, measured, services } = evidence
   const faults = measured?.comparison?.nodes.find((node) => node.id === id)?.faults ?? []
   // Whether a VIP is held is known directly.
@@ -64,6 +65,7 @@ function servesAnything(id: string, evidence: Evidence, pools: Pools): boolean {
   const views = new Map(overview.listeners.map((view) => [view.name, view]))
   return listenersOn(id, evidence).some((listener) => {
     const { name } = listener
+    if (lost.has(name)) return false
     const { problemNodes, service } = views.get(name) ?? {}
     const { pools: count, downPools = 0 } = pools.get(name) ?? {}
     if (problemNodes?.includes(id) || (downPools > 0 && downPools === count && !hasLocalRoute(listener))) return false

@@ -10,6 +10,7 @@ import { usePaging } from '../display/use-paging.tsx'
 import { DrainButton } from '../members/MemberActions.tsx'
 import { localize } from '../words/localize.ts'
 import { AffectedServers, AffectedSites, ObjectLink } from './links.tsx'
+import { MakeVipButton } from './MakeVipButton.tsx'
 import { ServerText } from './ServerText.tsx'
 
 const shownAtFirst = 6
@@ -93,6 +94,7 @@ function Item({ finding }: { readonly finding: FindingView }) {
           <ServerText text={finding.cause} coded={finding.causeCoded} />
         </strong>{' '}
         {code === 'member-failing' && <DrainButton pool={object.slice(0, slash)} member={object.slice(slash + 1)} />}
+        {code === 'address-missing' && <MakeVipButton listener={object} />}
         <div className="h-dim">
           <ServerText text={remedy} coded={remedyCoded} />
         </div>

@@ -15,6 +15,8 @@ export interface Hazard {
     | 'risky-setting'
     | 'server-enabled'
     | 'vip-without-interface'
+    | 'address-missing'
+    | 'port-shared'
     | 'vip-withdrawn'
     | 'split-brain'
   readonly object: string

@@ -26,6 +26,7 @@ import {
   urgencyOf,
 } from '../../core/state-text.ts'
 import { findingsText } from '../../core/findings-text.ts'
+import { addVipAddCommand } from '../config/vip-add.ts'
 import { disabledListenerLine, listenerTable, selectListeners } from './lists.ts'
 import { confirmWarnings, takeoverLines } from './takeovers.ts'
 import { type WaitOptions, waitUntilRedundant, withRedundancyWait } from './status-wait.ts'
@@ -53,6 +54,7 @@ export function addStatusCommands(program: Command, context: CommandContext): vo
     .command('list', { isDefault: true })
     .description('list VIPs and the nodes that hold them')
     .action((_options: unknown, command: Command) => listVips(command, context))
+  addVipAddCommand(vip, context)
   vip
     .command('hand-over')
     .description('planned switchover: move the VIPs to another node')

@@ -30,4 +30,8 @@ export const staticFilesMessages = defineMessages('staticFiles', {
   unreadable: 'The node has no permission to read the file.',
   unavailable: 'The file cannot be read: {{cause}}',
   method: 'Files are served only for GET and HEAD.',
+  folderMissing: 'there is no directory {{directory}}',
+  folderHidden: 'systemd hides {{mount}} from the service, and with it {{directory}}',
+  folderFailing: '{{directory}} cannot be read ({{code}})',
+  pathForbidden: 'user ID {{uid}} has no permission to read {{path}}',
 })

@@ -31,4 +31,8 @@ export const staticFiles: Translation<typeof staticFilesMessages> = {
   unreadable: '노드에 파일을 읽을 권한이 없습니다.',
   unavailable: '파일을 읽을 수 없습니다: {{cause}}',
   method: '파일은 GET과 HEAD 요청에만 제공됩니다.',
+  folderMissing: '디렉터리 {{directory}}이(가) 없습니다.',
+  folderHidden: 'systemd가 서비스에서 {{mount}}을(를) 숨기므로 {{directory}}도 보이지 않습니다.',
+  folderFailing: '{{directory}}을(를) 읽을 수 없습니다({{code}}).',
+  pathForbidden: '사용자 ID {{uid}}에 {{path}}을(를) 읽을 권한이 없습니다.',
 }

@@ -1,4 +1,6 @@
-/** Keeps the archives that routes name in shared memory, once per node, and reports the workers' counters. */
+/** Keeps the archives that routes name in shared memory, once per node, and reports counters and unreadable folders. */
+import { coded } from '../../../../messages/message.ts'
+import type { NodeReport } from '../../../observe/report.ts'
 import type { ConfigurationDocument } from '../../../config/schema/document.ts'
 import type { Page } from '../../../observe/metrics/metrics.ts'
 import type { ServiceChannel } from '../../../traffic/proxy/control/channels.ts'
@@ -8,8 +10,10 @@ import { countersPerWorker, Result, type SharedArchive, type StaticChannel } fro
 import { staticUses } from '../values.ts'
 import { inSlices } from '../../../base/slices/slices.ts'
 import { readArchive, shareArchive } from './archive.ts'
+import { unreadableFolders, type UnreadableFolder } from './folders.ts'
 
 const keepUnusedSeconds = 5
+const folderCheckSeconds = 10
 
 export class StaticService implements Service {
   readonly #context: ServiceContext
@@ -21,6 +25,13 @@ export class StaticService implements Service {
   #idleSeconds = 0
   /** Archives are unpacked one at a time. */
   #queue = Promise.resolve()
+  /** Undefined while no route serves a directory. */
+  #document: ConfigurationDocument | undefined
+  #secondsToCheck = 0
+  #isChecking = false
+  /** The directories that failed the last check. */
+  #suspects: ReadonlySet<string> = new Set()
+  #unreadable: readonly UnreadableFolder[] = []
 
   constructor(context: ServiceContext) {
     this.#context = context
@@ -38,11 +49,32 @@ export class StaticService implements Service {
       this.#publish()
     }
     this.#idleSeconds = 0
+    this.#document = uses.some(({ settings }) => settings.directory !== undefined) ? document : undefined
+    this.#secondsToCheck = 0
     this.#update()
+  }
+
+  report(): Pick<NodeReport, 'unreadableFolders'> {
+    const list = this.#unreadable.map(({ listener, detail }) => ({ listener, ...coded('detail', detail) }))
+    return list.length === 0 ? {} : { unreadableFolders: list }
+  }
+
+  /** A folder must fail two checks in a row, because a deployment may replace it. */
+  async checkFolders(): Promise<void> {
+    this.#secondsToCheck = folderCheckSeconds
+    this.#isChecking = true
+    const found = this.#document === undefined ? [] : await unreadableFolders(this.#document)
+    this.#isChecking = false
+    const logged = new Set(this.#unreadable.map(({ detail }) => detail.text))
+    this.#unreadable = found.filter(({ directory }) => this.#suspects.has(directory))
+    this.#suspects = new Set(found.map(({ directory }) => directory))
+    for (const { listener, detail } of this.#unreadable)
+      if (!logged.has(detail.text)) this.#context.log('warn', `listener ${listener}: ${detail.text}`)
   }
 
   /** Workers get a table later than a state, so an archive stays for a while after its last route has gone. */
   everySecond(): void {
+    if (!this.#isChecking && --this.#secondsToCheck <= 0) void this.checkFolders()
     if (++this.#idleSeconds !== keepUnusedSeconds) return
     const unused = [...this.#archives.keys()].filter((name) => !this.#names.has(name))
     for (const name of unused) this.#archives.delete(name)

@@ -168,6 +168,19 @@ export const newFailover = (): Failover => withDefaults('/failover')
 export const newListener = (name: string): Listener => withDefaults('/listeners/[]', { name, port: 80 })
 export const newListenerTls: NonNullable<Listener['tls']> = withDefaults('/listeners/[]/tls', { certificates: [] })
 
+/** Makes the address of a listener a VIP. A listener may not have a VIP's address, so all that do now name the VIP. */
+export const makeVipOf =
+  (listener: string) =>
+  (document: ConfigurationDocument): ConfigurationDocument => {
+    const wanted = document.listeners.find(({ name }) => name === listener)?.address
+    if (wanted === undefined) return document
+    const vip = { ...newVip(freeName(listener, document.vips)), address: wanted }
+    const listeners = document.listeners.map((one) =>
+      one.address === wanted ? { ...withOptional(one, 'address', undefined), vip: vip.name } : one,
+    )
+    return { ...document, vips: [...document.vips, vip], listeners }
+  }
+
 /** A document that the node found valid, with the defaults that its text omits. */
 export const completed = (document: ConfigurationDocument): ConfigurationDocument => withDefaults('', document)
 

@@ -242,6 +242,7 @@ export const en = {
   },
   attention: {
     title: 'Needs attention',
+    makeVip: 'Make it a VIP',
     count_one: '{{count}} item',
     count_other: '{{count}} items',
     open: 'Open',

@@ -240,6 +240,7 @@ export const ko: Translation = {
   },
   attention: {
     title: '확인 필요',
+    makeVip: 'VIP로 만들기',
     count_other: '{{count}}건',
     open: '열기',
     more_other: '{{count}}건 더 보기',

@@ -84,6 +84,9 @@ export const findings: Translation<typeof findingsMessages> = {
   singleNode: '노드가 1대뿐입니다.',
   fenceLimited: '노드 {{object}}의 커널에서는 펜스 기능이 제한됩니다.',
   ioUringUnavailable: '노드 {{object}}에서 io_uring을 쓸 수 없어 요청에 CPU 시간이 더 듭니다.',
+  addressMissing: '리스너 {{object}}의 주소를 가진 노드가 없습니다.',
+  portShared: '다른 프로그램이 리스너 {{object}}의 포트를 사용합니다.',
+  folderUnreadable: '리스너 {{object}}이(가) 정적 파일 폴더를 읽을 수 없습니다.',
   softwareMissing: '노드 {{object}}에 선택 소프트웨어가 없습니다.',
   eitherClockOff: '노드 {{object}} 중 하나의 시계가 어긋났습니다.',
 }

@@ -15,4 +15,17 @@ export const host: Translation<typeof hostMessages> = {
   snmpd: 'SNMP에는 snmpd가 필요합니다.',
   sftp: 'SFTP 백업에는 sftp가 필요합니다.',
   setpriv: '액티브-액티브 VIP, SNMP, 가장 빠른 프록시 장애 감지에는 util-linux 2.33의 setpriv가 필요합니다.',
+  process: '{{name}}(프로세스 {{pid}})',
+  unit: '서비스 {{unit}}',
+  programOfUser: '사용자 ID {{uid}}의 프로그램',
+  portSplit: '{{program}}도 {{where}}에서 수신 대기하므로 클라이언트가 어느 쪽에든 연결될 수 있습니다.',
+  portTaken: '{{program}}이(가) {{where}}에서 수신 대기하며 그 주소의 클라이언트를 받습니다.',
+  portCovered: '{{program}}이(가) 리스너의 주소를 포함하는 {{where}}에서 수신 대기합니다.',
+  wouldSharePort: '리스너 {{name}}이(가) 포트를 단독으로 쓰지 못합니다. {{detail}}',
+  noAddress: '{{address}}을(를) 가진 노드가 없습니다.',
+  makeVip: 'VIP로 만들려면 `haechi vip add {{address}}` 명령을 실행하십시오.',
+  wouldLackAddress:
+    '리스너 {{name}}의 주소 {{address}}을(를) 가진 노드가 없어 클라이언트가 연결할 수 없습니다. VIP로 만들려면 `haechi vip add {{address}}` 명령을 실행하십시오.',
+  wildcardHidden:
+    '리스너 {{other}}이(가) VIP {{address}}의 포트 {{port}}을(를) 쓰므로 리스너 {{name}}은(는) 그 VIP의 클라이언트를 받지 못합니다. 라우트를 {{other}}(으)로 옮기거나 {{other}}을(를) 삭제하십시오.',
 }

@@ -105,5 +105,10 @@ export const remedies: Translation<typeof remediesMessages> = {
     '리스는 여전히 커널이 강제합니다. 이 호스트에서 nftables를 비우지 않거나 Linux 6.9 이상을 사용하십시오.',
   ioUringUnavailable:
     '모든 기능은 동작합니다. 원인을 해결하고 노드를 다시 시작하거나, 그대로 쓰려면 HAECHI_TRANSPORT=net을 설정하십시오.',
+  addressMissing:
+    '클라이언트가 연결할 수 없습니다. 주소를 VIP로 만들거나, 노드의 인터페이스에 추가하거나, 주소를 고치십시오.',
+  portShared: '그 프로그램을 중지하고 비활성화하거나, 둘 중 하나의 주소나 포트를 바꾸십시오.',
+  folderUnreadable:
+    '해당 파일 요청이 실패합니다. 모든 노드의 /srv 같은 위치에 폴더를 두고 haechi 서비스의 사용자가 읽을 수 있게 하십시오.',
   softwareMissing: '해당 기능을 쓰기 전에 설치하십시오. 다른 기능에는 영향이 없습니다.',
 }

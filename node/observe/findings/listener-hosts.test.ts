@@ -1,0 +1,43 @@
+import test from 'ava'
+import { validateDocument } from '../../config/validate.ts'
+import { assessed, nodeOf, overviewOf, reportOf } from '../../operations/alarms/testing/overview.ts'
+
+const address = '10.1.0.100'
+const lacking = { listenerChecks: { absentAddresses: [address], sharedPorts: [] } }
+
+function judge(reports, { vips = [], connections = 0 } = {}) {
+  const listeners = [{ name: 'portal', ...(vips.length > 0 ? { vip: 'main' } : { address }), port: 80, pool: 'web' }]
+  const { document } = validateDocument({ haechi: 1, vips, pools: [{ name: 'web' }], listeners })
+  const nodes = reports.map((more, at) => nodeOf(`n${at + 1}`, { report: more && reportOf(`n${at + 1}`, more) }))
+  const view = { name: 'portal', problems: [], connections, requestsPerSecond: 0 }
+  const more = { nodes: [...nodes, nodeOf('w', { role: 'witness', report: null })], listeners: [view] }
+  const { overview } = assessed(overviewOf(more), { document })
+  return { ...overview, findings: overview.findings.filter(({ kind }) => kind === 'listener') }
+}
+
+test('a listener on an address that no node has is down, and its finding has the command for a VIP', (t) => {
+  const { findings, state, listeners } = judge([lacking, lacking])
+  t.like(findings, [{ code: 'address-missing', object: 'portal', severity: 'critical', impact: 'traffic' }])
+  t.regex(findings[0].cause, /haechi vip add 10\.1\.0\.100/)
+  t.is(state.traffic.state, 'down')
+  t.deepEqual(listeners[0].problems, ['no node has 10.1.0.100'])
+})
+
+for (const [title, reports, options] of [
+  ['one node has it', [lacking, { listenerChecks: { absentAddresses: [], sharedPorts: [] } }]],
+  ['a node runs an older release', [lacking, {}]],
+  ['a node sends no report', [lacking, null]],
+  ['it has just become a VIP', [lacking, lacking], { vips: [{ name: 'main', address }] }],
+  ['the listener has clients', [lacking, lacking], { connections: 1 }],
+])
+  test(`an address is not missing if ${title}`, (t) => {
+    t.deepEqual(judge(reports, options).findings, [])
+  })
+
+test('shared ports and unreadable folders are findings that name the node', (t) => {
+  const entry = { listener: 'portal', detail: 'cause' }
+  const sharing = (winner) => ({ listenerChecks: { absentAddresses: [], sharedPorts: [{ ...entry, winner }] } })
+  t.like(judge([{}, sharing('both')]).findings, [{ code: 'port-shared', severity: 'warning' }])
+  t.like(judge([{}, sharing('haechi')]).findings, [{ code: 'port-shared', severity: 'info' }])
+  t.regex(judge([{}, { unreadableFolders: [entry] }]).findings[0].cause, /cannot read a folder.*n2: cause/)
+})
