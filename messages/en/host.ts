@@ -20,6 +20,7 @@ export const hostMessages = defineMessages('host', {
   programOfUser: 'a program of user ID {{uid}}',
   portSplit: '{{program}} listens on {{where}} too, so clients may reach either program',
   portTaken: '{{program}} listens on {{where}}, and gets the clients of that address',
+  portHeld: '{{program}} listens on {{where}} as another user, so the listener cannot open its port',
   portCovered: '{{program}} listens on {{where}}, which includes the listener’s address',
   wouldSharePort: 'Listener {{name}} would not have its port to itself. {{detail}}.',
   noAddress: 'no node has {{address}}',

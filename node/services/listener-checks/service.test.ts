@@ -21,6 +21,7 @@ async function reportOf(listener) {
 
 const programs = {
   tcp: `const s = require('net').createServer().listen({ host, port: 0, reusePort: true }, ready)`,
+  otherUser: `process.setuid(65534); const s = require('net').createServer().listen({ host, port: 0 }, ready)`,
   udp: `const s = require('dgram').createSocket({ type: 'udp4', reusePort: true }).bind(0, host, ready)`,
 }
 
@@ -45,6 +46,15 @@ for (const [protocol, other] of [
     t.deepEqual((await reportOf({ protocol, address: '127.120.0.2', port })).sharedPorts, [])
     t.deepEqual((await reportOf({ protocol: other, address, port })).sharedPorts, [])
   })
+
+const asRoot = process.geteuid() === 0 ? test : test.skip
+asRoot('a program of another user keeps the port, and splits no clients (needs root)', async (t) => {
+  const address = '127.120.0.5'
+  const { port } = await otherProgram(t, 'otherUser', address)
+  const [shared] = (await reportOf({ address, port })).sharedPorts
+  t.is(shared.winner, 'other')
+  t.regex(shared.detail, /as another user, so the listener cannot open its port/)
+})
 
 test('the sockets of this process and of an earlier Haechi are no other program', async (t) => {
   const address = '127.120.0.3'

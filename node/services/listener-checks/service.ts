@@ -133,10 +133,13 @@ export class ListenerChecks implements Service {
       const { owner, sinceMs } = owners.get(socket.inode)!
       if (owner === 'haechi' || (!owner.isCertain && nowMs - sinceMs < graceMs)) continue
       const where = `${socket.transport} ${joinHostPort(socket.address, socket.port)}`
+      // Linux shares a port only among the sockets of one user.
+      const isExclusive = socket.uid !== process.geteuid!()
       for (const place of places.filter((one) => collide(one, socket))) {
-        const [{ listener }, winner] = [place, winnerOf(place, socket)]
+        const [{ listener }, winner] = [place, isExclusive ? 'other' : winnerOf(place, socket)]
+        const describe = isExclusive ? hostMessages.portHeld : details[winner]
         if (order.indexOf(winner) <= order.indexOf(shared.get(listener)?.winner ?? 'haechi'))
-          shared.set(listener, { listener, winner, detail: details[winner]({ program: owner.name, where }) })
+          shared.set(listener, { listener, winner, detail: describe({ program: owner.name, where }) })
       }
       if (shared.size >= maxSharedPorts) break
     }

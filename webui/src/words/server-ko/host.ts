@@ -20,6 +20,7 @@ export const host: Translation<typeof hostMessages> = {
   programOfUser: '사용자 ID {{uid}}의 프로그램',
   portSplit: '{{program}}도 {{where}}에서 수신 대기하므로 클라이언트가 어느 쪽에든 연결될 수 있습니다.',
   portTaken: '{{program}}이(가) {{where}}에서 수신 대기하며 그 주소의 클라이언트를 받습니다.',
+  portHeld: '{{program}}이(가) 다른 사용자로 {{where}}에서 수신 대기하므로 리스너가 포트를 열 수 없습니다.',
   portCovered: '{{program}}이(가) 리스너의 주소를 포함하는 {{where}}에서 수신 대기합니다.',
   wouldSharePort: '리스너 {{name}}이(가) 포트를 단독으로 쓰지 못합니다. {{detail}}',
   noAddress: '{{address}}을(를) 가진 노드가 없습니다.',
