@@ -31,6 +31,7 @@ export const changesMessages = defineMessages('changes', {
   more: '… and {{count}} more changes',
   changed: '{{field}} {{before}} → {{after}}',
   reordered: '{{list}} reordered',
+  partMode: 'expected `add`; without this key, the sections of a part replace those of the configuration',
   partNotObject: 'expected an object, such as a document with `pools`',
 
   // Why a change to a managed object is refused.

@@ -1,6 +1,7 @@
 /** The importers' entry point for the CLI and the API: detects the format of a text and converts it. Pure. */
 import { bigipMessages } from '../../messages/en/bigip.ts'
 import { coded, textOf, type Message } from '../../messages/message.ts'
+import { additionKey } from '../config/change/addition.ts'
 import type { Problem } from '../config/schema/document.ts'
 import type { ValidationResult } from '../config/validate.ts'
 import { withLineFeeds } from '../config/values/text.ts'
@@ -130,7 +131,7 @@ function conversionOf(format: Format, draft: Draft, result: ValidationResult): C
     problems: [],
     ...(nothingToServe === undefined ? {} : coded('nothingToServe', nothingToServe)),
     ...(unusable === undefined ? {} : coded('unusable', unusable)),
-    yaml,
+    yaml: `${yaml}${additionKey}: add # With --part, the cluster keeps the settings that this file does not have.\n`,
     document,
   }
 }

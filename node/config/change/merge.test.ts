@@ -143,3 +143,41 @@ test('any file parses to the target document after an update', (t) => {
     randomness(t, 60),
   )
 })
+
+const staff = '{ name: staff, users: [{ name: a, password: long-enough-1 }] }'
+const cluster = documentOf(`haechi: 1
+failover: { timing: wan, track: [10.1.0.2], membersOutOfReach: stay }
+authProviders: { basic: [${staff}] }
+dns: { resolvers: [{ address: 10.1.0.53 }] }
+`)
+const sections = `failover: { preferredNode: lb1 }
+authProviders:
+  basic:
+    - ${staff.replace('staff', 'shop')}
+dns: { resolvers: [{ address: 10.1.0.54 }] }
+`
+const merged = (text: string, base = cluster): ConfigurationDocument => {
+  const result = atOnce(parsePart(text, base, []))
+  if (!result.ok) throw new Error(JSON.stringify(result.problems))
+  return result.document
+}
+
+test('a part that adds keeps the settings and entries of every section, and a second apply changes nothing', (t) => {
+  const part = `${sections}x-haechi-part: add\n`
+  const after = merged(part)
+  t.deepEqual(after.failover, { ...cluster.failover, preferredNode: 'lb1' })
+  t.like(after, {
+    authProviders: { basic: [{ name: 'staff' }, { name: 'shop' }] },
+    dns: { resolvers: [{ address: '10.1.0.53' }, { address: '10.1.0.54' }] },
+  })
+  t.like(planOf(cluster, after, 'a', 'b'), { add: 1, change: 2, remove: 0 })
+  t.deepEqual(merged(part, after), after)
+  t.like(atOnce(parsePart(part.replace('name: a,', 'name: a, nosuch: 1,'), cluster, [])), {
+    problems: [{ field: '/authProviders/basic/1/users/0/nosuch', line: 4 }],
+  })
+  t.like(atOnce(parsePart('x-haechi-part: ad\n', cluster, [])), { problems: [{ field: '/x-haechi-part' }] })
+})
+
+test('any other part replaces its sections, and the plan counts three settings and a provider as removed', (t) => {
+  t.like(planOf(cluster, merged(sections), 'a', 'b'), { add: 1, change: 2, remove: 4 })
+})

@@ -2,12 +2,13 @@
  * Merges parts into a document: several files into one, or a part over the active document. Pure.
  *
  * An object in a part (a VIP, pool, listener, access list, map or site, by name) replaces the whole object: omitted fields get
- * their defaults. So does every other section. What no part names is kept, unless it is pruned.
+ * their defaults. So does every other section, unless the part adds (`addition.ts`). What no part names is kept, unless it is pruned.
  */
 import { changesMessages } from '../../../messages/en/changes.ts'
 import { coded, messageAt } from '../../../messages/message.ts'
 import type { Steps } from '../../base/slices/steps.ts'
 import { pointerToken, ProblemList } from '../schema/complete.ts'
+import { additionKey, nameOf, pathInAdded, withAdded } from './addition.ts'
 import { objectLists } from './plan.ts'
 import type { ConfigurationDocument, Problem } from '../schema/document.ts'
 import { inputSteps, isExtensionKey, type InputOptions } from '../typed.ts'
@@ -37,6 +38,8 @@ export interface Merged {
 interface Item {
   readonly value: unknown
   readonly from: Place | undefined
+  /** What the part has, if `value` also has settings of the base document. */
+  readonly added?: unknown
 }
 
 /**
@@ -57,6 +60,9 @@ export function mergeParts(base: object, parts: readonly unknown[], prune: reado
       problems.push({ part, field: '', ...coded('message', changesMessages.partNotObject()) })
       continue
     }
+    const mode = (content as Record<string, unknown>)[additionKey]
+    if (mode !== undefined && mode !== 'add')
+      problems.push({ part, field: `/${additionKey}`, ...coded('message', changesMessages.partMode()) })
     for (const [key, value] of Object.entries(content)) {
       if (isExtensionKey(key)) continue
       const field = `/${pointerToken(key)}`
@@ -72,7 +78,8 @@ export function mergeParts(base: object, parts: readonly unknown[], prune: reado
       }
       const other = sections.get(key)?.from?.part
       if (other !== undefined && key !== 'haechi') problems.push({ part, field, message: 'is in two parts', other })
-      else sections.set(key, { value, from: { part, field } })
+      else if (mode === undefined) sections.set(key, { value, from: { part, field } })
+      else sections.set(key, { value: withAdded(sections.get(key)?.value, value), from: { part, field }, added: value })
     }
   }
   for (const list of lists.values()) list.prune(prune)
@@ -88,7 +95,9 @@ export function mergeParts(base: object, parts: readonly unknown[], prune: reado
       const item = lists.get(key)?.items[Number(index)]
       if (item?.from !== undefined) return { part: item.from.part, field: [item.from.field, ...rest].join('/') }
       const section = sections.get(key.replaceAll('~1', '/').replaceAll('~0', '~'))
-      return section?.from === undefined ? undefined : { part: section.from.part, field }
+      if (section?.from === undefined) return undefined
+      const path = pathInAdded(section.value, section.added ?? section.value, field.split('/').slice(2))
+      return path && { part: section.from.part, field: [section.from.field, ...path].join('/') }
     },
   }
 }
@@ -173,11 +182,6 @@ class ObjectList {
 
 function isObjectList(key: string, value: unknown): value is readonly unknown[] {
   return Array.isArray(value) && objectLists.some((list) => list === key)
-}
-
-function nameOf(value: unknown): string | undefined {
-  const name = typeof value === 'object' && value !== null ? (value as { readonly name?: unknown }).name : undefined
-  return typeof name === 'string' || typeof name === 'number' ? String(name) : undefined
 }
 
 function matches(pattern: string, name: string): boolean {

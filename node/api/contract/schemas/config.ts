@@ -203,7 +203,7 @@ export const Plan = Type.Object(
   },
   {
     description:
-      'Counted in objects: VIPs, pools, listeners, access lists, maps, sites, and each other section of the document.',
+      'Counted in objects: everything with a name, such as a pool or an authentication provider, and each other section. Every setting that a section loses counts as a removal.',
   },
 )
 export const ValidateResult = Type.Object({

@@ -27,3 +27,19 @@ test('an address that is a VIP already is not added again, and a comment says so
   t.regex(text, /^# The existing VIP main /)
   t.deepEqual(parse(text), { ...present, listeners: [{ name: 'web', vip: 'main' }] })
 })
+
+test('imported providers and collectors join those of the cluster, whose settings stay', (t) => {
+  const sections = (name: string, maxBytes: number) => ({
+    authProviders: { basic: [{ name }] },
+    syslog: { collectors: [{ name }] },
+    cacheStore: { maxBytes },
+  })
+  const present = { vips: [], pools: [], listeners: [], ...sections('old', 1) }
+  const yaml = JSON.stringify({ ...sections('new', 2), 'x-haechi-part': 'add' })
+  const both = [{ name: 'old' }, { name: 'new' }]
+  t.deepEqual(parse(joined(present as unknown as ConfigurationDocument, yaml)), {
+    ...present,
+    authProviders: { basic: both },
+    syslog: { collectors: both },
+  })
+})
