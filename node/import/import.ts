@@ -7,6 +7,7 @@ import type { ValidationResult } from '../config/validate.ts'
 import { withLineFeeds } from '../config/values/text.ts'
 import { poolAtLevel } from '../config/templates/pools.ts'
 import { toYaml } from '../config/yaml/yaml.ts'
+import { cutOverFactsOf, type CutOverFacts } from './cut-over.ts'
 import { Draft, type CertificateNeed, type Note } from './draft/draft.ts'
 import { noFiles, type Files } from './draft/files.ts'
 import { importF5, type F5Options, type VirtualServerResult } from './f5/f5.ts'
@@ -55,6 +56,8 @@ export interface Conversion {
   readonly yaml: string
   /** The generated document, with all defaults if it is valid. */
   readonly document: unknown
+  /** The input of `cutOverList`; absent if the document is invalid. */
+  readonly cutOver?: CutOverFacts
   /** All virtual servers of a BIG-IP, whether selected or not, and even if the document is invalid. */
   readonly virtualServers?: readonly VirtualServerResult[]
 }
@@ -129,6 +132,7 @@ function conversionOf(format: Format, draft: Draft, result: ValidationResult): C
   return {
     ...common,
     problems: [],
+    cutOver: cutOverFactsOf(document, draft, format === 'f5' ? [] : common.certificates),
     ...(nothingToServe === undefined ? {} : coded('nothingToServe', nothingToServe)),
     ...(unusable === undefined ? {} : coded('unusable', unusable)),
     yaml: `${yaml}${additionKey}: add # With --part, the cluster keeps the settings that this file does not have.\n`,

@@ -4,11 +4,15 @@ import type { UpgradeView } from '../../api/contract/types.ts'
 import type { CommandContext, GlobalOptions } from './context.ts'
 import { Failure } from './terminal.ts'
 
+/** Whether the options or the environment name a cluster. */
+export function namesCluster(command: Command, { terminal: { env } }: CommandContext): boolean {
+  const { server, dir } = command.optsWithGlobals<GlobalOptions>()
+  return Boolean(server || dir || env['HAECHI_SERVER'] || env['HAECHI_DIR'])
+}
+
 /** The level of the cluster that the options or the environment name. Undefined: none is named, or it cannot be asked. */
 export async function namedClusterLevel(command: Command, context: CommandContext): Promise<number | undefined> {
-  const { server, dir } = command.optsWithGlobals<GlobalOptions>()
-  const { env } = context.terminal
-  if (!(server || dir || env['HAECHI_SERVER'] || env['HAECHI_DIR'])) return undefined
+  if (!namesCluster(command, context)) return undefined
   try {
     return (await context.call<UpgradeView>(command, 'GET', '/upgrade', { timeoutMs: 3000 })).level
   } catch (error) {

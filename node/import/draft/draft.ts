@@ -46,6 +46,9 @@ export interface CertificateNeed {
   readonly authority: boolean
 }
 
+/** What other programs may rely on, and the cut-over list therefore names. */
+export type Reliance = 'adminSocket' | 'renamedMembers' | 'statistics' | 'logFormat' | 'localLog' | 'remoteLog'
+
 /** Without a limit, a file of one megabyte could produce half a million notes. */
 export const maxNotes = 10_000
 
@@ -64,6 +67,8 @@ export class Draft {
   readonly syslogCollectors: Part[] = []
   /** The certificates that must be in the store before the document is applied. */
   readonly certificates = new Map<string, CertificateNeed>()
+  readonly reliances = new Map<Reliance, Set<string>>()
+  readonly #collected = new Set<Source>()
   /** The `dns` section of the document. */
   dns: Part | undefined
   /** The sum of the sizes of all caches, and the largest object size; 0: not stated. */
@@ -112,6 +117,23 @@ export class Draft {
       ...(file === undefined ? {} : { file }),
       ...more,
     })
+  }
+
+  /** Adds a subject to the cut-over list. It must not hold a secret. */
+  rely(kind: Reliance, subject: string, source?: Source): void {
+    const subjects = this.reliances.get(kind) ?? this.reliances.set(kind, new Set()).get(kind)!
+    const place = source && ` (${source.file === undefined ? 'line ' : `${source.file}:`}${source.line})`
+    if (subjects.size < maxNotes) subjects.add(`${subject.slice(0, 200)}${place ?? ''}`)
+  }
+
+  /** Records that the log target of this line became a collector. */
+  keepLog(source: Source): void {
+    this.#collected.add(source)
+  }
+
+  /** As `rely`, for a log target. Call it after the collectors are added. */
+  relyOnLog(subject: string, source: Source): void {
+    this.rely(this.#collected.has(source) ? 'remoteLog' : 'localLog', subject, source)
   }
 
   /** Records the lines that a route, listener or pool was made from. The first one stands for the whole part. */

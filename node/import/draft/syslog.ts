@@ -42,6 +42,7 @@ export function addCollector(server: SyslogServer, source: Source, draft: Draft)
     collector = given({ name, ...identity, framing, access: false, audit: false, system: false, maxMessageBytes })
     draft.syslogCollectors.push(collector)
   }
+  draft.keepLog(source)
   if (access) collector['access'] = true
   if (level !== undefined) {
     const wanted = /^(debug|info|notice)/.test(level) ? 'info' : level.startsWith('warn') ? 'warn' : 'error'

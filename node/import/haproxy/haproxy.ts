@@ -14,6 +14,7 @@ import { removeUnusedMaps } from './maps.ts'
 import { Marks } from './marks.ts'
 import { block, noteUnsupported, unsupported, type Context, type Proxy } from './model.ts'
 import { dropSingleGroups } from './persistence.ts'
+import { closeStatsPage, noteReliances } from './reliances.ts'
 import { addSpellingRoutes } from './spellings.ts'
 import { PoolDraft } from './pool.ts'
 import { readLogForwards } from './log-forward.ts'
@@ -66,6 +67,7 @@ export function importHaproxy(text: string, files: Files = noFiles, level?: numb
   emitPools(frontends, context)
   for (const proxy of frontends) emitListeners(proxy, context)
   removeUnusedMaps(draft)
+  noteReliances(sections, draft)
   // The note that others are left out has no line, and stays last.
   draft.notes.sort((a, b) => (a.line || Infinity) - (b.line || Infinity))
   addSpellingRoutes(draft)
@@ -180,6 +182,7 @@ function readProxy(
     }
   }
   foldJwtRules(proxy, context)
+  closeStatsPage(proxy)
   return proxy
 }
 
@@ -198,6 +201,12 @@ function emitPools(frontends: readonly Proxy[], context: Context): void {
       draft.note('differs', backend.section.head, haproxyMessages.backendUnused())
     }
     const pool = backend.pool.finish(backend, forHttp.get(backend) ?? backend.isHttp, context)
+    for (const { words } of backend.section.lines.filter((line) => line.words[0] === 'server')) {
+      const before = `${backend.section.name}/${words[1]}`
+      const member = backend.pool.find(words[1] ?? '')
+      const after = member && `${String(pool['name'])}/${member.name}`
+      if (after !== undefined && after !== before) draft.rely('renamedMembers', `${before} → ${after}`)
+    }
     draft.pools.push(draft.from(() => [backend.section.head, ...backend.section.lines], pool))
   }
   dropSingleGroups(draft.pools)

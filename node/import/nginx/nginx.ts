@@ -58,6 +58,19 @@ function noteUnsetEnvironment(directives: readonly Directive[], draft: Draft): v
   }
 }
 
+/** What other programs use of an nginx, for the cut-over list. */
+function noteReliances(directives: readonly Directive[], draft: Draft): void {
+  for (const directive of descendants(directives)) {
+    const { name, args } = directive
+    const [first = 'off'] = args
+    if (name === 'log_format') draft.rely('logFormat', `${name} ${first}`, directive)
+    else if (name === 'stub_status') draft.rely('statistics', name, directive)
+    else if (name === 'api') draft.rely('adminSocket', name, directive)
+    else if (/^(access|error)_log$/.test(name) && !/^(off|\/dev\/null)$/.test(first))
+      draft.relyOnLog(`${name} ${first}`, directive)
+  }
+}
+
 /** @returns what is wrong, if the file cannot be read */
 export function importNginx(text: string, files: Files = noFiles, level?: number): Draft | Message {
   const dump = readDump(text)
@@ -70,6 +83,7 @@ export function importNginx(text: string, files: Files = noFiles, level?: number
   const directives = withIncludes(read, includes, draft)
   noteUnsetEnvironment(directives, draft)
   for (const directive of descendants(directives).filter(logsToSyslog)) readSyslog(directive, draft)
+  noteReliances(directives, draft)
   const isFragment = !directives.some(({ name }) => /^(http|stream|server)$/.test(name))
   const location = directives.find(({ name }) => name === 'location')
   if (isFragment && location !== undefined) readHttp(inServer(directives, location, draft), files, draft)

@@ -290,6 +290,19 @@ export const ImportView = Type.Object({
     Type.String({ description: 'Why the main service does not work until the document is edited.' }),
   ),
   unusableCoded: CodedMessage,
+  cutOver: Type.Optional(
+    List(
+      Type.Object(
+        {
+          text: Type.String(),
+          textCoded: CodedMessage,
+          subjects: List(Type.String({ description: 'An address, object or line that the step is about.' })),
+          commands: List(Type.String({ description: 'For a shell. Words in capitals are placeholders.' })),
+        },
+        { description: 'A step outside the file that the move to this cluster needs.' },
+      ),
+    ),
+  ),
   yaml: Type.String({ description: 'The document; empty when there are problems.' }),
 })
 export type ImportView = Shape<typeof ImportView>

@@ -6,6 +6,7 @@ import type { FastifyInstance, FastifyReply } from 'fastify'
 import { importsMessages } from '../../../../messages/en/imports.ts'
 import { ucsMessages } from '../../../../messages/en/ucs.ts'
 import { coded, type Message } from '../../../../messages/message.ts'
+import { cutOverList } from '../../../import/cut-over.ts'
 import { blockedComment, formatOf, problemsOf, type Conversion, type Unreadable } from '../../../import/import.ts'
 import { isNetScaler } from '../../../import/netscaler.ts'
 import { readApart } from '../../core/document.ts'
@@ -52,11 +53,14 @@ export function importRoutes(app: FastifyInstance, { context }: RouteOptions): v
       const certificates = made.certificates.map(({ keyFile, ...need }) =>
         keyFile === undefined ? need : { ...need, keyFile },
       )
+      const { nodes } = await context.overviewInSlices(false)
+      const cluster = { nodes, document: context.state().document }
       return {
         format,
         notes,
         certificates,
         problems,
+        cutOver: made.cutOver === undefined || problems.length > 0 ? [] : cutOverList(made.cutOver, cluster),
         ...(unusableCoded === undefined ? {} : coded('unusable', unusableCoded)),
         yaml: problems.length > 0 ? '' : blockedComment(notes, format) + made.yaml,
       }

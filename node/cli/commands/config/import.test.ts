@@ -52,7 +52,7 @@ test('strict parsing and the forwarding headers are stated once, and on no line 
 test('minor notes are counted, and listed only with --verbose', async (t) => {
   const files = { 'a.cfg': `${haproxy}  option tcplog\n` }
   const { err } = await run(t, ['a.cfg'], files)
-  t.regex(err, /^a\.cfg:4: .*\n1 to review, 1 minor \(--verbose lists them\)\.\n$/)
+  t.regex(err, /^a\.cfg:4: .*\n1 to review, 1 minor \(--verbose lists them\)\.\n\nBefore the cut-over /)
   const verbose = await run(t, ['a.cfg', '--verbose'], files)
   t.regex(verbose.err, /^a\.cfg:5: behaves differently: option tcplog: /m)
   t.regex(verbose.err, /^1 not imported, 1 with different behavior, 0 not needed\.$/m)

@@ -5,8 +5,9 @@
 import { existsSync, writeFileSync } from 'node:fs'
 import { basename, resolve } from 'node:path'
 import { type Command, InvalidArgumentError } from 'commander'
-import type { CertificateNeed } from '../../../import/draft/draft.ts'
+import { cutOverList, putCommand } from '../../../import/cut-over.ts'
 import { blockedComment, convert, problemsOf, type Conversion, type Format } from '../../../import/import.ts'
+import { cutOverLines, targetCluster } from './import-cut-over.ts'
 import { certificateOffer, uploadCertificates, virtualServerReport } from './import-f5.ts'
 import { inputOf, type Input } from './import-input.ts'
 import { noteLines } from './import-report.ts'
@@ -115,6 +116,9 @@ async function run(
   if (typeof made === 'string') throw new Failure(`${names.join(' with ')} cannot be read: ${printable(made)}`)
   const json = command.optsWithGlobals<Options>().json === true
   const problems = problemsOf(made)
+  const facts = problems.length === 0 ? made.cutOver : undefined
+  const cluster = facts && (await targetCluster(command, context))
+  const cutOver = facts === undefined ? [] : cutOverList(facts, cluster)
   if (json) {
     const { notes, certificates, document, unusable, virtualServers } = made
     const blocked = notes.filter(({ blocks }) => blocks).length
@@ -129,11 +133,16 @@ async function run(
         virtualServers,
         notes,
         certificates,
+        cutOver,
+        cutOverChecked: cluster !== undefined,
         document,
       },
       () => '',
     )
-  } else terminal.err(report(input, made, options.verbose === true, terminal))
+  } else {
+    const isVerbose = options.verbose === true
+    terminal.err(report(input, made, isVerbose, cutOverLines(cutOver, cluster !== undefined, isVerbose), terminal))
+  }
   const { vips = [] } = made.document as { readonly vips?: readonly unknown[] }
   if (!json && (format === 'keepalived' || keepalived !== undefined) && vips.length > 0)
     terminal.err('Stop keepalived on all machines before you apply the VIPs: Haechi does not speak VRRP.\n')
@@ -157,7 +166,7 @@ async function run(
   if (made.unusable !== undefined) throw new Failure(json ? '' : printable(made.unusable))
 }
 
-function report({ name: given, archive }: Input, made: Conversion, isVerbose: boolean, terminal: Terminal): string {
+function report({ name: given, archive }: Input, made: Conversion, isVerbose: boolean, cutOver: readonly string[], terminal: Terminal): string {
   const { notes, certificates } = made
   const file = archive === undefined ? given : 'config/bigip.conf'
   const blocking = notes.filter(({ blocks }) => blocks)
@@ -169,18 +178,13 @@ function report({ name: given, archive }: Input, made: Conversion, isVerbose: bo
         (need) => `  ${printable(archive === undefined ? putCommand(need) : certificateOffer(need, archive.store))}`,
       ),
     )
+  lines.push(...cutOver)
   // The head of a long report has left the screen by now.
   if (blocking.length > 0) {
     const reminder = `BLOCKED: traffic is refused because of ${blocking.length} of these lines; they are listed first.`
     lines.push(paint(terminal, 'red', reminder))
   }
   return `${lines.join('\n')}\n`
-}
-
-/** The shell command that uploads the certificate. */
-function putCommand({ name, file, keyFile, authority }: CertificateNeed): string {
-  const quoted = (text: string): string => (/^[\w./@:+-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`)
-  return `haechi certificate put ${name} ${quoted(file)}${keyFile === undefined ? '' : ` --key ${quoted(keyFile)}`}${authority ? ' --authority' : ''}`
 }
 
 function parseFormat(text: string): Format {

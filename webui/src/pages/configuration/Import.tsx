@@ -12,6 +12,7 @@ import { useAction } from '../../display/use-action.ts'
 import { FileChooser } from '../../display/FileChooser.tsx'
 import { convertF5, isF5Text, maxF5FileBytes } from './import-f5.ts'
 import { joined } from './import-join.ts'
+import { ImportCutOver } from './ImportCutOver.tsx'
 import { ImportF5 } from './ImportF5.tsx'
 import { ImportNotes } from './ImportNotes.tsx'
 import '../../words/f5.ts'
@@ -115,6 +116,7 @@ function Body({
             <ImportNotes notes={made.notes} />
           </div>
         )}
+        <ImportCutOver steps={made.cutOver} />
         <DialogActions close={() => setMade(undefined)} closeLabel={t('import.back')}>
           <Button
             disabled={made.problems.length > 0}

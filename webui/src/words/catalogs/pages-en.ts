@@ -1732,6 +1732,7 @@ export const pagesEn = {
     differs: 'Behaves differently',
     needless: 'Not needed',
     back: 'Back to the file',
+    cutOver: 'Before the cut-over',
     goOn: 'Continue as YAML',
     keepalived: 'keepalived.conf (optional)',
     node: 'Node name',

@@ -1713,6 +1713,7 @@ export const pagesKo: WithoutSingular<typeof pagesEn> = {
     differs: '동작이 다름',
     needless: '필요 없음',
     back: '파일로 돌아가기',
+    cutOver: '전환 전에 할 일',
     goOn: '텍스트로 계속',
     keepalived: '함께 쓰는 keepalived.conf(선택)',
     node: '노드 이름',

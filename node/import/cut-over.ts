@@ -1,0 +1,136 @@
+/** What the operator must do outside the imported file before clients move, each with its commands. Pure. */
+import { cutOverMessages as messages } from '../../messages/en/cut-over.ts'
+import { coded, type Message } from '../../messages/message.ts'
+import { objectsOf } from '../config/change/plan.ts'
+import type { ConfigurationDocument } from '../config/schema/document.ts'
+import { isLoopback, isWildcard } from '../config/values/address.ts'
+import { addressOf, hostAndPort, plainName, type CertificateNeed, type Draft, type Reliance } from './draft/draft.ts'
+
+export interface CutOverStep {
+  readonly text: string
+  readonly textCoded?: Message
+  /** The addresses, objects or lines that the step is about. */
+  readonly subjects: readonly string[]
+  /** For a shell. Words in capitals are placeholders. */
+  readonly commands: readonly string[]
+}
+
+/** The cluster that gets the document. */
+export interface TargetCluster {
+  readonly nodes: readonly { readonly role: string; readonly address: string; readonly apiAddress: string }[]
+  readonly document: ConfigurationDocument
+}
+
+/** What the list needs from an import. It is small, so that it can leave the thread that converts. */
+export interface CutOverFacts {
+  readonly vips: readonly string[]
+  /** The addresses of the listeners that have no VIP. */
+  readonly addresses: readonly string[]
+  /** As `objectsOf` names them. */
+  readonly objects: readonly string[]
+  /** The steps that do not depend on the cluster. */
+  readonly steps: readonly CutOverStep[]
+}
+
+const quoted = (text: string): string => (/^[\w./@:+-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`)
+
+/** The shell command that uploads the certificate. */
+export function putCommand({ name, file, keyFile, authority }: CertificateNeed): string {
+  return `haechi certificate put ${name} ${quoted(file)}${keyFile === undefined ? '' : ` --key ${quoted(keyFile)}`}${authority ? ' --authority' : ''}`
+}
+
+function step(message: Message, subjects: readonly string[], ...commands: readonly string[]): CutOverStep {
+  return { ...coded('text', message), subjects, commands }
+}
+
+/** No step, if it has no subjects. */
+function stepFor(message: Message, subjects: readonly string[], commands: readonly string[]): CutOverStep[] {
+  return subjects.length === 0 ? [] : [{ ...step(message, [...new Set(subjects)]), commands }]
+}
+
+
+/** @param certificates those that the old program read from disk */
+export function cutOverFactsOf(document: ConfigurationDocument, draft: Draft, certificates: readonly CertificateNeed[]): CutOverFacts {
+  const members = document.pools.flatMap((pool) =>
+    pool.members.map(({ name, address, port }) => ({ id: `${pool.name}/${name}`, address, port })),
+  )
+  const local = members.filter(({ address }) => address.startsWith('unix:') || isLoopback(address))
+  const member = members[0]?.id ?? 'POOL/MEMBER'
+  const keyPairs = certificates.filter(({ authority }) => !authority)
+  const relying = (kind: Reliance, ...commands: string[]): CutOverStep[] =>
+    stepFor(messages[kind](), [...(draft.reliances.get(kind) ?? [])], commands)
+  const steps = [
+    ...stepFor(
+      messages.loopbackMembers(),
+      local.map(({ id }) => id),
+      local.map(
+        ({ id, port }) => `haechi member add ${id}-new ADDRESS:${port || 'PORT'} && haechi member remove ${id}`,
+      ),
+    ),
+    ...stepFor(
+      messages.certificateFiles(),
+      keyPairs.map(({ file }) => file),
+      keyPairs.map(putCommand),
+    ),
+    ...relying('adminSocket', `haechi member drain ${member} --wait`, `haechi member enable ${member}`),
+    ...relying('renamedMembers', 'haechi server list'),
+    ...relying('statistics', 'haechi token create monitoring --read-only --topic metrics'),
+    ...relying('logFormat', 'haechi logs --access'),
+    ...relying('localLog', 'haechi logs --access --follow'),
+    ...relying('remoteLog', 'haechi syslog status'),
+  ]
+  return {
+    vips: document.vips.map(({ address }) => address),
+    addresses: [...new Set(document.listeners.flatMap(({ address, vip }) => (vip || !address ? [] : address)))],
+    objects: [...objectsOf(document).keys()],
+    steps,
+  }
+}
+
+/** @param cluster undefined: none was named, so every step that may be needed is listed */
+export function cutOverList(facts: CutOverFacts, cluster?: TargetCluster): CutOverStep[] {
+  const present = cluster === undefined ? new Map() : objectsOf(cluster.document)
+  const replaced = facts.objects.filter((path) => present.has(path))
+  return [
+    ...addressSteps(facts, cluster),
+    ...quorumSteps(cluster),
+    ...stepFor(messages.replacedObjects(), replaced, ['haechi config diff -f FILE --part']),
+    ...facts.steps,
+  ]
+}
+
+function addressSteps({ vips, addresses }: CutOverFacts, cluster: TargetCluster | undefined): CutOverStep[] {
+  const known = new Set([...vips, ...(cluster?.document.vips.map(({ address }) => address) ?? [])])
+  const ofNodes = new Set(
+    cluster?.nodes.flatMap((node) => [node.address, node.apiAddress].map((one) => addressOf(hostAndPort(one).host))),
+  )
+  const fixed = addresses.filter((address) => !known.has(address) && !isWildcard(address) && !isLoopback(address))
+  const own = fixed.filter((address) => ofNodes.has(address))
+  const floating = fixed.filter((address) => !ofNodes.has(address))
+  const needsVip = known.size === 0 && fixed.length === 0 && addresses.some(isWildcard)
+  const newVip = vipCommand('NAME', 'ADDRESS')
+  return [
+    ...stepFor(
+      messages.addresses(),
+      floating,
+      floating.map((address) => vipCommand(`vip-${plainName(address)}`, address)),
+    ),
+    ...stepFor(messages.nodeAddresses(), own, [newVip]),
+    ...(needsVip ? [step(messages.noVip(), [], newVip)] : []),
+  ]
+}
+
+function vipCommand(name: string, address: string): string {
+  return `echo 'vips: [{name: ${name}, address: "${address}"}]' | haechi config apply -f - --part --yes`
+}
+
+function quorumSteps(cluster: TargetCluster | undefined): CutOverStep[] {
+  const witness = step(messages.witness(), [], 'haechi node token --role witness')
+  if (cluster === undefined) return [witness]
+  const nodes = cluster.nodes.filter(({ role }) => role !== 'witness').length
+  const witnesses = cluster.nodes.length - nodes
+  return [
+    ...(nodes < 2 ? [step(messages.secondNode(), [], 'haechi node token')] : []),
+    ...(Math.max(nodes, 2) + witnesses < 3 ? [witness] : []),
+  ]
+}
