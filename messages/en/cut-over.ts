@@ -3,7 +3,9 @@ import { defineMessages } from '../message.ts'
 
 export const cutOverMessages = defineMessages('cutOver', {
   addresses:
-    'Listeners use addresses that are not VIPs, so they do not fail over. Unless an address is a node’s own, make it a VIP.',
+    'Listeners use addresses that are not VIPs, so they do not fail over. Unless an address is a node’s own, make it a VIP after the apply.',
+  existingVips:
+    'Listeners use addresses that are VIPs of the cluster, so the apply would be refused. Name the VIPs in the file instead, then check the plan.',
   nodeAddresses:
     'Listeners use the address of one node, so they do not fail over. Choose a free ADDRESS as a VIP, and put it into these listeners and into DNS.',
   noVip: 'There is no VIP, so clients cannot fail over. Make the ADDRESS that they connect to a VIP.',

@@ -70,7 +70,7 @@ test('keepalived: only the machines that the cluster lacks are listed', (t) => {
 
 test('addresses and names are checked against the cluster', (t) => {
   const cluster = clusterOf(complete, 'vips: [{name: main, address: 10.1.0.100}]')
-  t.deepEqual(stepsOf(site('10.1.0.100'), cluster), {})
+  t.deepEqual(Object.keys(stepsOf(site('10.1.0.100'), cluster)), ['existingVips'])
   t.deepEqual(stepsOf(site(''), cluster), {})
   t.deepEqual(Object.keys(stepsOf(site('10.1.0.101'), cluster)), ['addresses'])
   t.deepEqual(Object.keys(stepsOf(site('10.1.0.11'), cluster)), ['nodeAddresses'])

@@ -4,7 +4,7 @@ import { coded, type Message } from '../../messages/message.ts'
 import { objectsOf } from '../config/change/plan.ts'
 import type { ConfigurationDocument } from '../config/schema/document.ts'
 import { isLoopback, isWildcard } from '../config/values/address.ts'
-import { addressOf, hostAndPort, plainName, type CertificateNeed, type Draft, type Reliance } from './draft/draft.ts'
+import { addressOf, hostAndPort, type CertificateNeed, type Draft, type Reliance } from './draft/draft.ts'
 
 export interface CutOverStep {
   readonly text: string
@@ -31,6 +31,8 @@ export interface CutOverFacts {
   /** The steps that do not depend on the cluster. */
   readonly steps: readonly CutOverStep[]
 }
+
+const diffCommand = 'haechi config diff -f FILE --part'
 
 const quoted = (text: string): string => (/^[\w./@:+-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`)
 
@@ -94,7 +96,7 @@ export function cutOverList(facts: CutOverFacts, cluster?: TargetCluster): CutOv
   return [
     ...addressSteps(facts, cluster),
     ...quorumSteps(cluster),
-    ...stepFor(messages.replacedObjects(), replaced, ['haechi config diff -f FILE --part']),
+    ...stepFor(messages.replacedObjects(), replaced, [diffCommand]),
     ...facts.steps,
   ]
 }
@@ -108,20 +110,22 @@ function addressSteps({ vips, addresses }: CutOverFacts, cluster: TargetCluster 
   const own = fixed.filter((address) => ofNodes.has(address))
   const floating = fixed.filter((address) => !ofNodes.has(address))
   const needsVip = known.size === 0 && fixed.length === 0 && addresses.some(isWildcard)
-  const newVip = vipCommand('NAME', 'ADDRESS')
+  const newVip = 'haechi vip add ADDRESS'
+  const taken = (cluster?.document.vips ?? []).filter(({ address }) => addresses.includes(address))
   return [
+    ...stepFor(
+      messages.existingVips(),
+      taken.map(({ name, address }) => `address: ${address} → vip: ${name}`),
+      [diffCommand],
+    ),
     ...stepFor(
       messages.addresses(),
       floating,
-      floating.map((address) => vipCommand(`vip-${plainName(address)}`, address)),
+      floating.map((address) => `haechi vip add ${address}`),
     ),
     ...stepFor(messages.nodeAddresses(), own, [newVip]),
     ...(needsVip ? [step(messages.noVip(), [], newVip)] : []),
   ]
-}
-
-function vipCommand(name: string, address: string): string {
-  return `echo 'vips: [{name: ${name}, address: "${address}"}]' | haechi config apply -f - --part --yes`
 }
 
 function quorumSteps(cluster: TargetCluster | undefined): CutOverStep[] {

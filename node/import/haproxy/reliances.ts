@@ -18,10 +18,10 @@ export function noteReliances(sections: readonly Section[], draft: Draft): void 
  * Responds with 404 at the statistics URL. Monitors keep requesting it with their password, which no member may get.
  * As in HAProxy, any `stats` line enables the page, and its URI is a prefix that is tested after the `http-request` rules.
  */
-export function closeStatsPage({ stats, rules, isHttp, hasMode }: Proxy): void {
+export function closeStatsPage({ stats, rules, isHttp }: Proxy): void {
   const uri = stats.findLast(({ words }) => words[1] === 'uri')
   const line = uri ?? stats[0]
-  if (line === undefined || (hasMode && !isHttp)) return
+  if (line === undefined || !isHttp) return
   const prefix = uri?.words[2] ?? '/haproxy?stats'
   const condition = ['if', '{', prefix.includes('?') ? 'url_beg' : 'path_beg', '--', prefix, '}']
   rules.legacy.push({ line, action: ['return', 'status', '404'], condition })

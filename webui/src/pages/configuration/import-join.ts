@@ -1,8 +1,7 @@
 /** Adds an imported document to the present one. */
 import { parse, stringify } from 'yaml'
 import type { ConfigurationDocument } from '../../../../node/api/contract/types.ts'
-import { additionKey, nameOf, withAdded } from '../../../../node/config/change/addition.ts'
-import { isFields } from '../../../../node/config/values/fields.ts'
+import { sameValue } from '../../draft/model/difference.ts'
 import { reuseVips } from './import-vips.ts'
 
 /** Keeps every existing object and the leading comment. Duplicate names appear later as validation errors. */
@@ -10,7 +9,7 @@ export function joined(document: ConfigurationDocument, yaml: string): string {
   // The copy expands aliases, so that an edit changes only one place.
   const made = JSON.parse(JSON.stringify(parse(yaml, { maxAliasCount: -1 }))) as Partial<ConfigurationDocument>
   const { reused, ...moved } = reuseVips(document, made)
-  const added = Object.entries({ ...made, ...moved }).filter(([key]) => key !== additionKey)
+  const added = Object.entries({ ...made, ...moved }).filter(([key]) => !key.startsWith('x-'))
   const result = withMissing(document, Object.fromEntries(added)) as ConfigurationDocument
   // The preference is one choice: a cluster that has made it keeps all of it.
   const { groups } = result.failover ?? {}
@@ -23,11 +22,14 @@ export function joined(document: ConfigurationDocument, yaml: string): string {
   )
 }
 
-/** Unlike `withAdded`, this replaces neither a setting nor a named entry. */
+const isSection = (value: unknown): value is Readonly<Record<string, unknown>> =>
+  typeof value === 'object' && value !== null
+
+/** Adds the settings and list entries that are missing, and replaces nothing. */
 function withMissing(present: unknown, added: unknown): unknown {
   if (Array.isArray(present) && Array.isArray(added))
-    return nameOf(added[0]) === undefined ? withAdded(present, added) : [...present, ...added]
-  if (!isFields(present) || !isFields(added)) return present ?? added
+    return [...present, ...added.filter((entry) => !present.some((other) => sameValue(entry, other)))]
+  if (!isSection(present) || !isSection(added)) return present ?? added
   const merged = Object.entries(added).map(([key, value]) => [key, withMissing(present[key], value)])
   return { ...present, ...Object.fromEntries(merged) }
 }

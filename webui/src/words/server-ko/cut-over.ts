@@ -3,7 +3,9 @@ import type { cutOverMessages } from '../../../../messages/en/cut-over.ts'
 import type { Translation } from '../../../../messages/message.ts'
 
 export const cutOver: Translation<typeof cutOverMessages> = {
-  addresses: '리스너가 VIP가 아닌 주소를 사용하므로 페일오버되지 않습니다. 노드 자신의 주소가 아니라면 VIP로 만드십시오.',
+  addresses: '리스너가 VIP가 아닌 주소를 사용하므로 페일오버되지 않습니다. 노드 자신의 주소가 아니라면 적용 후 VIP로 만드십시오.',
+  existingVips:
+    '리스너가 클러스터의 VIP 주소를 사용하므로 적용이 거부됩니다. 파일에 주소 대신 VIP 이름을 지정한 뒤 변경 계획을 확인하십시오.',
   nodeAddresses:
     '리스너가 한 노드의 주소를 사용하므로 페일오버되지 않습니다. 비어 있는 주소(ADDRESS)를 VIP로 만들고 이 리스너와 DNS에 지정하십시오.',
   noVip: 'VIP가 없어 클라이언트가 페일오버될 수 없습니다. 클라이언트가 접속하는 주소(ADDRESS)를 VIP로 만드십시오.',
