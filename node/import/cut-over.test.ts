@@ -37,12 +37,12 @@ listen shop
     witness: [],
     loopbackMembers: ['shop/web-1'],
     certificateFiles: ['/etc/letsencrypt/live/shop/fullchain.pem'],
-    adminSocket: ['stats socket /run/admin.sock (line 4)'],
+    adminSocket: ['haproxy:4: stats socket /run/admin.sock'],
     renamedMembers: ['shop/Web_1 → shop/web-1'],
-    statistics: ['stats auth (line 9)'],
-    logFormat: ['log-format (line 8)'],
-    localLog: ['log /dev/log (line 3)'],
-    remoteLog: ['log 10.1.0.9:514 (line 2)'],
+    statistics: ['haproxy:9: stats auth'],
+    logFormat: ['haproxy:8: log-format'],
+    localLog: ['haproxy:3: log /dev/log'],
+    remoteLog: ['haproxy:2: log 10.1.0.9:514'],
   })
   t.true(Object.values(steps).every(({ commands }) => commands.length > 0))
 })
@@ -55,7 +55,7 @@ test('nginx: log files, formats, sockets and certbot’s files are listed', (t) 
   t.deepEqual(steps['certificateFiles']!.commands, [
     'haechi certificate put shop /le/shop/fullchain.pem --key /le/shop/privkey.pem',
   ])
-  t.deepEqual(steps['localLog']!.subjects, ['access_log /var/log/nginx/access.log (line 1)'])
+  t.deepEqual(steps['localLog']!.subjects, ['nginx:1: access_log /var/log/nginx/access.log'])
 })
 
 test('keepalived: only the machines that the cluster lacks are listed', (t) => {

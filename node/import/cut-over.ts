@@ -50,9 +50,16 @@ function stepFor(message: Message, subjects: readonly string[], commands: readon
   return subjects.length === 0 ? [] : [{ ...step(message, [...new Set(subjects)]), commands }]
 }
 
-
-/** @param certificates those that the old program read from disk */
-export function cutOverFactsOf(document: ConfigurationDocument, draft: Draft, certificates: readonly CertificateNeed[]): CutOverFacts {
+/**
+ * @param certificates those that the old program read from disk
+ * @param mainFile the name for the lines of the imported file itself
+ */
+export function cutOverFactsOf(
+  document: ConfigurationDocument,
+  draft: Draft,
+  certificates: readonly CertificateNeed[],
+  mainFile: string,
+): CutOverFacts {
   const members = document.pools.flatMap((pool) =>
     pool.members.map(({ name, address, port }) => ({ id: `${pool.name}/${name}`, address, port })),
   )
@@ -60,7 +67,13 @@ export function cutOverFactsOf(document: ConfigurationDocument, draft: Draft, ce
   const member = members[0]?.id ?? 'POOL/MEMBER'
   const keyPairs = certificates.filter(({ authority }) => !authority)
   const relying = (kind: Reliance, ...commands: string[]): CutOverStep[] =>
-    stepFor(messages[kind](), [...(draft.reliances.get(kind) ?? [])], commands)
+    stepFor(
+      messages[kind](),
+      (draft.reliances.get(kind) ?? []).map(({ subject, source }) =>
+        source === undefined ? subject : `${source.file ?? mainFile}:${source.line}: ${subject}`,
+      ),
+      commands,
+    )
   const steps = [
     ...stepFor(
       messages.loopbackMembers(),
@@ -75,8 +88,12 @@ export function cutOverFactsOf(document: ConfigurationDocument, draft: Draft, ce
       keyPairs.map(putCommand),
     ),
     ...relying('adminSocket', `haechi member drain ${member} --wait`, `haechi member enable ${member}`),
-    ...relying('renamedMembers', 'haechi server list'),
-    ...relying('statistics', 'haechi token create monitoring --read-only --topic metrics'),
+    ...relying('renamedMembers', 'haechi server show ADDRESS'),
+    ...relying(
+      'statistics',
+      'haechi user add monitoring --keep-password',
+      'haechi token create monitoring --user monitoring --topic metrics',
+    ),
     ...relying('logFormat', 'haechi logs --access'),
     ...relying('localLog', 'haechi logs --access --follow'),
     ...relying('remoteLog', 'haechi syslog status'),

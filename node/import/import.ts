@@ -65,6 +65,8 @@ export interface Conversion {
 export interface ConvertOptions extends F5Options {
   /** A keepalived.conf that belongs to the proxy's file. `name`: how notes refer to it. */
   readonly keepalived?: { readonly name: string; readonly text: string; readonly files: Files } | undefined
+  /** How the cut-over list names the imported file. Left out: by its format. */
+  readonly name?: string
   /** The node that replaces the machine of the keepalived.conf. */
   readonly node?: string | undefined
   /** The command level of the cluster that gets the document. Left out: the newest. */
@@ -117,10 +119,10 @@ export function tryConvert(
   const result = validateRepairing(draft)
   if (!result.ok) return conversionOf(format, draft, result)
   const pools = result.document.pools.map((pool) => poolAtLevel(pool, options.level))
-  return conversionOf(format, draft, { ...result, document: { ...result.document, pools } })
+  return conversionOf(format, draft, { ...result, document: { ...result.document, pools } }, options.name)
 }
 
-function conversionOf(format: Format, draft: Draft, result: ValidationResult): Conversion {
+function conversionOf(format: Format, draft: Draft, result: ValidationResult, name: string = format): Conversion {
   const notes = draft.notes.toSorted((a, b) => Number(b.blocks === true) - Number(a.blocks === true))
   const common = { format, notes, certificates: [...draft.certificates.values()] }
   if (!result.ok) return { ...common, problems: result.problems, yaml: '', document: draft.document() }
@@ -132,7 +134,7 @@ function conversionOf(format: Format, draft: Draft, result: ValidationResult): C
   return {
     ...common,
     problems: [],
-    cutOver: cutOverFactsOf(document, draft, format === 'f5' ? [] : common.certificates),
+    cutOver: cutOverFactsOf(document, draft, format === 'f5' ? [] : common.certificates, name),
     ...(nothingToServe === undefined ? {} : coded('nothingToServe', nothingToServe)),
     ...(unusable === undefined ? {} : coded('unusable', unusable)),
     yaml: `${yaml}${additionKey}: add # With --part, the cluster keeps the settings that this file does not have.\n`,

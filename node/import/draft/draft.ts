@@ -67,7 +67,7 @@ export class Draft {
   readonly syslogCollectors: Part[] = []
   /** The certificates that must be in the store before the document is applied. */
   readonly certificates = new Map<string, CertificateNeed>()
-  readonly reliances = new Map<Reliance, Set<string>>()
+  readonly reliances = new Map<Reliance, { readonly subject: string; readonly source: Source | undefined }[]>()
   readonly #collected = new Set<Source>()
   /** The `dns` section of the document. */
   dns: Part | undefined
@@ -121,9 +121,8 @@ export class Draft {
 
   /** Adds a subject to the cut-over list. It must not hold a secret. */
   rely(kind: Reliance, subject: string, source?: Source): void {
-    const subjects = this.reliances.get(kind) ?? this.reliances.set(kind, new Set()).get(kind)!
-    const place = source && ` (${source.file === undefined ? 'line ' : `${source.file}:`}${source.line})`
-    if (subjects.size < maxNotes) subjects.add(`${subject.slice(0, 200)}${place ?? ''}`)
+    const subjects = this.reliances.get(kind) ?? this.reliances.set(kind, []).get(kind)!
+    if (subjects.length < maxNotes) subjects.push({ subject: subject.slice(0, 200), source })
   }
 
   /** Records that the log target of this line became a collector. */

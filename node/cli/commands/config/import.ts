@@ -111,7 +111,7 @@ async function run(
     text,
     format,
     { ...files, environment: options.env },
-    { keepalived, level, node: options.node, virtualServers: options.virtual, moreFiles: archive?.moreFiles },
+    { name, keepalived, level, node: options.node, virtualServers: options.virtual, moreFiles: archive?.moreFiles },
   )
   if (typeof made === 'string') throw new Failure(`${names.join(' with ')} cannot be read: ${printable(made)}`)
   const json = command.optsWithGlobals<Options>().json === true
@@ -166,7 +166,13 @@ async function run(
   if (made.unusable !== undefined) throw new Failure(json ? '' : printable(made.unusable))
 }
 
-function report({ name: given, archive }: Input, made: Conversion, isVerbose: boolean, cutOver: readonly string[], terminal: Terminal): string {
+function report(
+  { name: given, archive }: Input,
+  made: Conversion,
+  isVerbose: boolean,
+  cutOver: readonly string[],
+  terminal: Terminal,
+): string {
   const { notes, certificates } = made
   const file = archive === undefined ? given : 'config/bigip.conf'
   const blocking = notes.filter(({ blocks }) => blocks)

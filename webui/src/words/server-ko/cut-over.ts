@@ -3,7 +3,8 @@ import type { cutOverMessages } from '../../../../messages/en/cut-over.ts'
 import type { Translation } from '../../../../messages/message.ts'
 
 export const cutOver: Translation<typeof cutOverMessages> = {
-  addresses: '리스너가 VIP가 아닌 주소를 사용하므로 페일오버되지 않습니다. 노드 자신의 주소가 아니라면 적용 후 VIP로 만드십시오.',
+  addresses:
+    '리스너가 VIP가 아닌 주소를 사용하므로 페일오버되지 않습니다. 노드 자신의 주소가 아니라면 적용 후 VIP로 만드십시오.',
   existingVips:
     '리스너가 클러스터의 VIP 주소를 사용하므로 적용이 거부됩니다. 파일에 주소 대신 VIP 이름을 지정한 뒤 변경 계획을 확인하십시오.',
   nodeAddresses:
@@ -20,7 +21,8 @@ export const cutOver: Translation<typeof cutOverMessages> = {
     '사용자 정의 로그 형식은 가져오지 않습니다. 로그를 분석하는 프로그램을 리스너의 `accessLog.format`에 맞추십시오. 다음 명령으로 새 로그를 볼 수 있습니다.',
   localLog:
     '이 로그에는 더 이상 기록되지 않으므로 fail2ban과 로그 수집기가 아무것도 읽지 못합니다. 각 노드에 있는 Haechi의 액세스 로그를 읽게 하거나 `syslog.collectors`에 수집 서버를 추가하십시오.',
-  remoteLog: '이 로그 서버는 이제 모든 노드에서 메시지를 받습니다. 노드의 주소를 허용하고 필터와 전송 상태를 확인하십시오.',
+  remoteLog:
+    '이 로그 서버는 이제 모든 노드에서 메시지를 받습니다. 노드의 주소를 허용하고 필터와 전송 상태를 확인하십시오.',
   adminSocket: '관리 소켓이 없습니다. 이를 사용하는 스크립트는 명령줄이나 API를 사용해야 합니다.',
   statistics: '통계 페이지가 없습니다. 콘솔이 이를 대신하며, 모니터링은 이 토큰으로 /api/v1/metrics를 읽습니다.',
   renamedMembers: '서버 이름이 바뀌었습니다. 스크립트, 대시보드, 로그 필터에 새 이름을 사용하십시오.',
