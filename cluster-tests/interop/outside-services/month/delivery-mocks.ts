@@ -23,6 +23,7 @@ function backupOf(name: string, endpoint: string): object {
 export const s3: Mock = {
   name: 'S3, for a daily backup',
   finding: /^backup-failing nightly /,
+  maxPerDay: 6,
   start: async (setting) => ({
     settings: {
       backups: [
@@ -35,6 +36,7 @@ export const s3: Mock = {
 export const webhook: Mock = {
   name: 'alarms by webhook',
   finding: /^destination-failing chat /,
+  maxPerDay: 0,
   start: async (setting) => ({
     settings: {
       alarms: { webhooks: [{ name: 'chat', url: await startReceiver(setting, 401), secret: 'a long random text' }] },
@@ -45,6 +47,7 @@ export const webhook: Mock = {
 export const mail: Mock = {
   name: 'alarms by mail',
   finding: /^destination-failing on-call /,
+  maxPerDay: 0,
   async start(setting) {
     const receivers = ['its password', 'another one'].map((password) =>
       mailReceiver({ keys: setting.keys, login: `haechi\0${password}` }),
@@ -63,6 +66,7 @@ export const mail: Mock = {
 
 export const alarmSyslog: Mock = {
   name: 'alarms by syslog',
+  maxPerDay: 0,
   async start(setting) {
     const server = createServer((socket) => socket.on('data', () => setting.requests.count(false)))
     const port = await listen(setting, server, host)
@@ -74,6 +78,7 @@ export const alarmSyslog: Mock = {
 export const outboundProxy: Mock = {
   name: 'outbound proxy, for a daily backup',
   finding: /outbound-proxy\/|^backup-failing remote /,
+  maxPerDay: 6,
   async start(setting) {
     const { proxied } = testNetwork
     const endpoint = await serveHttp(setting, (_url, _body, response) => response.end(), proxied)

@@ -54,6 +54,8 @@ export interface Mock {
   readonly name: string
   /** Matches the code, object and cause of the finding for a wrong credential. Undefined: it has no credential. */
   readonly finding?: RegExp
+  /** The most requests that it may get on one day. */
+  readonly maxPerDay: number
   /** The most refusals in 4 hours, if not 3. */
   readonly maxRefusals?: number
   /** Only the registration needs it, so it must be wrong from the start. */

@@ -1,6 +1,6 @@
 /**
- * Three nodes and a mock of each outside service, on a stepped clock. A day with wrong credentials must lock no account.
- * Between steps the nodes' timers run, but not their work of every second.
+ * Three nodes and a mock of each outside service, on a stepped clock. A healthy month must raise no alarm, and a day with
+ * wrong credentials must lock no account. Between steps the nodes' timers run, but not their work of every second.
  */
 import { execFileSync } from 'node:child_process'
 import { mkdtempSync, rmSync } from 'node:fs'
@@ -45,6 +45,7 @@ const mocksByKind: Readonly<Record<(typeof serviceKinds)[number], readonly Mock[
 const allMocks = Object.values(mocksByKind).flatMap((mocks) => (typeof mocks === 'string' ? [] : mocks))
 
 const fineStepMs = minuteMs
+const coarseStepMs = 2 * hourMs
 /** Users log in this often, on the nodes in turn. */
 const useEveryMs = 4 * hourMs
 
@@ -95,6 +96,8 @@ async function start(t: ExecutionContext, mocks: readonly Mock[], wrongFromStart
 
   let uses = 0
   let useEpochMs = Date.now() + 10 * minuteMs
+  /** Each finding that was above `info` at any step, and when it was first seen. */
+  const seen = new Map<string, string>()
   const failedUses = new Set<string>()
   const findings = (): string[] =>
     cluster.findings
@@ -103,13 +106,25 @@ async function start(t: ExecutionContext, mocks: readonly Mock[], wrongFromStart
   const run = async (forMs: number, stepMs: number): Promise<void> => {
     for (const endEpochMs = Date.now() + forMs; Date.now() < endEpochMs;) {
       await cluster.step(Math.min(stepMs, ...services.map(({ maxStepMs }) => maxStepMs?.() ?? Infinity)))
+      for (const text of findings()) {
+        const name = text.split(' ', 2).join(' ')
+        if (!seen.has(name)) seen.set(name, `${new Date().toISOString()} ${text}`)
+      }
       if (Date.now() < useEpochMs) continue
       useEpochMs += useEveryMs
       const node = cluster.nodes[uses++ % cluster.nodes.length]!
       for (const { name, use } of services) if ((await use?.(node)) === false) failedUses.add(name)
     }
   }
-  return { cluster, leader, services, failedUses, findings, run }
+  /** Consul and Kubernetes repeat a request every minute and have no longer schedule. A month of that is too slow. */
+  const removeWatches = (): Promise<void> =>
+    change(
+      leader,
+      'PUT',
+      '/config',
+      documentOf(services.filter(({ name }) => name !== consul.name && name !== kubernetes.name)),
+    )
+  return { cluster, leader, services, seen, failedUses, findings, run, removeWatches }
 }
 
 /** The most of these times within any period of this length. */
@@ -126,6 +141,31 @@ for (const [title, mocks] of [
   ['the services', allMocks.filter((mock) => mock !== radius)],
   ['RADIUS', [radius]],
 ] as const) {
+  step(`${title}: a healthy month raises no alarm, and requests stay within their limits`, async (t) => {
+    const { cluster, leader, services, seen, failedUses, run, removeWatches } = await start(t, mocks)
+    await run(hourMs, fineStepMs)
+    const countedEpochMs = Date.now()
+    await run(dayMs, fineStepMs)
+    await removeWatches()
+    await run(29 * dayMs, coarseStepMs)
+    const counts = services.map(({ name, maxPerDay, requests: { all } }) => {
+      const later = all.filter((time) => time > countedEpochMs)
+      const firstDay = later.filter((time) => time <= countedEpochMs + dayMs).length
+      return { name, maxPerDay, firstDay, busiestDay: mostWithin(later, dayMs), total: all.length }
+    })
+    const rows = counts.map(({ name, firstDay, busiestDay }) => `| ${name} | ${firstDay} | ${busiestDay} |`)
+    console.log(['| requests to | first day | busiest day |', ...rows].join('\n'))
+    const { present, recent } = leader.monitoring.alarms.view()
+    const result = {
+      findings: [...seen.values()],
+      alarms: [...present, ...recent].map(({ condition, object }) => `${condition} ${object}`),
+      failedUses: [...failedUses],
+      tooMany: counts.filter(({ busiestDay, maxPerDay }) => busiestDay > maxPerDay).map(({ name }) => name),
+      unused: counts.filter(({ total, maxPerDay }) => total === 0 && maxPerDay > 0).map(({ name }) => name),
+    }
+    t.deepEqual(result, { findings: [], alarms: [], failedUses: [], tooMany: [], unused: [] }, cluster.lines.join('\n'))
+  })
+
   step(
     `${title}: a credential that is wrong for a day causes one finding, and at most 3 refusals in 4 hours`,
     async (t) => {

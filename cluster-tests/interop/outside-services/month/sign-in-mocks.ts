@@ -43,6 +43,7 @@ async function startAuthentik(setting: Setting, redirectUri: string) {
 export const oidc: Mock = {
   name: 'authentik, for a site',
   finding: /^dependency-failing oidc\/company /,
+  maxPerDay: 1000,
   async start(setting) {
     const callback = 'http://oidc.test/.haechi/callback'
     const { issuer, callbackOf } = await startAuthentik(setting, callback)
@@ -64,6 +65,7 @@ export const oidc: Mock = {
 export const consoleOidc: Mock = {
   name: 'authentik, for the console',
   finding: /^dependency-failing console-oidc\/console /,
+  maxPerDay: 1000,
   async start(setting) {
     const [url, path] = ['http://localhost', '/session/provider']
     const { issuer, callbackOf } = await startAuthentik(setting, `${url}/api/v1${path}/callback`)
@@ -84,6 +86,7 @@ export const consoleOidc: Mock = {
 
 export const jwks: Mock = {
   name: 'JWKS URL',
+  maxPerDay: 500,
   async start(setting) {
     const issuer = await serveHttp(setting, (_url, _body, response) => {
       setting.requests.count(false)
@@ -102,6 +105,7 @@ export const jwks: Mock = {
 
 export const forwardAuth: Mock = {
   name: 'forward authentication',
+  maxPerDay: 24,
   start: async ({ requests }) => ({
     settings: {
       authProviders: { forward: [{ name: 'gate', pool: 'gate' }] },
@@ -149,6 +153,7 @@ async function startDirectory(setting: Setting): Promise<object> {
 export const ldap: Mock = {
   name: 'LDAP, for a site (binds)',
   finding: /^dependency-failing ldap\/staff /,
+  maxPerDay: 1000,
   async start(setting) {
     const authorization = `Authorization: Basic ${btoa('kim:a password')}\r\n`
     return {
@@ -165,6 +170,7 @@ const signIn = async (node: Node): Promise<boolean> =>
 export const consoleLdap: Mock = {
   name: 'LDAP, for the console (binds)',
   finding: /^dependency-failing console-ldap\/console /,
+  maxPerDay: 5000,
   start: async (setting) => ({
     settings: { directory: { ldap: await startDirectory(setting), roles: { viewer: [`cn=staff,${baseDn}`] } } },
     use: signIn,
@@ -174,6 +180,7 @@ export const consoleLdap: Mock = {
 export const radius: Mock = {
   name: 'RADIUS',
   finding: /^dependency-failing radius\/console /,
+  maxPerDay: 40,
   async start(setting) {
     // A server drops a request with a wrong secret. The retransmissions of a request are one attempt.
     let last: Buffer = Buffer.alloc(0)

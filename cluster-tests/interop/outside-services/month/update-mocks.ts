@@ -26,11 +26,12 @@ interface Schedule {
 }
 
 /** A CA that takes three seconds to publish a list. The test starts an hour after a publication. */
-function revocationLists(name: string, port: number, schedule: Schedule): Mock {
+function revocationLists(name: string, port: number, maxPerDay: number, schedule: Schedule): Mock {
   const { periodMs, overlapMs, announcesNext } = schedule
   const authority = `ca${port}`
   return {
     name,
+    maxPerDay,
     async start(setting) {
       const ca = await makeCertificate(authority, { ca: true, fromDays: -30, days: 3650 })
       const firstEpochMs = Date.now() - hourMs
@@ -75,22 +76,23 @@ function revocationLists(name: string, port: number, schedule: Schedule): Mock {
   }
 }
 
-export const adCs = revocationLists('AD CS: a weekly CRL, 12 hours of overlap', 8441, {
+export const adCs = revocationLists('AD CS: a weekly CRL, 12 hours of overlap', 8441, 60, {
   periodMs: 7 * dayMs,
   overlapMs: 12 * hourMs,
   announcesNext: true,
 })
-export const ejbca = revocationLists('EJBCA: a daily CRL, 10 minutes of overlap', 8442, {
+export const ejbca = revocationLists('EJBCA: a daily CRL, 10 minutes of overlap', 8442, 60, {
   periodMs: dayMs - 10 * minuteMs,
   overlapMs: 10 * minuteMs,
 })
-export const freeIpa = revocationLists('FreeIPA: a CRL every 4 hours, at expiry', 8443, {
+export const freeIpa = revocationLists('FreeIPA: a CRL every 4 hours, at expiry', 8443, 150, {
   periodMs: 4 * hourMs,
   overlapMs: 0,
 })
 
 export const spamhaus: Mock = {
   name: 'Spamhaus DROP',
+  maxPerDay: 24,
   async start(setting) {
     const origin = await serveHttp(setting, (_url, _body, response) => {
       const isEarly = Date.now() - (setting.requests.all.at(-1) ?? 0) < hourMs
@@ -115,6 +117,7 @@ export const spamhaus: Mock = {
 
 export const ocsp: Mock = {
   name: 'OCSP: responses for 7 days',
+  maxPerDay: 4,
   async start(setting) {
     const issuer = await makeCertificate('Stapling CA', { ca: true, days: 3650 })
     const time = (epochMs: number): Buffer => writeDer(tags.generalizedTime, digitsOf(epochMs))
@@ -155,7 +158,7 @@ const txtRecords = new Map<string, string>()
 async function startAcme(setting: Setting, name: string, count: (hasCredential: boolean) => boolean): Promise<Started> {
   const ca = await makeCertificate('ACME CA', { ca: true, days: 3650 })
   const host = `${name}.example.test`
-  const order = { status: 'pending', chain: '', issuedEpochMs: 0 }
+  const order = { id: 0, status: 'pending', chain: '', issuedEpochMs: 0 }
   const issue = async (csr: string): Promise<void> => {
     const leaf = await x509.X509CertificateGenerator.create({
       issuer: ca.certificate.subjectName.toJSON(),
@@ -202,7 +205,7 @@ async function startAcme(setting: Setting, name: string, count: (hasCredential: 
       if (step === 'account') return sendJson(response, 201, { status: 'valid' }, { location: `${at}/kid` })
       if (step === 'chain')
         return response.writeHead(200, { 'content-type': 'application/pem-certificate-chain' }).end(order.chain)
-      if (step === 'new') order.status = 'pending'
+      if (step === 'new') Object.assign(order, { id: order.id + 1, status: 'pending' })
       if (step === 'challenge' && txtRecords.has(`_acme-challenge.${host}`)) order.status = 'ready'
       if (step === 'finalize')
         await issue(JSON.parse(Buffer.from(JSON.parse(body.toString()).payload, 'base64url').toString()).csr)
@@ -218,7 +221,7 @@ async function startAcme(setting: Setting, name: string, count: (hasCredential: 
         expires: new Date(Date.now() + 7 * dayMs),
         ...links,
       }
-      return sendJson(response, step === 'new' ? 201 : 200, view, { location: `${at}/order` })
+      return sendJson(response, step === 'new' ? 201 : 200, view, { location: `${at}/order/${order.id}` })
     },
     '127.0.0.1',
     setting.keys,
@@ -256,12 +259,14 @@ function certificateMock(name: string, counted: 'ca' | 'zone'): Mock['start'] {
 export const acme: Mock = {
   name: 'ACME CA, for one certificate',
   finding: /^acme-failing .*\bshop\b/,
+  maxPerDay: 30,
   isCredentialUsedOnce: true,
   start: certificateMock('shop', 'ca'),
 }
 export const dnsProvider: Mock = {
   name: 'DNS provider, for one certificate',
   finding: /^acme-failing .*\binner\b/,
+  maxPerDay: 4,
   start: certificateMock('inner', 'zone'),
 }
 
@@ -269,6 +274,7 @@ const poolOf = (name: string, more: object): object => ({ name, members: [], hea
 
 export const dns: Mock = {
   name: 'DNS, for one name with a TTL of 5 minutes',
+  maxPerDay: 6000,
   async start(setting) {
     const socket = createSocket('udp4', (query, { port, address }) => {
       setting.requests.count(false)
@@ -295,6 +301,7 @@ const maxRefusals = 320
 export const consul: Mock = {
   name: 'Consul, for one service',
   finding: /^discovery-failing .*consul/,
+  maxPerDay: 1800,
   maxRefusals,
   async start(setting) {
     const instances = [
@@ -315,6 +322,7 @@ export const consul: Mock = {
 export const kubernetes: Mock = {
   name: 'Kubernetes, for one namespace',
   finding: /^discovery-failing .*kube/,
+  maxPerDay: 2200,
   maxRefusals,
   async start(setting) {
     const slice = {
