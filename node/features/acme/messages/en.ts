@@ -51,6 +51,7 @@ export const acmeMessages = defineMessages('acme', {
   unexpectedHost: 'the CA asked to validate {{host}}, which was not ordered',
   challengeNotOffered: 'the CA does not offer the challenge "{{challenge}}" for {{host}}',
   orderSlow: 'the CA has not finished the order (status "{{status}}")',
+  orderRepeated: 'the CA returned the order of the current certificate instead of a new one',
   orderOverdue: 'the CA did not finish the order in time (status "{{status}}"); a new order follows',
   orderInvalid: 'the CA marked the order as invalid and gave no reason',
   notValidNow: 'the new certificate is valid only from {{from}} to {{until}}; check the clocks of the nodes',

@@ -46,6 +46,7 @@ export const acme: Translation<typeof acmeMessages> = {
   unexpectedHost: 'CA가 요청하지 않은 {{host}}의 검증을 요구했습니다.',
   challengeNotOffered: 'CA가 {{host}}에 "{{challenge}}" 챌린지를 제공하지 않습니다.',
   orderSlow: 'CA가 발급 요청을 완료하지 않았습니다(상태 "{{status}}").',
+  orderRepeated: 'CA가 새 발급 요청 대신 현재 인증서의 발급 요청을 반환했습니다.',
   orderOverdue: 'CA가 발급 요청을 기한 안에 완료하지 않았습니다(상태 "{{status}}"). 새로 요청합니다.',
   orderInvalid: 'CA가 이유 없이 발급 요청을 무효로 처리했습니다.',
   notValidNow: '새 인증서는 {{from}}부터 {{until}}까지만 유효합니다. 노드의 시계를 확인하세요.',

@@ -133,6 +133,8 @@ async function start({ session, plan, client, account }: OrderContext): Promise<
   const created = await client.newOrder(account, plan.hosts, replaces, plan.profile)
   if (!created.ok) return created
   const { url, expiresEpochMs } = created.value
+  // It would count as stored already, and the next order would follow at once.
+  if (url === origin?.orderUrl) return failure('rejected', acmeMessages.orderRepeated())
   const startedEpochMs = session.environment.nowEpochMs()
   await session.save({ order: { orderDigest: plan.orderDigest, url, keyPem, startedEpochMs, expiresEpochMs } })
   return undefined

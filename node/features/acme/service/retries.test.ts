@@ -58,6 +58,19 @@ test('a finalized order that the CA has lost is replaced after a day, or on dema
   }
 })
 
+test('a CA that returns the order of the current certificate causes a failure with back-off', async (t) => {
+  const world = new World()
+  await world.run()
+  world.repeatsOrder = true
+  await world.requestRenewal()
+  await pass(world, 4 * hourMs)
+  t.deepEqual(outcome(world), ['failed', 1])
+  t.true(world.steps.filter((step) => step === 'newOrder').length <= 10)
+  world.repeatsOrder = false
+  await pass(world, dayMs)
+  t.deepEqual(outcome(world), ['valid', 2])
+})
+
 test('a 404 before finalization keeps a new order, but not for long', async (t) => {
   for (const [lagMs, orders] of [
     [minuteMs, 1],

@@ -65,6 +65,8 @@ export class World {
   /** The `Retry-After` of a stuck order. */
   pollAfterMs: number | undefined
   orderLifetimeMs = 7 * dayMs
+  /** The CA responds to a new order with its last one. */
+  repeatsOrder = false
   otherNodes: ServingReport[] = []
   /** Called after each step has had its effect. */
   afterStep: (step: string) => void = () => undefined
@@ -202,6 +204,7 @@ export class World {
       }),
     newOrder: (_account, hosts, replaces) =>
       this.#step('newOrder', () => {
+        if (this.repeatsOrder) return this.#view(String(this.orders.length - 1))
         const expiresEpochMs = this.nowEpochMs + this.orderLifetimeMs
         return this.#view(String(this.orders.push({ hosts, replaces, expiresEpochMs, status: 'pending' }) - 1))
       }),
