@@ -1,18 +1,20 @@
 /** HTTP/3 has the TLS policy of TCP: certificates, staples, tickets and client certificates, as GnuTLS sees them. */
 import { execFileSync, spawnSync } from 'node:child_process'
 import { X509Certificate } from 'node:crypto'
+import { createSocket, type RemoteInfo } from 'node:dgram'
+import { once } from 'node:events'
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import ava from 'ava'
+import ava, { type ExecutionContext } from 'ava'
 import { TestAuthority } from '../../../node/traffic/proxy/testing/certificates.ts'
 import { skipIf } from '../../../node/traffic/proxy/testing/prerequisites.ts'
 import { until } from '../../../node/traffic/proxy/testing/proxy.ts'
 import { authority, materialOf, pairs } from '../../../node/traffic/proxy/testing/tls.ts'
 import type { KeyPairMaterial } from '../../../node/traffic/proxy/tls/material.ts'
 import { expiryMsOf } from '../../../node/traffic/proxy/transport/certificate-expiry.ts'
-import { gtlsclient, type Http3Options } from './gtlsclient.ts'
+import { gtlsclient, noError, type Http3Options } from './gtlsclient.ts'
 import { whyNoGtlsclient, whyNoHttp3 } from './prerequisites.ts'
 import { startTlsSite } from './tls-site.ts'
 
@@ -220,6 +222,44 @@ for (const mode of ['optional', 'required']) {
     await proxy.setTlsMaterial(await materialOf({ authorities: [await clients.material()] }))
     t.is(await refusal(args), alert.revoked)
     await until('they are counted', () => errors()['tls-certificate-refused'] === (mode === 'required' ? 4 : 3))
+  })
+}
+
+/** A relay to `port` that holds the client's certificate back until `meanwhile` is done. @returns its port */
+async function pausingRelay(t: ExecutionContext, port: number, meanwhile: () => Promise<unknown>): Promise<number> {
+  const [near, far] = [createSocket('udp4'), createSocket('udp4')]
+  t.teardown(() => [near, far].forEach((socket) => socket.close()))
+  let client: RemoteInfo
+  let pause: Promise<unknown> | undefined
+  near.on('message', async (datagram, from) => {
+    client = from
+    await pause
+    far.send(datagram, port, address)
+  })
+  far.on('message', (datagram) => {
+    // A Retry or an acknowledgement is shorter than the ServerHello.
+    if (datagram.length > 500) pause ??= meanwhile()
+    near.send(datagram, client.port, client.address)
+  })
+  await once(near.bind(0, address), 'listening')
+  return near.address().port
+}
+
+for (const isRevoked of [true, false]) {
+  const [kind, result] = isRevoked ? ['revoked', 'refused'] : ['valid', 'served and then drained']
+  test(`a ${kind} client is ${result} if the authority is replaced during its handshake`, async (t) => {
+    const [old, next] = [await TestAuthority.create('clients'), await TestAuthority.create('clients')]
+    const pair = await old.issue('early', ['early.test'])
+    old.revoke(isRevoked ? pair.serial : '01')
+    const { port, proxy, errors } = await startTlsSite(t, address, {
+      tls: { clientAuth: { mode: 'required', authority: 'clients' } },
+      material: await materialOf({ authorities: [await old.material()] }),
+    })
+    const material = await materialOf({ authorities: [await next.material()] })
+    const relay = await pausingRelay(t, port, () => proxy.setTlsMaterial(material))
+    const { status, closeCode } = await connect(relay, 'one.test', { args: identity(pair), staysOpen: true })
+    t.deepEqual([status, closeCode], isRevoked ? [0, alert.revoked] : [200, noError])
+    await until('it is counted', () => errors()['tls-certificate-refused'] === 1)
   })
 }
 

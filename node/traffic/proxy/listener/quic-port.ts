@@ -18,11 +18,15 @@ import type {
   QuicEndpointHandler,
   QuicSettings,
 } from '../transport/quic/quic.ts'
-import { watchClient } from './client-trust.ts'
+import type { ServerTls } from '../transport/transport.ts'
+import { trustSettingsOf, watchClient, type TrustSettings } from './client-trust.ts'
 import { refused, type Listening } from './listener.ts'
 
 /** The number of the TLS alert certificate_revoked (RFC 9001 §4.8). The handshake is over, so it is no real alert. */
 const revokedCode = 0x12c
+
+const passesRevocation = (certificate: Buffer, tls: ServerTls | undefined): boolean =>
+  tls !== undefined && tls.checkRevocation?.(new X509Certificate(certificate)) === undefined
 
 export class QuicPort implements QuicEndpointHandler, Timed {
   readonly address: string
@@ -36,7 +40,8 @@ export class QuicPort implements QuicEndpointHandler, Timed {
   readonly #timed: Entry
   /** The router of the last owner. The socket's counters are added to that listener's. */
   #router: Router
-  #tls: QuicSettings['tls']
+  /** The CAs behind each of the settings that a handshake in flight may have begun with. */
+  readonly #trust = new WeakMap<ServerTls, TrustSettings>()
   /** The counter values already added to the listener, in the order of `quicFields`. */
   readonly #counted = quicFields.map(() => 0)
 
@@ -47,21 +52,20 @@ export class QuicPort implements QuicEndpointHandler, Timed {
     this.port = port
     this.#router = owner.router
     this.#worker = owner.router.runtime
-    this.#tls = settings.tls
     this.#endpoint = open(address, port, settings, this)
     this.#timed = this.#worker.timed.add(this)
-    this.#setOwner(owner)
+    this.#setOwner(owner, settings)
   }
 
   /** Serves new clients for this listener, with these settings. The port must have no other owner. */
   serve(owner: Listening, settings: QuicSettings): void {
     this.#endpoint.configure(settings)
-    this.#tls = settings.tls
     this.#endpoint.setAccepting(true)
-    this.#setOwner(owner)
+    this.#setOwner(owner, settings)
   }
 
-  #setOwner(owner: Listening): void {
+  #setOwner(owner: Listening, { tls }: QuicSettings): void {
+    this.#trust.set(tls, trustSettingsOf(this.#worker, owner.runtime))
     this.owner = owner
     this.#router = owner.router
     owner.runtime.http3Port = this.port
@@ -121,8 +125,10 @@ export class QuicPort implements QuicEndpointHandler, Timed {
   onConnection(connection: QuicConnection): QuicConnectionHandler | undefined {
     const { owner } = this
     if (owner === undefined) return undefined
-    const { certificate } = connection.handshake
-    if (certificate !== undefined && this.#tls.checkRevocation?.(new X509Certificate(certificate)) !== undefined) {
+    // The listener may have another authority by now. The lists of the one that verified the chain apply.
+    const { certificate, verifiedBy } = connection.handshake
+    connection.handshake.verifiedBy = undefined
+    if (certificate !== undefined && !passesRevocation(certificate, verifiedBy)) {
       connection.close(revokedCode)
       return void this.#refuse('tls-certificate-refused')
     }
@@ -152,7 +158,7 @@ export class QuicPort implements QuicEndpointHandler, Timed {
     const entries = [
       this.#clients.add(client),
       owner.enlist(client),
-      watchClient(this.#worker, owner.runtime, client, client.tls),
+      watchClient(this.#worker, owner.runtime, client, client.tls, verifiedBy && this.#trust.get(verifiedBy)),
     ]
     return client
   }

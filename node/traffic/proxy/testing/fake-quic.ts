@@ -127,7 +127,7 @@ export class FakeQuicConnection implements QuicConnection {
   readonly localAddress = mapped('192.0.2.2')
   readonly localPort = 443
   connectionId = '00'.repeat(16)
-  readonly handshake = { serverName: 'one.test', resumed: false, fault: '', refusal: '' } as const
+  handshake: QuicConnection['handshake'] = { serverName: 'one.test', resumed: false, fault: '', refusal: '' }
   handler: QuicConnectionHandler | undefined
   resets = 0
   hasGoaway = false

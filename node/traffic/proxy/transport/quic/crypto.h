@@ -42,8 +42,8 @@ struct tls_session *tls_session_new(struct tls_settings *settings, ngtcp2_conn *
 /* Accepts NULL. Call before or after ngtcp2_conn_del, but not from a callback of the connection. */
 void tls_session_free(struct tls_session *session);
 
-/* The `SessionFacts` (tls-facts.ts) of a completed or failed handshake. Needs a handle scope. */
-napi_value tls_session_facts(napi_env env, const struct tls_session *session);
+/* The `SessionFacts` (tls-facts.ts) of a completed or failed handshake. Call it once, in a handle scope. */
+napi_value tls_session_facts(napi_env env, struct tls_session *session);
 
 /* Why this side refused a handshake, as `refusal` of `Handshake.failed`. */
 enum tls_refusal { TLS_NOT_REFUSED, TLS_REFUSED_NAME, TLS_REFUSED_CERTIFICATE };

@@ -53,6 +53,8 @@ struct tls_session {
 	struct handshake *handshake;
 	char *server_name;
 	X509 *client_certificate;
+	/* The settings that verified it, until `tls_session_facts` has passed them on. */
+	struct tls_settings *verified_by;
 	bool resumed;
 	enum tls_refusal refusal;
 	/* Why the handshake failed: a static string. */
@@ -313,6 +315,7 @@ void tls_session_free(struct tls_session *session) {
 	if (session == NULL) return;
 	end_handshake(session);
 	X509_free(session->client_certificate);
+	tls_settings_release(session->verified_by);
 	free(session->server_name);
 	free(session);
 }
@@ -364,6 +367,10 @@ static int complete(struct tls_session *session) {
 			return refuse(session, SSL_AD_CERTIFICATE_EXPIRED, X509_verify_cert_error_string(X509_V_ERR_CERT_HAS_EXPIRED));
 		}
 		session->client_certificate = SSL_get1_peer_certificate(ssl);
+		if (certificate != NULL) {
+			session->verified_by = session->handshake->settings;
+			session->verified_by->references++;
+		}
 	}
 	session->resumed = SSL_session_reused(ssl);
 	end_handshake(session);
@@ -400,7 +407,7 @@ static void set_text(napi_env env, napi_value object, const char *name, const ch
 	if (napi_create_string_latin1(env, text == NULL ? "" : text, NAPI_AUTO_LENGTH, &value) == napi_ok) napi_set_named_property(env, object, name, value);
 }
 
-napi_value tls_session_facts(napi_env env, const struct tls_session *session) {
+napi_value tls_session_facts(napi_env env, struct tls_session *session) {
 	static const char *const refusals[] = { [TLS_NOT_REFUSED] = "", [TLS_REFUSED_NAME] = "name", [TLS_REFUSED_CERTIFICATE] = "certificate" };
 	napi_value facts, value;
 	if (napi_create_object(env, &facts) != napi_ok) return NULL;
@@ -415,6 +422,9 @@ napi_value tls_session_facts(napi_env env, const struct tls_session *session) {
 		i2d_X509(session->client_certificate, &to);
 		napi_set_named_property(env, facts, "certificate", value);
 	}
+	if (session->verified_by != NULL && napi_get_reference_value(env, session->verified_by->value, &value) == napi_ok) napi_set_named_property(env, facts, "verifiedBy", value);
+	tls_settings_release(session->verified_by);
+	session->verified_by = NULL;
 	return facts;
 }
 

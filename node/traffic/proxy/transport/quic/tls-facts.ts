@@ -1,6 +1,6 @@
 /** The result of a QUIC handshake, in the form that connections over TCP have. */
 import { X509Certificate } from 'node:crypto'
-import type { TlsFacts } from '../transport.ts'
+import type { ServerTls, TlsFacts } from '../transport.ts'
 
 /** What `tls_session_facts` in handshake.c returns. */
 export interface SessionFacts {
@@ -9,6 +9,8 @@ export interface SessionFacts {
   readonly resumed: boolean
   /** The client's verified certificate, DER. */
   readonly certificate?: Buffer
+  /** With `certificate`: the settings with which the handshake began. Its reader clears it, to free their lists. */
+  verifiedBy?: ServerTls | undefined
   /** Why the handshake failed; empty if TLS did not fail. */
   readonly fault: string
   /** As in `Handshake.failed`. */
