@@ -67,6 +67,7 @@ export const certificatesMessages = defineMessages('certificates', {
     '{{subject}} publishes delta CRLs. Add the delta CRL or its URL, or a revocation takes effect only with the next full CRL.',
   listScope:
     'Certificates issued by {{subject}} are refused unless they name this CRL distribution point: {{points}}. Certificates from step-ca need not name one.',
+  clientUncovered: 'authority {{authority}} lacks a CRL for the chain of {{subject}}, issued by {{issuer}}',
   listNotYetValid:
     'Certificates issued by {{subject}} are refused until its revocation list becomes valid at {{from}}.',
   listExpired:

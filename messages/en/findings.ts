@@ -45,6 +45,7 @@ export const findingsMessages = defineMessages('findings', {
   http3Failing: 'Listener {{object}} does not serve HTTP/3',
   acmeFailing: 'Certificate {{object}} cannot be obtained by ACME',
   certificateExpired: 'Certificate {{object}} has expired',
+  crlMissing: 'Listener {{object}} refuses clients that no revocation list covers',
   chainIncomplete: 'Certificate {{object}} is served without the certificate of its issuer',
   certificateExpiring: 'Certificate {{object}} expires soon',
   dependencyFailing: 'Outside service {{object}} is failing',

@@ -20,6 +20,7 @@ import { BudgetService } from '../services/budget/service.ts'
 import { ListenerChecks } from '../services/listener-checks/service.ts'
 import { MemoryService } from '../services/memory/service.ts'
 import { OverloadService } from '../services/overload/service.ts'
+import { UncoveredClientsService } from '../services/uncovered-clients/service.ts'
 import type { ListenerCounters } from '../observe/counters.ts'
 import { createProxy } from '../traffic/proxy/control/manager.ts'
 import type { ProxyOptions } from '../traffic/proxy/control/proxy.ts'
@@ -37,6 +38,7 @@ export const sharedServices: readonly ServiceClass<ServiceContext>[] = [
   ListenerChecks,
   MemoryService,
   OverloadService,
+  UncoveredClientsService,
   ...Object.values(features),
   RateService,
   QuicService,

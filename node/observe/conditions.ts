@@ -36,6 +36,9 @@ export const level9Conditions = [
   'dependency-expired',
 ] as const
 
+/** The same for command level 10. */
+export const level10Conditions = ['crl-missing'] as const
+
 /** The findings that raise an alarm when they last. */
 export const conditions = [
   'no-quorum',
@@ -79,6 +82,7 @@ export const conditions = [
   'node-overloaded',
   ...level8Conditions,
   ...level9Conditions,
+  ...level10Conditions,
 ] as const
 export type Condition = (typeof conditions)[number]
 

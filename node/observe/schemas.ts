@@ -379,6 +379,7 @@ export const trafficReasons = [
   'pool-slow',
   'address-missing',
   'dependency-failing',
+  'crl-missing',
 ] as const
 export const redundancyReasons = [
   'history-forked',

@@ -546,6 +546,10 @@ export const koreanAlarms: Readonly<Record<Condition, readonly [title: (object: 
     (object) => `풀 ${object}의 서킷이 열려 있습니다`,
     '시험 요청이 성공할 때까지 503으로 응답합니다. 멤버와 로그를 확인하십시오.',
   ],
+  'crl-missing': [
+    (object) => `리스너 ${object}이(가) 폐기 목록이 없는 클라이언트를 거부합니다`,
+    '이 인증서에 적용되는 CRL과 중간 CA를 인증 기관에 추가하십시오.',
+  ],
   'chain-incomplete': [
     (object) => `인증서 ${object}의 체인에 발급자 인증서가 없습니다`,
     '중간 인증서를 포함하여 다시 업로드하십시오. 발급자가 자체 루트 CA라면 인증서 저장소에 추가하십시오.',

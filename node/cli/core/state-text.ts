@@ -28,6 +28,7 @@ const reasons: Readonly<Record<Part['reasons'][number]['code'], string>> = {
   'pool-errors': 'pool % returns errors',
   'pool-slow': 'pool % still serves, but its health checks time out',
   'dependency-failing': 'outside service % is failing',
+  'crl-missing': 'listener % refuses clients that no CRL covers',
   'holder-fault': 'holder %',
   'node-fault': '%',
   'network-down': '%',

@@ -76,6 +76,7 @@ export const catalogue: Readonly<Record<Condition, AlarmEntry> & Record<Advisory
   // Certificates and monitors.
   'acme-failing': alarm('certificate', 60, 10),
   'certificate-expired': alarm('certificate', 0, 0),
+  'crl-missing': alarm('listener', 0, 0),
   'chain-incomplete': alarm('certificate', 0, 0),
   'certificate-expiring': alarm('certificate', 0, 0),
   'dependency-expiring': alarm('dependency', 0, 0),

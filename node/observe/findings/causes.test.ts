@@ -192,6 +192,13 @@ test('long polling and a certificate from a private root raise no alarm, but a m
   t.deepEqual(alarmsOf(assessed(polling, { document, certificates })), ['chain-incomplete'])
 })
 
+test('clients that no CRL covers give one finding for all nodes, and an alarm once the upgrade is finished', (t) => {
+  const troubles = [{ condition: 'crl-missing', object: 'front', severity: 'critical', detail: '' }]
+  const assessment = assessed(reports({ troubles }, { troubles }, {}), { document })
+  t.deepEqual([alarmsOf(assessment, 9), alarmsOf(assessment, 10)], [[], ['crl-missing']])
+  t.deepEqual(assessment.incidents[0].cause.listeners, ['front'])
+})
+
 test('during an upgrade, a dead server raises only the alarms that an older leader can resolve', (t) => {
   const assessment = assessed(pools([down('1.1')], [down('1.1'), up('1.2')]), { document })
   t.deepEqual(alarmsOf(assessment, 8), ['server-down', 'pool-empty', 'member-down'])

@@ -126,7 +126,13 @@ function* checkReport(id: string, report: NodeReport, { document }: Evidence): G
       for (const topics of [dueTo, explains]) topics.push(`collector/${object.slice(id.length + 1)}`)
     const detail = messageAt(trouble, 'detail')
     const more = { detail, stage: severity, sites, dueTo, explains }
-    if (condition !== 'clients-missing') yield finding(severity, condition, object, more)
+    if (condition === 'crl-missing')
+      yield finding(severity, condition, object, {
+        ...more,
+        listeners: [object],
+        traffic: [{ code: condition, object }],
+      })
+    else if (condition !== 'clients-missing') yield finding(severity, condition, object, more)
     else {
       const traffic = [{ code: 'holder-fault', object, ...coded('detail', detail) }] as const
       yield finding(severity, condition, object, { ...more, traffic, dueTo: [`gateway-down/${id}`] })

@@ -5,6 +5,7 @@ import {
   isCondition,
   level8Conditions,
   level9Conditions,
+  level10Conditions,
   severities,
   type Severity,
 } from '../../observe/conditions.ts'
@@ -32,7 +33,11 @@ export interface Candidate {
 
 /** Lists the most severe first, and causes before consequences. `level` is the cluster's command level. */
 export function candidatesOf({ incidents, document }: Assessment, level: number = Infinity): Candidate[] {
-  const withheld = new Set<string>([...(level < 8 ? level8Conditions : []), ...(level < 9 ? level9Conditions : [])])
+  const withheld = new Set<string>([
+    ...(level < 8 ? level8Conditions : []),
+    ...(level < 9 ? level9Conditions : []),
+    ...(level < 10 ? level10Conditions : []),
+  ])
   const raisesAlarm = (one: Finding): one is Finding & { readonly code: Condition } =>
     isCondition(one.code) && !one.isQuiet && !withheld.has(one.code)
   const candidates: Candidate[] = []

@@ -42,6 +42,7 @@ import { Split } from './split.ts'
 import type { ListenerPlan, MemberPlan } from '../route/table.ts'
 import type { ErrorCode } from '../shared/error-codes.ts'
 import type { Shared } from '../shared/memory.ts'
+import type { UncoveredChannel } from '../tls/uncovered-clients.ts'
 import { TlsContexts } from '../tls/contexts.ts'
 import type { ClientTls, Connection, ServerTls, Transport } from '../transport/transport.ts'
 import { livePoolHealth } from './pool-health.ts'
@@ -270,6 +271,7 @@ export class Runtime {
     this.#via10 = ascii(`1.0 ${nodeId}`)
     this.nowMs = nowMs
     this.refusals = new Refusals(this.channels, nodeId)
+    this.tls.onUncovered = this.channels.get<UncoveredChannel>('uncovered-clients').post
     this.queues = new Queues(shared)
     this.handshakes = new WorkScheduler(this, shared.keyHash)
     this.requests = new WorkScheduler(this, shared.keyHash)

@@ -15,6 +15,7 @@ import { ciphersOf, contextOptionsOf, policyOf, type TlsPolicy } from '../../../
 import { ContextCache, LazyCertificate } from './lazy-context.ts'
 import { clientOf } from './member-client.ts'
 import { revocationCheckOf } from './revocation-check.ts'
+import { reportingUncovered, type UncoveredClient } from './uncovered-clients.ts'
 import {
   hash,
   ocspResponseOf,
@@ -58,6 +59,8 @@ interface PreparedListener {
 }
 
 export class TlsContexts {
+  /** A listener has refused a client that no revocation list covers. */
+  onUncovered: ((client: UncoveredClient) => void) | undefined = undefined
   readonly #pairs = new Map<string, SharedKeyPair>()
   #authorities = new Map<string, SharedAuthority>()
   #ticketKeys: Uint8Array | undefined
@@ -195,7 +198,9 @@ export class TlsContexts {
         },
         needsName: plan.strict,
         clientCertificate: plan.clientCertificate,
-        checkRevocation: revocationCheckOf(trusted),
+        checkRevocation: reportingUncovered(revocationCheckOf(trusted), (names) =>
+          this.onUncovered?.({ listener: scope, authority: plan.authority, ...names }),
+        ),
         alpn: plan.alpn,
       },
     }

@@ -64,6 +64,7 @@ export const certificates: Translation<typeof certificatesMessages> = {
     '{{subject}}에서 델타 CRL을 게시합니다. 델타 CRL이나 그 URL을 추가하지 않으면 다음 전체 CRL이 나와야 폐기가 적용됩니다.',
   listScope:
     '{{subject}}에서 발급한 인증서는 다음 CRL 배포 지점이 없으면 거부됩니다: {{points}}. step-ca가 발급한 인증서에는 배포 지점이 없어도 됩니다.',
+  clientUncovered: '인증 기관 {{authority}}에 {{issuer}}에서 발급한 {{subject}}의 체인에 적용되는 CRL이 없습니다.',
   listNotYetValid: '{{subject}}의 폐기 목록이 유효해지는 {{from}}까지 이 기관 아래의 인증서를 거부합니다.',
   listExpired:
     '{{subject}}의 폐기 목록은 {{day}}까지 갱신해야 했습니다. 갱신할 때까지 이 기관의 클라이언트 인증서를 거부합니다.',
