@@ -166,7 +166,7 @@ const gossipReceivers: Record<GossipType, { hear(from: string, data: Uint8Array)
   report: {
     hear: (from, data) => {
       const { alarms, alarmHistory } = reports.receive(from, data) ?? {}
-      settings.sendHolders(runningDocument(replica.state), reports.others())
+      settings.sendHolders(reports.others())
       if (alarmHistory !== undefined) monitoring.alarms.heardHistory(alarmHistory)
       if (alarms !== undefined) monitoring.alarms.heard(from, alarms)
     },
@@ -242,7 +242,7 @@ async function everySecond(): Promise<void> {
   const others = reports.others()
   readiness.checkReports(reconciler.expansion.document, own, others)
   settings.retryInterfaces(runningDocument(replica.state))
-  settings.sendHolders(runningDocument(replica.state), others)
+  settings.sendHolders(others)
   const heard = new Set([own, ...others].flatMap(({ heard = [] }) => heard.map((peer) => peer.id)))
   incompleteJoins.look(replica.state.membership.learners, heard, performance.now())
   access.tick()

@@ -156,6 +156,8 @@ export class KernelMode {
       log,
       linkOf,
       macs: owner.macs,
+      local: () => this.#guard.local,
+      isGuarded: (address) => fence.guarded.has(address),
       claimed: (claim) => this.#synRelay.claimed(claim),
       defend: (specs) => this.#held.announce(specs),
       report: (verdicts) => owner.handle(verdicts.map((verdict) => ({ type: 'conflict', ...verdict }))),
@@ -184,7 +186,15 @@ export class KernelMode {
     this.#byAddress = new Map()
     for (const spec of specs) if (!this.#byAddress.has(spec.address)) this.#byAddress.set(spec.address, spec)
     this.#links.configure(specs)
-    const failure = this.#guard.configure(this.#byAddress.keys())
+    // `VipMachine` must know that an address has left the fence before any verdict can let it claim that address.
+    const { taken } = this.#conflicts
+    this.#owner.handle(
+      specs.flatMap(({ name, address }) => {
+        const error = taken.get(address)
+        return error === undefined || this.#guard.taken.has(address) ? [] : { type: 'refused', name, error }
+      }),
+    )
+    const failure = this.#guard.configure(this.#byAddress.keys(), taken)
     if (failure !== '') return failure
     yield
     this.#checkLinks('all')
@@ -202,7 +212,7 @@ export class KernelMode {
     if (this.#pollTimer === undefined) this.#start(specs[0]?.interface ?? '')
     this.drains?.paths.configure(specs)
     yield
-    this.#kernel.fence.expect([...this.#byAddress.keys()].filter((address) => !this.#guard.isOccupied(address)))
+    this.#kernel.fence.expect([...this.#byAddress.keys()].filter((address) => this.#kernel.fence.guarded.has(address)))
     return ''
   }
 
@@ -335,6 +345,8 @@ export class KernelMode {
   #refusalOf(spec: VipSpec): Reason {
     const { address } = spec
     if (this.#guard.isOccupied(address)) return nodeMessages.addressOccupied({ address })
+    const taken = this.#guard.taken.get(address)
+    if (taken !== undefined) return taken
     if (spec.virtualMac !== undefined && this.#links.virtualMacError !== '') return this.#links.virtualMacError
     if (spec.interface === '') return nodeMessages.noSubnet({ address })
     const first = this.#byAddress.get(address)!
@@ -370,8 +382,9 @@ export class KernelMode {
     if (this.#guard.verify()) this.#owner.handle([{ type: 'tick' }])
     this.#areLinksStale ||= this.#kernel.addresses.linksChanged()
     if (this.#mayQueryLinks()) this.#checkLinks(this.#areLinksStale ? 'all' : 'some')
+    const hasOccupationChanged = !isNetworkLocked() && this.#guard.hasOccupationChanged()
     this.#conflicts.check()
-    if (!isNetworkLocked() && this.#guard.hasOccupationChanged()) this.#owner.setUp()
+    if (hasOccupationChanged || this.#conflicts.taken !== this.#guard.taken) this.#owner.setUp()
   }
 
   /** A holder that may have lost a link does wait for the kernel's lock: its lease then expires, and the VIPs move. */

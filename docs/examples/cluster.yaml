@@ -35,5 +35,7 @@ failover:
   drainTimeout: 1m
   # A node that is only paused, as for a snapshot, keeps its connections if it returns within this time.
   pauseTolerance: 4s
+  # An address that another machine had is taken after this much silence.
+  conflictTimeout: 10s
   # Otherwise the new holder resets the lost connections, so that waiting clients reconnect.
   resetClients: true

@@ -2,15 +2,14 @@ import test from 'ava'
 import { isToHeart } from '../base/ipc/link.ts'
 import { FailoverSettings } from './failover-settings.ts'
 
-test('the control process learns which VIPs with a virtual MAC address other nodes hold, once for each change', (t) => {
+test('the control process learns which VIPs other nodes hold, once for each change', (t) => {
   const sent = []
   const settings = new FailoverSettings((message) => sent.push(message))
-  const vips = [{ address: 'fd77:0::100', virtualMac: 7 }, { address: '10.0.0.9' }]
   const report = (state) => ({ vips: ['fd77::100', '10.0.0.9'].map((address) => ({ address, state })) })
-  for (const state of ['held', 'held', 'failed']) settings.sendHolders({ vips }, [report(state)])
+  for (const state of ['held', 'held', 'failed']) settings.sendHolders([report(state)])
   t.deepEqual(
     sent.map(({ addresses }) => addresses),
-    [['fd77:0::100'], []],
+    [['fd77::100', '10.0.0.9'], []],
   )
   t.true(sent.every(isToHeart))
 })

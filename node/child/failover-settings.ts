@@ -1,7 +1,6 @@
 /** Translates the configuration into the VIPs and failover settings that the heart works with. */
 import ipaddr from 'ipaddr.js'
 import { isNetworkLocked } from '../../libc/network-lock.ts'
-import { parsedAddress } from '../../vip/kernel/parsed-addresses.ts'
 import type { VipSpec } from '../../vip/kernel/types.ts'
 import type { ConfigurationDocument } from '../config/schema/document.ts'
 import { durationMs } from '../config/values/duration.ts'
@@ -39,6 +38,8 @@ export class FailoverSettings {
     this.#send({ type: 'forwarding-probes', wanted: failover?.forwardingProbes !== false })
     this.#send({ type: 'track', addresses: (failover?.track ?? []).map((one) => ipaddr.process(one).toString()) })
     this.#homes.resolve([...document.vips.filter(({ mode }) => mode !== 'active-active'), ...this.#routers(document)])
+    // The heart must expect the holders' reports before it probes for a VIP.
+    if (this.#heldElsewhere === undefined) this.sendHolders([])
     this.#sendVips(document)
     this.#send({ type: 'prefer', preferred: preferredNode, preempt, preemptDelayMs: durationMs(preemptDelay) })
     this.#send({ type: 'timing', profile: failover?.timing ?? defaultTiming })
@@ -53,13 +54,10 @@ export class FailoverSettings {
     if (wanted !== undefined) this.#send({ type: 'dynamic-quorum', wanted })
   }
 
-  /** Tells the heart which claims from a virtual MAC address are the cluster's. `others`: the other nodes' reports. */
-  sendHolders({ vips }: ConfigurationDocument, others: readonly Pick<NodeReport, 'vips'>[]): void {
-    const virtual = new Set(vips.flatMap(({ address, virtualMac }) => (virtualMac === undefined ? [] : address)))
-    const reported = virtual.size === 0 ? [] : others.flatMap((report) => report.vips)
-    const held = new Set(reported.flatMap(({ state, address }) => (state === 'held' ? address : [])))
-    // Reports have the canonical form.
-    const addresses = [...virtual].filter((address) => held.has(parsedAddress(address).canonical))
+  /** Tells the heart which claims are the cluster's, and not those of keepalived on a node. `others`: their reports. */
+  sendHolders(others: readonly Pick<NodeReport, 'vips'>[]): void {
+    const reported = others.flatMap((report) => report.vips)
+    const addresses = reported.flatMap(({ state, address }) => (state === 'held' ? address : []))
     if (addresses.join() === this.#heldElsewhere) return
     this.#heldElsewhere = addresses.join()
     this.#send({ type: 'held-elsewhere', addresses })
@@ -90,6 +88,7 @@ export class FailoverSettings {
   }
 
   #vipSpecs(document: ConfigurationDocument): VipSpec[] {
+    const timeout = document.failover?.conflictTimeout
     return document.vips
       .filter(({ mode }) => mode !== 'active-active')
       .map((vip) => {
@@ -101,6 +100,7 @@ export class FailoverSettings {
           interface: this.#homes.of(vip),
           announcer: isLoopback(vip.address) ? 'bind' : 'kernel',
           ...(vip.detectDuplicates === undefined ? {} : { detectDuplicates: vip.detectDuplicates }),
+          ...(timeout === undefined ? {} : { conflictTimeoutMs: durationMs(timeout) }),
           ...(vip.virtualMac === undefined ? {} : { virtualMac: vip.virtualMac }),
         }
       })

@@ -1976,6 +1976,7 @@ export const fieldMetadata: Readonly<Record<string, FieldMetadata>> = {
   '/failover/spread': {"type":"boolean","optional":true},
   '/failover/drainTimeout': {"type":"duration","optional":true,"min":"0ms","max":"24h","implied":"30s"},
   '/failover/pauseTolerance': {"type":"duration","optional":true,"min":"0ms","max":"30s"},
+  '/failover/conflictTimeout': {"type":"duration","optional":true,"min":"300ms","max":"10m","implied":"5s"},
   '/failover/resetClients': {"type":"boolean","optional":true,"implied":true},
   '/failover/membersOutOfReach': {"type":"choice","optional":true,"choices":["hand-over","stay"],"implied":"hand-over"},
   '/failover/track': {"type":"list","optional":true},

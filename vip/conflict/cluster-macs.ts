@@ -14,8 +14,8 @@ export class ClusterMacs {
   /** The virtual ones. A VRRP router with the same number has them too, so they do not identify a node. */
   virtual: ReadonlySet<string> = new Set()
 
-  /** The VIP addresses for which other nodes use a virtual MAC address now. Each change replaces the list. */
-  heldElsewhere: readonly string[] = []
+  /** The VIP addresses that other nodes hold now, if their reports are passed on. Each change replaces the list. */
+  heldElsewhere: readonly string[] | undefined
 
   /** @param host the addresses of this node's interfaces, the most important first */
   setOwn(host: readonly Buffer[], virtual: readonly Buffer[]): void {

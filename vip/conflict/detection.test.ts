@@ -151,3 +151,55 @@ test('a node that failed before it reported its virtual MAC address delays the t
   wire.answers = []
   t.true(wire.pass(1400).may)
 })
+
+/** A wire on which this machine has had the address for a while, and the holders' reports are known. */
+function takenBy(mac: string, timeoutMs?: number): Wire {
+  const wire = new Wire()
+  Object.assign(wire.detector, { knowsHolders: true, timeoutMs })
+  wire.answers = [mac]
+  return wire.pass(10_000)
+}
+
+test("bug: an address is not claimed in the gap of keepalived's failover, also if keepalived runs on a node", (t) => {
+  for (const mac of [stranger, member, virtual]) {
+    for (let phaseMs = 0; phaseMs < 6000; phaseMs += 100) {
+      const wire = takenBy(mac).pass(phaseMs)
+      wire.answers = []
+      for (let gapMs = 0; gapMs < 4000; gapMs += 100) if (wire.pass(100).may) t.fail(`${mac} after ${gapMs} ms`)
+      wire.detector.heard({ address, mac: '02:00:00:77:00:32' }, wire.nowMs)
+      t.regex(wire.error, /another machine, 02:00:00:77:00:32/)
+    }
+  }
+})
+
+test('with a timeout of 300 ms, a released address is claimed within 500 ms, but not after two lost probes', (t) => {
+  const wire = takenBy(stranger, 300)
+  wire.answers = []
+  t.false(wire.pass(200).may)
+  wire.answers = [stranger]
+  t.false(wire.pass(1000).may)
+  wire.answers = []
+  t.true(wire.pass(500).may)
+})
+
+test('a pause of this process does not count as silence of the other machine', (t) => {
+  const wire = takenBy(stranger, 300)
+  wire.nowMs += 10_000
+  for (let i = 0; i < 10; i++) t.false(wire.pass(100).may)
+})
+
+test("a node's report of a takeover ends the conflict on the standby at once", (t) => {
+  const wire = takenBy(stranger)
+  wire.answers = [member]
+  wire.pass(1000).detector.heldInCluster([address], wire.nowMs)
+  t.true(wire.may)
+  t.is(wire.pass(5000).error, '')
+})
+
+test('a local address of another program continues a conflict, but never takes a free VIP from the fence', (t) => {
+  const claim = { address, mac: member }
+  const [free, taken] = [new Wire().pass(1000), takenBy(stranger)]
+  t.false(free.detector.heardLocally(claim, true, free.nowMs))
+  t.true(taken.detector.heardLocally(claim, true, taken.nowMs))
+  t.deepEqual([free.may, taken.may], [true, false])
+})

@@ -2,8 +2,10 @@
  * Address conflict detection. Before the cluster claims a VIP that none of its nodes has held recently, it probes for
  * the address (RFC 5227 §2.1, RFC 4862 §5.4), and does not claim it if another machine replies. Once the cluster has
  * the address, a move between nodes waits for no probe. A conflicting claim is then reported, and answered with a new
- * announcement (RFC 5227 §2.4). A virtual MAC address may be a VRRP router's, so a claim from it is the cluster's only
- * if a node is known to hold the address. The caller passes in the current time, in milliseconds.
+ * announcement (RFC 5227 §2.4). A virtual MAC address may be a VRRP router's, and keepalived may run on a node, so
+ * claims from either make an address the cluster's only if a node is known to hold it. An address that another machine
+ * had is free after a silence that outlasts a failover of that machine's own cluster. The caller passes in the current
+ * time, in milliseconds.
  */
 import { nodeMessages } from '../../messages/en/node.ts'
 import type { Reason } from '../../messages/reason.ts'
@@ -18,8 +20,18 @@ const probeEveryMs = 60_000
 const probeMsPerAddress = 300
 /** The longest time between steps. Each step records that the held addresses are still the cluster's. */
 const idleStepMs = 10_000
-/** Interval between probe rounds while a host outside the cluster has the address. */
-const probeAgainMs = 5000
+/** The default of `failover.conflictTimeout`. A VRRP backup with default timers takes over within 4 s. */
+const defaultTimeoutMs = 5000
+/** A taken address is probed five times per timeout, but at most at every poll, and 1,000 addresses a second. */
+const probesPerTimeout = 5
+const minTakenProbeMs = 90
+/** A taken address is free only after this many probes without a reply, so that a lost frame frees nothing. */
+const minUnanswered = 3
+const replyWithinMs = 50
+/** A node reports a VIP that it holds within this time. Until then, its claims are not taken for another program's. */
+const reportMs = 3000
+/** The timeout for a node that fell silent before it could report. It is about as long as an election. */
+const unreportedTimeoutMs = 300
 /** Nodes exchange their MAC addresses within this time after starting. Until then, an unknown MAC may be a node's. */
 const introductionMs = 1200
 /** How long a VIP counts as the cluster's after a node last announced it. Long enough to miss one announcement. */
@@ -45,6 +57,10 @@ interface Watched {
   /** Machines outside the cluster that claim the address, by MAC address. */
   readonly claimants: Map<string, Claimant>
   defendedMs: number
+  /** When a claimant was last heard, and the number of probes since then. */
+  claimedMs: number
+  unanswered: number
+  probedMs: number
 }
 
 export interface Verdict {
@@ -57,8 +73,12 @@ export class ConflictDetector {
   readonly #watched = new Map<string, Watched>()
   #members: ReadonlySet<string> = new Set()
   #virtual: ReadonlySet<string> = new Set()
-  /** The addresses with a virtual MAC address that this or another node holds. */
+  /** The addresses that this or another node holds. */
   #heldInCluster: readonly string[] = []
+  /** Whether `heldInCluster` gets all VIPs of the other nodes. Otherwise a node's MAC address is the only evidence. */
+  knowsHolders = false
+  /** How long an address that another machine had must be silent. Undefined: the default. */
+  timeoutMs: number | undefined
   /** When `step` must next be called if there is no other input. */
   dueMs = -Infinity
 
@@ -75,6 +95,9 @@ export class ConflictDetector {
         oursMs: -Infinity,
         claimants: new Map(),
         defendedMs: -Infinity,
+        claimedMs: -Infinity,
+        unanswered: 0,
+        probedMs: -Infinity,
       })
     }
   }
@@ -85,21 +108,26 @@ export class ConflictDetector {
     this.#virtual = virtual
     for (const one of this.#watched.values()) {
       for (const [mac, { lastMs }] of one.claimants) {
-        if (!macs.has(mac) || virtual.has(mac)) continue
+        if (!this.#isNode(mac, one, lastMs)) continue
         one.oursMs = Math.max(one.oursMs, lastMs)
         one.claimants.delete(mac)
       }
     }
   }
 
-  /** Sets the addresses with a virtual MAC address that a node of the cluster holds. */
+  /** Sets the addresses that a node of the cluster holds. */
   heldInCluster(addresses: readonly string[], nowMs: number): void {
     this.#heldInCluster = addresses
     for (const address of addresses) {
       const one = this.#watched.get(address)
       if (one === undefined) continue
+      if (this.#isContested(one, nowMs)) {
+        // The holder found the address free. A new round shows whether a claimant is still there.
+        one.claimants.clear()
+        this.probeFailed(address, nowMs)
+      }
       one.oursMs = nowMs
-      for (const mac of one.claimants.keys()) if (this.#virtual.has(mac)) one.claimants.delete(mac)
+      for (const mac of one.claimants.keys()) if (this.#members.has(mac)) one.claimants.delete(mac)
     }
   }
 
@@ -107,14 +135,32 @@ export class ConflictDetector {
   heard({ address, mac }: Claim, nowMs: number): boolean {
     const one = this.#watched.get(address)
     if (one === undefined) return false
-    const isVirtual = this.#virtual.has(mac)
-    if (isVirtual && this.#isOurs(one, nowMs)) return false
-    const isMember = !isVirtual && this.#members.has(mac)
+    if (this.#virtual.has(mac) && this.#isOurs(one, nowMs)) return false
+    const isNode = this.#isNode(mac, one, nowMs)
+    if (isNode) one.oursMs = nowMs
+    else this.#addClaim(one, mac, nowMs, nowMs)
+    return !isNode
+  }
+
+  /**
+   * Records that another program has the address on this host, where no probe finds it. Behind the fence it counts only
+   * as the successor of a claimant, as when keepalived fails over to this host. Returns whether it counts.
+   */
+  heardLocally({ address, mac }: Claim, isGuarded: boolean, nowMs: number): boolean {
+    const one = this.#watched.get(address)
+    if (one === undefined || this.#isOurs(one, nowMs) || (isGuarded && one.claimants.size === 0)) return false
+    this.#addClaim(one, mac, nowMs - reportMs, nowMs)
+    return true
+  }
+
+  #addClaim(one: Watched, mac: string, sinceMs: number, nowMs: number): void {
+    // A machine that takes the address from another one continues that conflict.
+    const earlier = this.#isOurs(one, nowMs) ? [] : [...one.claimants.values()]
     const known = one.claimants.get(mac)
-    if (isMember) one.oursMs = nowMs
-    else if (known !== undefined) known.lastMs = nowMs
-    else if (one.claimants.size < maxClaimants) one.claimants.set(mac, { firstMs: nowMs, lastMs: nowMs })
-    return !isMember
+    const firstMs = Math.min(known?.firstMs ?? sinceMs, sinceMs, ...earlier.map((other) => other.firstMs))
+    if (known !== undefined || one.claimants.size < maxClaimants) one.claimants.set(mac, { firstMs, lastMs: nowMs })
+    one.claimedMs = nowMs
+    one.unanswered = 0
   }
 
   /** Returns the addresses to probe now, and those of `held` (this node's VIPs) to announce again. */
@@ -136,16 +182,21 @@ export class ConflictDetector {
           defend.push(address)
         }
       }
+      if (this.#isContested(one, nowMs)) {
+        if (this.#awaitRelease(one, nowMs)) probe.push(address)
+        this.dueMs = nowMs
+        continue
+      }
       if (nowMs - one.beganMs >= roundMs && one.probesSent === probeAtMs.length) {
         one.known = true
         for (const [mac, { lastMs }] of one.claimants) if (lastMs < one.beganMs) one.claimants.delete(mac)
-        if (nowMs - one.beganMs >= this.#roundEveryMs(one, nowMs)) {
+        if (nowMs - one.beganMs >= this.#roundEveryMs(one)) {
           one.beganMs = nowMs
           one.probesSent = 0
         }
       }
       const isIdle = one.known && one.claimants.size === 0 && one.probesSent === probeAtMs.length
-      this.dueMs = Math.min(this.dueMs, isIdle ? one.beganMs + this.#roundEveryMs(one, nowMs) : nowMs)
+      this.dueMs = Math.min(this.dueMs, isIdle ? one.beganMs + this.#roundEveryMs(one) : nowMs)
       const dueMs = probeAtMs[one.probesSent]
       if (dueMs === undefined || nowMs < one.beganMs + dueMs) continue
       one.probesSent += 1
@@ -154,12 +205,36 @@ export class ConflictDetector {
     return { probe, defend }
   }
 
+  /** Frees an address whose claimants have been silent for long enough. Returns whether to probe it now. */
+  #awaitRelease(one: Watched, nowMs: number): boolean {
+    const isUnreported = [...one.claimants].every(
+      ([mac, { firstMs, lastMs }]) => this.#members.has(mac) && lastMs - firstMs < reportMs,
+    )
+    const timeoutMs = Math.min(this.timeoutMs ?? defaultTimeoutMs, isUnreported ? unreportedTimeoutMs : Infinity)
+    const everyMs = Math.max(minTakenProbeMs, timeoutMs / probesPerTimeout, this.#watched.size)
+    // The silence ends at the last probe, not now: this process may have been paused since.
+    if (one.unanswered >= minUnanswered && one.probedMs - one.claimedMs >= timeoutMs) {
+      if (nowMs - one.probedMs < replyWithinMs) return false
+      one.claimants.clear()
+      one.known = true
+      one.beganMs = nowMs
+      one.probesSent = probeAtMs.length
+      return false
+    }
+    const isLast = one.unanswered >= minUnanswered && nowMs - one.claimedMs >= timeoutMs
+    if (!isLast && nowMs - one.probedMs < everyMs) return false
+    one.probedMs = nowMs
+    one.unanswered += 1
+    return true
+  }
+
   /** Restarts the address's probe round. Call it when a probe could not be sent. */
   probeFailed(address: string, nowMs: number): void {
     const one = this.#watched.get(address)
     if (one === undefined) return
     one.beganMs = nowMs
     one.probesSent = 0
+    one.unanswered = 0
   }
 
   verdict(address: string, nowMs: number): Verdict {
@@ -173,17 +248,17 @@ export class ConflictDetector {
     return { mayClaim: one.known && one.claimants.size === 0, error: '' }
   }
 
-  #roundEveryMs(one: Watched, nowMs: number): number {
-    if (one.claimants.size === 0) return Math.max(probeEveryMs, probeMsPerAddress * this.#watched.size)
-    // It may have been a node that failed before its report arrived. The takeover then waits only for the next round.
-    const isUnexplained = ([mac, { firstMs }]: [string, Claimant]): boolean =>
-      this.#virtual.has(mac) && nowMs - firstMs < probeAgainMs
-    if ([...one.claimants].some(isUnexplained)) return roundMs
-    return this.#isTaken(one, nowMs) ? probeAgainMs : probeEveryMs
+  #roundEveryMs({ claimants }: Watched): number {
+    return claimants.size === 0 ? Math.max(probeEveryMs, probeMsPerAddress * this.#watched.size) : probeEveryMs
   }
 
-  #isTaken(one: Watched, nowMs: number): boolean {
-    return !this.#isOurs(one, nowMs) && this.#foreignClaimant(one, nowMs) !== undefined
+  #isContested(one: Watched, nowMs: number): boolean {
+    return one.claimants.size > 0 && !this.#isOurs(one, nowMs)
+  }
+
+  /** Whether a claim from this MAC address is Haechi's. */
+  #isNode(mac: string, one: Watched, nowMs: number): boolean {
+    return this.#members.has(mac) && !this.#virtual.has(mac) && (!this.knowsHolders || this.#isOurs(one, nowMs))
   }
 
   /** Whether a node of the cluster holds the address, or did so recently. */
@@ -191,9 +266,13 @@ export class ConflictDetector {
     return nowMs - oursMs <= oursForMs
   }
 
-  /** The MAC address of a host that claims the address and, after `introductionMs`, is still not a known node. */
+  /** The MAC address of the latest claimant that has had the time to turn out to be a node, and has not. */
   #foreignClaimant({ claimants }: Watched, nowMs: number): string | undefined {
     if (claimants.size === 0) return undefined
-    return [...claimants].find(([, { firstMs }]) => nowMs - firstMs >= introductionMs)?.[0]
+    const patienceMs = (mac: string): number =>
+      this.#members.has(mac) && !this.#virtual.has(mac) ? reportMs : introductionMs
+    return [...claimants]
+      .filter(([mac, { firstMs }]) => nowMs - firstMs >= patienceMs(mac))
+      .sort(([, a], [, b]) => b.lastMs - a.lastMs)[0]?.[0]
   }
 }

@@ -1,10 +1,11 @@
 /** Connects `ConflictDetector` to the network: sends its probes and reads claims in slices, and reports verdicts. */
 import { textOf } from '../../messages/message.ts'
+import type { Reason } from '../../messages/reason.ts'
 import type { Link } from '../kernel/addresses.ts'
 import { Slices } from '../kernel/slices.ts'
 import { SyscallError } from '../kernel/syscalls.ts'
 import type { VipLog, VipSpec } from '../kernel/types.ts'
-import type { Claim } from './claims.ts'
+import { macText, type Claim } from './claims.ts'
 import type { ClusterMacs } from './cluster-macs.ts'
 import { ConflictDetector, type Verdict } from './detection.ts'
 import type { Neighbours } from './neighbours.ts'
@@ -18,6 +19,9 @@ interface Options {
   readonly macs: ClusterMacs
   readonly log: VipLog
   readonly linkOf: (device: string) => Link | undefined
+  /** The VIP addresses that another program has configured on this host. */
+  readonly local: () => Iterable<string>
+  readonly isGuarded: (address: string) => boolean
   readonly claimed: (claim: Claim) => void
   /** Announces held VIPs that another host has claimed. */
   readonly defend: (specs: readonly VipSpec[]) => void
@@ -32,7 +36,7 @@ export class ConflictWatch {
   readonly #reading = new Slices(() => this.#readSome())
   #specs: ReadonlyMap<string, VipSpec> = new Map()
   #held: ReadonlyMap<string, VipSpec> = new Map()
-  #heldElsewhere: readonly string[] = []
+  #heldElsewhere: readonly string[] | undefined
   #members: ReadonlySet<string> | undefined
   /** The last reported verdicts, by address. */
   readonly #verdicts = new Map<string, Verdict>()
@@ -42,6 +46,8 @@ export class ConflictWatch {
   #hasInput = false
   /** Whether a VIP is waiting for the result of its probes. */
   isUndecided = false
+  /** The addresses that other machines have, with the error to report. Each change replaces the map. */
+  taken: ReadonlyMap<string, Reason> = new Map()
 
   constructor(options: Options) {
     this.#options = options
@@ -54,6 +60,7 @@ export class ConflictWatch {
     const watched = announced.filter((spec) => spec.detectDuplicates !== false).map(({ address }) => address)
     this.#specs = specs
     this.#verdicts.clear()
+    this.#detector.timeoutMs = announced[0]?.conflictTimeoutMs
     try {
       neighbours.listen(announced.map(({ address }) => address))
       this.#detector.configure(watched, performance.now())
@@ -73,7 +80,8 @@ export class ConflictWatch {
   #updateHolders(): void {
     const addresses = (this.#heldElsewhere = this.#options.macs.heldElsewhere)
     const own = [...this.#held.values()].filter(({ virtualMac }) => virtualMac !== undefined)
-    this.#detector.heldInCluster([...addresses, ...own.map(({ address }) => address)], performance.now())
+    this.#detector.knowsHolders = addresses !== undefined
+    this.#detector.heldInCluster([...(addresses ?? []), ...own.map(({ address }) => address)], performance.now())
     this.#hasInput = true
   }
 
@@ -81,6 +89,7 @@ export class ConflictWatch {
   check(): void {
     this.receive()
     const now = performance.now()
+    this.#hearLocalClaims(now)
     if (!this.#hasInput && now < this.#detector.dueMs) return
     this.#hasInput = false
     // A probe round must not advance before its probes have been sent.
@@ -111,6 +120,15 @@ export class ConflictWatch {
     this.#claimsLeft = 0
   }
 
+  #hearLocalClaims(now: number): void {
+    const { local, isGuarded, linkOf } = this.#options
+    for (const address of local()) {
+      const link = linkOf(this.#specs.get(address)?.interface ?? '')
+      if (link && this.#detector.heardLocally({ address, mac: macText(link.mac) }, isGuarded(address), now))
+        this.#hasInput = true
+    }
+  }
+
   #readSome(): boolean {
     const claims = this.#claimsLeft > 0 ? this.#options.neighbours.receiveClaims() : []
     this.#claimsLeft -= claims.length
@@ -135,15 +153,20 @@ export class ConflictWatch {
 
   #reportChanges(now: number): void {
     const changed: (Verdict & { name: string })[] = []
+    const taken = new Map<string, Reason>()
     this.isUndecided = false
     for (const { name, address, interface: device } of this.#specs.values()) {
       const verdict = this.#detector.verdict(address, now)
       this.isUndecided ||= !verdict.mayClaim && verdict.error === '' && this.#options.linkOf(device)?.running === true
+      if (!verdict.mayClaim && verdict.error !== '') taken.set(address, verdict.error)
       const before = this.#verdicts.get(address)
       if (before?.mayClaim === verdict.mayClaim && textOf(before.error) === textOf(verdict.error)) continue
       this.#verdicts.set(address, verdict)
       changed.push({ name, ...verdict })
     }
+    const isKnown = ([address, error]: [string, Reason]): boolean =>
+      textOf(this.taken.get(address) ?? '') === textOf(error)
+    if (taken.size !== this.taken.size || ![...taken].every(isKnown)) this.taken = taken
     this.#options.report(changed)
   }
 }

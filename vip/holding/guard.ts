@@ -30,6 +30,10 @@ export class Guard {
   #static: ReadonlySet<string> = new Set()
   /** VIPs that this host also got from DHCP or SLAAC. Remembered, because near expiry they look like Haechi's own. */
   #dynamic: ReadonlySet<string> = new Set()
+  /** VIPs that other machines still have. keepalived may move one to this host, so the fence leaves them alone. */
+  taken: ReadonlyMap<string, Reason> = new Map()
+  /** VIPs that another program has on an interface now, even behind the fence. */
+  local: ReadonlySet<string> = new Set()
   #hostAddresses: readonly PresentAddress[] = []
 
   constructor(options: Options) {
@@ -45,11 +49,13 @@ export class Guard {
   }
 
   /** Guards these VIP addresses, and frees all others once they are off the interfaces. Returns an error, or empty. */
-  configure(vips: Iterable<string>): Reason {
+  configure(vips: Iterable<string>, taken: ReadonlyMap<string, Reason>): Reason {
     const { fence, addresses, held } = this.#options
     this.#vips = new Set(vips)
     this.#hostAddresses = addresses.foreign()
-    this.#static = new Set([...this.#vipsFrom('static')].filter((address) => !fence.guarded.has(address)))
+    this.taken = taken
+    this.local = this.#vipsFrom('static')
+    this.#static = this.#staticVips()
     this.#dynamic = this.#dynamicVips()
     const wanted = this.#guardable()
     const isSame = wanted.length === fence.guarded.size && wanted.every((address) => fence.guarded.has(address))
@@ -64,14 +70,15 @@ export class Guard {
     return this.#static.has(address) || this.#dynamic.has(address)
   }
 
-  /** Whether another program has removed its address, or DHCP or SLAAC has assigned or dropped a VIP's address. */
+  /** Whether another program has added or removed its address, or DHCP or SLAAC has assigned or dropped a VIP's address. */
   hasOccupationChanged(): boolean {
     const before = this.#hostAddresses
     this.#hostAddresses = this.#options.addresses.foreign()
     const isExpiring = this.#dynamic.size > 0 && !this.#dynamic.isSubsetOf(this.#vipsFrom('dynamic'))
     if (before === this.#hostAddresses && !isExpiring) return false
+    this.local = this.#vipsFrom('static')
     return (
-      !this.#static.isSubsetOf(this.#vipsFrom('static')) ||
+      this.#staticVips().symmetricDifference(this.#static).size > 0 ||
       this.#dynamicVips().symmetricDifference(this.#dynamic).size > 0
     )
   }
@@ -145,7 +152,9 @@ export class Guard {
     const { fence, log, retry } = this.#options
     if (leftovers.length > 0) return retry()
     const error = fence.unguard(
-      [...fence.guarded].filter((address) => !this.#vips.has(address) || this.#dynamic.has(address)),
+      [...fence.guarded].filter(
+        (address) => !this.#vips.has(address) || this.#dynamic.has(address) || this.taken.has(address),
+      ),
     )
     if (error === '') return
     log('error', `former VIP addresses stay blocked: ${textOf(error)}`)
@@ -153,7 +162,12 @@ export class Guard {
   }
 
   #guardable(): string[] {
-    return [...this.#vips].filter((address) => !this.isOccupied(address))
+    return [...this.#vips].filter((address) => !this.isOccupied(address) && !this.taken.has(address))
+  }
+
+  #staticVips(): Set<string> {
+    const { guarded } = this.#options.fence
+    return new Set([...this.local].filter((address) => !guarded.has(address) || this.taken.has(address)))
   }
 
   #vipsFrom(wanted: PresentAddress['origin']): Set<string> {

@@ -23,6 +23,8 @@ export interface VipSpec {
   readonly announcer: 'kernel' | 'bind'
   /** Kernel mode: do not claim an address that another machine has (`../conflict/detection.ts`). Default: true. */
   readonly detectDuplicates?: boolean
+  /** Kernel mode: `failover.conflictTimeout`, the same for all VIPs. Default: 5 s. */
+  readonly conflictTimeoutMs?: number
   /** Kernel mode: the VRID (1 to 255) of a virtual MAC address (`../fence/virtual-mac.ts`). Default: none. */
   readonly virtualMac?: number
 }
@@ -154,7 +156,7 @@ export interface VipManager {
   macs(): Uint8Array
   /** Records another node's MAC addresses, so that its claims do not count as address conflicts. */
   introduce(node: string, macs: Uint8Array): void
-  /** Sets the VIP addresses with a virtual MAC address that other nodes hold. Their claims are no address conflicts. */
+  /** Sets the VIP addresses that other nodes hold. From then on, a node's claim of any other new VIP is a conflict. */
   setHeldElsewhere(addresses: readonly string[]): void
   status(): readonly VipStatus[]
   /** Takes constant time, unlike `status`. */

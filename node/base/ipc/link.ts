@@ -279,6 +279,7 @@ const isVip = (value: unknown): boolean =>
   isText(value.interface) &&
   (value.announcer === 'kernel' || value.announcer === 'bind') &&
   (value.detectDuplicates === undefined || typeof value.detectDuplicates === 'boolean') &&
+  (value.conflictTimeoutMs === undefined || isCount(value.conflictTimeoutMs)) &&
   (value.virtualMac === undefined || isCount(value.virtualMac))
 
 const hasAddresses = ({ addresses }: Fields): boolean =>

@@ -112,6 +112,7 @@ export const maxDurationMs = 24 * 24 * 3600_000
 export const durationLimits: Readonly<Record<string, DurationLimits>> = {
   ...ofFeatures('durationLimits'),
   preemptDelay: { minimumMs: 1000, maximumMs: 24 * 3600_000 },
+  conflictTimeout: { minimumMs: 300, maximumMs: 600_000 },
   pauseTolerance: { minimumMs: 0, maximumMs: 30_000 },
   connectTimeout: { minimumMs: 1, maximumMs: 600_000 },
   retryDelay: { minimumMs: 100, maximumMs: 10_000 },

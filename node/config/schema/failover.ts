@@ -36,6 +36,14 @@ export const failoverFields = {
     }),
     { level: 10 },
   ),
+  conflictTimeout: OptionalField(
+    Type.String({
+      pattern: durationPattern,
+      description:
+        'How long the address of a VIP must be silent before Haechi takes it from a machine outside the cluster. It must outlast a failover among those machines: for keepalived, five times `advert_int`. Shorten it only for a cut-over, when no other machine is left to take the address. It does not delay a failover between nodes. Left out: 5s.',
+    }),
+    { implied: '5s', level: 10 },
+  ),
   resetClients: Switch(
     true,
     'After a failover, makes the clients of the failed node reconnect as soon as `pauseTolerance` has passed, even if they are only waiting for data: TCP clients get a tickle ACK, and HTTP/3 clients a stateless reset. false: they notice with their next packet or their own timeout. Connections that were opened while it was false are not covered. Behind a proxy that sends the PROXY protocol, that proxy’s connection is reset. VIPs on loopback are not covered. On an active-active VIP, HTTP/3 resets need a quorum, and also reach the clients of a node that is cut off only from the cluster. A frozen or cut-off node later closes its own ends only if its kernel has `CONFIG_INET_DIAG_DESTROY`.',

@@ -145,7 +145,7 @@ async function run(
   }
   const { vips = [] } = made.document as { readonly vips?: readonly unknown[] }
   if (!json && (format === 'keepalived' || keepalived !== undefined) && vips.length > 0)
-    terminal.err('Stop keepalived on all machines before you apply the VIPs: Haechi does not speak VRRP.\n')
+    terminal.err('Stop keepalived after you apply the VIPs, its backup first: see docs/install/cut-over.md.\n')
   if (problems.length > 0) {
     const lines = problems.map(({ field, message }) => printable(`${field === '' ? '' : `${field}: `}${message}`))
     throw new Failure(

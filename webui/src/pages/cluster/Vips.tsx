@@ -295,6 +295,11 @@ function FailoverCard({ document }: { readonly document: ConfigurationDocument }
             textKey="taking.pauseTolerance"
             testId="failover-pause-tolerance"
           />
+          <SchemaField
+            {...bind.field('conflictTimeout')}
+            textKey="taking.conflictTimeout"
+            testId="failover-conflict-timeout"
+          />
           <SchemaField {...bind.field('resetClients')} textKey="taking.resetClients" testId="failover-reset-clients" />
         </FieldGrid>
         {failover.pair !== undefined && (

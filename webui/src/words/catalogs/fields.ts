@@ -491,6 +491,7 @@ export const fieldLabels: Readonly<Record<string, readonly [en: string, ko: stri
   requests: ['Requests', '요청'],
   requestsPerSecondPerMember: ['Requests per second per member', '멤버당 초당 요청 수'],
   requiredGroups: ['Required groups', '필수 그룹'],
+  conflictTimeout: ['Address conflict timeout', '주소 충돌 대기 시간'],
   pauseTolerance: ['Pause tolerance', '일시 정지 허용 시간'],
   resetClients: ['Reset clients after a failover', '절체 후 클라이언트 연결 리셋'],
   resolvers: ['Resolvers', '리졸버'],

@@ -1,0 +1,175 @@
+/** Runs the commands of docs/install/cut-over.md beside real keepalived and HAProxy, with a client. Needs root. */
+import test, { type ExecutionContext } from 'ava'
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { setTimeout as delay } from 'node:timers/promises'
+import type { ClusterOverview, ConfigView } from '../../node/api/contract/types.ts'
+import { demand } from '../../testing/demands.ts'
+import { whyNoHosts } from '../../vip/testing/hosts.ts'
+import { skipIf } from '../../vip/testing/prerequisites.ts'
+import { serviceEnvironment } from '../lab/cluster.ts'
+import { createLab, repository, type Lab } from '../lab/lab.ts'
+import { runCommand } from '../lab/network.ts'
+import { ports } from '../lab/plan.ts'
+import { waitFor } from '../lab/wait.ts'
+import { keepalivedConfiguration, keepalivedVersion } from './keepalived.ts'
+import { blackout, dualHolder } from './measure/analysis.ts'
+import { httpPeriodMs, Prober } from './measure/prober.ts'
+
+demand('real-timing')
+
+const missing = (await keepalivedVersion()) === undefined ? 'needs keepalived' : await whyNoHosts('nft')
+const inLab = skipIf(test.serial, missing)
+const page = readFileSync(join(repository, 'docs/install/cut-over.md'), 'utf8')
+
+function commandsOf(heading: string): string {
+  const section = page.split(/^#+ /m).find((text) => text.startsWith(`${heading}\n`))
+  if (section === undefined) throw new Error(`the page has no section "${heading}"`)
+  return section.match(/^ {4}.*/gm)!.join('\n')
+}
+
+/** Stands in for systemd on the machine whose files are in the current directory. */
+const systemctl = `
+verb=$1; shift
+if [ "$1" = --now ]; then shift; [ $verb = enable ] && verb=start || verb=stop; fi
+for unit; do case $verb-$unit in
+  start-haproxy) haproxy -D -f haproxy.cfg -p haproxy.pid ;;
+  start-keepalived) keepalived --vrrp --no-syslog -f $PWD/keepalived.conf -p $PWD/keepalived.pid -r $PWD/vrrp.pid ;;
+  reload-*) kill -HUP $(cat $unit.pid) ;;
+  stop-*) pid=$(cat $unit.pid); kill $pid; while [ -e /proc/$pid/exe ]; do sleep 0.01; done; rm -f $unit.pid ;;
+esac; done
+`
+
+interface Layout {
+  /** The lab's hosts that are lb1 and lb2. */
+  readonly hosts: readonly [string, string]
+  /** Haechi cannot bind beside HAProxy, as when they run as different users. */
+  readonly hasExclusivePorts?: boolean
+}
+
+/** Writes the old pair's files and the programs that the page calls. Returns a function that runs a script. */
+function prepare(lab: Lab, { hosts, hasExclusivePorts }: Layout): (script: string) => Promise<void> {
+  const root = join(lab.directory, 'pair')
+  const write = (name: string, text: string): void => writeFileSync(join(root, name), text, { mode: 0o600 })
+  for (const name of ['lb1', 'lb2']) mkdirSync(join(root, name), { recursive: true })
+  for (const [i, host] of hosts.entries()) {
+    write(`lb${i + 1}/namespace`, lab.host(host).namespace)
+    write(`lb${i + 1}/haechi.pid`, String(lab.processes.get(host)?.pid))
+    write(`lb${i + 1}/keepalived.conf`, keepalivedConfiguration(lab.plan.vip, 150 - 50 * i, 1))
+    write(
+      `lb${i + 1}/haproxy.cfg`,
+      `global\n  maxconn 500\n${hasExclusivePorts === true ? '  noreuseport\n' : ''}listen web\n  mode http\n` +
+        `  timeout connect 5s\n  timeout client 60s\n  timeout server 60s\n  bind :${ports.listener}\n` +
+        `  server backend1 ${lab.host('backend1').address}:${ports.backend}\n`,
+    )
+  }
+  const node = lab.node('node2')
+  const haechi = [process.execPath, join(repository, node.program), '--dir', node.directory].join(' ')
+  const ssh = 'cd $1; shift; line="$*"; exec ip netns exec $(cat namespace) bash -c "${line//\\/etc\\/keepalived/.}"'
+  // The lab's directory may be mounted without permission to execute, so these are functions.
+  write('systemctl', systemctl)
+  const functions = `haechi() { ${haechi} "\${@/#lb2/node2}"; }
+    systemctl() { bash -e ${root}/systemctl "$@"; }; export -f systemctl
+    ssh() ( ${ssh} )`
+  return async (script) => {
+    const argv = ['bash', '-e', '-o', 'pipefail', '-c', `cd ${root}\n${functions}\n${script}`]
+    const { code, stdout, stderr } = await runCommand(argv, { env: serviceEnvironment(), timeoutMs: 60_000 })
+    if (code !== 0) throw new Error(`${script}\n${stdout}${stderr}`)
+  }
+}
+
+async function cutOver(t: ExecutionContext, layout: Layout): Promise<void> {
+  t.timeout(300_000)
+  const lab = await createLab({ name: `cut-over-${process.pid}` })
+  let run: ReturnType<typeof prepare> | undefined
+  t.teardown(async () => {
+    await run?.('kill -KILL $(cat lb?/{haproxy,keepalived,vrrp}.pid) || true')
+    await lab.destroy()
+  })
+  await lab.startBackends()
+  await lab.cluster.form()
+  run = prepare(lab, layout)
+  const isSame = layout.hosts[0] === 'node1'
+  const master = lab.host(layout.hosts[0])
+  const status = (): Promise<ClusterOverview> => lab.node('node2').get<ClusterOverview>('/status')
+  const masterHolds = (): Promise<unknown> =>
+    waitFor(
+      'keepalived on lb1 holds the address',
+      async () => (await master.exec(['ip', 'address'])).stdout.includes(` ${lab.plan.vip}/`),
+      { timeoutMs: 15_000, everyMs: 100 },
+    )
+  await run('for lb in lb1 lb2; do ssh $lb systemctl start haproxy keepalived; done')
+  await run('haechi import lb1/haproxy.cfg lb1/keepalived.conf --output haechi.yaml')
+  await masterHolds()
+  const { revision } = await lab.node('node2').get<ConfigView>('/config')
+  const prober = new Prober(lab)
+  t.teardown(() => prober.abandon())
+  await prober.steady()
+
+  const measure = async (what: string, limitMs: number, act: () => Promise<unknown>): Promise<void> => {
+    await act()
+    await delay(1500)
+    await prober.steady()
+    const trace = await prober.take()
+    const firstMs = trace.http.find(({ ok }) => ok)!.doneMs
+    const outageMs = Math.round(blackout(trace, firstMs, httpPeriodMs)!.blackoutMs)
+    t.log(`${what}: ${outageMs} ms without service`)
+    t.true(outageMs <= limitMs, `${what}: ${outageMs} ms without service`)
+    t.is(dualHolder(trace.arp).dualMs, 0, `${what}: two holders`)
+    await prober.steady(300)
+  }
+  const follow = (heading: string): Promise<void> =>
+    run(commandsOf(heading).replace('rollback 7', `rollback ${revision}`))
+  const hasHeld = (): boolean =>
+    lab.cluster
+      .serving()
+      .some(({ name }) => readFileSync(lab.logFile(name), 'utf8').includes(`(${lab.plan.vip}): held`))
+
+  await measure('apply', 1000, () => follow('Apply first').then(() => delay(3000)))
+  await measure("keepalived's master stops", 1500, () => run('ssh lb1 systemctl stop keepalived'))
+  await run('ssh lb1 systemctl start keepalived')
+  await masterHolds()
+  await prober.steady()
+  await prober.take()
+  await prober.steady(300)
+  await measure("keepalived's master is unplugged", 4500, () => master.linkDown().then(() => delay(5000)))
+  await master.linkUp()
+  await masterHolds()
+  await prober.steady()
+  await prober.take()
+  await prober.steady(300)
+
+  await measure('preparation', 1000, async () => {
+    await follow('Stop the backup')
+    if (!isSame) return
+    const isBound = async (): Promise<boolean> =>
+      (await lab.host('node2').exec(['ss', '-Hltn'])).stdout.includes(`:${ports.listener} `)
+    await waitFor('the listener on lb2', isBound, { timeoutMs: 40_000, everyMs: 100 })
+    if ((await status()).leader !== 'node2') await follow('If Haechi runs on the same machines')
+  })
+  t.false(hasHeld(), 'Haechi waits for keepalived')
+  await measure('cut-over', 1000, () => follow('Stop the master'))
+  t.true(hasHeld())
+  t.like((await status()).vips[0], { error: '' })
+  t.not((await status()).vips[0]!.holder, '')
+  t.is((await lab.node('node2').get<ConfigView>('/config')).document.failover?.conflictTimeout, undefined)
+
+  await measure('way back', 1000, async () => {
+    await follow('The way back')
+    if (isSame) await follow('On the same machines')
+    await follow('Return the address')
+    await delay(4000)
+  })
+  await masterHolds()
+  t.deepEqual((await status()).vips, [])
+}
+
+inLab('the cut-over from other machines and the way back take at most 1 s each, without two holders', (t) =>
+  cutOver(t, { hosts: ['backend2', 'backend3'] }),
+)
+inLab('the same holds on the same machines, where HAProxy shares its port', (t) =>
+  cutOver(t, { hosts: ['node1', 'node2'] }),
+)
+inLab('the same holds on the same machines, where HAProxy keeps its port to itself', (t) =>
+  cutOver(t, { hosts: ['node1', 'node2'], hasExclusivePorts: true }),
+)
