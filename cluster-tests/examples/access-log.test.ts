@@ -1,4 +1,4 @@
-/** Both access log formats, the request id in the log, at the member and in the response, and a new trace context. */
+/** The access log formats, the request id in the log, at the member and in the response, and a new trace context. */
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -63,6 +63,9 @@ test('access-log: a line for each request, with its id and trace', async (t) => 
     await example.request({ listener: 'plain', path: '/common' })
     return /"GET \/common HTTP\/1\.1" 200 \d+$/m.test(example.log())
   })
+
+  await example.request({ listener: 'migrated', path: '/old' })
+  await until('HAProxy’s line', () => /\] migrated web\/web1 [\d/]+ 200 \d+ - - ---- .*"GET \/old /.test(example.log()))
 
   const reference = String((await example.request({ headers: { expect: 'other' } })).headers['x-haechi-reference'])
   await until('a refusal is logged with its reference id', () =>

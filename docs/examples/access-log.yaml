@@ -37,3 +37,11 @@ listeners:
     requestId:
       trust: true
     forwardedHeaders: append
+  # The line of HAProxy's `option httplog`, for fail2ban and other programs that read it.
+  - name: migrated
+    address: 127.17.0.3
+    port: 8082
+    pool: web
+    accessLog:
+      format: haproxy
+      destination: stdout

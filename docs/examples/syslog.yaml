@@ -8,6 +8,7 @@ syslog:
       port: 6514
       transport: tls
       framing: octet-counting
+      format: rfc5424 # or haproxy, for a collector that expects HAProxy's header and tag
       authority: siem-ca
       certificate: siem-client
     - name: operations # only the node's own log

@@ -42,7 +42,12 @@ export const haproxyMessages = defineMessages('haproxy', {
   passthroughOnlyTls: 'a tls-passthrough listener serves only clients that begin with a TLS handshake',
   requestIdFormat: 'a request id is 32 hexadecimal digits',
   seeAccessLog: '`accessLog` of a listener configures its logging',
-  accessLogJson: 'the access log has JSON lines (see `accessLog`)',
+  accessLogJson:
+    'the access log has JSON lines, because `format: haproxy` needs the upgrade of the cluster to be finished',
+  defaultLogLine:
+    'the lines keep their format, with the new names of listeners, pools and members, and without captured headers and cookies',
+  otherLogLine:
+    'the access log has the default line of `option httplog`, or in TCP mode of `option tcplog`; check the programs that read it',
   forwardedForEveryClient: 'the header is set for every client',
   keepAlive:
     'connections are kept alive and reused; for members that need a new one for each request, set `connectionReuse: never`',

@@ -11,6 +11,8 @@ export const importsMessages = defineMessages('imports', {
   // Regular expressions and headers.
   syslogFormat:
     'the collector gets RFC 5424 messages with the tag `haechi`, and its access lines are those of all listeners with an `accessLog`',
+  syslogHaproxy:
+    'the collector gets the access lines of all listeners with an `accessLog` under the tag `haproxy`, and Haechi’s own messages as JSON under the tag `haechi-system`',
   syslogUnknown:
     'only a syslog server with a host, a valid port and a known facility is imported; add it to `syslog.collectors`',
   syslogTooMany: 'at most {{max}} syslog collectors are allowed',

@@ -17,7 +17,7 @@ const names: Readonly<Record<string, Partial<Record<Consequence, string>>>> = {
     protection: 'insecureTls secureLink redirectBeforeAuth credentialsCopied',
     failure: 'checkNeedsUpgrade',
     general: 'forwardedHeadersAdded forwardedForReplaced',
-    minor: 'syslogFormat authStatuses geoResponds403 cacheOnDisk defaultMediaTypes sharedMediaTypes',
+    minor: 'syslogFormat syslogHaproxy authStatuses geoResponds403 cacheOnDisk defaultMediaTypes sharedMediaTypes',
   },
   haproxy: {
     refuses: `noBind unknownBackend memberAddress passthroughOnlyTls serverNameNeeded certificateDirectory
@@ -28,7 +28,7 @@ const names: Readonly<Record<string, Partial<Record<Consequence, string>>>> = {
       smtpHello reuseAlways retryMovesClient backupGetsRetries`,
     general: 'forwardedRemoved',
     minor: `globalMaxconn acceptsHttp1 prefersHttp2 accessLogJson longestTimeout backendUnused sectionDisabled
-      localSyslog compressionVary wordsAfterPattern weightAdded retryOtherMember`,
+      defaultLogLine localSyslog compressionVary wordsAfterPattern weightAdded retryOtherMember`,
   },
   keepalived: {
     refuses: `notAnAddress linkLocalVip tooManyListeners badListener unsupportedProtocol allPorts notAVip noDirectReturn

@@ -119,6 +119,7 @@ export const fieldLevels: readonly FieldLevel[] = [
   { field: '/listeners', when: (listeners) => hasLargeRanges(listeners as readonly Listener[]), level: 7 },
   { field: '/pools/[]/persistence/type', value: 'rdp-cookie', level: 7 },
   { field: '/pools/[]/persistence/type', value: 'prefix-cookie', level: 9 },
+  { field: '/listeners/[]/accessLog/format', value: 'haproxy', level: 10 },
   { field: '/vips', when: isLongerThan(256), level: 7 },
   { field: '/pools/[]/tls/profile', when: isOlderProfile, level: 7 },
   { field: '/listeners/[]/tls/profile', when: isOlderProfile, level: 7 },

@@ -155,3 +155,13 @@ test('bug: `monitor-uri` leaves a request with a query to the members', (t) => {
     t.deepEqual(localStatuses, [status, ''])
   }
 })
+
+test('HAProxy’s log lines and syslog header are kept from level 10, and a line that changes is reported', (t) => {
+  const text = web('option httplog', 'log 192.0.2.9 local0', 'log 192.0.2.8 format rfc5424 local0')
+  const { listener, document } = imported(text)
+  t.is(listener.accessLog?.format, 'haproxy')
+  t.like(document.syslog, { collectors: [{ format: 'haproxy' }, { format: undefined }] })
+  t.notRegex(JSON.stringify(imported(text, 9).document), /haproxy/)
+  for (const option of ['httplog clf', 'httpslog', 'tcplog'])
+    t.true(imported(web(`option ${option}`)).codes.includes('haproxy.otherLogLine'), option)
+})

@@ -13,7 +13,10 @@ const sourceFields = { required: ['connection', 'namespace', 'service'], optiona
 const label = /^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$/
 
 export const kubernetesRules: FeatureRules = {
-  levels: [{ field: '/discovery/kubernetes/[]/controller/policy/tls/profile', when: isOlderProfile, level: 7 }],
+  levels: [
+    { field: '/discovery/kubernetes/[]/controller/policy/tls/profile', when: isOlderProfile, level: 7 },
+    { field: '/discovery/kubernetes/[]/controller/policy/accessLog/format', value: 'haproxy', level: 10 },
+  ],
   check(document, out) {
     for (const [index, { controller }] of (document.discovery?.kubernetes ?? []).entries()) {
       if (controller === undefined) continue

@@ -26,6 +26,13 @@ const Collector = Type.Object(
       }),
       { implied: 'octet-counting' },
     ),
+    format: OptionalField(
+      Type.Union([Type.Literal('rfc5424'), Type.Literal('haproxy')], {
+        description:
+          'The header of each message. haproxy: HAProxy’s default header (RFC 3164 without a host name), with the tag `haproxy` on access lines. The listener’s `accessLog` sets the format of the line itself. Left out: rfc5424.',
+      }),
+      { implied: 'rfc5424', level: 10 },
+    ),
     facility: OptionalField(
       Type.Integer({ minimum: 0, maximum: 23, description: 'Facility of RFC 5424. Left out: 16, which is local0.' }),
       { implied: 16 },
@@ -67,7 +74,7 @@ const Syslog = Type.Object(
   {
     ...closed,
     description:
-      'Sends the access, audit and system logs to syslog servers (RFC 5424). Only administrators can change it. Left out: off.',
+      'Sends the access, audit and system logs to syslog servers. Only administrators can change it. Left out: off.',
   },
 )
 

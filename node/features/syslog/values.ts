@@ -10,6 +10,7 @@ export const queueBytes = { access: 16 * 1024 * 1024, system: 1024 * 1024 } as c
 const collectorDefaults = {
   transport: 'tcp',
   framing: 'octet-counting',
+  format: 'rfc5424',
   facility: 16,
   systemLevel: 'info',
   // Just below the default limit of rsyslog.

@@ -19,12 +19,13 @@ export interface SyslogServer {
   readonly access: boolean
   /** The lowest syslog severity of the proxy's own messages; undefined: they are not sent. */
   readonly level: string | undefined
+  readonly format?: 'haproxy' | undefined
   readonly maxMessageBytes?: number | undefined
 }
 
 /** Lines with the same server and facility share a collector. */
 export function addCollector(server: SyslogServer, source: Source, draft: Draft): void {
-  const { transport, access, level, maxMessageBytes } = server
+  const { transport, access, level, format, maxMessageBytes } = server
   const host = addressOf(server.host) ?? server.host
   const port = Number(server.port ?? 514)
   const facility = facilities.findIndex((names) => names.split('|').includes(server.facility))
@@ -39,7 +40,16 @@ export function addCollector(server: SyslogServer, source: Source, draft: Draft)
       return draft.note('skipped', source, importsMessages.syslogTooMany({ max: maxCollectors }))
     const framing = transport === 'tcp' ? 'newline' : undefined
     const name = draft.fresh('collector', 'syslog')
-    collector = given({ name, ...identity, framing, access: false, audit: false, system: false, maxMessageBytes })
+    collector = given({
+      name,
+      ...identity,
+      framing,
+      format,
+      access: false,
+      audit: false,
+      system: false,
+      maxMessageBytes,
+    })
     draft.syslogCollectors.push(collector)
   }
   draft.keepLog(source)
@@ -49,5 +59,6 @@ export function addCollector(server: SyslogServer, source: Source, draft: Draft)
     const systemLevel = ['info', 'warn', 'error'].find((one) => one === wanted || one === collector['systemLevel'])
     Object.assign(collector, { system: true, systemLevel })
   }
-  draft.note('differs', source, importsMessages.syslogFormat())
+  const isHaproxy = collector['format'] === 'haproxy'
+  draft.note('differs', source, isHaproxy ? importsMessages.syslogHaproxy() : importsMessages.syslogFormat())
 }

@@ -8,7 +8,7 @@ import { readBind } from './bind.ts'
 import { modernAction } from './edits.ts'
 import { isResponseCompression } from './filters.ts'
 import { conditional, timeMs, wordSet, type Line, type Section } from './lines.ts'
-import { readLog } from './log.ts'
+import { readLog, readLogOption } from './log.ts'
 import {
   block,
   bounded,
@@ -240,8 +240,7 @@ function takeSetting(proxy: Proxy, line: Line, context: Context): boolean {
 function takeOption(proxy: Proxy, line: Line, { draft }: Context): boolean {
   const [, name = '', ...options] = line.words
   if (['httplog', 'tcplog', 'httpslog'].includes(name)) {
-    proxy.accessLog = true
-    draft.note('differs', line, haproxyMessages.accessLogJson())
+    proxy.accessLog = readLogOption(line, proxy.isHttp, draft)
     return true
   }
   if (name === 'forwarded') {

@@ -160,7 +160,7 @@ function readProxy(
     isDisabled: state?.words[0] === 'disabled',
     defaultBackend: undefined,
     maxConnections: undefined,
-    accessLog: false,
+    accessLog: undefined,
     requestId: undefined,
     detectsHttp2: true,
     blockedBy: kind === 'backend' ? undefined : context.globals.blockedBy,

@@ -179,7 +179,7 @@ function listenerOf(scope: Scope): Part {
       [...pools].flatMap(({ pool }) => pool.clientSources),
       draft,
     ),
-    accessLog: frontend.accessLog ? {} : undefined,
+    accessLog: frontend.accessLog && { ...frontend.accessLog },
     ...accessFields(refusesAll ? denyAll : access, bind, section.name, draft),
     maxConnectionsPerSource: scope.listener.maxConnectionsPerSource,
     connectionRateLimit: connectionRate && { connections: connectionRate['requests'], per: connectionRate['per'] },

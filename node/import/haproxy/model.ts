@@ -194,7 +194,7 @@ export interface Proxy {
   readonly isDisabled: boolean
   defaultBackend: { readonly name: string; readonly line: Line } | undefined
   maxConnections: number | undefined
-  accessLog: boolean
+  accessLog: Part | undefined
   requestId: string | undefined
   /** Its `option forwardfor`. */
   forwardFor?: Line

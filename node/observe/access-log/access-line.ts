@@ -1,10 +1,10 @@
 /**
- * Access log lines as bytes: JSON, and the common and combined formats of Apache and NGINX. A line is written into one
- * buffer, without strings or objects. Control characters, quotes and non-ASCII bytes are escaped, so that a client
- * cannot forge a line or a field. Pure: the time is an argument.
+ * Access log lines as bytes: JSON, Apache's common and combined formats, and HAProxy's default lines. A line is written
+ * into one buffer, without strings or objects. Control characters, quotes and non-ASCII bytes are escaped, so that a
+ * client cannot forge a line or a field. The time is an argument.
  */
 
-export type AccessFormat = 'json' | 'common' | 'combined'
+export type AccessFormat = 'json' | 'common' | 'combined' | 'haproxy'
 
 /**
  * The logged parts of a request, copied from its head: they follow each other in `bytes`, each with its end offset.
@@ -81,6 +81,27 @@ export interface AccessRecord {
   readonly retries: number
   readonly tlsVersion: string
   readonly sni: string
+  /** Needed by the `haproxy` format only. */
+  readonly haproxy?: HaproxyFields | undefined
+}
+
+/** The fields that only HAProxy's lines have. A timer is -1 if its stage was not reached. */
+export interface HaproxyFields {
+  readonly clientPort: number
+  /** HAProxy's TR, Tw, Tc and Tr. */
+  readonly requestMs: number
+  readonly queueMs: number
+  readonly connectMs: number
+  readonly responseMs: number
+  /** The two letters of the termination state. */
+  readonly cause: string
+  readonly stage: string
+  /** HAProxy's actconn, feconn, beconn, srv_conn and backend_queue. */
+  readonly nodeConnections: number
+  readonly listenerConnections: number
+  readonly poolConnections: number
+  readonly memberConnections: number
+  readonly queuePosition: number
 }
 
 /** Longest part that is logged of what a client sends: target; Referer, User-Agent and Host. */
@@ -90,6 +111,7 @@ export const maxFieldBytes = 512
 export const maxLineBytes = 6 * (maxTargetBytes + 5 * maxFieldBytes) + 4096
 
 const months = ['Jan', 'Feb', 'Mar', 'Apr', 'May', 'Jun', 'Jul', 'Aug', 'Sep', 'Oct', 'Nov', 'Dec']
+const upperHex = Buffer.from('0123456789ABCDEF', 'latin1')
 const hex = Buffer.from('0123456789abcdef', 'latin1')
 /** Bytes that need no escaping in any format. */
 const plain = new Uint8Array(256)
@@ -149,6 +171,9 @@ export class AccessLines {
   #second = -1
   #iso: Uint8Array = Buffer.alloc(0)
   #clf: Uint8Array = Buffer.alloc(0)
+  /** The same for HAProxy's lines, which have the local time at which a request began. */
+  #startSecond = -1
+  #start: Uint8Array = Buffer.alloc(0)
 
   constructor(buffer: Buffer) {
     this.buffer = buffer
@@ -177,6 +202,7 @@ export class AccessLines {
       )
     }
     if (format === 'json') this.#json(record)
+    else if (format === 'haproxy') this.#haproxy(record, record.haproxy!)
     else this.#common(record, format === 'combined')
     this.buffer[this.length++] = 0x0a
     this.lines++
@@ -184,10 +210,7 @@ export class AccessLines {
 
   #json(record: AccessRecord): void {
     this.#put(this.#iso)
-    const ms = Math.floor(record.atEpochMs) % 1000
-    this.buffer[this.length++] = 0x30 + ((ms / 100) | 0)
-    this.buffer[this.length++] = 0x30 + (((ms / 10) | 0) % 10)
-    this.buffer[this.length++] = 0x30 + (ms % 10)
+    this.#threeDigits(Math.floor(record.atEpochMs) % 1000)
     this.#put(Part.listener)
     this.#put(record.listener)
     this.#put(Part.client)
@@ -293,8 +316,7 @@ export class AccessLines {
       this.#escape(note.bytes, 0, note.methodEnd, false)
       this.buffer[this.length++] = 0x20
       this.#escape(note.bytes, note.methodEnd, note.targetEnd, false)
-      if (note.major === 1) this.#put(note.minor === 0 ? Part.http10 : Part.http11)
-      else this.#put(note.major === 2 ? Part.http20 : Part.http30)
+      this.#version(note)
     }
     this.#put(Part.end)
     if (record.status === 0) this.buffer[this.length++] = 0x2d
@@ -307,6 +329,94 @@ export class AccessLines {
     this.#put(Part.between)
     this.#orDash(note, note?.refererEnd ?? 0, note?.userAgentEnd ?? 0)
     this.buffer[this.length++] = 0x22
+  }
+
+  #version({ major, minor }: RequestNote): void {
+    if (major === 1) this.#put(minor === 0 ? Part.http10 : Part.http11)
+    else this.#put(major === 2 ? Part.http20 : Part.http30)
+  }
+
+  /** The line of `option httplog`, or for a session that of `option tcplog`. */
+  #haproxy(record: AccessRecord, fields: HaproxyFields): void {
+    const isHttp = record.protocol === 'http'
+    this.#put(record.client)
+    this.#text(':')
+    this.#integer(fields.clientPort, ' ')
+    this.#startTime(Math.floor(record.atEpochMs - record.totalMs))
+    this.#put(record.listener)
+    this.#text(record.tlsVersion === '' ? ' ' : '~ ')
+    this.#put(record.pool.length === 0 ? record.listener : record.pool)
+    this.#text(record.member.length === 0 ? '/<NOSRV>' : '/')
+    this.#put(record.member)
+    this.#text(' ')
+    if (isHttp) this.#integer(fields.requestMs, '/')
+    this.#integer(fields.queueMs, '/')
+    this.#integer(fields.connectMs, '/')
+    if (isHttp) this.#integer(fields.responseMs, '/')
+    this.#integer(record.totalMs, ' ')
+    if (isHttp) this.#integer(record.status || -1, ' ')
+    this.#integer(record.bytesOut, isHttp ? ' - - ' : ' ')
+    this.#text(fields.cause)
+    this.#text(fields.stage)
+    this.#text(isHttp ? '-- ' : ' ')
+    this.#integer(fields.nodeConnections, '/')
+    this.#integer(fields.listenerConnections, '/')
+    this.#integer(fields.poolConnections, '/')
+    this.#integer(fields.memberConnections, '/')
+    // A member has no queue of its own.
+    this.#integer(record.retries, ' 0/')
+    this.#number(fields.queuePosition)
+    if (isHttp) this.#haproxyRequest(record)
+  }
+
+  #startTime(epochMs: number): void {
+    const second = Math.floor(epochMs / 1000)
+    if (second !== this.#startSecond) {
+      this.#startSecond = second
+      const [, month, day, year, clock] = new Date(epochMs).toString().split(' ')
+      this.#start = part(`[${day}/${month}/${year}:${clock}.`)
+    }
+    this.#put(this.#start)
+    this.#threeDigits(epochMs % 1000)
+    this.#text('] ')
+  }
+
+  #haproxyRequest({ note, tlsVersion }: AccessRecord): void {
+    if (note === undefined || note.methodEnd === 0) return this.#text(' "<BADREQ>"')
+    const { bytes, methodEnd, targetEnd, hostEnd } = note
+    this.#put(Part.open)
+    this.#haproxyEscape(bytes, 0, methodEnd)
+    this.#text(' ')
+    if (note.major > 1 && hostEnd > targetEnd && bytes[methodEnd] === 0x2f) {
+      this.#text(tlsVersion === '' ? 'http://' : 'https://')
+      this.#haproxyEscape(bytes, targetEnd, hostEnd)
+    }
+    this.#haproxyEscape(bytes, methodEnd, targetEnd)
+    this.#version(note)
+    this.#text('"')
+  }
+
+  /** As `#XX`. Spaces too, because readers such as fail2ban search the whole line for fields. */
+  #haproxyEscape(bytes: Uint8Array, start: number, end: number): void {
+    const { buffer } = this
+    let at = this.length
+    for (let i = start; i < end; i++) {
+      const byte = bytes[i]!
+      if (byte > 0x20 && byte < 0x7f && byte !== 0x22 && byte !== 0x23) buffer[at++] = byte
+      else {
+        buffer[at++] = 0x23
+        buffer[at++] = upperHex[byte >> 4]!
+        buffer[at++] = upperHex[byte & 15]!
+      }
+    }
+    this.length = at
+  }
+
+  /** Rounded down; -1 for any negative value. */
+  #integer(value: number, separator: string): void {
+    if (value < 0) this.#text('-1')
+    else this.#number(value)
+    this.#text(separator)
   }
 
   #orDash(note: RequestNote | undefined, start: number, end: number): void {
@@ -374,9 +484,13 @@ export class AccessLines {
     const rest = micros - whole * 1000
     this.#number(whole)
     this.buffer[this.length++] = 0x2e
-    this.buffer[this.length++] = 0x30 + ((rest / 100) | 0)
-    this.buffer[this.length++] = 0x30 + (((rest / 10) | 0) % 10)
-    this.buffer[this.length++] = 0x30 + (rest % 10)
+    this.#threeDigits(rest)
+  }
+
+  #threeDigits(value: number): void {
+    this.buffer[this.length++] = 0x30 + ((value / 100) | 0)
+    this.buffer[this.length++] = 0x30 + (((value / 10) | 0) % 10)
+    this.buffer[this.length++] = 0x30 + (value % 10)
   }
 }
 

@@ -4,7 +4,8 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import test from 'ava'
 import fc from 'fast-check'
-import { AccessLines, maxLineBytes, RequestNote, type AccessRecord } from './access-line.ts'
+import { AccessLines, maxLineBytes, RequestNote, type AccessFormat, type AccessRecord } from './access-line.ts'
+import { parseAccessLine } from '../access-search/parse.ts'
 import { AccessLog } from './access-log.ts'
 import { allocateRing, LineRing } from '../rings/line-ring.ts'
 import { until } from '../../../testing/until.ts'
@@ -55,7 +56,7 @@ const record: AccessRecord = {
   sni: '',
 }
 
-function line(format: 'json' | 'common' | 'combined', what: Partial<AccessRecord>): string {
+function line(format: AccessFormat, what: Partial<AccessRecord>): string {
   const lines = new AccessLines(Buffer.alloc(maxLineBytes))
   lines.add(format, { ...record, ...what })
   return lines.buffer.toString('latin1', 0, lines.length)
@@ -328,4 +329,24 @@ test('after the file is moved or deleted, lines go to a new one', async (t) => {
   rmSync(path)
   t.is(await written('c\n'), 'c\n')
   t.is(readFileSync(`${path}.moved`, 'latin1'), 'a\n')
+})
+
+test('a line in HAProxy’s format keeps its fields whatever the target is, and a search reads it back', (t) => {
+  const timers = { requestMs: 0, queueMs: 1, connectMs: 2.9, responseMs: -1 }
+  const counts = { nodeConnections: 5, listenerConnections: 4, poolConnections: 3, memberConnections: 2 }
+  const haproxy = { clientPort: 4000, cause: 'S', stage: 'H', queuePosition: 7, ...timers, ...counts }
+  const start =
+    /^192\.0\.2\.7:4000 \[\S+\] front web\/web1 0\/1\/2\/-1\/9 200 12345 - - SH-- 5\/4\/3\/2\/0 0\/7 "GET [!#-~]+ HTTP\/1\.1"\n?$/
+  fc.assert(
+    fc.property(fc.uint8Array({ maxLength: 200 }), (bytes) => {
+      const target = `/${Buffer.from(bytes).toString('latin1')} <NOSRV> "#41\n`
+      const text = line('haproxy', { haproxy, totalMs: 9, note: noteOf({ target }) })
+      t.regex(text, start)
+      t.like(parseAccessLine(text.trimEnd()), { atEpochMs: record.atEpochMs, target, member: 'web1', status: 200 })
+    }),
+  )
+  const note = Object.assign(noteOf({ host: 'a" b' }), { major: 2 })
+  t.regex(line('haproxy', { haproxy, note, tlsVersion: 'TLSv1.3' }), /front~ .*"GET https:\/\/a#22#20b\/ HTTP\/2\.0"/)
+  const session = line('haproxy', { haproxy, protocol: 'tcp', note: undefined, totalMs: 9 }).trimEnd()
+  t.like(parseAccessLine(session), { protocol: 'tcp', pool: 'web', totalMs: 9, bytesOut: 12_345 })
 })

@@ -15,13 +15,16 @@ export class AccessMatcher {
   /** Parts of every matching JSON line. Looking for them costs far less than parsing. */
   readonly #jsonParts: string[] = []
   readonly #conditions: Condition[] = []
-  /** Conditions on the fields that only the JSON format has. */
+  /** Conditions on the fields that Apache's formats lack. */
   readonly #jsonConditions: Condition[] = []
+  /** HAProxy's lines have those fields too, except for the host, the route and the error. */
+  readonly #needsJson: boolean
 
   constructor(filter: AccessFilter) {
     const { status, client, path, minMs, since = 0, until = Infinity } = filter
     const method = filter.method?.toUpperCase()
     const host = filter.host?.toLowerCase()
+    this.#needsJson = host !== undefined || filter.route !== undefined || filter.error !== undefined
     this.#words = filter.text?.toLowerCase().match(/\S+/g) ?? []
     this.#conditions.push(({ atEpochMs }) => atEpochMs >= since && atEpochMs < until)
     if (status !== undefined) {
@@ -50,7 +53,7 @@ export class AccessMatcher {
     if (!this.#words.every((word) => lowerCase.includes(word))) return undefined
     const line = parseAccessLine(text)
     if (line === undefined || !this.#conditions.every((holds) => holds(line))) return undefined
-    if (isJson || this.#jsonConditions.length === 0)
+    if (isJson || (line.listener !== '' && !this.#needsJson) || this.#jsonConditions.length === 0)
       return this.#jsonConditions.every((holds) => holds(line)) ? line : undefined
     this.lacksFields = true
     return undefined

@@ -16,7 +16,8 @@ export function mergeScans(
     // A node that stopped at a limit may have newer matches than those left of the others.
     if (newest === undefined || match === undefined) break
     const parsed = parseAccessLine(match.line)
-    if (parsed !== undefined) entries.push({ ...parsed, node: newest.node })
+    // A line may have the local time of its own node.
+    if (parsed !== undefined) entries.push({ ...parsed, atEpochMs: match.atEpochMs, node: newest.node })
   }
   const cursor = queues.flatMap(({ node, matches, stop }) => {
     const before = matches[0]?.end ?? stop?.position

@@ -6,11 +6,14 @@ export type ParsedLine = Omit<AccessEntry, 'node'>
 /** The combined format appends to this. A quote in the request line is always escaped as `\x22`. */
 const commonFormat = /^(\S*) - - \[(\d\d)\/(\w{3})\/(\d{4}):([\d:]{8}) \+0000\] "([^"]*)" (\d{3}|-) (\d+)/
 
+const haproxyFormat =
+  /^(\S*):\d+ \[(\d\d)\/(\w{3})\/(\d{4}):([\d:.]{12})\] ([^\s~]+)~? (\S+)\/(\S+) [-\d/]+\/(\d+) (?:(\d+|-1) (\d+) - - \S{4}|(\d+) \S\S) [\d/]+ \d+\/\d+(?: "([^"]*)")?$/
+
 export const isJsonLine = (line: string): boolean => line.startsWith('{')
 
 /** @returns undefined: it is not a line of the access log, or a crash has truncated it */
 export function parseAccessLine(line: string): ParsedLine | undefined {
-  const fields = isJsonLine(line) ? jsonFields(line) : commonFields(line)
+  const fields = isJsonLine(line) ? jsonFields(line) : (commonFields(line) ?? haproxyFields(line))
   const atEpochMs = Date.parse(text(fields.time))
   if (Number.isNaN(atEpochMs)) return undefined
   return {
@@ -43,14 +46,33 @@ function jsonFields(line: string): Record<string, unknown> {
   }
 }
 
-function commonFields(line: string): Record<string, unknown> {
-  const found = commonFormat.exec(line)
+function haproxyFields(line: string): Record<string, unknown> {
+  const found = haproxyFormat.exec(line)
   if (found === null) return {}
+  const [, client, day, month, year, clock, listener, pool, member, total, status, httpBytes, bytes, request] = found
+  const totalMs = Number(total)
+  // The line has the local time of the start. A search uses that of the end.
+  const time = new Date(Date.parse(`${day} ${month} ${year} ${clock}`) + totalMs).toJSON()
+  const hasMember = member !== '<NOSRV>'
+  const names = { listener, pool: hasMember || pool !== listener ? pool : '', member: hasMember ? member : '' }
+  const fields = { time, client, totalMs, ...names, bytesOut: httpBytes ?? bytes }
+  if (status === undefined) return { ...fields, protocol: 'tcp' }
+  if (request === undefined) return {}
+  const [, method, host, escaped = ''] = /^(\S+) (?:https?:\/\/([^\s/]*))?(\S*) /.exec(request) ?? []
+  const target = escaped.replaceAll(/#([\dA-F]{2})/g, byteOf)
+  return { ...fields, status: Math.max(0, Number(status)), method, host, target }
+}
+
+const byteOf = (_escape: string, hex: string): string => String.fromCharCode(parseInt(hex, 16))
+
+function commonFields(line: string): Record<string, unknown> | undefined {
+  const found = commonFormat.exec(line)
+  if (found === null) return undefined
   const [, client, day, month, year, clock, request = '', status, bytesOut] = found
   const time = `${day} ${month} ${year} ${clock} GMT`
   const [method, escaped] = request.split(' ')
   // A session has its protocol in place of the request line, and a request that could not be parsed has a dash.
   if (escaped === undefined) return { time, client, status, bytesOut, protocol: request === '-' ? '' : request }
-  const target = escaped.replaceAll(/\\x([\da-f]{2})/g, (_, hex: string) => String.fromCharCode(parseInt(hex, 16)))
+  const target = escaped.replaceAll(/\\x([\da-f]{2})/g, byteOf)
   return { time, client, status, bytesOut, method, target }
 }

@@ -65,7 +65,7 @@ export const AccessSearchView = Type.Object({
     description: 'Nodes that are unreachable, busy, on an older version, or cannot read their log.',
   }),
   lacksFields: Type.Boolean({
-    description: 'Lines in the common or combined format were left out, because they lack a field of the filter.',
+    description: 'Lines in formats other than JSON were left out, because they lack a field of the filter.',
   }),
   stdoutListeners: Type.Array(Type.String(), { description: 'They log to standard output, which is not searched.' }),
 })

@@ -9,8 +9,7 @@ import { parseInstant } from './audit.ts'
 
 const pageSize = 500
 
-export const lacksFieldsText =
-  'Lines in the common or combined format were left out: they lack a field of the filter.\n'
+export const lacksFieldsText = 'Lines in formats other than JSON were left out: they lack a field of the filter.\n'
 
 export function addAccessFilters(command: Command): Command {
   return command

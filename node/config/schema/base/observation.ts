@@ -7,9 +7,10 @@ import { closed, httpProtocols, OneOf, OptionalField, Percent, plainHeaderNamePa
 
 export const AccessLog = Type.Object(
   {
-    format: OneOf(['json', 'common', 'combined', 'off'], {
+    format: OneOf(['json', 'common', 'combined', 'haproxy', 'off'], {
       default: 'json',
-      description: 'json: one object per line, with all fields. common, combined: the Apache log formats.',
+      description:
+        'json: one object per line, with all fields. common, combined: the Apache log formats. haproxy: the default lines of HAProxy’s `option httplog` and `option tcplog`.',
     }),
     sample: Percent(
       { minimum: 1, default: 100 },

@@ -91,6 +91,7 @@ function CollectorFields(edited: Edited<Collector>) {
       {transport !== 'udp' && (
         <SchemaField {...bind.field('framing')} textKey="syslog:framing" labelOf={(framing) => t(framing)} />
       )}
+      <SchemaField {...bind.field('format')} textKey="syslog:format" labelOf={(format) => t(format)} />
       <SchemaField {...bind.field('access')} textKey="syslog:access" />
       <SchemaField {...bind.field('audit')} textKey="syslog:audit" />
       <SchemaField {...bind.field('system')} textKey="syslog:system" />

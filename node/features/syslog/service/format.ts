@@ -1,4 +1,4 @@
-/** Log lines and audit entries as RFC 5424 messages. A message is a string with one character per byte. */
+/** Log lines and audit entries as syslog messages. A message is a string with one character per byte. */
 import type { AuditEntry } from '../../../state/types.ts'
 import type { CollectorSettings, LogKind } from '../values.ts'
 
@@ -15,7 +15,7 @@ export interface Batch {
   readonly lines: number
 }
 
-type Settings = Pick<CollectorSettings, 'facility' | 'maxMessageBytes'>
+type Settings = Pick<CollectorSettings, 'format' | 'facility' | 'maxMessageBytes'>
 
 export function accessBatch(piece: Buffer, atEpochMs: number): Batch {
   let lines = 0
@@ -37,8 +37,19 @@ export function systemBatch(line: string, nowEpochMs: number): Batch {
 }
 
 /** No byte order mark follows it, because the JSON parsers of collectors reject one. */
-function header({ facility }: Settings, severity: number, atEpochMs: number, node: string, log: LogKind): string {
-  return `<${facility * 8 + severity}>1 ${new Date(atEpochMs).toISOString()} ${node || '-'} haechi - ${log} - `
+function header(
+  { format, facility }: Settings,
+  severity: number,
+  atEpochMs: number,
+  node: string,
+  log: LogKind,
+): string {
+  const [priority, date] = [`<${facility * 8 + severity}>`, new Date(atEpochMs)]
+  if (format !== 'haproxy') return `${priority}1 ${date.toISOString()} ${node || '-'} haechi - ${log} - `
+  const [, month, , , clock] = date.toString().split(' ')
+  // Readers of HAProxy's log select it by the tag, and cannot read the other logs.
+  const tag = log === 'access' ? 'haproxy' : `haechi-${log}`
+  return `${priority}${month} ${String(date.getDate()).padStart(2)} ${clock} ${tag}[${process.pid}]: `
 }
 
 export function messagesOf(

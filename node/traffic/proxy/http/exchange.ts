@@ -200,6 +200,9 @@ export class Exchange implements FilterExchange, UpstreamOwner, QueueOwner, Fini
   get reroutes(): number {
     return this.earlierRoutes.length
   }
+  get queuedBehind(): number {
+    return this.attempts.queuedBehind
+  }
   get retries(): number {
     return Math.max(0, this.attempts.count - 1)
   }

@@ -103,6 +103,8 @@ export class Attempts implements Waiter {
   snat: SourceAddress | undefined = undefined
   /** When a delayed retry is due, by the worker's clock; 0: none is waiting. */
   retryAtMs = 0
+  /** How many were in the queue when this one joined it; -1: it has not. */
+  queuedBehind = -1
   /** The SNAT addresses that have failed for the current member. */
   #failedSnat: string[] | undefined = undefined
   /** From `SourceAddresses.keyOf`. */
@@ -372,6 +374,7 @@ export class Attempts implements Waiter {
   enqueue(owner: QueueOwner, clientAddress: string, priority: number | undefined, head?: Head): void {
     const queue = (this.#queue = this.pool!.queue!)
     this.#owner = owner
+    this.queuedBehind = this.#host.shared.waiting(this.pool!.plan.slot)
     const client = clientNameOf(clientAddress)
     this.#ticket = this.#host.queues.join(queue, this, client, queue.priorityOf(priority, head), this.#host.nowMs)
     if (this.#ticket === undefined) owner.onQueueFailure('queue-full')
@@ -729,6 +732,7 @@ export class Attempts implements Waiter {
     this.pool = undefined
     this.#policy = this.#trialOf = undefined
     this.#skipped = 0
+    this.queuedBehind = -1
     // Setting the length would free the array's memory, and the next request would allocate it again.
     while (this.#tried.length > 0) this.#tried.pop()
   }

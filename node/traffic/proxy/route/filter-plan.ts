@@ -49,7 +49,7 @@ export interface FiltersPlan {
   readonly routeRates: readonly (RateLimitPlan | undefined)[]
   readonly accessLog:
     | {
-        readonly format: 'json' | 'common' | 'combined'
+        readonly format: Exclude<AccessLog['format'], 'off'>
         readonly share: number
         readonly destination: AccessLog['destination']
       }

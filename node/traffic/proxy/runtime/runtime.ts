@@ -278,7 +278,7 @@ export class Runtime {
     this.idle = new IdleConnections(shared, transport)
     this.memory = new MemoryPressure(this.channels, this.idle, this.timed)
     const [a, b, c, d] = crypto.getRandomValues(new Uint32Array(4))
-    this.observers = new ObserverWorker(shared.traffic, shared.logRings, [a!, b!, c!, d! | 1])
+    this.observers = new ObserverWorker(shared, [a!, b!, c!, d! | 1])
     const { clusterRates } = this
     this.#filtering = { hash: shared.keyHash, sources: shared.sources, zeroMs: sharedClockMs(0), clusterRates }
   }

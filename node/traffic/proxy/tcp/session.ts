@@ -320,8 +320,9 @@ export class TcpSession implements ConnectionOwner, Timed, QueueOwner {
       this.#facts.bytesIn = this.#tunnel.bytesIn
       this.#facts.bytesOut = this.#tunnel.bytesOut
     }
-    this.#facts.finish(this.#client, this.#address)
+    this.#facts.queuedBehind = this.#attempts.queuedBehind
     this.#attempts.release()
+    this.#facts.finish(this.#client, this.#address)
     this.#runtime.shared.closeConnection(this.#listener.plan.slot)
     this.#gone()
   }

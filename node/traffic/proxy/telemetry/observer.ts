@@ -10,7 +10,9 @@ import { ascii } from '../http/message/bytes.ts'
 import type { PoolRuntime } from '../pool/pool.ts'
 import type { ListenerPlan } from '../route/table.ts'
 import { errorCodes, type ErrorCode } from '../shared/error-codes.ts'
+import type { Shared } from '../shared/memory.ts'
 import type { ConnectionFacts } from '../transport/transport.ts'
+import { HaproxyFacts } from './haproxy-fields.ts'
 import { RandomWords } from './random-words.ts'
 import { RequestTap } from './request-tap.ts'
 import { isRedirectOrRefusal, isServerError } from './server-error.ts'
@@ -36,6 +38,8 @@ export interface Finished {
   readonly bytesIn: number
   readonly bytesOut: number
   readonly retries: number
+  /** How many were in the pool's queue when it joined; -1 or left out: it was not queued. */
+  readonly queuedBehind?: number | undefined
   /** The request's part of the access-log record; undefined for sessions. */
   readonly note: RequestNote | undefined
   /** The reference id of a refusal. */
@@ -58,6 +62,7 @@ export class SessionFacts implements Finished {
   bytesIn = 0
   bytesOut = 0
   retries = 0
+  queuedBehind = -1
   readonly note = undefined
   /** Why it ended; empty for a normal close. */
   code: ErrorCode | '' = ''
@@ -125,6 +130,7 @@ export class ObserverWorker {
   readonly traffic: Traffic
   readonly random: RandomWords
   readonly tap: RequestTap
+  readonly haproxy: HaproxyFacts
   /** The wall clock (ms since the epoch) when `performance.now()` was zero. It follows clock changes. */
   epochMs = Date.now() - performance.now()
   /** Sinks by destination, made when the first listener wants one. */
@@ -153,16 +159,15 @@ export class ObserverWorker {
     retries: 0,
     tlsVersion: '',
     sni: '',
+    haproxy: undefined,
   }
 
-  constructor(traffic: Traffic, rings: ObserverWorker['rings'], seed: readonly [number, number, number, number]) {
-    this.traffic = traffic
-    this.#rings = rings
+  constructor(shared: Shared, seed: readonly [number, number, number, number]) {
+    this.traffic = shared.traffic
+    this.#rings = shared.logRings
+    this.record.haproxy = this.haproxy = new HaproxyFacts(shared)
     this.random = new RandomWords(seed)
     this.tap = new RequestTap(this.random)
-  }
-  get rings(): LogRings {
-    return this.#rings
   }
 
   sink(destination: 'file' | 'stdout'): LogSink {
@@ -196,6 +201,7 @@ export class Observer {
     this.#worker = worker
     this.notes = plan.filters.accessLog !== undefined || plan.filters.requestId?.respond === true
     this.#name = ascii(plan.name)
+    worker.haproxy.listenerSlots = Math.max(worker.haproxy.listenerSlots, plan.slot + 1)
     this.#routeNames = plan.routes.map(() => undefined)
     this.#row = worker.traffic.row('listeners', plan.slot)
     this.#routeRows = plan.routes.map((route) => worker.traffic.row('routes', route.slot))
@@ -291,6 +297,13 @@ export class Observer {
     const tls = connection?.tls
     record.tlsVersion = tls?.version ?? ''
     record.sni = tls?.serverName ?? what.serverName ?? ''
+    if (accessLog.format === 'haproxy') {
+      const { haproxy } = this.#worker
+      haproxy.clientPort = connection?.endpoints.sourcePort ?? 0
+      haproxy.setTimers(what, code, totalMs)
+      haproxy.setState(what, code, protocol === 'http')
+      haproxy.setCounters(what, this.#plan.slot)
+    }
     this.#worker.sink(accessLog.destination).lines.add(accessLog.format, record)
   }
 

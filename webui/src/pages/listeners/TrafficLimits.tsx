@@ -220,7 +220,7 @@ export function ListenerObservation({ listener, pointer, set }: ListenerPart) {
         pointer={`${pointer}/accessLog/format`}
         textKey="observe.log"
         value={accessLog === undefined ? 'off' : log.format}
-        choices={(['off', 'json', 'common', 'combined'] as const).map((value) => ({
+        choices={(['off', 'json', 'common', 'combined', 'haproxy'] as const).map((value) => ({
           value,
           label: t(`observe.${value}`),
         }))}

@@ -604,6 +604,7 @@ export const en = {
     json: 'JSON',
     common: 'Common',
     combined: 'Combined',
+    haproxy: 'HAProxy',
     sample: 'Log sample rate',
     sampleHint: 'Errors are always logged.',
     destination: 'Destination',

@@ -593,6 +593,7 @@ export const ko: Translation = {
     json: 'JSON',
     common: 'Common',
     combined: 'Combined',
+    haproxy: 'HAProxy',
     sample: '기록 비율',
     sampleHint: '오류는 항상 기록합니다.',
     destination: '기록 위치',

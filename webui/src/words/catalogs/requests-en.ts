@@ -85,7 +85,7 @@ export const requestsEn = {
     noneNext: 'Change the filters, or turn on the access log of a listener below.',
     missing: 'Nodes that did not respond or cannot search their log: {{nodes}}',
     stdout: 'Listeners that log to standard output, which is not searched: {{listeners}}',
-    lacksFields: 'Lines in the common or combined format were left out: they lack a field of the filter.',
+    lacksFields: 'Lines in formats other than JSON were left out: they lack a field of the filter.',
   },
   tester: {
     filter: 'Filter',

@@ -89,7 +89,7 @@ export const requestsKo: Widen<typeof requestsEn> = {
     noneNext: '필터를 바꾸거나 아래에서 리스너의 액세스 로그를 켜십시오.',
     missing: '응답하지 않았거나 로그를 검색할 수 없는 노드: {{nodes}}',
     stdout: '표준 출력에 기록하므로 검색되지 않는 리스너: {{listeners}}',
-    lacksFields: 'common 또는 combined 형식의 로그는 필터에 쓰인 필드가 없어 제외했습니다.',
+    lacksFields: 'JSON이 아닌 형식의 로그는 필터에 쓰인 필드가 없어 제외했습니다.',
   },
   tester: {
     filter: '필터',

@@ -42,7 +42,11 @@ export const haproxy: Translation<typeof haproxyMessages> = {
   passthroughOnlyTls: 'tls-passthrough 리스너는 TLS 핸드셰이크로 시작하는 클라이언트만 처리합니다.',
   requestIdFormat: 'ID는 16진수 32자리입니다.',
   seeAccessLog: '리스너의 `accessLog`를 참고하십시오.',
-  accessLogJson: '접근 로그는 JSON 형식입니다(`accessLog` 참고).',
+  accessLogJson: '`format: haproxy`는 클러스터 업그레이드를 완료해야 사용할 수 있으므로 액세스 로그는 JSON 형식입니다.',
+  defaultLogLine:
+    '로그 형식은 유지됩니다. 리스너, 풀, 멤버는 새 이름으로 기록되며 캡처한 헤더와 쿠키는 기록되지 않습니다.',
+  otherLogLine:
+    '액세스 로그는 `option httplog`의 기본 형식이며, TCP 모드에서는 `option tcplog`의 기본 형식입니다. 로그를 읽는 프로그램을 확인하십시오.',
   forwardedForEveryClient: '모든 클라이언트에 대해 헤더를 설정합니다.',
   keepAlive:
     '연결을 유지하고 재사용합니다. 요청마다 새 연결이 필요한 멤버에는 `connectionReuse: never`를 설정하십시오.',

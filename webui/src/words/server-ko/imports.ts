@@ -12,6 +12,8 @@ export const imports: Translation<typeof importsMessages> = {
   // Regular expressions and headers.
   syslogFormat:
     '수집 서버는 태그가 `haechi`인 RFC 5424 메시지를 받으며, 액세스 로그는 `accessLog`가 있는 모든 리스너의 것입니다.',
+  syslogHaproxy:
+    '수집 서버는 `accessLog`가 있는 모든 리스너의 액세스 로그를 `haproxy` 태그로 받고, Haechi 자체 메시지는 `haechi-system` 태그의 JSON으로 받습니다.',
   syslogUnknown:
     '호스트, 올바른 포트, 알려진 퍼실리티가 있는 syslog 서버만 가져옵니다. `syslog.collectors`에 직접 추가하십시오.',
   syslogTooMany: 'syslog 수집 서버는 최대 {{max}}개입니다.',
