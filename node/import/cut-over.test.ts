@@ -47,6 +47,10 @@ listen shop
   t.true(Object.values(steps).every(({ commands }) => commands.length > 0))
 })
 
+test('`log-format` without `option httplog` still logs requests', (t) => {
+  t.like(imported(`${site('')} log-format %ci\n`).document, { listeners: [{ accessLog: { format: 'json' } }] })
+})
+
 test('nginx: log files, formats, sockets and certbot’s files are listed', (t) => {
   const steps = stepsOf(`http { log_format main $status; access_log /var/log/nginx/access.log main; error_log /dev/null;
     server { listen 443 ssl; ssl_certificate /le/shop/fullchain.pem; ssl_certificate_key /le/shop/privkey.pem;

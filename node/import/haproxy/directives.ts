@@ -220,6 +220,10 @@ function takeSetting(proxy: Proxy, line: Line, context: Context): boolean {
       readLog(line, draft)
       return true
     case 'log-format':
+      // It turns request logging on, as `option httplog` does. The cut-over list names the lost format.
+      proxy.accessLog ??= {}
+      draft.note('needless', line, haproxyMessages.seeAccessLog())
+      return true
     case 'log-tag':
     case 'log-format-sd':
     case 'error-log-format':
