@@ -561,6 +561,13 @@ test('an unconfigured machine may leave its empty cluster to join another; a con
   t.is(agent.ran.at(-1), '/usr/bin/systemctl --no-block start haechi-join.service')
   await asked({})
   t.deepEqual(readOrder(directory)?.cluster, {}, 'a cluster of its own again')
+
+  t.regex((await t.throwsAsync(asked({ hostname: 'Node 1' }))).message, /hostname/)
+  await asked({ hostname: 'lb1' })
+  t.like(readOrder(directory), { name: 'lb1', cluster: { join: undefined } })
+  await asked({ ...choice, hostname: 'lb2' })
+  t.like(readOrder(directory), { name: 'lb2', cluster: { join: choice } })
+  t.like(await askAgent('GET', '/settings', {}, agent.consoleSocket), { settings: { hostname: 'lb2' } })
 })
 
 test.serial('an upload is synced in small steps, so that it does not delay the Raft log', async (t) => {

@@ -291,7 +291,7 @@ function membershipRoutes(options: AgentOptions, isMember: () => boolean): Route
             'failed',
             'The data partition cannot be read, so this machine would lose its membership at the next restart. Restart it. If the problem persists, replace the disk or reset the machine to factory settings, then join again.',
           )
-        await joinAnew(body, { hostname: hostname(), ...(await settings.view()).settings }, join(data, 'haechi'), run)
+        await joinAnew(body, settings, join(data, 'haechi'), run)
         return { status: 202 }
       },
     },

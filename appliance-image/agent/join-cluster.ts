@@ -5,27 +5,29 @@
  */
 import { existsSync } from 'node:fs'
 import { rm } from 'node:fs/promises'
+import { hostname } from 'node:os'
 import { join } from 'node:path'
 import type { ClusterOverview } from '../../node/api/contract/types.ts'
 import { hasLostIdentity, orderOf, writeOrder } from '../first-boot/order.ts'
 import { findCards } from '../settings/cards.ts'
 import { problemText, readSettings } from '../settings/read.ts'
-import type { ClusterSettings, Settings } from '../settings/schema.ts'
+import type { ClusterSettings } from '../settings/schema.ts'
 import type { Run } from './program.ts'
 import { requestNode } from './node-request.ts'
 import { Refusal } from './refusal.ts'
+import type { MachineSettings } from './settings.ts'
 
-/** `value`: like `cluster.join` in the settings; if empty, bootstraps a new cluster. Rejects with a `Refusal`. */
-export async function joinAnew(
-  value: unknown,
-  settings: Settings & { readonly hostname: string },
-  directory: string,
-  run: Run,
-): Promise<void> {
-  const cluster = clusterOf(value)
+/**
+ * `value`: like `cluster.join` in the settings; if empty, bootstraps a new cluster. Its optional `hostname` names the
+ * machine and its node. Rejects with a `Refusal`.
+ */
+export async function joinAnew(value: unknown, machine: MachineSettings, directory: string, run: Run): Promise<void> {
+  const { name, cluster } = choiceOf(value)
   if (hasLostIdentity(directory))
     throw new Refusal('busy', 'This machine has data of a cluster. Recover it, or reset it to factory settings first.')
   if (existsSync(join(directory, 'identity.json'))) await demandNew(join(directory, 'api.sock'))
+  if (name !== undefined) await machine.edit((stored) => ({ ...stored, hostname: name }), true, false)
+  const settings = { hostname: hostname(), ...(await machine.view()).settings }
   await run('/usr/bin/systemctl', ['stop', 'haechi-join.service', 'haechi.service'], { limitMs: 60_000 })
   // Interfaces were renamed to `cardN` at boot.
   const cards = findCards().map((card) => ({ ...card, number: Number(/^card(\d+)$/.exec(card.name)?.[1] ?? 0) }))
@@ -37,12 +39,17 @@ export async function joinAnew(
     throw new Refusal('failed', `The join continues at the next restart of the machine: ${errors.trim()}.`)
 }
 
-function clusterOf(value: unknown): ClusterSettings {
-  const isEmpty = typeof value === 'object' && value !== null && Object.keys(value).length === 0
-  const read = readSettings({ cluster: isEmpty ? {} : { join: value } })
+function choiceOf(value: unknown): { readonly name: string | undefined; readonly cluster: ClusterSettings } {
+  if (typeof value !== 'object' || value === null || Array.isArray(value))
+    throw new Refusal('invalid-request', 'The join settings must be an object.')
+  const { hostname: name, ...joining } = value as Record<string, unknown>
+  const read = readSettings({
+    ...(name !== undefined && { hostname: name }),
+    cluster: Object.keys(joining).length === 0 ? {} : { join: joining },
+  })
   if (!read.ok)
     throw new Refusal('invalid-request', `The join settings are not valid: ${problemText(read.problems[0]!)}`)
-  return read.settings.cluster ?? {}
+  return { name: read.settings.hostname, cluster: read.settings.cluster ?? {} }
 }
 
 /** Refuses unless the cluster is unconfigured, so that no user data is lost. */

@@ -1,4 +1,5 @@
 /** The state of the machine and the cluster that the menu shows, and queries on it. Pure. */
+import { isGeneratedName } from '../../node/config/values/generated-name.ts'
 import type { Message } from '../../messages/message.ts'
 import type { CardFacts } from '../agent/card-facts.ts'
 import type { ClusterOverview, EventData } from '../../node/api/contract/types.ts'
@@ -115,6 +116,11 @@ export function isMajorityWithout({ node }: Facts): boolean {
 /** Whether the machine has no cluster or only its own empty one, so that starting over loses nothing. */
 export function isNew({ node }: Facts): boolean {
   return node.state === 'joining' || (node.state === 'up' && node.members.length === 1 && node.vips.length === 0)
+}
+
+/** Whether the machine is new, and its own cluster has the random name of a boot without a seed. */
+export function needsName(facts: Facts): boolean {
+  return facts.node.state === 'up' && isNew(facts) && isGeneratedName(facts.node.id)
 }
 
 /** Whether the machine no longer has the node's advertised address, which makes the node unreachable. */

@@ -9,6 +9,7 @@ import {
   consoleUrls,
   type Facts,
   hasLostAddress,
+  needsName,
   heldHere,
   type Member,
   type Vip,
@@ -185,6 +186,7 @@ export function troubleLines(facts: Facts, words: Words, columns: number, nowEpo
     if (node.why === '') lines.push(words.joiningSoon)
     else say('warning', printable(node.why), words.joiningNext)
   }
+  if (needsName(facts)) say('strong', words.unnamed, words.unnamedNext)
   if (hasLostAddress(facts) && (machine?.trialUntilEpochMs ?? 0) <= nowEpochMs)
     say('bad', words.lostAddress(facts.nodeAddress), words.lostAddressNext)
   if (node.state === 'up') {

@@ -122,8 +122,9 @@ export function openMachine({ directory, agentSocket, releaseFile, terminal }: P
       case 'node-address':
         await agent.ask('POST', '/node-address', { address: task.address, peers: task.peers })
         return { kind: 'back' }
+      case 'create':
       case 'join':
-        await agent.ask('POST', '/join', task.join)
+        await agent.ask('POST', '/join', task.kind === 'join' ? task.join : { hostname: task.hostname })
         return { kind: 'back' }
       case 'read-recovery':
         return { kind: 'recovery', advice: await agent.ask<RecoveryAdvice>('GET', '/recovery') }

@@ -11,12 +11,13 @@
  *     Where changes need a sign-in, that page comes before the first of them.
  */
 import { familyOf, readAddress } from '../../node/config/values/address.ts'
+import { isGeneratedName } from '../../node/config/values/generated-name.ts'
 import type { RecoveryAdvice } from '../agent/recovery.ts'
 import type { SeedView } from '../agent/seed.ts'
 import { isManagedLink } from '../settings/links.ts'
 import type { Settings } from '../settings/schema.ts'
 import { accessForm, accessProblems, withAccess } from './access.ts'
-import { type Facts, hasLostAddress, isNew, overrideAction } from './facts.ts'
+import { type Facts, hasLostAddress, isNew, needsName, overrideAction } from './facts.ts'
 import { type Form, formOf, listOf, typed, valueOf, withProblems } from './form.ts'
 import type { Key } from './keys.ts'
 import { linkChoiceForm, linkForm, linkProblems, withLink } from './links.ts'
@@ -40,6 +41,7 @@ export const actions = [
   'nodeAddress',
   'links',
   'access',
+  'create',
   'join',
   'serveAlone',
   'endAlone',
@@ -50,6 +52,7 @@ const letters: Partial<Record<(typeof actions)[number], string>> = {
   nodeAddress: 'n',
   links: 'v',
   access: 'm',
+  create: 'c',
   join: 'j',
   serveAlone: 'a',
   endAlone: 'e',
@@ -79,8 +82,8 @@ export interface CardChoice {
   readonly dns: readonly string[]
 }
 
-/** Which cluster this machine becomes a member of: as `cluster.join` in the settings. */
-export type JoinChoice = { readonly role: 'node' | 'witness' } & (
+/** Which cluster this machine becomes a member of: as `cluster.join` in the settings, and with which name. */
+export type JoinChoice = { readonly hostname: string; readonly role: 'node' | 'witness' } & (
   | { readonly address: string; readonly secret: string }
   | { readonly token: string }
 )
@@ -99,7 +102,7 @@ export type Page =
   | { readonly kind: 'recover'; readonly advice: RecoveryAdvice; readonly form: Form }
   | { readonly kind: 'sign-in'; readonly wanted: Action | UpdateAction; readonly form: Form }
   | { readonly kind: 'node-address'; readonly form: Form }
-  | { readonly kind: 'join'; readonly form: Form }
+  | { readonly kind: 'create' | 'join'; readonly form: Form }
   | { readonly kind: 'signing-key'; readonly form: Form }
   | { readonly kind: 'confirm'; readonly what: Confirmed; readonly typed: string }
   | { readonly kind: 'busy'; readonly what: Task['kind'] }
@@ -132,6 +135,7 @@ export type Task =
       readonly isForRecovery?: true
     }
   | { readonly kind: 'node-address'; readonly address: string; readonly peers: string }
+  | { readonly kind: 'create'; readonly hostname: string }
   | { readonly kind: 'join'; readonly join: JoinChoice }
   | { readonly kind: 'signing-key'; readonly fingerprint: string }
   /** To be remembered for this terminal. */
@@ -209,6 +213,7 @@ export function offered({ facts, hasLanguages }: Model): readonly Action[] {
     'nodeAddress',
     'links',
     'access',
+    'create',
     'join',
     'serveAlone',
     'endAlone',
@@ -222,6 +227,7 @@ export function offered({ facts, hasLanguages }: Model): readonly Action[] {
     // A machine without a cluster applies a corrected seed in full at its next boot.
     if (action === 'seed' && facts?.node.state === 'joining') return false
     if (action === 'join' && (facts === undefined || facts.dataFault !== '' || !isNew(facts))) return false
+    if (action === 'create' && (facts === undefined || facts.dataFault !== '' || !needsName(facts))) return false
     if ((action === 'serveAlone' || action === 'endAlone') && action !== (facts && overrideAction(facts))) return false
     return needsAgent.includes(action) && facts !== undefined && facts.machine !== null
   })
@@ -293,6 +299,7 @@ export function pressed(before: Model, key: Key): Step {
       if (form !== 'sent') return show({ ...page, form })
       return begin(model, { kind: page.kind, address: valueOf(page.form, 'own'), peers: valueOf(page.form, 'peers') })
     }
+    case 'create':
     case 'join':
       return isBack ? show(home) : joinTyped(model, page, key)
     case 'confirm':
@@ -329,11 +336,14 @@ function chosen(model: Model, action: Action | UpdateAction): Step {
       ]),
     })
   }
+  const name = { name: 'nodeName', value: isGeneratedName(facts.hostname) ? '' : facts.hostname }
+  if (action === 'create') return show({ kind: 'create', form: formOf([name]) })
   if (action === 'join') {
     const fields = [
       { name: 'secret', value: '' },
       { name: 'address', value: '' },
       { name: 'role', value: 'node', choices: ['node', 'witness'] },
+      name,
     ]
     return show({ kind: 'join', form: formOf(fields) })
   }
@@ -471,19 +481,29 @@ function signInTyped(model: Model, page: Page & { readonly kind: 'sign-in' }, ke
   })
 }
 
-function joinTyped(model: Model, page: Page & { readonly kind: 'join' }, key: Key): Step {
+const isNodeName = (text: string): boolean => /^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$/.test(text)
+
+function joinTyped(model: Model, page: Page & { readonly kind: 'create' | 'join' }, key: Key): Step {
   const form = typed(page.form, key)
   if (form !== 'sent') return { model: { ...model, page: { ...page, form } } }
   const [secret, address] = [valueOf(page.form, 'secret'), valueOf(page.form, 'address')]
   const role = valueOf(page.form, 'role') === 'witness' ? 'witness' : 'node'
   // A token has the addresses of the nodes in it.
   const isToken = secret.startsWith('haechi1.')
-  const missing = [...(secret === '' ? ['secret'] : []), ...(address === '' && !isToken ? ['address'] : [])]
-  if (missing.length > 0) {
-    const problems = Object.fromEntries(missing.map((name) => [name, wordsOf(model).problems.needed]))
+  const hostname = valueOf(page.form, 'nodeName')
+  const words = wordsOf(model).problems
+  const problems: Record<string, string> = {}
+  if (page.kind === 'join' && secret === '') problems['secret'] = words.needed
+  if (page.kind === 'join' && address === '' && !isToken) problems['address'] = words.needed
+  if (hostname === '') problems['nodeName'] = words.needed
+  else if (!isNodeName(hostname)) problems['nodeName'] = words.nodeName
+  if (Object.keys(problems).length > 0)
     return { model: { ...model, page: { ...page, form: withProblems(page.form, problems) } } }
-  }
-  return begin(model, { kind: 'join', join: isToken ? { role, token: secret } : { role, address, secret } })
+  if (page.kind === 'create') return begin(model, { kind: 'create', hostname })
+  return begin(model, {
+    kind: 'join',
+    join: { hostname, role, ...(isToken ? { token: secret } : { address, secret }) },
+  })
 }
 
 function recoveryTyped(model: Model, page: Page & { readonly kind: 'recover' }, key: Key): Step {

@@ -234,7 +234,7 @@ test('an unconfigured machine can join by secret or token; a configured one cann
   const fresh = start({ ...well, node: { ...upNode, members: [upNode.members[0]!], vips: [] } })
   const page = press(fresh, 'j')
   t.is(
-    dense(press(page, 'enter', 'enter', ' ', 'enter', 'enter')),
+    dense(press(page, 'enter', 'enter', ' ', 'enter', 'enter', 'enter')),
     ` Haechi 0.1.0   node1                                      2026-03-01 09:30 UTC
 Join a cluster
 This machine deletes its own empty cluster, with its users and passwords, and
@@ -244,18 +244,36 @@ joins another one. The home screen shows the progress.
   Cluster node
                    This field is required.
   Joins as         witness
+  Node name        node1
   [ Join a cluster ]
 Enter: next   Tab, arrows: move   Ctrl+U: clear the field   Esc or Ctrl+C: back`,
   )
-  const sent = (...keys: string[]): Task | undefined => pressed(press(page, ...keys), 'enter').task
+  const sent = (...keys: string[]): Task | undefined => pressed(press(page, ...keys, 'enter'), 'enter').task
   t.deepEqual(sent(...'5f1d', 'enter', ...'10.0.0.11', 'enter', 'enter'), {
     kind: 'join',
-    join: { role: 'node', address: '10.0.0.11', secret: '5f1d' },
+    join: { hostname: 'node1', role: 'node', address: '10.0.0.11', secret: '5f1d' },
   })
   t.deepEqual(sent(...'haechi1.abc', 'enter', 'enter', 'enter'), {
     kind: 'join',
-    join: { role: 'node', token: 'haechi1.abc' },
+    join: { hostname: 'node1', role: 'node', token: 'haechi1.abc' },
   })
+})
+
+test('a machine with a random name asks for a name when it creates or joins a cluster', (t) => {
+  const id = 'haechi-0a1b2c'
+  const alone = { ...upNode, members: [upNode.members[0]!], vips: [] }
+  const fresh = start({ ...well, hostname: id, node: { ...alone, id } })
+  t.regex(dense(fresh), /random name[^]*press c[^]*c Create a cluster/)
+  t.regex(dense(press(fresh, 'c', 'enter', 'enter')), /Node name\s+This field is required/)
+  t.regex(dense(press(fresh, 'c', ...'LB 1', 'enter', 'enter')), /lower-case letters/)
+  t.deepEqual(pressed(press(fresh, 'c', ...'lb1', 'enter'), 'enter').task, { kind: 'create', hostname: 'lb1' })
+  const unnamed = press(fresh, 'j', ...'haechi1.abc', 'enter', 'enter', 'enter', 'enter', 'enter')
+  t.regex(dense(unnamed), /> Node name\s+This field is required/)
+  t.like(pressed(press(unnamed, ...'lb2', 'enter'), 'enter').task, { join: { hostname: 'lb2' } })
+  for (const node of [alone, { ...upNode, id }]) {
+    t.false(offered(start({ ...well, node })).includes('create'))
+    t.notRegex(dense(start({ ...well, node })), /random name/)
+  }
 })
 
 test('a shell opens only where it is switched on, and can be switched off again', (t) => {

@@ -170,14 +170,11 @@ function body(model: Model, columns: number, room: number): Body {
     case 'recovery':
     case 'recover':
       return recoveryBody(model, page, columns, room)
-    case 'join':
-      return formBody(
-        model,
-        page.form,
-        [...title(words.join.title), ...text(words.join.text), ''],
-        words.join.title,
-        columns,
-      )
+    case 'create':
+    case 'join': {
+      const own = words[page.kind]
+      return formBody(model, page.form, [...title(own.title), ...text(own.text), ''], own.title, columns)
+    }
     case 'confirm':
       return confirmBody(model, page, columns)
     case 'busy':

@@ -80,6 +80,7 @@ export const byHand: Case = {
     log(`\n${await screen.press(keyOf('join'), /Secret or token/)}\n`)
     machine.serial.type(`${cluster.secret}\r`)
     await screen.press(`${addressOf('node1')}\r`, /10\.79\.0\.11/)
+    await screen.press('\r', /also the host name/)
     await screen.press('\r', /Join/)
     await screen.type('\r')
     await waitFor(

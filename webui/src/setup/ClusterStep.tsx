@@ -2,9 +2,10 @@
 import { useState } from 'react'
 import { useTranslation } from 'react-i18next'
 import { Text } from '@mantine/core'
+import { isGeneratedName } from '../../../node/config/values/generated-name.ts'
 import { useOverview } from '../api/queries.ts'
 import { AddButton } from '../display/Allowed.tsx'
-import { Status } from '../display/Status.tsx'
+import { Callout, Status } from '../display/Status.tsx'
 import { NodeState } from '../overview/health.tsx'
 import { AddNode } from '../pages/cluster/Nodes.tsx'
 import { StepPanel, type StepProps } from './StepPanel.tsx'
@@ -20,6 +21,8 @@ export function ClusterStep({ go }: StepProps) {
   const witnesses = nodes.length - serving
   // An odd number of voters, or more than two: then a majority is left when one fails.
   const standing = serving < 2 ? (witnesses === 0 ? 'single' : 'noPair') : nodes.length === 2 ? 'pair' : 'whole'
+  // Only an unconfigured node can start over with another name.
+  const isUnnamed = nodes.length === 1 && overview!.revision <= 1 && isGeneratedName(nodes[0]!.id)
   const invite = (wanted: 'node' | 'witness') => {
     setRole(wanted)
     setInviting(true)
@@ -30,6 +33,11 @@ export function ClusterStep({ go }: StepProps) {
         <Text data-testid="setup-standing" data-standing={standing}>
           {t(`cluster.${standing}`)}
         </Text>
+        {isUnnamed && (
+          <Callout kind="warn" title={t('cluster.unnamed', { name: nodes[0]!.id })}>
+            {t('cluster.unnamedText')}
+          </Callout>
+        )}
         <table className="h-plain">
           <tbody>
             {nodes.map((node) => (

@@ -954,7 +954,7 @@ export const pagesEn = {
     once: 'This secret is shown only once',
     onceText: 'Any number of machines can join with it until',
     press: '1. On the new machine’s screen, press j (Join a cluster).',
-    type: '2. Enter these values:',
+    type: '2. Enter these values, and a name for the node:',
     secret: 'Secret or token',
     address: 'Cluster node',
     copySecret: 'Copy the secret',

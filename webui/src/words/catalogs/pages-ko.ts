@@ -951,7 +951,7 @@ export const pagesKo: WithoutSingular<typeof pagesEn> = {
     once: '이 비밀 키는 지금만 표시됩니다',
     onceText: '참여할 모든 장비에 사용할 수 있습니다. 만료 일시:',
     press: '1. 새 장비 화면에서 j(클러스터 참여)를 누르십시오.',
-    type: '2. 다음 내용을 입력하십시오.',
+    type: '2. 다음 내용과 노드 이름을 입력하십시오.',
     secret: '비밀 키 또는 토큰',
     address: '기존 노드',
     copySecret: '비밀 키 복사',

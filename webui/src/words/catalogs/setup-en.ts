@@ -28,6 +28,9 @@ export const setupEn = {
     pair: 'Two nodes without a witness: if one fails, the other loses quorum and stops serving. Invite a witness; a small machine is enough.',
     noPair: 'One node and a witness: there is no node to fail over to. Invite a second node.',
     whole: 'The cluster keeps running if any one machine fails.',
+    unnamed: 'This node has the random name {{name}}',
+    unnamedText:
+      'The name cannot be changed after this setup. To choose one, press c on the appliance’s screen or serial port. Then sign in with the new one-time password that it shows.',
     inviteNode: 'Invite a node',
     inviteWitness: 'Invite a witness',
     joining: 'Joining',
