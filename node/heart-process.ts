@@ -7,6 +7,7 @@ import { flushCompileCache, getCompileCacheDir } from 'node:module'
 import { parseArgs } from 'node:util'
 import { run } from './cluster/control-process/become-heart.ts'
 import { precompile } from './cluster/control-process/precompile.ts'
+import { withPriority } from './observe/node-log/journal.ts'
 
 /** The compiler for TypeScript is WebAssembly and 30 MiB. Once loaded it stays. */
 function compilerIsLoaded(): boolean {
@@ -56,7 +57,7 @@ async function main(): Promise<void> {
 
 if (import.meta.main) {
   main().catch((error: Error) => {
-    process.stderr.write(`error: the node cannot start: ${error.message}\n`)
+    process.stderr.write(withPriority(`error: the node cannot start: ${error.message}\n`))
     process.exitCode = 1
   })
 }

@@ -42,20 +42,49 @@ export const kernelSections = ['Virtual addresses', 'Connections'] as const
 const joinProgram =
   '/usr/lib/haechi/bin/node --disable-sigusr1 --disable-warning=ExperimentalWarning /usr/lib/haechi/appliance-image/deb/join.ts'
 
+/** Continues a join that `haechi-join` could not finish, as when the first node comes up minutes later. */
+export const retryService = 'haechi-join-retry.service'
+
+/** Replaces the appliance's `OnSuccess=`, which needs systemd 249. */
+const startNode = 'ExecStartPost=+/bin/systemctl start haechi.service'
+
 /**
- * Root reads the operator's file, so that the bootstrap or join can run unprivileged. The last line replaces the
- * appliance's `OnSuccess=`, which needs systemd 249.
+ * Root reads the operator's file, so that the bootstrap or join can run unprivileged. The start ends when
+ * `haechi status` can follow it.
  */
 export const joinDropIn = `[Unit]
 ConditionPathExists=|${settingsPath}
 ConditionPathExists=|${dataDirectory}/join.json
+OnFailure=${retryService}
 
 [Service]
+Restart=no
 ExecStartPre=+${joinProgram} order
 ExecStart=
-ExecStart=${joinProgram}
-ExecStartPost=+/bin/systemctl --no-block start haechi.service
+ExecStart=${joinProgram} limited
+${startNode}
+ExecStartPost=${joinProgram} await-api
 `
+
+/**
+ * `retryService`, from the text of `haechi-join.service`. It is a unit of its own, because systemd ignores the start of
+ * a unit that is running: `systemctl start haechi-join` would not read a corrected file.
+ */
+export function retryUnit(joinUnit: string): string {
+  const common = joinUnit.split('[Install]')[0]!.replaceAll(/^(?:Description|ExecStart)=.*\n/gm, '')
+  return `${common}[Unit]
+Description=Keeps trying to bootstrap or join the cluster
+ConditionPathExists=${dataDirectory}/join.json
+Conflicts=haechi-join.service
+After=haechi-join.service
+
+[Service]
+SuccessExitStatus=SIGTERM
+ExecStart=${joinProgram}
+ExecStartPost=-+/bin/systemctl reset-failed haechi-join.service
+${startNode}
+`
+}
 
 export const exampleSettings = `# Copy to ${settingsPath}, then: systemctl start haechi-join
 # Only "hostname" and "cluster" apply here. Configure network, DNS and time in the operating system.

@@ -19,7 +19,7 @@ export function suiteOf(name: string): Suite {
 const inside = `set -eu
 export HOME=/root PATH=/usr/sbin:/usr/bin:/sbin:/bin
 haechi --version
-systemd-analyze verify /lib/systemd/system/haechi.service /lib/systemd/system/haechi-join.service
+systemd-analyze verify /lib/systemd/system/haechi.service /lib/systemd/system/haechi-join.service /lib/systemd/system/haechi-join-retry.service
 mkdir -p /etc/haechi
 sed -e 's/10.0.0.11/127.0.0.1/' -e 's/secret: ""$/secret: 5f1d7c3b9a80e2466f0c1b8d7e92a3c4/' /usr/share/doc/haechi/haechi.yaml > ${settingsPath}
 join="/usr/lib/haechi/bin/node --disable-sigusr1 --disable-warning=ExperimentalWarning /usr/lib/haechi/appliance-image/deb/join.js"

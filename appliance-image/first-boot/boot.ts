@@ -6,6 +6,7 @@ import { randomBytes } from 'node:crypto'
 import { existsSync } from 'node:fs'
 import { mkdir, readFile, rename, writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
+import { printWarning } from '../../node/observe/node-log/journal.ts'
 import { resetMarker } from './reset-marker.ts'
 import { type Applied, applySettings } from '../settings/apply.ts'
 import type { NumberedCard } from '../settings/cards.ts'
@@ -39,6 +40,7 @@ export async function boot(options: BootOptions = {}): Promise<void> {
     grow = growData,
     dataLostFile = '/run/haechi/data-lost',
   } = options
+  const warn = options.say ?? printWarning
   if (!existsSync(dataLostFile) && existsSync(join(dirname(settingsPath), resetMarker))) {
     // The next boot retries the reset, and would erase anything set up now.
     await mkdir(dirname(dataLostFile), { recursive: true })
@@ -50,27 +52,29 @@ export async function boot(options: BootOptions = {}): Promise<void> {
   if (existsSync(dataLostFile)) {
     // Neither bootstrap nor join, so that the machine is unchanged once the disk is repaired.
     const text = (await readFile(dataLostFile, 'utf8')).trim()
-    say(text)
+    warn(text)
     const settings = { ...defaults(), hostname: newName() }
     const { cards } = await apply(settings)
     return writeOrder({ ...orderOf(settings, {}, cards), fault: text }, directory).catch((error: Error) =>
-      say(error.message),
+      warn(error.message),
     )
   }
   // The disk is usually larger than the image.
-  const grown = await grow().catch((error: Error) => `The data partition could not be grown: ${error.message}`)
+  const grown = await grow().catch(
+    (error: Error) => void warn(`The data partition could not be grown: ${error.message}`),
+  )
   if (grown !== undefined) say(grown)
   const isMember = existsSync(join(directory, 'identity.json')) || hasLostIdentity(directory)
   let kept = await loadSettings(settingsPath).catch(async (error: Error) => {
-    say(`The settings of this machine cannot be used: ${error.message}`)
-    say('Using DHCP on the first network card. Configure the network again in the menu.')
+    warn(`The settings of this machine cannot be used: ${error.message}`)
+    warn('Using DHCP on the first network card. Configure the network again in the menu.')
     await rename(settingsPath, `${settingsPath}.damaged`)
     return undefined
   })
   let fault: string | undefined
   if (!isMember) {
     const found = await find().catch((error: Error) => {
-      say(`Looking for a seed failed: ${error.message}`)
+      warn(`Looking for a seed failed: ${error.message}`)
       return undefined
     })
     // Apply each seed only once, so that later changes are not overwritten.
@@ -78,11 +82,11 @@ export async function boot(options: BootOptions = {}): Promise<void> {
       const { seed, device } = found
       if (await wouldCreateAgain(dirname(settingsPath), found)) {
         fault = `The seed on ${device} was not applied: it created a cluster before the factory reset, and that cluster may still run. Join it (j). To create a new cluster, give the seed a new secret and restart.`
-        say(fault)
+        warn(fault)
       } else if (seed.ok) {
         say(`Settings taken from ${seed.file} on ${device}.`)
-        for (const notice of seed.notices) say(notice)
-        await leaveNotices(dirname(dataLostFile), seed.notices).catch((error: Error) => say(error.message))
+        for (const notice of seed.notices) warn(notice)
+        await leaveNotices(dirname(dataLostFile), seed.notices).catch((error: Error) => warn(error.message))
         const { cluster = {}, ...rest } = seed.settings
         const hostname = rest.hostname ?? kept?.hostname ?? newName()
         kept = { ...rest, hostname }
@@ -91,10 +95,10 @@ export async function boot(options: BootOptions = {}): Promise<void> {
         await saveSettings(kept, settingsPath)
         await rememberTaken(dirname(settingsPath), found)
       } else {
-        say(`The seed on ${device} has a fault and was not applied:`)
-        for (const problem of seed.problems.slice(0, 20)) say(`  ${problem}`)
+        warn(`The seed on ${device} has a fault and was not applied:`)
+        for (const problem of seed.problems.slice(0, 20)) warn(`  ${problem}`)
         fault = `The seed on ${device} has a fault: ${seed.problems[0]}. Correct it and restart the machine; or remove it and restart, to set the machine up by hand.`
-        say(
+        warn(
           'Correct it and restart the machine. Until then it has DHCP on the first network card and belongs to no cluster.',
         )
       }
@@ -104,7 +108,7 @@ export async function boot(options: BootOptions = {}): Promise<void> {
   // After an invalid seed, the machine must not look as if it had been set up.
   if (kept === undefined && fault === undefined) await saveSettings(settings, settingsPath)
   const { cards, problems } = await apply(settings)
-  for (const problem of problems) say(problem)
+  for (const problem of problems) warn(problem)
   const numbered = byNumber(settings, cards)
   if (kept !== undefined && numbered !== settings) await saveSettings(numbered, settingsPath)
   if (isMember) return removeOrder(directory)

@@ -14,7 +14,7 @@ import { request } from '../../node/cli/core/client.ts'
 import type { ConfigurationDocument } from '../../node/config/schema/document.ts'
 import { commandLevel } from '../../node/state/level.ts'
 import { restoreFromSpare } from '../../consensus/identity/spare.ts'
-import { foundOrJoin } from './cluster.ts'
+import { foundOrJoin, JoinFailure } from './cluster.ts'
 import { type Order, readOrder, writeOrder } from './order.ts'
 import { freePort } from '../../testing/ports.ts'
 
@@ -201,4 +201,20 @@ test('a node is not bootstrapped with an ownAddress that the machine does not ha
   )
   stop.abort()
   await t.throwsAsync(founding)
+})
+
+test('bug: a join with a mistyped address never ended, and its advice named a menu that a package lacks', async (t) => {
+  const directory = await mkdtemp(join(tmpdir(), 'haechi-limit-'))
+  t.teardown(() => rm(directory, { recursive: true, force: true }))
+  const options = { directory, say: () => undefined, pauseMs: 20, limitMs: 100, settingsFile: '/etc/haechi.yaml' }
+  const cluster = { join: { address: `127.0.0.1:${await freePort()}`, secret, role: 'node' as const } }
+  for (const [ownAddress, message] of [
+    ['127.0.0.1', /127\.0\.0\.1:\d+ does not respond/],
+    ['192.0.2.77', /no network card has\. Correct cluster\.ownAddress in \/etc\/haechi\.yaml\.$/],
+  ] as const) {
+    await writeOrder({ name: 'node2', card: 'lo', ownAddress, cluster }, directory)
+    await t.throwsAsync(foundOrJoin(options), { instanceOf: JoinFailure, message })
+    t.regex(readFileSync(join(directory, 'join-status'), 'utf8').trim(), message)
+    t.truthy(readOrder(directory), 'a later attempt can continue')
+  }
 })

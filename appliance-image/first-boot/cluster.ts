@@ -1,7 +1,7 @@
 /**
  * Bootstraps or joins a cluster as the order says (`order.ts`). Runs unprivileged, once the network is up. It waits for
  * whatever is missing: the network, the first node, an operator. It writes what it waits for to the journal and to
- * `join-status`, one line that the menu shows.
+ * `join-status`, one line that the menu and `haechi status` show.
  */
 import { existsSync } from 'node:fs'
 import { readdir, rm } from 'node:fs/promises'
@@ -22,7 +22,8 @@ import { joinKey, makeSecretRequest, openToken, type SecretRequest } from '../..
 import { commandLevel } from '../../node/state/level.ts'
 import { apiPort, nodePort, readApiAddress } from '../settings/rules.ts'
 import { readBody, send } from '../../node/base/http-client/send.ts'
-import { nodeDirectory, type Order, readOrder, removeOrder } from './order.ts'
+import { printWarning } from '../../node/observe/node-log/journal.ts'
+import { nodeDirectory, type Order, readOrder, removeOrder, writeJoinStatus } from './order.ts'
 
 /** A join token is valid for 15 minutes. A new one is requested after this time. */
 const tokenAgeMs = 10 * 60_000
@@ -42,11 +43,20 @@ export interface ClusterOptions {
   /** How long bootstrap waits for the clock. There may be no time server. */
   readonly clockMs?: number
   readonly signal?: AbortSignal
+  /** No attempt starts after this time. If omitted, there is no limit. */
+  readonly limitMs?: number
+  /** The operator's file on a machine that has neither a menu nor a seed. */
+  readonly settingsFile?: string
 }
 
-/** Resolves when this machine belongs to a cluster. */
+/** The time limit has passed. The message is the last obstacle. */
+export class JoinFailure extends Error {}
+
+/** Resolves when this machine belongs to a cluster. Rejects with a `JoinFailure` after `limitMs`. */
 export async function foundOrJoin(options: ClusterOptions = {}): Promise<void> {
-  const { directory = nodeDirectory, say = console.log, pauseMs = 5000, signal } = options
+  const { directory = nodeDirectory, say = console.log, pauseMs = 5000, limitMs = Infinity, signal } = options
+  const warn = options.say ?? printWarning
+  const deadlineMs = performance.now() + limitMs
   const attempt = new Attempt(directory, options)
   let said = ''
   while (!existsSync(join(directory, 'identity.json'))) {
@@ -57,10 +67,11 @@ export async function foundOrJoin(options: ClusterOptions = {}): Promise<void> {
       .catch((error: Error) => `The node could not be set up: ${error.message}. Retrying.`)
     if (waitingFor === undefined) break
     if (waitingFor !== said) {
-      say(waitingFor)
-      await replaceFile(directory, 'join-status', `${waitingFor}\n`).catch((error: Error) => say(error.message))
+      warn(waitingFor)
+      await writeJoinStatus(waitingFor, directory).catch((error: Error) => warn(error.message))
     }
     said = waitingFor
+    if (performance.now() + pauseMs > deadlineMs) throw new JoinFailure(waitingFor)
     await sleep(pauseMs, undefined, signal === undefined ? {} : { signal })
   }
   await rm(join(directory, 'join-status'), { force: true })
@@ -73,18 +84,25 @@ class Attempt {
   readonly #ports: { readonly node: number; readonly api: number }
   readonly #clockFile: string | undefined
   readonly #clockMs: number
+  readonly #settingsFile: string | undefined
   /** When everything except the clock became ready. */
   #readySinceMs: number | undefined
   #asked: { readonly request: SecretRequest; readonly atMs: number } | undefined
 
   constructor(
     directory: string,
-    { ports = { node: nodePort, api: apiPort }, clockFile, clockMs = 20_000 }: ClusterOptions,
+    { ports = { node: nodePort, api: apiPort }, clockFile, clockMs = 20_000, settingsFile }: ClusterOptions,
   ) {
     this.#directory = directory
     this.#ports = ports
     this.#clockFile = clockFile
     this.#clockMs = clockMs
+    this.#settingsFile = settingsFile
+  }
+
+  /** The advice for an appliance, or else to correct `field` in the operator's file. */
+  #advice(onAppliance: string, field: string): string {
+    return this.#settingsFile === undefined ? onAppliance : `Correct ${field} in ${this.#settingsFile}.`
   }
 
   /** Makes one attempt. Returns undefined on success, or else the obstacle with advice. */
@@ -93,14 +111,14 @@ class Attempt {
     const order = readOrder(this.#directory)
     if (order === undefined && (await restoreFromSpare(this.#directory)).includes('identity.json')) return undefined
     if (order === undefined)
-      return 'The data of this node is damaged (identity.json is missing). Run haechi recover, or choose the recovery in the menu.'
+      return `The data of this node is damaged (identity.json is missing). Run haechi recover${this.#settingsFile === undefined ? ', or choose the recovery in the menu' : ''}.`
     if (order.fault !== undefined) return order.fault
     const host = order.ownAddress ?? addressOf(order.card)
     if (host === undefined)
-      return `Waiting for an address on the first network card (${order.card}). Is its cable plugged in, and is there a DHCP server? Or set an address in the menu.`
+      return `Waiting for an address on the first network card (${order.card}). ${this.#advice('Is its cable plugged in, and is there a DHCP server? Or set an address in the menu.', 'cluster.ownAddress')}`
     // Binding a non-local address may succeed, but the node would be unreachable.
     if (order.ownAddress !== undefined && !hasAddress(order.ownAddress))
-      return `Waiting for the address ${order.ownAddress}, which no network card has. Is it right, and does DHCP give it? Set it in the menu, or correct the seed.`
+      return `Waiting for the address ${order.ownAddress}, which no network card has. ${this.#advice('Is it right, and does DHCP give it? Set it in the menu, or correct the seed.', 'cluster.ownAddress')}`
     await this.#clean()
     const { join: joining } = order.cluster
     if (joining !== undefined) return this.#join(order, joining, host)
@@ -133,7 +151,7 @@ class Attempt {
     // Detect a first node that was replaced or reset while its cluster is still running.
     const taken = configuration === undefined ? undefined : await answeringVip(configuration)
     if (taken !== undefined)
-      return `Another machine already responds at ${taken}, which this machine's seed assigns to a new cluster. If that is its old cluster, remove the seed, reset this machine to factory settings, and let it join.`
+      return `Another machine already responds at ${taken}, which this machine's settings assign to a new cluster. ${this.#advice('If that is its old cluster, remove the seed, reset this machine to factory settings, and let it join.', 'cluster.create')}`
     const password = given ?? generatePassword()
     // Store the password first, so that a power cut cannot lock the administrator out.
     if (given === undefined)
@@ -178,7 +196,7 @@ class Attempt {
       if ('error' in answer) return `${answer.error} Retrying.`
       token = openToken(key, request, answer.sealed)
       if (token === undefined)
-        return `${address} responds, but does not have the secret of this machine's seed. Is something else at that address? Retrying.`
+        return `${address} responds, but does not have this machine's join secret. Is something else at that address? Retrying.`
     }
     try {
       await joinCluster({
@@ -196,7 +214,7 @@ class Attempt {
       // The token is used or expired, so request a new one next time.
       if (/token/.test(message)) this.#asked = undefined
       return secret === undefined && /token/.test(message)
-        ? `The cluster refuses this machine: ${message}. Make another token (haechi node token) and enter it in the menu, or in a corrected seed.`
+        ? `The cluster refuses this machine: ${message}. Make another token (haechi node token). ${this.#advice('Enter it in the menu, or in a corrected seed.', 'cluster.join.token')}`
         : `Not in the cluster yet: ${message}. Retrying.`
     }
   }

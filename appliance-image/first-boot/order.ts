@@ -62,6 +62,11 @@ export async function writeOrder(order: Order, directory = nodeDirectory): Promi
   await replaceFile(directory, fileName, `${JSON.stringify(order)}\n`, 0o600, await stat(directory))
 }
 
+/** Stores why the machine belongs to no cluster yet, for the menu and `haechi status`. */
+export async function writeJoinStatus(reason: string, directory: string): Promise<void> {
+  await replaceFile(directory, 'join-status', `${reason}\n`)
+}
+
 export function readOrder(directory = nodeDirectory): Order | undefined {
   const path = join(directory, fileName)
   // Ignore a symlink or a pipe in place of the file.

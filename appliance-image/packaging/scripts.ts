@@ -1,6 +1,6 @@
 /** The shell commands that all formats run as root. A chroot or container may have no running systemd. Pure. */
 import { currentWhileFull, firstReleaseWithReserve } from '../../consensus/storage/reserve.ts'
-import { dataDirectory, settingsPath } from '../deb/contents.ts'
+import { dataDirectory, retryService, settingsPath } from '../deb/contents.ts'
 
 export const services = 'haechi-join.service haechi.service'
 
@@ -11,7 +11,7 @@ install -d -o haechi -g haechi -m 0700 ${dataDirectory}`
 
 export const enable = `if command -v systemctl >/dev/null; then systemctl --quiet --no-reload enable ${services} || true; fi`
 export const disable = `if command -v systemctl >/dev/null; then systemctl --quiet --no-reload disable ${services} || true; fi`
-export const stop = `if [ -d /run/systemd/system ]; then systemctl stop ${services}; fi`
+export const stop = `if [ -d /run/systemd/system ]; then systemctl stop ${retryService} ${services}; fi`
 export const reload = 'if [ -d /run/systemd/system ]; then systemctl daemon-reload; fi'
 
 /** Runs when the new files are in place. */
@@ -23,7 +23,7 @@ export const activate = `if [ -d /run/systemd/system ]; then
   # may follow at once. Upgrade one machine at a time.
   systemctl try-restart haechi.service
   # A waiting join would fail to load the files of the old version.
-  systemctl --no-block try-restart haechi-join.service
+  systemctl --no-block try-restart haechi-join.service ${retryService}
 fi
 if [ ! -e ${dataDirectory}/identity.json ]; then
   echo "Haechi is installed and belongs to no cluster yet."

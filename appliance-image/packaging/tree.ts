@@ -7,7 +7,15 @@ import { imageFolder } from '../build/places.ts'
 import { addProduct } from '../build/product.ts'
 import { BuildFailure, run } from '../build/programs.ts'
 import type { Release } from '../build/release.ts'
-import { exampleSettings, joinDropIn, kernelSections, normalUnit, sections } from '../deb/contents.ts'
+import {
+  exampleSettings,
+  joinDropIn,
+  kernelSections,
+  normalUnit,
+  retryService,
+  retryUnit,
+  sections,
+} from '../deb/contents.ts'
 import { portabilityProblems } from './elf.ts'
 import { addHttp3Libraries } from './http3-libraries.ts'
 import { withSysroot } from './sysroot.ts'
@@ -16,12 +24,21 @@ import { withSysroot } from './sysroot.ts'
 const applianceOnly = ['agent', 'health', 'menu', 'witness', 'first-boot/main.ts', 'deb', 'main.ts', 'README.md']
 
 const units = ['haechi.service', 'haechi-join.service', 'haechi.slice'].map((name) => `usr/lib/systemd/system/${name}`)
+const retryPath = `usr/lib/systemd/system/${retryService}`
 const dropIns = 'usr/lib/systemd/system/haechi-join.service.d'
 const sysctls = 'usr/lib/sysctl.d/60-haechi.conf'
 const documents = 'usr/share/doc/haechi'
 
 /** The files and folders below /usr that belong to Haechi alone. */
-export const ownedPaths: readonly string[] = [productPath, 'usr/bin/haechi', ...units, dropIns, sysctls, documents]
+export const ownedPaths: readonly string[] = [
+  productPath,
+  'usr/bin/haechi',
+  ...units,
+  retryPath,
+  dropIns,
+  sysctls,
+  documents,
+]
 
 const copyright = `Licence: Apache-2.0, in /usr/lib/haechi/LICENSE.
 The licences of Node.js, the libraries and the console's font are in /${productPath}/${licenceFolder}.
@@ -54,6 +71,8 @@ export async function buildTree(tree: string, release: Release): Promise<void> {
 async function addSystemFiles(tree: string): Promise<void> {
   const ofAppliance = (path: string): Promise<string> => readFile(join(imageFolder, 'root', path), 'utf8')
   for (const unit of units) await put(join(tree, unit), normalUnit(await ofAppliance(unit)))
+  const joinUnit = normalUnit(await ofAppliance('usr/lib/systemd/system/haechi-join.service'))
+  await put(join(tree, retryPath), retryUnit(joinUnit))
   await put(join(tree, dropIns, 'settings.conf'), joinDropIn)
   await put(join(tree, sysctls), sections(await ofAppliance(sysctls), kernelSections))
   await put(join(tree, documents, 'haechi.yaml'), exampleSettings)

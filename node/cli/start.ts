@@ -9,6 +9,7 @@ import { checkDirectory, checkIdentity, initNode } from './commands/cluster/init
 import type { CommandContext, GlobalOptions } from './core/context.ts'
 import { exit, Failure, paint } from './core/terminal.ts'
 import { positiveInteger } from './core/arguments.ts'
+import { withPriority } from '../observe/node-log/journal.ts'
 
 interface StartOptions {
   readonly listen?: string
@@ -178,7 +179,7 @@ async function startNode(command: Command, options: StartOptions, cwd: string): 
     import('../cluster/control-process/become-heart.ts'),
     import('../cluster/control-process/key-repair.ts'),
   ])
-  const warn = (text: string): void => void writeSync(2, `warning: ${text}\n`)
+  const warn = (text: string): void => void writeSync(2, withPriority(`warning: ${text}\n`))
   const { role } = await restoreKeys(directory, warn).catch((error: Error) => {
     throw new Failure(`the node cannot start: ${error.message}`, exit.error, `Run: haechi recover --dir ${directory}`)
   })

@@ -15,6 +15,8 @@ export interface Host {
   onNetwork(...argv: readonly string[]): Promise<string>
   /** Copies a file to the host, and returns its path there. */
   upload(file: string): Promise<string>
+  /** The process id of the host's systemd, as this machine sees it. */
+  pid(): string
   close(): Promise<void>
 }
 
@@ -54,6 +56,7 @@ export async function bootHost(root: string): Promise<Host> {
     sh: async (script) => (await run('nsenter', [target(), '--all', ...environment, 'sh', '-ec', script])).trim(),
     onNetwork: (...command) => run('nsenter', [target(), '--net', ...command]),
     upload: (file) => cp(file, join(cwd, 'shared', basename(file))).then(() => `/mnt/${basename(file)}`),
+    pid: () => initOf(nspawn),
     async close() {
       child.stdin.end()
       await closed

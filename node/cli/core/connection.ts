@@ -15,6 +15,7 @@ import { describeRepair } from '../../../consensus/recovery/survey.ts'
 import type { ApiProblem } from '../../api/contract/types.ts'
 import { type ApiAnswer, type ApiRequest, ConnectionFailed, request, type Target } from './client.ts'
 import { readCredentials, serverUrl } from './credentials.ts'
+import { absenceOf, isDenied } from './installed-node.ts'
 import { exit, Failure, printable, type Terminal } from './terminal.ts'
 import { requestWithFallback } from './base-revision.ts'
 import { strictFailure } from './strict-failure.ts'
@@ -108,12 +109,34 @@ export async function connection(options: ConnectionOptions, terminal: Terminal)
     )
   const repair = inRepair(systemDirectory) ?? inRepair(applianceDirectory)
   if (repair !== undefined) throw repair
-  if ([systemDirectory, applianceDirectory].some(isWitnessDirectory)) throw onWitness()
+  const installed = [systemDirectory, applianceDirectory]
+  if (installed.some(isWitnessDirectory)) throw onWitness()
+  const denied = installed.find(isDenied)
+  if (denied !== undefined) throw noPermission(join(denied, 'api.sock'))
+  const absent = installed.map(serviceFailure).find((failure) => failure !== undefined)
+  if (absent !== undefined) throw absent
   throw new Unavailable(
     'no node found on this machine',
     exit.error,
     'Name one with --server https://HOST:PORT (after haechi login) or --dir DIRECTORY, or start a cluster to try: npm start',
   )
+}
+
+function noPermission(socketPath: string): Failure {
+  return new Failure(
+    `${socketPath}: permission denied`,
+    exit.error,
+    'The socket belongs to the user that runs the node: use sudo, become that user, or use --server URL.',
+  )
+}
+
+/** Undefined unless `directory` belongs to the systemd service of a package or an appliance. */
+function serviceFailure(directory: string): Failure | undefined {
+  const isAppliance = directory === applianceDirectory
+  if (!isAppliance && directory !== systemDirectory) return undefined
+  if (![directory, '/run/systemd/system', '/usr/lib/systemd/system/haechi.service'].every(existsSync)) return undefined
+  const { message, hint } = absenceOf(directory, isAppliance)
+  return new Unavailable(message, exit.error, hint)
 }
 
 /** A member has no API until its log is repaired. */
@@ -214,20 +237,13 @@ function unreachable({ name, target }: Connection, error: ConnectionFailed): Fai
       'Any node can serve this request: try another one with --server.',
     )
   }
-  if (error.code === 'EACCES') {
-    return new Failure(
-      `${target.socketPath}: permission denied`,
-      exit.error,
-      'The socket belongs to the user that runs the node: become that user, or use --server URL.',
-    )
-  }
+  if (error.code === 'EACCES') return noPermission(target.socketPath)
   const repair = inRepair(name)
   if (repair !== undefined) return repair
   if (isWitnessDirectory(name)) return onWitness()
-  return new Unavailable(
-    `no node runs in ${name} (${error.code})`,
-    exit.error,
-    `Start it with: haechi start --dir ${name}`,
+  return (
+    serviceFailure(name) ??
+    new Unavailable(`no node runs in ${name} (${error.code})`, exit.error, `Start it with: haechi start --dir ${name}`)
   )
 }
 

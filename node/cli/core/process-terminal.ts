@@ -1,6 +1,7 @@
 /** The terminal of this process. @clack/prompts is loaded on the first prompt. */
 import { openScreen } from './screen.ts'
 import type { Terminal } from './terminal.ts'
+import { withPriority } from '../../observe/node-log/journal.ts'
 
 const maxInputBytes = 16 * 1024 * 1024
 
@@ -16,7 +17,7 @@ export function processTerminal(): Terminal {
   const { env, stdin, stdout, stderr } = process
   return {
     out: (text) => void stdout.write(text),
-    err: (text) => void stderr.write(text),
+    err: (text) => void stderr.write(withPriority(text)),
     env,
     interactive: stdin.isTTY === true && stdout.isTTY === true,
     colour: wantsColour(env, stdout.isTTY === true),

@@ -6,6 +6,7 @@
  * (json, plain), such as `debug`, `plain` or `debug,plain`.
  */
 import { pino } from 'pino'
+import { journalPrefix } from './journal.ts'
 import { stderrSink } from './log-sink.ts'
 
 export type LogLevel = 'debug' | 'info' | 'warn' | 'error'
@@ -91,7 +92,9 @@ export function createLog(name: string, options: LogOptions = {}): Log {
   const level = options.level ?? levels.find((item) => wanted.includes(item)) ?? 'info'
   const byDefault = process.stderr.isTTY === true ? 'plain' : 'json'
   const format = options.format ?? formats.find((item) => wanted.includes(item)) ?? byDefault
-  const write = options.write ?? ((line: string) => stderrSink().add(line))
+  /** The level of the line that pino is writing, which it does synchronously. */
+  let current: LogLevel = 'info'
+  const write = options.write ?? ((line: string) => stderrSink().add(journalPrefix(current) + line))
   const colour = options.write === undefined && process.stderr.isTTY === true && !process.env['NO_COLOR']
   const logger = pino(
     {
@@ -108,6 +111,7 @@ export function createLog(name: string, options: LogOptions = {}): Log {
     },
   )
   return (lineLevel, message, fields) => {
+    current = lineLevel
     if (fields === undefined) logger[lineLevel](redact(message))
     else logger[lineLevel](redact(fields) as Record<string, unknown>, message)
   }
