@@ -1,5 +1,4 @@
 /** The state of the machine and the cluster that the menu shows, and queries on it. Pure. */
-import { isGeneratedName } from '../../node/config/values/generated-name.ts'
 import type { Message } from '../../messages/message.ts'
 import type { CardFacts } from '../agent/card-facts.ts'
 import type { ClusterOverview, EventData } from '../../node/api/contract/types.ts'
@@ -118,7 +117,10 @@ export function isNew({ node }: Facts): boolean {
   return node.state === 'joining' || (node.state === 'up' && node.members.length === 1 && node.vips.length === 0)
 }
 
-/** Whether the machine is new, and its own cluster has the random name of a boot without a seed. */
+/** Whether this is the random name of a boot without a seed (`first-boot/boot.ts`). */
+export const isGeneratedName = (name: string): boolean => /^haechi-[0-9a-f]{6}$/.test(name)
+
+/** Whether the machine is new, and its own cluster has a random name. */
 export function needsName(facts: Facts): boolean {
   return facts.node.state === 'up' && isNew(facts) && isGeneratedName(facts.node.id)
 }

@@ -11,13 +11,12 @@
  *     Where changes need a sign-in, that page comes before the first of them.
  */
 import { familyOf, readAddress } from '../../node/config/values/address.ts'
-import { isGeneratedName } from '../../node/config/values/generated-name.ts'
 import type { RecoveryAdvice } from '../agent/recovery.ts'
 import type { SeedView } from '../agent/seed.ts'
 import { isManagedLink } from '../settings/links.ts'
 import type { Settings } from '../settings/schema.ts'
 import { accessForm, accessProblems, withAccess } from './access.ts'
-import { type Facts, hasLostAddress, isNew, needsName, overrideAction } from './facts.ts'
+import { type Facts, hasLostAddress, isGeneratedName, isNew, needsName, overrideAction } from './facts.ts'
 import { type Form, formOf, listOf, typed, valueOf, withProblems } from './form.ts'
 import type { Key } from './keys.ts'
 import { linkChoiceForm, linkForm, linkProblems, withLink } from './links.ts'

@@ -1,5 +1,15 @@
 /** Files of /proc and /sys, and descriptors. They never wait for a disk, so they may be used synchronously. */
-import { closeSync, existsSync, globSync, openSync, readFileSync, readlinkSync, statSync, writeFileSync } from 'node:fs'
+import {
+  closeSync,
+  existsSync,
+  fstatSync,
+  globSync,
+  openSync,
+  readFileSync,
+  readlinkSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs'
 import { readdir, readFile } from 'node:fs/promises'
 
 /** `..` and a process's links to its files lead back to a disk. */
@@ -35,5 +45,10 @@ export function socketInodeOf(pid: number | string, descriptor: string): number 
 
 /** Closes a socket or a pipe. */
 export const closeDescriptor = (descriptor: number): void => closeSync(descriptor)
+/** `DEVICE:INODE` of an open descriptor. */
+export function identifyDescriptor(descriptor: number): string {
+  const { dev, ino } = fstatSync(descriptor, { bigint: true })
+  return `${dev}:${ino}`
+}
 /** Takes a descriptor and releases it. Throws if none is free. */
 export const tryDescriptor = (): void => closeSync(openSync('/dev/null', 'r'))

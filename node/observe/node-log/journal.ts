@@ -1,5 +1,5 @@
 /** Priorities for systemd's journal, which takes every line as `info` unless it starts with `<N>` (sd-daemon(3)). */
-import { fstatSync } from 'node:fs'
+import { identifyDescriptor } from '../../base/disk/kernel-files.ts'
 
 const prefixes = { debug: '<7>', info: '<6>', warn: '<4>', error: '<3>' } as const
 
@@ -8,9 +8,7 @@ let isJournal: boolean | undefined
 /** Programs inherit `JOURNAL_STREAM` even if their output is redirected, so it must name this very stream. */
 function stderrIsJournal(): boolean {
   const stream = process.env['JOURNAL_STREAM']
-  if (stream === undefined) return false
-  const { dev, ino } = fstatSync(2, { bigint: true })
-  return stream === `${dev}:${ino}`
+  return stream !== undefined && stream === identifyDescriptor(2)
 }
 
 /** What a line on stderr starts with. Empty unless stderr is the journal. */

@@ -2,13 +2,15 @@
 import { useState } from 'react'
 import { useTranslation } from 'react-i18next'
 import { Text } from '@mantine/core'
-import { isGeneratedName } from '../../../node/config/values/generated-name.ts'
 import { useOverview } from '../api/queries.ts'
 import { AddButton } from '../display/Allowed.tsx'
 import { Callout, Status } from '../display/Status.tsx'
 import { NodeState } from '../overview/health.tsx'
 import { AddNode } from '../pages/cluster/Nodes.tsx'
 import { StepPanel, type StepProps } from './StepPanel.tsx'
+
+/** The random name of an appliance that has booted without a seed. */
+const generatedName = /^haechi-[0-9a-f]{6}$/
 
 export function ClusterStep({ go }: StepProps) {
   const { t } = useTranslation('setup')
@@ -22,7 +24,7 @@ export function ClusterStep({ go }: StepProps) {
   // An odd number of voters, or more than two: then a majority is left when one fails.
   const standing = serving < 2 ? (witnesses === 0 ? 'single' : 'noPair') : nodes.length === 2 ? 'pair' : 'whole'
   // Only an unconfigured node can start over with another name.
-  const isUnnamed = nodes.length === 1 && overview!.revision <= 1 && isGeneratedName(nodes[0]!.id)
+  const isUnnamed = nodes.length === 1 && overview!.revision <= 1 && generatedName.test(nodes[0]!.id)
   const invite = (wanted: 'node' | 'witness') => {
     setRole(wanted)
     setInviting(true)
