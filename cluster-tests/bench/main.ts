@@ -18,6 +18,7 @@ names.push(
   'exposure',
   'fairness',
   'forecast',
+  'idle',
   'maps',
   'overload',
   'pick',

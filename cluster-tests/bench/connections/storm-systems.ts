@@ -10,7 +10,7 @@ import { makeCertificate } from '../proxy/systems.ts'
 
 export const httpsPort = 443
 const fileOf = (lab: Lab, name = ''): string => join(lab.directory, 'storm', name)
-const membersOf = (lab: Lab): LabHost[] => lab.hosts().filter(({ plan }) => plan.kind === 'backend')
+export const membersOf = (lab: Lab): LabHost[] => lab.hosts().filter(({ plan }) => plan.kind === 'backend')
 
 /** Makes the certificate and starts HAProxy as the members, because the lab's own would be the bottleneck. */
 export async function prepareSite(lab: Lab, rsaBits: number): Promise<void> {

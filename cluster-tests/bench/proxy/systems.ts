@@ -33,7 +33,7 @@ export interface System {
 }
 
 /** A self-signed certificate, with a P-256 key by default: `site.pem` (chain and key), `site.crt`, `site.key`. */
-export function makeCertificate(folder: string, rsaBits?: number): void {
+export function makeCertificate(folder: string, rsaBits?: number, host = 'bench.example'): void {
   mkdirSync(folder)
   const crt = join(folder, 'site.crt')
   const key = join(folder, 'site.key')
@@ -46,9 +46,9 @@ export function makeCertificate(folder: string, rsaBits?: number): void {
     '-days',
     '30',
     '-subj',
-    '/CN=bench.example',
+    `/CN=${host}`,
     '-addext',
-    'subjectAltName=DNS:bench.example',
+    `subjectAltName=DNS:${host}`,
     '-keyout',
     key,
     '-out',
