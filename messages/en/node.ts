@@ -30,7 +30,7 @@ export const nodeMessages = defineMessages('node', {
   noSubnet: 'no interface of this node has a subnet with {{address}}; set `interface` of the VIP',
   duplicateAddress: 'VIP {{name}} has the address {{address}} already',
   addressOccupied:
-    '{{address}} is configured on this node by another program: take it out of the network configuration, or choose another VIP',
+    '{{address}} is configured on this node by another program: Haechi waits until that program has released it. Clients may be using it, so check before you stop that program',
   addressOnDevice: '{{address}} on {{device}}',
   macFilter: 'the MAC address filter of an interface',
   needsNetAdmin: 'no permission, CAP_NET_ADMIN is needed: EPERM',
@@ -41,8 +41,7 @@ export const nodeMessages = defineMessages('node', {
 
   // Older nodes raise their alarms by the wording of these: see node/observe/vip-errors.ts.
   addressConflict: '{{mac}} claims this address, too, and is no node of the cluster',
-  addressTaken:
-    'another machine, {{mac}}, has this address: it is not claimed until that has gone, or detectDuplicates is off',
+  addressTaken: 'another machine, {{mac}}, has this address: Haechi waits until that machine has released it',
   noNftables:
     'this kernel has no nftables ({{code}}), without which two nodes could answer for one address: use one with the module nf_tables',
   noNftablesPermission: 'no permission to change nftables: run as root or give CAP_NET_ADMIN and CAP_NET_RAW',

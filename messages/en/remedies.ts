@@ -24,7 +24,8 @@ export const remediesMessages = defineMessages('remedies', {
   workersMissing: 'Check its log for the reason. If the workers do not return, restart the node.',
   fenceMissing:
     'It cannot take over. Give the haechi service its capabilities and a kernel with nf_tables, and keep other programs away from its table.',
-  foreignClaim: 'Clients may reach that machine instead. Find it by its MAC address and remove the address from it.',
+  foreignClaim:
+    'Clients may reach that machine instead. Before a cut-over this is expected: keep it running, and follow “Cutting over from keepalived” in the manual. Otherwise find it by its MAC address, and give it or the VIP another address.',
   listenerDown: 'Free the address and port on that node, or choose another.',
   forwardingFailing: 'Check the set-up of the nodes and members that the listener’s page describes.',
   gatewayDown: 'Check its cable, switch port and VLAN. If all nodes report it, check the gateway.',
@@ -122,7 +123,8 @@ export const remediesMessages = defineMessages('remedies', {
   fenceLimited: 'The kernel still enforces the lease. Do not flush nftables on this host, or use Linux 6.9 or later.',
   ioUringUnavailable: 'All features work. Fix the cause and restart the node, or accept it with HAECHI_TRANSPORT=net.',
   addressMissing: 'Clients cannot connect. Make the address a VIP, add it to an interface of a node, or correct it.',
-  portShared: 'Stop and disable that program, or give one of the two another address or port.',
+  portShared:
+    'Stop and disable that program, or give one of the two another address or port. If it still serves your clients, follow “Cutting over from keepalived” in the manual.',
   folderUnreadable:
     'Requests for its files fail. Put the folder on every node, in a place such as /srv, and let the user of the haechi service read it.',
   softwareMissing: 'Install it before you use these features. Nothing else is affected.',

@@ -37,7 +37,7 @@ export const level9Conditions = [
 ] as const
 
 /** The same for command level 10. */
-export const level10Conditions = ['crl-missing'] as const
+export const level10Conditions = ['crl-missing', 'address-missing', 'port-shared', 'folder-unreadable'] as const
 
 /** The findings that raise an alarm when they last. */
 export const conditions = [
@@ -110,9 +110,6 @@ export const advisories = [
   'fence-limited',
   'io-uring-unavailable',
   'software-missing',
-  'address-missing',
-  'port-shared',
-  'folder-unreadable',
   'secret-unreadable',
   'secret-date-unmatched',
   'guard-bypassable',

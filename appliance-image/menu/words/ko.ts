@@ -430,7 +430,7 @@ export const koreanAlarms: Readonly<Record<Condition, readonly [title: (object: 
   ],
   'foreign-claim': [
     (object) => `다른 장비가 VIP ${object}의 주소를 사용하고 있습니다`,
-    'MAC 주소로 장비를 찾아 주소를 회수하십시오.',
+    '전환 전이라면 정상입니다. 그 장비를 그대로 두고 설명서의 전환 절차를 따르십시오. 아니라면 MAC 주소로 장비를 찾아 장비나 VIP의 주소를 바꾸십시오.',
   ],
   'clients-missing': [
     (object) => `절체 이후 노드 ${object}에 클라이언트가 도달하지 않습니다`,
@@ -556,6 +556,18 @@ export const koreanAlarms: Readonly<Record<Condition, readonly [title: (object: 
   'circuit-open': [
     (object) => `풀 ${object}의 서킷이 열려 있습니다`,
     '시험 요청이 성공할 때까지 503으로 응답합니다. 멤버와 로그를 확인하십시오.',
+  ],
+  'address-missing': [
+    (object) => `리스너 ${object}의 주소를 가진 노드가 없습니다`,
+    '주소를 VIP로 만들거나, 노드의 인터페이스에 추가하거나, 주소를 고치십시오.',
+  ],
+  'port-shared': [
+    (object) => `다른 프로그램이 리스너 ${object}의 포트를 사용합니다`,
+    '그 프로그램을 중지하고 비활성화하거나, 둘 중 하나의 주소나 포트를 바꾸십시오.',
+  ],
+  'folder-unreadable': [
+    (object) => `리스너 ${object}이(가) 정적 파일 폴더를 읽을 수 없습니다`,
+    '모든 노드에 폴더를 두고 haechi 서비스의 사용자가 읽을 수 있게 하십시오.',
   ],
   'crl-missing': [
     (object) => `리스너 ${object}이(가) 폐기 목록이 없는 클라이언트를 거부합니다`,

@@ -39,9 +39,9 @@ export const catalogue: Readonly<Record<Condition, AlarmEntry> & Record<Advisory
   'fence-missing': alarm('node', 10, 60),
   // What keeps clients from a node.
   'foreign-claim': alarm('vip', 0, 300),
-  'address-missing': advisory('listener'),
+  'address-missing': alarm('listener', 10, 30),
   'listener-down': alarm('listener', 10, 30),
-  'port-shared': advisory('listener'),
+  'port-shared': alarm('listener', 10, 30),
   'forwarding-failing': alarm('listener', 10, 30),
   'gateway-down': alarm('node', 4, 30),
   'packet-loss': alarm('node', 2, 30),
@@ -71,7 +71,7 @@ export const catalogue: Readonly<Record<Condition, AlarmEntry> & Record<Advisory
   'listener-errors': alarm('listener', 10, 60),
   'listener-latency': alarm('listener', 45, 60),
   'member-excluded': alarm('listener', 30, 60),
-  'folder-unreadable': advisory('listener'),
+  'folder-unreadable': alarm('listener', 10, 60),
   'http3-failing': alarm('listener', 30, 30),
   // Certificates and monitors.
   'acme-failing': alarm('certificate', 60, 10),

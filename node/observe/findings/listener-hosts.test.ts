@@ -1,5 +1,6 @@
 import test from 'ava'
 import { validateDocument } from '../../config/validate.ts'
+import { candidatesOf } from '../../operations/alarms/candidates.ts'
 import { assessed, nodeOf, overviewOf, reportOf } from '../../operations/alarms/testing/overview.ts'
 
 const address = '10.1.0.100'
@@ -11,8 +12,11 @@ function judge(reports, { vips = [], connections = 0 } = {}) {
   const nodes = reports.map((more, at) => nodeOf(`n${at + 1}`, { report: more && reportOf(`n${at + 1}`, more) }))
   const view = { name: 'portal', problems: [], connections, requestsPerSecond: 0 }
   const more = { nodes: [...nodes, nodeOf('w', { role: 'witness', report: null })], listeners: [view] }
-  const { overview } = assessed(overviewOf(more), { document })
-  return { ...overview, findings: overview.findings.filter(({ kind }) => kind === 'listener') }
+  const assessment = assessed(overviewOf(more), { document })
+  const { overview } = assessment
+  const alarms = (level) =>
+    candidatesOf(assessment, level).flatMap(({ condition, object }) => (object === 'portal' ? condition : []))
+  return { ...overview, alarms, findings: overview.findings.filter(({ kind }) => kind === 'listener') }
 }
 
 test('a listener on an address that no node has is down, and its finding has the command for a VIP', (t) => {
@@ -34,9 +38,22 @@ for (const [title, reports, options] of [
     t.deepEqual(judge(reports, options).findings, [])
   })
 
+const entry = { listener: 'portal', detail: 'cause' }
+const sharing = (winner) => ({ listenerChecks: { absentAddresses: [], sharedPorts: [{ ...entry, winner }] } })
+
+test('each finding that costs clients raises an alarm once the upgrade is finished', (t) => {
+  for (const [reports, expected] of [
+    [[lacking, lacking], ['address-missing']],
+    [[{}, sharing('both')], ['port-shared']],
+    [[{}, sharing('haechi')], []],
+    [[{}, { unreadableFolders: [entry] }], ['folder-unreadable']],
+  ]) {
+    const { alarms } = judge(reports)
+    t.deepEqual([alarms(9), alarms(10)], [[], expected])
+  }
+})
+
 test('shared ports and unreadable folders are findings that name the node', (t) => {
-  const entry = { listener: 'portal', detail: 'cause' }
-  const sharing = (winner) => ({ listenerChecks: { absentAddresses: [], sharedPorts: [{ ...entry, winner }] } })
   t.like(judge([{}, sharing('both')]).findings, [{ code: 'port-shared', severity: 'warning' }])
   t.like(judge([{}, sharing('haechi')]).findings, [{ code: 'port-shared', severity: 'info' }])
   t.regex(judge([{}, { unreadableFolders: [entry] }]).findings[0].cause, /cannot read a folder.*n2: cause/)

@@ -40,8 +40,9 @@ export function* checkListenerHosts(evidence: Evidence, missing: ReadonlyMap<str
       explains: [`outage/${name}`],
     })
   for (const { name, entries, detail } of reported(evidence, (report) => report.listenerChecks?.sharedPorts)) {
-    const severity = entries.every(({ winner }) => winner === 'haechi') ? 'info' : 'warning'
-    yield finding(severity, 'port-shared', name, { detail, listeners: [name], dueTo: [`listener-down/${name}`] })
+    const isQuiet = entries.every(({ winner }) => winner === 'haechi')
+    const more = { detail, isQuiet, listeners: [name], dueTo: [`listener-down/${name}`] }
+    yield finding(isQuiet ? 'info' : 'warning', 'port-shared', name, more)
   }
   for (const { name, detail } of reported(evidence, (report) => report.unreadableFolders))
     yield finding('warning', 'folder-unreadable', name, { detail, listeners: [name] })

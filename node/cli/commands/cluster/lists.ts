@@ -66,11 +66,14 @@ export function listenerTable(terminal: Terminal, listeners: readonly ListenerVi
       String(listener.connections),
       rate(listener.requestsPerSecond),
       rate(errorsOf(listener)),
-      listener.problems.length === 0
-        ? paint(terminal, 'green', 'ok')
-        : paint(terminal, 'red', printable(listener.problems.join('; '))),
+      listenerState(terminal, listener),
     ]),
   )
+}
+
+function listenerState(terminal: Terminal, { problems, severity }: ListenerView): string {
+  if (problems.length > 0) return paint(terminal, 'red', printable(problems.join('; ')))
+  return severity === 'critical' ? paint(terminal, 'red', 'critical finding') : paint(terminal, 'green', 'ok')
 }
 
 function selectPools(pools: readonly PoolView[], pager: Pager): readonly PoolView[] {

@@ -862,7 +862,8 @@ export const pagesEn = {
     drain: 'Drain timeout',
     drainHint: 'How long connections stay open after a planned hand-over. 0s: off.',
     conflictTimeout: 'Address conflict timeout',
-    conflictTimeoutHint: 'How long an address that another machine had must be silent before Haechi takes it.',
+    conflictTimeoutHint:
+      'How long another machine’s address must be silent before Haechi takes it. Shorten it only for a cut-over.',
     pauseTolerance: 'Pause tolerance',
     pauseToleranceHint:
       'How long the connections of a silent node wait for its return. Default: 3s, or 0s with fast timing.',

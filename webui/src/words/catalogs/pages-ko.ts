@@ -861,7 +861,8 @@ export const pagesKo: WithoutSingular<typeof pagesEn> = {
     drain: '드레인 제한 시간',
     drainHint: '계획된 절체 후 기존 연결을 유지하는 시간입니다. 0s: 사용 안 함.',
     conflictTimeout: '주소 충돌 대기 시간',
-    conflictTimeoutHint: '다른 장비가 쓰던 주소가 이 시간 동안 응답하지 않으면 Haechi가 가져옵니다.',
+    conflictTimeoutHint:
+      '다른 장비가 쓰던 주소가 이 시간 동안 응답하지 않으면 Haechi가 가져옵니다. 전환할 때만 줄이십시오.',
     pauseTolerance: '일시 정지 허용 시간',
     pauseToleranceHint:
       '응답 없는 노드의 연결이 노드의 복귀를 기다리는 시간입니다. 기본값은 3s이며 fast 타이밍에서는 0s입니다.',

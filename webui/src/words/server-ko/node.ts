@@ -22,7 +22,7 @@ export const node: Translation<typeof nodeMessages> = {
   noSubnet: '이 노드에는 {{address}}이(가) 속한 서브넷의 인터페이스가 없습니다. VIP의 인터페이스를 지정하십시오.',
   duplicateAddress: '{{address}}은(는) 이미 VIP {{name}}의 주소입니다.',
   addressOccupied:
-    '다른 프로그램이 이 노드에 {{address}}을(를) 설정했습니다. 네트워크 설정에서 제거하거나 다른 VIP를 선택하십시오.',
+    '다른 프로그램이 이 노드에 {{address}}을(를) 설정했습니다. 그 프로그램이 주소를 해제할 때까지 기다립니다. 클라이언트가 사용 중일 수 있으니 중지하기 전에 확인하십시오.',
   addressOnDevice: '{{device}}의 {{address}}',
   macFilter: '인터페이스의 MAC 주소 필터',
   needsNetAdmin: '권한이 없습니다. CAP_NET_ADMIN이 필요합니다(EPERM).',
@@ -32,8 +32,7 @@ export const node: Translation<typeof nodeMessages> = {
   lockFailed: '{{address}}을(를) 잠글 수 없습니다: {{error}}',
 
   addressConflict: '클러스터의 노드가 아닌 장비({{mac}})도 이 주소를 사용하고 있습니다.',
-  addressTaken:
-    '다른 장비({{mac}})가 이 주소를 사용하고 있습니다. 그 장비가 사라지거나 detectDuplicates를 끌 때까지 가져오지 않습니다.',
+  addressTaken: '다른 장비({{mac}})가 이 주소를 사용하고 있습니다. 그 장비가 주소를 해제할 때까지 기다립니다.',
   noNftables:
     '커널에 nftables가 없습니다({{code}}). 없으면 두 노드가 한 주소에 응답할 수 있으므로 nf_tables 모듈이 있는 커널을 사용하십시오.',
   noNftablesPermission:

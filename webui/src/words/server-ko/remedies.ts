@@ -21,7 +21,8 @@ export const remedies: Translation<typeof remediesMessages> = {
   memoryLow: '메모리를 늘리거나 워커 수, 캐시 크기, 연결 한도를 줄이십시오.',
   workersMissing: '로그에서 원인을 확인한 뒤 노드를 다시 시작하십시오.',
   fenceMissing: 'haechi 서비스의 권한과 커널의 nf_tables를 확인하십시오.',
-  foreignClaim: 'MAC 주소로 장비를 찾아 주소를 회수하십시오.',
+  foreignClaim:
+    '전환 전이라면 정상입니다. 그 장비를 그대로 두고 설명서의 전환 절차를 따르십시오. 아니라면 MAC 주소로 장비를 찾아 장비나 VIP의 주소를 바꾸십시오.',
   listenerDown: '해당 노드에서 주소와 포트를 비우거나 다른 값을 선택하십시오.',
   forwardingFailing: '리스너 페이지에서 노드와 멤버 설정을 확인하십시오.',
   gatewayDown: '케이블, 스위치 포트, VLAN을 확인하십시오. 모든 노드에서 발생하면 게이트웨이를 확인하십시오.',
@@ -109,7 +110,8 @@ export const remedies: Translation<typeof remediesMessages> = {
     '모든 기능은 동작합니다. 원인을 해결하고 노드를 다시 시작하거나, 그대로 쓰려면 HAECHI_TRANSPORT=net을 설정하십시오.',
   addressMissing:
     '클라이언트가 연결할 수 없습니다. 주소를 VIP로 만들거나, 노드의 인터페이스에 추가하거나, 주소를 고치십시오.',
-  portShared: '그 프로그램을 중지하고 비활성화하거나, 둘 중 하나의 주소나 포트를 바꾸십시오.',
+  portShared:
+    '그 프로그램을 중지하고 비활성화하거나, 둘 중 하나의 주소나 포트를 바꾸십시오. 그 프로그램이 아직 서비스 중이라면 설명서의 전환 절차를 따르십시오.',
   folderUnreadable:
     '해당 파일 요청이 실패합니다. 모든 노드의 /srv 같은 위치에 폴더를 두고 haechi 서비스의 사용자가 읽을 수 있게 하십시오.',
   softwareMissing: '해당 기능을 쓰기 전에 설치하십시오. 다른 기능에는 영향이 없습니다.',
