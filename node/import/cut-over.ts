@@ -1,5 +1,5 @@
 /** What the operator must do outside the imported file before clients move, each with its commands. Pure. */
-import { cutOverMessages as messages } from '../../messages/en/cut-over.ts'
+import { cutOverMessages } from '../../messages/en/cut-over.ts'
 import { coded, type Message } from '../../messages/message.ts'
 import { objectsOf } from '../config/change/plan.ts'
 import type { ConfigurationDocument } from '../config/schema/document.ts'
@@ -66,9 +66,9 @@ export function cutOverFactsOf(
   const local = members.filter(({ address }) => address.startsWith('unix:') || isLoopback(address))
   const member = members[0]?.id ?? 'POOL/MEMBER'
   const keyPairs = certificates.filter(({ authority }) => !authority)
-  const relying = (kind: Reliance, ...commands: string[]): CutOverStep[] =>
+  const relying = (kind: Reliance, message: Message, ...commands: string[]): CutOverStep[] =>
     stepFor(
-      messages[kind](),
+      message,
       (draft.reliances.get(kind) ?? []).map(({ subject, source }) =>
         source === undefined ? subject : `${source.file ?? mainFile}:${source.line}: ${subject}`,
       ),
@@ -76,27 +76,33 @@ export function cutOverFactsOf(
     )
   const steps = [
     ...stepFor(
-      messages.loopbackMembers(),
+      cutOverMessages.loopbackMembers(),
       local.map(({ id }) => id),
       local.map(
         ({ id, port }) => `haechi member add ${id}-new ADDRESS:${port || 'PORT'} && haechi member remove ${id}`,
       ),
     ),
     ...stepFor(
-      messages.certificateFiles(),
+      cutOverMessages.certificateFiles(),
       keyPairs.map(({ file }) => file),
       keyPairs.map(putCommand),
     ),
-    ...relying('adminSocket', `haechi member drain ${member} --wait`, `haechi member enable ${member}`),
-    ...relying('renamedMembers', 'haechi server show ADDRESS'),
+    ...relying(
+      'adminSocket',
+      cutOverMessages.adminSocket(),
+      `haechi member drain ${member} --wait`,
+      `haechi member enable ${member}`,
+    ),
+    ...relying('renamedMembers', cutOverMessages.renamedMembers(), 'haechi server show ADDRESS'),
     ...relying(
       'statistics',
+      cutOverMessages.statistics(),
       'haechi user add monitoring --keep-password',
       'haechi token create monitoring --user monitoring --topic metrics',
     ),
-    ...relying('logFormat', 'haechi logs --access'),
-    ...relying('localLog', 'haechi logs --access --follow'),
-    ...relying('remoteLog', 'haechi syslog status'),
+    ...relying('logFormat', cutOverMessages.logFormat(), 'haechi logs --access'),
+    ...relying('localLog', cutOverMessages.localLog(), 'haechi logs --access --follow'),
+    ...relying('remoteLog', cutOverMessages.remoteLog(), 'haechi syslog status'),
   ]
   return {
     vips: document.vips.map(({ address }) => address),
@@ -113,7 +119,7 @@ export function cutOverList(facts: CutOverFacts, cluster?: TargetCluster): CutOv
   return [
     ...addressSteps(facts, cluster),
     ...quorumSteps(cluster),
-    ...stepFor(messages.replacedObjects(), replaced, [diffCommand]),
+    ...stepFor(cutOverMessages.replacedObjects(), replaced, [diffCommand]),
     ...facts.steps,
   ]
 }
@@ -131,27 +137,27 @@ function addressSteps({ vips, addresses }: CutOverFacts, cluster: TargetCluster 
   const taken = (cluster?.document.vips ?? []).filter(({ address }) => addresses.includes(address))
   return [
     ...stepFor(
-      messages.existingVips(),
+      cutOverMessages.existingVips(),
       taken.map(({ name, address }) => `address: ${address} → vip: ${name}`),
       [diffCommand],
     ),
     ...stepFor(
-      messages.addresses(),
+      cutOverMessages.addresses(),
       floating,
       floating.map((address) => `haechi vip add ${address}`),
     ),
-    ...stepFor(messages.nodeAddresses(), own, [newVip]),
-    ...(needsVip ? [step(messages.noVip(), [], newVip)] : []),
+    ...stepFor(cutOverMessages.nodeAddresses(), own, [newVip]),
+    ...(needsVip ? [step(cutOverMessages.noVip(), [], newVip)] : []),
   ]
 }
 
 function quorumSteps(cluster: TargetCluster | undefined): CutOverStep[] {
-  const witness = step(messages.witness(), [], 'haechi node token --role witness')
+  const witness = step(cutOverMessages.witness(), [], 'haechi node token --role witness')
   if (cluster === undefined) return [witness]
   const nodes = cluster.nodes.filter(({ role }) => role !== 'witness').length
   const witnesses = cluster.nodes.length - nodes
   return [
-    ...(nodes < 2 ? [step(messages.secondNode(), [], 'haechi node token')] : []),
+    ...(nodes < 2 ? [step(cutOverMessages.secondNode(), [], 'haechi node token')] : []),
     ...(Math.max(nodes, 2) + witnesses < 3 ? [witness] : []),
   ]
 }

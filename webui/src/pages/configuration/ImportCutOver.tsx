@@ -10,7 +10,12 @@ export function ImportCutOver({ steps = [] }: { readonly steps: ImportView['cutO
   return (
     <div data-testid="import-cut-over">
       <Text fw={600}>{t('import.cutOver')}</Text>
-      <List type="ordered" size="sm" spacing="xs" styles={{ itemWrapper: { width: '100%' }, itemLabel: { flex: 1 } }}>
+      <List
+        type="ordered"
+        size="sm"
+        spacing="xs"
+        styles={{ itemWrapper: { width: '100%' }, itemLabel: { width: '100%' } }}
+      >
         {steps.map(({ text, textCoded, subjects, commands }) => (
           <List.Item key={text}>
             {localize(text, textCoded)}
