@@ -125,3 +125,8 @@ test('rare non-ASCII characters are escaped, unless that could change the code',
   t.is(withAsciiSource(`${padding}'가'`), `${padding}'\\uac00'`)
   for (const code of [`${padding}String.raw\`가\``, `${padding}'\\가'`, "'가나다'"]) t.is(withAsciiSource(code), code)
 })
+
+test('a raw template in ASCII does not keep the rest of its chunk from being escaped', (t) => {
+  const start = `${' '.repeat(100)}String.raw\`\\d\` + `
+  t.is(withAsciiSource(`${start}'가'`), `${start}'\\uac00'`)
+})

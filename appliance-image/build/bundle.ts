@@ -8,6 +8,7 @@ import { cp, lstat, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/pr
 import { tmpdir } from 'node:os'
 import { dirname, join, relative } from 'node:path'
 import { rolldown } from 'rolldown'
+import { parseSync, Visitor } from 'rolldown/utils'
 import { repository } from './places.ts'
 
 /** Where the product is on every machine. */
@@ -73,9 +74,20 @@ export function placed(code: string, path: string): string {
  * A chunk stays as it is if it has many, or if an escape could change its meaning.
  */
 export function withAsciiSource(code: string): string {
-  if (/String\.raw|\\[\u0080-\uffff]/.test(code)) return code
   const escaped = code.replace(/[\u0080-\uffff]/g, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`)
-  return escaped.length < 1.1 * code.length ? escaped : code
+  if (escaped === code || escaped.length >= 1.1 * code.length || /\\[\u0080-\uffff]/.test(code)) return code
+  return code.includes('String.raw') && hasRawNonAscii(code) ? code : escaped
+}
+
+/** Whether a tagged template has a non-ASCII character. Its tag could read an escape as text. */
+function hasRawNonAscii(code: string): boolean {
+  let isFound = false
+  new Visitor({
+    TaggedTemplateExpression: ({ quasi }) => {
+      isFound ||= quasi.quasis.some(({ value }) => /[\u0080-\uffff]/.test(value.raw))
+    },
+  }).visit(parseSync('chunk.js', code).program)
+  return isFound
 }
 
 /** Rewrites the program paths in a unit or script to those of the bundles. */
