@@ -2,7 +2,8 @@ import test from 'ava'
 import type { ConfigurationDocument } from '../config/schema/document.ts'
 import { parseYaml } from '../config/yaml/yaml.ts'
 import { cutOverList, type CutOverStep, type TargetCluster } from './cut-over.ts'
-import { convert, formatOf, type Conversion } from './import.ts'
+import { formatOf, type Conversion } from './conversion.ts'
+import { convert } from './import.ts'
 
 const imported = (text: string): Conversion => convert(text, formatOf(text)!) as Conversion
 

@@ -6,7 +6,8 @@ import { newerFields } from '../config/levels.ts'
 import { explainRoute } from '../traffic/proxy/control/explain.ts'
 import { FakeProxy } from '../traffic/proxy/testing/fake-transport.ts'
 import { noFiles } from './draft/files.ts'
-import { convert, formatOf } from './import.ts'
+import { formatOf } from './conversion.ts'
+import { convert } from './import.ts'
 
 function imported(text: string, level?: number, files = noFiles) {
   const made = convert(text, formatOf(text)!, files, { level })

@@ -3,7 +3,8 @@ import test from 'ava'
 import type { ConfigurationDocument } from '../config/schema/document.ts'
 import { explainRoute } from '../traffic/proxy/control/explain.ts'
 import type { Files } from './draft/files.ts'
-import { convert, type Format } from './import.ts'
+import type { Format } from './conversion.ts'
+import { convert } from './import.ts'
 
 const hash = '$apr1$Example1$0123456789abcdefghijk.'
 const disk: Record<string, string> = {

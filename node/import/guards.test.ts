@@ -2,7 +2,8 @@
 import test from 'ava'
 import type { ConfigurationDocument } from '../config/schema/document.ts'
 import { explainRoute } from '../traffic/proxy/control/explain.ts'
-import { convert, type Format } from './import.ts'
+import type { Format } from './conversion.ts'
+import { convert } from './import.ts'
 import { submissionErrors } from '../config/submission/submission.ts'
 
 function imported(text: string, format: Format) {

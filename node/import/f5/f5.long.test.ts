@@ -1,6 +1,7 @@
 import test from 'ava'
 import { noFiles } from '../draft/files.ts'
-import { convert, type Conversion } from '../import.ts'
+import type { Conversion } from '../conversion.ts'
+import { convert } from '../import.ts'
 
 /** At least 2,000 HTTPS virtual servers in 10 partitions, each with its own pool of five, certificate and iRule. */
 function largeFile(addresses: number): string {

@@ -1,7 +1,8 @@
 import test from 'ava'
 import type { ConfigurationDocument } from '../../config/schema/document.ts'
 import { noFiles } from '../draft/files.ts'
-import { convert, formatOf, type Conversion } from '../import.ts'
+import { formatOf, type Conversion } from '../conversion.ts'
+import { convert } from '../import.ts'
 import { covers, prefixOf } from './virtuals/destination.ts'
 
 const pool = 'ltm pool web { members { 10.1.0.1:80 { address 10.1.0.1 } } }\n'

@@ -7,7 +7,8 @@ import test, { type ExecutionContext } from 'ava'
 import { skipIf, whyNoPrograms } from '../../../vip/testing/prerequisites.ts'
 import type { ConfigurationDocument } from '../../config/schema/document.ts'
 import { noFiles } from '../draft/files.ts'
-import { convert, formatOf, type ConvertOptions } from '../import.ts'
+import { formatOf } from '../conversion.ts'
+import { convert, type ConvertOptions } from '../import.ts'
 
 function imported(t: ExecutionContext, text: string, options: ConvertOptions = {}) {
   const made = convert(text, formatOf(text)!, noFiles, options)

@@ -7,7 +7,8 @@ import type { ConfigurationDocument } from '../../config/schema/document.ts'
 import { explainRoute } from '../../traffic/proxy/control/explain.ts'
 import type { Note } from '../draft/draft.ts'
 import type { Files } from '../draft/files.ts'
-import { convert, formatOf, tryConvert } from '../import.ts'
+import { formatOf } from '../conversion.ts'
+import { convert, tryConvert } from '../import.ts'
 import { nginxBytes, nginxMs } from './lines.ts'
 
 interface Imported extends ConfigurationDocument {

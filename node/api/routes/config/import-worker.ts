@@ -2,7 +2,8 @@
 import { parentPort, workerData } from 'node:worker_threads'
 import { importsMessages } from '../../../../messages/en/imports.ts'
 import { noFiles } from '../../../import/draft/files.ts'
-import { tryConvert, type Format, type Unreadable } from '../../../import/import.ts'
+import type { Format } from '../../../import/conversion.ts'
+import { tryConvert, type Unreadable } from '../../../import/import.ts'
 import { garbledPlace } from '../../../import/draft/text.ts'
 import { lowerThisThread } from '../../../traffic/proxy/worker/thread-priority.ts'
 

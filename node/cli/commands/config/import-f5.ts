@@ -2,7 +2,7 @@
 import type { CertificateResult, CertificateView } from '../../../api/contract/types.ts'
 import type { CertificateNeed } from '../../../import/draft/draft.ts'
 import type { FileStore } from '../../../import/f5/archive/file-store.ts'
-import type { Conversion } from '../../../import/import.ts'
+import type { Conversion } from '../../../import/conversion.ts'
 import type { Connection } from '../../core/connection.ts'
 import { exit, Failure, paint, printable, table, type Terminal } from '../../core/terminal.ts'
 

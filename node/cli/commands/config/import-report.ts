@@ -2,7 +2,7 @@
 import { importsMessages } from '../../../../messages/en/imports.ts'
 import { labelOf, needsReview, reportOf, type ReportEntry } from '../../../../messages/import-report/report.ts'
 import type { Note } from '../../../import/draft/draft.ts'
-import { blockedHeading, type Conversion } from '../../../import/import.ts'
+import { blockedHeading, type Conversion } from '../../../import/conversion.ts'
 import { paint, printable, type Terminal } from '../../core/terminal.ts'
 
 const labels = {
