@@ -10,6 +10,13 @@ import type { SignInAudit } from '../auth/sign-in-audit.ts'
 import type { SignInLimit } from '../auth/sign-in-limit.ts'
 import type { SignedSessions } from '../auth/signed-session.ts'
 
+declare module 'fastify' {
+  interface FastifyContextConfig {
+    /** Only for the OpenAPI document. In `schema`, it would make Fastify keep a table of serializers for each route. */
+    response?: FastifySchema['response']
+  }
+}
+
 export interface RouteOptions {
   readonly context: NodeContext
   readonly record: SessionRecord
@@ -87,7 +94,7 @@ export function byMethod<Extra extends unknown[]>(
 
 /** The routes of one topic, which is their OpenAPI tag and the scope that an API token needs. */
 export function routesOf(app: FastifyInstance, defaultTopic: string): Routes {
-  return byMethod<[]>((method, path, { topic = defaultTopic, bodyLimit, ...route }, handler) => {
+  return byMethod<[]>((method, path, { topic = defaultTopic, bodyLimit, response, ...route }, handler) => {
     const {
       access,
       grant,
@@ -114,6 +121,7 @@ export function routesOf(app: FastifyInstance, defaultTopic: string): Routes {
       needsLeader,
       needsActive,
       needsQuorum,
+      response,
     } as FastifyContextConfig
     const limit = bodyLimit === undefined ? {} : { bodyLimit }
     app[method](path, { config, schema: { tags: [topic], ...schema }, ...limit }, handler)

@@ -115,7 +115,7 @@ export function compile(schema: SchemaNode, fieldName = '', isRestricted = false
   isRestricted ||= annotationsOf(schema).administratorOnly !== undefined
   switch (schema.type) {
     case 'object':
-      return compileObject(schema, isRestricted)
+      return isRestricted ? compileObject(schema, true) : sharedObjectReader(schema)
     case 'array':
       return compileList(schema, fieldName, isRestricted)
     case 'string':
@@ -300,6 +300,14 @@ interface Property {
   /** JSON text of the completed default; undefined: there is none. */
   readonly fallback: string | undefined
   readonly words: Message
+}
+
+const objectReaders = new WeakMap<SchemaNode, Reader>()
+
+/** Listeners, sites and routes have the same filters, whose readers are most of all readers. */
+function sharedObjectReader(schema: SchemaNode): Reader {
+  if (!objectReaders.has(schema)) objectReaders.set(schema, compileObject(schema, false))
+  return objectReaders.get(schema)!
 }
 
 function compileObject(schema: SchemaNode, isRestricted: boolean): Reader {
