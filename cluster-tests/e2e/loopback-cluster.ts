@@ -62,7 +62,7 @@ export class LoopbackCluster {
 
   /** The process id of a running node's data plane. Throws if there is none. */
   childPid(id: string): number {
-    const pid = processTree(this.pid(id)).find((one) => commandLine(one).includes('node/main.ts'))
+    const pid = processTree(this.pid(id)).find((one) => /node\/main\.[jt]s/.test(commandLine(one)))
     if (pid === undefined) throw new Error(`${id} has no data-plane process`)
     return pid
   }
