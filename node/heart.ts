@@ -7,6 +7,7 @@ import { maxProductLength, spokenProtocols } from '../consensus/contract/version
 import { CredentialStore } from '../consensus/identity/credential-store.ts'
 import { loadIdentity } from '../consensus/identity/identity.ts'
 import { openConsensus } from '../consensus/open.ts'
+import { every } from '../libc/ticker.ts'
 import { compareEveryMs, Comparer } from './cluster/failover/comparer.ts'
 import { GiveWay } from './cluster/failover/give-way.ts'
 import { gossipTag, tagged, tickMs } from './cluster/failover/gossip.ts'
@@ -173,11 +174,11 @@ export async function runHeart(options: HeartOptions): Promise<void> {
     if (left.length > 0) log('warn', `ended what an earlier heart had left behind: ${left.join(', ')}`)
     child.start()
   }
-  setInterval(compareNodes, compareEveryMs).unref()
-  setInterval(() => status.queue(), statusEveryMs).unref()
-  setInterval(tick, tickMs).unref()
-  setInterval(() => lifecycle.sample(), sampleEveryMs).unref()
-  setInterval(() => child.checkLiveness(), aliveEveryMs).unref()
+  every(compareEveryMs, compareNodes)
+  every(statusEveryMs, () => status.queue())
+  every(tickMs, tick)
+  every(sampleEveryMs, () => lifecycle.sample())
+  every(aliveEveryMs, () => child.checkLiveness())
   await settleMemory(witness, log)
   void lifecycle.started().then(() => node.stopping || systemd.ready(() => node.vips?.works() ?? true))
 }

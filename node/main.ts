@@ -8,6 +8,7 @@ import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import { parseArgs } from 'node:util'
+import { every } from '../libc/ticker.ts'
 import { closeFenceNow } from '../vip/fence/close.ts'
 import { LeaseMap } from '../vip/fence/lease-map.ts'
 import { loadMailer } from './operations/alarms/mail.ts'
@@ -286,12 +287,12 @@ async function stop(): Promise<void> {
 // The heart decides when to stop; a signal to the whole process group must not race it.
 for (const signal of ['SIGTERM', 'SIGINT', 'SIGHUP']) process.on(signal, () => undefined)
 // Before anything slow, so that a slow start is not mistaken for a hang.
-setInterval(() => send({ type: 'alive' }), aliveEveryMs)
+every(aliveEveryMs, () => send({ type: 'alive' }))
 send({ type: 'alive' })
 await plane.start()
 endStartup(log)
 if (sentinel !== undefined) closeDescriptor(sentinel)
-setInterval(() => void everySecond(), reportEveryMs)
+every(reportEveryMs, () => void everySecond())
 void monitoring.history.open(Date.now())
 void loadMailer()
 void lockCode('all', log)

@@ -3,6 +3,7 @@
  * close the fence, remove the address. The fence changes within the call; the work for each address follows in slices.
  */
 import { isNetworkLocked } from '../libc/network-lock.ts'
+import { every } from '../libc/ticker.ts'
 import { nodeMessages } from '../messages/en/node.ts'
 import type { Reason } from '../messages/reason.ts'
 import type { ClusterMacs } from './conflict/cluster-macs.ts'
@@ -115,7 +116,7 @@ export class KernelMode {
   #wantedAddresses: readonly string[] = []
   /** A notification has arrived since all links were queried. */
   #areLinksStale = false
-  #pollTimer: NodeJS.Timeout | undefined
+  #stopPolling: (() => void) | undefined
   #stopSavedRulesetCheck: (() => void) | undefined
   drains: Drains | undefined
   /** The kernel has not confirmed the last change of the fence. */
@@ -209,7 +210,7 @@ export class KernelMode {
         return error === '' ? { type: 'guarded', name: spec.name } : { type: 'refused', name: spec.name, error }
       }),
     )
-    if (this.#pollTimer === undefined) this.#start(specs[0]?.interface ?? '')
+    if (this.#stopPolling === undefined) this.#start(specs[0]?.interface ?? '')
     this.drains?.paths.configure(specs)
     yield
     this.#kernel.fence.expect([...this.#byAddress.keys()].filter((address) => this.#kernel.fence.guarded.has(address)))
@@ -220,7 +221,7 @@ export class KernelMode {
     this.#warmUp(device)
     this.#stopSavedRulesetCheck = watchSavedRulesets((message) => this.#log('warn', message))
     this.#openDrains()
-    this.#pollTimer = setInterval(() => this.#poll(), pollEveryMs).unref()
+    this.#stopPolling = every(pollEveryMs, () => this.#poll())
   }
 
   apply({ open, untilMs, announce }: Desired): void {
@@ -272,7 +273,7 @@ export class KernelMode {
   /** Removes the remaining addresses and the fence, and closes the sockets. */
   async dispose(): Promise<void> {
     const { fence, addresses, announcer, neighbours } = this.#kernel
-    clearInterval(this.#pollTimer)
+    this.#stopPolling?.()
     this.#synRelay.stop()
     this.#conflicts.stop()
     this.#stopSavedRulesetCheck?.()

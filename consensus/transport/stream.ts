@@ -113,6 +113,12 @@ export class Stream {
     this.#socket.send(data, { binary: true, compress: false }, sent)
   }
 
+  /** Sends the frames of the rest of the current callback in one write, when it returns. */
+  gatherWrites(): void {
+    this.#raw.cork()
+    process.nextTick(() => this.#raw.uncork())
+  }
+
   /**
    * Call at a regular interval. Ends the stream after `silentChecks` calls without received data. It counts calls
    * rather than time, so that a pause of this process is not mistaken for a silent peer.

@@ -12,6 +12,7 @@ import type { AddressInfo, Socket } from 'node:net'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { SecureContextOptions, TLSSocket } from 'node:tls'
 import { WebSocket, WebSocketServer } from 'ws'
+import { every } from '../../libc/ticker.ts'
 import { datagramTypes, type NodeId, type Peer, type PeerMessage } from '../core/types.ts'
 import {
   realClock,
@@ -146,7 +147,7 @@ export class Transport implements Network {
   #server!: Server
   #upgrades!: WebSocketServer
   #datagrams!: DatagramSocket
-  #alive: NodeJS.Timeout | undefined
+  #stopChecks: (() => void) | undefined
   #probing: ProbeSchedule | undefined
   #paths!: Paths
   #closed = false
@@ -173,7 +174,7 @@ export class Transport implements Network {
   static async open(options: TransportOptions): Promise<Transport> {
     const transport = new Transport(options)
     await transport.#listen()
-    transport.#alive = setInterval(() => transport.#checkStreams(), aliveEveryMs)
+    transport.#stopChecks = every(aliveEveryMs, () => transport.#checkStreams())
     transport.#probing = new ProbeSchedule(realClock, () => transport.#probe())
     return transport
   }
@@ -327,7 +328,7 @@ export class Transport implements Network {
   async close(abruptly = false): Promise<void> {
     if (this.#closed) return
     this.#closed = true
-    clearInterval(this.#alive)
+    this.#stopChecks?.()
     this.#probing?.stop()
     const streams = [...this.#links.values()].flatMap((link) => link.streams)
     for (const link of this.#links.values()) this.#drop(link)
@@ -922,6 +923,8 @@ export class Transport implements Network {
   #checkStreams(): void {
     for (const link of this.#links.values()) {
       for (const stream of link.streams) {
+        // The periodic gossip follows in this tick, so each peer is woken once for all of it.
+        stream.gatherWrites()
         if (stream.ready) stream.send({ kind: 'alive', datagrams: link.datagramsHeard > 0 })
         stream.checkAlive()
       }

@@ -5,6 +5,7 @@
  */
 import { randomUUID } from 'node:crypto'
 import { setImmediate as nextTurn, setTimeout as delay } from 'node:timers/promises'
+import { every } from '../../libc/ticker.ts'
 import type { Addresses } from '../kernel/addresses.ts'
 import type { NftMessage } from '../fence/nftables.ts'
 import { bytesOf } from '../kernel/parsed-addresses.ts'
@@ -104,7 +105,7 @@ export class Drains {
   /** When each other node last reported that it can forward the packets of draining connections. */
   readonly #peers = new Map<string, number>()
   /** The timer for `#tick`. Undefined if the kernel refused the forwarding rules, or after `dispose`. */
-  #timer: NodeJS.Timeout | undefined
+  #stopTicks: (() => void) | undefined
   /** The VIPs that nftables currently permits to drain connections. */
   #permitted: readonly Buffer[] = []
   /** The batches of connection keys that are in the nftables sets, each with its VIP address. */
@@ -147,7 +148,7 @@ export class Drains {
       options.log('warn', `hand-overs do not drain: the kernel refused the relay rules (${code})`)
       return
     }
-    this.#timer = setInterval(() => this.#tick(), tickMs).unref()
+    this.#stopTicks = every(tickMs, () => this.#tick())
     // Load the kernel's sock_diag module now, so that no hand-over waits for it. The first drain reports a failure.
     listConnections([]).catch(() => undefined)
     this.#tick()
@@ -156,7 +157,7 @@ export class Drains {
   /** Whether this node and all of `peers` support connection draining. */
   isSupportedBy(peers: readonly string[]): boolean {
     const canRelay = (peer: string): boolean => performance.now() - (this.#peers.get(peer) ?? -Infinity) < silenceMs
-    return this.#timer !== undefined && peers.length > 0 && peers.every(canRelay)
+    return this.#stopTicks !== undefined && peers.length > 0 && peers.every(canRelay)
   }
 
   /** Whether each of `peers` can relay all connections of the VIP, as far as is known. */
@@ -216,7 +217,7 @@ export class Drains {
 
   received(from: string, data: Uint8Array): void {
     const message = decodeMessage(data)
-    if (message === undefined || this.#timer === undefined) return
+    if (message === undefined || this.#stopTicks === undefined) return
     if (message.type === 'offer') return this.#offered({ ...message, node: from })
     if (message.type === 'takeover') return this.#keep(message.id, message.addresses)
     if (message.type === 'kept') return this.#takeover.replied(from, message)
@@ -261,8 +262,8 @@ export class Drains {
 
   /** Stops the timers, and resolves when all drains are cleaned up. End every drain before calling it. */
   async dispose(): Promise<void> {
-    clearInterval(this.#timer)
-    this.#timer = undefined
+    this.#stopTicks?.()
+    this.#stopTicks = undefined
     this.#takeover.stop()
     await this.#watching
     this.#relays.dispose()
@@ -307,13 +308,14 @@ export class Drains {
   /** A client of the paused node may have connected here from the same port, as it does by retransmitting a SYN. */
   async #checkOffers(): Promise<void> {
     this.#isChecking = true
-    while (this.#unchecked.length > 0 && this.#timer !== undefined) {
+    while (this.#unchecked.length > 0 && this.#stopTicks !== undefined) {
       const addresses = new Set(this.#unchecked.map(({ address }) => address))
       const found = await this.#list([...addresses].map((address) => ({ address })))
       const own = new Set([...(found?.values() ?? [])].flat().map(({ name }) => name))
       const offers = Object.groupBy(this.#unchecked, ({ address }) => (addresses.has(address) ? 'checked' : 'later'))
       this.#unchecked = offers.later ?? []
-      for (const offer of offers.checked ?? []) if (this.#timer !== undefined) this.#relays.offered({ ...offer, own })
+      for (const offer of offers.checked ?? [])
+        if (this.#stopTicks !== undefined) this.#relays.offered({ ...offer, own })
     }
     this.#isChecking = false
   }
@@ -391,7 +393,7 @@ export class Drains {
     }
     await forEachInSlices(specs, start, 1)
     this.#options.drained(idle)
-    if (drains.length > 0 && this.#timer !== undefined) this.#renewPermit()
+    if (drains.length > 0 && this.#stopTicks !== undefined) this.#renewPermit()
     return drains
   }
 
@@ -399,7 +401,7 @@ export class Drains {
     const link = this.#options.linkOf(spec.address)
     const quicPorts = this.#options.quic?.portsOf(spec.address) ?? []
     if (all.length === 0 && quicPorts.length === 0) return undefined
-    if (link === undefined || this.#timer === undefined || !this.#allowed(spec)) return undefined
+    if (link === undefined || this.#stopTicks === undefined || !this.#allowed(spec)) return undefined
     const error = hasOwnAddress(this.#options.addresses, spec, link.index)
       ? this.#local.keep(spec, permitMs)
       : `${spec.interface} has no address of its own in the VIP's network`
@@ -529,7 +531,7 @@ export class Drains {
   /** Deletes drained connections from nftables in batches: flushing a large set would block for longer than a lease. */
   async #forgetConnections(): Promise<void> {
     for (const [keys, address] of this.#installed) {
-      if (this.#timer === undefined) return
+      if (this.#stopTicks === undefined) return
       if (this.#drains.has(address)) continue
       this.#installed.delete(keys)
       this.#options.fence.drain((table) => forgetFlows(table, address, keys))

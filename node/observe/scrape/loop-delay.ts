@@ -1,5 +1,6 @@
 /** Measures how long this thread's event loop was blocked, by how late a timer runs. */
 import { monitorEventLoopDelay } from 'node:perf_hooks'
+import { every } from '../../../libc/ticker.ts'
 
 const windowMs = 60_000
 
@@ -43,6 +44,6 @@ export class LoopDelay {
 /** Starts measuring. The result returns the longest delay of the last minute, in milliseconds. */
 export function watchLoopDelay(): () => number {
   const delay = new LoopDelay(25)
-  setInterval(() => delay.tick(performance.now()), 1000).unref()
+  every(1000, () => delay.tick(performance.now()))
   return () => Math.round(delay.longestMs)
 }

@@ -4,6 +4,7 @@
  */
 import { randomBytes } from 'node:crypto'
 import { threadsNamed } from '../../../../libc/scheduler.ts'
+import { every } from '../../../../libc/ticker.ts'
 import { Thread } from '../../../base/threads/thread.ts'
 import { proxyMessages } from '../../../../messages/en/proxy.ts'
 import { compileMap } from '../maps/compile.ts'
@@ -155,8 +156,8 @@ class Manager implements Proxy {
   #newest = 0
   #stopping = false
   readonly #transparent: TransparentListeners
-  #watch: NodeJS.Timeout | undefined
-  #look: NodeJS.Timeout | undefined
+  #stopChecks: (() => void) | undefined
+  #stopMemberWatch: (() => void) | undefined
 
   constructor(options: ProxyOptions) {
     this.#options = options
@@ -216,7 +217,7 @@ class Manager implements Proxy {
     for (let index = 0; index < this.#buffers.workers; index++)
       this.#spawn(index, index === 0 ? this.#options.sentinelDescriptor : undefined)
     await this.#applyTableOn(this.#threads, 'apply')
-    this.#watch = setInterval(() => {
+    this.#stopChecks = every(checkEveryMs, () => {
       this.#watchWorkers()
       this.#retryListeners()
       this.#transparent.update(this.#table, performance.now())
@@ -231,10 +232,8 @@ class Manager implements Proxy {
       const { problem } = this.#descriptorAlarm
       if ((problem === undefined) !== (before === undefined))
         this.#options.log('warn', problem?.text ?? 'new clients are served again: file descriptors are available')
-    }, checkEveryMs)
-    this.#watch.unref()
-    this.#look = setInterval(() => this.#memberWatch.look(performance.now()), lookEveryMs)
-    this.#look.unref()
+    })
+    this.#stopMemberWatch = every(lookEveryMs, () => this.#memberWatch.look(performance.now()))
   }
 
   /** A worker that hangs holds its connections and its share of new ones: end it, so that another takes its place. */
@@ -653,9 +652,9 @@ class Manager implements Proxy {
 
   async stop(drainMs: number): Promise<void> {
     this.#stopping = true
-    clearInterval(this.#watch)
+    this.#stopChecks?.()
     this.#sessions.stop()
-    clearInterval(this.#look)
+    this.#stopMemberWatch?.()
     await this.#working
     this.#authorityExpiry.stop()
     this.#concurrencyLimits.stop()
