@@ -135,13 +135,27 @@ async function work(round: number): Promise<void> {
   if (round % 20 === 0) brokenMember = memberAddress((round / 20) % 10, 0)
 }
 
-/** Bytes by the figure's name. Mapped files do not count, because the kernel can drop them. */
+/** Mapped files do not count, because the kernel can drop them. */
+function ownBytes(pid: number): number {
+  const status = readFileSync(`/proc/${pid}/status`, 'utf8')
+  const bytes = (field: string): number => Number(new RegExp(`${field}:\\s+(\\d+)`).exec(status)![1]) * 1024
+  return bytes('VmRSS') - bytes('RssFile')
+}
+
+/** Prints the data plane's memory at the end of a replay, and during the following minute. */
+async function reportReplay(): Promise<void> {
+  const pid = cluster.childPid('node1')
+  for (let seconds = 0; seconds <= 60; seconds += 20) {
+    if (seconds > 0) await delay(20_000)
+    say(`the data plane has ${(ownBytes(pid) / mebibyte).toFixed(0)} MiB ${seconds} s after the replay`)
+  }
+}
+
+/** Bytes by the figure's name. */
 async function measure(pids: Readonly<Record<string, number>>): Promise<[string, number][]> {
   const figures: [string, number][] = []
   for (const [name, pid] of Object.entries(pids)) {
-    const status = readFileSync(`/proc/${pid}/status`, 'utf8')
-    const bytes = (field: string): number => Number(new RegExp(`${field}:\\s+(\\d+)`).exec(status)![1]) * 1024
-    figures.push([name, bytes('VmRSS') - bytes('RssFile')])
+    figures.push([name, ownBytes(pid)])
     const heaps = (await probe(pid, 'heaps')) as Record<string, number>
     for (const [thread, used] of Object.entries(heaps)) figures.push([`  heap of ${name}, ${thread}`, used])
   }
@@ -195,6 +209,7 @@ try {
     const reached = (await currentConfig()).revision
     if (reached !== revision) throw new Error(`the node is at revision ${reached}, not ${revision}\n${cluster.log}`)
     say(`the node has applied ${revision} revisions`)
+    await reportReplay()
     // The garbage of the replay would count in the first half, and hide growth. So the node restarts from a snapshot.
     const replayed = await logIndex('commit')
     await until('a snapshot of the history', async () => (await logIndex('snapshot')) >= replayed, 120_000)
