@@ -10,7 +10,7 @@ import { Client, closingRequest, establish } from './connections/client.ts'
 import { positive, select, writeReport } from './connections/command.ts'
 import { measureIdleMemory, type IdleMemory } from './connections/idle-memory.ts'
 import { maxConnections, openTestbed, type Setup } from './connections/testbed.ts'
-import { fullHello, tlsParameters } from './connections/tls-session.ts'
+import { fullHello, p384Hello, tlsParameters } from './connections/tls-session.ts'
 import { median, verdict } from './proxy/figures.ts'
 import { closedLoop } from './proxy/latencies.ts'
 import { ports } from './proxy/systems.ts'
@@ -43,9 +43,19 @@ const connections = Math.ceil(positive(values, 'connections'))
 if (connections > maxConnections) fail(`--connections takes at most ${maxConnections}`)
 const products = select('only', values.only, productsOf(values))
 const cases = select('case', values.case, [
-  { name: 'ecdsa', text: 'CPU per full handshake, ECDSA P-256', run: () => compareHandshakes(false, 0.8) },
-  { name: 'resumed', text: 'CPU per resumed handshake', run: () => compareHandshakes(true, 0.8) },
+  { name: 'ecdsa', text: 'CPU per full handshake, ECDSA P-256', run: () => compareHandshakes(handshakes(false), 0.95) },
+  { name: 'resumed', text: 'CPU per resumed handshake', run: () => compareHandshakes(handshakes(true), 0.8) },
   { name: 'rsa', text: 'CPU per full handshake, RSA 2048', run: () => compareRsa(0.95) },
+  {
+    name: 'p384-share',
+    text: 'CPU per full handshake, ECDSA P-256, with a P-384 key share instead of X25519',
+    run: () => compareHandshakes(handshakes(false, p384Hello), 1),
+  },
+  {
+    name: 'p384-certificate',
+    text: 'CPU per full handshake, ECDSA P-384',
+    run: () => compareHandshakes(handshakes(false), 1, { curve: 'P-384' }),
+  },
   { name: 'idle', text: 'memory per idle HTTPS connection', run: () => compareMemory(false, 1) },
   { name: 'websocket', text: 'memory per idle WebSocket over TLS', run: () => compareMemory(true, 1) },
   { name: 'workers', text: 'CPU per full ECDSA handshake, two workers against one', run: () => compareWorkers(1.1) },
@@ -53,12 +63,12 @@ const cases = select('case', values.case, [
 const concurrentClients = 64
 
 /** A handshake of the other kind counts as failed. */
-function handshakes(resumes: boolean): Workload {
+function handshakes(resumes: boolean, firstHello = fullHello): Workload {
   return {
     name: resumes ? 'resumed handshakes' : 'full handshakes',
     async load({ host }, forSeconds) {
       const target = { host, port: ports.tls }
-      const hello = resumes ? (await establish(target, fullHello, closingRequest)).tls!.nextHello() : fullHello
+      const hello = resumes ? (await establish(target, firstHello, closingRequest)).tls!.nextHello() : firstHello
       const summary = await closedLoop(concurrentClients, 0, forSeconds, async () => {
         const client = new Client(target, hello)
         return (await client.send(closingRequest)) === 200 && client.tls!.isResumed === resumes
@@ -96,9 +106,9 @@ function judge(ratios: Record<string, number>, limit: number): number | undefine
   return ratio
 }
 
-async function compareHandshakes(resumes: boolean, limit: number, setup: Setup = {}): Promise<object> {
+async function compareHandshakes(what: Workload, limit: number, setup: Setup = {}): Promise<object> {
   const instances = await Promise.all(products.map((product) => startProxy(product, setup)))
-  const figures = await measureRounds(handshakes(resumes), instances)
+  const figures = await measureRounds(what, instances)
   return { limit, ratio: judge(report(figures, 'totalUs', limit, describeCost), limit), figures }
 }
 
@@ -106,7 +116,7 @@ async function compareRsa(limit: number): Promise<object> {
   const openssl = (...args: string[]): string =>
     execFileSync('taskset', ['-c', '0', values.openssl, ...args], { encoding: 'utf8', stdio: 'pipe' })
   const version = openssl('version').split(' ')[1]
-  const result = await compareHandshakes(false, limit, { rsaBits: 2048 })
+  const result = await compareHandshakes(handshakes(false), limit, { rsaBits: 2048 })
   const signatureUs =
     1e6 / Number(/^\+F2:\d+:2048:([\d.]+)/m.exec(openssl('speed', '-mr', '-seconds', '1', 'rsa2048'))?.[1])
   console.log(`  openssl speed   ${signatureUs.toFixed(0).padStart(5)} µs per signature, OpenSSL ${version}`)

@@ -9,7 +9,7 @@ import { findProgram } from '../../../testing/find-program.ts'
 import { scratchDirectory } from '../../lab/program.ts'
 import { makeCertificate } from '../proxy/systems.ts'
 import { Client, closingRequest, establish } from './client.ts'
-import { fullHello } from './tls-session.ts'
+import { fullHello, p384Hello } from './tls-session.ts'
 
 const withOpenssl = findProgram('openssl') === undefined ? test.skip : test
 
@@ -33,6 +33,11 @@ withOpenssl('a ticket resumes on its own server, and gives a full handshake on a
   t.true((await establish(own.target, hello)).tls!.isResumed)
   t.false((await establish(other.target, hello)).tls!.isResumed)
   t.deepEqual([own.resumptions, other.resumptions], [[false, true], [false]])
+})
+
+withOpenssl('a P-384 key share gets a response from a server with only that group (needs openssl)', async (t) => {
+  const { target } = await serve(t, { ecdhCurve: 'P-384' })
+  t.is(await new Client(target, p384Hello).send(closingRequest), 200)
 })
 
 withOpenssl('a server with another version, group or suite gives no response (needs openssl)', async (t) => {

@@ -13,6 +13,7 @@ import { memberHosts, startMembers, subnet } from '../traffic/members.ts'
 import { fail } from '../traffic/options.ts'
 import { haproxyDefaults, nginxHttpDefaults } from '../traffic/plain.ts'
 import { startProcess, type Instance, type Placement, type Product } from '../traffic/products.ts'
+import { serverName } from './tls-session.ts'
 
 /** With a member connection for each, they fit into 20,000 descriptors. */
 export const maxConnections = 9000
@@ -23,8 +24,10 @@ const echoPort = backendPort - 1
 export const internetAddress = '198.19.0.1'
 
 export interface Setup extends Pick<Placement, 'cores' | 'workers'> {
-  /** Default: a P-256 key. */
+  /** Default: an ECDSA key. */
   readonly rsaBits?: number
+  /** Of the ECDSA key. Default: P-256. */
+  readonly curve?: 'P-384'
   /** For Haechi: the fields of a further listener without TLS. */
   readonly plainListener?: object
   /** For Haechi: further top-level fields. */
@@ -111,8 +114,8 @@ export async function openTestbed(): Promise<(product: Product, setup?: Setup) =
   await ready(member, echoPort, 'the WebSocket member')
   let startCount = 0
   return async (product, setup = {}) => {
-    const certificates = join(root, `certificates-${setup.rsaBits ?? 'ecdsa'}`)
-    if (!existsSync(certificates)) makeCertificate(certificates, setup.rsaBits)
+    const certificates = join(root, `certificates-${setup.rsaBits ?? setup.curve ?? 'ecdsa'}`)
+    if (!existsSync(certificates)) makeCertificate(certificates, setup.rsaBits, serverName, setup.curve)
     if (setup.site !== undefined) copyFileSync(setup.site.pemFile, join(certificates, 'internet.pem'))
     const host = `${subnet}.${10 + startCount++}`
     const placement = { ...setup, host, certificates, folder: mkdtempSync(join(root, product.kind)) }

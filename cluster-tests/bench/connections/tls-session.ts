@@ -1,11 +1,12 @@
 /**
  * The client side of TLS 1.3 (RFC 8446) for load generators. OpenSSL's client costs more than its server, so it cannot
  * overload one. This one reuses its key share and does not authenticate the server: it is not secure.
- * It implements one group and one cipher suite, so every server that it can read has done the same work.
+ * It offers one group and one cipher suite, so every server that it can read has done the same work.
  */
 import {
   createCipheriv,
   createDecipheriv,
+  createECDH,
   createHash,
   createPublicKey,
   diffieHellman,
@@ -20,8 +21,8 @@ export const serverName = 'bench.example'
 const records = { changeCipherSpec: 20, alert: 21, handshake: 22, data: 23 }
 const messages = { clientHello: 1, serverHello: 2, ticket: 4, finished: 20 }
 const extensions = { name: 0, groups: 10, signatures: 13, alpn: 16, psk: 41, versions: 43, pskModes: 45, keyShare: 51 }
-const [tls12, tls13, aes128Gcm, x25519] = [0x0303, 0x0304, 0x1301, 0x001d]
-const [ecdsaP256, rsaPss, rsaPkcs1] = [0x0403, 0x0804, 0x0401]
+const [tls12, tls13, aes128Gcm] = [0x0303, 0x0304, 0x1301]
+const [ecdsaP256, ecdsaP384, rsaPss, rsaPkcs1] = [0x0403, 0x0503, 0x0804, 0x0401]
 const [headerBytes, tagBytes] = [5, 16]
 
 const empty: Buffer = Buffer.alloc(0)
@@ -60,26 +61,47 @@ function expand(secret: Buffer, label: string, context = empty, length = 32): Bu
   return hmac(secret, Buffer.from(info, 'latin1')).subarray(0, length)
 }
 
+/** A key exchange group (§4.2.7), with the client's key. */
+interface Group {
+  readonly id: number
+  readonly keyShare: Buffer
+  sharedSecret(serverShare: Buffer): Buffer
+}
+
 const { privateKey, publicKey } = generateKeyPairSync('x25519')
-const keyShare = Buffer.from(publicKey.export({ format: 'jwk' }).x!, 'base64url')
+const x25519: Group = {
+  id: 0x001d,
+  keyShare: Buffer.from(publicKey.export({ format: 'jwk' }).x!, 'base64url'),
+  sharedSecret(serverShare) {
+    const key = { kty: 'OKP', crv: 'X25519', x: serverShare.toString('base64url') }
+    return diffieHellman({ privateKey, publicKey: createPublicKey({ format: 'jwk', key }) })
+  },
+}
+const p384Key = createECDH('secp384r1')
+const p384: Group = {
+  id: 0x0018,
+  keyShare: p384Key.generateKeys(),
+  sharedSecret: (share) => p384Key.computeSecret(share),
+}
 
 /** A ClientHello, which any number of connections can send. */
 export interface Hello {
   readonly message: Buffer
+  readonly group: Group
   /** The salt of the handshake secret, if the server accepts what the message offers. */
   readonly salt: Buffer
 }
 
-function makeHello(ticket?: Buffer, psk = zeros): Hello {
+function makeHello(group: Group, ticket?: Buffer, psk = zeros): Hello {
   const offers = [
     extension(extensions.name, vector(2, u8(0), vector(2, Buffer.from(serverName)))),
-    extension(extensions.groups, vector(2, u16(x25519))),
-    extension(extensions.signatures, vector(2, u16(ecdsaP256), u16(rsaPss), u16(rsaPkcs1))),
+    extension(extensions.groups, vector(2, u16(group.id))),
+    extension(extensions.signatures, vector(2, u16(ecdsaP256), u16(ecdsaP384), u16(rsaPss), u16(rsaPkcs1))),
     extension(extensions.alpn, vector(2, vector(1, Buffer.from('http/1.1')))),
     extension(extensions.versions, vector(1, u16(tls13))),
     // As in browsers, resumption includes a key exchange.
     extension(extensions.pskModes, vector(1, u8(1))),
-    extension(extensions.keyShare, vector(2, u16(x25519), vector(2, keyShare))),
+    extension(extensions.keyShare, vector(2, u16(group.id), vector(2, group.keyShare))),
   ]
   const binders = vector(2, vector(1, zeros))
   // The ticket's age is left at zero: it only matters for early data.
@@ -91,10 +113,11 @@ function makeHello(ticket?: Buffer, psk = zeros): Hello {
     const key = expand(expand(earlySecret, 'res binder', emptyHash), 'finished')
     message.set(hmac(key, sha256(message.subarray(0, -binders.length))), message.length - zeros.length)
   }
-  return { message, salt: expand(earlySecret, 'derived', emptyHash) }
+  return { message, group, salt: expand(earlySecret, 'derived', emptyHash) }
 }
 
-export const fullHello: Hello = makeHello()
+export const fullHello: Hello = makeHello(x25519)
+export const p384Hello: Hello = makeHello(p384)
 
 /** Protects the records of one direction with one traffic secret (§5.2). */
 class RecordCipher {
@@ -180,7 +203,7 @@ export class TlsSession {
     const nonceEnd = 13 + message[12]!
     const ticket = message.subarray(nonceEnd + 2, nonceEnd + 2 + message.readUInt16BE(nonceEnd))
     const secret = expand(this.#secret, 'res master', this.#transcript.copy().digest())
-    return makeHello(ticket, expand(secret, 'resumption', message.subarray(13, nonceEnd)))
+    return makeHello(this.#hello.group, ticket, expand(secret, 'resumption', message.subarray(13, nonceEnd)))
   }
 
   #receiveMessages(fragment: Buffer): void {
@@ -204,11 +227,11 @@ export class TlsSession {
       found.set(message.readUInt16BE(at), message.subarray(at + 4, at + 4 + message.readUInt16BE(at + 2)))
     const share = found.get(extensions.keyShare)
     const version = found.get(extensions.versions)?.readUInt16BE()
-    if (version !== tls13 || message.readUInt16BE(suiteAt) !== aes128Gcm || share?.readUInt16BE() !== x25519)
-      throw new Error(`the server did not select ${tlsParameters}`)
+    const { group } = this.#hello
+    if (version !== tls13 || message.readUInt16BE(suiteAt) !== aes128Gcm || share?.readUInt16BE() !== group.id)
+      throw new Error('the server did not select the offered version, group and cipher suite')
     this.isResumed = found.has(extensions.psk)
-    const key = { kty: 'OKP', crv: 'X25519', x: share.toString('base64url', 4) }
-    const shared = diffieHellman({ privateKey, publicKey: createPublicKey({ format: 'jwk', key }) })
+    const shared = group.sharedSecret(share.subarray(4))
     this.#secret = hmac((this.isResumed ? this.#hello : fullHello).salt, shared)
     const digest = this.#transcript.copy().digest()
     this.#clientHandshakeSecret = expand(this.#secret, 'c hs traffic', digest)

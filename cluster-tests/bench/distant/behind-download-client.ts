@@ -7,7 +7,11 @@ import { setTimeout as sleep } from 'node:timers/promises'
 const windowBytes = 6 * 1024 * 1024
 const requests = 30
 
-const session = connect(process.argv[2]!, { rejectUnauthorized: false, settings: { initialWindowSize: windowBytes } })
+const session = connect(process.argv[2]!, {
+  rejectUnauthorized: false,
+  ecdhCurve: 'X25519',
+  settings: { initialWindowSize: windowBytes },
+})
 await once(session, 'connect')
 session.setLocalWindowSize(2 * windowBytes)
 let downloadedBytes = 0

@@ -29,7 +29,19 @@ async function run(bench: Bench, link: Link, ms: number, [command, ...args]: rea
   return client.output()
 }
 
-const curl = ['curl', '--silent', '--show-error', '--fail', '--insecure', '--noproxy', '*', '--output', '/dev/null']
+const curl = [
+  'curl',
+  '--curves',
+  'X25519',
+  '--silent',
+  '--show-error',
+  '--fail',
+  '--insecure',
+  '--noproxy',
+  '*',
+  '--output',
+  '/dev/null',
+]
 
 /** @returns for each version, the median time of a request in milliseconds */
 async function timeRequests(bench: Bench, link: Link, bytes: number, runs: number): Promise<number[]> {
@@ -75,7 +87,14 @@ export async function upload(bench: Bench): Promise<Figure[]> {
   truncateSync(file, uploadBytes)
   const url = (port: number): string => `https://${link.nearAddress}:${port}/upload/${uploadMs}`
   const post = [...curl, '--request', 'POST', '--upload-file', file, '-H', 'expect:']
-  const quic = ['gtlsclient', '--quiet', '--cc=bbr', '--http-method=POST', `--data=${file}`]
+  const quic = [
+    'gtlsclient',
+    '--groups=-GROUP-ALL:+GROUP-X25519',
+    '--quiet',
+    '--cc=bbr',
+    '--http-method=POST',
+    `--data=${file}`,
+  ]
   const clients = {
     'HTTP/1.1': [...post, '--http1.1', url(ports.tls)],
     'HTTP/2': [...post, '--http2', url(ports.tls)],

@@ -21,7 +21,15 @@ export async function h2load(
 ): Promise<Load> {
   const log = join(folder, 'h2load.log')
   rmSync(log, { force: true })
-  const options = ['-c16', '-m8', `--duration=${seconds}`, `--log-file=${log}`, `--connect-to=${target}`, ...extra]
+  const options = [
+    '-c16',
+    '-m8',
+    '--groups=X25519',
+    `--duration=${seconds}`,
+    `--log-file=${log}`,
+    `--connect-to=${target}`,
+    ...extra,
+  ]
   const text = await output(onCore(1, ['h2load', ...options, `https://bench.example${path}`], 'read'))
   // h2load falls back to HTTP/1.1 without an error.
   if (!text.includes('Application protocol: h2\n')) throw new Error(`${target} did not negotiate HTTP/2:\n${text}`)

@@ -22,7 +22,7 @@ const idleLimitBytes = 16_000
 const stalledStreams = 100
 const downloadBytes = 1e9
 const maxWindow = 2 ** 31 - 1
-const secureContext = createSecureContext()
+const secureContext = createSecureContext({ ecdhCurve: 'X25519' })
 
 type Protocol = 'h2' | 'http/1.1'
 /**

@@ -67,7 +67,13 @@ async function download(
     await Promise.all(
       targets.map((own) => {
         const urls = own.map((target) => `https://${serverName}${target}`)
-        return output(onCore(1, ['gtlsclient', ...options, host, String(ports.tls), ...urls], 'read'))
+        return output(
+          onCore(
+            1,
+            ['gtlsclient', '--groups=-GROUP-ALL:+GROUP-X25519', ...options, host, String(ports.tls), ...urls],
+            'read',
+          ),
+        )
       }),
     )
     for (const target of targets.flat()) {

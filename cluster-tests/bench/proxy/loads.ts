@@ -45,10 +45,11 @@ export function onCore(
   core: number | readonly number[],
   argv: readonly string[],
   stdio: 'quiet' | 'read',
+  env: NodeJS.ProcessEnv = {},
 ): ChildProcess {
   return spawn('taskset', ['-c', String(core), ...argv], {
     stdio: ['ignore', stdio === 'read' ? 'pipe' : 'ignore', 'inherit'],
-    env: { ...process.env, HAECHI_LOG: 'error' },
+    env: { ...process.env, HAECHI_LOG: 'error', ...env },
   })
 }
 
@@ -73,6 +74,7 @@ export async function wrk(url: string, seconds: number, extra: readonly string[]
       1,
       ['wrk', '-t1', `-c${connections}`, `-d${seconds}s`, '--latency', '-H', 'Host: bench.example', ...extra, url],
       'read',
+      { OPENSSL_CONF: `${import.meta.dirname}/x25519.cnf` },
     ),
   )
   const done = Number(/(\d+) requests in/.exec(text)?.[1] ?? 0)

@@ -33,7 +33,7 @@ export interface System {
 }
 
 /** A self-signed certificate, with a P-256 key by default: `site.pem` (chain and key), `site.crt`, `site.key`. */
-export function makeCertificate(folder: string, rsaBits?: number, host = 'bench.example'): void {
+export function makeCertificate(folder: string, rsaBits?: number, host = 'bench.example', curve = 'P-256'): void {
   mkdirSync(folder)
   const crt = join(folder, 'site.crt')
   const key = join(folder, 'site.key')
@@ -41,7 +41,7 @@ export function makeCertificate(folder: string, rsaBits?: number, host = 'bench.
     'req',
     '-x509',
     '-newkey',
-    ...(rsaBits === undefined ? ['ec', '-pkeyopt', 'ec_paramgen_curve:prime256v1'] : [`rsa:${rsaBits}`]),
+    ...(rsaBits === undefined ? ['ec', '-pkeyopt', `ec_paramgen_curve:${curve}`] : [`rsa:${rsaBits}`]),
     '-nodes',
     '-days',
     '30',

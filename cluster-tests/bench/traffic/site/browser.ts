@@ -18,7 +18,7 @@ const pathName = '\x04'
 const status200 = 0x88
 const firstDynamicIndex = 62
 
-const secureContext = createSecureContext({ ciphers: 'TLS_AES_128_GCM_SHA256' })
+const secureContext = createSecureContext({ ciphers: 'TLS_AES_128_GCM_SHA256', ecdhCurve: 'X25519' })
 const readBuffer = Buffer.alloc(64 * 1024)
 const literal = (text: string): string => String.fromCharCode(text.length) + text
 
