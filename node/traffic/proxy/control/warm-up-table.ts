@@ -11,6 +11,19 @@ import type { ToWorker } from '../worker/worker.ts'
 const name = 'warm-up'
 const address = '127.0.0.1'
 
+/** Settings that every sample passes. No body is compressed: the encoders are native code, and would keep memory. */
+const filterSettings: Record<Traits['filters'][number], object> = {
+  access: { allowSources: ['127.0.0.0/8'], denySources: ['192.0.2.0/24'] },
+  ban: { requests: 100_000, errors: 100_000, per: '1s' },
+  compression: { minBytes: 1_000_000 },
+  cors: { origins: ['https://warm-up.invalid'] },
+}
+const headers = {
+  setRequest: [{ name: 'X-Tenant', value: name }],
+  setResponse: [{ name: 'X-Content-Type-Options', value: 'nosniff' }],
+  removeResponse: ['Server'],
+}
+
 /** Listeners and one pool on loopback, with placeholders for the ports. It shares no memory with another table. */
 export function warmUpTable(traits: Partial<Traits> = { plain: true }): RouteTable {
   const hosts = ['warm-up.invalid']
@@ -18,9 +31,15 @@ export function warmUpTable(traits: Partial<Traits> = { plain: true }): RouteTab
     { name: 'path', hosts, paths: ['/page'], pool: name },
     { name: 'host', hosts, pool: name },
   ]
+  const policy = {
+    ...Object.fromEntries((traits.filters ?? []).map((filter) => [filter, filterSettings[filter]])),
+    ...(traits.headerEdits && { headers }),
+  }
+  const site = { name, hosts, ...policy, paths: [{ path: '/page', maxRequestBodyBytes: 1_000_000 }] }
   const listener = {
     address,
     pool: name,
+    ...(!traits.sites && policy),
     ...(traits.routes && { routes }),
     ...(traits.rules && {
       rules: [
@@ -35,7 +54,8 @@ export function warmUpTable(traits: Partial<Traits> = { plain: true }): RouteTab
     ...(traits.requestId && { requestId: {} }),
     ...(traits.logFormat && { accessLog: { format: traits.logFormat } }),
   }
-  const https = { protocol: 'https', tls: { certificates: [name] }, http2: { enabled: traits.http2 === true } }
+  const certificates = traits.sni ? [name, 'other'] : [name]
+  const https = { protocol: 'https', tls: { certificates }, http2: { enabled: traits.http2 === true } }
   const checked = validateDocument({
     haechi: 1,
     pools: [
@@ -47,7 +67,7 @@ export function warmUpTable(traits: Partial<Traits> = { plain: true }): RouteTab
         ...(traits.cookie && { persistence: { type: 'cookie' } }),
       },
     ],
-    ...(traits.sites && { sites: [{ name, hosts, paths: [{ path: '/page', maxRequestBodyBytes: 1_000_000 }] }] }),
+    ...(traits.sites && { sites: [site] }),
     listeners: [
       ...(traits.plain ? [{ name: 'plain', port: 1, ...listener }] : []),
       ...(traits.tls ? [{ name: 'tls', port: 2, ...listener, ...https }] : []),

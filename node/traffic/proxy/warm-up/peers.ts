@@ -20,6 +20,8 @@ export class Peers {
   readonly #sockets = new Set<Socket>()
   readonly #member = createServer({ noDelay: true }, (socket) => this.#serve(socket))
   #context: SecureContext | undefined
+  #session: Buffer | undefined
+  #isClosed = false
 
   /** @param cookie is sent with the requests of a browser */
   constructor(cookie: string) {
@@ -46,8 +48,13 @@ export class Peers {
     })
   }
 
-  /** Sends requests on a new connection. Resolves when they are done or the connection has closed. */
-  visit(port: number, protocol: Protocol, requests: number): Promise<void> {
+  /**
+   * Sends requests on a new connection. Resolves when they are done or the connection has closed.
+   * @param resumes whether to offer the TLS session of an earlier visit
+   */
+  visit(port: number, protocol: Protocol, requests: number, resumes = false): Promise<void> {
+    // After its round, the port may belong to a configured listener.
+    if (this.#isClosed) return Promise.resolve()
     const { promise, resolve } = Promise.withResolvers<void>()
     const codec = protocol === 'h2' ? new Http2Codec() : new Http1Codec()
     const samples = this.#samples
@@ -58,7 +65,7 @@ export class Peers {
       while (batch.length < codec.depth) batch.push(codec.encode(samples[sent++ % samples.length]!))
       socket.write(Buffer.concat(batch))
     }
-    const socket = this.#connect(port, protocol).on('data', (bytes: Buffer) => {
+    const socket = this.#connect(port, protocol, resumes).on('data', (bytes: Buffer) => {
       const count = codec.countResponses(bytes)
       this.responses += count
       received += count
@@ -70,18 +77,21 @@ export class Peers {
     return promise
   }
 
-  #connect(port: number, protocol: Protocol): Socket {
+  #connect(port: number, protocol: Protocol, resumes: boolean): Socket {
     const socket = this.#track(connect({ port, host: address, noDelay: true }))
     if (protocol === 'plain') return socket
-    // An empty list, so that the root certificates are not loaded.
-    const secureContext = (this.#context ??= createSecureContext({ ca: [] }))
+    // An empty list, so that the root certificates are not loaded. The system's default group may cost ten times as much.
+    const secureContext = (this.#context ??= createSecureContext({ ca: [], ecdhCurve: 'X25519:P-256' }))
     return connectTls({
       socket,
       secureContext,
       servername: host,
       ALPNProtocols: [protocol],
       rejectUnauthorized: false,
-    }).on('error', ignore)
+      ...(resumes && this.#session !== undefined && { session: this.#session }),
+    })
+      .on('session', (session: Buffer) => (this.#session = session))
+      .on('error', ignore)
   }
 
   /** Half of the peers close in order, so that the proxy sees both kinds of end. */
@@ -96,6 +106,7 @@ export class Peers {
 
   /** Resets the connections, because a port in TIME_WAIT could block a configured listener for a minute. */
   close(): void {
+    this.#isClosed = true
     for (const socket of this.#sockets) {
       if (socket.readyState === 'open') socket.resetAndDestroy()
       else socket.destroy()

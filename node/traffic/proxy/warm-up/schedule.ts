@@ -1,4 +1,4 @@
-/** When a worker warms up: briefly at its start and soon after its first table, and thoroughly after an idle minute. */
+/** When a worker warms up: briefly at its start and soon after its first table, and thoroughly once it is idle. */
 import { performance } from 'node:perf_hooks'
 import { libc } from '../../../../libc/libc.ts'
 import { isStorageStalled } from '../../../base/threads/storage-flag.ts'
@@ -22,12 +22,14 @@ interface WarmingWorker {
 }
 
 /** Enough to compile the code, which would delay the first clients by 10 ms or more. */
-const startPace: Pace = { rounds: 1, clients: 3, requests: 10, pauseMs: 0, timeoutMs: 500 }
-/** The same for TLS and HTTP/2, because a restarted node may take over before its first idle minute. */
-const earlyPace: Pace = { rounds: 3, clients: 4, requests: 16, pauseMs: 100, timeoutMs: 1000 }
-/** Enough requests for V8 to optimize the code. */
-const idlePace: Pace = { rounds: 30, clients: 8, requests: 40, pauseMs: 200, timeoutMs: 1000 }
+const startPace: Pace = { rounds: 1, clients: 3, requests: 10, reconnects: 0, pauseMs: 0, timeoutMs: 500 }
+/** The same for TLS and HTTP/2, because a restarted node may take over before the thorough warm-up. */
+const earlyPace: Pace = { rounds: 3, clients: 4, requests: 16, reconnects: 0, pauseMs: 100, timeoutMs: 1000 }
+/** Enough requests for V8 to optimize the code. More reconnects save a storm 2 %, and keep 5 MiB. */
+const idlePace: Pace = { rounds: 30, clients: 8, requests: 40, reconnects: 1, pauseMs: 100, timeoutMs: 1000 }
 const checkMs = 60_000
+/** The first check after a table comes sooner, because a standby counts as redundant as soon as it has the table. */
+const firstCheckMs = 10_000
 /** The early warm-up follows a table after a period of `quietMs` with less than this event loop utilization. */
 const early = { quietMs: 5000, utilization: 0.2 } as const
 /** After this many requests, real traffic has compiled the code. */
@@ -42,8 +44,10 @@ const minAvailableBytes = 128 * 1024 * 1024
 export class WarmUpSchedule {
   readonly #transport: TransportName
   readonly #worker: WarmingWorker
+  readonly #firstCheckMs: number
   #timer: NodeJS.Timeout | undefined
   #earlyTimer: NodeJS.Timeout | undefined
+  #firstCheckTimer: NodeJS.Timeout | undefined
   /** Of the warm-up whose table was asked for last. */
   #pace = idlePace
   /** The last warm-up. It stays referenced, because V8 needs its objects to keep the optimized code. */
@@ -53,7 +57,8 @@ export class WarmUpSchedule {
   #isRunning = false
   #counted = { requests: 0, atMs: performance.now() }
 
-  constructor(transport: TransportName, worker: WarmingWorker) {
+  constructor(transport: TransportName, worker: WarmingWorker, idleMs = firstCheckMs) {
+    this.#firstCheckMs = idleMs
     this.#transport = transport
     this.#worker = worker
   }
@@ -81,8 +86,20 @@ export class WarmUpSchedule {
     if (process.availableMemory() < minAvailableBytes) return
     const worker = this.#worker
     worker.preload()
+    // Frequent tables must not postpone the check.
+    if (this.#firstCheckTimer === undefined) this.#scheduleFirstCheck()
     if (this.#latest === undefined && worker.usesHttps() && worker.requests() < warmRequests)
       this.#askForTable(earlyPace)
+  }
+
+  /** The check judges only the time from now on, without the work of the start, the table and the early warm-up. */
+  #scheduleFirstCheck(): void {
+    if (this.#timer === undefined || this.#isRunning) return
+    this.#timer.refresh()
+    this.#loop = performance.eventLoopUtilization()
+    this.#counted = { requests: this.#worker.requests(), atMs: performance.now() }
+    clearTimeout(this.#firstCheckTimer)
+    this.#firstCheckTimer = setTimeout(() => this.#check(), this.#firstCheckMs).unref()
   }
 
   #askForTable(pace: Pace): void {
@@ -91,6 +108,7 @@ export class WarmUpSchedule {
   }
 
   #check(): void {
+    this.#firstCheckTimer = undefined
     const { utilization } = performance.eventLoopUtilization(this.#loop)
     this.#loop = performance.eventLoopUtilization()
     if (!this.#isRunning && this.#hasBeenIdle() && utilization < busyUtilization) this.#askForTable(idlePace)
@@ -118,6 +136,7 @@ export class WarmUpSchedule {
       }),
     )
     this.#isRunning = false
+    if (pace === earlyPace) this.#scheduleFirstCheck()
     if (responses > 0 && this.#warmed !== undefined) releaseMemory()
     return responses
   }
@@ -130,6 +149,7 @@ export class WarmUpSchedule {
   stop(): void {
     clearInterval(this.#timer)
     clearTimeout(this.#earlyTimer)
+    clearTimeout(this.#firstCheckTimer)
     this.#timer = undefined
     this.interrupt()
   }

@@ -2,13 +2,20 @@
 import type { FiltersPlan } from '../route/filter-plan.ts'
 import type { PoolPlan, RouteTable } from '../route/table.ts'
 
+/** The optional filters that need nothing outside the worker. Others would reach a server, a store or an engine. */
+const localFilters = ['access', 'ban', 'compression', 'cors'] as const
+
 export interface Traits {
   readonly plain: boolean
   readonly tls: boolean
+  /** A listener selects its certificate by the server name. */
+  readonly sni: boolean
   readonly http2: boolean
   readonly routes: boolean
   readonly rules: boolean
   readonly sites: boolean
+  readonly filters: readonly (typeof localFilters)[number][]
+  readonly headerEdits: boolean
   readonly rateLimit: boolean
   readonly requestId: boolean
   readonly cookie: boolean
@@ -19,15 +26,23 @@ export interface Traits {
 export function traitsOf(table: RouteTable): Traits {
   const listeners = table.listeners.filter(({ protocol }) => protocol === 'http')
   const { sites = [] } = table
+  const owners = listeners.flatMap((listener) => [listener, ...listener.routes])
+  const policies = sites.flatMap(({ site }) => [site, ...(site.paths ?? [])])
+  const settings = [...owners.map((owner) => owner.settings), ...policies]
   return {
     plain: listeners.some(({ tls }) => tls === undefined),
     tls: listeners.some(({ tls }) => tls !== undefined),
+    sni: listeners.some(({ tls }) => tls !== undefined && (tls.certificates.length > 1 || tls.strict)),
     http2: listeners.some(({ tls }) => tls?.alpn.includes('h2')),
     routes: listeners.some(({ routes }) => routes.length > 0),
-    rules: listeners.some((listener) =>
-      [listener, ...listener.routes].some((owner) => (owner.rules ?? owner.responseRules) !== undefined),
-    ),
+    rules: owners.some((owner) => (owner.rules ?? owner.responseRules) !== undefined),
     sites: sites.length > 0,
+    filters: localFilters.filter((name) =>
+      settings.some((one) => one[name] !== undefined && one[name].enabled !== false),
+    ),
+    headerEdits:
+      owners.some(({ headerEdits }) => headerEdits !== undefined) ||
+      policies.some(({ headers }) => headers !== undefined),
     rateLimit:
       sites.some(({ layers }) => layers.some(({ rate }) => rate !== undefined)) ||
       listeners.some(({ filters }) => filters.rate !== undefined || filters.routeRates.length > 0),

@@ -13,14 +13,17 @@ import { traitsOf } from './traits.ts'
 import { WarmUp } from './warm-up.ts'
 
 const transport = transportWanted(process.env, () => undefined)
-const pace = { rounds: 3, clients: 2, requests: 16, pauseMs: 0, timeoutMs: 60_000 }
+const pace = { rounds: 3, clients: 2, requests: 16, reconnects: 0, pauseMs: 0, timeoutMs: 60_000 }
 const everything = {
   plain: true,
   tls: true,
+  sni: true,
   http2: true,
   routes: true,
   rules: true,
   sites: true,
+  filters: ['access', 'ban', 'compression', 'cors'],
+  headerEdits: true,
   rateLimit: true,
   requestId: true,
   cookie: true,
@@ -47,6 +50,39 @@ for (const protocol of ['plain', 'http/1.1', 'h2'] as const) {
     t.is(sandbox.runtime.shared.listenerTotal(0, ListenerField.status1 + 1), 32)
   })
 }
+
+test.serial('the filters of a table without sites are warmed up on the listener', async (t) => {
+  const traits = { ...everything, sites: false }
+  t.deepEqual(traitsOf(warmUpTable(traits)), traits)
+  t.is(await new WarmUp(warmUpTable(traits), transport).run({ ...pace, rounds: 1 }), 96)
+})
+
+test.serial('a reconnecting client resumes its TLS session', async (t) => {
+  const { sandbox, peers, port } = await open(t, 1)
+  const { transport: server } = sandbox.runtime
+  const secure = server.secure.bind(server)
+  const resumptions = []
+  server.secure = (connection, tls, first, handshake) =>
+    secure(connection, tls, first, {
+      failed: (...cause) => handshake.failed(...cause),
+      secured: (secured) => (resumptions.push(secured.tls.resumed), handshake.secured(secured)),
+    })
+  await peers.visit(port, 'http/1.1', 2)
+  await peers.visit(port, 'http/1.1', 1, true)
+  t.is(peers.responses, 3)
+  t.deepEqual(resumptions, [false, true])
+})
+
+test.serial('each reconnect of a round gets a response', async (t) => {
+  t.is(await new WarmUp(warmUpTable({ tls: true }), transport).run({ ...pace, reconnects: 4 }), 3 * 2 * (16 + 4))
+})
+
+test.serial('a client does not reconnect after its round has ended', async (t) => {
+  const { sandbox, peers, port } = await open(t, 0)
+  peers.close()
+  await peers.visit(port, 'plain', 1)
+  t.is(sandbox.runtime.shared.listenerTotal(0, ListenerField.requests), 0)
+})
 
 test.serial('another local client gets no response of the member', async (t) => {
   const socket = connect((await open(t, 0)).port, '127.0.0.1')
@@ -119,6 +155,18 @@ test.serial(
 test.serial('a worker sends no early warm-up requests without HTTPS, or after real traffic', async (t) => {
   for (const worker of [{ usesHttps: false }, { requests: 1000 }])
     t.deepEqual(await (await recordingSchedule(t, worker)).afterTable(), ['preload'])
+})
+
+test.serial('an idle worker asks for the thorough warm-up soon after a table', async (t) => {
+  const { promise: asked, resolve } = Promise.withResolvers()
+  const worker = { requests: () => 0, usesHttps: () => false, preload: () => undefined, askForTable: resolve }
+  const schedule = new WarmUpSchedule(transport, worker, 200)
+  // Tables keep arriving, which also keeps the process running.
+  const timer = setInterval(() => schedule.scheduleEarly(20), 50)
+  t.teardown(() => (schedule.stop(), clearInterval(timer)))
+  await schedule.start(undefined)
+  t.timeout(30_000)
+  t.is(await asked, undefined)
 })
 
 test.serial('a busy worker postpones the early warm-up', async (t) => {

@@ -11,6 +11,8 @@ export interface Pace {
   readonly clients: number
   /** Requests per client and round. */
   readonly requests: number
+  /** Further connections per client and round, with one request each. They resume the TLS session, as after a failover. */
+  readonly reconnects: number
   /** After each round. */
   readonly pauseMs: number
   /** The time limit of a round. */
@@ -66,7 +68,10 @@ export class WarmUp {
     const timer = setTimeout((this.interrupt = resolve), pace.timeoutMs)
     try {
       const port = await sandbox.listen(plan, await peers.listen())
-      const visits = Array.from({ length: pace.clients }, () => peers.visit(port, protocol, pace.requests))
+      const visits = Array.from({ length: pace.clients }, async () => {
+        await peers.visit(port, protocol, pace.requests)
+        for (let i = 0; i < pace.reconnects; i++) await peers.visit(port, protocol, 1, true)
+      })
       const finished = await Promise.race([interrupted, Promise.all(visits)])
       // Not at the start, where it would delay readiness.
       if (finished !== undefined && round > 0) await peers.leave()
