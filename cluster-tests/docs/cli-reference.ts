@@ -1,15 +1,16 @@
-/** Generates docs/reference/cli.md from the commander tree: `node cluster-tests/docs/cli-reference.ts`. */
+/** Generates docs/reference/cli.md and the index of commands: `node cluster-tests/docs/cli-reference.ts`. */
 import { writeFileSync } from 'node:fs'
 import type { Command, Option } from 'commander'
 import { processTerminal } from '../../node/cli/core/process-terminal.ts'
 import { makeProgram } from '../../node/cli/program.ts'
+import { commandIndexFile, commandIndexSource } from './command-index.ts'
 
 /** The generated page. */
 export const cliReferenceFile = new URL('../../docs/reference/cli.md', import.meta.url)
 
 /** The Markdown reference of every command that `--help` shows. */
-export function cliReference(): string {
-  const program = makeProgram(processTerminal())
+export async function cliReference(): Promise<string> {
+  const program = await makeProgram(processTerminal())
   const rowOf = (command: Command): Row => [
     `[\`${command.name()}\`](#haechi-${command.name()})`,
     escapeText(command.description()),
@@ -76,4 +77,7 @@ function escapeText(text: string): string {
     .replaceAll(/`[^`]*`|[<*]/g, (match) => (match.length > 1 ? match : `\\${match}`))
 }
 
-if (import.meta.main) writeFileSync(cliReferenceFile, cliReference())
+if (import.meta.main) {
+  writeFileSync(commandIndexFile, await commandIndexSource())
+  writeFileSync(cliReferenceFile, await cliReference())
+}

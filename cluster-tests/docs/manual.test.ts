@@ -6,7 +6,7 @@ import { commandProblems } from './command-examples.ts'
 import { codeIn, pagesMatching, readPage, wordsBeforeExample } from './manual-pages.ts'
 import { yamlProblems } from './yaml-examples.ts'
 
-const program = makeProgram(processTerminal())
+const program = await makeProgram(processTerminal())
 const pages = pagesMatching('**/*.md')
 const operatorPages = pages.filter((page) => !/^(reference|internals|testing)\/|\.ko\.md$/.test(page))
 const lookupPages = /^(concepts|examples)\/|^[^/]+$|\/(glossary|integrations)\.md$/

@@ -48,7 +48,7 @@ export async function collectSurface(): Promise<Surface> {
   return Object.fromEntries([
     ...(await readApi()),
     ...streamEntries(),
-    ...commandEntries(makeProgram(processTerminal()), 'command haechi'),
+    ...commandEntries(await makeProgram(processTerminal()), 'command haechi'),
     ...metricEntries(metricsText(metricsInput)),
     ...terraformEntries(),
     ...mibEntries(mibText()),

@@ -1,4 +1,4 @@
-/** Modules that must stay out of the memory of the heart, a witness and the proxy workers. */
+/** Modules that must stay out of the memory of the heart, a witness, the proxy workers and frequent commands. */
 import test from 'ava'
 import { readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
@@ -54,6 +54,21 @@ test('haechi run loads nothing that needs a cluster', (t) => {
 test('the heart loads vip/ only on demand, so that a witness does not', (t) => {
   t.deepEqual(chainsTo(loadedBy('node/heart.ts', [staticImport]), /^vip\//), [])
 })
+
+test('the command line loads no command before it is called, and no HTTP client', (t) => {
+  for (const entry of ['node/cli/main.ts', 'node/cli/program.ts'])
+    t.deepEqual(chainsTo(loadedBy(entry, [staticImport]), /\/commands\/|^node\/features\/\w+\/|^node:http/), [])
+})
+
+for (const entry of [
+  'node/cli/commands/cluster/status.ts',
+  'node/cli/commands/config/members.ts',
+  'node/features/sites/cli.ts',
+]) {
+  test(`${entry} loads no schema, YAML parser or fetch client`, (t) => {
+    t.deepEqual(chainsTo(loadedBy(entry, [staticImport]), /^(typebox|yaml|node:http$)/), [])
+  })
+}
 
 test('the search finds static and dynamic imports', (t) => {
   t.notDeepEqual(chainsTo(loadedBy('node/main.ts', [staticImport]), /typebox/), [])

@@ -1,91 +1,45 @@
-/** The `haechi` command: all of its subcommands. Each command lives in the file of its topic. */
-import type { Command } from 'commander'
-import { addAccessListCommands } from './commands/config/access-lists.ts'
-import { addFindingsCommand } from './commands/cluster/findings.ts'
-import { addAlarmCommands } from './commands/cluster/alarms.ts'
-import { addAuditCommand } from './commands/cluster/audit.ts'
-import { addBackupCommands } from './commands/config/backup.ts'
-import { addCertificateCommands } from './commands/config/certificates.ts'
-import { addCompletionCommand } from './completion/completion.ts'
-import { addConfigCommands } from './commands/config/config.ts'
+/** The `haechi` command. Loading all of its topics takes ten times as long as starting Node, so it loads what is called. */
+import { type Command, Help } from 'commander'
+import { commandIndex } from './command-index.ts'
 import { rootCommand, runProgram } from './core/root-command.ts'
-import type { CommandContext } from './core/context.ts'
-import * as configFormats from '../features/cli-formats.ts'
-import * as features from '../features/cli.ts'
-import { addDrillCommands } from './commands/cluster/drills.ts'
-import { groupCommands } from './help-groups.ts'
-import { addImportCommand } from './commands/config/import.ts'
-import { addListCommands } from './commands/cluster/lists.ts'
-import { addLoginCommands } from './commands/cluster/login.ts'
-import { addLogsCommand } from './commands/cluster/logs.ts'
-import { addRequestCommands } from './commands/cluster/requests.ts'
-import { addMemberCommands } from './commands/config/members.ts'
-import { addNetworkCommands } from './commands/cluster/network.ts'
-import { addNodeCommands } from './commands/cluster/nodes.ts'
-import { addRecoverCommand } from './commands/cluster/recover.ts'
-import { addRouteCommands } from './commands/config/routes.ts'
-import { addRunCommands } from './start.ts'
-import { addScheduleCommands } from './commands/config/schedule.ts'
-import { addSessionCommands } from './commands/config/sessions.ts'
-import { addStatusCommands } from './commands/cluster/status.ts'
-import { addTemplateCommands } from './commands/config/templates.ts'
 import type { Terminal } from './core/terminal.ts'
-import { addTokenCommands } from './commands/cluster/tokens.ts'
-import { addTopCommand } from './top/top.ts'
-import { addSupportCommand } from './commands/cluster/support.ts'
-import { addUpdateCommands } from './commands/cluster/update.ts'
-import { addAuthorityCommands } from './commands/cluster/authority.ts'
-import { addQuorumCommands } from './commands/cluster/quorum.ts'
-import { addUpgradeCommands } from './commands/cluster/upgrade.ts'
-import { addGrantCommands } from './commands/cluster/grants.ts'
-import { addUserCommands } from './commands/cluster/users.ts'
+import { groupCommands } from './help-groups.ts'
+import { topics } from './topics.ts'
 
 /** Runs one command line (without `node` and the script) and returns its exit code. Never throws for what a user can
  *  cause. */
 export function runCli(argv: readonly string[], terminal: Terminal): Promise<number> {
-  return runProgram(makeProgram, argv, terminal)
+  return runProgram((terminal) => makeProgram(terminal, argv), argv, terminal)
 }
 
-const core = [
-  addStatusCommands,
-  addTopCommand,
-  addAuditCommand,
-  addLogsCommand,
-  addRequestCommands,
-  addFindingsCommand,
-  addAlarmCommands,
-  (program: Command, context: CommandContext): void => addConfigCommands(program, context, configFormats),
-  addScheduleCommands,
-  addImportCommand,
-  addTemplateCommands,
-  addListCommands,
-  addMemberCommands,
-  addRouteCommands,
-  addCertificateCommands,
-  addAccessListCommands,
-  addNodeCommands,
-  addDrillCommands,
-  addUpdateCommands,
-  addQuorumCommands,
-  addAuthorityCommands,
-  addNetworkCommands,
-  addUpgradeCommands,
-  addSessionCommands,
-  addUserCommands,
-  addGrantCommands,
-  addTokenCommands,
-  addBackupCommands,
-  addSupportCommand,
-  addLoginCommands,
-  addRunCommands,
-  addRecoverCommand,
-  addCompletionCommand,
-]
-
-export function makeProgram(terminal: Terminal): Command {
+/** The commands that `argv` needs. All of them without `argv`, and for a word that the index does not know. */
+export async function makeProgram(terminal: Terminal, argv?: readonly string[]): Promise<Command> {
   const { program, context } = rootCommand(terminal)
-  // The core comes first, because features extend its commands.
-  for (const addCommands of [...core, ...Object.values(features)]) addCommands(program, context)
+  const words = argv && afterGlobalOptions(program, argv)
+  if (words !== undefined && ['', 'help', '--help', '-h'].includes(words.join(' '))) addSummaries(program)
+  else {
+    const called = words?.[words[0] === 'help' ? 1 : 0]
+    // A completion script describes all commands.
+    const entry = called === 'completion' ? undefined : commandIndex.find(({ name }) => name === called)
+    const needed = Object.entries(topics).filter(([name]) => entry?.topics.includes(name) ?? true)
+    for (const addCommands of await Promise.all(needed.map(([, load]) => load()))) addCommands(program, context)
+  }
   groupCommands(program)
   return program
+}
+
+function afterGlobalOptions(program: Command, argv: readonly string[]): readonly string[] {
+  const [word = ''] = argv
+  const option = program.options.find(({ long }) => long === word.split('=')[0])
+  if (option === undefined) return argv
+  return afterGlobalOptions(program, argv.slice(option.required && word === option.long ? 2 : 1))
+}
+
+/** Adds commands that are only good for the list in `haechi --help`. */
+function addSummaries(program: Command): void {
+  for (const { name, description } of commandIndex) program.command(name).description(description)
+  program.configureHelp({
+    subcommandTerm: (command) =>
+      commandIndex.find(({ name }) => name === command.name())?.term ?? new Help().subcommandTerm(command),
+  })
 }

@@ -172,7 +172,7 @@ function* commandsOf(parent: Command, path: readonly string[] = []): Generator<[
 const has = (command: Command, flag: string): boolean => command.options.some(({ long }) => long === flag)
 const storesComment = (command: Command): boolean =>
   command.options.some(({ description }) => description === 'comment stored with the revision')
-const commands = [...commandsOf(makeProgram({ env: {} } as Terminal))].filter(
+const commands = [...commandsOf(await makeProgram({ env: {} } as Terminal))].filter(
   ([name, command]) =>
     !readOnly.has(name) && (storesComment(command) || sharedOptions.some((flag) => has(command, flag))),
 )

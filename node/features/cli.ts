@@ -1,30 +1,32 @@
-/** The commands of the features. Each function gets the root command and a `CommandContext`. */
-export { addBanCommands } from './abuse/cli.ts'
-export { addAcmeCommands } from './acme/cli.ts'
-export { addSignUrlCommand } from './auth/cli.ts'
-export { addBackupScheduleCommands } from './backups/cli.ts'
-export { addCacheCommands } from './cache/cli.ts'
-export { addCompareCommand } from './compare/cli.ts'
-export { addConsulCommand } from './consul/cli.ts'
-export { addDirectoryCommands } from './directory/cli.ts'
-export { addExpiryCommands } from './expiry/cli.ts'
-export { addExplainCommand } from './explain/cli.ts'
-export { addFileCommands } from './files/cli.ts'
-export { addForecastCommand } from './forecast/cli.ts'
-export { addGeoCommands } from './geo/cli.ts'
-export { addGslbCommands } from './gslb/cli.ts'
-export { addKubernetesCommands } from './kubernetes/cli.ts'
-export { addMapCommands } from './maps/cli.ts'
-export { addMonitorCommand } from './monitors/cli.ts'
-export { addOutboundCommands } from './outbound/cli.ts'
-export { addReportCommand } from './reports/cli.ts'
-export { addScriptCommands } from './scripts/cli.ts'
-export { addServerCommands } from './servers/cli.ts'
-export { addSiteCommands } from './sites/cli.ts'
-export { addSnmpCommands } from './snmp/cli.ts'
-export { addSyslogCommands } from './syslog/cli.ts'
-export { addSystemCommands } from './system/cli.ts'
-export { addTerraformCommands } from './terraform/cli.ts'
-export { addWafCommands } from './waf/cli.ts'
-export { addActiveMemberCommands } from './writer/cli.ts'
-export { addXdsCommands } from './xds/cli.ts'
+/** The commands of the features, loaded on demand. Each function gets the root command and a `CommandContext`. */
+export const featureCommands = {
+  addBanCommands: async () => (await import('./abuse/cli.ts')).addBanCommands,
+  addAcmeCommands: async () => (await import('./acme/cli.ts')).addAcmeCommands,
+  addSignUrlCommand: async () => (await import('./auth/cli.ts')).addSignUrlCommand,
+  addBackupScheduleCommands: async () => (await import('./backups/cli.ts')).addBackupScheduleCommands,
+  addCacheCommands: async () => (await import('./cache/cli.ts')).addCacheCommands,
+  addCompareCommand: async () => (await import('./compare/cli.ts')).addCompareCommand,
+  addConsulCommand: async () => (await import('./consul/cli.ts')).addConsulCommand,
+  addDirectoryCommands: async () => (await import('./directory/cli.ts')).addDirectoryCommands,
+  addExpiryCommands: async () => (await import('./expiry/cli.ts')).addExpiryCommands,
+  addExplainCommand: async () => (await import('./explain/cli.ts')).addExplainCommand,
+  addFileCommands: async () => (await import('./files/cli.ts')).addFileCommands,
+  addForecastCommand: async () => (await import('./forecast/cli.ts')).addForecastCommand,
+  addGeoCommands: async () => (await import('./geo/cli.ts')).addGeoCommands,
+  addGslbCommands: async () => (await import('./gslb/cli.ts')).addGslbCommands,
+  addKubernetesCommands: async () => (await import('./kubernetes/cli.ts')).addKubernetesCommands,
+  addMapCommands: async () => (await import('./maps/cli.ts')).addMapCommands,
+  addMonitorCommand: async () => (await import('./monitors/cli.ts')).addMonitorCommand,
+  addOutboundCommands: async () => (await import('./outbound/cli.ts')).addOutboundCommands,
+  addReportCommand: async () => (await import('./reports/cli.ts')).addReportCommand,
+  addScriptCommands: async () => (await import('./scripts/cli.ts')).addScriptCommands,
+  addServerCommands: async () => (await import('./servers/cli.ts')).addServerCommands,
+  addSiteCommands: async () => (await import('./sites/cli.ts')).addSiteCommands,
+  addSnmpCommands: async () => (await import('./snmp/cli.ts')).addSnmpCommands,
+  addSyslogCommands: async () => (await import('./syslog/cli.ts')).addSyslogCommands,
+  addSystemCommands: async () => (await import('./system/cli.ts')).addSystemCommands,
+  addTerraformCommands: async () => (await import('./terraform/cli.ts')).addTerraformCommands,
+  addWafCommands: async () => (await import('./waf/cli.ts')).addWafCommands,
+  addActiveMemberCommands: async () => (await import('./writer/cli.ts')).addActiveMemberCommands,
+  addXdsCommands: async () => (await import('./xds/cli.ts')).addXdsCommands,
+}

@@ -18,7 +18,7 @@ const terminal = {
   interactive: false,
   cwd: '/',
 } as unknown as Terminal
-const tree = places(makeProgram(terminal))
+const tree = places(await makeProgram(terminal))
 
 const directory = mkdtempSync(join(tmpdir(), 'haechi-completion-'))
 test.after.always(() => rmSync(directory, { recursive: true, force: true }))

@@ -2,13 +2,16 @@
  * The CLI's HTTP client. It uses node:http, because fetch does not support Unix sockets. Responses of any status are
  * returned; only connection failures throw.
  */
-import { request as httpRequest, type IncomingHttpHeaders, type RequestOptions } from 'node:http'
+import type { IncomingHttpHeaders, RequestOptions } from 'node:http'
 import { request as httpsRequest } from 'node:https'
 import type { Readable } from 'node:stream'
 import { withoutRuntimeAdvice } from '../../../messages/message.ts'
 import { shortSocketPath } from '../../base/ipc/socket-path.ts'
 import { trusting } from './pinned-ca.ts'
 import { trustSystemCas } from '../../base/x509/system-cas.ts'
+
+// An import reads every export, and `WebSocket` then loads Node's fetch client, which takes 40 ms.
+const { request: httpRequest } = process.getBuiltinModule('node:http')
 
 /** The API's address and credentials. */
 export type Target =

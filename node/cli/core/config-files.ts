@@ -1,11 +1,10 @@
 /** Reads configuration from a file, a directory or stdin: a whole document, or a part to merge into the active one. */
 import { readdirSync, readFileSync, statSync } from 'node:fs'
 import { join, resolve } from 'node:path'
-import { mergeParts, type Place } from '../../config/change/merge.ts'
+import type { Place } from '../../config/change/merge.ts'
 import type { ConfigurationDocument, Problem } from '../../config/schema/document.ts'
 import { decodeText } from '../../config/values/text.ts'
-import { validateInput } from '../../config/typed.ts'
-import { readValue, type ValueReading } from '../../config/yaml/yaml.ts'
+import type { ValueReading } from '../../config/yaml/yaml.ts'
 import { exit, Failure, printable, type Terminal } from './terminal.ts'
 
 export interface FileProblem extends Problem {
@@ -36,7 +35,11 @@ interface Source {
 /** Reads and checks. `base`: the files are a part of the document. Throws `Failure` when there is nothing to read. */
 export async function readFiles(path: string, terminal: Terminal, base?: PartBase): Promise<FileReading> {
   const sources = await sourcesOf(path, terminal)
-  const readings = sources.map(({ bytes }) => readBytes(bytes))
+  // Building the schema takes longer than all else in most commands that import this file.
+  const { mergeParts } = await import('../../config/change/merge.ts')
+  const { validateInput } = await import('../../config/typed.ts')
+  const { readValue } = await import('../../config/yaml/yaml.ts')
+  const readings = sources.map(({ bytes }) => readBytes(bytes, readValue))
   const unread = readings.flatMap((reading, index) =>
     reading.ok ? [] : reading.problems.map((problem) => ({ ...problem, file: sources[index]!.file })),
   )
@@ -131,15 +134,15 @@ async function sourcesOf(path: string, terminal: Terminal): Promise<readonly Sou
   }
 }
 
-function readBytes(bytes: Uint8Array): ReturnType<typeof readText> {
+function readBytes(bytes: Uint8Array, readValue: (text: string) => ValueReading): ValueReading {
   const decoded = decodeText(bytes)
-  if (decoded.ok) return readText(decoded.text)
+  if (decoded.ok) return readText(decoded.text, readValue)
   const { message, line, column } = decoded
   return { ok: false, problems: [{ field: '', message, line, column }] }
 }
 
 /** Parses JSON natively, which allows larger documents. The YAML parser supplies line numbers for both formats. */
-function readText(text: string): ValueReading {
+function readText(text: string, readValue: (text: string) => ValueReading): ValueReading {
   if (!/^\s*\{/.test(text)) return readValue(text)
   try {
     const value: unknown = JSON.parse(text)

@@ -1,7 +1,6 @@
 /** The root `haechi` command: global options and error handling. */
 import { Command, CommanderError, Option } from 'commander'
 import { version } from '../../operations/support/version.ts'
-import { connection } from './connection.ts'
 import type { CommandContext, GlobalOptions } from './context.ts'
 import { exit, exitMeanings, Failure, paint, printable, type Terminal } from './terminal.ts'
 
@@ -9,7 +8,7 @@ const exitCodeTexts = Object.values(exit).map((code) => `${code} ${exitMeanings[
 
 /** Runs one command line and returns its exit code. Never throws for what a user can cause. */
 export async function runProgram(
-  makeProgram: (terminal: Terminal) => Command,
+  makeProgram: (terminal: Terminal) => Promise<Command>,
   argv: readonly string[],
   terminal: Terminal,
 ): Promise<number> {
@@ -18,7 +17,7 @@ export async function runProgram(
     hasOutput = true
     terminal.out(text)
   }
-  const program = makeProgram({ ...terminal, out })
+  const program = await makeProgram({ ...terminal, out })
   try {
     await program.parseAsync([...argv], { from: 'user' })
     return exit.ok
@@ -78,7 +77,9 @@ export function rootCommand(terminal: Terminal): { readonly program: Command; re
     )
   const context: CommandContext = {
     terminal,
-    connect: (command) => connection(command.optsWithGlobals<GlobalOptions>(), terminal),
+    // Loaded on demand, because help and offline commands need no HTTP client.
+    connect: async (command) =>
+      (await import('./connection.ts')).connection(command.optsWithGlobals<GlobalOptions>(), terminal),
     call: async (command, ...request) => (await context.connect(command)).call(...request),
     show:
       <T>(method: string, path: string, text: (value: T) => string) =>
