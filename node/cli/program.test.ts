@@ -30,9 +30,27 @@ test('the list of commands loads none of them', async (t) => {
 
 test('help, suggestions, aliases and completion are the same as with all commands loaded', async (t) => {
   const lines = [
-    '--help', '-h', 'help', '--json', '--dir', '--help status', '--jsno status', '--json=1 status', '-V status',
-    'stauts', 'help stauts', 'help help', 'constructor', 'status --jsno', 'config aply', 'config revert -h',
-    'help site', '-- status -h', 'completion bash', 'completion zsh', 'completion fish',
+    '--help',
+    '-h',
+    'help',
+    '--json',
+    '--dir',
+    '--help status',
+    '--jsno status',
+    '--json=1 status',
+    '-V status',
+    'stauts',
+    'help stauts',
+    'help help',
+    'constructor',
+    'status --jsno',
+    'config aply',
+    'config revert -h',
+    'help site',
+    '-- status -h',
+    'completion bash',
+    'completion zsh',
+    'completion fish',
     ...commandIndex.map(({ name }) => `${name} --help`),
   ]
   for (const argv of [[], ...lines.map((line) => line.split(' '))]) {

@@ -34,7 +34,7 @@ const env = { ...process.env, PATH: `${directory}:${process.env['PATH']}` }
 
 const questions: readonly (readonly [line: string, answer: readonly string[]])[] = [
   ['haechi stat', ['status']],
-  ['haechi vip ', ['hand-over', 'list']],
+  ['haechi vip ', ['add', 'hand-over', 'list']],
   ['haechi member drain we', ['web/a', 'web/b']],
   ['haechi --dir /x member drain s', ['shop/a']],
   ['haechi vip hand-over --to ', ['n1', 'n2']],
