@@ -15,10 +15,11 @@ import { startMembers, subnet } from './traffic/members.ts'
 import { readOptions } from './traffic/options.ts'
 import type { Instance } from './traffic/products.ts'
 import { alternate, measure, report, warmUp } from './traffic/rounds.ts'
+import { publishedCase } from './traffic/site/published.ts'
 import { siteCase } from './traffic/site/site.ts'
 
 const coldSeconds = 2
-const options = readOptions([siteCase, ...standaloneCases])
+const options = readOptions([siteCase, publishedCase, ...standaloneCases])
 const { cases, products, runs, seconds, latencySeconds, warmUpSeconds, idleSeconds, pause, json } = options
 
 const folder = mkdtempSync(join(tmpdir(), 'haechi-bench-'))

@@ -22,6 +22,16 @@ export interface LoopbackOptions extends NodeProcessOptions {
   readonly basePort?: number
   /** A member that ends is restarted, as by systemd. Default: it stays down until `start`. */
   readonly restarts?: boolean
+  /** The directory of another checkout, whose code creates and runs the members. */
+  readonly source?: string
+}
+
+/** An earlier release cannot use a data directory that has the current command level. */
+async function setupOf(source: string | undefined) {
+  const own = { initNode, joinCluster, commandLevel }
+  if (source === undefined) return own
+  const files = ['node/cli/commands/cluster/init.ts', 'consensus/identity/identity.ts', 'node/state/level.ts']
+  return Object.assign({}, ...(await Promise.all(files.map((file) => import(join(source, file)))))) as typeof own
 }
 
 export class LoopbackCluster {
@@ -38,7 +48,8 @@ export class LoopbackCluster {
 
   /** `host`: a loopback address that no other test uses. The member named `witness` is one. */
   constructor(host: string, ids: readonly string[] = ['node1', 'node2', 'witness'], options: LoopbackOptions = {}) {
-    this.#options = options
+    const { source } = options
+    this.#options = source === undefined ? options : { program: join(source, 'node/cli/main.ts'), ...options }
     this.basePort = options.basePort ?? 17_900
     this.#restarts = options.restarts ?? false
     this.#host = host
@@ -83,7 +94,8 @@ export class LoopbackCluster {
       apiAddress: this.apiAddress(id),
       address: `${this.#host}:${this.basePort + 11 + this.#ids.indexOf(id)}`,
     })
-    this.password = (await initNode(optionsOf(first))).password
+    const setup = await setupOf(this.#options.source)
+    this.password = (await setup.initNode(optionsOf(first))).password
     beforeStart?.()
     this.launch(first)
     const started = new Map([[first, this.#starting(first)]])
@@ -98,7 +110,7 @@ export class LoopbackCluster {
         const response = await this.api<JoinToken>(first, 'POST', '/nodes/tokens', { role })
         return response.status === 201 && response.body
       })
-      await joinCluster({ ...optionsOf(id), token, role, commandLevel })
+      await setup.joinCluster({ ...optionsOf(id), token, role, commandLevel: setup.commandLevel })
       this.launch(id)
       started.set(id, this.#starting(id))
       await untilVotes(id)

@@ -70,7 +70,7 @@ const overHttp3: TrafficCase['load'] = async ({ host }, seconds) => {
   return { done: await sendBatch(downloads, host, { ...small, requestsPerConnection }), failed: 0 }
 }
 
-const browse = overTls('h2', '/page/shoes?color=red', 15_000, ...browserOptions)
+export const browse: TrafficCase['load'] = overTls('h2', '/page/shoes?color=red', 15_000, ...browserOptions)
 
 const plainCases: readonly Omit<TrafficCase, 'start'>[] = [
   { name: 'small', text: 'HTTP/1.1 keep-alive, 96 bytes', limit: 0.8, load: overHttp1(ports.http) },

@@ -1,14 +1,12 @@
 /** The site case: one browser for each host, with an address and a persistence cookie of its own. */
-import { setTimeout as sleep } from 'node:timers/promises'
 import type { TrafficCase } from '../cases.ts'
 import { startProcess, type Instance } from '../products.ts'
 import { Browser } from './browser.ts'
 import { checkAccessLog, checkBodies, checkPersistence, checkRateLimit } from './checks.ts'
-import { haproxySite, nginxSite, siteHosts } from './configurations.ts'
+import { haechiSite, haproxySite, nginxSite, siteHosts } from './configurations.ts'
 import { startNode } from './node.ts'
 import { offer, saturate } from './visitors.ts'
 
-const firstHealthChecksMs = 2500
 const browsersOf = new WeakMap<Instance, readonly Browser[]>()
 
 export const siteCase: TrafficCase = {
@@ -17,7 +15,7 @@ export const siteCase: TrafficCase = {
   limit: 0.85,
   async start(product, placement) {
     const started = await (product.kind === 'haechi'
-      ? startNode(product, placement).then((node) => sleep(firstHealthChecksMs, node))
+      ? startNode(product, placement, { method: 'PUT', path: '/config', body: haechiSite(placement) })
       : startProcess(product, placement, { haproxy: haproxySite, nginx: nginxSite }[product.kind](placement)))
     const cookies = await checkPersistence(started)
     const browsers = siteHosts.map(
