@@ -30,6 +30,9 @@ const seconds = positive(values, 'seconds')
 const calls = Math.ceil(positive(values, 'calls'))
 const keepalived = (await keepalivedVersion()) ?? fail('keepalived is not installed')
 const owner = new Teardowns()
+let ending: Promise<void> | undefined
+/** A signal also makes the measurement fail, and both must wait for the same teardown. */
+const end = (): Promise<void> => (ending ??= owner.end())
 const chosen = select(
   'only',
   values.only,
@@ -59,7 +62,7 @@ async function measureIdle(system: System): Promise<Result['idle']> {
   const before = await system.processes()
   const watches = Object.entries(before).map(([role, pids]) => [role, pids.map(watchUsage)] as const)
   await sleep(seconds * 1000)
-  const idle = Object.fromEntries(watches.map(([role, ends]) => [role, ends.map((end) => end())]))
+  const idle = Object.fromEntries(watches.map(([role, ends]) => [role, ends.map((read) => read())]))
   if ((await system.processes())['holder']![0] !== before['holder']![0]) throw new Error('the VIP has moved')
   return idle
 }
@@ -96,7 +99,7 @@ function print(name: string, { idle, commandCpuMs }: Result): void {
 }
 
 for (const signal of ['SIGINT', 'SIGTERM'])
-  process.once(signal, () => void owner.end().finally(() => process.exit(130)))
+  process.once(signal, () => void end().finally(() => process.exit(130)))
 try {
   const labs: Lab[] = []
   for (const { name } of chosen) labs.push(await makeLab(name))
@@ -117,5 +120,5 @@ try {
     await sleep(2 ** 31 - 1)
   }
 } finally {
-  await owner.end()
+  await end()
 }
