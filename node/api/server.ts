@@ -495,7 +495,11 @@ async function addDocument(app: FastifyInstance, version: string): Promise<void>
                 description: describe(schema?.description, access, route.config?.grant),
                 ...accessExtensions(route.config),
               }),
-          response: { ...responsesByName(route.config?.response ?? schema?.response ?? {}), '4xx': problem, '5xx': problem },
+          response: {
+            ...responsesByName(route.config?.response ?? schema?.response ?? {}),
+            '4xx': problem,
+            '5xx': problem,
+          },
         },
       }
     },

@@ -109,7 +109,12 @@ test('a bundle ends with its next CA that has no successor, and its lists with t
   t.deepEqual(daysAt(0, provider), ['authority 50', 'revocation-list 7'])
   t.deepEqual(daysAt(51, provider), ['authority 900', 'revocation-list 7'])
   const mayBeUnusedAt = (day: number) =>
-    atOnce(storeEntries({ certificates: structuredClone(certificates), document }, () => undefined, Date.now() + day * dayMs))[0]!
-      .deadline!.mayBeUnused
+    atOnce(
+      storeEntries(
+        { certificates: structuredClone(certificates), document },
+        () => undefined,
+        Date.now() + day * dayMs,
+      ),
+    )[0]!.deadline!.mayBeUnused
   t.deepEqual([0, 51].map(mayBeUnusedAt), [true, undefined])
 })
