@@ -56,6 +56,21 @@ test('a VIP opens with a lease, is held once acquired, and is released when the 
   t.is(ended.untilMs, 0)
 })
 
+test('a renewal that changes only the addresses of a lease closes and opens those VIPs at once', (t) => {
+  const machine = ready(a, b)
+  const renew = (nowMs: number, covered?: readonly VipSpec[]): Desired => {
+    const only = covered && new Set(covered.map(({ address }) => address))
+    return machine.stepAll([{ type: 'lease', lease: { term: 1, untilMs: nowMs + 200, only } }], nowMs)
+  }
+  t.is(names(renew(10).open), 'a b')
+  const narrowed = renew(11, [a])
+  t.is(names(narrowed.open), 'a')
+  t.is(states(narrowed), 'a:acquiring b:released')
+  t.is(names(renew(12, [b]).open), 'b', 'as many addresses, but other ones')
+  t.is(names(renew(13, []).open), '')
+  t.is(names(renew(14).open), 'a b')
+})
+
 test('rule 1: readiness, guard and link open no VIP without a lease', (t) => {
   const machine = ready(a)
   t.deepEqual(machine.step({ type: 'link', interface: 'eth0', error: '' }, 1).open, [])

@@ -294,6 +294,18 @@
   find: "    if (raft.membership.voters.length === 2 && (await this.#anchorPeer())) return\n"
   replace: ""
 
+# The lease. Named tests catch these.
+- name: a heartbeat older than the history extends the lease
+  file: consensus/core/lease.ts
+  find: " || sequence <= this.#sequence - historyLength"
+  replace: ""
+  tests: [consensus/core/lease.test.ts]
+- name: a renewal keeps the addresses of the previous lease
+  file: vip/machine.ts
+  find: "      only === this.#lease?.only &&\n"
+  replace: ""
+  tests: [vip/machine.test.ts]
+
 # The fence
 - name: the fence's margin is added instead of subtracted
   file: vip/fence/fence.ts
