@@ -805,7 +805,8 @@ test('a missing or unreachable node gives an error with a hint', async (t) => {
 
 test('help and version succeed, and unknown commands and options are usage errors', async (t) => {
   const { haechi } = t.context
-  const help = await haechi('--help')
+  t.is((await haechi('--help')).code, 0)
+  const help = await haechi('help --all')
   t.is(help.code, 0)
   for (const command of ['status', 'config', 'node', 'vip', 'user', 'login', 'init', 'start', 'witness', 'run'])
     t.true(help.out.includes(`\n  ${command}`), command)

@@ -1,4 +1,4 @@
-/** Groups the commands of `haechi --help` by task. */
+/** Groups the commands of `haechi help --all` by task. */
 import type { Command } from 'commander'
 
 /** Each heading with its commands, in the order of the help. */
@@ -29,5 +29,4 @@ export function groupCommands(program: Command): void {
   const commands = program.commands as Command[]
   commands.sort((a, b) => positionOf(a) - positionOf(b))
   for (const command of commands) command.helpGroup(listed[positionOf(command)]?.heading ?? otherHeading)
-  program.commandsGroup(otherHeading).helpCommand(true)
 }

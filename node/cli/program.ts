@@ -4,6 +4,7 @@ import { commandIndex } from './command-index.ts'
 import { rootCommand, runProgram } from './core/root-command.ts'
 import type { Terminal } from './core/terminal.ts'
 import { groupCommands } from './help-groups.ts'
+import { addHelpCommand } from './help.ts'
 import { topics } from './topics.ts'
 
 /** Runs one command line (without `node` and the script) and returns its exit code. Never throws for what a user can
@@ -16,7 +17,7 @@ export function runCli(argv: readonly string[], terminal: Terminal): Promise<num
 export async function makeProgram(terminal: Terminal, argv?: readonly string[]): Promise<Command> {
   const { program, context } = rootCommand(terminal)
   const words = argv && afterGlobalOptions(program, argv)
-  if (words !== undefined && ['', 'help', '--help', '-h'].includes(words.join(' '))) addSummaries(program)
+  if (words !== undefined && ['', 'help', 'help --all', '--help', '-h'].includes(words.join(' '))) addSummaries(program)
   else {
     const called = words?.[words[0] === 'help' ? 1 : 0]
     // A completion script describes all commands.
@@ -24,6 +25,7 @@ export async function makeProgram(terminal: Terminal, argv?: readonly string[]):
     const needed = Object.entries(topics).filter(([name]) => entry?.topics.includes(name) ?? true)
     for (const addCommands of await Promise.all(needed.map(([, load]) => load()))) addCommands(program, context)
   }
+  addHelpCommand(program)
   groupCommands(program)
   return program
 }
@@ -35,7 +37,7 @@ function afterGlobalOptions(program: Command, argv: readonly string[]): readonly
   return afterGlobalOptions(program, argv.slice(option.required && word === option.long ? 2 : 1))
 }
 
-/** Adds commands that are only good for the list in `haechi --help`. */
+/** Adds commands that are only good for the list in `haechi help --all`. */
 function addSummaries(program: Command): void {
   for (const { name, description } of commandIndex) program.command(name).description(description)
   program.configureHelp({

@@ -2,9 +2,7 @@
 import { Command, CommanderError, Option } from 'commander'
 import { version } from '../../operations/support/version.ts'
 import type { CommandContext, GlobalOptions } from './context.ts'
-import { exit, exitMeanings, Failure, paint, printable, type Terminal } from './terminal.ts'
-
-const exitCodeTexts = Object.values(exit).map((code) => `${code} ${exitMeanings[code]}`)
+import { exit, Failure, paint, printable, type Terminal } from './terminal.ts'
 
 /** Runs one command line and returns its exit code. Never throws for what a user can cause. */
 export async function runProgram(
@@ -69,12 +67,6 @@ export function rootCommand(terminal: Terminal): { readonly program: Command; re
     .addOption(new Option('--ca <file>', 'PEM certificate of the CA to trust'))
     .addOption(new Option('--dir <directory>', 'data directory of a node on this machine (HAECHI_DIR)'))
     .option('--json', 'print JSON, also for errors')
-    .addHelpText(
-      'after',
-      '\nWithout --server or --dir, the CLI connects to the server of the last login, or else to the node on this machine.' +
-        '\nWith --json, a command that fails before any output prints {"error": {code, message, hint, exitCode, problems}}.' +
-        `\nExit codes: ${exitCodeTexts.join(', ')}.`,
-    )
   const context: CommandContext = {
     terminal,
     // Loaded on demand, because help and offline commands need no HTTP client.
