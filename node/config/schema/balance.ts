@@ -28,7 +28,7 @@ export const Balance = OneOf(
   {
     default: 'round-robin',
     description:
-      'Load-balancing algorithm; all but first-available and single-active use weights. Each node counts only its own traffic. The CPU cost of least-connections, least-response-time and hash with `balanceFactor` grows with the number of members. round-robin: each member in turn. least-connections: the member with the fewest active connections or requests, counted exactly across all workers of a node. random-two-choices: the less loaded of two random members. least-response-time: the lowest recent latency multiplied by active requests. hash: the same key always selects the same member, see `hash`. first-available: the first member in the list that is below its `maxConnections`. adaptive: by active requests, recent latency at that load, failures and the ORCA load reports of members; it compares at most 24 random members, and on tcp and udp listeners it is close to least-connections. single-active: one member for all workers and nodes, without failback; its connections are closed before another member takes over. It is chosen by `priority` and then list order, backups last; weight 0 excludes a member. At most 128 pools can be single-active, and not with `persistence`, `passiveHealth`, `panicThreshold`, `serveWhenSlow`, `slowStart`, `dynamicWeights`, `minimumMembers`, `rdpRoutingToken`, `xds`, UDP or kernel forwarding.',
+      'Load-balancing algorithm. All but first-available and single-active use the members’ weights. Each node counts only its own traffic. The algorithms are compared in docs/pools/balancing.md.',
   },
 )
 

@@ -86,10 +86,7 @@ export const MemberAddress = Type.String({
   maxLength: 253,
   format: 'ip-address-or-name',
   description:
-    'IPv4 or IPv6 address, or a DNS name, which expands to one member for each address. ' +
-    'A name such as `_http._tcp.example.com` is looked up as SRV and takes no `port`. ' +
-    'SRV weights multiply `weight` (0 counts as 1, scaled to at most 256), and each further SRV priority adds 1 to `priority`. ' +
-    '`unix:/run/app.sock` is a Unix socket on each node, which only administrators can set. Its path is absolute, with at most 107 ASCII characters and no spaces; abstract sockets are not supported. With a DNS name, the member’s `name` has at most 46 characters.',
+    'IPv4 or IPv6 address, or a DNS name, which expands to one member for each address (docs/pools/dns.md). A name such as `_http._tcp.example.com` is looked up as SRV and takes no `port`. `unix:/run/app.sock` is a Unix socket on each node, which only administrators can set (docs/pools/unix-sockets.md).',
 })
 
 export const Override = Type.Object(

@@ -279,7 +279,7 @@ export const Pool = Type.Object(
     }),
     retryDelay: annotated(
       optionalDuration(
-        'When a connection fails and no other member is left to try, the remaining retries go to the same member, each after this delay. A persistent client whose member refuses it first retries that member in this way, `retries` times. This works for every method and for tcp. There is no delay after `connectTimeout`, and no such retry after a failed TLS handshake. The wait can be 0.1 s longer, and counts toward `maxConnections` and the route’s request timeout. If the member goes down or is removed meanwhile, the request gets another, or 503. Does not apply to udp. Left out: each member is tried once, but the delay is 1s while a backup or a later priority group is available and may not take the retry (see `retryOnBackup`).',
+        'When a connection fails and no other member is left to try, the remaining retries go to the same member, each after this delay. Does not apply to udp. See docs/listeners/routing.md. Left out: each member is tried once, but the delay is 1s while a backup or a later priority group is available and may not take the retry (see `retryOnBackup`).',
       ),
       { level: 8 },
     ),

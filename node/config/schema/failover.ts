@@ -46,7 +46,7 @@ export const failoverFields = {
   ),
   resetClients: Switch(
     true,
-    'After a failover, makes the clients of the failed node reconnect as soon as `pauseTolerance` has passed, even if they are only waiting for data: TCP clients get a tickle ACK, and HTTP/3 clients a stateless reset. false: they notice with their next packet or their own timeout. Connections that were opened while it was false are not covered. Behind a proxy that sends the PROXY protocol, that proxy’s connection is reset. VIPs on loopback are not covered. On an active-active VIP, HTTP/3 resets need a quorum, and also reach the clients of a node that is cut off only from the cluster. A frozen or cut-off node later closes its own ends only if its kernel has `CONFIG_INET_DIAG_DESTROY`.',
+    'After a failover, makes the clients of the failed node reconnect as soon as `pauseTolerance` has passed, even if they are only waiting for data. false: they notice with their next packet or their own timeout. See docs/availability/client-resets.md.',
     { level: 6 },
   ),
   membersOutOfReach: OptionalField(
@@ -80,7 +80,7 @@ export const failoverPairFields = {
   pair: Type.Optional(
     Type.Literal('availability-first', {
       description:
-        'For two nodes without a witness. availability-first: a node continues without quorum when its peer is unreachable on two networks and the gateway responds. Both networks must have worked in the last minute, also for a holder whose standby fails. The survivor holds all groups, replicates no sessions, and accepts no change except the removal of its peer. After reconnecting, it leads or releases the VIPs within 1.5 s. This risks split brain, where both nodes hold the VIPs. It does not apply while a third machine is joining, or to a node whose removal has begun. Left out: the VIPs are not served until both nodes are back.',
+        'For two nodes without a witness. availability-first: a node continues without quorum when its peer is unreachable on two networks and the gateway responds. This risks split brain, where both nodes hold the VIPs. See docs/availability/quorum.md. Left out: the VIPs are not served until both nodes are back.',
     }),
   ),
   gateway: Type.Optional(

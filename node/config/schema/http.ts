@@ -149,7 +149,7 @@ export const routeHttpFields = {
   rewriteRedirects: OptionalField(
     Type.Boolean({
       description:
-        'Whether a redirect to a member’s own address or port gets the scheme, host and port of the request instead. Location, Content-Location and Refresh are compared with the addresses, DNS names and ports of the current members that have a `port`. A matching `rewriteResponse.location` takes precedence; with `rewrite.prefix`, one that matches the path of the URL applies too. Two redirects stay, because they would loop: one to https after a plain HTTP request, and one that sends a GET or HEAD to its own path and query without setting a cookie. Left out: false.',
+        'Whether a redirect to a member’s own address or port gets the scheme, host and port of the request instead. Redirects that would then loop stay unchanged. See docs/reference/protocols.md. Left out: false.',
     }),
     { implied: false, level: 8 },
   ),

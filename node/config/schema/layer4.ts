@@ -64,7 +64,7 @@ export const listenerLayer4Fields = {
   trustedSources: OptionalField(TrustedSources, { appliesTo: streamProtocols }),
   transparent: Switch(
     false,
-    'Transparent mode: members see the client’s address as the source. They must send their responses through Haechi, with a VIP on their network as the gateway. With `haechi run`, the gateway is the host’s address. Only `forward: nat` also keeps the client’s port. Health checks, mirrored requests, forward authentication and cache refreshes use the node’s address. A missing return path is reported only for a pool with a health check, and for UDP only with `udpResponses` on a proxied listener. The report ends with the member’s next response, or after ten minutes, and its timeouts do not count against the member. The proxy refuses link-local clients, and restores its rules within a second if they are removed. Needs CAP_NET_ADMIN.',
+    'Transparent mode: members see the client’s address as the source. They must send their responses through Haechi, with a VIP on their network as the gateway. Needs CAP_NET_ADMIN. See docs/listeners/transparent.md.',
     { level: 5 },
   ),
   udpTimeout: annotated(
@@ -108,7 +108,7 @@ export const poolLayer4Fields = {
   sendProxyProtocol: OptionalField(
     OneOf(['off', 'v1', 'v2', 'v2-tls'], {
       description:
-        'Sends a PROXY protocol header with the client address on each connection to a member. v2-tls: version 2 with the details of the client’s TLS connection. These are the version, cipher suite (except for HTTP/3), SNI, ALPN, whether a client certificate was verified, and its common name if it has exactly one; details from an inbound header are not passed on. The header precedes any TLS. With any version, connections are not shared between clients. Health checks send a header without a client address, unless they have their own address or port. Left out: off.',
+        'Sends a PROXY protocol header with the client address on each connection to a member. Clients then do not share connections. v2-tls: version 2 with the details of the client’s TLS connection. See docs/listeners/layer4.md. Left out: off.',
     }),
     { implied: 'off' },
   ),

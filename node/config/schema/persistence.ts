@@ -68,7 +68,7 @@ export const Persistence = Type.Object(
     type: OneOf(['none', 'cookie', 'app-cookie', 'source', 'header', 'rdp-cookie', 'prefix-cookie'], {
       default: 'none',
       description:
-        'cookie: Haechi inserts an authenticated cookie that identifies the member; no state is stored. app-cookie: a cookie set by the member. source: the client address. header: the value of a header. rdp-cookie: the user name in an RDP client’s mstshash cookie, on tcp listeners. prefix-cookie: the member’s `cookiePrefix` and `~` are put before the value of the application’s cookie, and everything up to the first `~` is removed for members. The prefix is not authenticated, and conditions and rate limits see it. All types except cookie and prefix-cookie use the session table, which all nodes share. cookie, app-cookie, prefix-cookie and header need an HTTP listener.',
+        'How a client is recognized: by a cookie that Haechi inserts (cookie), the application’s cookie (app-cookie), an unauthenticated prefix on that cookie (prefix-cookie), its address (source), a header, or its RDP user name (rdp-cookie). The types are compared in docs/pools/persistence.md.',
     }),
     cookieName: Type.Optional(
       Type.String({
@@ -118,7 +118,7 @@ export const Persistence = Type.Object(
   {
     ...closed,
     description:
-      'Session persistence (sticky sessions): keeps a client on one member. If that member is down or disabled, the client moves to another member and stays there. On an active-active VIP, source, header and rdp-cookie place new clients by a weighted hash of their key, so that nodes agree. That overrides any `balance` but hash and first-available, for all listeners of the pool and its group. It does not cover pools that only a script selects, or listeners with an `address` instead of the `vip`. Nodes can also differ with another hash key, `balanceFactor`, or different views of a member’s health or load; after about 0.1 s, the later choice applies. Left out: no persistence.',
+      'Session persistence (sticky sessions): keeps a client on one member. If that member is down or disabled, the client moves to another member and stays there. On an active-active VIP, some types override `balance`; see docs/pools/persistence.md. Left out: no persistence.',
   },
 )
 export type Persistence = Static<typeof Persistence>

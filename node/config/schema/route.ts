@@ -87,7 +87,7 @@ const Mirror = Type.Object(
   {
     ...closed,
     description:
-      'Mirrors a percentage of requests to another pool, without affecting the client. A copy has the same headers, and is sent once the original has a connection slot. Its failures affect only the health of the mirror’s members, and its PROXY header has no client address. Mirroring is skipped for upgrades, NTLM and Negotiate, beyond 64 copies in flight per worker, and while the pool is in maintenance, is full or has an open circuit. A copy is aborted if its client leaves. Its response body is read beyond 2 s only while the original continues and at most 32 copies are in flight.',
+      'Mirrors a percentage of requests to another pool, without affecting the client. A copy has the same headers, and its response is discarded. See docs/listeners/routing.md.',
   },
 )
 
@@ -130,7 +130,7 @@ const Rewrite = Type.Object(
     ),
     last: Switch(
       false,
-      'true: the route is selected again for the rewritten request, at most 10 times. The route then needs no pool; its pool gets the requests that `regex` does not match. Authentication and the WAF run on each route that has them, each rate limit counts once, and a signed URL stays valid for the same provider. Header edits, timeouts, the body limit, the cache and metrics are those of the last route; purge by the rewritten URL. Logs keep the client’s target. A WebDAV COPY or MOVE to such a route is refused. false: validation warns of skipped guards, but compares only literal paths, for at most 20,000 pairs of routes.',
+      'true: the route is selected again for the rewritten request, at most 10 times, and the request passes the guards of each route. false: the request stays on this route, and can skip the guards of the route for its new path. See docs/listeners/routing.md.',
       { level: 6 },
     ),
   },
@@ -267,7 +267,7 @@ export const listenerRouteFields = {
   normalizePath: OptionalField(
     OneOf(['match', 'forward', 'off'], {
       description:
-        'http: normalization of ambiguous paths. `match` (the default): routes match the canonical path (`%41` as `A`, `%3A` as `:`, `//` as `/`; `/a` also matches `/a;x` and `/a%2Fx`), and members receive the original path; if routes match on paths, a path with a `.` or `..` segment gets 400. So do `%u0061`, nested escapes, and a path that a server could read as one whose guards it would skip. `forward`: members receive the normalized path, with `.` and `..` resolved. `off`: routes match the original path. Use `off` only if members make no decisions by path.',
+        'http: normalization of ambiguous paths. `match` (the default): routes match the canonical path, and members receive the original. `forward`: members receive the normalized path. `off`: routes match the original path; use it only if members make no decisions by path. Some spellings get 400; see docs/listeners/routing.md.',
     }),
     { appliesTo: httpProtocols, implied: 'match' },
   ),

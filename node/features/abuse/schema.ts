@@ -23,7 +23,7 @@ const ban = FilterField(
       maxItems: 200,
       default: [401, 403, 429],
       description:
-        'The statuses that count as errors, whether a member or Haechi responds with them. A container registry’s 404 to HEAD does not count, and authentication challenges count only above an allowance. For plain requests, it refills at least twice a second. Credentials confirm a client if the status is below 400, 404, or 502 to 504. A member’s 401 to a POST body is a challenge only for NTLM and Negotiate, or for Basic and Digest if the body has a Content-Type other than a form or JSON.',
+        'The statuses that count as errors, whether a member or Haechi responds with them. A container registry’s 404 to HEAD does not count, and authentication challenges count only above an allowance. See docs/reference/filter-limits.md.',
     }),
     per: Duration(
       '1m',

@@ -60,6 +60,6 @@ export const DiskCache = Type.Object(
   {
     ...closed,
     description:
-      'A second tier on disk, which survives restarts and takes large bodies. Compressed forms stay in memory only. A body too large for memory is read at the speed of its first client, and other requests for it wait up to `lockTimeout`. If a read fails during a response, the rest comes from a member with the same strong validator, or the response is aborted. An invalidation reaches the files in about a second, or some seconds for a collection; a crash before that undoes it. Entries dated in the future are dropped at a start. Those that a release before 0.5 stored without a lifetime are never served. It reserves 1,056 file descriptors, or a quarter of a limit below 4,096. Removing it, or the last `cache`, deletes the files of a running node. Left out: none.',
+      'A second tier on disk, which survives restarts and takes large bodies. Removing it, or the last `cache`, deletes the files of a running node. See docs/filters/cache-disk.md. Left out: none.',
   },
 )

@@ -85,7 +85,7 @@ const cache = FilterField(
     ),
     lockTimeout: Duration(
       '5s',
-      'The longest that concurrent misses wait for the first one before they go to a member themselves. A request that may be a long poll waits a quarter of it, or a tenth with a cookie or credentials, unless 64 are waiting. Event streams never wait. Nor do requests for a key whose response was uncacheable within the last hour, or failed within the last second. Waiting requests get the body as it arrives; a range waits for all of it. If the transfer fails, each is sent again, and aborted unless the validators and the bytes so far match. At most half of `clientIdleTimeout` applies. `0s`: they do not wait.',
+      'The longest that concurrent misses wait for the first one before they go to a member themselves. A request that may be a long poll waits less. `0s`: they do not wait. See docs/filters/cache.md.',
     ),
     allowAuthenticated: Type.Boolean({
       default: false,

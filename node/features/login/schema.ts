@@ -136,7 +136,7 @@ const OidcProvider = Type.Object(
     ),
     useRefreshTokens: Switch(
       true,
-      'Whether a refresh token from the provider is used to extend the session and to check the user again. A refresh is due after three quarters of the access token’s lifetime (5 minutes if it states none), or of `sessionLifetime` if that is shorter. The response with the new cookie gets `Cache-Control: private`. An OAuth error ends the session; after no response within 2 s, it continues until `sessionLifetime`. A node that is down delays a refresh by 0.3 s. A cookie is refused once its successor has been refreshed. If a rotating token is used twice, as across a partition, the user logs in again. Set it to false if several `haechi run` processes serve one host, because they do not coordinate.',
+      'Whether a refresh token from the provider is used to extend the session and to check the user again. Set it to false if several `haechi run` processes serve one host, because they do not coordinate. See docs/filters/login.md.',
       { level: 6 },
     ),
     maxSessionLifetime: OptionalField(

@@ -48,7 +48,7 @@ export const WafExclusion = Type.Object(
         pattern: wafFieldPattern,
         maxLength: 136,
         description:
-          'Instead of `rule`: no rule inspects the value of `arg:NAME`, `header:NAME` or `cookie:NAME`, or its copy in the raw request. `*` stands for one array index or id. An id is a number, or 8 to 64 characters that are hexadecimal or include a digit. `arg:` covers query parameters, form and multipart fields and JSON strings, but not XML, and letter case counts. The name is still inspected, and the value counts against `maxInspectedBytes`.',
+          'Instead of `rule`: no rule inspects the value of `arg:NAME`, `header:NAME` or `cookie:NAME`. `*` stands for one array index or id. See docs/filters/waf.md.',
       }),
       { level: 8 },
     ),
@@ -201,7 +201,7 @@ const WafEngine = Type.Object(
       maximum: 64,
       default: wafEngineDefaults.processes,
       description:
-        'Engine processes per node and rule set. Half of them, rounded down, run only under load: when a request has waited 250 ms or half of `inspectionTimeout`, or an engine fails or uses 75% of a core. They end after five minutes without load. Each uses at most one core, at nice −10, or −5 above a fifth of a core. A crashed engine’s requests are retried once, and repeated crashes delay its restart by up to 30 s. A restarted node is a full standby only once its rules have loaded. Set 3 or more to keep two ready.',
+        'Engine processes per node and rule set, each using at most one core. Half of them, rounded down, run only under load, so set 3 or more to keep two ready. See docs/filters/waf.md.',
     }),
     screen: OptionalField(
       Type.Boolean({

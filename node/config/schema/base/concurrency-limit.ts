@@ -32,7 +32,7 @@ const ConcurrencyLimit = Type.Object(
   {
     ...closed,
     description:
-      'http: adaptive limit on concurrent requests, found from the members’ latency and failures. Under overload, requests over the limit get 503 `concurrency-limit`, those of the lowest route `priority` first. Failures are 503, 504, timeouts, closed connections, a full queue and late cancellations. The limit applies before the `queue`, and ignores its `priorityHeader`. Cache hits, retries and subrequests do not count. A rejected request is not mirrored. Detecting overload takes about three response times, at least 300 ms, and limiting ends after 30 s without a rejection. Refused on a pool that only listeners without HTTP use. Left out: no limit.',
+      'http: adaptive limit on concurrent requests, found from the members’ latency and failures. Under overload, requests over the limit get 503 `concurrency-limit`, those of the lowest route `priority` first. See docs/pools/overload.md. Left out: no limit.',
   },
 )
 

@@ -104,7 +104,7 @@ export const HealthCheck = Type.Object(
       {
         default: 'tcp',
         description:
-          'Type of health check. http, https: an HTTP request. grpc: the standard gRPC health check. tcp, tls: a connection (and TLS handshake). udp: a datagram. script: runs a program from the checks directory. postgresql, mysql (also MariaDB), redis, smtp, ldap: a short session in that protocol. radius: a Status-Server request, or with `user` an Access-Request. none: members are always considered up. Fields that the type does not use are refused.',
+          'Type of health check. tcp only opens a connection, and with none, members are always considered up. Fields that the type does not use are refused. The types are listed in docs/pools/health.md.',
       },
     ),
     path: annotated(

@@ -136,7 +136,7 @@ export const Queue = Type.Object(
   {
     ...closed,
     description:
-      'Queue for requests while all members are at their `maxConnections` limit. If no member is available at all, queued requests get 503 at once. TCP connections queue too, but UDP sessions do not. A new member or a higher limit is used within 100 ms, and maintenance ends the wait. If the pool is removed or its `protocol` changes, waiting requests finish with its previous members. One address gets the turns of at most 64 users. An HTTP/1.x client that leaves is noticed only within the first 64 KiB of its body. Left out: requests get 503 immediately.',
+      'Queue for requests and TCP connections while all members are at their `maxConnections` limit. UDP sessions do not queue. See docs/listeners/limits.md. Left out: requests get 503 immediately.',
   },
 )
 export type Queue = Static<typeof Queue>

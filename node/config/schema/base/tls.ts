@@ -171,7 +171,7 @@ export const PoolTls = Type.Object(
     ),
     spiffeIds: OptionalField(
       SpiffeIds(
-        'Verifies members by SPIFFE id instead of by name, also in health checks. An entry is an id, a trust domain (`spiffe://example.org`), or a path that ends in `/*`. All are in one trust domain, whose roots are in `authority`. Paths are case-sensitive. It requires `verify` and `authority`, and `serverName` only sets SNI. A certificate needs exactly one URI and the key usage digitalSignature, and must not be a signing certificate. A CA whose own id names another domain is not trusted.',
+        'Verifies members by SPIFFE id instead of by name, also in health checks. All entries are in one trust domain, whose roots are in `authority`. It requires `verify` and `authority`. See docs/pools/spiffe.md.',
       ),
       { level: 6 },
     ),
