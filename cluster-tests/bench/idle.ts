@@ -98,8 +98,7 @@ function print(name: string, { idle, commandCpuMs }: Result): void {
     console.log(`  ${`haechi ${command}`.padEnd(20)}${ms.toFixed(0).padStart(6)} ms of CPU`)
 }
 
-for (const signal of ['SIGINT', 'SIGTERM'])
-  process.once(signal, () => void end().finally(() => process.exit(130)))
+for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => void end().finally(() => process.exit(130)))
 try {
   const labs: Lab[] = []
   for (const { name } of chosen) labs.push(await makeLab(name))

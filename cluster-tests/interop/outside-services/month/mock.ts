@@ -85,10 +85,12 @@ export async function serveHttp(owner: Owner, serve: Serve, host = '127.0.0.1', 
   const options = { keepAliveTimeout: 0, requestTimeout: 0, headersTimeout: 0 }
   const server = keys === undefined ? createHttp(options) : createHttps({ ...options, ...keys })
   const origin = `${keys === undefined ? 'http' : 'https'}://${host}:${await listen(owner, server, host)}`
-  server.on('request', async (request: IncomingMessage, response: ServerResponse) => {
+  const respond = async (request: IncomingMessage, response: ServerResponse): Promise<void> => {
     const body = request.method === 'GET' ? Buffer.alloc(0) : await buffer(request)
     await serve(new URL(request.url!, origin), body, response, request)
-  })
+  }
+  // A mock that throws ends the test with an unhandled rejection.
+  server.on('request', (request: IncomingMessage, response: ServerResponse) => void respond(request, response))
   return origin
 }
 
