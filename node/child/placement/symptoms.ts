@@ -30,6 +30,20 @@ const significance = 12
 const minFailures = 5
 /** The share of established traffic that may remain, such as clients that need no gateway. */
 const remainder = 0.1
+/** Turns the median of absolute deviations into about one standard deviation. */
+const medianToDeviation = 1.5
+/** Traffic has faded if it is below this share of its rate, by more than one request and this many deviations. */
+const faded = { share: 0.9, deviations: 2 } as const
+/** Traffic has ended if the last interval with a request ended this long before the release. */
+const endedMs = 900
+/** Up to this share of failures, the old holder counts as having served. */
+const maxFailedShare = 0.05
+/** `failing` needs failures of this share of the requests that arrived, and of those that were expected. */
+const failingShare = { ofArrived: 0.7, ofExpected: 0.4 } as const
+/** Mean lifetimes: connections that were `short` before a move and are `stalled` after it have slowed down. */
+const connectionSeconds = { short: 0.25, stalled: 0.6 } as const
+/** `stalled` needs this many retransmissions. Up to this share of the expected requests, traffic is slow. */
+const stall = { minRetransmits: 3, slowShare: 0.25 } as const
 
 export const sum = (samples: readonly Sample[], field: keyof Sample): number =>
   samples.reduce((total, sample) => total + sample[field], 0)
@@ -47,14 +61,15 @@ export function baselineOf(traffic: NodeTraffic, key: string, releasedEpochMs: n
   if (rate === 0) return undefined
   // The median, so that the end of the traffic does not pass for its usual variation.
   const squares = all.map(({ requests, seconds }) => (requests - rate * seconds) ** 2 / seconds)
-  const deviation = 1.5 * Math.sqrt(squares.toSorted((a, b) => a - b)[squares.length >> 1]!)
+  const deviation = medianToDeviation * Math.sqrt(squares.toSorted((a, b) => a - b)[squares.length >> 1]!)
   const tail = { ...last, seconds: Math.max(0, (releasedEpochMs - last.fromEpochMs) / 1000 - finishSeconds) }
   const hasFaded = [[], all.slice(-1), all.slice(-2)].some((before) => {
     const samples = [...before, tail]
     const seconds = sum(samples, 'seconds')
-    return sum(samples, 'requests') < 0.9 * rate * seconds - 1 - 2 * deviation * Math.sqrt(seconds)
+    const variation = faded.deviations * deviation * Math.sqrt(seconds)
+    return sum(samples, 'requests') < faded.share * rate * seconds - 1 - variation
   })
-  const isSilentAtEnd = releasedEpochMs - run.lastEpochMs >= 900
+  const isSilentAtEnd = releasedEpochMs - run.lastEpochMs >= endedMs
   if (hasFaded || isSilentAtEnd) return undefined
   // The variance divided by the mean is the number of requests that come together. If n independent ones arrive within
   // T + t seconds, all of them fall into the first T with a probability of (T / (T + t))^n.
@@ -63,8 +78,8 @@ export function baselineOf(traffic: NodeTraffic, key: string, releasedEpochMs: n
     rate,
     neededSeconds: sum(all, 'seconds') * Math.expm1((significance * together) / sum(all, 'requests')),
     runMs,
-    wasServed: sum([...all, last], 'failures') <= 0.05 * sum(all, 'requests'),
-    hasShortConnections: lifetimeSeconds(all) <= 0.25,
+    wasServed: sum([...all, last], 'failures') <= maxFailedShare * sum(all, 'requests'),
+    hasShortConnections: lifetimeSeconds(all) <= connectionSeconds.short,
     hasForwardedReplies: all.every(({ requests, forwardedBytes }) => requests === 0 || forwardedBytes > 0),
   }
 }
@@ -89,13 +104,14 @@ export function symptomOf(baseline: Baseline, samples: readonly Sample[], second
   const latest = samples.slice(-2)
   const isLasting = failuresIn(baseline, latest) > sum(latest, 'requests') / 2
   // Failures end sooner than slow successes, so they are compared with the expected requests too.
-  if (isLasting && failuresIn(baseline, samples) >= Math.max(minFailures, 0.7 * requests, 0.4 * expected))
-    return 'failing'
+  const neededFailures = Math.max(minFailures, failingShare.ofArrived * requests, failingShare.ofExpected * expected)
+  if (isLasting && failuresIn(baseline, samples) >= neededFailures) return 'failing'
   // A response counts as sent once the kernel has it. In an MTU black hole, the kernel then retransmits it.
   const connections = sum(samples, 'connections')
-  const isRetransmitting = connections > 0 && sum(samples, 'retransmits') >= Math.max(3, connections)
+  const isRetransmitting = connections > 0 && sum(samples, 'retransmits') >= Math.max(stall.minRetransmits, connections)
   const isWaiting = sum(latest, 'open') > 0
-  const isSlow = requests <= expected / 4 || (baseline.hasShortConnections && lifetimeSeconds(samples) >= 0.6)
+  const lastsLonger = baseline.hasShortConnections && lifetimeSeconds(samples) >= connectionSeconds.stalled
+  const isSlow = requests <= stall.slowShare * expected || lastsLonger
   return isRetransmitting && isWaiting && isSlow ? 'stalled' : undefined
 }
 

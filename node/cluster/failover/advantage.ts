@@ -19,6 +19,8 @@ export const failedShare: Readonly<Record<FaultKind, number>> = {
 }
 /** If each node lacks something, a move must gain this many times the clients that it loses. */
 const largeGain = 2
+/** A smaller difference between two shares is a rounding error. */
+const epsilon = 1e-9
 
 /** The services of one scope. Undefined for two nodes that do not number them alike. */
 export interface ScopeServices {
@@ -48,9 +50,10 @@ export function weigh(own: readonly Fault[], other: readonly Fault[], scope: str
   const served = (faults: readonly Fault[], number: number): number =>
     faults.reduce((share, fault) => (affects(fault, number) ? share * (1 - failedShare[fault.kind]) : share), 1)
   const gains = numbers.map((number) => served(there!, number) - served(here!, number))
+  // The clients that a move gains (`sign` 1) or loses (-1), on the services that `of` selects.
   const total = (sign: number, of: (number: number) => boolean = () => true): number =>
     gains.reduce(
-      (sum, gain, at) => (sign * gain > 1e-9 && of(numbers[at]!) ? sum + sign * gain * weights[at]! : sum),
+      (sum, gain, at) => (sign * gain > epsilon && of(numbers[at]!) ? sum + sign * gain * weights[at]! : sum),
       0,
     )
   // The few clients that get through a broken path are no reason to keep a service closed that the other node serves.
@@ -61,10 +64,13 @@ export function weigh(own: readonly Fault[], other: readonly Fault[], scope: str
   const [gain, loss] = [worth(there!, 1), worth(here!, -1)]
   // Packet loss only breaks ties, because TCP survives it.
   const lossy = find(there!, 'loss') ? undefined : find(here!, 'loss')
-  const lacksAny = lossy !== undefined || gains.some((one) => one > 1e-9)
+  const lacksAny = lossy !== undefined || gains.some((one) => one > epsilon)
   if (gain <= largeGain * loss) return { cause: gain + loss === 0 ? lossy : undefined, lacksAny }
-  const blame = (fault: Fault): number =>
-    Number(!covers(there!, fault)) + (failedShare[fault.kind] * total(1, (number) => affects(fault, number))) / gain
+  const blame = (fault: Fault): number => {
+    const isOnlyHere = !covers(there!, fault)
+    const shareOfGain = (failedShare[fault.kind] * total(1, (number) => affects(fault, number))) / gain
+    return Number(isOnlyHere) + shareOfGain
+  }
   return { cause: here!.reduce((a, b) => (blame(b) > blame(a) ? b : a)), lacksAny }
 }
 

@@ -1,6 +1,7 @@
 /**
  * Compares the nodes' measurements: who should hold each VIP group, what each node lacks, and what would break if a
  * holder failed. Pure. Every node runs it, so a new leader has the same history as the old one.
+ * docs/internals/placement.md explains the decision.
  */
 import type { NodeId } from '../../../consensus/core/types.ts'
 import { faultsMessages } from '../../../messages/en/faults.ts'
@@ -10,6 +11,7 @@ import {
   type ComparedNode,
   type Comparison,
   type Fault,
+  type FaultKind,
   type Withdrawal,
   faultKinds,
   weightOf,
@@ -18,6 +20,9 @@ import { numbersOf, type ServiceList } from '../../base/ipc/services.ts'
 import { covers, weigh, type ScopeServices } from './advantage.ts'
 import { isHeldDown, isLasting, nextHistory, type Advantage, type History } from './damping.ts'
 import { faultsAgainst, isConfirmed, nextDoubts, type Doubts, type MeasuredNode } from './evidence.ts'
+
+/** Only these faults justify a move to a node that clients may be unable to reach. */
+const urgentKinds: readonly FaultKind[] = ['leaving', 'vip', 'gateway', 'move', 'unspecified']
 
 export interface HeldGroup {
   readonly name: string
@@ -137,11 +142,16 @@ function nextScope(context: Context, scope: string, holder: NodeId, before: Scop
   return { holder: holder || (before?.holder ?? ''), previous, histories, advantages, lacking }
 }
 
-/** The ready nodes, the best first. */
+/** The ready nodes, the best first. Each criterion only breaks the ties of the one before it. */
 function ranked({ ready }: Context, { advantages, lacking }: ScopeMemory): MeasuredNode[] {
-  const rank = ({ id, cutOff }: MeasuredNode): number =>
-    2 * (advantages.get(id)?.size ?? 0) + Number(cutOff) + lacking.get(id)!.size / ready.length
-  return ready.toSorted((a, b) => rank(a) - rank(b))
+  const nodesBetterForClients = ({ id }: MeasuredNode): number => advantages.get(id)?.size ?? 0
+  const nodesBetterForAnyService = ({ id }: MeasuredNode): number => lacking.get(id)!.size
+  return ready.toSorted(
+    (a, b) =>
+      nodesBetterForClients(a) - nodesBetterForClients(b) ||
+      Number(a.cutOff) - Number(b.cutOff) ||
+      nodesBetterForAnyService(a) - nodesBetterForAnyService(b),
+  )
 }
 
 /** The nodes to which `id` should give way, the best first, and why. */
@@ -153,8 +163,7 @@ function outranking(context: Context, memory: ScopeMemory, id: NodeId): Withdraw
     const advantage = own.get(other.id)
     if (advantage === undefined || other.stale) return false
     const mayBeUnreachable = other.cutOff && !Object.values(other.probes).includes('up')
-    if (mayBeUnreachable && !['leaving', 'vip', 'gateway', 'move', 'unspecified'].includes(advantage.fault.kind))
-      return false
+    if (mayBeUnreachable && !urgentKinds.includes(advantage.fault.kind)) return false
     return isLasting(advantage, histories.get(id)!, histories.get(other.id)!, context.nowMs)
   })
   if (better.length === 0) return undefined

@@ -97,5 +97,8 @@ export function isLasting(advantage: Advantage, worse: History, better: History,
   // A fault that follows the VIPs, such as loss from overload, backs off. A node that no client reaches never waits.
   const excess = displaced.kind === kind ? displaced.count - freeDisplacements : 0
   if (excess <= 0 || outageKinds.includes(kind)) return true
-  return nowMs - behindMs >= Math.min(minHoldDownMs * 2 ** (excess - 1), maxHoldDownMs - minHoldDownMs)
+  // It ends before `nextHistory` forgets the displacements, which would restart the count.
+  const maxBackOffMs = maxHoldDownMs - minHoldDownMs
+  const backOffMs = Math.min(minHoldDownMs * 2 ** (excess - 1), maxBackOffMs)
+  return nowMs - behindMs >= backOffMs
 }
