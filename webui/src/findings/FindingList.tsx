@@ -1,5 +1,5 @@
 /** Shows the server's findings in its order, each with its cause, remedy, consequences and affected sites. */
-import { useState } from 'react'
+import { lazy, Suspense, useState } from 'react'
 import { useTranslation } from 'react-i18next'
 import { Button } from '@mantine/core'
 import type { FindingsQuery, FindingsView, FindingView } from '../../../node/api/contract/types.ts'
@@ -10,8 +10,10 @@ import { usePaging } from '../display/use-paging.tsx'
 import { DrainButton } from '../members/MemberActions.tsx'
 import { localize } from '../words/localize.ts'
 import { AffectedServers, AffectedSites, ObjectLink } from './links.tsx'
-import { MakeVipButton } from './MakeVipButton.tsx'
 import { ServerText } from './ServerText.tsx'
+
+// It needs the schema's defaults, which the first load leaves out.
+const MakeVipButton = lazy(() => import('./MakeVipButton.tsx'))
 
 const shownAtFirst = 6
 const consequencesShown = 3
@@ -94,7 +96,11 @@ function Item({ finding }: { readonly finding: FindingView }) {
           <ServerText text={finding.cause} coded={finding.causeCoded} />
         </strong>{' '}
         {code === 'member-failing' && <DrainButton pool={object.slice(0, slash)} member={object.slice(slash + 1)} />}
-        {code === 'address-missing' && <MakeVipButton listener={object} />}
+        {code === 'address-missing' && (
+          <Suspense>
+            <MakeVipButton listener={object} />
+          </Suspense>
+        )}
         <div className="h-dim">
           <ServerText text={remedy} coded={remedyCoded} />
         </div>

@@ -5,7 +5,7 @@ import { RowAction } from '../display/Allowed.tsx'
 import { useEditing } from '../draft/document.tsx'
 import { makeVipOf } from '../draft/model/operations.ts'
 
-export function MakeVipButton({ listener }: { readonly listener: string }) {
+export default function MakeVipButton({ listener }: { readonly listener: string }) {
   const { t } = useTranslation()
   const { edit } = useEditing()
   const [, navigate] = useLocation()
