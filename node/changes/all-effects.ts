@@ -3,7 +3,6 @@ import { reviewMessages } from '../../messages/en/review.ts'
 import { coded } from '../../messages/message.ts'
 import type { ConfigurationDocument } from '../config/schema/document.ts'
 import { same } from '../config/values/same.ts'
-import type { Finding } from './review/findings.ts'
 import type { RequestedRefusals } from './review/harmless-refusals.ts'
 import { gap, reviewDraft, type Review } from './review/review.ts'
 import { withServerOverrides } from './effects/server-overrides.ts'
@@ -11,8 +10,7 @@ import { effectiveDocument } from '../config/schema/effective.ts'
 import { effectsOf, maxEffects } from './review/connections.ts'
 import { hasRole, type UserPrincipal } from './authorization/principal.ts'
 import { inSlices, inTurn } from '../base/slices/slices.ts'
-import { withAcceptance, withId, type Accepted } from './effects/acceptance.ts'
-import type { Hazard } from './review/model/hazard.ts'
+import { effectOf, withAcceptance, type Accepted } from './effects/acceptance.ts'
 import { exposureHazards } from './exposure/effects.ts'
 import { riskyFilters } from './effects/risky-filters.ts'
 import { hazardsOf } from './effects/hazards.ts'
@@ -87,7 +85,7 @@ export async function hardEffectsOf(
 ): Promise<{ readonly effects: Effect[]; readonly outlook: Review['outlook'] }> {
   const review: Review = options.wantsReplay
     ? await replayInTurn(active, draft, context, options.requestedRefusals)
-    : { findings: [] }
+    : { hazards: [] }
   const effects = await allEffects(active, draft, review, context, options)
   const isReported = ({ kind, isHard, isAccepted }: Effect): boolean =>
     isHard || (kind === 'requests-refused' && isAccepted === true)
@@ -97,7 +95,7 @@ export async function hardEffectsOf(
 async function allEffects(
   active: ConfigurationDocument,
   draft: ConfigurationDocument,
-  { findings, outlook }: Review,
+  { hazards: replayed, outlook }: Review,
   context: ChangeContext,
   { manager, stores, accept, bypass, triedPools = [] }: EffectOptions,
 ): Promise<Effect[]> {
@@ -128,22 +126,20 @@ async function allEffects(
     ...(await inSlices(exposureHazards(was, now, known, (text) => context.log?.('warn', text)))),
     ...(await inSlices(unfitClientCertificates(active, draft, stores ?? context.state()))),
     ...(await inSlices(riskySettings(active, draft, overview))),
-  ].map(({ message, identity = message.text, ...hazard }: Hazard) =>
-    withId({ ...hazard, connections: 0, withinMs: null, ...coded('text', message) }, identity),
-  )
+  ]
   const live = await inTurn(() => effectsOf(effectiveDocument(before), effectiveDocument(after), overview))
   const foreign = await inTurn(() => managerEffects(active, draft, context.state().managers, manager))
-  const sampled = findings
-    .map(effectOf)
-    .toSorted((a, b) => (b.requests ?? Number.MAX_VALUE) - (a.requests ?? Number.MAX_VALUE))
+  // Shares and numbers of connections change with the traffic, so they are no part of an id.
   const all = [
-    ...foreign.map((one) => withId(one, one.text)),
-    ...sampled,
+    ...foreign,
+    ...replayed
+      .map((one) => ({ ...one, identity: JSON.stringify(one.message.params['what'] ?? one.message.text) }))
+      .toSorted((a, b) => (b.requests ?? Number.MAX_VALUE) - (a.requests ?? Number.MAX_VALUE)),
     ...hazards,
     ...live
       .filter(({ kind, object }) => kind !== 'pool-empty' || !triedPools.includes(object))
-      .map((one) => withId(one)),
-  ]
+      .map((one) => ({ ...one, identity: '' })),
+  ].map(effectOf)
   // However many effects there are, what was not assessed stays in the list.
   const isGap = ({ kind, isHard }: Effect): boolean => kind === 'not-assessed' && !isHard
   const gaps = all
@@ -164,10 +160,10 @@ async function assess(
   { principal, wantsReplay }: Caller,
   context: ChangeContext,
 ): Promise<Review> {
-  if (!wantsReplay) return { findings: [gap(reviewMessages.notRequested())] }
+  if (!wantsReplay) return { hazards: [gap(reviewMessages.notRequested())] }
   // Viewers may not see requests, and even a share would tell them whether a path or a client is in the sample.
-  if (!hasRole(principal, 'operator')) return { findings: [gap(reviewMessages.needsOperator())] }
-  if (running.size >= maxConcurrentReviews) return { findings: [gap(reviewMessages.busy(), false)] }
+  if (!hasRole(principal, 'operator')) return { hazards: [gap(reviewMessages.needsOperator())] }
+  if (running.size >= maxConcurrentReviews) return { hazards: [gap(reviewMessages.busy(), false)] }
   return replayInTurn(active, draft, context)
 }
 
@@ -184,15 +180,4 @@ async function replayInTurn(
   )
   running.add(review)
   return review
-}
-
-function effectOf({ message, harmless, ...finding }: Finding): Effect {
-  const isHard = finding.kind === 'requests-refused' && harmless === undefined
-  const accepted = harmless === 'requested' && { isAccepted: true }
-  // The share changes with the traffic, but what happens to it does not.
-  const identity = JSON.stringify(message.params['what'] ?? message.text)
-  return withId(
-    { ...finding, isHard, ...accepted, connections: 0, withinMs: null, ...coded('text', message) },
-    identity,
-  )
 }

@@ -17,6 +17,7 @@ import { wafAssessment } from './waf/assessment.ts'
 export { lostUsers } from './directory/lost-users.ts'
 export { lostHosts } from './kubernetes/lost-hosts.ts'
 export { uncoveredServices } from './kubernetes/uncovered-services.ts'
+export { lostHomePages } from './static/service/home-pages.ts'
 export { endsInspection, inspectedPart, weakenedSettings } from './waf/inspection.ts'
 
 export const beforeRateLimits: readonly AnyAssessment[] = [geoAssessment, accessAssessment, spiffeAssessment]
@@ -28,5 +29,5 @@ export const afterRedirects: readonly AnyAssessment[] = [
   wafAssessment,
 ]
 
-/** For `../changes/effects/risky-filters.ts`. */
+/** For `../changes/effects/risky-filters.ts`. An `identity` has no names of objects, so a rename is no new hazard. */
 export const riskFinders = [cleartextPasswords, forgeableIdentities, unnormalizedForwardAuth, sharedPages]

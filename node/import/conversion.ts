@@ -3,7 +3,7 @@ import { coded, type Message } from '../../messages/message.ts'
 import type { Problem } from '../config/schema/document.ts'
 import { withLineFeeds } from '../config/values/text.ts'
 import type { CutOverFacts } from './cut-over.ts'
-import type { CertificateNeed, Note } from './draft/draft.ts'
+import type { CertificateNeed, ImportNote } from './draft/draft.ts'
 import type { VirtualServerResult } from './f5/f5.ts'
 
 export type Format = 'haproxy' | 'nginx' | 'keepalived' | 'f5'
@@ -27,7 +27,7 @@ export function formatOf(saved: string): Format | undefined {
 export interface Conversion {
   readonly format: Format
   /** Notes that block traffic come first. */
-  readonly notes: readonly Note[]
+  readonly notes: readonly ImportNote[]
   /** The certificates that must be in the store before the document is applied. */
   readonly certificates: readonly CertificateNeed[]
   /** Why the document is invalid, for example because two parts of the file conflict in Haechi. */
@@ -56,7 +56,7 @@ export function problemsOf({ problems, nothingToServeCoded }: Conversion): reado
 }
 
 /** Comment lines for the head of the YAML, so that whoever edits it sees what is blocked. `file`: the imported one. */
-export function blockedComment(notes: readonly Note[], file: string): string {
+export function blockedComment(notes: readonly ImportNote[], file: string): string {
   const blocking = notes.filter(({ blocks }) => blocks)
   if (blocking.length === 0) return ''
   const lines = blocking.map((note) => `  ${note.file ?? file}:${note.line}: ${note.text}: ${note.why}`)

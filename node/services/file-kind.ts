@@ -23,22 +23,6 @@ export interface UnpackOptions {
   readonly skipsNotes?: boolean | undefined
 }
 
-/** An upload that replaces a file of the same kind. */
-export interface Replacement {
-  readonly name: string
-  readonly before: () => Promise<Buffer>
-  readonly after: Buffer
-}
-
-/** Something that clients get now, and would not get after a replacement. It is a hard effect. */
-export interface FileLoss {
-  /** JSON pointer of the setting that needs it. */
-  readonly field: string
-  /** In the file. */
-  readonly path: string
-  readonly message: Message
-}
-
 /** `unpack` and `inspect` throw `MessageError` for a file that cannot be used. */
 export interface FileKind {
   readonly name: FileDescription['kind']
@@ -57,5 +41,4 @@ export interface FileKind {
   ): Promise<Buffer> | Buffer | undefined
   inspect(bytes: Buffer, fileName: string): Promise<Pick<FileDescription, 'contents' | 'databaseType' | 'builtEpochMs'>>
   references(document: ConfigurationDocument): FileReference[]
-  losses?(document: ConfigurationDocument, replacement: Replacement): Promise<FileLoss[]>
 }

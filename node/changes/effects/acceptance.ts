@@ -1,5 +1,7 @@
 /** The ids of effects, and which effects the author of a change has accepted. */
 import { hash } from 'node:crypto'
+import { coded } from '../../../messages/message.ts'
+import type { Hazard } from '../review/model/hazard.ts'
 import type { Effect } from './schemas.ts'
 
 export interface Accepted {
@@ -11,11 +13,16 @@ export interface Accepted {
 
 export const shortHash = (text: string): string => hash('sha256', text).slice(0, 10)
 
-/** @param identity tells the effect from others of its kind and object, and does not depend on traffic */
-export const withId = (effect: Effect, identity = ''): Effect => ({
-  id: `${effect.kind}-${shortHash(`${effect.object} ${identity}`)}`,
-  ...effect,
-})
+export function effectOf({
+  message,
+  identity = message.text,
+  connections = 0,
+  withinMs = null,
+  ...hazard
+}: Hazard): Effect {
+  const id = `${hazard.kind}-${shortHash(`${hazard.object} ${identity}`)}`
+  return { id, ...hazard, connections, withinMs, ...coded('text', message) }
+}
 
 export function withAcceptance(effect: Effect, { accept = [], bypass = [] }: Accepted): Effect {
   const { id = '', kind, object } = effect

@@ -34,6 +34,6 @@ export function* hazardsOf(
   ]
   return [
     ...(yield* disabledGuards(active, draft)),
-    ...hazards.map((hazard) => ({ ...hazard, field: pointerIn(draft, after, hazard.field) })),
+    ...hazards.map((hazard) => ({ ...hazard, field: pointerIn(draft, after, hazard.field!) })),
   ]
 }

@@ -1,10 +1,10 @@
 /** What a change does to the objects of other writers. Pure. */
 import { writersMessages } from '../../../messages/en/writers.ts'
-import { coded, type Message } from '../../../messages/message.ts'
+import type { Message } from '../../../messages/message.ts'
 import { connectionOfOwner, controllersOf, managedObjects } from '../../config/change/managed.ts'
 import { userChanges } from '../../config/change/rebase.ts'
 import type { ConfigurationDocument } from '../../config/schema/document.ts'
-import type { Effect } from './schemas.ts'
+import type { Hazard } from '../review/model/hazard.ts'
 
 const maxPaths = 8
 
@@ -17,13 +17,13 @@ export function managerEffects(
   next: ConfigurationDocument,
   managers: ReadonlyMap<string, string>,
   writer: string | undefined,
-): Effect[] {
+): Hazard[] {
   const kept = controllersOf(next)
   const effects = controllersOf(old)
     .filter((name) => !kept.includes(name))
     .map((name) => {
       const total = Object.values(managedObjects(old, (owner) => connectionOfOwner(owner) === name)).flat().length
-      return effectOf('removed', `kubernetes/${name}`, writersMessages.controllerRemoved({ name, total }))
+      return hazardOf('removed', `kubernetes/${name}`, writersMessages.controllerRemoved({ name, total }))
     })
   const foreign = (managers.size === 0 ? [] : userChanges(old, next)).filter(
     ({ path, before }) => before !== undefined && managers.has(path) && managers.get(path) !== writer,
@@ -35,19 +35,12 @@ export function managerEffects(
       // A pool or listener stands for its members or routes.
       const paths = [...all].filter((path) => !all.has(path.split('/').slice(0, -2).join('/')))
       const message = action === 'removed' ? writersMessages.removed : writersMessages.changed
-      effects.push(effectOf(action, manager, message({ manager, total: paths.length, paths: pathList(paths) })))
+      effects.push(hazardOf(action, manager, message({ manager, total: paths.length, paths: pathList(paths) })))
     }
   }
   return effects
 }
 
-function effectOf(action: 'removed' | 'changed', object: string, text: Message): Effect {
-  return {
-    kind: `managed-${action}`,
-    object,
-    isHard: action === 'removed',
-    connections: 0,
-    withinMs: null,
-    ...coded('text', text),
-  }
+function hazardOf(action: 'removed' | 'changed', object: string, message: Message): Hazard {
+  return { kind: `managed-${action}`, object, isHard: action === 'removed', message }
 }

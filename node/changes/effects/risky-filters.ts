@@ -15,8 +15,7 @@ export function* riskyFilters(active: ConfigurationDocument, draft: Configuratio
     const known = new Set((yield* risksOf(active)).map(({ identity }) => identity))
     const fresh = risks.filter(({ identity }) => !known.has(identity))
     const distinct = new Map(fresh.map((risk) => [risk.message.text, risk]))
-    for (const risk of [...distinct.values()].slice(0, maxPerFinder))
-      hazards.push({ ...risk, kind: 'risky-setting', isHard: false })
+    hazards.push(...[...distinct.values()].slice(0, maxPerFinder))
   }
   return hazards
 }

@@ -37,7 +37,7 @@ export function* riskySettings(
   }
   return [...hazards, ...(yield* keptConnections(before, after, live.listeners))]
     .slice(0, maxRisks)
-    .map((hazard) => ({ ...hazard, field: pointerIn(draft, after, hazard.field) }))
+    .map((hazard) => ({ ...hazard, field: pointerIn(draft, after, hazard.field!) }))
 }
 
 const isLocal = ({ address = '' }: Listener): boolean => address.startsWith('127.') || address === '::1'

@@ -1,6 +1,7 @@
 /** The schema of an effect, as every writer gets it. */
 import { Type } from 'typebox'
 import { CodedMessage, List, Nullable, OneOf, type Shape } from '../../observe/schema-kit.ts'
+import { effectKinds } from '../review/model/hazard.ts'
 
 /** How a change would affect current traffic. */
 export const Effect = Type.Object({
@@ -9,39 +10,7 @@ export const Effect = Type.Object({
       description: 'Names the effect in `accept`. The same change gives the same id. Older nodes send none.',
     }),
   ),
-  /** `address-gone`: a VIP is no longer served. `pool-empty`: no eligible member is left. */
-  kind: OneOf([
-    'address-gone',
-    'listener-closed',
-    'listener-moved',
-    'listener-full',
-    'member-drains',
-    'member-moves',
-    'pool-empty',
-    'pool-down',
-    'server-enabled',
-    'route-shadowed',
-    'risky-setting',
-    'guard-disabled',
-    'guard-removed',
-    'guard-bypassed',
-    'access-widened',
-    'unknown-hosts-guarded',
-    'host-without-certificate',
-    'vip-without-interface',
-    'address-missing',
-    'port-shared',
-    'vip-withdrawn',
-    'split-brain',
-    'managed-removed',
-    'managed-changed',
-    'requests-refused',
-    'requests-redirected',
-    'requests-responded',
-    'requests-moved',
-    'requests-admitted',
-    'not-assessed',
-  ]),
+  kind: OneOf(effectKinds),
   /** Name of the object; `pool/member` for a member. Empty if the effect is about the whole change. */
   object: Type.String(),
   field: Type.Optional(Type.String({ description: 'The JSON pointer of the setting at fault, if it is known.' })),

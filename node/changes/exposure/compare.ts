@@ -6,7 +6,7 @@ import type { ConfigurationDocument } from '../../config/schema/document.ts'
 import { unknownHost } from '../../config/sites/derived-guards.ts'
 import { setsOf } from '../effects/address-lists.ts'
 import { visitChangedViews } from './changed-views.ts'
-import { lossesOf, type Loss } from './losses.ts'
+import { lossesOf, type GuardLoss } from './losses.ts'
 import { Model } from './model.ts'
 import { describeGuard, exampleOf, placeOf, urlOf } from './texts.ts'
 import type { View } from './view.ts'
@@ -35,7 +35,7 @@ export function* compareGuards(active: ConfigurationDocument, draft: Configurati
   const [before, after] = [yield* Model.of(active), yield* Model.of(draft)]
   const [opened, closed] = [new Map<string, Difference>(), new Map<string, Difference>()]
   let isComplete = true
-  const add = (list: typeof opened, { guard, open }: Loss, isWayAround: boolean): void => {
+  const add = (list: typeof opened, { guard, open }: GuardLoss, isWayAround: boolean): void => {
     const place = placeOf(open.view)
     const key = [place.host, place.listener, guard.setting, guard.kind, isWayAround].join()
     if (list.has(key)) return
@@ -68,7 +68,7 @@ function* relativesOf({ host, sites }: View, before: Model): Steps<View[]> {
   return views
 }
 
-function wasGuarded({ guard, open }: Loss, relatives: readonly View[]): boolean {
+function wasGuarded({ guard, open }: GuardLoss, relatives: readonly View[]): boolean {
   const { probe, client, target } = open
   const paths = [...new Set([probe.path, probe.spellingOf ?? probe.path, target, target.toLowerCase()])]
   // Servers treat a directory alike with and without its slash.

@@ -12,7 +12,7 @@ import { maxHazards, type Hazard } from '../review/model/hazard.ts'
 import { keepsExposure, visitChangedViews, type ViewChange } from './changed-views.ts'
 import { isOfRule } from './guards.ts'
 import { isLeftBehind } from './left-servers.ts'
-import { isOtherLimit, isWidened, lossesOf, sharesServers, type Loss } from './losses.ts'
+import { isOtherLimit, isWidened, lossesOf, sharesServers, type GuardLoss } from './losses.ts'
 import { Model } from './model.ts'
 import { addLoss, guardKeyOf, type Opening } from './openings.ts'
 import { describeGuard, exampleOf, ownerOf, shortList } from './texts.ts'
@@ -109,7 +109,7 @@ function* assess(
 const objectOf = ({ view, route }: Trace): string => view.listener.name + (route === undefined ? '' : `/${route.name}`)
 
 /** Whether a request is still for the same thing. A name that comes or goes may be for other servers than before. */
-function keepsContent({ guard, guarded, open }: Loss): boolean {
+function keepsContent({ guard, guarded, open }: GuardLoss): boolean {
   if (sharesServers(guarded, open)) return true
   if (guard.isDerived) return false
   if (guarded.route?.name === open.route?.name) return true
@@ -118,7 +118,7 @@ function keepsContent({ guard, guarded, open }: Loss): boolean {
 }
 
 /** Whether the route that had the request is still in maintenance. */
-const skipsMaintenance = ({ guarded, open }: Loss): boolean =>
+const skipsMaintenance = ({ guarded, open }: GuardLoss): boolean =>
   open.route?.maintenance === undefined &&
   clientConditionsOf(open.route).length === 0 &&
   open.view.routes.some(({ name, maintenance }) => name === guarded.route?.name && isEnabled(maintenance))
@@ -187,8 +187,8 @@ class Assessment {
   }
 
   /** The mounts of its servers that lack a guard which the change gives to `view`, or makes stricter. */
-  *#unguardedMounts(former: View | undefined, view: View): Steps<Loss[]> {
-    const losses: Loss[] = []
+  *#unguardedMounts(former: View | undefined, view: View): Steps<GuardLoss[]> {
+    const losses: GuardLoss[] = []
     for (const loss of yield* this.#remainingWays.throughMountsOf(view)) {
       const { guard, guarded, open } = loss
       const old = former?.trace(guarded.probe, guarded.client)
@@ -324,7 +324,7 @@ class Assessment {
     if (refusesAll(view) && !(former && refusesAll(former)))
       return this.#note('unknown-hosts-guarded', view, exposureMessages.unknownRefused({ listener }), true)
     if (former === undefined || view.sites.length === 0) return
-    const gains = new Map<string, Loss>()
+    const gains = new Map<string, GuardLoss>()
     for (const [probe, client] of (yield* samplesFor([former, view])).requests) {
       const old = former.trace(probe, client)
       for (const gain of lossesOf(view.trace(probe, client), old)) {
@@ -342,7 +342,7 @@ class Assessment {
     this.#note('unknown-hosts-guarded', view, exposureMessages.unknownGuarded(params))
   }
 
-  #add(kind: Kind, loss: Loss): void {
+  #add(kind: Kind, loss: GuardLoss): void {
     if (!loss.guard.isDerived) this.#lostKinds.add(loss.guard.kind)
     const isRepeated = kind === 'guard-removed' && this.#reported.some((hazard) => explains(hazard, loss))
     if (!isRepeated && this.#openings[kind].size < 2 * maxHazards)
@@ -408,7 +408,7 @@ const fieldsByKind: Readonly<Record<string, string>> = {
 }
 
 /** Whether a disabled or shadowed route, or a disabled filter, is the cause of a loss. */
-function explains({ object, field }: Hazard, { guard, guarded, open }: Loss): boolean {
+function explains({ object, field = '' }: Hazard, { guard, guarded, open }: GuardLoss): boolean {
   if (ownerOf(guard).isSite) return false
   const filter = /\/([a-z]+)\/enabled$/i.exec(field)?.[1]
   if (filter === undefined) return object === objectOf(guarded) && object !== objectOf(open)

@@ -7,7 +7,7 @@ import { unknownHost } from '../../config/sites/derived-guards.ts'
 import { isEnabled } from '../../config/values/guards.ts'
 import { shortHash } from '../effects/acceptance.ts'
 import { keepsExposure, visitChangedViews } from './changed-views.ts'
-import type { Loss } from './losses.ts'
+import type { GuardLoss } from './losses.ts'
 import { Model } from './model.ts'
 import { addLoss, guardKeyOf, type Opening } from './openings.ts'
 import { describeGuard, ownerOf, placeOf, urlOf } from './texts.ts'
@@ -36,7 +36,7 @@ export interface Survey {
   readonly incomplete: ReadonlySet<string>
 }
 
-function causeOf({ guard, guarded }: Loss): string {
+function causeOf({ guard, guarded }: GuardLoss): string {
   const { isSite, part } = ownerOf(guard)
   const place = isSite || part === '' ? guard.setting : `${part} ${guarded.probe.path}`
   return [place, guard.kind, guard.key, guard.values].join(' ')

@@ -5,12 +5,12 @@ import { listenersOf, reachedRoutes } from '../../config/sites/reach.ts'
 import { namesOf } from '../../config/sites/route-hosts.ts'
 import { RouteServers } from '../../config/sites/route-servers.ts'
 import { siteIndexOf } from '../../config/sites/site-index.ts'
-import { isWidened, type Loss } from './losses.ts'
+import { isWidened, type GuardLoss } from './losses.ts'
 import { ownerOf } from './texts.ts'
 import type { View } from './view.ts'
 
 /** The old servers may still run the application, and unknown hosts still reach them. */
-export function isLeftBehind(loss: Loss): boolean {
+export function isLeftBehind(loss: GuardLoss): boolean {
   const { guard, guarded, open } = loss
   const { isSite, name } = ownerOf(guard)
   if (!isSite || !guard.isDerived || guard.kind === 'maintenance' || isWidened(loss)) return false

@@ -6,7 +6,7 @@ import { isAsStrict, isOfRule, restricts, type Guard } from './guards.ts'
 import { clientConditionsOf, isServed, type Trace } from './view.ts'
 
 /** A guard that `guarded` must pass, and `open` need not. */
-export interface Loss {
+export interface GuardLoss {
   readonly guard: Guard
   readonly guarded: Trace
   readonly open: Trace
@@ -22,7 +22,7 @@ function lostWafSettings(guarded: Trace, open: Trace): Guard[] {
   return weakenedSettings(old.waf!, next.waf!).map((key) => ({ ...old, kind: 'wafSetting', key, skipsBody: false }))
 }
 
-export function lossesOf(guarded: Trace, open: Trace): Loss[] {
+export function lossesOf(guarded: Trace, open: Trace): GuardLoss[] {
   if (!isServed(open) || guarded.action === 'none' || guarded.action === 'redirect') return []
   const isKept = (guard: Guard): boolean => {
     if (guard.verdict !== undefined) return guard.verdict === 'admits'
@@ -40,13 +40,13 @@ export function lossesOf(guarded: Trace, open: Trace): Loss[] {
 }
 
 /** For two spellings of a path. One that rules do not rewrite like the other is for other content. */
-export function lossesBySpelling(guarded: Trace, open: Trace): Loss[] {
+export function lossesBySpelling(guarded: Trace, open: Trace): GuardLoss[] {
   const isRewritten = ({ probe, target }: Trace): boolean => target !== probe.path
   return open.view.rules.some(setsPath) && isRewritten(guarded) && !isRewritten(open) ? [] : lossesOf(guarded, open)
 }
 
 /** Whether a limit has only another value, such as on a route for uploads. */
-export const isOtherLimit = ({ guard, guarded, open }: Loss): boolean =>
+export const isOtherLimit = ({ guard, guarded, open }: GuardLoss): boolean =>
   guard.limit !== undefined &&
   open.guards.some(
     ({ kind, setting, verdict }) =>
@@ -56,10 +56,10 @@ export const isOtherLimit = ({ guard, guarded, open }: Loss): boolean =>
   )
 
 /** Whether a loss makes a way around a guard. */
-export const isRelevant = (loss: Loss): boolean =>
+export const isRelevant = (loss: GuardLoss): boolean =>
   !loss.guard.isDerived && loss.guard.kind !== 'scripts' && loss.guard.kind !== 'wafBody' && !isOtherLimit(loss)
 
-export const keepsClientsOut = ({ guard }: Loss): boolean =>
+export const keepsClientsOut = ({ guard }: GuardLoss): boolean =>
   restricts(guard) || guard.kind === 'blocked' || guard.kind === 'maintenance'
 
 export const reachesServers = (trace: Trace): boolean =>
@@ -81,7 +81,7 @@ function keepsPublicOut(guarded: Trace, open: Trace): boolean {
 }
 
 /** Whether the guard is still in its place, and only lists more clients. */
-export function isWidened({ guard, guarded, open }: Loss): boolean {
+export function isWidened({ guard, guarded, open }: GuardLoss): boolean {
   if (isOfRule(guard) && guarded.route?.name === (guarded.route && open.route?.name))
     return keepsPublicOut(guarded, open)
   const { client, route, probe } = open

@@ -11,7 +11,7 @@ import { matchesAllPaths } from '../../config/sites/route-hosts.ts'
 import { prefixOf, startsOf } from '../../config/sites/route-paths.ts'
 import { isDenyRoute, isEnabled, refusesByRule } from '../../config/values/guards.ts'
 import type { Client } from './clients.ts'
-import { isRelevant, keepsClientsOut, lossesOf, reachesServers, sharesServers, type Loss } from './losses.ts'
+import { isRelevant, keepsClientsOut, lossesOf, reachesServers, sharesServers, type GuardLoss } from './losses.ts'
 import { unnamed, type Probe } from './probes.ts'
 import { namesOfSite, samplesFor } from './samples.ts'
 import { ownerOf } from './texts.ts'
@@ -23,7 +23,7 @@ export interface Mapping {
   readonly prefix: string
 }
 
-export interface MountLoss extends Loss {
+export interface MountLoss extends GuardLoss {
   /** From the paths of the guarded name to those of the servers, and from the paths of the open name. */
   readonly mappings: readonly [guarded: Mapping, open: Mapping]
 }
@@ -154,7 +154,7 @@ function* mappingsOf(
 }
 
 /** The guards of a mounting name as a whole are not those of the application that it mounts. */
-function isOfApplication(loss: Loss): boolean {
+function isOfApplication(loss: GuardLoss): boolean {
   const { guard, guarded, open } = loss
   const { view, probe, client, servers } = guarded
   if (guard.kind === 'maintenance' || guard.kind === 'maxRequestBodyBytes') return false

@@ -1,25 +1,25 @@
 /** Groups the requests that avoid a guard, so that one cause is reported once. Pure. */
 import { isBelow, prefixOf } from '../../config/sites/route-paths.ts'
-import type { Loss } from './losses.ts'
+import type { GuardLoss } from './losses.ts'
 import { conditionsOf, exampleOf, placeOf, shortList } from './texts.ts'
 import type { Trace } from './view.ts'
 
-export const guardKeyOf = ({ guard: { setting, kind, key } }: Loss): string => `${setting} ${kind} ${key ?? ''}`
+export const guardKeyOf = ({ guard: { setting, kind, key } }: GuardLoss): string => `${setting} ${kind} ${key ?? ''}`
 
 export class Opening {
-  readonly first: Loss
+  readonly first: GuardLoss
   readonly guardedHosts = new Set<string>()
   readonly #examples = new Set<string>()
   readonly #listeners = new Set<string>()
   /** Those of the latest view. */
   #traces: Trace[] = []
 
-  constructor(first: Loss) {
+  constructor(first: GuardLoss) {
     this.first = first
   }
 
   /** Leaves out a request that an earlier example implies. */
-  add({ guarded, open }: Loss): void {
+  add({ guarded, open }: GuardLoss): void {
     this.guardedHosts.add(placeOf(guarded.view).host)
     if (this.#traces[0]?.view !== open.view) this.#traces = []
     const implies = (known: Trace): boolean =>
@@ -42,7 +42,7 @@ export class Opening {
   }
 }
 
-export function addLoss(openings: Map<string, Opening>, key: string, loss: Loss): void {
+export function addLoss(openings: Map<string, Opening>, key: string, loss: GuardLoss): void {
   if (!openings.has(key)) openings.set(key, new Opening(loss))
   openings.get(key)!.add(loss)
 }

@@ -10,7 +10,7 @@ import {
   lossesOf,
   reachesServers,
   sharesServers,
-  type Loss,
+  type GuardLoss,
 } from './losses.ts'
 import type { Model } from './model.ts'
 import { lossesByMounts, type MountLoss } from './mounts.ts'
@@ -45,12 +45,12 @@ export class WaysAround {
   }
 
   /** The ways through a view of the model itself. */
-  *existing(view: View): Steps<Loss[]> {
+  *existing(view: View): Steps<GuardLoss[]> {
     return [...(yield* this.#bySpelling(view)), ...(yield* this.added(view, undefined))]
   }
 
   /** The ways through `view` that `former` did not have. */
-  *added(view: View, former: View | undefined, focus?: readonly Route[]): Steps<Loss[]> {
+  *added(view: View, former: View | undefined, focus?: readonly Route[]): Steps<GuardLoss[]> {
     if (view.servers.size === 0) return []
     const neighbors = yield* this.#neighborsOf(view)
     // A name keeps its guards on a further listener, even with other servers.
@@ -62,7 +62,7 @@ export class WaysAround {
     const others = neighbors.filter(
       (one) => !homes.some(({ listener, host }) => one.listener === listener && one.host === host),
     )
-    const losses: Loss[] = []
+    const losses: GuardLoss[] = []
     for (const other of [...homes, ...others]) {
       if (!other.hasGuards || !(view.host === unknownHost || [...names, ...view.hostsByRules].includes(other.host)))
         continue
@@ -108,16 +108,16 @@ export class WaysAround {
   }
 
   /** A route for all hosts leads a name to further servers. They do not know it, and may serve any of their sites. */
-  *#byCommonRoute(view: View, former: View, others: readonly View[]): Steps<Loss[]> {
+  *#byCommonRoute(view: View, former: View, others: readonly View[]): Steps<GuardLoss[]> {
     const isCommon = (route: Route | undefined): boolean => route?.hosts.length === 0
     const common = view.routes.filter(isCommon).flatMap((route) => view.model.servers.of(route, view.host))
     const gained = new Set(common).difference(former.servers)
-    const isNewWay = (loss: Loss): boolean =>
+    const isNewWay = (loss: GuardLoss): boolean =>
       keepsClientsOut(loss) &&
       isCommon(loss.open.route) &&
       !isCommon(loss.guarded.route) &&
       sharesServers(loss.guarded, loss.open)
-    const losses: Loss[] = []
+    const losses: GuardLoss[] = []
     for (const other of others)
       if (other.hasGuards && !other.servers.isDisjointFrom(gained))
         for (const loss of yield* this.#around(other, view, former)) if (isNewWay(loss)) losses.push(loss)
@@ -125,22 +125,22 @@ export class WaysAround {
   }
 
   /** A change that leads a further name to a pool, without guards that each earlier name of that pool has. */
-  *#toGuardedPools(view: View, former: View | undefined, neighbors: readonly View[]): Steps<Loss[]> {
+  *#toGuardedPools(view: View, former: View | undefined, neighbors: readonly View[]): Steps<GuardLoss[]> {
     if (view.model === this.#model || view.host === unknownHost) return []
-    const wasOpen = ({ guard, guarded, open }: Loss): boolean => {
+    const wasOpen = ({ guard, guarded, open }: GuardLoss): boolean => {
       const old = former?.trace(open.probe, open.client)
       return old !== undefined && sharesServers(old, open) && lossesOf(guarded, old).some((one) => one.guard === guard)
     }
-    const losses: Loss[] = []
+    const losses: GuardLoss[] = []
     for (const pool of [...view.servers].filter((server) => server.startsWith('pool '))) {
       const reaching = neighbors.filter(({ host, servers }) => host !== unknownHost && servers.has(pool))
       if (reaching.length >= maxNeighbors || reaching.some(({ host }) => host === view.host)) continue
       // Other sites of the same servers may reach the pool as a listener's default. It is not theirs.
       const listed = reaching.filter(({ isListed }) => isListed)
       const users = listed.length > 0 ? listed : reaching
-      const isNewWay = (loss: Loss): boolean =>
+      const isNewWay = (loss: GuardLoss): boolean =>
         keepsClientsOut(loss) && loss.open.servers.has(pool) && loss.guarded.servers.has(pool) && !wasOpen(loss)
-      let found: Loss[] = []
+      let found: GuardLoss[] = []
       for (const views of Map.groupBy(users, ({ host }) => host).values()) {
         found = []
         for (const other of views)
@@ -164,13 +164,13 @@ export class WaysAround {
       .filter((one) => (one.listener.protocol === 'udp') === (listener.protocol === 'udp'))
   }
 
-  *#around(other: View, view: View, former: View | undefined, focus?: readonly Route[]): Steps<Loss[]> {
+  *#around(other: View, view: View, former: View | undefined, focus?: readonly Route[]): Steps<GuardLoss[]> {
     const isItself =
       other.host === view.host && other.listener === (former ?? view).listener && other.model === (former ?? view).model
     if (isItself && !view.rules.some(setsPath) && view.routes.every(({ rewrite }) => rewrite === undefined)) return []
     const { requests, isComplete } = yield* samplesFor([other, view, former ?? view], focus)
     if (!isComplete) this.incomplete.add(view)
-    const losses: Loss[] = []
+    const losses: GuardLoss[] = []
     for (const [probe, client] of requests) {
       yield
       const open = view.trace(probe, client)
@@ -191,9 +191,9 @@ export class WaysAround {
     return losses
   }
 
-  *#bySpelling(view: View): Steps<Loss[]> {
+  *#bySpelling(view: View): Steps<GuardLoss[]> {
     if (!view.hasGuards || (view.rules.length === 0 && view.routes.every(isUnconditional))) return []
-    const losses: Loss[] = []
+    const losses: GuardLoss[] = []
     for (const [probe, client] of (yield* samplesFor([view])).requests) {
       if (probe.spellingOf === undefined) continue
       const [guarded, open] = [view.trace({ method: 'GET', path: probe.spellingOf }, client), view.trace(probe, client)]
@@ -206,7 +206,7 @@ export class WaysAround {
   }
 
   /** Another name may be another application, so it counts only if all sites of the servers are restricted as a whole. */
-  *#toRestrictedServers(view: View, former: View | undefined, neighbors: readonly View[]): Steps<Loss[]> {
+  *#toRestrictedServers(view: View, former: View | undefined, neighbors: readonly View[]): Steps<GuardLoss[]> {
     const others = neighbors.filter(({ host }) => view.model !== this.#model || host !== view.host)
     if (!others.some(({ hasGuards }) => hasGuards)) return []
     const isOpen = (trace: Trace): boolean => reachesServers(trace) && !trace.guards.some(restricts)
@@ -214,7 +214,7 @@ export class WaysAround {
     const seen = new Set(
       known.filter((one) => former!.isListed === view.isListed || isOpen(one)).flatMap(({ servers }) => [...servers]),
     )
-    const losses: Loss[] = []
+    const losses: GuardLoss[] = []
     for (const open of (yield* this.#publicTracesOf(view)).filter(isOpen)) {
       const old = former && former.trace(open.probe, open.client)
       for (const server of open.servers) {

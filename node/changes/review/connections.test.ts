@@ -40,7 +40,7 @@ const live = {
   pools: [{ name: 'web', requestsPerSecond: 120.4, members: [member('a', 2), member('b', 0)] }],
 } as unknown as ClusterOverview
 const texts = (change: (raw: Raw) => void, now = live) =>
-  effectsOf(document(), document(change), now).map(({ text }) => text)
+  effectsOf(document(), document(change), now).map(({ message }) => message.text)
 
 test('a change that does not affect current traffic lists no effects', (t) => {
   t.deepEqual(
@@ -106,7 +106,7 @@ test('bug: draining a member is a hard effect while the only other one has never
     const pools = [{ ...live.pools[0]!, members: [member('a', 2, first), member('b', 0, 'checking')] }]
     return effectsOf(document(), document(change), { ...live, pools } as unknown as ClusterOverview)
       .filter(({ isHard }) => isHard)
-      .map(({ kind, text }) => `${kind}: ${text}`)
+      .map(({ kind, message }) => `${kind}: ${message.text}`)
   }
   const drain = (at: number) => (raw: Raw) => void (raw['pools'][0].members[at].state = 'drain')
   t.deepEqual(hardEffects('up', drain(0)), [

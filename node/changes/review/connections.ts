@@ -4,7 +4,7 @@
  */
 import { apiMessages } from '../../../messages/en/api.ts'
 import { reviewMessages } from '../../../messages/en/review.ts'
-import { coded, type Message } from '../../../messages/message.ts'
+import type { Message } from '../../../messages/message.ts'
 import { durationMs } from '../../config/values/duration.ts'
 import { sourceTitle } from '../../config/rules/discovery.ts'
 import { configuredNameOf } from '../../config/values/host-name.ts'
@@ -15,7 +15,7 @@ import { atOnce } from '../../base/slices/steps.ts'
 import { canServe } from '../effects/pool-availability.ts'
 import { poolUsers } from '../effects/traffic-shifts.ts'
 import { same } from '../../config/values/same.ts'
-import type { Effect } from '../effects/schemas.ts'
+import type { Hazard } from './model/hazard.ts'
 import type { ClusterOverview } from '../../observe/schemas.ts'
 import { vipListeners } from '../../config/schema/vip-listeners.ts'
 import { wildcardZones } from '../../observe/usage/wildcard-zones.ts'
@@ -27,14 +27,14 @@ export function effectsOf(
   before: ConfigurationDocument,
   after: ConfigurationDocument,
   live: Pick<ClusterOverview, 'listeners' | 'pools'> & Partial<Pick<ClusterOverview, 'nodes'>>,
-): Effect[] {
+): Hazard[] {
   const found = [
     ...vipEffects(before, after, live),
     ...listenerEffects(before, after, live),
     ...poolEffects(before, after, live),
   ]
   return found
-    .toSorted((a, b) => Number(b.isHard) - Number(a.isHard) || b.connections - a.connections)
+    .toSorted((a, b) => Number(b.isHard) - Number(a.isHard) || (b.connections ?? 0) - (a.connections ?? 0))
     .slice(0, maxEffects)
 }
 
@@ -48,7 +48,7 @@ const atMost = (duration: string | undefined): Message =>
   duration === undefined || limitMs(duration) === null ? apiMessages.noTimeLimit() : apiMessages.atMost({ duration })
 
 /** The connections to an address end when it is no longer a VIP. */
-function vipEffects(before: ConfigurationDocument, after: ConfigurationDocument, live: Live): Effect[] {
+function vipEffects(before: ConfigurationDocument, after: ConfigurationDocument, live: Live): Hazard[] {
   const kept = new Set(after.vips.map(({ address }) => address))
   if (before.vips.every(({ address }) => kept.has(address))) return []
   const { zones } = wildcardZones(before)
@@ -57,7 +57,7 @@ function vipEffects(before: ConfigurationDocument, after: ConfigurationDocument,
     ({ vip }) => vip,
   )
   const counters = byName(live.listeners)
-  return before.vips.flatMap(({ name, address }): Effect[] => {
+  return before.vips.flatMap(({ name, address }): Hazard[] => {
     if (kept.has(address)) return []
     const bound = vipListeners(before)
       .boundTo(name)
@@ -66,23 +66,15 @@ function vipEffects(before: ConfigurationDocument, after: ConfigurationDocument,
     const counted = zones.find((zone) => zone.some((vip) => vip.name === name))?.[0]!.name ?? name
     const connections = sum([...bound, ...(wildcards.get(counted) ?? [])].map((one) => one?.connections ?? 0))
     const impact = connections === 0 ? apiMessages.noConnections() : apiMessages.connectionsLost({ count: connections })
-    return [
-      {
-        kind: 'address-gone',
-        object: name,
-        isHard: connections > 0,
-        connections,
-        withinMs: 0,
-        ...coded('text', apiMessages.vipReleased({ address, name, impact })),
-      },
-    ]
+    const message = apiMessages.vipReleased({ address, name, impact })
+    return [{ kind: 'address-gone', object: name, isHard: connections > 0, connections, withinMs: 0, message }]
   })
 }
 
-function listenerEffects(before: ConfigurationDocument, after: ConfigurationDocument, live: Live): Effect[] {
+function listenerEffects(before: ConfigurationDocument, after: ConfigurationDocument, live: Live): Hazard[] {
   const kept = byName(after.listeners)
   const counters = byName(live.listeners)
-  return before.listeners.flatMap((listener): Effect[] => {
+  return before.listeners.flatMap((listener): Hazard[] => {
     const { name, protocol, drainTimeout = defaultListenerDrain } = listener
     const next = kept.get(name)
     const connections = counters.get(name)?.connections ?? 0
@@ -94,34 +86,18 @@ function listenerEffects(before: ConfigurationDocument, after: ConfigurationDocu
           ? apiMessages.connectionsFinish({ count: connections })
           : apiMessages.connectionsDrain({ count: connections, limit: atMost(drainTimeout) })
       const impact = connections === 0 ? apiMessages.noConnections() : draining
-      const text =
+      const message =
         next === undefined ? apiMessages.listenerCloses({ name, impact }) : apiMessages.listenerMoves({ name, impact })
-      return [
-        {
-          kind: next === undefined ? 'listener-closed' : 'listener-moved',
-          object: name,
-          isHard: connections > 0,
-          connections,
-          withinMs: limitMs(drainTimeout),
-          ...coded('text', text),
-        },
-      ]
+      const kind = next === undefined ? 'listener-closed' : 'listener-moved'
+      return [{ kind, object: name, isHard: connections > 0, connections, withinMs: limitMs(drainTimeout), message }]
     }
     if (next.forward === 'nat' && (listener.forward ?? 'proxy') === 'proxy' && connections > 0) {
-      const text = coded('text', reviewMessages.natCloses({ name, count: connections }))
-      return [{ kind: 'listener-moved', object: name, isHard: true, connections, withinMs: 0, ...text }]
+      const message = reviewMessages.natCloses({ name, count: connections })
+      return [{ kind: 'listener-moved', object: name, isHard: true, connections, withinMs: 0, message }]
     }
     if (next.maxConnections >= connections) return []
-    return [
-      {
-        kind: 'listener-full',
-        object: name,
-        isHard: true,
-        connections,
-        withinMs: null,
-        ...coded('text', apiMessages.listenerFull({ name, count: connections, limit: next.maxConnections })),
-      },
-    ]
+    const message = apiMessages.listenerFull({ name, count: connections, limit: next.maxConnections })
+    return [{ kind: 'listener-full', object: name, isHard: true, connections, message }]
   })
 }
 
@@ -142,13 +118,13 @@ const endpointOf = ({ address, port }: { readonly address: string; readonly port
   port === 0 ? address : `${address.includes(':') ? `[${address}]` : address}:${port}`
 const takesNew = (pool: Pool) => entriesOf(pool).filter(({ state }) => state === 'enabled')
 
-function poolEffects(before: ConfigurationDocument, after: ConfigurationDocument, live: Live): Effect[] {
+function poolEffects(before: ConfigurationDocument, after: ConfigurationDocument, live: Live): Hazard[] {
   const changed = before.pools.filter((pool, at) => pool !== after.pools[at])
   const names = new Set(changed.map(({ name }) => name))
   const kept = byName(after.pools.filter(({ name }) => names.has(name)))
   const counters = byName(live.pools.filter(({ name }) => names.has(name)))
   let isUsed: ((pool: string) => boolean) | undefined
-  return changed.flatMap((pool): Effect[] => {
+  return changed.flatMap((pool): Hazard[] => {
     const next = kept.get(pool.name)
     if (same(next, pool)) return []
     // A member with a DNS name, or a source, stands for all that it expands to.
@@ -165,7 +141,7 @@ function poolEffects(before: ConfigurationDocument, after: ConfigurationDocument
       [...members.values()].filter(({ name }) => !known.has(name)),
       ({ address }) => address,
     )
-    const drained = takesNew(pool).flatMap((member): Effect[] => {
+    const drained = takesNew(pool).flatMap((member): Hazard[] => {
       // A member that is written as `address:port` gets a new name with its new port.
       const other = members.get(member.name) ?? added.get(member.address)?.shift()
       const isSame = other?.address === member.address && other.port === member.port
@@ -178,19 +154,11 @@ function poolEffects(before: ConfigurationDocument, after: ConfigurationDocument
           : apiMessages.requestsDrain({ count: connections, limit: atMost(limit) })
       const object = `${pool.name}/${member.name}`
       const moves = other?.state === 'enabled' && !isSame
-      const text = moves
+      const message = moves
         ? apiMessages.memberMoves({ member: object, before: endpointOf(member), after: endpointOf(other), impact })
         : apiMessages.memberDrains({ member: object, impact })
-      return [
-        {
-          kind: moves ? 'member-moves' : 'member-drains',
-          object,
-          isHard: false,
-          connections,
-          withinMs: limitMs(limit),
-          ...coded('text', text),
-        },
-      ]
+      const kind = moves ? 'member-moves' : 'member-drains'
+      return [{ kind, object, isHard: false, connections, withinMs: limitMs(limit), message }]
     })
     if (next === undefined) return drained
     const view = counters.get(pool.name)
@@ -202,17 +170,8 @@ function poolEffects(before: ConfigurationDocument, after: ConfigurationDocument
       rate === 0
         ? apiMessages.poolEmpty({ name: pool.name })
         : apiMessages.busyPoolEmpty({ name: pool.name, count: rate })
-    return [
-      ...drained,
-      {
-        kind: 'pool-empty',
-        object: pool.name,
-        isHard: true,
-        connections: 0,
-        withinMs: null,
-        ...coded('text', canServe(next, pool, view) ? apiMessages.poolUnchecked({ name: pool.name }) : empty),
-      },
-    ]
+    const message = canServe(next, pool, view) ? apiMessages.poolUnchecked({ name: pool.name }) : empty
+    return [...drained, { kind: 'pool-empty', object: pool.name, isHard: true, message }]
   })
 }
 

@@ -4,7 +4,7 @@ import type { ConfigurationDocument, Listener } from '../../config/schema/docume
 import { isDisabled } from '../../config/schema/effective.ts'
 import { listenersUsing, usesOf } from '../../config/schema/filter-settings.ts'
 import { isListed } from '../effects/address-lists.ts'
-import type { Finding } from './findings.ts'
+import type { Hazard } from './model/hazard.ts'
 import { hasName, type Sample } from './model/request.ts'
 import { weightOf } from './sample/reservoir.ts'
 
@@ -33,16 +33,16 @@ function newAddressGuards(active: ConfigurationDocument, draft: ConfigurationDoc
   return addressGuardsOf(draft).filter((guard) => !known.has(keyOf(guard)))
 }
 
-export function proxiedClients(active: ConfigurationDocument, draft: ConfigurationDocument, sample: Sample): Finding[] {
+export function proxiedClients(active: ConfigurationDocument, draft: ConfigurationDocument, sample: Sample): Hazard[] {
   const guards = newAddressGuards(active, draft)
   if (guards.length === 0) return []
   const byListener = Map.groupBy(sample.requests, ({ listener }) => listener)
-  return guards.flatMap(({ listener: { name, ban }, filter }): Finding | [] => {
+  return guards.flatMap(({ listener: { name, ban }, filter }): Hazard | [] => {
     const requests = byListener.get(name) ?? []
     const isExempt = (client: string): boolean => filter === 'ban' && isListed(ban?.exempt, client)
     const proxied = requests.filter((one) => hasName(one, 'headers', 'x-forwarded-for') && !isExempt(one.client))
     if (proxied.length < minSamples || weightOf(proxied) < weightOf(requests) / 2) return []
     const describe = filter === 'ban' ? reviewMessages.bansProxy : reviewMessages.locatesProxy
-    return { kind: 'risky-setting', object: name, message: describe({ listener: name }) }
+    return { kind: 'risky-setting', object: name, isHard: false, message: describe({ listener: name }) }
   })
 }

@@ -29,11 +29,11 @@ const traffic = [
   ...recorded(12, 'POST /api', { headers: ['Content-Length: 5000'] }),
 ]
 
-/** The findings, without the words that all of them have. */
+/** The hazards, without the words that all of them have. */
 async function review(draft, active = site(), requests = traffic, services = new Services([], testOptions())) {
   services.get(RequestSamples).add(requests)
-  const { findings } = await reviewDraft(active, draft, services)
-  return findings.map(({ message }) =>
+  const { hazards } = await reviewDraft(active, draft, services)
+  return hazards.map(({ message }) =>
     message.text
       .replace(/^Listener web: (.*) of the last .*? requests/, '$1')
       .replace(' of the requests to listener web', ''),

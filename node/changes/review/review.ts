@@ -5,20 +5,21 @@ import type { ConfigurationDocument, Listener } from '../../config/schema/docume
 import { inSlices } from '../../base/slices/slices.ts'
 import type { Steps } from '../../base/slices/steps.ts'
 import { coverageOf } from './coverage.ts'
-import { findingsOf, type Finding } from './findings.ts'
 import type { RequestedRefusals } from './harmless-refusals.ts'
 import type { AssessmentContext } from './model/assessment.ts'
+import type { Hazard } from './model/hazard.ts'
 import type { Sample, SampledRequest } from './model/request.ts'
 import { proxiedClients } from './proxied-clients.ts'
 import { Replay } from './replay.ts'
 import { weightOf } from './sample/reservoir.ts'
 import { RequestSamples } from './sample/service.ts'
+import { sharesOf } from './shares.ts'
 import type { SiteChanges } from './site-changes.ts'
 import type { Outlook } from './outlook.ts'
 
 export interface Review {
   /** Empty only if every change was assessed, and none affects a sampled request. */
-  readonly findings: readonly Finding[]
+  readonly hazards: readonly Hazard[]
   /** Absent if no request was replayed. */
   readonly replay?: { readonly samples: number; readonly requests: number; readonly minutes: number }
   readonly outlook?: Outlook
@@ -28,15 +29,16 @@ export interface Review {
 const minSamples = 100
 const maxNames = 8
 
-/** A finding that something was not assessed. */
-export const gap = (what: Message, isMinor: boolean = true): Finding => ({
+/** Reports that something was not assessed. */
+export const gap = (what: Message, isMinor: boolean = true): Hazard => ({
   kind: 'not-assessed',
   object: '',
   message: reviewMessages.notAssessed({ what }),
   ...(isMinor && { isMinor }),
+  isHard: false,
 })
 
-function gapFor(all: readonly string[], describe: (params: { names: string[] }) => Message, isMinor = true): Finding[] {
+function gapFor(all: readonly string[], describe: (params: { names: string[] }) => Message, isMinor = true): Hazard[] {
   const names = all.length > maxNames ? [...all.slice(0, maxNames), `… (${all.length})`] : [...all]
   return all.length === 0 ? [] : [gap(describe({ names }), isMinor)]
 }
@@ -56,16 +58,16 @@ export async function reviewDraft(
     ...gapFor(newListeners, reviewMessages.newListeners),
     ...gapFor(restricted, reviewMessages.refusedClients),
   ]
-  if (replayed.length + sites.listeners.length === 0) return { findings: gaps }
+  if (replayed.length + sites.listeners.length === 0) return { hazards: gaps }
   const sample = await services.get(RequestSamples).read()
   const review = await inSlices(replayAll(new Replay(active, draft, services, requested), replayed, sites, sample))
-  return { ...review, findings: [...review.findings, ...proxiedClients(active, draft, sample), ...gaps] }
+  return { ...review, hazards: [...review.hazards, ...proxiedClients(active, draft, sample), ...gaps] }
 }
 
 function* replayAll(replay: Replay, listeners: readonly Listener[], sites: SiteChanges, sample: Sample): Steps<Review> {
   const { minutes, missingNodes } = sample
   const byListener = Map.groupBy(sample.requests, ({ listener }) => listener)
-  const findings: Finding[] = []
+  const hazards: Hazard[] = []
   const changed = new Set(listeners)
   const idle = listeners.map(({ name }) => name).filter((name) => !byListener.has(name))
   const sampled = [...listeners, ...sites.listeners].filter(({ name }) => byListener.has(name))
@@ -77,10 +79,10 @@ function* replayAll(replay: Replay, listeners: readonly Listener[], sites: SiteC
     const isAffected = changed.has(listener) || !layers.isDisjointFrom(sites.layers)
     if (isAffected && effectiveSize(samples.get(listener)!) < minSamples) quiet.push(listener.name)
     for (const id of layers) untestedLayers.delete(id)
-    findings.push(...(yield* findingsOf(listener.name, differences, minutes)))
+    hazards.push(...(yield* sharesOf(listener.name, differences, minutes)))
     for (const route of untestedRoutes) routes.push(`${listener.name}/${route}`)
   }
-  findings.push(
+  hazards.push(
     ...gapFor(missingNodes, reviewMessages.missingNodes, false),
     ...gapFor(idle, reviewMessages.noSamples),
     ...gapFor(quiet, reviewMessages.fewSamples),
@@ -91,9 +93,9 @@ function* replayAll(replay: Replay, listeners: readonly Listener[], sites: SiteC
     ),
   )
   const all = [...samples.values()].flat()
-  if (all.length === 0) return { findings }
+  if (all.length === 0) return { hazards }
   return {
-    findings,
+    hazards,
     outlook: replay.outlook,
     replay: { samples: all.length, requests: Math.round(weightOf(all)), minutes },
   }

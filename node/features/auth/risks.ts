@@ -1,6 +1,6 @@
 /** Uses of authentication that may not protect, for the effects of a change. Pure. */
 import { mapSteps, type Steps } from '../../base/slices/steps.ts'
-import type { Risk } from '../../changes/review/model/risk.ts'
+import type { Hazard } from '../../changes/review/model/hazard.ts'
 import { poolsOfRoutes } from '../../config/rules/pool-maps.ts'
 import type { ConfigurationDocument, Listener, Route } from '../../config/schema/document.ts'
 import { isDisabled } from '../../config/schema/effective.ts'
@@ -86,24 +86,31 @@ const isCleartext = ({ protocol, address = '', clientAddress, proxyProtocol, rul
   proxyProtocol !== 'accept' &&
   !rules.some(({ redirect }) => redirect !== undefined)
 
-export function* cleartextPasswords(document: ConfigurationDocument): Steps<Risk[]> {
+export function* cleartextPasswords(document: ConfigurationDocument): Steps<Hazard[]> {
   const places = yield* guardedPlaces(document, ['basic', 'ldap'], isCleartext)
-  return yield* mapSteps(places, ({ listener: { name }, use: { field, settings }, identity }) => {
+  return yield* mapSteps(places, ({ listener: { name }, use: { field, settings }, identity }): Hazard => {
     const message = authMessages.cleartextPasswords({ listener: name, provider: settings.provider! })
-    return { object: name, field, identity, message }
+    return { object: name, field, kind: 'risky-setting', isHard: false, identity, message }
   })
 }
 
-export function* unnormalizedForwardAuth(document: ConfigurationDocument): Steps<Risk[]> {
+export function* unnormalizedForwardAuth(document: ConfigurationDocument): Steps<Hazard[]> {
   const places = yield* guardedPlaces(document, ['forward'], ({ normalizePath }) => normalizePath !== 'forward')
   const pairs = Map.groupBy(places, ({ listener, use }) => `${listener.name} ${use.settings.provider}`)
-  return yield* mapSteps(pairs.values(), ([first]) => {
+  return yield* mapSteps(pairs.values(), ([first]): Hazard => {
     const {
       listener,
       use: { field, settings },
     } = first!
     const message = authMessages.rawPath({ listener: listener.name, provider: settings.provider! })
-    return { object: listener.name, field, identity: endpointOf(listener), message }
+    return {
+      object: listener.name,
+      field,
+      kind: 'risky-setting',
+      isHard: false,
+      identity: endpointOf(listener),
+      message,
+    }
   })
 }
 
@@ -117,7 +124,7 @@ function replacesHeader({ headers }: Listener | Route, header: string): boolean 
 }
 
 /** The headers of a site's provider need no check: every listener that reaches its servers removes them. */
-export function* forgeableIdentities(document: ConfigurationDocument): Steps<Risk[]> {
+export function* forgeableIdentities(document: ConfigurationDocument): Steps<Hazard[]> {
   const providers = ownProviders(document)
   const headersOf = (provider: string | undefined): string[] => {
     const entry = providers.get(provider)
@@ -140,7 +147,7 @@ export function* forgeableIdentities(document: ConfigurationDocument): Steps<Ris
     }
   }
   const ofSites = new Set(uses.flatMap(({ site, settings }) => (site === undefined ? [] : [settings.provider])))
-  const risks: Risk[] = []
+  const risks: Hazard[] = []
   for (const [listener, own] of Map.groupBy(ways, (way) => way.listener)) {
     const named = new Set([listener, ...listener.routes].map(({ auth }) => auth?.provider)).union(ofSites)
     const removed = new Set([...named].flatMap(headersOf).map(normalHeaderName))
@@ -150,7 +157,8 @@ export function* forgeableIdentities(document: ConfigurationDocument): Steps<Ris
         const normal = normalHeaderName(header)
         if (removed.has(normal) || replacesHeader(listener, normal) || replacesHeader(route, normal)) continue
         const message = authMessages.forgeableIdentity({ listener: listener.name, header, pool })
-        risks.push({ object: listener.name, field, identity: `${endpointOf(listener)} ${normal}`, message })
+        const identity = `${endpointOf(listener)} ${normal}`
+        risks.push({ object: listener.name, field, kind: 'risky-setting', isHard: false, identity, message })
       }
     }
   }

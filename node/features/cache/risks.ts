@@ -1,6 +1,6 @@
 /** Lifetimes that would also share personal pages, for the effects of a change. Pure. */
 import type { Steps } from '../../base/slices/steps.ts'
-import type { Risk } from '../../changes/review/model/risk.ts'
+import type { Hazard } from '../../changes/review/model/hazard.ts'
 import type { ConfigurationDocument } from '../../config/schema/document.ts'
 import { usesOf, type SettingsOf } from '../../config/schema/filter-settings.ts'
 import { isUnconditional } from '../../config/sites/route-hosts.ts'
@@ -16,14 +16,15 @@ function sharesPages({ ttl = [], key }: SettingsOf<'cache'>): boolean {
 }
 
 /** A rule for some paths is taken as a choice of public content. */
-export function* sharedPages(document: ConfigurationDocument): Steps<Risk[]> {
-  const risks: Risk[] = []
+export function* sharedPages(document: ConfigurationDocument): Steps<Hazard[]> {
+  const risks: Hazard[] = []
   for (const { settings, listener, route, site, path, field } of usesOf(document, 'cache')) {
     yield
     if (path !== undefined || (route !== undefined && !isUnconditional(route)) || !sharesPages(settings)) continue
     const { name } = site ?? route ?? listener!
     const identity = (site ?? route)?.hosts[0] ?? `${listener?.vip ?? listener?.address} ${listener?.port}`
-    risks.push({ object: name, field: `${field}/ttl`, identity, message: cacheMessages.sharedPages({ name }) })
+    const message = cacheMessages.sharedPages({ name })
+    risks.push({ object: name, field: `${field}/ttl`, kind: 'risky-setting', isHard: false, identity, message })
   }
   return risks
 }

@@ -6,8 +6,7 @@ import type { Static } from 'typebox'
 import { apiMessages } from '../../../messages/en/api.ts'
 import { filesMessages } from '../../../messages/en/files.ts'
 import { reviewMessages } from '../../../messages/en/review.ts'
-import { causeOf, coded, MessageError, messageAt, type Message } from '../../../messages/message.ts'
-import type { FileLoss } from '../../services/file-kind.ts'
+import { causeOf, MessageError, messageAt, type Message } from '../../../messages/message.ts'
 import { fileReferences, unknownFiles } from '../../services/files/references.ts'
 import { inspect, unpack } from '../../services/files/unpack.ts'
 import { chunksOf } from '../../state/uploads/uploads.ts'
@@ -16,14 +15,14 @@ import { identityOfRequest } from '../../api/auth/guard.ts'
 import { fieldProblem } from '../../api/contract/coded.ts'
 import { invalidField, problem } from '../../api/contract/problems.ts'
 import { NameParameter } from '../../api/contract/schemas/common.ts'
+import { lostHomePages } from '../assessments.ts'
 import * as fileKinds from '../file-kinds.ts'
 import { FilesView, type FileView, UploadQuery, UploadResult } from './api-schemas.ts'
 import { submitAsCaller } from '../../api/core/change.ts'
 import type { NodeContext } from '../../api/core/context.ts'
 import { type RouteOptions, routesOf } from '../../api/core/route-kit.ts'
 import { withUploads } from '../../api/core/uploads.ts'
-import { withAcceptance, withId } from '../../changes/effects/acceptance.ts'
-import type { Effect } from '../../changes/effects/schemas.ts'
+import { effectOf, withAcceptance } from '../../changes/effects/acceptance.ts'
 import { hasRole } from '../../changes/authorization/principal.ts'
 
 const formats = Object.values(fileKinds).map(({ description }) => description)
@@ -135,10 +134,9 @@ async function put(request: FastifyRequest<Named>, reply: FastifyReply, context:
   const broken = unknownFiles(document, [file]).filter(({ field }) => users.some((user) => user.field === field))
   if (broken.length > 0)
     return problem(reply, 'in-use', filesMessages.lacksContents({ field: broken[0]!.field }), { problems: broken })
-  const losses =
-    readPrevious && (await content.kind.losses?.(document, { name, before: readPrevious, after: content.bytes }))
+  const hazards = readPrevious ? await lostHomePages(document, name, readPrevious, content.bytes) : []
   const accept = request.query.accept?.split(',')
-  const effects = (losses ?? []).map((loss) => withAcceptance(effectOf(name, loss), { accept }))
+  const effects = hazards.map((hazard) => withAcceptance(effectOf(hazard), { accept }))
   const refused = effects.filter(({ isAccepted }) => !isAccepted)
   if (request.query.strict === true && refused.length > 0) {
     return problem(reply, 'hard-effects', reviewMessages.strict({ ids: refused.map(({ id }) => id).join(',') }), {
@@ -154,20 +152,6 @@ async function put(request: FastifyRequest<Named>, reply: FastifyReply, context:
     .code(known === undefined ? 201 : 200)
     .send({ ...viewOf(stored, context), ...(effects.length > 0 && { effects }) })
 }
-
-const effectOf = (object: string, { field, path, message }: FileLoss): Effect =>
-  withId(
-    {
-      kind: 'requests-refused',
-      object,
-      field,
-      isHard: true,
-      connections: 0,
-      withinMs: null,
-      ...coded('text', message),
-    },
-    path,
-  )
 
 const unchanged = (cause: Message | string): Message => apiMessages.unchanged({ cause })
 

@@ -2,7 +2,6 @@
 import type { FileKind } from '../../services/file-kind.ts'
 import { staticFilesMessages } from './messages/en.ts'
 import { readArchive } from './service/archive.ts'
-import { lostHomePages } from './service/home-pages.ts'
 import { prepareSite } from './service/prepare.ts'
 import { staticUses } from './values.ts'
 
@@ -22,5 +21,4 @@ export const staticSiteFile: FileKind = {
         ? []
         : { field: `${field}/archive`, name, needs: 'static-site', lacks: staticFilesMessages.notArchive },
     ),
-  losses: lostHomePages,
 }

@@ -12,7 +12,7 @@ import { compilePattern } from '../../config/values/pattern.ts'
 /** `skipped`: no counterpart here. `differs`: imported, but not always equivalent. `needless`: automatic here. */
 export type NoteKind = 'skipped' | 'differs' | 'needless'
 
-export interface Note {
+export interface ImportNote {
   readonly kind: NoteKind
   /** 1-based, of the imported file. */
   readonly line: number
@@ -56,7 +56,7 @@ export const maxNotes = 10_000
 const maxProviders = 64
 
 export class Draft {
-  readonly notes: Note[] = []
+  readonly notes: ImportNote[] = []
   readonly vips: Part[] = []
   failover: Part | undefined
   readonly pools: Part[] = []
@@ -105,7 +105,12 @@ export class Draft {
     if (this.notes.length < 2 * maxNotes) this.#add('skipped', source, why, { blocks: true })
   }
 
-  #add(kind: NoteKind, { line, text, file }: Source, why: Message | string, more: Pick<Note, 'blocks'> = {}): void {
+  #add(
+    kind: NoteKind,
+    { line, text, file }: Source,
+    why: Message | string,
+    more: Pick<ImportNote, 'blocks'> = {},
+  ): void {
     const key = `${file ?? ''} ${line} ${textOf(why)}`
     if (this.#noted.has(key)) return
     this.#noted.add(key)

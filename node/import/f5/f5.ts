@@ -4,7 +4,7 @@ import { importsMessages } from '../../../messages/en/imports.ts'
 import { causeOf, coded, messageAt, type Message } from '../../../messages/message.ts'
 import { validateDocument, type ValidationResult } from '../../config/validate.ts'
 import { withLineFeeds } from '../../config/values/text.ts'
-import { Draft, type Note, type Part } from '../draft/draft.ts'
+import { Draft, type ImportNote, type Part } from '../draft/draft.ts'
 import type { Files } from '../draft/files.ts'
 import { Context, sections, Shared } from './file/context.ts'
 import { F5Config, shortName, valueOf, type F5Object } from './file/objects.ts'
@@ -26,7 +26,7 @@ export interface VirtualServerResult {
   /** Whether its objects are in the document. */
   readonly selected: boolean
   /** Those that lock come first. */
-  readonly notes: readonly Note[]
+  readonly notes: readonly ImportNote[]
   readonly certificates: readonly string[]
   /** The names of the objects that it needs. They do not depend on the selection. */
   readonly objects: Readonly<Record<(typeof lists)[number], readonly string[]>>

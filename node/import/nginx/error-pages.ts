@@ -1,7 +1,7 @@
 /** `error_page` of an nginx server as the `errorPages` of a listener. Pure. */
 import { nginxMessages } from '../../../messages/en/nginx.ts'
 import { errorStatuses, maxErrorPageBytes } from '../../config/schema/http.ts'
-import { given, type Draft, type Note, type Part } from '../draft/draft.ts'
+import { given, type Draft, type ImportNote, type Part } from '../draft/draft.ts'
 import type { Files } from '../draft/files.ts'
 import { descendants, headOf, passOf, type Directive } from './lines.ts'
 import type { Scope } from './scope.ts'
@@ -29,7 +29,7 @@ export function errorPagesOf(server: Directive, scope: Scope, files: Files, draf
   const inLocations = descendants(server.block).filter(({ name }) => name === 'error_page')
   for (const directive of new Set([...scope.all('error_page'), ...inLocations])) {
     // `auth_request` has made it the sign-in page, or it is the fallback of static files.
-    const isNoted = ({ line, file, kind }: Note): boolean =>
+    const isNoted = ({ line, file, kind }: ImportNote): boolean =>
       kind === 'differs' && line === directive.line && file === directive.file
     if (
       /^40[14]$/.test(directive.args[0] ?? '') &&

@@ -5,14 +5,14 @@
 import test from 'ava'
 import type { ConfigurationDocument } from '../../config/schema/document.ts'
 import { explainRoute } from '../../traffic/proxy/control/explain.ts'
-import type { Note } from '../draft/draft.ts'
+import type { ImportNote } from '../draft/draft.ts'
 import type { Files } from '../draft/files.ts'
 import { formatOf } from '../conversion.ts'
 import { convert, tryConvert } from '../import.ts'
 import { nginxBytes, nginxMs } from './lines.ts'
 
 interface Imported extends ConfigurationDocument {
-  readonly notes: readonly Note[]
+  readonly notes: readonly ImportNote[]
   readonly blocks: number
   /** The pool that a request is routed to, or the status of its local reply. */
   at(target: string, source?: string, host?: string): string

@@ -14,7 +14,7 @@ import { BlockedContext } from '../display/Allowed.tsx'
 import { ApiFailure, call } from '../api/client.ts'
 import { queries, useConfig, useOverviewPart } from '../api/queries.ts'
 import { useMay } from '../api/session.ts'
-import type { Finding } from './model/checks.ts'
+import type { FailedCheck } from './model/checks.ts'
 import { edit, useDraft, type Draft } from './model/draft.ts'
 import { useTellDraft } from './people.ts'
 import { isEmptyAt, useTouched } from './unfilled.ts'
@@ -52,7 +52,7 @@ interface Editing {
 
 export const EditingContext = createContext<Editing | undefined>(undefined)
 
-type Check = (document: ConfigurationDocument) => Finding[]
+type Check = (document: ConfigurationDocument) => FailedCheck[]
 
 /** The checks and their field metadata are not part of the first load. Until they arrive, only the node validates. */
 function useCheck(isNeeded: boolean): Check | undefined {
@@ -117,21 +117,21 @@ export function EditingProvider({ children }: { readonly children: ReactNode }) 
 
   const check = useCheck(changed)
   const [touched, touch] = useTouched(changed)
-  const findings = useMemo(() => (changed ? (check?.(draft.document) ?? []) : []), [changed, check, draft])
+  const failedChecks = useMemo(() => (changed ? (check?.(draft.document) ?? []) : []), [changed, check, draft])
   const problems = useMemo(() => {
     if (!changed) return []
     const isUnfilled = (field: string): boolean => !touched.has(field) && isEmptyAt(draft.document, field)
-    const found: FieldProblem[] = findings.map((finding) => ({
-      field: finding.field,
-      text: findingText(t, finding),
-      isUnfilled: isUnfilled(finding.field),
+    const found: FieldProblem[] = failedChecks.map((failed) => ({
+      field: failed.field,
+      text: checkText(t, failed),
+      isUnfilled: isUnfilled(failed.field),
     }))
     const known = new Set(found.map((problem) => problem.field))
     for (const { field, message, messageCoded } of fresh?.problems ?? []) {
       if (!known.has(field)) found.push({ field, text: localize(message, messageCoded), isUnfilled: isUnfilled(field) })
     }
     return found
-  }, [changed, draft, findings, fresh, t, touched])
+  }, [changed, draft, failedChecks, fresh, t, touched])
   useEffect(() => {
     if (reviewing) touch(problems.map(({ field }) => field))
   }, [problems, reviewing, touch])
@@ -206,15 +206,15 @@ async function validate(
 
 /** Every code has a text. The compiler cannot handle all texts and values combined, so this type is narrowed. */
 type CheckText = (
-  key: `check.${Finding['code']}`,
+  key: `check.${FailedCheck['code']}`,
   values: { readonly value: string; readonly min: number | string; readonly max: number | string },
 ) => string
 
-function findingText(t: unknown, finding: Finding): string {
-  return (t as CheckText)(`check.${finding.code}`, {
-    value: finding.value ?? '',
-    min: finding.min ?? 0,
-    max: finding.max ?? 0,
+function checkText(t: unknown, failed: FailedCheck): string {
+  return (t as CheckText)(`check.${failed.code}`, {
+    value: failed.value ?? '',
+    min: failed.min ?? 0,
+    max: failed.max ?? 0,
   })
 }
 

@@ -3,7 +3,7 @@ import { parentPort, workerData } from 'node:worker_threads'
 import { importsMessages } from '../../../../messages/en/imports.ts'
 import { ucsMessages } from '../../../../messages/en/ucs.ts'
 import { coded, MessageError, type Message } from '../../../../messages/message.ts'
-import type { Note } from '../../../import/draft/draft.ts'
+import type { ImportNote } from '../../../import/draft/draft.ts'
 import type { CertificateFiles, CertificateUpload } from '../../../import/f5/archive/file-store.ts'
 import { configurationText, isUcs, readUcs, type Ucs } from '../../../import/f5/archive/ucs.ts'
 import { formatOf } from '../../../import/conversion.ts'
@@ -66,6 +66,6 @@ function convert(archive: Ucs | undefined): Uint8Array | F5Fault {
   return new TextEncoder().encode(JSON.stringify(problems.length > 0 ? view : { ...view, document: made.document }))
 }
 
-function noteKey({ file = '', line, why }: Note): string {
+function noteKey({ file = '', line, why }: ImportNote): string {
   return `${file} ${line} ${why}`
 }

@@ -26,7 +26,7 @@ export function addCheckCommand(config: Command, { terminal, print }: CommandCon
       const hazards = atOnce(hazardsOf({ haechi: 1, vips: [], pools: [], listeners: [] }, result.document))
       const effects = hazards.map(({ message, ...hazard }) => ({ ...hazard, text: message.text }))
       const warnings = result.locate([
-        ...hazards.map(({ field, message }) => ({ field, ...coded('message', message) })),
+        ...hazards.map(({ field = '', message }) => ({ field, ...coded('message', message) })),
         ...warningsOf(result.document),
       ])
       for (const warning of warnings) terminal.err(`warning: ${problemLines([warning])}\n`)

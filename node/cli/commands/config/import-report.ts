@@ -1,7 +1,7 @@
 /** The notes of `haechi import` as lines of text. */
 import { importsMessages } from '../../../../messages/en/imports.ts'
 import { labelOf, needsReview, reportOf, type ReportEntry } from '../../../../messages/import-report/report.ts'
-import type { Note } from '../../../import/draft/draft.ts'
+import type { ImportNote } from '../../../import/draft/draft.ts'
 import { blockedHeading, type Conversion } from '../../../import/conversion.ts'
 import { paint, printable, type Terminal } from '../../core/terminal.ts'
 
@@ -38,7 +38,7 @@ export function noteLines(
     const minor = entries.reduce((sum, { consequence, count }) => sum + (consequence === 'minor' ? count : 0), 0)
     return [...lines, `${shown.length} to review${minor === 0 ? '' : `, ${minor} minor (--verbose lists them)`}.`]
   }
-  const total = (kind: Note['kind']): number => notes.filter((note) => note.kind === kind).length
+  const total = (kind: ImportNote['kind']): number => notes.filter((note) => note.kind === kind).length
   return [
     ...lines,
     'All notes:',

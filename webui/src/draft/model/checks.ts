@@ -27,7 +27,7 @@ export type CheckCode =
   | 'tcpNeedsPool'
   | 'duplicateAddress'
   | 'fieldOrCookie'
-export interface Finding {
+export interface FailedCheck {
   readonly field: string
   readonly code: CheckCode
   readonly value?: string
@@ -82,7 +82,7 @@ function isIpv6(text: string): boolean {
 const unitMs: Readonly<Record<string, number>> = { ms: 1, s: 1000, m: 60_000, h: 3_600_000 }
 const durationMs = (text: string): number => Number.parseInt(text) * unitMs[text.replace(/^\d+/, '')]!
 
-type Fault = Omit<Finding, 'field'>
+type Fault = Omit<FailedCheck, 'field'>
 
 /** What is wrong with one value according to its metadata. An emptied number field is null. */
 function faultOf({ type, min = 0, max = Number.MAX_SAFE_INTEGER }: FieldMetadata, value: unknown): Fault | undefined {
@@ -121,7 +121,7 @@ function faultOf({ type, min = 0, max = Number.MAX_SAFE_INTEGER }: FieldMetadata
 const validAt = new WeakMap<object, string>()
 
 /** Checks type and range of each field below `value`, which is at `path` in the schema and `pointer` in the draft. */
-function checkFields(path: string, pointer: string, value: object, found: Finding[]): void {
+function checkFields(path: string, pointer: string, value: object, found: FailedCheck[]): void {
   if (validAt.get(value) === path) return
   const countBefore = found.length
   for (const property of propertiesOf(path)) {
@@ -141,7 +141,7 @@ function checkFields(path: string, pointer: string, value: object, found: Findin
 }
 
 /** At most one finding for each field. */
-export function check(document: ConfigurationDocument): Finding[] {
+export function check(document: ConfigurationDocument): FailedCheck[] {
   const found = checkRelations(document)
   checkFields('', '', document, found)
   const seen = new Set<string>()
@@ -149,8 +149,8 @@ export function check(document: ConfigurationDocument): Finding[] {
 }
 
 /** The checks that the metadata cannot express: references, duplicates, and rules that involve several fields. */
-function checkRelations(document: ConfigurationDocument): Finding[] {
-  const found: Finding[] = []
+function checkRelations(document: ConfigurationDocument): FailedCheck[] {
+  const found: FailedCheck[] = []
   const add = (field: string, code: CheckCode, rest: Omit<Fault, 'code'> = {}) => found.push({ field, code, ...rest })
   const integer = (field: string, value: number | undefined, min: number, max: number) => {
     const fault = value === undefined ? undefined : faultOf({ type: 'integer', min, max }, value)

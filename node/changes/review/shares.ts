@@ -1,28 +1,11 @@
-/** Sums the differences of a listener's requests into findings, each with its share and a few examples. */
+/** Sums the differences of a listener's requests into hazards, each with its share and a few examples. */
 import { reviewMessages } from '../../../messages/en/review.ts'
-import type { Message } from '../../../messages/message.ts'
 import { mapSteps, type Steps } from '../../base/slices/steps.ts'
 import type { Difference } from './comparison.ts'
+import type { Hazard } from './model/hazard.ts'
 import type { SampledRequest } from './model/request.ts'
 import type { Replayed } from './replay.ts'
 import { weightOf } from './sample/reservoir.ts'
-
-type Example = Pick<SampledRequest, 'method' | 'host' | 'path' | 'client'>
-
-export interface Finding {
-  readonly kind: Difference['kind'] | 'risky-setting'
-  /** The listener; empty if the finding is about the whole change. */
-  readonly object: string
-  readonly message: Message
-  /** The share of the listener's requests. */
-  readonly percent?: number
-  /** The estimated number of requests. */
-  readonly requests?: number
-  readonly examples?: Example[]
-  readonly harmless?: Difference['harmless']
-  /** A limit of the review that most changes meet. It is shown on request. */
-  readonly isMinor?: boolean
-}
 
 interface Total extends Omit<Difference, 'share'> {
   readonly weight: number
@@ -31,7 +14,7 @@ interface Total extends Omit<Difference, 'share'> {
 }
 
 const maxExamples = 3
-/** Further findings of a listener and a kind are summed into one. */
+/** Further hazards of a listener and a kind are summed into one. */
 const maxPerKind = 5
 
 /** These doubts only repeat the diff, or arise with any change of the listener. */
@@ -45,7 +28,7 @@ const minorDoubts: ReadonlySet<string> = new Set(
   ].map(({ code }) => code),
 )
 
-export function* findingsOf(listener: string, differences: Replayed['differences'], minutes: number): Steps<Finding[]> {
+export function* sharesOf(listener: string, differences: Replayed['differences'], minutes: number): Steps<Hazard[]> {
   const rows = [...differences].flatMap(([request, list]) => list.map((difference) => ({ request, difference })))
   const totals = yield* mapSteps(
     Map.groupBy(rows, ({ difference }) => `${difference.harmless} ${difference.what.text}`).values(),
@@ -77,8 +60,9 @@ export function* findingsOf(listener: string, differences: Replayed['differences
         percent,
         requests: Math.round(weight),
         examples: examplesOf(sampled),
-        ...(harmless && { harmless }),
         ...(isMinor && { isMinor }),
+        isHard: kind === 'requests-refused' && harmless === undefined,
+        ...(harmless === 'requested' && { isAccepted: true }),
       }
     },
   )
@@ -116,7 +100,7 @@ function percentText(percent: number): string {
 }
 
 /** The most frequent URLs. */
-function examplesOf(requests: readonly SampledRequest[]): Example[] {
+function examplesOf(requests: readonly SampledRequest[]): NonNullable<Hazard['examples']> {
   return [...Map.groupBy(requests, ({ method, host, path }) => `${method} ${host}${path}`).values()]
     .toSorted((a, b) => b.length - a.length)
     .slice(0, maxExamples)
