@@ -118,14 +118,14 @@ async function startFullPort(t: ExecutionContext): Promise<number> {
   return port
 }
 
-/** @returns the client's port, and the number of bytes that it received */
-async function send(socket: Socket, request: string, abortsAt?: Promise<unknown>): Promise<[number, number]> {
-  let [port, bytes] = [0, 0]
-  socket.on('connect', () => (port = socket.localPort!)).on('error', () => undefined)
+/** @returns the number of bytes that the client received */
+async function send(socket: Socket, request: string, abortsAt?: Promise<unknown>): Promise<number> {
+  let bytes = 0
+  socket.on('error', () => undefined)
   socket.on('data', (data) => (bytes += data.length)).write(request)
   void abortsAt?.then(() => socket.resetAndDestroy())
   await new Promise((resolve) => socket.on('close', resolve))
-  return [port, bytes]
+  return bytes
 }
 
 async function startSide(t: ExecutionContext, pem: string, members: Record<string, number>) {
@@ -169,9 +169,12 @@ for (const transport of ['net', 'auto'])
           void send(connect(target), get('/silent'))
           await member.seen()
         }
-        const socket = isTls ? connectTls({ ...target, rejectUnauthorized: false }) : connect(target)
+        // A socket that is reset before Node reports the connection never learns its port.
+        const port = await freePort()
+        const raw = connect({ ...target, localAddress: '127.0.0.1', localPort: port })
+        const socket = isTls ? connectTls({ socket: raw, rejectUnauthorized: false }) : raw
         const startMs = Date.now()
-        const [port, bytes] = await send(socket, request, aborts ? member.seen() : undefined)
+        const bytes = await send(socket, request, aborts ? member.seen() : undefined)
         const find = () => messages.find((one) => one.includes(`: 127.0.0.1:${port} [`) && one.includes(`] ${name}`))
         await until(
           `${name} is logged`,

@@ -872,6 +872,7 @@ for (const [name, variant] of [
     const port = await freePort()
     const accepted: Connection[] = []
     const paused = new Set<Connection>()
+    const allPaused = Promise.withResolvers<void>()
     const acceptor = await variant.listen(createRingTransport(), port, (fresh) => {
       accepted.push(fresh)
       let bytes = 0
@@ -880,7 +881,7 @@ for (const [name, variant] of [
           bytes += end - start
           if (bytes < 64 * 1024) return
           own.pause()
-          paused.add(own)
+          if (paused.add(own).size === 40) allPaused.resolve()
         },
       })
     })
@@ -897,13 +898,16 @@ for (const [name, variant] of [
     `,
       { eval: true, workerData: { port, isPlain: name === 'plain' } },
     )
-    await until('all are paused', () => paused.size === 40)
+    t.teardown(async () => {
+      for (const connection of accepted) connection.abort()
+      acceptor.close()
+      await sender.terminate()
+    })
+    // A long wait with `until` reads /proc, and those buffers would be counted.
+    await allPaused.promise
     await new Promise((resolve) => setTimeout(resolve, 200))
     const held = (process.memoryUsage().arrayBuffers - before) / 40
     t.true(held < 64 * 1024, `${held} bytes for each`)
-    for (const connection of accepted) connection.abort()
-    acceptor.close()
-    await sender.terminate()
   })
 }
 
