@@ -15,7 +15,7 @@ import {
   type Vip,
 } from './facts.ts'
 import type { Words } from './words/en.ts'
-import { ko, koreanAlarms } from './words/ko.ts'
+import { ko, koreanAlarm } from './words/ko.ts'
 
 type Text = string | Span
 /** The line limit of each section. The details page shows the rest. */
@@ -218,6 +218,5 @@ function alarmTexts(
   words: Words,
 ): { readonly title: string; readonly next: string } {
   if (words !== ko || !isCondition(condition)) return { title: printable(title), next: printable(next) }
-  const [korean, koreanNext] = koreanAlarms[condition]
-  return { title: printable(korean(object)), next: koreanNext }
+  return koreanAlarm(condition, printable(object))
 }

@@ -1,8 +1,8 @@
 /** Writes docs/reference/findings.md from the catalogue of findings. */
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import type { FindingCode } from '../../node/observe/conditions.ts'
-import { catalogue, describe, remedyOf } from '../../node/observe/findings/catalogue.ts'
+import { catalogue, findingCodes } from '../../node/observe/conditions.ts'
+import { describe, remedyOf } from '../../node/observe/findings/texts.ts'
 
 export const findingsReferenceFile = join(import.meta.dirname, '../../docs/reference/findings.md')
 
@@ -19,7 +19,7 @@ absent for the second. [Thresholds and severities](../monitoring/thresholds.md) 
 `
 
 export function findingsReference(): string {
-  const rows = (Object.keys(catalogue) as FindingCode[]).map((code) => {
+  const rows = findingCodes.map((code) => {
     const entry = catalogue[code]
     const delays = 'raiseMs' in entry ? `${entry.raiseMs / 1000} s, ${entry.clearMs / 1000} s` : 'no alarm'
     return `| \`${code}\` | ${describe(code, '*name*').text} | ${remedyOf(code).text} | ${delays} |\n`

@@ -8,7 +8,7 @@ import { codeFiles, cycles, importsIn, readImports, root } from './import-graph.
 const testCode = /\.(test|fixture)\.tsx?$|\/(testing|fixture)\//
 
 /** What runs in the browser. */
-const consoleCode = '^(webui/|node/features/(\\w+/)?(console|messages))'
+const consoleCode = '^(webui/|node/features/(\\w+/)?(console|messages|finding-kinds\\.ts))'
 
 const apiTypes = '^node/(api/|features/\\w+/api-schemas\\.ts$)'
 
@@ -91,14 +91,14 @@ const rules = [
     to: { path: '^(consensus|vip|node/(api|cli|state/(?!sessions/)|services|features/\\w+/(service/|api|cli)))' },
   },
   {
-    name: 'the console imports only node/api, the API schemas of features, the field metadata, the service templates, the three-way merge and the judgment of members',
+    name: 'the console imports only node/api, the API schemas of features, the field metadata, the service templates, the three-way merge, the judgment of members and the texts of findings',
     from: { path: consoleCode, pathNot: '^webui/(fixture|browser)/' },
     to: {
       path: '^(node|consensus|vip|cluster-tests)/',
       pathNot: [
         apiTypes,
         '^node/config/(field-metadata|change/three-way|templates/\\w+|values/(compare|fields|host-patterns))\\.ts$',
-        '^node/observe/findings/member-state\\.ts$',
+        '^node/observe/findings/(member-state|texts)\\.ts$',
         consoleCode,
       ],
     },

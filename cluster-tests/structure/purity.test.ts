@@ -11,7 +11,7 @@ const root = fileURLToPath(new URL('../..', import.meta.url))
 
 const pure = [
   'messages/**/*.ts',
-  'node/features/*/{schema*,nginx,rules,rules/*,values,messages/*}.ts',
+  'node/features/*/{schema*,finding-kinds,nginx,rules,rules/*,values,messages/*}.ts',
   'consensus/core/*.ts',
   'consensus/scenarios/harness*.ts',
   'vip/{machine,announce/schedule,holding/gateways}.ts',
@@ -35,7 +35,7 @@ const pure = [
   'node/features/*/plan.ts',
   'node/features/waf/{generalize,review/*}.ts',
   'node/traffic/proxy/pool/balance/*.ts',
-  'node/observe/{counters,vip-errors}.ts',
+  'node/observe/{conditions,counters,vip-errors}.ts',
   'node/observe/chart-events/events.ts',
   'node/observe/dependencies/{combine,contact,dependency,entry,filter-scope,impact,kinds,warning}.ts',
   'node/observe/findings/*.ts',

@@ -1,4 +1,4 @@
-/** What is wrong, for each kind of finding. */
+/** What is wrong, for each kind of finding of the core. */
 import { defineMessages } from '../message.ts'
 
 export const findingsMessages = defineMessages('findings', {
@@ -36,14 +36,12 @@ export const findingsMessages = defineMessages('findings', {
   memberEjected: 'Member {{object}} is ejected',
   memberSlow: 'Member {{object}} is slow',
   circuitOpen: 'The circuit breaker of pool {{object}} is open',
-  scriptFailed: 'Requests fail in script {{object}}',
   poolErrors: 'Pool {{object}} has a high error rate',
   poolLatency: 'Pool {{object}} has high latency',
   listenerErrors: 'Listener {{object}} has a high error rate',
   listenerLatency: 'Listener {{object}} has high latency',
   memberExcluded: 'Listener {{object}} cannot use a member',
   http3Failing: 'Listener {{object}} does not serve HTTP/3',
-  acmeFailing: 'Certificate {{object}} cannot be obtained by ACME',
   certificateExpired: 'Certificate {{object}} has expired',
   crlMissing: 'Listener {{object}} refuses clients that no revocation list covers',
   chainIncomplete: 'Certificate {{object}} is served without the certificate of its issuer',
@@ -52,22 +50,14 @@ export const findingsMessages = defineMessages('findings', {
   dependencyExpiring: '{{object}} expires soon',
   dependencyExpired: '{{object}} has expired',
   secretDateUnmatched: 'A date is noted for {{object}}, but there is no such secret',
-  monitorFailing: 'Monitor {{object}} reports a problem',
   outageSuspected: 'Traffic on node {{object}} may be failing',
   nodeLagging: 'Node {{object}} lags behind the cluster',
   nodeDegraded: 'Node {{object}} is degraded',
-  clockUnsynchronized: 'The clock of {{object}} is not synchronized',
   clockOff: 'The clock of node {{object}} is off',
   releaseGivenUp: 'Node {{object}} was rolled back to its previous release',
   changeFailed: 'The change in revision {{object}} failed',
   scheduleRefused: 'The scheduled change {{object}} was not applied',
-  wafRulesOutdated: 'The WAF uses Core Rule Set 3, which is past its end of support',
-  guardBypassable: 'Listener {{object}} has a way around a guard',
   secretUnreadable: 'The secret {{object}} cannot be decrypted',
-  kubernetesFailing: 'The Kubernetes controller of {{object}} is failing',
-  kubernetesRefused: 'Kubernetes objects of {{object}} are refused',
-  backupFailing: 'Scheduled backup {{object}} has failed',
-  syslogFailing: 'Syslog forwarding {{object}} is failing',
   destinationFailing: 'Notifications to {{object}} are failing',
   nodeNotReady: 'Node {{object}} is not ready to take over',
   takeoverImpaired: 'A failover to node {{object}} may break services',
@@ -91,7 +81,9 @@ export const findingsMessages = defineMessages('findings', {
   eitherClockOff: 'The clock of one of the nodes {{object}} is off',
 })
 
-type CamelCase<Code> = Code extends `${infer Head}-${infer Rest}` ? `${Head}${Capitalize<CamelCase<Rest>>}` : Code
+export type CamelCase<Code> = Code extends `${infer Head}-${infer Rest}`
+  ? `${Head}${Capitalize<CamelCase<Rest>>}`
+  : Code
 
 /** This catalog and `remedies` name their messages after the finding's code: `poolEmpty` for `pool-empty`. */
 export const messageNameOf = <Code extends string>(code: Code): CamelCase<Code> =>

@@ -1,4 +1,4 @@
-/** What to do, for each kind of finding. */
+/** What to do, for each kind of finding of the core. */
 import { defineMessages } from '../message.ts'
 
 export const remediesMessages = defineMessages('remedies', {
@@ -52,15 +52,12 @@ export const remediesMessages = defineMessages('remedies', {
   memberEjected: 'Passive health checks have taken it out for a while. Check its log.',
   memberSlow: 'Check its load, or drain it. If this latency is normal, set the pool’s alarms.latencyMs above it.',
   circuitOpen: 'Requests get 503 until trial requests succeed. Check the members and their logs.',
-  scriptFailed: 'These requests get 500. Fix the script, or roll the change back.',
   poolErrors: 'If only some members fail, drain them. Check their logs and recent deployments.',
   poolLatency: 'Check the load of its members and the queue of the pool.',
   listenerErrors: 'Check its error codes, routes and pools.',
   listenerLatency: 'Check the latency and the queues of its pools.',
   memberExcluded: 'Set the member up as the listener’s page describes.',
   http3Failing: 'Clients use TCP meanwhile. Fix the cause, or turn HTTP/3 off.',
-  acmeFailing:
-    'The current certificate, if any, stays in use. Fix the cause, then run `haechi acme renew` or wait for the next attempt.',
   certificateExpired: 'Connections that need it fail. Replace the certificate or revocation list.',
   crlMissing:
     'Add the CRL that covers these certificates, and any intermediate CA, to the authority. If the CRL has an issuing distribution point, the certificates must name it. The finding ends 15 minutes after the last refusal.',
@@ -74,13 +71,10 @@ export const remediesMessages = defineMessages('remedies', {
   dependencyExpired: 'Replace it. Revoke a replaced API token, and note the new date of a replaced secret.',
   secretDateUnmatched:
     'Its object may have been renamed or removed. Correct or remove the entry in secretDates; until then its date still warns.',
-  monitorFailing:
-    'Clients may be affected even if all members are healthy. Fix the cause, then check with `haechi monitor run`.',
   outageSuspected: 'If this lasts, another finding names the cause within seconds.',
   nodeLagging:
     'If it takes over now it serves an older configuration. Check its disk and its network, and look at its log.',
   nodeDegraded: 'Parts that are not affected keep working. The node recovers automatically when the cause is fixed.',
-  clockUnsynchronized: 'Check its time servers on the System page, and that UDP port 123 is open to them.',
   clockOff:
     'Certificates and sessions may expire at the wrong time, and log timestamps will not match. Check time synchronisation (NTP) on the nodes.',
   releaseGivenUp:
@@ -89,17 +83,8 @@ export const remediesMessages = defineMessages('remedies', {
     'If it was not rolled back, correct it. Then dismiss the alarm in the console, or with `haechi config dismiss`.',
   scheduleRefused:
     'Load it into the draft (console: Revisions), review it against later changes and apply it. Then remove the scheduled change there, or with `haechi schedule cancel`.',
-  wafRulesOutdated:
-    'Upload a release of version 4 with `haechi files put crs4 FILE`. Set `ruleSet: crs4` and `mode: detect` in each `waf`. After ordinary use, run `haechi waf review HOST`, and block again with `--accept IDS --block`. Your own rule files, and the plugins for profiles such as `wordpress`, must be in the archive.',
-  guardBypassable:
-    'Run `haechi site exposure`. If the guard is on a route, move it to the site with `haechi site adopt`. Otherwise guard the other way too, or accept it if it is intended.',
   secretUnreadable:
     'Enter the secret again. It was sealed by another cluster or is damaged, so whatever uses it fails.',
-  kubernetesFailing:
-    'The last configuration stays active. Check the API server, the credentials and their permissions.',
-  kubernetesRefused: 'See the reasons on the Kubernetes page, and correct the objects.',
-  backupFailing: 'Fix the cause, then check with `haechi backups run` or wait for the next attempt.',
-  syslogFailing: 'Check the collector and the network. Audit entries are sent when it is back.',
   destinationFailing:
     'The alarms that it missed are in this list. Check its address and the network, then send it a test.',
   nodeNotReady: 'If it has not just started, check its log.',

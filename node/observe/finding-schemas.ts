@@ -1,6 +1,6 @@
 /** Schemas of findings as the API reports them. */
 import { Type } from 'typebox'
-import { advisories, conditions, objectKinds, severities } from './conditions.ts'
+import { findingCodes, objectKinds, severities } from './conditions.ts'
 import { ClosedObject, CodedMessage, List, OneOf, type Shape } from './schema-kit.ts'
 
 /** The most affected objects of each kind, and the most consequences, that a finding lists. */
@@ -27,7 +27,7 @@ export const RowSeverity = Type.Optional(
 )
 
 const summary = {
-  code: OneOf([...conditions, ...advisories]),
+  code: OneOf(findingCodes),
   object: Type.String({ description: '`pool/member` for a member; empty for the whole cluster.' }),
   kind: OneOf(objectKinds, { description: 'What `object` names.' }),
   severity: OneOf(severities),

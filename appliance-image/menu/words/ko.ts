@@ -1,6 +1,9 @@
 /** The menu's Korean texts, for UTF-8 serial terminals. They use the terms of the web console. */
+import { messageNameOf } from '../../../messages/en/findings.ts'
 import { textOf } from '../../../messages/message.ts'
 import type { Condition } from '../../../node/observe/conditions.ts'
+import { findings } from '../../../webui/src/words/server-ko/findings.ts'
+import { remedies } from '../../../webui/src/words/server-ko/remedies.ts'
 import type { Words } from './en.ts'
 
 /** Why the agent refuses a rollback, by message code. */
@@ -356,229 +359,43 @@ export const ko: Words = {
   detailsTitle: '전체 상태',
 }
 
-/** The Korean `title` and `next` of the node's English alarms. Conditions of a newer version stay English. */
-export const koreanAlarms: Readonly<Record<Condition, readonly [title: (object: string) => string, next: string]>> = {
-  'no-quorum': [
-    (object) => `노드 ${object}에 쿼럼이 없습니다`,
-    '과반의 노드를 복구하거나 노드 간 네트워크를 확인하십시오.',
-  ],
-  'witness-gone': [
-    (object) => `위트니스 ${object}에 연결할 수 없습니다`,
-    '노드가 하나 더 멈추면 쿼럼을 잃습니다. 전원과 네트워크를 확인하십시오.',
-  ],
-  'node-gone': [
-    (object) => `노드 ${object}에 연결할 수 없습니다`,
-    '다른 노드가 처리합니다. 전원과 네트워크를 확인하십시오.',
-  ],
-  'node-lagging': [
-    (object) => `노드 ${object}이(가) 클러스터보다 뒤처져 있습니다`,
-    '디스크와 네트워크, 해당 노드의 로그를 확인하십시오.',
-  ],
-  'node-degraded': [(object) => `노드 ${object}의 기능이 저하되었습니다`, '원인을 해소하면 자동으로 복구됩니다.'],
-  'gateway-down': [
-    (object) => `노드 ${object}이(가) 게이트웨이 또는 추적 주소에 연결할 수 없습니다`,
-    '케이블, 스위치 포트, VLAN을 확인하십시오. 모든 노드에서 발생하면 게이트웨이를 확인하십시오.',
-  ],
-  'packet-loss': [
-    (object) => `노드 ${object}에서 패킷이 손실됩니다`,
-    '케이블과 스위치 포트를 확인하십시오. 모든 노드에서 발생하면 게이트웨이와 속도 제한을 확인하십시오.',
-  ],
-  'node-fault': [
-    (object) => `노드 ${object}이(가) 다른 노드만큼 서비스할 수 없습니다`,
-    '이 노드로 VIP를 넘기기 전에 원인을 해결하십시오.',
-  ],
-  'network-down': [
-    (object) => `노드 ${object}의 네트워크 하나가 끊겼습니다`,
-    '양쪽의 케이블과 스위치 포트를 확인하십시오.',
-  ],
-  'workers-missing': [
-    (object) => `노드 ${object}의 프록시 워커가 부족합니다`,
-    '로그에서 원인을 확인한 뒤 노드를 다시 시작하십시오.',
-  ],
-  'fence-missing': [
-    (object) => `노드 ${object}에 펜스가 없어 VIP를 보유할 수 없습니다`,
-    '장비를 재시작하십시오. 계속되면 지원 번들을 만드십시오.',
-  ],
-  'node-overloaded': [
-    (object) => `노드 ${object}이(가) 과부하 상태입니다`,
-    '코어를 늘리거나 트래픽을 여러 노드로 분산하십시오.',
-  ],
-  'memory-low': [
-    (object) => `노드 ${object}의 메모리가 부족합니다`,
-    '메모리 한도를 늘리거나 워커 수, 캐시 크기, 연결 한도를 줄이십시오.',
-  ],
-  'storage-damaged': [
-    (object) => `${object}의 데이터 파일이 없거나 손상되었습니다`,
-    '재시작하지 말고 백업을 받은 뒤 디스크를 확인하십시오.',
-  ],
-  'storage-failing': [
-    (object) => `노드 ${object}이(가) 스토리지에 쓸 수 없습니다`,
-    '디스크 상태와 남은 공간을 확인하십시오.',
-  ],
-  'disk-full': [
-    (object) => `노드 ${object}의 디스크가 거의 찼습니다`,
-    '디스크를 늘리거나 로그 보존 기간을 줄이십시오.',
-  ],
-  'clock-off': [(object) => `시계가 어긋났습니다: ${object}`, '노드의 시각 동기화(NTP)를 확인하십시오.'],
-  'clock-unsynchronized': [
-    (object) => `${object} 시계가 동기화되지 않았습니다`,
-    '콘솔의 시스템 페이지에서 시간 서버를 확인하십시오.',
-  ],
-  'vip-unheld': [
-    (object) => `VIP ${object}을(를) 보유한 노드가 없습니다`,
-    '정상 노드가 있는지, 인터페이스가 연결되어 있는지 확인하십시오.',
-  ],
-  'foreign-claim': [
-    (object) => `다른 장비가 VIP ${object}의 주소를 사용하고 있습니다`,
-    '전환 전이라면 정상입니다. 그 장비를 그대로 두고 설명서의 전환 절차를 따르십시오. 아니라면 MAC 주소로 장비를 찾아 장비나 VIP의 주소를 바꾸십시오.',
-  ],
-  'clients-missing': [
-    (object) => `절체 이후 노드 ${object}에 클라이언트가 도달하지 않습니다`,
-    '라우터의 ARP 또는 이웃 캐시를 지우고, 재발을 막으려면 VIP에 virtualMac을 설정하십시오. 그래도 안 되면 방화벽을 확인하십시오.',
-  ],
-  'pool-empty': [
-    (object) => `풀 ${object}에 정상 멤버가 없습니다`,
-    '느린 멤버도 없으면 503으로 응답합니다. 서버와 헬스 체크를 확인하십시오.',
-  ],
-  'pool-errors': [(object) => `풀 ${object}의 오류율이 높습니다`, '멤버의 로그와 최근 배포를 확인하십시오.'],
-  'pool-latency': [(object) => `풀 ${object}의 응답이 느립니다`, '멤버의 부하와 풀의 대기열을 확인하십시오.'],
-  'listener-errors': [(object) => `리스너 ${object}의 오류율이 높습니다`, '오류 코드와 라우트, 풀을 확인하십시오.'],
-  'listener-latency': [(object) => `리스너 ${object}의 응답이 느립니다`, '풀의 지연 시간과 대기열을 확인하십시오.'],
-  'member-down': [
-    (object) => `멤버 ${object}이(가) 다운되었습니다`,
-    '다른 멤버가 트래픽을 처리합니다. 서버를 확인하십시오.',
-  ],
-  'discovery-failing': [
-    (object) => `${object}의 멤버 검색이 실패하고 있습니다`,
+/** Remedies that are shorter than the web console's, or that suit a terminal better. */
+const menuRemedies: Readonly<Partial<Record<Condition, string>>> = {
+  'no-quorum': '과반의 노드를 복구하거나 노드 간 네트워크를 확인하십시오.',
+  'witness-gone': '노드가 하나 더 멈추면 쿼럼을 잃습니다. 전원과 네트워크를 확인하십시오.',
+  'node-gone': '다른 노드가 처리합니다. 전원과 네트워크를 확인하십시오.',
+  'fence-missing': '장비를 재시작하십시오. 계속되면 지원 번들을 만드십시오.',
+  'node-overloaded': '코어를 늘리거나 트래픽을 여러 노드로 분산하십시오.',
+  'memory-low': '메모리 한도를 늘리거나 워커 수, 캐시 크기, 연결 한도를 줄이십시오.',
+  'storage-damaged': '재시작하지 말고 백업을 받은 뒤 디스크를 확인하십시오.',
+  'disk-full': '디스크를 늘리거나 로그 보존 기간을 줄이십시오.',
+  'clock-unsynchronized': '콘솔의 시스템 페이지에서 시간 서버를 확인하십시오.',
+  'pool-errors': '멤버의 로그와 최근 배포를 확인하십시오.',
+  'pool-latency': '멤버의 부하와 풀의 대기열을 확인하십시오.',
+  'listener-latency': '풀의 지연 시간과 대기열을 확인하십시오.',
+  'discovery-failing':
     'Consul 인텐션이 거부한 경우가 아니면 마지막으로 조회한 주소를 계속 사용합니다. DNS 레코드와 리졸버 또는 검색 소스를 확인하십시오.',
-  ],
-  'certificate-expiring': [
-    (object) => `인증서 ${object}이(가) 곧 만료됩니다`,
-    '갱신한 인증서로 교체하십시오. 연결은 끊기지 않습니다.',
-  ],
-  'certificate-expired': [
-    (object) => `인증서 ${object}이(가) 만료되었습니다`,
-    '클라이언트가 거부합니다. 새 인증서로 교체하십시오.',
-  ],
-  'dependency-failing': [
-    (object) => `외부 서비스 ${object}에 장애가 있습니다`,
-    '서비스와 네트워크, 자격 증명을 확인하십시오.',
-  ],
-  'dependency-expiring': [(object) => `${object}이(가) 곧 만료됩니다`, '만료 전에 교체하십시오.'],
-  'dependency-expired': [(object) => `${object}이(가) 만료되었습니다`, '교체하십시오.'],
-  'acme-failing': [
-    (object) => `인증서 ${object}을(를) ACME로 발급받지 못했습니다`,
-    '기존 인증서를 계속 사용합니다. 원인을 해결한 뒤 다시 갱신하십시오.',
-  ],
-  'kubernetes-failing': [
-    (object) => `${object}의 Kubernetes 컨트롤러에 오류가 있습니다`,
-    '마지막 구성을 계속 사용합니다. API 서버, 자격 증명과 권한을 확인하십시오.',
-  ],
-  'kubernetes-refused': [
-    (object) => `${object}의 Kubernetes 오브젝트가 거부되었습니다`,
-    'Kubernetes 페이지에서 사유를 확인하고 오브젝트를 수정하십시오.',
-  ],
-  'syslog-failing': [(object) => `Syslog 전송 ${object}에 문제가 있습니다`, '수집 서버와 네트워크를 확인하십시오.'],
-  'backup-failing': [
-    (object) => `예약 백업 ${object} 실행에 실패했습니다`,
-    '원인을 해결한 뒤 백업을 다시 실행하십시오.',
-  ],
-  'monitor-failing': [
-    (object) => `모니터 ${object}에서 문제를 발견했습니다`,
-    '원인을 해결한 뒤 모니터를 다시 실행하십시오.',
-  ],
-  'script-failed': [
-    (object) => `스크립트 ${object}에서 요청이 실패합니다`,
-    '스크립트를 수정하거나 변경을 롤백하십시오.',
-  ],
-  'destination-failing': [
-    (object) => `알림 대상 ${object}에 경보가 전달되지 않습니다`,
-    '주소와 네트워크를 확인한 뒤 시험 전송을 하십시오.',
-  ],
-  'change-failed': [
-    (object) => `리비전 ${object}의 변경이 실패했습니다`,
-    '웹 콘솔에서 원인과 롤백 여부를 확인한 뒤 경보를 해제하십시오.',
-  ],
-  'schedule-refused': [
-    (object) => `예약된 변경 ${object}이(가) 적용되지 않았습니다`,
-    '웹 콘솔에서 변경을 다시 만든 뒤 이 예약을 삭제하십시오.',
-  ],
-  'history-forked': [
-    (object) => `${object}의 이력이 갈라졌습니다`,
+  'certificate-expiring': '갱신한 인증서로 교체하십시오. 연결은 끊기지 않습니다.',
+  'certificate-expired': '클라이언트가 거부합니다. 새 인증서로 교체하십시오.',
+  'dependency-failing': '서비스와 네트워크, 자격 증명을 확인하십시오.',
+  'dependency-expiring': '만료 전에 교체하십시오.',
+  'dependency-expired': '교체하십시오.',
+  'acme-failing': '기존 인증서를 계속 사용합니다. 원인을 해결한 뒤 다시 갱신하십시오.',
+  'syslog-failing': '수집 서버와 네트워크를 확인하십시오.',
+  'change-failed': '웹 콘솔에서 원인과 롤백 여부를 확인한 뒤 경보를 해제하십시오.',
+  'schedule-refused': '웹 콘솔에서 변경을 다시 만든 뒤 이 예약을 삭제하십시오.',
+  'history-forked':
     '디스크가 스냅샷으로 되돌려진 것으로 보입니다. 노드에서 haechi recover를 실행하여 이력을 비교하고 하나를 선택하십시오.',
-  ],
-  'state-differs': [
-    (object) => `${object}의 복제 상태가 다릅니다`,
-    '버그입니다. 각 노드의 지원 번들을 보관한 뒤 상태가 다른 노드를 삭제하고 다시 참여시키십시오.',
-  ],
-  'shared-fault': [
-    (object) => `노드 ${object}에 페일오버로 해결되지 않는 장애가 있습니다`,
-    '네트워크나 방화벽 규칙처럼 노드들이 공유하는 부분을 확인하십시오.',
-  ],
-  'vip-error': [(object) => `일부 노드에서 VIP ${object}에 오류가 있습니다`, '주소와 인터페이스를 확인하십시오.'],
-  'listener-down': [
-    (object) => `리스너 ${object}이(가) 수신 대기하지 못합니다`,
-    '해당 노드에서 주소와 포트를 비우거나 다른 값을 선택하십시오.',
-  ],
-  'forwarding-failing': [
-    (object) => `리스너 ${object}이(가) 트래픽을 전달하지 못합니다`,
-    '리스너 페이지에서 노드와 멤버 설정을 확인하십시오.',
-  ],
-  'http3-failing': [
-    (object) => `리스너 ${object}이(가) HTTP/3을 제공하지 못합니다`,
-    '클라이언트는 TCP를 사용합니다. 원인을 해결하거나 HTTP/3을 끄십시오.',
-  ],
-  'member-excluded': [
-    (object) => `리스너 ${object}이(가) 일부 멤버를 사용할 수 없습니다`,
-    '리스너 페이지의 멤버 설정을 확인하십시오.',
-  ],
-  'server-network-down': [
-    (object) => `네트워크 ${object}의 서버가 모두 응답하지 않습니다`,
-    '노드와 서버 사이의 스위치, VLAN, 경로, 방화벽과 서버의 전원을 확인하십시오.',
-  ],
-  'server-down': [(object) => `서버 ${object}이(가) 다운되었습니다`, '서버와 해당 서비스를 확인하십시오.'],
-  'standby-lost': [
-    (object) => `풀 ${object}에 남은 스탠바이가 없습니다`,
-    '장애가 한 번 더 발생하면 서비스가 중단됩니다. 스탠바이를 복구하고 복제 상태를 확인하십시오.',
-  ],
-  'member-failing': [
-    (object) => `멤버 ${object}에서 요청이 실패합니다`,
-    '아직 트래픽을 받고 있습니다. 드레인한 뒤 로그를 확인하십시오.',
-  ],
-  'member-ejected': [
-    (object) => `멤버 ${object}이(가) 제외되었습니다`,
-    '패시브 헬스 체크가 일시적으로 제외했습니다. 서버의 로그를 확인하십시오.',
-  ],
-  'member-slow': [
-    (object) => `멤버 ${object}의 응답이 느립니다`,
-    '부하를 확인하거나 드레인하십시오. 정상적인 지연이라면 풀의 alarms.latencyMs를 더 높게 설정하십시오.',
-  ],
-  'circuit-open': [
-    (object) => `풀 ${object}의 서킷이 열려 있습니다`,
-    '시험 요청이 성공할 때까지 503으로 응답합니다. 멤버와 로그를 확인하십시오.',
-  ],
-  'address-missing': [
-    (object) => `리스너 ${object}의 주소를 가진 노드가 없습니다`,
-    '주소를 VIP로 만들거나, 노드의 인터페이스에 추가하거나, 주소를 고치십시오.',
-  ],
-  'port-shared': [
-    (object) => `다른 프로그램이 리스너 ${object}의 포트를 사용합니다`,
-    '그 프로그램을 중지하고 비활성화하거나, 둘 중 하나의 주소나 포트를 바꾸십시오.',
-  ],
-  'folder-unreadable': [
-    (object) => `리스너 ${object}이(가) 정적 파일 폴더를 읽을 수 없습니다`,
-    '모든 노드에 폴더를 두고 haechi 서비스의 사용자가 읽을 수 있게 하십시오.',
-  ],
-  'crl-missing': [
-    (object) => `리스너 ${object}이(가) 폐기 목록이 없는 클라이언트를 거부합니다`,
-    '이 인증서에 적용되는 CRL과 중간 CA를 인증 기관에 추가하십시오.',
-  ],
-  'chain-incomplete': [
-    (object) => `인증서 ${object}의 체인에 발급자 인증서가 없습니다`,
-    '중간 인증서를 포함하여 다시 업로드하십시오. 발급자가 자체 루트 CA라면 인증서 저장소에 추가하십시오.',
-  ],
-  'release-given-up': [
-    (object) => `노드 ${object}이(가) 이전 릴리스로 돌아갔습니다`,
-    '서비스는 정상입니다. 로그에서 원인을 확인한 뒤 다시 업데이트하십시오.',
-  ],
+  'member-failing': '아직 트래픽을 받고 있습니다. 드레인한 뒤 로그를 확인하십시오.',
+  'address-missing': '주소를 VIP로 만들거나, 노드의 인터페이스에 추가하거나, 주소를 고치십시오.',
+  'port-shared': '그 프로그램을 중지하고 비활성화하거나, 둘 중 하나의 주소나 포트를 바꾸십시오.',
+  'folder-unreadable': '모든 노드에 폴더를 두고 haechi 서비스의 사용자가 읽을 수 있게 하십시오.',
+  'crl-missing': '이 인증서에 적용되는 CRL과 중간 CA를 인증 기관에 추가하십시오.',
+}
+
+/** The Korean `title` and `next` of an alarm, which the node sends in English. */
+export function koreanAlarm(condition: Condition, object: string): { readonly title: string; readonly next: string } {
+  const name = messageNameOf(condition)
+  const title = findings[name].replace(/\.$/, '').replace('{{object}}', () => object)
+  return { title, next: menuRemedies[condition] ?? remedies[name] }
 }

@@ -5,7 +5,10 @@ import { coded } from '../../../messages/message.ts'
 import { validateDocument } from '../../config/validate.ts'
 import { candidatesOf } from '../../operations/alarms/candidates.ts'
 import { assessed, memberOf, nodeOf, overviewOf, poolOf, reportOf } from '../../operations/alarms/testing/overview.ts'
-import { catalogue, describe, remedyOf } from './catalogue.ts'
+import { featureFindings } from '../../features/finding-kinds.ts'
+import { findingsMessages, messageNameOf } from '../../../messages/en/findings.ts'
+import { catalogue, findingCodes } from '../conditions.ts'
+import { describe, remedyOf } from './texts.ts'
 import { findingsView } from './views.ts'
 
 const names = Array.from({ length: 12 }, (_, at) => `p${at}`)
@@ -179,6 +182,16 @@ test('messages are named after their code, by which the console finds them', (t)
   for (const code of Object.keys(catalogue)) {
     const name = code.replaceAll(/-(.)/g, (_, letter) => letter.toUpperCase())
     t.deepEqual([describe(code, '').code, remedyOf(code).code], [`findings.${name}`, `remedies.${name}`])
+  }
+})
+
+test("a feature's finding precedes the code that it names, and replaces none of the core", (t) => {
+  for (const [code, { before }] of Object.entries(featureFindings)) {
+    t.is(
+      findingCodes.slice(findingCodes.indexOf(code)).find((one) => !(one in featureFindings)),
+      before,
+    )
+    t.false(messageNameOf(code) in findingsMessages, code)
   }
 })
 

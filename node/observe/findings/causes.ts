@@ -1,6 +1,5 @@
 /** Groups findings by their cause. Pure. */
-import { atLeast, severities } from '../conditions.ts'
-import { catalogue } from './catalogue.ts'
+import { atLeast, findingCodes, severities } from '../conditions.ts'
 import { type Finding, type Incident, keyOf } from './finding.ts'
 
 const bySeverity = (a: Finding, b: Finding): number => severities.indexOf(b.severity) - severities.indexOf(a.severity)
@@ -21,7 +20,7 @@ export function incidentsOf(findings: readonly Finding[]): Incident[] {
     if (explained === undefined) byTopic.set(key, incident)
     for (const topic of explains) if (!byTopic.has(topic)) byTopic.set(topic, incident)
   }
-  for (const code of Object.keys(catalogue)) for (const one of merged(byCode.get(code)).sort(bySeverity)) add(one)
+  for (const code of findingCodes) for (const one of merged(byCode.get(code)).sort(bySeverity)) add(one)
   for (const { consequences } of incidents) consequences.sort(bySeverity)
   return incidents.sort((a, b) => bySeverity(a.cause, b.cause))
 }

@@ -1,7 +1,7 @@
 /** Findings as the API shows them: with their texts, and with what they affect. Pure. */
 import { coded } from '../../../messages/message.ts'
 import { wildcardOf } from '../../config/values/host-patterns.ts'
-import type { Severity } from '../conditions.ts'
+import { catalogue, type Severity } from '../conditions.ts'
 import {
   type Affected,
   type FindingsQuery,
@@ -10,7 +10,7 @@ import {
   maxListed,
 } from '../finding-schemas.ts'
 import { type Usage, usageOf } from '../usage/usage.ts'
-import { catalogue, describe, remedyOf } from './catalogue.ts'
+import { describe, remedyOf } from './texts.ts'
 import type { Evidence, Finding, Incident, Scope } from './finding.ts'
 import { memberServer, withServer } from './member-state.ts'
 

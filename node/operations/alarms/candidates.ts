@@ -1,14 +1,6 @@
 /** Selects the findings that can become alarms. Each object keeps an alarm of its own, which names its cause. Pure. */
 import { coded, type Message } from '../../../messages/message.ts'
-import {
-  type Condition,
-  isCondition,
-  level8Conditions,
-  level9Conditions,
-  level10Conditions,
-  severities,
-  type Severity,
-} from '../../observe/conditions.ts'
+import { type Condition, isCondition, catalogue, severities, type Severity } from '../../observe/conditions.ts'
 import type { Affected } from '../../observe/finding-schemas.ts'
 import type { Assessment } from '../../observe/findings/assess.ts'
 import { type Finding, type Incident, keyOf } from '../../observe/findings/finding.ts'
@@ -33,13 +25,8 @@ export interface Candidate {
 
 /** Lists the most severe first, and causes before consequences. `level` is the cluster's command level. */
 export function candidatesOf({ incidents, document }: Assessment, level: number = Infinity): Candidate[] {
-  const withheld = new Set<string>([
-    ...(level < 8 ? level8Conditions : []),
-    ...(level < 9 ? level9Conditions : []),
-    ...(level < 10 ? level10Conditions : []),
-  ])
   const raisesAlarm = (one: Finding): one is Finding & { readonly code: Condition } =>
-    isCondition(one.code) && !one.isQuiet && !withheld.has(one.code)
+    isCondition(one.code) && !one.isQuiet && level >= (catalogue[one.code].level ?? 0)
   const candidates: Candidate[] = []
   for (const severity of severities.toReversed()) {
     const add = (one: Finding, { cause, consequences }: Incident): void => {

@@ -1,6 +1,5 @@
 /** One cause is one notification, but nothing that an operator does with it hides another object's outage. Pure. */
-import { atLeast } from '../../observe/conditions.ts'
-import { catalogue } from '../../observe/findings/catalogue.ts'
+import { atLeast, catalogue } from '../../observe/conditions.ts'
 import { isSilenced, type Silence } from './record.ts'
 import { type Alarm, keyOf } from './tracker.ts'
 

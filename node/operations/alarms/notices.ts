@@ -3,7 +3,7 @@
  * alarms. Nothing is queued, so after an outage it gets the current state, not what happened in between.
  */
 import { type Condition, severities, type Severity } from '../../observe/conditions.ts'
-import { describe, remedyOf } from '../../observe/findings/catalogue.ts'
+import { describe, remedyOf } from '../../observe/findings/texts.ts'
 import { alarmObject } from '../../observe/findings/member-state.ts'
 import { type Alarm, keyOf } from './tracker.ts'
 

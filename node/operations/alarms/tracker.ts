@@ -2,8 +2,7 @@
  * Turns detected problems (findings) into alarms. One that lasts is raised, and one that stays absent for long enough
  * is resolved, so a flapping condition is a single alarm. The caller passes in the time.
  */
-import { type Condition } from '../../observe/conditions.ts'
-import { catalogue } from '../../observe/findings/catalogue.ts'
+import { catalogue, type Condition } from '../../observe/conditions.ts'
 import { type Candidate, hides } from './candidates.ts'
 
 export interface Alarm extends Candidate {

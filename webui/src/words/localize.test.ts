@@ -5,6 +5,7 @@ import { globSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { about, anyOf, clauses, sentence } from '../../../messages/en/common.ts'
 import { defineMessages } from '../../../messages/message.ts'
+import { causes, remedies } from '../../../node/observe/findings/texts.ts'
 import '../../fixture/features.ts'
 import { localize, serverCatalog } from './localize.ts'
 import { chooseParticles } from './particles.ts'
@@ -64,8 +65,10 @@ const findingCodes = readFileSync(join(root, 'docs/reference/findings.md'), 'utf
 for (const name of findingCodes.map(messageNameOf)) used.add(`findingsMessages.${name}`).add(`remediesMessages.${name}`)
 
 for (const file of globSync(['messages/en/*.ts', 'node/features/*/messages/*en.ts'], { cwd: root })) {
-  const [name, catalog] = Object.entries(await import(join(root, file))).find(([name]) => name.endsWith('Messages'))
+  const [name, own] = Object.entries(await import(join(root, file))).find(([name]) => name.endsWith('Messages'))
   const area = name.slice(0, -'Messages'.length)
+  // Features add their findings to two of the core's areas.
+  const catalog = { findings: causes, remedies }[area] ?? own
 
   test(`${area}: every message has a Korean text with the same parameters`, (t) => {
     t.deepEqual(

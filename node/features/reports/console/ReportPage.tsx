@@ -3,7 +3,7 @@ import { useEffect, useState } from 'react'
 import { flushSync } from 'react-dom'
 import { useTranslation } from 'react-i18next'
 import { Alert, Button, Group, NativeSelect, Text } from '@mantine/core'
-import { findingsMessages, messageNameOf } from '../../../../messages/en/findings.ts'
+import { messageNameOf } from '../../../../messages/en/findings.ts'
 import { useGet } from '../../../../webui/src/api/queries.ts'
 import { type Column, DataTable } from '../../../../webui/src/display/DataTable.tsx'
 import { useFormat } from '../../../../webui/src/display/format.ts'
@@ -13,6 +13,7 @@ import { useUrlFilter } from '../../../../webui/src/display/url-filter.ts'
 import { Unit, useNow } from '../../../../webui/src/display/Values.tsx'
 import { titleOf } from '../../../../webui/src/findings/texts.ts'
 import { Loaded } from '../../../../webui/src/pages/edge/parts.tsx'
+import { causes } from '../../../observe/findings/texts.ts'
 import type { AlarmCondition } from '../../../api/contract/types.ts'
 import type { Figures, MonthReport } from '../api-schemas.ts'
 import './report.css'
@@ -154,7 +155,7 @@ function Report({ report }: { readonly report: MonthReport }) {
 /** A node of another version may have recorded a condition that this console does not know. */
 function incidentTitle({ condition, object, title }: MonthReport['incidents'][number]): string {
   const code = condition as AlarmCondition
-  return messageNameOf(code) in findingsMessages ? titleOf(code, object) : title
+  return messageNameOf(code) in causes ? titleOf(code, object) : title
 }
 
 function useFigureColumns(): Column<{ readonly figures: Figures | null }>[] {

@@ -1,8 +1,10 @@
 /** 진단 항목의 제목. */
 import type { findingsMessages } from '../../../../messages/en/findings.ts'
 import type { Translation } from '../../../../messages/message.ts'
+import { featureTexts } from '../../../../node/observe/findings/texts.ts'
 
-export const findings: Translation<typeof findingsMessages> = {
+export const findings = {
+  ...featureTexts('cause', 'ko'),
   historyForked: '{{object}}의 이력이 갈라졌습니다.',
   stateDiffers: '{{object}}의 복제 상태가 다릅니다.',
   nodeGone: '노드 {{object}}에 연결할 수 없습니다.',
@@ -37,14 +39,12 @@ export const findings: Translation<typeof findingsMessages> = {
   memberEjected: '멤버 {{object}}이(가) 제외되었습니다.',
   memberSlow: '멤버 {{object}}의 응답이 느립니다.',
   circuitOpen: '풀 {{object}}의 서킷이 열려 있습니다.',
-  scriptFailed: '스크립트 {{object}}에서 요청이 실패합니다.',
   poolErrors: '풀 {{object}}의 오류율이 높습니다.',
   poolLatency: '풀 {{object}}의 응답이 느립니다.',
   listenerErrors: '리스너 {{object}}의 오류율이 높습니다.',
   listenerLatency: '리스너 {{object}}의 응답이 느립니다.',
   memberExcluded: '리스너 {{object}}이(가) 일부 멤버를 사용할 수 없습니다.',
   http3Failing: '리스너 {{object}}이(가) HTTP/3을 제공하지 못합니다.',
-  acmeFailing: '인증서 {{object}}을(를) ACME로 발급받지 못했습니다.',
   certificateExpired: '인증서 {{object}}이(가) 만료되었습니다.',
   crlMissing: '리스너 {{object}}이(가) 적용되는 폐기 목록이 없는 클라이언트를 거부합니다.',
   chainIncomplete: '인증서 {{object}}의 체인에 발급자 인증서가 없습니다.',
@@ -53,22 +53,14 @@ export const findings: Translation<typeof findingsMessages> = {
   dependencyExpiring: '{{object}}이(가) 곧 만료됩니다.',
   dependencyExpired: '{{object}}이(가) 만료되었습니다.',
   secretDateUnmatched: '{{object}}의 만료일이 기록되어 있지만 해당 비밀 값이 없습니다.',
-  monitorFailing: '모니터 {{object}}에서 문제를 발견했습니다.',
   outageSuspected: '노드 {{object}}의 트래픽에 장애 징후가 있습니다.',
   nodeLagging: '노드 {{object}}이(가) 클러스터보다 뒤처져 있습니다.',
   nodeDegraded: '노드 {{object}}의 기능이 저하되었습니다.',
-  clockUnsynchronized: '{{object}} 시계가 동기화되지 않았습니다.',
   clockOff: '시계가 어긋났습니다: {{object}}.',
   releaseGivenUp: '노드 {{object}}이(가) 이전 릴리스로 돌아갔습니다.',
   changeFailed: '리비전 {{object}}의 변경이 실패했습니다.',
   scheduleRefused: '예약된 변경 {{object}}이(가) 적용되지 않았습니다.',
-  wafRulesOutdated: 'WAF가 지원이 종료된 Core Rule Set 3을 사용합니다.',
-  guardBypassable: '리스너 {{object}}에 보호 설정을 우회하는 경로가 있습니다.',
   secretUnreadable: '비밀 값 {{object}}을(를) 복호화할 수 없습니다.',
-  kubernetesFailing: '{{object}}의 Kubernetes 컨트롤러에 오류가 있습니다.',
-  kubernetesRefused: '{{object}}의 Kubernetes 오브젝트가 거부되었습니다.',
-  backupFailing: '예약 백업 {{object}} 실행에 실패했습니다.',
-  syslogFailing: 'Syslog 전송 {{object}}에 문제가 있습니다.',
   destinationFailing: '알림 대상 {{object}}에 경보가 전달되지 않습니다.',
   nodeNotReady: '노드 {{object}}이(가) 넘겨받을 준비가 되지 않았습니다.',
   takeoverImpaired: '노드 {{object}}(으)로 페일오버하면 서비스가 중단될 수 있습니다.',
@@ -90,4 +82,4 @@ export const findings: Translation<typeof findingsMessages> = {
   folderUnreadable: '리스너 {{object}}이(가) 정적 파일 폴더를 읽을 수 없습니다.',
   softwareMissing: '노드 {{object}}에 선택 소프트웨어가 없습니다.',
   eitherClockOff: '노드 {{object}} 중 하나의 시계가 어긋났습니다.',
-}
+} satisfies Translation<typeof findingsMessages>

@@ -1,8 +1,10 @@
 /** 진단 항목의 조치 방법. */
 import type { remediesMessages } from '../../../../messages/en/remedies.ts'
 import type { Translation } from '../../../../messages/message.ts'
+import { featureTexts } from '../../../../node/observe/findings/texts.ts'
 
-export const remedies: Translation<typeof remediesMessages> = {
+export const remedies = {
+  ...featureTexts('remedy', 'ko'),
   historyForked:
     '디스크가 스냅샷으로 되돌려진 것으로 보입니다. 노드에서 `haechi recover`를 실행하여 이력을 비교하고 하나를 선택하십시오.',
   stateDiffers: '버그입니다. 각 노드의 지원 번들을 보관한 뒤 상태가 다른 노드를 삭제하고 다시 참여시키십시오.',
@@ -46,14 +48,12 @@ export const remedies: Translation<typeof remediesMessages> = {
   memberEjected: '패시브 헬스 체크가 일시적으로 제외했습니다. 서버의 로그를 확인하십시오.',
   memberSlow: '부하를 확인하거나 드레인하십시오. 정상적인 지연이라면 풀의 alarms.latencyMs를 더 높게 설정하십시오.',
   circuitOpen: '시험 요청이 성공할 때까지 503으로 응답합니다. 멤버와 로그를 확인하십시오.',
-  scriptFailed: '스크립트를 수정하거나 변경을 롤백하십시오.',
   poolErrors: '일부 멤버만 실패하면 해당 멤버를 드레인하고 로그를 확인하십시오.',
   poolLatency: '멤버의 부하를 확인하십시오.',
   listenerErrors: '오류 코드와 라우트, 풀을 확인하십시오.',
   listenerLatency: '풀의 지연 시간을 확인하십시오.',
   memberExcluded: '리스너 페이지의 멤버 설정을 확인하십시오.',
   http3Failing: '클라이언트는 TCP를 사용합니다. 원인을 해결하거나 HTTP/3을 끄십시오.',
-  acmeFailing: '원인을 해결한 뒤 다시 갱신하십시오.',
   certificateExpired: '이를 사용하는 연결이 실패합니다. 인증서 또는 폐기 목록을 교체하십시오.',
   crlMissing:
     '이 인증서에 적용되는 CRL과 중간 CA를 인증 기관에 추가하십시오. CRL에 발급 배포 지점이 있으면 인증서에도 그 지점이 있어야 합니다. 마지막 거부 후 15분이 지나면 해제됩니다.',
@@ -66,25 +66,15 @@ export const remedies: Translation<typeof remediesMessages> = {
   dependencyExpired: '교체하십시오. 교체한 API 토큰은 폐기하고, 교체한 비밀 값은 새 만료일을 기록하십시오.',
   secretDateUnmatched:
     '오브젝트의 이름이 바뀌었거나 삭제되었을 수 있습니다. secretDates의 항목을 수정하거나 삭제하십시오. 그때까지는 기록된 날짜로 계속 경고합니다.',
-  monitorFailing: '원인을 해결한 뒤 모니터를 다시 실행하십시오.',
   outageSuspected: '계속되면 몇 초 안에 원인이 표시됩니다.',
   nodeLagging: '디스크와 네트워크, 해당 노드의 로그를 확인하십시오.',
   nodeDegraded: '원인을 해소하면 자동으로 복구됩니다.',
-  clockUnsynchronized: '시스템 페이지에서 시간 서버를 확인하십시오.',
   clockOff: '노드의 시각 동기화(NTP)를 확인하십시오.',
   releaseGivenUp: '서비스는 정상입니다. 로그에서 원인을 확인한 뒤 다시 업데이트하십시오.',
   changeFailed: '롤백되지 않았다면 직접 수정하십시오. 그런 다음 배너에서 경보를 해제하십시오.',
   scheduleRefused: '리비전 페이지에서 변경을 초안으로 가져와 비교한 뒤 적용하고, 이 예약은 목록에서 삭제하십시오.',
-  wafRulesOutdated:
-    '`haechi files put crs4 FILE`로 버전 4 릴리스를 업로드하십시오. 각 `waf`에 `ruleSet: crs4`와 `mode: detect`를 설정하십시오. 평소대로 사용한 뒤 `haechi waf review HOST`를 실행하고 `--accept IDS --block`으로 다시 차단하십시오. 직접 작성한 규칙 파일과 `wordpress` 같은 프로필의 플러그인은 아카이브에 넣어야 합니다.',
-  guardBypassable:
-    '`haechi site exposure`를 실행하십시오. 보호 설정이 라우트에 있으면 `haechi site adopt`로 사이트로 옮기십시오. 그렇지 않으면 우회 경로도 보호하거나, 의도한 경로이면 수락하십시오.',
   secretUnreadable:
     '비밀 값을 다시 입력하십시오. 다른 클러스터에서 암호화했거나 손상되어, 이 값을 쓰는 기능이 동작하지 않습니다.',
-  kubernetesFailing: '마지막 구성을 계속 사용합니다. API 서버, 자격 증명과 권한을 확인하십시오.',
-  kubernetesRefused: 'Kubernetes 페이지에서 사유를 확인하고 오브젝트를 수정하십시오.',
-  backupFailing: '원인을 해결한 뒤 백업을 다시 실행하십시오.',
-  syslogFailing: '수집 서버와 네트워크를 확인하십시오. 감사 항목은 복구된 뒤 전송됩니다.',
   destinationFailing: '주소와 네트워크를 확인한 뒤 시험 전송을 하십시오.',
   nodeNotReady: '방금 시작한 노드가 아니라면 로그를 확인하십시오.',
   takeoverImpaired: '이 노드로 VIP를 넘기기 전에 원인을 해결하십시오.',
@@ -115,4 +105,4 @@ export const remedies: Translation<typeof remediesMessages> = {
   folderUnreadable:
     '해당 파일 요청이 실패합니다. 모든 노드의 /srv 같은 위치에 폴더를 두고 haechi 서비스의 사용자가 읽을 수 있게 하십시오.',
   softwareMissing: '해당 기능을 쓰기 전에 설치하십시오. 다른 기능에는 영향이 없습니다.',
-}
+} satisfies Translation<typeof remediesMessages>
