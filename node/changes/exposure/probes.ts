@@ -50,7 +50,8 @@ export function examplesOf(pattern: string): string[] {
     .map((text) => text.replaceAll(/[\\^$*+?]/g, ''))
 }
 
-function pathsOf({ paths, match }: Route): string[] {
+/** The paths that a route names, and examples of its pattern. */
+export function pathsOf({ paths, match }: Route): string[] {
   const examples = (match?.pathRegex === undefined ? [] : examplesOf(match.pathRegex)).map((text) =>
     text.startsWith('/') ? text : `/${unnamed}${text}`,
   )

@@ -1,5 +1,7 @@
-/** One name on one listener. It follows requests through the proxy's own matchers, and sends nothing. Pure. */
+/** One name on one listener. It lists the guards and servers on the walk of a request. Pure. */
+import { atOnce } from '../../base/slices/steps.ts'
 import type { ConfigurationDocument, Listener, Route } from '../../config/schema/document.ts'
+import { effectiveDocument } from '../../config/schema/effective.ts'
 import { isServing } from '../../config/schema/maintenance.ts'
 import { mayReroute } from '../../config/schema/rule-parts.ts'
 import type { Rule } from '../../config/schema/rule.ts'
@@ -16,23 +18,12 @@ import { isDenyRoute, isEnabled, isGuard } from '../../config/values/guards.ts'
 import { routeHostsCovering } from '../../config/values/host-patterns.ts'
 import { entriesWhere, perPart } from '../../config/values/per-part.ts'
 import { endsInspection } from '../../features/assessments.ts'
-import { predictAction, predictPools } from '../../traffic/proxy/control/dry-run.ts'
-import { ascii } from '../../traffic/proxy/http/message/bytes.ts'
+import { targetIn, Walker, withoutQuery } from '../../traffic/proxy/control/walk.ts'
 import { Head } from '../../traffic/proxy/http/message/head.ts'
-import { maxReroutes } from '../../traffic/proxy/http/message/retarget.ts'
-import { mapSourceOf } from '../../traffic/proxy/maps/source.ts'
 import { assumedClient } from '../../traffic/proxy/route/assumed-client.ts'
-import { hostNameIn, Matcher, refusedPath, ruleReply } from '../../traffic/proxy/route/matcher.ts'
-import { pathEndOf } from '../../traffic/proxy/route/path.ts'
-import { listenerDefaultsOf, routePlanOf, type RoutePlan } from '../../traffic/proxy/route/plan.ts'
-import type { Policy } from '../../traffic/proxy/route/policy.ts'
+import { hostNameIn } from '../../traffic/proxy/route/matcher.ts'
 import { assumeHealthy } from '../../traffic/proxy/route/pool-health.ts'
-import { rewritesTarget, Rewriting } from '../../traffic/proxy/route/rewriting.ts'
-import { rulePlansOf } from '../../traffic/proxy/route/rule-plan.ts'
-import { SiteMatcher } from '../../traffic/proxy/route/site-matcher.ts'
-import type { RuleReply } from '../../traffic/proxy/rules/outcome.ts'
-import { RequestRules } from '../../traffic/proxy/rules/request-rules.ts'
-import { mapSetOf } from '../../traffic/proxy/runtime/maps.ts'
+import type { ScopeClient } from '../../traffic/proxy/route/request-scope.ts'
 import type { Client, Prefixes } from './clients.ts'
 import { connectionGuards, originOf, prefixesOf, requestGuards, type Guard } from './guards.ts'
 import { requestText, unnamed, type Probe } from './probes.ts'
@@ -106,10 +97,7 @@ export const hasGuards = ({ sites = [], listeners }: ConfigurationDocument): boo
 export const viewKey = ({ listener, host }: Pick<View, 'listener' | 'host'>): string => `${listener.name} ${host}`
 
 const noServers: ReadonlySet<string> = new Set()
-const firstHead = new Head()
-
-const pathIn = ({ buffer, targetStart, targetEnd }: Head): string =>
-  buffer.toString('latin1', targetStart, pathEndOf(buffer, targetStart, targetEnd))
+const head = new Head()
 
 const reroutesToHost = (route: Route): boolean =>
   (route.rewrite?.last === true && route.rewrite.host !== undefined) ||
@@ -119,13 +107,6 @@ const reroutesToHost = (route: Route): boolean =>
       route.rewrite?.last ? Infinity : route.rules.findLastIndex(({ next }) => next === 'reroute') + 1,
     ) ?? [],
   ).length > 0
-
-interface Matchers {
-  readonly plans: RoutePlan[]
-  readonly matcher: Matcher
-  readonly sites: SiteMatcher
-  readonly rules: RequestRules
-}
 
 export class View {
   readonly model: Indexes
@@ -150,7 +131,7 @@ export class View {
   readonly #keepsHost: boolean
   readonly #reached: readonly Route[]
   #mainServers: ReadonlySet<string> | undefined
-  #matchers: Matchers | undefined
+  #walker: Walker | undefined
   #match: Probe['match']
 
   constructor(model: Indexes, listener: Listener, host: string, routes: readonly Route[], isListed: boolean) {
@@ -260,77 +241,48 @@ export class View {
   trace(probe: Probe, client: Client): Trace {
     const { listener, model } = this
     model.traces++
-    const { plans, matcher, sites, rules } = (this.#matchers ??= this.#compile())
     const host = this.host.replace('*', unnamed)
     const context = { address: client.address, host, path: probe.path, lists: model.lists }
-    const isPassthrough = this.routes[0]?.passthrough === true
-    const guards = connectionGuards(listener, isPassthrough, context)
+    const passthrough = this.routes[0]?.passthrough === true ? this.routes[0] : undefined
+    const guards = connectionGuards(listener, passthrough !== undefined, context)
     const passed: Route[] = []
     const base = { view: this, probe, client, passed, guards, pools: [], servers: noServers, target: probe.path }
     const nothing: Trace = { ...base, action: 'none', route: undefined }
     const buffer = Buffer.from(requestText(host, probe))
-    let head = firstHead
     if (head.parseRequest(buffer, 0, buffer.length, 1000) !== 0) return nothing
+    if (passthrough !== undefined) {
+      const [servers, pools] = [new Set(this.#serversOf(passthrough)), poolsOf(passthrough)]
+      return { ...base, action: 'forward', route: passthrough, passed: [passthrough], servers, pools }
+    }
     this.#match = probe.match
+    const walker = (this.#walker ??= this.#compile())
     const peer = assumedClient(listener, client.address, `${host}:${probe.match?.ports?.[0] ?? listener.port}`)
-    // A trusted proxy can state that its client used HTTPS.
-    const secure = peer.secure || listener.clientAddress !== undefined
-    if (this.rules.length > 0) head = head.retain()
-    let outcome = isPassthrough ? undefined : rules.run(head, peer)
-    const other = outcome === undefined ? this.#viewByRules(head) : undefined
+    const other = this.#viewByRules(walker, peer)
     if (other !== undefined) return { ...other.trace(probe, client), view: this }
-    let policy: Policy | undefined
-    const addGuards = (index: number): boolean => {
-      if (isPassthrough) return true
-      const found = isHttp(listener) ? sites.match(head, matcher, index, peer, policy) : undefined
-      if (found === 'bad-request') return false
-      policy = found
-      guards.push(...requestGuards(listener, this.routes[index], policy?.layers ?? [], context))
-      return true
-    }
-    const isUpgraded = listener.redirectToHttps !== undefined && !secure
-    for (let reroutes = 0; reroutes <= maxReroutes; reroutes++) {
-      const index = outcome === undefined ? rules.match(head, peer) : ruleReply
-      if (index === refusedPath || !addGuards(index)) return nothing
-      const [route, plan] = [this.routes[index], plans[index]]
-      if (route !== undefined) passed.push(route)
-      if (isUpgraded) return { ...base, action: 'redirect', route }
-      if (plan?.rules !== undefined) outcome = rules.run(head, peer, plan)
-      if (outcome?.kind === 'reroute') {
-        outcome = undefined
-        continue
-      }
-      if (outcome?.kind === 'error') return nothing
-      if (outcome !== undefined) return this.#ruleReply({ ...nothing, route, target: pathIn(head) }, outcome)
-      if (plan?.rules !== undefined && !addGuards(index)) return nothing
-      const scope = matcher.scopeOf(head, peer, index)
-      const step = isPassthrough ? undefined : predictAction({ listener, plan, matcher, head, secure, reroutes })
-      if (step?.kind === 'reroute') {
-        head = step.head
-        continue
-      }
-      if (step?.kind === 'error') return nothing
-      if (step?.kind === 'redirect') return { ...base, action: 'redirect', route }
-      const serving = route ?? defaultRouteOf(listener)[0]
-      if (serving === undefined || isDenyRoute(route)) return this.#refusal({ ...nothing, route, target: pathIn(head) })
-      const servers = new Set(this.#serversOf(serving))
-      if (step?.kind === 'respond') return { ...base, action: 'respond', route, servers }
-      const rewritten =
-        plan?.rewrite !== undefined && rewritesTarget(plan.rewrite)
-          ? new Rewriting(plan.rewrite, listener.normalizePath ?? 'match').target(head, head.buffer, matcher, scope)
-          : undefined
-      if (typeof rewritten === 'string' || servers.size === 0) return nothing
-      const target = (rewritten ?? head.buffer.subarray(head.targetStart, head.targetEnd)).toString('latin1')
-      const pools = (predictPools(listener, route, matcher) ?? []).map(({ pool }) => pool)
-      return { ...base, action: 'forward', route, servers, pools, target: target.split('?')[0]! }
-    }
-    return nothing
+    const { passes, end, head: last } = walker.walk(head, peer)
+    for (const { route, layers } of passes) guards.push(...requestGuards(listener, route, layers, context))
+    for (const [at, { route, head: routed }] of passes.entries())
+      if (route !== undefined && routed !== passes[at - 1]?.head) passed.push(route)
+    const route = passes.at(-1)?.route
+    if (end.kind === 'redirect') return { ...base, action: 'redirect', route }
+    if (end.kind !== 'respond' && end.kind !== 'forward') return nothing
+    const local = (): Trace => ({ ...nothing, route, target: withoutQuery(targetIn(last)) })
+    if (end.rule !== undefined) return this.#ruleResponse(local(), end.rule)
+    const serving = route ?? defaultRouteOf(listener)[0]
+    if (serving === undefined || isDenyRoute(route)) return this.#refusal(local())
+    const servers = new Set(this.#serversOf(serving))
+    if (end.kind === 'respond') return { ...base, action: 'respond', route, servers }
+    // A host or a map key that the sample lacks does not close the route, because a client can send it.
+    const target = withoutQuery(end.rewrite().target)
+    if (target === '' || servers.size === 0) return nothing
+    return { ...base, action: 'forward', route, servers, pools: end.pools.map(({ pool }) => pool), target }
   }
 
-  /** A view with the routes for a host that a rule has computed. Undefined: this one has them. */
-  #viewByRules(head: Head): View | undefined {
+  /** A view with the routes for a host that a rule computes from the parsed request. Undefined: this one has them. */
+  #viewByRules({ rules }: Walker, peer: ScopeClient): View | undefined {
     if (this.#computed === undefined) return undefined
-    const host = hostNameIn(head)
+    const edited = head.retain()
+    const host = rules.run(edited, peer) === undefined ? hostNameIn(edited) : this.host
     if (host === this.host) return undefined
     if (!this.#computed.has(host)) {
       const view = this.model.view(this.listener, this.host, host)
@@ -341,11 +293,11 @@ export class View {
     return this.#computed.get(host)
   }
 
-  #ruleReply(trace: Trace, reply: RuleReply): Trace {
-    if (reply.kind === 'redirect') return { ...trace, action: 'redirect' }
+  #ruleResponse(trace: Trace, index: number): Trace {
     const { route, target } = trace
-    const rule = (route?.rules ?? this.listenerRules)[reply.rule]!
-    if (reply.status < 400) return { ...trace, action: 'respond', servers: new Set([`reply ${rule.respond!.body}`]) }
+    const rule = (route?.rules ?? this.listenerRules)[index]!
+    const { status, body } = rule.respond!
+    if (status < 400) return { ...trace, action: 'respond', servers: new Set([`reply ${body}`]) }
     const key = String((route ?? this.listener).rules!.indexOf(rule) + 1)
     const guard: Guard = { kind: 'deny', key, verdict: 'refuses', ...originOf(this.listener, route) }
     const routes = route === undefined ? this.#reached.filter((one) => overlaps(one, target)) : [route]
@@ -376,26 +328,24 @@ export class View {
     return route.respond === undefined ? this.model.servers.of(route, this.host) : [`reply ${route.respond.body}`]
   }
 
-  #compile(): Matchers {
-    const { listener, model } = this
-    const { name, normalizePath = 'match' } = listener
-    const slots = new Map([...this.routes, ...defaultRouteOf(listener)].flatMap(poolsOf).map((pool, at) => [pool, at]))
-    const plans = this.routes.map((route) => routePlanOf(route, 0, slots))
-    const plan = { name, routes: plans, normalizePath, ...listenerDefaultsOf(listener, slots) }
-    const matcher = new Matcher(plan, ascii, {
-      ofClient: () => ({ country: this.#match?.countries?.[0]?.toUpperCase() ?? '', asn: this.#match?.asns?.[0] ?? 0 }),
-    })
-    matcher.scope.maps = mapSourceOf(mapSetOf(model.document.maps))
-    matcher.poolHealth = (rules) => assumeHealthy(rules) !== Boolean(this.#match?.poolHealth?.length)
-    const derivedGuards = model.derived.byListener.get(name)
-    const rules = new RequestRules({ ...plan, rules: rulePlansOf(this.listenerRules) }, matcher)
-    rules.onApplied = (index, route) =>
-      void this.appliedRules.add((route ? this.routes[plans.indexOf(route)]!.rules! : this.listenerRules)[index]!)
-    return {
-      plans,
-      matcher,
-      rules,
-      sites: new SiteMatcher({ ...plan, derivedGuards, rules: listener.rules }, model.sites),
-    }
+  #compile(): Walker {
+    const { redirectToHttps: _port, ...unredirected } = this.listener
+    // A trusted proxy can state that its client used HTTPS.
+    const listener = this.listener.clientAddress === undefined ? this.listener : unredirected
+    return atOnce(
+      Walker.of(effectiveDocument(this.model.document), listener, {
+        routes: this.routes,
+        rules: this.listenerRules,
+        passesDeny: true,
+        locator: {
+          ofClient: () => ({
+            country: this.#match?.countries?.[0]?.toUpperCase() ?? '',
+            asn: this.#match?.asns?.[0] ?? 0,
+          }),
+        },
+        poolHealth: (rules) => assumeHealthy(rules) !== Boolean(this.#match?.poolHealth?.length),
+        onRule: (index, route) => void this.appliedRules.add((route?.rules ?? this.listenerRules)[index]!),
+      }),
+    )
   }
 }

@@ -1,62 +1,35 @@
-/** Predicts what an HTTP listener does with a request, with the proxy's matcher and in the order of its filters. */
+/** Predicts what an HTTP listener does with a sampled request: it judges the guards of each pass of the walk. */
 import { changesMessages } from '../../../messages/en/changes.ts'
 import { reviewMessages } from '../../../messages/en/review.ts'
 import type { Message } from '../../../messages/message.ts'
-import {
-  predictAction,
-  predictDenial,
-  predictLayers,
-  predictPools,
-  siteMatcherOf,
-  type PredictedAction,
-} from '../../traffic/proxy/control/dry-run.ts'
+import type { Steps } from '../../base/slices/steps.ts'
 import type { Listener, Pool, Route } from '../../config/schema/document.ts'
 import type { FilterName } from '../../config/schema/filter-settings.ts'
+import type { Rule } from '../../config/schema/rule.ts'
+import { stickyPoolsOf } from '../../config/schema/sticky.ts'
+import type { Layer } from '../../config/sites/policy.ts'
 import { afterRedirects, beforeRateLimits } from '../../features/assessments.ts'
-import { sourceHash } from '../../traffic/proxy/runtime/split.ts'
+import { Walker, type End, type Pass, type RoutePlans } from '../../traffic/proxy/control/walk.ts'
 import { ascii } from '../../traffic/proxy/http/message/bytes.ts'
 import type { Head } from '../../traffic/proxy/http/message/head.ts'
 import { schedule } from '../../traffic/proxy/pool/balance/schedule.ts'
-import {
-  Matcher,
-  refusedPath,
-  ruleReply,
-  type ClientLocator,
-  type RuleCache,
-} from '../../traffic/proxy/route/matcher.ts'
-import { compileMap } from '../../traffic/proxy/maps/compile.ts'
-import { mapSourceOf } from '../../traffic/proxy/maps/source.ts'
-import { mapSetOf } from '../../traffic/proxy/runtime/maps.ts'
-import { listenerDefaultsOf, routePlanOf, type RoutePlan } from '../../traffic/proxy/route/plan.ts'
-import { mapSteps, type Steps } from '../../base/slices/steps.ts'
-import type { Rule } from '../../config/schema/rule.ts'
-import type { Layer } from '../../config/sites/policy.ts'
-import { maxReroutes } from '../../traffic/proxy/http/message/retarget.ts'
-import type { Policy } from '../../traffic/proxy/route/policy.ts'
-import type { SiteMatcher } from '../../traffic/proxy/route/site-matcher.ts'
-import { stickyPoolsOf } from '../../config/schema/sticky.ts'
-import { doubtsOfLayer, limitOfLayer, ownerOfLayer, settingsAt } from './site-layers.ts'
+import { assumedClient } from '../../traffic/proxy/route/assumed-client.ts'
+import type { ClientLocator } from '../../traffic/proxy/route/matcher.ts'
+import { assumeHealthy } from '../../traffic/proxy/route/pool-health.ts'
+import { sourceHash } from '../../traffic/proxy/runtime/split.ts'
 import { isListed } from '../effects/address-lists.ts'
 import { accessOf } from './access-lists.ts'
 import type { AnyAssessment, Assessment, AssessmentContext, Doubt, Reply, Verdict } from './model/assessment.ts'
 import { limitStages, type Chance, type Limit, type Outcome, type Prediction } from './model/prediction.ts'
 import type { SampledRequest } from './model/request.ts'
-import { assumedClient } from '../../traffic/proxy/route/assumed-client.ts'
-import { assumeHealthy } from '../../traffic/proxy/route/pool-health.ts'
-import { rulePlansOf } from '../../traffic/proxy/route/rule-plan.ts'
-import type { RuleOutcome } from '../../traffic/proxy/rules/outcome.ts'
-import { RequestRules } from '../../traffic/proxy/rules/request-rules.ts'
-import { errorKinds } from '../../traffic/proxy/shared/error-codes.ts'
+import { doubtsOfLayer, limitOfLayer, ownerOfLayer, settingsAt } from './site-layers.ts'
 
 export interface PredictorContext extends AssessmentContext {
   readonly pools: ReadonlyMap<string, Pool>
-  /** Both documents share these two, so that an unchanged route is compiled once. */
-  readonly plans: Map<Route, RoutePlan>
-  readonly rules: RuleCache
+  /** Both documents share them. */
+  readonly plans: RoutePlans
   /** Gets the ordered rules that apply during a prediction. */
   readonly applied: Rule[]
-  /** A number for each pool of either document. */
-  readonly poolSlots: ReadonlyMap<string, number>
 }
 
 /** The variables whose values a sampled request has. */
@@ -101,66 +74,41 @@ export function refused(request: SampledRequest, outcome: Reply): Prediction {
 export class Predictor {
   readonly #listener: Listener
   readonly #context: PredictorContext
-  readonly #matcher: Matcher
-  readonly #rules: RequestRules
-  readonly #hasRules: boolean
-  readonly #sites: SiteMatcher | undefined
   readonly #refusalOf: (client: string) => Reply | undefined
+  #walker!: Walker
   /** By the settings of a filter. */
   readonly #judges = new WeakMap<object, (request: SampledRequest) => Verdict>()
   readonly #schedules = new Map<Route, Uint32Array>()
   #skipsMaintenance = false
-  /** Of the current request. */
   #pathRoutes: string | undefined
-  #layers: readonly Layer[] = []
+  /** Of the current request. */
   #stickyPools: readonly string[] | undefined
   #doubts: Doubt[] = [];
 
   static *of(listener: Listener, context: PredictorContext): Steps<Predictor> {
-    const routes = yield* mapSteps(listener.routes, (route) => {
-      const plan = context.plans.get(route) ?? routePlanOf(route, 0, context.poolSlots)
-      context.plans.set(route, plan)
-      // The matcher would otherwise compile all rules in one step.
-      context.rules.rulesOf(plan, listener.normalizePath ?? 'match', ascii)
-      return plan
-    })
-    for (const map of context.document.maps ?? []) yield* compileMap(map)
-    const sites = yield* siteMatcherOf(context.document, listener, routes)
-    return new Predictor(listener, context, routes, sites, yield* accessOf(listener, context.document))
+    const predictor = new Predictor(listener, context, yield* accessOf(listener, context.document))
+    const walker = (predictor.#walker = yield* Walker.of(context.document, listener, {
+      plans: context.plans,
+      locator: { ofClient: (address) => predictor.#locate(address) },
+      poolHealth(rules) {
+        predictor.#doubts.push({ reason: reviewMessages.poolHealth(), settings: rules })
+        return assumeHealthy(rules)
+      },
+      onRule: (index, route) => void context.applied.push((route ?? listener).rules![index]!),
+    }))
+    walker.matcher.scope.onRead = (variable, plan) => {
+      const doubts = predictor.#doubts
+      // With the position, because the order of such routes matters too.
+      const settings = [doubts.length, plan ? walker.routes.get(plan) : listener.rules]
+      if (!recordedVariables.has(variable)) doubts.push({ reason: reviewMessages.unknownVariables(), settings })
+    }
+    return predictor
   }
 
-  private constructor(
-    listener: Listener,
-    context: PredictorContext,
-    routes: readonly RoutePlan[],
-    sites: SiteMatcher | undefined,
-    refusalOf: (client: string) => Reply | undefined,
-  ) {
+  private constructor(listener: Listener, context: PredictorContext, refusalOf: (client: string) => Reply | undefined) {
     this.#listener = listener
     this.#context = context
-    this.#sites = sites
     this.#refusalOf = refusalOf
-    const plan = {
-      routes,
-      normalizePath: listener.normalizePath ?? 'match',
-      ...listenerDefaultsOf(listener, context.poolSlots),
-    }
-    this.#matcher = new Matcher(plan, ascii, { ofClient: (address) => this.#locate(address) }, context.rules)
-    this.#matcher.scope.maps = mapSourceOf(mapSetOf(context.document.maps))
-    this.#matcher.poolHealth = (rules) => {
-      this.#doubts.push({ reason: reviewMessages.poolHealth(), settings: rules })
-      return assumeHealthy(rules)
-    }
-    const routeOf = new Map(routes.map((one, index) => [one, listener.routes[index]]))
-    this.#hasRules = [listener, ...listener.routes].some(({ rules }) => rules !== undefined)
-    this.#rules = new RequestRules({ ...plan, rules: rulePlansOf(listener.rules) }, this.#matcher)
-    this.#rules.onApplied = (index, route) =>
-      void context.applied.push((route ? routeOf.get(route)! : listener).rules![index]!)
-    this.#matcher.scope.onRead = (variable, route) => {
-      // With the position, because the order of such routes matters too.
-      const settings = [this.#doubts.length, route ? routeOf.get(route) : listener.rules]
-      if (!recordedVariables.has(variable)) this.#doubts.push({ reason: reviewMessages.unknownVariables(), settings })
-    }
   }
 
   /** As `predict`, and for a request that gets a maintenance page also what is behind that page. */
@@ -179,77 +127,55 @@ export class Predictor {
     this.#doubts = []
     this.#stickyPools = undefined
     this.#context.applied.length = 0
-    return this.#route(request, this.#hasRules ? head.retain() : head, 0)
+    const { passes, end } = this.#walker.walk(head, assumedClient(this.#listener, request.client, ''))
+    for (const [at, pass] of passes.entries()) {
+      const next = passes[at + 1]
+      this.#doubts.push(...pass.layers.flatMap(doubtsOfLayer))
+      const early = this.#judge(beforeRateLimits, pass, request)
+      const endsEarly = next === undefined && (end.kind === 'deny' || (end.kind === 'redirect' && end.isEarly))
+      const reply = early ?? (endsEarly ? undefined : this.#judge(afterRedirects, pass, request))
+      if (reply === undefined && next !== undefined) {
+        if (next.head !== pass.head) this.#doubts.push({ reason: reviewMessages.rerouted(), settings: this.#listener })
+        continue
+      }
+      const ending = reply ?? this.#endOf(end, pass, request)
+      return {
+        request,
+        route: pass.route,
+        layers: pass.layers,
+        chances: Array.isArray(ending) ? ending : [{ outcome: ending, share: 1 }],
+        limits: early === undefined ? this.#limitsOf(pass, request) : [],
+        limited: [],
+        doubts: this.#doubts,
+        stickyPools: this.#stickyPools,
+      }
+    }
+    return refused(request, this.#errorOf(end, undefined))
   }
 
-  #route(request: SampledRequest, head: Head, reroutes: number, earlier?: Policy): Prediction {
-    const client = assumedClient(this.#listener, request.client, '')
-    const ofListener = reroutes === 0 ? this.#rules.run(head, client) : undefined
-    const index = ofListener === undefined ? this.#rules.match(head, client) : ruleReply
-    let policy = index === refusedPath ? 'bad-request' : this.#sites?.match(head, this.#matcher, index, client, earlier)
-    const route = this.#listener.routes[index]
-    const plan = route && this.#context.plans.get(route)
-    const isUpgraded = this.#listener.redirectToHttps !== undefined && !client.secure
-    const runsRules = plan?.rules !== undefined && !isUpgraded
-    const outcome = runsRules ? this.#rules.run(head, client, plan) : isUpgraded ? undefined : ofListener
-    if (runsRules && outcome === undefined && policy !== 'bad-request')
-      policy = this.#sites?.match(head, this.#matcher, index, client, policy)
-    if (policy === 'bad-request') return refused(request, { status: 400, cause: reviewMessages.ambiguousPath() })
-    const matched = { listener: this.#listener, head, secure: client.secure }
-    const layers = (this.#layers = predictLayers(this.#context.document, matched, policy))
-    this.#doubts.push(...layers.flatMap(doubtsOfLayer))
-    const early = this.#judge(beforeRateLimits, route, request)
-    this.#matcher.scopeOf(head, client, index)
-    // Only a redirect of the listener's rules, or of a route without rules, comes before these guards.
-    const isLate = runsRules || outcome?.kind === 'respond'
-    const judge = (): Reply | undefined => this.#judge(afterRedirects, route, request)
-    const step =
-      early ??
-      this.#deny() ??
-      (isLate ? judge() : undefined) ??
-      (outcome && this.#stepOf(outcome, route, head, reroutes)) ??
-      predictAction<Reply>(
-        { ...matched, plan, matcher: this.#matcher, reroutes },
-        {
-          afterRedirect: () => (isLate ? undefined : judge()),
-          beforeRewrite: () => this.#serveFiles(route) ?? this.#limitBody(route, request),
-        },
-      )
-    if ('kind' in step && step.kind === 'error')
-      return refused(request, { status: step.status, cause: this.#ownerOf(route) })
-    if ('kind' in step && step.kind === 'reroute') {
-      this.#doubts.push({ reason: reviewMessages.rerouted(), settings: this.#listener })
-      return this.#route(request, step.head, reroutes + 1, policy)
+  /** It leaves out the final rewrite, which may read values that the sample lacks. */
+  #endOf(end: End, pass: Pass, request: SampledRequest): Reply | Chance[] {
+    const { route } = pass
+    const { status, rule } = end
+    if (end.kind === 'deny') return { status, cause: ownerOfLayer(end.layer) }
+    const owner = this.#ownerOf(route)
+    const cause = rule === undefined ? owner : reviewMessages.rule({ number: rule + 1, owner })
+    if (end.kind === 'respond') {
+      const { contentType, body, variables = false } = end.response
+      return { status, cause, ...(status < 400 && { content: `${contentType} ${variables} ${body}` }) }
     }
-    const reply = 'kind' in step ? this.#replyOf(step, route) : step
-    const isCounted = (owner: Layer | 'route'): boolean => !this.#isExempt('limitExempt', owner, route, request)
-    const limits = [
-      ...layers.filter(isCounted).map(limitOfLayer),
-      route && isCounted('route') ? this.#limitOf(route) : undefined,
-      this.#limitOf(undefined),
-    ]
-    return {
-      request,
-      route,
-      layers,
-      chances: reply === undefined ? this.#forward(route, request) : [{ outcome: reply, share: 1 }],
-      limits: early === undefined ? limits.filter((limit) => limit !== undefined) : [],
-      limited: [],
-      doubts: this.#doubts,
-      stickyPools: this.#stickyPools,
+    if (end.kind === 'redirect' && end.location !== '') {
+      const { redirectToHttps: port } = this.#listener
+      if (port !== undefined) return { status, cause: reviewMessages.httpsRedirect(), content: String(port) }
+      const { redirect } = rule === undefined ? route! : (route ?? this.#listener).rules![rule]!
+      return { status, cause, content: `${end.location} ${redirect!.keepQuery}` }
     }
+    if (end.kind !== 'forward' || status === 400) return this.#errorOf(end, route)
+    return this.#serveFiles(route) ?? this.#limitBody(pass, request) ?? this.#forward(end.pools, route, request)
   }
 
-  #stepOf(outcome: RuleOutcome, route: Route | undefined, head: Head, reroutes: number): PredictedAction | Reply {
-    if (outcome.kind === 'error') return { kind: 'error', status: errorKinds[outcome.code].status! }
-    if (outcome.kind === 'reroute')
-      return reroutes < maxReroutes
-        ? { kind: 'reroute', head }
-        : { kind: 'error', status: errorKinds['reroute-limit'].status! }
-    const cause = reviewMessages.rule({ number: outcome.rule + 1, owner: this.#ownerOf(route) })
-    if (outcome.kind === 'respond') return { ...this.#replyOf({ kind: 'respond', response: outcome }, route)!, cause }
-    const { keepQuery } = (route ?? this.#listener).rules![outcome.rule]!.redirect!
-    return { status: outcome.status, cause, content: `${outcome.location} ${keepQuery}` }
+  #errorOf({ kind, status }: End, route: Route | undefined): Reply {
+    return { status, cause: kind === 'ambiguous-path' ? reviewMessages.ambiguousPath() : this.#ownerOf(route) }
   }
 
   #locate(address: Uint8Array): ReturnType<ClientLocator['ofClient']> {
@@ -259,10 +185,10 @@ export class Predictor {
   }
 
   /** The first reply. Later filters still add their doubts, because a refused client may return with credentials. */
-  #judge(assessments: readonly AnyAssessment[], route: Route | undefined, request: SampledRequest): Reply | undefined {
+  #judge(assessments: readonly AnyAssessment[], { route, layers }: Pass, request: SampledRequest): Reply | undefined {
     let first: Reply | undefined
     for (const assessment of assessments as readonly Assessment<FilterName>[]) {
-      for (const { settings, owner } of settingsAt(assessment.filter, this.#listener, route, this.#layers)) {
+      for (const { settings, owner } of settingsAt(assessment.filter, this.#listener, route, layers)) {
         if (assessment.filter === 'maintenance' && this.#skipsMaintenance) continue
         if (assessment.filter === 'auth' && this.#isExempt('authExempt', owner, route, request)) continue
         if (!this.#judges.has(settings)) this.#judges.set(settings, assessment.prepare(settings, this.#context))
@@ -286,14 +212,18 @@ export class Predictor {
     return access !== undefined && access.enabled !== false && isListed(access[field], client)
   }
 
-  #deny(): Reply | undefined {
-    const denial = predictDenial(this.#layers)
-    return denial && { status: denial.status, cause: ownerOfLayer(denial.layer) }
-  }
-
   #ownerOf(route: Route | undefined): Message {
     const { name } = route ?? this.#listener
     return route === undefined ? changesMessages.listener({ name }) : changesMessages.route({ name })
+  }
+
+  #limitsOf({ route, layers }: Pass, request: SampledRequest): Limit[] {
+    const isCounted = (owner: Layer | 'route'): boolean => !this.#isExempt('limitExempt', owner, route, request)
+    return [
+      ...layers.filter(isCounted).map(limitOfLayer),
+      route && isCounted('route') ? this.#limitOf(route) : undefined,
+      this.#limitOf(undefined),
+    ].filter((limit) => limit !== undefined)
   }
 
   #limitOf(route: Route | undefined): Limit | undefined {
@@ -308,22 +238,6 @@ export class Predictor {
     )
   }
 
-  #replyOf(action: PredictedAction, route: Route | undefined): Reply | undefined {
-    if (action.kind === 'respond') {
-      const { status, contentType, body, variables = false } = action.response
-      const content = status < 400 && { content: `${contentType} ${variables} ${body}` }
-      return { status, cause: this.#ownerOf(route), ...content }
-    }
-    if (action.kind !== 'redirect') return undefined
-    const { status, location } = action
-    const { redirectToHttps } = this.#listener
-    const cause = redirectToHttps === undefined ? this.#ownerOf(route) : reviewMessages.httpsRedirect()
-    if (location === undefined) return { status: 400, cause }
-    if (redirectToHttps !== undefined) return { status, cause, content: String(redirectToHttps) }
-    const { keepQuery } = this.#context.plans.get(route!)!.redirect!
-    return { status, cause, content: `${location} ${keepQuery}` }
-  }
-
   /** The files are unknown here, and any route with a path condition may protect an index file. */
   #serveFiles(route: Route | undefined): Reply | undefined {
     if (route?.static === undefined) return undefined
@@ -335,19 +249,17 @@ export class Predictor {
     return hasPool ? undefined : { status: 200, cause: this.#ownerOf(route) }
   }
 
-  #limitBody(route: Route | undefined, { bodyBytes }: SampledRequest): Reply | undefined {
+  #limitBody({ route, layers }: Pass, { bodyBytes }: SampledRequest): Reply | undefined {
     const limit = Math.min(
       (route?.maxRequestBodyBytes ?? this.#listener.maxRequestBodyBytes) || Infinity,
-      ...this.#layers.map(({ settings }) => settings.maxRequestBodyBytes ?? Infinity),
+      ...layers.map(({ settings }) => settings.maxRequestBodyBytes ?? Infinity),
     )
     if (limit === Infinity) return undefined
     if (bodyBytes < 0) this.#doubts.push({ reason: reviewMessages.unknownLength(), settings: limit })
     return bodyBytes > limit ? { status: 413, cause: reviewMessages.bodyLimit() } : undefined
   }
 
-  #forward(route: Route | undefined, { client }: SampledRequest): Chance[] {
-    const pools = predictPools(this.#listener, route, this.#matcher)
-    if (pools === undefined) return [{ outcome: { status: 400, cause: this.#ownerOf(route) }, share: 1 }]
+  #forward(pools: NonNullable<Route['pools']>, route: Route | undefined, { client }: SampledRequest): Chance[] {
     if (pools.length <= 1) return [{ outcome: this.#outcomeOf(pools[0]?.pool), share: 1 }]
     this.#stickyPools = stickyPoolsOf(pools, (name) => this.#context.pools.get(name))
     const weights = pools.map(({ weight }) => weight)

@@ -1,11 +1,11 @@
 /** Replays the sampled requests of listeners against the active document and a draft. Nothing is sent. */
 import { reviewMessages } from '../../../messages/en/review.ts'
-import type { ConfigurationDocument, Listener, Route } from '../../config/schema/document.ts'
+import type { ConfigurationDocument, Listener } from '../../config/schema/document.ts'
 import { same } from '../../config/values/same.ts'
 import { ascii } from '../../traffic/proxy/http/message/bytes.ts'
 import { Head } from '../../traffic/proxy/http/message/head.ts'
 import { RuleCache } from '../../traffic/proxy/route/matcher.ts'
-import type { RoutePlan } from '../../traffic/proxy/route/plan.ts'
+import { RoutePlans } from '../../traffic/proxy/control/walk.ts'
 import type { Steps } from '../../base/slices/steps.ts'
 import { compiledListsOf } from './access-lists.ts'
 import { Assumptions } from './assumptions.ts'
@@ -52,21 +52,10 @@ export class Replay {
     requested?: RequestedRefusals,
   ) {
     this.#requested = requested
-    const plans = new Map<Route, RoutePlan>()
-    const rules = new RuleCache((valueRules) => this.#assumptions.matcherOf(valueRules))
-    const poolSlots = new Map([...active.pools, ...draft.pools].map(({ name }, slot) => [name, slot]))
+    const plans = new RoutePlans(new RuleCache((valueRules) => this.#assumptions.matcherOf(valueRules)))
     const contextOf = (document: ConfigurationDocument): Context => {
       const canLocate = same(document.geoDatabases, active.geoDatabases)
-      return {
-        document,
-        services,
-        plans,
-        rules,
-        applied: this.#assumptions.applied,
-        poolSlots,
-        canLocate,
-        pools: byName(document.pools),
-      }
+      return { document, services, plans, applied: this.#assumptions.applied, canLocate, pools: byName(document.pools) }
     }
     this.#active = contextOf(active)
     this.#draft = contextOf(draft)

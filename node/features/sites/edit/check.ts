@@ -1,14 +1,16 @@
-/** Checks with the proxy's matcher and certificate selection that an edit has its result, and changes no other site. */
+/** Checks with the walk and the proxy's certificate selection that an edit has its result, and changes no other site. */
 import type { Message } from '../../../../messages/message.ts'
 import type { Steps } from '../../../base/slices/steps.ts'
 import type { ConfigurationDocument, Listener } from '../../../config/schema/document.ts'
-import { isInMaintenance, isServing } from '../../../config/schema/maintenance.ts'
+import { isServing } from '../../../config/schema/maintenance.ts'
 import { isExtension } from '../../../config/stored-copies/format/extensions.ts'
 import { type HttpListener, isHttp, namesOn, reachedRoutes, routesWithDefault } from '../../../config/sites/reach.ts'
 import { isUnconditional, poolsOf } from '../../../config/sites/route-hosts.ts'
+import { asRoute, conditionsIn, rulesFor } from '../../../config/sites/rule-effects.ts'
 import { unknownHost } from '../../../config/sites/derived-guards.ts'
 import { isDenyRoute } from '../../../config/values/guards.ts'
 import { same } from '../../../config/values/same.ts'
+import { RoutePlans } from '../../../traffic/proxy/control/walk.ts'
 import { isValidAt } from '../../../traffic/proxy/tls/certificate-choice.ts'
 import { siteMessages } from '../messages/en.ts'
 import { selectionOf } from '../served-certificate.ts'
@@ -18,7 +20,7 @@ import { neighborsOn, tlsListenersOf } from './certificates.ts'
 import { stateCoverage } from './coverage.ts'
 import type { SiteDraft } from './draft.ts'
 import { checkMounts } from './mounts.ts'
-import { isSameOutcome, type Observation, type Outcome, probesFor, Routers } from './probes.ts'
+import { isSameOutcome, type Observation, probesFor, routerOf } from './probes.ts'
 
 /**
  * Adds the first fault to the draft's problems.
@@ -34,7 +36,7 @@ export function* checkResult(draft: SiteDraft, next: ConfigurationDocument): Ste
     yield
   }
   const statements = new Map<string, Message>()
-  const routers = new Routers([document, next])
+  const plans = new RoutePlans()
   const listeners = new Map(next.listeners.filter(isHttp).map((listener) => [listener.name, listener]))
   for (const old of document.listeners.filter(isHttp)) {
     yield
@@ -46,7 +48,7 @@ export function* checkResult(draft: SiteDraft, next: ConfigurationDocument): Ste
         .flatMap(poolsOf)
         .some((pool) => changedPools.has(pool))
     )
-      yield* checkRoutes(draft, { old, listener, next, routers, changedPools, statements })
+      yield* checkRoutes(draft, { old, listener, next, plans, changedPools, statements })
     if (!same(old.tls, listener.tls) || (draft.certificate !== undefined && draft.isOn(old)))
       yield* checkCertificates(draft, old, listener)
     if (draft.out.problems.length > 0) return []
@@ -69,23 +71,27 @@ interface ListenerChange {
   readonly old: HttpListener
   readonly listener: HttpListener
   readonly next: ConfigurationDocument
-  readonly routers: Routers
+  readonly plans: RoutePlans
   readonly changedPools: ReadonlySet<string>
   /** Collects the statements about unknown hosts, each once. */
   readonly statements: Map<string, Message>
 }
 
 function* checkRoutes(draft: SiteDraft, change: ListenerChange): Steps {
-  const { old, listener, next, routers, changedPools, statements } = change
-  const [before, after] = [yield* routers.of(draft.original.document, old), yield* routers.of(next, listener)]
+  const { old, listener, next, plans, changedPools, statements } = change
+  const [before, after] = [yield* routerOf(draft.original.document, old, plans), yield* routerOf(next, listener, plans)]
   const own = new Set([...draft.original.hosts, ...draft.hosts, ...draft.redirectedHosts])
   const checked = new Set<string>()
   const [former, extensions] = [old.routes.filter(isExtension), listener.routes.filter(isExtension)]
   const changedExtensions = same(former, extensions) ? [] : [...former, ...extensions]
+  const keepsRules = same(old.rules, listener.rules)
   for (const host of new Set([...own, ...namesOn(old), unknownHost])) {
     yield
     const [from, to] = [reachedRoutes(old, host), reachedRoutes(listener, host)]
+    const rules = keepsRules ? [] : rulesFor(listener.rules, host)
+    const changesRules = !keepsRules && rules.length !== rulesFor(old.rules, host).length
     if (
+      !changesRules &&
       !(own.has(host) && draft.isOn(old)) &&
       changedExtensions.length === 0 &&
       same(from, to) &&
@@ -96,13 +102,15 @@ function* checkRoutes(draft: SiteDraft, change: ListenerChange): Steps {
     const key = [
       own.has(host),
       host === unknownHost,
+      changesRules && host,
       ...from.map(({ name }) => name),
       '',
       ...to.map(({ name }) => name),
     ].join()
     if (checked.has(key) || from.length + to.length === 0) continue
     checked.add(key)
-    for (const probe of yield* probesFor(new Set([...from, ...to, ...changedExtensions]))) {
+    const tested = new Set([...from, ...to, ...changedExtensions, ...rules.flatMap(conditionsIn).map(asRoute)])
+    for (const probe of yield* probesFor(tested)) {
       const afterFor = (name: string) => after(name, probe)
       const seen = { ...probe, listener, host, before: before(host, probe), after: afterFor(host), afterFor }
       if (host === unknownHost && [seen.before.route, seen.after.route].some(isExtension))
@@ -125,13 +133,10 @@ function stateExtension(
 }
 
 /** The pools that the edit keeps a request from, but that it still reaches under a name that no route lists. */
-function poolsLeftOpen({ listener, before, after, afterFor }: Observation): string[] {
-  const isClosed = ({ route }: Outcome): boolean =>
-    route !== undefined && (isDenyRoute(route) || isInMaintenance(listener, route))
-  if (isClosed(before) || !isClosed(after)) return []
+function poolsLeftOpen({ before, after, afterFor }: Observation): readonly string[] {
+  if (before.isClosed || !after.isClosed) return []
   const other = afterFor(unknownHost)
-  const reached = isClosed(other) ? [] : other.pools.map(({ name }) => name)
-  return before.pools.map(({ name }) => name).filter((name) => reached.includes(name))
+  return other.isClosed ? [] : before.reached.filter((name) => other.reached.includes(name))
 }
 
 function judge({ claims, bypassed, hosts, out }: SiteDraft, isOwn: boolean, url: string, seen: Observation): void {
@@ -143,7 +148,8 @@ function judge({ claims, bypassed, hosts, out }: SiteDraft, isOwn: boolean, url:
   } = seen
   const claim = isOwn ? claims.findLast((one) => one.covers(seen)) : undefined
   if (claim === undefined) {
-    if (!isSameOutcome(before, after)) out.refuse(claims[0]?.field ?? '', siteMessages.changesOthers({ url, listener }))
+    if (!isSameOutcome(before, after) || before.ruleStatus !== after.ruleStatus)
+      out.refuse(claims[0]?.field ?? '', siteMessages.changesOthers({ url, listener }))
   } else if (!claim.holds(seen))
     out.refuse(claim.field, siteMessages.noEffect({ url, listener, route: after.route?.name ?? '-' }))
   else if (before.route !== undefined && after.route !== undefined && hosts.includes(host)) {

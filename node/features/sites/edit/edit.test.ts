@@ -619,6 +619,22 @@ test('a new path that a rule of the listener always rewrites is refused', (t) =>
   t.throws(() => edited(before, { rules: [{ path: '/api', pool: 'old' }] }), { message: /site.noEffect/ })
 })
 
+test('bug: a new wildcard is refused if a refusing rule of the listener would then apply to another site', (t) => {
+  const routes = [{ name: 'other', hosts: [www], pool: 'old' }, main]
+  const withRule = (hosts: string[]) => withRoutes(routes, { rules: [{ ...refusingRule, hosts }] })
+  const body = { hosts: [shop, '*.b.test'] }
+  t.throws(() => edited(withRule([shop]), body), { message: /site.changesOthers/ })
+  t.notThrows(() => edited(withRule([shop, www]), body))
+})
+
+test('bug: maintenance states that a pool stays open to unknown hosts whose requests are rerouted to it', (t) => {
+  const alias = { name: 'alias', rewrite: { host: 'inner.test', last: true } }
+  const before = withRoutes([main, { ...main, name: 'inner', hosts: ['inner.test'] }, alias])
+  const draft = SiteDraft.of(before, shop, store, level)!
+  setMaintenance(draft, { enabled: true })
+  t.is(atOnce(checkResult(draft, valid(draft.document))).at(-1)!.code, 'site.resultOtherHosts')
+})
+
 test('a removed site with a refusing rule does not fall through to the default pool', (t) => {
   const after = removed(withRoutes([{ ...main, rules: [refusingRule] }], { pool: 'shop' }))
   t.like(routesIn(after)[0], { hosts: [shop], respond: { status: 404 } })

@@ -1,31 +1,27 @@
-/** Sample requests for a list of routes, and what the proxy's matcher does with them. Nothing is sent. */
-import { mapSteps, type Steps } from '../../../base/slices/steps.ts'
+/** Sample requests for a list of routes, and what their walk means for an edit. Nothing is sent. */
+import type { Steps } from '../../../base/slices/steps.ts'
+import { pathsOf, requestText, unnamed, type Probe } from '../../../changes/exposure/probes.ts'
 import type { ConfigurationDocument, Listener, Pool, Route } from '../../../config/schema/document.ts'
+import { isInMaintenance } from '../../../config/schema/maintenance.ts'
 import { routesWithDefault } from '../../../config/sites/reach.ts'
 import { poolsOf } from '../../../config/sites/route-hosts.ts'
-import { isEnabled } from '../../../config/values/guards.ts'
+import { isDenyRoute } from '../../../config/values/guards.ts'
 import { same } from '../../../config/values/same.ts'
-import { ascii } from '../../../traffic/proxy/http/message/bytes.ts'
+import { Walker, type RoutePlans } from '../../../traffic/proxy/control/walk.ts'
 import { Head } from '../../../traffic/proxy/http/message/head.ts'
-import { compileMap } from '../../../traffic/proxy/maps/compile.ts'
-import { mapSourceOf } from '../../../traffic/proxy/maps/source.ts'
 import { assumedClient } from '../../../traffic/proxy/route/assumed-client.ts'
-import { Matcher, noRoute, RuleCache } from '../../../traffic/proxy/route/matcher.ts'
-import { listenerDefaultsOf, type RoutePlan, routePlanOf } from '../../../traffic/proxy/route/plan.ts'
-import { rulePlansOf } from '../../../traffic/proxy/route/rule-plan.ts'
-import { RequestRules } from '../../../traffic/proxy/rules/request-rules.ts'
-import { mapSetOf } from '../../../traffic/proxy/runtime/maps.ts'
-
-export interface Probe {
-  readonly path: string
-  /** The conditions that the request tries to meet. */
-  readonly match?: Route['match']
-}
+import { noRoute } from '../../../traffic/proxy/route/matcher.ts'
 
 export interface Outcome {
-  /** Undefined: nothing takes the request, or its path is refused. */
+  /** The first route. A rule may reply only to the sample client, so the route behind it counts. Undefined: it has none. */
   readonly route: Route | undefined
   readonly pools: readonly Pool[]
+  /** The status with which a rule of the listener replies; 0: none does. */
+  readonly ruleStatus: number
+  /** A deny route, a site's `deny` or maintenance keeps the request from its servers. */
+  readonly isClosed: boolean
+  /** The pools that it gets to after all reroutes, or that are behind a rule's reply. */
+  readonly reached: readonly string[]
 }
 
 export interface Observation extends Probe {
@@ -37,50 +33,27 @@ export interface Observation extends Probe {
   afterFor(host: string): Outcome
 }
 
-export type Router = (host: string, probe: Probe) => Outcome
-
-/** A path segment or host label that no route names. */
-export const unnamed = 'haechi-probe'
-
-/** A path that the usual patterns match: prefixes, extensions and lists of them. */
-function exampleOf(pattern: string): string {
-  const text = pattern
-    .replace('(?i)', '')
-    .replaceAll(/\((?:\?:)?([^|()]*)[^()]*\)/g, '$1')
-    .replaceAll(/\\d|\[0-9\]/g, '1')
-    .replaceAll(/\[[^\]]*\]|\\w|(?<!\\)\./g, 'x')
-    .replaceAll(/[\\^$*+?()]|\|.*/g, '')
-  return text.startsWith('/') ? text : `/${unnamed}${text}`
-}
+type Router = (host: string, probe: Probe) => Outcome
 
 /** Returns probes for each path of each route: that path, one below it, and one that only begins like it. */
 export function* probesFor(routes: Iterable<Route>): Steps<Probe[]> {
-  const probes = new Map<string, Probe>([['', { path: '/' }]])
-  for (const { paths, match } of routes) {
+  const probes = new Map<string, Probe>([['', { path: '/', method: 'GET' }]])
+  for (const route of routes) {
     yield
-    const named = [...paths, ...(match?.pathsExact ?? []), ...(match?.pathRegex ? [exampleOf(match.pathRegex)] : [])]
+    const { match } = route
+    const named = pathsOf(route)
     for (const base of (named.length > 0 ? named : ['/']).map((path) => path.replace(/\/$/, '')))
       for (const path of [base || '/', `${base}/${unnamed}`, `${base || '/'}${unnamed}`])
-        for (const probe of [{ path }, { path, match }]) if (!probes.has(keyOf(probe))) probes.set(keyOf(probe), probe)
+        for (const probe of [
+          { path, method: 'GET' },
+          { path, method: match?.methods[0] ?? 'GET', match },
+        ])
+          if (!probes.has(keyOf(probe))) probes.set(keyOf(probe), probe)
   }
   return [...probes.values()]
 }
 
 const keyOf = (probe: Probe): string => requestText('', probe) + (probe.match?.sources[0] ?? '')
-
-function requestText(host: string, { path, match }: Probe): string {
-  const pairs = (kind: 'headers' | 'cookies' | 'query', separator: string): string[] =>
-    (match?.[kind] ?? [])
-      .filter(({ name, not }) => !not && name.toLowerCase() !== 'host')
-      .map(({ name, equals, secret, prefix }) => `${name}${separator}${equals ?? secret ?? prefix ?? '1'}`)
-  return [
-    `${match?.methods[0] ?? 'GET'} ${path}?${pairs('query', '=').join('&').replaceAll(' ', '+')} HTTP/1.1`,
-    `Host: ${host}`,
-    ...pairs('headers', ': '),
-    ...pairs('cookies', '=').map((cookie) => `Cookie: ${cookie}`),
-    '\r\n',
-  ].join('\r\n')
-}
 
 /** Whether two requests get the same filters and action, and the same servers. */
 export function isSameOutcome(a: Outcome, b: Outcome): boolean {
@@ -93,50 +66,33 @@ export function isSameOutcome(a: Outcome, b: Outcome): boolean {
   return (a.route === b.route && same(a.pools, b.pools)) || same(effectOf(a), effectOf(b))
 }
 
-/** Builds the routers of two documents, and compiles a route that both have only once. */
-export class Routers {
-  readonly #plans = new Map<Route, RoutePlan>()
-  readonly #rules = new RuleCache()
-  readonly #head = new Head()
-  readonly #pools: ReadonlyMap<ConfigurationDocument, ReadonlyMap<string, Pool>>
-  readonly #slots: ReadonlyMap<string, number>
-
-  constructor(documents: readonly ConfigurationDocument[]) {
-    this.#pools = new Map(documents.map((one) => [one, new Map(one.pools.map((pool) => [pool.name, pool]))]))
-    this.#slots = new Map(documents.flatMap(({ pools }) => pools).map(({ name }, slot) => [name, slot]))
-  }
-
-  *of(document: ConfigurationDocument, listener: Listener): Steps<Router> {
-    const enabled = listener.routes.filter(isEnabled)
-    const { normalizePath = 'match' } = listener
-    const routes = yield* mapSteps(enabled, (route) => {
-      const plan = this.#plans.get(route) ?? routePlanOf(route, 0, this.#slots)
-      this.#plans.set(route, plan)
-      this.#rules.rulesOf(plan, normalizePath, ascii)
-      return plan
-    })
-    for (const map of document.maps ?? []) yield* compileMap(map)
-    const plan = {
-      routes,
-      normalizePath,
-      rules: rulePlansOf(listener.rules),
-      ...listenerDefaultsOf(listener, this.#slots),
-    }
-    const matcher = new Matcher(plan, ascii, undefined, this.#rules)
-    matcher.scope.maps = mapSourceOf(mapSetOf(document.maps))
-    const rules = new RequestRules(plan, matcher)
-    const pools = this.#pools.get(document)!
-    return (name, probe) => {
-      const host = name.replace('*', unnamed)
-      const buffer = Buffer.from(requestText(host, probe))
-      if (this.#head.parseRequest(buffer, 0, buffer.length, 100) !== 0) return { route: undefined, pools: [] }
-      const client = assumedClient(listener, probe.match?.sources[0]?.split('/')[0] ?? '192.0.2.1', host)
-      const head = plan.rules === undefined ? this.#head : this.#head.retain()
-      // A rule may reply only to this sample client, so the route behind it still counts.
-      rules.run(head, client)
-      const index = rules.match(head, client)
-      const route = index === noRoute ? routesWithDefault(listener)[listener.routes.length] : enabled[index]
-      return { route, pools: route === undefined ? [] : poolsOf(route).map((pool) => pools.get(pool)!) }
+export function* routerOf(document: ConfigurationDocument, listener: Listener, plans: RoutePlans): Steps<Router> {
+  // Claims are about routes, which an edit prepares also while `redirectToHttps` takes their requests.
+  const { redirectToHttps: _port, ...unredirected } = listener
+  const walker = yield* Walker.of(document, unredirected, { plans })
+  const routes = [...walker.routes.values()]
+  const byName = new Map(document.pools.map((pool) => [pool.name, pool]))
+  const head = new Head()
+  return (name, probe) => {
+    const host = name.replace('*', unnamed)
+    const buffer = Buffer.from(requestText(host, probe))
+    if (head.parseRequest(buffer, 0, buffer.length, 100) !== 0)
+      return { route: undefined, pools: [], ruleStatus: 0, isClosed: false, reached: [] }
+    const client = assumedClient(listener, probe.match?.sources[0]?.split('/')[0] ?? '192.0.2.1', host)
+    const { passes, end, head: last, listenerOutcome } = walker.walk(head, client)
+    const index = walker.rules.match(passes[0]?.head ?? last, client)
+    const route = index === noRoute ? routesWithDefault(listener)[listener.routes.length] : routes[index]
+    const pools = route === undefined ? [] : poolsOf(route)
+    const entered = listenerOutcome === undefined ? passes.map((pass) => pass.route) : [route]
+    const hasMaintenance =
+      entered.some((one) => isInMaintenance(listener, one)) ||
+      passes.some(({ layers }) => layers.some(({ settings }) => settings.maintenance))
+    return {
+      route,
+      pools: pools.map((pool) => byName.get(pool)!),
+      ruleStatus: listenerOutcome !== undefined && 'status' in listenerOutcome ? listenerOutcome.status : 0,
+      isClosed: end.kind === 'deny' || isDenyRoute(entered.at(-1)) || hasMaintenance,
+      reached: end.kind === 'forward' ? end.pools.map(({ pool }) => pool) : end.rule === undefined ? [] : pools,
     }
   }
 }

@@ -8,7 +8,7 @@ import { freeName } from '../publish/findings.ts'
 import { defaultPorts, urlOf } from '../site.ts'
 import type { SiteDraft } from './draft.ts'
 import { servesChallenges } from './inherited.ts'
-import { unnamed } from './probes.ts'
+import { unnamed } from '../../../changes/exposure/probes.ts'
 import { copierFor } from './split.ts'
 
 type Redirect = NonNullable<Route['redirect']>

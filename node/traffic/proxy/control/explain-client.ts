@@ -1,10 +1,9 @@
 /** Finds the client of a tested request on a listener with `clientAddress`. */
 import { setImmediate } from 'node:timers/promises'
 import type { ConfigurationDocument, Listener } from '../../../config/schema/document.ts'
-import { Head } from '../http/message/head.ts'
 import { TrustedProxies } from '../runtime/trusted-proxies.ts'
 import { buildAddressSet } from '../shared/address-set.ts'
-import { requestOf } from './explain.ts'
+import { headOf } from './explain.ts'
 import type { RouteQuestion } from './explanation.ts'
 
 const prefixesPerSlice = 5000
@@ -33,10 +32,8 @@ export async function explainClient(
     }
   }
   const proxies = new TrustedProxies({ ...clientAddress, trusted })
-  const head = new Head()
-  const buffer = requestOf(question)
-  const isParsed = buffer !== undefined && head.parseRequest(buffer, 0, buffer.length, 1000) === 0
-  const isTrusted = isParsed && proxies.has(source)
+  const head = headOf(question)
+  const isTrusted = head !== undefined && proxies.has(source)
   return {
     client: isTrusted ? proxies.clientOf(head, source) : source,
     secure: isTrusted ? proxies.usesHttps(head) : undefined,

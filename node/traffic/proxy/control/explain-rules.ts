@@ -1,5 +1,5 @@
 /** Records the ordered rules that act on a tested request and on its response. */
-import type { Listener } from '../../../config/schema/document.ts'
+import type { Listener, Route } from '../../../config/schema/document.ts'
 import type { Rule } from '../../../config/schema/rule.ts'
 import { localReplyOf } from '../rules/replies.ts'
 import { localReply } from '../http/message/errors.ts'
@@ -14,18 +14,16 @@ import { ResponseRuleList, ResponseRules } from '../rules/response-rules.ts'
 import { ResponseView } from '../rules/response-view.ts'
 import { errorKinds } from '../shared/error-codes.ts'
 import type { AppliedRule, RouteExplanation } from './explanation.ts'
+import { targetIn } from './walk.ts'
 
 const actions = ['setPath', 'setQuery', 'setHeader', 'removeHeader', 'setVariable', 'redirect', 'respond'] as const
 
 type Reply = Pick<RouteExplanation, 'action' | 'status' | 'location'>
 
-export function replyOf(outcome: Exclude<RuleOutcome, { kind: 'reroute' }>): Reply {
+function replyOf(outcome: Exclude<RuleOutcome, { kind: 'reroute' }>): Reply {
   if (outcome.kind === 'error') return { action: 'none', status: errorKinds[outcome.code].status!, location: '' }
   return { action: outcome.kind, status: outcome.status, location: outcome.kind === 'redirect' ? outcome.location : '' }
 }
-
-export const targetIn = ({ buffer, targetStart, targetEnd, targetEmpty }: Head): string =>
-  (targetEmpty ? '/' : '') + buffer.toString('latin1', targetStart, targetEnd)
 
 export class RuleTrace {
   readonly applied: AppliedRule[] = []
@@ -36,7 +34,13 @@ export class RuleTrace {
   }
 
   /** @param route undefined: the list is the listener's. @param head the request after the rule */
-  add(list: AppliedRule['list'], index: number, route: RoutePlan | undefined, head: Head, conditional = false): void {
+  add(
+    list: AppliedRule['list'],
+    index: number,
+    route: Route | RoutePlan | undefined,
+    head: Head,
+    conditional = false,
+  ): void {
     const owner = route === undefined ? this.#listener : this.#listener.routes.find(({ name }) => name === route.name)!
     const rule: Rule = owner[list]![index]!
     const action = actions.find((name) => rule[name] !== undefined) ?? 'stop'

@@ -4,12 +4,10 @@ import { ExchangeSlot } from '../http/exchange-slot.ts'
 import { Verdict, type Filter, type FilterContext, type FilterExchange, type FilterFactory } from '../http/filter.ts'
 import { ascii } from '../http/message/bytes.ts'
 import { localReplyOf } from '../rules/replies.ts'
-import type { Policy } from '../route/policy.ts'
 import type { RulePlan } from '../route/rule-plan.ts'
-import type { PolicyResult } from '../route/site-matcher.ts'
 import type { RuleReply } from '../rules/outcome.ts'
 import { editedHeaders, normalName, readHeaders, templatesOf } from '../rules/rule-headers.ts'
-import { addsGuard } from './core/guarded-paths.ts'
+import { changesUrl, isStricter } from './core/guarded-paths.ts'
 import { fieldRule } from './core/rule.ts'
 import { removeOtherSpellings } from './core/spellings.ts'
 import { removeTrailers } from './core/trailers.ts'
@@ -38,7 +36,7 @@ export const routeRules: FilterFactory = (context) => {
   const { rules, matcher, sites } = context.listener
   const updateResponseValues = responseValuesUpdate(context)
   const setsHost = editedHeaders(route.rules).includes('host')
-  const changesUrl = setsHost || route.rules.some(({ setPath, setQuery }) => (setPath ?? setQuery) !== undefined)
+  const keepsUrl = !changesUrl(route.rules)
   return {
     usesVariables: route.rules.flatMap(templatesOf).some((text) => /request_id|\{map\./.test(text)),
     onRequestHead(exchange, arrived) {
@@ -54,21 +52,12 @@ export const routeRules: FilterFactory = (context) => {
         return Verdict.replied
       }
       if (outcome !== undefined) return send(context, exchange, outcome)
-      if (!changesUrl || !isStricter(policy, sites?.match(head, matcher, exchange.route, client, policy)))
+      if (keepsUrl || !isStricter(policy, sites?.match(head, matcher, exchange.route, client, policy)))
         return head === arrived ? Verdict.continue : exchange.continueWith(head)
       repeatedPass.set(exchange, exchange.reroutes + 1)
       return exchange.reenter(head, route)
     },
   }
-}
-
-function isStricter(passed: Policy | undefined, next: PolicyResult): boolean {
-  if (next === passed) return false
-  return addsGuard(passed, next) || (typeof next === 'object' && bodyLimitOf(next) < bodyLimitOf(passed))
-}
-
-function bodyLimitOf(policy: Policy | undefined): number {
-  return Math.min(...(policy?.layers ?? []).map(({ settings }) => settings.maxRequestBodyBytes ?? Infinity))
 }
 
 function send(context: FilterContext, exchange: FilterExchange, reply: RuleReply): number {

@@ -1,4 +1,4 @@
-/** Predicts a rewrite with `last`, for the route tester and the review. */
+/** Predicts a rewrite with `last`, for the walk and for request rules. */
 import { regexOf } from '../../../config/values/regex.ts'
 import { ascii } from '../http/message/bytes.ts'
 import type { Head } from '../http/message/head.ts'

@@ -1,5 +1,5 @@
 /**
- * Runs the request rules of a listener and its routes, for the proxy, the route tester and the review. Pure.
+ * Runs the request rules of a listener and its routes, for the proxy and the walk. Pure.
  *
  * The literal reading of a request decides what happens. Wherever a member could read it differently (the path as it
  * arrived, the path after a rewrite, a repeated value), the remaining rules also run on a copy with that reading. If a

@@ -8,7 +8,9 @@ import { hostNameIn } from '../../route/matcher.ts'
 import type { RoutePlan } from '../../route/plan.ts'
 import type { Policy } from '../../route/policy.ts'
 import { withoutPort } from '../../route/request-scope.ts'
+import type { RulePlan } from '../../route/rule-plan.ts'
 import type { PolicyResult, SiteMatcher } from '../../route/site-matcher.ts'
+import { editedHeaders } from '../../rules/rule-headers.ts'
 
 /** Whether `other` has a guard of which `passed` has no equal. A body limit protects no content, and does not count. */
 export function addsGuard(passed: Policy | undefined, other: PolicyResult): boolean {
@@ -25,13 +27,30 @@ export function addsGuard(passed: Policy | undefined, other: PolicyResult): bool
   )
 }
 
+export const changesUrl = (rules: readonly RulePlan[]): boolean =>
+  editedHeaders(rules).includes('host') || rules.some(({ setPath, setQuery }) => (setPath ?? setQuery) !== undefined)
+
+/** Whether a request whose rules have changed its URL must pass its route again, for the policy `next`. */
+export function isStricter(passed: Policy | undefined, next: PolicyResult): boolean {
+  if (next === passed) return false
+  return addsGuard(passed, next) || (typeof next === 'object' && bodyLimitOf(next) < bodyLimitOf(passed))
+}
+
+function bodyLimitOf(policy: Policy | undefined): number {
+  return Math.min(...(policy?.layers ?? []).map(({ settings }) => settings.maxRequestBodyBytes ?? Infinity))
+}
+
+type SiteContext = Pick<FilterContext, 'policy' | 'route'> & {
+  readonly listener: Pick<FilterContext['listener'], 'sites'>
+}
+
 export class GuardedPaths {
   readonly #sites: SiteMatcher
   readonly #policy: Policy
   readonly #route: RoutePlan | undefined
 
   /** Undefined: no site of the request has paths. */
-  static of({ listener: { sites }, policy, route }: FilterContext): GuardedPaths | undefined {
+  static of({ listener: { sites }, policy, route }: SiteContext): GuardedPaths | undefined {
     if (sites === undefined || policy?.layers.some(({ site }) => site.paths?.length) !== true) return undefined
     return new GuardedPaths(sites, policy, route)
   }
