@@ -5,6 +5,7 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { parseArgs } from 'node:util'
 import { join } from 'node:path'
+import { printWarning } from '../../node/observe/node-log/journal.ts'
 import { agentSocket } from '../../node/operations/updates/agent.ts'
 import { auditMarkerOf } from '../../node/operations/updates/agent-sync.ts'
 import { ClusterLink } from './cluster-link.ts'
@@ -62,7 +63,7 @@ const settings = new MachineSettings({
   file: join(directory, 'settings.json'),
   trialFile,
   nodeDirectory: join(values.data, 'haechi'),
-  log,
+  log: printWarning,
 })
 if (existsSync(trialFile)) await settings.takeBackLeftover()
 await updates.tidy()

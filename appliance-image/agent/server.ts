@@ -6,6 +6,7 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import type { Readable } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
 import { coded } from '../../messages/message.ts'
+import { printWarning } from '../../node/observe/node-log/journal.ts'
 import { Refusal } from './refusal.ts'
 
 export interface Answer {
@@ -56,7 +57,7 @@ export function createAgentServer(routes: readonly Route[], isConsole: boolean, 
               body: { code: error.code, ...coded('message', error.coded), problems: error.problems },
             }
           }
-          log(`${request.method} ${request.url}: ${error.stack ?? error.message}`)
+          printWarning(`${request.method} ${request.url}: ${error.stack ?? error.message}`)
           return {
             status: 500,
             body: { code: 'failed', message: `The agent of this machine failed: ${error.message}` },
@@ -69,7 +70,7 @@ export function createAgentServer(routes: readonly Route[], isConsole: boolean, 
           await send(request, response, result)
         })
         .catch((error: Error) => {
-          log(`a response was aborted: ${error.message}`)
+          printWarning(`a response was aborted: ${error.message}`)
           response.destroy()
         })
     },

@@ -90,6 +90,7 @@ class PlayedMachine {
         clock: () => this.starts++ * 10_000,
         sleep: async () => undefined,
         log: () => undefined,
+        warn: () => undefined,
         ...this.overrides,
       })
       if (!isRestarted) return slot

@@ -41,6 +41,8 @@ export interface GateOptions extends Running {
   readonly clock: () => number
   readonly sleep: (ms: number) => Promise<unknown>
   readonly log: (text: string) => void
+  /** Logs a failure. */
+  readonly warn: (text: string) => void
 }
 
 const lookEveryMs = 2000
@@ -53,23 +55,23 @@ export type GateResult = 'good' | 'rolled-back' | 'unfit'
 const writableMs = 45 * 60_000
 
 /** Waits if the data partition is full: no other update can begin until this one's outcome is recorded. */
-async function decide({ write, clock, sleep, log }: GateOptions, record: UpdateRecord): Promise<void> {
+async function decide({ write, clock, sleep, warn }: GateOptions, record: UpdateRecord): Promise<void> {
   for (let sinceMs: number | undefined; ; await sleep(lookEveryMs)) {
     const fault = await write(record)
     if (fault === '') return
     sinceMs ??= clock()
-    if (clock() - sinceMs > writableMs) return log(`the outcome of the update could not be recorded: ${fault}`)
+    if (clock() - sinceMs > writableMs) return warn(`the outcome of the update could not be recorded: ${fault}`)
   }
 }
 
 export async function passGate(options: GateOptions): Promise<GateResult> {
-  const { record, version, log, now } = options
+  const { record, version, warn, now } = options
   if (options.isDataLost) return withoutData(options)
   if (record === undefined || isSettled(record, options)) return settled(options)
   const isNew = isRunning(record, options)
   // The old slot was selected, so GRUB has returned to this one only because the old one does not boot.
   if (isNew && record.state === 'unfit') {
-    log(`release ${record.version} failed its trial, but stays because ${record.from} does not start`)
+    warn(`release ${record.version} failed its trial, but stays because ${record.from} does not start`)
     await marked(options, true)
     await decide(
       options,
@@ -91,9 +93,9 @@ export async function passGate(options: GateOptions): Promise<GateResult> {
           : leftByItself(options)
             ? applianceMessages.dataUnreadable()
             : applianceMessages.didNotStart()
-    log(`release ${record.version} was given up: ${textOf(reason)}. ${version} runs again.`)
+    warn(`release ${record.version} was given up: ${textOf(reason)}. ${version} runs again.`)
     const fault = await options.stay()
-    if (fault !== '') log(`this slot could not be selected in GRUB: ${fault}`)
+    if (fault !== '') warn(`this slot could not be selected in GRUB: ${fault}`)
     await decide(options, withReason({ ...record, state: 'rolled-back', atEpochMs: now() }, reason))
     return 'rolled-back'
   }
@@ -112,21 +114,21 @@ function leftByItself({ bootMemory, slot }: GateOptions): boolean {
 }
 
 /** An unproven release may be the cause. If the other cannot read the data either, the disk is: then stay up. */
-async function withoutData({ slot, bootMemory, remember, restart, log }: GateOptions): Promise<GateResult> {
+async function withoutData({ slot, bootMemory, remember, restart, warn }: GateOptions): Promise<GateResult> {
   const other = otherSlot(slot as SlotName)
-  log('the data partition cannot be read: this release is not marked good')
+  warn('the data partition cannot be read: this release is not marked good')
   if (slot === '' || bootMemory === undefined || bootMemory.proven === slot || !bootMemory.usable.includes(other))
     return 'unfit'
   const fault = await remember({ ORDER: `${other} ${slot}`, [`${other}_TRY`]: '0', PROVEN: other })
   if (fault === '') {
-    log('The machine restarts with the release in the other slot, which may be able to read it.')
+    warn('The machine restarts with the release in the other slot, which may be able to read it.')
     await restart()
-  } else log(`the other slot could not be selected in GRUB: ${fault}`)
+  } else warn(`the other slot could not be selected in GRUB: ${fault}`)
   return 'unfit'
 }
 
 async function settled(options: GateOptions): Promise<GateResult> {
-  const { record, slot, version, otherVersion, bootId, bootMemory, remember, restart, stay, now, log } = options
+  const { record, slot, version, otherVersion, bootId, bootMemory, remember, restart, stay, now, warn } = options
   const first = bootMemory?.first ?? ''
   if (slot !== '' && first !== slot && bootMemory?.exhausted.includes(first) === true) {
     const given =
@@ -134,18 +136,18 @@ async function settled(options: GateOptions): Promise<GateResult> {
     if (bootMemory.proven === first) {
       const fault = await remember({ [`${first}_TRY`]: '0', [`${slot}_TRY`]: '0', PROVEN: slot })
       if (fault === '') {
-        log(
+        warn(
           `Three boots of release ${given.version} ended early. Power cuts may be the cause, so the machine restarts and tries it once more.`,
         )
         await restart()
         return 'unfit'
       }
-      log(`the other slot could not be selected in GRUB: ${fault}`)
+      warn(`the other slot could not be selected in GRUB: ${fault}`)
     } else {
       const reason = applianceMessages.noLongerStarts()
-      log(`release ${given.version} was given up: ${textOf(reason)}. ${version} runs again.`)
+      warn(`release ${given.version} was given up: ${textOf(reason)}. ${version} runs again.`)
       const fault = await stay()
-      if (fault !== '') log(`this slot could not be selected in GRUB: ${fault}`)
+      if (fault !== '') warn(`this slot could not be selected in GRUB: ${fault}`)
       // A release that was already rolled back keeps its original reason.
       if (given !== record || record.state === 'good')
         await decide(
@@ -156,12 +158,12 @@ async function settled(options: GateOptions): Promise<GateResult> {
     }
   }
   // Do not reboot a serving machine just because RAUC does not respond.
-  await marked(options).catch((error: Error) => log(error.message))
+  await marked(options).catch((error: Error) => warn(error.message))
   return 'good'
 }
 
 async function trial(options: GateOptions, record: UpdateRecord): Promise<GateResult> {
-  const { limitMs, clock, sleep, log, write, now } = options
+  const { limitMs, clock, sleep, log, warn, write, now } = options
   const startedMs = clock()
   let fitSinceMs: number | undefined
   let told: string | undefined
@@ -189,10 +191,10 @@ async function trial(options: GateOptions, record: UpdateRecord): Promise<GateRe
     }
     if (hasFailed && cause === undefined) {
       const why = applianceMessages.notHealthyInTime({ minutes: Math.round(limitMs / 60_000), reason: obstacle })
-      log(`release ${record.version} is given up: ${why.text}. The machine restarts with ${record.from}.`)
+      warn(`release ${record.version} is given up: ${why.text}. The machine restarts with ${record.from}.`)
       const fault = await options.leave()
       // On failure, this release goes on trial again at each boot until GRUB's tries are used up.
-      if (fault !== '') log(`the other slot could not be selected in GRUB: ${fault}`)
+      if (fault !== '') warn(`the other slot could not be selected in GRUB: ${fault}`)
       await write(withReason({ ...record, state: fault === '' ? 'unfit' : 'on-trial', atEpochMs: now() }, why))
       await options.restart()
       return 'unfit'
@@ -203,7 +205,7 @@ async function trial(options: GateOptions, record: UpdateRecord): Promise<GateRe
 
 /** Retries, because otherwise the other slot boots next. `isFirst`: also puts this slot first in GRUB's order. */
 async function marked(
-  { markGood, slot, bootMemory, remember, sleep, log }: GateOptions,
+  { markGood, slot, bootMemory, remember, sleep, warn }: GateOptions,
   isFirst = bootMemory?.first === slot,
 ): Promise<void> {
   for (let attempt = 1; ; attempt++) {
@@ -211,10 +213,10 @@ async function marked(
     if (fault === '') {
       if (slot === '' || !isFirst || (bootMemory?.first === slot && bootMemory.proven === slot)) return
       const forgotten = await remember({ ORDER: `${slot} ${otherSlot(slot as SlotName)}`, PROVEN: slot })
-      if (forgotten !== '') log(`GRUB's environment cannot be written: ${forgotten}`)
+      if (forgotten !== '') warn(`GRUB's environment cannot be written: ${forgotten}`)
       return
     }
-    log(`this release could not be marked good: ${fault}`)
+    warn(`this release could not be marked good: ${fault}`)
     if (attempt === 10) throw new Error(`this release could not be marked good: ${fault}`)
     await sleep(lookEveryMs)
   }

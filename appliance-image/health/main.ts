@@ -6,6 +6,7 @@ import { parseArgs } from 'node:util'
 import { causeOf, type Message } from '../../messages/message.ts'
 import { applianceMessages } from '../../messages/en/appliance.ts'
 import { loadIdentity } from '../../consensus/identity/identity.ts'
+import { printWarning } from '../../node/observe/node-log/journal.ts'
 import { factsOf } from '../../node/operations/updates/facts.ts'
 import { askNodes } from '../../node/operations/updates/witness.ts'
 import { reserveObstacle } from '../agent/log-reserve.ts'
@@ -31,7 +32,6 @@ const [release, bootId, { booted, otherVersion }, bootMemory] = await Promise.al
   slots(run),
   readBootMemory(run),
 ])
-const log = (text: string): void => console.log(text)
 const running: Running = { slot: booted, version: release.version, bootId }
 const record = await recordAtStart(appliance, running)
 
@@ -65,7 +65,7 @@ await passGate({
     writeRecord(appliance, next).then(
       () => '',
       ({ message }: Error) => {
-        if (message !== told) log(`the state of the update cannot be written: ${message}`)
+        if (message !== told) printWarning(`the state of the update cannot be written: ${message}`)
         return (told = message)
       },
     ),
@@ -77,6 +77,7 @@ await passGate({
   now: Date.now,
   clock: () => performance.now(),
   sleep,
-  log,
+  log: console.log,
+  warn: printWarning,
 })
 process.exit(0)

@@ -261,6 +261,7 @@ export class TestAgent {
         clock: () => clockMs,
         sleep: async (ms) => (clockMs += ms),
         log: (text) => this.log.push(text),
+        warn: (text) => this.log.push(text),
       })
       if (result !== 'unfit') break
       if (++tries === 3 && this.#next === tried) this.#next = tried === 'A' ? 'B' : 'A'
