@@ -5,6 +5,7 @@
  */
 import { parseAllDocuments } from 'yaml'
 import { parseSettings } from '../../appliance-image/settings/read.ts'
+import { idleRouteFields } from '../../node/config/rules/route-fields.ts'
 import { submissionErrors } from '../../node/config/submission/submission.ts'
 import { parseYaml, readYaml } from '../../node/config/yaml/yaml.ts'
 import { codeIn, readPage, type Code } from './manual-pages.ts'
@@ -31,7 +32,9 @@ function withAdditions(base: unknown, added: unknown): unknown {
 
 function problemsOfDocument(value: unknown): string[] {
   const result = parseYaml(JSON.stringify(value))
-  return describe(result.ok ? submissionErrors(result.document) : result.problems)
+  return describe(
+    result.ok ? [...submissionErrors(result.document), ...idleRouteFields(result.document)] : result.problems,
+  )
 }
 
 const sampleText: string = codeIn(readPage('concepts/configuration.md')).find((code) => code.language === 'yaml')!.text

@@ -2,8 +2,10 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import test from 'ava'
+import { idleRouteFields } from '../../node/config/rules/route-fields.ts'
 import type { SchemaNode } from '../../node/config/schema/complete.ts'
 import { ConfigurationDocument } from '../../node/config/schema/document.ts'
+import { parseYaml } from '../../node/config/yaml/yaml.ts'
 
 const directory = join(import.meta.dirname, '../../docs/examples')
 const tests = readdirSync(import.meta.dirname)
@@ -19,6 +21,18 @@ for (const file of files) {
     t.true(tests.some((text) => text.includes(`startExample(t, '${name}'`) || text.includes(`'${file}'`)))
   })
 }
+
+test('no example has a route field without effect', (t) => {
+  const results = files.flatMap((file) =>
+    file.endsWith('.yaml') ? parseYaml(readFileSync(join(directory, file), 'utf8')) : [],
+  )
+  const documents = results.flatMap((result) => (result.ok ? result.document : []))
+  t.true(documents.length > 50)
+  t.deepEqual(
+    documents.flatMap((document) => idleRouteFields(document)),
+    [],
+  )
+})
 
 /** Details that the reference explains well enough. */
 const details = ['domain', 'interface', 'keepQuery', 'scheme', 'sessionReuse', 'toMember']

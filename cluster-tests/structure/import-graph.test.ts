@@ -97,7 +97,7 @@ const rules = [
       path: '^(node|consensus|vip|cluster-tests)/',
       pathNot: [
         apiTypes,
-        '^node/config/(field-metadata|change/three-way|templates/\\w+|values/(compare|fields|host-patterns))\\.ts$',
+        '^node/config/(field-metadata|change/three-way|templates/\\w+|values/(compare|fields|host-patterns|route-kinds))\\.ts$',
         '^node/observe/findings/(member-state|texts)\\.ts$',
         consoleCode,
       ],

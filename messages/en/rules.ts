@@ -269,6 +269,8 @@ export const rulesMessages = defineMessages('rules', {
   poolTwice: 'pool {{name}} is in this list already',
   needsField: 'has no effect without `{{field}}`',
   noRetryConditions: 'expected at least one entry here or in `statuses`; to disable retries, set `attempts: 0`',
+  redirectComesFirst: '`{{field}}` has no effect on this route: the redirect is sent first, so every client gets it',
+  onlyLocalReplies: '`{{field}}` has no effect with `{{action}}`: the response comes from neither a member nor a file',
   needsPoolAction: 'has no effect with `{{action}}`: the request is not sent to a member',
   severalMatchers: 'expected at most one of `equals`, `prefix` and `regex`, found {{found}}',
   replacementMissing: 'is missing; expected the text that replaces the match of `regex`',

@@ -205,3 +205,18 @@ test('nginx: a user with a {SHA} hash is kept', (t) => {
   const result = convert(text, 'nginx', { read: (path) => [{ path, text: `ann:${passwordHash}\n` }] })
   t.like(result, { document: { authProviders: { basic: [{ users: [{ name: 'ann', passwordHash }] }] } } })
 })
+
+test('bug: a guard that a redirect skips is reported, and left out of the route', (t) => {
+  const moved = 'try_files /none @moved; } location @moved { return 301 /x; }'
+  for (const [guard, note] of [
+    [
+      `location = /check { internal; ${pass} } location /a { auth_request /check;`,
+      /redirects are sent without authentication/,
+    ],
+    [`location /a { modsecurity on; modsecurity_rules 'SecRuleEngine On\nInclude /crs/*.conf';`, /`waf` has no effect/],
+  ] as const) {
+    const { at, report } = nginx(`${guard} ${moved}`)
+    t.like(at('/a'), { redirect: { status: 301 }, auth: undefined, waf: undefined })
+    t.regex(report, note)
+  }
+})

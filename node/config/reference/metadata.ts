@@ -20,7 +20,7 @@ export interface FieldMetadata {
   readonly choices?: readonly (string | number)[]
   /** Filled in when a document omits the field. */
   readonly default?: unknown
-  /** These four are annotations: see schema/base/parts.ts. */
+  /** These four are annotations: see schema/base/parts.ts. A route's \`appliesTo\` has kinds of route. */
   readonly implied?: unknown
   readonly unit?: 'percent' | 'bytes' | 'seconds'
   readonly appliesTo?: readonly string[]
@@ -36,8 +36,8 @@ function typeOf({ anyOf, const: constant, type, format, pattern }: SchemaNode): 
   return Object.entries(patterns).find(([, known]) => known === pattern)?.[0] ?? 'text'
 }
 
-function metadataOf({ name, schema, optional }: SchemaField): object {
-  const { implied, unit, appliesTo, secret, secretPart } = annotationsOf(schema)
+function metadataOf({ path, name, schema, optional }: SchemaField): object {
+  const { implied, unit, appliesTo, appliesToRoutes, secret, secretPart } = annotationsOf(schema)
   const limits = schema.pattern === durationPattern ? durationLimits[name] : undefined
   return {
     type: typeOf(schema),
@@ -48,7 +48,7 @@ function metadataOf({ name, schema, optional }: SchemaField): object {
     default: schema.default,
     implied,
     unit,
-    appliesTo,
+    appliesTo: path === `/listeners/[]/routes/[]/${name}` ? appliesToRoutes : appliesTo,
     secret: (secret !== undefined && secretPart === undefined) || undefined,
   }
 }

@@ -1,5 +1,7 @@
 /** The reference of the configuration document as Markdown, generated from the schema so that the two always agree. */
+import { annotationsOf } from '../schema/base/parts.ts'
 import { documentLimits } from '../schema/document.ts'
+import { Route } from '../schema/route.ts'
 import { validateDocument } from '../validate.ts'
 import { toYaml } from '../yaml/yaml.ts'
 import { sectionLines } from './sections.ts'
@@ -80,9 +82,27 @@ export function referenceMarkdown(): string {
     '```',
     '',
     ...sectionLines(),
+    ...routeFieldTable(),
     ...rules(),
   ]
   return `${out.join('\n')}\n`
+}
+
+function routeFieldTable(): string[] {
+  const quoted = (names: readonly string[]): string => names.map((name) => `\`${name}\``).join(', ')
+  const byKinds = Map.groupBy(Object.entries(Route.properties), ([, schema]) =>
+    quoted(annotationsOf(schema).appliesToRoutes ?? []),
+  )
+  return [
+    '## Where a field of a route applies',
+    '',
+    'A route is of one [kind](../listeners/routing.md#kinds-of-route). On other kinds, a field is refused or gets a warning.',
+    '',
+    '| fields | kinds of route |',
+    '|---|---|',
+    ...[...byKinds].map(([kinds, fields]) => `| ${quoted(fields.map(([name]) => name))} | ${kinds || 'all'} |`),
+    '',
+  ]
 }
 
 function rules(): string[] {

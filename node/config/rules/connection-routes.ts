@@ -5,18 +5,6 @@ import type { Listener, Route } from '../schema/document.ts'
 import { entriesWith } from '../values/per-part.ts'
 
 const fields = new Set(['name', 'hosts', 'paths', 'pool', 'pools'])
-const tcpFields = new Set([
-  'name',
-  'description',
-  'enabled',
-  'hosts',
-  'match',
-  'pool',
-  'pools',
-  'timeouts',
-  'priority',
-  'rateLimit',
-])
 const tcpConditions = new Set(['sources', 'ports', 'poolHealth', 'alpn', 'notTls'])
 const tcpTimeouts = new Set(['tunnel'])
 
@@ -62,7 +50,6 @@ function checkTcpRoutes({ routes, protocol, tls }: Listener, field: string, out:
   for (const [index, route] of routes.entries()) {
     const at = `${field}/routes/${index}`
     if (route.hosts.length > 0 && tls === undefined) out.add(`${at}/hosts`, rulesMessages.sniNeedsTls())
-    allowOnly(tcpFields, at, route)
     allowOnly(tcpConditions, `${at}/match`, route.match)
     allowOnly(tcpTimeouts, `${at}/timeouts`, route.timeouts)
   }

@@ -8,9 +8,6 @@ import { entriesWith } from '../values/per-part.ts'
 import { routeHostCovers } from '../values/host-patterns.ts'
 import { rulesOf } from '../schema/rule-parts.ts'
 
-const routeFields = new Set(['name', 'description', 'enabled', 'hosts', 'pool', 'passthrough'])
-/** A Kubernetes TLSRoute has weighted backends. */
-const managedFields = new Set([...routeFields, 'pools'])
 const requestGuards = guardNames.filter((name) => guardFields[name] === 'request')
 
 /** The first of a listener's settings that works only on decrypted requests, and may refuse them. */
@@ -46,12 +43,6 @@ export function checkPassthroughRoutes(
         : 'tls.clientAuth'
     if (guard !== undefined) out.add(`${at}/passthrough`, rulesMessages.passthroughBypasses({ guard }))
     if (route.hosts.length === 0) out.add(`${at}/passthrough`, rulesMessages.needsField({ field: 'hosts' }))
-    for (const [other, value] of Object.entries(route))
-      if (
-        !(listener.managedBy === undefined ? routeFields : managedFields).has(other) &&
-        !(Array.isArray(value) && value.length === 0)
-      )
-        out.add(`${at}/${other}`, rulesMessages.eitherOr({ one: 'passthrough', other }))
     const pool = pools.get(route.pool ?? '')
     if (pool?.tls?.enabled === true) out.add(`${at}/pool`, rulesMessages.poolTlsOnPassthrough({ pool: pool.name }))
     const type = pool?.persistence?.type ?? 'none'

@@ -135,26 +135,6 @@ function checkAction(route: Route, field: string, refer: Refer, out: ProblemList
   ) {
     out.add(`${field}/retries/after`, rulesMessages.noRetryConditions())
   }
-  if (route.pool !== undefined || route.pools !== undefined) return
-  if (route.poolMap !== undefined && route.static !== undefined) return
-  const onlyReroutes = actions.length === 0 && route.poolMap === undefined && route.rewrite?.last === true
-  if (onlyReroutes) actions.push('rewrite.last')
-  else if (actions.length === 0 && route.poolMap === undefined && endsInRules(route)) actions.push('rules')
-  for (const key of [
-    'poolMap',
-    'rewrite',
-    'mirror',
-    'timeouts',
-    'retries',
-    'priority',
-    'maxRequestBodyBytes',
-    'rewriteResponse',
-    'rewriteRedirects',
-  ] as const) {
-    if (key === 'rewrite' && (onlyReroutes || route.static !== undefined)) continue
-    if (route[key] !== undefined && actions.length > 0)
-      out.add(`${field}/${key}`, rulesMessages.needsPoolAction({ action: actions[0]! }))
-  }
 }
 
 /** Field names as a list in a message. */

@@ -39,6 +39,7 @@ import { checkSites } from './sites.ts'
 import { siteRuleMessages } from '../../../messages/en/site-rules.ts'
 import { checkUnique } from './unique-names.ts'
 import { checkRuleVariables } from './rule-variables.ts'
+import { checkRouteFields } from './route-fields.ts'
 
 /** A validation rule. A slow one is a generator, so that a large document does not block the event loop. */
 type Rule = (document: ConfigurationDocument, out: ProblemList) => Steps | void
@@ -56,6 +57,7 @@ export function* checkSemantics(document: ConfigurationDocument, text: string, o
     checkTrack,
     checkPools,
     checkListeners,
+    checkRouteFields,
     checkSites,
     checkRuleVariables,
     checkMemberProtocols,

@@ -8,7 +8,6 @@ import { poolsOfRoutes } from './pool-maps.ts'
 import { checkCiphers } from './tls-policy.ts'
 import type { ConfigurationDocument, Listener, Pool } from '../schema/document.ts'
 import { checkPassthroughRoutes } from './passthrough.ts'
-import { filterNames } from '../schema/filter-settings.ts'
 import { addressMessages } from '../../../messages/en/address.ts'
 
 export function checkListenerTls(
@@ -84,31 +83,7 @@ function checkPassthrough(listener: Listener, field: string, out: ProblemList): 
     if (route.timeouts?.request !== undefined) {
       out.add(`${at}/timeouts/request`, rulesMessages.passthroughRequestTimeout())
     }
-    for (const key of [
-      'paths',
-      'match',
-      'rules',
-      'responseRules',
-      'rewrite',
-      'headers',
-      'poolMap',
-      'mirror',
-      'retries',
-      'redirect',
-      'respond',
-      'static',
-      'pools',
-      'maxRequestBodyBytes',
-      'rewriteResponse',
-      'rewriteRedirects',
-      'wafExclusions',
-      ...filterNames,
-    ] as const) {
-      const value = key === 'match' && testsHello(route) ? undefined : route[key]
-      if (value !== undefined && !(Array.isArray(value) && value.length === 0)) {
-        out.add(`${at}/${key}`, rulesMessages.passthroughRouteField())
-      }
-    }
+    if (route.match !== undefined && !testsHello(route)) out.add(`${at}/match`, rulesMessages.passthroughRouteField())
   }
 }
 

@@ -144,14 +144,15 @@ export const listenerHttpFields = {
 export const routeHttpFields = {
   maxRequestBodyBytes: annotated(bodyLimit('Overrides the listener’s `maxRequestBodyBytes`. 0: no limit.'), {
     guard: 'request',
+    appliesToRoutes: ['pool'],
   }),
-  rewriteResponse: Type.Optional(RewriteResponse),
+  rewriteResponse: OptionalField(RewriteResponse, { appliesToRoutes: ['pool'] }),
   rewriteRedirects: OptionalField(
     Type.Boolean({
       description:
         'Whether a redirect to a member’s own address or port gets the scheme, host and port of the request instead. Redirects that would then loop stay unchanged. See docs/reference/protocols.md. Left out: false.',
     }),
-    { implied: false, level: 8 },
+    { implied: false, level: 8, appliesToRoutes: ['pool'] },
   ),
 }
 

@@ -29,6 +29,7 @@ import {
 import { cidrPattern, cleanPathPattern, Match, Regex } from './route-match.ts'
 import { CleanPath, locationPattern, oneHostPattern, Redirect, Respond } from './route-replies.ts'
 import { listenerRuleFields, routeRuleFields, targetPattern } from './rule.ts'
+import { connectionRoutes, contentRoutes, finalRoutes, httpRoutes } from '../values/route-kinds.ts'
 
 export type { ValueRule } from './route-match.ts'
 export type { Redirect }
@@ -209,50 +210,56 @@ export const Route = Type.Object(
       description:
         'Host names (without port): exact, or `*.` and a suffix. Case is ignored. A wildcard matches one or more labels, but not the suffix alone. Empty: every host.',
     }),
-    paths: Type.Array(Type.String({ pattern: pathPattern, maxLength: 2048 }), {
-      maxItems: 256,
-      default: [],
-      description:
-        'Path prefixes, by whole segments: `/api` matches `/api` and `/api/x`, not `/apix`. `/café` is stored as `/caf%C3%A9`; write a space as `%20`. Empty: every path.',
-    }),
-    match: Type.Optional(Match),
-    pool: Type.Optional(
+    paths: annotated(
+      Type.Array(Type.String({ pattern: pathPattern, maxLength: 2048 }), {
+        maxItems: 256,
+        default: [],
+        description:
+          'Path prefixes, by whole segments: `/api` matches `/api` and `/api/x`, not `/apix`. `/café` is stored as `/caf%C3%A9`; write a space as `%20`. Empty: every path.',
+      }),
+      { appliesToRoutes: httpRoutes },
+    ),
+    match: OptionalField(Match, { appliesToRoutes: [...httpRoutes, ...connectionRoutes] }),
+    pool: OptionalField(
       NameOf(
         'Name of the pool where matching requests go. A route has exactly one of `pool`, `pools`, `redirect` and `respond`, unless it has `static`, `poolMap`, `rewrite.last` or `rules` that end every request.',
       ),
+      { appliesToRoutes: ['pool', 'passthrough', ...connectionRoutes] },
     ),
-    pools: Type.Optional(
+    pools: OptionalField(
       Type.Array(WeightedPool, {
         maxItems: 16,
         description:
           'Splits requests between pools by weight, for canary or blue-green deployments. Each worker follows the weights exactly, and changing them is atomic and drops no connection. A client that the persistence of one of the pools knows stays there, unless that pool has weight 0; the weights apply to the other clients.',
       }),
+      { appliesToRoutes: ['pool', 'tcp'] },
     ),
     poolMap: OptionalField(
       NameOf(
         'Name of a map whose value names the pool. Each value must be a literal pool name, or empty. If the value is empty, `pool` or `pools` is used; without them, the response is 404.',
       ),
-      { level: 6 },
+      { level: 6, appliesToRoutes: ['pool'] },
     ),
-    split: Type.Optional(
+    split: OptionalField(
       OneOf(['request', 'source'], {
         description:
           'How clients without a session are split between `pools`. `request` (the default): per request. `source`: a client address stays with one pool as long as the weights do not change.',
       }),
+      { appliesToRoutes: ['pool'] },
     ),
     passthrough: Switch(
       false,
       'https: true forwards TLS connections for `hosts` to `pool` without decryption, by server name (SNI). The route can have no other fields. Requests for these hosts on a terminated connection or over HTTP/3 get 421. The route is refused if it would bypass a listener setting such as `auth`, `waf`, `rateLimit` or `tls.clientAuth`; set guards on the other routes instead.',
-      { level: 6 },
+      { level: 6, appliesToRoutes: ['pool', 'passthrough'] },
     ),
     ...routeRuleFields,
-    redirect: Type.Optional(Redirect),
-    respond: Type.Optional(Respond),
-    rewrite: Type.Optional(Rewrite),
-    headers: Type.Optional(HeaderEdits),
-    mirror: Type.Optional(Mirror),
-    timeouts: Type.Optional(Timeouts),
-    retries: Type.Optional(Retries),
+    redirect: OptionalField(Redirect, { appliesToRoutes: ['redirect', 'rules'] }),
+    respond: OptionalField(Respond, { appliesToRoutes: ['respond'] }),
+    rewrite: OptionalField(Rewrite, { appliesToRoutes: [...contentRoutes, 'rewrite.last'] }),
+    headers: OptionalField(HeaderEdits, { appliesToRoutes: finalRoutes }),
+    mirror: OptionalField(Mirror, { appliesToRoutes: ['pool'] }),
+    timeouts: OptionalField(Timeouts, { appliesToRoutes: ['pool', ...connectionRoutes] }),
+    retries: OptionalField(Retries, { appliesToRoutes: ['pool'] }),
     ...routeLimitFields,
     ...routeHttpFields,
     ...filterFields,

@@ -18,6 +18,7 @@ import {
 import { MaybeCredential } from './base/secret.ts'
 import { HeaderRule, Match, Regex } from './route-match.ts'
 import { Redirect, Respond } from './route-replies.ts'
+import { finalRoutes, httpRoutes } from '../values/route-kinds.ts'
 
 export const targetPattern = '^[/$][!-"$-~]*$'
 const queryPattern = '^[!-"$-~]*$'
@@ -199,7 +200,10 @@ export const routeRuleFields = {
       Rule,
       'Rules that run in order, after the route’s guards and before its `respond`, `rewrite` and `headers`.',
     ),
-    { level: 9 },
+    { level: 9, appliesToRoutes: httpRoutes },
   ),
-  responseRules: OptionalField(RuleList(ResponseRule, 'Rules that run in order on the response.'), { level: 9 }),
+  responseRules: OptionalField(RuleList(ResponseRule, 'Rules that run in order on the response.'), {
+    level: 9,
+    appliesToRoutes: finalRoutes,
+  }),
 }

@@ -9,6 +9,7 @@ import { reachableGuards } from './reachable-guards.ts'
 import { redirectedGuards } from './redirected-guards.ts'
 import { pathProblems } from './route-paths.ts'
 import { coded } from '../../../messages/message.ts'
+import { idleRouteFields } from '../rules/route-fields.ts'
 import { olderTlsWarnings } from '../rules/tls-policy.ts'
 import { checkDocument } from '../validate.ts'
 import { featureRules } from '../feature-rules.ts'
@@ -73,6 +74,7 @@ export function warningsOf(document: ConfigurationDocument): Problem[] {
     ...unenforcedSiteWarnings(document),
     ...idleSiteSettings(document),
     ...idleRules(document),
+    ...idleRouteFields(document),
   ]
   return [
     ...errors,

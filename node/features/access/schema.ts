@@ -9,6 +9,7 @@ import {
   prefixPattern,
   TextLine,
 } from '../../config/schema/base/parts.ts'
+import { httpRoutes } from '../../config/values/route-kinds.ts'
 
 const Networks = (description: string) =>
   Type.Array(Type.String({ pattern: prefixPattern, maxLength: 49 }), { maxItems: 1024, default: [], description })
@@ -64,7 +65,7 @@ const access = FilterField(
     ),
   },
   'Admits requests by client address and client certificate. Left out: all, or for a route the setting of the listener.',
-  { level: 6 },
+  { level: 6, appliesToRoutes: httpRoutes },
 )
 
 export const accessSchema = { filters: { access } } satisfies FeatureSchema

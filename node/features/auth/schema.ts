@@ -22,6 +22,7 @@ import {
   ClaimRules,
   managedProviderFields,
 } from './schema-parts.ts'
+import { nonRedirectRoutes } from '../../config/values/route-kinds.ts'
 
 /** Fits between the quotation marks of a challenge without escapes. */
 const realmPattern = '^[ !#-\\[\\]-~]{1,100}$'
@@ -204,7 +205,7 @@ const auth = FilterField(
     claims: ClaimRules('Claims that the user must have. A user without them gets 403.'),
   },
   'Requires authentication. Left out: none, or for a route that of the listener.',
-  { level: 5 },
+  { level: 5, appliesToRoutes: nonRedirectRoutes },
 )
 
 /** A document may omit managed providers, and nobody can change them. */

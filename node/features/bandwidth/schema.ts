@@ -2,6 +2,7 @@
 import Type from 'typebox'
 import { FilterField, type FeatureSchema } from '../../config/schema/base/feature.ts'
 import { annotated, OptionalField } from '../../config/schema/base/parts.ts'
+import { contentRoutes } from '../../config/values/route-kinds.ts'
 
 const maximum = 2 ** 40
 
@@ -27,7 +28,7 @@ const responseRate = FilterField(
     ),
   },
   'Limits the bandwidth of each response from a member, the cache or a static file, as nginx’s `limit_rate` does. Two downloads get twice the rate. The member is read at the same rate, and `timeouts.request` includes the delay. WebSockets and local replies are not limited.',
-  { level: 9, guard: false },
+  { level: 9, guard: false, appliesToRoutes: contentRoutes },
 )
 
 export const bandwidthSchema = { filters: { responseRate } } satisfies FeatureSchema

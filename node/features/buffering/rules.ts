@@ -14,10 +14,7 @@ export const bufferingRules: FeatureRules = {
     for (const { route, field, settings } of usesOf(document, 'requestBuffering')) {
       if (settings.oversizedBody === 'stream' && settings.maxBytes > bufferBytes.memoryMax)
         out.add(`${field}/maxBytes`, bufferingMessages.streamLimit())
-      if (
-        (route?.redirect ?? route?.respond ?? route?.static) !== undefined &&
-        (route?.pool ?? route?.pools) === undefined
-      )
+      if (route?.static && route.poolMap !== undefined && (route.pool ?? route.pools) === undefined)
         out.add(field, bufferingMessages.noMembers())
     }
   },

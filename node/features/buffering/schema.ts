@@ -3,6 +3,7 @@ import Type from 'typebox'
 import { FilterField, type FeatureSchema } from '../../config/schema/base/feature.ts'
 import { annotated, closed, OneOf, OptionalField } from '../../config/schema/base/parts.ts'
 import { bufferBytes, bufferDefaults } from '../../config/values/request-buffering.ts'
+import { bufferingMessages } from './messages/en.ts'
 
 const tebibyte = 2 ** 40
 
@@ -29,7 +30,7 @@ const requestBuffering = FilterField(
     }),
   },
   'Reads a request body into memory or onto disk before a member is chosen, and sends it with Content-Length. gRPC calls and WebSockets are not buffered. Haechi itself responds to `Expect: 100-continue`, and drops request trailers. `clientIdleTimeout` and `timeouts.request` apply while the body is read. A failed connection is retried with the whole body; once it is sent, `retries.maxBodyBytes` applies.',
-  { level: 7, guard: false },
+  { level: 7, guard: false, appliesToRoutes: ['pool'], notApplicable: bufferingMessages.noMembers() },
 )
 
 const RequestBuffers = Type.Object(

@@ -29,10 +29,7 @@ function checkCache(document: ConfigurationDocument, out: ProblemList): void {
   const { warmObjects = 0, warmRequestsPerSecond } = document.cacheStore ?? {}
   if (warmObjects === 0 && warmRequestsPerSecond !== undefined)
     out.add('/cacheStore/warmRequestsPerSecond', cacheMessages.warmingOff())
-  for (const { settings, route, field } of usesOf(document, 'cache')) {
-    const hasOnlyFiles = route?.static !== undefined && (route.pool ?? route.pools ?? route.poolMap) === undefined
-    const hasNoResponses = hasOnlyFiles || route?.redirect !== undefined || route?.respond !== undefined
-    if (hasNoResponses) out.add(field, cacheMessages.nothingToCache())
+  for (const { settings, field } of usesOf(document, 'cache')) {
     if (settings.key?.query !== undefined && settings.key.ignoreQuery !== undefined)
       out.add(`${field}/key/ignoreQuery`, cacheMessages.bothQueryLists())
     for (const [i, { statuses }] of (settings.ttl ?? []).entries()) {

@@ -3,6 +3,7 @@ import Type from 'typebox'
 import { compressionMessages } from './messages/en.ts'
 import { FilterField, type FeatureSchema } from '../../config/schema/base/feature.ts'
 import { annotated, OneOf } from '../../config/schema/base/parts.ts'
+import { contentRoutes } from '../../config/values/route-kinds.ts'
 
 const mediaTypePattern = '^[a-z0-9][a-z0-9.+-]*/([a-z0-9][a-z0-9.+-]*|[a-z0-9.+-]*\\*[a-z0-9.+-]*)$'
 
@@ -58,7 +59,7 @@ export const compressionSchema = {
         }),
       },
       'Compresses responses with zstd, brotli or gzip. It adds `Vary: Accept-Encoding`, and removes Content-Length and Accept-Ranges. The ETag of a compressed response never matches in If-Range, so the client gets the whole body. A tag that the member made weak never satisfies If-Match. A worker compresses 128 responses at once, of which 64 may be event streams. A route’s value replaces the listener’s. Left out: off.',
-      { level: 5, guard: false },
+      { level: 5, guard: false, appliesToRoutes: contentRoutes },
     ),
   },
   patternText: { [mediaTypePattern]: compressionMessages.mediaType() },

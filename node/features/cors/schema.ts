@@ -3,6 +3,7 @@ import Type from 'typebox'
 import { FilterField, type FeatureSchema } from '../../config/schema/base/feature.ts'
 import { Duration, HeaderName, methodPattern } from '../../config/schema/base/parts.ts'
 import { corsMessages } from './messages/en.ts'
+import { httpRoutes } from '../../config/values/route-kinds.ts'
 
 const originPattern =
   '^(\\*|[a-z][a-z0-9+.-]*://((\\*\\.)?[a-z0-9_-]+(\\.[a-z0-9_-]+)*|\\[[0-9a-f:]+\\])(:[1-9][0-9]{0,4})?)$'
@@ -44,7 +45,7 @@ const cors = FilterField(
     preflightMaxAge: Duration('10m', 'How long a browser may cache the result of a preflight.'),
   },
   'Cross-origin resource sharing. Its headers replace all `Access-Control-*` headers of the member, and are also added to local replies such as 401, 403 and 429. Left out: preflights and CORS headers pass unchanged, or for a route the setting of the listener.',
-  { level: 5, guard: false },
+  { level: 5, guard: false, appliesToRoutes: httpRoutes },
 )
 
 export const corsSchema = {

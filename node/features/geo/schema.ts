@@ -3,6 +3,7 @@ import Type from 'typebox'
 import { geoMessages } from './messages/en.ts'
 import { FilterField, type FeatureSchema } from '../../config/schema/base/feature.ts'
 import { closed, NameOf, OptionalField } from '../../config/schema/base/parts.ts'
+import { httpRoutes } from '../../config/values/route-kinds.ts'
 
 const countryPattern = '^[A-Za-z]{2}$'
 const Country = Type.String({ pattern: countryPattern })
@@ -30,7 +31,7 @@ const geo = FilterField(
     }),
   },
   'Allows and denies clients by country and autonomous system. Needs `geoDatabases`. On a layer 4 listener, it applies to new connections and sessions. The route tester does not apply it.',
-  { level: 5 },
+  { level: 5, appliesToRoutes: httpRoutes },
 )
 
 const match = {

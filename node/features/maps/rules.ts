@@ -1,12 +1,12 @@
 /** Maps have valid and distinct keys, and the maps and pools that are named exist. */
 import { rulesMessages } from '../../../messages/en/rules.ts'
-import { coded, messageAt } from '../../../messages/message.ts'
+import { messageAt } from '../../../messages/message.ts'
 import type { FeatureRules } from '../../config/rules/feature.ts'
 import { poolsOfMap } from '../../config/rules/pool-maps.ts'
 import { templateFinder } from '../../config/rules/templates.ts'
 import { unknownName } from '../../config/rules/wording.ts'
 import type { ProblemList } from '../../config/schema/complete.ts'
-import type { ConfigurationDocument, Problem } from '../../config/schema/document.ts'
+import type { ConfigurationDocument } from '../../config/schema/document.ts'
 import { checkNetwork } from '../../config/values/cidr.ts'
 import { compilePattern } from '../../config/values/pattern.ts'
 import {
@@ -21,11 +21,13 @@ import { mapsMessages } from './messages/en.ts'
 import { mapLimits, type MapEntry, type NamedMap } from './schema.ts'
 import { entriesWith } from '../../config/values/per-part.ts'
 import { variableChecker } from '../../config/rules/rule-variables.ts'
+import { idleRouteFields } from '../../config/rules/route-fields.ts'
 
 export const mapsRules: FeatureRules = {
   check: checkPoolMaps,
   checkInSteps: checkMaps,
-  warnings: skippedByReroute,
+  warnings: (document) =>
+    idleRouteFields(document, (_field, kind) => (kind === 'rewrite.last' ? mapsMessages.skipped() : undefined)),
   levels: [
     { field: '/maps/[]', when: (map) => templatesOfMap(map as NamedMap).some(hasLevel7Variable), level: 7 },
     { field: '/maps/[]', when: (map) => templatesOfMap(map as NamedMap).some(hasLevel9Variable), level: 9 },
@@ -172,36 +174,4 @@ function checkPoolMaps({ maps = [], pools, listeners }: ConfigurationDocument, o
       out.add(field, mapsMessages.notAPool({ route, name: JSON.stringify(name) }))
     }
   }
-}
-
-const fieldsOfLastRoute = [
-  'headers',
-  'responseRules',
-  'mirror',
-  'timeouts',
-  'retries',
-  'priority',
-  'maxRequestBodyBytes',
-  'rewriteResponse',
-  'rewriteRedirects',
-  'cache',
-  'compression',
-  'replace',
-  'requestBuffering',
-  'responseRate',
-] as const
-
-/** Settings without effect, on a route that no request ends on. */
-function skippedByReroute({ listeners }: ConfigurationDocument): Problem[] {
-  return listeners.flatMap(({ routes }, i) =>
-    routes.flatMap((route, j) => {
-      if (route.rewrite?.last !== true) return []
-      const actions = (['pool', 'pools', 'poolMap', 'static'] as const).filter((key) => route[key] !== undefined)
-      if (actions.length > 0 && route.rewrite.regex !== undefined) return []
-      return [...actions, ...fieldsOfLastRoute.filter((key) => route[key] !== undefined)].map((key) => ({
-        field: `/listeners/${i}/routes/${j}/${key}`,
-        ...coded('message', mapsMessages.skipped()),
-      }))
-    }),
-  )
 }

@@ -5,8 +5,7 @@ import { replaceMessages } from './messages/en.ts'
 
 export const replaceRules: FeatureRules = {
   check(document, out) {
-    for (const { settings, route, field } of usesOf(document, 'replace')) {
-      if ((route?.redirect ?? route?.respond) !== undefined) out.add(field, replaceMessages.noBodies())
+    for (const { settings, field } of usesOf(document, 'replace')) {
       for (const list of ['rules', 'types'] as const)
         if (settings[list].length === 0) out.add(`${field}/${list}`, replaceMessages.emptyList())
     }

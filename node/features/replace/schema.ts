@@ -3,6 +3,7 @@ import Type from 'typebox'
 import { FilterField, type FeatureSchema } from '../../config/schema/base/feature.ts'
 import { ClosedObject, NonEmptyText } from '../../config/schema/base/parts.ts'
 import { replaceMessages } from './messages/en.ts'
+import { contentRoutes } from '../../config/values/route-kinds.ts'
 
 const mediaRangePattern = '^(\\*/\\*|[a-z0-9.+-]+/(\\*|[a-z0-9.+-]+))$'
 
@@ -37,7 +38,7 @@ export const replaceSchema = {
         ignoreCase: Type.Boolean({ default: false, description: 'Whether ASCII letters match in either case.' }),
       },
       'Replaces text in response bodies. Members are asked for uncompressed responses. A searched response loses Content-Length, ETag, Last-Modified, Accept-Ranges and digests. The cache stores the original, and each hit is edited. Fixed responses, error pages and gRPC are not edited.',
-      { level: 6, guard: false },
+      { level: 6, guard: false, appliesToRoutes: contentRoutes, notApplicable: replaceMessages.noBodies() },
     ),
   },
   patternText: { [mediaRangePattern]: replaceMessages.mediaRange() },

@@ -15,8 +15,7 @@ function check(document: ConfigurationDocument, out: ProblemList): void {
   for (const [i, name] of names.entries())
     if (names.indexOf(name) < i) out.add(`/scripts/${i}/name`, scriptsMessages.duplicate({ name }))
   for (const { settings, field, route } of usesOf(document, 'scripts')) {
-    if (settings.length > 0 && (route?.redirect !== undefined || (route?.respond?.status ?? 0) >= 400))
-      out.add(field, scriptsMessages.neverRuns())
+    if (settings.length > 0 && (route?.respond?.status ?? 0) >= 400) out.add(field, scriptsMessages.neverRuns())
     for (const [i, name] of settings.entries()) {
       if (!names.includes(name)) out.add(`${field}/${i}`, scriptsMessages.unknown({ name }))
       else if (settings.indexOf(name) < i) out.add(`${field}/${i}`, scriptsMessages.duplicate({ name }))

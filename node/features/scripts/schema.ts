@@ -4,6 +4,7 @@ import type { FeatureSchema } from '../../config/schema/base/feature.ts'
 import { closed, Name, NonEmptyText, OptionalField } from '../../config/schema/base/parts.ts'
 import { scriptLimits } from './limits.ts'
 import { scriptsMessages } from './messages/en.ts'
+import { nonRedirectRoutes } from '../../config/values/route-kinds.ts'
 
 const Script = Type.Object(
   {
@@ -31,5 +32,13 @@ export const scriptSchema = {
       { level: 6, describeEntry: scriptsMessages.entry, administratorOnly },
     ),
   },
-  filters: { scripts: OptionalField(ScriptNames, { level: 6, guard: 'request', administratorOnly }) },
+  filters: {
+    scripts: OptionalField(ScriptNames, {
+      level: 6,
+      guard: 'request',
+      administratorOnly,
+      appliesToRoutes: nonRedirectRoutes,
+      notApplicable: scriptsMessages.neverRuns(),
+    }),
+  },
 } satisfies FeatureSchema

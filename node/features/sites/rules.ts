@@ -3,14 +3,12 @@ import type { FeatureRules } from '../../config/rules/feature.ts'
 import { checkLocalReply } from '../../config/rules/health.ts'
 import { usesOf } from '../../config/schema/filter-settings.ts'
 import { checkNetwork } from '../../config/values/cidr.ts'
-import { siteMessages } from './messages/en.ts'
 
 export const sitesRules: FeatureRules = {
   check(document, out) {
-    for (const { settings, route, field } of usesOf(document, 'maintenance')) {
+    for (const { settings, field } of usesOf(document, 'maintenance')) {
       for (const [at, network] of settings.allow.entries()) checkNetwork(network, `${field}/allow/${at}`, out)
       checkLocalReply({ status: 503, body: settings.body ?? '' }, field, out)
-      if (route?.redirect !== undefined) out.add(field, siteMessages.maintenanceOnRedirect())
     }
   },
 }

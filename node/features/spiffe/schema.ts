@@ -3,6 +3,7 @@ import Type from 'typebox'
 import { FilterField, type FeatureSchema } from '../../config/schema/base/feature.ts'
 import { annotated, HeaderName } from '../../config/schema/base/parts.ts'
 import { SpiffeIds } from '../../config/schema/base/tls.ts'
+import { httpRoutes } from '../../config/values/route-kinds.ts'
 
 const spiffe = FilterField(
   {
@@ -18,7 +19,7 @@ const spiffe = FilterField(
     ),
   },
   'Admits clients by the SPIFFE id of their certificate. It needs `tls.clientAuth`, or a route’s `access.clientAuthority`. A client without a certificate is always refused. On one listener, each authority serves one trust domain: its roots for other domains are not trusted, even on routes without `spiffe`. Left out: all, or for a route the setting of the listener.',
-  { level: 6 },
+  { level: 6, appliesToRoutes: httpRoutes },
 )
 
 export const spiffeSchema = {

@@ -3,6 +3,7 @@ import Type from 'typebox'
 import type { FeatureSchema } from '../../config/schema/base/feature.ts'
 import { closed, ClosedObject, namePattern, OptionalField } from '../../config/schema/base/parts.ts'
 import { staticFilesMessages } from './messages/en.ts'
+import { contentRoutes } from '../../config/values/route-kinds.ts'
 
 const absolutePattern = '^/[^\\x00-\\x1f$]*$'
 const fileNamePattern = '^[^\\x00-\\x1f/$]+$'
@@ -82,6 +83,7 @@ export const staticSchema = {
   route: {
     static: OptionalField(StaticFiles, {
       level: 6,
+      appliesToRoutes: contentRoutes,
       administratorOnly: {
         forbidden: staticFilesMessages.forbidden(),
         skipped: staticFilesMessages.forbidden(),

@@ -23,6 +23,7 @@ import {
   wafTagPattern,
   wafTargetPattern,
 } from './values.ts'
+import { nonRedirectRoutes } from '../../config/values/route-kinds.ts'
 
 export const WafExclusion = Type.Object(
   {
@@ -191,7 +192,7 @@ export const Waf = FilterField(
     }),
   },
   'Web application firewall: inspects requests with ModSecurity and the OWASP Core Rule Set.',
-  { level: 5 },
+  { level: 5, appliesToRoutes: nonRedirectRoutes },
 )
 
 const WafEngine = Type.Object(
@@ -243,7 +244,7 @@ export const wafSchema = {
       Exclusions(
         "WAF exclusions only for this route, in addition to those of its own or the listener's `waf`. An ambiguous path gets 400 if it would gain those of another route to the same pool.",
       ),
-      { level: 8 },
+      { level: 8, appliesToRoutes: nonRedirectRoutes },
     ),
   },
   document: { wafEngine: OptionalField(WafEngine, { level: 5 }) },

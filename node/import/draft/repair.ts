@@ -4,8 +4,10 @@
  */
 import { importsMessages } from '../../../messages/en/imports.ts'
 import { messageAt, type Message } from '../../../messages/message.ts'
+import { idleRouteFields } from '../../config/rules/route-fields.ts'
 import type { Problem } from '../../config/schema/document.ts'
 import { validateDocument, type ValidationResult } from '../../config/validate.ts'
+import { isGuard } from '../../config/values/guards.ts'
 import { given, type Draft, type Part, type Source } from './draft.ts'
 import { fitPortRanges } from './layer4.ts'
 
@@ -49,10 +51,21 @@ export function validateRepairing(draft: Draft): ValidationResult {
   for (let round = 0; ; round++) {
     const document = draft.document()
     const result = validateDocument(document)
-    if (result.ok || round === maxRounds) return result
+    const idle = result.ok ? idleRouteFields(result.document) : []
+    if ((result.ok && idle.length === 0) || round === maxRounds) return result
+    for (const problem of idle) removeIdleField(faultOf(problem, document), draft)
+    if (result.ok) continue
     const repairs = result.problems.map((problem) => faultOf(problem, document)).map((fault) => repair(fault, draft))
     if (!repairs.includes(true)) return result
   }
+}
+
+/** A route's field without effect is left out. The report names a guard; the readers have already named `auth`. */
+function removeIdleField({ steps, values, cause }: Fault, draft: Draft): void {
+  const [route, key] = [values[3] as Part, steps[4]!]
+  const [source] = draft.originOf(route)
+  if (source !== undefined && key !== 'auth' && isGuard({ [key]: route[key] })) draft.note('differs', source, cause)
+  delete route[key]
 }
 
 /** @returns false: the fault cannot be repaired */

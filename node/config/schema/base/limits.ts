@@ -22,6 +22,7 @@ import {
   streamProtocols,
   TextLine,
 } from './parts.ts'
+import { connectionRoutes, httpRoutes } from '../../values/route-kinds.ts'
 
 export const limitsPatternText: Readonly<Record<string, Message>> = {
   [plainHeaderNamePattern]: configMessages.plainHeaderName(),
@@ -165,12 +166,13 @@ export const listenerLimitFields = {
   connectionRateLimit: OptionalField(ConnectionRateLimit, { level: 6, appliesTo: streamProtocols }),
 }
 export const routeLimitFields = {
-  rateLimit: OptionalField(RateLimit, { guard: 'request' }),
-  priority: Type.Optional(
+  rateLimit: OptionalField(RateLimit, { guard: 'request', appliesToRoutes: [...httpRoutes, ...connectionRoutes] }),
+  priority: OptionalField(
     OneOf(['high', 'normal', 'low'], {
       description:
         'Priority in the pool’s queue and under its `concurrencyLimit`, which sheds the lowest priority first. Within a priority, clients take turns, and each client’s requests keep their order. Left out: normal.',
     }),
+    { appliesToRoutes: ['pool', ...connectionRoutes] },
   ),
 }
 export const poolLimitFields = {

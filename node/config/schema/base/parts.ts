@@ -4,6 +4,7 @@
  */
 import Type, { type Static, type TProperties, type TSchema, type TSchemaOptions } from 'typebox'
 import type { Message } from '../../../../messages/message.ts'
+import type { RouteKind } from '../../values/route-kinds.ts'
 
 export const closed = { additionalProperties: false } as const
 /** An object that refuses unknown fields. */
@@ -87,6 +88,10 @@ export interface Annotations<Value = unknown> {
   readonly unit?: 'percent' | 'bytes' | 'seconds'
   /** The listener protocols or health check types that use the field. Without it, all do. */
   readonly appliesTo?: readonly string[]
+  /** For a direct field of a route: the kinds of route that use it. */
+  readonly appliesToRoutes?: readonly RouteKind[]
+  /** Why other HTTP routes refuse the field. Without it: because they send no request to a member. */
+  readonly notApplicable?: Message
   /** The value that has the same effect as omitting an optional field. Unlike `default`, it is never stored. */
   readonly implied?: Value
   /** The command level from which a document may contain the field. */

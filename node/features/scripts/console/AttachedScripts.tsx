@@ -3,15 +3,16 @@ import { useTranslation } from 'react-i18next'
 import { useEditing } from '../../../../webui/src/draft/document.tsx'
 import { ListField } from '../../../../webui/src/draft/Fields.tsx'
 import { FoldingPanel, FoldingPart } from '../../../../webui/src/draft/Fold.tsx'
+import { appliesAt } from '../../../../webui/src/draft/model/metadata.ts'
 import type { FilterOwner } from '../../../../webui/src/features/feature.ts'
 
 export function AttachedScripts({ owner, pointer, onChange }: FilterOwner) {
   const { t } = useTranslation('scripts')
-  const available = (useEditing().document?.scripts ?? []).map(({ name }) => name)
+  const { document } = useEditing()
+  const available = (document?.scripts ?? []).map(({ name }) => name)
   const { scripts = [] } = owner
   const isListener = 'protocol' in owner
-  if (scripts.length === 0 && (available.length === 0 || (isListener && !owner.protocol.startsWith('http'))))
-    return null
+  if (scripts.length === 0 && (available.length === 0 || !appliesAt(document!, `${pointer}/scripts`))) return null
   const Section = isListener ? FoldingPanel : FoldingPart
   return (
     <Section

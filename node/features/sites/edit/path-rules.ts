@@ -18,6 +18,7 @@ import {
 import { hasPattern, ignoresCase, isBelow, overlaps, prefixOf, takesAll } from '../../../config/sites/route-paths.ts'
 import { RouteServers } from '../../../config/sites/route-servers.ts'
 import { guardingRules, keepsRefusals, setsPath } from '../../../config/sites/rule-effects.ts'
+import { appliesToRoute } from '../../../config/rules/route-fields.ts'
 import { poolAtLevel } from '../../../config/templates/pools.ts'
 import { guardsOf, isDenyRoute } from '../../../config/values/guards.ts'
 import { same } from '../../../config/values/same.ts'
@@ -48,8 +49,6 @@ const ownFields =
   'name description enabled hosts paths match pool pools poolMap split redirect respond rewrite static mirror'.split(
     ' ',
   )
-/** The guards that a request passes before a redirect. */
-const earlyGuards = new Set(['ban', 'geo', 'access', 'spiffe', 'rateLimit'])
 
 /** Accepts `/api`, `/api/` and `/api/*`. */
 export function readPath({ out }: SiteDraft, text: string, field: string): string | undefined {
@@ -263,7 +262,7 @@ function inheritedFrom(sources: readonly Route[], { pool, redirect }: Partial<Ro
   if (pool !== undefined) return { ...withoutPathChanges(without(sources.at(-1)!, ...ownFields)), ...guards }
   return redirect === undefined
     ? {}
-    : Object.fromEntries(Object.entries(guards).filter(([name]) => earlyGuards.has(name)))
+    : Object.fromEntries(Object.entries(guards).filter(([name]) => appliesToRoute(name, 'redirect')))
 }
 
 const poolNameFor = (host: string, path: string, taken: readonly Pool[]): string =>

@@ -2,13 +2,15 @@
 import { useTranslation } from 'react-i18next'
 import { useEditing } from '../../../../webui/src/draft/document.tsx'
 import { FoldingPanel, FoldingPart } from '../../../../webui/src/draft/Fold.tsx'
+import { appliesAt } from '../../../../webui/src/draft/model/metadata.ts'
 import type { FilterOwner } from '../../../../webui/src/features/feature.ts'
 import { Rows } from '../../../../webui/src/pages/listeners/filters/SettingsForm.tsx'
 import type { Route } from '../../../api/contract/types.ts'
 
 export function SiteExclusions({ owner, pointer, onChange }: FilterOwner) {
   const { t } = useTranslation('waf')
-  const listener = useEditing().document?.listeners[Number(pointer.split('/')[2])]
+  const { document } = useEditing()
+  const listener = document?.listeners[Number(pointer.split('/')[2])]
   // An entry of `sites` has its exclusions in its WAF settings.
   if (pointer.startsWith('/sites/')) return null
   const isListener = 'protocol' in owner
@@ -17,7 +19,7 @@ export function SiteExclusions({ owner, pointer, onChange }: FilterOwner) {
   // A route with its own settings has a list there.
   const inherits = isListener ? owner.pool !== undefined : owner.waf === undefined
   const isUseful = inherits && listener?.waf !== undefined && listener.waf.enabled !== false
-  if (exclusions === undefined && !isUseful) return null
+  if (exclusions === undefined && !(isUseful && appliesAt(document!, `${pointer}/${field}`))) return null
   const Section = isListener ? FoldingPanel : FoldingPart
   return (
     <Section

@@ -29,6 +29,23 @@ test('applicability follows the protocol of the listener and the type of the hea
   t.false(appliesAt(redis, '/pools/0/healthCheck/database'))
 })
 
+test('a route shows the fields of its kind, and any other that it has', (t) => {
+  const shown = (route: object, protocol = 'https'): string => {
+    const document = { ...busyDocument(), listeners: [{ protocol, routes: [route] }] } as never
+    return ['rewrite', 'mirror', 'priority', 'rateLimit', 'auth', 'compression', 'cache']
+      .filter((field) => appliesAt(document, `/listeners/0/routes/0/${field}`))
+      .join(' ')
+  }
+  t.is(shown({ pool: 'web' }), 'rewrite mirror priority rateLimit auth compression cache')
+  t.is(shown({ poolMap: 'pools' }), shown({ pool: 'web' }))
+  t.is(shown({ static: {} }), 'rewrite rateLimit auth compression')
+  t.is(shown({ respond: {} }), 'rateLimit auth')
+  t.is(shown({ redirect: {} }), 'rateLimit')
+  t.is(shown({ redirect: {}, compression: {} }), 'rateLimit compression')
+  t.is(shown({ pool: 'web', passthrough: true }), '')
+  t.is(shown({ pool: 'web' }, 'tls-passthrough'), 'priority rateLimit')
+})
+
 test('ranges are checked from the metadata, bounds included', (t) => {
   const findings = (connectTimeout: string, maxLength: number) =>
     check(changePool('shop', { connectTimeout, queue: { maxLength, timeout: '1s' } })(busyDocument()))

@@ -1,6 +1,7 @@
 /** Reads the field metadata that is generated from the schema: look-up by pointer, defaults and applicability. Pure. */
 import type { ConfigurationDocument } from '../../../../node/api/contract/types.ts'
 import { fieldMetadata, type FieldMetadata } from '../../../../node/config/field-metadata.ts'
+import { effectiveKindOf } from '../../../../node/config/values/route-kinds.ts'
 
 type Properties = Readonly<Record<string, unknown>>
 
@@ -63,19 +64,26 @@ export function withDefaults<Path extends string>(
   return complete(path, given) as ValueAt<Path>
 }
 
-/** Whether a listener of this protocol, or a health check of this type, uses the field. */
+/** Whether a listener of this protocol, a route of this kind, or a health check of this type uses the field. */
 export const appliesTo = (field: FieldMetadata | undefined, kind: string): boolean =>
   field?.appliesTo?.includes(kind) ?? true
 
-/** Whether the listener or health check that contains the field at `pointer` uses it. True for all other fields. */
+/**
+ * Whether the listener, route or health check that contains the field at `pointer` uses it. True for all other fields,
+ * and for one that a route has, so that the user can remove it.
+ */
 export function appliesAt(document: ConfigurationDocument, pointer: string): boolean {
+  const [, i, j, name = ''] = /^\/listeners\/(\d+)\/routes\/(\d+)\/(\w+)$/.exec(pointer) ?? []
+  const { protocol = '', routes } = document.listeners[Number(i)] ?? {}
+  const route = routes?.[Number(j)]
+  if (route !== undefined) return name in route || appliesTo(metadataAt(pointer), effectiveKindOf(protocol, route))
   const [, listener, check] = /^(\/listeners\/\d+)|^(.*\/(?:healthCheck|additionalChecks\/\d+))\//.exec(pointer) ?? []
   const keys = (listener === undefined ? `${check}/type` : `${listener}/protocol`).split('/').slice(1)
   const kind = keys.reduce<unknown>((value, key) => (value as Properties | undefined)?.[key], document)
   return appliesTo(metadataAt(pointer), String(kind))
 }
 
-/** Removes a listener's or health check's fields that `kind` does not use, or resets those with a default. */
+/** Removes the fields of a listener, route or health check that `kind` does not use, or resets those with a default. */
 export function onlyApplicable<T extends object>(path: string, object: T, kind: string): T {
   const next = { ...object } as Record<string, unknown>
   for (const property of propertiesOf(path)) {

@@ -55,16 +55,11 @@ function routesFor(routes: readonly Route[], protocol: Protocol): Route[] {
       ({ hosts, paths, match, pool }) =>
         hosts.length > 0 && paths.length === 0 && match === undefined && pool !== undefined,
     )
-    .map(({ name, description, enabled, hosts, pool, priority, rateLimit, timeouts }) => {
+    .map((route) => {
+      const { rateLimit, timeouts, ...kept } = onlyApplicable(`${path}/routes/[]`, route, protocol)
       const { request: _, ...others } = timeouts ?? {}
       return {
-        name,
-        ...(description === undefined ? {} : { description }),
-        ...(enabled === undefined ? {} : { enabled }),
-        hosts,
-        paths: [],
-        ...(pool === undefined ? {} : { pool }),
-        ...(priority === undefined ? {} : { priority }),
+        ...kept,
         ...(rateLimit === undefined ? {} : { rateLimit: bySource(rateLimit) }),
         ...(Object.keys(others).length === 0 ? {} : { timeouts: others }),
       }

@@ -31,7 +31,7 @@ import { BodyLimitField, ErrorPageFields, ResponseRewriteFields } from './HttpSe
 import { RouteLimits } from './TrafficLimits.tsx'
 import { PoolNow, TrafficSteps, useStep } from './TrafficSteps.tsx'
 import type { ListenerPart } from '../../features/feature.ts'
-import { impliedAt, withDefaults } from '../../draft/model/metadata.ts'
+import { appliesAt, impliedAt, onlyApplicable, withDefaults } from '../../draft/model/metadata.ts'
 import { FieldGrid } from '../../display/Panel.tsx'
 import { PanelButton } from '../../display/Allowed.tsx'
 import { MatchFields, RedirectFields, RespondFields } from './rules/RouteParts.tsx'
@@ -116,29 +116,19 @@ function HttpRoute(props: Part) {
   const bindRoute = bindFields(pointer, route, (key, value) => onChange(key, withOptional(route, key, value)))
   const choose = (next: ActionKind) => {
     const { pool, pools, split: _split, redirect: _redirect, respond: _respond, static: _static, ...rest } = route
-    const {
-      poolMap: _poolMap,
-      rewrite: _rewrite,
-      mirror: _mirror,
-      timeouts: _timeouts,
-      retries: _retries,
-      priority: _priority,
-      maxRequestBodyBytes: _limit,
-      rewriteResponse: _response,
-      rewriteRedirects: _redirects,
-      ...alone
-    } = rest
+    // A redirect keeps the guards that it does not use, so that they still protect the route when it forwards again.
+    const alone = onlyApplicable('/listeners/[]/routes/[]', rest, next === 'static' ? next : 'respond')
     if (next === 'pool') onChange('pool', { ...rest, pool: pools?.[0]?.pool ?? pool ?? first })
     else if (next === 'pools') onChange('pools', { ...rest, pools: [{ pool: pool ?? first, weight: 100 }] })
-    // A local reply involves no member, so remove the settings for proxying.
     else if (next === 'redirect') onChange('redirect', { ...alone, redirect: newRedirect })
     else if (next === 'static') onChange('static', { ...alone, static: newStatic })
     else onChange('respond', { ...alone, respond: newRespond })
   }
+  const shows = (field: keyof Route) => appliesAt(document, `${pointer}/${field}`)
   const edits = (headers: Edits | undefined) => onChange('headers', withOptional(route, 'headers', headers))
   return (
     <>
-      <MatchFields {...props} owner={route} subject="request" />
+      {shows('match') && <MatchFields {...props} owner={route} subject="request" />}
       <Heading>{t('route.becomes')}</Heading>
       <FieldGrid columns={4}>
         <ChoiceField
@@ -160,7 +150,7 @@ function HttpRoute(props: Part) {
             onChange={(pool) => onChange('pool', { ...route, pool })}
           />
         )}
-        {(kind === 'pool' || kind === 'pools') && (document.maps ?? route.poolMap) !== undefined && (
+        {shows('poolMap') && (document.maps ?? route.poolMap) !== undefined && (
           <ChoiceField
             searchable
             {...bindRoute.optional('poolMap')}
@@ -206,33 +196,44 @@ function HttpRoute(props: Part) {
         </Box>
       )}
       {route.pools !== undefined && <Weights {...props} />}
-      <RuleLists owner={route} pointer={pointer} onChange={onChange} />
-      {(kind === 'pool' || kind === 'pools' || kind === 'static') && <ProxySettings {...props} />}
+      {shows('rules') && <RuleLists owner={route} pointer={pointer} onChange={onChange} />}
+      {shows('rewrite') && <RewriteSettings {...props} />}
+      {(shows('rewriteResponse') || shows('rewriteRedirects')) && <ResponseRewriteSettings {...props} />}
+      {shows('maxRequestBodyBytes') && <BodyLimitSettings {...props} />}
+      {(shows('timeouts') || shows('retries')) && <TimeoutAndRetrySettings {...props} />}
+      {shows('mirror') && <MirrorSettings {...props} />}
       <EdgeFilters
         owner={route}
         listener={document.listeners[Number(pointer.split('/')[2])]!}
         pointer={pointer}
         onChange={onChange}
       />
-      <FoldingPart
-        title={t('limit.ofRoute')}
-        pointers={[`${pointer}/priority`, `${pointer}/rateLimit`]}
-        holds={[route.priority !== undefined && t('limit.priority'), route.rateLimit !== undefined && t('limit.rate')]}
-      >
-        <RouteLimits requests route={route} pointer={pointer} onChange={onChange} />
-      </FoldingPart>
-      <FoldingPart
-        title={t('route.headerFields')}
-        pointers={[`${pointer}/headers`]}
-        holds={editLabels(t, route.headers)}
-      >
-        <HeaderEditFields
-          edits={route.headers}
-          pointer={`${pointer}/headers`}
-          requests={kind === 'pool' || (route.pool ?? route.pools) !== undefined}
-          onChange={edits}
-        />
-      </FoldingPart>
+      {shows('rateLimit') && (
+        <FoldingPart
+          title={t('limit.ofRoute')}
+          pointers={[`${pointer}/priority`, `${pointer}/rateLimit`]}
+          holds={[
+            route.priority !== undefined && t('limit.priority'),
+            route.rateLimit !== undefined && t('limit.rate'),
+          ]}
+        >
+          <RouteLimits requests route={route} pointer={pointer} onChange={onChange} />
+        </FoldingPart>
+      )}
+      {shows('headers') && (
+        <FoldingPart
+          title={t('route.headerFields')}
+          pointers={[`${pointer}/headers`]}
+          holds={editLabels(t, route.headers)}
+        >
+          <HeaderEditFields
+            edits={route.headers}
+            pointer={`${pointer}/headers`}
+            requests={kind === 'pool' || (route.pool ?? route.pools) !== undefined}
+            onChange={edits}
+          />
+        </FoldingPart>
+      )}
     </>
   )
 }
@@ -338,18 +339,6 @@ function RouteTimeouts({
   ))
 }
 
-/** The settings of a route that sends requests to a pool. */
-function ProxySettings(props: Part) {
-  return (
-    <>
-      <RewriteSettings {...props} />
-      <BodyLimitSettings {...props} />
-      <TimeoutAndRetrySettings {...props} />
-      <MirrorSettings {...props} />
-    </>
-  )
-}
-
 function RewriteSettings({ route, pointer, onChange }: Part) {
   const { t } = useTranslation()
   const { rewrite } = route
@@ -359,63 +348,67 @@ function RewriteSettings({ route, pointer, onChange }: Part) {
   }
   const bindRewrite = bindFields<Rewrite>(`${pointer}/rewrite`, rewrite ?? {}, putRewrite)
   return (
-    <>
-      <FoldingPart
-        title={t('route.rewrite')}
-        pointers={[`${pointer}/rewrite`]}
-        holds={[
-          rewrite?.prefix !== undefined && t('route.toPrefix'),
-          rewrite?.regex !== undefined && t('route.pathRegex'),
-          rewrite?.target !== undefined && t('route.target'),
-          rewrite?.host !== undefined && t('route.toHost'),
-          rewrite?.decodeSlashes === true && t('route.decodeSlashes'),
-        ]}
-        columns={4}
-      >
-        <TextField
-          mono
-          {...bindRewrite.optionalTrimmed('prefix')}
-          label={t('route.toPrefix')}
-          hint={t('route.prefixHint')}
-        />
-        <TextField
-          mono
-          {...bindRewrite.optional('regex')}
-          label={t('route.pathRegex')}
-          hint={t('route.rewriteRegexHint')}
-        />
-        <TextField mono {...bindRewrite.optionalTrimmed('replacement')} textKey="route.replacement" />
-        <TextField mono {...bindRewrite.optionalTrimmed('target')} textKey="route.target" />
-        <TextField
-          mono
-          {...bindRewrite.optionalTrimmed('host')}
-          label={t('route.toHost')}
-          hint={t('route.asAskedHint')}
-        />
-        <SchemaField {...bindRewrite.field('decodeSlashes')} textKey="route.decodeSlashes" />
-        <SchemaField {...bindRewrite.field('last')} textKey="route.last" />
-      </FoldingPart>
-      <FoldingPart
-        title={t('http.rewrites')}
-        pointers={[`${pointer}/rewriteResponse`, `${pointer}/rewriteRedirects`]}
-        holds={[
-          route.rewriteResponse !== undefined && t('http.ownRewrites'),
-          route.rewriteRedirects === true && t('http.rewriteRedirects'),
-        ]}
-      >
-        <SchemaField
-          pointer={`${pointer}/rewriteRedirects`}
-          textKey="http.rewriteRedirects"
-          value={route.rewriteRedirects}
-          onChange={(value) => onChange('rewriteRedirects', withOptional(route, 'rewriteRedirects', value))}
-        />
-        <ResponseRewriteFields
-          pointer={`${pointer}/rewriteResponse`}
-          value={route.rewriteResponse}
-          onChange={(value) => onChange('rewriteResponse', withOptional(route, 'rewriteResponse', value))}
-        />
-      </FoldingPart>
-    </>
+    <FoldingPart
+      title={t('route.rewrite')}
+      pointers={[`${pointer}/rewrite`]}
+      holds={[
+        rewrite?.prefix !== undefined && t('route.toPrefix'),
+        rewrite?.regex !== undefined && t('route.pathRegex'),
+        rewrite?.target !== undefined && t('route.target'),
+        rewrite?.host !== undefined && t('route.toHost'),
+        rewrite?.decodeSlashes === true && t('route.decodeSlashes'),
+      ]}
+      columns={4}
+    >
+      <TextField
+        mono
+        {...bindRewrite.optionalTrimmed('prefix')}
+        label={t('route.toPrefix')}
+        hint={t('route.prefixHint')}
+      />
+      <TextField
+        mono
+        {...bindRewrite.optional('regex')}
+        label={t('route.pathRegex')}
+        hint={t('route.rewriteRegexHint')}
+      />
+      <TextField mono {...bindRewrite.optionalTrimmed('replacement')} textKey="route.replacement" />
+      <TextField mono {...bindRewrite.optionalTrimmed('target')} textKey="route.target" />
+      <TextField
+        mono
+        {...bindRewrite.optionalTrimmed('host')}
+        label={t('route.toHost')}
+        hint={t('route.asAskedHint')}
+      />
+      <SchemaField {...bindRewrite.field('decodeSlashes')} textKey="route.decodeSlashes" />
+      <SchemaField {...bindRewrite.field('last')} textKey="route.last" />
+    </FoldingPart>
+  )
+}
+
+function ResponseRewriteSettings({ route, pointer, onChange }: Part) {
+  const { t } = useTranslation()
+  return (
+    <FoldingPart
+      title={t('http.rewrites')}
+      pointers={[`${pointer}/rewriteResponse`, `${pointer}/rewriteRedirects`]}
+      holds={[
+        route.rewriteResponse !== undefined && t('http.ownRewrites'),
+        route.rewriteRedirects === true && t('http.rewriteRedirects'),
+      ]}
+    >
+      <SchemaField
+        pointer={`${pointer}/rewriteRedirects`}
+        textKey="http.rewriteRedirects"
+        value={route.rewriteRedirects}
+        onChange={(value) => onChange('rewriteRedirects', withOptional(route, 'rewriteRedirects', value))}
+      />
+      <ResponseRewriteFields
+        pointer={`${pointer}/rewriteResponse`}
+        value={route.rewriteResponse}
+        onChange={(value) => onChange('rewriteResponse', withOptional(route, 'rewriteResponse', value))}
+      />
+    </FoldingPart>
   )
 }
 

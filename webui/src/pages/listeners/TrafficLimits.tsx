@@ -279,16 +279,14 @@ export function RouteLimits({
   const { t } = useTranslation()
   return (
     <FieldGrid columns={4}>
-      {(route.pool !== undefined || route.pools !== undefined) && (
-        <SchemaField
-          pointer={`${pointer}/priority`}
-          textKey="limit.priority"
-          value={route.priority}
-          implied="normal"
-          labelOf={(value) => t(`limit.${value}`)}
-          onChange={(value) => onChange('priority', withOptional(route, 'priority', value))}
-        />
-      )}
+      <SchemaField
+        pointer={`${pointer}/priority`}
+        textKey="limit.priority"
+        value={route.priority}
+        implied="normal"
+        labelOf={(value) => t(`limit.${value}`)}
+        onChange={(value) => onChange('priority', withOptional(route, 'priority', value))}
+      />
       <RateLimitFields
         limit={route.rateLimit}
         pointer={`${pointer}/rateLimit`}

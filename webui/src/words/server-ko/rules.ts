@@ -252,6 +252,9 @@ export const rules: Translation<typeof rulesMessages> = {
   needsField: '`{{field}}` 없이는 의미가 없습니다.',
   noRetryConditions:
     '여기나 `statuses`에 항목이 하나 이상 있어야 재시도합니다. 재시도하지 않으려면 `attempts: 0`으로 설정하십시오.',
+  redirectComesFirst:
+    '이 라우트에서는 `{{field}}` 설정이 적용되지 않습니다. 리디렉션이 먼저 전송되므로 모든 클라이언트가 리디렉션을 받습니다.',
+  onlyLocalReplies: '`{{action}}`에서는 멤버의 응답이나 파일을 보내지 않으므로 `{{field}}` 설정이 적용되지 않습니다.',
   needsPoolAction: '`{{action}}`에서는 멤버에 요청하지 않으므로 의미가 없습니다.',
   severalMatchers: '`equals`, `prefix`, `regex` 중 하나만 지정할 수 있습니다. 현재 지정한 항목: {{found}}',
   replacementMissing: '필수 항목입니다. `regex`와 일치한 부분을 대신할 내용을 입력하십시오.',

@@ -1,5 +1,6 @@
 import test from 'ava'
 import { keepManaged, protectManaged, withoutManaged } from '../../../../config/change/managed.ts'
+import { idleRouteFields } from '../../../../config/rules/route-fields.ts'
 import type { Route } from '../../../../config/schema/document.ts'
 import { objectName } from '../model/names.ts'
 import type { Ingress } from '../model/objects.ts'
@@ -163,4 +164,22 @@ test('of two Ingresses with one path, that with the stronger guard wins', async 
     const other = annotated(ingress('shop/older', 1, ['a.test /admin Prefix web']), older!)
     t.deepEqual(responses(await planWith(newer!, documentOf(), other), 'a.test/admin'), ['shop/api'])
   }
+})
+
+test('bug: an Ingress that redirects is warned that its login and WAF do not apply, and its route has neither', async (t) => {
+  const guards = { ...basic('users'), 'enable-modsecurity': 'true', 'denylist-source-range': '10.0.0.0/8' }
+  const pattern = annotated(ingress('shop/all', 3, ['a.test /(.*)/?x? ImplementationSpecific web']), {
+    'use-regex': 'true',
+  })
+  const result = await planWith({ ...guards, 'permanent-redirect': 'https://b.test/' }, documentOf(), pattern)
+  const { routes } = result.document.listeners[0]!
+  t.like(routes[0], {
+    redirect: { status: 301 },
+    access: { denySources: ['10.0.0.0/8'] },
+    auth: undefined,
+    waf: undefined,
+  })
+  t.deepEqual(idleRouteFields(result.document), [])
+  for (const field of ['auth', 'waf'])
+    t.regex(JSON.stringify(result.outcomes), new RegExp(`\`${field}\` has no effect`))
 })

@@ -1,5 +1,7 @@
 /** Applies the translated guards to the routes and pools of an Ingress. Pure. */
+import { rulesMessages } from '../../../../../messages/en/rules.ts'
 import type { Message } from '../../../../../messages/message.ts'
+import { idleFieldsOf } from '../../../../config/rules/route-fields.ts'
 import type { Route } from '../../../../config/schema/document.ts'
 import { translateGuards, type Guards } from '../guards/guards.ts'
 import type { Form, Translation } from '../model/candidate.ts'
@@ -44,7 +46,9 @@ export function withGuards(objects: IngressObjects, guards: Guards | undefined):
   })
   const { poolTls: tls } = guards
   const pools = objects.pools.map((pool) => (tls === undefined || pool['tls'] === undefined ? pool : { ...pool, tls }))
-  return { ...objects, routes, pools: [...pools, ...guards.pools] }
+  const skipped = new Set((routes as Route[]).flatMap((route) => (route.redirect ? idleFieldsOf(route) : [])))
+  const warnings = [...objects.warnings, ...[...skipped].map((field) => rulesMessages.redirectComesFirst({ field }))]
+  return { routes, pools: [...pools, ...guards.pools], warnings }
 }
 
 /** Whether the form in the document may be served in place of a new one with these guards. */

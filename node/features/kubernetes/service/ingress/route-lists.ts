@@ -1,6 +1,8 @@
 /** Builds the routes of ports 80 and 443 from the forms of all Ingresses. Pure. */
 import type { Message } from '../../../../../messages/message.ts'
 import { poolsOfRoute } from '../../../../config/rules/route.ts'
+import { idleFieldsOf } from '../../../../config/rules/route-fields.ts'
+import { without } from '../../../../config/values/fields.ts'
 import type { Pool, Route } from '../../../../config/schema/document.ts'
 import type { Steps } from '../../../../base/slices/steps.ts'
 import { usedProviders, withClientCertificates } from '../guards/hosts.ts'
@@ -51,7 +53,8 @@ export function* routeLists(
   const canaryPools = yield* attachCanaries(canaries, admitted, report)
   const { passed, blocked } = decidePassthrough(admitted, owned, settings, family, report)
   const routes = withClientCertificates(yield* isolateHosts(admitted), owned).map(
-    (route) => blocked.get(route.name) ?? route,
+    // Until here, a guard that a redirect does not use has kept its path from weaker rules.
+    (route) => blocked.get(route.name) ?? (route.redirect ? without(route, ...idleFieldsOf(route)) : route),
   )
   yield
   const providers = usedProviders(

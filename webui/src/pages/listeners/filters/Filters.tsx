@@ -60,6 +60,7 @@ export function EdgeFilters<Owner extends Filters>(props: Props<Owner>) {
   const forms = filterForms().filter(
     ({ name }) => document !== undefined && appliesAt(document, `${props.pointer}/${name}`),
   )
+  if (isRoute && forms.length === 0) return null
   const Fold = isRoute ? FoldingPart : FoldingPanel
   return (
     <>
