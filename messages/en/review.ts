@@ -120,8 +120,8 @@ export const reviewMessages = defineMessages('review', {
   connectionsKept:
     'The stricter access lists of listener {{name}} apply only to new connections. A client that is connected now keeps its access until it disconnects.',
   natCloses: {
-    one: 'Listener {{name}} changes to `forward: nat`, which closes its {{count}} connection.',
-    other: 'Listener {{name}} changes to `forward: nat`, which closes its {{count}} connections.',
+    one: 'Listener {{name}} changes to `forward: nat`, which can reset its {{count}} connection.',
+    other: 'Listener {{name}} changes to `forward: nat`, which can reset its {{count}} connections.',
   },
   pairSplitBrain:
     'If the two nodes lose all contact while clients reach both, both serve the VIPs. A witness gives failover without this risk.',
