@@ -27,7 +27,7 @@ export const Discovery = Type.Object(
     ...ofFeatures('connections'),
     emptyGrace: Duration(
       sourceDefaults.emptyGrace,
-      'How long the last members of a source stay in service after an empty list that may be wrong: from Consul with missing rights or a lost catalog, or (for at most 2s) for a Kubernetes Service without EndpointSlices. Members that are reported as unhealthy or removed never stay. 0s: no grace period.',
+      'How long the last members of a source stay in service after an empty list that may be wrong: from Consul with missing rights or a lost catalog, or (for at most 3s) for a Kubernetes Service without EndpointSlices. Members that are reported as unhealthy or removed never stay. 0s: no grace period.',
     ),
   },
   {
