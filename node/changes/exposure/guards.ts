@@ -5,7 +5,7 @@ import { isExtension } from '../../config/stored-copies/format/extensions.ts'
 import { durationMs } from '../../config/values/duration.ts'
 import { isEnabled, type siteGuardNames } from '../../config/values/guards.ts'
 import { inspectedPart } from '../../features/assessments.ts'
-import { isListed } from '../effects/address-lists.ts'
+import { isListed } from '../../traffic/proxy/control/address-lists.ts'
 import type { Prefixes } from './clients.ts'
 
 type Field = (typeof siteGuardNames)[number]

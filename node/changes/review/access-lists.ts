@@ -4,7 +4,7 @@ import type { ConfigurationDocument, Listener } from '../../config/schema/docume
 import { usesOf } from '../../config/schema/filter-settings.ts'
 import type { AddressSetData } from '../../traffic/proxy/shared/address-set.ts'
 import type { Steps } from '../../base/slices/steps.ts'
-import { isListed, setsOf } from '../effects/address-lists.ts'
+import { isListed, setsOf } from '../../traffic/proxy/control/address-lists.ts'
 import type { Reply } from './model/assessment.ts'
 
 /** The names of the lists in an `access` setting. */

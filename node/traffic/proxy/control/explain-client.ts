@@ -1,12 +1,11 @@
 /** Finds the client of a tested request on a listener with `clientAddress`. */
-import { setImmediate } from 'node:timers/promises'
+import { inSlices } from '../../../base/slices/slices.ts'
 import type { ConfigurationDocument, Listener } from '../../../config/schema/document.ts'
 import { TrustedProxies } from '../runtime/trusted-proxies.ts'
 import { buildAddressSet } from '../shared/address-set.ts'
+import { setsOf } from './address-lists.ts'
 import { headOf } from './explain.ts'
 import type { RouteQuestion } from './explanation.ts'
-
-const prefixesPerSlice = 5000
 
 interface TestedClient {
   /** Empty: the header is malformed. */
@@ -25,12 +24,8 @@ export async function explainClient(
   const { source } = question
   if (clientAddress === undefined) return { client: source, isRefused: false }
   const trusted = [buildAddressSet(clientAddress.trusted)]
-  for (const { prefixes } of accessLists.filter(({ name }) => clientAddress.trustedLists.includes(name))) {
-    for (let start = 0; start < prefixes.length; start += prefixesPerSlice) {
-      trusted.push(buildAddressSet(prefixes.slice(start, start + prefixesPerSlice)))
-      await setImmediate()
-    }
-  }
+  for (const { prefixes } of accessLists.filter(({ name }) => clientAddress.trustedLists.includes(name)))
+    trusted.push(...(await inSlices(setsOf(prefixes))))
   const proxies = new TrustedProxies({ ...clientAddress, trusted })
   const head = headOf(question)
   const isTrusted = head !== undefined && proxies.has(source)

@@ -2,14 +2,13 @@
  * Names the filters that would act on a tested request, in the order of `features/filters.ts`. That list loads the
  * code of all filters, so the API and the CLI import this module only when a route is tested.
  */
-import { setImmediate } from 'node:timers/promises'
+import { inSlices } from '../../../base/slices/slices.ts'
 import type { ConfigurationDocument, Listener, Route } from '../../../config/schema/document.ts'
 import { mostSpecific, wafOf, type Chosen, type Layer, type PolicySettings } from '../../../config/sites/policy.ts'
 import { isDenyRoute, siteGuardNames } from '../../../config/values/guards.ts'
 import { filtersByName } from '../../../features/filters.ts'
-import { buildAddressSet, inAddressSet } from '../shared/address-set.ts'
 import { isDisabled } from '../../../config/schema/effective.ts'
-import { parseAddress } from '../shared/address.ts'
+import { isListed, setsOf } from './address-lists.ts'
 import type { ActingFilter, AppliedRule, RouteExplanation } from './explanation.ts'
 import { layerOf } from './explain-sites.ts'
 import { keySettings } from './key-settings.ts'
@@ -86,8 +85,8 @@ export async function explainFilters(
     isUntrusted ? { ...filter, refuses: true } : filter,
   )
   if (source === '') return proxies
-  const isDenied = await isListed(document, listener.deny, source)
-  const isAllowed = await isListed(document, listener.allow, source)
+  const isDenied = await isInLists(document, listener.deny, source)
+  const isAllowed = await isInLists(document, listener.allow, source)
   const accessLists = [
     ...proxies,
     ...setOn(owners.listener, 'deny').map((filter) => ({ ...filter, refuses: isDenied })),
@@ -121,22 +120,16 @@ async function withVerdict(
   source: string,
 ): Promise<ActingFilter[]> {
   const { name, scope } = filter
-  if (name === 'maintenance') return [{ ...filter, refuses: !contains(maintenance!.allow, source) }]
+  if (name === 'maintenance') return [{ ...filter, refuses: !isListed(maintenance!.allow, source) }]
   if (access === undefined || !isOn(access)) return [filter]
   const { allowSources, denySources, allowLists = [], denyLists = [], authExempt, limitExempt } = access
-  if (name === 'auth' && contains(authExempt, source)) return []
-  if (name === 'rateLimit' && scope !== 'listener' && contains(limitExempt, source)) return []
+  if (name === 'auth' && isListed(authExempt, source)) return []
+  if (name === 'rateLimit' && scope !== 'listener' && isListed(limitExempt, source)) return []
   const allowsAll = allowSources.length + allowLists.length === 0
   if (name !== 'access' || (allowsAll && denySources.length + denyLists.length === 0)) return [filter]
-  const isDenied = contains(denySources, source) || (await isListed(document, denyLists, source))
-  const isAllowed = allowsAll || contains(allowSources, source) || (await isListed(document, allowLists, source))
+  const isDenied = isListed(denySources, source) || (await isInLists(document, denyLists, source))
+  const isAllowed = allowsAll || isListed(allowSources, source) || (await isInLists(document, allowLists, source))
   return [{ ...filter, refuses: isDenied || !isAllowed }]
-}
-
-function contains(prefixes: readonly string[], address: string): boolean {
-  const words = new Uint32Array(4)
-  const family = parseAddress(address, words)
-  return family !== 0 && inAddressSet(buildAddressSet(prefixes), family, words)
 }
 
 const editsLocalReply = ({ name, settings }: ActingFilter): boolean =>
@@ -224,20 +217,13 @@ function setOn(owner: Owner | undefined, name: string): ActingFilter[] {
   return [{ name, scope: owner.scope, owner: owner.object.name, field, settings }]
 }
 
-/** Access lists can be long, so they are read in slices. */
-const prefixesPerSlice = 5000
-
-async function isListed(
+/** Access lists can be long, so they are compiled in slices. */
+async function isInLists(
   { accessLists = [] }: ConfigurationDocument,
   names: readonly string[] | undefined,
   address: string,
 ): Promise<boolean> {
-  if (names === undefined) return false
-  for (const { prefixes } of accessLists.filter(({ name }) => names.includes(name))) {
-    for (let start = 0; start < prefixes.length; start += prefixesPerSlice) {
-      if (contains(prefixes.slice(start, start + prefixesPerSlice), address)) return true
-      await setImmediate()
-    }
-  }
-  return false
+  const lists = accessLists.filter(({ name }) => names?.includes(name))
+  for (const { prefixes } of lists) await inSlices(setsOf(prefixes))
+  return lists.some(({ prefixes }) => isListed(prefixes, address))
 }

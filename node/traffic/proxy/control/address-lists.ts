@@ -1,7 +1,7 @@
-/** Lists of addresses, compiled in steps because a list can have 150,000 prefixes. */
-import { atOnce, type Steps } from '../../base/slices/steps.ts'
-import { buildAddressSet, inAddressSet, type AddressSetData } from '../../traffic/proxy/shared/address-set.ts'
-import { parseAddress } from '../../traffic/proxy/shared/address.ts'
+/** Lists of addresses for predictions, compiled in steps because a list can have 150,000 prefixes. */
+import { atOnce, type Steps } from '../../../base/slices/steps.ts'
+import { buildAddressSet, inAddressSet, type AddressSetData } from '../shared/address-set.ts'
+import { parseAddress } from '../shared/address.ts'
 
 const prefixesPerStep = 4000
 const words = new Uint32Array(4)
