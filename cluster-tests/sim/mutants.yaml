@@ -644,6 +644,21 @@
   find: "Math.max(holdMs[kind] ?? 0, mayFollow ? skewMs : 0)"
   replace: "(holdMs[kind] ?? 0)"
   tests: [node/cluster/failover/move-rules.test.ts]
+- name: a lost pool moves a group to a node that may be cut off
+  file: node/cluster/failover/comparer.ts
+  find: " || (cutOff !== '' && isolated.size === 0)"
+  replace: ""
+  tests: [node/cluster/failover/comparer.test.ts]
+- name: a target's silent gateway does not count while the gateway is in doubt
+  file: node/cluster/failover/evidence.ts
+  find: "(isTarget ? (other.probes"
+  replace: "(false ? (other.probes"
+  tests: [node/cluster/failover/compare.test.ts]
+- name: an undo is checked in turn
+  file: node/child/placement/moves.ts
+  find: "isUndo || elapsedMs"
+  replace: "elapsedMs"
+  tests: [node/child/placement/move-check.test.ts]
 - name: a preferred node takes over although it is worse
   file: node/cluster/failover/hand-over-policy.ts
   find: "if (!this.#eligible().includes(to))"

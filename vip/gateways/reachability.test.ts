@@ -46,3 +46,9 @@ test('one lost probe before a long stall of the process is no outage', (t) => {
   reachability.record({ neighbour: false, echo: false }, 1000, 9000)
   t.is(reachability.reach.state, 'up')
 })
+
+test('a silence of 0.8 s is no outage, although earlier loss has made the probes faster', (t) => {
+  const { run } = prober()
+  run(2000, (count) => count !== 2)
+  t.is(run(800, never).state, 'up')
+})

@@ -87,3 +87,23 @@ test('the report ends when the VIPs leave or the listener is removed', (t) => {
     t.is(missing(site), undefined)
   }
 })
+
+test('two clients a second are missed only after a silence that chance does not explain', (t) => {
+  const site = cutOff(running({ web: everyMs(500) }), 7000)
+  t.is(missing(site), undefined)
+  site.run(10_000)
+  t.truthy(missing(site))
+})
+
+test('after an hour of traffic, one request does not end the report', (t) => {
+  const site = cutOff(running({ runMs: 3_700_000, web: () => 10 }), 10_000)
+  oneRequest(site)
+  t.truthy(missing(site))
+})
+
+test('clients are not missed after two minutes in which no node held the VIPs', (t) => {
+  const site = running()
+  site.a.isSilent = true
+  site.run(120_000)
+  t.is(missing(cutOff(site, 20_000)), undefined)
+})

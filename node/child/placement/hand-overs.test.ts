@@ -29,3 +29,13 @@ for (const [title, messages, expected, { level = 8, action = 'cluster.hand-over'
     handOvers.update(stateWith(messages.length), 1000)
     t.is(['x', 'y'].filter((scope) => handOvers.isForced(scope, 1000)).join(), expected)
   })
+
+test('a move a minute into a drill is not undone, but one a minute after a hand-over is', (t) => {
+  const areForced = ['drill.begin', 'cluster.hand-over'].map((action) => {
+    const state = { level: 8, auditSince: () => [{ index: 1, action }], auditMessage: () => forced }
+    const handOvers = new HandOvers()
+    for (const count of [0, 1]) handOvers.update({ ...state, appliedIndex: count, auditTotal: count }, 0)
+    return handOvers.isForced('x', 60_000)
+  })
+  t.deepEqual(areForced, [true, false])
+})

@@ -256,14 +256,12 @@ export class MoveCheck {
       return numbers.length > 0 && !(symptom === 'failing' ? numbers.some(isKnown) : numbers.every(isKnown))
     })
     if (!failures.some(({ baseline }) => baseline.wasServed)) return
-    const old = this.#badMoves.get(scope)
     const undone = this.#undone.get(scope)
     const count = undone !== undefined && nowMs - undone.atMs < 2 * holdDownMs.max ? undone.count : 0
-    const keys = new Set(failures.map(({ key }) => key))
     this.#badMoves.set(scope, {
       from: release.from,
       untilMs: nowMs + Math.min(holdDownMs.min * 2 ** count, holdDownMs.max),
-      failures: [...failures, ...(old?.failures ?? []).filter(({ key }) => !keys.has(key))],
+      failures,
       trial: 'due',
     })
   }
@@ -304,7 +302,6 @@ export class MoveCheck {
         if (symptom !== 'stalled') return !isServed(baseline, samples, 1)
         return samples.length < recentSamples || !isServed(baseline, samples, recentSamples)
       })
-      if (badMove.failures.length === 0) this.#undone.delete(scope)
       if (badMove.trial !== 'passed') badMove.trial = 'due'
     } else if (badMove.trial === 'due') {
       const samples = new Map([...this.#nodes].map(([id, { traffic }]) => [id, traffic.number]))

@@ -27,7 +27,6 @@ const establishedMs = 60_000
 const finishSeconds = 0.2
 /** A silence counts if chance gives it with a probability below e^-12. */
 const significance = 12
-const minFailures = 5
 /** The share of established traffic that may remain, such as clients that need no gateway. */
 const remainder = 0.1
 /** Turns the median of absolute deviations into about one standard deviation. */
@@ -63,8 +62,7 @@ export function baselineOf(traffic: NodeTraffic, key: string, releasedEpochMs: n
   const squares = all.map(({ requests, seconds }) => (requests - rate * seconds) ** 2 / seconds)
   const deviation = medianToDeviation * Math.sqrt(squares.toSorted((a, b) => a - b)[squares.length >> 1]!)
   const tail = { ...last, seconds: Math.max(0, (releasedEpochMs - last.fromEpochMs) / 1000 - finishSeconds) }
-  const hasFaded = [[], all.slice(-1), all.slice(-2)].some((before) => {
-    const samples = [...before, tail]
+  const hasFaded = [[tail], [all.at(-1)!, tail]].some((samples) => {
     const seconds = sum(samples, 'seconds')
     const variation = faded.deviations * deviation * Math.sqrt(seconds)
     return sum(samples, 'requests') < faded.share * rate * seconds - 1 - variation
@@ -95,7 +93,8 @@ export const remainingRate = ({ rate, runMs }: Baseline): number => (runMs >= es
 /** @param samples those of the new holder, which cover `seconds` of holding the VIPs */
 export function symptomOf(baseline: Baseline, samples: readonly Sample[], seconds: number): Symptom | undefined {
   const { rate, neededSeconds, wasServed } = baseline
-  if (seconds < neededSeconds) return undefined
+  // A clock that is set back clears the samples, which is no evidence of silence.
+  if (seconds < neededSeconds || samples.length === 0) return undefined
   const expected = rate * seconds
   const allowed = remainingRate(baseline)
   if (samples.every((sample) => sample.requests <= allowed * Math.min(1, sample.seconds))) return 'silent'
@@ -104,7 +103,7 @@ export function symptomOf(baseline: Baseline, samples: readonly Sample[], second
   const latest = samples.slice(-2)
   const isLasting = failuresIn(baseline, latest) > sum(latest, 'requests') / 2
   // Failures end sooner than slow successes, so they are compared with the expected requests too.
-  const neededFailures = Math.max(minFailures, failingShare.ofArrived * requests, failingShare.ofExpected * expected)
+  const neededFailures = Math.max(failingShare.ofArrived * requests, failingShare.ofExpected * expected)
   if (isLasting && failuresIn(baseline, samples) >= neededFailures) return 'failing'
   // A response counts as sent once the kernel has it. In an MTU black hole, the kernel then retransmits it.
   const connections = sum(samples, 'connections')

@@ -34,22 +34,22 @@ export interface Run {
   /** The end of the first interval with a request, and of the last one. */
   readonly firstEpochMs: number
   readonly lastEpochMs: number
-  /** The length of the longest recent run that ended by itself. */
+  /** The length of the longest run that ended by itself. */
   readonly longestBurstMs: number
 }
 
 const keptSamples = 14
 /** A shorter silence does not end a run. */
 const pauseMs = 1500
+/** How long the bursts of a wildcard listener's VIP are remembered after its row has left the reports. */
 const burstMemoryMs = 300_000
-/** Reports that are further apart say too little about the time between them. */
-const maxIntervalMs = 4000
+/** A run that ends within this time after the node has given up VIPs was ended by that. */
+const releaseMs = 4000
 
 const Field = { requests: 0, failures: 1, connections: 2, forwardedBytes: 3, open: 4 } as const
 const fields = 5
 
 interface Series extends Record<keyof Run, number> {
-  burstEpochMs: number
   /** The newest sample that `ring` has. */
   number: number
   readonly ring: Float32Array
@@ -73,7 +73,7 @@ export class NodeTraffic {
   #intervals: Interval[] = []
   /** By `serviceKey`. */
   readonly #series = new Map<string, Series>()
-  /** When rows of wildcard listeners left the reports. Their bursts are remembered for longer. */
+  /** When rows of wildcard listeners left the reports. */
   readonly #idle = new Map<string, number>()
   #releasedEpochMs = -Infinity
 
@@ -85,8 +85,7 @@ export class NodeTraffic {
     this.#retransmitsTotal = retransmitsTotal
     this.#report = report
     this.number++
-    const ms = report.atEpochMs - (before?.atEpochMs ?? -Infinity)
-    if (before?.startedEpochMs !== report.startedEpochMs || ms < 0 || ms > maxIntervalMs) {
+    if (before?.startedEpochMs !== report.startedEpochMs || report.atEpochMs < before.atEpochMs) {
       this.#series.clear()
       this.#intervals = []
       return true
@@ -196,7 +195,6 @@ export class NodeTraffic {
       firstEpochMs: -Infinity,
       lastEpochMs: -Infinity,
       longestBurstMs: 0,
-      burstEpochMs: -Infinity,
       number: this.number,
       ring: new Float32Array(keptSamples * fields),
     }
@@ -207,14 +205,10 @@ export class NodeTraffic {
   #extendRun(series: Series): void {
     const { fromEpochMs, toEpochMs } = this.#intervals.at(-1)!
     if (fromEpochMs - series.lastEpochMs >= pauseMs) {
-      const lengthMs = series.lastEpochMs - series.firstEpochMs
-      if (this.#releasedEpochMs < series.lastEpochMs - maxIntervalMs) {
-        series.longestBurstMs = Math.max(series.longestBurstMs, lengthMs)
-        if (2 * lengthMs >= series.longestBurstMs) series.burstEpochMs = series.lastEpochMs
-      }
+      if (this.#releasedEpochMs < series.lastEpochMs - releaseMs)
+        series.longestBurstMs = Math.max(series.longestBurstMs, series.lastEpochMs - series.firstEpochMs)
       series.firstEpochMs = toEpochMs
     }
-    if (toEpochMs - series.burstEpochMs > burstMemoryMs) series.longestBurstMs = 0
     series.lastEpochMs = toEpochMs
   }
 

@@ -68,3 +68,39 @@ test('a pool that is down on every node has no weight until it returns', (t) => 
   t.is(use.update(services, overview, undefined, new Set(['web']))[1], 0)
   t.true(use.update(services, overview, undefined)[1] > 0)
 })
+
+test('a burst of one second does not outweigh steady clients', (t) => {
+  t.true(run(new ServiceUse(), 1, 200)['main web web'] < run(new ServiceUse(), 300, 10)['main web web'])
+})
+
+test('clients that pass a fault of the holder count', (t) => {
+  t.true(run(new ServiceUse(), 300, 50, [{ kind: 'tracked' }])['main web web'] > 40)
+})
+
+test('a service with one client in an hour outweighs one whose clients could never be seen', (t) => {
+  const [use, closed] = [new ServiceUse(), [{ kind: 'listener', services: serviceSetOf([2, 3]) }]]
+  run(use, 1, 1, closed)
+  const weights = run(use, 3000, 0, closed)
+  t.true(weights['main web web'] > 1000 * weights['main test test'])
+})
+
+test('a service that a fault has hidden keeps its weight after the move, until clients have had time to come', (t) => {
+  const use = new ServiceUse()
+  run(use, 5, 1, [{ kind: 'listener', services: serviceSetOf([2, 3]) }])
+  t.deepEqual(
+    [14, 1].map((seconds) => 'main test test' in run(use, seconds, 1)),
+    [true, false],
+  )
+})
+
+test('a pool that fails its checks on every node keeps its weight while it serves clients', (t) => {
+  const views = [{ name: 'web', requestsPerSecond: 5, active: 0, service: { requestsPerSecond: 5, errorRatio: 0 } }]
+  const overview = { listeners: views, pools: views, vips: [] }
+  t.true(new ServiceUse().update(services, overview, undefined, new Set(['web']))[1] > 0)
+})
+
+test('a pool that is busy through another listener gives no weight to an idle one', (t) => {
+  const vips = [{ name: 'main', holder: 'a' }]
+  const overview = { listeners: [], pools: [{ name: 'web', requestsPerSecond: 50, active: 0 }], vips }
+  t.is(new ServiceUse().update(services, overview, { nodes: [{ id: 'a', faults: [] }] })[1], 0)
+})

@@ -15,12 +15,10 @@ export const failedShare: Readonly<Record<FaultKind, number>> = {
   listener: 1,
   pool: 1,
   move: 1,
-  unspecified: 0.5,
+  unspecified: 1,
 }
 /** If each node lacks something, a move must gain this many times the clients that it loses. */
 const largeGain = 2
-/** A smaller difference between two shares is a rounding error. */
-const epsilon = 1e-9
 
 /** The services of one scope. Undefined for two nodes that do not number them alike. */
 export interface ScopeServices {
@@ -52,10 +50,7 @@ export function weigh(own: readonly Fault[], other: readonly Fault[], scope: str
   const gains = numbers.map((number) => served(there!, number) - served(here!, number))
   // The clients that a move gains (`sign` 1) or loses (-1), on the services that `of` selects.
   const total = (sign: number, of: (number: number) => boolean = () => true): number =>
-    gains.reduce(
-      (sum, gain, at) => (sign * gain > epsilon && of(numbers[at]!) ? sum + sign * gain * weights[at]! : sum),
-      0,
-    )
+    gains.reduce((sum, gain, at) => (sign * gain > 0 && of(numbers[at]!) ? sum + sign * gain * weights[at]! : sum), 0)
   // The few clients that get through a broken path are no reason to keep a service closed that the other node serves.
   const worth = (faults: readonly Fault[], sign: number): number => {
     const keepsClosed = gains.some((one, at) => -sign * one > failedShare.tracked && weights[at]! > 0)
@@ -64,14 +59,10 @@ export function weigh(own: readonly Fault[], other: readonly Fault[], scope: str
   const [gain, loss] = [worth(there!, 1), worth(here!, -1)]
   // Packet loss only breaks ties, because TCP survives it.
   const lossy = find(there!, 'loss') ? undefined : find(here!, 'loss')
-  const lacksAny = lossy !== undefined || gains.some((one) => one > epsilon)
+  const lacksAny = gains.some((one) => one > 0)
   if (gain <= largeGain * loss) return { cause: gain + loss === 0 ? lossy : undefined, lacksAny }
-  const blame = (fault: Fault): number => {
-    const isOnlyHere = !covers(there!, fault)
-    const shareOfGain = (failedShare[fault.kind] * total(1, (number) => affects(fault, number))) / gain
-    return Number(isOnlyHere) + shareOfGain
-  }
-  return { cause: here!.reduce((a, b) => (blame(b) > blame(a) ? b : a)), lacksAny }
+  const gainFrom = (fault: Fault): number => failedShare[fault.kind] * total(1, (number) => affects(fault, number))
+  return { cause: here!.reduce((a, b) => (gainFrom(b) > gainFrom(a) ? b : a)), lacksAny }
 }
 
 /** An older release, or another revision, gives only counts. They become one service for each VIP, and one for pools. */

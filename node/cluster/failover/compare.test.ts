@@ -1,7 +1,8 @@
 import test from 'ava'
+import { faultsMessages } from '../../../messages/en/faults.ts'
 import { parseMeasurement, type Comparison, type Fault, type FaultKind } from '../../base/ipc/measurements.ts'
 import { noServices, serviceSetOf } from '../../base/ipc/services.ts'
-import { compare, weighServices } from './compare.ts'
+import { compare, weighServices, type Memory } from './compare.ts'
 import type { MeasuredNode } from './evidence.ts'
 
 type Fields = Partial<MeasuredNode>
@@ -25,12 +26,15 @@ const services = weighServices(noServices, [])
 
 /** The nodes `a`, `b`, … after a minute in which `a` has held the groups `x` and `y`. */
 function settled(...fields: Fields[]): Comparison {
+  return after(60_000, ...fields)
+}
+
+function after(nowMs: number, ...fields: Fields[]): Comparison {
   const nodes = fields.map((one, at) => ({ id: 'abc'[at]!, ...healthy, ...one }))
   const groups = ['x', 'y'].map((name) => ({ name, holder: 'a', preemptDelayMs: 0 }))
-  return compare(
-    { nodes, groups, services, nowMs: 60_000 },
-    compare({ nodes, groups, services, nowMs: 0 }, undefined).memory,
-  ).comparison
+  let memory: Memory | undefined
+  for (const earlierMs of [0, nowMs / 2]) memory = compare({ nodes, groups, services, nowMs: earlierMs }, memory).memory
+  return compare({ nodes, groups, services, nowMs }, memory).comparison
 }
 
 const older: Fields = { measured: false, probes: {} }
@@ -53,6 +57,12 @@ for (const [title, nodes, targets] of [
   ['a degraded older node gives way to a healthy one', [olderDegraded, {}], 'bb'],
   ['bug: VIPs move away from a dead link even if it cuts the other node off too', [lacking('vip'), cutOff], 'ba'],
   ['a lost pool is no reason to move to a node that may be cut off', [lacking('pool'), cutOff], 'aa'],
+  ['a failed holder is not followed by a standby with packet loss', [{ ready: false }, lacking('loss'), {}], 'cb'],
+  [
+    'a reply that a third node gets moves nothing between two nodes without a gateway',
+    [noGateway, noGateway, { ...lacking('pool'), probes: { g: 'lossy' }, stale: true }],
+    'aa',
+  ],
 ] as const)
   test(
     title,
@@ -64,6 +74,15 @@ for (const [title, nodes, targets] of [
         targets,
       ),
   )
+
+for (const kind of ['leaving', 'gateway', 'move', 'unspecified'] as const)
+  test(`a holder with the fault ${kind} gives way to a node that may be cut off`, (t) => {
+    t.is(settled(lacking(kind), cutOff).groups[0]!.target, 'b')
+  })
+
+test('balancing gives no group to a standby with packet loss', (t) => {
+  t.deepEqual(settled({}, lacking('loss')).groups[0]!.eligible, ['a'])
+})
 
 test('a shared fault is reported, but a failover would break nothing more', (t) => {
   for (const both of [noGateway, lacking('vip')]) {
@@ -120,6 +139,7 @@ function weighed(weights: number[], ...faults: Fault[][]) {
 const lacks = (kind: FaultKind, ...numbers: number[]): Fault =>
   fault(kind, { scopes: { x: 1 }, services: serviceSetOf(numbers) })
 const [noServers, loss, workers] = [lacks('pool', 0, 1, 2, 3), fault('loss'), fault('workers')]
+const blackHole = fault('tracked', { reason: faultsMessages.largePackets({ name: 'g', device: 'eth0' }) })
 
 for (const [title, weights, a, b, target] of [
   ['a gain in use without a loss moves', [100, 1, 0, 0], [lacks('pool', 1)], [], 'b'],
@@ -132,6 +152,14 @@ for (const [title, weights, a, b, target] of [
   ['bug: nor does the gateway of one address family', [1, 1, 1, 1], [lacks('gateway', 2, 3)], [noServers], 'a'],
   ['bug: nor do a stuck worker and a tracked address', [1, 1, 1, 1], [workers, fault('tracked')], [noServers], 'a'],
   ['a node without servers gives way to one with a stuck worker', [1, 1, 1, 1], [noServers], [workers], 'b'],
+  ['packet loss moves nothing to a node that lacks a small pool', [100, 1, 0, 0], [loss], [lacks('pool', 1)], 'a'],
+  [
+    'the few clients that pass an MTU black hole keep no service closed',
+    [1000, 10, 0, 0],
+    [blackHole, lacks('listener', 1)],
+    [lacks('pool', 0)],
+    'b',
+  ],
   ['packet loss breaks a tie', [1, 1, 1, 0], [loss, lacks('pool', 1)], [lacks('pool', 1, 3)], 'b'],
   ['packet loss on both nodes moves nothing', [1, 1, 1, 1], [loss], [loss], 'a'],
   ['a shared fault hides no other', [1, 1, 1, 1], [lacks('vip', 0, 1), lacks('pool', 2)], [lacks('vip', 0, 1)], 'b'],
@@ -150,6 +178,28 @@ for (const [title, weights, a, b, target] of [
     'a',
   ],
   ['a node that is about to restart takes nothing', [1, 1, 1, 1], [noServers], [fault('leaving')], 'a'],
+  ['two nodes that are about to restart move nothing', [1, 1, 1, 1], [fault('leaving')], [fault('leaving')], 'a'],
+  [
+    'a node that is about to restart drains, although no node has servers',
+    [1, 1, 1, 1],
+    [fault('leaving'), noServers],
+    [noServers],
+    'b',
+  ],
+  [
+    'a few local clients of a busy pool draw nothing to a node without a gateway',
+    [1000, 10, 0, 0],
+    [lacks('pool', 0)],
+    [fault('gateway')],
+    'a',
+  ],
+  [
+    'local clients of the only pool in use move to the node that reaches it',
+    [10, 0, 0, 0],
+    [lacks('pool', 0)],
+    [fault('gateway')],
+    'b',
+  ],
 ] as const)
   test(title, (t) => void t.is(weighed([...weights], [...a], [...b]).target, target))
 
@@ -163,5 +213,10 @@ test('the reason for a move is the fault that the target lacks', (t) => {
 })
 
 test('bug: a lost pool moves nothing to a node whose gateway is silent, while the holder has some loss', (t) => {
-  t.is(settled({ ...lacking('pool'), probes: { g: 'lossy' } }, noGateway).groups[0]!.target, 'a')
+  for (const nowMs of [5000, 60_000])
+    t.is(after(nowMs, { ...lacking('pool'), probes: { g: 'lossy' } }, noGateway).groups[0]!.target, 'a')
+})
+
+test('the reason for a move is the fault that costs most clients, since it selects the wait', (t) => {
+  t.is(weighed([100, 1, 0, 0], [lacks('pool', 1), fault('gateway')], []).reason, 'gateway')
 })

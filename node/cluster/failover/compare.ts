@@ -148,9 +148,7 @@ function ranked({ ready }: Context, { advantages, lacking }: ScopeMemory): Measu
   const nodesBetterForAnyService = ({ id }: MeasuredNode): number => lacking.get(id)!.size
   return ready.toSorted(
     (a, b) =>
-      nodesBetterForClients(a) - nodesBetterForClients(b) ||
-      Number(a.cutOff) - Number(b.cutOff) ||
-      nodesBetterForAnyService(a) - nodesBetterForAnyService(b),
+      nodesBetterForClients(a) - nodesBetterForClients(b) || nodesBetterForAnyService(a) - nodesBetterForAnyService(b),
   )
 }
 

@@ -170,3 +170,39 @@ test('a route that goes with the VIP is a fault only if it does not return with 
   site.hold(true)
   t.deepEqual([site.run(7), site.run(2)], ['', 'routeGone'])
 })
+
+test('a single reply to a standby does not make a gateway that ignores standbys a fault', (t) => {
+  const site = new Site(false)
+  const gateway = { ...main, isOffSubnet: true }
+  site.gateways = [{ ...gateway, lost: 39 }]
+  site.run(10)
+  site.gateways = [down(gateway)]
+  t.is(site.run(1), '')
+})
+
+test('a route counts without seen traffic if members respond directly, or if it is the only way out', (t) => {
+  const direct = new Site()
+  direct.own.useServices({
+    digest: 'd',
+    count: 1,
+    listeners: [{ name: 'web', vip: 'front', scope: 'default', first: 0, count: 1 }],
+  })
+  direct.gateways = [main, down(side)]
+  const withoutDefault = Object.assign(new Site(), { gateways: [{ ...down(main), isDefault: false }] })
+  t.deepEqual([direct.run(1), withoutDefault.run(1)], ['gatewayDown', 'gatewayDown'])
+})
+
+test('a gateway that ignores probes, but passes the clients of the holder, is no fault of a standby', (t) => {
+  const [holder, standby] = [new Site(), new Site(false)]
+  for (const site of [holder, standby]) site.gateways = [down(main)]
+  t.is(holder.run(1, clients), '')
+  standby.peer = holder.measured
+  t.is(standby.run(1), '')
+})
+
+test('among more gateways than can be watched, clients still overrule the ping that would move the VIPs', (t) => {
+  const site = withPingRule()
+  const others = Array.from({ length: 16 }, (_, at) => ({ ...side, address: `10.0.0.${10 + at}` }))
+  site.gateways = [...others, main]
+  t.deepEqual([site.run(1), site.run(1, clients)], ['gatewayDrops', ''])
+})

@@ -30,6 +30,9 @@ interface Split extends Partial<ServiceState> {
   readonly other?: Measurement
   readonly otherState?: 'ready' | 'not-ready' | 'dead' | 'direct' | 'holder'
   readonly forMs?: number
+  readonly weights?: readonly number[]
+  /** A third node, which `a` reaches directly. */
+  readonly readyPeer?: string
 }
 
 interface Result {
@@ -40,11 +43,11 @@ interface Result {
 
 /** Runs the leader `a`, which hears `b` through the witness `w`. */
 function split({ own = noGateway, ready = true, other = healthy, otherState = 'ready', ...rest }: Split): Result {
-  const { forMs = servesNobodyMs + tickMs, ...state } = rest
+  const { forMs = servesNobodyMs + tickMs, weights = [0, 0, 0, 0], readyPeer, ...state } = rest
   const transfers: string[] = []
   let releasesGroups = false
   const reports = new StatusReports(2000)
-  const peers = { otherNodes: () => ['b'], reports, readyPeer: () => undefined, forked: [], hasIndirectHolder: false }
+  const peers = { otherNodes: () => ['b'], reports, readyPeer: () => readyPeer, forked: [], hasIndirectHolder: false }
   const consensus = {
     status: () => ({ role: 'leader', leader: 'a', leaseRemainingMs: 100 }),
     gossip: () => undefined,
@@ -56,7 +59,7 @@ function split({ own = noGateway, ready = true, other = healthy, otherState = 'r
     node: { id: 'a', log: () => undefined, stopping: false, consensus, groups } as never,
     peers,
     own: { ready, liveness: { suspect: false } } as never,
-    view: () => ({ measurement: own, list, services: weighServices(list, [0, 0, 0, 0]), groups: held }),
+    view: () => ({ measurement: own, list, services: weighServices(list, weights), groups: held }),
   })
   giveWay.serviceState = { digest: 'd', downPools: [], active: [], ...state }
   const flags = { ready: otherState !== 'not-ready', leads: false, holdsGroups: otherState === 'holder' }
@@ -73,6 +76,7 @@ const moves: Readonly<Record<string, Split>> = {
   'without a gateway': {},
   'without a server': { own: healthy, downPools: poolsDown(1, 3) },
   'whose local clients reach no server': { downPools: poolsDown(1, 3), active: [0] },
+  'that reaches only an unused pool': { own: healthy, downPools: poolsDown(1), weights: [0, 5, 0, 0] },
   'that is not ready': { own: healthy, ready: false },
 }
 for (const [title, settings] of Object.entries(moves))
@@ -94,6 +98,7 @@ const stays: Readonly<Record<string, Split>> = {
   'the fault lasts for 2.5 s': { forMs: 2500 },
   'it serves clients on its own network': { active: [1], forMs },
   'it has lost only one of two pools': { own: healthy, downPools: poolsDown(1), forMs },
+  'it can hand over to a node on its own side': { own: healthy, ready: false, readyPeer: 'c', forMs },
   'it has no fault': { own: healthy, forMs },
 }
 for (const [title, settings] of Object.entries(stays))

@@ -8,8 +8,15 @@ const test = anyTest.serial
 const address = '192.0.2.1'
 
 /** The node `a` with one group, which prefers `b`. */
-function start(t, leader) {
-  const world = { nowMs: 1000, own: readiness.ready, claimed: [], reports: new StatusReports(Infinity) }
+function start(t, leader, preemptDelayMs = 0) {
+  const world = {
+    nowMs: 1000,
+    own: readiness.ready,
+    claimed: [],
+    compared: [],
+    steadyMs: Infinity,
+    reports: new StatusReports(Infinity),
+  }
   const clock = mock.method(performance, 'now', () => world.nowMs)
   t.teardown(() => clock.mock.restore())
   const groups = new Groups({
@@ -18,13 +25,13 @@ function start(t, leader) {
     ownReadiness: () => world.own,
     otherNodes: () => ['b'],
     isolated: () => new Set(),
-    compared: () => [],
-    steadyMs: () => Infinity,
+    compared: () => world.compared,
+    steadyMs: () => world.steadyMs,
     finish: async () => undefined,
     log: () => undefined,
     consensus: { hold: (_divided, names) => (world.claimed = names), gossip: () => undefined },
   })
-  const group = { name: 'x', preferred: 'b', preempt: true, preemptDelayMs: 0, vips: ['v'] }
+  const group = { name: 'x', preferred: 'b', preempt: true, preemptDelayMs, vips: ['v'] }
   groups.configure({ groups: [group], spread: false }, [{ name: 'v', address }])
   groups.follow(leader, 5)
   /** The group's node at that time, after a status report of `b`. */
@@ -90,4 +97,26 @@ test('a holder keeps its group without a status report, and loses it with its le
   holderAt(2200, readiness.ready)
   groups.promised(new Map())
   t.is(holderAt(2300), 'a')
+})
+
+test('a preferred node that may be cut off gets no group, until its network has worked for the preemption delay', (t) => {
+  const { world, groups, holderAt } = start(t, 'a', 1000)
+  groups.promised(new Map([[address, 'a']]))
+  holderAt(1500, readiness.notReady)
+  t.deepEqual([holderAt(2000, readiness.cutOff), holderAt(9000, readiness.cutOff)], ['a', 'a'])
+  world.steadyMs = 999
+  t.is(holderAt(9999, readiness.ready), 'a')
+  world.steadyMs = 1000
+  t.is(holderAt(10_000, readiness.ready), 'b')
+})
+
+test('a group that an operator has placed leaves its node for a fault', async (t) => {
+  const { world, groups, holderAt } = start(t, 'a')
+  holderAt(2000, readiness.ready)
+  const handedOver = groups.handOver('x', 'a')
+  groups.promised(new Map([[address, 'a']]))
+  t.true((await handedOver).ok)
+  t.is(holderAt(2100, readiness.ready), 'a')
+  world.compared = [{ name: 'x', holder: 'a', reason: 'no gateway', eligible: ['b'], standbys: [] }]
+  t.is(holderAt(2200, readiness.ready), 'b')
 })

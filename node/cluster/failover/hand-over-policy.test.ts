@@ -1,4 +1,5 @@
 /** To whom a leader hands over, and when it refuses. */
+import { setImmediate } from 'node:timers/promises'
 import test from 'ava'
 import { HandOverPolicy } from './hand-over-policy.ts'
 import { LocalReadiness } from './local-readiness.ts'
@@ -120,4 +121,13 @@ test('a node with another history gets no hand-over, although it reports that it
   peers.heard('b', Uint8Array.of(readiness.ready, 0))
   for (const to of ['', 'b']) t.false((await policy.byOperator(to, '')).ok)
   t.deepEqual(transfers, [])
+})
+
+test('a leader that still serves does not repeat a failed hand-over at the next comparison', async (t) => {
+  const { node, policy, transfers } = start(move)
+  node.consensus.transfer = async (to) => (transfers.push(to), { ok: false })
+  policy.checkComparison()
+  await setImmediate()
+  policy.checkComparison()
+  t.deepEqual(transfers, ['c'])
 })

@@ -55,6 +55,7 @@ function groupAfter(...steps) {
   return { ...result.comparison.groups[0], isSettled: result.isSettled }
 }
 const lacking = (kind) => ({ faults: [fault(kind)] })
+const noGateway = { faults: [fault('gateway', { probe: 'g' })], probes: { g: 'down' } }
 /** When the group moves to `b`, if the nodes stay as they are in the last step. */
 const moveMs = (...steps) =>
   firstMs((nowMs) => nowMs >= steps.at(-1)[0] && groupAfter(...steps, [nowMs, ...steps.at(-1).slice(1)]).target === 'b')
@@ -81,6 +82,18 @@ for (const [title, expected, ...steps] of [
   ['starts again for another kind of fault', 1600, [0, lacking('loss')], [100, lacking('workers')]],
   ['starts again after a move', 300, [0, lacking('vip'), {}, 'b'], [100, lacking('vip')]],
   ['is 3 s while the nodes apply a change', 3000, [0, lacking('vip'), { vips: 2 }]],
+  [
+    'is 3 s if the holder has a new listener first, and it fails',
+    3000,
+    [0, { ...lacking('listener'), digest: 'new' }, { digest: 'old' }],
+  ],
+  [
+    'is not prolonged for a holder that was alone without its gateway',
+    700,
+    [-1, noGateway, { ready: false }],
+    [0, noGateway, { probes: { g: 'up' } }],
+  ],
+  ['is none for a node that is being updated, although the releases differ', 0, [0, lacking('leaving'), { vips: 2 }]],
   ['is 3 s after a shared fault ends on one node', 3100, [0, lacking('vip'), lacking('vip')], [100, lacking('vip')]],
   ['never ends for a node that is not ready', Infinity, [0, lacking('vip'), { ready: false }]],
   ['never ends for a node whose report is overdue', Infinity, [0, lacking('vip'), { stale: true }]],
@@ -106,6 +119,23 @@ test('a node that lost its group to a network fault is eligible again after 30 s
     firstMs((nowMs) => groupAfter(...steps, [nowMs, {}, {}, 'b']).eligible.includes('a')),
     30_000,
   )
+})
+
+for (const [title, before, atMove] of [
+  ['has ended by the time of the move', lacking('vip'), {}],
+  ['is first reported with the move', {}, lacking('vip')],
+])
+  test(`a flapping port gets no group straight back if its fault ${title}`, (t) => {
+    t.deepEqual(groupAfter([0, before], [250, atMove, {}, 'b'], [10_000, {}, {}, 'b']).eligible, ['b'])
+  })
+
+test('a bad move is undone to the previous holder, although a third node is preferred', (t) => {
+  const compared = (nowMs, holder, faults, memory) => {
+    const nodes = [...'abc'].map((id) => ({ id, ...healthy, faults: id === 'b' ? faults : [] }))
+    return compare({ nodes, groups: [{ name: 'x', holder, preemptDelayMs: 0 }], services, nowMs }, memory)
+  }
+  const { memory } = compared(1000, 'b', [], compared(0, 'a', []).memory)
+  t.deepEqual(compared(6000, 'b', [fault('move')], memory).comparison.groups[0].eligible, ['a'])
 })
 
 const historyOf = (...steps) =>
@@ -147,6 +177,22 @@ test('moves back to a node back off if the same fault follows the VIPs, unless n
   t.deepEqual([waitMs('vip', 9), waitMs('network', 9), waitMs('pool', 9, { displacedBy: 'loss' })], [0, 0, 0])
   t.is(waitMs('pool', 1, { displacedBy: 'vip', faultMs: -1 }), 30_000, 'the VIPs came in spite of this fault')
   t.is(waitMs('vip', 1, { displacedBy: 'loss', faultMs: -1 }), 0, 'a more severe fault does not wait')
+})
+
+test('VIPs return at once to a node that still has its fault, if clients turn out to be better off there', (t) => {
+  const better = nextHistory(
+    undefined,
+    { faults: [fault('tracked')], scope: 'x', isBehind: true, displacedBy: 'tracked' },
+    0,
+  )
+  const advantage = { fault: fault('pool'), sinceMs: 1, isChanging: false }
+  t.true(isLasting(advantage, { kinds: new Map([['pool', { roseMs: -1 }]]) }, better, 1))
+})
+
+test('a port that has flapped does not delay a move away from a lost pool', (t) => {
+  const better = historyOf([0, true, 'vip'], [0, true, 'vip'], [0, true, 'pool'])
+  const advantage = { fault: fault('pool'), sinceMs: 1, isChanging: false }
+  t.true(isLasting(advantage, { kinds: new Map([['pool', { roseMs: 1 }]]) }, better, 1))
 })
 
 test('a probe counts against a node only if another gets replies, and not just after all had trouble', (t) => {

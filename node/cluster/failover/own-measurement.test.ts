@@ -1,6 +1,9 @@
 import test from 'ava'
-import { textOf } from '../../../messages/message.ts'
+import { nodeMessages } from '../../../messages/en/node.ts'
+import { coded, textOf } from '../../../messages/message.ts'
+import type { GatewayMeasurement } from '../../../vip/gateways/monitor.ts'
 import type { VipSpec, VipStatus } from '../../../vip/kernel/types.ts'
+import { pathKey, routeKey } from '../probes/results.ts'
 import { OwnMeasurement } from './own-measurement.ts'
 
 const vip = (state: VipStatus['state'], error = '', obstructed = false): VipStatus => ({
@@ -102,4 +105,63 @@ test('2,000 VIPs on a link that is down are gossiped as one small fault', (t) =>
   )
   t.like(own.measure([], 0).faults, [{ scopes: { default: 2000 } }])
   t.true(JSON.stringify(own.measure([], 0)).length < 400)
+})
+
+const gatewayAt = (address: string, reach = {}): GatewayMeasurement => ({
+  interface: 'eth0',
+  address,
+  isTracked: false,
+  state: 'up',
+  sent: 70,
+  lost: 0,
+  ...reach,
+})
+
+test('loss that varies around the threshold stays a fault, so that it lasts long enough for a move', (t) => {
+  const own = new OwnMeasurement()
+  own.configure([spec('a')], new Map())
+  const counts = [5, 6, 5, 2, 1].map((lost) => own.measure([gatewayAt('10.77.0.1', { lost })], 0).faults.length)
+  t.deepEqual(counts, [0, 1, 1, 1, 0])
+})
+
+test('a node that loses one of two gateways still serves clients, and is better than one that loses both', (t) => {
+  const kinds = (gateways: GatewayMeasurement[], dropping: GatewayMeasurement[]): string[] => {
+    const own = new OwnMeasurement()
+    own.configure([spec('a')], new Map())
+    const results = new Map(dropping.map((one) => [pathKey(one, 'transit'), 'dead'] as const))
+    const checks = Object.fromEntries(gateways.map(({ address }) => [`${address} transit`, 'up']))
+    const peers = [{ faults: [], probes: {}, vips: 1, checks }]
+    return own.measure(gateways, 0, { results, peers }).faults.map(({ kind }) => kind)
+  }
+  const [first, second] = [gatewayAt('10.77.0.1'), gatewayAt('10.77.0.2')]
+  t.deepEqual(kinds([first, { ...second, state: 'down' }], []), ['tracked'])
+  t.deepEqual(kinds([first, second], [second]), ['tracked'])
+  t.deepEqual(kinds([first, second], [first, second]), ['gateway', 'gateway'])
+})
+
+test('a VIP that no node can place does not hide a link that is down', (t) => {
+  const own = new OwnMeasurement()
+  const linkDown = { ...vip('failed', '', true), ...coded('error', nodeMessages.interfaceDown({ device: 'eth0' })) }
+  own.vips([{ ...vip('failed', 'no such interface', true), name: 'a' }, linkDown], 0)
+  t.regex(reasonOf(own, 0), /interface eth0 is down/)
+})
+
+test('a route that only the other node has is a fault at once, although that node loses packets', (t) => {
+  const own = new OwnMeasurement()
+  own.configure([spec('a')], new Map())
+  own.measure([gatewayAt('10.77.0.1')], 0)
+  const results = new Map([[routeKey({ interface: 'eth0', isV6: false }), 'dead'] as const])
+  const peers = [{ faults: [], probes: { '10.77.0.1': 'lossy' }, vips: 1, checks: { 'a route': 'up' } } as const]
+  t.like(own.measure([], 0, { results, peers }).faults, [{ kind: 'gateway', probe: undefined }])
+})
+
+test('packets that are dropped in both address families are a fault in both, although the other node lacks one gateway', (t) => {
+  const own = new OwnMeasurement()
+  own.configure([spec('four'), spec('six', 'fd00::100')], new Map())
+  const gateways = [gatewayAt('10.77.0.1'), gatewayAt('fd00::1')]
+  const results = new Map(gateways.map((one) => [pathKey(one, 'transit'), 'dead'] as const))
+  const probes = { '10.77.0.1': 'up', 'fd00::1': 'down' } as const
+  const peers = [{ faults: [], probes, vips: 2, checks: { '10.77.0.1 transit': 'up' } }]
+  own.measure(gateways, 0, { results, peers })
+  t.is(own.measure(gateways, 250, { results, peers }).faults.length, 2)
 })

@@ -209,3 +209,8 @@ test('bug: preferences are ignored while it is unknown which node clients can re
   t.is(at(0), 'b')
   t.is(at(-1), 'a')
 })
+
+test('with spread, a third node gets a group of the failed node, and a group that never failed stays', (t) => {
+  const now = { spread: true, groups: [group('x'), group('y')], candidates: [well('b'), well('c')] }
+  t.deepEqual(result({ ...now, placed: placed({ x: 'b', y: 'b' }), displaced: placed({ y: 'a' }) }), { x: 'b', y: 'c' })
+})

@@ -47,6 +47,7 @@ const codes = (reasons) => reasons.map(({ code }) => code.replace('faults.', '')
 const summary = ({ faults, unchecked }) => [codes(faults.map(({ reason }) => reason)), codes(unchecked)]
 
 const noTransit = { transit: 'dead', 'large-transit': 'dead' }
+const noEcho = { echo: 'dead', 'large-echo': 'dead' }
 const large = { 'large-echo': 'down', 'large-transit': 'down' }
 const noPath = 'forwardingUnchecked,mtuUnchecked'
 const lossyLink = { arp: { lost: 4 } }
@@ -59,7 +60,7 @@ for (const [title, here, there, faults, unchecked = ''] of [
   ['a gateway that drops all packets of a node is one fault', all('down'), {}, 'gatewayDrops'],
   ['a gateway that replies but does not forward is a fault', noTransit, {}, 'gatewayDrops'],
   ['echo requests decide where the gateway returns no packets', all('down'), noTransit, 'gatewayDrops'],
-  ['a gateway that forwards need not reply to echo requests', { echo: 'dead', 'large-echo': 'dead' }, {}, ''],
+  ['a gateway that forwards need not reply to echo requests', noEcho, {}, ''],
   ['probes that work for no node are not checked', all('dead'), all('dead'), '', noPath],
   ['a failure that the other node is about to see too is no fault', all('down'), all('missed'), '', noPath],
   ['a few failed probes are no fault', all('failing'), {}, ''],
@@ -74,6 +75,20 @@ for (const [title, here, there, faults, unchecked = ''] of [
   ['probes that a lossy link has lost are no second fault', { ...all('down'), ...lossyLink }, {}, '', noPath],
   ['a silent gateway is one fault', { ...all('down'), route: 'dead', arp: { state: 'down' } }, {}, 'gatewayDown'],
   ['the loss of large packets alone is an MTU fault', large, {}, 'largePackets'],
+  [
+    'an MTU fault is found at a gateway that ignores echo requests',
+    { ...noEcho, 'large-transit': 'down' },
+    noEcho,
+    'largePackets',
+  ],
+  [
+    'an MTU fault is found at a gateway that returns no packets',
+    { ...noTransit, 'large-echo': 'down' },
+    noTransit,
+    'largePackets',
+    'forwardingUnchecked',
+  ],
+  ['a gateway that forwards large packets need not reply to large echo requests', { 'large-echo': 'dead' }, {}, ''],
   ['an MTU that all nodes lack is not checked', large, large, '', 'mtuUnchecked'],
   ['a tracked address that replies only to ARP is a fault', { tracked: 'down' }, {}, 'trackedDrops'],
   ['a tracked address that ignores all echo requests is no fault', { tracked: 'dead' }, { tracked: 'dead' }, ''],

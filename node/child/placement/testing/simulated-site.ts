@@ -22,7 +22,7 @@ export function servicesWith(...names: string[]): Services {
 const defaultServices = servicesWith('web', 'shop')
 
 /** What happens to a listener's clients on a node. `no-replies` is for listeners that the kernel forwards. */
-type Defect = 'unreachable' | 'errors' | 'mtu' | 'no-replies'
+export type Defect = 'unreachable' | 'errors' | 'mtu' | 'no-replies'
 
 const noCounts = { requests: 0, failures: 0, bytesOut: 0, open: 0 }
 const noResponses = [0, 0, 0, 0, 0] as const
@@ -39,9 +39,13 @@ class SimulatedNode {
   found: Fault[] = []
   ready = true
   members: Pick<MemberCounters, 'pool' | 'health'>[] = []
+  /** The pools whose latest checks have failed, although their members are still up. */
+  failingPools: string[] = []
   retransmitsTotal = 0
   isSaturated = false
   isSilent = false
+  /** Its workers serve, but it neither reports nor checks. */
+  isPaused = false
   startedMs = 0
   publishedMs = 0
   /** The addresses that the check has announced again. */
@@ -162,11 +166,13 @@ export class SimulatedSite {
       listeners,
       services,
       members: node.members as MemberCounters[],
+      earlySigns: { silentWorkers: 0, failingPools: node.failingPools },
       vips: [{ name: 'front', address: '10.0.0.100', state, sinceEpochMs, leaseRemainingMs: 0, error: '' }],
     }
   }
 
   #tick(node: SimulatedNode): void {
+    if (node.isPaused) return
     this.#publish(node)
     const { nowMs, services, comparison } = this
     const reports = this.nodes.flatMap(({ report, publishedMs }) => (nowMs - publishedMs > 3500 ? [] : (report ?? [])))
