@@ -36,7 +36,10 @@ export interface Weighing {
 
 /** Weighs a move from a node with the faults `own` to one with the faults `other`. */
 export function weigh(own: readonly Fault[], other: readonly Fault[], scope: string, known?: ScopeServices): Weighing {
-  const [here, there] = [own, other].map((faults) => faults.filter((fault) => weightOf(fault, scope) > 0))
+  // Sorted, so that rounding gives the same faults the same product on both nodes.
+  const [here, there] = [own, other].map((faults) =>
+    faults.filter((fault) => weightOf(fault, scope) > 0).sort((a, b) => failedShare[b.kind] - failedShare[a.kind]),
+  )
   const find = (faults: readonly Fault[], kind: FaultKind): Fault | undefined => faults.find((one) => one.kind === kind)
   if (here!.length === 0 || find(there!, 'leaving')) return { cause: undefined, lacksAny: false }
   if (find(here!, 'leaving')) return { cause: find(here!, 'leaving'), lacksAny: true }

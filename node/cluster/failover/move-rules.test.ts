@@ -31,6 +31,15 @@ test('of two faults on the same service, the one that fails more clients moves i
     }
 })
 
+test('the same faults move nothing, in whatever order the nodes list them', (t) => {
+  const faults = ['gateway', 'network', 'gateway', 'tracked'].map((kind) => fault(kind))
+  for (const [own, other] of [
+    [faults, faults.toReversed()],
+    [faults.toReversed(), faults],
+  ])
+    t.deepEqual(weigh(own, other, 'x', { numbers: [0], weights: [1] }), { cause: undefined, lacksAny: false })
+})
+
 test('a fault is shared only if the other node has it for the same subject and as many objects', (t) => {
   const own = fault('gateway', { probe: 'g', scopes: { x: 2, y: 1 } })
   t.deepEqual(
