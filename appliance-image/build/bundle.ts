@@ -32,7 +32,7 @@ export const nodePrograms: readonly string[] = [
 ]
 
 /** Entry points of the appliance. The Debian package has only some of them. */
-const appliancePrograms: readonly string[] = [
+export const appliancePrograms: readonly string[] = [
   'appliance-image/agent/main.ts',
   'appliance-image/agent/factory-reset.ts',
   'appliance-image/agent/stored-administrator.ts',
@@ -161,11 +161,11 @@ export async function bundlePrograms(tree: string): Promise<void> {
   }
 }
 
-/** Lists regular files, except dependencies, the console and Node itself. Empty if the path does not exist. */
+/** Lists regular files, except dependencies, the built console and Node itself. Empty if the path does not exist. */
 async function filesBelow(path: string): Promise<string[]> {
   const stats = await lstat(path).catch(() => undefined)
   if (stats === undefined || stats.isSymbolicLink()) return []
   if (!stats.isDirectory()) return [path]
-  const names = (await readdir(path)).filter((name) => !['node_modules', 'webui'].includes(name))
+  const names = (await readdir(path)).filter((name) => !['node_modules', 'dist'].includes(name))
   return (await Promise.all(names.map((name) => filesBelow(join(path, name))))).flat()
 }

@@ -16,11 +16,17 @@ const ofOtherMachines = new RegExp(
   `^prebuilds/(?!linux-${process.arch}(/|$))|\\.bare$|^musl_|\\.musl\\.node$|^node\\.abi\\d+\\.`,
 )
 
-const sourceFolders = ['messages', 'libc', 'consensus', 'vip', 'node', 'appliance-image', 'docs'] as const
+/** The appliance's menu uses the console's Korean catalogs. */
+const koreanCatalogs = 'webui/src/words/server-ko'
+const sourceFolders = ['messages', 'libc', 'consensus', 'vip', 'node', 'appliance-image', 'docs', koreanCatalogs]
 
 /** Sources that only a developer's machine needs. */
 const unwantedSource =
   /\.test\.ts$|(^|\/)(fixture|fixtures|scenarios|dist|node_modules)(\/|$)|^appliance-image\/(build|packaging|release|boot(?!\/layout\.ts$)|root|packages\.lock)(\/|$)|\.(png|jpg|svg|cast)$|^node\/features\/[^/]+\/console\/|^node\/(traffic\/proxy\/transport\/(uring|quic)|traffic\/forward\/direct\/program|features\/scripts\/watchdog)\/.*\.(cjs|cc?|h)$/
+
+/** Whether a file of the repository is copied before the programs are bundled. */
+export const isProductSource = (path: string): boolean =>
+  sourceFolders.some((folder) => path.startsWith(`${folder}/`)) && !unwantedSource.test(path)
 
 /** The native addons. Each folder has a `build.cjs`. */
 export const addons = [
@@ -44,7 +50,7 @@ export async function addProduct(tree: string, release: Release, flags: readonly
   // Copy only files that git tracks.
   const sources = await run('git', ['-C', repository, 'ls-files', '-z', '--', ...sourceFolders])
   for (const path of sources.split('\0')) {
-    if (path === '' || unwantedSource.test(path)) continue
+    if (!isProductSource(path)) continue
     await mkdir(dirname(join(product, path)), { recursive: true })
     await copyFile(join(repository, path), join(product, path))
   }

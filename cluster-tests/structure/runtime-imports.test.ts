@@ -3,6 +3,8 @@ import test from 'ava'
 import { readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { appliancePrograms, nodePrograms } from '../../appliance-image/build/bundle.ts'
+import { isProductSource } from '../../appliance-image/build/product.ts'
 
 const root = fileURLToPath(new URL('../..', import.meta.url))
 
@@ -36,6 +38,16 @@ for (const entry of [
     t.deepEqual(chainsTo(loadedBy(entry, [staticImport, dynamicImport]), /typebox/), [])
   })
 }
+
+test('the image and the packages have every source file that their programs load', (t) => {
+  for (const entry of [...nodePrograms, ...appliancePrograms]) {
+    const sources = [...loadedBy(entry, [staticImport, dynamicImport])].filter(([name]) => name.endsWith('.ts'))
+    t.deepEqual(
+      sources.filter(([name]) => !isProductSource(name)).map(([, chain]) => chain),
+      [],
+    )
+  }
+})
 
 test('only the export thread loads OpenTelemetry', (t) => {
   const chains = (entry: string): string[] =>

@@ -122,7 +122,7 @@ export const incidents: Readonly<Record<string, Incident>> = {
       (servers.app1.onRequest = (_request, response) => void setTimeout(() => response.end(), 4000)),
     visited: 'app',
     findings: ['warning member-slow/app/app1'],
-    cause: /app1 is slow: \d{4} ms/,
+    cause: /app1 \(127\.82\.1\.3:9000\) is slow: \d{4} ms/,
     sites: ['app.test'],
     isInBrowser: true,
   },
