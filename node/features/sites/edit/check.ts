@@ -85,6 +85,7 @@ function* checkRoutes(draft: SiteDraft, change: ListenerChange): Steps {
   const [former, extensions] = [old.routes.filter(isExtension), listener.routes.filter(isExtension)]
   const changedExtensions = same(former, extensions) ? [] : [...former, ...extensions]
   const keepsRules = same(old.rules, listener.rules)
+  const added = new Set(draft.hosts).difference(new Set(draft.original.hosts))
   for (const host of new Set([...own, ...namesOn(old), unknownHost])) {
     yield
     const [from, to] = [reachedRoutes(old, host), reachedRoutes(listener, host)]
@@ -116,7 +117,8 @@ function* checkRoutes(draft: SiteDraft, change: ListenerChange): Steps {
       if (host === unknownHost && [seen.before.route, seen.after.route].some(isExtension))
         stateExtension(seen, statements)
       else judge(draft, own.has(host), urlOf(host, listener) + probe.path.slice(1), seen)
-      for (const name of poolsLeftOpen(seen))
+      // The pools that a new name reached before are not the site's.
+      for (const name of added.has(host) ? [] : poolsLeftOpen(seen))
         statements.set(`${old.name} ${name}`, siteMessages.resultOtherHosts({ name, listener: old.name }))
       if (draft.out.problems.length > 0) return
       yield

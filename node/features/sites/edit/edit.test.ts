@@ -635,6 +635,15 @@ test('bug: maintenance states that a pool stays open to unknown hosts whose requ
   t.is(atOnce(checkResult(draft, valid(draft.document))).at(-1)!.code, 'site.resultOtherHosts')
 })
 
+test('bug: a new name of a site with a refused path states nothing about the unrelated default pool', (t) => {
+  const sites = [{ name: 'shop', hosts: [shop], paths: [{ path: '/admin', deny: true }] }]
+  const routes = [{ name: 'admin', hosts: [shop], paths: ['/admin'], pool: 'shop' }, main]
+  const draft = SiteDraft.of(valid({ listeners: [{ ...https, pool: 'old', routes }], sites }), shop, store)!
+  atOnce(editSite(draft, { hosts: [shop, www] }))
+  const codes = atOnce(checkResult(draft, valid(draft.document))).map(({ code }) => code)
+  t.deepEqual(codes, ['site.resultNames'])
+})
+
 test('a removed site with a refusing rule does not fall through to the default pool', (t) => {
   const after = removed(withRoutes([{ ...main, rules: [refusingRule] }], { pool: 'shop' }))
   t.like(routesIn(after)[0], { hosts: [shop], respond: { status: 404 } })
