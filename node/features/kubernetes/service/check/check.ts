@@ -1,5 +1,6 @@
 /** Runs the controller's plan without applying it, and reports the result for each object. */
 import { generateKeyPairSync } from 'node:crypto'
+import { rulesMessages } from '../../../../../messages/en/rules.ts'
 import { textOf } from '../../../../../messages/message.ts'
 import { Sealer } from '../../../../traffic/certificates/seal.ts'
 import { atOnce } from '../../../../base/slices/steps.ts'
@@ -136,17 +137,15 @@ function resultOf(
   const { kind, object, state, isBlocked } = outcome
   const { namespace = '', name } = object.metadata
   const addresses = hasAddressPool ? outcome.addresses : []
-  const reasons = [...new Set(outcome.reasons.map((reason) => textOf(reason)))]
+  // ingress-nginx also redirects before it authenticates, so this warning is no difference.
+  const skippedLogin = rulesMessages.redirectComesFirst({ field: 'auth' }).text
+  const reasons = [...new Set(outcome.reasons.map((reason) => textOf(reason)))].filter((text) => text !== skippedLogin)
   const lost =
     addresses.length === 0 ? [] : publishedAddresses(object as Service).filter((one) => !addresses.includes(one))
   if (lost.length > 0) reasons.push(`the address changes from ${lost.join(', ')} to ${addresses.join(', ')}`)
   if (kind === 'Ingress' && state !== 'refused') reasons.push(...differences.get(keyOf(object))!)
-  const byState = {
-    served: reasons.length > 0 ? 'changed' : 'served',
-    partial: 'changed',
-    outdated: 'refused',
-    refused: 'refused',
-  } as const
+  const served = reasons.length > 0 ? 'changed' : 'served'
+  const byState = { served, partial: served, outdated: 'refused', refused: 'refused' } as const
   return { kind, namespace, name, result: isBlocked === true ? 'blocked' : byState[state], addresses, reasons }
 }
 
