@@ -1,5 +1,6 @@
 /** Real networks that change under a running cluster: renamed and bridged interfaces, and nodes that lose each other. */
 import { randomBytes } from 'node:crypto'
+import { readFileSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
 import test, { type ExecutionContext } from 'ava'
 import type { ClusterOverview } from '../../node/api/contract/types.ts'
@@ -100,8 +101,11 @@ rootTest('a standby whose interfaces are renamed and bridged is not cut off, and
   await until('the paths have the new names', paths, 'br0 sync0')
   const faults = async (): Promise<string> =>
     JSON.stringify((await status(lab, holder)).nodes.find(({ id }) => id === standby)!.faults ?? [])
+  // The paths have their new names at once. The VIPs follow within a second, and a report counts after another.
+  await sleep(3000)
   await until('the standby has no fault', faults, '[]')
   t.like(await lab.node(holder).api('POST', '/hand-over', { to: standby }), { status: 200 })
   await sleep(5000)
-  t.is(await holders(lab), `${standby} ${standby}`)
+  const logs = [holder, standby].map((node) => readFileSync(lab.logFile(node), 'utf8'))
+  t.is(await holders(lab), `${standby} ${standby}`, logs.join('\n'))
 })

@@ -41,7 +41,10 @@ export class Site {
     // Only a restore writes the cookie secrets of an earlier cluster, and the record of an activation.
     await node.call('POST', '/restore', { backup: earlierBackup, passphrase, passive: true }, true)
     await node.call('POST', '/activate')
-    await node.call('PUT', '/config', await this.#document(t, node), true)
+    const document = await this.#document(t, node)
+    // A renamed pool keeps its first name in cookies.
+    await node.call('PUT', '/config', JSON.parse(JSON.stringify(document).replaceAll('"sticky"', '"cookies"')), true)
+    await node.call('PUT', '/config', document, true)
     await this.edge.settle(node)
     await this.#writeAccess(node)
     await writeProvider(t, node)
