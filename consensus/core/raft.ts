@@ -432,7 +432,7 @@ export class Raft {
     this.#election.writingSinceMs = undefined
     if (vote === '') return
     const writeMs = this.#now - writingSinceMs
-    if (this.#leader === '') this.#election.voteStored(writeMs, this.#now)
+    if (this.#leader === '' && !this.#isSoleVoter()) this.#election.voteStored(writeMs, this.#now)
     else this.#election.voteWriteMs = writeMs
   }
 
@@ -747,7 +747,8 @@ export class Raft {
       message.term > this.#term &&
       this.#role !== 'leader' &&
       (isLastLeader || !(this.#isSticky() || this.#yields())) &&
-      this.#now >= election.graceUntilMs &&
+      // The grace period protects this node's candidate, which asks again only if the vote has not made it win.
+      (this.#now >= election.graceUntilMs || message.from === this.#vote) &&
       this.#isUpToDate(message.lastIndex, message.lastTerm)
     // Of two nodes whose requests cross, one leaves this round to the other: a split vote costs each a write.
     const goesFirst = isLastLeader || (election.lastLeader !== this.id && message.from < this.id)

@@ -1,5 +1,6 @@
 /** Elections: who may ask, who may vote, and that a vote is a promise. */
 import test from 'ava'
+import { diskStallMs } from '../core/timing.ts'
 import { balancedTiming as timing } from '../core/types.ts'
 import { Cluster, members } from './harness.ts'
 import { only, Solo } from './solo.ts'
@@ -294,6 +295,36 @@ test('a voter leaves the candidate that it voted for time to win', (t) => {
   voter.pass(timing.heartbeatMs * 2)
   voter.hear('c', { type: 'pre-vote', term: 2, lastIndex: 0, lastTerm: 0 })
   t.like(only(voter.flush(), 'pre-vote-reply')[0], { granted: true })
+})
+
+test('a voter with a slow disk lets its own candidate try again at once, and makes others wait', (t) => {
+  const voter = new Solo('a', abc)
+  voter.pass(longAgo)
+  voter.hear('b', { type: 'vote', term: 1, lastIndex: 0, lastTerm: 0, transfer: false })
+  voter.take()
+  voter.pass(2000)
+  voter.persist()
+  voter.flush()
+  voter.pass(100)
+  voter.hear('c', { type: 'pre-vote', term: 2, lastIndex: 0, lastTerm: 0 })
+  t.like(only(voter.flush(), 'pre-vote-reply')[0], { granted: false })
+  voter.hear('b', { type: 'pre-vote', term: 2, lastIndex: 0, lastTerm: 0 })
+  t.like(only(voter.flush(), 'pre-vote-reply')[0], { granted: true })
+})
+
+test('a single voter whose disk stalled during its vote waits for no other voter afterwards', (t) => {
+  const solo = new Solo('a', members('a'))
+  solo.pass(longAgo)
+  solo.take()
+  solo.pass(diskStallMs)
+  solo.raft.diskStalled(solo.now)
+  t.is(solo.raft.role, 'follower')
+  solo.pass(500)
+  solo.raft.diskRecovered()
+  solo.persist()
+  solo.flush()
+  solo.pass(2 * timing.maxElectionMs)
+  t.is(solo.raft.role, 'leader')
 })
 
 test('election timeouts are spread over the whole range', (t) => {

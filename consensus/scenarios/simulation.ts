@@ -3,6 +3,7 @@
  * then heals them, and the cluster must recover. `Cluster` checks the invariants.
  */
 import { find } from '../core/membership.ts'
+import { diskStallMs } from '../core/timing.ts'
 import { balancedTiming } from '../core/types.ts'
 import type { NodeId } from '../core/types.ts'
 import { randomFrom } from './events.ts'
@@ -201,6 +202,10 @@ export function simulate(seed: number): Outcome {
     const { leader } = cluster
     return leader === undefined || cluster.raft(leader).membership.voters.some((voter) => voter.role === 'node')
   }
+  // A wiped host stays down until there is a leader, and a candidate cannot tell it from a voter that is still writing.
+  // After a stalled write of its own, the candidate waits for that vote for up to twice the stall limit.
+  const isCampaigning = () => [...cluster.hosts.values()].some(({ raft }) => raft?.role === 'candidate')
+  if (repairing()) cluster.until(() => !isCampaigning(), 3 * diskStallMs, 'the wait for a wiped voter ends')
   cluster.until(() => cluster.leader !== undefined, 3000, 'a leader after healing')
   if (mayHold()) cluster.settle(5000)
   cluster.until(
