@@ -1,4 +1,5 @@
 /** Other machines with the address of a VIP, on real hosts. Needs root. */
+import { setTimeout as sleep } from 'node:timers/promises'
 import anyTest, { type TestFn } from 'ava'
 import { Hosts, until, vip, whyNoHosts } from '../testing/hosts.ts'
 import { skipIf } from '../testing/prerequisites.ts'
@@ -149,4 +150,25 @@ onHosts("bug: ARP replies from a node's second interface on the same link are no
     await until('the real conflict', async () => (await holder.report()).vips[1]!.error !== '')
     t.is((await holder.report()).vips[0]!.error, '')
   }
+})
+
+onHosts("bug: a node's first announcement, heard on its second interface, is not a conflict", async (t) => {
+  const { hosts } = t.context
+  await hosts.addInterface('a', 'eth1')
+  const a = await hosts.holder('a', { vips: [vip(v4), vip(v6)] })
+  a.heldElsewhere([])
+  await sleep(1000)
+  a.lease(1, 50_000)
+  await a.reaches('held')
+  // A claim from a node's MAC address would be reported after 3 s.
+  await sleep(3500)
+  const { vips, log } = await a.report()
+  t.deepEqual(
+    vips.map(({ state, error }) => [state, error]),
+    [
+      ['held', ''],
+      ['held', ''],
+    ],
+  )
+  t.notRegex(log.join(), /claims this address/)
 })

@@ -79,9 +79,8 @@ export class ConflictWatch {
 
   #updateHolders(): void {
     const addresses = (this.#heldElsewhere = this.#options.macs.heldElsewhere)
-    const own = [...this.#held.values()].filter(({ virtualMac }) => virtualMac !== undefined)
     this.#detector.knowsHolders = addresses !== undefined
-    this.#detector.heldInCluster([...(addresses ?? []), ...own.map(({ address }) => address)], performance.now())
+    this.#detector.heldInCluster([...(addresses ?? []), ...this.#held.keys()], performance.now())
     this.#hasInput = true
   }
 
