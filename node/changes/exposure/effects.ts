@@ -29,8 +29,8 @@ const maxNamesPerList = 100
 
 /** Requests through the draft. This covers a change of every site at the large site. */
 const maxTraces = 300_000
-/** The limit once a hard effect is known. */
-const maxTracesOfHardChange = 10_000
+/** The limit once a hard effect is known. A route for all hosts in front of three imported sites takes 14,000. */
+const maxTracesOfHardChange = 20_000
 
 /** Runs steps, and continues after their failure. */
 type Attempt = (steps: Steps) => Steps

@@ -444,7 +444,7 @@ test('a new member is hard only if it is a server of a restricted site', (t) => 
 })
 
 test('the check of a very large harmful change stops early, and that is hard too', (t) => {
-  const routes = manyPaths.slice(0, 40).map(({ name, paths: own }) => ({ name, paths: own, pool: 'blog' }))
+  const routes = manyPaths.slice(0, 80).map(({ name, paths: own }) => ({ name, paths: own, pool: 'blog' }))
   t.regex(effects(web([...routes, ...crowd], auth), web([...routes, ...crowd])), /^guard-removed! .*; not-assessed!$/)
 })
 
