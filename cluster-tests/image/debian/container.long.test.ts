@@ -25,8 +25,10 @@ const pools = [{ name: 'web', members: [{ name: 'backend', address: '127.0.0.1',
 let host: Sandbox
 
 const buildah = (...args: string[]): Promise<string> => run('unshare', ['--mount', 'buildah', ...storage, ...args])
-const podman = (...args: string[]): Promise<string> =>
-  host.run('podman', ...storage, '--cgroup-manager=cgroupfs', '--events-backend=none', ...args)
+const podmanCommand = ['podman', ...storage, '--cgroup-manager=cgroupfs', '--events-backend=none']
+const podman = (...args: string[]): Promise<string> => host.run(...podmanCommand, ...args)
+/** Both streams, because warnings go to standard error. */
+const logs = (name: string): Promise<string> => host.run('sh', '-c', '"$@" 2>&1', 'sh', ...podmanCommand, 'logs', name)
 /** "host" is the sandbox's network. Podman's default limits exceed what some build machines allow. */
 const runOptions = ['--pull=never', '--network=host', '--ulimit=nofile=4096', '--ulimit=nproc=4096']
 const start = (name: string, ...args: string[]): Promise<string> =>
@@ -126,7 +128,7 @@ withImage('a witness joins a node that serves a VIP, and returns in a new contai
 
 withImage('a container that waits for the first node exits on SIGTERM', async (t) => {
   await start('early', ...volumes('early', { join: { address: '127.0.0.9', secret, role: 'witness' } }), 'haechi')
-  await until('it waits', async () => (await podman('logs', 'early')).includes('Waiting for the first node'))
+  await until('it waits', async () => /^Waiting for the first node/m.test(await logs('early')))
   t.is(await stop('early'), 0)
 })
 
