@@ -657,10 +657,10 @@ test('settings that cannot work are refused', (t) => {
     documentOf({ cache, routes }, { cacheStore: { maxBytes: mebibyte, maxObjectBytes: mebibyte } }),
   )
   t.deepEqual(checked.ok ? [] : checked.problems.map(({ field }) => field), [
+    '/listeners/0/routes/0/cache',
     '/cacheStore/maxObjectBytes',
     '/listeners/0/cache/key/ignoreQuery',
     '/listeners/0/cache/ttl/0/statuses',
-    '/listeners/0/routes/0/cache',
   ])
 })
 
