@@ -69,3 +69,34 @@ test('the update queue stays bounded while no batch is committed', async (t) => 
   t.true(replication.waiting <= 100_000)
   t.true(replication.dropped >= 20_000 - 4000)
 })
+
+test('bug: updates are still proposed while earlier batches wait for a stalled disk', async (t) => {
+  t.timeout(30_000)
+  const proposed: string[] = []
+  const replication = new SessionReplication({
+    propose: (_id, entries) => (proposed.push(...entries.map(({ key }) => key)), new Promise(() => undefined)),
+  })
+  t.teardown(() => replication.stop())
+  for (let i = 0; i < 5; i++) {
+    replication.add(entry(i))
+    await until(() => proposed.length > i)
+  }
+  t.deepEqual(
+    proposed,
+    [0, 1, 2, 3, 4].map((i) => entry(i).key),
+  )
+})
+
+test('while batches fail, further updates wait in the queue', async (t) => {
+  const ids: string[] = []
+  const replication = new SessionReplication({ propose: async (id) => (ids.push(id), 'again'), retryMs: 20 })
+  t.teardown(() => replication.stop())
+  for (let i = 0; i < 2; i++) {
+    replication.add(entry(i))
+    await until(() => new Set(ids).size > i)
+  }
+  replication.add(entry(2))
+  const calls = ids.length
+  await until(() => ids.length > calls + 30)
+  t.deepEqual([new Set(ids).size, replication.waiting], [2, 1])
+})

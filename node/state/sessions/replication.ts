@@ -23,8 +23,15 @@ export interface SessionReplicationOptions {
   readonly retryMs?: number
 }
 
-/** The most batches proposed at once. With two, one can be sent while the other is being written to disk. */
-const maxInFlight = 2
+/** The batches that are usually proposed at once. With two, one can be sent while the other is being written to disk. */
+const usualInFlight = 2
+/**
+ * A proposal also waits for this node's disk, although the others may have committed it. Behind a stalled disk, further
+ * batches therefore follow at this interval, so that the next holder knows the sessions.
+ */
+const overdueMs = 100
+/** Enough for a stall until its hand-over, and for a few seconds after it. */
+const maxInFlight = 64
 
 export class SessionReplication {
   readonly #propose: SessionReplicationOptions['propose']
@@ -33,6 +40,9 @@ export class SessionReplication {
   readonly #retryMs: number
   readonly #batch = new SessionBatch()
   #inFlight = 0
+  /** Those of the batches in flight that have failed once. */
+  #retrying = 0
+  #sentMs = -Infinity
   #refused = 0
   /** Whether queued updates may have waited through a failed proposal. */
   #isQueueLate = false
@@ -66,21 +76,31 @@ export class SessionReplication {
     clearTimeout(this.#timer)
   }
 
+  /** The time until the next batch may be proposed. Undefined: not before an update or a result arrives. */
+  #due(now: number): number | undefined {
+    const due = this.#batch.due(now)
+    if (due === undefined || this.#inFlight < usualInFlight) return due
+    if (this.#retrying > 0 || this.#inFlight >= maxInFlight) return undefined
+    return Math.max(due, this.#sentMs + overdueMs - now)
+  }
+
   #arm(): void {
-    if (this.#timer !== undefined || this.#stopped || this.#inFlight >= maxInFlight) return
-    const due = this.#batch.due(this.#now())
+    if (this.#timer !== undefined || this.#stopped) return
+    const due = this.#due(this.#now())
     if (due === undefined) return
     this.#timer = setTimeout(() => {
       this.#timer = undefined
       const now = this.#now()
-      if (this.#inFlight < maxInFlight && this.#batch.due(now) === 0) void this.#send(this.#batch.take(now), now)
+      if (this.#due(now) === 0) void this.#send(this.#batch.take(now), now)
       this.#arm()
     }, Math.ceil(due))
   }
 
   async #send(entries: readonly SessionUpdate[], takenMs: number): Promise<void> {
     this.#inFlight++
+    this.#sentMs = takenMs
     const id = randomUUID()
+    let hasFailed = false
     let isLate = this.#isQueueLate
     if (this.#batch.size === 0) this.#isQueueLate = false
     for (;;) {
@@ -91,10 +111,15 @@ export class SessionReplication {
       const result = current === undefined ? 'again' : await this.#propose(id, current)
       if (result === 'refused') this.#refused += entries.length
       if (result !== 'again' || this.#stopped) break
-      isLate = this.#isQueueLate = true
+      if (!hasFailed) this.#retrying++
+      hasFailed = isLate = this.#isQueueLate = true
       await new Promise((resolve) => setTimeout(resolve, this.#retryMs))
     }
     this.#inFlight--
+    if (hasFailed) this.#retrying--
+    // The timer may be waiting for this batch to be overdue.
+    clearTimeout(this.#timer)
+    this.#timer = undefined
     this.#arm()
   }
 }
