@@ -747,7 +747,7 @@ export class Raft {
       message.term > this.#term &&
       this.#role !== 'leader' &&
       (isLastLeader || !(this.#isSticky() || this.#yields())) &&
-      // The grace period protects this node's candidate, which asks again only if the vote has not made it win.
+      // After a vote, other candidates wait so that the chosen one can win. If that one asks again, it has lost.
       (this.#now >= election.graceUntilMs || message.from === this.#vote) &&
       this.#isUpToDate(message.lastIndex, message.lastTerm)
     // Of two nodes whose requests cross, one leaves this round to the other: a split vote costs each a write.

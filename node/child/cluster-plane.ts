@@ -155,6 +155,7 @@ export function createClusterPlane(options: Options) {
     state: () => replica.state,
     // With an older revision applied, the leader would expire the entries of members that it does not know yet.
     leads: () => heart.isLeader && options.appliedRevision() === replica.state.revision,
+    servesInsteadOf: (node) => heart.servesInsteadOf(node),
     propose: (id, entries) => proposals.proposeSessions(id, entries),
     catchUp: async () => (await proposals.readBarrier()).ok,
   })

@@ -17,6 +17,16 @@ export class HeartClient {
     return this.status?.consensus.role === 'leader'
   }
 
+  /** Whether this node holds a VIP, and the other one holds none. */
+  servesInsteadOf(node: string): boolean {
+    if (this.status === undefined) return false
+    const { consensus, comparison, vips } = this.status
+    const groups = comparison?.groups ?? []
+    // Without groups the leader holds all VIPs, and a new leader is known sooner than the next comparison.
+    const holds = groups.length > 1 ? groups.some(({ holder }) => holder === node) : consensus.leader === node
+    return node !== consensus.id && !holds && vips.some(({ state }) => state === 'held')
+  }
+
   /** Sends the message that `make` builds for a new request id, and resolves with the reply. */
   request<Result = LinkResult>(make: (id: number) => ToHeart): Promise<Result> {
     const id = this.#nextId++

@@ -70,7 +70,7 @@ export class ClusterState {
   readonly #configuration: Configuration
   /** The cached state hash. It is reset by every audit entry, and by the few hashed changes that are not audited. */
   #hash: string | undefined
-  #sessionApplied: ((update: SessionUpdate) => void) | undefined
+  #sessionsApplied: ((updates: readonly SessionUpdate[], actor: Actor) => void) | undefined
 
   private constructor(parts: Parts, supportedLevel: number, levels: readonly FieldLevel[] = fieldLevels) {
     this.#parts = parts
@@ -370,9 +370,9 @@ export class ClusterState {
     return this.#parts.sessions.scan(from, slots, each)
   }
 
-  /** Sets the callback for each session update that is applied from the log. */
-  watchSessions(applied: (update: SessionUpdate) => void): void {
-    this.#sessionApplied = applied
+  /** Sets the callback for each batch of session updates that is applied from the log. */
+  watchSessions(applied: (updates: readonly SessionUpdate[], actor: Actor) => void): void {
+    this.#sessionsApplied = applied
   }
 
   /** The hash by which nodes compare their replicated state. It is cached until the hashed data changes. */
@@ -455,10 +455,8 @@ export class ClusterState {
           parts.auditMessages.add({ ...command, index }, command.detailCoded, parts.level)
         return done(command.action, command.detail)
       case 'sessions':
-        for (const update of command.entries) {
-          parts.sessions.apply(update)
-          this.#sessionApplied?.(update)
-        }
+        for (const update of command.entries) parts.sessions.apply(update)
+        this.#sessionsApplied?.(command.entries, command.actor)
         return ok
       case 'discovery':
         parts.discovery = withUpdates(parts.discovery, command.updates, discoveryKeysOf(configuration.document))

@@ -5,7 +5,10 @@ import { ClusterState } from '../machine/state.ts'
 import type { SessionUpdate } from '../types.ts'
 import { ClusterSessions } from './cluster.ts'
 import { SessionKeeper } from './keeper.ts'
+import { hashKey, hashOfText, parseEntryKey } from './keys.ts'
+import { anyMember, SessionTableWriter } from './table-writer.ts'
 import { allocateSessions } from './table.ts'
+import { SessionUpdates } from './updates.ts'
 
 const until = untilWith({ everyMs: 2 })
 
@@ -51,19 +54,21 @@ function stateOf(pools: readonly string[]): ClusterState {
 
 /** A node whose proposals are applied by itself, with entries of the pool `web`. */
 function setup() {
-  const actor = { name: 'system', from: '', node: 'n1' }
   let index = 1
   let keeper: SessionKeeper | undefined
+  const buffer = allocateSessions(20_000, 1)
   const node = {
     state: stateOf(['web', 'other']),
     leads: true,
     isCutOff: false,
+    holders: ['n1'],
     failures: 0,
     get keeper() {
       return keeper
     },
     /** An entry of the log. */
-    apply(id: string, entries: readonly SessionUpdate[]): void {
+    apply(id: string, entries: readonly SessionUpdate[], author = {}): void {
+      const actor = { name: 'system', from: '', node: 'n1', ...author }
       node.state.apply({
         index: ++index,
         term: 1,
@@ -71,14 +76,20 @@ function setup() {
         data: encodeCommand({ kind: 'sessions', id, actor, atEpochMs: 1, entries }),
       })
     },
+    /** A worker serves the client of this entry with the member `b`. */
+    serve(i: number): void {
+      const table = new SessionTableWriter(buffer)
+      const updates = new SessionUpdates(table, 0, (batch) => keeper!.receive(0, batch))
+      const { text } = parseEntryKey(key(i))!
+      const hash = new Int32Array(2)
+      hashOfText('source', text, hashKey(new Uint8Array(32), 'web', 'source'), hash)
+      table.assign(hash[0], hash[1], 1, 2, 100, anyMember)
+      updates.add(1, 2, hash[0], hash[1], Buffer.from(text))
+      updates.flush()
+    },
     makeKeeper(): SessionKeeper {
       keeper = new SessionKeeper(
-        {
-          buffer: allocateSessions(20_000, 1),
-          workers: 1,
-          secret: new Uint8Array(32),
-          replicate: (update) => sessions.replicate(update),
-        },
+        { buffer, workers: 1, secret: new Uint8Array(32), replicate: (update) => sessions.replicate(update) },
         0,
       )
       const members = ['a', 'b'].map((name, at) => ({ name, slot: at + 1 }))
@@ -90,6 +101,7 @@ function setup() {
     keeper: () => keeper,
     state: () => node.state,
     leads: () => node.leads,
+    servesInsteadOf: (other) => node.holders.includes('n1') && !node.holders.includes(other),
     catchUp: async () => !node.isCutOff || (node.failures++, false),
     propose: async (id, entries) => {
       if (node.isCutOff) return (node.failures++, 'again')
@@ -142,6 +154,59 @@ test('bug: a node that was cut off does not move clients back that the new holde
   await until('the other updates', () => [2, 4].every((i) => node.state.session(key(i)) !== undefined))
   const members = [1, 2, 3, 4, 5].map((i) => node.state.session(key(i))?.member)
   t.deepEqual(members, ['web/b', 'web/a', 'web/b', 'web/a', 'web/b'])
+})
+
+/** The holder n1, which has sent client 1 to `web/b` and replicated that. */
+async function holderWithClient(t) {
+  const { node, sessions } = setup()
+  t.teardown(() => sessions.stop())
+  const keeper = node.makeKeeper()
+  node.serve(1)
+  await until('the entry', () => node.state.session(key(1)) !== undefined)
+  return { node, keeper }
+}
+
+const byStandby = { node: 'n2' }
+
+test('bug: a late update of a former holder does not move a client that this holder has placed', async (t) => {
+  const { node, keeper } = await holderWithClient(t)
+  node.apply('late', [entry(1), entry(2)], byStandby)
+  t.deepEqual([keeper.memberOf(key(1)), keeper.memberOf(key(2))], ['web/b', 'web/a'])
+  await until('the corrected entry', () => node.state.session(key(1))?.member === 'web/b')
+})
+
+test('bug: a leader that was paused does not expire an entry that the new holder has refreshed', async (t) => {
+  const { node, sessions } = setup()
+  t.teardown(() => sessions.stop())
+  const keeper = node.makeKeeper()
+  node.apply('before the pause', [{ ...entry(1), member: 'web/b' }], byStandby)
+  keeper.tick(9000)
+  node.serve(1)
+  node.apply('expiry', [{ ...entry(1), ttlMs: 0 }], byStandby)
+  t.is(keeper.remainingMs(key(1)), 10_000)
+  await until('the restored entry', () => node.state.session(key(1))?.member === 'web/b')
+})
+
+for (const [name, act, expected] of [
+  ['another holder moves it', (node) => (node.holders.push('n2'), node.apply('1', [entry(1)], byStandby)), 'web/a'],
+  ['a standby moves it twice', (node) => ['1', '2'].map((id) => node.apply(id, [entry(1)], byStandby)), 'web/a'],
+  ['a user removes it', (node) => node.apply('1', [{ ...entry(1), ttlMs: 0 }], { ...byStandby, name: 'anna' })],
+  [
+    'it is about to expire',
+    (node) => (node.keeper.tick(9500), node.apply('1', [{ ...entry(1), ttlMs: 0 }], byStandby)),
+  ],
+])
+  test(`a holder gives up its own entry if ${name}`, async (t) => {
+    const { node, keeper } = await holderWithClient(t)
+    act(node)
+    t.is(keeper.memberOf(key(1)), expected)
+  })
+
+test('a holder accepts that a draining node moves one of its own clients', async (t) => {
+  const { node, keeper } = await holderWithClient(t)
+  node.apply('1', [entry(2)], byStandby)
+  node.apply('2', [{ ...entry(2), member: 'web/b' }], byStandby)
+  t.is(keeper.memberOf(key(2)), 'web/b')
 })
 
 test('restoring a snapshot replaces the table’s entries', async (t) => {

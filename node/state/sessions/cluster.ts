@@ -13,6 +13,8 @@ export interface ClusterSessionsOptions {
   readonly keeper: () => SessionKeeper | undefined
   readonly state: () => ClusterState
   readonly leads: () => boolean
+  /** Whether this node holds VIPs, and the other one holds none. */
+  readonly servesInsteadOf: (node: string) => boolean
   readonly propose: SessionReplicationOptions['propose']
   /** Resolves with true once this node has applied everything that is committed, or with false if it cannot. */
   readonly catchUp: () => Promise<boolean>
@@ -61,7 +63,15 @@ export class ClusterSessions {
 
   /** Subscribes to the session changes of a state. Call it for each new state object. */
   watch(state: ClusterState): void {
-    state.watchSessions((update) => this.#options.keeper()?.apply(update))
+    state.watchSessions((updates, { name, node }) => {
+      const keeper = this.#options.keeper()
+      if (keeper === undefined) return
+      // What a former holder wrote before a pause or partition can reach the log after the new holder's choices.
+      const mayBeOutdated = name === 'system' && this.#options.servesInsteadOf(node)
+      for (const update of updates)
+        if (mayBeOutdated) keeper.applyUnlessLocal(update)
+        else keeper.apply(update)
+    })
   }
 
   /** Rebuilds the table after the replicated state was replaced by a snapshot. */

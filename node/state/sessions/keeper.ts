@@ -193,6 +193,21 @@ export class SessionKeeper {
     this.#table.put(low, high, pool.slot, slot, Math.ceil(ttlMs / tickMs), Math.max(0, pool.ttlTicks - confirmTicks))
   }
 
+  /**
+   * Like `apply`, for an update that may be outdated. If it contradicts an entry that this node's workers wrote, that
+   * entry stays and is replicated again. This happens once per write, so that a node that insists is not overruled forever.
+   */
+  applyUnlessLocal(update: SessionUpdate): void {
+    const { key, ttlMs } = update
+    const member = this.memberOf(key)
+    const { remaining } = this.#table
+    // Each node counts a lifetime from when it applied the entry, so a regular expiry may come slightly early.
+    const contradicts = member !== undefined && (ttlMs === 0 ? remaining > confirmTicks : member !== update.member)
+    if (contradicts && this.#table.takeLocalFlag(this.#hash[0]!, this.#hash[1]!))
+      this.#options.replicate?.({ key, member, ttlMs: remaining * tickMs })
+    else this.apply(update)
+  }
+
   /** Like `apply`, but keeps an existing live entry, whose remaining lifetime is more accurate. */
   restore(update: SessionUpdate): void {
     if (this.remainingMs(update.key) === 0) this.apply(update)

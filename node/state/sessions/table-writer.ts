@@ -77,12 +77,12 @@ export class SessionTableWriter extends SessionTable {
     const stripe = this.#lockOf(this.firstBucket(low))
     const ticket = lock(this.words, stripe)
     let result: Assignment = 'written'
-    let flags: number = Version.unconfirmed
+    let flags: number = Version.unconfirmed | Version.local
     if (!this.find(low, high) || this.pool !== pool) {
       const limit = Math.min(this.words[limitsAt + pool]!, this.words[Header.share]!)
       if (this.entriesOf(pool) >= limit && this.#slotOf(low, high) < 0) result = 'full'
     } else if (this.member === member) {
-      flags = 0
+      flags = Version.local
       if (this.remaining > ttl * refreshShare) result = 'unchanged'
     } else if (expected !== anyMember && expected !== this.member) result = 'conflict'
     if (result === 'written') this.#store(low, high, pool, member, ttl, flags)
@@ -100,13 +100,22 @@ export class SessionTableWriter extends SessionTable {
     const stripe = this.#lockOf(this.firstBucket(low))
     const ticket = lock(words, stripe)
     const at = this.#slotOf(low, high)
-    const isSuperseded =
-      at >= 0 &&
-      (words[at]! & Version.unconfirmed) !== 0 &&
-      (words[at + Word.target]! & (memberNumbers - 1)) !== member &&
-      words[at + Word.expiry]! - this.ticks > keepAbove
-    if (!isSuperseded) this.#store(low, high, pool, member, ttl, 0)
+    const flags = at < 0 ? 0 : words[at]!
+    if (at >= 0 && (words[at + Word.target]! & (memberNumbers - 1)) === member)
+      this.#store(low, high, pool, member, ttl, flags & Version.local)
+    else if ((flags & Version.unconfirmed) === 0 || words[at + Word.expiry]! - this.ticks <= keepAbove)
+      this.#store(low, high, pool, member, ttl, 0)
     unlock(words, stripe, ticket)
+  }
+
+  /** Clears the entry's `local` flag, and returns whether it was set. */
+  takeLocalFlag(low: number, high: number): boolean {
+    const stripe = this.#lockOf(this.firstBucket(low))
+    const ticket = lock(this.words, stripe)
+    const at = this.#slotOf(low, high)
+    const wasSet = at >= 0 && (Atomics.and(this.words, at, ~Version.local) & Version.local) !== 0
+    unlock(this.words, stripe, ticket)
+    return wasSet
   }
 
   remove(low: number, high: number): void {

@@ -17,7 +17,7 @@ async function fill(node: import('../../testing/node.ts').TestNode, addresses: n
     { name: 'web', slot: 1, type: 'source', ttlMs: 60_000, maxEntries: 1000, members },
     { name: 'app', slot: 2, type: 'app-cookie', ttlMs: 60_000, maxEntries: 1000, members },
   ])
-  node.state().watchSessions((update) => keeper.apply(update))
+  node.state().watchSessions((updates) => updates.forEach((update) => keeper.apply(update)))
   node.keeper = keeper
   const actor = { name: 'system', from: '', node: 'n1' }
   const entries = Array.from({ length: addresses }, (_, i) => ({
