@@ -75,7 +75,8 @@ export class Renames {
   #memberMoves(old: PoolPlan, pool: RunningPool | undefined, losesName: boolean): SlotMove[] {
     if (!losesName && !hasNames(old.members) && !hasNames(pool?.members ?? [])) return []
     const successors = new Map(pool?.members.map((member) => [persistenceNameOf(member), member]))
-    const holdMs = entryLifetimeMs(old)
+    // The entries of a pool without a successor are cleared at once.
+    const holdMs = pool === undefined ? 0 : entryLifetimeMs(old)
     const names = new Set(pool?.members.map(({ name }) => name))
     return old.members.flatMap((member) => {
       const from = `${old.name}/${member.name}`
