@@ -18,5 +18,5 @@ test('with groups, a node serves instead of those that hold none', (t) => {
 })
 
 test('a node without a VIP serves instead of nobody', (t) => {
-  t.deepEqual(replacedNodes('n1', ['n1'], 'standby'), [])
+  t.deepEqual(replacedNodes('n1', ['n1'], 'released'), [])
 })
