@@ -28,9 +28,10 @@ import { handleInterruptions, interruption } from './runner/interruption.ts'
 import { PassedShards } from './runner/passed-shards.ts'
 import { cacheFolder, root } from './runner/paths.ts'
 import { Report } from './runner/report.ts'
+import { scheduleNamed } from './runner/schedule.ts'
 import { filesByShard, gate, shards, stepOfShard, type Shard } from './runner/shards.ts'
-import { runStep, sizeOf, type Step } from './runner/steps.ts'
-import { isIsolated, tiers, type Tier } from './runner/test-files.ts'
+import { inOrder, runStep, sizeOf, type Step } from './runner/steps.ts'
+import { tiers, type Tier } from './runner/test-files.ts'
 import { stepOfTier } from './runner/tiers.ts'
 
 // The programs that `.ci/install` has installed. Variables that are already set take precedence.
@@ -139,10 +140,8 @@ else if (usesShards) await runShards()
 else if (needsAva) await runAvaCommand([...args, ...match.map((pattern) => `--match=${pattern}`)], report)
 else if (args.length > 0) {
   const files = args.flatMap(filesOf)
-  const steps: Step[] = asTier
-    ? [{ ...batchAsInTier(files, await bundlePrograms()), match }]
-    : files.map((file) => ({ files: [file], match, isIsolated: isIsolated(file) }))
-  await run([[{ name: 'total', steps, concurrency: 2 }, 1]])
+  const step = asTier ? { ...batchAsInTier(files, await bundlePrograms()), match } : scheduleNamed(files, match)
+  await run([[{ ...inOrder(step), name: 'total' }, 1]])
 } else {
   const env = await bundlePrograms()
   await run(chosenTiers.map((tier) => [stepOfTier(tier, env), tier === 'long' ? freshSeed() : 1]))

@@ -19,7 +19,7 @@ import { launchBrowser, screenshot, whyNoBrowser } from './browser.ts'
 import { fetchOnce, processesWith, until } from './dev-cluster.ts'
 import { freePort } from '../../testing/ports.ts'
 import { demand } from '../../testing/demands.ts'
-import { defaultWorkers } from '../lab/node-defaults.ts'
+import { defaultWorkers, timingEnvironment } from '../lab/node-defaults.ts'
 
 demand('whole-core')
 
@@ -64,7 +64,10 @@ function run(words: readonly string[]): ChildProcess {
   const child = spawn(
     process.execPath,
     ['--disable-warning=ExperimentalWarning', join(root, 'node/cli/main.ts'), ...words, '--stop-on-stdin-end'],
-    { stdio: ['pipe', 'ignore', process.env.HAECHI_VERBOSE === undefined ? 'ignore' : 'inherit'], detached: true },
+    {
+      stdio: ['pipe', 'ignore', process.env.HAECHI_VERBOSE === undefined ? 'ignore' : 'inherit'],
+      env: { ...process.env, ...timingEnvironment() },
+    },
   )
   return child
 }

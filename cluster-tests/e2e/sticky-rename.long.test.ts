@@ -30,7 +30,14 @@ class Visitor {
   }
 
   /** @returns what has changed since the first visit */
-  async visit(): Promise<string[]> {
+  visit(when: string): Promise<string[]> {
+    return this.#visit().catch((error: Error) => {
+      const time = new Date().toISOString()
+      throw new Error(`${time} ${when}, ${this.#address} at port ${this.#port}: ${error.message}\n${cluster.log}`)
+    })
+  }
+
+  async #visit(): Promise<string[]> {
     const headers = this.cookie === undefined ? {} : { cookie: this.cookie }
     const options = { headers, agent: false, localAddress: this.#address, signal: AbortSignal.timeout(10_000) }
     const [response] = (await once(get(`http://${vip}:${this.#port}/`, options), 'response')) as [IncomingMessage]
@@ -46,11 +53,11 @@ class Visitor {
 const visitors: Visitor[] = []
 
 /** Each round visits in another order, so that round robin cannot pass for persistence. */
-async function visitAll(): Promise<string[]> {
+async function visitAll(when: string): Promise<string[]> {
   visitors.reverse().push(visitors.shift()!)
   const changes: string[] = []
-  for (const visitor of visitors) changes.push(...(await visitor.visit()))
-  return changes
+  for (const visitor of visitors) changes.push(...(await visitor.visit(when)))
+  return changes.map((change) => `${when}: ${change}`)
 }
 
 async function addVisitors(): Promise<Visitor[][]> {
@@ -58,7 +65,7 @@ async function addVisitors(): Promise<Visitor[][]> {
   const groups = types.map((_, at) =>
     Array.from({ length: 18 }, (_unused, index) => new Visitor(firstPort + at, `127.13.188.${first + index}`)),
   )
-  for (const visitor of groups.flat()) await visitor.visit()
+  for (const visitor of groups.flat()) await visitor.visit('at the first visit')
   visitors.push(...groups.flat())
   return groups
 }
@@ -85,7 +92,7 @@ async function apply(pool: string, names: readonly string[]): Promise<ClusterOve
 const served = (): Promise<void> =>
   until('the VIP to respond', async () => {
     const probe = new Visitor(firstPort, '127.13.188.250')
-    await probe.visit().catch(() => undefined)
+    await probe.visit('as a probe').catch(() => undefined)
     return addresses.includes(probe.server ?? '')
   })
 
@@ -110,10 +117,10 @@ test('cookie and source visitors keep their servers through renames and a failov
   for (const [what, pool, names] of renames) {
     let isApplying = true
     const visitDuringChange = async (): Promise<void> => {
-      while (isApplying) t.deepEqual(await visitAll(), [], `while renaming ${what}`)
+      while (isApplying) t.deepEqual(await visitAll(`while renaming ${what}`), [])
     }
     await Promise.all([apply(pool, names).finally(() => (isApplying = false)), visitDuringChange()])
-    t.deepEqual(await visitAll(), [], `after renaming ${what}`)
+    t.deepEqual(await visitAll(`after renaming ${what}`), [])
     const [withCookies] = await addVisitors()
     t.regex(withCookies![0]!.cookie!, /^haechi-shop-cookie=/)
   }
@@ -127,12 +134,12 @@ test('cookie and source visitors keep their servers through renames and a failov
   await cluster.kill(holder)
   await cluster.until(other, 'the failover', ({ vips }) => vips[0]?.holder === other)
   await served()
-  t.deepEqual(await visitAll(), [], 'after the failover')
+  t.deepEqual(await visitAll('after the failover'), [])
 
   await cluster.start(holder)
   await cluster.until(holder, 'the restarted node', isApplied)
   await cluster.stop(other)
   await cluster.until(holder, 'the second failover', ({ vips }) => vips[0]?.holder === holder)
   await served()
-  t.deepEqual(await visitAll(), [], 'on the restarted node')
+  t.deepEqual(await visitAll('on the restarted node'), [])
 })

@@ -44,17 +44,21 @@ export function apiRequest<T = unknown>(
       headers['Content-Length'] = String(payload.length)
     }
     const target = path.startsWith('/api') ? path : `/api/v1${path}`
+    const fail = (error: Error): void => {
+      clearTimeout(timer)
+      error.message = `${method} ${target}: ${error.message}`
+      reject(error)
+    }
     // No connection pool: a pooled connection to a killed process would fail in the next run.
     const outgoing = request({ socketPath, method, path: target, headers, agent: false }, (incoming) => {
       const parts: Buffer[] = []
       let size = 0
       incoming.on('data', (part: Buffer) => {
         size += part.length
-        if (size > maxAnswerBytes)
-          outgoing.destroy(new Error(`${method} ${target}: answer exceeds ${maxAnswerBytes} bytes`))
+        if (size > maxAnswerBytes) outgoing.destroy(new Error(`answer exceeds ${maxAnswerBytes} bytes`))
         else parts.push(part)
       })
-      incoming.on('error', reject)
+      incoming.on('error', fail)
       incoming.on('end', () => {
         clearTimeout(timer)
         const text = Buffer.concat(parts).toString('utf8')
@@ -66,18 +70,12 @@ export function apiRequest<T = unknown>(
             body: json && text !== '' ? JSON.parse(text) : text,
           })
         } catch {
-          reject(new Error(`${method} ${target}: the response is not valid JSON`))
+          fail(new Error('the response is not valid JSON'))
         }
       })
     })
-    const timer = setTimeout(
-      () => outgoing.destroy(new Error(`${method} ${target}: no answer in ${timeoutMs} ms`)),
-      timeoutMs,
-    )
-    outgoing.on('error', (error) => {
-      clearTimeout(timer)
-      reject(error)
-    })
+    const timer = setTimeout(() => outgoing.destroy(new Error(`no answer in ${timeoutMs} ms`)), timeoutMs)
+    outgoing.on('error', fail)
     outgoing.end(payload)
   })
 }

@@ -1,11 +1,14 @@
-/** Decides which system and long test files run at the same time, from what each demands (`testing/demands.ts`). */
+/** Decides which test files run at the same time, from what each demands (`testing/demands.ts`). */
 import type { Demand } from '../../testing/demands.ts'
 import { hasNamespaces, type Batch } from './batch.ts'
 import { inBatches } from './fast-tier.ts'
 import { inOrder, type Group } from './steps.ts'
 import { demandsOf, isBatched, isIsolated, sourceOf, tierOf } from './test-files.ts'
 
-/** Files that run at once, by their strictest demand. The classes run one after the other. */
+/**
+ * Files that run at once, by their strictest demand. The classes run one after the other, because nodes with real timing
+ * raise their priority, and can keep the nodes of another file from the CPU for longer than a lease.
+ */
 const classes: readonly { readonly demand?: Demand; readonly concurrency: number }[] = [
   { demand: 'whole-machine', concurrency: 1 },
   { demand: 'real-timing', concurrency: 2 },
@@ -24,33 +27,41 @@ function processesOf(files: readonly string[]): string[][] {
   return [...files.filter((file) => !isPlainExample(file)).map((file) => [file]), ...examples.values()]
 }
 
+/** The files of each class that has any, in their given order, and how many of them may run at once. */
+function byClass(files: readonly string[]): { readonly files: string[]; readonly concurrency: number }[] {
+  const groups = Map.groupBy(files, (file) => {
+    const demanded: readonly Demand[] = [
+      ...demandsOf(file),
+      ...(tierOf(file) === 'long' ? (['whole-core'] as const) : []),
+    ]
+    return classes.find(({ demand }) => demand === undefined || demanded.includes(demand))
+  })
+  return classes
+    .filter((one) => groups.has(one))
+    .map((one) => ({ files: groups.get(one)!, concurrency: one.concurrency }))
+}
+
 /** Larger files start first, so that no core is idle while the last one ends. */
 export function schedule(all: readonly string[], env: NodeJS.ProcessEnv): Group {
   const batched = all.filter(isBatched)
-  const files = all.filter((file) => !batched.includes(file))
-  const sizes = new Map(files.map((file) => [file, sourceOf(file).length]))
-  const byClass = Map.groupBy(
-    files.toSorted((a, b) => sizes.get(b)! - sizes.get(a)!),
-    (file) => {
-      const demanded: readonly Demand[] = [
-        ...demandsOf(file),
-        ...(tierOf(file) === 'long' ? (['whole-core'] as const) : []),
-      ]
-      return classes.find(({ demand }) => demand === undefined || demanded.includes(demand))
-    },
-  )
+  const others = all.filter((file) => !batched.includes(file))
+  const sizes = new Map(others.map((file) => [file, sourceOf(file).length]))
   return inOrder(
     ...(batched.length === 0 ? [] : [inBatches(batched, env)]),
-    ...classes
-      .filter((one) => byClass.has(one))
-      .map((one) => ({
-        steps: processesOf(byClass.get(one)!).map((own): Batch => ({
-          files: own,
-          env,
-          isIsolated: own.every(isIsolated),
-        })),
-        // Without network namespaces, more than two files at once could collide.
-        concurrency: hasNamespaces() ? one.concurrency : Math.min(2, one.concurrency),
-      })),
+    ...byClass(others.toSorted((a, b) => sizes.get(b)! - sizes.get(a)!)).map(({ files, concurrency }) => ({
+      steps: processesOf(files).map((own): Batch => ({ files: own, env, isIsolated: own.every(isIsolated) })),
+      // Without network namespaces, more than two files at once could collide.
+      concurrency: hasNamespaces() ? concurrency : Math.min(2, concurrency),
+    })),
+  )
+}
+
+/** For files that are named on the command line. Each runs from source, in a process of its own. */
+export function scheduleNamed(all: readonly string[], match: readonly string[]): Group {
+  return inOrder(
+    ...byClass(all).map(({ files, concurrency }) => ({
+      steps: files.map((file): Batch => ({ files: [file], match, isIsolated: isIsolated(file) })),
+      concurrency: Math.min(2, concurrency),
+    })),
   )
 }

@@ -4,7 +4,7 @@ import test from 'ava'
 import { demandsIn } from '../../testing/demands.ts'
 import { featureTests } from './feature-tests.ts'
 import { root } from './paths.ts'
-import { schedule } from './schedule.ts'
+import { schedule, scheduleNamed } from './schedule.ts'
 import { filesByShard, gate, shards, stepOfShard } from './shards.ts'
 import { demandsOf, filesOfTier, sourceOf } from './test-files.ts'
 import { stepOfTier } from './tiers.ts'
@@ -62,6 +62,25 @@ test('files with different demands never run at the same time', (t) => {
   t.deepEqual(
     steps.map((group) => leaves(group).flatMap((batch) => batch.files)),
     files.map((file) => [file]),
+  )
+})
+
+test('bug: files on the command line are also kept apart by their demands', (t) => {
+  const [alone, upgrade, rename, drain] = [
+    'cluster-tests/load/large-site/run.system.test.ts',
+    'cluster-tests/release/upgrade.long.test.ts',
+    'cluster-tests/e2e/sticky-rename.long.test.ts',
+    'cluster-tests/e2e/sticky-drain.long.test.ts',
+  ]
+  const { steps, concurrency } = scheduleNamed([rename, upgrade, drain, alone], [])
+  t.is(concurrency, 1)
+  t.deepEqual(
+    steps.map((group) => [group.concurrency, ...group.steps.map((batch) => batch.files)]),
+    [
+      [1, [alone]],
+      [2, [upgrade]],
+      [2, [rename], [drain]],
+    ],
   )
 })
 
