@@ -14,7 +14,7 @@ const vip = '127.13.189.100'
 const addresses = ['127.13.189.11', '127.13.189.12', '127.13.189.13']
 const serverPort = 18297
 const ports = { lasting: 18298, brief: 18299 }
-const briefSeconds = 6
+const briefSeconds = 10
 const cluster = new LoopbackCluster('127.13.189.1')
 const servers = addresses.map((address) =>
   createServer((_request, response) => response.end(address)).listen(serverPort, address),

@@ -89,14 +89,14 @@ export const Persistence = Type.Object(
     ),
     ttl: Duration(
       '30m',
-      'app-cookie, source, header, rdp-cookie: how long a session table entry is kept after the client was last seen. A restarted node counts the remaining time from its start. rdp-cookie: it counts from the last connection attempt, so make it longer than a working session.',
+      'app-cookie, source, header, rdp-cookie: how long a session table entry is kept after the client was last seen, and up to a quarter longer. A restarted node counts the remaining time from its start. rdp-cookie: it counts from the last connection attempt, so make it longer than a working session.',
     ),
     maxEntries: Type.Integer({
       minimum: 1,
       maximum: maxSessionEntries,
       default: 100_000,
       description:
-        'app-cookie, source, header, rdp-cookie: maximum session table entries for this pool or its group. At the limit, new clients are served without persistence. All pools share one table; when it is full, the largest give up entries. While over 100,000 evicted entries await deletion, listings and restarted nodes lack the least recently refreshed entries.',
+        'app-cookie, source, header, rdp-cookie: maximum session table entries for this pool or its group. Above 90 % of it, an entry may end after three quarters of `ttl`. At the limit, new clients are served without persistence. All pools share one table; when it is full, the largest give up entries. While over 100,000 evicted entries await deletion, listings and restarted nodes lack the least recently refreshed entries.',
     }),
     ipv6PrefixLength: Type.Integer({
       minimum: 32,

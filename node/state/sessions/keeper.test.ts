@@ -60,10 +60,10 @@ test('a client is moved only from its current member, but an assignment learned 
   t.is(replicated.at(-1)!.member, 'web/a')
 })
 
-test('an entry is refreshed when a quarter of its lifetime has gone, not before', (t) => {
+test('an entry is refreshed when a fifth of its lifetime has gone, not before', (t) => {
   const { keeper, replicated, worker } = setup()
   worker('192.0.2.1', 11)
-  keeper.tick(2000)
+  keeper.tick(1900)
   worker('192.0.2.1', 11, 11)
   t.is(replicated.length, 1)
   keeper.tick(3000)
@@ -90,6 +90,26 @@ test('a pool stays within its entry limit, and expired entries free their slots'
   t.is(keeper.counters.pools[0]!.entries, 0)
   worker('192.0.2.9', 11)
   t.is(replicated.length, 5)
+})
+
+test('only a pool that is nearly full gives up entries in the last fifth of their lifetime', (t) => {
+  const hourMs = 3_600_000
+  const { keeper } = setup({ pools: [{ ...web, ttlMs: hourMs, maxEntries: 100 }] })
+  const add = (network: number, count: number, ttlMs: number): void => {
+    for (let i = 0; i < count; i++) keeper.apply({ key: `web/source/10.0.${network}.${i}`, member: 'web/a', ttlMs })
+  }
+  let nowMs = 0
+  const entriesAfterSweep = (): number => {
+    for (const endMs = nowMs + 60_000; nowMs < endMs; nowMs += 100) keeper.tick(nowMs)
+    return keeper.counters.pools[0]!.entries
+  }
+  add(1, 5, hourMs / 5)
+  add(2, 85, hourMs / 3)
+  t.is(entriesAfterSweep(), 90)
+  add(3, 2, hourMs)
+  t.is(entriesAfterSweep(), 90)
+  add(4, 10, hourMs)
+  t.is(entriesAfterSweep(), 97, 'the other entries stay')
 })
 
 test('committed entries are written, moved and removed; those of unknown pools, members and types are skipped', (t) => {

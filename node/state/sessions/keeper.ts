@@ -16,7 +16,7 @@ import {
   type Named,
   type Server,
 } from './keys.ts'
-import { SessionTableWriter } from './table-writer.ts'
+import { refreshShare, SessionTableWriter } from './table-writer.ts'
 import { slotsPerEntry, ticksPerSecond } from './table.ts'
 import { readUpdates, removedMember, type SessionUpdateRecord } from './updates.ts'
 
@@ -71,6 +71,8 @@ const sweepTicks = 60 * ticksPerSecond
 const confirmTicks = 2 * ticksPerSecond
 /** The part of the capacity that pools compete for. The rest holds evicted entries until the log has deleted them. */
 const sharedPart = 0.9
+/** The rest of a pool's limit is for the clients that arrive during one sweep. */
+const nearlyFull = 0.9
 const trimSlotsPerTick = 100_000
 
 export class SessionKeeper {
@@ -145,8 +147,14 @@ export class SessionKeeper {
     const ticks = 1 + Math.floor((nowMs - this.#startMs) / tickMs)
     if (ticks <= this.#table.ticks) return
     this.#table.setTicks(ticks)
-    this.#table.sweep(Math.ceil(this.#table.slots / sweepTicks))
+    this.#table.sweep(Math.ceil(this.#table.slots / sweepTicks), (slot) => this.#earlyTicks(slot))
     this.#divide()
+  }
+
+  /** Entries that may have outlasted the pool's `ttl` must not take the room of new clients. */
+  #earlyTicks(slot: number): number {
+    if (this.#table.entriesOf(slot) <= this.#table.limitOf(slot) * nearlyFull) return 0
+    return (this.#bySlot.get(slot)?.ttlTicks ?? 0) * (1 - refreshShare)
   }
 
   /** In a full table, the largest pools get no new entries, and give up theirs as smaller pools grow. */

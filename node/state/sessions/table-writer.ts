@@ -21,8 +21,11 @@ import { SessionTable } from './table.ts'
 
 /** For `assign`: replaces whichever member the entry has. */
 export const anyMember = -2
-/** An entry's lifetime is renewed only when no more than this share of it remains. */
-export const refreshShare = 0.75
+/**
+ * An entry's lifetime is renewed only when no more than this share of it remains, so that most requests write nothing.
+ * The share is the pool's `ttl`, which therefore remains after every request.
+ */
+export const refreshShare = 0.8
 /** `trim` evicts at most one entry of this many slots. */
 const trimSample = 16
 
@@ -50,6 +53,10 @@ export class SessionTableWriter extends SessionTable {
   }
   entriesOf(pool: number): number {
     return Atomics.load(this.words, countsAt + pool)
+  }
+  /** The number of entries from which `assign` refuses the pool's new clients. */
+  limitOf(pool: number): number {
+    return Math.min(this.words[limitsAt + pool]!, this.words[Header.share]!)
   }
 
   setTicks(ticks: number): void {
@@ -79,8 +86,7 @@ export class SessionTableWriter extends SessionTable {
     let result: Assignment = 'written'
     let flags: number = Version.unconfirmed | Version.local
     if (!this.find(low, high) || this.pool !== pool) {
-      const limit = Math.min(this.words[limitsAt + pool]!, this.words[Header.share]!)
-      if (this.entriesOf(pool) >= limit && this.#slotOf(low, high) < 0) result = 'full'
+      if (this.entriesOf(pool) >= this.limitOf(pool) && this.#slotOf(low, high) < 0) result = 'full'
     } else if (this.member === member) {
       flags = Version.local
       if (this.remaining > ttl * refreshShare) result = 'unchanged'
@@ -126,12 +132,16 @@ export class SessionTableWriter extends SessionTable {
     unlock(this.words, stripe, ticket)
   }
 
-  /** Frees the expired entries among the next `slots` slots, wrapping around at the end. */
-  sweep(slots: number): void {
+  /**
+   * Frees the expired entries among the next `slots` slots, wrapping around at the end.
+   * @param earlyTicks how long before its expiry an entry of this pool is freed
+   */
+  sweep(slots: number, earlyTicks: (pool: number) => number = () => 0): void {
     const { words, ticks } = this
     for (let left = Math.min(slots, this.slots); left > 0; left--) {
       const expiry = words[this.#sweepAt + Word.expiry]!
-      if (expiry !== 0 && expiry <= ticks) this.#eraseUnchanged(this.#sweepAt, expiry)
+      if (expiry !== 0 && expiry <= ticks + earlyTicks(this.#poolAt(this.#sweepAt)))
+        this.#eraseUnchanged(this.#sweepAt, expiry)
       this.#sweepAt = this.#after(this.#sweepAt)
     }
   }

@@ -330,6 +330,17 @@ test('entries expire after their lifetime, are refreshed by use, and can be remo
   t.is(sessions.remainingMs(key), 0)
 })
 
+test('bug: an entry lasts for the whole ttl after each request, also if that request does not refresh it', async (t) => {
+  const { ask, proxy } = await setup(t, { type: 'header', header: 'x-tenant', ttl: '100m' })
+  const sessions = proxy.proxy.sessions!
+  for (const minutesLeft of [1, 74, 76, 90, 98, 102, 120]) {
+    const key = sessions.keyOfValue('web', `t${minutesLeft}`)!
+    sessions.apply({ key, member: 'web/m2', ttlMs: minutesLeft * 60_000 })
+    t.is((await ask(`X-Tenant: t${minutesLeft}\r\n`)).member, 'm2')
+    t.is(Math.round(sessions.remainingMs(key) / 60_000), minutesLeft < 100 ? 125 : minutesLeft)
+  }
+})
+
 test('maxEntries: further clients are served without being remembered, and counted', async (t) => {
   const { ask, proxy } = await setup(t, { type: 'header', header: 'x-tenant', maxEntries: 2 })
   for (const tenant of ['a', 'b']) await ask(`X-Tenant: ${tenant}\r\n`)

@@ -1,6 +1,7 @@
 /** Persistence of a pool as the workers need it. Pure. */
 import { durationMs } from '../../../config/values/duration.ts'
 import type { Pool } from '../../../config/schema/document.ts'
+import { refreshShare } from '../../../state/sessions/table-writer.ts'
 
 export interface PersistencePlan {
   readonly type: 'cookie' | 'app-cookie' | 'prefix-cookie' | 'source' | 'header' | 'rdp-cookie'
@@ -8,6 +9,7 @@ export interface PersistencePlan {
   readonly cookieName: string
   /** In lower case. */
   readonly header: string
+  /** The lifetime of a new or refreshed entry. It exceeds the configured `ttl`: see `refreshShare`. */
   readonly ttlMs: number
   readonly maxEntries: number
   readonly ipv6PrefixLength: number
@@ -40,7 +42,7 @@ export function persistencePlan(pool: RunningPool): PersistencePlan | undefined 
     type,
     cookieName: cookieName ?? `haechi-${pool.persistenceName ?? pool.name}`,
     header: (header ?? '').toLowerCase(),
-    ttlMs: durationMs(ttl),
+    ttlMs: Math.round(durationMs(ttl) / refreshShare),
     maxEntries,
     ipv6PrefixLength,
     attributes:
