@@ -1,5 +1,5 @@
 /**
- * `npm run load -- plateau [--rounds 1800] [--no-history] [--snapshots DIRECTORY] [--program FILE]` fills the bounded
+ * `npm run load -- plateau [--rounds 3600] [--no-history] [--snapshots DIRECTORY] [--program FILE]` fills the bounded
  * stores of a node, does as much work again, and fails if either process has then grown by more than 3 %. A round is a
  * change, a replaced certificate and some traffic. Needs root and ModSecurity.
  *
@@ -29,7 +29,7 @@ import { finish, folder, say } from './proxy.ts'
 const { values } = parseArgs({
   allowNegative: true,
   options: {
-    rounds: { type: 'string', default: '1800' },
+    rounds: { type: 'string', default: '3600' },
     history: { type: 'boolean', default: true },
     snapshots: { type: 'string' },
     program: { type: 'string', default: cli },
