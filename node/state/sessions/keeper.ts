@@ -71,7 +71,7 @@ const sweepTicks = 60 * ticksPerSecond
 const confirmTicks = 2 * ticksPerSecond
 /** The part of the capacity that pools compete for. The rest holds evicted entries until the log has deleted them. */
 const sharedPart = 0.9
-/** The rest of a pool's limit is for the clients that arrive during one sweep. */
+/** Above this share of its limit, a pool frees entries early. The rest is for the clients that arrive during one sweep. */
 const nearlyFull = 0.9
 const trimSlotsPerTick = 100_000
 
