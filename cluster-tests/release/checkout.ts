@@ -8,7 +8,15 @@ const root: string = fileURLToPath(new URL('../..', import.meta.url))
 const cacheRoot: string = join(root, 'node_modules/.cache/haechi-release')
 
 /** The released commits, oldest first. */
-export const releases: readonly string[] = ['b65acb7', '637b7df6', 'db377591', 'b4c5c4df', 'a74f7e2a', 'e16902404']
+export const releases: readonly string[] = [
+  'b65acb7',
+  '637b7df6',
+  'db377591',
+  'b4c5c4df',
+  'a74f7e2a',
+  'e16902404',
+  'd7fcd30ad',
+]
 
 /** A source tree that can be run. */
 export interface Checkout {

@@ -17,15 +17,11 @@ import type { NodeId } from '../../consensus/core/types.ts'
  * The highest command level (version of the replicated data format) that this build understands.
  * - 2: certificates and ticket keys (`certificates.ts`), `failover.timing`.
  * - 3: the replaced version of a certificate is kept.
- * - 4: creating a user never replaces an existing one. Release b65acb7 supports up to this level.
- * - 5: what release 637b7df6 added.
- * - 6: what release db377591 added.
- * - 7: what release b4c5c4df added.
- * - 8: what release a74f7e2a added.
- * - 9: what release e16902404 added.
- * - 10: everything added since.
+ * - 4: creating a user never replaces an existing one. Release 0.1.0 supports up to this level.
+ * - 5 to 10: what the releases 0.2.0 to 0.7.0 added, one level each.
+ * - 11: everything added since.
  */
-export const commandLevel = 10
+export const commandLevel = 11
 
 /** The command level from which audit entries and refused schedules store a translatable message beside the English. */
 export const messageLevel = 5
