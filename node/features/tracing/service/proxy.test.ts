@@ -41,9 +41,10 @@ test.serial('the collector is verified and gets a client certificate; a stop flu
 
   await apply({ endpoint, certificate: 'pair', authority: 'own' })
   await until('the waiting batch is sent', () => Number(metric('exported_total')) > 0)
-  await proxy.once('GET /last HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n')
+  await proxy.once('GET /last;jsessionid=hunter2 HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n')
   await stop()
-  t.true(exports.at(-1)!.body.includes('/last'))
+  t.true(exports.at(-1)!.body.includes('/last;jsessionid=***'))
+  t.false(exports.at(-1)!.body.includes('hunter2'))
 })
 
 test.serial('with a collector that hangs, spans are dropped and counted while every request is served', async (t) => {

@@ -15,6 +15,7 @@ import { boundaryOf } from './upload-form.ts'
 import { WorkerState } from './worker-state.ts'
 import { clientNameOf } from '../../../traffic/proxy/shared/client-name.ts'
 import { ruleOf } from '../../../traffic/proxy/filters/core/rule.ts'
+import { withoutSecrets } from '../../../traffic/proxy/telemetry/url-secrets.ts'
 import { wafMessages } from '../messages/en.ts'
 import type { Message } from '../../../../messages/message.ts'
 import type { FilterRule } from '../../../traffic/proxy/telemetry/refusal-record.ts'
@@ -156,7 +157,7 @@ export class Guard {
       method,
       host: host.slice(0, 255),
       // The query can hold credentials.
-      path: target.split('?', 1)[0]!.slice(0, 512),
+      path: withoutSecrets(target.split('?', 1)[0]!.slice(0, 512)),
       action: this.settings.mode === 'block' ? 'blocked' : 'detected',
       reason,
       score: finding.score,

@@ -1,6 +1,7 @@
 /** What `detect` mode tells the review about a request that `block` mode would refuse. It has no values. */
 import { nextPowerOfTwo } from '../body-exclusion.ts'
 import { homesOf, isDavMethod } from '../dav.ts'
+import { withoutSecrets } from '../../../traffic/proxy/telemetry/url-secrets.ts'
 import { fieldPatternOf, pathPatternOf } from '../generalize.ts'
 import { decodeRequest, type EngineRequest, type Finding, type RequestShape } from './protocol.ts'
 
@@ -37,7 +38,7 @@ export function shapeOf(frame: Buffer, finding: Finding | undefined, body: BodyF
   const { contentType, bodyBytes } = declaredBody(headers, body.bodyBytes)
   return {
     method: method.slice(0, 20),
-    path: pattern ?? path.slice(0, 128),
+    path: pattern ?? withoutSecrets(path.slice(0, 128)),
     isPathUsable: pattern !== undefined,
     contentType,
     ...(body.isOversized && { bodyBytes: nextPowerOfTwo(bodyBytes) }),

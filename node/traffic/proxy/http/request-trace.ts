@@ -5,6 +5,7 @@ import type { PoolRuntime } from '../pool/pool.ts'
 import type { ErrorCode } from '../shared/error-codes.ts'
 import type { Finished } from '../telemetry/observer.ts'
 import type { RandomWords } from '../telemetry/random-words.ts'
+import { withoutSecrets } from '../telemetry/url-secrets.ts'
 import { ascii } from './message/bytes.ts'
 import type { Head } from './message/head.ts'
 import type { Upstream } from './stream.ts'
@@ -146,12 +147,12 @@ function textOf(buffer: Buffer, start: number, end: number): string {
   return buffer.toString('latin1', start, Math.min(end, start + maxFieldBytes))
 }
 
-/** The query is left out, because applications put secrets there. */
+/** The query is left out, because applications put secrets there. A path parameter can be a session id. */
 function pathOf(buffer: Buffer, start: number, end: number): string {
   const limit = Math.min(end, start + maxPathBytes)
   let at = start
   while (at < limit && buffer[at] !== 0x3f) at++
-  return at === start ? '/' : buffer.toString('latin1', start, at)
+  return at === start ? '/' : withoutSecrets(buffer.toString('latin1', start, at))
 }
 
 /** All `tracestate` fields as one list; empty if that is too long, because a truncated entry would be wrong. */

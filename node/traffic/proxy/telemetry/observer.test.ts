@@ -1,6 +1,6 @@
 /** Telemetry of a running proxy: the access log, request ids, traces, and the counters of routes, pools and members. */
 import { createSocket } from 'node:dgram'
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
+import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import test, { type ExecutionContext } from 'ava'
@@ -283,3 +283,19 @@ test('a udp session is logged when it times out', async (t) => {
   await until('one line', () => lines().length === 1)
   t.like(lines()[0], { protocol: 'udp', member: 'm1', client: '127.0.0.1', bytesIn: 5, bytesOut: 0 })
 })
+
+for (const format of ['json', 'combined', 'common', 'haproxy'])
+  test(`bug: the ${format} log masks the secrets in the target and the Referer, and the member gets them`, async (t) => {
+    const backend = await Backend.answering('hello')
+    t.teardown(() => backend.close())
+    const { proxy, path } = await started(t)
+    await proxy.apply(proxy.document([backend.port], { listener: { accessLog: { format } } }))
+    const referer = 'Referer: https://a.example/reset?code=hunter2&lang=ko'
+    await exchange(proxy, `GET /a?token=hunter2&page=2 HTTP/1.1\r\nHost: a\r\n${referer}\r\nConnection: close\r\n\r\n`)
+    await until('a line', () => existsSync(path) && readFileSync(path, 'utf8').endsWith('\n'))
+    const line = readFileSync(path, 'utf8')
+    t.true(line.includes('/a?token=***&page=2'))
+    t.is(line.includes('/reset?code=***&lang=ko'), format === 'json' || format === 'combined')
+    t.false(line.includes('hunter2'))
+    t.regex(backend.received.join(), /\?token=hunter2&.*\?code=hunter2&/s)
+  })

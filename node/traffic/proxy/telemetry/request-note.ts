@@ -1,7 +1,8 @@
-/** Copies what the access log needs of a request head into a pooled record. */
+/** Copies what the access log needs of a request head into a pooled record, with the secrets in its URLs masked. */
 import { maxFieldBytes, maxTargetBytes, RequestNote } from '../../../observe/access-log/access-line.ts'
 import { ascii } from '../http/message/bytes.ts'
 import type { Head } from '../http/message/head.ts'
+import { maskSecrets } from './url-secrets.ts'
 
 const spare: RequestNote[] = []
 const maxSpare = 256
@@ -16,7 +17,8 @@ export function noteRequest(head: Head | undefined, sampled: boolean): RequestNo
   const note = noteRequestLine(head)
   note.sampled = sampled
   if (head === undefined) return note
-  note.refererEnd = appendField(note, note.hostEnd, head, refererName)
+  const refererEnd = appendField(note, note.hostEnd, head, refererName)
+  note.refererEnd = maskSecrets(note.bytes, note.hostEnd, refererEnd)
   note.traceIdEnd = note.requestIdEnd = note.userAgentEnd = appendField(note, note.refererEnd, head, userAgentName)
   return note
 }
@@ -31,7 +33,8 @@ export function noteRequestLine(head: Head | undefined): RequestNote {
   if (head === undefined) return note
   const { buffer } = head
   note.methodEnd = note.append(0, buffer, head.start, head.methodEnd, 64)
-  note.targetEnd = note.append(note.methodEnd, buffer, head.targetStart, head.targetEnd, maxTargetBytes)
+  const targetEnd = note.append(note.methodEnd, buffer, head.targetStart, head.targetEnd, maxTargetBytes)
+  note.targetEnd = maskSecrets(note.bytes, note.methodEnd, targetEnd)
   note.hostEnd = note.append(note.targetEnd, buffer, head.hostStart, head.hostEnd, maxFieldBytes)
   note.traceIdEnd = note.requestIdEnd = note.userAgentEnd = note.refererEnd = note.hostEnd
   return note

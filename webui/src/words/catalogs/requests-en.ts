@@ -51,7 +51,8 @@ export const requestsEn = {
   waiting: 'Waiting for requests',
   waitingNext: 'Matching requests appear here as they finish.',
   accessLog: 'Access log',
-  accessLogNote: 'This page stores nothing. The access log keeps every request, with its query string, on each node.',
+  accessLogNote:
+    'This page stores nothing. The access log keeps every request, with its query string, on each node. Parameters such as token are masked.',
   logOn: 'On',
   logOff: 'Off',
   action: 'Action',

@@ -55,7 +55,7 @@ export const requestsKo: Widen<typeof requestsEn> = {
   waitingNext: '조건에 맞는 요청이 끝나면 여기에 나타납니다.',
   accessLog: '액세스 로그',
   accessLogNote:
-    '이 페이지는 아무것도 저장하지 않습니다. 액세스 로그는 쿼리 문자열을 포함한 모든 요청을 각 노드에 기록합니다.',
+    '이 페이지는 아무것도 저장하지 않습니다. 액세스 로그는 쿼리 문자열을 포함한 모든 요청을 각 노드에 기록합니다. token 같은 매개변수의 값은 가립니다.',
   logOn: '켜짐',
   logOff: '꺼짐',
   action: '작업',
