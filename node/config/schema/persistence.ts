@@ -53,7 +53,8 @@ export const InsertedCookie = Type.Object(
     }),
     sameSite: OneOf(['lax', 'strict', 'none', 'unset'], {
       default: 'lax',
-      description: 'SameSite attribute. unset: the attribute is omitted.',
+      description:
+        'SameSite attribute. lax: a Secure cookie also gets a copy, `NAME.cross-site`, with `SameSite=None`, so that a POST from another site reaches the same member. unset: the attribute is omitted.',
     }),
     toMember: Type.Boolean({
       default: false,

@@ -5,8 +5,8 @@
 import { cookieValue, cookieValueLength, persistenceNameOf } from '../../../state/sessions/keys.ts'
 import { SessionTableWriter } from '../../../state/sessions/table-writer.ts'
 import { SessionUpdates } from '../../../state/sessions/updates.ts'
-import { ascii } from '../http/message/bytes.ts'
-import { fieldStride, type Head } from '../http/message/head.ts'
+import { ascii, equalsIgnoreCase } from '../http/message/bytes.ts'
+import { fieldStride, Method, type Head } from '../http/message/head.ts'
 import { findCookie, pair, trimValue, value } from './cookie-pairs.ts'
 import { Entries } from './persistence-entries.ts'
 import { GroupEntries } from './persistence-group.ts'
@@ -20,17 +20,35 @@ const SPACE = 0x20
 const TAB = 0x09
 const SEMICOLON = 0x3b
 
+/** No pool's name has a dot, so the copy's name is not the default name of another pool's cookie. */
+const copySuffix = '.cross-site'
+const fetchSiteField = ascii('sec-fetch-site')
+const crossSite = ascii('cross-site')
+
 interface MemberCookie {
   readonly value: Buffer
   readonly line: Buffer
   readonly secureLine: Buffer
+  /** Sets the cross-site copy, if the pool has one. */
+  readonly copyLine: Buffer | undefined
   /** What it was made from, besides the member. */
   readonly settings?: string
 }
 
-function cookieOf(name: string, text: string, attributes: string): MemberCookie {
+function cookieOf(name: string, text: string, attributes: string, copyAttributes: string | undefined): MemberCookie {
   const line = `Set-Cookie: ${name}=${text}${attributes}`
-  return { value: ascii(text), line: ascii(`${line}\r\n`), secureLine: ascii(`${line}; Secure\r\n`) }
+  const copyLine =
+    copyAttributes === undefined
+      ? undefined
+      : ascii(`Set-Cookie: ${name}${copySuffix}=${text}${copyAttributes}; Secure\r\n`)
+  return { value: ascii(text), line: ascii(`${line}\r\n`), secureLine: ascii(`${line}; Secure\r\n`), copyLine }
+}
+
+const expiring = (attributes: string): string => `${attributes.replace(/; Max-Age=\d+/, '')}; Max-Age=0`
+
+function isCrossSitePost(head: Head): boolean {
+  const field = head.method === Method.post ? head.find(fetchSiteField) : -1
+  return field >= 0 && equalsIgnoreCase(head.buffer, head.valueStart(field), head.valueEnd(field), crossSite)
 }
 
 /** What all pools of a worker share. */
@@ -86,15 +104,21 @@ export class WorkerPersistence {
 
 // — the cookie that Haechi inserts —
 
+/**
+ * Browsers withhold a `SameSite=Lax` cookie from a cross-site POST, with which sign-in and payment pages send visitors
+ * back. They accept `SameSite=None` only with `Secure`. So a secure cookie gets a copy with `SameSite=None`, which
+ * counts where the cookie itself is missing. A request shows whether its client lacks the copy, whereas it does not
+ * show a cookie's attributes. The copy never restores the cookie, or the two would renew each other beyond `maxAge`.
+ */
 class InsertedCookie implements PoolPersistence {
   readonly #name: Uint8Array
+  readonly #copyName: Uint8Array | undefined
   readonly #removed: boolean
   readonly #secure: 'auto' | 'always' | 'never'
   /** Member indexes by the first four bytes of their cookie value. Collisions are rare. */
   readonly #byStart = new Map<number, number[]>()
   readonly #values: readonly Buffer[]
-  readonly #lines: readonly Buffer[]
-  readonly #secureLines: readonly Buffer[]
+  readonly #cookies: readonly MemberCookie[]
   readonly #expired: MemberCookie
   readonly #plan: PoolPlan
   readonly #restored: RestoredCookies
@@ -102,25 +126,26 @@ class InsertedCookie implements PoolPersistence {
   constructor(plan: PoolPlan, secret: Uint8Array, known: WeakMap<MemberPlan, MemberCookie>, restored: RestoredCookies) {
     this.#plan = plan
     this.#restored = restored
-    const { cookieName, attributes, secure, removed } = plan.persistence!
+    const { cookieName, attributes, crossSiteAttributes, secure, removed } = plan.persistence!
     this.#name = ascii(cookieName)
+    this.#copyName = crossSiteAttributes === undefined ? undefined : ascii(cookieName + copySuffix)
     this.#removed = removed
     this.#secure = secure
-    this.#expired = cookieOf(cookieName, '', `${attributes.replace(/; Max-Age=\d+/, '')}; Max-Age=0`)
+    this.#expired = cookieOf(cookieName, '', expiring(attributes), crossSiteAttributes && expiring(crossSiteAttributes))
     // A member's plan outlives a change of its pool's cookie.
     const pool = persistenceNameOf(plan)
-    const settings = `${pool} ${cookieName}${attributes}`
+    const settings = `${pool} ${cookieName}${attributes} ${secure}`
     const cookies = plan.members.map((member) => {
       let cookie = known.get(member)
       if (cookie?.settings !== settings) {
-        cookie = { ...cookieOf(cookieName, cookieValue(secret, pool, persistenceNameOf(member)), attributes), settings }
+        const text = cookieValue(secret, pool, persistenceNameOf(member))
+        cookie = { ...cookieOf(cookieName, text, attributes, crossSiteAttributes), settings }
         known.set(member, cookie)
       }
       return cookie
     })
     this.#values = cookies.map((cookie) => cookie.value)
-    this.#lines = cookies.map(({ line }) => line)
-    this.#secureLines = cookies.map(({ secureLine }) => secureLine)
+    this.#cookies = cookies
     for (const [index, bytes] of this.#values.entries()) {
       const start = bytes.readInt32LE(0)
       const same = this.#byStart.get(start)
@@ -130,30 +155,43 @@ class InsertedCookie implements PoolPersistence {
   }
 
   read(stick: Stick, head: Head, buffer: Buffer): void {
-    if (this.#removed) this.#readAndRemove(stick, head, buffer)
-    else this.#readOnly(stick, head, buffer)
+    this.#read(stick, head, buffer, this.#removed)
   }
 
   peek(stick: Stick, head: Head): void {
-    this.#readOnly(stick, head, head.buffer)
+    this.#read(stick, head, head.buffer, false)
   }
 
-  #readOnly(stick: Stick, head: Head, buffer: Buffer): void {
+  #read(stick: Stick, head: Head, buffer: Buffer, removes: boolean): void {
     stick.reset()
+    stick.named = removes ? this.#findAndRemove(head, buffer, this.#name) : this.#find(head, buffer, this.#name)
+    const name = this.#copyName
+    if (name === undefined) return
+    const byCopy = removes ? this.#findAndRemove(head, buffer, name) : this.#find(head, buffer, name)
+    stick.hasOnlyCopy = stick.named < 0 && byCopy >= 0
+    if (stick.hasOnlyCopy) stick.named = byCopy
+    if (stick.named >= 0) stick.hasCopy = byCopy === stick.named
+    else stick.mayWithholdCookie = isCrossSitePost(head)
+  }
+
+  /** @returns the member that a cookie of this name names, or -1 */
+  #find(head: Head, buffer: Buffer, name: Uint8Array): number {
+    let named = -1
     let field = 0
     let from = 0
-    while (stick.named < 0 && findCookie(head, buffer, this.#name, field, from)) {
-      this.#note(stick, buffer)
+    while (named < 0 && findCookie(head, buffer, name, field, from)) {
+      named = this.#lookUp(buffer)
       field = pair.field
       from = pair.end + 1
     }
+    return named
   }
 
   /** Removes all pairs of the cookie in place: the rest moves up once, and spaces pad the value (RFC 9110 §5.5). */
-  #readAndRemove(stick: Stick, head: Head, buffer: Buffer): void {
-    stick.reset()
+  #findAndRemove(head: Head, buffer: Buffer, name: Uint8Array): number {
     const { fields } = head
-    let found = findCookie(head, buffer, this.#name, 0, 0)
+    let named = -1
+    let found = findCookie(head, buffer, name, 0, 0)
     while (found) {
       const { field } = pair
       const base = field * fieldStride
@@ -162,11 +200,11 @@ class InsertedCookie implements PoolPersistence {
       let to = pair.start
       let last: boolean
       do {
-        this.#note(stick, buffer)
+        if (named < 0) named = this.#lookUp(buffer)
         last = pair.end === valueEnd
         let from = Math.min(pair.end + 1, valueEnd)
         while (from < valueEnd && (buffer[from] === SPACE || buffer[from] === TAB)) from++
-        found = findCookie(head, buffer, this.#name, field, from)
+        found = findCookie(head, buffer, name, field, from)
         const until = found && pair.field === field ? pair.start : valueEnd
         buffer.copyWithin(to, from, until)
         to += until - from
@@ -179,14 +217,14 @@ class InsertedCookie implements PoolPersistence {
       fields[base + 3] = to
       if (to === valueStart) head.remove(field)
     }
+    return named
   }
 
   /** Looks up the member for the pair that `findCookie` found. */
-  #note(stick: Stick, buffer: Buffer): void {
-    if (stick.named >= 0) return
+  #lookUp(buffer: Buffer): number {
     trimValue(buffer, pair.valueStart, pair.end)
-    stick.named = this.#memberOf(buffer)
-    if (stick.named < 0) stick.named = this.#restored.memberOf(this.#plan, buffer, value.start, value.end)
+    const index = this.#memberOf(buffer)
+    return index >= 0 ? index : this.#restored.memberOf(this.#plan, buffer, value.start, value.end)
   }
 
   /** Cookie persistence cannot identify a client by address. */
@@ -200,14 +238,25 @@ class InsertedCookie implements PoolPersistence {
   }
 
   onResponse(stick: Stick, index: number, head: Head, secure: boolean): void {
-    if (index === stick.named || stick.stays) return
+    if (stick.stays) return
+    if (index === stick.named) {
+      if (!stick.hasCopy && this.#copyName !== undefined && this.#isSecure(secure))
+        head.addLines(this.#cookies[index]!.copyLine!)
+      return
+    }
     // When all members fail alike, their checks take them down one by one. The client has gained nothing by moving.
     if (stick.named >= 0 && head.status >= 500) return
-    head.addLines(this.#isSecure(secure) ? this.#secureLines[index]! : this.#lines[index]!)
+    this.#set(head, this.#cookies[index]!, secure, stick.mayWithholdCookie)
   }
 
   expire(head: Head, secure: boolean): void {
-    head.addLines(this.#isSecure(secure) ? this.#expired.secureLine : this.#expired.line)
+    this.#set(head, this.#expired, secure, false)
+  }
+
+  #set(head: Head, { line, secureLine, copyLine }: MemberCookie, usesTls: boolean, onlyCopy: boolean): void {
+    if (!this.#isSecure(usesTls)) return head.addLines(line)
+    if (!onlyCopy) head.addLines(secureLine)
+    if (copyLine !== undefined) head.addLines(copyLine)
   }
 
   #isSecure(usesTls: boolean): boolean {

@@ -12,6 +12,13 @@ export class Stick {
   stays = false
   /** What names the member could name one of another pool too: a group's entry, or a prefix without its pool. */
   isAmbiguous = false
+  // — the inserted cookie —
+  /** The cookie's cross-site copy names the client's member. */
+  hasCopy = false
+  /** Only the copy names it. */
+  hasOnlyCopy = false
+  /** The request names no member, but the browser may have withheld a cookie that does. */
+  mayWithholdCookie = false
   // — session-table persistence —
   /** There is a key: the hash is set. */
   keyed = false
@@ -30,6 +37,7 @@ export class Stick {
     this.named = -1
     this.stays = false
     this.isAmbiguous = false
+    this.hasCopy = this.hasOnlyCopy = this.mayWithholdCookie = false
     this.keyed = false
     this.slot = -1
     this.stale = false

@@ -15,6 +15,8 @@ export interface PersistencePlan {
   readonly ipv6PrefixLength: number
   /** What follows the value in Set-Cookie, without Secure. */
   readonly attributes: string
+  /** With `sameSite: lax`: the same for the cookie's cross-site copy. */
+  readonly crossSiteAttributes: string | undefined
   readonly secure: 'auto' | 'always' | 'never'
   /** The cookie is taken out of requests. */
   readonly removed: boolean
@@ -38,6 +40,11 @@ export function persistencePlan(pool: RunningPool): PersistencePlan | undefined 
   if (persistence === undefined || persistence.type === 'none') return undefined
   const { type, cookieName, header, ttl, maxEntries, ipv6PrefixLength, cookie } = persistence
   const maxAge = Math.floor(durationMs(cookie.maxAge) / 1000)
+  const attributes =
+    `; Path=${cookie.path}` +
+    (cookie.domain === undefined ? '' : `; Domain=${cookie.domain}`) +
+    (maxAge === 0 ? '' : `; Max-Age=${maxAge}`) +
+    (cookie.httpOnly ? '; HttpOnly' : '')
   return {
     type,
     cookieName: cookieName ?? `haechi-${pool.persistenceName ?? pool.name}`,
@@ -45,12 +52,9 @@ export function persistencePlan(pool: RunningPool): PersistencePlan | undefined 
     ttlMs: Math.round(durationMs(ttl) / refreshShare),
     maxEntries,
     ipv6PrefixLength,
-    attributes:
-      `; Path=${cookie.path}` +
-      (cookie.domain === undefined ? '' : `; Domain=${cookie.domain}`) +
-      (maxAge === 0 ? '' : `; Max-Age=${maxAge}`) +
-      (cookie.httpOnly ? '; HttpOnly' : '') +
-      sameSites[cookie.sameSite],
+    attributes: attributes + sameSites[cookie.sameSite],
+    crossSiteAttributes:
+      cookie.sameSite === 'lax' && cookie.secure !== 'never' ? attributes + sameSites.none : undefined,
     secure: cookie.secure,
     removed: type === 'cookie' && !cookie.toMember,
     group: persistence.group === undefined ? undefined : `@${persistence.group}`,

@@ -25,7 +25,7 @@ const Claim = {
   none: 0,
   /** The client's member is out of service, and the pool has others. */
   formerMember: 1,
-  /** The pool has the client's server, but other pools may have it too. */
+  /** The pool has the client's server, but other pools may have it too, or only a cookie's cross-site copy names it. */
   server: 2,
   member: 3,
 } as const
@@ -151,10 +151,10 @@ export class Split {
   }
 
   #claimOf(at: number): number {
-    const { named, isAmbiguous } = this.#sticks[at]!
+    const { named, isAmbiguous, hasOnlyCopy } = this.#sticks[at]!
     if (named < 0 || this.#route.pools[at]!.weight === 0) return Claim.none
     const pool = this.#pools[at]!
-    if (pool.keeps(named)) return isAmbiguous ? Claim.server : Claim.member
+    if (pool.keeps(named)) return isAmbiguous || hasOnlyCopy ? Claim.server : Claim.member
     return pool.full ? Claim.formerMember : Claim.none
   }
 
