@@ -67,7 +67,6 @@ export const importsMessages = defineMessages('imports', {
   credentialsCopied: 'the users of {{path}} are copied into `authProviders`; later changes to the file have no effect',
   needsFixed: 'exactly one {{name}} without variables is required',
   tooManyProviders: 'there are too many authentication providers',
-  redirectBeforeAuth: 'redirects are sent without authentication',
   authStatuses: 'a client without valid credentials gets 401, and a user outside the groups gets 403',
   jwtByHand: 'replace the JWT rules with a provider in `authProviders.jwt` and `auth` on the route',
   jwtProvider: 'a JWT provider makes this check: tokens must have `exp`, and a token that fails gets 401',

@@ -14,7 +14,7 @@ const names: Readonly<Record<string, Partial<Record<Consequence, string>>>> = {
   imports: {
     refuses: `listenerAddress certificateMissing userLeftOut passwordLooksUnintended rangeShortened jwtNeedsExpiry
       jwtProvider`,
-    protection: 'insecureTls secureLink redirectBeforeAuth credentialsCopied',
+    protection: 'insecureTls secureLink credentialsCopied',
     failure: 'checkNeedsUpgrade',
     general: 'forwardedHeadersAdded forwardedForReplaced',
     minor: 'syslogFormat syslogHaproxy authStatuses geoResponds403 cacheOnDisk defaultMediaTypes sharedMediaTypes',

@@ -206,17 +206,27 @@ test('nginx: a user with a {SHA} hash is kept', (t) => {
   t.like(result, { document: { authProviders: { basic: [{ users: [{ name: 'ann', passwordHash }] }] } } })
 })
 
-test('bug: a guard that a redirect skips is reported, and left out of the route', (t) => {
-  const moved = 'try_files /none @moved; } location @moved { return 301 /x; }'
-  for (const [guard, note] of [
-    [
-      `location = /check { internal; ${pass} } location /a { auth_request /check;`,
-      /redirects are sent without authentication/,
-    ],
-    [`location /a { modsecurity on; modsecurity_rules 'SecRuleEngine On\nInclude /crs/*.conf';`, /`waf` has no effect/],
-  ] as const) {
-    const { at, report } = nginx(`${guard} ${moved}`)
-    t.like(at('/a'), { redirect: { status: 301 }, auth: undefined, waf: undefined })
-    t.regex(report, note)
+const moved = (url: string) => `try_files /none @moved; } location @moved { return 301 ${url}; }`
+const behindLogin = (url: string) =>
+  nginx(`location = /check { internal; ${pass} } location /a { auth_request /check; ${moved(url)}`).at('/a')
+const login = (redirect: string) =>
+  haproxy(`http-request auth unless { http_auth(u) }\n${redirect}`, 'userlist u\nuser kim insecure-password a').at('/a')
+
+test('bug: a redirect that follows a login keeps the login', (t) => {
+  for (const route of [behindLogin('/x'), login('http-request redirect location /x code 301')]) {
+    t.truthy(route?.auth)
+    t.like(route, { redirect: undefined, rules: [{ redirect: { status: 301 } }] })
   }
+})
+
+test('a redirect to HTTPS comes before the login, so that no password is sent in clear', (t) => {
+  for (const route of [behindLogin('https://$host$request_uri'), login('redirect scheme https')])
+    t.like(route, { redirect: { scheme: 'https' }, auth: undefined })
+})
+
+test('bug: a WAF that a redirect skips is reported, and left out of the route', (t) => {
+  const waf = `modsecurity on; modsecurity_rules 'SecRuleEngine On\nInclude /crs/*.conf';`
+  const { at, report } = nginx(`location /a { ${waf} ${moved('/x')}`)
+  t.like(at('/a'), { redirect: { status: 301 }, waf: undefined })
+  t.regex(report, /`waf` has no effect/)
 })

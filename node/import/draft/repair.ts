@@ -48,6 +48,7 @@ function faultOf(problem: Problem, document: Part): Fault {
 /** Validates the draft, and repairs it where its parts have an origin. Contradictions between parts remain problems. */
 export function validateRepairing(draft: Draft): ValidationResult {
   fitPortRanges(draft)
+  for (const route of draft.listeners.flatMap((listener) => listOf(listener, 'routes'))) redirectAfterLogin(route)
   for (let round = 0; ; round++) {
     const document = draft.document()
     const result = validateDocument(document)
@@ -60,7 +61,19 @@ export function validateRepairing(draft: Draft): ValidationResult {
   }
 }
 
-/** A route's field without effect is left out. The report names a guard; the readers have already named `auth`. */
+/**
+ * A route's redirect is sent before its login, and a rule's after it. A redirect of the same URL to HTTPS stays first:
+ * it reveals nothing, and the password is then not sent in clear.
+ */
+function redirectAfterLogin(route: Part): void {
+  const redirect = route['redirect'] as Part | undefined
+  if (redirect === undefined || route['auth'] === undefined) return
+  if (redirect['scheme'] === 'https' && (redirect['host'] ?? redirect['path']) === undefined) return
+  route['rules'] = [...listOf(route, 'rules'), { redirect }]
+  delete route['redirect']
+}
+
+/** A route's field without effect is left out. The report names a guard, but not the login of a redirect to HTTPS. */
 function removeIdleField({ steps, values, cause }: Fault, draft: Draft): void {
   const [route, key] = [values[3] as Part, steps[4]!]
   const [source] = draft.originOf(route)

@@ -76,12 +76,8 @@ function failedLogin(term: Term, scope: Scope): { list: string; groups: readonly
 }
 
 /** A route has one provider, so demands for the users of two lists cannot be combined. */
-function demand(auth: NonNullable<Outcome['auth']>, line: Line, draft: Draft): Change {
+function demand(auth: NonNullable<Outcome['auth']>): Change {
   const apply: Change['apply'] = (outcome) => {
-    if (outcome.redirect !== undefined) {
-      draft.note('differs', line, importsMessages.redirectBeforeAuth())
-      return outcome
-    }
     if ((outcome.auth?.list ?? auth.list) !== auth.list) return undefined
     return { ...outcome, auth: { ...auth, claims: [...auth.claims, ...(outcome.auth?.claims ?? [])] } }
   }
@@ -93,7 +89,7 @@ export function loginsOf({ line, action, condition, jwtProvider }: Rule, scope: 
   const { draft, userlists, proxy } = scope
   if (!/^(auth|deny)$/.test(action[0] ?? '') || scope.isResponse || !scope.isHttp) return undefined
   if (jwtProvider !== undefined) {
-    const change = demand({ list: `jwt ${jwtProvider}`, provider: jwtProvider, claims: [] }, line, draft)
+    const change = demand({ list: `jwt ${jwtProvider}`, provider: jwtProvider, claims: [] })
     return [{ change, condition: readAlternatives([[]], scope, line) }]
   }
   const realm = action[1] === 'realm' ? (action[2] ?? '') : proxy.section.name
@@ -108,7 +104,7 @@ export function loginsOf({ line, action, condition, jwtProvider }: Rule, scope: 
     const claims = groups.length === 0 ? [] : [{ name: 'groups', values: groups }]
     if (action[0] === 'deny' || groups.length > 0) draft.note('differs', line, importsMessages.authStatuses())
     logins.push({
-      change: demand({ list, provider, claims }, line, draft),
+      change: demand({ list, provider, claims }),
       condition: readAlternatives([terms.filter((one) => one !== term)], { ...scope, decidesAccess: true }, line),
     })
   }

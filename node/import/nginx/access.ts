@@ -1,7 +1,6 @@
 /** The access phase of nginx: `allow`, `deny`, `satisfy`, and the rules that cannot be translated. Pure. */
 import type { Message } from '../../../messages/message.ts'
 import { nginxMessages } from '../../../messages/en/nginx.ts'
-import { importsMessages } from '../../../messages/en/imports.ts'
 import { given, type Draft, type Part } from '../draft/draft.ts'
 import { providerFor } from './auth.ts'
 import { clientAddressOf } from './client-address.ts'
@@ -85,8 +84,6 @@ function withAuthentication(scope: Scope, content: readonly Entry[], context: Co
   const provider = guards.length === 1 ? providerFor(guard, scope, context) : undefined
   if (provider === undefined) return lockGuards(draft, guards)
   if (typeof provider !== 'string') return lock(draft, guard, provider)
-  if (content.some(({ action }) => 'redirect' in action))
-    draft.note('differs', guard, importsMessages.redirectBeforeAuth())
   const entries = withFilter(content, 'auth', { provider }, guard, context)
   return guard.name === 'auth_request' ? entries.map((entry) => keepingIdentity(entry, scope, context)) : entries
 }

@@ -67,7 +67,6 @@ export const imports: Translation<typeof importsMessages> = {
   credentialsCopied: '{{path}}의 사용자를 `authProviders`에 복사합니다. 이후의 파일 변경은 반영되지 않습니다',
   needsFixed: '변수가 없는 {{name}}이(가) 정확히 하나 필요합니다',
   tooManyProviders: '인증 공급자가 너무 많습니다',
-  redirectBeforeAuth: '리디렉션은 인증 없이 전송됩니다',
   authStatuses: '유효한 자격 증명이 없으면 401, 그룹에 속하지 않은 사용자는 403을 받습니다',
   jwtByHand: 'JWT 규칙을 `authProviders.jwt`의 공급자와 라우트의 `auth`로 바꾸십시오',
   jwtProvider: 'JWT 공급자가 이 검사를 수행합니다. 토큰에 `exp`가 있어야 하며 실패한 토큰은 401을 받습니다',
