@@ -59,6 +59,7 @@ const targets = [
   '/a/logo.png',
   '/api?',
 ]
+const otherSpellings: Record<string, string> = { '/%61dmin/x': '/admin/x', '//admin': '/admin', '/ADMIN;a=1': '/ADMIN' }
 const samples = targets.flatMap((target, i) =>
   [0, 1, 2].map((k) => ({
     target,
@@ -101,13 +102,16 @@ for (const section of read('rules.tcl').split(/^## /m).slice(1)) {
   const title = section.split('\n')[0]!
   const text = section.slice(title.length)
   test(`as in tclsh: ${title}`, async (t) => {
-    const expected = tclsh([
-      `eval ${tclText(text)}`,
-      ...samples.map(
-        ({ source, method, target, host, headers, response }) =>
-          `run ${source} ${method} {${target}} {host ${host} ${tclFields(headers)}} ${response.status} {${tclFields(response.headers)}}`,
-      ),
-    ])
+    const inTclsh = (spellings: Record<string, string>): string[] =>
+      tclsh([
+        `eval ${tclText(text)}`,
+        ...samples.map(
+          ({ source, method, target, host, headers, response }) =>
+            `run ${source} ${method} {${spellings[target] ?? target}} {host ${host} ${tclFields(headers)}} ${response.status} {${tclFields(response.headers)}}`,
+        ),
+      ])
+    const [expected, respelled] = [inTclsh({}), inTclsh(otherSpellings)]
+    const isGuard = /HTTP::(uri|path)/.test(text) && /drop|reject|respond|redirect /.test(text)
     t.is(
       expected.some((lines) => lines.endsWith('status 500')),
       title.endsWith('fails'),
@@ -115,7 +119,13 @@ for (const section of read('rules.tcl').split(/^## /m).slice(1)) {
     const trial = trialOf(text.split('# next rule'))
     for (const [i, sample] of samples.entries()) {
       const result = await trial.run(sample)
-      t.deepEqual(outcome(result).toSorted(), expected[i]!.split('\n').toSorted(), `${sample.target} ${result.error}`)
+      if (isGuard && sample.target.includes('..')) {
+        t.is(result.response.status, 400)
+        continue
+      }
+      const isRefusedElsewhere = /^pool /m.test(expected[i]!) && !/^pool /m.test(respelled[i]!)
+      const lines = (isRefusedElsewhere ? respelled : expected)[i]!.split('\n')
+      t.deepEqual(outcome(result).toSorted(), lines.toSorted(), `${sample.target} ${result.error}`)
     }
   })
 }
@@ -232,6 +242,52 @@ ava.serial('no spelling of a path passes a rule that normalizes it', async (t) =
   ])
     t.true([400, 403].includes((await trial.run({ host: 'a', target })).response.status), target)
   t.is((await trial.run({ host: 'a', target: '/other' })).response.status, 200)
+})
+
+ava.serial('bug: a rule that refuses a path refuses its other spellings', async (t) => {
+  for (const [action, status] of Object.entries({ reject: 403, 'HTTP::respond 404': 404, 'HTTP::redirect /in': 302 })) {
+    const trial = trialOf([
+      `when HTTP_REQUEST { set uri [HTTP::uri]; switch -glob $uri { /admin/* - /a:b - *debug=1 { ${action} } } }`,
+    ])
+    const statusOf = async (target: string) => (await trial.run({ host: 'a', target })).response.status
+    for (const target of ['/admin/', '/%61dmin/', '//admin/', '/admin%2fx', '/admin\\', '/admin;x/', '/;x/admin/'])
+      t.is(await statusOf(target), status, target)
+    for (const target of ['/a%3Ab', '/?%64ebug=1']) t.is(await statusOf(target), status, target)
+    for (const target of ['/x/../admin/', '/x/..;/admin/', '/x%2f%2e%2e/admin/'])
+      t.is(await statusOf(target), 400, target)
+  }
+})
+
+ava.serial('an unusual spelling of an allowed path is forwarded as sent, with each effect once', async (t) => {
+  const trial = trialOf([
+    `when HTTP_REQUEST {
+      log local0. [HTTP::uri]
+      while { [HTTP::header exists X-Tag] } { HTTP::header remove X-Tag }
+      HTTP::header insert X-Tag [HTTP::path]
+      if { [HTTP::header count X-Tag] != 1 or [HTTP::path] starts_with "/admin" } { reject }
+      if { [HTTP::path] starts_with "/~kim" } { pool api }
+      HTTP::path /app[HTTP::path]
+    }`,
+  ])
+  const target = '/%7Ekim//a%2Fb;id=1'
+  const { forwarded, logs } = await trial.run({ host: 'a', target, headers: fields('X-Tag: forged') })
+  t.like(forwarded, { pool: 'web', target: `/app${target}` })
+  t.deepEqual(
+    forwarded?.headers.filter(({ name }) => /x-tag/i.test(name)).map(({ value }) => value),
+    [target],
+  )
+  t.deepEqual(logs, [target])
+})
+
+ava.serial('a signature covers the path as sent', async (t) => {
+  const trial = trialOf([
+    `when HTTP_REQUEST { if { [HTTP::path] starts_with "/paid" } {
+      binary scan [md5 [HTTP::path]] H* hex; if { $hex ne [HTTP::query] } { reject } } }`,
+  ])
+  const path = '/paid//a%2Cb%7E'
+  const signed = `${path}?${createHash('md5').update(path).digest('hex')}`
+  for (const [target, status] of Object.entries({ [signed]: 200, [`${path}?0`]: 403, '/%70aid/a': 403 }))
+    t.is((await trial.run({ host: 'a', target })).response.status, status, target)
 })
 
 ava.serial('IP::addr takes IPv6 and netmasks', async (t) => {

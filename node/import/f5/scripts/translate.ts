@@ -40,6 +40,9 @@ export function translateRules(rules: readonly Rule[], site: Site): Translation 
   const scope = new Scope(site)
   scope.selectsPoolLast =
     site.poolVariant !== undefined && rules.some(({ text }) => /SSL::disable|persist\s+add/.test(text))
+  scope.triesSpellings = [/HTTP::(uri|path|query)/, /\b(drop|discard|reject|HTTP::(respond|redirect))\b/].every(
+    (words) => rules.some(({ text }) => words.test(text)),
+  )
   const functions = rules
     .flatMap((rule) => handlersOf(rule, scope).map((handler) => ({ rule: rule.name, handler })))
     .toSorted(
@@ -101,7 +104,13 @@ function sourceOf(functions: readonly HandlerFunction[], scope: Scope): string {
   const handlers = functions.map(({ text }) => text).join('\n\n')
   const ifUsed = (store: string, line: string): string[] => (handlers.includes(store) ? [line] : [])
   const ifHandled = (event: string, ...lines: string[]): string[] => (calls(event).length > 0 ? lines : [])
+  const ifTrying = (line: string): string[] => (scope.triesSpellings ? [line] : [])
+  const trial = [
+    ...ifUsed('vars', 'vars = newVariables()'),
+    ...['CLIENT_ACCEPTED', 'CLIENTSSL_HANDSHAKE', 'HTTP_REQUEST'].flatMap(calls),
+  ]
   const onRequest = [
+    ...ifTrying(`const refusal = tryOtherSpellings(current, () => ${block(trial.join('\n'))})`),
     'request = current',
     'flow = { disabled: {} }',
     ...ifUsed('vars', 'vars = newVariables()'),
@@ -109,6 +118,7 @@ function sourceOf(functions: readonly HandlerFunction[], scope: Scope): string {
     ...ifHandled('CLIENT_ACCEPTED', ...calls('CLIENT_ACCEPTED'), 'if (flow.isRefused) return sendReply(request)'),
     ...calls('CLIENTSSL_HANDSHAKE'),
     ...calls('HTTP_REQUEST'),
+    ...ifTrying('if (refusal !== undefined && !flow.isRefused && flow.reply === undefined) flow = refusal'),
     ...(scope.rewritesBody ? ["request.headers.delete('range')"] : []),
     ...finalPoolSelection(scope),
     'sendReply(request)',

@@ -12,6 +12,7 @@ import {
   unsupported,
   type Code,
 } from '../values/code.ts'
+import type { Scope } from '../values/scope.ts'
 import { bothSides, clientSide, during, splitOptions, taking, type Commands } from './command.ts'
 
 const refuse = during(bothSides, (scope) => {
@@ -19,6 +20,10 @@ const refuse = during(bothSides, (scope) => {
   scope.differs(irulesMessages.refusal())
   return statement('flow.isRefused = true')
 })
+
+/** For an effect that a trial with another spelling of the path must not repeat. */
+const once = (text: string, { triesSpellings }: Scope): Code =>
+  statement(triesSpellings ? `if (!flow.trial) ${text}` : text)
 
 const withHandshake = [...bothSides, 'CLIENTSSL_HANDSHAKE']
 const clientAddress = (): Code => simple('string', 'request.clientAddress')
@@ -46,7 +51,7 @@ export const trafficCommands: Commands = {
     scope.requireEvent(...bothSides)
     const name = `${constantOf(profile)}.${constantOf(field)}`.replaceAll(/[^\w.-]/g, '_')
     if (name.length > 63 || !/^\d+$/.test(constantOf(amount))) unsupported()
-    return statement(`haechi.count(${quote(name)}, ${asInteger(amount)})`)
+    return once(`haechi.count(${quote(name)}, ${asInteger(amount)})`, scope)
   }),
   virtual: virtualName,
   'virtual name': virtualName,
@@ -75,6 +80,6 @@ export const trafficCommands: Commands = {
     if (scope.event === 'RULE_INIT') return statement(`void ${stringOperand(rest.at(-1))}`)
     const facility = rest.at(-2)?.constant ?? ''
     const level = /\.(err|crit|alert|emerg)/.test(facility) ? 'error' : facility.includes('.warn') ? 'warn' : 'log'
-    return statement(`console.${level}(${asString(rest.at(-1))})`)
+    return once(`console.${level}(${asString(rest.at(-1))})`, scope)
   },
 }

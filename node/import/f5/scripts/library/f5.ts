@@ -60,6 +60,63 @@ function normalizedUri(): string {
   return normalizedPath() + uriDecode(request.target.slice(rawPath().length))
 }
 
+/** What servers may read the target as: /%61dmin, //admin and /admin;x are /admin. A dot segment gets 400. */
+function otherSpellings(): Set<string> {
+  const decode = (text: string, wanted: RegExp) =>
+    text.replace(/%[\da-f]{2}/gi, (escape) => (wanted.test(uriDecode(escape)) ? uriDecode(escape) : escape))
+  const search = decode(request.target.slice(rawPath().length), /[\w.~-]/)
+  const plain = decode(request.path, /[:@=,+$]/)
+  const split = decode(plain, /[/\\;]/).replaceAll('\\', '/')
+  const paths = [plain, split].flatMap((path) => [path, path.replace(/;[^/]*/g, '')])
+  const targets = new Set(paths.map((path) => path.replace(/\/+/g, '/') + search))
+  targets.delete(request.target)
+  return targets
+}
+
+/** A copy of the request with another target. What the rules do to it has no effect. */
+function trialRequest(sent: ProxyRequest, target: string): ProxyRequest {
+  const edited = new Map<string, string[]>()
+  const getAll = (name: string) => edited.get(name.toLowerCase()) ?? sent.headers.getAll(name)
+  const headers = {
+    getAll,
+    get: (name: string) => getAll(name).join('; '),
+    delete: (name: string) => edited.set(name.toLowerCase(), []),
+    append: (name: string, value: string) => edited.set(name.toLowerCase(), [...getAll(name), value]),
+    *[Symbol.iterator]() {
+      for (const name of new Set([...[...sent.headers].map(([name]) => name), ...edited.keys()]))
+        for (const value of getAll(name)) yield [name, value]
+    },
+  }
+  const { method, authority, clientAddress, clientPort, tlsVersion } = sent
+  return {
+    ...{ method, authority, clientAddress, clientPort, tlsVersion, target, headers, usePool() {}, setPersistenceKey() {} },
+    get path() { return rawPath() },
+    set path(path) { this.target = path + this.target.slice(rawPath().length) },
+    get query() { return uriQuery(this.target) },
+    set query(query) { this.target = rawPath() + '?' + query },
+  } as unknown as ProxyRequest
+}
+
+/** Runs the rules on the other spellings of the target, and returns the first result that does not forward it. */
+function tryOtherSpellings(sent: ProxyRequest, runRules: () => void): RuleFlow | undefined {
+  if (!/[%;\\]|\/[/.]/.test(sent.target)) return undefined
+  request = sent
+  for (const target of otherSpellings()) {
+    request = trialRequest(sent, target)
+    flow = { disabled: {}, trial: { target, sent: sent.target } }
+    runRules()
+    if (flow.isRefused || flow.reply !== undefined) return flow
+  }
+  return undefined
+}
+
+/** A signature in a URL covers the target as it was sent. */
+function asSent(text: string): string {
+  if (flow?.trial === undefined) return text
+  const { target, sent } = flow.trial
+  return text.includes(target) ? text.replace(target, () => sent) : text.replace(target.split('?')[0], () => sent.split('?')[0])
+}
+
 function headerValues(headers: ProxyHeaders, name: string): string[] {
   if (headers !== request.headers || name.toLowerCase() !== 'host') return headers.getAll(name)
   return request.authority === '' ? [] : [request.authority]
@@ -214,7 +271,8 @@ function rewriteBody(): void {
 }
 
 /** RFC 1321. Each character is a byte. */
-function md5Digest(text: string): string {
+function md5Digest(input: string): string {
+  const text = asSent(input)
   const words = new Int32Array((((text.length + 8) >> 6) + 1) * 16)
   for (let i = 0; i <= text.length; i++) words[i >> 2] |= (i < text.length ? text.charCodeAt(i) & 255 : 128) << (i % 4) * 8
   words[words.length - 2] = text.length * 8
@@ -271,5 +329,6 @@ interface RuleFlow {
   pool?: string
   isServerTlsDisabled?: boolean
   disabled: Record<string, boolean>
+  trial?: { target: string; sent: string }
 }
 `

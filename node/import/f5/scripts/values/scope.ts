@@ -66,6 +66,8 @@ export class Scope {
   hasSelectedPool = false
   /** The rules may change a pool's settings, so the script selects among its copies after all handlers. */
   selectsPoolLast = false
+  /** The rules may refuse a request by its path, so the script also tries them on the path's other spellings. */
+  triesSpellings = false
   disablesServerTls = false
   /** What `persist add` needs of every pool. */
   persistence: Part | undefined = undefined
