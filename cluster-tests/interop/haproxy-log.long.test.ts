@@ -30,14 +30,18 @@ interface Case {
 }
 
 const get = (target: string): string => `GET ${target} HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n`
+const getAs = (credentials: string, target: string): string =>
+  get(target).replace('Host', `Authorization: Basic ${btoa(credentials)}\r\nHost`)
 const web = 'server one 127.0.0.1:@web'
+const login = `http-request auth unless { http_auth(staff) }\n${web}`
 const tcp = 'mode tcp\noption tcplog\n'
 const cases: Record<string, Case> = {
   success: { request: get('/a?b=1') },
   escaped: { request: get('/?q="x"') },
   slow: { request: get('/slow') },
   tls: { isTls: true },
-  login: { lines: `http-request auth unless { http_auth(staff) }\n${web}`, differs: { TR: '-1' } },
+  challenge: { lines: login },
+  login: { lines: login, request: getAs('kim:wrong', '/'), differs: { TR: '-1' } },
   denied: { lines: `http-request deny\n${web}` },
   redirect: { lines: 'http-request redirect location /new' },
   'no-server': { lines: `${web} disabled` },
@@ -195,7 +199,7 @@ for (const transport of ['net', 'auto'])
   })
 
 testWith('rsyslogd', 'fail2ban-regex')(
-  'fail2ban finds the failed logins of a cluster, and no forged one',
+  'fail2ban finds the failed logins of a cluster, and no challenge or forged one',
   async (t) => {
     t.timeout(300_000)
     const [host, cwd] = ['127.63.6.1', scratchDirectory(t)]
@@ -224,8 +228,10 @@ http-request auth if { path_beg /admin } !{ http_auth(staff) }\nserver one 127.0
     const forged = '<NOSRV> -1/-1/-1/-1/0 401'
     const requests = [
       get('/admin'),
-      get('/admin').replace('Host', `Authorization: Basic ${btoa('kim:wrong')}\r\nHost`),
-      get('/admin').replace('Host', `Authorization: Basic ${btoa('kim:secret')}\r\nHost`),
+      getAs('kim:wrong', '/admin'),
+      // git sends this after the challenge if its URL has a user name.
+      getAs('kim:', '/admin'),
+      getAs('kim:secret', '/admin'),
       get(`/ ${forged}`),
       get(`/${encodeURI(`\n192.0.2.1:1 ${forged}`)}`),
       get('/').replace('Host', `User-Agent: ${forged}\r\nHost`),
@@ -235,11 +241,11 @@ http-request auth if { path_beg /admin } !{ http_auth(staff) }\nserver one 127.0
     const count = (): number => (existsSync(log) ? readFileSync(log, 'utf8').split('\n').length - 1 : 0)
     await until('every request has a line', () => count() === requests.length)
     const found = execFileSync('fail2ban-regex', ['--out', 'ip', log, 'haproxy-http-auth'], { encoding: 'utf8' })
-    t.deepEqual(found.trim().split('\n').sort(), ['127.63.6.10', '127.63.6.11'])
+    t.deepEqual(found.trim().split('\n').sort(), ['127.63.6.11'])
 
-    await until('a search finds the failed logins', async () => {
+    await until('a search finds the refusals', async () => {
       const path = '/logs/access?status=401&listener=shop&path=/admin'
-      return (await cluster.api<{ entries: AccessEntry[] }>('node1', 'GET', path)).body.entries.length === 2
+      return (await cluster.api<{ entries: AccessEntry[] }>('node1', 'GET', path)).body.entries.length === 3
     })
   },
 )

@@ -24,6 +24,8 @@ export class RequestNote {
   minor = 1
   /** The request is logged even if it succeeds. */
   sampled = false
+  /** The request has tried a password or a token, so a 401 is a failed login and not only a challenge. */
+  hasCredentials = false
 
   clear(): void {
     this.methodEnd = 0

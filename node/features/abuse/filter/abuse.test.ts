@@ -381,6 +381,7 @@ for (const [place, guess, response = basic] of [
   ["git's query", (i) => [`GET /info/refs?service=git-upload-pack&password=${i}`]],
   ['an unknown header', (i) => ['GET /login', `X-Password: ${i}\r\n`]],
   ['a cookie', (i) => ['GET /login', `Cookie: password=${i}\r\n`]],
+  ['a user name', (i) => ['GET /login', signed(`Basic ${btoa(`token${i}:`)}`)]],
   ['a body', () => ['POST /login', typed('application/vnd.git-lfs+json')]],
   ['an NTLM handshake', (i) => [`GET /?p=${i}`, signed('NTLM TlRMTVNTUAAB')], asks('NTLM TlRMTVNTUAACAAAA')],
 ] as [string, (index: number) => string[], string?][])
@@ -494,4 +495,24 @@ test('a 401 counts as an error although a response rule replaces it', (t) => {
   const responseRules = [{ statuses: ['401'], redirect: { path: '/open' } }]
   const { get } = banning({ ban: { errors: 1, per: '24h' }, responseRules })
   t.deepEqual(get('192.0.2.7', '/denied', 3), ['302', '302', 'client-banned'])
+})
+
+test('bug: git with a user name in its URL is not banned, but wrong passwords count at once', (t) => {
+  const fetch = (credentials: string): string[] => [
+    'GET /info/refs?service=git-upload-pack',
+    credentials && signed(`Basic ${btoa(credentials)}`),
+  ]
+  for (const user of ['kim', 'park', 'alice']) {
+    const { exchange, roundsUntilBan } = authenticating()
+    const rounds = roundsUntilBan(100, () => {
+      for (const credentials of ['', `${user}:`]) exchange(fetch(credentials), basic)
+      exchange(fetch(`${user}:secret`), '200 X')
+    })
+    t.is(rounds, undefined)
+  }
+  const { exchange, roundsUntilBan } = authenticating()
+  t.is(
+    roundsUntilBan(100, (i) => exchange(fetch(`kim:guess${i}:`), basic)),
+    3,
+  )
 })

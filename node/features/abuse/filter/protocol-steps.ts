@@ -1,6 +1,7 @@
 /** Recognizes error responses that a legitimate client gets as a normal step of its protocol. */
 import { ExchangeSlot } from '../../../traffic/proxy/http/exchange-slot.ts'
 import type { Filter, FilterExchange, ObservedExchange } from '../../../traffic/proxy/http/filter.ts'
+import { hasOnlyUserName } from '../../../traffic/proxy/http/message/authorization.ts'
 import { ascii } from '../../../traffic/proxy/http/message/bytes.ts'
 import { Method, type Head } from '../../../traffic/proxy/http/message/head.ts'
 import type { KeyHash } from '../../../traffic/proxy/shared/rate-table.ts'
@@ -12,6 +13,8 @@ import { inputHash, noInput, registryPing, targetHash } from './request-hashes.t
 type Credentials = 'header' | 'form' | 'other-post' | 'none'
 
 const credentials = new ExchangeSlot<Credentials>()
+/** A Basic user name without a password asks for a challenge, but some members accept a token in that form. */
+const isUserName = new ExchangeSlot<boolean>()
 const targets = new ExchangeSlot<number>()
 const inputs = new ExchangeSlot<number>()
 const challenger = new ExchangeSlot<'member' | 'haechi' | 'login'>()
@@ -19,7 +22,8 @@ const challenger = new ExchangeSlot<'member' | 'haechi' | 'login'>()
 const isUnexplained = new ExchangeSlot<boolean>()
 const isFromRegistry = new ExchangeSlot<boolean>()
 
-const credentialHeaders = ['authorization', 'x-api-key', 'x-auth-token'].map(ascii)
+const keyHeaders = ['x-api-key', 'x-auth-token'].map(ascii)
+const credentialHeaders = [ascii('authorization'), ...keyHeaders]
 const contentType = ascii('content-type')
 const wwwAuthenticate = ascii('www-authenticate')
 const registryVersion = ascii('docker-distribution-api-version')
@@ -44,7 +48,9 @@ const spnegoIncomplete = [1, 3].map((state) => Buffer.from([0xa0, 0x03, 0x0a, 0x
 
 /** Call for each request of a filter that has `protocolStepHooks`. */
 export function noteCredentials(exchange: FilterExchange, head: Head, hash: KeyHash): void {
-  credentials.set(exchange, credentialsOf(head, exchange.hasBody))
+  const isName = hasOnlyUserName(head)
+  isUserName.set(exchange, isName)
+  credentials.set(exchange, credentialsOf(head, exchange.hasBody, isName ? keyHeaders : credentialHeaders))
   targets.set(exchange, targetHash(head, hash))
   inputs.set(exchange, inputHash(head, hash))
 }
@@ -72,7 +78,8 @@ function isExpiredPoll(exchange: ObservedExchange, client: Client, allowance: Au
 export function isAuthenticated(exchange: ObservedExchange): boolean {
   const { status } = exchange
   const isUnavailable = status >= 502 && status <= 504
-  return credentials.get(exchange) === 'header' && status > 0 && (status < 400 || status === 404 || isUnavailable)
+  const hasCredentials = credentials.get(exchange) === 'header' || isUserName.get(exchange) === true
+  return hasCredentials && status > 0 && (status < 400 || status === 404 || isUnavailable)
 }
 
 /** Call for an exchange that `isAuthenticated`. */
@@ -104,8 +111,8 @@ export const protocolStepHooks: Pick<Filter, 'onResponseHead' | 'onLocalReply'> 
   },
 }
 
-function credentialsOf(head: Head, hasBody: boolean): Credentials {
-  for (const name of credentialHeaders) if (head.findAnySpelling(name) >= 0) return 'header'
+function credentialsOf(head: Head, hasBody: boolean, headers: readonly Buffer[]): Credentials {
+  for (const name of headers) if (head.findAnySpelling(name) >= 0) return 'header'
   if (!hasBody) return 'none'
   const isPost = head.method === Method.post
   const field = head.find(contentType)

@@ -1,5 +1,6 @@
 /** The guard of Basic authentication (RFC 7617). Passwords are checked by `node/features/auth/service/`. */
 import { Verdict, type FilterExchange } from '../../../traffic/proxy/http/filter.ts'
+import { hasOnlyUserName } from '../../../traffic/proxy/http/message/authorization.ts'
 import { ascii } from '../../../traffic/proxy/http/message/bytes.ts'
 import type { LocalReply } from '../../../traffic/proxy/http/message/errors.ts'
 import type { Head } from '../../../traffic/proxy/http/message/head.ts'
@@ -41,7 +42,8 @@ export const basicGuard: GuardFactory = ({ runtime }, gate) => {
     const { verdicts, claimHeaders, cacheMs } = slot.current
     passwords.send(gate.provider, credentials, (result) => {
       if (result === 'unavailable') return request.refuse()
-      if (result === 'invalid') return request.proceed((exchange) => refuse(exchange, result))
+      if (result === 'invalid')
+        return request.proceed((exchange, head) => refuse(exchange, hasOnlyUserName(head) ? 'missing' : result))
       if (result === 'forbidden')
         return request.proceed((exchange) => gate.deny(exchange, result, undefined, authMessages.groupMissing))
       const identity = { claims: result, lines: claimLines(result, claimHeaders) }

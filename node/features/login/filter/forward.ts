@@ -2,6 +2,7 @@
 import { durationMs } from '../../../config/values/duration.ts'
 import { ExchangeSlot } from '../../../traffic/proxy/http/exchange-slot.ts'
 import { Verdict, type FilterContext, type FilterExchange } from '../../../traffic/proxy/http/filter.ts'
+import { hasCredentials } from '../../../traffic/proxy/http/message/authorization.ts'
 import { ascii, copy, equalsIgnoreCase, put } from '../../../traffic/proxy/http/message/bytes.ts'
 import type { LocalReply } from '../../../traffic/proxy/http/message/errors.ts'
 import { fieldStride, type Head } from '../../../traffic/proxy/http/message/head.ts'
@@ -111,6 +112,11 @@ function unavailable({ context, gate, provider }: Guard, exchange: FilterExchang
   return gate.deny(exchange, 'unavailable')
 }
 
+function refusalOf(status: number, request: Head): 'forbidden' | 'invalid' | 'missing' {
+  if (status === 403) return 'forbidden'
+  return status === 401 && hasCredentials(request) ? 'invalid' : 'missing'
+}
+
 /** The fields of these names, as lines. @param names in lower case */
 function linesOf(head: Head, names: readonly Uint8Array[]): Buffer {
   const { buffer, fields } = head
@@ -196,7 +202,7 @@ class Check implements SubrequestHandler {
     Atomics.store(provider.counters, ForwardCounter.hasVerdict, 1)
     const head = exchange.pausedHead(this.#id)
     if (head === undefined) return
-    if (this.#status >= 300) gate.deny(exchange, this.#status === 403 ? 'forbidden' : 'missing', this.#refusal(head))
+    if (this.#status >= 300) gate.deny(exchange, refusalOf(this.#status, head), this.#refusal(head))
     else if (gate.allow(exchange, head, { claims: noClaims, lines: this.#lines }) === Verdict.continue)
       exchange.resume(this.#id)
   }

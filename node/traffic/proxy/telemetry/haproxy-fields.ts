@@ -61,9 +61,9 @@ export class HaproxyFacts implements HaproxyFields {
   setTimers(what: Finished, code: ErrorCode | '', totalMs: number): void {
     const { arrivedMs, chosenMs, connectedMs, answeredMs, member, queuedBehind = -1 } = what
     const isConnected = hasConnection(what)
-    // The stock filter of fail2ban matches a failed login only with -1 here.
-    const isChallenge = what.status === 401 && member < 0
-    this.requestMs = what.note === undefined || isChallenge ? -1 : 0
+    // The stock filter of fail2ban matches a 401 with -1 here. git and browsers get a challenge before each login.
+    const isFailedLogin = what.status === 401 && member < 0 && what.note?.hasCredentials === true
+    this.requestMs = what.note === undefined || isFailedLogin ? -1 : 0
     if (queuedBehind >= 0) this.queueMs = member < 0 ? totalMs : chosenMs - arrivedMs
     else this.queueMs = member < 0 || code === 'no-member-available' ? -1 : 0
     this.connectMs = isConnected ? Math.max(0, connectedMs - arrivedMs - this.queueMs) : -1

@@ -1,5 +1,6 @@
 /** Copies what the access log needs of a request head into a pooled record, with the secrets in its URLs masked. */
 import { maxFieldBytes, maxTargetBytes, RequestNote } from '../../../observe/access-log/access-line.ts'
+import { hasCredentials } from '../http/message/authorization.ts'
 import { ascii } from '../http/message/bytes.ts'
 import type { Head } from '../http/message/head.ts'
 import { maskSecrets } from './url-secrets.ts'
@@ -17,6 +18,7 @@ export function noteRequest(head: Head | undefined, sampled: boolean): RequestNo
   const note = noteRequestLine(head)
   note.sampled = sampled
   if (head === undefined) return note
+  note.hasCredentials = hasCredentials(head)
   const refererEnd = appendField(note, note.hostEnd, head, refererName)
   note.refererEnd = maskSecrets(note.bytes, note.hostEnd, refererEnd)
   note.traceIdEnd = note.requestIdEnd = note.userAgentEnd = appendField(note, note.refererEnd, head, userAgentName)
@@ -27,7 +29,7 @@ export function noteRequest(head: Head | undefined, sampled: boolean): RequestNo
 export function noteRequestLine(head: Head | undefined): RequestNote {
   const note = spare.pop() ?? new RequestNote()
   if (head === undefined) note.clear()
-  note.sampled = false
+  note.sampled = note.hasCredentials = false
   note.major = head?.major ?? 1
   note.minor = head?.minor ?? 1
   if (head === undefined) return note

@@ -108,6 +108,7 @@ export class Gate {
   ): number {
     exchange.trail.explain(rule, detail)
     Atomics.add(this.#counters, results.indexOf(refusal), 1)
+    if (exchange.note !== undefined) exchange.note.hasCredentials = refusal === 'invalid'
     const { status } = reply
     exchange.reply(reply, status >= 400 ? codes[status === 403 ? 'forbidden' : refusal] : '')
     return Verdict.replied
