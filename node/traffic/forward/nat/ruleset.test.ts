@@ -88,6 +88,12 @@ test('an update replaces the rules but only changed objects, so counters and lim
   )
 })
 
+test('bug: access lists also refuse the packets of connections that are already forwarded', (t) => {
+  const refusal = (listener: object): string => rules({ listener }).chains.get('forward')![1]!
+  t.regex(refusal({ deny: ['bad'] }), /proto-dst 81 ct original ip saddr @deny-l reject with tcp reset$/)
+  t.regex(refusal({ allow: ['bad'], protocol: 'udp' }), /proto-dst 81 ct original ip saddr != @allow-l drop$/)
+})
+
 test('a node that had IP forwarding off forwards no other traffic', (t) => {
   t.deepEqual(rules({}).chains.get('forward')?.slice(2), ['meta nfproto ipv4 drop'])
   t.deepEqual(rules({}, { closed: [] }).chains.get('forward')?.slice(2), [])

@@ -76,6 +76,17 @@ function lookups(
 const connectionsOf = (service: Service): string =>
   `ct mark ${connectionMark} meta l4proto ${service.protocol} ct original ${versionOf(service.vip).ip} daddr ${service.vip} ct original proto-dst ${portsOf(service)}`
 
+/** Ends the open connections of clients that the access lists refuse. Each side is reset when it next sends. */
+function refusalsOf(service: Service): string[] {
+  const { name, vip, allow, deny, protocol } = service
+  const client = `${connectionsOf(service)} ct original ${versionOf(vip).ip} saddr`
+  const verdict = protocol === 'tcp' ? 'reject with tcp reset' : 'drop'
+  return [
+    ...(deny.length === 0 ? [] : [`${client} @deny-${name} ${verdict}`]),
+    ...(allow === undefined ? [] : [`${client} != @allow-${name} ${verdict}`]),
+  ]
+}
+
 /** The name and definition of a helper's nft object. */
 export const helperObject = (helper: Helper): [string, string] => [
   `ct helper use-${helper}`,
@@ -234,6 +245,7 @@ export function rulesetOf(services: readonly Service[], options: RulesetOptions)
           `${dataConnections} meta mark set ${forwardedMark}`,
         ]
       : []),
+    ...services.flatMap(refusalsOf),
     ...watched.map((service) => `${connectionsOf(service)} jump watch-${service.name}`),
     `ct mark ${connectionMark} accept`,
     ...options.closed.map(closes),
