@@ -32,9 +32,11 @@ export async function startTlsSite(t: ExecutionContext, address: string, options
   await site.proxy.setTlsMaterial(options.material ?? (await materialOf()))
   const tls = { certificates: ['one', 'two', 'wild'], ...options.tls }
   const listener = { address, protocol: 'https', http3: true, tls }
-  await site.apply({
-    ...(site.document([(member.address() as AddressInfo).port], { listener }) as object),
-    ...options.document,
-  })
-  return { port: site.port, proxy: site.proxy, complaints, errors: () => site.proxy.listeners()[0]!.errorsTotal }
+  const apply = (fields: object = {}, sections = options.document): Promise<unknown> =>
+    site.apply({
+      ...(site.document([(member.address() as AddressInfo).port], { listener: { ...listener, ...fields } }) as object),
+      ...sections,
+    })
+  await apply()
+  return { port: site.port, proxy: site.proxy, apply, complaints, errors: () => site.proxy.listeners()[0]!.errorsTotal }
 }

@@ -246,8 +246,7 @@ async function pausingRelay(t: ExecutionContext, port: number, meanwhile: () => 
 }
 
 for (const isRevoked of [true, false]) {
-  const [kind, result] = isRevoked ? ['revoked', 'refused'] : ['valid', 'served and then drained']
-  test(`a ${kind} client is ${result} if the authority is replaced during its handshake`, async (t) => {
+  test(`a ${isRevoked ? 'revoked' : 'valid'} client is not served if the authority is replaced during its handshake`, async (t) => {
     const [old, next] = [await TestAuthority.create('clients'), await TestAuthority.create('clients')]
     const pair = await old.issue('early', ['early.test'])
     old.revoke(isRevoked ? pair.serial : '01')
@@ -258,10 +257,32 @@ for (const isRevoked of [true, false]) {
     const material = await materialOf({ authorities: [await next.material()] })
     const relay = await pausingRelay(t, port, () => proxy.setTlsMaterial(material))
     const { status, closeCode } = await connect(relay, 'one.test', { args: identity(pair), staysOpen: true })
-    t.deepEqual([status, closeCode], isRevoked ? [0, alert.revoked] : [200, noError])
-    await until('it is counted', () => errors()['tls-certificate-refused'] === 1)
+    t.deepEqual([status, closeCode], [0, isRevoked ? alert.revoked : noError])
+    // The connection is counted, and so is a request that crosses its GOAWAY.
+    await until('it is counted', () => [1, isRevoked ? 1 : 2].includes(errors()['tls-certificate-refused'] ?? 0))
   })
 }
+
+for (const cause of ['tls-certificate-refused', 'address-denied'] as const)
+  test(`bug: an open connection gets no request served after a change, as ${cause}`, async (t) => {
+    const clients = await TestAuthority.create('clients')
+    const pair = await clients.issue('leaver', ['leaver.test'])
+    const { port, proxy, apply } = await startTlsSite(t, address, {
+      tls: { clientAuth: { mode: 'required', authority: 'clients' } },
+      material: await materialOf({ authorities: [await clients.material()] }),
+    })
+    const args = [...identity(pair), '--delay-stream=100s']
+    const result = connect(port, 'one.test', { args, staysOpen: true, idleMs: 100_000 })
+    await until('it has connected', () => proxy.listeners()[0]!.connections === 1)
+    if (cause === 'address-denied')
+      await apply({ deny: ['all'] }, { accessLists: [{ name: 'all', prefixes: ['127.0.0.0/8'] }] })
+    else {
+      clients.revoke(pair.serial)
+      await proxy.setTlsMaterial(await materialOf({ authorities: [await clients.material()] }))
+    }
+    await until('it is closed, long before its idle timeout', () => proxy.listeners()[0]!.connections === 0, 20_000)
+    t.like(await result, { isConnected: true, status: 0, closeCode: noError })
+  })
 
 test('a session ticket is refused once its client certificate has expired', async (t) => {
   const clients = await TestAuthority.create('clients')

@@ -37,9 +37,12 @@ export const access: FilterFactory = (context) => {
   const isDenied = clientMatcher(settings.denySources, true, listsOf(settings.denyLists))
   const isExempt = clientMatcher(settings.limitExempt)
   const checkCertificate = certificateCheck(settings, context)
-  const refusalOf = (exchange: FilterExchange): ErrorCode | '' => {
+  const checkClient = (exchange: FilterExchange): ErrorCode | '' => {
     if (isDenied?.(exchange) === true || isAllowed?.(exchange) === false) return 'address-denied'
-    const refusal = checkCertificate?.(exchange) ?? ''
+    return checkCertificate?.(exchange) ?? ''
+  }
+  const refusalOf = (exchange: FilterExchange): ErrorCode | '' => {
+    const refusal = checkClient(exchange)
     if (refusal !== '' || max === undefined || isExempt?.(exchange) === true) return refusal
     if (layer !== undefined && hasPassed(exchange, layer, 'access')) return ''
     const slot = admission.openRequest(scope, exchange.client.addressText, max)
@@ -54,6 +57,7 @@ export const access: FilterFactory = (context) => {
   }
   return {
     rules: [rule],
+    checkClient,
     onRequestHead(exchange) {
       const refusal = refusalOf(exchange)
       if (refusal === '') return Verdict.continue

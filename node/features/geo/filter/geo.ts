@@ -21,6 +21,7 @@ export const geo: FilterFactory = (context) => {
   }
   return {
     rules: [rule],
+    checkClient: ({ client }) => (access.admitsClient(client.address) ? '' : 'geo-denied'),
     onRequestHead(exchange) {
       if (access.admitsClient(exchange.client.address)) return Verdict.continue
       exchange.trail.explain(rule, detailOf(exchange.client.address))

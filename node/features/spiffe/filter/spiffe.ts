@@ -14,6 +14,7 @@ import { spiffeMessages } from '../messages/en.ts'
 import { redirectTest } from '../../../traffic/proxy/filters/core/layers.ts'
 import { authoritiesOf, needsOf } from '../../../config/sites/site-needs.ts'
 import { hostAuthorities } from '../../../traffic/proxy/tls/client-certificate.ts'
+import type { TlsFacts } from '../../../traffic/proxy/transport/transport.ts'
 
 /** It must follow `access`, which refuses a connection that the CA of another host has verified. */
 export const spiffe: FilterFactory = (context) => {
@@ -30,13 +31,20 @@ export const spiffe: FilterFactory = (context) => {
   const { trustDomains = [], authority: ofListener } = context.listener.plan.tls ?? {}
   const domain = trustDomains.find(([one]) => one === (authority ?? ofListener))?.[1]
   const isOwnDomain = allow.every((pattern) => trustDomainOf(pattern) === domain)
+  const svidOf = (tls: TlsFacts | undefined): ClientSvid | undefined => {
+    const hasOtherAuthority = layer !== undefined && (!isOwnDomain || (tls && hostAuthorities.get(tls)) !== authority)
+    return hasOtherAuthority ? undefined : clientSvidOf(tls)
+  }
   return {
     rules: [rule],
+    checkClient({ client }) {
+      const id = svidOf(client.connection.tls)?.id
+      return id !== undefined && matchesSpiffeId(allow, id) ? '' : 'spiffe-denied'
+    },
     onRequestHead(exchange, head) {
       const { tls } = exchange.client.connection
       if (tls === undefined && isRedirect?.(exchange) === true) return Verdict.continue
-      const hasOtherAuthority = layer !== undefined && (!isOwnDomain || (tls && hostAuthorities.get(tls)) !== authority)
-      const svid = hasOtherAuthority ? undefined : clientSvidOf(tls)
+      const svid = svidOf(tls)
       if (svid?.id === undefined || !matchesSpiffeId(allow, svid.id)) {
         exchange.trail.explain(rule, () => refusalOf(svid))
         exchange.fail('spiffe-denied')

@@ -14,6 +14,7 @@ export const deny: FilterFactory = (context) => {
   const rule = fieldRule(context, layer, 'deny', `status: ${status}`)
   return {
     rules: [rule],
+    checkClient: () => 'address-denied',
     onRequestHead(exchange) {
       exchange.trail.explain(rule)
       exchange.reply(reply)

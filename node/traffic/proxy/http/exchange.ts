@@ -37,6 +37,7 @@ import { BodyChain, withRemaining, type EntryPoint, type FilterChain } from './f
 import { Verdict, type FilterExchange } from './filter.ts'
 import { memberHost } from './forwarding.ts'
 import { GrpcCall } from './grpc-call.ts'
+import { GuardedTunnel } from './guarded-tunnel.ts'
 import { filterLocalReply, logFailure, recordCutResponse, recordMemberError, sendLocalReply } from './local-reply.ts'
 import { asksForMember, nameMember } from './member-question.ts'
 import type { LocalReply } from './message/errors.ts'
@@ -139,6 +140,8 @@ export class Exchange implements FilterExchange, UpstreamOwner, QueueOwner, Fini
   /** Only rules have needed the copy, so it is released as soon as the member's codec has the request. */
   #isOnlyEdited = false
   #upgrade = false
+  /** The head of an upgrade request as it arrived, for `GuardedTunnel`. */
+  #upgradeHead = ''
   /** The response names the member (`member-question.ts`). */
   #namesMember = false
   /** Data that a body without Content-Length may still have, in bytes. */
@@ -211,6 +214,9 @@ export class Exchange implements FilterExchange, UpstreamOwner, QueueOwner, Fini
 
   /** Begins an exchange. The codec then sends the body to `requestBody`, once the phase is `awaited` or later. */
   begin(head: Head, last: boolean): void {
+    const lapse = this.#listener.recheck?.refusalOf(this.client.connection) ?? ''
+    if (lapse !== '') return this.#turnAway(lapse, head)
+    this.#upgradeHead = head.upgrade ? head.buffer.toString('latin1', head.start, head.end) : ''
     const refusal = this.#clientIdentity()?.admit(head) ?? ''
     if (refusal !== '') return this.refuse(refusal, head)
     this.hasBody = !last
@@ -231,6 +237,14 @@ export class Exchange implements FilterExchange, UpstreamOwner, QueueOwner, Fini
     this.#sample(head)
     if (this.#runtime.isBehind || this.#runtime.backlog.isOverdue(this.arrivedMs)) this.#awaitWorker(current)
     else this.#filterRequest(current, 0)
+  }
+
+  /** The connection is no longer admitted. A client that has a new certificate may retry on another one. */
+  #turnAway(code: ErrorCode, head: Head): void {
+    this.#arrive(-1, head)
+    if (this.client.refuseStream === undefined) return this.#drop(code)
+    this.abort(code)
+    this.client.refuseStream()
   }
 
   /** The response has the error page and headers of the host's site. */
@@ -876,12 +890,18 @@ export class Exchange implements FilterExchange, UpstreamOwner, QueueOwner, Fini
   onUpgrade(connection: Connection, bytes: Buffer, start: number, end: number): void {
     if (end > start) this.client.data(bytes, start, end, false)
     this.phase = Phase.none
+    const guarded = new GuardedTunnel(this, this.#router, this.#upgradeHead, connection)
+    const entry = this.#listener.tunnels.add(guarded)
+    const isOutdated = this.trail.revision !== this.#listener.revision
     // The connection slot is held until the tunnel ends.
-    this.client.tunnel(connection, this.attempts.member.slot, (code) => {
+    this.client.tunnel(connection, this.attempts.member.slot, (error) => {
+      const code = guarded.refusal || error
+      entry.remove()
       if (code !== '') this.#runtime.error(this.#listener, code)
       this.attempts.release()
       this.#finish(code)
     })
+    if (isOutdated && this.#open) guarded.recheck()
   }
 
   /** The longest silence of a tunnel, milliseconds. */

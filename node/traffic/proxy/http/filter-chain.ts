@@ -68,6 +68,7 @@ function chainOf(filters: readonly Filter[]): FilterChain {
     rules: filters.filter((filter) => filter.onRequestHead !== undefined).map((filter) => filter.rules ?? []),
     onArrival: hooks('onArrival'),
     onRequestHead: hooks('onRequestHead'),
+    checkClient: hooks('checkClient'),
     // Body stages are built from the receiver back to the sender.
     requestBody: hooks('requestBody').reverse(),
     onReroute: hooks('onReroute'),

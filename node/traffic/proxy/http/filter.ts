@@ -178,6 +178,8 @@ export interface Filter {
   readonly onArrival?: (exchange: ObservedExchange, head: Head | undefined) => void
   /** Runs once per request, however many members are tried. @returns one of `Verdict` */
   readonly onRequestHead?: (exchange: FilterExchange, head: Head) => number
+  /** After a change: why the client of an open tunnel is now refused; empty: it is not. It must have no effects. */
+  readonly checkClient?: (exchange: FilterExchange) => ErrorCode | ''
   /** The request leaves the route, whose other hooks will not run. @returns those that this request still needs */
   readonly onReroute?: (exchange: FilterExchange) => RemainingHooks | undefined
   /** Wraps the request body, or declines. Retries replay the filter's output. */

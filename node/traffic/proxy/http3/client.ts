@@ -159,6 +159,10 @@ export class Http3Client implements QuicConnectionHandler, ClientConnection, Tim
     return this.#open.some(({ activeMs }) => activeMs > sinceMs)
   }
 
+  get connection(): QuicPeer['connection'] {
+    return this.#peer.connection
+  }
+
   get tls(): QuicPeer['connection']['tls'] {
     return this.#peer.connection.tls
   }

@@ -6,7 +6,7 @@ import { noEntry, type Entry } from '../shared/linked-list.ts'
 import { hostAuthorities } from '../tls/client-certificate.ts'
 import type { SharedAuthority } from '../tls/shared-material.ts'
 import { authorityFor } from '../tls/trust-domain.ts'
-import { TrustWatch } from '../tls/trust-watch.ts'
+import { TrustWatch, type Standing } from '../tls/trust-watch.ts'
 import type { TlsFacts } from '../transport/transport.ts'
 
 /** The CA settings that a handshake verifies against. Both can change before it ends. */
@@ -17,6 +17,13 @@ export interface TrustSettings {
 
 export function trustSettingsOf(worker: Runtime, listener: ListenerRuntime): TrustSettings {
   return { plan: listener.plan.tls, authorities: worker.tls.authorities }
+}
+
+const watches = new WeakMap<TlsFacts, TrustWatch>()
+
+/** What the present authorities say of a watched client's certificate. */
+export function standingOf(tls: TlsFacts | undefined): Standing {
+  return (tls && watches.get(tls))?.standing ?? 'trusted'
 }
 
 /** @returns the entry to remove when the connection has closed */
@@ -32,7 +39,7 @@ export function watchClient(
   let settings = atHandshake ?? trustSettingsOf(worker, listener)
   const verifiedBy = authorityOf(settings, host, undefined)
   let current = verifiedBy
-  const watch = new TrustWatch({
+  const watch: TrustWatch = new TrustWatch({
     certificate: tls.clientCertificate.der,
     verifiedBy,
     authority() {
@@ -41,11 +48,13 @@ export function watchClient(
       return (current = authorityOf(settings, host, verifiedBy))
     },
     drain() {
-      worker.error(listener, 'tls-certificate-refused')
+      // `Recheck` counts the other causes.
+      if (watch.standing === 'trusted') worker.error(listener, 'tls-certificate-refused')
       client.drain?.(0)
     },
     close: () => client.close('tls-certificate-refused'),
   })
+  watches.set(tls, watch)
   return worker.timed.add(watch)
 }
 

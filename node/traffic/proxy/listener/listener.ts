@@ -16,7 +16,6 @@ import { HttpClient, type PrefaceHandler } from '../http1/client.ts'
 import { Http2Client } from '../http2/client.ts'
 import type { PoolSet } from '../pool/pool-set.ts'
 import { noEntry, LinkedList, type Entry } from '../shared/linked-list.ts'
-import type { Closable } from '../runtime/closing.ts'
 import type { OpenConnection } from '../runtime/open-connections.ts'
 import { ListenerRuntime, type Runtime } from '../runtime/runtime.ts'
 import type { ListenerPlan } from '../route/table.ts'
@@ -32,6 +31,7 @@ import { UdpPort } from '../udp/port.ts'
 import { explainBindFailure } from './bind-failure.ts'
 import { ConnectionQueue, QueuedConnection } from './connection-queue.ts'
 import { trustSettingsOf, watchClient, type TrustSettings } from './client-trust.ts'
+import { Recheck, type CheckedClient } from './recheck.ts'
 import type { MemberPool } from './upstreams.ts'
 import { collide, type PortUse } from '../../../config/values/port-use.ts'
 import type { Destination } from '../runtime/destinations.ts'
@@ -65,7 +65,7 @@ class TrackedOnWildcard implements Tracked {
   }
 }
 
-interface Client extends Closable {
+interface Client extends CheckedClient {
   destination?: Destination | undefined
 }
 
@@ -75,6 +75,7 @@ type Port = Acceptor & { readonly target?: { listening: Listening } }
 export class Listening {
   readonly runtime: ListenerRuntime
   readonly router: Router
+  readonly recheck: Recheck
   /** Set while the listener serves HTTP/3 (`quic-ports.ts`). */
   quicPort: { drain(): void } | undefined
   readonly #worker: Runtime
@@ -94,6 +95,7 @@ export class Listening {
     this.#worker = worker
     this.router = new Router(worker, this.runtime, members, filters)
     this.#datagrams = datagrams
+    this.recheck = new Recheck(worker, this.runtime, this.#clients)
   }
 
   /** Identifies a listener across tables. Its ports may change. */
@@ -115,6 +117,7 @@ export class Listening {
       for (const acceptor of this.#ports.values()) acceptor.setKeepalive?.(plan.tcpKeepalive)
     const before = this.runtime.plan
     this.runtime.update(plan, pools)
+    this.recheck.update()
     // Open connections may now belong to another listener, or come from a proxy that skipped the access lists.
     const endsTrust = before.filters.clientAddress !== undefined && plan.filters.clientAddress === undefined
     if (!endsTrust && same(before.reserved, plan.reserved)) return
@@ -398,9 +401,11 @@ export class Listening {
     let over = false
     let entry = noEntry
     let watch = noEntry
+    let current: Client | undefined
     const gone = (): void => {
       over = true
       watch.remove()
+      if (current !== undefined) this.recheck.forget(current)
       tracked?.close()
       this.#worker.shared.sources.close(sourceSlot)
       entry.remove()
@@ -409,7 +414,7 @@ export class Listening {
       // A session without an available member ends inside its constructor.
       if (over) return
       entry.remove()
-      entry = this.#add(client, tracked)
+      entry = this.#add((current = client), tracked)
       watch.remove()
       if (trust !== undefined) watch = watchClient(this.#worker, runtime, client, connection.tls, trust)
       if (this.#drainMs !== undefined) client.drain?.(this.#drainMs)
@@ -431,6 +436,8 @@ export class Listening {
       }
       enlist(new HttpClient(this.router, connection, port, gone, onPreface))
     }
+    // The guards may have changed during a handshake, or in the queue.
+    if (!over && (trust !== undefined || this.#queue !== undefined)) this.recheck.check(current!)
     if (over) return
     if (rest !== undefined) connection.owner.received(connection, rest, 0, rest.length)
   }

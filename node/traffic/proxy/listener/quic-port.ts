@@ -152,6 +152,7 @@ export class QuicPort implements QuicEndpointHandler, Timed {
         shared.sources.close(place)
         shared.closeConnection(slot)
         for (const entry of entries) entry.remove()
+        owner.recheck.forget(client)
         if (this.owner === undefined && this.#clients.size === 0) this.close()
       },
     })
@@ -160,6 +161,8 @@ export class QuicPort implements QuicEndpointHandler, Timed {
       owner.enlist(client),
       watchClient(this.#worker, owner.runtime, client, client.tls, verifiedBy && this.#trust.get(verifiedBy)),
     ]
+    // The authority may have changed during the handshake.
+    if (owner.recheck.refusalOf(client.connection) !== '') owner.recheck.start()
     return client
   }
 

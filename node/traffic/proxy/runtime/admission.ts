@@ -89,11 +89,10 @@ export class Admission {
   enter(address: string, isVerified = true): ErrorCode | '' {
     this.place = uncounted
     if (this.proxies?.has(address) === true) return ''
-    if (this.proxies?.plan.trustedOnly === true) return 'address-denied'
     const { hash } = this.#around
     const family = this.#read(address)
-    if (this.#listAgainst(family) !== '') return 'address-denied'
-    if (this.#geo?.admitsAddress(address) === false) return 'geo-denied'
+    const refusal = this.#guardAgainst(address, family)
+    if (refusal !== '') return refusal
     if (this.#rateAtAccept) {
       this.#hashSource(family)
       if (this.#take(this.#rate!, hash, performance.now()) > 0) return 'rate-limited'
@@ -103,6 +102,16 @@ export class Admission {
       if (this.#take(this.#connectionRate, hash, performance.now()) > 0) return 'rate-limited'
     }
     return this.#count(family)
+  }
+
+  /** As `enter`, without the limits: for a connection that is already open. */
+  refusalOf(address: string): ErrorCode | '' {
+    return this.proxies?.has(address) === true ? '' : this.#guardAgainst(address, this.#read(address))
+  }
+
+  #guardAgainst(address: string, family: 4 | 6 | 0): ErrorCode | '' {
+    if (this.proxies?.plan.trustedOnly === true || this.#listAgainst(family) !== '') return 'address-denied'
+    return this.#geo?.admitsAddress(address) === false ? 'geo-denied' : ''
   }
 
   /** As `enter`, for a request on a listener with `clientAddress`. A forwarded request counts as one connection. */

@@ -44,7 +44,7 @@ import type { ErrorCode } from '../shared/error-codes.ts'
 import type { Shared } from '../shared/memory.ts'
 import type { UncoveredChannel } from '../tls/uncovered-clients.ts'
 import { TlsContexts } from '../tls/contexts.ts'
-import type { ClientTls, Connection, ServerTls, Transport } from '../transport/transport.ts'
+import type { ClientTls, Connection, ConnectionFacts, ServerTls, Transport } from '../transport/transport.ts'
 import { livePoolHealth } from './pool-health.ts'
 import { RequestRules } from '../rules/request-rules.ts'
 import { SiteMatcher } from '../route/site-matcher.ts'
@@ -102,6 +102,10 @@ export class ListenerRuntime {
   http3Port = 0
   /** The listener was removed, and its connections drain. */
   closing = false
+  /** Set while open connections may be ones that a change has shut out (`listener/recheck.ts`). */
+  recheck: { refusalOf(connection: ConnectionFacts): ErrorCode | '' } | undefined = undefined
+  /** Its upgraded HTTP requests. */
+  readonly tunnels = new LinkedList<{ recheck(): void }>()
   /** Called after each `update`. */
   onUpdate: (() => void) | undefined
 

@@ -41,6 +41,14 @@ export class Passthrough implements ConnectionOwner, Timed {
     this.#timed = runtime.timed.add(this)
   }
 
+  get connection(): Connection {
+    return this.#client
+  }
+  /** Undefined until the ClientHello has been read. */
+  get session(): TcpSession | undefined {
+    return this.#session
+  }
+
   close(code: ErrorCode): void {
     if (this.#session !== undefined) this.#session.close(code)
     else this.#fail(code)

@@ -1,4 +1,5 @@
 /** One client of a TCP listener: choose a member, connect (others if it fails), then tunnel. */
+import { addressBytes, contains } from '../../../config/values/cidr.ts'
 import type { ErrorCode } from '../shared/error-codes.ts'
 import { ListenerField } from '../shared/memory.ts'
 import { unpooledAscii } from '../http/message/bytes.ts'
@@ -42,6 +43,7 @@ export class TcpSession implements ConnectionOwner, Timed, QueueOwner {
   readonly #address: Uint8Array
   readonly #facts: SessionFacts
   readonly #priority: number | undefined
+  readonly #routeName: string | undefined
   /** The pool, while the choice of its member waits for the client's RDP request. */
   #rdpPool: PoolRuntime | undefined
   /** Set if the choice of the pool waits for that request too. */
@@ -85,6 +87,7 @@ export class TcpSession implements ConnectionOwner, Timed, QueueOwner {
     if (named === undefined && route?.rateLimit !== undefined)
       denial ||= listener.admission.refusesConnection(index, client.remoteAddress) ? 'rate-limited' : ''
     this.#priority = route?.priority
+    this.#routeName = route?.name
     this.#tunnelMs = route === undefined || route.tunnelMs === 0 ? listener.plan.tunnelMs : route.tunnelMs
     this.#responseMs =
       named === undefined || route?.notTls === true
@@ -108,6 +111,24 @@ export class TcpSession implements ConnectionOwner, Timed, QueueOwner {
       this.#rdpPool = pool
       this.#deadlineMs = runtime.nowMs + listener.plan.requestHeadMs
     } else this.#selectMember(pool)
+  }
+
+  get connection(): Connection {
+    return this.#client
+  }
+
+  /** Whether its route's `match.sources` no longer has the client, and no other route or pool would take it. */
+  get isOutsideRoute(): boolean {
+    const { plan } = this.#listener
+    if (this.#routeName === undefined || plan.pool >= 0) return false
+    const { remoteAddress, tls } = this.#client
+    const { serverName } = this.#facts
+    const hello = serverName === '' ? undefined : { serverName, offers: (): boolean => true }
+    const routed = { remoteAddress, endpoints: { destinationPort: this.#port }, tls: tls ?? hello }
+    const address = addressBytes(remoteAddress)
+    if (address === undefined || this.#listener.connectionRoute(routed) !== noRoute) return false
+    const sources = plan.routes.find(({ name }) => name === this.#routeName)?.sources ?? []
+    return sources.length > 0 && !sources.some((network) => contains(network, address))
   }
 
   #selectMember(candidate: PoolRuntime, rdp?: RdpRequest): void {

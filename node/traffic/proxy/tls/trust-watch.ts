@@ -1,12 +1,16 @@
-/** Ends a connection when its peer's certificate has expired, or the CA that verified it has been removed. */
+/** Ends a connection when its peer's certificate has expired or is revoked, or its CA has been removed. */
 import { X509Certificate } from 'node:crypto'
 import { summaryOf } from '../../../base/x509/summary.ts'
 import { pemBlocks, type AuthorityMaterial } from './material.ts'
+import { revocationCheckOf } from './revocation-check.ts'
 
 /** The time that requests in progress get. A peer that has renewed its certificate still has older connections. */
-const graceMs = 10_000
+export const graceMs = 10_000
 const checkEveryMs = 500
 const maxChainLength = 8
+
+/** `distrusted`: the CA that verified it has been removed. */
+export type Standing = 'trusted' | 'distrusted' | 'revoked'
 
 export interface VerifiedPeer {
   /** The leaf certificate, DER. */
@@ -22,6 +26,7 @@ export interface VerifiedPeer {
 export class TrustWatch {
   readonly #peer: VerifiedPeer
   #checked: AuthorityMaterial | undefined
+  #standing: Standing = 'trusted'
   #expiryEpochMs: number | undefined
   /** The first check is delayed too, so that the certificate of a short connection is never parsed. */
   #dueMs: number | undefined
@@ -44,17 +49,28 @@ export class TrustWatch {
   }
 
   #isTrusted(): boolean {
-    const { certificate, verifiedBy } = this.#peer
+    const { certificate } = this.#peer
     // The last second is part of the validity period (RFC 5280 §4.1.2.5).
     this.#expiryEpochMs ??= (summaryOf(Buffer.from(certificate))?.notAfterEpochMs ?? 0) + 1000
-    if (Date.now() >= this.#expiryEpochMs) return false
+    return Date.now() < this.#expiryEpochMs && this.standing === 'trusted'
+  }
+
+  /** It is computed once for each version of the authority. */
+  get standing(): Standing {
     const authority = this.#peer.authority()
-    if (authority === this.#checked) return true
+    if (authority !== this.#checked && this.#standing === 'trusted') this.#standing = this.#standingWith(authority)
     this.#checked = authority
-    if (authority === undefined) return false
+    return this.#standing
+  }
+
+  #standingWith(authority: AuthorityMaterial | undefined): Standing {
+    if (authority === undefined) return 'distrusted'
+    const { certificate, verifiedBy } = this.#peer
+    // A list that is missing or has expired says nothing about this peer.
+    if (revocationCheckOf(authority)?.(new X509Certificate(certificate)) === 'CERT_REVOKED') return 'revoked'
     const issuers = issuersOf(authority)
-    if (verifiedBy !== undefined && [...issuersOf(verifiedBy).keys()].every((key) => issuers.has(key))) return true
-    return reachesRoot(new X509Certificate(certificate), [...issuers.values()])
+    if (verifiedBy !== undefined && [...issuersOf(verifiedBy).keys()].every((key) => issuers.has(key))) return 'trusted'
+    return reachesRoot(new X509Certificate(certificate), [...issuers.values()]) ? 'trusted' : 'distrusted'
   }
 }
 

@@ -5,7 +5,8 @@
  * At its session limit a listener refuses new sessions, so that a flood cannot displace existing ones.
  */
 import type { ErrorCode } from '../shared/error-codes.ts'
-import { uncounted } from '../runtime/admission.ts'
+import type { Steps } from '../../../base/slices/steps.ts'
+import { uncounted, type Admission } from '../runtime/admission.ts'
 import { ListenerField } from '../shared/memory.ts'
 import type { PoolPlan } from '../route/table.ts'
 import { noEntry } from '../shared/linked-list.ts'
@@ -133,6 +134,15 @@ export class UdpPort implements DatagramOwner, Timed {
     if (this.#timed === noEntry) this.#timed = this.runtime.timed.add(this)
     this.#sessions.set(key, session)
     return session
+  }
+
+  /** Ends the sessions of clients that are no longer admitted. */
+  *recheck(admission: Admission): Steps {
+    if (!admission.atAccept) return
+    for (const session of this.#sessions.values()) {
+      session.recheck(admission)
+      yield
+    }
   }
 
   /** Sends a datagram to a client. */

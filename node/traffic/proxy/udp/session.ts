@@ -2,6 +2,7 @@
 import { ascii } from '../http/message/bytes.ts'
 import { Attempts, connectErrorCode, isShortage } from '../pool/attempts.ts'
 import type { PoolRuntime } from '../pool/pool.ts'
+import type { Admission } from '../runtime/admission.ts'
 import { SessionFacts } from '../telemetry/observer.ts'
 import type { MemberPlan } from '../route/table.ts'
 import type { ErrorCode } from '../shared/error-codes.ts'
@@ -87,6 +88,12 @@ export class UdpSession implements DatagramOwner {
     if (this.#socket === undefined && !this.#connect()) return
     if (!this.#proven) this.#judgeSilence()
     if (this.#socket?.send(data) === false) runtime.error(listener, 'udp-dropped')
+  }
+
+  /** Ends the session if its client is no longer admitted. */
+  recheck(admission: Admission): void {
+    const refusal = admission.refusalOf(String.fromCharCode(...this.#address))
+    if (refusal !== '') this.#refuse(refusal)
   }
 
   /** @returns false: there is no member, and the session has ended */

@@ -322,7 +322,23 @@ class ProxyWorker {
     if (this.#quicPorts !== undefined || table.listeners.some(({ http3 }) => http3)) await this.#applyHttp3(table)
     this.#runtime.tls.settle()
     this.#clearLeaving()
+    this.#recheckAll()
     return failures
+  }
+
+  /** For the listeners that have kept an older plan. A renamed or moved one follows the lists of its successor. */
+  #recheckAll(): void {
+    const successors = new Map<string, Listening>()
+    for (const listening of this.#listeners.values()) {
+      const { plan } = listening.runtime
+      listening.recheck.update()
+      if (this.#leaving.size > 0) successors.set(plan.name, listening).set(endpointOf(plan), listening)
+    }
+    for (const { recheck } of this.#leaving) {
+      const { plan } = recheck.guarding
+      recheck.guarding = (successors.get(plan.name) ?? successors.get(endpointOf(plan)))?.runtime ?? recheck.guarding
+      recheck.update()
+    }
   }
 
   async #applyHttp3({ listeners }: WorkerTable): Promise<void> {
