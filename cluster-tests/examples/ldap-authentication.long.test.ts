@@ -41,7 +41,10 @@ testWith('slapd')('LDAP on routes: groups, the cache, a removed user, a wrong CA
 
   t.regex((await example.request()).headers['www-authenticate']!, /^Basic realm="Intranet"/)
   for (const response of await Promise.all(Array.from({ length: 20 }, () => get('ALICE', passwordOf('alice')))))
-    t.like(response, { status: 200, seen: { headers: { 'x-user': 'alice', authorization: undefined } } })
+    t.like(response, {
+      status: 200,
+      seen: { headers: { 'x-user': 'alice', authorization: `Basic ${btoa('alice:')}` } },
+    })
   const { body } = await fetchOnce(`http://${metrics}/metrics`, { timeoutMs: 60_000 })
   t.regex(body, /^haechi_auth_ldap_checks_total\{provider="company",result="accepted"\} [12]$/m, 'one check per worker')
 

@@ -31,8 +31,5 @@ listeners:
         paths: [/admin]
         pool: web
         auth: { provider: company, claims: [{ name: groups, values: ['cn=admins,dc=example,dc=com'] }] }
-        # The member does not need the password.
-        headers: { removeRequest: [Authorization] }
       - name: site
         pool: web
-        headers: { removeRequest: [Authorization] }

@@ -161,7 +161,7 @@ const LdapProvider = Type.Object(
   {
     ...closed,
     description:
-      'HTTP Basic authentication against LDAP or Active Directory. Credentials are UTF-8, and a name has at most 256 bytes. Each worker runs one check at a time for each provider. The claim `sub` is the name as the directory spells it. `groups` has DNs with ASCII letters in lower case and no spaces around commas; a route’s `claims` must use that spelling, while `requiredGroups` accepts any.',
+      'HTTP Basic authentication against LDAP or Active Directory. Members get `Authorization` with the user name and an empty password. Credentials are UTF-8, and a name has at most 256 bytes. Each worker runs one check at a time for each provider. The claim `sub` is the name as the directory spells it. `groups` has DNs with ASCII letters in lower case and no spaces around commas; a route’s `claims` must use that spelling, while `requiredGroups` accepts any.',
   },
 )
 export type LdapProvider = Static<typeof LdapProvider>

@@ -3,6 +3,7 @@ import type { ProviderType } from '../schema-providers.ts'
 import { Verdict, type ChainEntry, type Filter } from '../../../traffic/proxy/http/filter.ts'
 import { basicGuard } from './basic.ts'
 import { Gate, unavailableGuard, type GuardFactory } from './core/gate.ts'
+import { ldapGuard } from './directory-password.ts'
 import { jwtGuard } from './jwt.ts'
 import { signedUrlGuard } from './signed-url.ts'
 import { firstApplying, requirementsOf } from './core/requirements.ts'
@@ -15,7 +16,7 @@ export function auth(otherGuards: Guards): ChainEntry {
   const guards: Guards = {
     jwt: jwtGuard,
     basic: basicGuard,
-    ldap: basicGuard,
+    ldap: ldapGuard,
     signedUrl: signedUrlGuard,
     ...otherGuards,
   }

@@ -16,6 +16,7 @@ import { verifyToken } from '../filter/token.ts'
 import { urlSignature } from '../filter/url-signature.ts'
 import { VerdictCache } from '../filter/core/verdict-cache.ts'
 import { CheckQueue, maxWaiting } from '../filter/waiting.ts'
+import { workerStateOf } from '../filter/worker-state.ts'
 import { grpcStatusOf } from '../../../traffic/proxy/http/grpc.ts'
 import { Frame } from '../../../base/http2/frames.ts'
 import { FakeProxy, type FakeConnection } from '../../../traffic/proxy/testing/fake-transport.ts'
@@ -721,4 +722,34 @@ test('LDAP: a directory that hangs gets one connection, admits nobody and delays
   sockets[0]!.destroy()
   await until('all are refused', () => waiting.every(({ sent }) => sent.startsWith('HTTP/1.1 503')))
   t.regex(metrics(), /haechi_auth_ldap_checks_total\{provider="p",result="unavailable"\} [1-3]/)
+})
+
+test('bug: members get an LDAP user’s name without the password, unless a header edit passes or removes it', async (t) => {
+  const routeWith = (name: string, fields: object) => ({ name, paths: [`/${name}`], pool: 'web', ...fields })
+  const open = { auth: { enabled: false } }
+  const setRequest = [{ name: 'Authorization', value: '${header.authorization}', variables: true }]
+  const routes = [
+    routeWith('git', { headers: { setRequest } }),
+    routeWith('none', { headers: { removeRequest: ['Authorization'] } }),
+    routeWith('open', open),
+    routeWith('local', { auth: { provider: 'local' } }),
+    routeWith('moved', { pool: undefined, rewrite: { prefix: '/open', last: true } }),
+  ]
+  const providers = {
+    ldap: [{ name: 'p', servers: ['ldap://127.0.0.1:1'], baseDn: 'dc=example' }],
+    basic: [{ name: 'local', users: [{ name: 'kim', password: 'pass:word' }] }],
+  }
+  const { proxy, send } = start(t, providers, JSON.parse(JSON.stringify({ routes })))
+  // As if the directory had accepted them.
+  const accepted = Buffer.from(btoa('kim:pass:word'))
+  const { verdicts } = workerStateOf(proxy.runtime).basic.get('p')!.current
+  verdicts.set(accepted, 0, accepted.length, { claims: {}, lines: new Uint8Array(0) }, Infinity)
+  const seen = async (path: string): Promise<string[]> => {
+    const { member } = await send(get(basic('kim:pass:word'), path))
+    t.regex(member, /^GET /)
+    return [...member.matchAll(/authorization: Basic (.*)/gi)].map((found) => atob(found[1]!))
+  }
+  for (const path of ['/', '/moved']) t.deepEqual(await seen(path), ['kim:'], path)
+  for (const path of ['/git', '/open', '/local']) t.deepEqual(await seen(path), ['kim:pass:word'], path)
+  t.deepEqual(await seen('/none'), [])
 })
