@@ -86,7 +86,10 @@ withBrowser('an administrator adds providers of every type, and an operator cann
     await field(oidc, 'Issuer URL').fill('https://login.example.com')
     await field(oidc, 'Client ID').fill('shop')
     await field(oidc, 'Client secret').fill(secret)
-    await field(await addProvider(page, 'jwt', 'tokens'), 'JWKS URL').fill('https://login.example.com/keys')
+    const jwt = await addProvider(page, 'jwt', 'tokens')
+    await field(jwt, 'JWKS URL').fill('https://login.example.com/keys')
+    await field(jwt, 'Issuer').fill('https://login.example.com')
+    await enter(field(jwt, 'Audiences'), 'shop')
     const basic = await addProvider(page, 'basic', 'testers')
     await field(basic, 'Users 1: User name').fill('tester')
     await field(basic, 'Users 1: Password').fill(secret)
@@ -105,7 +108,7 @@ withBrowser('an administrator adds providers of every type, and an operator cann
     t.false((review + JSON.stringify(document)).includes(secret))
     t.like(document.authProviders, {
       oidc: [{ name: 'staff', issuer: 'https://login.example.com', clientId: 'shop' }],
-      jwt: [{ name: 'tokens', jwksUrl: 'https://login.example.com/keys' }],
+      jwt: [{ name: 'tokens', jwksUrl: 'https://login.example.com/keys', audiences: ['shop'] }],
       basic: [{ users: [{ name: 'tester', groups: ['Test team'] }] }],
       ldap: [{ servers: ['ldaps://127.0.0.1'], requiredGroups: ['cn=Test team,dc=example'] }],
       signedUrl: [{ keys: [{ name: 'first' }] }],

@@ -18,7 +18,8 @@ import { secretFault } from '../../config/values/secret-fault.ts'
 import { secretFieldsOf } from '../../config/schema/secrets.ts'
 import { coded } from '../../../messages/message.ts'
 import { checkIdentityEdits } from './rules-identity.ts'
-import { routesByIdentity, unboundTokens } from './warnings.ts'
+import { unboundTokens } from './unbound-tokens.ts'
+import { routesByIdentity } from './warnings.ts'
 
 /** RFC 7518 §3.2 for HS256. */
 const minSecretBytes = 32
@@ -29,8 +30,8 @@ const isSealed = (secret: string): boolean => secret.startsWith('sealed:')
 
 export const authRules: FeatureRules = {
   check: checkAuth,
-  submissionErrors: secretErrors,
-  warnings: (document) => [...weakHashes(document), ...unboundTokens(document), ...routesByIdentity(document)],
+  submissionErrors: (document, current) => [...secretErrors(document), ...unboundTokens(document, current)],
+  warnings: (document) => [...weakHashes(document), ...routesByIdentity(document)],
   levels: [
     ...['basic', 'forward'].map((type) => ({
       field: `/authProviders/${type}`,
@@ -38,6 +39,8 @@ export const authRules: FeatureRules = {
       level: 6,
     })),
     { field: '/authProviders/basic/[]/users/[]/passwordHash', when: (hash) => isSha1Hash(hash as string), level: 6 },
+    { field: '/authProviders/jwt/[]/issuer', value: '*', level: 11 },
+    { field: '/authProviders/jwt/[]/audiences/[]', value: '*', level: 11 },
   ],
 }
 

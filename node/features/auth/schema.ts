@@ -70,11 +70,16 @@ const JwtProvider = Type.Object(
       default: [],
       description: 'Accepted algorithms. Empty: all that fit the type of the key.',
     }),
-    issuer: Type.Optional(Text('Required value of `iss`. Left out: not checked.')),
+    issuer: Type.Optional(
+      Text(
+        'Required value of `iss`; `*`: any. A `jwksUrl` needs it, unless `claims` has values for `iss` or `tid`. Left out: not checked.',
+      ),
+    ),
     audiences: Type.Array(Text('An audience.'), {
       maxItems: 16,
       default: [],
-      description: '`aud` must contain one of these. Empty: not checked.',
+      description:
+        '`aud` must contain one of these; `*`: any or none. A `jwksUrl` needs one, unless `claims` has values for `aud`, `azp`, `client_id` or `appid`. Empty: not checked.',
     }),
     clockSkew: Duration('30s', 'Tolerance for `exp` and `nbf`.'),
     claims: ClaimRules('Claims that every token must have. A token without them gets 403.'),

@@ -18,14 +18,6 @@ function warnings(provider: object, routes: object[] = []): string {
     .join('\n')
 }
 
-test('a key set without audiences or issuer warns, unless claims replace them or the key is the application’s own', (t) => {
-  t.regex(warnings({ jwksUrl, issuer: bound.issuer }), /^\/authProviders\/jwt\/0 .* other applications/)
-  t.regex(warnings({ jwksUrl, audiences: bound.audiences }), /set `issuer`$/)
-  t.is(warnings({ jwksUrl, ...bound }), '')
-  t.is(warnings({ jwksUrl, issuer: bound.issuer, claims: [{ name: 'client_id', values: ['shop'] }] }), '')
-  t.is(warnings({ secret: 'x'.repeat(32) }), '')
-})
-
 test('a route that matches on an identity header warns, unless it refuses the request', (t) => {
   const matching = (name: string, action: object): string =>
     warnings({ jwksUrl, ...bound }, [{ name: 'r', match: { headers: [{ name, equals: 'admin' }] }, ...action }])

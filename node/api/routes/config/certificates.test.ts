@@ -587,7 +587,7 @@ test('bug: an operator cannot use, replace or roll back objects that administrat
     pools: [sso, cluster],
     discovery: { kubernetes: [{ name: 'k', url: 'https://127.0.0.1:1', certificate: 'client' }] },
     authProviders: {
-      jwt: [{ name: 'api', jwksUrl: 'https://127.0.0.1:1/keys', authority: 'idp' }],
+      jwt: [{ name: 'api', issuer: 'id', audiences: ['api'], jwksUrl: 'https://127.0.0.1:1/keys', authority: 'idp' }],
       forward: [{ name: 'gate', pool: 'sso' }],
     },
   }

@@ -37,8 +37,8 @@ export const en = {
       publicKeys: ['Public keys', 'Instead of a JWKS URL: RSA, EC or Ed25519 keys.'],
       secret: ['Shared secret', 'Instead of a JWKS URL. At least 32 bytes.'],
       algorithms: ['Algorithms', 'Empty: all that fit the key.'],
-      issuer: ['Issuer', 'The iss claim. Empty: not checked.'],
-      audiences: ['Audiences', 'The aud claim. Empty: not checked.'],
+      issuer: ['Issuer', 'The iss claim. Required with a JWKS URL; * accepts any.'],
+      audiences: ['Audiences', 'The aud claim. Required with a JWKS URL; * accepts any.'],
       clockSkew: ['Clock skew', 'Tolerance for exp and nbf.'],
       claimHeaders: [
         'Claim headers',

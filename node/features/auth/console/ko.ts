@@ -39,8 +39,8 @@ export const ko: typeof en = {
       publicKeys: ['공개 키', 'JWKS URL 대신 쓰는 RSA, EC 또는 Ed25519 키입니다.'],
       secret: ['공유 시크릿', 'JWKS URL 대신 씁니다. 32바이트 이상입니다.'],
       algorithms: ['알고리즘', '비우면 키에 맞는 것을 모두 허용합니다.'],
-      issuer: ['발급자', 'iss의 값입니다. 비우면 확인하지 않습니다.'],
-      audiences: ['대상', 'aud의 값입니다. 비우면 확인하지 않습니다.'],
+      issuer: ['발급자', 'iss의 값입니다. JWKS URL을 쓸 때 필요하며, *는 모두 허용합니다.'],
+      audiences: ['대상', 'aud의 값입니다. JWKS URL을 쓸 때 필요하며, *는 모두 허용합니다.'],
       clockSkew: ['시계 오차', 'exp와 nbf의 허용 오차입니다.'],
       claimHeaders: [
         '클레임 헤더',

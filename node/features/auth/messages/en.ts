@@ -19,8 +19,10 @@ export const authMessages = defineMessages('auth', {
   unsupportedKey: 'the key is damaged, or is not RSA (2048 to 8192 bits), P-256, P-384, P-521 or Ed25519',
   notPublicKey: 'expected one public key as PEM, beginning with "-----BEGIN PUBLIC KEY-----"',
   algorithmMismatch: '{{algorithm}} does not fit the keys: HS algorithms need `secret`, and all others public keys',
-  noAudiences: 'accepts the tokens that these keys sign for other applications; set `audiences` and `issuer`',
-  noIssuer: 'accepts the tokens of every issuer that uses these keys, such as another tenant; set `issuer`',
+  noAudiences:
+    'is required with `jwksUrl`, or the tokens of other applications are accepted too; enter "*" if these keys sign for this application only',
+  noIssuer:
+    'is required with `jwksUrl`, or the tokens of other tenants are accepted too; enter "*" to accept every issuer that uses these keys',
   identityInMatch:
     'a route sees {{name}} as the client sent it, not as provider {{provider}} sets it; admit users with `auth.claims`',
   cleartextPasswords:

@@ -20,8 +20,10 @@ export const auth: Translation<typeof authMessages> = {
   notPublicKey: '"-----BEGIN PUBLIC KEY-----"로 시작하는 PEM 공개 키 하나가 필요합니다.',
   algorithmMismatch:
     '{{algorithm}} 알고리즘이 키와 맞지 않습니다. HS 알고리즘에는 `secret`이, 그 외에는 공개 키가 필요합니다.',
-  noAudiences: '같은 키로 서명된 다른 애플리케이션의 토큰도 허용합니다. `audiences`와 `issuer`를 설정하세요',
-  noIssuer: '다른 테넌트 등 같은 키를 쓰는 모든 발급자의 토큰을 허용합니다. `issuer`를 설정하세요',
+  noAudiences:
+    '`jwksUrl`을 쓸 때 필요합니다. 없으면 다른 애플리케이션의 토큰도 허용됩니다. 이 키가 이 애플리케이션의 토큰에만 서명한다면 "*"를 입력하세요',
+  noIssuer:
+    '`jwksUrl`을 쓸 때 필요합니다. 없으면 다른 테넌트의 토큰도 허용됩니다. 이 키를 쓰는 모든 발급자를 허용하려면 "*"를 입력하세요',
   identityInMatch:
     '라우트는 공급자 {{provider}}의 값이 아니라 클라이언트가 보낸 {{name}} 헤더를 봅니다. 사용자는 `auth.claims`로 허용하세요',
   cleartextPasswords:

@@ -34,7 +34,9 @@ test('administrators set providers, whose secrets are sealed; operators use them
     support: ['n1', 'n2', 'w'].map((id) => ({ id, commandLevel, version: '' })),
   })
   problemOf(t, await putConfig(t.context, { authProviders }, '"1"'), 403, 'forbidden')
-  const unknownCa = { jwt: [{ name: 'api', jwksUrl: 'https://127.0.0.1/keys', authority: 'none' }] }
+  const unknownCa = {
+    jwt: [{ name: 'api', issuer: 'id', audiences: ['api'], jwksUrl: 'https://127.0.0.1/keys', authority: 'none' }],
+  }
   problemOf(
     t,
     await putConfig(t.context, { authProviders: unknownCa }, '"1"', 'administrator'),

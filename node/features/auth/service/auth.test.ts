@@ -753,3 +753,8 @@ test('bug: members get an LDAP user’s name without the password, unless a head
   for (const path of ['/git', '/open', '/local']) t.deepEqual(await seen(path), ['kim:pass:word'], path)
   t.deepEqual(await seen('/none'), [])
 })
+
+test('a star as issuer and audience accepts tokens with any or no such claim', async (t) => {
+  const { status } = start(t, { jwt: [{ name: 'p', secret, issuer: '*', audiences: ['*'] }] })
+  for (const claims of [{}, { iss: 'a', aud: 'b' }]) t.is(await status(get(bearer(await sign(claims)))), 200)
+})
