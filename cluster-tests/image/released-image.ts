@@ -7,7 +7,7 @@ import { cacheFolder, keyFolder, repository } from '../../appliance-image/build/
 import { checkOut } from '../release/checkout.ts'
 
 /** The latest release, and the one that is based on Debian 12. */
-export const releasedCommits = { released: 'e16902404', bookworm: 'b65acb7' } as const
+export const releasedCommits = { released: 'd7fcd30ad', bookworm: 'b65acb7' } as const
 
 /** Writes the qcow2 image to `file`. Needs Debian 12 with `grub-efi-amd64-bin`, as that release's build did. */
 export function buildReleasedImage(releasedCommit: string, file: string): void {

@@ -60,7 +60,7 @@ export const gate: readonly Shard[] = [
     ],
   },
   { name: 'gate-console', files: ['webui/browser/pages.system.test.ts', 'cluster-tests/e2e/setup.test.ts'] },
-  { name: 'gate-release', files: ['cluster-tests/{package/install,release/e16902404}.system.test.ts'] },
+  { name: 'gate-release', files: ['cluster-tests/{package/install,release/d7fcd30ad}.system.test.ts'] },
 ]
 
 /** Files and folders of the cluster tests and the features whose names begin with one of these. */
