@@ -16,13 +16,16 @@ import { scoreSummary } from '../lab/internet/score.ts'
 import { createLab } from '../lab/lab.ts'
 import { waitFor } from '../lab/wait.ts'
 import { checkOut, currentCheckout, releases, unavailableReason } from './checkout.ts'
+import { visitStickyPools, withStickyPools } from './sticky-visitors.ts'
 import { demand } from '../../testing/demands.ts'
 
 demand('real-timing', 'whole-core', 'host-network')
 
 for (const commit of releases) {
   const onLab = skipIf(test.serial, whyNoRoot() || whyNoPrograms('ip', 'nft') || (unavailableReason(commit) ?? ''))
-  onLab(`a rolling upgrade from ${commit} loses no request and never has two holders`, (t) => upgrade(t, commit))
+  onLab(`a rolling upgrade from ${commit} loses no request, moves no sticky visitor and never has two holders`, (t) =>
+    upgrade(t, commit),
+  )
 }
 
 const newest = releases.at(-1)!
@@ -39,9 +42,17 @@ async function upgrade(t: ExecutionContext, commit: string, hasDistantClients = 
   t.teardown(() => lab.destroy())
   for (const node of lab.nodes()) node.checkout = release
   // b65acb7 does not know the field.
-  const document = seedDocument(lab) as { listeners: { via?: boolean }[] }
+  const document = seedDocument(lab) as { pools: object[]; listeners: { via?: boolean }[] }
   for (const listener of document.listeners) delete listener.via
-  await lab.startCluster({ document })
+  await lab.startCluster({ document: withStickyPools(document) })
+  const members = await waitFor(
+    'sticky visitors on several members',
+    async () => {
+      const found = await visitStickyPools(lab, scratch)
+      return (Object.values(found).every(Boolean) && new Set(Object.values(found)).size > 1 && found) || describe(found)
+    },
+    { timeoutMs: 60_000 },
+  )
   // A checkout of a release has no QUIC addon.
   const protocols = ['HTTP/1.1', 'HTTP/2', 'gRPC'] as const
   // With all groups beside the drill's probes, two cores are saturated.
@@ -76,6 +87,7 @@ async function upgrade(t: ExecutionContext, commit: string, hasDistantClients = 
             { timeoutMs: 60_000, everyMs: 200 },
           )
           await lab.waitHealthy(60_000)
+          t.deepEqual(await visitStickyPools(lab, scratch), members, `after the upgrade of ${node.name}`)
         }
         await waitFor(
           'the end of the upgrade',
@@ -90,6 +102,7 @@ async function upgrade(t: ExecutionContext, commit: string, hasDistantClients = 
   })
   t.log(result.ok ? result.figures : result.error)
   t.like(result, { ok: true, figures: { failed_requests: 0, dual_holder_ms: 0 } })
+  t.deepEqual(await visitStickyPools(lab, scratch), members, 'after the end of the upgrade')
   if (distant === undefined) return
 
   await handOver.begin(lab.node((await lab.waitHealthy()).holder), { lab, system: lab, random: Math.random }, {})
