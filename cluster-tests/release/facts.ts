@@ -1,4 +1,5 @@
 /** The format of a recorded public surface, and the comparison of a release's surface with a later one. Pure. */
+import { hasUpgradeStep } from './upgrade-steps.ts'
 
 /**
  * Facts by subject, such as `route GET /api/v1/status`. A fact is a path (empty for the subject itself), an operator
@@ -117,8 +118,11 @@ export function formatSurface(surface: Surface): string {
   return `{\n${lines.join(',\n')}\n}\n`
 }
 
-/** Describes each change from `released` to `current` that can break a program. Additions are not listed. */
-export function breakingChanges(released: Surface, current: Surface): string[] {
+/**
+ * Describes each change from `released` to `current` that can break a program, and that has no step in `upgradeNotes`.
+ * Additions are not listed.
+ */
+export function breakingChanges(released: Surface, current: Surface, upgradeNotes: string = ''): string[] {
   const messages = new Map<string, string>()
   const removed = Object.keys(released).filter((subject) => current[subject] === undefined)
   // Shared schemas come first, so that a change to one is reported under its own name.
@@ -126,11 +130,12 @@ export function breakingChanges(released: Surface, current: Surface): string[] {
   for (const subject of subjects) {
     if (removed.some((other) => subject.startsWith(`${other} `))) continue
     if (current[subject] === undefined) {
-      messages.set(subject, `${subject} was removed`)
+      if (!hasUpgradeStep(upgradeNotes, { subject, path: '' })) messages.set(subject, `${subject} was removed`)
       continue
     }
-    for (const [origin, change] of changesOf(subject, expand(released, subject), expand(current, subject))) {
-      if (!messages.has(origin)) messages.set(origin, `${subject}: ${change}`)
+    for (const [origin, path, change] of changesOf(subject, expand(released, subject), expand(current, subject))) {
+      if (!messages.has(origin) && !hasUpgradeStep(upgradeNotes, { subject, path }))
+        messages.set(origin, `${subject}: ${change}`)
     }
   }
   return [...new Set(messages.values())].sort()
@@ -143,7 +148,9 @@ export function addedFields(released: Surface, current: Surface, subject: string
   return [...after].filter((path) => !before.has(path) && before.has(parentPath(path)))
 }
 
-function* changesOf(subject: string, before: Fact[], after: Fact[]): Generator<[origin: string, change: string]> {
+type Change = [origin: string, path: string, text: string]
+
+function* changesOf(subject: string, before: Fact[], after: Fact[]): Generator<Change> {
   const pathsBefore = new Set(['', ...before.map(({ path }) => path)])
   const pathsAfter = new Set(['', ...after.map(({ path }) => path)])
   const factsBefore = new Set(before.map(textOf))
@@ -157,16 +164,16 @@ function* changesOf(subject: string, before: Fact[], after: Fact[]): Generator<[
     if (!pathsAfter.has(path)) {
       let outermost = path
       while (!pathsAfter.has(parentPath(outermost))) outermost = parentPath(outermost)
-      yield [origin, `${outermost} was removed`]
+      yield [origin, outermost, `${outermost} was removed`]
     } else if (operator === '~') {
       const current = after.find((other) => other.path === path && other.operator === '~')?.operand ?? 'none'
-      yield [origin, `the default of ${name} changed from ${operand} to ${current}`]
+      yield [origin, path, `the default of ${name} changed from ${operand} to ${current}`]
     } else if (operator === '#') {
       continue
     } else if (operator === '!') {
-      if (isResponse) yield [origin, `${name} is no longer always present`]
+      if (isResponse) yield [origin, path, `${name} is no longer always present`]
     } else if (!widerTypes(fact).some((type) => factsAfter.has(`${path}:${type}`))) {
-      yield [origin, `${name} lost the ${operator === '=' ? 'value' : 'type'} ${operand}`]
+      yield [origin, path, `${name} lost the ${operator === '=' ? 'value' : 'type'} ${operand}`]
     }
   }
 
@@ -176,12 +183,13 @@ function* changesOf(subject: string, before: Fact[], after: Fact[]): Generator<[
   if (isResponse || isSchema(subject)) return
   for (const fact of after) {
     const isNewlyRequired = fact.operator === '!' && !factsBefore.has(textOf(fact))
-    if (isNewlyRequired && pathsBefore.has(parentPath(fact.path))) yield [fact.origin, `${fact.path} is now required`]
+    if (isNewlyRequired && pathsBefore.has(parentPath(fact.path)))
+      yield [fact.origin, fact.path, `${fact.path} is now required`]
   }
 }
 
 /** Limits that refuse a value which the release accepted: lower maximums, higher minimums, and new limits. */
-function* tighterLimits(before: Fact[], after: Fact[]): Generator<[origin: string, change: string]> {
+function* tighterLimits(before: Fact[], after: Fact[]): Generator<Change> {
   const factsBefore = new Set(before.map(textOf))
   const limitsBefore = widestLimits(before)
   for (const [key, { path, keyword, value, origin }] of widestLimits(after)) {
@@ -189,9 +197,9 @@ function* tighterLimits(before: Fact[], after: Fact[]): Generator<[origin: strin
     const released = limitsBefore.get(key)?.value
     if (released === undefined) {
       const wasUnlimited = limitTypes[keyword].some((type) => factsBefore.has(`${path}:${type}`))
-      if (wasUnlimited) yield [origin, `${name} has a new limit: ${keyword} ${value}`]
+      if (wasUnlimited) yield [origin, path, `${name} has a new limit: ${keyword} ${value}`]
     } else if (isWider(keyword, released, value)) {
-      yield [origin, `the ${keyword} of ${name} changed from ${released} to ${value}`]
+      yield [origin, path, `the ${keyword} of ${name} changed from ${released} to ${value}`]
     }
   }
 }

@@ -1,6 +1,6 @@
 /**
- * Nothing that a release made public may disappear, no input may become required, and no default or limit may change
- * for the worse.
+ * What the last release made public stays: nothing disappears, no input becomes required, no default changes and no
+ * limit shrinks, unless the changelog gives the upgrade step.
  */
 import { readdirSync, readFileSync } from 'node:fs'
 import test from 'ava'
@@ -13,31 +13,29 @@ import { addedFields, breakingChanges, schemaFacts, type Entry, type Schema, typ
 import { mibEntries } from './mib.ts'
 import { scriptApiEntries } from './script-api.ts'
 import { collectSurface } from './surface.ts'
+import { upgradeNotesSince } from './upgrade-steps.ts'
 
-const records = new URL('./surfaces/', import.meta.url)
-const readRecord = (commit: string): Surface => JSON.parse(readFileSync(new URL(`${commit}.json`, records), 'utf8'))
+const lastRelease = releases.at(-1)!
+const read = (path: string): string => readFileSync(new URL(path, import.meta.url), 'utf8')
+const newest: Surface = JSON.parse(read(`./surfaces/${lastRelease}.json`))
 const current = await collectSurface()
 
-test('the public surface of every release is still there', (t) => {
-  t.deepEqual(readdirSync(records).sort(), releases.map((commit) => `${commit}.json`).sort())
-  for (const commit of releases) {
-    const changes = breakingChanges(readRecord(commit), current)
-    t.is(changes.length, 0, `Breaking changes since ${commit}:\n${changes.join('\n')}`)
-  }
+test('each breaking change since the last release has its upgrade step in the changelog', (t) => {
+  t.deepEqual(readdirSync(new URL('./surfaces/', import.meta.url)), [`${lastRelease}.json`])
+  const changes = breakingChanges(newest, current, upgradeNotesSince(read('../../CHANGELOG.md'), lastRelease))
+  t.is(changes.length, 0, `Changes that the upgrade notes do not name:\n${changes.join('\n')}`)
 })
 
 test('a configuration field that the last release lacks has the current command level', (t) => {
   const withLevel = fieldLevels
     .filter(({ level }) => level === commandLevel)
     .map(({ field }) => field.slice(1).replaceAll('/[]', '[]').replaceAll('/', '.'))
-  const added = addedFields(readRecord(releases.at(-1)!), current, 'configuration')
+  const added = addedFields(newest, current, 'configuration')
   t.deepEqual(
     added.filter((path) => !withLevel.includes(path)),
     [],
   )
 })
-
-const newest = readRecord(releases.at(-1)!)
 
 /** What the guard reports of these subjects. */
 function changesSinceRelease(entries: readonly Entry[]): string[] {
