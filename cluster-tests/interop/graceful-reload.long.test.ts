@@ -1,13 +1,12 @@
 /** Browsers post forms while gunicorn and Apache reload gracefully. No POST may fail or be processed twice. */
 import { readFileSync, writeFileSync } from 'node:fs'
-import { connect } from 'node:http2'
-import { Agent, request } from 'node:https'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { ExecutionContext } from 'ava'
 import { importHaproxy } from '../../node/import/haproxy/haproxy.ts'
 import { freePort } from '../../testing/ports.ts'
 import { runApache } from './apache.ts'
+import { http1Browser, http2Browser, maxRepeats, type Browser, type Outcome } from './browsers.ts'
 import { runHaechi, testOnTransports } from './haechi.ts'
 import { https, startSites, writeCertificates } from './http2/sites.ts'
 import { accepts, scratchDirectory, startProgram } from './programs.ts'
@@ -19,18 +18,8 @@ interface Server {
   processed(): string[]
 }
 
-/** `repeat`: a failure after which a browser sends the request again. */
-type Outcome = number | 'repeat' | 'failed'
-
-interface Browser {
-  post(path: string): Promise<Outcome>
-  close(): void
-}
-
 const reloads = 4
 const browsersPerVersion = 4
-/** Chromium repeats a refused stream twice. */
-const maxRepeats = 2
 
 const application = `import time
 def application(environ, start_response):
@@ -71,36 +60,6 @@ async function startApache(t: ExecutionContext): Promise<Server> {
     // The signal of `apachectl graceful`.
     reload: () => void process.kill(Number(readFileSync(join(directory, 'httpd.pid'), 'utf8')), 'SIGUSR1'),
     processed: () => linesIn(join(directory, 'posts')),
-  }
-}
-
-function http1Browser(origin: string): Browser {
-  const agent = new Agent({ keepAlive: true, rejectUnauthorized: false })
-  return {
-    post: (path) =>
-      new Promise((resolve) => {
-        const sent = request(origin + path, { method: 'POST', agent }, (response) =>
-          response.resume().on('close', () => resolve(response.statusCode!)),
-        )
-        sent.on('error', () => resolve(sent.reusedSocket ? 'repeat' : 'failed')).end('a=b')
-      }),
-    close: () => agent.destroy(),
-  }
-}
-
-function http2Browser(origin: string): Browser {
-  const session = connect(origin, { rejectUnauthorized: false })
-  const refusedStream = 7
-  return {
-    post: (path) =>
-      new Promise((resolve) => {
-        const stream = session.request({ ':method': 'POST', ':path': path, 'content-length': 3 })
-        stream.on('response', (headers) => resolve(headers[':status']!))
-        stream.on('close', () => resolve(stream.rstCode === refusedStream ? 'repeat' : 'failed'))
-        stream.on('error', () => undefined)
-        stream.resume().end('a=b')
-      }),
-    close: () => session.destroy(),
   }
 }
 

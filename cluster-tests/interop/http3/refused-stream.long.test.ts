@@ -1,4 +1,4 @@
-/** Chromium sends a POST again after Haechi has refused its stream. */
+/** Chromium sends a POST again if Haechi refuses its stream, so Haechi must not do that after a mere reset. */
 import { testWith } from '../programs.ts'
 import { emptyPage, launchWithQuic, openTab } from './browser.ts'
 import { http3Needs, startSite } from './site.ts'
@@ -7,7 +7,7 @@ const post = `fetch('/pay', { method: 'POST', body: 'a=b' }).then((response) => 
 
 for (const protocol of ['h2', 'h3'])
   testWith('chromium', ...http3Needs)(
-    `bug: over ${protocol}, Chromium resends a POST that a member has reset`,
+    `bug: over ${protocol}, Chromium does not resend a POST that a member has read before a reset`,
     async (t) => {
       let posts = 0
       const { port, origin } = await startSite(t, 'net', (request, response) => {
@@ -17,6 +17,6 @@ for (const protocol of ['h2', 'h3'])
       })
       const { page, responses } = await openTab(await launchWithQuic(t, protocol === 'h3' ? port : 1))
       await page.goto(origin)
-      t.deepEqual([await page.evaluate(post), posts, responses[0]?.protocol], [201, 2, protocol])
+      t.deepEqual([await page.evaluate(post), posts, responses[0]?.protocol], [502, 1, protocol])
     },
   )

@@ -313,9 +313,8 @@ test('a pooled connection that the member closes is replaced transparently, but 
     }
     t.is(answered, 4)
     client.send('POST / HTTP/1.1\r\nHost: a\r\nContent-Length: 1\r\n\r\nx')
-    await client.ends()
+    await until('the client is told that the member may have read it', () => client.text.includes('502 Bad Gateway'))
     t.is(answered, 4)
-    t.true(client.text.endsWith('\r\n\r\nok'), 'the client sees its idle connection close, and retries by itself')
     client.close()
   })
 })

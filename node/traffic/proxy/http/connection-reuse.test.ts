@@ -1,10 +1,12 @@
 /** What HTTP/1.1, HTTP/2 and HTTP/3 clients get when a member closes a connection without a response. */
 import test from 'ava'
+import { until } from '../../../../testing/until.ts'
 import { Code, Flag, Frame } from '../../../base/http2/frames.ts'
 import { Http2Client } from '../http2/client.ts'
 import { FakeQuicConnection } from '../testing/fake-quic.ts'
 import { FakeConnection, FakeProxy } from '../testing/fake-transport.ts'
 import { clientPreface, frame, framesOf, headers, linesOf, requestFields, turn } from '../testing/http2-peer.ts'
+import { deliveryOf } from '../transport/delivery.ts'
 import { H3Code } from '../transport/quic/quic.ts'
 
 /** Sends a POST. @returns a function that gives its status, or `retry` if the client is to send it again */
@@ -50,16 +52,27 @@ const clients: Record<string, (proxy: FakeProxy) => Post> = {
 
 const response = 'HTTP/1.1 204 No Content\r\n\r\n'
 
+function acknowledge(member: FakeConnection, acknowledged: number): void {
+  member.delivery = { ...deliveryOf(member), acknowledged }
+}
+
+/** A write meets the reset that has followed the member's FIN. */
+function resetAfterFin(member: FakeConnection, readError = 'EPIPE'): void {
+  member.owner.writeFailed!('EPIPE')
+  member.breaks(readError)
+}
+
 for (const [version, connect] of Object.entries(clients)) {
   /** A client after its first request, and two idle member connections. */
-  const prepare = (pool: object = {}): { proxy: FakeProxy; post: Post } => {
+  const prepare = (pool: object = {}, first = response): { proxy: FakeProxy; post: Post } => {
     const proxy = FakeProxy.with(1, {}, pool)
     const post = connect(proxy)
     post()
     proxy.client().receives('GET / HTTP/1.1\r\nHost: a\r\n\r\n')
     for (const member of proxy.connections) {
       member.connects()
-      member.receives(response)
+      member.receives(first)
+      acknowledge(member, 100)
     }
     return { proxy, post }
   }
@@ -68,15 +81,14 @@ for (const [version, connect] of Object.entries(clients)) {
     test(`bug: ${version}, ${connectionReuse}: a POST that crosses the close of a pooled connection is left to the client`, async (t) => {
       const { proxy, post } = prepare({ connectionReuse })
       const outcome = post()
-      proxy.last.peerEnds()
+      resetAfterFin(proxy.last)
       t.deepEqual([await outcome(), proxy.connections.length, proxy.active()], ['retry', 2, 0])
     })
 
-  test(`bug: ${version}: a POST that a stopping worker resets unread is left to the client, whose retry gets a new connection`, async (t) => {
+  test(`bug: ${version}: the client's retry of an unread POST gets a new connection`, async (t) => {
     const { proxy, post } = prepare()
     const first = post()
-    proxy.passes(5000)
-    proxy.last.breaks('ECONNRESET')
+    resetAfterFin(proxy.last)
     t.is(await first(), 'retry')
     const second = post()
     t.is(proxy.connections.length, 3)
@@ -88,14 +100,12 @@ for (const [version, connect] of Object.entries(clients)) {
     t.is(proxy.connections.length, 3, 'later requests use pooled connections')
   })
 
-  test(`${version}: the reset of a new connection is left to the client once, and then gives 502`, async (t) => {
+  test(`bug: ${version}: a POST gets 502 after the reset of a new connection`, async (t) => {
     const { proxy, post } = prepare({ connectionReuse: 'retryable' })
-    for (const expected of ['retry', '502']) {
-      const outcome = post()
-      proxy.last.connects()
-      proxy.last.breaks('ECONNRESET')
-      t.is(await outcome(), expected)
-    }
+    const outcome = post()
+    proxy.last.connects()
+    proxy.last.breaks('ECONNRESET')
+    t.is(await outcome(), '502')
   })
 
   test(`${version}: a POST gets 502 if its member has begun to respond, or closes a new connection in order`, async (t) => {
@@ -110,12 +120,52 @@ for (const [version, connect] of Object.entries(clients)) {
     t.deepEqual([await cut(), await closed()], ['502', '502'])
   })
 
-  if (version !== 'http1')
-    test(`${version}: a POST that its member has read before a crash is not refused`, async (t) => {
+  const crashes: Record<string, (member: FakeConnection) => void> = {
+    'a FIN that acknowledges it': (member) => (acknowledge(member, 101), member.peerEnds()),
+    'a FIN that acknowledges its head, and a reset': (member) => (acknowledge(member, 101), resetAfterFin(member)),
+    'a bare reset': (member) => member.breaks('ECONNRESET'),
+    'a bare reset that a read has seen before a write': (member) => resetAfterFin(member, 'ECONNRESET'),
+  }
+  for (const [name, crash] of Object.entries(crashes))
+    test(`bug: ${version}: a POST gets 502 after ${name}`, async (t) => {
       const { proxy, post } = prepare()
       const outcome = post()
-      proxy.passes(1001)
-      proxy.last.peerEnds()
-      t.is(await outcome(), '502')
+      crash(proxy.last)
+      t.deepEqual([await outcome(), proxy.connections.length], ['502', 2])
     })
+
+  test(`${version}: a POST gets 502 if its member has only half-closed`, async (t) => {
+    const { proxy, post } = prepare()
+    const outcome = post()
+    proxy.last.peerEnds()
+    acknowledge(proxy.last, 101)
+    await until('the exchange ends', () => proxy.active() === 0)
+    t.is(await outcome(), '502')
+  })
+
+  test(`${version}: a POST replaces an idle connection to gunicorn with a new one, and a GET reuses one`, (t) => {
+    const { proxy, post } = prepare({}, 'HTTP/1.1 204 No Content\r\nServer: gunicorn\r\n\r\n')
+    post()
+    proxy.client().receives('GET / HTTP/1.1\r\nHost: a\r\n\r\n')
+    t.deepEqual(
+      proxy.connections.map(({ isClosed }) => isClosed),
+      [false, true, false],
+    )
+  })
 }
+
+test('a GET on a reused client connection is sent once more after the reset of a new connection', (t) => {
+  const proxy = FakeProxy.with(1, {}, { connectionReuse: 'never' })
+  const client = proxy.client()
+  const get = (...outcomes: ('reset' | 'respond')[]): string => {
+    const from = client.sent.length
+    client.receives('GET / HTTP/1.1\r\nHost: a\r\n\r\n')
+    for (const outcome of outcomes) {
+      proxy.last.connects()
+      if (outcome === 'reset') proxy.last.breaks('ECONNRESET')
+      else proxy.last.receives(response)
+    }
+    return client.sent.slice(from + 9, from + 12)
+  }
+  t.deepEqual([get('respond'), get('reset', 'respond'), get('reset', 'reset')], ['204', '204', '502'])
+})

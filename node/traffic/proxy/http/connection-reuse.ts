@@ -10,12 +10,20 @@ interface Request {
   /** One of `Method`. */
   readonly method: number
   readonly hasBody: boolean
-  readonly client: Pick<Downstream, 'reused' | 'refuseStream'>
+  readonly client: Pick<Downstream, 'reused'>
 }
 
 /** Whether the proxy can send the request again if its pooled connection turns out to be closed. */
 export function proxyRetriesOnClose(request: Request): boolean {
   return !request.hasBody && isIdempotent(request.method)
+}
+
+/**
+ * The same after the reset of a new connection, once: a stopping server resets those that it has not accepted. A client's
+ * first request is exempt, so that a request that crashes servers costs no more than its client's own retry would.
+ */
+export function proxyRetriesOnReset(request: Request, upstream: Pick<Upstream, 'wasReset'>): boolean {
+  return upstream.wasReset && request.client.reused && proxyRetriesOnClose(request)
 }
 
 /**
@@ -25,11 +33,11 @@ export function proxyRetriesOnClose(request: Request): boolean {
 export const clientRetryMs = 1000
 
 /**
- * Whether the retry is left to the client, as HAProxy leaves it after every close without a response. An HTTP/1.x client
- * sees its own connection close. A refused stream states that the request was not processed, so it needs evidence.
+ * Whether the retry is left to the client. Browsers send any request again after a refused stream, and after the silent
+ * close of a reused HTTP/1.x connection. So both need proof that the member has not read it.
  */
-export function clientRetriesOnClose({ client }: Request, upstream: Pick<Upstream, 'stale' | 'unread'>): boolean {
-  return client.reused && (upstream.unread || (upstream.stale && client.refuseStream === undefined))
+export function clientRetriesOnClose({ client }: Request, upstream: Pick<Upstream, 'unread'>): boolean {
+  return client.reused && upstream.unread
 }
 
 /**

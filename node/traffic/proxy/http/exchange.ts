@@ -32,7 +32,12 @@ import {
   type BodyStore,
   type GrowthCallback,
 } from './collected-body.ts'
-import { clientRetriesOnClose, mayReuseConnection, proxyRetriesOnClose } from './connection-reuse.ts'
+import {
+  clientRetriesOnClose,
+  mayReuseConnection,
+  proxyRetriesOnClose,
+  proxyRetriesOnReset,
+} from './connection-reuse.ts'
 import { BodyChain, withRemaining, type EntryPoint, type FilterChain } from './filter-chain.ts'
 import { Verdict, type FilterExchange } from './filter.ts'
 import { memberHost } from './forwarding.ts'
@@ -160,6 +165,8 @@ export class Exchange implements FilterExchange, UpstreamOwner, QueueOwner, Fini
   #readsAhead = false
   /** The client has given up before the response began. Its request is not sent again. */
   #isAbandoned = false
+  /** The `id` of the last request that was sent again after the reset of a new connection. */
+  #resentId = 0
   /** The client has kept the member waiting, so a member that gives up is not at fault. */
   #hasStalled = false
   /** The response has no announced length. It may be a stream that is quiet while its member is healthy. */
@@ -699,25 +706,29 @@ export class Exchange implements FilterExchange, UpstreamOwner, QueueOwner, Fini
     }
     const unprocessed = upstream.refused && this.#replayable
     if (unprocessed && !stale) return this.#connectFailed(code, cause)
-    if (stale && (unprocessed || proxyRetriesOnClose(this))) {
-      if (this.#isAbandoned) return this.#drop('client-closed')
-      this.#awaitConnection()
-      return upstream.reopen()
-    }
+    if (stale && (unprocessed || proxyRetriesOnClose(this))) return this.#resend()
     if (!stale && this.#hasStalled && (this.phase === Phase.body || !this.client.requestComplete))
       return this.#failWithoutBlame(code, cause)
     if (this.phase === Phase.awaited && this.action.retries?.onReset === true && this.#retry(!rejected, code)) return
     // A stale connection or an unfinished request says nothing about the member's health.
     const unhealthy = !stale && !rejected && this.#isRequestSent
+    if (this.#resentId !== this.id && proxyRetriesOnReset(this, upstream)) return this.#resend()
     if (!clientRetriesOnClose(this, upstream)) return this.#memberFailed(code, cause, unhealthy)
     this.attempts.failed(unhealthy)
     logFailure(this, this.#router, code, cause)
     this.#leaveRetryToClient(code)
   }
 
+  /** Sends the request to the same member again. */
+  #resend(): void {
+    if (this.#isAbandoned) return this.#drop('client-closed')
+    if (!this.#upstream.stale) this.#resentId = this.id
+    this.#awaitConnection()
+    this.#upstream.reopen()
+  }
+
   #leaveRetryToClient(code: ErrorCode): void {
     this.#permit?.ended(code)
-    if (proxyRetriesOnClose(this) && this.#replaceFailure(code)) return
     if (this.client.refuseStream === undefined) return this.#drop(code)
     this.abort(code)
     this.client.refuseStream()

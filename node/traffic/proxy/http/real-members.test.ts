@@ -187,12 +187,12 @@ for (const [connectionReuse, expected] of [
   })
 }
 
-test('a later POST on a connection that the member was closing ends the client connection without a response', (t) => {
+test('a later POST gets 502 if its member closes and may have read it', (t) => {
   const proxy = FakeProxy.with(1)
   const client = proxy.client()
   exchange(proxy, client, get())
   send(proxy, client, post).peerEnds()
-  t.like(client, { sent: ok, isEnded: true })
+  t.regex(client.sent.slice(ok.length), /^HTTP\/1.1 502/)
   t.is(proxy.connections.length, 1, 'the POST is not sent twice')
   t.deepEqual(proxy.errors(), { 'member-closed': 1 })
 })

@@ -137,8 +137,10 @@ export interface Upstream extends Stream {
   readonly cause: string
   /** The response was reset because a pooled connection closed before any byte of it arrived. */
   readonly stale: boolean
-  /** The connection closed before any byte of the response, in a way that shows that the request was not read. */
+  /** With `stale`: the member has provably read none of the request (`../transport/crossed-close.ts`). */
   readonly unread: boolean
+  /** The member reset the connection before any byte of the response. It may have read the request. */
+  readonly wasReset: boolean
   /** The member has said that it did not process the request. With `stale`, it may get the request again. */
   readonly refused: boolean
   /** The member has ended the request for a reason that its client can cause, which says nothing about its health. */

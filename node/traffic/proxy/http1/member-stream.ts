@@ -1,12 +1,14 @@
 /** The member side of an HTTP/1.1 exchange: sends the request on a new or pooled connection, reads the response. */
 import { wordBuffer } from '../../../base/bytes/words.ts'
 import { headRoomBytes } from '../http/forwarding.ts'
-import type { Head } from '../http/message/head.ts'
+import { isIdempotent, type Head } from '../http/message/head.ts'
 import { maxInterimResponses, type Peer, type RequestLine, type Upstream, type UpstreamOwner } from '../http/stream.ts'
 import { connectErrorCode, isShortage, type Attempts } from '../pool/attempts.ts'
 import type { PoolRuntime } from '../pool/pool.ts'
+import { abandonsIdleConnections, serverOf } from '../pool/server-software.ts'
 import { sameMember, type Runtime } from '../runtime/runtime.ts'
 import type { ErrorCode } from '../shared/error-codes.ts'
+import { isUnacknowledged, markOutput, NoMark, takeResetAfterFin } from '../transport/crossed-close.ts'
 import { SlowPeer } from '../transport/slow-peer.ts'
 import { Body, Framing, isKept, responseFraming } from './body.ts'
 import { chunkOf, lastChunkOf } from './chunked.ts'
@@ -22,11 +24,10 @@ const spareHeads: Buffer[] = []
 const maxSpareHeads = 256
 
 /**
- * A member's close of an idle connection arrives within this time of a request that has crossed it. With less, a busy
- * worker or a distant member would turn that race into a 502. With more, more of the requests that have crashed a
- * member would be sent again by their clients.
+ * After a member's FIN, the reset that proves a request unread takes up to one round trip. The waits for it double from
+ * 1 ms up to this one, about a second in all. A member that is further away causes a 502.
  */
-const crossedCloseMs = 1000
+const maxResetWaitMs = 512
 
 const nothing = Buffer.alloc(0)
 
@@ -38,6 +39,7 @@ export class MemberStream implements Upstream, MemberUser {
   cause = ''
   stale = false
   unread = false
+  wasReset = false
   readonly refused = false
   readonly rejected = false
   readonly #runtime: Runtime
@@ -62,8 +64,10 @@ export class MemberStream implements Upstream, MemberUser {
   #upgradesWithBody = false
   #addsChunks = false
   #requestEnded = false
-  /** When the request ended, by the worker's coarse clock. */
-  #sentMs = 0
+  /** From `markOutput`, for a request on a pooled connection that the proxy cannot repeat. */
+  #mark: number = NoMark.unknown
+  /** A write has met the reset that proves the request unread. */
+  #hasCrossedClose = false
 
   #state: number = State.head
   readonly #reader = new ResponseReader()
@@ -149,7 +153,6 @@ export class MemberStream implements Upstream, MemberUser {
   #endRequest(): void {
     const held = this.#earlySwitch
     this.#requestEnded = true
-    this.#sentMs = this.#runtime.nowMs
     if (held === undefined) return
     // The client's codec is still delivering the body, and cannot hand its connection to a tunnel before it returns.
     setImmediate(() => {
@@ -166,10 +169,19 @@ export class MemberStream implements Upstream, MemberUser {
   // — connections —
 
   open(reuse: boolean): boolean {
-    this.#member = this.#takeIdle(reuse)
-    if (this.#member !== undefined) return true
+    const member = (this.#member = this.#takeIdle(reuse))
+    if (member !== undefined) {
+      if ((!this.#hasBody && isIdempotent(this.#method)) || this.#markRequest(member)) return true
+      this.#detach()!.discardSurplus()
+    }
     this.reopen()
     return false
+  }
+
+  /** @returns false: the pooled connection is too risky for a request that cannot be repeated */
+  #markRequest(member: MemberConnection): boolean {
+    if (member.mayBeAbandoned && !member.signedIn && this.#attempts.pool!.plan.connectionReuse === 'safe') return false
+    return (this.#mark = markOutput(member.connection)) !== NoMark.closed
   }
 
   reopen(): void {
@@ -209,7 +221,6 @@ export class MemberStream implements Upstream, MemberUser {
     const member = this.#member!
     if (this.#signsIn) member.signedIn = true
     this.#requestEnded = !this.#hasBody
-    this.#sentMs = this.#runtime.nowMs
     const { connection } = member
     if (connection.writePart === undefined) connection.write(this.#head.subarray(0, this.#headLength))
     else connection.writePart(this.#head, 0, this.#headLength)
@@ -268,7 +279,8 @@ export class MemberStream implements Upstream, MemberUser {
     this.#member = undefined
     this.#slow = this.#earlySwitch = undefined
     this.#paused = false
-    this.#keeps = false
+    this.#keeps = this.#hasCrossedClose = false
+    this.#mark = NoMark.unknown
     this.#state = State.head
     this.#reader.reset()
     return member
@@ -330,6 +342,7 @@ export class MemberStream implements Upstream, MemberUser {
     // A member that declines an upgrade may have left the body unread, and would take it for the next request.
     if (this.#upgradesWithBody && !member!.signedIn) this.#keeps = false
     this.#idleSeconds = head.idleSeconds
+    if (member!.uses === 1) member!.mayBeAbandoned = abandonsIdleConnections(serverOf(head))
     member!.respondedEarly = !this.#requestEnded
     this.#state = last ? State.nothing : State.body
     reader.reset()
@@ -360,8 +373,27 @@ export class MemberStream implements Upstream, MemberUser {
     this.#isDelivering = false
   }
 
+  memberWriteFailed(error: string): void {
+    this.#hasCrossedClose = error === 'EPIPE' && isUnacknowledged(this.#member!.connection, this.#mark)
+  }
+
   memberEnded(): void {
+    this.#awaitReset(this.#member!, 1)
+  }
+
+  /** Reports the member's FIN, once it is known whether the request has crossed it. */
+  #awaitReset(member: MemberConnection, waitMs: number): void {
+    if (this.#member !== member) return
+    const wasReset = this.#hasCrossedClose || (this.#mark >= 0 && takeResetAfterFin(member.connection))
+    const isPending = this.#isSilent && isUnacknowledged(member.connection, this.#mark)
+    if (isPending && !wasReset && waitMs <= maxResetWaitMs)
+      return void setTimeout(() => this.#awaitReset(member, 2 * waitMs), waitMs)
+    this.#hasCrossedClose = isPending && wasReset
     this.memberClosed('')
+  }
+
+  get #isSilent(): boolean {
+    return this.#state === State.head && this.#interims === 0 && this.#reader.empty
   }
 
   memberClosed(error: string): void {
@@ -370,28 +402,23 @@ export class MemberStream implements Upstream, MemberUser {
     if (!member.established || isShortage(code)) return this.#fail(code, error)
     if (this.#state === State.body && this.#body.framing === Framing.close && error === '')
       return void this.#owner.data(nothing, 0, 0, true)
-    const isSilent = this.#state === State.head && this.#interims === 0 && this.#reader.empty
-    const stale = isSilent && member.uses > 1
-    // The kernel resets a connection that is closed with unread data, however long that data has waited.
-    const wasReset = error === 'ECONNRESET' || error === 'EPIPE'
-    const hasCrossed = stale && (!this.#requestEnded || this.#runtime.nowMs - this.#sentMs < crossedCloseMs)
+    const stale = this.#isSilent && member.uses > 1
+    // A write also gets EPIPE after a read has taken the error of a bare reset.
+    const unread = stale && this.#hasCrossedClose && (error === '' || error === 'EPIPE')
+    const wasReset = this.#isSilent && (error === 'ECONNRESET' || error === 'EPIPE')
     const when = stale
       ? 'as a request was sent on an idle connection'
       : this.#state === State.head
         ? 'before a complete response head'
         : 'during the response'
-    this.#fail(
-      'member-closed',
-      `${error === '' ? 'closed' : error} ${when}`,
-      stale,
-      isSilent && (wasReset || hasCrossed),
-    )
+    this.#fail('member-closed', `${error === '' ? 'closed' : error} ${when}`, stale, unread, wasReset)
   }
 
-  #fail(code: ErrorCode, cause: string, stale = false, unread = false): void {
+  #fail(code: ErrorCode, cause: string, stale = false, unread = false, wasReset = false): void {
     this.cause = cause
     this.stale = stale
     this.unread = unread
+    this.wasReset = wasReset
     this.#keeps = false
     this.#owner.reset(code)
   }

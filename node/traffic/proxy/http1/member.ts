@@ -14,6 +14,7 @@ export interface MemberUser {
   memberReceived(buffer: Buffer, start: number, end: number): void
   memberEnded(): void
   memberDrained(): void
+  memberWriteFailed(error: string): void
   memberClosed(error: string): void
 }
 
@@ -37,6 +38,8 @@ export class MemberConnection implements ConnectionOwner {
   signedIn = false
   /** The last response began before its request had ended, so the end of that request may still be on its way. */
   respondedEarly = false
+  /** As `abandonsIdleConnections`, from its first response. */
+  mayBeAbandoned = false
   /** As `IdleConnections.evicting`. */
   evicted = false
   closed_ = false
@@ -85,6 +88,9 @@ export class MemberConnection implements ConnectionOwner {
   }
   drained(): void {
     this.user?.memberDrained()
+  }
+  writeFailed(error: string): void {
+    this.user?.memberWriteFailed(error)
   }
   closed(_connection: Connection, error: string): void {
     this.closed_ = true

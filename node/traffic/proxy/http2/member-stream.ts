@@ -51,6 +51,7 @@ export class Http2MemberStream implements Upstream, StreamHandler, SessionWaiter
   cause = ''
   stale = false
   readonly unread = false
+  readonly wasReset = false
   refused = false
   rejected = false
   /** The member has reset the stream with HTTP_1_1_REQUIRED. */

@@ -75,6 +75,9 @@ class NegotiatedStream implements Upstream {
   get unread(): boolean {
     return this.#current.unread
   }
+  get wasReset(): boolean {
+    return this.#current.wasReset
+  }
   get refused(): boolean {
     return this.#current.refused
   }

@@ -127,6 +127,7 @@ class NetConnection implements Connection, Writer {
     if (this.#broken || this.socket.destroyed) return
     this.#broken = true
     this.#error = error
+    this.owner.writeFailed?.(error)
     if (!this.#readsOn) this.socket.destroy()
   }
   limitUnsent(bytes: number): void {

@@ -223,6 +223,7 @@ export class TlsConnection implements Connection {
     if (this.#broken || this.#socket === undefined || this.#socket.destroyed) return
     this.#broken = true
     this.#error = codeOf(error)
+    this.owner.writeFailed?.(this.#error)
     if (!this.#readsOn) this.#socket.destroy()
   }
   limitUnsent(bytes: number): void {

@@ -18,6 +18,8 @@ export interface ConnectionOwner {
   drained(connection: Connection): void
   /** `error` is empty after a clean close, and otherwise a name such as `ECONNREFUSED` or `ECONNRESET`. */
   closed(connection: Connection, error: string): void
+  /** The first write that fails, while the connection still has its descriptor. It must not act on the connection. */
+  writeFailed?(error: string): void
   /** The member's certificate is no longer valid, so the connection must carry no further request. */
   distrusted?(): void
 }

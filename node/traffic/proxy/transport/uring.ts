@@ -756,6 +756,7 @@ class RingConnection implements Connection, RingUser {
     if (this.#broken) return
     this.#broken = true
     this.#error = error
+    this.owner.writeFailed?.(error)
     // With `readsOn`, received data and its end are still delivered.
     if (!this.#readsOn || (this.#peerEnded && !this.#endHeld && this.#errorHeld === '')) this.#fail(error)
   }
