@@ -7,7 +7,6 @@ const claimHeaders = [{ claim: 'sub', header: 'X-User' }]
 const authProviders = {
   basic: [{ name: 'staff', users: [{ name: 'kim', password: 'correct horse' }] }],
   jwt: [{ name: 'api', secret: 'x'.repeat(32), claimHeaders }],
-  forward: [{ name: 'sso', pool: 'b' }],
 }
 
 function documentOf(listeners: object[], sites?: object[]) {
@@ -56,12 +55,6 @@ test('a listener that passes an identity header to a pool that trusts it is repo
   for (const safe of [guarded, { pool: 'b' }, { redirectToHttps: 443 }, { headers: { removeRequest: ['x-user'] } }])
     t.deepEqual(fields([guarded, safe]), [])
   t.deepEqual(fields([{}, {}], [{ name: 'shop', hosts, ...guarded }]), [])
-})
-
-test('forward auth is reported where the service and the members may read a path differently', (t) => {
-  const auth = { provider: 'sso' }
-  t.deepEqual(fields([{ auth }]), ['/listeners/0/auth'])
-  t.deepEqual(fields([{ auth, normalizePath: 'forward' }]), [])
 })
 
 test('a cache lifetime for every path is reported, but not one for some paths, for errors or by cookie', (t) => {

@@ -94,26 +94,6 @@ export function* cleartextPasswords(document: ConfigurationDocument): Steps<Haza
   })
 }
 
-export function* unnormalizedForwardAuth(document: ConfigurationDocument): Steps<Hazard[]> {
-  const places = yield* guardedPlaces(document, ['forward'], ({ normalizePath }) => normalizePath !== 'forward')
-  const pairs = Map.groupBy(places, ({ listener, use }) => `${listener.name} ${use.settings.provider}`)
-  return yield* mapSteps(pairs.values(), ([first]): Hazard => {
-    const {
-      listener,
-      use: { field, settings },
-    } = first!
-    const message = authMessages.rawPath({ listener: listener.name, provider: settings.provider! })
-    return {
-      object: listener.name,
-      field,
-      kind: 'risky-setting',
-      isHard: false,
-      identity: endpointOf(listener),
-      message,
-    }
-  })
-}
-
 function replacesHeader({ headers }: Listener | Route, header: string): boolean {
   if (headers === undefined) return false
   const set = headers.setRequest.filter(({ append }) => append !== true).map(({ name }) => name)

@@ -4,6 +4,8 @@ import type { FilterExchange } from '../../../traffic/proxy/http/filter.ts'
 import { ascii, copy, equalsIgnoreCase, headerNameMatches, put } from '../../../traffic/proxy/http/message/bytes.ts'
 import { FieldKind, fieldStride, Head, maxFields } from '../../../traffic/proxy/http/message/head.ts'
 import { connectionNames } from '../../../traffic/proxy/http/forwarding.ts'
+import { isNormal, normalize, pathEndOf, type PathMode } from '../../../traffic/proxy/route/path.ts'
+import { otherPaths } from '../../../traffic/proxy/rules/readings.ts'
 import { usesHttps } from './browser.ts'
 
 const crlf = ascii('\r\n')
@@ -31,6 +33,8 @@ const copiedKinds =
 /** Services read the first two to learn what was requested. The others would apply to the service's own response. */
 const omittedPrefixes = ['x-forwarded-', 'x-original-', 'if-', 'range', 'accept-encoding', 'trailer'].map(ascii)
 
+const noPaths: readonly string[] = []
+
 let bytes = Buffer.alloc(0)
 let subrequest: Head | undefined
 
@@ -39,12 +43,32 @@ export function startOf({ path, host }: ForwardProvider): Buffer {
   return ascii(`GET ${path} HTTP/1.1\r\nHost: ${host ?? ''}`)
 }
 
-/** @param start from `startOf`. @returns valid until the next call; undefined: no Host, or too many fields */
+/**
+ * The other paths that a member may take the request's path for, such as `/admin` for `/%61dmin` or `/admin;x`. The
+ * service must admit each of them too. @returns undefined: the path has dot segments or escapes that routes refuse too
+ */
+export function otherReadingsOf(head: Head, mode: PathMode): readonly string[] | undefined {
+  const { buffer, targetStart } = head
+  const end = pathEndOf(buffer, targetStart, head.targetEnd)
+  if (mode === 'off' || isNormal(buffer, targetStart, end)) return noPaths
+  const normal = Buffer.allocUnsafe(end - targetStart)
+  const length = normalize(buffer, targetStart, end, normal, mode === 'forward')
+  if (length < 0) return undefined
+  const sent = mode === 'forward' ? normal.toString('latin1', 0, length) : undefined
+  return otherPaths(head).filter((path) => path !== sent)
+}
+
+/**
+ * @param start from `startOf`
+ * @param path in place of the request's own
+ * @returns valid until the next call; undefined: no Host, or too many fields
+ */
 export function subrequestHead(
   exchange: FilterExchange,
   head: Head,
   start: Buffer,
   provider: ForwardProvider,
+  path?: string,
 ): Head | undefined {
   const { buffer, fields, hostStart, hostEnd } = head
   if (hostEnd === hostStart) return undefined
@@ -64,11 +88,11 @@ export function subrequestHead(
   result.addLines(head.added.subarray(0, head.addedLength))
   result.add(methodName, buffer, head.start, head.methodEnd)
   result.add(hostName, buffer, hostStart, hostEnd)
-  addUri(result, exchange, head, uriStart)
+  addUri(result, exchange, head, path, uriStart)
   if (provider.originalHeaders === true) {
     result.add(originalMethod, buffer, head.start, head.methodEnd)
-    addUri(result, exchange, head, originalUri)
-    addUri(result, exchange, head, usesHttps(head, exchange.client) ? originalHttps : originalHttp, true)
+    addUri(result, exchange, head, path, originalUri)
+    addUri(result, exchange, head, path, usesHttps(head, exchange.client) ? originalHttps : originalHttp, true)
   }
   return result
 }
@@ -93,16 +117,20 @@ function addUri(
   result: Head,
   { action: { matcher } }: FilterExchange,
   head: Head,
+  path: string | undefined,
   start: Buffer,
   withHost = false,
 ): void {
   const added = result.reserve(
-    start.length + head.hostEnd - head.hostStart + 3 * (head.targetEnd - head.targetStart) + 3,
+    start.length + head.hostEnd - head.hostStart + 3 * (head.targetEnd - head.targetStart) + (path?.length ?? 0) + 3,
   )
   let at = put(added, result.addedLength, start)
   if (withHost) at = copy(added, at, head.buffer, head.hostStart, head.hostEnd)
-  if (matcher.pathChanged) at = put(added, at, matcher.path.subarray(matcher.pathStart, matcher.pathEnd))
+  const queryStart = pathEndOf(head.buffer, head.targetStart, head.targetEnd)
+  if (path !== undefined) at = put(added, at, ascii(path))
+  else if (matcher.pathChanged) at = put(added, at, matcher.path.subarray(matcher.pathStart, matcher.pathEnd))
   else if (head.targetEmpty) at = put(added, at, slash)
-  at = copy(added, at, head.buffer, matcher.pathChanged ? matcher.queryStart : head.targetStart, head.targetEnd)
+  else at = copy(added, at, head.buffer, head.targetStart, queryStart)
+  at = copy(added, at, head.buffer, queryStart, head.targetEnd)
   result.addedLength = put(added, at, crlf)
 }

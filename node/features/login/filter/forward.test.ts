@@ -337,3 +337,39 @@ test('bug: timeouts and 5xx count against the service, unless only the client’
     t.is(findingAfter(fail, response('401 No')), undefined)
   }
 })
+
+/** With a service that refuses what begins with `/admin/`, and names the path that it was asked about as the user. */
+function judged(target: string, listener: object = {}): { asked: string[]; result: string } {
+  const proxy = proxyWith({}, listener)
+  const client = proxy.client()
+  client.receives(request(`GET ${target}`))
+  const asked: string[] = []
+  while (client.sent === '') {
+    const connection = proxy.last
+    connection.connects()
+    const uri = /X-Forwarded-Uri: (.*)/.exec(connection.sent)?.[1]
+    if (uri === undefined) return { asked, result: connection.sent.match(/GET \S+|X-User: .*/g)!.join(', ') }
+    asked.push(uri)
+    const status = uri.startsWith('/admin/') ? '403 Forbidden' : '200 OK'
+    connection.receives(response(status, `Connection: close\r\nX-User: ${uri}\r\n`))
+  }
+  return { asked, result: client.sent.slice(9, 12) }
+}
+
+test('bug: a path that the service refuses is refused in every spelling that a member may serve', (t) => {
+  for (const normalizePath of ['match', 'forward'])
+    for (const target of ['/admin/a', '/%61dmin/a', '//admin/a', '/admin;x/a', '/admin%2Fa', '/admin\\a'])
+      t.is(judged(target, { normalizePath }).result, '403', target)
+  for (const target of ['/public/../admin/a', '/public/%2e%2e/admin/a', '/public/..;/admin/a'])
+    t.deepEqual(judged(target), { asked: [], result: '400' })
+})
+
+test('an ordinary path costs one subrequest, and members get an ambiguous one as it was sent', (t) => {
+  for (const target of ['/a/b?c=//%2F..', '/a%20b/%EA%B0%80', '/.well-known/a'])
+    t.deepEqual(judged(target), { asked: [target], result: `GET ${target}, X-User: ${target}` })
+  t.deepEqual(judged('/projects/a%2Fb?c'), {
+    asked: ['/projects/a%2Fb?c', '/projects/a/b?c'],
+    result: 'GET /projects/a%2Fb?c, X-User: /projects/a%2Fb?c',
+  })
+  t.deepEqual(judged('/a/../%62', { normalizePath: 'off' }).asked, ['/a/../%62'])
+})

@@ -9,13 +9,14 @@ import { fieldStride, type Head } from '../../../traffic/proxy/http/message/head
 import { reasonPhrase } from '../../../traffic/proxy/http/message/reason-phrases.ts'
 import { Subrequest, type SubrequestHandler } from '../../../traffic/proxy/http/subrequest.ts'
 import { hashValueOf } from '../../../traffic/proxy/http/variables.ts'
+import type { PoolRuntime } from '../../../traffic/proxy/pool/pool.ts'
 import type { Runtime } from '../../../traffic/proxy/runtime/runtime.ts'
 import type { ErrorCode } from '../../../traffic/proxy/shared/error-codes.ts'
 import { unavailableGuard, type Gate, type GuardFactory } from '../../auth/filter/exports.ts'
 import { isNavigation, originOf, redirectTo, returnTargetOf } from './browser.ts'
 import { connectFaults, ForwardCounter, loginChannel, type ForwardPlan, type LoginChannel } from './channel.ts'
 import { probeIfAllowed, recordFault } from './forward-probe.ts'
-import { startOf, subrequestHead } from './forward-request.ts'
+import { otherReadingsOf, startOf, subrequestHead } from './forward-request.ts'
 
 /** Subrequests of one worker to one provider. */
 const maxChecks = 1024
@@ -50,6 +51,12 @@ interface Guard {
   readonly context: FilterContext
   readonly gate: Gate
   readonly provider: ForwardPlan
+  readonly pool: PoolRuntime
+  /** From `startOf`. */
+  readonly start: Buffer
+  readonly timeoutMs: number
+  /** The latest check of a request. */
+  readonly checks: ExchangeSlot<Check>
   readonly identityNames: readonly Uint8Array[]
   /** `from` is in lower case, and `lead` is the new name with its colon. */
   readonly renamed: readonly { readonly from: Uint8Array; readonly lead: Uint8Array }[]
@@ -66,26 +73,17 @@ export const forwardGuard: GuardFactory = (context, gate) => {
     from: ascii(from.toLowerCase()),
     lead: ascii(`${to}: `),
   }))
-  const guard: Guard = { context, gate, provider, identityNames, renamed, load: loadOf(runtime, provider.name) }
   const checks = (checkSlots[gate.position] ??= new ExchangeSlot())
   const start = startOf(provider)
   const timeoutMs = durationMs(provider.authTimeout)
+  const load = loadOf(runtime, provider.name)
+  const guard: Guard = { context, gate, provider, pool, start, timeoutMs, checks, identityNames, renamed, load }
   const addCookies = (exchange: FilterExchange, head: Head): void =>
     head.addLines(checks.get(exchange)?.cookies ?? nothing)
   return {
     onRequestHead(exchange, head) {
-      if (guard.load.checks >= maxChecks) return unavailable(guard, exchange, 'too many subrequests are in progress')
-      const request = subrequestHead(exchange, head, start, provider)
-      if (request === undefined) {
-        exchange.fail('bad-request')
-        return Verdict.replied
-      }
-      const check = new Check(guard, exchange)
-      const refusal = check.subrequest.send(pool, request, { timeoutMs, key: hashValueOf(exchange, pool, head) })
-      if (refusal !== '') return unavailable(guard, exchange, refusal)
-      guard.load.checks++
-      checks.set(exchange, check)
-      return Verdict.pause
+      const paths = otherReadingsOf(head, listener.plan.normalizePath)
+      return paths === undefined ? refuse(exchange) : ask(guard, exchange, head, paths)
     },
     onResponseHead: addCookies,
     onLocalReply: addCookies,
@@ -97,6 +95,28 @@ export const forwardGuard: GuardFactory = (context, gate) => {
     },
     onFinish: (exchange) => checks.get(exchange)?.close(),
   }
+}
+
+function refuse(exchange: FilterExchange): number {
+  exchange.fail('bad-request')
+  return Verdict.replied
+}
+
+/**
+ * Sends a subrequest for the request's own path or, after the `earlier` check has admitted it, for the next of `paths`.
+ * @returns one of `Verdict`
+ */
+function ask(guard: Guard, exchange: FilterExchange, head: Head, paths: readonly string[], earlier?: Check): number {
+  const { pool, timeoutMs } = guard
+  if (guard.load.checks >= maxChecks) return unavailable(guard, exchange, 'too many subrequests are in progress')
+  const request = subrequestHead(exchange, head, guard.start, guard.provider, earlier && paths[0])
+  if (request === undefined) return refuse(exchange)
+  const check = new Check(guard, exchange, earlier === undefined ? paths : paths.slice(1), earlier)
+  const refusal = check.subrequest.send(pool, request, { timeoutMs, key: hashValueOf(exchange, pool, head) })
+  if (refusal !== '') return unavailable(guard, exchange, refusal)
+  guard.load.checks++
+  guard.checks.set(exchange, check)
+  return Verdict.pause
 }
 
 function loadOf(runtime: Runtime, provider: string): { checks: number } {
@@ -153,19 +173,26 @@ function identityLines(head: Head, { identityNames, renamed }: Guard): Buffer {
 class Check implements SubrequestHandler {
   readonly subrequest: Subrequest
   /** Set-Cookie lines for the client's response, whatever that will be. */
-  cookies = nothing
+  cookies: Buffer
+  /** The identity headers, from the check of the request's own path. */
+  #identity: Buffer | undefined
+  /** The other readings of the path that are still to be checked. */
+  readonly #paths: readonly string[]
   readonly #guard: Guard
   readonly #exchange: FilterExchange
   readonly #id: number
   #open = true
   #status = 0
-  /** Identity headers, or the fields of a refusal. */
+  /** Of this response: identity headers, or the fields of a refusal. */
   #lines = nothing
   #bodyFields = nothing
   #body: Buffer[] | undefined
   #bodyBytes = 0
 
-  constructor(guard: Guard, exchange: FilterExchange) {
+  constructor(guard: Guard, exchange: FilterExchange, paths: readonly string[], earlier: Check | undefined) {
+    this.cookies = earlier?.cookies ?? nothing
+    this.#identity = earlier === undefined ? undefined : earlier.#identity
+    this.#paths = paths
     this.#guard = guard
     this.#exchange = exchange
     this.#id = exchange.id
@@ -184,7 +211,7 @@ class Check implements SubrequestHandler {
     const cookies = linesOf(head, setCookie)
     if (cookies.length + this.#lines.length + this.#bodyFields.length > maxRelayedBytes)
       return this.#fail('the response headers are too large')
-    this.cookies = cookies
+    if (cookies.length > 0) this.cookies = cookies
   }
 
   onData(bytes: Buffer, start: number, end: number): void {
@@ -202,9 +229,10 @@ class Check implements SubrequestHandler {
     Atomics.store(provider.counters, ForwardCounter.hasVerdict, 1)
     const head = exchange.pausedHead(this.#id)
     if (head === undefined) return
-    if (this.#status >= 300) gate.deny(exchange, refusalOf(this.#status, head), this.#refusal(head))
-    else if (gate.allow(exchange, head, { claims: noClaims, lines: this.#lines }) === Verdict.continue)
-      exchange.resume(this.#id)
+    if (this.#status >= 300) return void gate.deny(exchange, refusalOf(this.#status, head), this.#refusal(head))
+    const lines = (this.#identity ??= this.#lines)
+    if (this.#paths.length > 0) ask(this.#guard, exchange, head, this.#paths, this)
+    else if (gate.allow(exchange, head, { claims: noClaims, lines }) === Verdict.continue) exchange.resume(this.#id)
   }
 
   close(): void {
