@@ -35,6 +35,8 @@ export const formerKeysLevel = 9
 export const listRecordsLevel = 9
 /** The command level of the table `persistence-names`, which each revision updates. */
 export const persistenceNamesLevel = 10
+/** The command level of the table `logouts`. */
+export const logoutRecordsLevel = 11
 
 /** The limits of each key-value table, with sizes in UTF-16 code units. A full table does not affect the others. */
 export const recordLimits = {
@@ -65,6 +67,7 @@ export const recordTables = [
   'former-keys',
   'lists',
   'persistence-names',
+  'logouts',
 ] as const
 export type RecordTable = (typeof recordTables)[number]
 
@@ -152,6 +155,7 @@ export function emptyRecords(): Readonly<Record<RecordTable, RecordStore>> {
     'former-keys': new RecordStore(),
     lists: new RecordStore(),
     'persistence-names': new RecordStore(),
+    logouts: new RecordStore(),
   }
 }
 

@@ -93,5 +93,7 @@ export const tableCoverage: Readonly<Record<RecordTable, Coverage | CopiedTable>
   consul: 'rebuilt',
   backups: 'rebuilt',
   syslog: 'rebuilt',
+  // Another cluster cannot read the cookies of these sessions.
+  logouts: 'rebuilt',
   activation: 'rebuilt',
 }

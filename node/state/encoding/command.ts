@@ -18,6 +18,7 @@ import {
   authorityRecordsLevel,
   backupRecordsLevel,
   consulRecordsLevel,
+  logoutRecordsLevel,
   persistenceNamesLevel,
   persistenceRecordsLevel,
   monitorRecordsLevel,
@@ -509,6 +510,7 @@ function readRecordsCommand(kind: 'records', fields: Fields, base: CommonFields)
   if (fields.any('table') === 'former-keys') requireLevel(level, formerKeysLevel)
   if (fields.any('table') === 'lists') requireLevel(level, listRecordsLevel)
   if (fields.any('table') === 'persistence-names') requireLevel(level, persistenceNamesLevel)
+  if (fields.any('table') === 'logouts') requireLevel(level, logoutRecordsLevel)
   requireLevel(level, recordsLevel)
   return {
     ...base,

@@ -111,6 +111,14 @@ export type Outcome =
   | { readonly result: 'allowed'; readonly session: SessionData }
   | { readonly result: 'invalid' | 'forbidden' | 'unavailable' }
 
+export interface Logout {
+  readonly id: string
+  /** The refresh token, if the session has one. */
+  readonly token: string | undefined
+  /** When the session would have ended by itself. */
+  readonly untilEpochMs: number
+}
+
 export interface LoginChannel {
   /** By the name of the provider. */
   readonly state: {
@@ -121,7 +129,7 @@ export interface LoginChannel {
   }
   readonly toService:
     | { readonly ticket: string; readonly provider: string; readonly question: Question }
-    | { readonly provider: string; readonly logout: Refresh }
+    | { readonly provider: string; readonly logout: Logout }
   readonly toWorker: { readonly ticket: string; readonly outcome: Outcome }
 }
 export const loginChannel = 'login'

@@ -1,8 +1,8 @@
 /** The ids of the sessions that a logout or the provider has ended. All workers of a node see an end at once. */
 import { Notices } from '../../../traffic/proxy/shared/notices.ts'
 
-/** A session that has been forgotten here still ends at its next refresh. */
-const maxIds = 10_000
+/** As many as the cluster stores. A session that has been forgotten here still ends at its next refresh, or expires. */
+const maxIds = 20_000
 
 export class EndedSessions {
   readonly #notices: Notices

@@ -117,7 +117,7 @@ function logOut(
   const { provider, gate } = candidates.find((_, i) => sessions[i] !== undefined) ?? candidates[0]!
   if (isCrossSite(head)) return gate.deny(exchange, 'forbidden')
   for (const [i, session] of sessions.entries())
-    if (session?.refresh !== undefined) Providers.of(runtime).logOut(candidates[i]!.gate.provider, session.refresh)
+    if (session !== undefined) Providers.of(runtime).logOut(candidates[i]!.gate.provider, session)
   const cookies = candidates.map((candidate) => deleteSessionCookies(candidate.gate.provider, head, secure)).join('')
   const { logoutUrl } = provider.plan
   exchange.reply(

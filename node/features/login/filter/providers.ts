@@ -5,10 +5,10 @@ import type { Head } from '../../../traffic/proxy/http/message/head.ts'
 import type { WorkerChannel } from '../../../traffic/proxy/runtime/channels.ts'
 import type { Runtime } from '../../../traffic/proxy/runtime/runtime.ts'
 import type { Gate } from '../../auth/filter/exports.ts'
-import { loginChannel, type LoginChannel, type OidcPlan, type Outcome, type Question, type Refresh } from './channel.ts'
+import { loginChannel, sessionEndOf, type LoginChannel, type OidcPlan, type Outcome, type Question } from './channel.ts'
 import { EndedSessions } from './ended-sessions.ts'
 import { redirectToProvider, type NewLogin } from './replies.ts'
-import { Sessions } from './sessions.ts'
+import { Sessions, type Session } from './sessions.ts'
 
 /** A worker's requests that wait for one provider. Users without a session cannot take the others' share. */
 const maxWaiting = { login: 256, refresh: 2048 } as const
@@ -80,9 +80,11 @@ export class Providers {
   }
 
   /** Ends a session on all workers and nodes, and at the provider. */
-  logOut(provider: string, refresh: Refresh): void {
-    this.#ended!.add(refresh.id)
-    this.#channel.post({ provider, logout: refresh })
+  logOut(provider: string, session: Session): void {
+    const { id, refresh } = session
+    const untilEpochMs = sessionEndOf(session, this.get(provider)!.plan)
+    this.#ended!.add(id)
+    this.#channel.post({ provider, logout: { id, token: refresh?.token, untilEpochMs } })
   }
 
   #update(): void {

@@ -15,6 +15,8 @@ const maxCandidates = 3
 const hashedBytes = 16
 
 export interface Session extends Identity {
+  /** What a logout ends. Without a refresh token, a session has only one cookie, and the id is the end of that. */
+  readonly id: string
   readonly host: Uint8Array
   readonly confirmedEpochMs: number
   readonly refresh: Refresh | undefined
@@ -27,8 +29,13 @@ export interface Session extends Identity {
 /** A buffer from the shared pool would keep a whole slab alive. */
 const ownBytes = (text: string): Uint8Array => new Uint8Array(ascii(text))
 
-export function sessionOf({ claims, lines, confirmedEpochMs, refresh }: SessionData, head: Head): Session {
+export function sessionOf(
+  { claims, lines, confirmedEpochMs, refresh }: SessionData,
+  head: Head,
+  cookieId = '',
+): Session {
   return {
+    id: refresh?.id ?? cookieId,
     claims,
     lines: ownBytes(lines),
     maxBytes: maxSessionHeaderBytes,
@@ -75,8 +82,8 @@ export class Sessions {
     return undefined
   }
 
-  hasEnded({ refresh, isRefused }: Session): boolean {
-    return refresh !== undefined && (isRefused || this.#endedIds.has(refresh.id))
+  hasEnded({ id, isRefused }: Session): boolean {
+    return isRefused || this.#endedIds.has(id)
   }
 
   /** Decrypts the cookie at the cursor. */
@@ -85,7 +92,7 @@ export class Sessions {
     const cookie = head.buffer.toString('latin1', start, end)
     const data = readSession(this.key, head, cookie.slice(0, valueStart - 1), cookie.slice(valueStart))
     if (data === undefined) return undefined
-    const session = sessionOf(data, head)
+    const session = sessionOf(data, head, head.buffer.toString('latin1', end - hashedBytes, end))
     // `find` checks the lifetime, which may change.
     this.#cache.set(head.buffer, start, end, session, Infinity, JSON.stringify(data).length)
     return session

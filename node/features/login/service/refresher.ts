@@ -4,7 +4,7 @@
  * it refreshes, and all nodes remember the result for requests that still carry the previous cookie.
  */
 import { setTimeout as delay } from 'node:timers/promises'
-import type { Outcome, Refresh, RefreshableSession } from '../filter/channel.ts'
+import type { Logout, Outcome, Refresh, RefreshableSession } from '../filter/channel.ts'
 import type { Peers } from '../../../services/peers.ts'
 import { isRecentSession, RecentSessions, type RecentSession } from './recent-sessions.ts'
 
@@ -79,9 +79,15 @@ export class Refresher {
   }
 
   /** Ends a session on all nodes, and revokes its latest token. */
-  logOut({ id, token }: Refresh, issuer: TokenIssuer): void {
+  logOut({ id, token }: Logout, issuer: TokenIssuer): void {
     const latest = this.#recent.get(id)?.session?.refresh.token ?? token
-    if (this.#publish({ id, session: undefined, clientGeneration: 0 })) void issuer.revoke(latest)
+    if (this.#publish({ id, session: undefined, clientGeneration: 0 }) && latest !== undefined)
+      void issuer.revoke(latest)
+  }
+
+  /** Ends a session on this node. */
+  end(id: string): void {
+    this.#merge({ id, session: undefined, clientGeneration: 0 })
   }
 
   /** @returns undefined: the session has ended, or the cookie is superseded */

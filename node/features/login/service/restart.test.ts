@@ -1,6 +1,7 @@
 /** Callbacks without the cookie of their login: the login starts again, or ends on a page with a link. */
 import test from 'ava'
 import type { ServiceCluster } from '../../../services/context.ts'
+import { RecordStore } from '../../../state/records.ts'
 import { CookieJar } from '../testing/cookie-jar.ts'
 import { documentOf, Node, sessionName, setUp, useClock } from '../testing/login-node.ts'
 
@@ -101,8 +102,10 @@ test("the listener's own error page replaces that of a failed login", async (t) 
 test('until an upgrade is finished, states and sessions have the form that older nodes read', async (t) => {
   const { provider, jar } = await setUp(t)
   provider.refreshTokens = 'rotating'
-  const state = { level: 5 }
-  const node = new Node(t, documentOf(provider.issuer), { cluster: { state: () => state } as ServiceCluster })
+  const state = { level: 5, records: () => new RecordStore() }
+  const node = new Node(t, documentOf(provider.issuer), {
+    cluster: { state: () => state } as unknown as ServiceCluster,
+  })
   node.service.stateChanged()
   const { location } = await node.visit(jar, '/doc')
   t.regex(parameter(location, 'state'), /^[\w-]{22}$/)

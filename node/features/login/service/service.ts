@@ -21,6 +21,7 @@ import { ForwardContact } from './forward-contact.ts'
 import { ProviderSessions, type Counters, type ProviderParts } from './provider-sessions.ts'
 import { Refresher } from './refresher.ts'
 import { policyOf } from './session-policy.ts'
+import { StoredLogouts } from './stored-logouts.ts'
 
 /** Nodes below this command level cannot read a `state` with a note, and take no part in a refresh or a logout. */
 const restartAndRefreshLevel = 6
@@ -43,8 +44,9 @@ export class LoginService implements Service {
   readonly #channel: ServiceChannel<LoginChannel>
   readonly #failures = new FailureLog()
   /** Holds more ids than a worker keeps, although both the worker and the service write a logout. */
-  readonly #ended = new Notices(allocateNotices(32_768, 30))
+  readonly #ended = new Notices(allocateNotices(65_536, 30))
   readonly #refresher: Refresher
+  readonly #logouts: StoredLogouts | undefined
   readonly #optionalWaitMs: number
   /** Whether the cluster has reached `restartAndRefreshLevel`. */
   #isUpgraded: boolean
@@ -61,12 +63,16 @@ export class LoginService implements Service {
     const channel = (this.#channel = context.channels.get<LoginChannel>(loginChannel))
     this.#isUpgraded = context.cluster === undefined
     this.#refresher = new Refresher(context.nodeId, context.peers, (id) => this.#ended.write(id))
+    this.#logouts = context.cluster && new StoredLogouts(context.cluster, (id) => this.#refresher.end(id))
     channel.onMessage = (worker, message) => {
       const provider = this.#oidc.get(message.provider)
       if ('ticket' in message) {
         const { ticket, question } = message
         void this.#answer(provider, question).then((outcome) => channel.send(worker, { ticket, outcome }))
-      } else if (provider !== undefined) this.#refresher.logOut(message.logout, this.#sessionsOf(provider))
+      } else if (provider !== undefined) {
+        this.#refresher.logOut(message.logout, this.#sessionsOf(provider))
+        this.#logouts?.add(message.logout.id, message.logout.untilEpochMs)
+      }
     }
   }
 
@@ -96,6 +102,8 @@ export class LoginService implements Service {
       })
     }
     for (const { connection } of before.values()) connection.close()
+    // Before the workers get the keys with which they would accept these sessions.
+    if (this.#oidc.size > 0) this.#logouts?.load()
     this.#publish()
   }
 
@@ -107,6 +115,7 @@ export class LoginService implements Service {
   }
 
   stateChanged(): void {
+    if (this.#oidc.size > 0) this.#logouts?.load()
     if (this.#isUpgraded || this.#context.cluster!.state().level < restartAndRefreshLevel) return
     this.#isUpgraded = true
     this.#publish()
@@ -115,6 +124,7 @@ export class LoginService implements Service {
   everySecond(): void {
     for (const { connection } of this.#oidc.values()) connection.poll()
     for (const forward of this.#forward.values()) forward.collect()
+    void this.#logouts?.write()
     this.#failures.flush(performance.now(), ({ text, count }) => this.#context.log('warn', text, { count }))
   }
 
