@@ -3,7 +3,7 @@ import { appendFileSync, chownSync, readFileSync, statSync, writeFileSync } from
 import { join } from 'node:path'
 import { startText, until } from '../examples/example.ts'
 import { probeOnce, selfSigned, untilHealth, untilState } from './checks.ts'
-import { holdSession, postgresPrograms, sql, startPostgres, type Endpoint } from './postgresql.ts'
+import { holdSession, postgresPrograms, runPostgres, sql, startPostgres, type Endpoint } from './postgresql.ts'
 import { testWith } from './programs.ts'
 import { freePort } from '../../testing/ports.ts'
 
@@ -63,6 +63,43 @@ for (const transport of ['net', 'io_uring']) {
     t.false(haechi.log().includes('check password'))
   })
 }
+
+test('bug: a replaced PostgreSQL primary stays out while its successor restarts', async (t) => {
+  const a = await startPostgres(t, await endpoint())
+  await sql(a, "CREATE ROLE haechi LOGIN PASSWORD 'check'; CREATE TABLE t (n int)")
+  const b = await startPostgres(t, await endpoint(), a)
+  const members = Object.entries({ a, b }).map(([name, { address, port }]) => ({ name, address, port }))
+  const healthCheck = {
+    type: 'postgresql',
+    user: 'haechi',
+    password: 'check',
+    role: 'primary',
+    interval: '200ms',
+    timeout: '30s',
+  }
+  const fronts = { 'single-active': await endpoint(), 'round-robin': await endpoint() }
+  const pools = Object.keys(fronts).map((name) => ({ name, balance: name, members, healthCheck }))
+  const listeners = Object.entries(fronts).map(([name, at]) => ({ name, ...at, protocol: 'tcp', pool: name }))
+  const haechi = await startText(t, 'postgresql', JSON.stringify({ haechi: 1, pools, listeners }), { members: false })
+  const usedPorts = () =>
+    Promise.all(Object.values(fronts).map((at) => sql(at, 'SELECT inet_server_port()').catch(() => '')))
+  const untilUsed = ({ port }: Endpoint) =>
+    until(`port ${port} is used`, async () => (await usedPorts()).every((used) => used === String(port)))
+  await untilUsed(a)
+  await untilState(haechi, 'round-robin/b', 'down (standby)')
+
+  await a.stop('SIGINT')
+  await sql(b, 'SELECT pg_promote()')
+  await untilUsed(b)
+  await until('the promotion is noted', () => haechi.log().includes('has replaced the primary'))
+  await runPostgres(t, a)
+  await b.stop('SIGINT')
+  await untilHealth(haechi, { 'single-active/b': 'down', 'round-robin/b': 'down' })
+  t.deepEqual(await usedPorts(), ['', ''])
+  await runPostgres(t, b)
+  await untilUsed(b)
+  await untilHealth(haechi, { 'single-active/a': 'down', 'round-robin/a': 'down' })
+})
 
 test('the PostgreSQL check logs in with SCRAM, MD5, a clear password or none, and over TLS', async (t) => {
   const server = await startPostgres(t, await endpoint())

@@ -1,7 +1,7 @@
 /** Real PostgreSQL servers on loopback: a primary that requires SCRAM-SHA-256, and streaming replicas of it. */
 import { execFile, execFileSync } from 'node:child_process'
 import { appendFileSync, chownSync, globSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
 import { promisify } from 'node:util'
 import type { ExecutionContext } from 'ava'
 import { scratchDirectory, startProgram, type Program } from './programs.ts'
@@ -61,11 +61,20 @@ export async function startPostgres(t: ExecutionContext, endpoint: Endpoint, pri
   } else {
     await run(`${binaries}pg_basebackup`, [...connectTo(primary), '-D', directory, '-R', '-N', '-c', 'fast'], options)
   }
+  return runPostgres(t, { ...endpoint, directory })
+}
+
+/** Starts a server on its existing data directory. */
+export async function runPostgres(
+  t: ExecutionContext,
+  { address, port, directory }: Endpoint & Pick<Postgres, 'directory'>,
+): Promise<Postgres> {
+  const endpoint = { address, port }
   const server = startProgram(
     t,
     `${binaries}postgres`,
     [...connectTo(endpoint), '-D', directory, '-F', '-k', ''],
-    options,
+    unprivilegedIn(dirname(directory)),
   )
   // SIGTERM would wait for open sessions.
   t.teardown(() => server.stop('SIGQUIT'))

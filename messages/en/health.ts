@@ -80,6 +80,8 @@ export const healthMessages = defineMessages('health', {
   passed: 'check passed in {{ms}} ms',
   role: 'role is {{role}} in {{ms}} ms',
   wrongRole: 'role is {{role}}, expected {{expected}}',
+  replacedPrimary:
+    'replaced primary, whose data may be old; make it a replica, or use it with `haechi active-member switch {{pool}} {{member}}`',
   replicationUnchecked:
     'role is replica, but replication was not checked; grant the user SELECT on performance_schema.replication_connection_status and replication_applier_status',
   replicationStopped: 'role is replica, but replication is not running',

@@ -103,7 +103,7 @@ export const remediesMessages = defineMessages('remedies', {
   clusterPassive:
     'A test of a backup needs no action. To replace the original cluster, shut it down and run `haechi activate`.',
   severalPrimaries:
-    'A former primary can get writes although its data is old. Stop it or make it a replica, unless these members share their data.',
+    'Make the server with the old data a replica, or stop it. To use a replaced primary instead, run `haechi active-member switch POOL MEMBER`. If all servers are meant to take writes, remove `role` from the check.',
   singleNode: 'There is no failover. Add a second node and a witness.',
   fenceLimited: 'The kernel still enforces the lease. Do not flush nftables on this host, or use Linux 6.9 or later.',
   ioUringUnavailable: 'All features work. Fix the cause and restart the node, or accept it with HAECHI_TRANSPORT=net.',

@@ -214,7 +214,7 @@ export class Reconciler {
     plane.health.configure(expanded.pools, plane.vipChecks.pools)
     await plane.health.configured()
     const healthOf = plane.health.healthOf.bind(plane.health)
-    plane.services.call('usePools', { revision, document, pools: expanded.pools, healthOf })
+    plane.services.call('usePools', { revision, document, pools: expanded.pools, healthOf, health: plane.health })
     await plane.direct.apply(expanded)
   }
 

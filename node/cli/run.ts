@@ -219,7 +219,8 @@ export async function runStandalone(options: RunOptions): Promise<void> {
   const applyHealthChecks = async (document: ConfigurationDocument): Promise<void> => {
     health.configure(document.pools)
     await health.configured()
-    services.call('usePools', { revision, document, pools: document.pools, healthOf: health.healthOf.bind(health) })
+    const healthOf = health.healthOf.bind(health)
+    services.call('usePools', { revision, document, pools: document.pools, healthOf, health })
   }
   const discovery: StandaloneDiscovery = new StandaloneDiscovery({
     ...plane,

@@ -92,6 +92,7 @@ const coreFindings = {
   'dependency-failing': alarm('dependency', 5, 60, 9),
   'discovery-failing': alarm('member', 15, 60),
   'pool-empty': alarm('pool', 3, 30),
+  'several-primaries': alarm('pool', 15, 60, 11),
   'standby-lost': alarm('pool', 10, 60, 8),
   'member-down': alarm('member', 10, 60),
   'member-failing': alarm('member', 45, 60, 8),
@@ -134,7 +135,6 @@ const coreFindings = {
   'control-stalled': advisory('node'),
   'no-witness': advisory('cluster'),
   'single-node': advisory('cluster'),
-  'several-primaries': advisory('pool'),
   // Limits of a host.
   'storage-slow': advisory('node'),
   'storage-rewritten': advisory('node'),

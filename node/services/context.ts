@@ -10,6 +10,7 @@ import type { Log } from '../observe/node-log/log.ts'
 import type { Page } from '../observe/metrics/metrics.ts'
 import type { NodeReport, NodeTrouble } from '../observe/report.ts'
 import type { ClusterOverview } from '../observe/schemas.ts'
+import type { HealthMonitor } from '../traffic/health/monitor.ts'
 import type { ServiceChannels } from '../traffic/proxy/control/channels.ts'
 import type { Proxy } from '../traffic/proxy/control/proxy.ts'
 import type { Locator } from '../traffic/proxy/geo/locator.ts'
@@ -106,6 +107,7 @@ export interface AppliedPools {
   readonly pools: ConfigurationDocument['pools']
   /** By this node's active checks. Undefined: the member has been removed since. */
   readonly healthOf: (pool: string, member: string) => MemberHealth | undefined
+  readonly health: Pick<HealthMonitor, 'statusOf' | 'roleOf' | 'setReplacedPrimaries'>
 }
 
 /** An enabled synthetic monitor, as a guard sees it. */

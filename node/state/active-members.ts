@@ -1,4 +1,4 @@
-/** The records that name the active members of `single-active` pools (`node/features/writer`). Pure. */
+/** The records of the active members of `single-active` pools, and of the roles of database servers (`node/features/writer`). Pure. */
 import type { Member } from '../config/schema/document.ts'
 import type { Records } from './records.ts'
 
@@ -23,7 +23,34 @@ export const preferredBy = ({ active, preferred = [] }: Selection): readonly str
 
 export function selectionsOf({ entries }: Records): Selections {
   return new Map(
-    [...entries].map(([pool, { value, version }]) => [pool, { ...(JSON.parse(value) as Selection), version }]),
+    [...entries]
+      .filter(([key]) => !key.startsWith('('))
+      .map(([pool, { value, version }]) => [pool, { ...(JSON.parse(value) as Selection), version }]),
+  )
+}
+
+/**
+ * What is known of a database server in a pool with `role: primary`. `primary`: it has been used for writes.
+ * `replaced`: a promoted replica has taken its place.
+ */
+export type ServerRole = 'primary' | 'replica' | 'replaced'
+
+/** The command level of the records that hold a `ServerRole`. */
+export const serverRolesLevel = 11
+const rolePrefix = '(role) '
+export const roleKeyOf = (server: string): string => rolePrefix + server
+
+/** By server, as `serverOf` gives it. */
+export type ServerRoles = ReadonlyMap<string, { readonly role: ServerRole; readonly version: number }>
+
+export function serverRolesOf({ entries }: Records): ServerRoles {
+  return new Map(
+    [...entries]
+      .filter(([key]) => key.startsWith(rolePrefix))
+      .map(([key, { value, version }]) => [
+        key.slice(rolePrefix.length),
+        { role: JSON.parse(value) as ServerRole, version },
+      ]),
   )
 }
 

@@ -18,7 +18,14 @@ withBrowser('a pool gets one active member and more checks, and its member is sw
       await page.getByTestId('applied').waitFor()
     }
     // The fixture has no data plane that could select a member.
-    const view = { pool, member: 'db1', state: 'active', sinceEpochMs: Date.now(), standbys: ['db2', 'db3'] }
+    const view = {
+      pool,
+      member: 'db1',
+      state: 'active',
+      sinceEpochMs: Date.now(),
+      standbys: ['db2'],
+      replaced: ['db3'],
+    }
     await page.route('**/api/v1/active-members', (route) => route.fulfill({ json: [view] }))
     await page.route(`**/api/v1/pools/${pool}/active-member`, (route) =>
       route.fulfill({ json: Object.assign(view, route.request().postDataJSON(), { standbys: ['db1', 'db3'] }) }),

@@ -11,5 +11,8 @@ export const ActiveMemberView = Type.Object({
   }),
   sinceEpochMs: Nullable(EpochMs),
   standbys: Type.Array(Type.String(), { description: 'The other members that are up and can take over.' }),
+  replaced: Type.Array(Type.String(), {
+    description: 'Former primaries that pass their checks, but are used only if an operator switches to them.',
+  }),
 })
 export type ActiveMemberView = Shape<typeof ActiveMemberView>

@@ -12,8 +12,10 @@ test('bug: a member that is named just as the quorum returns starts an ordinary 
   const service = node.services.get(SingleActiveService)
   service.needsOperator = () => true
   service.nameActive = () => Promise.resolve()
-  service.views = () => [{ pool: 'db', member: null, state: 'no-quorum', sinceEpochMs: null, standbys: ['db2'] }]
-  service.switchTo = (pool, member) => writeOf(pool, 0, { preferred: [member] })
+  service.views = () => [
+    { pool: 'db', member: null, state: 'no-quorum', sinceEpochMs: null, standbys: ['db2'], replaced: [] },
+  ]
+  service.switchTo = (pool, member) => [writeOf(pool, 0, { preferred: [member] })]
   const request = { body: { member: 'db2' }, token: await t.context.token('operator') }
   const { text } = await call(api, 'PUT', '/pools/db/active-member', request)
   t.deepEqual(selectionsOf(node.state().records('active-members')).get('db')?.preferred, ['db2'], text)

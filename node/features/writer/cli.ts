@@ -7,8 +7,9 @@ import type { ActiveMemberView } from './api-schemas.ts'
 
 const switchLimitMs = 30_000
 
-function rowOf({ pool, member, state, sinceEpochMs, standbys }: ActiveMemberView): string[] {
-  return [pool, member ?? '-', state, sinceEpochMs === null ? '-' : localTime(sinceEpochMs), standbys.join(', ') || '-']
+function rowOf({ pool, member, state, sinceEpochMs, standbys, replaced = [] }: ActiveMemberView): string[] {
+  const since = sinceEpochMs === null ? '-' : localTime(sinceEpochMs)
+  return [pool, member ?? '-', state, since, standbys.join(', ') || '-', replaced.join(', ') || '-']
 }
 
 export function addActiveMemberCommands(program: Command, context: CommandContext): void {
@@ -21,14 +22,14 @@ export function addActiveMemberCommands(program: Command, context: CommandContex
       context.print(command, views, () =>
         views.length === 0
           ? 'No pool has `balance: single-active`.\n'
-          : table(context.terminal, ['POOL', 'MEMBER', 'STATE', 'SINCE', 'STANDBYS'], views.map(rowOf)),
+          : table(context.terminal, ['POOL', 'MEMBER', 'STATE', 'SINCE', 'STANDBYS', 'REPLACED'], views.map(rowOf)),
       )
     })
   group
     .command('switch')
     .description('reset all connections of the active member, and wait until another one has taken over')
     .argument('<pool>', 'name of the pool')
-    .argument('<member>', 'a member that is up')
+    .argument('<member>', 'a member that is up, or a replaced primary')
     .action(async (pool: string, member: string, _options: unknown, command: Command) => {
       const api = await context.connect(command)
       const path = `/pools/${encodeURIComponent(pool)}/active-member`

@@ -29,6 +29,8 @@ const down = (host, more = {}) =>
 const silent = (host) => down(host, coded('lastProbe', healthMessages.hostUnreachable()))
 const standby = (host) => down(host, { standby: true })
 const orphan = (host) => down(host, coded('lastProbe', healthMessages.replicationStopped()))
+const replaced = (host) => down(host, coded('lastProbe', healthMessages.replacedPrimary({ pool: 'db', member: 'a' })))
+const twoPrimaries = { troubles: [{ condition: 'several-primaries', object: 'db', severity: 'warning', detail: '' }] }
 const witness = (more) => ({ nodes: overviewOf().nodes.with(2, nodeOf('w', { role: 'witness', ...more })) })
 const pools = (...lists) => ({ pools: lists.map((members, at) => poolOf(names[at], ...members)) })
 const database = (...members) => ({ pools: [poolOf('db', ...members)] })
@@ -92,7 +94,11 @@ const cases = {
     { ...witness({ reachable: false, report: null }), vips: [{ name: 'v', holder: '', error: '' }] },
     'critical vip-unheld v, warning witness-gone w',
   ],
-  'a former primary that has returned': [database(up('1.1'), up('1.2')), 'info several-primaries db'],
+  'a replaced primary that has returned': [
+    { ...database(replaced('1.1'), up('1.2')), nodes: [...reports(twoPrimaries, twoPrimaries).nodes, overviewOf().nodes[2]] },
+    'warning several-primaries db +2',
+  ],
+  'two connection poolers in front of one primary': [database(up('1.1'), up('1.2')), ''],
   'a primary and its standby': [database(up('1.1'), standby('1.2')), ''],
   'only standbys': [database(standby('1.1'), standby('1.2')), 'critical pool-empty db'],
   'a member much slower than its peer': [pools(timed(20, 400), timed(20, 400)), 'warning member-slow p0/m1.1 +1'],

@@ -132,6 +132,8 @@ function* checkReport(id: string, report: NodeReport, { document }: Evidence): G
         listeners: [object],
         traffic: [{ code: condition, object }],
       })
+    else if (condition === 'several-primaries')
+      yield finding(severity, condition, object, { ...more, pools: [object], explains: [`primaries/${object}`] })
     else if (condition !== 'clients-missing') yield finding(severity, condition, object, more)
     else {
       const traffic = [{ code: 'holder-fault', object, ...coded('detail', detail) }] as const

@@ -1,6 +1,7 @@
 /** Checks pools and their members. A pool is checked again only when its view or the configuration has changed. Pure. */
 import { alarmsMessages } from '../../../messages/en/alarms.ts'
 import { about, clauses } from '../../../messages/en/common.ts'
+import { healthMessages } from '../../../messages/en/health.ts'
 import { messageAt } from '../../../messages/message.ts'
 import type { Reason } from '../../../messages/reason.ts'
 import type { Steps } from '../../base/slices/steps.ts'
@@ -117,18 +118,7 @@ function* checkPool(pool: PoolView, usage: Usage): Generator<Finding> {
         ...impact('pool-errors', hasErrors),
       })
   }
-  if (pool.up > 1) yield* checkPrimaries(pool, usage.pools.get(name))
   if (members.some(isSuspect) && !isPoolEmpty(pool)) yield* checkMembers(pool, usage.pools.get(name))
-}
-
-/** MySQL is left out, because all servers of a Galera cluster take writes. */
-function* checkPrimaries({ name, members }: PoolView, settings: Pool | undefined): Generator<Finding> {
-  const check = settings?.healthCheck
-  if (check?.role !== 'primary' || (check.type !== 'postgresql' && check.type !== 'redis')) return
-  const servers = new Set(members.filter(({ health }) => health === 'up').map(serverOf))
-  if (servers.size < 2) return
-  // The members may be connection poolers in front of one server, so this does not degrade the cluster.
-  yield finding('info', 'several-primaries', name, { detail: [...servers].join(', '), pools: [name] })
 }
 
 function emptyPool(pool: PoolView): Finding {
@@ -167,7 +157,7 @@ function* checkMembers({ name, members, up }: PoolView, settings: Pool | undefin
       return { ...scope, dueTo: [topic], explains: [topic, `pool-${symptom}/${name}`] }
     }
     if (isBroken(member)) {
-      const dueTo = [`down/${object}`]
+      const dueTo = [`down/${object}`, ...dueToPrimaries(name, member)]
       yield finding('warning', 'member-down', object, { ...scope, detail: messageAt(member, 'lastProbe'), dueTo })
     } else if (health === 'ejected') yield finding('warning', 'member-ejected', object, linked('errors'))
     else if (failure !== undefined && hasWorkingMember) {
@@ -192,9 +182,14 @@ function* checkMembers({ name, members, up }: PoolView, settings: Pool | undefin
     yield finding('warning', 'standby-lost', name, {
       detail: about(`${lost.name} (${serverOf(lost)})`, messageAt(lost, 'lastProbe')),
       pools: [name],
+      dueTo: dueToPrimaries(name, lost),
       explains: [`down/${name}/${lost.name}`],
     })
 }
+
+const replacedCode = healthMessages.replacedPrimary({ pool: '', member: '' }).code
+const dueToPrimaries = (pool: string, { lastProbeCoded }: MemberView): string[] =>
+  lastProbeCoded?.code === replacedCode ? [`primaries/${pool}`] : []
 
 const isWorking = ({ health, failure }: MemberView): boolean => health === 'up' && failure === undefined
 

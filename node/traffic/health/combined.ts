@@ -44,6 +44,12 @@ export const isCombined = ({ additionalChecks, agentCheck, trackPool }: Pool): b
 export const isHiddenPool = (name: string): boolean => /#(\d|agent)$/.test(name)
 export const isAgentPool = (name: string): boolean => name.endsWith('#agent')
 
+/** The name under which the monitor probes the pool's check with `role: primary`; undefined: it has none. */
+export function primaryCheckOf({ name, healthCheck, additionalChecks = [] }: Pool): string | undefined {
+  const index = [healthCheck, ...additionalChecks].findIndex(({ type, role }) => type !== 'none' && role === 'primary')
+  return index < 0 ? undefined : index === 0 ? name : `${name}#${index - 1}`
+}
+
 function hiddenPoolsOf(pool: Pool): Pool[] {
   const { name, additionalChecks = [], agentCheck } = pool
   const hidden = additionalChecks.map((check, index) => ({ ...withCheck(pool, check), name: `${name}#${index}` }))

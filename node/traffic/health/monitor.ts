@@ -4,29 +4,35 @@
  */
 import { performance } from 'node:perf_hooks'
 import { setImmediate as nextTurn } from 'node:timers/promises'
+import { healthMessages } from '../../../messages/en/health.ts'
 import { textOf, type Coded, type Message } from '../../../messages/message.ts'
 import type { ExpandedMember, HealthCheck, Member, Pool } from '../../config/schema/document.ts'
 import { listEdit } from '../../config/values/list-edit.ts'
+import { roleOfPath } from '../../config/values/role-path.ts'
 import type { MemberHealth } from '../../observe/counters.ts'
+import { serverOf } from '../../state/active-members.ts'
 import { ChangeLog, type HealthLog } from './change-log.ts'
 import type { JobKey, Order, Report, Scheduler, SchedulerOwner } from './orders.ts'
 import { withDuration } from './probe/detail.ts'
 import { targetOf } from './probe/job.ts'
 import { endpointOf, planFields, Planner, type CheckCertificates } from './probe/plan.ts'
 import type { OpenPassword } from './probe/settings.ts'
+import type { FoundServer } from './probe/target.ts'
 import { createProbe, type Probe, type ProbeResult } from './probes.ts'
 import { ProbeScheduler, type SchedulerSettings } from './scheduler.ts'
 import { isShortage } from './probe/shortage.ts'
 import { isLate, SlowMembers } from './slow-members.ts'
 import type { Verdict } from './transitions.ts'
 import { afterAgentReply, initialAgentState, type AgentState } from './agent.ts'
-import { CombinedHealth, isAgentPool, isCombined, isHiddenPool } from './combined.ts'
+import { CombinedHealth, isAgentPool, isCombined, isHiddenPool, primaryCheckOf } from './combined.ts'
 
 export interface HealthMonitorOptions extends SchedulerSettings {
   /** Called when a member is added or its health changes, also from within `configure`. */
   readonly onChange: (pool: string, member: string, health: MemberHealth, detail: string) => void
   /** After a probe that changed the verdict, or whose result differs from the last one in more than its duration. */
   readonly onProbe?: (pool: string, member: string, result: Pick<Report, 'success' | 'detail'>) => void
+  /** A member of a pool for writes is down, and known not to be the primary. May be called repeatedly. */
+  readonly onDemoted?: (pool: string, member: string) => void
   /** A member's agent asks for this percentage of its weight. */
   readonly onWeight?: (pool: string, member: string, percent: number) => void
   readonly log?: HealthLog
@@ -56,6 +62,8 @@ export interface MemberHealthStatus extends Coded<'lastProbe'> {
   readonly slow?: true
   /** It is down only because of its replication role. */
   readonly standby?: true
+  /** It is down only because it is a replaced primary. */
+  readonly replaced?: true
 }
 
 export interface HealthMonitor {
@@ -73,6 +81,10 @@ export interface HealthMonitor {
   statusOf(pool: string, member: string): MemberHealthStatus | undefined
   /** Undefined: the member is not configured. */
   healthOf(pool: string, member: string): MemberHealth | undefined
+  /** What the latest probe of the pool's check with `role: primary` has found. Undefined: it got no role. */
+  roleOf(pool: string, member: string): FoundServer | 'unprobed' | undefined
+  /** Keeps these servers, given as by `serverOf`, down in all pools that have a check with `role: primary`. */
+  setReplacedPrimaries(servers: ReadonlySet<string>): void
   /** The pools that still have members up, although each of these has failed its latest probe. */
   failingPools(): string[]
   /** The pools that have members up only because of `serveWhenSlow`. */
@@ -108,6 +120,11 @@ interface Watched {
   hasOtherRole: boolean
   /** By all its checks, it is down only because of its role. */
   isStandby: boolean
+  /** Its own check asks for the primary, has marked it down, and has found another role with its latest probe. */
+  isDemoted: boolean
+  /** It passes its checks, but is a replaced primary. */
+  isReplaced: boolean
+  found?: FoundServer | undefined
   turns: number
   health: MemberHealth
   sinceEpochMs: number
@@ -146,6 +163,7 @@ class Monitor implements HealthMonitor, SchedulerOwner {
   /** Members that are up only because of `serveWhenSlow`. */
   readonly #slow = new Set<Watched>()
   #standbyChanges = new Set<string>()
+  #replacedPrimaries: ReadonlySet<string> = new Set()
   #followUpPools: ReadonlySet<string> = new Set()
   #certificates: CheckCertificates = { authorities: [], keyPairs: [] }
   #scheduler: Scheduler | undefined
@@ -200,6 +218,29 @@ class Monitor implements HealthMonitor, SchedulerOwner {
   statusOf(pool: string, member: string): MemberHealthStatus | undefined {
     const watched = this.#pools.get(pool)?.members.get(member)
     return watched && this.#status(watched)
+  }
+
+  roleOf(pool: string, member: string): FoundServer | 'unprobed' | undefined {
+    const watched = this.#primaryProbe(this.#pools.get(pool)?.config, member)
+    if (watched === undefined || watched.serial === 0) return undefined
+    if (watched.lastProbe === '') return 'unprobed'
+    // A replica counts only once it is down. Otherwise a replaced primary would be up for `fall` probes.
+    return watched.found?.role === 'primary' || watched.isDemoted ? watched.found : undefined
+  }
+
+  #primaryProbe(pool: Pool | undefined, member: string): Watched | undefined {
+    return this.#pools.get((pool && primaryCheckOf(pool)) ?? '')?.members.get(member)
+  }
+
+  setReplacedPrimaries(servers: ReadonlySet<string>): void {
+    const changed = servers.symmetricDifference(this.#replacedPrimaries)
+    this.#replacedPrimaries = servers
+    if (changed.size === 0) return
+    for (const { config, members } of this.#pools.values()) {
+      if (primaryCheckOf(config) === undefined) continue
+      for (const watched of members.values())
+        if (changed.has(serverOf(watched.member))) this.#publish(watched, textOf(watched.lastProbe))
+    }
   }
 
   snapshot(): MemberHealthStatus[] {
@@ -258,6 +299,11 @@ class Monitor implements HealthMonitor, SchedulerOwner {
     if (report.verdict === 'up' && !report.success) this.#failing.add(watched)
     else this.#failing.delete(watched)
     const { name, healthCheck } = watched.pool.config
+    watched.found = report.found
+    watched.isDemoted =
+      report.hasWrongRole === true &&
+      report.verdict === 'down' &&
+      (healthCheck.role ?? roleOfPath(healthCheck)) === 'primary'
     // A member stays down until `rise` probes have passed. The first of them is not why it is down.
     if (!report.success || report.verdict !== 'down' || isAgentPool(name)) watched.lastProbe = report.detail
     if (report.success) watched.isLate &&= report.verdict === 'down'
@@ -400,6 +446,8 @@ class Monitor implements HealthMonitor, SchedulerOwner {
       isLate: false,
       hasOtherRole: false,
       isStandby: false,
+      isDemoted: false,
+      isReplaced: false,
       turns: 0,
       health: 'checking',
       sinceEpochMs: this.#now(),
@@ -422,6 +470,8 @@ class Monitor implements HealthMonitor, SchedulerOwner {
       watched.verdict = 'checking'
       watched.isLate = false
       watched.hasOtherRole = false
+      watched.isDemoted = false
+      watched.found = undefined
       watched.turns = 0
       watched.lastProbe = ''
       watched.agent = undefined
@@ -471,19 +521,31 @@ class Monitor implements HealthMonitor, SchedulerOwner {
       ...detail,
       ...(this.#slow.has(watched) && { slow: true }),
       ...(watched.isStandby && { standby: true }),
+      ...(watched.isReplaced && { replaced: true }),
     }
   }
 
-  /** The health to publish: that by the checks, unless the pool keeps the member although it is slow. */
+  /** The health to publish: that by the checks, unless the member is a replaced primary, or is kept although slow. */
   #assess(watched: Watched, isNew: boolean): MemberHealth {
     const health = this.#healthByChecks(watched, isNew)
     const { member, verdict } = watched
     const { config, slow } = watched.pool
+    watched.isReplaced = health === 'up' && this.#isReplacedPrimary(watched)
+    if (watched.isReplaced) {
+      watched.cause = healthMessages.replacedPrimary({ pool: config.name, member: member.name })
+      slow?.set(watched, undefined)
+      return 'down'
+    }
     if (slow === undefined) return health
     const own = healthOf(member, config.healthCheck, watched.isLate ? 'up' : verdict)
     const isSlow = health === 'down' && this.#combined.healthOf(config, member.name, own, 'isLate').health === 'up'
     slow.set(watched, isSlow ? 'slow' : health === 'up' && member.weight > 0 ? 'passing' : undefined)
     return slow.keeps(watched) ? 'up' : health
+  }
+
+  #isReplacedPrimary({ member, pool: { config } }: Watched): boolean {
+    const servers = this.#replacedPrimaries
+    return servers.size > 0 && servers.has(serverOf(member)) && primaryCheckOf(config) !== undefined
   }
 
   /** The member's health by all its checks; also sets its `cause`. Only a new server goes back to `checking`. */
@@ -523,7 +585,15 @@ class Monitor implements HealthMonitor, SchedulerOwner {
     // Members come up before others go down, so that workers never see an empty pool in between.
     if (health !== 'up') this.#publishSlow(watched.pool)
     this.#setHealth(watched, health, result, isNew)
+    if (health === 'down' && this.#isDemoted(watched)) this.#options.onDemoted?.(pool, member.name)
     this.#publishSlow(watched.pool)
+  }
+
+  #isDemoted(watched: Watched): boolean {
+    const { isDemoted, member, pool } = watched
+    return (
+      isDemoted || this.#isReplacedPrimary(watched) || this.#primaryProbe(pool.config, member.name)?.isDemoted === true
+    )
   }
 
   #publishSlow({ slow }: WatchedPool): void {
@@ -535,7 +605,7 @@ class Monitor implements HealthMonitor, SchedulerOwner {
     const pool = watched.pool.config.name
     const isSlow = watched.pool.slow?.keeps(watched) === true
     const wasSlow = this.#slow.has(watched)
-    const isStandby = health === 'down' && this.#failsOnlyByRole(watched)
+    const isStandby = health === 'down' && !watched.isReplaced && this.#failsOnlyByRole(watched)
     const isSame = health === before && isStandby === watched.isStandby
     if ((isSame && isSlow === wasSlow) || this.#stopped) return
     if (isSlow) this.#slow.add(watched)

@@ -1,7 +1,7 @@
 /** What the monitor and its scheduler exchange. Orders and reports are plain data, so they can cross threads. */
 import type { Message } from '../../../messages/message.ts'
 import type { Endpoint, ProbePlan } from './probe/job.ts'
-import type { ProbeResult } from './probe/target.ts'
+import type { FoundServer, ProbeResult } from './probe/target.ts'
 import type { Verdict } from './transitions.ts'
 
 /** Identifies a job: the repeated probing of one member. */
@@ -29,6 +29,9 @@ export interface Report extends JobState {
   readonly success: boolean
   /** The verdict is `down` only because of the server's replication role. */
   readonly standby?: true
+  /** The latest probe failed because of the server's replication role. */
+  readonly hasWrongRole?: true
+  readonly found?: FoundServer
   readonly detail: Message | string
 }
 

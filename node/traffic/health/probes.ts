@@ -108,7 +108,7 @@ function attempt(now: () => number, signal: AbortSignal, start: (one: Attempt) =
         const dueMs = now() + ms
         timer = setTimeout(() => (now() < dueMs ? one.setTimeout(expire, dueMs - now()) : expire()), Math.ceil(ms))
       },
-      end(success, detail, wrongRole) {
+      end(success, detail, wrongRole, found) {
         if (settled) return
         settled = true
         clearTimeout(timer)
@@ -119,6 +119,7 @@ function attempt(now: () => number, signal: AbortSignal, start: (one: Attempt) =
           ...coded('detail', detail),
           durationMs: now() - startedMs,
           ...(wrongRole ? { wrongRole } : {}),
+          ...(found && { found }),
           ...(isShortage(detail) ? { inconclusive: true } : {}),
         })
       },

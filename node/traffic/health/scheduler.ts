@@ -53,7 +53,7 @@ interface Job {
   standby: Transitions
   /** From `PlainProber.prepare`; undefined before the first probe of an order. */
   prepared: string | undefined
-  /** The last detail without its duration. */
+  /** The last detail without its duration, and what the probe has learned from a database. */
   outcome: string | undefined
   /** The `PlainOutcome` of the last probe if it left the member up with a success, else -1. */
   steadyStatus: number
@@ -247,12 +247,19 @@ export class ProbeScheduler implements Scheduler {
     else if (!result.success && result.inconclusive !== true)
       job.standby = afterStandbyProbe(job.standby, result.wrongRole === 'standby', plan)
     const standby = job.standby.verdict === 'up'
-    const { outcome, ms } = splitDuration(result.detail)
+    const { success, found, wrongRole } = result
+    const { outcome: text, ms } = splitDuration(result.detail)
+    const outcome = found === undefined ? text : text + JSON.stringify(found)
     this.#owner.durationsMs[id] = ms
     if (verdict !== before.verdict || standby !== wasStandby || outcome !== job.outcome) {
       job.outcome = outcome
       const detail = messageAt(result, 'detail')
-      this.#owner.report({ id, serial, verdict, turns, success: result.success, detail, ...(standby && { standby }) })
+      const role = {
+        ...(standby && { standby }),
+        ...(wrongRole && { hasWrongRole: true as const }),
+        ...(found && { found }),
+      }
+      this.#owner.report({ id, serial, verdict, turns, success, detail, ...role })
     }
     this.#reschedule(job)
   }

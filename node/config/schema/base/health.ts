@@ -426,7 +426,7 @@ export const poolHealthFields = {
   ),
   closeOnDown: Switch(
     false,
-    'Whether the open connections of a member are closed when its health check marks it down. Ejected and draining members keep theirs. Its UDP sessions always end. Cannot be combined with `panicThreshold` or `forward: nat`.',
+    'Whether the open connections of a member are closed when its health check marks it down. Unless it is set to false, those of a demoted or replaced database primary are closed anyway. Ejected and draining members keep theirs. Its UDP sessions always end. Cannot be combined with `panicThreshold` or `forward: nat`.',
     { level: 5 },
   ),
   circuitBreaker: Type.Optional(CircuitBreaker),

@@ -38,13 +38,18 @@ export function ActiveMember({ pool }: { readonly pool: Pool }) {
           {t(`state.${view.state}`, { member: view.member ?? '', time: format.instant(view.sinceEpochMs ?? 0) })}
         </Status>
         <Group gap="xs">
-          {view.standbys.map((member) => (
+          {[...view.standbys, ...view.replaced].map((member) => (
             <PanelAction key={member} onClick={() => setChosen(member)}>
               {t('switchTo', { member })}
             </PanelAction>
           ))}
         </Group>
       </Group>
+      {view.replaced.map((member) => (
+        <Text key={member} size="sm" mt="xs">
+          {t('replaced', { member })}
+        </Text>
+      ))}
       <Confirm
         dangerous
         opened={chosen !== undefined}
@@ -54,6 +59,7 @@ export function ActiveMember({ pool }: { readonly pool: Pool }) {
         close={() => setChosen(undefined)}
       >
         <Text>{t('warning')}</Text>
+        {view.replaced.includes(chosen ?? '') && <Text mt="xs">{t('replacedWarning')}</Text>}
       </Confirm>
     </Panel>
   )

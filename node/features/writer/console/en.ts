@@ -9,6 +9,8 @@ export const en = {
     'no-quorum': 'No quorum: this node refuses the pool’s traffic',
   },
   switchTo: 'Switch to {{member}}',
+  replaced: '{{member}} is a replaced primary, and gets no traffic. Make it a replica, or switch to it.',
+  replacedWarning: 'This server may lack all writes since it was replaced. Its successor then counts as replaced.',
   warning:
     'All connections of this pool are reset, and their open transactions fail. Haechi does not promote replicas.',
 }

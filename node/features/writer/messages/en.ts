@@ -12,5 +12,6 @@ export const singleActiveMessages = defineMessages('singleActive', {
   named: 'pool {{pool}}: member {{member}} named as active without a quorum at {{time}}',
   unknownPool: 'There is no pool named {{pool}} with `balance: single-active`.',
   notStandby: 'Pool {{pool}} has no member {{member}} that is up and has a weight above 0.',
+  replacedMember: '{{member}} (replaced, gets no traffic)',
   switchRequested: 'pool {{pool}}: switch to member {{member}}',
 })

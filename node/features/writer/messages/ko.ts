@@ -12,5 +12,6 @@ export const singleActive: Translation<typeof singleActiveMessages> = {
   named: '풀 {{pool}}: {{time}}에 쿼럼 없이 멤버 {{member}}을(를) 활성 멤버로 지정',
   unknownPool: '`balance: single-active`인 풀 {{pool}}이(가) 없습니다.',
   notStandby: '풀 {{pool}}에 정상이고 가중치가 0보다 큰 멤버 {{member}}이(가) 없습니다.',
+  replacedMember: '{{member}}(교체됨, 트래픽 없음)',
   switchRequested: '풀 {{pool}}: 멤버 {{member}}(으)로 전환',
 }

@@ -1,6 +1,7 @@
 /** This node's right to use active members: which selections it may use, and until when. */
 import type { ServiceCluster, ServiceContext } from '../../../services/context.ts'
 import { preferredBy, type Selections } from '../../../state/active-members.ts'
+import type { RecordWrite } from '../../../state/records.ts'
 import { leaseMs } from './selection.ts'
 import { writeOf, type SelectionStore } from './store.ts'
 
@@ -38,13 +39,20 @@ export class Lease {
   #resumesAtMs = 0
   /** The operator's choices on a node that serves alone, until the cluster has stored them. */
   readonly #named = new Map<string, Entry>()
+  readonly #writesToName: (pool: string, server: string) => RecordWrite[]
   #copy: Copy | undefined
 
-  constructor(context: ServiceContext, store: SelectionStore) {
+  /** @param writesToName what is stored together with an operator's choice */
+  constructor(
+    context: ServiceContext,
+    store: SelectionStore,
+    writesToName: (pool: string, server: string) => RecordWrite[] = () => [],
+  ) {
     const { cluster, peers } = context
     const endMs = cluster === undefined ? Infinity : 0
     this.#context = context
     this.#store = store
+    this.#writesToName = writesToName
     this.#last = { untilMs: endMs, untilEpochMs: endMs }
     peers.listen(namedTopic, () => this.#named.size > 0)
     peers.listen(selectionsTopic, async (): Promise<Copy | null> => {
@@ -71,6 +79,11 @@ export class Lease {
       this.#copy = undefined
     const known = this.#isInDoubt ? [] : (this.#copy?.selections ?? this.#store.selections)
     return new Map([...known, ...this.#named])
+  }
+
+  /** The servers that an operator has named on this node, until the cluster has stored that. */
+  get namedServers(): string[] {
+    return [...this.#named.values()].map(({ active }) => active!)
   }
 
   /** Whether this node serves alone, and does not know the pool's active member. */
@@ -134,7 +147,11 @@ export class Lease {
         return stored !== undefined && preferredBy(stored)[0] !== active ? stored : undefined
       }
       const stored = differing()
-      if (stored !== undefined) await this.#store.write([writeOf(pool, stored.version, { preferred: [active!] })])
+      if (stored !== undefined)
+        await this.#store.write([
+          writeOf(pool, stored.version, { preferred: [active!] }),
+          ...this.#writesToName(pool, active!),
+        ])
       if (differing() === undefined) this.#named.delete(pool)
     }
   }

@@ -6,6 +6,13 @@ import { Peers } from '../../../services/peers.ts'
 import type { RouteTable } from '../../../traffic/proxy/route/table.ts'
 import { SingleActiveService } from './service.ts'
 
+const appliedOf = (pools: object[]) =>
+  ({
+    pools: pools.map((pool) => ({ ...pool, healthCheck: { type: 'tcp' } })),
+    healthOf: () => 'up',
+    health: { setReplacedPrimaries: () => undefined },
+  }) as unknown as AppliedPools
+
 test('bug: two pools of the same servers that are renamed at once each keep their member', async (t) => {
   const context = { log: () => undefined, peers: new Peers(), channels: { workers: 1, get: () => ({}) } }
   const service = new SingleActiveService(context as unknown as ServiceContext)
@@ -16,7 +23,7 @@ test('bug: two pools of the same servers that are renamed at once each keep thei
       { name: `${prefix}-reads`, balance: 'single-active', members: members.toReversed() },
       { name: `${prefix}-writes`, balance: 'single-active', members },
     ]
-    const applied = { pools, healthOf: () => 'up' } as unknown as AppliedPools
+    const applied = appliedOf(pools)
     service.extendTable(applied.document, { pools } as unknown as RouteTable)
     service.usePools(applied)
     await until('both pools are active', () => service.views().every(({ state }) => state === 'active'))
@@ -34,7 +41,7 @@ test('bug: a pool that is removed and created again does not fail back', async (
   const activeIn = async (name: string, ...ids: number[]): Promise<string | null> => {
     const members = ids.map((id) => ({ name: `db${id}`, address: `192.0.2.${id}`, port: 3306, weight: 1 }))
     const pools = [{ name, balance: 'single-active', members }]
-    const applied = { pools, healthOf: () => 'up' } as unknown as AppliedPools
+    const applied = appliedOf(pools)
     service.extendTable(applied.document, { pools } as unknown as RouteTable)
     service.usePools(applied)
     await until('the pool is active', () => service.views()[0]!.state === 'active')

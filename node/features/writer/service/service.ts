@@ -13,6 +13,7 @@ import { singleActiveMessages } from '../messages/en.ts'
 import { MemberFence } from './fence.ts'
 import { Gates } from './gates.ts'
 import { Lease } from './lease.ts'
+import { Primaries } from './primaries.ts'
 import { leaseMs } from './selection.ts'
 import { SelectionStore, writeOf } from './store.ts'
 import { Switcher } from './switcher.ts'
@@ -28,6 +29,7 @@ export class SingleActiveService implements Service {
   readonly #fence: MemberFence | undefined
   readonly #gates: Gates
   readonly #switcher: Switcher
+  readonly #primaries: Primaries
   #applied: AppliedPools | undefined
   #pools = new Map<string, Pool>()
   /** Removed pools that may still have a record. */
@@ -48,7 +50,8 @@ export class SingleActiveService implements Service {
     this.#fence = context.nftables && new MemberFence(context.log)
     this.#gates = new Gates(context.channels.workers, this.#fence)
     this.#switcher = new Switcher(context, this.#store, this.#gates)
-    this.#lease = new Lease(context, this.#store)
+    this.#primaries = new Primaries(this.#store, context.log)
+    this.#lease = new Lease(context, this.#store, (pool, server) => this.#primaries.writesToName(pool, server))
   }
 
   extendTable(_document: ConfigurationDocument, table: RouteTable): RouteTable {
@@ -58,6 +61,8 @@ export class SingleActiveService implements Service {
   usePools(applied: AppliedPools): void {
     const before = [...this.#removed, ...this.#pools.values()]
     this.#applied = applied
+    this.#primaries.usePools(applied)
+    this.#primaries.enforce(this.#lease.namedServers)
     this.#pools = new Map(
       applied.pools.filter(({ balance }) => balance === 'single-active').map((pool) => [pool.name, pool]),
     )
@@ -72,10 +77,16 @@ export class SingleActiveService implements Service {
   }
 
   healthChanged(pool: string): void {
-    if (this.#pools.has(pool)) this.#scheduleStep(0)
+    if (this.#pools.has(pool) || this.#primaries.has(pool)) this.#scheduleStep(0)
+  }
+
+  /** A server can change its role while it stays down. */
+  everySecond(): void {
+    if (this.#primaries.isUsed) this.#scheduleStep(0)
   }
 
   stateChanged(): void {
+    this.#primaries.enforce(this.#lease.namedServers)
     if (this.#renewal !== undefined && this.#store.selections !== this.#selections) this.#update()
   }
 
@@ -103,6 +114,7 @@ export class SingleActiveService implements Service {
   #update(): void {
     this.#selections = this.#store.selections
     this.#switcher.observe()
+    this.#primaries.enforce(this.#lease.namedServers)
     const { selections, untilMs, untilEpochMs } = this.#lease
     for (const pool of this.#gates.update(selections, untilMs, untilEpochMs)) {
       const member = this.#activeOf(pool)?.name ?? selections.get(pool)!.active
@@ -124,7 +136,12 @@ export class SingleActiveService implements Service {
       cluster === undefined || (cluster.isCurrent() && cluster.state().revision === revision)
     this.#isStepDue = false
     if (isCurrent() && cluster?.isLeader() !== false) await this.#switcher.reconcile(pools, this.#removed)
-    const isWaiting = isCurrent() && (await this.#switcher.advance(pools, healthOf, (pool) => this.#decides(pool)))
+    const decides = (pool: string): boolean => this.#decides(pool)
+    // A promotion is stored before the next switch, which could otherwise return to the replaced primary.
+    const isRecorded = isCurrent() && (await this.#primaries.record(decides, cluster?.isLeader() !== false))
+    this.#primaries.enforce(this.#lease.namedServers)
+    const ready = pools.filter(({ name }) => !this.#primaries.awaitsFirstProbes(name))
+    const isWaiting = isRecorded && isCurrent() && (await this.#switcher.advance(ready, healthOf, decides))
     this.#step = undefined
     this.stateChanged()
     if (isWaiting || this.#isStepDue) this.#scheduleStep(pollMs)
@@ -165,16 +182,24 @@ export class SingleActiveService implements Service {
         state: this.#hasLostLease || this.needsOperator(pool) ? 'no-quorum' : state,
         sinceEpochMs: this.#lease.selections.get(pool)?.sinceEpochMs ?? null,
         standbys: candidates.filter((name) => name !== member),
+        replaced: this.#primaries.replacedIn(pool),
       }
     })
   }
 
-  /** The write that starts a switch to one of the `standbys` of a view. */
-  switchTo(pool: string, member: string): RecordWrite {
+  /** The writes that put a replaced primary into use in a pool that is not single-active; none if it is no such member. */
+  readmit(pool: string, member: string): RecordWrite[] {
+    if (!this.#primaries.replacedIn(pool).includes(member)) return []
+    const { members } = this.#applied!.pools.find(({ name }) => name === pool)!
+    return this.#primaries.writesToName(pool, serverOf(members.find(({ name }) => name === member)!))
+  }
+
+  /** The writes that start a switch to one of the `standbys` or `replaced` members of a view. */
+  switchTo(pool: string, member: string): RecordWrite[] {
     const selection = this.#store.selections.get(pool)
     const server = serverOf(this.#pools.get(pool)!.members.find(({ name }) => name === member)!)
     const preferred = [...new Set([server, ...(selection === undefined ? [] : preferredBy(selection))])]
-    return writeOf(pool, selection?.version ?? 0, { preferred })
+    return [writeOf(pool, selection?.version ?? 0, { preferred }), ...this.#primaries.writesToName(pool, server)]
   }
 
   needsOperator(pool: string): boolean {
@@ -189,14 +214,15 @@ export class SingleActiveService implements Service {
   }
 
   troubles(): readonly NodeTrouble[] {
-    return [...this.#pools.keys()]
+    const unconfirmed = [...this.#pools.keys()]
       .filter((pool) => this.needsOperator(pool))
-      .map((pool) => ({
+      .map((pool): NodeTrouble => ({
         condition: 'no-quorum',
         object: `${this.#context.nodeId}/${pool}`,
         severity: 'critical',
         ...coded('detail', singleActiveMessages.unconfirmed({ pool })),
       }))
+    return [...unconfirmed, ...this.#primaries.troubles()]
   }
 
   get #hasLostLease(): boolean {

@@ -4,15 +4,21 @@ import { activeMemberRecordsLevel, RecordStore, type Records, type RecordWrite }
 import {
   lastServersOf,
   removedKey,
+  roleKeyOf,
+  serverRolesLevel,
+  serverRolesOf,
   selectionsOf,
   type LastServer,
   type Selection,
   type Selections,
+  type ServerRoles,
 } from '../../../state/active-members.ts'
 
 /** The command that makes these writes, without its actor. */
-export const commandOf = (writes: readonly RecordWrite[]) =>
-  ({ kind: 'records', level: activeMemberRecordsLevel, table: 'active-members', writes }) as const
+export function commandOf(writes: readonly RecordWrite[]) {
+  const level = writes.some(({ key }) => key.startsWith(roleKeyOf(''))) ? serverRolesLevel : activeMemberRecordsLevel
+  return { kind: 'records', level, table: 'active-members', writes } as const
+}
 
 /** A write that is refused unless the pool's record still has the version `expect`. */
 export function writeOf(pool: string, expect: number, selection: Omit<Selection, 'sinceEpochMs'>): RecordWrite {
@@ -21,10 +27,17 @@ export function writeOf(pool: string, expect: number, selection: Omit<Selection,
 
 const maxRemoved = 32
 
+interface Parsed {
+  readonly records: Records
+  readonly changes: number
+  readonly selections: Selections
+  readonly roles: ServerRoles
+}
+
 export class SelectionStore {
   readonly #cluster: ServiceCluster | undefined
   readonly #local = new RecordStore()
-  #parsed: { readonly records: Records; readonly changes: number; readonly selections: Selections } | undefined
+  #parsed: Parsed | undefined
 
   constructor(cluster: ServiceCluster | undefined) {
     this.#cluster = cluster
@@ -32,12 +45,24 @@ export class SelectionStore {
 
   /** The same object until a record changes. */
   get selections(): Selections {
+    return this.#parse().selections
+  }
+
+  /** The same object until a record changes. */
+  get roles(): ServerRoles {
+    return this.#parse().roles
+  }
+
+  get canStoreRoles(): boolean {
+    return (this.#cluster?.state().level ?? serverRolesLevel) >= serverRolesLevel
+  }
+
+  #parse(): Parsed {
     const records = this.#records
-    if (this.#parsed?.records === records && this.#parsed.changes === records.changes) return this.#parsed.selections
-    const selections = new Map(selectionsOf(records))
-    selections.delete(removedKey)
-    this.#parsed = { records, changes: records.changes, selections }
-    return selections
+    const { changes } = records
+    if (this.#parsed?.records !== records || this.#parsed.changes !== changes)
+      this.#parsed = { records, changes, selections: selectionsOf(records), roles: serverRolesOf(records) }
+    return this.#parsed
   }
 
   get #records(): Records {
@@ -56,9 +81,12 @@ export class SelectionStore {
     await this.write([{ key: removedKey, value, expect: this.#records.entries.get(removedKey)?.version ?? 0 }])
   }
 
-  /** The result shows in `selections`. */
-  async write(writes: readonly RecordWrite[]): Promise<void> {
-    if (this.#cluster === undefined) this.#local.write(writes, this.#local.changes + 1)
-    else await this.#cluster.submit({ ...commandOf(writes), actor: this.#cluster.systemActor })
+  /** @returns whether the writes are known to have taken effect */
+  async write(writes: readonly RecordWrite[]): Promise<boolean> {
+    const { code } =
+      this.#cluster === undefined
+        ? this.#local.write(writes, this.#local.changes + 1)
+        : await this.#cluster.submit({ ...commandOf(writes), actor: this.#cluster.systemActor })
+    return code === 'ok'
   }
 }

@@ -3,7 +3,7 @@ import type { Coded, Message } from '../../../../messages/message.ts'
 import type { ProtocolCheckType } from '../../../config/schema/base/protocol-check.ts'
 import type { Regex } from '../../../config/values/regex.ts'
 import type { TlsPolicy } from '../../../config/values/tls-policy.ts'
-import type { ProtocolSettings } from './settings.ts'
+import type { ProtocolSettings, Role } from './settings.ts'
 
 export interface ProbeTarget<Pattern = Regex> extends ProtocolSettings<Pattern> {
   readonly type: 'http' | 'https' | 'grpc' | 'tcp' | 'tls' | 'udp' | 'script' | 'radius' | 'agent' | ProtocolCheckType
@@ -60,12 +60,28 @@ export interface ProbeTarget<Pattern = Regex> extends ProtocolSettings<Pattern> 
 /** The state of a database server that has another role than the check asks for. `standby`: it is healthy. */
 export type WrongRole = 'standby' | 'broken'
 
+/**
+ * `stopped-replica`: the check can see that the replica does not receive or apply changes.
+ * `unchecked-replica`: MySQL does not let the check's user see that.
+ */
+export type FoundRole = Role | 'stopped-replica' | 'unchecked-replica'
+
+/** What a check with a `role` has learned from a database server. */
+export interface FoundServer {
+  readonly role: FoundRole
+  /** Identifies a primary that replicates from no other server. Members with the same value lead to one server. */
+  readonly instance?: string | undefined
+  /** The primary also receives the writes of other servers, as in Galera. */
+  readonly replicates?: true
+}
+
 /** `detail` is the result for users: `200 in 3 ms`, `connection refused`. */
 export interface ProbeResult extends Coded<'detail'> {
   readonly success: boolean
   readonly durationMs: number
   /** The probe failed because the server reported another replication role. */
   readonly wrongRole?: WrongRole
+  readonly found?: FoundServer
   /** The probe could not run on this node, and says nothing about the server. */
   readonly inconclusive?: true
   /** The success that `maxLatencyMs` has turned into this failure. */
@@ -80,5 +96,5 @@ export interface Attempt {
   /** Calls `expire` after `ms` on the probe's clock, unless the attempt ends first. Replaces an earlier timeout. */
   setTimeout(expire: () => void, ms: number): void
   /** A string as `detail` is an error of the system, such as `EACCES`. */
-  end(success: boolean, detail: Message | string, wrongRole?: WrongRole): void
+  end(success: boolean, detail: Message | string, wrongRole?: WrongRole, found?: FoundServer): void
 }

@@ -3,9 +3,8 @@ import type { Socket } from 'node:net'
 import { verbatim } from '../../../../messages/en/common.ts'
 import { healthMessages } from '../../../../messages/en/health.ts'
 import { MessageError, type Message } from '../../../../messages/message.ts'
-import type { ProbeTarget } from '../probe/target.ts'
+import type { FoundServer, ProbeTarget } from '../probe/target.ts'
 import { checkIdentity, errorText, openPlain, openTls, printable, serverName, tlsFailure } from '../probe/sockets.ts'
-import type { Role } from '../probe/settings.ts'
 
 /** What one probe may receive in all. */
 export const maxReceivedBytes = 256 * 1024
@@ -16,14 +15,8 @@ export class CheckFailure extends MessageError {}
 /** The server has responded with an error. After a query, the connection is still usable. */
 export class ServerError extends CheckFailure {}
 
-/**
- * `stopped-replica`: the check can see that the replica does not receive or apply changes.
- * `unchecked-replica`: MySQL does not let the check's user see that.
- */
-export type FoundRole = Role | 'stopped-replica' | 'unchecked-replica'
-
 /** Runs one protocol. Resolves with the role of the server, if the check asks for one; rejects with `CheckFailure`. */
-export type Protocol = (channel: Channel, target: ProbeTarget) => Promise<FoundRole | void>
+export type Protocol = (channel: Channel, target: ProbeTarget) => Promise<FoundServer | void>
 
 /** The server sent something that the protocol does not allow here. */
 export function unexpected(bytes: Uint8Array): CheckFailure {

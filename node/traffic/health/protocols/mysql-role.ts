@@ -2,7 +2,8 @@
 import { healthMessages } from '../../../../messages/en/health.ts'
 import type { Message } from '../../../../messages/message.ts'
 import { printable } from '../probe/sockets.ts'
-import { CheckFailure, ServerError, type FoundRole } from './channel.ts'
+import type { FoundRole, FoundServer } from '../probe/target.ts'
+import { CheckFailure, ServerError } from './channel.ts'
 
 /** Runs a statement, and returns its rows. */
 type Query = (text: string) => Promise<string[][]>
@@ -10,6 +11,7 @@ type Query = (text: string) => Promise<string[][]>
 type Values = Readonly<Partial<Record<string, string>>>
 
 const galeraVariables = ['wsrep_on', 'wsrep_provider', 'wsrep_reject_queries', 'wsrep_dirty_reads']
+const identityVariables = ['hostname', 'port', 'server_id']
 const galeraStatus = ['wsrep_cluster_status', 'wsrep_ready', 'wsrep_local_state_comment']
 const replicaStatus = ['Slave_running', 'Slaves_running', 'Slave_heartbeat_period']
 /** MySQL 5.7 and later have no `Slave_running`. This needs SELECT on both tables, and covers Group Replication too. */
@@ -18,18 +20,23 @@ const runningChannels = `SELECT COUNT(*) FROM performance_schema.replication_con
   WHERE receiver.SERVICE_STATE = 'ON' AND applier.SERVICE_STATE = 'ON'`
 
 /** Rejects with `CheckFailure` if Galera refuses the queries of clients. */
-export async function queryRole(query: Query): Promise<FoundRole> {
+export async function queryRole(query: Query): Promise<FoundServer> {
   const [row] = await query('SELECT @@global.read_only')
   // Newer versions of MariaDB have names in place of 0 and 1.
   const role = ['0', 'OFF'].includes(row![0]!) ? 'primary' : 'replica'
-  const variables = await show(query, 'VARIABLES', galeraVariables)
+  const variables = await show(query, 'VARIABLES', [...galeraVariables, ...identityVariables])
   const { wsrep_on: enabled, wsrep_provider: provider = '', wsrep_reject_queries: rejects = 'NONE' } = variables
-  if (enabled === 'OFF' || provider === '' || provider.toLowerCase() === 'none')
-    return role === 'replica' ? replicaState(query) : role
+  if (enabled === 'OFF' || provider === '' || provider.toLowerCase() === 'none') {
+    const state = await replicaState(query)
+    if (role === 'replica') return { role: state }
+    if (state === 'replica') return { role, replicates: true }
+    if (state === 'unchecked-replica') return { role }
+    return { role, instance: identityVariables.map((name) => variables[name]?.slice(0, 255)).join() }
+  }
   if (rejects !== 'NONE') throw new CheckFailure(healthMessages.galeraRejects())
   const fault = galeraFault(await show(query, 'STATUS', galeraStatus))
-  if (fault === undefined) return role
-  if (role === 'replica' && variables['wsrep_dirty_reads'] === 'ON') return 'stopped-replica'
+  if (fault === undefined) return { role, replicates: true }
+  if (role === 'replica' && variables['wsrep_dirty_reads'] === 'ON') return { role: 'stopped-replica' }
   throw new CheckFailure(fault)
 }
 

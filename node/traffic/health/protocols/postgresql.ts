@@ -1,15 +1,8 @@
 /** PostgreSQL check (frontend/backend protocol 3.0): startup, login, and `pg_is_in_recovery()` for the role. */
 import { createHash } from 'node:crypto'
 import { healthMessages } from '../../../../messages/en/health.ts'
-import {
-  CheckFailure,
-  ServerError,
-  serverError,
-  unexpected,
-  type Channel,
-  type FoundRole,
-  type Protocol,
-} from './channel.ts'
+import { CheckFailure, ServerError, serverError, unexpected, type Channel, type Protocol } from './channel.ts'
+import type { FoundServer } from '../probe/target.ts'
 import { Scram } from './scram.ts'
 
 const protocolVersion = 0x3_0000
@@ -64,25 +57,33 @@ async function logIn(channel: Channel, request: Buffer, user: string, password: 
 /** Every user can see whether a WAL receiver is connected, although not its details. */
 const hasStopped = 'pg_catalog.pg_is_wal_replay_paused() OR NOT EXISTS (SELECT FROM pg_catalog.pg_stat_wal_receiver)'
 
-async function queryRole(channel: Channel): Promise<FoundRole> {
-  if (!(await queryBoolean(channel, 'pg_catalog.pg_is_in_recovery()'))) return 'primary'
-  try {
-    return (await queryBoolean(channel, hasStopped)) ? 'stopped-replica' : 'replica'
-  } catch (error) {
-    // Not every compatible server has these functions, and access to them can be revoked.
-    if (error instanceof ServerError) return 'replica'
-    throw error
-  }
+/** The same through every connection pooler in front of a server, whatever the session's time zone. */
+const startTime = 'EXTRACT(epoch FROM pg_catalog.pg_postmaster_start_time())'
+
+async function queryRole(channel: Channel): Promise<FoundServer> {
+  if (!(await queryBoolean(channel, 'pg_catalog.pg_is_in_recovery()')))
+    return { role: 'primary', instance: await queryValue(channel, startTime).catch(ignoreRefusal) }
+  return { role: (await queryBoolean(channel, hasStopped).catch(ignoreRefusal)) ? 'stopped-replica' : 'replica' }
+}
+
+/** Not every compatible server has all functions, and access to them can be revoked. */
+function ignoreRefusal(error: unknown): undefined {
+  if (!(error instanceof ServerError)) throw error
 }
 
 async function queryBoolean(channel: Channel, expression: string): Promise<boolean> {
+  const value = await queryValue(channel, expression)
+  if (value !== 't' && value !== 'f') throw unexpected(Buffer.from(value, 'latin1'))
+  return value === 't'
+}
+
+/** The first 64 characters of the value. */
+async function queryValue(channel: Channel, expression: string): Promise<string> {
   send(channel, 'Q', `SELECT ${expression}\0`)
   const row = await receive(channel, 'D')
   await receive(channel, 'Z')
   // The value follows the column count and its own length.
-  const value = row.toString('latin1', 6)
-  if (value !== 't' && value !== 'f') throw unexpected(row)
-  return value === 't'
+  return row.toString('latin1', 6, 70)
 }
 
 function int32(value: number): Buffer {

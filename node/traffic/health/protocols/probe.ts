@@ -1,7 +1,8 @@
 /** Runs one probe of a check with steps, or of a ready-made protocol check: connection, timeout, role and closing. */
 import { healthMessages } from '../../../../messages/en/health.ts'
 import type { Message } from '../../../../messages/message.ts'
-import type { Attempt, ProbeResult, ProbeTarget } from '../probe/target.ts'
+import type { Role } from '../probe/settings.ts'
+import type { Attempt, FoundRole, ProbeResult, ProbeTarget } from '../probe/target.ts'
 import { printable } from '../probe/sockets.ts'
 import { startTimeouts } from '../probe/timeouts.ts'
 import { Channel, CheckFailure, type Protocol } from './channel.ts'
@@ -20,7 +21,7 @@ const protocols: Readonly<Partial<Record<ProbeTarget['type'], Protocol>>> = {
   ldap: checkLdap,
 }
 
-type Outcome = Pick<ProbeResult, 'success' | 'wrongRole'> & { readonly detail: Message }
+type Outcome = Pick<ProbeResult, 'success' | 'wrongRole' | 'found'> & { readonly detail: Message }
 
 /** How long the server has to close its side after a finished probe. */
 const closeMs = 1000
@@ -44,9 +45,9 @@ export function probeProtocol(target: ProbeTarget, one: Attempt): () => void {
     success: false,
     detail: failureText(error),
   }))
-  void outcome.then(({ success, detail, wrongRole }) => {
+  void outcome.then(({ success, detail, wrongRole, found }) => {
     finished = true
-    one.end(success, detail, wrongRole)
+    one.end(success, detail, wrongRole, found)
   })
   return () => {
     // MySQL counts interrupted handshakes towards `max_connect_errors`, then blocks this host and all its traffic.
@@ -66,25 +67,25 @@ export function probeProtocol(target: ProbeTarget, one: Attempt): () => void {
 async function converse(channel: Channel, target: ProbeTarget, one: Attempt): Promise<Outcome> {
   await channel.ready()
   if (target.type === 'tls' || target.tls === 'direct') await channel.startTls()
-  const role = await (protocols[target.type] ?? runSteps)(channel, target)
-  if (target.role === undefined) return { success: true, detail: healthMessages.passed({ ms: one.elapsedMs() }) }
+  const found = await (protocols[target.type] ?? runSteps)(channel, target)
+  const ms = one.elapsedMs()
+  if (target.role === undefined) return { success: true, detail: healthMessages.passed({ ms }) }
+  return { ...judgeRole(found!.role, target.role, ms), found: found! }
+}
+
+function judgeRole(role: FoundRole, expected: Role, ms: number): Outcome {
   if (role === 'stopped-replica') {
     const detail = healthMessages.replicationStopped()
     // A pool of replicas keeps it: otherwise the loss of the primary would stop all reads too.
-    return target.role === 'replica' ? { success: true, detail } : { success: false, detail, wrongRole: 'broken' }
+    return expected === 'replica' ? { success: true, detail } : { success: false, detail, wrongRole: 'broken' }
   }
   if (role === 'unchecked-replica') {
     const detail = healthMessages.replicationUnchecked()
     // As `broken`, every working standby of a user without the grant would raise an alarm.
-    return target.role === 'replica' ? { success: true, detail } : { success: false, detail, wrongRole: 'standby' }
+    return expected === 'replica' ? { success: true, detail } : { success: false, detail, wrongRole: 'standby' }
   }
-  if (role === target.role)
-    return { success: true, detail: healthMessages.role({ role: target.role, ms: one.elapsedMs() }) }
-  return {
-    success: false,
-    detail: healthMessages.wrongRole({ role: String(role), expected: target.role }),
-    wrongRole: 'standby',
-  }
+  if (role === expected) return { success: true, detail: healthMessages.role({ role, ms }) }
+  return { success: false, detail: healthMessages.wrongRole({ role, expected }), wrongRole: 'standby' }
 }
 
 /** Anything but a `CheckFailure` comes from reading a truncated message, or from an unusable key. */

@@ -18,8 +18,8 @@ export const checkRedis: Protocol = async (channel, { user, password, role }) =>
   const info = await readReply(channel)
   const found = /^role:(master|slave)\r?$/m.exec(info)?.[1]
   if (found === undefined) throw unexpected(Buffer.from(info))
-  if (found === 'master') return 'primary'
-  return /^master_link_status:down\r?$/m.test(info) ? 'stopped-replica' : 'replica'
+  if (found === 'master') return { role: 'primary', instance: /^master_replid:(\w{1,64})/m.exec(info)?.[1] }
+  return { role: /^master_link_status:down\r?$/m.test(info) ? 'stopped-replica' : 'replica' }
 }
 
 function send(channel: Channel, ...words: readonly string[]): void {

@@ -558,6 +558,11 @@ class Manager implements Proxy {
     if (this.#renames.accepts(slot, health)) this.#memberWatch.setHealth(slot, health, performance.now())
   }
 
+  setDemoted(pool: string, member: string): void {
+    if (isDiscoveredName(member) && this.#slots.isMemberGone(pool, member)) return
+    this.#memberWatch.setDemoted(this.#slots.borrowMember(pool, member))
+  }
+
   setCheckResult(pool: string, member: string, hasPassed: boolean): void {
     if (isDiscoveredName(member) && this.#slots.isMemberGone(pool, member)) return
     this.#memberWatch.setCheckResult(this.#slots.borrowMember(pool, member), hasPassed)

@@ -474,6 +474,28 @@ test('closeOnDown: tunnels of a member that goes down are closed; without it the
   }
 })
 
+test('bug: tunnels of a demoted primary are closed, unless the pool has closeOnDown: false or panics', async (t) => {
+  for (const [settings, closes] of [
+    [{}, true],
+    [{ closeOnDown: false }, false],
+    [{ panicThreshold: 50 }, false],
+  ] as const) {
+    const bench = new Bench(1, { ...base, ...settings }, { protocol: 'tcp' })
+    const client = bench.tcpClient()
+    bench.proxy.last.connects()
+    const isClosed = async (): Promise<boolean> => {
+      bench.passes(250)
+      bench.proxy.passes(100)
+      await settled()
+      return client.isClosed
+    }
+    bench.watch.setHealth(0, 'down', bench.nowMs)
+    t.false(await isClosed(), 'a check that only times out closes nothing')
+    bench.watch.setDemoted(0)
+    t.is(await isClosed(), closes)
+  }
+})
+
 test('closeOnDown: a waiting request gets 503, and the member serves again when it is up', (t) => {
   const bench = new Bench(1, { ...base, closeOnDown: true })
   const { proxy } = bench

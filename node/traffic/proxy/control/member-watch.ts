@@ -41,8 +41,14 @@ interface Watched {
   ejections: number
   /** Whether the latest probe failed. */
   failsCheck: boolean
+  /** It has been found not to be the primary since it went down. */
+  isDemoted?: boolean
   /** From when a passed probe ends the ejection; Infinity if refused connections did not cause it. */
   recheckedMs: number
+}
+
+function mustClose(one: Watched | undefined, health: PoolPlan['health']): boolean {
+  return one?.base === 'down' && (health.closeOnDown || (health.closeOnDemotion && one.isDemoted === true))
 }
 
 export class MemberWatch {
@@ -173,8 +179,7 @@ export class MemberWatch {
     this.#leaving.delete(slot)
     this.#strays.delete(slot)
     // This includes a member that was disconnected on removal and has been idle since.
-    if (!this.#draining.has(slot))
-      this.#shared.cut(slot, health.closeOnDown && this.#members.get(slot)?.base === 'down')
+    if (!this.#draining.has(slot)) this.#shared.cut(slot, mustClose(this.#members.get(slot), health))
     if (health.ejection === undefined) this.#endEjection(slot)
     if (health.slowStartMs === 0) this.#shared.setFactor(slot, Factor.slowStart, sixteenths)
   }
@@ -204,6 +209,7 @@ export class MemberWatch {
       this.#firstVerdicts.delete(slot)
       if (one.base === 'down') this.#shared.cut(slot, false)
       one.base = health
+      one.isDemoted = false
       // Failures from before a member went down say nothing about it once it is back.
       this.#results.clear(slot, this.#poolSlots.get(slot))
       if (out) this.#draining.add(slot)
@@ -215,6 +221,15 @@ export class MemberWatch {
     this.#show(slot, one)
     // After the health is published: workers read the reason for the cut from it.
     if (health === 'down' && this.#poolOf(slot)?.health.closeOnDown === true) this.#shared.cut(slot, true)
+  }
+
+  /** Call after `setHealth`, for a member that is down because it is no longer the primary. */
+  setDemoted(slot: number): void {
+    const one = this.#members.get(slot)
+    const pool = this.#poolOf(slot)
+    if (one === undefined || pool === undefined) return
+    one.isDemoted = true
+    if (mustClose(one, pool.health)) this.#shared.cut(slot, true)
   }
 
   /** Call when a probe's result differs from the one before. */

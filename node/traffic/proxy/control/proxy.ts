@@ -105,6 +105,8 @@ export interface Proxy {
   setRestoredSecrets(secrets: readonly string[]): void
   /** From the health monitor; written to shared memory, and applies to the next pick. */
   setMemberHealth(pool: string, member: string, health: MemberHealth): void
+  /** Closes the connections of a member that is down because it is no longer the primary, if its pool allows that. */
+  setDemoted(pool: string, member: string): void
   /** The result of a member's latest probe, whenever it differs from the one before. */
   setCheckResult(pool: string, member: string, hasPassed: boolean): void
   /** From the member's agent: the percentage of its weight that it gets, rounded up to sixteenths. */

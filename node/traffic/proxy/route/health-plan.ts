@@ -22,6 +22,8 @@ export interface HealthPlan {
   readonly drainMs: number
   /** Whether the connections of a member are closed when its check marks it down. */
   readonly closeOnDown: boolean
+  /** Whether they are closed when it is down because it is no longer the primary. */
+  readonly closeOnDemotion: boolean
   /** The check asks for a replication role: members that are still `checking` get no traffic. */
   readonly checksRole: boolean
   /** For transparent listeners; 0: the pool has no health check. */
@@ -60,6 +62,8 @@ export function healthPlan(pool: Pool): HealthPlan {
     slowStartMs: optionalMs(slowStart),
     drainMs: optionalMs(drainTimeout),
     closeOnDown: closeOnDown ?? false,
+    // Panic mode still uses such a member.
+    closeOnDemotion: closeOnDown ?? (panicThreshold ?? 0) === 0,
     checksRole: checksRole(pool),
     returnPathGraceMs: returnPathGraceMs(pool),
     circuit:

@@ -80,6 +80,8 @@ export const health: Translation<typeof healthMessages> = {
   passed: '헬스 체크 통과, {{ms}}ms',
   role: '역할 {{role}}, {{ms}}ms',
   wrongRole: '역할이 {{expected}}이(가) 아님: {{role}}',
+  replacedPrimary:
+    '교체된 프라이머리이며 데이터가 오래되었을 수 있음. 레플리카로 바꾸거나, 그대로 사용하려면 `haechi active-member switch {{pool}} {{member}}`을(를) 실행하세요',
   replicationUnchecked:
     '레플리카이지만 복제 상태를 확인하지 못함. 사용자에게 performance_schema.replication_connection_status와 replication_applier_status의 SELECT 권한을 부여하세요',
   replicationStopped: '레플리카이지만 복제가 실행 중이 아님',

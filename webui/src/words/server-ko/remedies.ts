@@ -92,7 +92,7 @@ export const remedies = {
   clusterPassive:
     '백업 테스트라면 조치할 필요가 없습니다. 원본 클러스터를 대체하려면 원본을 종료하고 `haechi activate`를 실행하십시오.',
   severalPrimaries:
-    '데이터가 오래된 이전 프라이머리가 쓰기를 받을 수 있습니다. 멤버들이 데이터를 공유하지 않는다면 중지하거나 레플리카로 바꾸십시오.',
+    '데이터가 오래된 서버를 레플리카로 바꾸거나 중지하십시오. 교체된 프라이머리를 대신 사용하려면 `haechi active-member switch POOL MEMBER`를 실행하십시오. 모든 서버가 쓰기를 받는 구성이라면 헬스 체크에서 `role`을 제거하십시오.',
   singleNode: '장애가 나면 대신할 노드가 없습니다. 두 번째 노드와 위트니스를 추가하십시오.',
   fenceLimited:
     '리스는 여전히 커널이 강제합니다. 이 호스트에서 nftables를 비우지 않거나 Linux 6.9 이상을 사용하십시오.',

@@ -1,0 +1,56 @@
+/**
+ * The rules that tell a replaced primary from one that has only restarted. Pure.
+ *
+ * A primary is replaced only by a promotion: the pool uses a server that was a replica before. Servers that share their
+ * storage or all take writes were never replicas, so they take over from each other freely.
+ */
+import type { ServerRole } from '../../../state/active-members.ts'
+import type { FoundServer } from '../../../traffic/health/probe/target.ts'
+
+export interface Observation {
+  readonly server: string
+  /** Whether the pool sends writes to it. */
+  readonly isInUse: boolean
+  /** By its latest probe. */
+  readonly found: FoundServer | undefined
+  readonly stored: ServerRole | undefined
+}
+
+/** The roles that differ from the stored ones, by server. */
+export function changedRoles(members: readonly Observation[]): Map<string, ServerRole> {
+  const writers = members.filter(({ isInUse, found }) => isInUse && found?.role === 'primary')
+  // While the old primary is still in use, the promoted server may be the one that diverges.
+  const keepsPrimary = members.some(
+    ({ isInUse, stored, found }) => isInUse && stored === 'primary' && !isReplica(found),
+  )
+  const isPromotion = !keepsPrimary && writers.some(({ stored }) => stored === 'replica')
+  const hasCurrentData = ({ server, found }: Observation): boolean =>
+    found?.replicates === true ||
+    (found?.instance !== undefined &&
+      writers.some((writer) => writer.server !== server && writer.found!.instance === found.instance))
+  const roleOf = (member: Observation): ServerRole | undefined => {
+    const { found, stored } = member
+    if (found?.role === 'replica' || found?.role === 'unchecked-replica') return 'replica'
+    if (stored === 'replaced') return hasCurrentData(member) ? 'primary' : stored
+    if (writers.includes(member)) return stored === undefined || isPromotion ? 'primary' : stored
+    if (stored === 'primary') return isPromotion && !hasCurrentData(member) ? 'replaced' : stored
+    // A former primary that is only set read-only has not caught up, so this comes last.
+    return found?.role === 'stopped-replica' ? 'replica' : stored
+  }
+  return new Map(members.flatMap((one) => (roleOf(one) === one.stored ? [] : [[one.server, roleOf(one)!] as const])))
+}
+
+const isReplica = (found: FoundServer | undefined): boolean => found !== undefined && found.role !== 'primary'
+
+/**
+ * Drops the result for a server that one pool's check finds as a primary and another one's as a replica. One of them is
+ * out of date, and an old `primary` would look like a promotion.
+ */
+export function withoutDisputes(byPool: ReadonlyMap<string, readonly Observation[]>): [string, Observation[]][] {
+  const all = [...byPool.values()].flat().filter(({ found }) => found !== undefined)
+  const serversOf = (areReplicas: boolean): Set<string> =>
+    new Set(all.filter(({ found }) => isReplica(found) === areReplicas).map(({ server }) => server))
+  const disputed = serversOf(true).intersection(serversOf(false))
+  const settle = (one: Observation): Observation => (disputed.has(one.server) ? { ...one, found: undefined } : one)
+  return [...byPool].map(([pool, members]) => [pool, members.map(settle)])
+}
