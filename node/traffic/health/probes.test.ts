@@ -192,11 +192,15 @@ test('a PROXY header without a client is sent first, also before TLS, and a refu
   const run = (one: ProbeTarget): ReturnType<typeof probe> =>
     probe(one, () => performance.now(), new AbortController().signal)
   t.true((await run(target('http', { proxyProtocol: 'v1' }))).success)
-  t.regex(seen.join(''), /^PROXY UNKNOWN\r\nGET \/ HTTP\/1\.1\r\n/)
+  t.regex(seen.join(''), /^PROXY TCP4 127.0.0.1 127.0.0.1 \d+ \d+\r\nGET \/ HTTP\/1\.1\r\n/)
   seen.length = 0
   t.false((await run(target('tls', { proxyProtocol: 'v2', timeoutMs: 300 }))).success)
   const bytes = Buffer.from(seen.join(''), 'latin1')
-  t.is(bytes.toString('hex', 0, 18), '0d0a0d0a000d0a515549540a200000001603', 'LOCAL, then a ClientHello')
+  t.regex(
+    bytes.toString('hex'),
+    /^0d0a0d0a000d0a515549540a2111000c(7f000001){2}.{8}1603/,
+    'the header, then a ClientHello',
+  )
   await new Promise((resolve) => plain.close(resolve))
   for (const type of ['tcp', 'tls'] as const)
     t.is((await run(target(type, { proxyProtocol: 'v2' }))).detail, 'connection refused', type)

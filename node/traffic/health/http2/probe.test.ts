@@ -158,7 +158,7 @@ test('the PROXY header comes before the preface, and an early close fails', asyn
   )
   const result = await probe(await listen(t, server), { type: 'grpc' }, { sendProxyProtocol: 'v1' })
   t.is(result, 'down: connection closed before the HTTP/2 response was complete')
-  t.true(received.startsWith('PROXY UNKNOWN\r\nPRI * HTTP/2.0'))
+  t.regex(received, /^PROXY TCP4 [\d. ]+\r\nPRI \* HTTP\/2\.0/)
 })
 
 test('fields that would have no effect are refused', (t) => {

@@ -20,12 +20,21 @@ import { shortageText } from './shortage.ts'
 import type { ProbeTarget } from './target.ts'
 import { isUnixAddress } from '../../../config/values/unix-address.ts'
 import { connectUnix } from './unix-socket.ts'
+import { proxyHeader } from '../../proxy/transport/proxy-protocol.ts'
+import type { Endpoints } from '../../proxy/transport/transport.ts'
 import { trustSystemCas } from '../../../base/x509/system-cas.ts'
 
-/** UNKNOWN and LOCAL (PROXY protocol §2.1, §2.2): receivers then take the connection's own address. */
-export const proxyHeaders = {
-  v1: Buffer.from('PROXY UNKNOWN\r\n'),
-  v2: Buffer.from('0d0a0d0a000d0a515549540a20000000', 'hex'),
+/** A Unix socket has no addresses, and some servers refuse a header without any. */
+const unixEndpoints: Endpoints = {
+  source: '127.0.0.1',
+  sourcePort: 65535,
+  destination: '127.0.0.1',
+  destinationPort: 65535,
+}
+
+function endpointsOf({ localAddress, localPort }: Socket, { address, port }: ProbeTarget): Endpoints {
+  if (localAddress === undefined || localPort === undefined) return unixEndpoints
+  return { source: localAddress, sourcePort: localPort, destination: address, destinationPort: port }
 }
 
 const alpnOffers = { http1: ['http/1.1'], http2: ['h2'], auto: ['h2', 'http/1.1'] }
@@ -37,12 +46,17 @@ export function usesTls({ type, tls }: ProbeTarget): boolean {
   return type === 'tls' || type === 'https' || tls === 'direct'
 }
 
-/** The PROXY header is queued at once, so that it is the first data sent after connecting. */
-export function openPlain({ address, port, proxyProtocol }: ProbeTarget): Socket {
+/**
+ * The first `connect` listener writes the PROXY header, so it precedes all other data. It has the connection's own
+ * addresses: Gunicorn and Postfix refuse UNKNOWN, and not every server knows LOCAL.
+ */
+export function openPlain(target: ProbeTarget): Socket {
+  const { address, port, proxyProtocol } = target
   const socket = isUnixAddress(address)
     ? connectUnix(address)
     : connect({ host: address, port, noDelay: true, autoSelectFamily: false })
-  if (proxyProtocol !== undefined) socket.write(proxyHeaders[proxyProtocol])
+  if (proxyProtocol !== undefined)
+    socket.once('connect', () => socket.write(proxyHeader(proxyProtocol === 'v1' ? 1 : 2, endpointsOf(socket, target))))
   return socket
 }
 

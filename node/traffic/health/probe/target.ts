@@ -9,7 +9,7 @@ export interface ProbeTarget<Pattern = Regex> extends ProtocolSettings<Pattern> 
   readonly type: 'http' | 'https' | 'grpc' | 'tcp' | 'tls' | 'udp' | 'script' | 'radius' | 'agent' | ProtocolCheckType
   readonly address: string
   readonly port: number
-  /** http, https, tcp, tls: first send a PROXY header of this version that names no client. */
+  /** Checks over TCP: first send a PROXY header of this version. */
   readonly proxyProtocol?: 'v1' | 'v2'
   /** http: request target. */
   readonly path: string

@@ -4,6 +4,7 @@ import { createServer, type AddressInfo, type Socket } from 'node:net'
 import test, { type ExecutionContext } from 'ava'
 import { freePort } from '../../../../testing/ports.ts'
 import type { Pool } from '../../../config/schema/document.ts'
+import { readProxyHeader, scanProxyHeader } from '../../proxy/transport/proxy-protocol.ts'
 import { splitDuration } from '../probe/detail.ts'
 import { targetOf } from '../probe/job.ts'
 import { endpointOf, Planner } from '../probe/plan.ts'
@@ -34,9 +35,8 @@ function setUp(t: ExecutionContext, pool: Pool, now = () => 0) {
 }
 
 const ok = 'HTTP/1.1 200 OK\r\n\r\n'
-const cases: readonly (readonly [string, (socket: Socket) => void, object?, object?])[] = [
+const cases: readonly (readonly [string, (socket: Socket) => void, object?])[] = [
   ['a status', (socket) => socket.write(ok), { method: 'POST', headers: [{ name: 'A', value: 'b' }] }],
-  ['a PROXY header', (socket) => socket.write(ok), {}, { sendProxyProtocol: 'v2' }],
   ['a status in pieces', (socket) => socket.write('HTTP/1.1 50', () => setTimeout(() => socket.write('3 X\n'), 5))],
   ['an interim response', (socket) => socket.write(`HTTP/1.1 103 Early Hints\r\n\r\n${ok}`)],
   ['an incomplete status', (socket) => socket.end('HTTP/1.1 200')],
@@ -49,20 +49,42 @@ const cases: readonly (readonly [string, (socket: Socket) => void, object?, obje
   ['the expected pattern', (socket) => socket.end(`${ok}ready`), { expectBodyPattern: '^re.*y$' }],
   ['another pattern', (socket) => socket.end(`${ok}busy`), { expectBodyPattern: '^re.*y$' }],
 ]
-for (const [name, respond, check, more] of cases) {
+for (const [name, respond, check] of cases) {
   test(`raw sockets and node:net agree on ${name}`, async (t) => {
     const requests: string[] = []
     const port = await listen(t, (socket, request) => {
       requests.push(request)
       respond(socket)
     })
-    const { target, sockets, run } = setUp(t, poolOf(port, { type: 'http', ...check }, more))
+    const { target, sockets, run } = setUp(t, poolOf(port, { type: 'http', ...check }))
     const raw = await run()
     const expected = await createProbe(undefined)(target, () => 0, new AbortController().signal)
     if (typeof raw === 'number') t.is(String(raw), splitDuration(expected.detail).outcome)
     else t.deepEqual(raw, expected)
     t.is(requests[0], requests[1])
     t.is(sockets[0], 0)
+  })
+}
+
+for (const version of ['v1', 'v2']) {
+  test(`bug: every kind of probe begins with a PROXY ${version} header that has its own addresses`, async (t) => {
+    const server = createServer()
+    await once(server.listen(0, '127.0.0.2'), 'listening')
+    t.teardown(() => server.close())
+    const { port } = server.address() as AddressInfo
+    const members = [{ name: 'a', address: '127.0.0.2', port }]
+    const types = ['tcp', 'http', 'https', 'tls', 'grpc', 'redis', 'smtp', 'ldap']
+    for (const [type, isRaw] of [['tcp', true], ['http', true], ...types.map((one) => [one, false])]) {
+      const { target, run } = setUp(t, poolOf(port, { type }, { members, sendProxyProtocol: version }))
+      const probed = isRaw ? run() : createProbe(undefined)(target, () => 0, new AbortController().signal)
+      const [socket] = await once(server, 'connection')
+      const { remoteAddress: source, remotePort: sourcePort } = socket
+      const [data] = await once(socket, 'data')
+      const header = readProxyHeader(data, 0, scanProxyHeader(data, 0, data.length))
+      t.deepEqual(header, { source, sourcePort, destination: '127.0.0.2', destinationPort: port }, `${type} ${isRaw}`)
+      socket.destroy()
+      await probed
+    }
   })
 }
 

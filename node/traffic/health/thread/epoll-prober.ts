@@ -6,16 +6,27 @@ import { constants } from 'node:os'
 import { getSystemErrorName } from 'node:util'
 import { healthMessages } from '../../../../messages/en/health.ts'
 import { coded, type Message } from '../../../../messages/message.ts'
+import { maxProxyHeaderBytes, proxyHeader } from '../../proxy/transport/proxy-protocol.ts'
 import { AnswerReader, type AnswerResult } from '../answer.ts'
 import { compilePlan, type ProbePlan } from '../probe/job.ts'
 import { endWithStatus, requestOf } from '../probe/request.ts'
 import { refusalStatusOf } from '../protocols/patroni.ts'
 import { isShortage } from '../probe/shortage.ts'
-import { errorText, proxyHeaders } from '../probe/sockets.ts'
+import { errorText } from '../probe/sockets.ts'
 import type { ProbeTarget } from '../probe/target.ts'
 import type { PlainOutcome, PlainProber } from '../scheduler.ts'
 import { finalStatusAtStart } from '../status-line.ts'
-import { addressBytes, closeSocket, connect, Epoll, openSocket, receive, send, writeAddress } from './syscalls.ts'
+import {
+  addressBytes,
+  closeSocket,
+  connect,
+  endpointsOf,
+  Epoll,
+  openSocket,
+  receive,
+  send,
+  writeAddress,
+} from './syscalls.ts'
 
 const { EAGAIN, EINPROGRESS } = constants.errno
 const bufferBytes = 64 * 1024
@@ -23,7 +34,7 @@ const bufferBytes = 64 * 1024
 interface Connection<Subject> {
   readonly subject: Subject
   /** The sockaddr and then the bytes to send, as Latin-1: a string takes far less memory than a Buffer. */
-  readonly prepared: string
+  prepared: string
   readonly plan: ProbePlan
   readonly index: number
   readonly fd: number
@@ -60,15 +71,14 @@ export class EpollProber<Subject> implements PlainProber<Subject> {
   }
 
   prepare(target: ProbeTarget): string {
-    const { type, protocol = 'http1', proxyProtocol } = target
+    const { type, protocol = 'http1' } = target
     const isHttp = type === 'http' && protocol !== 'http2' && refusalStatusOf(target) === undefined
     const isConnect = type === 'tcp' && !target.send?.length && !target.expect?.length && target.steps === undefined
     if (!(isHttp || isConnect) || target.fault !== undefined) return ''
     if (!writeAddress(this.#buffer, target.address, target.port)) return ''
-    const start = addressBytes + (proxyProtocol === undefined ? 0 : proxyHeaders[proxyProtocol].copy(this.#payload))
     const request = isHttp ? requestOf(target) : ''
-    if (start + Buffer.byteLength(request) > bufferBytes) return ''
-    return this.#buffer.toString('latin1', 0, start + this.#buffer.write(request, start))
+    if (addressBytes + maxProxyHeaderBytes + Buffer.byteLength(request) > bufferBytes) return ''
+    return this.#buffer.toString('latin1', 0, addressBytes + this.#buffer.write(request, addressBytes))
   }
 
   start(subject: Subject, prepared: string, plan: ProbePlan): void {
@@ -91,11 +101,19 @@ export class EpollProber<Subject> implements PlainProber<Subject> {
     this.#connections[index] = one
     const status = fd < 0 ? fd : connect(fd, this.#buffer)
     if (status < 0 && status !== -EINPROGRESS) return this.#failWithErrno(one, status)
+    if (plan.target.proxyProtocol !== undefined) this.#addProxyHeader(one)
     this.#send(one)
     if (one.phase === 'closed') return
     this.#nextDeadlineMs = Math.min(this.#nextDeadlineMs, startedMs + timeoutOf(one))
     const added = this.#epoll.add(fd, index, one.phase !== 'receiving')
     if (added < 0) this.#fail(one, healthMessages.localShortage({ code: getSystemErrorName(added) }))
+  }
+
+  /** Expects `prepared` in the buffer, and leaves the new one there. */
+  #addProxyHeader(one: Connection<Subject>): void {
+    const header = proxyHeader(one.plan.target.proxyProtocol === 'v1' ? 1 : 2, endpointsOf(one.fd, this.#buffer))
+    one.prepared = one.prepared.slice(0, addressBytes) + header.toString('latin1') + one.prepared.slice(addressBytes)
+    this.#buffer.write(one.prepared, 0, 'latin1')
   }
 
   expire(): void {

@@ -1,7 +1,9 @@
 /** Non-blocking TCP sockets and epoll on Linux, through koffi. A failed call returns its negated errno. */
+import ipaddr from 'ipaddr.js'
 import { lastErrno, libc } from '../../../../libc/libc.ts'
 import { AF, MSG, SO, SOCK, SOL } from '../../../../libc/sockets.ts'
 import { systemError, watchReadable, type StreamHandle } from '../../proxy/transport/readable.ts'
+import type { Endpoints } from '../../proxy/transport/transport.ts'
 
 const {
   socket,
@@ -9,6 +11,7 @@ const {
   send: cSend,
   recv,
   setsockopt,
+  getsockname,
   close,
   inetPton,
   epollCreate,
@@ -46,6 +49,21 @@ export const openSocket = (address: Buffer): number =>
 export const connect = (fd: number, address: Buffer): number => orErrno(cConnect(fd, address, addressBytes))
 export const send = (fd: number, data: Buffer, length: number): number => orErrno(cSend(fd, data, length, MSG.NOSIGNAL))
 export const receive = (fd: number, out: Buffer): number => orErrno(recv(fd, out, out.length, 0))
+
+/** The ends of a socket after `connect`, which has bound it. `remote`: the sockaddr that it connects to. */
+export function endpointsOf(fd: number, remote: Buffer): Endpoints {
+  const local = Buffer.from(remote.subarray(0, addressBytes))
+  getsockname(fd, local, Int32Array.of(addressBytes))
+  return {
+    source: hostOf(local),
+    sourcePort: local.readUInt16BE(2),
+    destination: hostOf(remote),
+    destinationPort: remote.readUInt16BE(2),
+  }
+}
+
+const hostOf = (address: Buffer): string =>
+  ipaddr.fromByteArray([...(address[0] === AF.INET ? address.subarray(4, 8) : address.subarray(8, 24))]).toString()
 
 export function closeSocket(fd: number, resets: boolean): void {
   if (resets) setsockopt(fd, SOL.SOCKET, SO.LINGER, noLinger, noLinger.byteLength)
