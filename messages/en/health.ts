@@ -48,6 +48,8 @@ export const healthMessages = defineMessages('health', {
   tracked: 'follows {{pool}}/{{member}}',
   notTracked: 'pool {{pool}} has no matching member to follow',
   datagramSent: 'datagram sent, no ICMP error received',
+  noSignOfLife: 'no response by TCP or UDP',
+  assumedUp: 'assumed to be up, because no member responds by TCP or UDP; use a `udp` check with `send` and `expect`',
   portClosed: 'port closed (ICMP)',
   datagramReceived: 'response in {{ms}} ms',
   unexpectedDatagram: 'unexpected response of {{bytes}} bytes',

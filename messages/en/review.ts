@@ -105,8 +105,6 @@ export const reviewMessages = defineMessages('review', {
     'The rate limit of {{name}} does not stop a client that sends a new {{header}} with each request. Against floods, also add a limit by address.',
   mirrorsWrites:
     'Route {{name}} also copies requests such as DELETE, with their credentials, to pool {{pool}}. Give that pool its own database, or mirror on a route that matches only GET and HEAD.',
-  tcpCheckForUdp:
-    'Pool {{name}} serves only UDP, but is checked by TCP, so members without that TCP port will be down. Choose a `udp` check, or one for their protocol.',
   otherAuthority: {
     one: 'Certificate {{name}} is in use, and will be replaced by one from {{directory}}. Clients must trust that CA.',
     other:

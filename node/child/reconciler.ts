@@ -3,6 +3,7 @@ import { setImmediate as turn } from 'node:timers/promises'
 import { nodeMessages } from '../../messages/en/node.ts'
 import { causeOf } from '../../messages/message.ts'
 import type { Reason } from '../../messages/reason.ts'
+import { poolsToCheck } from '../traffic/health/udp-pools.ts'
 import type { ConfigurationDocument } from '../config/schema/document.ts'
 import type { Expansion } from '../traffic/discovery/expand.ts'
 import { forProxy } from '../traffic/forward/shared/listeners.ts'
@@ -211,7 +212,7 @@ export class Reconciler {
   ): Promise<void> {
     const { plane } = this.#options
     plane.vipChecks.configure(expanded)
-    plane.health.configure(expanded.pools, plane.vipChecks.pools)
+    plane.health.configure(poolsToCheck(expanded), plane.vipChecks.pools)
     await plane.health.configured()
     const healthOf = plane.health.healthOf.bind(plane.health)
     plane.services.call('usePools', { revision, document, pools: expanded.pools, healthOf, health: plane.health })

@@ -12,6 +12,7 @@ import { createDataPlane, type DataPlane } from '../child/data-plane.ts'
 import { configureHeap } from '../child/heap.ts'
 import { standaloneErrors, warningsOf } from '../config/submission/submission.ts'
 import type { ConfigurationDocument, Problem } from '../config/schema/document.ts'
+import { poolsToCheck } from '../traffic/health/udp-pools.ts'
 import { StandaloneDiscovery } from '../traffic/discovery/standalone.ts'
 import { FileService } from '../services/file-service.ts'
 import { MemoryService } from '../services/memory/service.ts'
@@ -217,7 +218,7 @@ export async function runStandalone(options: RunOptions): Promise<void> {
   }, 1000).unref()
   let revision = 0
   const applyHealthChecks = async (document: ConfigurationDocument): Promise<void> => {
-    health.configure(document.pools)
+    health.configure(poolsToCheck(document))
     await health.configured()
     const healthOf = health.healthOf.bind(health)
     services.call('usePools', { revision, document, pools: document.pools, healthOf, health })

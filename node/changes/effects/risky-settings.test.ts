@@ -24,7 +24,7 @@ function documentOf(listener: object, sections: object = {}): ConfigurationDocum
 }
 
 function found(before: ConfigurationDocument, after: ConfigurationDocument, live: object = {}): string {
-  return atOnce(riskySettings(before, after, { pools: [], listeners: [], ...live }))
+  return atOnce(riskySettings(before, after, { listeners: [], ...live }))
     .map(({ isHard, message, field }) => `${isHard ? 'hard ' : ''}${message.code.replace('review.', '')} ${field}`)
     .join()
 }
@@ -50,15 +50,6 @@ for (const [expected, risky, remedy] of cases)
     t.is(found(documentOf(risky), documentOf({ ...risky, name: 'renamed', maxConnections: 77 })), '')
     t.is(found(documentOf({}), documentOf({ ...risky, ...remedy })), '')
   })
-
-test('a TCP check of a pool that serves only UDP is reported, unless it is known to pass', (t) => {
-  const [unused, udp] = [documentOf({ pool: 'copy' }), documentOf({ protocol: 'udp' })]
-  t.is(found(unused, udp), 'tcpCheckForUdp /pools/0/healthCheck/type')
-  t.is(found(udp, documentOf({ protocol: 'udp', port: 123 })), '')
-  t.is(found(unused, udp, { pools: [{ name: 'app', members: [{ name: 'a', health: 'up' }] }] }), '')
-  for (const healthCheck of [{ type: 'udp' }, { type: 'tcp', port: 22 }])
-    t.is(found(unused, documentOf({ protocol: 'udp' }, { pools: [{ name: 'app', members, healthCheck }] })), '')
-})
 
 test('another ACME directory for a certificate in use is reported, and a staging one is hard', (t) => {
   const at = (host: string, used = 'shop') =>

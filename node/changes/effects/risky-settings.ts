@@ -3,14 +3,11 @@ import { reviewMessages } from '../../../messages/en/review.ts'
 import type { Message } from '../../../messages/message.ts'
 import type { Steps } from '../../base/slices/steps.ts'
 import { pointerIn } from '../../config/change/objects.ts'
-import { poolsOfRoutes } from '../../config/rules/pool-maps.ts'
-import type { ConfigurationDocument, Listener, Pool, Route } from '../../config/schema/document.ts'
+import type { ConfigurationDocument, Listener, Route } from '../../config/schema/document.ts'
 import { effectiveDocument } from '../../config/schema/effective.ts'
 import { isEnabled } from '../../config/values/guards.ts'
-import { same } from '../../config/values/same.ts'
 import type { Hazard } from '../review/model/hazard.ts'
 import { keptConnections, type LiveListener } from './kept-connections.ts'
-import type { LivePool } from './pool-availability.ts'
 import { formerRoutes, type ListenerChange, listenerChanges } from './predecessors.ts'
 
 const risk = (object: string, field: string, message: Message): Hazard => ({
@@ -27,10 +24,10 @@ const maxRisks = 20
 export function* riskySettings(
   active: ConfigurationDocument,
   draft: ConfigurationDocument,
-  live: { readonly pools: readonly LivePool[]; readonly listeners: readonly LiveListener[] },
+  live: { readonly listeners: readonly LiveListener[] },
 ): Steps<Hazard[]> {
   const [before, after] = [effectiveDocument(active), effectiveDocument(draft)]
-  const hazards = [...changedAuthorities(before, after), ...(yield* tcpChecksOfUdpPools(before, after, live.pools))]
+  const hazards = [...changedAuthorities(before, after)]
   for (const change of yield* listenerChanges(before, after)) {
     if (change.listener === change.former) continue
     hazards.push(...forgeableAddresses(change), ...(yield* riskyRoutes(change, after)))
@@ -99,39 +96,6 @@ function* riskyRoutes(change: ListenerChange, { sites = [] }: ConfigurationDocum
     yield
   }
   return hazards
-}
-
-/** DNS servers also listen on TCP. */
-const probesOwnTcpPort = ({ healthCheck: { type, port }, members }: Pool): boolean =>
-  type === 'tcp' && !port && members.some((member) => member.port !== 53)
-
-/** The pools that only UDP listeners use, and whose check connects to the same port by TCP. */
-function* udpPoolsWithTcpCheck(document: ConfigurationDocument): Steps<Set<string>> {
-  if (!document.listeners.some(({ protocol }) => protocol === 'udp')) return new Set()
-  const [udp, other] = [new Set<string | undefined>(), new Set<string | undefined>()]
-  for (const { protocol, pool, routes } of document.listeners) {
-    for (const name of [pool, ...poolsOfRoutes(routes, document)]) (protocol === 'udp' ? udp : other).add(name)
-    yield
-  }
-  const pools = document.pools.filter((pool) => udp.has(pool.name) && !other.has(pool.name) && probesOwnTcpPort(pool))
-  return new Set(pools.map(({ name }) => name))
-}
-
-function* tcpChecksOfUdpPools(
-  before: ConfigurationDocument,
-  after: ConfigurationDocument,
-  live: readonly LivePool[],
-): Steps<Hazard[]> {
-  const now = yield* udpPoolsWithTcpCheck(after)
-  if (now.size === 0) return []
-  const known = yield* udpPoolsWithTcpCheck(before)
-  const checks = new Map(before.pools.map(({ name, healthCheck }) => [name, healthCheck]))
-  const passing = new Set(live.flatMap(({ name, members }) => (members.some((one) => one.health === 'up') ? name : [])))
-  return after.pools.flatMap(({ name, healthCheck }, at) =>
-    !now.has(name) || known.has(name) || (passing.has(name) && same(checks.get(name), healthCheck))
-      ? []
-      : risk(name, `/pools/${at}/healthCheck/type`, reviewMessages.tcpCheckForUdp({ name })),
-  )
 }
 
 /** Public CAs have this word in the host name of their test directory, whose certificates no client trusts. */

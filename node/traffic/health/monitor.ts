@@ -23,6 +23,7 @@ import { ProbeScheduler, type SchedulerSettings } from './scheduler.ts'
 import { isShortage } from './probe/shortage.ts'
 import { isLate, SlowMembers } from './slow-members.ts'
 import type { Verdict } from './transitions.ts'
+import { fallsBackToUdp, withUdpFallback } from './udp-pools.ts'
 import { afterAgentReply, initialAgentState, type AgentState } from './agent.ts'
 import { CombinedHealth, isAgentPool, isCombined, isHiddenPool, primaryCheckOf } from './combined.ts'
 
@@ -125,6 +126,8 @@ interface Watched {
   /** It passes its checks, but is a replaced primary. */
   isReplaced: boolean
   found?: FoundServer | undefined
+  /** A probe of this server has passed since the node started. */
+  hasPassed: boolean
   turns: number
   health: MemberHealth
   sinceEpochMs: number
@@ -139,6 +142,8 @@ interface Watched {
 const sliceMembers = 500
 /** Reserved address space for `durationsMs`, far above the limits on members. */
 const maxDurationBytes = 16 * 2 ** 20
+
+const noSignOfLife = healthMessages.noSignOfLife().code
 
 export function createHealthMonitor(options: HealthMonitorOptions): HealthMonitor {
   return new Monitor(options)
@@ -267,7 +272,9 @@ class Monitor implements HealthMonitor, SchedulerOwner {
     return pools
   }
 
-  tryMember(pool: Pool, member: Member, limitMs: number): Promise<ProbeResult> {
+  tryMember(given: Pool, member: Member, limitMs: number): Promise<ProbeResult> {
+    const applied = this.#pools.get(given.name)?.config.healthCheck
+    const pool = applied !== undefined && fallsBackToUdp(applied) ? withUdpFallback(given) : given
     const plan = new Planner(this.#certificates, this.#options.openPassword).planOf(pool, member)
     const target = targetOf(plan, endpointOf(pool, member))
     // The time that a program waits for its turn does not count against its own.
@@ -310,7 +317,15 @@ class Monitor implements HealthMonitor, SchedulerOwner {
     else if (!isShortage(report.detail)) watched.isLate = isLate(healthCheck, report.detail)
     if (isAgentPool(name)) watched.agent = afterAgentReply(watched.agent ?? initialAgentState, report.detail)
     if (!isHiddenPool(name)) this.#options.onProbe?.(name, watched.member.name, report)
+    const isFirstPass = report.success && !watched.hasPassed
+    watched.hasPassed ||= report.success
     this.#publish(watched, textOf(report.detail))
+    if (isFirstPass) this.#publishSilent(watched.pool)
+  }
+
+  #publishSilent({ config, members }: WatchedPool): void {
+    if (!fallsBackToUdp(config.healthCheck)) return
+    for (const watched of members.values()) if (isSilent(watched)) this.#publish(watched, textOf(watched.lastProbe))
   }
 
   followUp({ id, serial }: JobKey, result: ProbeResult, signal: AbortSignal): Promise<ProbeResult> {
@@ -413,6 +428,7 @@ class Monitor implements HealthMonitor, SchedulerOwner {
     if (isCombined(before) || isCombined(config)) this.#recombine(pool, before)
     if (togglesSlow) for (const watched of pool.members.values()) this.#publish(watched, 'configured')
     this.#publishSlow(pool)
+    if (removed.length > 0) this.#publishSilent(pool)
     this.#publishDependents(config.name, undefined, 'configured')
     return Math.max(1, changed.length, removed.length)
   }
@@ -448,6 +464,7 @@ class Monitor implements HealthMonitor, SchedulerOwner {
       isStandby: false,
       isDemoted: false,
       isReplaced: false,
+      hasPassed: false,
       turns: 0,
       health: 'checking',
       sinceEpochMs: this.#now(),
@@ -472,6 +489,7 @@ class Monitor implements HealthMonitor, SchedulerOwner {
       watched.hasOtherRole = false
       watched.isDemoted = false
       watched.found = undefined
+      watched.hasPassed = false
       watched.turns = 0
       watched.lastProbe = ''
       watched.agent = undefined
@@ -552,8 +570,10 @@ class Monitor implements HealthMonitor, SchedulerOwner {
   #healthByChecks(watched: Watched, isNew: boolean): MemberHealth {
     const { member, health: before } = watched
     const { config } = watched.pool
-    const own = healthOf(member, config.healthCheck, watched.verdict)
-    watched.cause = undefined
+    // A firewall that admits only UDP looks like a dead host. Silence is a fault only where a member has responded.
+    const isAssumed = isSilent(watched) && !watched.pool.members.values().some(({ hasPassed }) => hasPassed)
+    const own = healthOf(member, config.healthCheck, isAssumed ? 'up' : watched.verdict)
+    watched.cause = isAssumed ? healthMessages.assumedUp() : undefined
     if (!isCombined(config) || member.state !== 'enabled') return own
     const { health, cause } = this.#combined.healthOf(config, member.name, own)
     watched.cause = cause
@@ -621,6 +641,10 @@ class Monitor implements HealthMonitor, SchedulerOwner {
     if (health !== before) this.#options.onChange(pool, member.name, health, detail)
     this.#publishDependents(pool, member.name, detail, isNew)
   }
+}
+
+function isSilent({ verdict, lastProbe }: Watched): boolean {
+  return verdict === 'down' && typeof lastProbe !== 'string' && lastProbe.code === noSignOfLife
 }
 
 function hasIdentity({ identity }: ExpandedMember): boolean {

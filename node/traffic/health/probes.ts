@@ -17,6 +17,7 @@ import type { Attempt, ProbeResult, ProbeTarget } from './probe/target.ts'
 import { startTimeouts } from './probe/timeouts.ts'
 import { ScriptProbes } from './script/probe.ts'
 import { errorText, openPlain, openTls, printable, tlsFailure, usesTls } from './probe/sockets.ts'
+import { probeTcpOrUdp } from './udp-fallback.ts'
 import { probeUdp } from './udp-probe.ts'
 import { probeAgent } from './agent.ts'
 import { probeRadius } from './radius-probe.ts'
@@ -32,8 +33,13 @@ export type Probe = (target: ProbeTarget, now: () => number, signal: AbortSignal
 /** @param checksDirectory where the programs of script checks are; undefined: there are none */
 export function createProbe(checksDirectory: string | undefined): Probe {
   const scripts = new ScriptProbes(checksDirectory)
-  return async (target, now, signal) =>
-    withLatencyLimit(await probeOnce(target, now, signal, scripts), target.maxLatencyMs)
+  return async (target, now, signal) => {
+    const probe = (one: ProbeTarget): Promise<ProbeResult> => probeOnce(one, now, signal, scripts)
+    return withLatencyLimit(
+      await (target.fallsBackToUdp ? probeTcpOrUdp(target, probe) : probe(target)),
+      target.maxLatencyMs,
+    )
+  }
 }
 
 /** Turns a success that took longer than `maxLatencyMs` into a failure. */

@@ -104,7 +104,7 @@ export const HealthCheck = Type.Object(
       {
         default: 'tcp',
         description:
-          'Type of health check. tcp only opens a connection, and with none, members are always considered up. Fields that the type does not use are refused. The types are listed in docs/pools/health.md.',
+          'Type of health check. tcp only opens a connection; in a pool that serves only UDP, it sends a datagram if that fails. With none, members are always considered up. Fields that the type does not use are refused. The types are listed in docs/pools/health.md.',
       },
     ),
     path: annotated(

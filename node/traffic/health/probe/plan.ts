@@ -11,6 +11,7 @@ import { durationMs } from '../../../config/values/duration.ts'
 import { trustDomainOf } from '../../../base/x509/spiffe-id.ts'
 import { rootsOf } from '../../../base/x509/svid.ts'
 import type { Endpoint, ProbePlan, Trust } from './job.ts'
+import { fallsBackToUdp } from '../udp-pools.ts'
 import { bytesOf } from './payload.ts'
 import { protocolSettings, type OpenPassword } from './settings.ts'
 
@@ -87,6 +88,7 @@ export class Planner {
         type: check.type === 'none' ? 'tcp' : check.type,
         // A separate port for checks does not expect the header.
         ...(proxyProtocol === 'off' || hasOwnEndpoint ? {} : { proxyProtocol: proxyProtocol === 'v1' ? 'v1' : 'v2' }),
+        ...(fallsBackToUdp(check) && !hasOwnEndpoint && { fallsBackToUdp: true }),
         path: check.path,
         host: check.host,
         expectStatus: check.expectStatus,

@@ -11,6 +11,8 @@ export interface ProbeTarget<Pattern = Regex> extends ProtocolSettings<Pattern> 
   readonly port: number
   /** Checks over TCP: first send a PROXY header of this version. */
   readonly proxyProtocol?: 'v1' | 'v2'
+  /** tcp: a member without the TCP port is probed by UDP. */
+  readonly fallsBackToUdp?: true
   /** http: request target. */
   readonly path: string
   /** http: Host header; empty: address and port of the target. */

@@ -74,7 +74,7 @@ export class EpollProber<Subject> implements PlainProber<Subject> {
     const { type, protocol = 'http1' } = target
     const isHttp = type === 'http' && protocol !== 'http2' && refusalStatusOf(target) === undefined
     const isConnect = type === 'tcp' && !target.send?.length && !target.expect?.length && target.steps === undefined
-    if (!(isHttp || isConnect) || target.fault !== undefined) return ''
+    if (!(isHttp || isConnect) || target.fault !== undefined || target.fallsBackToUdp) return ''
     if (!writeAddress(this.#buffer, target.address, target.port)) return ''
     const request = isHttp ? requestOf(target) : ''
     if (addressBytes + maxProxyHeaderBytes + Buffer.byteLength(request) > bufferBytes) return ''

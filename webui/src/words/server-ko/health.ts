@@ -48,6 +48,8 @@ export const health: Translation<typeof healthMessages> = {
   tracked: '{{pool}}/{{member}}의 상태를 따름',
   notTracked: '풀 {{pool}}에 따를 멤버가 없음',
   datagramSent: '전송함, 이상 징후 없음',
+  noSignOfLife: 'TCP와 UDP 모두 응답 없음',
+  assumedUp: 'TCP나 UDP로 응답하는 멤버가 없어 정상으로 간주함. `send`와 `expect`가 있는 `udp` 체크를 사용하세요',
   portClosed: '포트가 닫힘(ICMP)',
   datagramReceived: '응답함, {{ms}}ms',
   unexpectedDatagram: '기대와 다른 응답({{bytes}}바이트)',

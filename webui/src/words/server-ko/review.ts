@@ -94,8 +94,6 @@ export const review: Translation<typeof reviewMessages> = {
     '{{name}}의 속도 제한은 요청마다 새 {{header}} 값을 보내는 클라이언트를 막지 못합니다. 대량 요청에 대비해 주소별 제한도 추가하십시오.',
   mirrorsWrites:
     '라우트 {{name}}은(는) DELETE 같은 요청도 자격 증명과 함께 풀 {{pool}}에 복사합니다. 그 풀에 별도 데이터베이스를 두거나, GET과 HEAD만 받는 라우트에서 미러링하십시오.',
-  tcpCheckForUdp:
-    '풀 {{name}}은(는) UDP만 처리하는데 헬스 체크는 TCP이므로, 해당 TCP 포트가 없는 멤버는 다운됩니다. `udp` 체크나 프로토콜에 맞는 체크를 선택하십시오.',
   otherAuthority:
     '사용 중인 인증서 {{count}}개({{name}} 포함)가 {{directory}}에서 발급한 인증서로 교체됩니다. 클라이언트가 이 CA를 신뢰해야 합니다.',
   stagingAuthority:
