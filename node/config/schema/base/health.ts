@@ -181,7 +181,7 @@ export const HealthCheck = Type.Object(
     verify: OptionalField(
       Type.Boolean({
         description:
-          'https, tls, and other checks that use TLS: whether to verify the member’s certificate. It must be valid for `sni` (otherwise for the member’s address) and be issued by the pool’s `tls.authority` (otherwise by a CA in the system trust store). With the pool’s `tls.spiffeIds`, the SPIFFE id replaces the name, and is always verified on the traffic port. Left out: false, or the pool’s `tls.verify` with `tls.applyToChecks`.',
+          'https, tls, and other checks that use TLS: whether to verify the member’s certificate. It must be valid for `sni` (otherwise for the member’s address) and be issued by the pool’s `tls.authority` (otherwise by a CA in the system trust store). With the pool’s `tls.spiffeIds`, the SPIFFE id replaces the name, and is always verified on the traffic port. Left out: the pool’s `tls.verify` on the traffic port (see `tls.applyToChecks`), otherwise false.',
       }),
       { appliesTo: tlsChecks },
     ),

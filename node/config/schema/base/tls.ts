@@ -165,8 +165,8 @@ export const PoolTls = Type.Object(
       { level: 6 },
     ),
     applyToChecks: Switch(
-      false,
-      'true: health checks with TLS on the traffic port verify the certificate and send the server name as traffic does, unless they set `verify` or `sni`. Published sites have it.',
+      true,
+      'Whether health checks with TLS on the traffic port verify the certificate and send the server name as traffic does, unless they set `verify` or `sni`. A pool with `xds`, or without `verify`, must set it explicitly.',
       { level: 9 },
     ),
     spiffeIds: OptionalField(
@@ -190,7 +190,7 @@ export const PoolTls = Type.Object(
   {
     ...closed,
     description:
-      'TLS to the members. A handshake that fails or exceeds `connectTimeout` counts as a connection failure. If a named certificate is missing, all handshakes fail. Health checks with TLS use these settings on the traffic port, but without `applyToChecks` they have their own `verify`. Left out: none.',
+      'TLS to the members. A handshake that fails or exceeds `connectTimeout` counts as a connection failure. If a named certificate is missing, all handshakes fail. Health checks with TLS use these settings on the traffic port. Left out: none.',
   },
 )
 export type PoolTls = Static<typeof PoolTls>

@@ -24,7 +24,7 @@ export interface CheckCertificates {
 }
 
 /** The fields of a pool that its plans depend on. */
-export const planFields = ['healthCheck', 'tls', 'protocol', 'sendProxyProtocol'] as const
+export const planFields = ['healthCheck', 'tls', 'protocol', 'sendProxyProtocol', 'xds'] as const
 
 /** Where the probes of a member go. */
 export function endpointOf({ healthCheck: check }: Pool, member: ExpandedMember): Endpoint {
@@ -68,8 +68,7 @@ export class Planner {
     const usesPoolTls = tls !== undefined && checkUsesTls(check, tls)
     const spiffeIds = usesPoolTls ? tls.spiffeIds : undefined
     const isLikeTraffic = usesPoolTls && tls.enabled && probesTrafficPort(check, member)
-    // `tls.verify` is not inherited by default: xDS clients have their own CAs.
-    const inherits = isLikeTraffic && tls.applyToChecks === true
+    const inherits = isLikeTraffic && (tls.applyToChecks ?? verifiesLikeTraffic(pool, tls))
     // A member with the wrong identity fails every request.
     const verify =
       isLikeTraffic && spiffeIds !== undefined ? true : (check.verify ?? (inherits ? tls.verify : undefined))
@@ -125,6 +124,12 @@ export class Planner {
     this.#trusts.set(key, trust)
     return trust
   }
+}
+
+/** The default: a member whose certificate fails every request must not be up. */
+function verifiesLikeTraffic({ healthCheck: { verify, sni }, xds }: Pool, tls: NonNullable<Pool['tls']>): boolean {
+  // Another server name may get another certificate, and xDS clients have their own CAs.
+  return tls.verify && verify !== false && (sni ?? tls.serverName) === tls.serverName && xds === undefined
 }
 
 /** For a check of another port, or of a pool without TLS for traffic. The traffic's restrictions do not apply to it. */

@@ -1,0 +1,28 @@
+/** When a check verifies the member's certificate. */
+import test from 'ava'
+import { poolOf } from '../testing/pools.ts'
+import { Planner } from './plan.ts'
+
+function targetOf(check: object, tls: object, more: object = {}) {
+  const pool = poolOf(443, { type: 'https', host: 'shop.example.com', ...check }, { tls })
+  return new Planner({ authorities: [], keyPairs: [] }, undefined).planOf({ ...pool, ...more }, pool.members[0]!).target
+}
+
+test('bug: a check of the traffic port verifies the certificate as traffic does', (t) => {
+  for (const check of [{}, { verify: true }, { port: 443 }])
+    t.like(targetOf(check, {}), { verify: true, namesMember: true })
+  t.like(targetOf({ sni: 'app.internal' }, { serverName: 'app.internal' }), { verify: true, sni: 'app.internal' })
+})
+
+test('a check verifies nothing that traffic does not, nor what the operator has switched off', (t) => {
+  for (const target of [
+    targetOf({}, { verify: false }),
+    targetOf({}, { enabled: false }),
+    targetOf({}, { applyToChecks: false }),
+    targetOf({}, {}, { xds: {} }),
+    targetOf({ verify: false }, {}),
+    targetOf({ port: 8443 }, {}),
+    targetOf({ sni: 'status.internal' }, {}),
+  ])
+    t.deepEqual([target.verify ?? false, target.namesMember], [false, undefined])
+})
