@@ -13,6 +13,9 @@ const until = untilWith({ timeoutMs: 90_000, everyMs: 300, retriesErrors: true }
 const impossible = await whyNoHosts('nft', 'redis-server', 'redis-cli')
 const [a, b] = ['backend1', 'backend2'] as const
 
+const viewOf = async (node: LabNode): Promise<ActiveMemberView> =>
+  (await node.get<ActiveMemberView[]>('/active-members'))[0]!
+
 skipIf(test, impossible)('bug: a replaced primary stays out until an operator names it', async (t) => {
   const name = `rp${process.pid}`
   t.timeout(500_000)
@@ -33,8 +36,8 @@ skipIf(test, impossible)('bug: a replaced primary stays out until an operator na
     until(`${address} has ${value}`, async () => (await redis(address, 'GET', 'balance')) === value)
   const untilView = (node: LabNode, state: string, member: string, replaced: string) =>
     until(`${node.name}: ${member} is ${state}, and ${replaced} is replaced`, async () => {
-      const [view] = await node.get<ActiveMemberView[]>('/active-members')
-      return view!.state === state && view!.member === member && view!.replaced.join() === replaced
+      const view = await viewOf(node)
+      return view.state === state && view.member === member && view.replaced.join() === replaced
     })
 
   await start(a)
@@ -44,21 +47,24 @@ skipIf(test, impossible)('bug: a replaced primary stays out until an operator na
   const healthCheck = { type: 'redis', role: 'primary', interval: '300ms', timeout: '5s' }
   const voters = ['node1', 'node2', 'witness'].map((id) => lab.node(id))
   for (const node of voters) node.usesRunnerCache = true
-  await lab.startCluster({
-    document: {
-      vips: [{ name: 'front', address: lab.plan.vip, prefixLength: 24 }],
-      pools: [{ name: 'db', balance: 'single-active', members, healthCheck }],
-      listeners: [{ name: 'db', vip: 'front', port: 6379, protocol: 'tcp', pool: 'db' }],
-    },
+  const documentWith = (check: object): object => ({
+    vips: [{ name: 'front', address: lab.plan.vip, prefixLength: 24 }],
+    pools: [{ name: 'db', balance: 'single-active', members, healthCheck: check }],
+    listeners: [{ name: 'db', vip: 'front', port: 6379, protocol: 'tcp', pool: 'db' }],
   })
+  // The lab waits until all members are up, which a replica is only without `role`.
+  await lab.startCluster({ document: documentWith({}) })
+  const holder = lab.node((await lab.waitHealthy(90_000)).holder)
+  const standby = lab.node(holder.name === 'node1' ? 'node2' : 'node1')
+  await lab.cluster.apply(documentWith(healthCheck), holder)
+  for (const node of [holder, standby])
+    await until('the replica is known', async () => (await viewOf(node)).standbys.length === 0)
   await untilBalance('100')
   await untilBalance('100', addressOf(b))
   await stop(a)
   await redis(addressOf(b), 'REPLICAOF', 'NO', 'ONE')
   await until('a write succeeds', async () => (await redis(lab.plan.vip, 'SET', 'balance', '250')) === 'OK')
   await start(a)
-  const holder = lab.node((await lab.waitHealthy(90_000)).holder)
-  const standby = lab.node(holder.name === 'node1' ? 'node2' : 'node1')
   await untilView(standby, 'active', b, a)
   await until('the alarm is raised', async () =>
     JSON.stringify(await holder.get('/alarms')).includes('several-primaries'),

@@ -95,7 +95,10 @@ const cases = {
     'critical vip-unheld v, warning witness-gone w',
   ],
   'a replaced primary that has returned': [
-    { ...database(replaced('1.1'), up('1.2')), nodes: [...reports(twoPrimaries, twoPrimaries).nodes, overviewOf().nodes[2]] },
+    {
+      ...database(replaced('1.1'), up('1.2')),
+      nodes: [...reports(twoPrimaries, twoPrimaries).nodes, overviewOf().nodes[2]],
+    },
     'warning several-primaries db +2',
   ],
   'two connection poolers in front of one primary': [database(up('1.1'), up('1.2')), ''],

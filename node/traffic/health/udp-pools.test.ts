@@ -15,7 +15,13 @@ function poolsOf(ports: number[], check: object = {}, protocols = ['udp']) {
   const members = ports.map((port, at) => ({ name: `m${at}`, address: '127.0.0.1', port }))
   const result = validateDocument({
     pools: [{ name: 'ntp', members, healthCheck: { interval: '10ms', ...check } }],
-    listeners: protocols.map((protocol) => ({ name: protocol, address: '127.0.0.1', port: 1, protocol, pool: 'ntp' })),
+    listeners: protocols.map((protocol) => ({
+      name: protocol,
+      address: '127.0.0.1',
+      port: 123,
+      protocol,
+      pool: 'ntp',
+    })),
   })
   if (!result.ok) throw new Error(JSON.stringify(result.problems))
   return poolsToCheck(result.document)

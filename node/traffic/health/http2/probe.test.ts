@@ -182,11 +182,14 @@ test('the new fields need level 5', (t) => {
   t.deepEqual(newer({ type: 'http', protocol: 'http2' }), ['protocol'])
 })
 
-test('bug: a check verifies only on request, so that an xDS pool whose CA only clients know stays up', async (t) => {
+test('bug: a check verifies as traffic does, but an xDS pool whose CA only clients know stays up', async (t) => {
   const server = createSecureServer({ ...certificate, allowHTTP1: true }, ({ httpVersion }, response) =>
     response.end(httpVersion),
   )
   const port = await listen(t, server)
-  t.is(await probe(port, { type: 'https' }, { tls: {} }), 'up: 200')
-  t.is(await probe(port, { type: 'https', verify: true }, { tls: {} }), 'down: TLS: unable to verify leaf signature')
+  const untrusted = 'down: TLS: unable to verify leaf signature'
+  t.is(await probe(port, { type: 'https' }, { tls: {} }), untrusted)
+  t.regex(await probe(port, { type: 'https' }, { tls: { authority: 'members', verifyName: false } }), /^up/)
+  t.is(await probe(port, { type: 'https' }, { tls: {}, xds: {} }), 'up: 200')
+  t.is(await probe(port, { type: 'https', verify: true }, { tls: {}, xds: {} }), untrusted)
 })
