@@ -271,7 +271,7 @@ export const fieldMetadata: Readonly<Record<string, FieldMetadata>> = {
   '/pools/[]/tls/authority': {"type":"name","optional":true},
   '/pools/[]/tls/serverName': {"type":"text","default":""},
   '/pools/[]/tls/verifyName': {"type":"boolean","optional":true,"implied":true},
-  '/pools/[]/tls/applyToChecks': {"type":"boolean","optional":true,"implied":false},
+  '/pools/[]/tls/applyToChecks': {"type":"boolean","optional":true,"implied":true},
   '/pools/[]/tls/spiffeIds': {"type":"list","optional":true},
   '/pools/[]/tls/spiffeIds/[]': {"type":"text"},
   '/pools/[]/tls/certificate': {"type":"name","optional":true},
