@@ -23,7 +23,7 @@ import { ProbeScheduler, type SchedulerSettings } from './scheduler.ts'
 import { isShortage } from './probe/shortage.ts'
 import { isLate, SlowMembers } from './slow-members.ts'
 import type { Verdict } from './transitions.ts'
-import { fallsBackToUdp, withUdpFallback } from './udp-pools.ts'
+import { fallsBackToUdp, withUdpFallback } from './probe/udp-pools.ts'
 import { afterAgentReply, initialAgentState, type AgentState } from './agent.ts'
 import { CombinedHealth, isAgentPool, isCombined, isHiddenPool, primaryCheckOf } from './combined.ts'
 

@@ -9,7 +9,7 @@ import { until } from '../../../testing/until.ts'
 import { validateDocument } from '../../config/validate.ts'
 import { createHealthMonitor, type HealthMonitorOptions } from './monitor.ts'
 import { probeTcpOrUdp } from './udp-fallback.ts'
-import { fallsBackToUdp, poolsToCheck } from './udp-pools.ts'
+import { fallsBackToUdp, poolsToCheck } from './probe/udp-pools.ts'
 
 function poolsOf(ports: number[], check: object = {}, protocols = ['udp']) {
   const members = ports.map((port, at) => ({ name: `m${at}`, address: '127.0.0.1', port }))

@@ -11,7 +11,7 @@ import { durationMs } from '../../../config/values/duration.ts'
 import { trustDomainOf } from '../../../base/x509/spiffe-id.ts'
 import { rootsOf } from '../../../base/x509/svid.ts'
 import type { Endpoint, ProbePlan, Trust } from './job.ts'
-import { fallsBackToUdp } from '../udp-pools.ts'
+import { fallsBackToUdp } from './udp-pools.ts'
 import { bytesOf } from './payload.ts'
 import { protocolSettings, type OpenPassword } from './settings.ts'
 

@@ -20,19 +20,18 @@ import { shortageText } from './shortage.ts'
 import type { ProbeTarget } from './target.ts'
 import { isUnixAddress } from '../../../config/values/unix-address.ts'
 import { connectUnix } from './unix-socket.ts'
-import { proxyHeader } from '../../proxy/transport/proxy-protocol.ts'
-import type { Endpoints } from '../../proxy/transport/transport.ts'
+import { proxyHeader, type ProxiedEndpoints } from '../../../base/bytes/proxy-header.ts'
 import { trustSystemCas } from '../../../base/x509/system-cas.ts'
 
 /** A Unix socket has no addresses, and some servers refuse a header without any. */
-const unixEndpoints: Endpoints = {
+const unixEndpoints: ProxiedEndpoints = {
   source: '127.0.0.1',
   sourcePort: 65535,
   destination: '127.0.0.1',
   destinationPort: 65535,
 }
 
-function endpointsOf({ localAddress, localPort }: Socket, { address, port }: ProbeTarget): Endpoints {
+function endpointsOf({ localAddress, localPort }: Socket, { address, port }: ProbeTarget): ProxiedEndpoints {
   if (localAddress === undefined || localPort === undefined) return unixEndpoints
   return { source: localAddress, sourcePort: localPort, destination: address, destinationPort: port }
 }

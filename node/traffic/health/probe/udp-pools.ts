@@ -2,10 +2,10 @@
  * The default check of a pool that only UDP listeners use. Pure.
  *
  * It is stored as `tcp`, and a TCP connection is the better evidence where the server offers one, as for DNS. So the
- * probe tries that first, and otherwise sends a datagram (`udp-fallback.ts`).
+ * probe tries that first, and otherwise sends a datagram (`../udp-fallback.ts`).
  */
-import { poolsOfRoutes } from '../../config/rules/pool-maps.ts'
-import type { ConfigurationDocument, HealthCheck, Pool } from '../../config/schema/document.ts'
+import { poolsOfRoutes } from '../../../config/rules/pool-maps.ts'
+import type { ConfigurationDocument, HealthCheck, Pool } from '../../../config/schema/document.ts'
 
 /** Only the monitor and its plans know this field. */
 export type MarkedCheck = HealthCheck & { readonly fallsBackToUdp?: true }
