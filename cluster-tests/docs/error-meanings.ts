@@ -87,7 +87,7 @@ export const errorMeanings: Readonly<Record<ErrorCode, Meaning>> = {
   ],
   'connection-limit': [
     'policy',
-    'The listener is at `maxConnections`, and the connection could not wait, or has waited for `connectionQueueTimeout`.',
+    'The listener is at `maxConnections`, and its queue is full, or the connection has waited for `connectionQueueTimeout`.',
     'closed',
   ],
   'source-connection-limit': [
@@ -112,7 +112,7 @@ export const errorMeanings: Readonly<Record<ErrorCode, Meaning>> = {
   'method-not-allowed': ['policy', 'A static file was requested with a method other than GET or HEAD.'],
   'no-member-available': [
     'pool',
-    'No member is up, or all are full and there is no queue. In transparent mode, none may be reachable from the client’s address.',
+    'No member is up, or all are full for a UDP session. In transparent mode, none may be reachable from the client’s address.',
   ],
   'queue-full': ['pool', 'The pool’s queue is full.'],
   'queue-timeout': ['pool', 'The request waited longer than the queue’s `timeout`.'],

@@ -20,7 +20,7 @@ test('limits-connections: the limits per member, per client and per listener are
   )
   const refused = await example.request()
   t.is(refused.status, 503)
-  t.is(refused.headers['x-haechi-error'], 'no-member-available')
+  t.is(refused.headers['x-haechi-error'], 'queue-timeout')
   for (const { response } of held) response.end('done')
   for (const answer of waiting) t.is((await answer).status, 200)
   await until('there is room again', async () => (await example.request()).status === 200)

@@ -152,8 +152,6 @@ export const haproxyMessages = defineMessages('haproxy', {
   cookieLearned: 'Haechi learns the application’s cookie and does not change it, so current sessions end at the switch',
   ownCookiePrefix:
     'this server has no usable `cookie` value of its own, so its name is the prefix, and its current clients may move to another server',
-  fullMemberSkipped:
-    'while a server is at its `maxconn`, its persistent clients go to another server instead of waiting',
   retryMovesClient:
     'after one failed connection, a persistent client moves to another server; HAProxy first retries the same one',
   cookieMode: '`cookie` needs one of the modes `insert`, `prefix` and `rewrite`',

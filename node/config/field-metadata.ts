@@ -1158,7 +1158,7 @@ export const fieldMetadata: Readonly<Record<string, FieldMetadata>> = {
   '/listeners/[]/clientIdleTimeout': {"type":"duration","min":"1ms","max":"576h","default":"60s","appliesTo":["http","https"]},
   '/listeners/[]/tunnelTimeout': {"type":"duration","min":"1ms","max":"576h","default":"1h","appliesTo":["http","https","tcp","tls-passthrough"]},
   '/listeners/[]/maxConnections': {"type":"integer","min":1,"max":1000000,"default":10000},
-  '/listeners/[]/connectionQueueTimeout': {"type":"duration","optional":true,"min":"100ms","max":"1h","appliesTo":["http","https","tcp","tls-passthrough"]},
+  '/listeners/[]/connectionQueueTimeout': {"type":"duration","optional":true,"min":"100ms","max":"1h","implied":"1m","appliesTo":["http","https","tcp","tls-passthrough"]},
   '/listeners/[]/maxHeadBytes': {"type":"integer","min":1024,"max":65536,"default":65536,"appliesTo":["http","https"]},
   '/listeners/[]/maxHeaders': {"type":"integer","min":8,"max":1000,"default":100,"appliesTo":["http","https"]},
   '/listeners/[]/forwardedHeaders': {"type":"choice","choices":["replace","append"],"default":"replace","appliesTo":["http","https"]},

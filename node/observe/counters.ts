@@ -70,7 +70,7 @@ export const ListenerCounters = Type.Object({
   name: Type.String(),
   /** Open client connections now. */
   connections: Type.Number(),
-  /** Connections that wait at `maxConnections`. Only with `connectionQueueTimeout`. */
+  /** Connections that wait at `maxConnections`. Not for UDP. */
   waiting: Type.Optional(Type.Number()),
   connectionsTotal: Type.Number(),
   requestsTotal: Type.Number(),

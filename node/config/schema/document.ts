@@ -371,7 +371,7 @@ export const Listener = Type.Object(
       maximum: 1000000,
       default: 10000,
       description:
-        'Maximum concurrent client connections (udp: sessions) per node; excess connections are refused, unless `connectionQueueTimeout` is set. With `forward: nat`, a burst can exceed it. dns: the longest idle TCP connection is closed instead.',
+        'Maximum concurrent client connections (udp: sessions) per node; excess TCP connections wait for up to `connectionQueueTimeout`. With `forward: nat`, they are refused, and a burst can exceed it. dns: the longest idle TCP connection is closed instead.',
     }),
     connectionQueueTimeout,
     maxHeadBytes: annotated(

@@ -33,8 +33,6 @@ export function persistenceOf(
   if (result?.['type'] === 'prefix-cookie') setPrefixes(servers, draft)
   if (result === undefined || servers.length < 2) return result
   draft.note('differs', cookie ?? lines[0]!, haproxyMessages.retryMovesClient())
-  const limited = servers.find(({ member }) => member['maxConnections'] !== undefined)
-  if (limited) draft.note('differs', limited.line, haproxyMessages.fullMemberSkipped())
   return result
 }
 

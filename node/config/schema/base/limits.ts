@@ -122,7 +122,8 @@ export const Queue = Type.Object(
       minimum: 1,
       maximum: 100_000,
       default: 1000,
-      description: 'Maximum queued requests per worker. Beyond it, the client with the most gets 503 `queue-full`.',
+      description:
+        'Maximum queued requests per worker. The persistent clients of each member with a limit count separately. Beyond it, the client with the most gets 503 `queue-full`.',
     }),
     timeout: Duration(
       '10s',
@@ -137,7 +138,7 @@ export const Queue = Type.Object(
   {
     ...closed,
     description:
-      'Queue for requests and TCP connections while all members are at their `maxConnections` limit. UDP sessions do not queue. See docs/listeners/limits.md. Left out: requests get 503 immediately.',
+      'Queue for requests and TCP connections while all members, or a persistent client’s own, are at their `maxConnections` limit. UDP sessions do not queue. See docs/listeners/limits.md. Left out: a queue with these defaults.',
   },
 )
 export type Queue = Static<typeof Queue>
@@ -147,9 +148,9 @@ const listNames = (description: string) =>
 
 export const connectionQueueTimeout = OptionalField(
   optionalDuration(
-    'How long a TCP connection may wait at `maxConnections` before it is reset. Each worker queues up to 4,096, and client addresses take turns. Idle HTTP/1.1 and HTTP/2 connections are closed to make room. QUIC clients do not wait. The wait comes after the access lists, and before the PROXY header and TLS. A client that leaves is noticed only within its first 16 KiB. The queue stops growing when file descriptors are scarce. Left out: excess connections are refused.',
+    'How long a TCP connection may wait at `maxConnections` before it is reset. Each worker queues up to 4,096, and client addresses take turns. Idle HTTP/1.1 and HTTP/2 connections are closed to make room. QUIC clients do not wait. The wait comes after the access lists, and before the PROXY header and TLS. A client that leaves is noticed only within its first 16 KiB. The queue stops growing when file descriptors are scarce. Left out: 1m.',
   ),
-  { level: 9, appliesTo: streamProtocols },
+  { implied: '1m', level: 9, appliesTo: streamProtocols },
 )
 
 export const listenerLimitFields = {
@@ -178,7 +179,7 @@ export const routeLimitFields = {
 export const poolLimitFields = {
   maxConnections: Type.Optional(
     PositiveCount(
-      'Maximum concurrent requests (tcp: connections) to the whole pool, per node. Excess requests wait in `queue` or get 503. Left out: no limit.',
+      'Maximum concurrent requests (tcp: connections) to the whole pool, per node. Excess requests wait in `queue`. Left out: no limit.',
     ),
   ),
   queue: Type.Optional(Queue),

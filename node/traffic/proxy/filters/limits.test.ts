@@ -244,7 +244,7 @@ for (const [what, pool, member] of [
   })
 }
 
-test('queue: requests leave it on overflow, timeout and disconnect; without a queue they get 503 at once', async (t) => {
+test('queue: requests leave it on overflow, timeout and disconnect; without `queue` they wait too', async (t) => {
   const { backend, waiting, answer } = await slowBackend()
   const proxy = await TestProxy.start()
   t.teardown(() => Promise.all([proxy.stop(), backend.close()]))
@@ -271,11 +271,14 @@ test('queue: requests leave it on overflow, timeout and disconnect; without a qu
   await proxy.apply(proxy.document([backend.port], { pool: { maxConnections: 1 } }))
   const again = ask(proxy, '/first')
   await until('it is there', () => waiting.length === 2)
-  const refused = ask(proxy, '/second')
-  await refused.ends()
-  t.regex(refused.text, /no-member-available/)
+  const queued = ask(proxy, '/second')
+  await until('it waits', () => waitingAt(proxy) === 1)
   answer()
   await again.ends()
+  await until('it has its turn', () => waiting.length === 3)
+  answer()
+  await queued.ends()
+  t.regex(queued.text, /200 OK/)
 })
 
 test('bug: queue: with abortOnClose, a client that closes leaves it, also behind a body', async (t) => {

@@ -117,10 +117,22 @@ test('an idle HTTP/2 connection gets GOAWAY while a client waits', async (t) => 
   t.is(codesOf(holder, Frame.goaway).length, 1)
 })
 
-test('queued clients survive the removal of the setting, and end with their listener', async (t) => {
+test('bug: without `connectionQueueTimeout`, a client at the limit waits for a minute', async (t) => {
+  const timeouts = { requestHeadTimeout: '5m', clientIdleTimeout: '5m' }
+  const { proxy, connect } = await start({ ...local, ...timeouts, connectionQueueTimeout: undefined })
+  const [holder, next, last] = [connect('GET'), connect('GET'), connect()]
+  holder.breaks('ECONNRESET')
+  proxy.passes(59_900)
+  next.receives(request.slice('GET'.length, -2))
+  t.deepEqual([next.isClosed, last.isClosed, proxy.shared.connectionTurns.waiting(0)], [false, false, 1])
+  proxy.passes(100)
+  t.true(last.isAborted)
+})
+
+test('queued clients follow a raised limit, and end with their listener', async (t) => {
   const { proxy, plan, pools, listening, connect } = await start()
   const clients = [connect(), connect(), connect()]
-  listening.update({ ...plan, maxConnections: 2, connectionQueueMs: 0 }, pools)
+  listening.update({ ...plan, maxConnections: 2 }, pools)
   proxy.passes(100)
   t.deepEqual(clients.map(isServed), [true, true, false])
   t.false(clients[2]!.isClosed)

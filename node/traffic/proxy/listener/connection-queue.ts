@@ -108,8 +108,6 @@ export class ConnectionQueue implements Timed {
   #timed = noEntry
   #isWatching = false
   #drainAtMs = 0
-  /** Outlives the setting, so that its removal resets nobody. */
-  #timeoutMs = 0
 
   /** @param clients all clients of the listener on this worker */
   constructor(runtime: Runtime, listener: ListenerRuntime, clients: Iterable<Closable> & { readonly size: number }) {
@@ -131,7 +129,6 @@ export class ConnectionQueue implements Timed {
     const { slot } = this.listener.plan
     const queue = this.#queue
     if (queue.size === 0) shared.connectionTurns.goLast(slot, sharedClockMs(performance.now()))
-    this.#timeoutMs = this.listener.plan.connectionQueueMs
     queue.add(queued)
     shared.connectionTurns.add(slot, 1)
     // Waiting clients must leave descriptors for those that other listeners can serve.
@@ -174,10 +171,10 @@ export class ConnectionQueue implements Timed {
   }
 
   sweep(nowMs: number): void {
-    const { slot } = this.listener.plan
+    const { slot, connectionQueueMs } = this.listener.plan
     this.#startWaiting()
     for (const queued of this.#queue.shares.holders) {
-      if (nowMs - queued.sinceMs < this.#timeoutMs) break
+      if (nowMs - queued.sinceMs < connectionQueueMs) break
       queued.close('connection-limit')
     }
     const waiting = this.runtime.shared.connectionTurns.waiting(slot)

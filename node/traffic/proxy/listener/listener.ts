@@ -247,27 +247,14 @@ export class Listening {
     const announced = plan.layer4.proxyProtocol && this.#isTrusted(connection.remoteAddress)
     const sourceSlot = announced ? uncounted : this.#enter(connection)
     if (sourceSlot === refused) return
-    const queue =
-      plan.connectionQueueMs === 0
-        ? undefined
-        : (this.#queue ??= new ConnectionQueue(this.#worker, this.runtime, this.#clients))
-    if (
-      queue === undefined &&
-      !this.#countConnection() &&
-      !(this.runtime.handshakes?.shed() === true && this.#countConnection())
-    ) {
-      shared.sources.close(sourceSlot)
-      this.#worker.error(this.runtime, 'connection-limit')
-      connection.close()
-      return
-    }
     shared.addListener(plan.slot, ListenerField.connectionsTotal, 1)
     // A PROXY header replaces the endpoints, and a TLS handshake may replace the connection, so they are read first.
     const reported = this.#worker.openConnections.add(connection, announced || plan.tls !== undefined)
     const destination = this.#worker.destinations.open(plan, connection)
     const tracked = destination === undefined ? reported : new TrackedOnWildcard(destination, reported)
-    if (queue?.claim() === false) this.#wait(port, connection, announced, sourceSlot, tracked)
-    else this.#start(port, connection, announced, sourceSlot, tracked)
+    this.#queue ??= new ConnectionQueue(this.#worker, this.runtime, this.#clients)
+    if (this.#queue.claim()) this.#start(port, connection, announced, sourceSlot, tracked)
+    else this.#wait(port, connection, announced, sourceSlot, tracked)
   }
 
   #wait(port: number, connection: Connection, announced: boolean, sourceSlot: number, tracked?: Tracked): void {
@@ -285,12 +272,6 @@ export class Listening {
   #start(port: number, connection: Connection, announced: boolean, sourceSlot: number, tracked?: Tracked): void {
     if (announced) this.#readHeader(port, connection, tracked)
     else this.#serve(port, connection, sourceSlot, undefined, tracked)
-  }
-
-  /** @returns false at `maxConnections` */
-  #countConnection(): boolean {
-    const { slot, maxConnections } = this.runtime.plan
-    return this.#worker.shared.openConnection(slot, maxConnections)
   }
 
   #isTrusted(address: string): boolean {

@@ -131,8 +131,12 @@ export class Attempts implements Waiter {
   /** The replacement's `Shared.outages` when it was picked. */
   #outagesBefore = 0
   #ticket: Ticket<Waiter> | undefined
-  /** Where the ticket is: the queue of the version that the wait began with. */
+  /** The queue of the version that the wait began with. */
+  #poolQueue: PoolQueue | undefined
+  /** Where the ticket is: that queue, or one of its members'. */
   #queue: PoolQueue | undefined
+  /** Set during a pick whose owner can wait. Retries and UDP sessions cannot, and take another member. */
+  #canWait = false
   #owner: QueueOwner | undefined
   /** The start time for the member's latency. */
   #startedMs = 0
@@ -291,10 +295,12 @@ export class Attempts implements Waiter {
     const pool = this.pool!
     const pinned = this.preferred?.pinnedMember(pool) ?? -1
     let index = pinned
-    if (index < 0 || this.#tried.length > 0 || !pool.take(index))
+    if (index < 0 || this.#tried.length > 0 || !pool.take(index)) {
+      if (this.#canWait && this.#tried.length === 0 && pinned >= 0 && pool.keeps(pinned)) return false
       index = this.#persistent
         ? this.#pickPersistent(pool)
         : pool.pick(this.#tried, this.key, undefined, this.#usesSpares)
+    }
     if (index < 0) return false
     this.index = index
     this.#tried.push(index)
@@ -311,11 +317,16 @@ export class Attempts implements Waiter {
     shared.stickyClients.note(slot, hash ?? 0, shared.nowMs)
   }
 
+  #lookUp(): Stick {
+    const stick = (this.stick ??= new Stick())
+    if (this.#address !== undefined) this.pool!.persistence!.readAddress(stick, this.#address)
+    this.#address = undefined
+    return stick
+  }
+
   #pickPersistent(pool: PoolRuntime): number {
     const persistence = pool.persistence!
-    const stick = (this.stick ??= new Stick())
-    if (this.#address !== undefined) persistence.readAddress(stick, this.#address)
-    this.#address = undefined
+    const stick = this.#lookUp()
     for (let conflicts = 0; ; conflicts++) {
       const index = this.#pickFor(stick, pool)
       if (index < 0) return index
@@ -335,6 +346,7 @@ export class Attempts implements Waiter {
     if (named >= 0 && !this.#tried.includes(named)) {
       if (pool.take(named)) return named
       stick.stays = pool.keeps(named)
+      if (stick.stays && this.#canWait) return -1
     }
     const persistence = pool.persistence!
     // Until the entry has moved, only a hash makes the client's concurrent requests agree on the replacement.
@@ -358,21 +370,54 @@ export class Attempts implements Waiter {
     this.pool!.persistence?.chosen(this.stick!, this.index)
   }
 
-  // — the queue, while all members are at their limits —
+  // — the queue, while all members or the client's own are at their limits —
 
-  /** The first pick. It fails while others are queued, so that no request overtakes them. */
+  /** The first pick. It overtakes no queued request that could use the same connection slot. */
   acquire(): boolean {
-    return this.pool!.queue?.waits !== true && this.pick()
+    const { queue, plan, current } = this.pool!
+    if (queue === undefined) return this.pick()
+    if (!queue.waits) return this.#pickOrWait()
+    if (plan.maxConnections > 0 || queue.hasWaiters) return false
+    current.yieldsToWaiters = true
+    const isPicked = this.#pickOrWait()
+    current.yieldsToWaiters = false
+    return isPicked
+  }
+
+  #pickOrWait(): boolean {
+    this.#canWait = true
+    const isPicked = this.pick()
+    this.#canWait = false
+    return isPicked
+  }
+
+  /** The index of the member that the client must wait for; -1: any will do. */
+  #ownMember(): number {
+    const pool = this.pool!
+    const pinned = this.preferred?.pinnedMember(pool) ?? -1
+    if (pinned >= 0 && this.#tried.length === 0 && pool.keeps(pinned)) return pinned
+    const named = this.#persistent ? this.#lookUp().named : -1
+    return named >= 0 && !this.#tried.includes(named) && pool.keeps(named) ? named : -1
+  }
+
+  #chooseQueue(): PoolQueue {
+    const own = this.#ownMember()
+    const member = own < 0 ? undefined : this.pool!.plan.members[own]!
+    return member === undefined || member.maxConnections === 0
+      ? this.#poolQueue!
+      : this.#poolQueue!.ofMember(member.slot)
   }
 
   /** After `acquire` has failed: whether waiting can help. */
   get mayQueue(): boolean {
-    return this.pool!.queue !== undefined && this.pool!.full && (this.source === '' || this.#hasReachableMember())
+    const { queue, full } = this.pool!
+    return queue !== undefined && (full || this.#ownMember() >= 0) && (this.source === '' || this.#hasReachableMember())
   }
 
   /** Joins the queue. @param priority of the route. @param head of a request, for the priority header */
   enqueue(owner: QueueOwner, clientAddress: string, priority: number | undefined, head?: Head): void {
-    const queue = (this.#queue = this.pool!.queue!)
+    this.#poolQueue = this.pool!.queue!
+    const queue = (this.#queue = this.#chooseQueue())
     this.#owner = owner
     this.queuedBehind = this.#host.shared.waiting(this.pool!.plan.slot)
     const client = clientNameOf(clientAddress)
@@ -381,8 +426,15 @@ export class Attempts implements Waiter {
   }
 
   takeSlot(): boolean {
-    if (this.refusal() === 'maintenance' || !this.pick()) return false
-    this.#ticket = this.#queue = undefined
+    if (this.refusal() === 'maintenance') return false
+    if (!this.#pickOrWait()) {
+      // The client's member may have left service, or another of its requests may have given it one.
+      const queue = this.#chooseQueue()
+      if (queue !== this.#queue) this.#ticket = this.#host.queues.move(this.#queue!, this.#ticket!, queue)
+      this.#queue = queue
+      return false
+    }
+    this.#ticket = this.#queue = this.#poolQueue = undefined
     this.#owner!.onDequeued()
     return true
   }
@@ -401,7 +453,7 @@ export class Attempts implements Waiter {
   refusal(): ErrorCode | '' {
     this.#moveTo(this.pool!.current)
     if (this.pool!.plan.health.maintenance?.enabled === true) return 'maintenance'
-    return this.pool!.full ? '' : 'no-member-available'
+    return this.pool!.full || this.#ownMember() >= 0 ? '' : 'no-member-available'
   }
 
   // — one attempt —
@@ -721,7 +773,7 @@ export class Attempts implements Waiter {
   /** Gives the connection slot back, or leaves the queue. */
   release(): void {
     if (this.#ticket !== undefined) this.#host.queues.leave(this.#queue!, this.#ticket)
-    this.#ticket = this.#queue = undefined
+    this.#ticket = this.#queue = this.#poolQueue = undefined
     if (this.index >= 0) this.pool!.release(this.index)
     this.index = -1
     this.retryAtMs = 0

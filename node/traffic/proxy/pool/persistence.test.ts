@@ -167,12 +167,12 @@ test('cookie: after a refused connection, the cookie names the new member', asyn
   t.regex(cookieOf(moved.text), /^haechi-web=[\w-]{24}$/)
 })
 
-test('a member at its limit keeps its client though another serves it meanwhile', async (t) => {
-  const { ask, proxy, backends } = await setup(t, { type: 'cookie' })
+test('two workers: a client waits for its member at the limit, while new clients use the others', async (t) => {
+  const { ask, proxy, backends } = await setup(t, { type: 'cookie' }, { workers: 2 })
   const ports = backends.map(({ port }) => port)
   await proxy.apply(
     proxy.document(ports, {
-      pool: { persistence: { type: 'cookie' } },
+      pool: { persistence: { type: 'cookie' }, abortOnClose: true },
       listener: { address: '0.0.0.0' },
       member: () => ({ maxConnections: 1 }),
     }),
@@ -186,9 +186,11 @@ test('a member at its limit keeps its client though another serves it meanwhile'
   const before = seen.received.join('').length
   busy.send(`GET / HTTP/1.1\r\nHost: a\r\nX-Hold: yes\r\nCookie: ${cookie}\r\n\r\n`)
   await until('the member has the request', () => seen.received.join('').length > before)
-  const other = await ask(`Cookie: ${cookie}\r\n`)
-  t.not(other.member, first.member)
-  t.is(cookieOf(other.text), '')
+  const waiting = Array.from({ length: 20 }, () => ask(`Cookie: ${cookie}\r\n`))
+  await until('they wait', () => proxy.proxy.poolTraffic()[0].waiting === waiting.length)
+  for (let count = 0; count < 10; count++) t.regex((await ask()).member, new RegExp(`^(?!${first.member})m\\d`))
+  busy.close()
+  for (const { member, text } of await Promise.all(waiting)) t.deepEqual([member, cookieOf(text)], [first.member, ''])
 })
 
 /** Waits until the main thread has `count` entries. */

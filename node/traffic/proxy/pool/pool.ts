@@ -24,7 +24,7 @@ import { Limiter } from './limit/limiter.ts'
 import { PoolQueue } from './queue.ts'
 import { SourceAddresses } from './source-addresses.ts'
 import type { PoolPlan } from '../route/table.ts'
-import { Factor, type Shared } from '../shared/memory.ts'
+import { Factor, memberQueue, type Shared } from '../shared/memory.ts'
 import { TextTemplate } from '../variables/template.ts'
 import { activeMember } from '../shared/gate.ts'
 
@@ -57,8 +57,10 @@ export class PoolRuntime {
   readonly health: PoolHealth
   /** The pool's session persistence; set when the table becomes active. */
   persistence: PoolPersistence | undefined = undefined
-  /** Where requests wait while all members are at their limits; undefined: they do not. */
+  /** Where requests wait while all members are at their limits; undefined: there are no limits. */
   readonly queue: PoolQueue | undefined
+  /** Set during the pick of a request that has not queued: a member counts as full while clients wait for it. */
+  yieldsToWaiters = false
   /** The adaptive concurrency limit, for HTTP requests. */
   readonly limiter: Limiter | undefined
   readonly sources: SourceAddresses | undefined
@@ -110,12 +112,12 @@ export class PoolRuntime {
     this.#look = (member) => {
       const { slot, maxConnections } = members[member]!
       const active = (this.#seen[member] = shared.active(slot))
-      return maxConnections > 0 && active >= maxConnections ? Infinity : active
+      return maxConnections > 0 && (active >= maxConnections || this.#isAwaited(slot)) ? Infinity : active
     }
     this.#latency = (member) => shared.latencyUs(members[member]!.slot)
     this.#take = (member) => {
       const { slot, maxConnections } = members[member]!
-      if (maxConnections > 0) return shared.claimBelow(slot, maxConnections)
+      if (maxConnections > 0) return !this.#isAwaited(slot) && shared.claimBelow(slot, maxConnections)
       shared.addActive(slot, 1)
       return true
     }
@@ -174,6 +176,10 @@ export class PoolRuntime {
     if (this.#take(member)) return true
     this.#shared.releasePool(slot)
     return false
+  }
+
+  #isAwaited(slot: number): boolean {
+    return this.yieldsToWaiters && this.#shared.hasWaiters(memberQueue(slot))
   }
 
   /** The version of this pool to pick members from: this one, unless it has been replaced. */

@@ -2,9 +2,12 @@
  * A worker's queues for pools whose members are all at their limits. A connection slot that is freed on any worker
  * wakes every worker with waiters. Those with the highest priority race for it, and the losers keep waiting. Within
  * a worker the order is that of `wait-queue.ts`.
+ *
+ * The persistent clients of a member with a limit wait in a queue of that member, so that a slow member holds up only
+ * its own clients. Between the queues of a pool, the higher priority goes first, and then the longer wait.
  */
 import type { ErrorCode } from '../shared/error-codes.ts'
-import type { Shared } from '../shared/memory.ts'
+import { memberQueue, type Shared } from '../shared/memory.ts'
 import { Priority, type QueuePlan } from '../route/filter-plan.ts'
 import { ascii } from '../http/message/bytes.ts'
 import type { Head } from '../http/message/head.ts'
@@ -16,7 +19,7 @@ const rankOf = (ticket: Ticket<Waiter> | undefined): number => (ticket === undef
 
 /** A request or connection in a queue. */
 export interface Waiter {
-  /** Tries to get a connection slot, and continues with it. @returns false: there is none yet */
+  /** Tries to get a connection slot, and continues with it. @returns false: there is none yet; it may have moved */
   takeSlot(): boolean
   /** It has left the queue without a slot. */
   onQueueFailure(code: ErrorCode): void
@@ -26,18 +29,23 @@ export interface Waiter {
   refusal(): ErrorCode | ''
 }
 
-/** A pool's queue in one table: its plan, and the waiters that began with that table. */
+/** The queue of a pool, or of one of its members, in one table: its plan, and the waiters that began with that table. */
 export class PoolQueue {
   readonly plan: QueuePlan
+  /** Of the pool. */
   readonly slot: number
+  /** The pool's slot, or `memberQueue` of the member's. */
+  readonly id: number
   /** This worker's waiters. */
   readonly line = new WaitQueue<Waiter>(classes)
   /** Set during dispatch, once the next waiter of this queue has found no slot. */
   passed = false
   readonly #shared: Shared
   readonly #header: Uint8Array
+  #ofMembers: Map<number, PoolQueue> | undefined = undefined
 
-  constructor(plan: QueuePlan, slot: number, shared: Shared) {
+  constructor(plan: QueuePlan, slot: number, shared: Shared, id = slot) {
+    this.id = id
     this.plan = plan
     this.slot = slot
     this.#shared = shared
@@ -47,6 +55,19 @@ export class PoolQueue {
   /** Whether a request is queued for the pool on any worker. */
   get waits(): boolean {
     return this.#shared.waiting(this.slot) > 0
+  }
+
+  /** Whether one of them waits in this queue. */
+  get hasWaiters(): boolean {
+    return this.#shared.hasWaiters(this.id)
+  }
+
+  /** The queue of the pool's member with this slot. */
+  ofMember(slot: number): PoolQueue {
+    let queue = (this.#ofMembers ??= new Map()).get(slot)
+    if (queue === undefined)
+      this.#ofMembers.set(slot, (queue = new PoolQueue(this.plan, this.slot, this.#shared, memberQueue(slot))))
+    return queue
   }
 
   /** The class of a waiter: from the request's priority header if it has a valid one, else its route's. */
@@ -61,7 +82,7 @@ export class PoolQueue {
 export class Queues {
   readonly #shared: Shared
   /**
-   * By pool slot: its queue in each table that still has waiters, oldest table first.
+   * By pool slot: its queues in each table that still have waiters, oldest table first.
    * Waiters pick from the pool's current members, except after its removal or a change of its protocol (`pool-set.ts`).
    */
   readonly #queues = new Map<number, PoolQueue[]>()
@@ -79,24 +100,40 @@ export class Queues {
    * @returns the ticket, for `leave`; undefined: the queue is full
    */
   join(pool: PoolQueue, waiter: Waiter, client: string, priority: number, nowMs: number): Ticket<Waiter> | undefined {
-    const { slot, plan, line } = pool
-    let pools = this.#queues.get(slot)
-    if (pools === undefined) this.#queues.set(slot, (pools = []))
-    if (!pools.includes(pool)) pools.push(pool)
-    // `maxLength` limits all queues of the pool together.
+    const { slot, id, plan, line } = pool
+    // `maxLength` limits the queue's versions in all tables together.
+    const versions = this.#enlist(pool).filter((other) => other.id === id)
     let others = 0
-    for (const other of pools) if (other !== pool) others += other.line.length
+    for (const other of versions) if (other !== pool) others += other.line.length
     const room = plan.maxLength - others
-    const hasDisplaced = line.length >= room && this.#displace(pools, client, priority)
+    const hasDisplaced = line.length >= room && this.#displace(versions, client, priority)
     const ticket = line.add(waiter, client, priority, nowMs + plan.timeoutMs, hasDisplaced ? Infinity : room)
     if (ticket === undefined) return undefined
     this.#length++
     this.#shared.addWaiting(slot, 1)
-    this.#publishRank(slot)
+    this.#publishRank(pool)
     this.#listen()
     // A slot may be free that none of the other waiters could use.
     this.#serveSoon()
     return ticket
+  }
+
+  /** Moves a waiter to another queue of its pool, even a full one. It keeps its deadline. @returns its new ticket */
+  move(from: PoolQueue, ticket: Ticket<Waiter>, to: PoolQueue): Ticket<Waiter> {
+    this.#enlist(to)
+    from.line.remove(ticket)
+    const moved = to.line.add(ticket.item, ticket.client, ticket.priority, ticket.deadlineMs, Infinity)!
+    this.#publishRank(to)
+    this.#publishRank(from)
+    return moved
+  }
+
+  /** @returns all queues of its pool */
+  #enlist(pool: PoolQueue): readonly PoolQueue[] {
+    let pools = this.#queues.get(pool.slot)
+    if (pools === undefined) this.#queues.set(pool.slot, (pools = []))
+    if (!pools.includes(pool)) pools.push(pool)
+    return pools
   }
 
   /** Removes a waiter of a larger user, from the lowest class up to `priority`. @returns false: there is none */
@@ -118,19 +155,20 @@ export class Queues {
   leave(pool: PoolQueue, ticket: Ticket<Waiter>, isServed = false): void {
     if (!ticket.waits) return
     pool.line.remove(ticket, isServed)
-    this.#left(pool.slot)
+    this.#left(pool)
   }
 
-  #left(slot: number): void {
+  #left(pool: PoolQueue): void {
     this.#length--
-    this.#shared.addWaiting(slot, -1)
-    this.#publishRank(slot)
+    this.#shared.addWaiting(pool.slot, -1)
+    this.#publishRank(pool)
   }
 
-  #publishRank(slot: number): void {
+  #publishRank({ slot, id }: PoolQueue): void {
     let rank = 0
-    for (const { line } of this.#queues.get(slot) ?? []) rank = Math.max(rank, rankOf(line.first()))
-    this.#shared.setQueueRank(slot, rank)
+    for (const other of this.#queues.get(slot) ?? [])
+      if (other.id === id) rank = Math.max(rank, rankOf(other.line.first()))
+    this.#shared.setQueueRank(id, rank)
   }
 
   /** One promise for each wake-up, not for each request; none while the queues are empty. */
@@ -165,14 +203,17 @@ export class Queues {
     for (const pools of this.#queues.values()) {
       for (let pool = nextOf(pools); pool !== undefined; pool = nextOf(pools)) {
         const ticket = pool.line.first()!
-        if (!this.#shared.isOutranked(pool.slot, rankOf(ticket)) && ticket.item.takeSlot())
-          this.leave(pool, ticket, true)
-        else pool.passed = true
+        if (!this.#isOutranked(pool, rankOf(ticket)) && ticket.item.takeSlot()) this.leave(pool, ticket, true)
+        else pool.passed = ticket.waits
       }
       for (const pool of pools) pool.passed = false
     }
     this.#serving = false
     this.#forgetEmpty()
+  }
+
+  #isOutranked({ slot, id }: PoolQueue, rank: number): boolean {
+    return this.#shared.isOutranked(slot, rank) || (id !== slot && this.#shared.isOutranked(id, rank))
   }
 
   #forgetEmpty(): void {
@@ -193,7 +234,7 @@ export class Queues {
     for (const pools of this.#queues.values()) {
       for (const pool of pools) {
         for (const waiter of pool.line.expire(nowMs)) {
-          this.#left(pool.slot)
+          this.#left(pool)
           waiter.onQueueFailure('queue-timeout')
         }
         for (let ticket = pool.line.first(); ticket !== undefined; ticket = pool.line.first()) {
@@ -207,16 +248,18 @@ export class Queues {
   }
 }
 
-/** The queue of the next waiter, by priority class; undefined: all queues are empty or were skipped. */
+/** The queue of the next waiter; undefined: all queues are empty or were skipped. */
 function nextOf(pools: readonly PoolQueue[]): PoolQueue | undefined {
   let next: PoolQueue | undefined
-  let class_ = classes
+  let best: Ticket<Waiter> | undefined
   for (const pool of pools) {
-    if (pool.passed) continue
-    const ticket = pool.line.first()
-    if (ticket === undefined || ticket.priority >= class_) continue
+    const ticket = pool.passed ? undefined : pool.line.first()
+    if (ticket === undefined || (best !== undefined && ticket.priority > best.priority)) continue
+    // Deadlines show who came first only under one timeout. Otherwise the older table does.
+    if (ticket.priority === best?.priority && (pool.plan !== next!.plan || ticket.deadlineMs >= best.deadlineMs))
+      continue
     next = pool
-    class_ = ticket.priority
+    best = ticket
   }
   return next
 }

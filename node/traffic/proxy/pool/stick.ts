@@ -8,7 +8,7 @@ const nothing = new Uint8Array(0)
 export class Stick {
   /** The member that the client belongs to: index into the pool's members, -1: none that is known. */
   named = -1
-  /** The client keeps its member although another serves this request, because its own was only at its limit. */
+  /** The client keeps its member although another serves this request, because its own is at its limit and it cannot wait. */
   stays = false
   /** What names the member could name one of another pool too: a group's entry, or a prefix without its pool. */
   isAmbiguous = false

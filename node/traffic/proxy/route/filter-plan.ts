@@ -167,9 +167,14 @@ export function rateLimitOf(
 /** Priority classes in a queue. A lower number is served first. */
 export const Priority = { high: 0, normal: 1, low: 2 } as const
 
+/** The same as the schema's defaults for `queue: {}`. */
+const defaultQueue: QueuePlan = { maxLength: 1000, timeoutMs: 10_000, priorityHeader: '' }
+
 export function queueOf(pool: Pool): QueuePlan | undefined {
-  const { queue } = pool
-  if (queue === undefined) return undefined
+  const { queue, members, discover = [] } = pool
+  const hasLimit = ({ maxConnections = 0 }: { readonly maxConnections?: number }): boolean => maxConnections > 0
+  if (queue === undefined)
+    return hasLimit(pool) || members.some(hasLimit) || discover.some(hasLimit) ? defaultQueue : undefined
   return {
     maxLength: queue.maxLength,
     timeoutMs: durationMs(queue.timeout),

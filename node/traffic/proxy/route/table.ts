@@ -285,7 +285,7 @@ export function listenerPlanOf(
     clientIdleMs: durationMs(listener.clientIdleTimeout),
     tunnelMs: durationMs(listener.tunnelTimeout),
     maxConnections: listener.maxConnections,
-    connectionQueueMs: durationMs(listener.connectionQueueTimeout ?? '0s'),
+    connectionQueueMs: listener.protocol === 'udp' ? 0 : durationMs(listener.connectionQueueTimeout ?? '1m'),
     maxHeadBytes: listener.maxHeadBytes,
     maxHeaders: listener.maxHeaders,
     replaceForwarded: listener.forwardedHeaders === 'replace',

@@ -25,6 +25,9 @@ export const maxMembers = 102_400
 export const maxPools = 20_480
 export const maxRoutes = 40_960
 
+/** The number of the queue in which a member's persistent clients wait. The numbers below it are the pools' slots. */
+export const memberQueue = (memberSlot: number): number => maxPools + memberSlot
+
 /** What a listener's QUIC sockets count, as `../transport/quic/quic.ts` names it. */
 export const quicFields = [
   'packetsReceived',
@@ -121,7 +124,7 @@ export interface SharedBuffers {
   readonly connectionTurns: SharedArrayBuffer
   /** Queued requests by pool, in total and by worker; and how often a connection slot was freed while some waited. */
   readonly waiting: SharedArrayBuffer
-  /** By pool and worker: the rank of its next queued request. A higher rank goes first; 0: it has none. */
+  /** By queue (see `memberQueue`) and worker: the rank of its next request. A higher one goes first; 0: it has none. */
   readonly queueRanks: SharedArrayBuffer
   /** Lines of the access log on their way to the main thread, by worker. */
   readonly logToFile: readonly SharedArrayBuffer[]
@@ -199,7 +202,7 @@ export function allocate(
     sources: allocateSourceConnections(workers),
     connectionTurns: allocateConnectionTurns(workers, slots.listeners),
     waiting: new SharedArrayBuffer(4 * (2 + maxPools * (1 + workers))),
-    queueRanks: new SharedArrayBuffer(maxPools * workers),
+    queueRanks: new SharedArrayBuffer((maxPools + slots.members) * workers),
     logToFile: Array.from({ length: workers }, allocateRing),
     logToStdout: Array.from({ length: workers }, allocateRing),
     logCopies: Array.from({ length: workers }, allocateRing),
@@ -472,17 +475,23 @@ export class Shared {
     Atomics.add(this.#waiting, 2 + poolSlot, amount)
     this.#waiting[2 + maxPools * (1 + this.#worker) + poolSlot]! += amount
   }
-  /** Publishes the rank of this worker's next queued request, and wakes the workers that may have yielded to it. */
-  setQueueRank(poolSlot: number, rank: number): void {
-    const before = Atomics.exchange(this.#queueRanks, poolSlot * this.#workers + this.#worker, rank)
-    if (rank < before && this.waiting(poolSlot) > 0) this.#wakeQueues()
+  /**
+   * Publishes the rank of this worker's next queued request, and wakes the workers that may have yielded to it.
+   * @param queue a pool's slot, or `memberQueue` of a member's
+   */
+  setQueueRank(queue: number, rank: number): void {
+    const before = Atomics.exchange(this.#queueRanks, queue * this.#workers + this.#worker, rank)
+    if (rank < before && this.#waiting[1] !== 0) this.#wakeQueues()
   }
   /** Whether another worker has a queued request of a higher rank. */
-  isOutranked(poolSlot: number, rank: number): boolean {
+  isOutranked(queue: number, rank: number): boolean {
     for (let worker = 0; worker < this.#workers; worker++)
-      if (worker !== this.#worker && Atomics.load(this.#queueRanks, poolSlot * this.#workers + worker) > rank)
-        return true
+      if (worker !== this.#worker && Atomics.load(this.#queueRanks, queue * this.#workers + worker) > rank) return true
     return false
+  }
+  /** Whether any worker has a request in this queue. */
+  hasWaiters(queue: number): boolean {
+    return this.#queueRanks[queue * this.#workers + this.#worker] !== 0 || this.isOutranked(queue, 0)
   }
   /** The number of requests in the pool's queue. */
   waiting(poolSlot: number): number {
@@ -503,8 +512,9 @@ export class Shared {
       Atomics.sub(this.#waiting, 1, this.#waiting[at]!)
       Atomics.sub(this.#waiting, 2 + pool, this.#waiting[at]!)
       this.#waiting[at] = 0
-      Atomics.store(this.#queueRanks, pool * this.#workers + worker, 0)
     }
+    for (let at = worker; at < this.#queueRanks.length; at += this.#workers)
+      if (this.#queueRanks[at] !== 0) Atomics.store(this.#queueRanks, at, 0)
     for (let slot = 0; slot < maxListeners; slot++) {
       const at = worker * maxListeners + slot
       Atomics.sub(this.#connections, slot, this.#connectionParts[at]!)

@@ -147,7 +147,6 @@ export const haproxy: Translation<typeof haproxyMessages> = {
   cookieLearned: '애플리케이션 쿠키를 바꾸지 않고 학습하므로 전환할 때 기존 세션이 끊어집니다.',
   ownCookiePrefix:
     '이 서버에는 사용할 수 있는 고유한 `cookie` 값이 없어 이름을 접두사로 사용합니다. 기존 클라이언트는 다른 서버로 이동할 수 있습니다.',
-  fullMemberSkipped: '서버가 `maxconn`에 도달하면 그 서버에 고정된 클라이언트는 대기하지 않고 다른 서버로 갑니다.',
   retryMovesClient:
     '연결이 한 번 실패하면 고정된 클라이언트가 다른 서버로 이동합니다. HAProxy는 먼저 같은 서버에 재시도합니다.',
   cookieMode: '`cookie`에는 `insert`, `prefix`, `rewrite` 중 하나가 필요합니다.',
