@@ -134,7 +134,7 @@ export function responseRateOf(scope: Scope, draft: Draft): Part | undefined {
 export function requestBufferingOf(scope: Scope, draft: Draft): Part | undefined {
   // HTTP/1.0 has no chunks, so nginx buffers such bodies even with `off`.
   const canStream = (scope.value('proxy_http_version') ?? '1.0') !== '1.0'
-  if (canStream && scope.value('proxy_request_buffering') === 'off') return undefined
+  if (canStream && scope.value('proxy_request_buffering') === 'off') return { enabled: false }
   const maxBytes = bodyLimitOf(scope, draft) ?? Infinity
   if (maxBytes <= bufferBytes.importedMax) return { maxBytes }
   const note = nginxMessages.largeBodiesRefused({ bytes: bufferBytes.importedMax })

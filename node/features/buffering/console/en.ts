@@ -4,7 +4,7 @@ export const en = {
   filters: {
     requestBuffering: {
       title: 'Request buffering',
-      note: 'Reads the whole body first, and sends it with Content-Length.',
+      note: 'Reads the whole body first, and sends it with Content-Length. WSGI servers such as gunicorn get a length without it.',
     },
   },
   fields: {

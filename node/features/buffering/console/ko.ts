@@ -3,7 +3,12 @@ import type { en } from './en.ts'
 
 export const ko: typeof en = {
   shared: { requestBuffers: '요청 버퍼' },
-  filters: { requestBuffering: { title: '요청 버퍼링', note: '본문을 모두 읽은 뒤 Content-Length와 함께 보냅니다.' } },
+  filters: {
+    requestBuffering: {
+      title: '요청 버퍼링',
+      note: '본문을 모두 읽은 뒤 Content-Length와 함께 보냅니다. gunicorn 같은 WSGI 서버에는 이 설정이 없어도 길이를 추가합니다.',
+    },
+  },
   fields: {
     requestBuffering: {
       bodies: ['대상 본문', 'gRPC 호출과 WebSocket은 버퍼링하지 않습니다.'],

@@ -3,7 +3,7 @@ import type { Message } from '../../../../messages/message.ts'
 import type { SettingsOf } from '../../../config/schema/filter-settings.ts'
 import type { BodyHolder } from '../../../traffic/proxy/filters/core/body-budget.ts'
 import { ruleOf } from '../../../traffic/proxy/filters/core/rule.ts'
-import { settingsOf } from '../../../traffic/proxy/filters/core/settings.ts'
+import { isTurnedOff, settingsOf } from '../../../traffic/proxy/filters/core/settings.ts'
 import { ExchangeSlot } from '../../../traffic/proxy/http/exchange-slot.ts'
 import {
   Verdict,
@@ -17,6 +17,7 @@ import { clientNameOf } from '../../../traffic/proxy/shared/client-name.ts'
 import type { FilterRule } from '../../../traffic/proxy/telemetry/refusal-record.ts'
 import { bufferingMessages } from '../messages/en.ts'
 import { Result } from './channel.ts'
+import { defaultBuffering } from './default-buffering.ts'
 import { PacedBody } from './paced-body.ts'
 import { SpooledBody, type SpoolOwner } from './spooled-body.ts'
 import { WorkerBuffers } from './worker-buffers.ts'
@@ -33,8 +34,9 @@ const pieceBytes = 64 * 1024
 const requests = new ExchangeSlot<BufferedRequest>()
 
 export const requestBuffering: FilterFactory = (context) => {
+  if (context.pools.length === 0 && context.hasOtherPools !== true) return undefined
   const settings = settingsOf(context, 'requestBuffering')
-  if (settings === undefined || (context.pools.length === 0 && context.hasOtherPools !== true)) return undefined
+  if (settings === undefined) return isTurnedOff(context, 'requestBuffering') ? undefined : defaultBuffering(context)
   const rule = ruleOf(context, 'requestBuffering', ['maxBytes'])
   const { failures } = context.runtime
   const where = `listener ${context.listener.plan.name}${context.route === undefined ? '' : `, route ${context.route.name}`}`

@@ -13,6 +13,11 @@ export interface SpoolOwner {
   /** The disk takes more, or has the next piece. */
   onDiskReady(): void
   onStored(length: number): void
+  /**
+   * Present: the body evicts no others, and ends early if the disk takes no more. It then takes no further data.
+   * @param storedBytes what `sendTo` will send. @param unwritten the bytes that follow them
+   */
+  onOverflow?(cause: Message, storedBytes: number, unwritten: Buffer[]): void
   /** Must call `close` at once. @param result one of `Result` */
   refuse(result: number, cause: Message): void
 }
@@ -29,9 +34,11 @@ export class SpooledBody implements BodyStore, DiskUser {
   /** The block that is being filled, or the one that has been read and not yet sent. */
   #block: Buffer | undefined
   #length = 0
+  #storedBytes = 0
   #sentBytes = 0
   #activeMs = 0
   #hasEnded = false
+  #hasOverflowed = false
   #isClosed = false
   #isBusy = false
 
@@ -47,6 +54,10 @@ export class SpooledBody implements BodyStore, DiskUser {
 
   get isBusy(): boolean {
     return this.#isBusy
+  }
+
+  get mayOverflow(): boolean {
+    return this.#owner.onOverflow !== undefined
   }
 
   get silentMs(): number {
@@ -87,8 +98,12 @@ export class SpooledBody implements BodyStore, DiskUser {
     if (count === 0) return this.#hasEnded ? this.#owner.onStored(this.#length) : undefined
     this.#isBusy = true
     this.#disk.append(this, [...this.#unwritten], () => {
+      if (this.#hasOverflowed) return
       this.#isBusy = false
-      for (const block of this.#unwritten.splice(0, count)) this.#disk.returnBlock(block)
+      for (const block of this.#unwritten.splice(0, count)) {
+        this.#storedBytes += block.length
+        this.#disk.returnBlock(block)
+      }
       this.#write()
       if (!this.#isClosed && this.#unwritten.length < maxUnwritten) this.#owner.onDiskReady()
     })
@@ -117,7 +132,20 @@ export class SpooledBody implements BodyStore, DiskUser {
   }
 
   fail(result: number, cause: Message): void {
-    if (!this.#isClosed) this.#owner.refuse(result, cause)
+    if (this.#isClosed) return
+    if (this.mayOverflow && this.#storedBytes === 0) this.overflow(cause)
+    else this.#owner.refuse(result, cause)
+  }
+
+  overflow(cause: Message): void {
+    if (this.#isClosed) return
+    this.#endBlock()
+    const unwritten = this.#unwritten.splice(0)
+    this.#length = this.#storedBytes
+    this.#hasOverflowed = this.#hasEnded = true
+    this.#isBusy = false
+    if (this.#length === 0) this.close()
+    this.#owner.onOverflow!(cause, this.#length, unwritten)
   }
 
   /** Its blocks are not reused, because the kernel may still be using them. */

@@ -3,7 +3,7 @@ import { bufferDefaults } from '../../../config/values/request-buffering.ts'
 import { BodyBudget, type BodyHolder } from '../../../traffic/proxy/filters/core/body-budget.ts'
 import type { WorkerChannel } from '../../../traffic/proxy/runtime/channels.ts'
 import type { Runtime } from '../../../traffic/proxy/runtime/runtime.ts'
-import { ClientShares } from '../../../base/fair-queue/client-shares.ts'
+import { ClientShares, type Holder } from '../../../base/fair-queue/client-shares.ts'
 import type { BufferingChannel } from './channel.ts'
 import { WorkerDisk } from './worker-disk.ts'
 
@@ -17,6 +17,8 @@ export class WorkerBuffers {
   readonly leaving = new ClientShares<BodyHolder>()
   /** The bodies that a member connection has taken whole. They are never evicted: the request may have been executed. */
   readonly written = new ClientShares<BodyHolder>()
+  /** The bodies of routes without `requestBuffering`. They have a limit of their own, and are never evicted. */
+  readonly held = new ClientShares<Holder>()
   readonly #channel: WorkerChannel<BufferingChannel>
   readonly #worker: number
   #disk: WorkerDisk | undefined
@@ -29,6 +31,11 @@ export class WorkerBuffers {
   static of(runtime: Runtime): WorkerBuffers {
     if (!instances.has(runtime)) instances.set(runtime, new WorkerBuffers(runtime))
     return instances.get(runtime)!
+  }
+
+  /** The service has published its state. */
+  get isConfigured(): boolean {
+    return this.#channel.state !== undefined
   }
 
   get limits(): Readonly<typeof bufferDefaults> {
@@ -72,6 +79,13 @@ export class WorkerBuffers {
     if (bytes > this.roomBytes) return false
     this.arriving.hold(holder, bytes, nowMs)
     return true
+  }
+
+  /** Records the new size of a body in `held`. @returns false: it must not grow any more */
+  hold(holder: Holder, bytes: number): boolean {
+    const { held, limits } = this
+    held.set(holder, bytes)
+    return held.total <= limits.maxBytesPerWorker && held.totalOf(holder.client) <= limits.maxBytesPerWorker / 4
   }
 
   /** @param result one of `Result` */

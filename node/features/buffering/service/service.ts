@@ -28,7 +28,6 @@ export class BufferingService implements Service {
     const descriptors = uses.some(({ settings }) => settings.maxBytes > limits.memoryBytesPerBody) ? maxFiles : 0
     if (descriptors !== this.#descriptors) proxy.reserveDescriptors(descriptors - this.#descriptors)
     this.#descriptors = descriptors
-    if (uses.length === 0) return
     const state = {
       ...limits,
       directory: this.#state?.directory ?? join(cluster?.directory ?? standaloneCacheDirectory(), 'request-bodies'),

@@ -213,7 +213,7 @@ test('a retry replays the transformed request body', (t) => {
 })
 
 test('a route without features has no hooks', (t) => {
-  const { usesVariables, ...phases } = FakeProxy.with(1).router.actionOf(-1).filters
-  t.false(usesVariables)
+  const { usesVariables, withoutLength, ...phases } = FakeProxy.with(1).router.actionOf(-1).filters
+  t.deepEqual([usesVariables, withoutLength], [false, undefined])
   t.deepEqual(Object.values(phases).flat(), [])
 })

@@ -4,7 +4,7 @@ import { FieldKind, Head } from './message/head.ts'
 import type { BodyStream, Downstream } from './stream.ts'
 
 /** @param body within the limit; valid until the filter resumes or ends the exchange. @param complete the body ends */
-export type BodyCallback = (body: Buffer, complete: boolean) => void
+export type BodyCallback = (body: Buffer, complete: boolean, hasTrailers: boolean) => void
 
 /** Reports more body while the filter waits. It must not end or resume an exchange. @param bytes held now */
 export type GrowthCallback = (bytes: number) => void
@@ -13,6 +13,8 @@ export type GrowthCallback = (bytes: number) => void
 export interface BodyStore extends BodyStream {
   /** The exchange waits for the store, which has its own timeout and calls `resumeRequest` when it is ready. */
   readonly isBusy: boolean
+  /** The body is streamed after all, and the client must wait until the stored part is sent. */
+  readonly isFull?: boolean
   /** Called whenever `next` takes more. */
   sendTo(next: BodyStream): void
 }
@@ -72,7 +74,7 @@ export class CollectedBody implements BodyStream {
     if (callback === undefined || !(exceeds || this.#ended)) return false
     this.#callback = undefined
     this.#onEnough()
-    callback(this.#bytes.subarray(0, Math.min(this.#length, this.#limit)), !exceeds)
+    callback(this.#bytes.subarray(0, Math.min(this.#length, this.#limit)), !exceeds, (this.#trailers?.length ?? 0) > 0)
     return true
   }
 

@@ -38,7 +38,7 @@ import {
   proxyRetriesOnClose,
   proxyRetriesOnReset,
 } from './connection-reuse.ts'
-import { BodyChain, withRemaining, type EntryPoint, type FilterChain } from './filter-chain.ts'
+import { BodyChain, chainFor, withRemaining, type EntryPoint, type FilterChain } from './filter-chain.ts'
 import { Verdict, type FilterExchange } from './filter.ts'
 import { memberHost } from './forwarding.ts'
 import { GrpcCall } from './grpc-call.ts'
@@ -310,7 +310,7 @@ export class Exchange implements FilterExchange, UpstreamOwner, QueueOwner, Fini
     this.sampleWeight = tap.sample()
     if (head !== undefined && (observer.notes || this.sampleWeight > 0 || tap.isWatched))
       this.note = noteRequest(head, observer.sampled())
-    this.#enter(action.filters, current)
+    this.#enter(chainFor(action.filters, current), current)
   }
 
   #enter(filters: FilterChain, head: Head | undefined): void {
@@ -348,7 +348,8 @@ export class Exchange implements FilterExchange, UpstreamOwner, QueueOwner, Fini
     if (typeof policy === 'string') return this.fail(policy)
     const remaining = this.filters.onReroute.flatMap((hook) => hook(this) ?? [])
     this.earlierRoutes = [...this.earlierRoutes, this.action.route]
-    const { filters, requestMs, maxRequestBodyBytes } = (this.action = this.#router.actionOf(route, policy))
+    const { requestMs, maxRequestBodyBytes } = (this.action = this.#router.actionOf(route, policy))
+    const filters = chainFor(this.action.filters, head)
     this.route = route
     this.#observer = this.#listener.observer
     this.#deadlineMs = requestMs === 0 ? Infinity : this.#runtime.nowMs + requestMs
@@ -615,7 +616,7 @@ export class Exchange implements FilterExchange, UpstreamOwner, QueueOwner, Fini
   onDrained(): void {
     this.client.activeMs = this.#runtime.nowMs
     if (this.#requestChain?.drained() !== false) {
-      this.client.resumeRequest()
+      if (this.#collected?.store?.isFull !== true) this.client.resumeRequest()
       if (this.#hasStoredBody) this.#sendStored()
     }
     if (this.#collected?.store !== undefined && !this.#hasStoredBody) this.requestEnded()

@@ -3,7 +3,7 @@ import type { BodyFilter, Filter, FilterContext, FilterExchange, ChainEntry, Rem
 import type { Head } from './message/head.ts'
 import type { BodyStream } from './stream.ts'
 
-type Hook = Exclude<keyof Filter, 'usesVariables' | 'choosesPool' | 'rules'>
+type Hook = Exclude<keyof Filter, 'usesVariables' | 'choosesPool' | 'onlyWithoutLength' | 'rules'>
 type ServingHook = 'onRequestHead' | 'replaceResponse' | 'replaceFailure'
 
 /** Where a served response enters the chain: the first index for `onResponseHead`, the limit for `responseBody`. */
@@ -17,6 +17,8 @@ export type FilterChain = { readonly [H in Hook]: readonly NonNullable<Filter[H]
   readonly [H in ServingHook as `${H}Entries`]: readonly EntryPoint[]
 } & {
   usesVariables: boolean
+  /** The chain for a request whose body has no length, if that differs. It is built at the first call. */
+  readonly withoutLength: (() => FilterChain) | undefined
   /** One list for each `onRequestHead` hook. */
   readonly rules: readonly NonNullable<Filter['rules']>[]
 }
@@ -33,7 +35,15 @@ export function compileFilters(factories: readonly ChainEntry[], context: Filter
     if (filter?.choosesPool === true) current = { ...context, hasOtherPools: true }
     return filter ?? []
   })
-  return filters.length === 0 ? emptyChain : chainOf(filters)
+  const usual = filters.filter((filter) => filter.onlyWithoutLength !== true)
+  if (usual.length === filters.length) return filters.length === 0 ? emptyChain : chainOf(filters)
+  let withoutLength: FilterChain | undefined
+  return chainOf(usual, () => (withoutLength ??= chainOf(filters)))
+}
+
+/** The variant of a route's chain that this request passes. */
+export function chainFor(chain: FilterChain, head: Head | undefined): FilterChain {
+  return head?.chunked === true ? (chain.withoutLength?.() ?? chain) : chain
 }
 
 /** The chain of one rerouted request: the hooks that remain of its earlier routes come before all filters. */
@@ -49,7 +59,7 @@ export function withRemaining(chain: FilterChain, remaining: readonly RemainingH
   }
 }
 
-function chainOf(filters: readonly Filter[]): FilterChain {
+function chainOf(filters: readonly Filter[], withoutLength?: () => FilterChain): FilterChain {
   const hooks = <H extends Hook>(hook: H): NonNullable<Filter[H]>[] =>
     filters.map((filter) => filter[hook]).filter((one): one is NonNullable<Filter[H]> => one !== undefined)
   const entries = (hook: ServingHook): EntryPoint[] => {
@@ -65,6 +75,7 @@ function chainOf(filters: readonly Filter[]): FilterChain {
   }
   return {
     usesVariables: filters.some((filter) => filter.usesVariables === true),
+    withoutLength,
     rules: filters.filter((filter) => filter.onRequestHead !== undefined).map((filter) => filter.rules ?? []),
     onArrival: hooks('onArrival'),
     onRequestHead: hooks('onRequestHead'),

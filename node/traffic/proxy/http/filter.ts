@@ -172,6 +172,8 @@ export interface Filter {
   readonly usesVariables?: boolean
   /** The filter calls `FilterExchange.usePool`. */
   readonly choosesPool?: boolean
+  /** Its hooks run only for requests whose body has no length, and cost others nothing. It follows all `rules`. */
+  readonly onlyWithoutLength?: boolean
   /** The rules of `onRequestHead`, in order. The explanation of a refused request gives a verdict for each. */
   readonly rules?: readonly FilterRule[]
   /** Every request, even one that is rejected before the filters run. @param head undefined: it could not be parsed */

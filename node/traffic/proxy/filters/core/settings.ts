@@ -17,6 +17,11 @@ export function settingsOf<Name extends FilterName>(context: FilterContext, name
   return settings?.enabled === false ? undefined : settings
 }
 
+/** Whether the settings that apply say `enabled: false`. */
+export function isTurnedOff(context: FilterContext, name: FilterName): boolean {
+  return choiceOf(context, name)?.settings !== undefined && settingsOf(context, name) === undefined
+}
+
 /** Where the result of `settingsOf` is written. */
 export function ownerOf(context: FilterContext, name: FilterName): Chosen<FilterName>['owner'] {
   return choiceOf(context, name)?.owner ?? 'listener'
