@@ -7,7 +7,7 @@ export const buffering: ConsoleFeature = {
   slots: {
     forms: async () => ({
       filters: { requestBuffering: { order: 95, main: ['bodies', 'maxBytes', 'oversizedBody'] } },
-      // The schema's default, 1 MiB, would refuse git and registry pushes.
+      // Shows the limit that the schema's default stands for.
       initial: { requestBuffering: { maxBytes: 4 * 2 ** 30 } },
       shared: ['requestBuffers'],
     }),

@@ -17,10 +17,10 @@ const until = untilWith({ timeoutMs: 15_000, everyMs: 2 })
 const body = randomBytes(2 * blockBytes).toString('hex')
 const otherWorker = 1
 
-function siteWith(t: ExecutionContext, limits: Partial<BufferingState> = {}) {
+function siteWith(t: ExecutionContext, limits: Partial<BufferingState> = {}, listener: object = {}) {
   const directory = mkdtempSync(join(tmpdir(), 'haechi-bodies-'))
   t.teardown(() => rmSync(directory, { recursive: true }))
-  const proxy = FakeProxy.with(2, { requestBuffering: { maxBytes: body.length } }, { passiveHealth: {} })
+  const proxy = FakeProxy.with(2, { requestBuffering: { maxBytes: body.length }, ...listener }, { passiveHealth: {} })
   const ledger = new DiskLedger()
   const counters = new BigUint64Array(Object.keys(Result).length)
   const state = { ...bufferDefaults, memoryBytesPerBody: 1024, minFreeBytes: 0, directory, counters, ...limits }
@@ -60,6 +60,18 @@ test('a body on disk survives a failed connection, and is sent as fast as the me
     await untilFiles(0)
     t.true(proxy.last.taken.endsWith(`ength: ${text.length}\r\n\r\n${text}`))
   }
+})
+
+test('bug: requestBuffering without maxBytes takes a body above 1 MiB, unless maxRequestBodyBytes refuses it', async (t) => {
+  const large = body.repeat(3)
+  const { proxy, post, untilStored, untilFiles } = siteWith(t, {}, { requestBuffering: {} })
+  post(large)
+  await untilStored()
+  proxy.last.connects()
+  await untilFiles(0)
+  t.true(proxy.last.sent.endsWith(`ength: ${large.length}\r\n\r\n${large}`))
+  const limited = siteWith(t, {}, { requestBuffering: {}, maxRequestBodyBytes: 2 ** 20 })
+  t.is(await limited.refusalOf(limited.post(large)), '413')
 })
 
 test('after an early NTLM challenge, the member gets the rest of the file and the next request', async (t) => {
