@@ -84,7 +84,7 @@ export const samples: Readonly<Record<string, Sample>> = {
   },
   jwt: {
     fields: { auth: { provider: 'jwt' } },
-    filters: ['identityHeaders', 'checkedHeaders', 'directoryPassword'],
+    filters: ['identityHeaders', 'checkedHeaders', 'directoryPassword', 'forgedHeaders'],
     sends: (user) => ({ headers: { 'x-token': tokenOf(user) } }),
     shows: (user) => `x-id-jwt=${user}`,
     refuses: { status: 401, headers: { 'x-token': 'wrong' } },

@@ -6,7 +6,7 @@ import type { AnyAssessment } from '../changes/review/model/assessment.ts'
 import { challengeAssessment } from './abuse/assessment.ts'
 import { accessAssessment } from './access/assessment.ts'
 import { authAssessment } from './auth/assessment.ts'
-import { cleartextPasswords, forgeableIdentities } from './auth/risks.ts'
+import { cleartextPasswords } from './auth/risks.ts'
 import { sharedPages } from './cache/risks.ts'
 import { corsAssessment } from './cors/assessment.ts'
 import { geoAssessment } from './geo/assessment.ts'
@@ -30,4 +30,4 @@ export const afterRedirects: readonly AnyAssessment[] = [
 ]
 
 /** For `../changes/effects/risky-filters.ts`. An `identity` has no names of objects, so a rename is no new hazard. */
-export const riskFinders = [cleartextPasswords, forgeableIdentities, sharedPages]
+export const riskFinders = [cleartextPasswords, sharedPages]

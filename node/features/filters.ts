@@ -10,6 +10,7 @@ import { altSvc } from '../traffic/proxy/filters/alt-svc.ts'
 import { auth } from './auth/filter/auth.ts'
 import { cors } from './cors/filter/cors.ts'
 import { directoryPassword } from './auth/filter/directory-password.ts'
+import { forgedHeaders } from './auth/filter/forged-headers.ts'
 import { identityHeaders } from './auth/filter/identity-headers.ts'
 import { cache } from './cache/filter/cache.ts'
 import { cacheWarming } from './cache/filter/warming/warming.ts'
@@ -100,8 +101,9 @@ export const filtersByName = {
   rewriteResponse,
   // First for a response, so that `rewriteResponse` does not bring a removed field back.
   removeHeaders,
-  // After the header edits, which can pass on what a client has sent.
+  // These two follow the header edits, which can pass on what a client has sent.
   directoryPassword,
+  forgedHeaders,
   // These two rewrite fields, and must not bring a removed one back.
   restoreEntityTags,
   webdav,

@@ -11,3 +11,6 @@ export { defaultPoolExclusionsOf as defaultPoolWafExclusions } from './waf/plan.
 
 /** The same for each site and each of its paths, as a field of `LayerPlan`. */
 export const sitePlanners = { abuse: abuseRulesOf }
+
+/** For all HTTP listeners at once, as `ListenerPlan.trustedHeaders`. */
+export { trustedHeadersOf, type TrustedHeaders } from './auth/trusted-headers.ts'

@@ -3,11 +3,7 @@ import { atOnce } from '../../base/slices/steps.ts'
 import { validateDocument } from '../../config/validate.ts'
 import { riskyFilters } from './risky-filters.ts'
 
-const claimHeaders = [{ claim: 'sub', header: 'X-User' }]
-const authProviders = {
-  basic: [{ name: 'staff', users: [{ name: 'kim', password: 'correct horse' }] }],
-  jwt: [{ name: 'api', secret: 'x'.repeat(32), claimHeaders }],
-}
+const authProviders = { basic: [{ name: 'staff', users: [{ name: 'kim', password: 'correct horse' }] }] }
 
 function documentOf(listeners: object[], sites?: object[]) {
   const result = validateDocument({
@@ -46,15 +42,6 @@ test('a risk is not hard, and a later change or a rename does not report it agai
   const active = documentOf([{ auth }])
   t.like(atOnce(riskyFilters(documentOf([{}]), active)), [{ kind: 'risky-setting', isHard: false, object: 'l0' }])
   t.deepEqual(fields([{ auth, name: 'renamed', pool: 'b' }], undefined, active), [])
-})
-
-test('a listener that passes an identity header to a pool that trusts it is reported', (t) => {
-  const guarded = { auth: { provider: 'api' } }
-  t.deepEqual(fields([guarded, {}]), ['/listeners/1'])
-  t.deepEqual(fields([guarded, { pool: 'b', routes: [{ name: 'r', hosts, pool: 'a' }] }]), ['/listeners/1/routes/0'])
-  for (const safe of [guarded, { pool: 'b' }, { redirectToHttps: 443 }, { headers: { removeRequest: ['x-user'] } }])
-    t.deepEqual(fields([guarded, safe]), [])
-  t.deepEqual(fields([{}, {}], [{ name: 'shop', hosts, ...guarded }]), [])
 })
 
 test('a cache lifetime for every path is reported, but not one for some paths, for errors or by cookie', (t) => {

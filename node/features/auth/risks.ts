@@ -1,7 +1,6 @@
 /** Uses of authentication that may not protect, for the effects of a change. Pure. */
 import { mapSteps, type Steps } from '../../base/slices/steps.ts'
 import type { Hazard } from '../../changes/review/model/hazard.ts'
-import { poolsOfRoutes } from '../../config/rules/pool-maps.ts'
 import type { ConfigurationDocument, Listener, Route } from '../../config/schema/document.ts'
 import { isDisabled } from '../../config/schema/effective.ts'
 import { usesOf, type FilterUse } from '../../config/schema/filter-settings.ts'
@@ -9,12 +8,7 @@ import { isCatchAll, namesOf } from '../../config/sites/route-hosts.ts'
 import { holdsOn } from '../../config/sites/site-index.ts'
 import { isLoopback } from '../../config/values/address.ts'
 import { authMessages } from './messages/en.ts'
-import { identityHeadersOf, normalHeaderName, providersOf, type ProviderEntry } from './schema-providers.ts'
-
-interface PlacedRoute {
-  readonly route: Route
-  readonly field: string
-}
+import { providersOf, type ProviderEntry } from './schema-providers.ts'
 
 interface GuardedPlace {
   readonly listener: Listener
@@ -27,13 +21,12 @@ const endpointOf = ({ vip, address, port }: Listener): string => `${vip ?? addre
 const servesHttp = (listener: Listener): boolean =>
   listener.protocol.startsWith('http') && !isDisabled(listener) && listener.redirectToHttps === undefined
 
-/** The enabled routes that do not redirect, with their pointers. The default pool counts as a route. */
-function servingRoutes(listener: Listener, at: number): PlacedRoute[] {
-  const { name, pool, routes } = listener
-  const found: PlacedRoute[] = routes.map((route, index) => ({ route, field: `/listeners/${at}/routes/${index}` }))
+/** The enabled routes that do not redirect. The default pool counts as a route. */
+function servingRoutes({ name, pool, routes }: Listener): Route[] {
+  const found = [...routes]
   if (pool !== undefined && !routes.some((route) => route.hosts.length === 0 && takesAll(route)))
-    found.push({ route: { name, pool, hosts: [], paths: [] }, field: `/listeners/${at}` })
-  return found.filter(({ route }) => !isDisabled(route) && route.redirect === undefined)
+    found.push({ name, pool, hosts: [], paths: [] })
+  return found.filter((route) => !isDisabled(route) && route.redirect === undefined)
 }
 
 const takesAll = (route: Route): boolean => isCatchAll(route) && route.match?.hostRegex === undefined
@@ -60,10 +53,10 @@ function* guardedPlaces(
   const byListener = Map.groupBy(uses, ({ listener }) => listener)
   const isOnlyWay = document.listeners.filter(servesHttp).length === 1
   const places: GuardedPlace[] = []
-  for (const [at, listener] of document.listeners.entries()) {
+  for (const listener of document.listeners) {
     if (!servesHttp(listener) || !isWanted(listener)) continue
     yield
-    const routes = new Set(servingRoutes(listener, at).map(({ route }) => route))
+    const routes = new Set(servingRoutes(listener))
     const hosts = new Set([...routes].filter(takesAll).flatMap(namesOf))
     const hasDefault = isOnlyWay && [...routes].some((route) => route.hosts.length === 0)
     const inherits = [...routes].some(({ auth }) => auth === undefined)
@@ -92,55 +85,4 @@ export function* cleartextPasswords(document: ConfigurationDocument): Steps<Haza
     const message = authMessages.cleartextPasswords({ listener: name, provider: settings.provider! })
     return { object: name, field, kind: 'risky-setting', isHard: false, identity, message }
   })
-}
-
-function replacesHeader({ headers }: Listener | Route, header: string): boolean {
-  if (headers === undefined) return false
-  const set = headers.setRequest.filter(({ append }) => append !== true).map(({ name }) => name)
-  return (
-    (headers.removeRequestMatching?.length ?? 0) > 0 ||
-    [...headers.removeRequest, ...set].some((name) => normalHeaderName(name) === header)
-  )
-}
-
-/** The headers of a site's provider need no check: every listener that reaches its servers removes them. */
-export function* forgeableIdentities(document: ConfigurationDocument): Steps<Hazard[]> {
-  const providers = ownProviders(document)
-  const headersOf = (provider: string | undefined): string[] => {
-    const entry = providers.get(provider)
-    return entry === undefined ? [] : identityHeadersOf(entry).map(({ name }) => name)
-  }
-  const uses = usesOf(document, 'auth').filter(({ settings }) => headersOf(settings.provider).length > 0)
-  if (!uses.some(({ listener }) => listener !== undefined)) return []
-  const ways: (PlacedRoute & { readonly listener: Listener; readonly pool: string })[] = []
-  /** By pool, the headers that its members get from a provider. */
-  const trusted = new Map<string, Set<string>>()
-  for (const [at, listener] of document.listeners.entries()) {
-    for (const { route, field } of servesHttp(listener) ? servingRoutes(listener, at) : []) {
-      yield
-      const auth = route.auth ?? listener.auth
-      for (const pool of poolsOfRoutes([route], document)) {
-        ways.push({ listener, route, field, pool })
-        for (const header of auth?.enabled === false ? [] : headersOf(auth?.provider))
-          trusted.set(pool, (trusted.get(pool) ?? new Set<string>()).add(header))
-      }
-    }
-  }
-  const ofSites = new Set(uses.flatMap(({ site, settings }) => (site === undefined ? [] : [settings.provider])))
-  const risks: Hazard[] = []
-  for (const [listener, own] of Map.groupBy(ways, (way) => way.listener)) {
-    const named = new Set([listener, ...listener.routes].map(({ auth }) => auth?.provider)).union(ofSites)
-    const removed = new Set([...named].flatMap(headersOf).map(normalHeaderName))
-    for (const { route, field, pool } of own) {
-      yield
-      for (const header of trusted.get(pool) ?? []) {
-        const normal = normalHeaderName(header)
-        if (removed.has(normal) || replacesHeader(listener, normal) || replacesHeader(route, normal)) continue
-        const message = authMessages.forgeableIdentity({ listener: listener.name, header, pool })
-        const identity = `${endpointOf(listener)} ${normal}`
-        risks.push({ object: listener.name, field, kind: 'risky-setting', isHard: false, identity, message })
-      }
-    }
-  }
-  return risks
 }

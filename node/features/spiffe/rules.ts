@@ -3,7 +3,6 @@ import type { FeatureRules } from '../../config/rules/feature.ts'
 import type { ProblemList } from '../../config/schema/complete.ts'
 import { usesOf, type FilterUse } from '../../config/schema/filter-settings.ts'
 import { trustDomainOf } from '../../base/x509/spiffe-id.ts'
-import { forgedHeaders } from './forged-headers.ts'
 import { spiffeMessages } from './messages/en.ts'
 import { checkHeaders } from './rules-headers.ts'
 import { siteRuleMessages } from '../../../messages/en/site-rules.ts'
@@ -20,7 +19,6 @@ export const spiffeRules: FeatureRules = {
     for (const { settings, field } of usesOf(document, 'spiffe'))
       if ((settings.allow ?? []).length === 0) out.add(`${field}/allow`, spiffeMessages.noIds())
   },
-  warnings: forgedHeaders,
   *checkInSteps(document, out) {
     yield* checkHeaders(document, out)
     const trustDomains: TrustDomains = new Map()

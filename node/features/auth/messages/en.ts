@@ -27,8 +27,6 @@ export const authMessages = defineMessages('auth', {
     'a route sees {{name}} as the client sent it, not as provider {{provider}} sets it; admit users with `auth.claims`',
   cleartextPasswords:
     'Listener {{listener}} would take the passwords of provider {{provider}} over unencrypted HTTP. Serve the site over HTTPS, and redirect this listener there.',
-  forgeableIdentity:
-    'Clients of listener {{listener}} could send the identity header {{header}} to pool {{pool}}, which also gets it from an authentication provider. Add it to `headers.removeRequest` of that listener.',
   weakHash: 'is a SHA-1 hash, from which a password is easy to recover; replace it with one from `htpasswd -nB USER`',
   basicClaims: 'Basic authentication has only the claims `sub` and `groups`',
   groupSpelling: 'the claim `groups` has normalized DNs; write "{{dn}}"',

@@ -28,8 +28,6 @@ export const auth: Translation<typeof authMessages> = {
     '라우트는 공급자 {{provider}}의 값이 아니라 클라이언트가 보낸 {{name}} 헤더를 봅니다. 사용자는 `auth.claims`로 허용하세요',
   cleartextPasswords:
     '{{listener}} 리스너가 공급자 {{provider}}의 비밀번호를 암호화되지 않은 HTTP로 받게 됩니다. 사이트를 HTTPS로 제공하고 이 리스너는 그쪽으로 리디렉션하세요.',
-  forgeableIdentity:
-    '{{listener}} 리스너의 클라이언트가 신원 헤더 {{header}}의 값을 {{pool}} 풀에 직접 보낼 수 있게 됩니다. 이 풀은 인증 공급자에게서도 같은 헤더를 받습니다. 이 리스너의 `headers.removeRequest`에 추가하세요.',
   weakHash: '비밀번호를 쉽게 알아낼 수 있는 SHA-1 해시입니다. `htpasswd -nB USER`로 만든 해시로 바꾸십시오.',
   basicClaims: 'Basic 인증에는 `sub`와 `groups` 클레임만 있습니다.',
   groupSpelling: '`groups` 클레임에는 정규화된 DN이 들어갑니다. 다음과 같이 입력하십시오: "{{dn}}"',

@@ -10,8 +10,6 @@ export const spiffeMessages = defineMessages('spiffe', {
     'the CA {{authority}} already verifies the trust domain {{domain}} on this listener; another trust domain needs its own CA, on another host or listener',
   headerInUse:
     'the header {{name}} is reserved by spiffe.header; use the variable $client_cert_spiffe_id for the verified id',
-  forgeable:
-    'clients of this listener can forge {{header}}, in which another listener passes verified SPIFFE ids to the members of pool {{pool}}; add it to headers.removeRequest',
   tooManyHeaders: 'a listener and its routes can have at most {{max}} different names in spiffe.header',
   noCertificate: 'The client presented no certificate.',
   notAnSvid: 'The client certificate is not a valid X.509-SVID: {{fault}}',

@@ -10,8 +10,6 @@ export const spiffe: Translation<typeof spiffeMessages> = {
   otherTrustDomain:
     '이 리스너에서 {{authority}} CA는 이미 {{domain}} 신뢰 도메인을 검증합니다. 다른 신뢰 도메인은 다른 호스트나 리스너에서 별도의 CA를 써야 합니다.',
   headerInUse: '{{name}} 헤더는 spiffe.header 전용입니다. 검증된 ID가 필요하면 $client_cert_spiffe_id 변수를 쓰세요.',
-  forgeable:
-    '다른 리스너가 풀 {{pool}}의 멤버에 검증된 SPIFFE ID를 전달하는 {{header}} 헤더를 이 리스너의 클라이언트가 위조할 수 있습니다. headers.removeRequest에 추가하세요.',
   tooManyHeaders: '리스너와 그 라우트의 spiffe.header에는 서로 다른 이름을 {{max}}개까지 쓸 수 있습니다.',
   noCertificate: '클라이언트가 인증서를 제시하지 않았습니다.',
   notAnSvid: '클라이언트 인증서가 유효한 X.509-SVID가 아닙니다: {{fault}}',

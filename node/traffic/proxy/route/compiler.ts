@@ -26,6 +26,7 @@ import type { SitePolicy } from '../../../config/schema/site.ts'
 import { derivedGuardsOf, type ListenerGuards } from '../../../config/sites/derived-guards.ts'
 import { isHttp } from '../../../config/sites/reach.ts'
 import { prefixesOfList } from '../../../config/rules/access-lists.ts'
+import { trustedHeadersOf, type TrustedHeaders } from '../../../features/plans.ts'
 
 export interface Compilation {
   readonly table: RouteTable
@@ -56,6 +57,7 @@ interface WithMemory<Plan> {
 type CompiledListener = Compiled<Listener, ListenerPlan> & WithMemory<ListenerPlan>
 
 const itemsPerStep = 64
+const noHeaders: TrustedHeaders = {}
 
 export class TableCompiler {
   readonly #slots: Slots
@@ -67,6 +69,7 @@ export class TableCompiler {
   #sites: readonly WithMemory<SitePlan>[] = []
   #sitePlans: readonly SitePlan[] = []
   #siteNeedsOf: (listener: string) => SiteNeeds | undefined = () => undefined
+  #trustedHeaders = noHeaders
   /** Consecutive pools with equal health settings share one plan. */
   #lastHealth: HealthPlan | undefined
 
@@ -94,6 +97,8 @@ export class TableCompiler {
     yield* this.#compileSites(document)
     const { byListener: guardsByListener } = yield* derivedGuardsOf(document)
     const narrow = yield* identityNarrowing(document)
+    const trusted = yield* trustedHeadersOf(document)
+    if (!same(this.#trustedHeaders, trusted)) this.#trustedHeaders = trusted
     let changesListeners = false
 
     // A listener's plan may depend on any other section: access lists, VIPs, authentication providers and so on.
@@ -107,11 +112,13 @@ export class TableCompiler {
       const needs = isHttp(listener) ? this.#siteNeedsOf(listener.name) : undefined
       const siteNeeds = needs && narrow(listener, needs)
       const derivedGuards = guardsByListener.get(listener.name)
+      const trustedHeaders = isHttp(listener) ? this.#trustedHeaders : noHeaders
       if (
         hasSameSections &&
         routes === before?.plan.routes &&
         same(before.source, listener) &&
         same(before.plan.siteNeeds, siteNeeds) &&
+        before.plan.trustedHeaders === trustedHeaders &&
         sameGuards(before.plan.derivedGuards, derivedGuards) &&
         same(before.plan.reserved, reservedPortsOf(listener, document))
       ) {
@@ -121,7 +128,7 @@ export class TableCompiler {
       }
       const slot = this.#slots.listener(listener.name)
       const pool = poolSlots.get(listener.pool ?? '') ?? -1
-      const parts = { slot, address: addressOf(listener), pool, routes, siteNeeds, derivedGuards }
+      const parts = { slot, address: addressOf(listener), pool, routes, siteNeeds, derivedGuards, trustedHeaders }
       const compiled = this.#withMemory((memory) => listenerPlanOf(listener, parts, document, memory))
       listeners.set(listener.name, { ...compiled, source: listener })
       changesListeners = true

@@ -34,7 +34,7 @@ export interface RouteTable {
   readonly sites?: readonly SitePlan[]
 }
 
-const { sitePlanners: _sitePlanners, ...featurePlanners } = planners
+const { sitePlanners: _sitePlanners, trustedHeadersOf: _trustedHeadersOf, ...featurePlanners } = planners
 
 type FeaturePlans = { readonly [Name in keyof typeof featurePlanners]: ReturnType<(typeof featurePlanners)[Name]> }
 
@@ -59,6 +59,8 @@ export interface ListenerPlan extends FeaturePlans {
   readonly rules: RoutePlan['rules']
   readonly responseRules: RoutePlan['responseRules']
   /** How routes see a path, and members get it (`path.ts`). */
+  /** The identity headers that the servers of each pool get on some route. */
+  readonly trustedHeaders: planners.TrustedHeaders
   readonly normalizePath: 'match' | 'forward' | 'off'
   /** Port of https that everything is redirected to; 0: none. */
   readonly redirectToHttps: number
@@ -254,11 +256,14 @@ function featurePlansOf(
 }
 
 /** The parts of a listener's plan that the compiler supplies. */
-type ResolvedParts = Pick<ListenerPlan, 'slot' | 'address' | 'pool' | 'routes' | 'siteNeeds' | 'derivedGuards'>
+type ResolvedParts = Pick<
+  ListenerPlan,
+  'slot' | 'address' | 'pool' | 'routes' | 'siteNeeds' | 'derivedGuards' | 'trustedHeaders'
+>
 
 export function listenerPlanOf(
   listener: Listener,
-  { slot, address, pool, routes, siteNeeds, derivedGuards }: ResolvedParts,
+  { slot, address, pool, routes, siteNeeds, derivedGuards, trustedHeaders }: ResolvedParts,
   document: ConfigurationDocument,
   memory: FilterMemory,
 ): ListenerPlan {
@@ -306,5 +311,6 @@ export function listenerPlanOf(
     settings: filterSettingsOf(listener),
     siteNeeds,
     derivedGuards,
+    trustedHeaders,
   }
 }
