@@ -40,6 +40,8 @@ export const discoveryMessages = defineMessages('discovery', {
   addressRequired: 'is required on the unix socket',
   notAnAddress: 'must be an IP address',
   forbiddenAddress: '{{address}} belongs to a node or a VIP, or is a loopback, link-local or other special address',
+  foreignAddress:
+    'this request came from {{caller}}; to register another address, such as {{address}}, add its network to the source’s `networks`',
   outsideNetworks: '{{address}} is not in the networks that the pool accepts',
   ttlRange: 'must be a duration from {{min}} to {{max}}',
   poolFull: 'The pool {{pool}} already has the maximum of {{limit}} registrations.',

@@ -75,7 +75,7 @@ export const DiscoverySource = Type.Object(
       Type.Array(NonEmptyText(49, 'A network such as `10.0.0.0/8`.'), {
         maxItems: 64,
         description:
-          'registration: networks in which registered addresses must lie. The cluster’s own, link-local, multicast and cloud metadata addresses are always refused. Loopback addresses other than 127.0.0.1 can be listed, for trials. Left out: any.',
+          'registration: networks in which registered addresses must lie. The cluster’s own, link-local, multicast and cloud metadata addresses are always refused. Loopback addresses other than 127.0.0.1 can be listed, for trials. Left out: a pool token can register only the address that its request comes from.',
       }),
     ),
     weight: Weight(

@@ -6,6 +6,7 @@ import { once } from 'node:events'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { runCli } from '../../../cli/program.ts'
+import { foreignAddress } from '../../../traffic/discovery/registration/address.ts'
 import { registrationLimits } from '../../../traffic/discovery/registration/store.ts'
 import { commandLevel } from '../../../state/level.ts'
 import type { RegistrationsView } from '../../contract/schemas/registrations.ts'
@@ -20,7 +21,11 @@ const server = { address: '192.0.2.50', port: 8080 }
 async function configure(world: World, settings: object | undefined): Promise<void> {
   const source = { name: 'vms', type: 'registration' }
   const pools = [
-    { name: 'web', members: [], ...(settings === undefined ? {} : { discover: [{ ...source, ...settings }] }) },
+    {
+      name: 'web',
+      members: [],
+      ...(settings === undefined ? {} : { discover: [{ ...source, networks: ['0.0.0.0/0', '::/0'], ...settings }] }),
+    },
     { name: 'other', members: [], discover: [source] },
   ]
   const document = { haechi: 1, vips: [{ name: 'main', address: '192.0.2.100' }], pools }
@@ -110,6 +115,24 @@ test('nodes, VIPs, special addresses, other networks and bad TTLs are refused', 
   for (const address of [server.address, '127.0.0.1', '127.0.1.9']) await refuses({ address }, '/address')
   for (const address of ['198.51.100.7', '127.0.0.9'])
     t.is((await send('PUT', '/a', { ...server, address })).status, 200)
+})
+
+test('bug: without `networks`, a pool token registers only its own host, and existing registrations go on', async (t) => {
+  const { send } = await prepare(t)
+  t.is((await send('PUT', '/a', server)).status, 201)
+  await configure(t.context, { networks: undefined })
+  t.is((await send('PUT', '/a', server)).status, 200)
+  for (const [id, body] of [
+    ['b', server],
+    ['a', { ...server, port: 5432 }],
+  ] as const) {
+    const { problems } = problemOf(t, await send('PUT', `/${id}`, body), 400, 'invalid-request')
+    t.regex(problems![0]!.message, /came from 127\.0\.0\.1; .* `networks`/)
+  }
+  const token = await t.context.token('operator')
+  t.is((await call(t.context.api, 'PUT', '/pools/web/registrations/b', { token, body: server })).status, 201)
+  // This test can call only from loopback, which never registers.
+  for (const address of ['192.0.2.50', '2001:db8::50']) t.is(foreignAddress(address, [], address), undefined)
 })
 
 test('the limits of a pool and a token hold for concurrent requests, and renewals go on', async (t) => {

@@ -1,5 +1,5 @@
 /** Self-registration: a server adds itself to a pool, renews its registration, and leaves. */
-import type { FastifyInstance, FastifyReply } from 'fastify'
+import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
 import type { Static } from 'typebox'
 import { verbatim } from '../../../../messages/en/common.ts'
 import { discoveryMessages } from '../../../../messages/en/discovery.ts'
@@ -7,7 +7,7 @@ import { messageAt, type Message } from '../../../../messages/message.ts'
 import { sourceDefaults, type DiscoverySource } from '../../../config/schema/discovery.ts'
 import { readAddress } from '../../../config/values/address.ts'
 import { durationMs, formatDuration, parseDuration } from '../../../config/values/duration.ts'
-import { forbiddenAddress, outsideNetworks } from '../../../traffic/discovery/registration/address.ts'
+import { forbiddenAddress, foreignAddress, outsideNetworks } from '../../../traffic/discovery/registration/address.ts'
 import {
   findRegistration,
   registrationKey,
@@ -153,10 +153,11 @@ export function registrationRoutes(app: FastifyInstance, { context, log, local, 
       const key = registrationKey(pool, id)
       const token = identityOfRequest(request).token?.id ?? ''
       const before = findRegistration(records(), key)
-      const isRenewal = before?.address === wanted.address && before.port === wanted.port && before.token === token
+      const isKnown = before?.address === wanted.address && before.port === wanted.port
+      const isRenewal = isKnown && before.token === token
       if (!isRenewal) {
         if (!mayChange(reply) || !mayJoin(pool, reply)) return reply
-        const forbidden = await forbiddenAddress(wanted.address, source.networks ?? [], ownAddresses(context))
+        const forbidden = await refusedAddress(request, wanted.address, source, isKnown, context)
         if (forbidden !== undefined) return invalid('/address', forbidden)
         const exceeded = exceededLimit(pool, key, token, source)
         if (exceeded !== undefined) return problem(reply, 'registration-limit', exceeded)
@@ -210,6 +211,20 @@ function readRequest(
   if (ttlMs < minTtlMs || ttlMs > durationMs(maxTtl))
     return { field: '/ttl', message: discoveryMessages.ttlRange({ min: formatDuration(minTtlMs), max: maxTtl }) }
   return { address: read.address, port, weight, ttlMs }
+}
+
+/** `isKnown`: the registration exists with this address and port, under another token. */
+async function refusedAddress(
+  request: FastifyRequest,
+  address: string,
+  { networks = [] }: DiscoverySource,
+  isKnown: boolean,
+  context: NodeContext,
+): Promise<Message | undefined> {
+  const forbidden = await forbiddenAddress(address, networks, ownAddresses(context))
+  // Callers without a pool token can add any member to the pool anyway.
+  if (forbidden !== undefined || isKnown || identityOfRequest(request).token?.pool === undefined) return forbidden
+  return foreignAddress(address, networks, clientAddress(request))
 }
 
 /** The hosts of all nodes and witnesses, and the VIPs. */

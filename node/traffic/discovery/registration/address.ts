@@ -2,13 +2,20 @@
 import { discoveryMessages } from '../../../../messages/en/discovery.ts'
 import type { Message } from '../../../../messages/message.ts'
 import { responderRule } from '../../../base/http-client/responder-address.ts'
-import { kindOf } from '../../../config/values/address.ts'
+import { kindOf, readAddress } from '../../../config/values/address.ts'
 import { addressBytes, contains, readNetwork } from '../../../config/values/cidr.ts'
 
-/** Why a canonical address is outside a source's `networks`, if it is. An empty list allows every network. */
+/** Why a canonical address is outside a source's `networks`, if it is. An empty list leaves that to `foreignAddress`. */
 export function outsideNetworks(address: string, networks: readonly string[]): Message | undefined {
   if (networks.length === 0 || isWithin(address, networks)) return undefined
   return discoveryMessages.outsideNetworks({ address })
+}
+
+/** Without `networks`, a pool token registers only the host that uses it, so that it opens no way to any other. */
+export function foreignAddress(address: string, networks: readonly string[], caller: string): Message | undefined {
+  const own = readAddress(caller)
+  if (networks.length > 0 || (own.ok && own.address === address)) return undefined
+  return discoveryMessages.foreignAddress({ address, caller })
 }
 
 /**

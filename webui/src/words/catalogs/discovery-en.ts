@@ -43,7 +43,7 @@ export const discoveryEn = {
     maxTtl: 'Maximum TTL',
     maxTtlHint: 'Longest TTL that a server may request.',
     networks: 'Allowed networks',
-    networksHint: 'Only addresses in these networks can register. Empty: any address.',
+    networksHint: 'Only addresses in these networks can register. Empty: a server can register only its own address.',
     maxMembers: 'Maximum members',
     maxMembersHint: 'Further registrations are rejected.',
     weight: 'Weight',

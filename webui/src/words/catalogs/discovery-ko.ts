@@ -47,7 +47,7 @@ export const discoveryKo: Widen<typeof discoveryEn> = {
     maxTtl: '최대 TTL',
     maxTtlHint: '서버가 요청할 수 있는 가장 긴 TTL입니다.',
     networks: '허용 네트워크',
-    networksHint: '이 네트워크의 주소만 등록할 수 있습니다. 비워 두면 모든 주소를 허용합니다.',
+    networksHint: '이 네트워크의 주소만 등록할 수 있습니다. 비워 두면 서버는 자신의 주소만 등록할 수 있습니다.',
     maxMembers: '최대 멤버 수',
     maxMembersHint: '이 수를 넘는 등록은 거부합니다.',
     weight: '가중치',

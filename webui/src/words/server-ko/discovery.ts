@@ -41,6 +41,8 @@ export const discovery: Translation<typeof discoveryMessages> = {
   addressRequired: '유닉스 소켓에서는 필수입니다.',
   notAnAddress: 'IP 주소여야 합니다.',
   forbiddenAddress: '{{address}}은(는) 노드나 VIP의 주소이거나 루프백, 링크 로컬 등의 특수 주소입니다.',
+  foreignAddress:
+    '이 요청의 출발지는 {{caller}}입니다. {{address}} 같은 다른 주소를 등록하려면 소스의 `networks`에 그 네트워크를 추가하세요.',
   outsideNetworks: '{{address}}은(는) 풀이 허용하는 네트워크에 속하지 않습니다.',
   ttlRange: '{{min}}에서 {{max}} 사이의 시간이어야 합니다.',
   poolFull: '풀 {{pool}}의 등록 수가 이미 한도({{limit}}개)에 도달했습니다.',
