@@ -1,4 +1,4 @@
-/** Problems of forwarded client addresses, Unix sockets and shared ports. */
+/** Problems of forwarded client addresses, Unix sockets, shared ports and files of addresses. */
 import { defineMessages } from '../message.ts'
 
 export const addressMessages = defineMessages('address', {
@@ -16,6 +16,19 @@ export const addressMessages = defineMessages('address', {
   portOfNode: '{{where}} conflicts with the API port or cluster port of this node',
   vipOfMachine: '{{address}} belongs to {{node}}; a VIP needs an unused address',
   sourceOfWitness: '{{address}} belongs to the witness {{node}}; use a VIP or an address of a node',
+  rangeOrEntries: 'two addresses can be a range or two entries; write {{range}}, or give each its own line',
+  entryOrNetmask: '{{found}} after ";" can be an entry or a netmask; write a netmask after "/"',
+  entryOrComment: '{{found}} after ";" can be an entry or a comment; give it its own line, or use "#"',
+  afterSlash: 'expected a prefix length or a netmask after "/", found {{found}}',
+  tooManyPrefixes: 'expected at most {{limit}} prefixes',
+  notNginxRule: 'expected `allow` or `deny` with one address or network, found {{found}}',
+  ruleForAll:
+    '`{{action}} all` gives every client the same result here, which a list cannot do; remove it to list only the addresses',
+  ruleAfterAll: 'nginx never reaches an entry after `allow all` or `deny all`; remove it, or move it up',
+  mixedRules:
+    'the result of mixed `allow` and `deny` lines depends on their order, which a list does not keep; keep one kind, or use `haechi import`',
+  oppositeRules:
+    'these are `{{action}}` lines, but the list is used to {{usedTo}} its clients; store them in another list',
   range: '"{{address}}" is a range; list each address',
   labels:
     'column titles or names beside addresses would become further servers: {{names}}; remove them, or add a port to each one that is a server',

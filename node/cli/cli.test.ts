@@ -644,6 +644,13 @@ test('access-list: loads a block list file, and removes a list only if it is unu
     (await haechi('access-list put drop -', { readInput: async () => '# nobody\n' })).err,
     /has no address; nothing was changed/,
   )
+  const put = (name: string, text: string) => haechi(`access-list put ${name} -`, { readInput: async () => text })
+  t.regex((await put('drop', 'deny 192.0.2.8;\ndeny 192.0.2.9;\n')).out, /^drop has 2 prefixes \(revision \d+\)\.\n$/)
+  t.regex(
+    (await put('drop', 'allow 192.0.2.8;\ndeny all;\n')).err,
+    /-:1:1: these are `allow` lines, but the list is used to deny/,
+  )
+  t.regex((await put('other', 'allow 192.0.2.8;\ndeny all;\n')).out, /haechi site access SITE --allow other\n$/)
   t.is((await haechi('access-list put other -', { readInput: async () => '192.0.2.7\n' })).code, 0)
   t.is((await haechi('access-list remove other')).code, 0)
   t.deepEqual(

@@ -31,3 +31,23 @@ for (const [language, words] of [
     })
   })
 }
+
+withBrowser('pasted nginx deny lines become prefixes, and mixed rules are refused with their line', async (t) => {
+  await opened({ language: 'en' }, async ({ page, fixture }) => {
+    fixture.otherApplies((document) => ({ ...document, accessLists: [{ name: 'blocked', prefixes: [] }] }), '')
+    await page.goto('/listeners')
+    const field = page.getByTestId('access-list-prefixes')
+    await field.fill('deny 192.0.2.0/24;\nallow 192.0.2.7;')
+    await field.blur()
+    await page
+      .getByTestId('access-lists')
+      .getByText(/^allow 192\.0\.2\.7;: .* depends on their order/)
+      .waitFor()
+    await field.fill('deny 192.0.2.0/24; # spam\ndeny 2001:db8::/32;')
+    await field.blur()
+    await page.getByTestId('draft-review').click()
+    await page.getByTestId('apply').click()
+    await page.getByTestId('applied').waitFor()
+    t.like(fixture.current.document.accessLists, [{ prefixes: ['192.0.2.0/24', '2001:db8::/32'] }])
+  })
+})

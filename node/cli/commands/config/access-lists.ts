@@ -1,7 +1,8 @@
 /** `haechi access-list …`: manages lists of client addresses, and loads them from block list files. */
 import type { Command } from 'commander'
 import type { ConfigView, DownloadedList } from '../../../api/contract/types.ts'
-import { readAccessList } from './access-list-file.ts'
+import { actionOfList, readAccessList, type Action } from '../../../config/access-list-file.ts'
+import { limitsOfLimits } from '../../../config/schema/base/limits.ts'
 import { fileBytes, problemLines, textOf } from '../../core/config-files.ts'
 import type { CommandContext } from '../../core/context.ts'
 import { exit, Failure, table } from '../../core/terminal.ts'
@@ -82,14 +83,19 @@ export function addAccessListCommands(program: Command, context: CommandContext)
   withEffectOptions(list.command('put'))
     .description('add a list, or replace all of its addresses')
     .argument('<name>')
-    .argument('<file>', 'addresses, prefixes, ranges or netmasks; # starts a comment; - for standard input')
+    .argument(
+      '<file>',
+      'addresses, prefixes, ranges, netmasks, or nginx’s deny or allow lines; # starts a comment; - for standard input',
+    )
     .option('-m, --comment <text>', 'comment stored with the revision', '')
     .action(async (name: string, file: string, { comment }: { comment: string }, command: Command) => {
-      const bytes = await fileBytes(file, terminal)
-      const { prefixes, problems } = readAccessList(textOf(file, bytes))
-      if (problems.length > 0) {
-        throw new Failure(`${problemLines(problems.map((problem) => ({ ...problem, file })))}\nNothing was changed.`)
+      const text = textOf(file, await fileBytes(file, terminal))
+      const read = (usedTo?: Action): ReturnType<typeof readAccessList> => {
+        const found = readAccessList(text, { maxPrefixes: limitsOfLimits.prefixes, usedTo })
+        if (found.problems.length === 0) return found
+        throw new Failure(`${problemLines(found.problems.map((one) => ({ ...one, file })))}\nNothing was changed.`)
       }
+      const { prefixes, action } = read()
       if (prefixes.length === 0)
         throw new Failure(
           `${file} has no address; nothing was changed`,
@@ -97,7 +103,14 @@ export function addAccessListCommands(program: Command, context: CommandContext)
           'An empty list in `allow` would block all clients. To delete a list: haechi access-list remove.',
         )
       const api = await context.connect(command)
-      const { revision } = await api.call<ConfigView>('GET', '/config')
+      const { revision, document } = await api.call<ConfigView>('GET', '/config')
+      const usedTo = action && actionOfList(document, name)
+      // Only now is the list's use known. The second reading refuses the rules, with their line.
+      if (usedTo !== undefined && usedTo !== action) read(usedTo)
+      const hint =
+        action === undefined || usedTo === action
+          ? ''
+          : `The file has ${action} rules. To apply them: haechi site access SITE --${action} ${name}\n`
       const result = await checkedChange(
         { api, command, terminal },
         'PUT',
@@ -106,7 +119,7 @@ export function addAccessListCommands(program: Command, context: CommandContext)
       )
       context.print(command, result, () =>
         result.changed
-          ? `${name} has ${prefixes.length} prefixes (revision ${result.revision}).\n`
+          ? `${name} has ${prefixes.length} prefixes (revision ${result.revision}).\n${hint}`
           : `Nothing to change: ${name} is the same.\n`,
       )
     })

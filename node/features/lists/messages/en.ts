@@ -23,6 +23,7 @@ export const listsMessages = defineMessages('lists', {
   tooLarge: 'the list is larger than {{max}} bytes',
   empty: 'the response contains no addresses',
   badLine: 'line {{line}} is not an address or a network',
+  refusedLine: 'line {{line}}: {{cause}}',
   badJson: 'the response is not valid JSON',
   badJsonLine: 'line {{line}} is not valid JSON',
   severalKeys: 'the list has single addresses under several keys, and no network; name one key in `select`',

@@ -24,6 +24,7 @@ export const lists: Translation<typeof listsMessages> = {
   tooLarge: '목록이 {{max}}바이트보다 큽니다.',
   empty: '응답에 주소가 없습니다.',
   badLine: '{{line}}번째 줄이 주소나 네트워크가 아닙니다.',
+  refusedLine: '{{line}}번째 줄: {{cause}}',
   badJson: '응답이 올바른 JSON이 아닙니다.',
   badJsonLine: '{{line}}번째 줄이 올바른 JSON이 아닙니다.',
   severalKeys: '목록에 네트워크가 없고 여러 키에 단일 주소가 있습니다. `select`에 키 하나를 지정하세요.',

@@ -1,6 +1,8 @@
 /** Reads and checks a published address list: plain text, JSON of any shape, or JSON Lines. */
+import { addressMessages } from '../../../../messages/en/address.ts'
 import { MessageError } from '../../../../messages/message.ts'
 import type { Steps } from '../../../base/slices/steps.ts'
+import { AccessListReader, type Action } from '../../../config/access-list-file.ts'
 import { prefixPattern } from '../../../config/schema/base/parts.ts'
 import { contains, readNetwork, type Network } from '../../../config/values/cidr.ts'
 import { listsMessages } from '../messages/en.ts'
@@ -16,6 +18,20 @@ const linePattern = /[^\r\n]*\r?\n?/g
 /** Keys whose value looks like an address, but describes the request, the list or another entry. */
 const notAnEntry = /^(client|caller|remote|your|request(er|or)?)[_-]?(ip|addr)|version|mask/i
 const maxDepth = 16
+/** Without its comment. A line is read in one step, so a longer one would block the main thread. */
+const maxLineLength = 4096
+/** With duplicates. A response of plain addresses holds no more, but ranges could give far more. */
+const maxPrefixes = 2 ** 20
+/** Other problems quote the response, which findings must not show: viewers can read them. */
+const explainedCodes: ReadonlySet<string> = new Set(
+  [
+    addressMessages.mixedRules(),
+    addressMessages.ruleAfterAll(),
+    addressMessages.ruleForAll({ action: '' }),
+    addressMessages.oppositeRules({ action: '', usedTo: '' }),
+    addressMessages.tooManyPrefixes({ limit: 0 }),
+  ].map(({ code }) => code),
+)
 /** The largest share of all addresses that a list may cover. Lists of unrouted IPv4 networks cover a seventh. */
 const maxShare = { 4: 1 / 4, 16: 1 / 32 }
 const mappedIpv4 = [0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 255, 255, 0, 0, 0, 0]
@@ -25,26 +41,33 @@ function networkOf(text: string): Network | undefined {
   return read?.ok === true ? read.network : undefined
 }
 
-export function* readAddresses(body: string, select: string | undefined): Steps<Published> {
+/** @param usedTo what the document does with the list's clients; nginx's rules must do the same */
+export function* readAddresses(body: string, select: string | undefined, usedTo?: Action): Steps<Published> {
   const text = body.trim()
   const isJson = /^[[{]/.test(text)
   if (!isJson && select !== undefined) throw new MessageError(listsMessages.selectNeedsJson())
-  const published = isJson ? yield* readJson(text, select) : { networks: yield* readLines(body), version: 0 }
+  const published = isJson ? yield* readJson(text, select) : { networks: yield* readLines(body, usedTo), version: 0 }
   if (published.networks.length === 0) throw new MessageError(listsMessages.empty())
   return published
 }
 
-function* readLines(text: string): Steps<string[]> {
-  const networks: string[] = []
+function* readLines(text: string, usedTo: Action | undefined): Steps<string[]> {
+  const reader = new AccessListReader({ maxPrefixes, usedTo })
+  const { prefixes, problems } = reader
   let line = 0
   for (const [content] of text.matchAll(linePattern)) {
-    if (++line % 256 === 0) yield
-    const entry = content.split(/[#;]/, 1)[0]!.trim()
-    if (entry === '') continue
-    if (networkOf(entry) === undefined) throw new MessageError(listsMessages.badLine({ line }))
-    networks.push(entry)
+    const before = prefixes.length
+    const entry = content.split('#', 1)[0]!
+    line++
+    if (entry.length <= maxLineLength) reader.read(entry)
+    const cause = problems[0]?.messageCoded
+    if (cause !== undefined && explainedCodes.has(cause.code))
+      throw new MessageError(listsMessages.refusedLine({ line, cause }))
+    if (entry.length > maxLineLength || problems.length > 0 || !prefixes.slice(before).every(networkOf))
+      throw new MessageError(listsMessages.badLine({ line }))
+    if (line % 256 === 0 || entry.length > 256 || prefixes.length - before > 1) yield
   }
-  return networks
+  return prefixes
 }
 
 /** One JSON value, or an array of the values of JSON Lines. */

@@ -37,6 +37,16 @@ test('addresses are read from text and from the JSON of CDNs', (t) => {
   t.deepEqual(read({ values: [{ name: 'Door', properties: { addressPrefixes: [v4] } }, { name: v6 }] }, 'Door'), [v4])
 })
 
+test('bug: nginx’s deny lines are read, unless they are mixed with others or the list allows its clients', (t) => {
+  const body = `deny ${v4};\r\ndeny ${v6}; # spam\r\n`
+  t.deepEqual(read(body), [v4, v6])
+  t.throws(() => read(`${body}allow 192.0.2.1;`), { message: /^line 3: .* depends on their order/ })
+  t.throws(() => read(`${body}deny all;`), { message: /^line 3: .* every client/ })
+  t.throws(() => atOnce(readAddresses(body, undefined, 'allow')), { message: /^line 1: .* used to allow/ })
+  for (const line of ['deny a secret;', `${v4} `.repeat(400)])
+    t.throws(() => read(line), { message: 'line 1 is not an address or a network' })
+})
+
 test('bug: Spamhaus’s JSON Lines are read, with the time of the metadata line as their version', (t) => {
   const lines = [{ cidr: v4, sblid: 'SBL1' }, { cidr: v6 }, { type: 'metadata', timestamp: 1_790_000_000, records: 2 }]
   for (const end of ['\n', '\r\n\r\n']) {

@@ -15,6 +15,7 @@ import { copyKeyOf, copyOf, originOf, readCopy, type ListCopy } from '../../../s
 import { listRecordsLevel as level, recordLimits } from '../../../state/records.ts'
 import { listsMessages } from '../messages/en.ts'
 import type { ListSource } from '../schema.ts'
+import { actionOfList } from '../../../config/access-list-file.ts'
 import { checkCoverage, readAddresses } from './addresses.ts'
 import { download, type Download, DownloadFailure } from './download.ts'
 import { firstRetryMs, intervalOf, maxRetryMs, Publishers } from './publishers.ts'
@@ -237,12 +238,13 @@ export class ListService implements Service {
     const { source } = job
     const origin = originOf(source)
     const known = copyOf(source, this.#context.cluster.state())
+    const usedTo = actionOfList(this.#context.cluster.state().document, source.accessList!)
     const networks = new Set<string>()
     const versions: number[] = []
     const older: number[] = []
     for (const at of source.urls.keys())
       await this.#read(job, at, maxAddressBytes, async ({ body, modifiedEpochMs }) => {
-        const published = await inSlices(readAddresses(body.toString(), source.select))
+        const published = await inSlices(readAddresses(body.toString(), source.select, usedTo))
         const version = published.version || modifiedEpochMs
         const previous = (known?.origin === origin && known.versions?.[at]) || 0
         if (version > 0 && version < previous) older.push(at)

@@ -1,9 +1,10 @@
 /** The document's access lists: their names and prefixes, one per line. Long lists show only their length. */
-import { useState } from 'react'
+import { useMemo, useState } from 'react'
 import { useTranslation } from 'react-i18next'
 import { ActionIcon, Group, Stack, Text, Textarea, Tooltip } from '@mantine/core'
 import { IconTrash } from '@tabler/icons-react'
 import type { ConfigurationDocument, DownloadedList } from '../../../../node/api/contract/types.ts'
+import { actionOfList, readAccessList, type Action } from '../../../../node/config/access-list-file.ts'
 import { useGet } from '../../api/queries.ts'
 import { AddButton, RowButton } from '../../display/Allowed.tsx'
 import { useFormat } from '../../display/format.ts'
@@ -11,6 +12,7 @@ import { Panel } from '../../display/Panel.tsx'
 import { EditingManaged, useEditing, useProblem } from '../../draft/document.tsx'
 import { TextField } from '../../draft/Fields.tsx'
 import { freeName, mergedPrefixes, withOptional } from '../../draft/model/operations.ts'
+import { localize } from '../../words/localize.ts'
 
 type AccessList = NonNullable<ConfigurationDocument['accessLists']>[number]
 import { ManagedMark } from '../../draft/ObjectPage.tsx'
@@ -19,6 +21,8 @@ import { renameAccessList, usersOfAccessList } from '../../draft/model/access-li
 
 /** Lists with more entries than this cannot be edited in the form. */
 const maxShown = 2000
+/** The node's limit, at which reading a pasted text stops. */
+const maxPrefixes = 200_000
 const maxUsersShown = 8
 
 const abridged = (users: string[]): string[] =>
@@ -79,6 +83,7 @@ export function AccessLists({ document }: { readonly document: ConfigurationDocu
               </Stack>
               <Prefixes
                 list={list}
+                usedTo={actionOfList(document, list.name)}
                 pointer={`/accessLists/${at}/prefixes`}
                 onChange={(prefixes) =>
                   put(`${at}/prefixes`, (old) => old.map((one, index) => (index === at ? { ...one, prefixes } : one)))
@@ -129,22 +134,14 @@ function Downloaded({ name }: { readonly name: string }) {
 }
 
 /** Typed text stays in the page until submitted: a draft with a partial address would be refused at every key. */
-/** A range, and an address with its netmask, stay one entry: the node turns them into prefixes. */
-function entriesOf(text: string): string[] {
-  return text
-    .replaceAll(/[ \t]+/g, ' ')
-    .replaceAll(/ ?([-–/]) ?/g, '$1')
-    .replaceAll(/(?<=\.\d{1,3}) (?=(?:255|0)\.[\d.]+(?:[\s,]|$))/g, '/')
-    .split(/[\s,]+/)
-    .filter((word) => word !== '')
-}
-
 function Prefixes({
   list,
+  usedTo,
   pointer,
   onChange,
 }: {
   readonly list: AccessList
+  readonly usedTo: Action | undefined
   readonly pointer: string
   readonly onChange: (prefixes: string[]) => void
 }) {
@@ -155,18 +152,31 @@ function Prefixes({
   /** The typed text and the list that it edits: another revision may have a different list at this position. */
   const [typed, setTyped] = useState<{ readonly of: AccessList; readonly text: string }>()
   const text = typed?.of.name === list.name ? typed.text : undefined
-  if (list.prefixes.length > maxShown)
+  const refused = useMemo(
+    // A long list is read only if it has an entry that is not plain.
+    () =>
+      list.prefixes.length > maxShown && list.prefixes.every((one) => /^[\da-f.:/]+$/i.test(one))
+        ? undefined
+        : readAccessList(list.prefixes.join('\n'), { maxPrefixes, usedTo }).problems[0],
+    [list.prefixes, usedTo],
+  )
+  if (list.prefixes.length > maxShown && refused === undefined)
     return (
       <Text fz="sm" mt={28} style={{ flex: 1 }}>
         {t('accessList.long', { count: list.prefixes.length, shown: format.count(list.prefixes.length) })}
       </Text>
     )
   const problem =
+    (refused && `${list.prefixes[refused.line! - 1]}: ${localize(refused.message, refused.messageCoded)}`) ??
     problemOf(pointer) ??
     list.prefixes.map((_, at) => problemOf(`${pointer}/${at}`)).find((found) => found !== undefined)
   const save = () => {
-    if (typed !== undefined && text !== undefined)
-      onChange(mergedPrefixes(typed.of.prefixes, entriesOf(text), list.prefixes))
+    if (typed !== undefined && text !== undefined) {
+      const { prefixes, problems } = readAccessList(text, { maxPrefixes, usedTo })
+      // Text with a problem goes into the draft as it is, where it blocks the apply until it is corrected.
+      const lines = text.split('\n').flatMap((line) => line.trim() || [])
+      onChange(mergedPrefixes(typed.of.prefixes, problems.length === 0 ? prefixes : lines, list.prefixes))
+    }
     setTyped(undefined)
   }
   return (

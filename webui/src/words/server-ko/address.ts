@@ -1,4 +1,4 @@
-/** Korean messages about forwarded client addresses, Unix sockets and shared ports. */
+/** Korean messages about forwarded client addresses, Unix sockets, shared ports and files of addresses. */
 import type { addressMessages } from '../../../../messages/en/address.ts'
 import type { Translation } from '../../../../messages/message.ts'
 
@@ -17,6 +17,19 @@ export const address: Translation<typeof addressMessages> = {
   portOfNode: '{{where}}은(는) 이 노드의 API 포트 또는 클러스터 포트와 충돌합니다',
   vipOfMachine: '{{address}}은(는) {{node}}의 주소입니다. VIP에는 사용하지 않는 주소가 필요합니다',
   sourceOfWitness: '{{address}}은(는) 위트니스 {{node}}의 주소입니다. VIP나 노드의 주소를 사용하세요',
+  rangeOrEntries:
+    '주소 두 개는 범위일 수도, 항목 두 개일 수도 있습니다. {{range}} 형식으로 쓰거나 한 줄에 하나씩 쓰세요',
+  entryOrNetmask: '";" 뒤의 {{found}}은(는) 항목일 수도, 넷마스크일 수도 있습니다. 넷마스크는 "/" 뒤에 쓰세요',
+  entryOrComment: '";" 뒤의 {{found}}은(는) 항목일 수도, 주석일 수도 있습니다. 별도의 줄에 쓰거나 "#"을 사용하세요',
+  afterSlash: '"/" 뒤에는 접두어 길이나 넷마스크가 와야 합니다. 입력한 값: {{found}}',
+  tooManyPrefixes: '접두어는 최대 {{limit}}개입니다',
+  notNginxRule: '`allow` 또는 `deny`와 주소나 네트워크 하나가 와야 합니다. 입력한 값: {{found}}',
+  ruleForAll:
+    '여기서 `{{action}} all`은 모든 클라이언트를 똑같이 처리하므로 목록으로 나타낼 수 없습니다. 주소만 등록하려면 이 줄을 삭제하세요',
+  ruleAfterAll: 'nginx는 `allow all`이나 `deny all` 뒤의 항목을 적용하지 않습니다. 삭제하거나 위로 옮기세요',
+  mixedRules:
+    '`allow`와 `deny`가 섞이면 순서에 따라 결과가 달라지는데, 목록에는 순서가 없습니다. 한 종류만 남기거나 `haechi import`를 사용하세요',
+  oppositeRules: '`{{action}}` 줄이지만 이 목록은 {{usedTo}} 용도로 사용 중입니다. 다른 목록에 저장하세요',
   range: '"{{address}}"은(는) 범위입니다. 주소를 하나씩 나열하세요',
   labels:
     '열 제목이나 주소 옆의 이름이 별도의 서버로 추가됩니다: {{names}}. 이름을 지우거나, 서버가 맞다면 포트를 붙이세요',
