@@ -114,3 +114,46 @@ testWith('dnsmasq')('a held member outlives a change of the leader, and goes whe
   await has(standby, '23')
   t.like((await status(standby)).pools[0]!.discovery![0], { state: 'ok', members: 1 })
 })
+
+testWith('dnsmasq')(
+  'bug: servers that listen on one family of their name are served, also after a failover',
+  async (t) => {
+    const [four, six] = [await freePort(), await freePort()]
+    await startWebServer(t, '127.19.7.31', four)
+    await startWebServer(t, '::1', six)
+    const dnsmasq = await startDnsmasq(t, { 'app.internal': ['127.19.7.31', '::1'] }, { ttlSeconds: 600 })
+    const cluster = new DevCluster({ vip: '127.19.7.3:18099', basePort: await freeBasePort() })
+    t.teardown(() => cluster.destroy())
+    await cluster.ready()
+    const status = async (node: string) => (await cluster.api<ClusterOverview>(node, 'GET', '/status')).body
+    const { document, revision } = (await cluster.api<ConfigView>('node1', 'GET', '/config')).body
+    const members = [four, six].map((port, at) => ({ name: `app${at}`, address: 'app.internal', port }))
+    const changed = {
+      ...document,
+      dns: { resolvers: [{ address: '127.0.0.1', port: dnsmasq.port }] },
+      pools: [{ name: 'dns', members }],
+      listeners: [{ name: 'front', vip: document.vips[0]!.name, port: 18099, pool: 'dns' }],
+    }
+    t.is((await cluster.api('node1', 'PUT', '/config', changed, { 'if-match': `"${revision}"` })).status, 200)
+    const pool = { name: 'tried', members: members.slice(1) }
+    t.like((await cluster.api<TriedMemberView>('node2', 'POST', '/try/member', { pool })).body, { ok: true })
+    const servesBoth = async (node: string): Promise<void> => {
+      await until(`${node} has one member for each server`, async () => {
+        const found = (await status(node)).pools[0]!.members.map(({ name, health }) => `${name} ${health}`)
+        return found.join() === 'app0@127.19.7.31 up,app1@::1 up'
+      })
+      await until('the IPv6 server responds', async () => (await fetchOnce(cluster.vipUrl)).body === `::1:${six}`)
+    }
+    const holder = await until('a node holds the VIP', async () => (await status('node1')).vips[0]!.holder || false)
+    await servesBoth(holder)
+
+    await dnsmasq.stop()
+    process.kill(cluster.pid(holder), 'SIGKILL')
+    const standby = holder === 'node1' ? 'node2' : 'node1'
+    await until(
+      'the lookup has failed',
+      async () => (await status(standby)).pools[0]!.discovery![1]!.state === 'failing',
+    )
+    await servesBoth(standby)
+  },
+)

@@ -111,6 +111,24 @@ test('bug: an SRV target with NXDOMAIN or an empty response keeps its last addre
   })
 })
 
+for (const type of ['tcp', 'none']) {
+  test(`bug: with check ${type}, a server's new address is found although the TTL is 600 s`, async (t) => {
+    const [port, front] = [await freePort(), await freePort()]
+    const dnsmasq = await startDnsmasq(t, { 'app.internal': ['127.19.6.4'] }, { ttlSeconds: 600 })
+    const members = [{ name: 'app', address: 'app.internal', port }]
+    const document = {
+      dns: { resolvers: [{ address: '127.0.0.1', port: dnsmasq.port }], minTtl: '1s' },
+      pools: [{ name: 'web', members, healthCheck: { type } }],
+      listeners: [{ name: 'front', address: '127.0.0.1', port: front, pool: 'web' }],
+    }
+    const haechi = await startText(t, 'dns', JSON.stringify(document), { members: false })
+    t.true((await haechi.request()).status >= 502)
+    await startWebServer(t, '127.19.6.5', port)
+    await dnsmasq.setRecords({ 'app.internal': ['127.19.6.5'] })
+    await until('the new address serves', async () => (await haechi.request()).text === `127.19.6.5:${port}`)
+  })
+}
+
 for (const transport of ['net', 'io_uring']) {
   test(`${transport}: a changed record is followed with no failed request, and outlives the DNS server`, async (t) => {
     const [port, front] = [await freePort(), await freePort()]

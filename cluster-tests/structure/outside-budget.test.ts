@@ -44,7 +44,9 @@ const unpaced: Readonly<Record<string, readonly string[]>> = {
     'features/monitors/service/session.ts',
     'traffic/health/**',
   ],
-  'the TTL of the records sets the pace': ['traffic/discovery/dns-client.ts'],
+  'the TTL of the records sets the pace, and the watcher has its own budget for names whose addresses fail': [
+    'traffic/discovery/dns-client.ts',
+  ],
   'a stream of each node, which reconnects with its own back-off and has no account that can be locked': [
     'features/consul/service/query.ts',
     'features/kubernetes/service/client/client.ts',

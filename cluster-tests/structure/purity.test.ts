@@ -25,7 +25,7 @@ const pure = [
   'node/state/{,!(sessions|disk-stalls|uploads)/**/}*.ts',
   'node/{changes/guarded-apply/{scope,counts,plan,judge,expectations,shortfall,monitors},config/change/{revert,three-way}}.ts',
   'node/traffic/health/{transitions,eligible,ejection,comparison,slow-start,circuit,answer,probe/payload,status-line,timing}.ts',
-  'node/traffic/discovery/{dns-message,expand,loops,members,overlap,source-update}.ts',
+  'node/traffic/discovery/{dns-message,expand,failing-members,loops,members,overlap,source-update}.ts',
   'node/traffic/forward/shared/listeners.ts',
   'node/traffic/forward/direct/{plan,replication,counters}.ts',
   'node/traffic/forward/nat/{plan,ruleset,flow,flow-table,replication}.ts',

@@ -13,7 +13,7 @@ dns: # Optional. Without it, the resolvers of /etc/resolv.conf are used.
   minTtl: 5s
   maxTtl: 1m
   queryTimeout: 1s
-  holdObsolete: 30s # for servers that list only some of the records in each response
+  holdObsolete: 30s # keeps an address this long after the responses have stopped listing it
 pools:
   - name: web
     members:

@@ -26,7 +26,7 @@ import { ClientResets } from '../cluster/client-resets/service.ts'
 import { ClusterSessions } from '../state/sessions/cluster.ts'
 import { restoredSecrets } from '../operations/backup/cookie-secrets.ts'
 import { memberQuestion, persistenceSecret } from '../state/sessions/keys.ts'
-import { discoveryLevel } from '../state/discovery.ts'
+import { dnsChoicesLevel, levelOfUpdates } from '../state/discovery.ts'
 import { recordsLevel } from '../state/records.ts'
 import { WatchService } from '../changes/guarded-apply/service.ts'
 import { createDataPlane, type DataPlane } from './data-plane.ts'
@@ -138,7 +138,9 @@ export function createClusterPlane(options: Options) {
     discovery: {
       nodeAddresses: () => nodes().map(({ address }) => parseHostPort(address)?.host ?? ''),
       results: () => replica.state.discovery,
-      publish: async (updates) => (await submit({ kind: 'discovery', level: discoveryLevel, actor, updates })).ok,
+      storesChoices: () => replica.state.level >= dnsChoicesLevel,
+      publish: async (updates) =>
+        (await submit({ kind: 'discovery', level: levelOfUpdates(updates), actor, updates })).ok,
       registrations: {
         records: () => replica.state.records('registrations'),
         write: async (writes) => {

@@ -2248,7 +2248,7 @@ export const fieldMetadata: Readonly<Record<string, FieldMetadata>> = {
   '/dns/minTtl': {"type":"duration","min":"1s","max":"24h","default":"5s"},
   '/dns/maxTtl': {"type":"duration","min":"1s","max":"24h","default":"5m"},
   '/dns/queryTimeout': {"type":"duration","min":"50ms","max":"30s","default":"2s"},
-  '/dns/holdObsolete': {"type":"duration","optional":true,"min":"0ms","max":"24h","implied":"0s"},
+  '/dns/holdObsolete': {"type":"duration","optional":true,"min":"0ms","max":"24h"},
   '/tracing': {"type":"object","optional":true},
   '/tracing/endpoint': {"type":"text"},
   '/tracing/serviceName': {"type":"text","optional":true},

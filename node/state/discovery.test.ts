@@ -1,6 +1,6 @@
 /** Discovery results in the replicated state. */
 import test from 'ava'
-import type { DiscoveryUpdate } from './discovery.ts'
+import { levelOfUpdates, type DiscoveryUpdate } from './discovery.ts'
 import { encodeCommand } from './encoding/command.ts'
 import { ClusterState } from './machine/state.ts'
 import type { Command, Outcome } from './types.ts'
@@ -30,6 +30,17 @@ function stateAt(level: number): ClusterState {
   run(state, { kind: 'raise-level', to: level, support: [{ id: 'n1', commandLevel: level, version: '' }] })
   return state
 }
+
+test('the other family and the rotation of a name need level 11, and survive a snapshot', (t) => {
+  const state = stateAt(11)
+  configure(state, 'app.internal')
+  const otherFamily = { ports: [80], endpoints: [{ ...endpoints[0]!, address: 'fd00::1' }] }
+  const result = { endpoints, error: '' }
+  const updates = [{ key, ...result, otherFamily, isRotating: true } as const]
+  t.deepEqual([levelOfUpdates([{ key, ...result }]), levelOfUpdates(updates)], [5, 11])
+  run(state, { kind: 'discovery', level: 11, updates })
+  t.deepEqual(ClusterState.restore(state.snapshot()).discovery.get(key), { ...result, otherFamily, isRotating: true })
+})
 
 test('discovery results create no revision or audit entry, and survive a failed lookup and a snapshot', (t) => {
   const state = stateAt(5)

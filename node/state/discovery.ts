@@ -11,6 +11,9 @@ import { FormatError } from './codec/msgpack.ts'
 /** The cluster command level (replication format version, see `level.ts`) that introduced discovery results. */
 export const discoveryLevel = 5
 
+/** The command level of a result's `otherFamily` and `isRotating`. */
+export const dnsChoicesLevel = 11
+
 /** The most discovery results that one replicated command may update. */
 export const maxDiscoveryUpdates = 64
 
@@ -33,6 +36,13 @@ export interface Endpoint {
 /** Identifies an endpoint within a `discover` source. */
 export const endpointId = ({ address, port }: Pick<Endpoint, 'address' | 'port'>): string => `${address} ${port}`
 
+/** For a DNS name whose servers do not listen on the preferred address family. */
+export interface OtherFamily {
+  /** The configured ports of the members that use these endpoints instead; 0 for an SRV name. */
+  readonly ports: readonly number[]
+  readonly endpoints: readonly Endpoint[]
+}
+
 export interface DiscoveryResult {
   /** The servers that the last successful lookup found, in a stable order. */
   readonly endpoints: readonly Endpoint[]
@@ -41,6 +51,14 @@ export interface DiscoveryResult {
   readonly errorCoded?: Message
   /** When the source began to report an empty list that has not been applied yet. */
   readonly emptySinceEpochMs?: number
+  readonly otherFamily?: OtherFamily
+  /** Responses for this DNS name list a changing subset of its records, and `endpoints` has all of them. */
+  readonly isRotating?: true
+}
+
+/** The endpoints of a DNS name for a member with this configured port. */
+export function endpointsOnPort({ endpoints, otherFamily }: DiscoveryResult, port: number): readonly Endpoint[] {
+  return otherFamily?.ports.includes(port) === true ? otherFamily.endpoints : endpoints
 }
 
 export interface DiscoveryUpdate extends Omit<DiscoveryResult, 'endpoints'> {
@@ -50,6 +68,10 @@ export interface DiscoveryUpdate extends Omit<DiscoveryResult, 'endpoints'> {
   /** Makes the update a delta: these ids are removed, `endpoints` are added or replaced, and all others stay. */
   readonly removed?: readonly string[]
 }
+
+/** The command level that these updates need. */
+export const levelOfUpdates = (updates: readonly DiscoveryUpdate[]): number =>
+  updates.some(({ otherFamily, isRotating }) => otherFamily ?? isRotating) ? dnsChoicesLevel : discoveryLevel
 
 /** The discovery results by source key. The map is immutable: every change creates a new one. */
 export type DiscoveryResults = ReadonlyMap<string, DiscoveryResult>
@@ -102,6 +124,15 @@ export function readDiscoveryUpdate(value: unknown): DiscoveryUpdate {
       ? {}
       : { removed: fields.list('removed', sourceLimits.members).map(readId) }),
     ...(fields.any('emptySinceEpochMs') === undefined ? {} : { emptySinceEpochMs: fields.number('emptySinceEpochMs') }),
+    ...(fields.any('otherFamily') === undefined ? {} : { otherFamily: readOtherFamily(fields.fields('otherFamily')) }),
+    ...(fields.any('isRotating') === true ? { isRotating: true } : {}),
+  }
+}
+
+function readOtherFamily(fields: Fields): OtherFamily {
+  return {
+    ports: fields.list('ports', 65536).map((port) => new Fields({ port }, 'ports').number('port')),
+    endpoints: fields.list('endpoints', sourceLimits.members).map(readEndpoint),
   }
 }
 

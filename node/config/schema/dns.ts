@@ -61,18 +61,22 @@ const Dns = Type.Object(
     }),
     family: OneOf(['prefer-ipv4', 'prefer-ipv6', 'ipv4', 'ipv6', 'both'], {
       default: 'prefer-ipv4',
-      description: 'Which addresses become members. prefer-ipv4: A records, or AAAA records if there are none.',
+      description:
+        'Which addresses become members. prefer-ipv4: A records, or AAAA records if there are none or the server listens only on IPv6.',
     }),
-    minTtl: Duration('5s', 'Shortest time between two lookups of a name, and the retry interval after a failure.'),
+    minTtl: Duration(
+      '5s',
+      'Shortest interval at which a name is refreshed. Also the retry interval after a failed lookup, and at first while all its addresses fail.',
+    ),
     maxTtl: Duration('5m', 'Longest time between two lookups of a name, whatever its TTL.'),
     queryTimeout: Duration('2s', 'Longest wait for one response. Each server is tried twice.'),
     holdObsolete: OptionalField(
       Type.String({
         pattern: durationPattern,
         description:
-          'How long an address or SRV record stays a member while responses do not list it. For DNS servers that return a changing subset of the records. The time counts only while lookups succeed, and starts again with a new leader. Held members count towards the 256 of a name. Left out: 0s.',
+          'How long an address or SRV record stays a member while responses do not list it. The time counts only while lookups succeed, and starts again with a new leader. Held members count towards the 256 of a name. Left out: omitted records go at once, unless the name returns a changing subset of them and a pool with persistence or hashing uses it.',
       }),
-      { level: 6, implied: '0s' },
+      { level: 6 },
     ),
   },
   { ...closed, description: 'How the DNS names of members are resolved. Left out: the defaults.' },

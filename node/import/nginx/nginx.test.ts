@@ -237,6 +237,11 @@ test('a condition on a map needs one route', (t) => {
   ])
 })
 
+test('bug: `localhost` stays a name, since its server may listen only on ::1', (t) => {
+  const { pools } = imported('server { location / { proxy_pass http://localhost:3000; } }')
+  t.like(pools, [{ members: [{ address: 'localhost', port: 3000 }] }])
+})
+
 test('a Unix socket becomes a member', (t) => {
   const { pools, listeners, notes } = imported('server { location / { proxy_pass http://unix:/run/app.sock:/v1/; } }')
   t.like(listeners[0]!.routes.slice(1), [{ pool: pools[0]!.name, rewrite: { replacement: '/v1/', host: 'localhost' } }])

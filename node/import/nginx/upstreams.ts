@@ -41,7 +41,8 @@ interface Upstream {
 function memberOf(place: string, names: Names): Part | undefined {
   if (place.startsWith('unix:/')) return { name: names.fresh(place.split('/').at(-1)!, 'member'), address: place }
   const { host, port = '80' } = hostAndPort(place)
-  const read = readHost(host === '0.0.0.0' ? '127.0.0.1' : (addressOf(host) ?? host))
+  // `localhost` stays a name, because its server may listen only on ::1.
+  const read = readHost(host === '0.0.0.0' ? '127.0.0.1' : host === 'localhost' ? host : (addressOf(host) ?? host))
   if (!read.ok || portOf(port) === undefined) return undefined
   return {
     name: names.fresh(`${read.address.slice(0, 34)}-${port}`, 'member'),

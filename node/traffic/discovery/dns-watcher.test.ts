@@ -16,6 +16,8 @@ test('2,000 names are stored in commands of a valid size, and only a refused com
   const watcher = new DnsWatcher({
     lookup: async () => ({ endpoints, error: '', refreshMs: 300_000 }),
     results: () => results,
+    probe: async () => ({ success: true }),
+    membersAfterFailures: () => [],
     async publish(updates) {
       if (sizes.push(updates.length) === 2) return false
       results = withUpdates(results, updates, discoveryKeysOf(valid.document))

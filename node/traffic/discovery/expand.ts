@@ -16,7 +16,13 @@ import {
   type Member,
   type Pool,
 } from '../../config/schema/document.ts'
-import { endpointId, type DiscoveryResult, type DiscoveryResults, type Endpoint } from '../../state/discovery.ts'
+import {
+  endpointId,
+  endpointsOnPort,
+  type DiscoveryResult,
+  type DiscoveryResults,
+  type Endpoint,
+} from '../../state/discovery.ts'
 import { loopingMembers } from './loops.ts'
 import { identityOf, membersOfName, membersOfSource } from './members.ts'
 
@@ -142,7 +148,7 @@ function groupsOf(pool: Pool, results: DiscoveryResults): Group[] {
     const key = dnsKey(member.address)
     const result = results.get(key)
     const origin = { member: member.name, name: member.address }
-    return { origin, key, result, members: membersOfName(member, result?.endpoints ?? none) }
+    return { origin, key, result, members: membersOfName(member, result ? endpointsOnPort(result, member.port) : none) }
   })
   for (const source of pool.discover ?? []) {
     const key = resultKey(pool.name, source)

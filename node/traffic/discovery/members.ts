@@ -84,7 +84,7 @@ export function identityOf({ connection }: DiscoverySource, { spiffeId }: Pick<E
 const scaled = (weight: number, scale: number): number => (weight === 0 ? 0 : Math.max(1, Math.round(weight * scale)))
 
 /** `app@192.0.2.7`, or `app@192.0.2.7:8080` if the endpoint has a port. No configured name has an `@`. */
-function nameOf(configured: string, { address, port }: Endpoint): string {
+export function nameOf(configured: string, { address, port }: Endpoint): string {
   const place = port === 0 ? address : joinHostPort(address, port)
   const name = `${configured}@${place}`
   if (name.length <= maxNameLength) return name

@@ -9,7 +9,9 @@ import type { DiscoveryResults } from '../../state/discovery.ts'
 export function addressesOfServer(address: string, results: DiscoveryResults): string[] {
   const key = serverKey(address)
   const endpoints = isHostName(key)
-    ? [key, `${key}.`].flatMap((name) => results.get(dnsKey(name))?.endpoints ?? [])
+    ? [key, `${key}.`]
+        .flatMap((name) => results.get(dnsKey(name)) ?? [])
+        .flatMap((result) => [...result.endpoints, ...(result.otherFamily?.endpoints ?? [])])
     : []
   return [...new Set([key, ...endpoints.map((endpoint) => endpoint.address)])]
 }

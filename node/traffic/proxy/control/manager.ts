@@ -610,6 +610,10 @@ class Manager implements Proxy {
     return this.#counters.eachMember()
   }
 
+  membersAfterFailures(pools: ReadonlySet<string>): Iterable<MemberCounters> {
+    return this.#counters.membersAfterFailures(pools)
+  }
+
   circuits(): readonly PoolCircuit[] {
     return this.#counters.circuits()
   }

@@ -147,6 +147,8 @@ export interface Proxy {
   members(): readonly MemberCounters[]
   /** Like `members`, but reads each one when the iteration reaches it. */
   eachMember(): Iterable<MemberCounters>
+  /** All members of those `pools` in which a member is down or ejected, or has ever failed to connect. */
+  membersAfterFailures(pools: ReadonlySet<string>): Iterable<MemberCounters>
   /** The circuit breakers of the pools that have one. */
   circuits(): readonly PoolCircuit[]
   /** The adaptive concurrency limits of the pools that have one. */

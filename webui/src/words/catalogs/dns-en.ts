@@ -6,7 +6,7 @@ export const dnsEn = {
   search: 'Search domains',
   searchHint: 'For names that do not end in a dot.',
   family: 'Address family',
-  familyHint: 'Which records become members.',
+  familyHint: 'Which records become members. A preference gives way if the server listens only on the other family.',
   'prefer-ipv4': 'Prefer IPv4',
   'prefer-ipv6': 'Prefer IPv6',
   ipv4: 'IPv4 only',
@@ -17,7 +17,8 @@ export const dnsEn = {
   maxTtl: 'Maximum TTL',
   maxTtlHint: 'Maximum time between lookups.',
   holdObsolete: 'Hold obsolete records',
-  holdObsoleteHint: 'How long a member stays while responses omit it.',
+  holdObsoleteHint:
+    'How long a member stays while responses omit it. Empty: only sticky pools keep it, if the name rotates its records.',
   queryTimeout: 'Query timeout',
   queryTimeoutHint: 'Each resolver is tried twice.',
   pending: 'Resolving',

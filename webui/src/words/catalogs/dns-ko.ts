@@ -7,7 +7,7 @@ export const dnsKo = {
   search: '검색 도메인',
   searchHint: '점으로 끝나지 않는 이름에 적용합니다.',
   family: '주소 체계',
-  familyHint: '멤버로 사용할 레코드입니다.',
+  familyHint: '멤버로 사용할 레코드입니다. 우선으로 설정해도 서버가 다른 주소 체계에서만 수신하면 그쪽을 사용합니다.',
   'prefer-ipv4': 'IPv4 우선',
   'prefer-ipv6': 'IPv6 우선',
   ipv4: 'IPv4만',
@@ -18,7 +18,8 @@ export const dnsKo = {
   maxTtl: '최대 TTL',
   maxTtlHint: '조회 사이의 최대 간격입니다.',
   holdObsolete: '누락된 레코드 유지',
-  holdObsoleteHint: '응답에서 빠진 멤버를 유지하는 시간입니다.',
+  holdObsoleteHint:
+    '응답에서 빠진 멤버를 유지하는 시간입니다. 비워 두면 레코드를 번갈아 응답하는 이름에 한해, 세션 유지를 쓰는 풀에서만 유지합니다.',
   queryTimeout: '질의 제한 시간',
   queryTimeoutHint: '리졸버마다 두 번 시도합니다.',
   pending: '조회 중',

@@ -274,6 +274,18 @@ export class CounterReader {
       for (const { name, slot } of pool.members) yield this.#member(pool, name, slot, this.#shared.active(slot))
   }
 
+  *membersAfterFailures(pools: ReadonlySet<string>): Generator<MemberCounters> {
+    const shared = this.#shared
+    const hasFailed = ({ slot }: { readonly slot: number }): boolean =>
+      shared.health(slot) === 'down' ||
+      shared.health(slot) === 'ejected' ||
+      shared.memberTotal(slot, MemberField.connectFailures) > 0
+    for (const pool of this.#sources.table().pools) {
+      if (!pools.has(pool.name) || !pool.members.some(hasFailed)) continue
+      for (const { name, slot } of pool.members) yield this.#member(pool, name, slot, shared.active(slot))
+    }
+  }
+
   #member(pool: PoolPlan, name: string, slot: number, active: number): MemberCounters {
     const counters = this.#memberCounters(pool.name, name, slot, active)
     if (pool.balance !== 'adaptive') return counters
