@@ -34,6 +34,7 @@ export const certificatesMessages = defineMessages('certificates', {
   listUnsupported:
     'list {{position}} is an indirect CRL, covers only some revocation reasons, or has an unknown critical extension',
   deltaAlone: 'list {{position}} is a delta CRL; give the full CRL of its CA too',
+  deltaAhead: 'a delta CRL needs full CRL number {{number}} or later, and the full CRL is older',
   listSigner: 'list {{position}} is not signed by any of the authorities',
   busy: 'Too many certificates are being read at once.',
   readTimeout: 'cannot be read within {{seconds}} s',

@@ -214,6 +214,17 @@ export const isOlder = (list: RevocationList, other: RevocationList): boolean =>
     ? list.number < other.number
     : list.thisUpdateEpochMs < other.thisUpdateEpochMs
 
+/** Whether a delta list has every change since a full list of its CA, so that the two may be combined (§5.2.4). */
+export const extendsList = (delta: RevocationList, full: RevocationList): boolean =>
+  delta.scope.key === full.scope.key && delta.baseNumber! <= full.number
+
+/** Whether a delta list starts from a newer full list than any in `lists`. Earlier revocations are in neither. */
+export function isAheadOf(delta: RevocationList, lists: readonly RevocationList[]): boolean {
+  const ca = { name: delta.issuer, keyId: delta.keyId }
+  const full = lists.filter((one) => isFull(one) && isListOf(one, ca) && one.scope.key === delta.scope.key)
+  return isDelta(delta) && full.length > 0 && !full.some((one) => extendsList(delta, one))
+}
+
 /** The delta lists and unsupported lists whose CA has no full list. Its certificates are all refused. */
 export function withoutFullList(lists: readonly RevocationList[]): RevocationList[] {
   const full = lists.filter(isFull)

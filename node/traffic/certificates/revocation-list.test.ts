@@ -57,6 +57,15 @@ withOpenssl('a delta list lifts a hold, but only of a full list that it extends'
   t.deepEqual(verdicts(heldAgain + release, peers), ['CERT_REVOKED', 'CERT_REVOKED'])
 })
 
+withOpenssl('bug: an upload whose delta list needs a newer full list is refused', (t) => {
+  const { list, faults } = setUp(t)
+  const full = list([], '2.5.29.20=ASN1:INTEGER:5')
+  const delta = (base: number): string =>
+    list([], '2.5.29.20=ASN1:INTEGER:9', `2.5.29.27=critical,ASN1:INTEGER:${base}`)
+  t.regex(faults(full, delta(8)), /needs full CRL number 8 or later/)
+  t.deepEqual([faults(full, delta(5)), faults(full, delta(4))], ['', ''])
+})
+
 withOpenssl('a delta list and a list above 256 KiB need command level 10', (t) => {
   const { root, list } = setUp(t)
   const full = list([])

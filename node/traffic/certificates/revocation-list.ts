@@ -2,7 +2,7 @@
 import type { X509Certificate } from 'node:crypto'
 import { certificatesMessages } from '../../../messages/en/certificates.ts'
 import type { Message } from '../../../messages/message.ts'
-import { identityOf, isListOf, readRevocationList, withoutFullList } from '../../base/x509/crl.ts'
+import { identityOf, isAheadOf, isListOf, readRevocationList, withoutFullList } from '../../base/x509/crl.ts'
 import { isSignedWith, isSupported } from '../../base/x509/signature.ts'
 import { blocksOf } from './forms.ts'
 
@@ -17,7 +17,8 @@ export function revocationBlocks(text: string): string[] {
 export function revocationFaults(blocks: readonly string[], authorities: readonly X509Certificate[]): Message[] {
   const signers = authorities.map((authority) => ({ identity: identityOf(authority), key: authority.publicKey }))
   const lists = blocks.map(readRevocationList)
-  const alone = withoutFullList(lists.filter((list) => list !== undefined))
+  const readable = lists.filter((list) => list !== undefined)
+  const alone = withoutFullList(readable)
   return lists.flatMap((list, at) => {
     const position = at + 1
     if (list === undefined) return [certificatesMessages.unreadableList({ position })]
@@ -27,6 +28,7 @@ export function revocationFaults(blocks: readonly string[], authorities: readonl
     if (![...named, ...signers].some(({ key }) => isSignedWith(list, key)))
       return [certificatesMessages.listSigner({ position })]
     if (!list.isSupported) return [certificatesMessages.listUnsupported({ position })]
+    if (isAheadOf(list, readable)) return [certificatesMessages.deltaAhead({ number: String(list.baseNumber) })]
     return alone.includes(list) ? [certificatesMessages.deltaAlone({ position })] : []
   })
 }

@@ -1,4 +1,5 @@
 /** How often the service asks a publisher. The tests step the clock, so they run one after the other. */
+import { X509Certificate } from 'node:crypto'
 import { once } from 'node:events'
 import { createServer, type ServerResponse } from 'node:http'
 import { mock } from 'node:test'
@@ -12,6 +13,7 @@ import { emptyRecords } from '../../../state/records.ts'
 import { Openssl } from '../../../traffic/certificates/testing/openssl.ts'
 import { TestAuthority } from '../../../traffic/proxy/testing/certificates.ts'
 import { until } from '../../../traffic/proxy/testing/proxy.ts'
+import { revocationCheckOf } from '../../../traffic/proxy/tls/revocation-check.ts'
 import { listsMessages } from '../messages/en.ts'
 import { ListService } from './service.ts'
 
@@ -171,6 +173,39 @@ withOpenssl('bug: a CRL of 3 minutes that is published at its end is replaced wi
     t.true(Date.now() < list.nextUpdateEpochMs + graceMsOf(list), `step ${step}`)
   }
   t.true(site.requests.length <= 10, `${site.requests.length} requests`)
+})
+
+withOpenssl('bug: a delta CRL that is ahead of its full CRL adds revocations, and lifts none', async (t) => {
+  const openssl = new Openssl(t)
+  const root = openssl.authority('Root')
+  const peers = ['ann', 'bob', 'cem', 'dan'].map((name) => openssl.leaf(name, { issuer: root }))
+  const [, bob, cem, dan] = peers.map(({ serial }) => serial) as [string, string, string, string]
+  const list = (number: number, revoked: string[], base?: number): string => {
+    const delta = base === undefined ? [] : [`2.5.29.27=critical,ASN1:INTEGER:${base}`]
+    return openssl.revocationList(root, revoked, openssl.listExtensions(`2.5.29.20=ASN1:INTEGER:${number}`, ...delta))
+  }
+  const stale = list(1, [])
+  const steps: [published: string, admitted: string, stored: number, lacksFull: number | undefined][] = [
+    [stale + list(6, [], 1), 'ann bob cem dan', 2, undefined],
+    [stale + list(7, [bob], 1), 'ann cem dan', 2, undefined],
+    [stale + list(9, [cem], 8), 'ann dan', 3, 8],
+    [stale + list(11, [dan], 10), 'ann', 4, 10],
+    [list(12, [bob, cem, dan]) + list(13, [], 12), 'ann', 2, undefined],
+  ]
+  let published = steps[0]![0]
+  const site = await withAuthority(t, root.pem, 10, () => published)
+  await site.apply({ authority: 'staff', urls: [site.url], refreshInterval: '1m' })
+  for (const [lists, admitted, stored, number] of steps) {
+    published = lists
+    await site.pass(6)
+    const check = revocationCheckOf(site.state.certificate())!
+    const accepted = peers.map(({ pem }) => new X509Certificate(pem)).filter((one) => check(one) === undefined)
+    t.is(accepted.map(({ subject }) => subject.slice(3)).join(' '), admitted)
+    t.is(listsOf(site.state.certificate().revocations).length, stored)
+    t.is(site.contact().isFailing, number !== undefined)
+    if (number !== undefined)
+      t.regex(textOf(site.contact().lastFailure.cause), new RegExp(`full CRL number ${number} `))
+  }
 })
 
 withOpenssl('a delta CRL is not stored before every node can apply it', async (t) => {

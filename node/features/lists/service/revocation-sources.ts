@@ -1,8 +1,10 @@
 /** Refreshes the revocation lists of authorities, and decides when the next download is due. */
+import { certificatesMessages } from '../../../../messages/en/certificates.ts'
 import { MessageError } from '../../../../messages/message.ts'
 import { inSlices } from '../../../base/slices/slices.ts'
 import {
   graceMsOf,
+  isAheadOf,
   isDelta,
   isOlder,
   listsOf,
@@ -131,6 +133,9 @@ export class RevocationSources {
       throw failure?.reason ?? error
     }
     if (failure !== undefined) throw failure.reason
+    const known = [...fresh, ...listsOf(authority.revocations)]
+    const number = fresh.find((list) => isAheadOf(list, known))?.baseNumber?.toString()
+    if (number !== undefined) throw new MessageError(certificatesMessages.deltaAhead({ number }))
   }
 
   #authority({ authority }: ListSource): Authority | undefined {

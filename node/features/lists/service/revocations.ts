@@ -4,6 +4,7 @@ import type { Steps } from '../../../base/slices/steps.ts'
 import {
   graceMsOf,
   identityOf,
+  isAheadOf,
   isDelta,
   isFull,
   isIssuedBy,
@@ -52,7 +53,16 @@ export function* verifiedLists(body: Buffer, authority: Authority, nowEpochMs: n
   return lists
 }
 
-/** The newest full and delta list of each CA and scope, and the authority's own lists that none of them replaces. */
+/** Whether `newer` starts from a full list that is missing, so that `delta` has revocations that no other list has. */
+const fillsGap = (delta: RevocationList, newer: RevocationList, full: readonly RevocationList[]): boolean =>
+  isAheadOf(newer, full) &&
+  delta.baseNumber! < newer.baseNumber! &&
+  !full.some((one) => one.scope.key === delta.scope.key && isOlder(delta, one))
+
+/**
+ * The newest full and delta list of each CA and scope, and the authority's own lists that none of them replaces. An
+ * older delta list stays for as long as the full list that has taken over its entries is missing.
+ */
 export function* mergedLists(
   authority: Authority,
   downloaded: readonly RevocationList[],
@@ -73,7 +83,9 @@ export function* mergedLists(
     if (full.length === 0 && held.length === 0) throw new MessageError(listsMessages.uncovered({ subject }))
     const hasCurrent = full.some((list) => !hasEnded(list, nowEpochMs))
     for (const list of own) {
-      const newest = own.filter((one) => isSameKind(list, one)).reduce((best, one) => (isOlder(best, one) ? one : best))
+      const newest = own
+        .filter((one) => isSameKind(list, one) && !fillsGap(list, one, full))
+        .reduce((best, one) => (isOlder(best, one) ? one : best))
       // The CA has changed its distribution point, or no longer publishes delta lists.
       const isLeftOver =
         hasCurrent && hasEnded(list, nowEpochMs) && (isFull(list) || full.some((one) => isOlder(list, one)))

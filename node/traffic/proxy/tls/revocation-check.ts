@@ -8,6 +8,7 @@ import { X509Certificate } from 'node:crypto'
 import { indexEntries, type EntryStatus } from '../../../base/x509/crl-entries.ts'
 import {
   covers,
+  extendsList,
   graceMsOf,
   identityOf,
   isDelta,
@@ -124,10 +125,12 @@ function listFault(subject: Subject, lists: readonly IndexedList[], nowEpochMs: 
     if (scopes.has(base.scope.key)) continue
     scopes.add(base.scope.key)
     // An expired delta list still revokes, until a newer full list includes it.
-    const delta = deltas.find((one) => !isOlder(one.list, base) && one.statusOf(subject.serial) !== undefined)
-    if (delta?.statusOf(subject.serial) === 'revoked') return 'CERT_REVOKED'
-    const isReleased = delta !== undefined && delta.list.baseNumber! <= base.number
-    if (!isReleased && statusOf(subject.serial) === 'revoked') return 'CERT_REVOKED'
+    // Only one that extends the full list can lift a hold.
+    const delta = deltas.find((one) => {
+      const status = isOlder(one.list, base) ? undefined : one.statusOf(subject.serial)
+      return status === 'revoked' || (status !== undefined && extendsList(one.list, base))
+    })
+    if ((delta?.statusOf ?? statusOf)(subject.serial) === 'revoked') return 'CERT_REVOKED'
   }
   return undefined
 }

@@ -34,6 +34,7 @@ export const certificates: Translation<typeof certificatesMessages> = {
   listUnsupported:
     '{{position}}번째 목록은 간접 CRL이거나, 일부 폐기 사유만 다루거나, 알 수 없는 필수 확장을 포함합니다.',
   deltaAlone: '{{position}}번째 목록은 델타 CRL입니다. 해당 CA의 전체 CRL도 함께 입력하세요.',
+  deltaAhead: '델타 CRL에는 {{number}}번 이후의 전체 CRL이 필요한데, 전체 CRL이 그보다 오래되었습니다.',
   listSigner: '{{position}}번째 목록에 서명한 인증 기관이 없습니다.',
   busy: '동시에 읽는 인증서가 너무 많습니다.',
   readTimeout: '{{seconds}}초 안에 읽을 수 없습니다.',
