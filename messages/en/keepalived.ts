@@ -73,6 +73,8 @@ export const keepalivedMessages = defineMessages('keepalived', {
   httpVersion: 'health checks use HTTP/1.1',
   scriptCheck:
     'the members are disabled because the program may select them by role (such as primary or replica); install it as {{script}} in the checks directory, then enable them',
+  fileCheck:
+    'the members are disabled because the file may select them by role (such as primary or replica); write an equivalent check, then enable them',
   bodyCondition:
     'the members are disabled because the condition may select them by role (such as primary or replica); set `expectBodyPattern`, then enable them',
   noDigest: 'the body is not compared with a digest; set `expectBody`',

@@ -309,3 +309,26 @@ test('an IPv6 address range is expanded, and a real server at the virtual addres
   )
   t.deepEqual([skipped, document.pools[0]!.members.length], [['real_server 2001:db8::a 80'], 1])
 })
+
+const real = (host: number, ...lines: string[]): string => block(`real_server 10.0.0.${host} 80`, ...lines)
+
+test('bug: the connect_ip of one server does not decide the health of the others', (t) => {
+  const checkOf = (...targets: string[]) => {
+    const checks = (target: string): string[] => [httpGet(target), block('TCP_CHECK', target)]
+    const text = server(...targets.map((target, i) => real(i + 1, ...checks(target))))
+    const { healthCheck, additionalChecks } = imported(t, text).document.pools[0]!
+    return [healthCheck, ...additionalChecks!].map(({ address }) => address)
+  }
+  t.deepEqual(checkOf('connect_ip 10.9.0.1', 'connect_ip 10.9.0.2'), [undefined, undefined])
+  t.deepEqual(checkOf('connect_ip 10.9.0.1', ''), [undefined, undefined])
+  t.deepEqual(checkOf('connect_ip 10.9.0.1', 'connect_ip 10.9.0.1'), ['10.9.0.1', '10.9.0.1'])
+})
+
+test('bug: members with a FILE_CHECK are disabled, because the file may select them by role', (t) => {
+  const { document, notes } = imported(
+    t,
+    server(real(1, block('FILE_CHECK', 'track_file primary')), real(2, httpGet())),
+  )
+  t.like(document.pools[0]!.members, [{ state: 'disabled' }, { state: 'disabled' }])
+  t.true(notes.some(({ blocks }) => blocks))
+})

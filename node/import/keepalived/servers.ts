@@ -29,6 +29,8 @@ interface RealServer extends Endpoint {
   readonly weight: number
   readonly maxConnections: number | undefined
   readonly checker: Checker | undefined
+  /** A `FILE_CHECK` decides whether it gets traffic. */
+  readonly followsFile?: boolean
   readonly method: Method
   readonly backup: boolean
 }
@@ -239,8 +241,11 @@ function readRealServer(draft: Draft, source: Statement, outer: CheckDefaults, m
   const endpoint = endpointOf(draft, source)
   if (endpoint === undefined) return undefined
   const block = new Block(draft, source.children)
+  const fileChecks = block.blocks(['FILE_CHECK'], 0)
+  for (const check of fileChecks) draft.block(check, keepalivedMessages.fileCheck())
   const server = {
     ...endpoint,
+    followsFile: fileChecks.length > 0,
     weight: block.number(['weight'], 0, 2 ** 31) ?? 1,
     maxConnections: block.number(['uthreshold'], 0, 1_000_000),
     method: readMethod(draft, block, 'lvs_method') ?? method,
@@ -269,7 +274,7 @@ function poolOf(
     draft.note('differs', line!, keepalivedMessages.leastConnections())
   }
   const checker = sharedChecker(draft, servers)
-  const blocked = servers.some((server) => server.checker?.blocks)
+  const blocked = servers.some((server) => server.followsFile || server.checker?.blocks)
   const weights = [...new Set(servers.map(({ weight }) => weight))].sort((a, b) => b - a)
   const scale = Math.min(1, maxWeight / (weights[0] ?? 1))
   const names = new Names()
@@ -312,9 +317,19 @@ function poolOf(
   // Additional checks do not use `checkPort`.
   const port = model?.method === 'NAT' && model.port > 0 ? undefined : model?.port || ports[0]
   const additionalChecks = checker?.additional.length
-    ? checker.additional.map((check) => given({ ...check, port: check['port'] ?? port }))
+    ? checker.additional.map((check) => given({ ...withSharedAddress(check, servers), port: check['port'] ?? port }))
     : undefined
-  return { balance, members, healthCheck: checker?.check ?? { type: 'none' }, additionalChecks }
+  const healthCheck = checker === undefined ? { type: 'none' } : withSharedAddress(checker.check, servers)
+  return { balance, members, healthCheck, additionalChecks }
+}
+
+/** A `connect_ip` that another checked server lacks says nothing about that server, so each is probed at its own address. */
+function withSharedAddress({ address, ...check }: Part, servers: readonly RealServer[]): Part {
+  const isShared = servers.every(
+    ({ checker }) =>
+      checker === undefined || [checker.check, ...checker.additional].some((one) => one['address'] === address),
+  )
+  return given({ ...check, address: isShared ? address : undefined })
 }
 
 /** keepalived has checkers for each server; a pool has the same checks for all. */

@@ -50,7 +50,8 @@ export function healthOf(pool: F5Object, members: readonly Part[], virtual: Virt
   })
   const lists = rules.map(namesIn)
   const source = rules.find((rule) => rule !== undefined) ?? pool
-  const monitors = [...new Set(lists.flat())].map((name) => monitorOf(name, source, pool, context))
+  const byName = new Map([...new Set(lists.flat())].map((name) => [name, monitorOf(name, source, pool, context)]))
+  const monitors = [...byName.values()]
   const inband = monitors.find(({ type }) => type === 'inband')
   const active = monitors.filter(({ type }) => type !== 'inband')
   const sorted = active.toSorted((a, b) => translated.indexOf(b.type) - translated.indexOf(a.type))
@@ -68,8 +69,13 @@ export function healthOf(pool: F5Object, members: readonly Part[], virtual: Virt
     )
       context.lock(monitor, ltmPoolsMessages.monitorSelects({ name: monitor.name }))
   }
+  const sharesDestination = (names: readonly string[]): boolean =>
+    names.some((name) => valueOf(byName.get(name), 'destination') === valueOf(used[0], 'destination'))
+  const isShared = isUniform || lists.every((names) => names.length === 0 || sharesDestination(names))
   const checks = used
     .map((monitor) => checkOf(monitor, virtual, context))
+    // The destination of one member's monitor says nothing about the other members.
+    .map(({ address, port, ...check }) => given({ ...check, ...(isShared && { address, port }) }))
     .filter((check) => check['port'] !== undefined || members.every(({ port }) => port !== 0))
   if (checks.length < used.length) context.note('skipped', source, ltmPoolsMessages.noCheckPort())
   const minimum = Math.max(1, ...minimums)

@@ -124,3 +124,11 @@ test('automap is the ordinary mode, none is transparent, and a SNAT pool floats'
     vips: [{ address: '10.0.0.50' }, { address: '10.0.0.51' }],
   })
 })
+
+test("bug: the destination of one member's monitor does not decide the health of the others", (t) => {
+  const more = [1, 2].map((n) => `ltm monitor http m${n} {;defaults-from http;destination 10.9.0.${n}:81;}`).join(';')
+  const checkOf = (second: string) =>
+    imported({ pool: `members {;10.0.0.1:80 {;monitor m1;};10.0.0.2:80 {;monitor ${second};};}`, more }).healthCheck
+  t.like(checkOf('m2'), { type: 'http', address: undefined, port: undefined })
+  t.like(checkOf('m1'), { address: '10.9.0.1', port: 81 })
+})

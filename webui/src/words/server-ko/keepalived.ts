@@ -69,6 +69,8 @@ export const keepalived: Translation<typeof keepalivedMessages> = {
   httpVersion: '헬스 체크는 HTTP/1.1을 사용합니다.',
   scriptCheck:
     '이 프로그램이 역할에 따라 멤버를 고를 수 있으므로 멤버를 비활성화했습니다. 검사 디렉터리에 {{script}} 이름으로 설치한 뒤 활성화하십시오.',
+  fileCheck:
+    '이 파일이 역할에 따라 멤버를 고를 수 있으므로 멤버를 비활성화했습니다. 같은 역할을 하는 검사를 작성한 뒤 활성화하십시오.',
   bodyCondition:
     '이 조건이 역할에 따라 멤버를 고를 수 있으므로 멤버를 비활성화했습니다. `expectBodyPattern`을 설정한 뒤 활성화하십시오.',
   noDigest: '본문을 다이제스트와 비교하지 않습니다. `expectBody`를 설정하십시오.',
