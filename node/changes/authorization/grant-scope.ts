@@ -1,8 +1,9 @@
 /** The sites and pools that grants cover. An object that also serves anything else is covered only by its own name. */
-import { mappedPools } from '../../config/rules/pool-maps.ts'
+import { mappedPools, poolsOfMap } from '../../config/rules/pool-maps.ts'
 import { poolsOfRoute } from '../../config/rules/route.ts'
 import { poolReferencesOf } from '../../config/schema/certificate-names.ts'
 import type { ConfigurationDocument, Listener, Route } from '../../config/schema/document.ts'
+import { partsOf } from '../../config/sites/policy.ts'
 import { aliasesOf } from '../../config/sites/reach.ts'
 import { routeHostsCovering } from '../../config/values/host-patterns.ts'
 import type { GrantContent, Right } from '../../state/types.ts'
@@ -39,6 +40,16 @@ export function hostsOfRoute({ protocol }: Listener, { hosts, match }: Route): s
   return [...hosts.map((host) => host.toLowerCase()), ...(match?.hostRegex === undefined ? [] : [anyHost])]
 }
 
+/** By script: the names that `usePool()` may get. These are its quoted words, and the values of the maps among them. */
+function poolsOfScripts({ scripts = [], maps = [] }: ConfigurationDocument): Map<string, string[]> {
+  return new Map(
+    scripts.map(({ name, source }) => {
+      const words = new Set(source.includes('usePool') ? source.match(/(?<=['"`])[\w.-]+(?=['"`])/g) : [])
+      return [name, [...words, ...maps.flatMap((map) => (words.has(map.name) ? [...poolsOfMap(map).keys()] : []))]]
+    }),
+  )
+}
+
 const usages = new WeakMap<ConfigurationDocument, Usage>()
 
 /** Which sites share routes and pools. Computed once for each document. */
@@ -49,11 +60,19 @@ export function usageOf(document: ConfigurationDocument): Usage {
   const use = (pool: string, host: string): unknown =>
     usage.pools.set(pool, (usage.pools.get(pool) ?? new Set<string>()).add(host))
   for (const { text } of poolReferencesOf(document)) use(text, anyHost)
+  const selected = poolsOfScripts(document)
+  const useScripts = ({ scripts = [] }: { readonly scripts?: readonly string[] }, hosts: readonly string[]): void => {
+    for (const pool of scripts.flatMap((name) => selected.get(name) ?? []))
+      for (const host of hosts) use(pool, host.toLowerCase())
+  }
+  for (const site of document.sites ?? []) for (const part of partsOf(site)) useScripts(part, site.hosts)
   for (const listener of document.listeners) {
+    useScripts(listener, [anyHost])
     if (listener.pool !== undefined) use(listener.pool, anyHost)
     for (const pool of mappedPools(listener.routes, document.maps ?? [])) use(pool, anyHost)
     for (const route of listener.routes) {
       const used = { hosts: hostsOfRoute(listener, route), pools: poolsOfRoute(route) }
+      useScripts(route, used.hosts)
       for (const host of used.hosts) {
         for (const pool of used.pools) use(pool, host)
         if (!usage.sites.has(host)) usage.sites.set(host, [])

@@ -159,3 +159,24 @@ test('a host belongs to its own site before a wildcard', (t) => {
   t.is(siteOfHost('own.a.test', document), 'own.a.test')
   t.is(siteOfHost('other.a.test', document), '*.a.test')
 })
+
+test("bug: a pool that another site's script can select is shared", (t) => {
+  const isOwn = (source: string, ownerOf = (next) => route(next, 'blog')): boolean => {
+    const document = structuredClone(before)
+    Object.assign(document, {
+      scripts: [{ name: 's', source }],
+      maps: [...document.maps!, { name: 'targets', entries: [{ exact: 'a', value: 'shop' }] }],
+      sites: [{ name: 'blog', hosts: ['blog.test'], paths: [{ path: '/a' }] }],
+    })
+    ownerOf(document).scripts = ['s']
+    return scopeOf([grant()], 'members', document).pools.has('shop')
+  }
+  const selects = "request.usePool('shop')"
+  t.false(isOwn(selects))
+  t.false(isOwn('request.usePool(haechi.lookup("targets", request.host))'))
+  for (const ownerOf of [(next) => next.listeners[0], (next) => next.sites[0], (next) => next.sites[0].paths[0]])
+    t.false(isOwn(selects, ownerOf))
+  t.true(isOwn(selects, (next) => route(next, 'shop')))
+  t.true(isOwn("request.usePool('blog')"))
+  t.true(isOwn("request.headers.set('x-site', 'shop')"))
+})
