@@ -5,16 +5,16 @@ import { optionsOf } from './cli-options.ts'
 import { addReviewCommand } from './cli-review.ts'
 import type { ConfigView } from '../../api/contract/types.ts'
 import type { CommandContext } from '../../cli/core/context.ts'
-import { exit, Failure, table } from '../../cli/core/terminal.ts'
+import { confirm, exit, Failure, table, type Terminal } from '../../cli/core/terminal.ts'
 import { basedOn } from '../../cli/core/base-revision.ts'
-import { checkedChange, withEffectOptions } from '../../cli/core/hard-effects.ts'
+import { checkedChange, type StrictOptions, withEffectOptions } from '../../cli/core/hard-effects.ts'
 import { sitesSharingWaf } from './exclusion-reach.ts'
 import type { WafExclusion } from './schema.ts'
 import { wafExclusionKinds } from './values.ts'
 
 type RuleSet = WafStatusView['ruleSets'][number]
 
-interface ExcludeOptions extends WafExclusion {
+interface ExcludeOptions extends WafExclusion, StrictOptions {
   readonly site?: string
   readonly route?: string
 }
@@ -95,6 +95,8 @@ export function addWafCommands(program: Command, context: CommandContext): void 
         )
       const api = await context.connect(command)
       const { revision, document } = await api.call<ConfigView>('GET', '/config')
+      if (listener !== undefined && (route ?? host) === undefined)
+        await confirmEverySite(listener, sitesSharingWaf(document, listener), options, terminal)
       const comment = encodeURIComponent(`add a WAF exclusion to ${listener ?? site}${route ? `/${route}` : ''}`)
       const result = await checkedChange({ api, command, terminal }, 'POST', `/waf/exclusions?comment=${comment}`, {
         body: {
@@ -118,11 +120,6 @@ export function addWafCommands(program: Command, context: CommandContext): void 
         },
         headers: basedOn(revision),
       })
-      const sites = listener !== undefined && (route ?? host) === undefined ? sitesSharingWaf(document, listener) : []
-      if (result.changed && sites.length > 1)
-        terminal.err(
-          `warning: the exclusion holds for every site that uses the WAF of ${listener}, such as ${sites[0]} and ${sites[1]}. To limit it to one, roll back and add it with --host or --route.\n`,
-        )
       context.print(command, result, () =>
         result.changed
           ? `Exclusion added (revision ${result.revision}).\n`
@@ -131,6 +128,26 @@ export function addWafCommands(program: Command, context: CommandContext): void 
     })
 
   addReviewCommand(waf, context)
+}
+
+/** A false positive belongs to one application, so an exclusion for all of them is rarely intended. */
+async function confirmEverySite(
+  listener: string,
+  [first, second]: readonly string[],
+  { acceptEffect = [] }: StrictOptions,
+  terminal: Terminal,
+): Promise<void> {
+  if (second === undefined || acceptEffect.includes('every-site')) return
+  const effect = `the exclusion would hold for every site that uses the WAF of ${listener}, such as ${first} and ${second}. To limit it to one, add --host or --route.`
+  if (!terminal.interactive)
+    throw new Failure(
+      `nothing was changed: ${effect} If this is intended: --accept-effect every-site`,
+      exit.error,
+      '',
+      'hard-effects',
+    )
+  terminal.err(`warning: ${effect}\n`)
+  await confirm(terminal, 'Add it for every site?')
 }
 
 function screenText(screen: RuleSet['screen']): string {

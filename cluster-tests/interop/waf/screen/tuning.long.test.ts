@@ -189,7 +189,7 @@ for (const level of [1, 2])
     t.true(passed > 400, `${passed} passed`)
   })
 
-wafTest('bug: a profile turns its plugin on for its own requests, and changes no others', async (t) => {
+wafTest('bug: a plugin runs for the requests of its profile, and for others only if its file says so', async (t) => {
   const plugin = `SecRule TX:blog-rule-exclusions-plugin_enabled "@eq 0" "id:10,phase:1,pass,nolog,ctl:ruleRemoveById=11-19"
     SecRule REQUEST_FILENAME "@streq /" "id:11,phase:1,pass,nolog,ctl:ruleRemoveTargetById=1;ARGS:a"
     SecRule REQUEST_FILENAME "@streq /" "id:12,phase:2,pass,nolog,ctl:ruleRemoveTargetById=1;ARGS:b"`
@@ -197,18 +197,19 @@ wafTest('bug: a profile turns its plugin on for its own requests, and changes no
     ['plugins/blog-rule-exclusions-before.conf', plugin],
     ['rules/a.conf', 'SecRule ARGS "@streq bad" "id:1,phase:2,deny"\nSecRuleUpdateTargetById 1 "!ARGS:c"'],
   ])
-  const off = 'SecAction "id:9,phase:1,pass,nolog,setvar:tx.blog-rule-exclusions-plugin_enabled=0"'
+  const set = (value: number) =>
+    `SecAction "id:9,phase:1,pass,nolog,setvar:tx.blog-rule-exclusions-plugin_enabled=${value}"`
   const entry = { profile: 'blog' }
   for (const request of ['a=bad', 'b=bad'].map((body) => requestOf(form(body)))) {
-    t.deepEqual(loadPair(files).matchedRules(request), [])
-    for (const config of ['', off]) {
+    t.deepEqual(loadPair(files).matchedRules(request), [1])
+    for (const config of [`# ${set(0)}`, set(0), set(1)]) {
       const all = new Map(files).set('plugins/blog-rule-exclusions-config.conf', config)
       const pair = loadPair(all, { exclusions: actionListsOf(entry) })
-      const others = config === off ? [[1], 1] : [[], undefined]
+      const others = config === set(1) ? [[], undefined] : [[1], 1]
       for (const one of [loadPair(all), pair])
         t.deepEqual([one.matchedRules(request), one.screen.check(request)?.rule], others)
       const compiled = compileRules(all, { marker: 'm', storeData: () => '', uploadName: '' })
-      t.is(redundantProfile(compiled, actionListsOf(entry)) === undefined, config === off)
+      t.is(redundantProfile(compiled, actionListsOf(entry)) === undefined, config !== set(1))
       t.deepEqual([pair.matchedRules(tuned(request, entry)), pair.screen.check(tuned(request, entry))], [[], undefined])
     }
   }

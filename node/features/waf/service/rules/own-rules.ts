@@ -5,7 +5,7 @@
 import type { CompiledRules, CompileOptions } from './compile.ts'
 import { exclusionKey } from './exclusions.ts'
 import { reportActions, type RuleInfo } from './report.ts'
-import { pluginSwitch, profileAction, profileOfAction, profileOfPlugin } from './rule-set-profiles.ts'
+import { pluginSwitch, profileAction, profileOfAction, profileOfPlugin, setsPluginSwitch } from './rule-set-profiles.ts'
 import { unicodeCodePage, unicodeMap } from './unicode-map.ts'
 
 /** Words in a transaction id. `body`: there is one. `partial`: it is cut off. */
@@ -86,10 +86,11 @@ export const firstInternalId = 1_000_000_000
 
 /** The whole text for the library. @param exclusions lists from `actionListsOf` */
 export function withOwnRules(
-  { setup, files }: CompiledRules,
+  compiled: CompiledRules,
   exclusions: readonly string[],
   { marker, storeData }: CompileOptions,
 ): string {
+  const { setup, files } = compiled
   let id = firstInternalId
   const start = (): string => `id:${id++},phase:1,pass,nolog,t:none`
   const when = (word: string, actions: string): string =>
@@ -98,11 +99,16 @@ export function withOwnRules(
     when('body', 'chain') +
     `SecRule REQUEST_HEADERS:Content-Type "@rx ^${types}" "t:none,t:lowercase,ctl:requestBodyProcessor=${name}"\n`
   const select = (actions: string): string => when(exclusionKey(actions), actions)
-  // A profile turns its plugin on after the plugin's configuration file. Other requests keep what that file says.
+  // A plugin runs unless its switch is 0, which would open every site for one application. A profile turns it on
+  // after the plugin's configuration file.
   const withSwitch = ({ path, text }: CompiledRules['files'][number]): string => {
     const name = profileOfPlugin(path)
-    if (name === undefined || !exclusions.includes(profileAction(name))) return text
-    return when(exclusionKey(profileAction(name)), `setvar:'${pluginSwitch(name)}=1'`) + text
+    if (name === undefined) return text
+    const set = (value: number): string => `setvar:'${pluginSwitch(name)}=${value}'`
+    const off = setsPluginSwitch(compiled, name) ? '' : `SecAction "${start()},${set(0)}"\n`
+    return (
+      off + (exclusions.includes(profileAction(name)) ? when(exclusionKey(profileAction(name)), set(1)) : '') + text
+    )
   }
   const settings = [
     // Core Rule Set 3 and 4 have different names for it.

@@ -28,14 +28,16 @@ export function missingProfile({ rules, files }: CompiledRules, exclusions: read
 /** The variable that turns a plugin off if it is 0. */
 export const pluginSwitch = (name: string): string => `tx.${name}-rule-exclusions-plugin_enabled`
 
+/** Whether a file of the rule set turns the plugin on or off. Otherwise only the plugin's profile turns it on. */
+export const setsPluginSwitch = ({ setup, rules }: CompiledRules, name: string): boolean =>
+  (setup + rules).toLowerCase().includes(`${pluginSwitch(name)}=`)
+
 /** Names the first profile that has no effect, because the rule set runs its plugin for every request. */
-export function redundantProfile(
-  { setup, rules, files }: CompiledRules,
-  exclusions: readonly string[],
-): Message | undefined {
+export function redundantProfile(compiled: CompiledRules, exclusions: readonly string[]): Message | undefined {
+  const { setup, rules, files } = compiled
   const name = files
     .flatMap(({ path }) => profileOfPlugin(path) ?? [])
     .filter((one) => exclusions.includes(profileAction(one)))
-    .find((one) => !(setup + rules).toLowerCase().includes(`${pluginSwitch(one)}=0`))
+    .find((one) => setsPluginSwitch(compiled, one) && !(setup + rules).toLowerCase().includes(`${pluginSwitch(one)}=0`))
   return name === undefined ? undefined : wafMessages.pluginAlwaysOn({ name, variable: pluginSwitch(name) })
 }
