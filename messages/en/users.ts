@@ -59,6 +59,7 @@ export const usersMessages = defineMessages('users', {
   unknownAuthority: 'there is no CA named {{name}} in the certificate store',
   clientSecretUnreadable: 'this node cannot decrypt the client secret: set it again',
   providerBusy: 'too many sign-ins at once',
+  noProviderRole: 'The identity provider gave this user no role at the last sign-in.',
   noProvider: 'This cluster has no identity provider.',
   ifMatchRequired: 'Send If-Match with the ETag of GET /api/v1/provider.',
   ifMatchWildcard:

@@ -1,4 +1,5 @@
 /** Asks the services about users that another system manages. Local users never wait for one. */
+import { usersMessages } from '../../../messages/en/users.ts'
 import type { Message } from '../../../messages/message.ts'
 import type { SignInResult } from '../../services/accounts.ts'
 import type { StoredUser } from '../../state/types.ts'
@@ -33,5 +34,8 @@ export function passwordCheckOf(context: AuthContext, typed: string): PasswordCh
 /** Why an external user's session or API token is not valid now. `signedInEpochMs` is absent for a token. */
 export function externalRefusal(context: AuthContext, user: StoredUser, signedInEpochMs?: number): Message | undefined {
   if (user.external === undefined) return undefined
-  return context.services.call('accounts').flatMap((accounts) => accounts.refusal(user, signedInEpochMs) ?? [])[0]
+  const [refusal] = context.services
+    .call('accounts')
+    .flatMap((accounts) => accounts.refusal(user, signedInEpochMs) ?? [])
+  return refusal ?? (user.suspended === true ? usersMessages.noProviderRole() : undefined)
 }

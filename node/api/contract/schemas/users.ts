@@ -180,7 +180,7 @@ export const UserView = Type.Object({
   mustChangePassword: Type.Boolean(),
   secondFactor: Type.Boolean(),
   suspended: Type.Optional(
-    Type.Boolean({ description: 'The directory no longer confirms the user. Left out: false.' }),
+    Type.Boolean({ description: 'The directory or identity provider no longer confirms the user. Left out: false.' }),
   ),
 })
 export type UserView = Shape<typeof UserView>

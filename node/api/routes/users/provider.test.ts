@@ -16,7 +16,7 @@ import {
   type TestProvider,
   type TestProviderOptions,
 } from '../../testing/provider.ts'
-import type { AuditView, ProviderView, SessionInfo } from '../../contract/types.ts'
+import type { ApiTokenMade, AuditView, ProviderView, SessionInfo } from '../../contract/types.ts'
 import { skipIf } from '../../../../vip/testing/prerequisites.ts'
 import { prepareTeam } from '../../testing/team.ts'
 import { ClusterState } from '../../../state/machine/state.ts'
@@ -271,6 +271,25 @@ for (const refusesUserinfo of [false, true]) {
     )
   })
 }
+
+test('bug: a sign-in without a role suspends the user’s sessions and tokens, until the role is back', async (t) => {
+  const world = t.context
+  await withProvider(world, async (provider) => {
+    provider.next = kim
+    const visitor = new Visitor()
+    await visitor.open(begin(world))
+    const body = { name: 'laptop', role: 'operator', user: 'kim@sso' }
+    const made = await call(world.api, 'POST', '/tokens', { token: await world.token('administrator'), body })
+    const { token } = made.body as ApiTokenMade
+    const status = async () => (await call(world.api, 'GET', '/config', { token })).status
+    t.is(await signIn(world, provider, { sub: 'u-2', claims: { ...kim.claims, groups: [] } }), '?refused=role')
+    t.is(await status(), 200, 'another person with the same name suspends nobody')
+    t.is(await signIn(world, provider, { ...kim, claims: { ...kim.claims, groups: ['staff'] } }), '?refused=role')
+    t.deepEqual([await status(), await visitor.session(world.api)], [401, undefined])
+    t.is(await signIn(world, provider, kim), 'kim@sso: operator')
+    t.is(await status(), 200)
+  })
+})
 
 test('the sign-in callback works on another node, but only for the browser that started it', async (t) => {
   const world = t.context

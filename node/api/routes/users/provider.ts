@@ -8,6 +8,7 @@ import { clusterMessages } from '../../../../messages/en/cluster.ts'
 import { usersMessages } from '../../../../messages/en/users.ts'
 import { textOf } from '../../../../messages/message.ts'
 import { sealerOf } from '../../../traffic/certificates/seal.ts'
+import { suspensionLevel } from '../../../state/encoding/command.ts'
 import type { StoredUser } from '../../../state/types.ts'
 import { clientAddress } from '../../auth/guard.ts'
 import { problem } from '../../contract/problems.ts'
@@ -174,6 +175,7 @@ async function signIn(
   }
   if (role === undefined) {
     options.signInAudit.failed('unknown', address, auditMessages.noRole({ name }))
+    await suspend(request, options, name, external)
     return refuse(log, reply, 'role', name)
   }
   const user = context.accessState().user(name)
@@ -182,7 +184,7 @@ async function signIn(
     return refuse(log, reply, 'name', `${name} is another person of the identity provider`)
   const claimed = valuesOf(claims, provider.roleClaim)
   const { groups } = grantedGroups(context.accessState().grants, role, (group) => claimed.includes(group))
-  if (user?.role !== role || !same(user.groups, groups)) {
+  if (user?.role !== role || user.suspended === true || !same(user.groups, groups)) {
     const level = groups === undefined ? levelOfName(name) : grantsLevel
     if (context.state().level < level) return refuse(log, reply, 'upgrade', `${name} needs haechi upgrade finish first`)
     if (request.isProvisional) return refuse(log, reply, 'quorum', clusterMessages.noLeader().text)
@@ -208,6 +210,25 @@ async function signIn(
   return session === undefined
     ? refuse(log, reply, 'failed', 'this node has not caught up with the cluster yet')
     : reply.redirect(to)
+}
+
+/** Ends the sessions of a user who has lost every role. The API tokens are kept, and work again after a sign-in. */
+async function suspend(
+  request: FastifyRequest,
+  { context }: RouteOptions,
+  name: string,
+  external: string,
+): Promise<void> {
+  const known = context.accessState().user(name)
+  if (known?.external !== external || known.suspended === true) return
+  if (request.isProvisional || context.state().level < suspensionLevel) return
+  await context.submit({
+    kind: 'user-put',
+    level: known.groups === undefined ? suspensionLevel : grantsLevel,
+    actor: { name, from: clientAddress(request), node: context.selfId },
+    user: { ...known, suspended: true, generation: known.generation + 1 },
+    expectGeneration: known.generation,
+  })
 }
 
 /** Logs the failure, and redirects to the sign-in page. */

@@ -59,6 +59,7 @@ export const users: Translation<typeof usersMessages> = {
   unknownAuthority: '인증서 저장소에 인증 기관 {{name}}이(가) 없습니다.',
   clientSecretUnreadable: '이 노드에서 클라이언트 시크릿을 복호화할 수 없습니다. 다시 설정하십시오.',
   providerBusy: '동시에 처리 중인 로그인이 너무 많습니다.',
+  noProviderRole: '마지막 로그인에서 ID 공급자가 이 사용자에게 역할을 부여하지 않았습니다.',
   noProvider: '이 클러스터에는 ID 공급자가 없습니다.',
   ifMatchRequired: 'GET /api/v1/provider의 ETag를 If-Match로 보내십시오.',
   ifMatchWildcard: 'If-Match: *는 확인하지 않은 설정을 덮어씁니다. GET /api/v1/provider의 ETag를 보내십시오.',
