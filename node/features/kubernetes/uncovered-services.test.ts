@@ -8,9 +8,9 @@ const documentOf = (policy?: object, managedBy = ownerOf('prod', 'Service', 'sho
 })
 const office = { allow: ['office'] }
 
-test('the first address list of a policy gets a warning if the controller serves a LoadBalancer Service', (t) => {
+test('the first allow list of a policy gets a warning if the controller serves a LoadBalancer Service', (t) => {
   t.like(uncoveredServices(documentOf(), documentOf(office)), [{ message: { params: { service: 'shop/db' } } }])
   t.deepEqual(uncoveredServices(documentOf(office), documentOf({ ...office, deny: ['bad'] })), [])
-  t.deepEqual(uncoveredServices(documentOf(), documentOf({ redirectToHttps: true })), [])
+  t.deepEqual(uncoveredServices(documentOf(), documentOf({ redirectToHttps: true, deny: ['bad'] })), [])
   t.deepEqual(uncoveredServices(documentOf(undefined, ownerOf('prod', 'Ingress')), documentOf(office)), [])
 })

@@ -1,12 +1,11 @@
-/** Reports the Services of type LoadBalancer that a policy's first address lists do not protect. Pure. */
+/** Reports the Services of type LoadBalancer that a policy's first allow list does not protect. Pure. */
 import type { Hazard } from '../../changes/review/model/hazard.ts'
 import type { ConfigurationDocument } from '../../config/schema/document.ts'
 import { kubernetesPolicyMessages } from './messages/policy-en.ts'
 import type { KubernetesController } from './schema.ts'
 import { ownerOf } from './service/model/names.ts'
 
-const hasLists = (controller: KubernetesController | undefined): boolean =>
-  (controller?.policy?.allow?.length ?? 0) + (controller?.policy?.deny?.length ?? 0) > 0
+const hasLists = (controller: KubernetesController | undefined): boolean => (controller?.policy?.allow?.length ?? 0) > 0
 
 export function uncoveredServices(before: ConfigurationDocument, after: ConfigurationDocument): Hazard[] {
   return (after.discovery?.kubernetes ?? []).flatMap(({ name, controller }, at): Hazard | [] => {

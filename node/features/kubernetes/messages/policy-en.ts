@@ -13,7 +13,7 @@ export const kubernetesPolicyMessages = defineMessages('kubernetesPolicy', {
   hostLost:
     'Namespace {{namespace}} serves {{host}} now, and loses it. To keep it, list the namespace in `sharedHosts`.',
   servicesUncovered:
-    'The policy’s address lists do not apply to Services of type LoadBalancer, such as {{service}}. Restrict those with `loadBalancerSourceRanges`.',
+    'The policy’s allow lists do not apply to Services of type LoadBalancer, such as {{service}}. Restrict those with `loadBalancerSourceRanges`.',
   overridden: 'the controller’s policy sets {{field}}, which an object cannot weaken',
   hostNotCovered: 'the certificate in Secret {{secret}} does not cover {{host}}',
   notOrdered: 'no certificate is ordered for {{host}}: {{cause}}',

@@ -14,7 +14,7 @@ export const kubernetesPolicy: Translation<typeof kubernetesPolicyMessages> = {
   hostLost:
     '네임스페이스 {{namespace}}이(가) 지금 서비스하는 {{host}} 호스트를 잃습니다. 유지하려면 `sharedHosts`에 이 네임스페이스를 추가하십시오.',
   servicesUncovered:
-    '정책의 주소 목록은 {{service}} 같은 LoadBalancer 유형의 Service에 적용되지 않습니다. 이러한 Service는 `loadBalancerSourceRanges`로 제한하십시오.',
+    '정책의 허용 목록은 {{service}} 같은 LoadBalancer 유형의 Service에 적용되지 않습니다. 이러한 Service는 `loadBalancerSourceRanges`로 제한하십시오.',
   overridden: '컨트롤러 정책의 {{field}} 설정은 오브젝트가 완화할 수 없습니다.',
   hostNotCovered: 'Secret {{secret}}의 인증서에 {{host}} 호스트가 없습니다.',
   notOrdered: '{{host}}의 인증서를 발급 요청하지 않습니다: {{cause}}',

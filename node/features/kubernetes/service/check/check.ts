@@ -22,6 +22,7 @@ import type { Outcome, Plan, SecretState } from '../model/plan.ts'
 import { planDocument } from '../plan/plan.ts'
 import { adopt, type Objects } from './adoption.ts'
 import { isForNginx, lostDefaults } from './defaults.ts'
+import { lostGlobalGuards } from './global-guards.ts'
 import type { ObjectSource, SourceKind } from './source.ts'
 import { defaultTarget, type Target } from './target.ts'
 
@@ -65,8 +66,14 @@ export async function checkObjects(
     return classes?.includes(name) ?? true
   })
   const { outcomes } = await plan(source, adopted, target)
+  const ingresses = listOf('Ingress') as readonly Ingress[]
+  const hasNginx = ingresses.some(isForNginx)
+  const lostGuards = hasNginx ? lostGlobalGuards(await source.list('ConfigMap'), target.settings.policy) : []
   const differences = new Map(
-    (listOf('Ingress') as readonly Ingress[]).map((one) => [keyOf(one), lostDefaults(one, target.settings)]),
+    ingresses.map((one) => [
+      keyOf(one),
+      [...(isForNginx(one) ? lostGuards : []), ...lostDefaults(one, target.settings)],
+    ]),
   )
   const objects = outcomes
     .filter(({ kind }) => kind !== 'GatewayClass')
@@ -79,9 +86,9 @@ export async function checkObjects(
   const names = [...found].sort().map((name) => (classes?.includes(name) === false ? `${name} (not selected)` : name))
   if (names.length > 0) notes.push(`Present classes: ${names.join(', ')}.`)
   for (const name of classes ?? []) if (!found.has(name)) notes.push(`No object has the class ${name}.`)
-  if ((listOf('Ingress') as readonly Ingress[]).some(isForNginx))
+  if (hasNginx)
     notes.push(
-      'Not checked: the ConfigMaps of ingress-nginx. Move its global allow lists, authentication and TCP services yourself.',
+      'Not checked: the ConfigMaps of ingress-nginx, except for the guards in those with its label. Move its other settings and TCP services yourself.',
     )
   if (configured === undefined)
     notes.push(

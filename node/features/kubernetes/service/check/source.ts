@@ -2,6 +2,7 @@
 import { KubernetesError, type KubernetesClient } from '../client/types.ts'
 import type { ApiObject, Secret } from '../model/objects.ts'
 import { resources } from '../model/resources.ts'
+import { nginxLabel } from './global-guards.ts'
 
 export type SourceKind = keyof typeof resources
 export type TypedSecret = Secret & { readonly type?: string }
@@ -16,7 +17,7 @@ export interface ObjectSource {
 
 const statusOf = (error: unknown): number => (error instanceof KubernetesError ? error.status : 0)
 
-/** It only reads, and requests only the Secrets and ConfigMaps that objects name. */
+/** It only reads, and requests only the Secrets and ConfigMaps that objects name, and the ConfigMaps of ingress-nginx. */
 export function clusterSource(client: Pick<KubernetesClient, 'listPage'>): ObjectSource {
   const notes = new Set<string>()
   const forbidden = (kind: SourceKind): void => {
@@ -26,10 +27,14 @@ export function clusterSource(client: Pick<KubernetesClient, 'listPage'>): Objec
     notes,
     async list(kind) {
       const objects: ApiObject[] = []
+      const collection = {
+        resource: resources[kind],
+        ...(kind === 'ConfigMap' && { labelSelector: nginxLabel.join('=') }),
+      }
       let next: string | undefined
       try {
         do {
-          const page = await client.listPage<ApiObject>({ resource: resources[kind] }, { limit: 500, next })
+          const page = await client.listPage<ApiObject>(collection, { limit: 500, next })
           objects.push(...page.items)
           next = page.next
         } while (next !== undefined)

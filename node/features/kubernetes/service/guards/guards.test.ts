@@ -6,6 +6,7 @@ import { objectName } from '../model/names.ts'
 import type { Ingress } from '../model/objects.ts'
 import type { Plan } from '../model/plan.ts'
 import { annotated, backends, documentOf, ingress, plan, responses, summary } from '../plan/testing/plans.ts'
+import { explainRoute } from '../../../../traffic/proxy/control/explain.ts'
 import { authorize } from '../../../../changes/authorization/authorize.ts'
 
 type Values = Record<string, string>
@@ -26,6 +27,7 @@ const referenced = (_kind: string, key: string) =>
     ),
   }
 const basic = (secret: string): Values => ({ 'auth-type': 'basic', 'auth-secret': secret })
+const certificateHeaders = ['ssl-client-verify', 'ssl-client-subject-dn', 'ssl-client-cert', 'ssl-client-issuer-dn']
 const open = ingress('shop/open', 1, ['a.test / Prefix web'])
 const admin = ingress('shop/admin', 2, ['a.test /admin ImplementationSpecific api'])
 const planWith = (values: Values, document = documentOf(), ...more: Ingress[]): Promise<Plan> =>
@@ -152,6 +154,42 @@ test('a broader pattern does not hide a guarded or blocked path', async (t) => {
   t.is(await responseTo(basic('absent'), '/()(.*)$', 'a.test/admin/x'), '403')
   t.is(await responseTo(basic('users'), '/admin/public/.*', 'a.test/admin/public/x'), 'shop/web')
   t.is(await responseTo(basic('users'), '/.*\\.css$', 'a.test/admin/a.css'), 'shop/web')
+})
+
+test('bug: a pattern for file types does not open a guarded path of the same Service', async (t) => {
+  const responsesTo = async (values: Values, path: string, ...targets: string[]): Promise<string[]> => {
+    const rules = [`a.test ${path} ImplementationSpecific api`, 'a.test /admin/p Prefix web']
+    const planned = await planWith(
+      values,
+      documentOf(),
+      annotated(ingress('shop/files', 1, rules), { 'use-regex': 'true' }),
+    )
+    const listener = planned.document.listeners[0]!
+    return targets.map((target) => {
+      const request = { method: 'GET', host: 'a.test', target, headers: [], source: '198.51.100.1' }
+      const { route } = explainRoute(planned.document, listener, request)
+      const { auth } = listener.routes.find(({ name }) => name === route)!
+      return auth === undefined ? responses(planned, `a.test${target}`)[0]! : 'login'
+    })
+  }
+  const targets = ['/admin/users/1.css', '/ADMIN.css', '/admin/p/a', '/a.css']
+  for (const path of ['/.*\\.css$', '/.+\\.(jpe?g|css)']) {
+    t.deepEqual(await responsesTo(basic('users'), path, ...targets), ['login', 'login', 'shop/web', 'shop/api'])
+    t.deepEqual(await responsesTo(basic('absent'), path, '/admin/a.css', '/a.css'), ['403', 'shop/api'])
+  }
+  t.deepEqual(await responsesTo(basic('users'), '/admin/.*\\.css$', '/admin/a.css'), ['shop/api'])
+  t.deepEqual(await responsesTo(basic('users'), '/.*/webhook$', '/admin/a/webhook'), ['shop/api'])
+})
+
+test("bug: a Service gets no client's identity headers through another Ingress", async (t) => {
+  const others = ingress('shop/others', 3, ['b.test /same Prefix api', 'b.test /other Prefix web'])
+  const removed = async (values: Values): Promise<string[][]> => {
+    const planned = await planWith(values, documentOf(), others)
+    return ['/same', '/other'].map((path) => routeOf(planned, path).headers?.removeRequest ?? [])
+  }
+  const login = { 'auth-url': 'http://web.shop.svc.cluster.local/', 'auth-response-headers': 'X-User, Authorization' }
+  t.deepEqual(await removed(login), [['x-user'], []])
+  t.deepEqual(await removed({ 'auth-tls-secret': 'ca' }), [certificateHeaders, certificateHeaders])
 })
 
 test('of two Ingresses with one path, that with the stronger guard wins', async (t) => {

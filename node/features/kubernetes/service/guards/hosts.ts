@@ -9,6 +9,7 @@ const setRequest = [
   { name: 'ssl-client-subject-dn', value: '$client_cert_subject', variables: true, omitEmpty: true },
 ]
 const removeRequest = ['ssl-client-cert', 'ssl-client-issuer-dn']
+export const certificateHeaders: readonly string[] = [...setRequest.map(({ name }) => name), ...removeRequest]
 
 /**
  * A client certificate is required for a whole host, whichever Ingress a path comes from.

@@ -3,6 +3,8 @@ import type { Fields } from '../../../../config/values/fields.ts'
 import { guardNames } from '../../../../config/values/guards.ts'
 import { regexOf, type Regex } from '../../../../config/values/regex.ts'
 import type { Steps } from '../../../../base/slices/steps.ts'
+import { formOf } from '../model/candidate.ts'
+import { backendOf } from '../model/pools.ts'
 import { patternCharacter } from './ingress.ts'
 import type { OwnedRule, Rule } from './rule.ts'
 
@@ -29,9 +31,27 @@ const isProtectedFrom = (rule: OwnedRule, pattern: OwnedRule): boolean =>
     ? strengthOf(rule) > strengthOf(pattern)
     : strengthOf(pattern) === strengths.open && literalStartOf(rule).length > literalStartOf(pattern).length
 
+function serviceOf({ candidate, route }: OwnedRule): string | undefined {
+  const pool = formOf(candidate)!.pools.find(({ name }) => name === route.pool)
+  return pool && backendOf(pool)
+}
+
+/**
+ * The endings with which a pattern for file types would open a restricted path of its own Service. Applications serve
+ * `/admin/users.css` as `/admin/users`. A pattern that begins with that path is an intended exception.
+ */
+function endingsBelow(rule: OwnedRule, pattern: OwnedRule): string[] {
+  if (strengthOf(rule) < strengths.restricted || literalStartOf(pattern).length >= literalStartOf(rule).length)
+    return []
+  const isBlocked = strengthOf(rule) === strengths.blocked
+  if (isBlocked ? rule.namespace !== pattern.namespace : serviceOf(rule) !== serviceOf(pattern)) return []
+  return (pattern.path.replaceAll('?', '').match(/\w+/g) ?? []).map((word) => `.${word}`)
+}
+
 /**
  * The longest text comes first, so `/(.*)` would hide a guarded `/api`. A pattern that matches an arbitrary path below
- * a protected one gets a `rank` just below that one. Narrower patterns are intended exceptions, and stay.
+ * a protected one gets a `rank` just below that one. So does one for file types, see `endingsBelow`. Other narrower
+ * patterns are intended exceptions, and stay.
  */
 export function* lowerHidingPatterns(rules: readonly OwnedRule[]): Steps {
   const patterns = rules.filter((rule) => isPattern(rule) && strengthOf(rule) < strengths.restricted)
@@ -43,12 +63,12 @@ export function* lowerHidingPatterns(rules: readonly OwnedRule[]): Steps {
   // A filtered pattern can move too, and so is placed before the open ones.
   for (const pattern of patterns.sort((a, b) => strengthOf(b) - strengthOf(a))) {
     yield
-    let regex: Regex | undefined
+    let compiled: Regex | undefined
     for (const rule of byHost.get(pattern.host) ?? []) {
       if (rule.rank > pattern.rank || !isProtectedFrom(rule, pattern)) continue
-      const below = Buffer.from(`${literalStartOf(rule)}/=`)
-      regex ??= regexOf(pattern.route.match!.pathRegex!)
-      if (regex.test(below, 0, below.length)) pattern.rank = rule.rank - 0.25
+      const regex = (compiled ??= regexOf(pattern.route.match!.pathRegex!))
+      const samples = ['', ...endingsBelow(rule, pattern)].map((end) => Buffer.from(`${literalStartOf(rule)}/=${end}`))
+      if (samples.some((below) => regex.test(below, 0, below.length))) pattern.rank = rule.rank - 0.25
     }
   }
 }

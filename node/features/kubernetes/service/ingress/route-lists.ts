@@ -6,6 +6,7 @@ import { without } from '../../../../config/values/fields.ts'
 import type { Pool, Route } from '../../../../config/schema/document.ts'
 import type { Steps } from '../../../../base/slices/steps.ts'
 import { usedProviders, withClientCertificates } from '../guards/hosts.ts'
+import { withoutForgedIdentity } from '../guards/identity.ts'
 import { formOf, type Candidate } from '../model/candidate.ts'
 import { keyOf } from '../model/objects.ts'
 import type { PlanInput } from '../model/plan.ts'
@@ -64,7 +65,16 @@ export function* routeLists(
   const used = new Set([...routes.flatMap(poolsOfRoute), ...providers.forward.map(({ pool }) => pool)])
   const pools = [...mains.flatMap((one) => formOf(one)!.pools), ...canaryPools].filter(({ name }) => used.has(name))
   const solvers = level < 6 ? [] : solverRoutes(admitted)
-  return { routes, solvers, passed, pools, providers, conflicts, owners, owning }
+  return {
+    routes: withoutForgedIdentity(routes, pools, providers.forward),
+    solvers,
+    passed,
+    pools,
+    providers,
+    conflicts,
+    owners,
+    owning,
+  }
 }
 
 const redirectsToHttps = (route: Route): boolean => ['vs', 'vf'].includes(variantSuffixOf(route))

@@ -1,6 +1,7 @@
 /** The pool for one port of a Service: its pods by EndpointSlice discovery, or its node port on every node. */
 import { kubernetesMessages } from '../../messages/en.ts'
 import { MessageError } from '../../../../../messages/message.ts'
+import type { Pool } from '../../../../config/schema/document.ts'
 import type { NodeMembers } from './nodes.ts'
 import { keyOf, type Service, type ServicePort } from './objects.ts'
 
@@ -46,4 +47,10 @@ export function poolOf(name: string, managedBy: string, service: Service, port: 
       : { type: 'http', port: spec.healthCheckNodePort, path: '/healthz' }
   const nodes = healthCheck.type === 'none' ? targets.nodes.unchecked : targets.nodes.checked
   return { ...pool, healthCheck, members: nodes.map((node) => ({ ...node, port: port.nodePort })) }
+}
+
+/** A text that is equal for the pools of one port of a Service. Undefined: the pool has no servers. */
+export function backendOf({ discover, members }: Pool): string | undefined {
+  const [source] = discover ?? []
+  return source === undefined ? members[0]?.port.toString() : `${source.namespace}/${source.service}:${source.portName}`
 }

@@ -10,7 +10,7 @@ import type { GatewayPlan } from '../gateway/plan.ts'
 import { assembleIngresses, type AssemblyInput } from '../ingress/listeners.ts'
 import { formOf, type Candidate } from '../model/candidate.ts'
 import type { Ingress } from '../model/objects.ts'
-import { withPolicy } from '../policy/listeners.ts'
+import { withDenyLists, withPolicy } from '../policy/listeners.ts'
 import { withSharedVips } from '../services/sharing.ts'
 
 export interface Assembly {
@@ -32,7 +32,11 @@ export function* assemble(
   const { shared, routes, certificates, conflictsOf } = yield* assembleIngresses(input, ingresses)
   const value = withManaged(document, [
     managedObjects(document, (owner) => connectionOfOwner(owner) !== connection),
-    ...withSharedVips(candidates.filter(({ kind }) => kind === 'Service').map((candidate) => formOf(candidate)!)),
+    ...withSharedVips(
+      candidates
+        .filter(({ kind }) => kind === 'Service')
+        .map((candidate) => withDenyLists(formOf(candidate)!, input.settings.policy)),
+    ),
     ...(ingresses.length === 0 ? [] : [withPolicy(shared, input.settings.policy)]),
     withPolicy(yield* gateways.assemble(candidates), input.settings.policy),
   ])

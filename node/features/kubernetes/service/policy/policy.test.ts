@@ -2,7 +2,7 @@ import test from 'ava'
 import { protectManaged, withoutManaged } from '../../../../config/change/managed.ts'
 import { submissionErrors } from '../../../../config/submission/submission.ts'
 import { gateway, planOf, route as gatewayRoute } from '../gateway/testing/objects.ts'
-import { annotated, backends, documentOf, ingress, plan, summary } from '../plan/testing/plans.ts'
+import { annotated, backends, documentOf, ingress, plan, service, summary } from '../plan/testing/plans.ts'
 import { policyWarnings, withPolicy } from './listeners.ts'
 
 const acme = { accounts: [{ name: 'ca', directory: 'https://127.0.0.1:14000/dir', agreeToTerms: true }] }
@@ -148,4 +148,22 @@ test('the PROXY protocol applies to all listeners but UDP, and headers and trust
     ),
     ['proxyProtocol,trustedSources,headers,clientAddress', 'proxyProtocol,trustedSources', ''],
   )
+})
+
+test("bug: the policy's deny lists cover Services of type LoadBalancer, until they are removed", async (t) => {
+  const services = [service('shop/db', 1)]
+  const before = documentOf({ policy: { allow: ['office'], deny: ['office'] } }, { accessLists })
+  const { document } = await plan({ document: before, services, level: 6 })
+  t.like(document.listeners, [{ deny: ['office'] }])
+  t.falsy(document.listeners[0]!.allow?.length)
+  // A Service without ports that Haechi supports keeps its last good form.
+  const invalid = [service('shop/db', 1, { ports: [{ port: 80, protocol: 'SCTP' }] })]
+  for (const next of [services, invalid]) {
+    const without = { ...document, discovery: documentOf().discovery! }
+    const { listeners } = (await plan({ document: without, services: next, level: 6 })).document
+    t.deepEqual(
+      listeners.map(({ deny = [] }) => deny),
+      [[]],
+    )
+  }
 })
