@@ -43,7 +43,7 @@ testWith('slapd')('LDAP on routes: groups, the cache, a removed user, a wrong CA
   for (const response of await Promise.all(Array.from({ length: 20 }, () => get('ALICE', passwordOf('alice')))))
     t.like(response, {
       status: 200,
-      seen: { headers: { 'x-user': 'alice', authorization: `Basic ${btoa('alice:')}` } },
+      seen: { headers: { 'x-user': 'alice', authorization: `Basic ${btoa('ALICE:')}` } },
     })
   const { body } = await fetchOnce(`http://${metrics}/metrics`, { timeoutMs: 60_000 })
   t.regex(body, /^haechi_auth_ldap_checks_total\{provider="company",result="accepted"\} [12]$/m, 'one check per worker')
