@@ -27,7 +27,7 @@ listeners:
         - {name: X-Country, value: $geo_country, variables: true}
         - {name: X-ASN, value: $geo_asn, variables: true}
     routes:
-      # A route's rule replaces the listener's.
+      # The listener's deny lists apply here too.
       - name: admin
         paths: [/admin]
         pool: web

@@ -75,6 +75,18 @@ test('removing any guard from a listener, route or site is hard, and moving it b
   }
 })
 
+test('a route with a limit keeps the allow list of its listener, whose removal is hard', (t) => {
+  const limited = route({ access: { maxRequestsPerSource: 4 } }, office)
+  t.is(effects(route({}, office), limited), '')
+  t.regex(effects(limited, route({ access: { maxRequestsPerSource: 4 } })), /^guard-removed!/)
+})
+
+test('letting a proxy’s HTTPS requests past `redirectToHttps` and the guards of the HTTPS listener is hard', (t) => {
+  const secure = { protocol: 'https', port: 443, tls: { certificates: ['www'] }, routes: [{ ...shop, ...auth }] }
+  const behind = (settings: object) => beside(route({}, { redirectToHttps: 443, ...settings }), secure)
+  t.regex(effects(behind({}), behind({ clientAddress: { trusted: ['192.0.2.9'] } })), /^guard-bypassed!/)
+})
+
 test('bug: old servers behind a default pool lose no guard of a moved site without a hard effect', (t) => {
   const moved = web([{ ...shop, pool: 'next' }], { pool: 'shop' })
   for (const guard of [...guards, { access: { denySources: ['192.0.2.7'] } }]) {

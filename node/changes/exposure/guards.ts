@@ -5,6 +5,8 @@ import { isExtension } from '../../config/stored-copies/format/extensions.ts'
 import { durationMs } from '../../config/values/duration.ts'
 import { isEnabled, type siteGuardNames } from '../../config/values/guards.ts'
 import { inspectedPart } from '../../features/assessments.ts'
+import type { FilterName } from '../../config/schema/filter-settings.ts'
+import { inheritedGuard } from '../../config/values/inherited-guards.ts'
 import { isListed } from '../../traffic/proxy/control/address-lists.ts'
 import type { Prefixes } from './clients.ts'
 
@@ -160,6 +162,7 @@ export function requestGuards(
     // Only these two add to the route's. No client is exempt from them.
     if (field === 'rateLimit' || field === 'scripts') add(field, listener[field], undefined, ofListener)
     else if (route?.[field] === undefined) add(field, listener[field], access, ofListener)
+    else add(field, inheritedGuard(field as FilterName, listener, route), undefined, ofListener)
   }
   if (!guards.some(({ kind }) => kind === 'waf')) return guards
   const own = (route === undefined ? listener.defaultPoolWafExclusions : route.wafExclusions) ?? []

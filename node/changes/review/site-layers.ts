@@ -5,6 +5,7 @@ import type { Listener, Route } from '../../config/schema/document.ts'
 import type { FilterName } from '../../config/schema/filter-settings.ts'
 import { mostSpecific, wafOf, type Chosen, type Layer } from '../../config/sites/policy.ts'
 import { isDenyRoute, siteGuardNames } from '../../config/values/guards.ts'
+import { inheritedGuard } from '../../config/values/inherited-guards.ts'
 import { afterRedirects, beforeRateLimits } from '../../features/assessments.ts'
 import type { Doubt } from './model/assessment.ts'
 import { limitStages, type Limit } from './model/prediction.ts'
@@ -36,7 +37,12 @@ export function settingsAt(
     // A route that refuses all requests keeps its status during a site's maintenance.
     return settings === undefined || (name === 'maintenance' && isDenyRoute(route)) ? [] : [{ settings, owner }]
   })
-  return own === undefined ? added : [...added, own]
+  const kept = inheritedGuard(name, listener, route)
+  return [
+    ...added,
+    ...(kept === undefined ? [] : [{ settings: kept, owner: 'listener' as const }]),
+    ...(own ? [own] : []),
+  ]
 }
 
 export function limitOfLayer(layer: Layer): Limit | undefined {

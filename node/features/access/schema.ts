@@ -20,7 +20,7 @@ const Lists = (description: string) =>
 const access = FilterField(
   {
     allowSources: Networks(
-      'Client addresses or networks (CIDR). Other clients get 403. Empty, and without `allowLists`: every client.',
+      'Client addresses or networks (CIDR). Other clients get 403. Empty, and without `allowLists`: every client, or for a route those that the listener allows.',
     ),
     denySources: Networks('Clients that get 403, even if `allowSources` has them.'),
     allowLists: Lists(
@@ -33,7 +33,7 @@ const access = FilterField(
     ),
     maxRequestsPerSource: Type.Optional(
       PositiveCount(
-        'Maximum concurrent requests per client address (IPv6: per /64) and node; further requests get 429. Left out: no limit.',
+        'Maximum concurrent requests per client address (IPv6: per /64) and node; further requests get 429. Left out: no limit, or for a route that of the listener.',
       ),
     ),
     limitGroup: Type.Optional(
@@ -64,7 +64,7 @@ const access = FilterField(
       ),
     ),
   },
-  'Admits requests by client address and client certificate. Left out: all, or for a route the setting of the listener.',
+  'Admits requests by client address and client certificate. On a route, an allow list or `maxRequestsPerSource` replaces the listener’s. The listener’s other restrictions still apply, unless `enabled` is false. Left out: all, or for a route the setting of the listener.',
   { level: 6, appliesToRoutes: httpRoutes },
 )
 

@@ -30,7 +30,7 @@ const geo = FilterField(
         'true: admits private, loopback and link-local addresses, which have no country or ASN. Private means 10.0.0.0/8, 172.16.0.0/12, 192.168.0.0/16, 100.64.0.0/10 and fc00::/7.',
     }),
   },
-  'Allows and denies clients by country and autonomous system. Needs `geoDatabases`. On a layer 4 listener, it applies to connections and sessions. The route tester does not apply it.',
+  'Allows and denies clients by country and autonomous system. Needs `geoDatabases`. A route’s allow lists replace the listener’s, and deny lists add up. On a layer 4 listener, it applies to connections and sessions. The route tester does not apply it.',
   { level: 5, appliesToRoutes: httpRoutes },
 )
 

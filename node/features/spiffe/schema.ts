@@ -9,7 +9,7 @@ const spiffe = FilterField(
   {
     allow: Type.Optional(
       SpiffeIds(
-        'The admitted clients, all of one trust domain: a SPIFFE id, `spiffe://DOMAIN/PATH/*` for the ids below a path, or `spiffe://DOMAIN`. Required unless `enabled` is false. A change applies to the next request or TCP session.',
+        'The admitted clients, all of one trust domain: a SPIFFE id, `spiffe://DOMAIN/PATH/*` for the ids below a path, or `spiffe://DOMAIN`. Required unless `enabled` is false. A change applies to the next request, and ends the tunnels of clients that it refuses.',
       ),
     ),
     header: Type.Optional(

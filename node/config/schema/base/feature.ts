@@ -37,7 +37,7 @@ const enabled = annotated(
 )
 
 /**
- * An optional field of listeners and routes. A route's value replaces the listener's as a whole.
+ * An optional field of listeners and routes. A route's value replaces the listener's, but see `inherited-guards.ts`.
  * It is a guard unless it says otherwise, so that a new filter cannot be bypassed by omission.
  */
 export const FilterField = <Properties extends TProperties>(

@@ -58,6 +58,15 @@ test('a client above the request rate is reported once and refused until its ban
   t.deepEqual(get('192.0.2.7', '/open'), ['200'])
 })
 
+test('bug: a route’s own `requests` or `exempt` keeps the listener’s `errors`', (t) => {
+  const last = (ban: object): string | undefined =>
+    banning({ ban: { errors: 2, per: '24h' }, routes: [{ ...denied, ban }] })
+      .get('192.0.2.7', '/denied', 4)
+      .at(-1)
+  for (const ban of [{ requests: 100 }, { exempt: ['192.0.2.8'] }]) t.is(last(ban), 'client-banned')
+  for (const ban of [{ errors: 100 }, { exempt: ['192.0.2.7'] }, { enabled: false }, {}]) t.is(last(ban), '401')
+})
+
 /** Two workers that get the service's state, but none of its messages. */
 function twoWorkers() {
   const ban = { requests: 2, per: '24h' }

@@ -5,6 +5,8 @@ import {
   type FilterFactory,
   type ObservedExchange,
 } from '../../../traffic/proxy/http/filter.ts'
+import { inheritedGuard } from '../../../config/values/inherited-guards.ts'
+import { buildAddressSet } from '../../../traffic/proxy/shared/address-set.ts'
 import { AuthAllowance } from './auth-allowance.ts'
 import { banListOf, hasBans } from './ban-list.ts'
 import type { Offense } from './channels.ts'
@@ -25,13 +27,17 @@ export const ban: FilterFactory = (context) => {
   // A ban holds for the whole listener, so a route without a rule refuses too.
   const rule = layer === undefined ? plan.abuse!.bans.get(owner) : layerPlanOf(layer).abuse!.ban
   if (rule === undefined && context.policy?.layers.some(({ settings }) => settings.ban !== undefined)) return undefined
-  const requests = rule?.requests && new ClientCounter(rule.requests)
-  const errors = rule?.errors && new ClientCounter(rule.errors)
+  // Beside a route's own rule, the listener's counts only what that one leaves out.
+  const kept = context.inherited?.ban
+  const counterOf = (field: 'requests' | 'errors'): ClientCounter | undefined =>
+    rule?.[field] && (kept === undefined || kept[field] !== undefined) ? new ClientCounter(rule[field]) : undefined
+  const [requests, errors] = [counterOf('requests'), counterOf('errors')]
   const allowance = rule?.errors && new AuthAllowance(rule.errors, rule.authFlags!)
+  const exempt = kept === undefined ? rule?.exempt : buildAddressSet(kept.exempt)
 
   const count = (counter: ClientCounter, reason: Offense['reason'], address: string, nowMs: number): void => {
     const client = list.clients.of(address)
-    if (client.isIn(rule!.exempt) || !list.counts(plan, address) || !counter.exceeds(client, nowMs)) return
+    if (client.isIn(exempt!) || !list.counts(plan, address) || !counter.exceeds(client, nowMs)) return
     if (!list.report({ listener: plan.name, client: client.name, remainingMs: rule!.banMs, reason, route: owner }))
       return
     // The client starts from zero when its ban ends or is lifted.
@@ -39,7 +45,9 @@ export const ban: FilterFactory = (context) => {
     errors?.reset(client)
   }
 
-  const hasSameRule = (earlier: typeof context.route): boolean => earlier?.settings.ban === context.route?.settings.ban
+  const hasSameRule = (earlier: typeof context.route): boolean =>
+    earlier?.settings.ban === route?.settings.ban ||
+    (owner === '' && inheritedGuard('ban', plan.settings, earlier?.settings)?.requests !== undefined)
   const wasCounted = (exchange: FilterExchange): boolean =>
     layer === undefined ? exchange.earlierRoutes.some(hasSameRule) : hasPassed(exchange, layer, 'ban')
   const described = ruleOf(context, 'ban', ['requests', 'errors', 'per', 'banTime'])

@@ -28,6 +28,36 @@ test('lists, limits and a required certificate refuse requests', (t) => {
   t.is(twice(proxyWith({ limitExempt: everyone }, {}, limited)), ',429')
 })
 
+test('bug: no field of a route drops a guard of the listener in another field', (t) => {
+  const fields = [
+    {},
+    { maxRequestsPerSource: 4 },
+    { limitGroup: 'files' },
+    { limitExempt: everyone },
+    { authExempt: everyone },
+    { denySources: nobody },
+    { clientAuthority: 'ca', certificateOptional: true },
+  ]
+  for (const access of [{ allowSources: nobody }, { denySources: everyone }])
+    for (const own of fields) t.is(statusOf(proxyWith(own, {}, { access })), '403', JSON.stringify([access, own]))
+  t.is(statusOf(proxyWith({ allowSources: everyone }, {}, { access: { denySources: everyone } })), '403')
+  const limited = proxyWith({ allowSources: everyone }, {}, { access: { maxRequestsPerSource: 1 } })
+  t.deepEqual([statusOf(limited, 'other.test'), statusOf(limited)], ['', '429'])
+})
+
+test('a route opens by its own allow list, limit or exemption, or by `enabled: false`', (t) => {
+  const twice = (own: object, access: object): string => {
+    const proxy = proxyWith(own, {}, { access })
+    return [statusOf(proxy), statusOf(proxy)].join()
+  }
+  t.is(twice({ allowSources: everyone }, { allowSources: nobody }), ',')
+  t.is(twice({ enabled: false }, { allowSources: nobody, denySources: everyone }), ',')
+  t.is(twice({ maxRequestsPerSource: 2 }, { maxRequestsPerSource: 1 }), ',')
+  t.is(twice({ limitExempt: everyone }, { maxRequestsPerSource: 1 }), ',')
+  t.is(twice({ denySources: nobody }, { maxRequestsPerSource: 1, limitExempt: everyone }), ',')
+  t.is(twice({ maxRequestsPerSource: 2 }, { allowSources: nobody, enabled: false }), ',')
+})
+
 test('the routes of a limit group are counted together', (t) => {
   for (const [access, fields] of [
     [{ maxRequestsPerSource: 1 }, {}],

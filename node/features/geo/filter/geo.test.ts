@@ -172,6 +172,19 @@ test('a route replaces the rule of its listener, and a new database applies to o
   t.regex(request(), /^HTTP\/1.1 403.*geo-denied/s)
 })
 
+test('bug: a route’s deny list keeps the listener’s allow list, and its allow list the listener’s deny list', (t) => {
+  const admitted = (geo: object, own: object): string => {
+    const proxy = proxyWith({ geo, routes: [{ ...routes[0], geo: own }] })
+    return (['korea', 'hosted', 'norway'] as const)
+      .filter((name) => connect(proxy, clients[name])().endsWith('all'))
+      .join()
+  }
+  t.is(admitted({ allowCountries: ['KR'] }, { denyAsns: [64_496] }), 'korea')
+  t.is(admitted({ denyAsns: [64_496] }, { allowCountries: ['KR'] }), 'korea')
+  t.is(admitted({ allowCountries: ['KR'] }, { allowCountries: ['NO'] }), 'norway')
+  t.is(admitted({ allowCountries: ['KR'] }, { enabled: false }), 'korea,hosted,norway')
+})
+
 test('routes match by country and ASN, and headers get both', (t) => {
   const route = (name: string, match: object) => ({ name, match, respond: { status: 200, body: name } })
   const proxy = proxyWith({

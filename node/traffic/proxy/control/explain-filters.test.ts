@@ -34,6 +34,18 @@ test('every filter with settings is listed under the name of its field', (t) => 
   for (const name of filterNames) t.true(name in filtersByName, name)
 })
 
+test('the allow list of a listener is listed beside a route’s limit, with its verdict', async (t) => {
+  const routes = [{ name: 'files', pool: 'web', access: { maxRequestsPerSource: 4 } }]
+  const filters = await filtersOf({ access: { allowLists: ['office'] }, routes }, '/', '192.0.2.1')
+  t.deepEqual(
+    filters.map(({ field, refuses }) => [field, refuses === true]),
+    [
+      ['/listeners/0/access', true],
+      ['/listeners/0/routes/0/access', false],
+    ],
+  )
+})
+
 test('a route replaces or turns off a filter, both rate limits count, and a reply ends the list', async (t) => {
   const routes = [
     { name: 'api', paths: ['/api'], pool: 'web', rateLimit: { requests: 5 }, waf: {}, cache: { enabled: false } },

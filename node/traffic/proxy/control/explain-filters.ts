@@ -8,6 +8,8 @@ import { mostSpecific, wafOf, type Chosen, type Layer, type PolicySettings } fro
 import { isDenyRoute, siteGuardNames } from '../../../config/values/guards.ts'
 import { filtersByName } from '../../../features/filters.ts'
 import { isDisabled } from '../../../config/schema/effective.ts'
+import type { FilterName } from '../../../config/schema/filter-settings.ts'
+import { inheritedGuard } from '../../../config/values/inherited-guards.ts'
 import { isListed, setsOf } from './address-lists.ts'
 import type { ActingFilter, AppliedRule, RouteExplanation } from './explanation.ts'
 import { layerOf } from './explain-sites.ts'
@@ -105,7 +107,10 @@ export async function explainFilters(
     (name) => exceptions[name]?.(owners) ?? usual(owners, name),
   )) {
     const layer = owners.layers.find(({ pointer }) => filter.field === `${pointer}/${filter.name}`)?.layer
-    chain.push(...(await withVerdict(document, filter, layer?.settings ?? { ...listener, ...route }, source)))
+    const isOfListener = filter.name === 'access' && filter.scope === 'listener'
+    const access = isOfListener ? inheritedGuard('access', listener, route) : undefined
+    const settings = layer?.settings ?? { ...listener, ...route, ...(access && { access }) }
+    chain.push(...(await withVerdict(document, filter, settings, source)))
   }
   const reply = chain.findIndex(({ name }) => ['deny', 'redirectToHttps', 'redirect', 'respond'].includes(name))
   if (reply < 0) return [...atAccept, ...chain, ...usual(owners, 'maxRequestBodyBytes')]
@@ -184,7 +189,7 @@ const nested = ({ nearestFirst, layers }: Owners): Owner[] =>
 /** A route's field replaces the listener's. Sites add their guards, and of other filters the most specific one runs. */
 function usual(owners: Owners, name: string): ActingFilter[] {
   if ((siteGuardNames as readonly string[]).includes(name))
-    return [...setOnAll(owners.layers, name), ...nearest(owners, name)]
+    return [...setOnAll(owners.layers, name), ...inherited(owners, name), ...nearest(owners, name)]
   return chosen(owners, name, (...all) => mostSpecific(name as keyof PolicySettings, ...all))
 }
 
@@ -203,6 +208,12 @@ function chosen({ listener, nearestFirst, layers }: Owners, name: string, choose
 
 const setOnAll = (owners: readonly (Owner | undefined)[], name: string): ActingFilter[] =>
   owners.flatMap((owner) => setOn(owner, name))
+
+/** What a route with its own setting keeps of the listener's. */
+function inherited({ listener, nearestFirst }: Owners, name: string): ActingFilter[] {
+  const kept = inheritedGuard(name as FilterName, listener.object as Listener, nearestFirst.at(-2)?.object as Route)
+  return setOn({ ...listener, object: { name: listener.object.name, [name]: kept } }, name)
+}
 
 function nearest({ nearestFirst }: Owners, name: string): ActingFilter[] {
   const owner = nearestFirst.find((one) => valueOf(one, name) !== undefined)

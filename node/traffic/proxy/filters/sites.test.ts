@@ -79,7 +79,7 @@ test('access lists work on listeners and routes, and an empty one allows nobody'
     route('both', { access: { allowLists: ['office'], allowSources: ['192.0.2.1'] } }),
   ]
   const { statuses } = start({}, { ...officeOnly, routes })
-  t.is(statuses('/ /none /outside /both'), '403 403 ok ok')
+  t.is(statuses('/ /none /outside /both'), '403 403 403 ok')
   t.is(statuses('/ /none /outside /both', { from: office }), 'ok 403 403 ok')
   const rewritten = start({}, { routes: [route('admin', officeOnly), route('v1', { rewrite: { prefix: '/' } })] })
   t.is(rewritten.statuses('/v1/admin /v1/a'), '400 ok')

@@ -20,6 +20,7 @@ import type { BodyStream, Peer, Upstream, Upstreams } from './stream.ts'
 import type { Trail } from './trail.ts'
 import type { RequestVariables } from './variables.ts'
 import type { Policy } from '../route/policy.ts'
+import type { FilterSettings } from '../../../config/schema/filter-settings.ts'
 import type { Layer } from '../../../config/sites/policy.ts'
 
 /** `pause`: the filter calls `FilterExchange.resume` later. `replied`: it has called `reply`, `serve` or `fail`. */
@@ -225,6 +226,8 @@ export interface FilterContext {
   readonly policy?: Policy | undefined
   /** Set while a guard is made for one layer of `policy`, instead of the route or listener. */
   readonly layer?: Layer | undefined
+  /** Set while a guard is made for the part of the listener's setting that the route's own does not replace. */
+  readonly inherited?: FilterSettings | undefined
   /** The pools that the route sends requests to. */
   readonly pools: readonly PoolRuntime[]
   /** An earlier filter may choose any other pool. */

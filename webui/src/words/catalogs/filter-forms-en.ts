@@ -15,6 +15,7 @@ export const filterFormsEn = {
     label: 'Status',
     hint: 'Applies to the whole listener.',
     routeHint: 'Own settings replace all of the listener’s.',
+    partHint: 'An own allow list or limit replaces the listener’s. Its other restrictions still apply.',
     on: 'On',
     off: 'Off',
     own: 'Own settings',

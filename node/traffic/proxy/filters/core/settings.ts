@@ -9,7 +9,7 @@ import type { HeaderEditsPlan } from '../../route/plan.ts'
 const guards: ReadonlySet<string> = new Set(siteGuardNames)
 
 /**
- * For a guard: those of `context.layer`, else the route's, else the listener's. For the WAF and other filters: the most
+ * For a guard: those of `context.layer` or `context.inherited`, else the route's, else the listener's. For the WAF and other filters: the most
  * specific ones. Undefined: there are none, or the filter is turned off.
  */
 export function settingsOf<Name extends FilterName>(context: FilterContext, name: Name): SettingsOf<Name> | undefined {
@@ -28,9 +28,10 @@ export function ownerOf(context: FilterContext, name: FilterName): Chosen<Filter
 }
 
 function choiceOf(
-  { listener: { plan }, route, policy, layer }: FilterContext,
+  { listener: { plan }, route, policy, layer, inherited }: FilterContext,
   name: FilterName,
 ): { readonly settings: unknown; readonly owner: Chosen<FilterName>['owner'] } | undefined {
+  if (inherited !== undefined) return { settings: inherited[name], owner: 'listener' }
   if (layer !== undefined) return { settings: layer.settings[name], owner: layer }
   if (policy?.layers.some(({ settings }) => settings[name] !== undefined) === true) {
     if (name === 'waf') return wafOf(plan.settings, route?.settings, policy.layers)

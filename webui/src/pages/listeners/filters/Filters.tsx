@@ -1,5 +1,6 @@
 /** The edge filters of a listener or a route, in the order in which a request passes them. */
 import { useTranslation } from 'react-i18next'
+import { isInheritedInPart } from '../../../../../node/config/values/inherited-guards.ts'
 import { useEditing } from '../../../draft/document.tsx'
 import { ChoiceField } from '../../../draft/Fields.tsx'
 import { FoldingPanel, FoldingPart } from '../../../draft/Fold.tsx'
@@ -115,7 +116,7 @@ function Filter<Owner extends Filters>({
     <ChoiceField
       pointer={pointer}
       label={t('mode.label')}
-      hint={t(isRoute ? 'mode.routeHint' : 'mode.hint')}
+      hint={t(!isRoute ? 'mode.hint' : isInheritedInPart(name) ? 'mode.partHint' : 'mode.routeHint')}
       value={mode}
       choices={modes.map((value) => ({ value, label: labels[value] }))}
       // Invalid settings are not kept: they would block the draft although the filter is off.
