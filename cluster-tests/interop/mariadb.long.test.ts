@@ -1,6 +1,6 @@
 /** The MySQL check against a real MariaDB. */
-import { until } from '../examples/example.ts'
-import { probeOnce, selfSigned } from './checks.ts'
+import { startText, until } from '../examples/example.ts'
+import { probeOnce, selfSigned, untilHealth, untilState } from './checks.ts'
 import { mariadbPrograms, startMariadb } from './mariadb.ts'
 import { testWith } from './programs.ts'
 
@@ -45,4 +45,35 @@ testWith(...mariadbPrograms)('MariaDB: a replica is a standby only while it repl
     await replica.sql(stop)
     t.is(await probe(), 'down: role is replica, but replication is not running', stop)
   }
+})
+
+testWith(...mariadbPrograms)('bug: a replaced MariaDB primary stays out until it replicates', async (t) => {
+  const [a, b] = await Promise.all([
+    startMariadb(t, '--log-bin=log', '--server-id=1'),
+    startMariadb(t, '--log-bin=log', '--read-only', '--server-id=2'),
+  ])
+  const unlogged = (statement: string): string => `SET sql_log_bin = 0; ${statement}`
+  const follow = ({ port }: typeof a): string =>
+    `CHANGE MASTER TO MASTER_HOST='127.0.0.1', MASTER_PORT=${port}, MASTER_USER='root'; START SLAVE`
+  for (const server of [a, b]) await server.sql(unlogged('CREATE USER haechi'))
+  await b.sql(follow(a))
+  const members = Object.entries({ a, b }).map(([name, { port }]) => ({ name, address: '127.0.0.1', port }))
+  const healthCheck = { type: 'mysql', user: 'haechi', role: 'primary', interval: '100ms', timeout: '30s' }
+  const pools = [{ name: 'db', members, healthCheck }]
+  const haechi = await startText(t, 'mariadb', JSON.stringify({ haechi: 1, pools }), { members: false })
+  await untilState(haechi, 'db/a', 'up')
+  await untilState(haechi, 'db/b', 'down (standby)')
+
+  await a.sql(unlogged('ALTER USER haechi ACCOUNT LOCK'))
+  await b.sql('STOP SLAVE; RESET SLAVE ALL; SET GLOBAL read_only = OFF')
+  await until('the promotion is noted', () => haechi.log().includes('has replaced the primary'))
+  await a.sql(unlogged('ALTER USER haechi ACCOUNT UNLOCK'))
+  const logins = async (): Promise<number> =>
+    Number((await a.sql("SHOW GLOBAL STATUS LIKE 'Connections'")).split('\t')[1])
+  const before = await logins()
+  let polls = 0
+  await until('the old primary has passed several probes', async () => (await logins()) - ++polls > before + 5)
+  t.regex(haechi.log().slice(haechi.log().lastIndexOf('member db/a is')), /^member db\/a is down/)
+  await a.sql(follow(b))
+  await untilHealth(haechi, { 'db/a': 'up', 'db/b': 'up' })
 })

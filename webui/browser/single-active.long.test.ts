@@ -28,7 +28,7 @@ withBrowser('a pool gets one active member and more checks, and its member is sw
     }
     await page.route('**/api/v1/active-members', (route) => route.fulfill({ json: [view] }))
     await page.route(`**/api/v1/pools/${pool}/active-member`, (route) =>
-      route.fulfill({ json: Object.assign(view, route.request().postDataJSON(), { standbys: ['db1', 'db3'] }) }),
+      route.fulfill({ json: Object.assign(view, route.request().postDataJSON(), { standbys: ['db1'] }) }),
     )
 
     await page.goto(`/pools/${pool}`)
