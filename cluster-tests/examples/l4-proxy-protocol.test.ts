@@ -21,7 +21,7 @@ test('l4-proxy-protocol: the client address is accepted only from trusted proxie
     socket.on('data', (data) => {
       all = Buffer.concat([all, data])
       if (all.includes('EHLO')) received = all
-      else if (all.length === 16) checks.add(all.toString('hex'))
+      else if (all.length === 28 && all.readUInt16BE(26) === 9025) checks.add(all.toString('hex', 0, 24))
     })
   })
   await new Promise<void>((resolve) => mail.listen(9025, '127.15.0.22', resolve))
@@ -67,5 +67,5 @@ test('l4-proxy-protocol: the client address is accepted only from trusted proxie
   await until('the other server has it', () => talk.text().includes('hello'))
   t.is(talk.text(), `PROXY TCP4 127.15.0.100 127.15.0.1 ${(talk.socket.address() as AddressInfo).port} 8026\r\nhello\n`)
   await until('a health check has come', () => checks.size > 0)
-  t.deepEqual([...checks], ['0d0a0d0a000d0a515549540a20000000'], 'it names nobody')
+  t.deepEqual([...checks], ['0d0a0d0a000d0a515549540a2111000c7f0000017f0f0016'], 'it has its own addresses')
 })

@@ -20,7 +20,6 @@ pools:
   - name: writes
     members: [{name: a, address: 127.0.0.1, port: ${a}}, {name: b, address: 127.0.0.1, port: ${b}}]
     healthCheck: {type: redis, password: ${password}, role: primary, interval: 100ms, timeout: 30s}
-    closeOnDown: true
 listeners: [{name: writes, address: 127.0.0.1, port: ${port}, protocol: tcp, pool: writes}]
 `,
       { members: false, arguments: ['--transport', transport] },

@@ -92,6 +92,7 @@ export function createDataPlane(options: Options) {
     descriptors: softLimit(),
     openPassword: (password) => openPassword(password, sealer, 'check-password'),
     onWeight: (pool, member, percent) => proxy.setMemberWeight(pool, member, percent),
+    onDemoted: (pool, member) => proxy.setDemoted(pool, member),
     onProbe: (pool, member, { success }) => proxy.setCheckResult(pool, member, success),
     onChange: (pool, member, state, detail) => {
       proxy.setMemberHealth(pool, member, state)
