@@ -31,7 +31,10 @@ skipIf(test, impossible)('bug: a replaced primary stays out until an operator na
     servers.set(server, lab.host(server).spawn(command, { daemon: `redis-${server}` }))
     await until(`${server} is ready`, async () => (await redis(addressOf(server), 'PING')) === 'PONG')
   }
-  const stop = (server: string) => Promise.all([once(servers.get(server)!, 'exit'), servers.get(server)!.kill()])
+  const stop = (server: string) => {
+    servers.get(server)!.kill()
+    return once(servers.get(server)!, 'exit')
+  }
   const untilBalance = (value: string, address = lab.plan.vip) =>
     until(`${address} has ${value}`, async () => (await redis(address, 'GET', 'balance')) === value)
   const untilView = (node: LabNode, state: string, member: string, replaced: string) =>
@@ -64,6 +67,9 @@ skipIf(test, impossible)('bug: a replaced primary stays out until an operator na
   await stop(a)
   await redis(addressOf(b), 'REPLICAOF', 'NO', 'ONE')
   await until('a write succeeds', async () => (await redis(lab.plan.vip, 'SET', 'balance', '250')) === 'OK')
+  await until('the promotion is logged', () =>
+    voters.some((node) => node.logTail(200).includes('has replaced the primary')),
+  )
   await start(a)
   await untilView(standby, 'active', b, a)
   await until('the alarm is raised', async () =>

@@ -7,7 +7,10 @@ import type { ActiveMemberView } from './api-schemas.ts'
 
 const switchLimitMs = 30_000
 
-function rowOf({ pool, member, state, sinceEpochMs, standbys, replaced = [] }: ActiveMemberView): string[] {
+/** A node of the previous release sends no `replaced`. */
+type Row = Omit<ActiveMemberView, 'replaced'> & Partial<Pick<ActiveMemberView, 'replaced'>>
+
+function rowOf({ pool, member, state, sinceEpochMs, standbys, replaced = [] }: Row): string[] {
   const since = sinceEpochMs === null ? '-' : localTime(sinceEpochMs)
   return [pool, member ?? '-', state, since, standbys.join(', ') || '-', replaced.join(', ') || '-']
 }

@@ -83,10 +83,7 @@ export class SelectionStore {
 
   /** @returns whether the writes are known to have taken effect */
   async write(writes: readonly RecordWrite[]): Promise<boolean> {
-    const { code } =
-      this.#cluster === undefined
-        ? this.#local.write(writes, this.#local.changes + 1)
-        : await this.#cluster.submit({ ...commandOf(writes), actor: this.#cluster.systemActor })
-    return code === 'ok'
+    if (this.#cluster === undefined) return this.#local.write(writes, this.#local.changes + 1).code === 'ok'
+    return (await this.#cluster.submit({ ...commandOf(writes), actor: this.#cluster.systemActor })).ok
   }
 }
