@@ -133,7 +133,7 @@ const CacheStore = Type.Object(
         minimum: 1,
         maximum: 500,
         description:
-          'The most requests per second that cache warming sends from one node to members. At most 8 run at a time. They go to a route’s pool with the highest weight, and a response is stored only if it has the same status as on the other node. A purged object is fetched again within about 30 s. Left out: 20.',
+          'The most requests per second that cache warming sends from one node to members. At most 8 run at a time. A response is stored only if it has the same status as on the other node. A purged object is fetched again within about 30 s. Left out: 20.',
       }),
       { implied: defaultWarmRequestsPerSecond, level: 6 },
     ),

@@ -55,3 +55,6 @@ export function diskLimitsOf({
 /** Above the warning level of the `disk-full` alarm, so that the cache never raises it. */
 export const defaultFreeBytes = (fileSystemBytes: number): number =>
   Math.max(leastFreeBytes, Math.min(2560 * mebibyte, fileSystemBytes / 8))
+
+/** The tag of all entries that came from a pool. A member's own tags have no spaces. */
+export const poolTag = (pool: string): string => `pool ${pool}`

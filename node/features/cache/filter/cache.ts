@@ -7,6 +7,7 @@ import { Method, type Head } from '../../../traffic/proxy/http/message/head.ts'
 import type { Peer } from '../../../traffic/proxy/http/stream.ts'
 import { ruleOf } from '../../../traffic/proxy/filters/core/rule.ts'
 import { settingsOf } from '../../../traffic/proxy/filters/core/settings.ts'
+import { chooseFromSplit } from '../../../traffic/proxy/filters/sticky-cookie.ts'
 import { forwardedStatus, servedStatus } from './cache-status.ts'
 import { chooseEncoded } from './compressed-variants.ts'
 import { lookUpOnDisk, OnDisk, type Retry } from './disk-lookup.ts'
@@ -118,6 +119,8 @@ function lookUp(
   waited: Waited | undefined,
 ): number {
   const { store, key } = cache
+  // The pools of a split may run different versions, so the choice comes first and is a part of the key.
+  if (exchange.action.split !== undefined && exchange.chosenPool === undefined) chooseFromSplit(exchange, head)
   if (!key.build(head, exchange.client, rules, exchange.chosenPool?.plan.name, additionsOf(exchange, rules)))
     return bypass(exchange, cache, bypassed)
   const nowMs = store.nowMs()
@@ -175,6 +178,7 @@ function onMiss(
     cache,
     rules,
     client: snapshotOf(exchange.client),
+    pool: (exchange.chosenPool ?? rules.context.pools[0])?.plan.name ?? '',
     authenticated: isAuthenticated(exchange, head, rules),
   }
 

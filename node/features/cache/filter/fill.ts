@@ -3,6 +3,7 @@ import { ascii } from '../../../traffic/proxy/http/message/bytes.ts'
 import { Head, maxFields } from '../../../traffic/proxy/http/message/head.ts'
 import { packHead, unpackHead } from '../../../traffic/proxy/http/message/packed-head.ts'
 import type { Peer } from '../../../traffic/proxy/http/stream.ts'
+import { poolTag } from '../values.ts'
 import { DiskFill } from './disk/disk-fill.ts'
 import { conditionNames, removeValidators } from './policy/conditions.ts'
 import { fieldsOf, updated, valueOf, type FieldLine } from './policy/fields.ts'
@@ -28,6 +29,8 @@ export interface Origin {
   readonly cache: WorkerCache
   readonly rules: CacheRules
   readonly client: Peer
+  /** The name of the pool that the request goes to. */
+  readonly pool: string
   readonly authenticated: boolean
 }
 
@@ -228,9 +231,8 @@ export class Fill {
       fields.filter(({ name }) => !rules.unstored.has(name)),
     )
     if (variantBytes < 0 || head === undefined) return undefined
-    const tags = ascii(
-      [...listOf(valueOf(fields, 'cache-tag')), ...listOf(valueOf(fields, 'surrogate-key'))].join('\n'),
-    )
+    const ownTags = [...listOf(valueOf(fields, 'cache-tag')), ...listOf(valueOf(fields, 'surrogate-key'))]
+    const tags = ascii([...ownTags, poolTag(this.origin.pool)].join('\n'))
     const variant = Buffer.from(cache.key.variant.subarray(0, variantBytes))
     return { namesBytes: names.length, variant, tags, head, lifetime, expectedBytes: this.#expectedBytes }
   }

@@ -200,7 +200,7 @@ test('responses of a pool are not served after its weight has become 0', (t) => 
     }
     return bodyOf(client)
   }
-  t.deepEqual([bodyWith(9, 1), bodyWith(5, 5), bodyWith(9, 0), bodyWith(0, 9)], ['9:1', '9:1', '9:0', '0:9'])
+  t.deepEqual([bodyWith(9, 0), bodyWith(5, 0), bodyWith(0, 9)], ['9:0', '9:0', '0:9'])
 })
 
 test('Vary compares what the member saw', (t) => {

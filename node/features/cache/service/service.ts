@@ -5,7 +5,7 @@ import { setImmediate as nextTurn, setTimeout as delay } from 'node:timers/promi
 import type { Message } from '../../../../messages/message.ts'
 import type { ConfigurationDocument } from '../../../config/schema/document.ts'
 import { usesOf } from '../../../config/schema/filter-settings.ts'
-import { cacheLimitsOf, limitsWithin } from '../values.ts'
+import { cacheLimitsOf, limitsWithin, poolTag } from '../values.ts'
 import type { Page } from '../../../observe/metrics/metrics.ts'
 import type { ServiceChannel } from '../../../traffic/proxy/control/channels.ts'
 import type { CacheChannel } from '../filter/channel.ts'
@@ -19,6 +19,7 @@ import type { ServiceContext, Service } from '../../../services/context.ts'
 import { addDiskMetrics, readDiskStatus, type DiskStatus } from './disk/status.ts'
 import { DiskTier } from './disk-tier.ts'
 import { lastPurgeOf, purgeEverything, PurgeLog, trimWrites, type Purge } from './purge-log.ts'
+import { poolsInService, switchedPools, type PoolsInService } from './pools-in-service.ts'
 import { runPurges } from './purge-run.ts'
 import { releaseUnpinned } from './release.ts'
 
@@ -48,6 +49,7 @@ export class CacheService implements Service {
   #generation = 0
   #limits = cacheLimitsOf()
   #queryFilters: readonly QueryFilter[] = []
+  #pools: PoolsInService = new Map()
   #scanning: Promise<void> | undefined
   #isTrimming = false
   /** What the memory limit leaves for the cache. */
@@ -89,6 +91,10 @@ export class CacheService implements Service {
     if (uses.length === 0 || this.#store?.memory.buffer.byteLength !== this.#alignedBytes) this.#retire()
     if (uses.length === 0) this.#channel.publish(undefined)
     else this.#publish()
+    const before = this.#pools
+    this.#pools = uses.length === 0 ? new Map() : poolsInService(document)
+    const tags = switchedPools(before, this.#pools).map(poolTag)
+    if (tags.length > 0) void this.purgeLocally({ ...purgeEverything, all: false, tags })
   }
 
   get #alignedBytes(): number {

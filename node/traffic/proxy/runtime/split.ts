@@ -37,6 +37,8 @@ export class Split {
   readonly rdpPool: PoolRuntime | undefined
   /** After `choose`: a bit for each pool that the client has left, for `expireCookies`. */
   leftPools = 0
+  /** After `choose`: the lookup in the chosen pool, if that has persistence and does not know the client. */
+  newClient: Stick | undefined = undefined
   readonly #route: RoutePlan
   readonly #host: SplitHost
   readonly #pools: readonly (PoolRuntime | undefined)[]
@@ -91,7 +93,9 @@ export class Split {
     if (!this.isSticky) return this.#pools[hashed < 0 ? this.#takeTurn() : hashed]
     if (this.#rankedFor !== this.#host.poolUsage) this.#rank()
     let chosen = this.#findClient(address, head, key, hashed)
-    if (chosen < 0) chosen = hashed < 0 ? this.#placeNewClient() : hashed
+    const isNew = chosen < 0
+    if (isNew) chosen = hashed < 0 ? this.#placeNewClient() : hashed
+    this.newClient = isNew && this.#pools[chosen]?.persistence !== undefined ? this.#sticks[chosen] : undefined
     this.#leaveOthers(chosen)
     return this.#pools[chosen]
   }

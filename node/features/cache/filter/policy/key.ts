@@ -89,7 +89,7 @@ export class RequestKey implements Lookup {
   }
 
   /**
-   * @param pool chosen by a map or a script
+   * @param pool chosen by a split, a map or a script
    * @returns false: the request has no host, or its key is too long
    */
   build(

@@ -72,7 +72,13 @@ export class Fetcher {
       store.release(stored)
       return isFresh ? { object, result: 'present', freshMs } : skipped
     }
-    const origin = { cache, rules: route.rules, client: request.client, authenticated: false }
+    const origin = {
+      cache,
+      rules: route.rules,
+      client: request.client,
+      pool: route.pool.plan.name,
+      authenticated: false,
+    }
     request.head.addLines(purposeLine)
     this.#requestsLeft--
     const isSent = fetchInto(new Fill(origin, request.head, stored, claim), route.pool, described.status, () => {

@@ -20,7 +20,7 @@ export interface PublicObject {
   readonly route: string
   /** `KeyRules.scope` in base64. A node with other settings skips the object. */
   readonly scope: string
-  /** Chosen by a map or a script. */
+  /** Chosen by a split, a map or a script. */
   readonly pool: string | undefined
   readonly port: number
   readonly secure: boolean

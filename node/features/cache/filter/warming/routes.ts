@@ -47,8 +47,7 @@ export class CachedRoutes {
     if (settings === undefined) return undefined
     const rules = rulesOf(context, settings)
     if (rules.authenticates || scopeOf(rules) !== object.scope) return undefined
-    const heaviest = split.toSorted((a, b) => b.weight - a.weight)[0]?.pool ?? slot
-    const pool = object.pool === undefined ? listener.pools.get(heaviest) : listener.pools.named(object.pool)
+    const pool = object.pool === undefined ? listener.pools.get(slot) : listener.pools.named(object.pool)
     return pool && { rules, pool }
   }
 

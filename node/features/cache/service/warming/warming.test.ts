@@ -5,7 +5,7 @@ import { ServiceChannels } from '../../../../traffic/proxy/control/channels.ts'
 import { Peers } from '../../../../services/peers.ts'
 import { testContext } from '../../../../services/testing/context.ts'
 import { holderOf } from '../../filter/worker-cache.ts'
-import { documentOf, fresh, mebibyte, Site, statusOf } from '../../testing/site.ts'
+import { bodyOf, documentOf, fresh, headOf, mebibyte, Site, statusOf } from '../../testing/site.ts'
 import { readActivity } from './activity.ts'
 import { Ranking } from './ranking.ts'
 import { CacheWarmingService } from './service.ts'
@@ -174,6 +174,25 @@ test('a guard still refuses a client of a warmed object', (t) => {
     [1, 2, 3].map(() => statusOf(standby.send('/a'))),
     [200, 200, 429],
   )
+})
+
+test('each pool of a split is asked for its own object', (t) => {
+  const pools = ['web', 'next'].map((name, at) => ({
+    name,
+    healthCheck: { type: 'none' },
+    members: [{ name: 'a', address: `192.0.2.1${at}`, port: 80 }],
+  }))
+  const listener = { routes: [{ name: 'r', pools: pools.map(({ name }) => ({ pool: name, weight: 1 })) }] }
+  const { holder, standby, tick } = pair(listener, {}, listener, { pools })
+  for (const _ of pools) holder.fill('/a')
+  for (const _ of pools) t.true(holder.hits('/a'))
+  tick()
+  t.deepEqual(standby.proxy.connections.map(({ address }) => address).toSorted(), ['192.0.2.10:80', '192.0.2.11:80'])
+  for (const member of standby.proxy.connections) {
+    member.connects()
+    member.receives(headOf([fresh, 'Content-Length: 13']) + member.address)
+  }
+  t.deepEqual(pools.map(() => bodyOf(standby.send('/a'))).toSorted(), ['192.0.2.10:80', '192.0.2.11:80'])
 })
 
 test('a node with other settings for the route skips the object', (t) => {
