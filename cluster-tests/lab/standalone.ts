@@ -42,7 +42,7 @@ export async function startHaechi(
   writeFileSync(file, isText ? configuration : JSON.stringify({ haechi: 1, ...configuration }))
   const main = checkout === undefined ? cli : join(checkout.directory, 'node/cli/main.ts')
   const args = [main, 'run', '--config', file, '--workers', String(workers), ...(options.arguments ?? [])]
-  const env = { ...process.env, CACHE_DIRECTORY: join(directory, 'cache') }
+  const env = { ...process.env, CACHE_DIRECTORY: join(directory, 'cache'), STATE_DIRECTORY: join(directory, 'state') }
   const program = startProgram(owner, checkout?.node ?? process.execPath, args, { core, cwd, env, namespace })
   // A clean stop would wait for the connections that a test has left open.
   owner.teardown(() => program.stop('SIGKILL'))

@@ -20,7 +20,7 @@ import { Backend, Client, until } from '../traffic/proxy/testing/proxy.ts'
 import { freePort } from '../../testing/ports.ts'
 
 class Running {
-  readonly child: ChildProcess
+  child!: ChildProcess
   output = ''
   code: number | null | undefined
   readonly #folder: string
@@ -30,6 +30,17 @@ class Running {
     this.#folder = mkdtempSync(join(tmpdir(), 'haechi-run-test-'))
     this.file = join(this.#folder, 'haechi.yaml')
     this.write(text)
+    this.#start(more, nodeFlags)
+  }
+  /** Stops the process, and starts another with the same file. */
+  async restart(): Promise<void> {
+    this.child.kill('SIGTERM')
+    await this.exits()
+    this.output = ''
+    this.code = undefined
+    this.#start([], [])
+  }
+  #start(more: readonly string[], nodeFlags: readonly string[]): void {
     const main = join(import.meta.dirname, 'main.ts')
     this.child = spawn(
       process.execPath,
@@ -44,7 +55,7 @@ class Running {
         '1',
         ...more,
       ],
-      { stdio: ['ignore', 'pipe', 'pipe'] },
+      { stdio: ['ignore', 'pipe', 'pipe'], env: { ...process.env, STATE_DIRECTORY: this.#folder } },
     )
     this.child.stdout!.on('data', (data: Buffer) => (this.output += data.toString()))
     this.child.stderr!.on('data', (data: Buffer) => (this.output += data.toString()))
@@ -312,6 +323,55 @@ test.serial(
     }
   },
 )
+
+test.serial('bug: 30 visitors keep their members through restarts, also after renames', async (t) => {
+  const members = await Promise.all(['1', '2', '3'].map((name) => Backend.answering(name)))
+  const port = await freePort()
+  const text = (pool: string, prefix: string): string =>
+    JSON.stringify({
+      haechi: 1,
+      pools: [
+        {
+          name: pool,
+          persistence: { type: 'cookie' },
+          healthCheck: { type: 'none' },
+          members: members.map((member, at) => ({ name: prefix + at, address: '127.0.0.1', port: member.port })),
+        },
+      ],
+      listeners: [{ name: 'front', address: '127.0.0.1', port, pool }],
+    })
+  const running = new Running(text('web', 'a'))
+  t.teardown(async () => {
+    running.end()
+    for (const member of members) await member.close()
+  })
+  const visit = async (cookie = ''): Promise<{ member: string; cookie: string | undefined }> => {
+    const client = new Client(port)
+    client.send(`GET / HTTP/1.1\r\nHost: a\r\nCookie: ${cookie}\r\nConnection: close\r\n\r\n`)
+    await client.ends()
+    client.close()
+    return { member: client.text.at(-1)!, cookie: /Set-Cookie: ([^;]+)/.exec(client.text)?.[1] }
+  }
+  await running.says('listener front')
+  const visitors = await Promise.all(Array.from({ length: 30 }, () => visit()))
+  const reload = async (): Promise<void> => {
+    running.child.kill('SIGHUP')
+    await running.says('configuration reloaded')
+  }
+  for (const [pool, prefix, beforeRestart] of [
+    ['shop', 'b', reload],
+    ['store', 'c', undefined],
+  ] as const) {
+    running.write(text(pool, prefix))
+    await beforeRestart?.()
+    await running.restart()
+    await running.says('listener front')
+    t.deepEqual(
+      await Promise.all(visitors.map(({ cookie }) => visit(cookie))),
+      visitors.map(({ member }) => ({ member, cookie: undefined })),
+    )
+  }
+})
 
 test.serial('reloading a long access list does not delay health checks', async (t) => {
   const folder = mkdtempSync(join(tmpdir(), 'haechi-run-test-'))

@@ -2,7 +2,6 @@
  * `haechi run --config FILE`: a standalone proxy. SIGHUP reloads the file (an invalid one changes nothing); SIGTERM and
  * SIGINT drain, and a second one exits at once.
  */
-import { randomBytes } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import { hostname } from 'node:os'
 import { resolve } from 'node:path'
@@ -27,7 +26,8 @@ import { readCertificates, type ParsedPairs } from './commands/config/certificat
 import { serveCertificates } from './run-certificates.ts'
 import type { StandaloneState } from './run-metrics.ts'
 import { deferReloads, onReopenSignals } from './run-signals.ts'
-import { followRenames, noNames, type PersistenceNames } from '../config/change/persistence-names.ts'
+import { minSecretBytes, RunState } from './run-state.ts'
+import { followRenames } from '../config/change/persistence-names.ts'
 import { persistenceSecret } from '../state/sessions/keys.ts'
 import { raiseThisThread } from '../traffic/proxy/worker/thread-priority.ts'
 
@@ -37,7 +37,7 @@ export interface RunOptions {
   readonly workers?: number
   /** The access log file, created on the first write. Default: `access.log` in the working directory. */
   readonly accessLogPath?: string
-  /** At least 16 bytes that authenticate cookies and identify clients. Without it, neither survives a restart. */
+  /** At least 16 bytes that authenticate cookies and identify clients. Default: `run-state.ts` keeps one. */
   readonly secretFile?: string
   /** Where the programs of script checks are; without it such checks fail. */
   readonly checksDirectory?: string
@@ -58,7 +58,6 @@ interface Applied {
   readonly failed: number
 }
 
-const minSecretBytes = 16
 const maxLoggedMembers = 1000
 
 /** How long connections may finish after SIGTERM, milliseconds. */
@@ -122,6 +121,11 @@ function readSecret(file: string): Buffer {
   return secret
 }
 
+function ownName(): string {
+  const name = hostname().toLowerCase()
+  return name.replace(/[^a-z0-9-]/g, '-') || 'haechi'
+}
+
 /** Logs the state of each listener. `served` lists those that need no cluster. */
 function reportListeners(
   document: ConfigurationDocument,
@@ -171,11 +175,10 @@ export async function runStandalone(options: RunOptions): Promise<void> {
   const certificates =
     options.certificates === undefined ? undefined : readCertificates(options.certificates, Date.now(), parsedPairs)
   if (certificates !== undefined && 'error' in certificates) exitWithError(certificates.error)
-  const secret = options.secretFile === undefined ? randomBytes(minSecretBytes) : readSecret(options.secretFile)
-  const nodeId =
-    hostname()
-      .toLowerCase()
-      .replace(/[^a-z0-9-]/g, '-') || 'haechi'
+  const kept = new RunState(options.file, log)
+  let names = await kept.names(first.document)
+  const secret = options.secretFile === undefined ? await kept.secret() : readSecret(options.secretFile)
+  const nodeId = ownName()
   /** Members added in the current second. */
   let newMembers = 0
   const plane: DataPlane = createDataPlane({
@@ -234,12 +237,12 @@ export async function runStandalone(options: RunOptions): Promise<void> {
   await plane.start()
   const tls = await serveCertificates(plane, options, certificates, parsedPairs, log)
   let active = first.document
-  let names: PersistenceNames = noNames
   const apply = (document: ConfigurationDocument): Promise<Applied> => {
     const warnings = [...warningsOf(document), ...services.get(MemoryService).warningsOf(document)]
     for (const { field, message } of warnings) log('warn', `${options.file}: ${field}: ${message}`)
     tls.checkUsage(document)
     names = followRenames(active, document, names)
+    kept.keepNames(document, names)
     active = document
     return discovery.configure(document, applyExpanded)
   }
@@ -267,7 +270,7 @@ export async function runStandalone(options: RunOptions): Promise<void> {
     discovery.stop()
     health.stop()
     await proxy.stop(drainMs)
-    await services.wait('stop')
+    await Promise.all([services.wait('stop'), kept.written])
     process.exit(0)
   }
   process.on('SIGTERM', () => void stop())

@@ -101,7 +101,7 @@ export function addRunCommands(program: Command, context: CommandContext): void 
     .option('--checks <directory>', 'programs that health checks of type script may run')
     .option(
       '--secret <file>',
-      'persistence secret (16 bytes or more), so that cookies stay valid across restarts (default: generated at each start)',
+      'secret of cookies (16 bytes or more), for proxies on several machines to share (default: generated once, and kept in the state directory)',
     )
     .option('--metrics <host:port>', 'serve /metrics and /health here, without authentication (default: off)')
     .action(
