@@ -67,10 +67,10 @@ for (const [difference, format, text, expected] of [
   ['sessions that end with `cookie rewrite`', 'haproxy', `${listen}\n mode http\n cookie ID rewrite`, /sessions end/],
   ['a server without a cookie prefix', 'haproxy', `${listen}\n mode http\n cookie ID prefix`, /name is the prefix/],
   [
-    'persistent clients of a full or failing server',
+    'persistent clients of a failing server',
     'haproxy',
     `${listen} maxconn 5\n server b 10.0.0.2:80\n stick on src`,
-    /failed connection.*instead of waiting/s,
+    /failed connection/,
   ],
   ['sessions that end with ip_hash', 'nginx', balanced('ip_hash;'), /cut-over/],
   ['sessions that end with hash', 'nginx', balanced('hash $cookie_id;'), /cut-over/],

@@ -54,7 +54,7 @@ const challenge = FilterField(
     }),
     clearanceTime: Duration(
       '1h',
-      'How long a solved challenge is valid. Its cookie, `haechi_clearance`, holds for one client address, on all nodes and all routes of no higher `difficulty`. Clocks may differ by 5 minutes. `haechi run` needs `--secret` to keep it over a restart.',
+      'How long a solved challenge is valid. Its cookie, `haechi_clearance`, holds for one client address, on all nodes and all routes of no higher `difficulty`. Clocks may differ by 5 minutes.',
     ),
     exempt: Networks('Addresses and prefixes that are never challenged.'),
   },
