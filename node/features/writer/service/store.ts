@@ -84,6 +84,7 @@ export class SelectionStore {
   /** @returns whether the writes are known to have taken effect */
   async write(writes: readonly RecordWrite[]): Promise<boolean> {
     if (this.#cluster === undefined) return this.#local.write(writes, this.#local.changes + 1).code === 'ok'
-    return (await this.#cluster.submit({ ...commandOf(writes), actor: this.#cluster.systemActor })).ok
+    const result = await this.#cluster.submit({ ...commandOf(writes), actor: this.#cluster.systemActor })
+    return result.ok && result.outcome.code === 'ok'
   }
 }
