@@ -150,7 +150,7 @@ const everyProtocol = {
     listener('tls', 84, 'tls'),
     listener('passthrough', 85, 'passthrough', { protocol: 'tls-passthrough' }),
     listener('tcp', 86, 'dual', { protocol: 'tcp' }),
-    listener('header', 87, 'dual', { proxyProtocol: 'accept' }),
+    listener('header', 87, 'dual', { proxyProtocol: 'accept', trustedSources: [clients.first] }),
     listener('retried', 88, 'retried'),
     listener('udp', 89, 'udp', { protocol: 'udp', udpResponses: 1 }),
     listener('https', 90, 'four', { protocol: 'https', tls: { certificates: ['www'] } }),

@@ -36,7 +36,7 @@ export const exposureMessages = defineMessages('exposure', {
   unknownRefused:
     'Listener {{listener}}: the IP address and unknown hosts would get 403, because they reach the servers of too many sites with different guards. List the names that should be served in a route.',
   anyClientAddress:
-    'Listener {{listener}} trusts every source as a proxy, so a client can state any address and pass the guards that go by address. List only your proxies in `{{field}}`.',
+    'Listener {{listener}} trusts every source, or every private one, as a proxy, so a client can state any address and pass the guards that go by address. List only your proxies in `{{field}}`.',
   uncheckedScript: 'Not checked: which requests script {{name}} refuses or sends elsewhere.',
   uncheckedPattern:
     'Not checked: the guards of all requests that the patterns or conditions of route {{name}} cover. Only examples were tried.',

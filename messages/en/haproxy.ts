@@ -25,6 +25,8 @@ export const haproxyMessages = defineMessages('haproxy', {
   dnsTiming: 'a name is looked up again after its TTL, and keeps its addresses while lookups fail',
 
   // Frontends and binds.
+  privateProxiesOnly:
+    'the PROXY header is believed only from private addresses; list proxies with public addresses in `trustedSources`',
   certificateDirectory:
     '{{file}} seems to be a directory: upload each of its certificates and list them all in `tls.certificates`',
   sniFilters: 'a certificate is chosen by its own names; SNI filters are not read',

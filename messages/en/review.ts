@@ -98,7 +98,7 @@ export const reviewMessages = defineMessages('review', {
     'VIP {{name}} cannot be served: {{address}} is in no subnet of {{nodes}}. Correct the address, or set its interface.',
   noInterface: 'VIP {{name}} cannot be served: there is no interface {{device}} on {{nodes}}.',
   anyProxyHeader:
-    'Listener {{name}} accepts a PROXY header from anyone, so any client can forge its address. List your proxies in `trustedSources`.',
+    'Listener {{name}} believes the PROXY header of every private address, and of no public one. List your proxies in `trustedSources`.',
   anyForwardedHeader:
     'Listener {{name}} passes forwarding headers from any client to the members, so clients can forge them. Use `forwardedHeaders: append` only behind a proxy, and list it in `clientAddress` with `trustedOnly`.',
   inventedKeys:
@@ -115,8 +115,6 @@ export const reviewMessages = defineMessages('review', {
     other:
       '{{count}} certificates in use, such as {{name}}, will be replaced by test certificates from {{directory}}, which browsers reject. Test with a separate account and certificate.',
   },
-  connectionsKept:
-    'The stricter access lists of listener {{name}} apply only to new connections. A client that is connected now keeps its access until it disconnects.',
   natCloses: {
     one: 'Listener {{name}} changes to `forward: nat`, which can reset its {{count}} connection.',
     other: 'Listener {{name}} changes to `forward: nat`, which can reset its {{count}} connections.',

@@ -22,7 +22,8 @@ const names: Readonly<Record<string, Partial<Record<Consequence, string>>>> = {
   haproxy: {
     refuses: `noBind unknownBackend memberAddress passthroughOnlyTls serverNameNeeded certificateDirectory
       invalidAddressRefused bodyLimit`,
-    protection: 'everySourceTrusted forwardedKept checkPasswordVisible refusedAtOnce halfClosedTimeout',
+    protection:
+      'everySourceTrusted privateProxiesOnly forwardedKept checkPasswordVisible refusedAtOnce halfClosedTimeout',
     failure: `serverWithoutFallback serverPool singleActive checkWithoutUser disableOn404 allChecked checkNeedsPort
       checkProxyHeader observe agentLimits settingsOfFirstServer logForwarded checkWaits dnsTiming abortOnCloseTcp
       smtpHello reuseAlways retryMovesClient backupGetsRetries`,

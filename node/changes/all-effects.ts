@@ -125,7 +125,7 @@ async function allEffects(
     ...lostUsers(active, draft, context.state().users),
     ...(await inSlices(exposureHazards(was, now, known, (text) => context.log?.('warn', text)))),
     ...(await inSlices(unfitClientCertificates(active, draft, stores ?? context.state()))),
-    ...(await inSlices(riskySettings(active, draft, overview))),
+    ...(await inSlices(riskySettings(active, draft))),
   ]
   const live = await inTurn(() => effectsOf(effectiveDocument(before), effectiveDocument(after), overview))
   const foreign = await inTurn(() => managerEffects(active, draft, context.state().managers, manager))

@@ -6,14 +6,9 @@ import { effectsOf } from '../review/connections.ts'
 import { riskySettings } from './risky-settings.ts'
 
 const members = [{ name: 'a', address: '192.0.2.1', port: 123 }]
-const accessLists = [
-  { name: 'one', prefixes: ['198.51.100.1'] },
-  { name: 'two', prefixes: ['198.51.100.1', '198.51.100.2'] },
-]
 
 function documentOf(listener: object, sections: object = {}): ConfigurationDocument {
   const checked = validateDocument({
-    accessLists,
     vips: [{ name: 'main', address: '192.0.2.100' }],
     pools: ['app', 'copy'].map((name) => ({ name, members })),
     listeners: [{ name: 'web', vip: 'main', port: 443, pool: 'app', ...listener }],
@@ -23,8 +18,8 @@ function documentOf(listener: object, sections: object = {}): ConfigurationDocum
   return checked.document
 }
 
-function found(before: ConfigurationDocument, after: ConfigurationDocument, live: object = {}): string {
-  return atOnce(riskySettings(before, after, { listeners: [], ...live }))
+function found(before: ConfigurationDocument, after: ConfigurationDocument): string {
+  return atOnce(riskySettings(before, after))
     .map(({ isHard, message, field }) => `${isHard ? 'hard ' : ''}${message.code.replace('review.', '')} ${field}`)
     .join()
 }
@@ -66,19 +61,6 @@ test('another ACME directory for a certificate in use is reported, and a staging
   t.is(found(at('acme.test'), at('other.test')), 'otherAuthority /acme')
   t.is(found(at('acme-staging.test'), at('acme.test')), '')
   t.is(found(at('acme.test', 'www'), at('acme-staging.test', 'www')), '')
-})
-
-test('stricter access lists are reported only for a listener with open connections', (t) => {
-  const change = (before: object, after: object, connections = 1): string =>
-    found(documentOf(before), documentOf(after), { listeners: [{ name: 'web', connections }] })
-  for (const [loose, strict] of [
-    [{}, { allow: ['one'] }],
-    [{ allow: ['two'] }, { allow: ['one'] }],
-    [{ deny: ['one'] }, { deny: ['two'] }],
-  ] as const) {
-    t.is(change(loose, strict), 'connectionsKept /listeners/0')
-    t.deepEqual([change(strict, loose), change(strict, strict), change(loose, strict, 0)], ['', '', ''])
-  }
 })
 
 test('a change from proxy to nat is a hard effect while there are connections, and the way back is none', (t) => {

@@ -8,7 +8,6 @@ import { effectiveDocument } from '../../config/schema/effective.ts'
 import { isEnabled } from '../../config/values/guards.ts'
 import { same } from '../../config/values/same.ts'
 import type { Hazard } from '../review/model/hazard.ts'
-import { keptConnections, type LiveListener } from './kept-connections.ts'
 import { formerRoutes, type ListenerChange, listenerChanges } from './predecessors.ts'
 
 const risk = (object: string, field: string, message: Message): Hazard => ({
@@ -22,20 +21,14 @@ const risk = (object: string, field: string, message: Message): Hazard => ({
 /** These must leave room for the other effects of a change. */
 const maxRisks = 20
 
-export function* riskySettings(
-  active: ConfigurationDocument,
-  draft: ConfigurationDocument,
-  live: { readonly listeners: readonly LiveListener[] },
-): Steps<Hazard[]> {
+export function* riskySettings(active: ConfigurationDocument, draft: ConfigurationDocument): Steps<Hazard[]> {
   const [before, after] = [effectiveDocument(active), effectiveDocument(draft)]
   const hazards = [...changedAuthorities(before, after)]
   for (const change of yield* listenerChanges(before, after)) {
     if (change.listener === change.former) continue
     hazards.push(...forgeableAddresses(change), ...(yield* riskyRoutes(change, after)))
   }
-  return [...hazards, ...(yield* keptConnections(before, after, live.listeners))]
-    .slice(0, maxRisks)
-    .map((hazard) => ({ ...hazard, field: pointerIn(draft, after, hazard.field!) }))
+  return hazards.slice(0, maxRisks).map((hazard) => ({ ...hazard, field: pointerIn(draft, after, hazard.field!) }))
 }
 
 const isLocal = ({ address = '' }: Listener): boolean => address.startsWith('127.') || address === '::1'

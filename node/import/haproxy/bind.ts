@@ -125,6 +125,7 @@ export function readBind(line: Line, start: number, context: Context): Bind[] {
         break
       case 'accept-proxy':
         bind.acceptProxy = true
+        draft.note('differs', line, haproxyMessages.privateProxiesOnly())
         break
       case 'v6only':
         bind.isV6Only = true

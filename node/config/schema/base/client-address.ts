@@ -10,7 +10,7 @@ export const ProxyProtocol = OneOf(['off', 'accept'], {
 export const TrustedSources = Type.Array(Type.String({ pattern: prefixPattern, maxLength: 49 }), {
   maxItems: 256,
   description:
-    'Addresses and prefixes of trusted proxies that send a PROXY protocol header. Connections from other sources are served without one, using their own address. Left out or empty: every connection must have one.',
+    'Addresses and prefixes of trusted proxies that send a PROXY protocol header. Connections from other sources are served without one, using their own address. Left out or empty: every connection must have one, but its addresses are used only if it comes from a private, loopback or link-local address.',
 })
 
 export const ClientAddress = Type.Object(

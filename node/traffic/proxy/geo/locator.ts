@@ -87,7 +87,7 @@ const privateNetworks = {
   ],
 } as const
 
-function isPrivate(family: 4 | 6, words: Uint32Array): boolean {
+export function isPrivate(family: 4 | 6, words: Uint32Array): boolean {
   if (family === 6 && (words[0]! | words[1]! | words[2]!) === 0 && words[3] === 1) return true
   return privateNetworks[family].some(([network, bits]) => (words[0]! ^ network) >>> (32 - bits) === 0)
 }

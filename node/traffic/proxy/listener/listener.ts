@@ -296,9 +296,9 @@ export class Listening {
       this.#worker,
       this.runtime,
       connection,
-      (rest) => {
+      (rest, isBelieved) => {
         entry.remove()
-        if (connection.remoteAddress === proxyAddress)
+        if (isBelieved && connection.remoteAddress === proxyAddress)
           for (const filter of connectionFilters) filter.onProxy?.(this.#worker, this.runtime.plan, proxyAddress)
         const sourceSlot = this.#enter(connection)
         if (sourceSlot === refused) gone()

@@ -11,7 +11,7 @@ export interface Layer4Plan {
   readonly transparent: boolean
   /** Connections begin with a PROXY header… */
   readonly proxyProtocol: boolean
-  /** …if they come from here; undefined: from everywhere. */
+  /** …if they come from here; undefined: from everywhere, but only those of private addresses are believed. */
   readonly trusted: AddressSetData | undefined
   readonly udpTimeoutMs: number
   /** The session ends after this many responses per client datagram; 0: no limit. */

@@ -1,9 +1,13 @@
 /** Reads the PROXY header of an accepted connection, which then continues with the addresses from the header. */
+import { isPrivate } from '../geo/locator.ts'
+import { parseAddress } from '../shared/address.ts'
 import { noEntry } from '../shared/linked-list.ts'
 import type { ListenerRuntime, Runtime, Timed } from '../runtime/runtime.ts'
 import type { ErrorCode } from '../shared/error-codes.ts'
 import type { Connection, ConnectionOwner } from '../transport/transport.ts'
 import { maxProxyHeaderBytes, readProxyHeader, scanProxyHeader } from '../transport/proxy-protocol.ts'
+
+const words = new Uint32Array(4)
 
 export class ProxyHeaderReader implements ConnectionOwner, Timed {
   #timed = noEntry
@@ -11,7 +15,7 @@ export class ProxyHeaderReader implements ConnectionOwner, Timed {
   readonly #listener: ListenerRuntime
   readonly #connection: Connection
   readonly #sinceMs: number
-  readonly #done: (rest: Buffer | undefined) => void
+  readonly #done: (rest: Buffer | undefined, isBelieved: boolean) => void
   readonly #failed: () => void
   /** The bytes received so far; undefined unless the header is fragmented. */
   #kept: Buffer | undefined
@@ -26,7 +30,7 @@ export class ProxyHeaderReader implements ConnectionOwner, Timed {
     runtime: Runtime,
     listener: ListenerRuntime,
     connection: Connection,
-    done: (rest: Buffer | undefined) => void,
+    done: (rest: Buffer | undefined, isBelieved: boolean) => void,
     failed: () => void,
   ) {
     this.#runtime = runtime
@@ -69,11 +73,26 @@ export class ProxyHeaderReader implements ConnectionOwner, Timed {
       return
     }
     const endpoints = readProxyHeader(buffer, start, length)
-    if (endpoints !== undefined) connection.announce(endpoints)
+    const isForeign = !this.#isBelieved(endpoints?.source)
+    if (endpoints !== undefined && !isForeign) connection.announce(endpoints)
     // The header ends in this piece.
     const from = pieceStart + length - before
     this.#end()
-    this.#done(from < pieceEnd ? Buffer.from(piece.subarray(from, pieceEnd)) : undefined)
+    this.#done(from < pieceEnd ? Buffer.from(piece.subarray(from, pieceEnd)) : undefined, !isForeign)
+  }
+
+  /** Without `trustedSources`, only a sender with a private address may speak for another client. */
+  #isBelieved(named: string | undefined): boolean {
+    const { name, layer4 } = this.#listener.plan
+    if (layer4.trusted !== undefined) return true
+    const sender = this.#connection.remoteAddress
+    const family = parseAddress(sender.split('%', 1)[0]!, words)
+    if (family !== 0 && isPrivate(family, words)) return true
+    if (named !== undefined && named !== sender)
+      this.#runtime.failures.add(
+        `listener ${name} ignores the client address in a PROXY header from a public address; list its proxies in trustedSources`,
+      )
+    return false
   }
 
   ended(): void {

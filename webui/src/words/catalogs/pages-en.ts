@@ -1324,7 +1324,8 @@ export const pagesEn = {
     accept: 'Accept PROXY protocol',
     acceptHint: 'Version 1 or 2, from a proxy in front.',
     trusted: 'Trusted sources',
-    trustedHint: 'Only these sources send the PROXY header. Empty: all clients must send it.',
+    trustedHint:
+      'Only these sources send the PROXY header. Empty: all must send it, and only private addresses are believed.',
     send: 'Send PROXY protocol',
     sendHint: 'Passes the client address; members must accept it.',
     off: 'None',

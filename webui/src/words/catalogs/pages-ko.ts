@@ -1318,7 +1318,8 @@ export const pagesKo: WithoutSingular<typeof pagesEn> = {
     accept: 'PROXY 헤더 받기',
     acceptHint: '앞단 프록시가 보내는 버전 1 또는 2.',
     trusted: '허용할 출발지',
-    trustedHint: '그 밖의 클라이언트는 헤더가 없습니다. 비우면 모두 헤더가 있어야 합니다.',
+    trustedHint:
+      '그 밖의 클라이언트는 헤더가 없습니다. 비우면 모두 헤더가 있어야 하며, 사설 주소가 보낸 헤더만 신뢰합니다.',
     send: '멤버로 보내는 PROXY 헤더',
     sendHint: '클라이언트 주소를 알립니다. 멤버가 지원해야 합니다.',
     off: '보내지 않음',

@@ -37,7 +37,7 @@ export const exposure: Translation<typeof exposureMessages> = {
   unknownRefused:
     '리스너 {{listener}}: 보호 설정이 서로 다른 사이트가 너무 많이 같은 서버를 사용하므로 IP 주소와 알 수 없는 호스트는 403을 받습니다. 서비스할 이름을 라우트에 지정하십시오.',
   anyClientAddress:
-    '리스너 {{listener}}이(가) 모든 출발지를 프록시로 신뢰하므로 클라이언트가 임의의 주소를 제시하여 주소 기반 제한을 통과할 수 있습니다. `{{field}}`에는 실제 프록시만 지정하십시오.',
+    '리스너 {{listener}}이(가) 모든 출발지 또는 모든 사설 출발지를 프록시로 신뢰하므로 클라이언트가 임의의 주소를 제시하여 주소 기반 제한을 통과할 수 있습니다. `{{field}}`에는 실제 프록시만 지정하십시오.',
   uncheckedScript: '검사하지 않음: 스크립트 {{name}}이(가) 거부하거나 다른 곳으로 보내는 요청.',
   uncheckedPattern:
     '검사하지 않음: 라우트 {{name}}의 패턴이나 조건에 해당하는 모든 요청의 보호 설정. 예시만 확인했습니다.',

@@ -26,6 +26,7 @@ export const haproxy: Translation<typeof haproxyMessages> = {
   dnsTiming: 'TTL이 지나면 이름을 다시 조회하며, 조회에 실패하는 동안에는 기존 주소를 유지합니다.',
 
   // Frontends and binds.
+  privateProxiesOnly: '사설 주소가 보낸 PROXY 헤더만 신뢰합니다. 공인 주소의 프록시는 `trustedSources`에 지정하십시오.',
   certificateDirectory: '{{file}}은(는) 디렉터리로 보입니다. 인증서를 각각 가져온 뒤 모두 지정하십시오.',
   sniFilters: '인증서에 있는 이름으로 인증서를 선택하며 SNI 필터는 읽지 않습니다.',
   verifyNeedsCaFile: 'ca-file이 없으면 클라이언트 인증서를 검증할 수 없습니다.',

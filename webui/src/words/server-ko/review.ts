@@ -87,7 +87,7 @@ export const review: Translation<typeof reviewMessages> = {
     'VIP {{name}}을(를) 서비스할 수 없습니다. {{address}}은(는) {{nodes}}의 어느 서브넷에도 속하지 않습니다. 주소를 고치거나 인터페이스를 지정하십시오.',
   noInterface: 'VIP {{name}}을(를) 서비스할 수 없습니다. {{nodes}}에 인터페이스 {{device}}이(가) 없습니다.',
   anyProxyHeader:
-    '리스너 {{name}}은(는) 누가 보낸 PROXY 헤더든 받으므로 클라이언트가 주소를 위조할 수 있습니다. `trustedSources`에 프록시를 지정하십시오.',
+    '리스너 {{name}}은(는) 모든 사설 주소의 PROXY 헤더를 신뢰하고, 공인 주소의 헤더는 신뢰하지 않습니다. `trustedSources`에 프록시를 지정하십시오.',
   anyForwardedHeader:
     '리스너 {{name}}은(는) 모든 클라이언트의 전달 헤더를 멤버에 넘기므로 클라이언트가 이를 위조할 수 있습니다. `forwardedHeaders: append`는 프록시 뒤에서만 사용하고, `clientAddress`에 그 프록시와 `trustedOnly`를 지정하십시오.',
   inventedKeys:
@@ -98,8 +98,6 @@ export const review: Translation<typeof reviewMessages> = {
     '사용 중인 인증서 {{count}}개({{name}} 포함)가 {{directory}}에서 발급한 인증서로 교체됩니다. 클라이언트가 이 CA를 신뢰해야 합니다.',
   stagingAuthority:
     '사용 중인 인증서 {{count}}개({{name}} 포함)가 브라우저가 거부하는 {{directory}}의 테스트 인증서로 교체됩니다. 별도 계정과 인증서로 테스트하십시오.',
-  connectionsKept:
-    '리스너 {{name}}의 강화된 접근 목록은 새 연결에만 적용됩니다. 지금 연결된 클라이언트는 연결을 끊을 때까지 접근할 수 있습니다.',
   natCloses: '리스너 {{name}}이(가) `forward: nat`으로 바뀌어 연결 {{count}}개가 재설정될 수 있습니다.',
   pairSplitBrain:
     '두 노드가 서로 통신하지 못하는데 클라이언트는 양쪽에 연결할 수 있으면 두 노드가 모두 VIP를 서비스합니다. 위트니스를 추가하면 이 위험 없이 페일오버할 수 있습니다.',
