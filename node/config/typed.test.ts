@@ -212,3 +212,17 @@ test('non-ASCII paths are stored percent-encoded', (t) => {
     match: { pathsExact: ['/%C3%A9'], pathRegex: '^/(?:%C3%A9)+' },
   })
 })
+
+test('requestBuffering takes 4 GiB by default, 1 MiB if larger bodies are streamed, and any written size', (t) => {
+  const sizes = [
+    {},
+    { oversizedBody: 'stream' },
+    { maxBytes: 2 ** 20 },
+    { oversizedBody: 'stream', maxBytes: 4096 },
+  ].map((requestBuffering) => {
+    const listener = { name: 'web', address: '127.0.0.1', port: 80, pool: 'app', requestBuffering }
+    const result = validateInput({ haechi: 1, pools: [{ name: 'app' }], listeners: [listener] })
+    return result.ok ? result.document.listeners[0]!.requestBuffering!.maxBytes : result.problems
+  })
+  t.deepEqual(sizes, [2 ** 32, 2 ** 20, 2 ** 20, 4096])
+})

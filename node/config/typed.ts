@@ -30,6 +30,7 @@ import { checkSteps, type ValidationResult } from './validate.ts'
 import { oddSpace } from './yaml-causes.ts'
 import { isFields } from './values/fields.ts'
 import { encodeNonAscii, encodeNonAsciiInPattern } from './values/path.ts'
+import { bufferBytes } from './values/request-buffering.ts'
 import { siteRuleMessages } from '../../messages/en/site-rules.ts'
 
 export interface InputOptions {
@@ -137,6 +138,8 @@ class Normalizer {
       const child = this.value(typed[key], properties[key]!, field, key)
       if (child !== typed[key]) result = { ...result, [key]: child }
     }
+    if (name === 'requestBuffering' && result['oversizedBody'] === 'stream')
+      return { maxBytes: bufferBytes.streamedDefault, ...result }
     return 'address' in properties ? this.#splitAddress(result, properties, field) : result
   }
 

@@ -2,10 +2,10 @@
 const mebibyte = 1024 * 1024
 
 export const bufferBytes = {
-  /** The schema's default of `maxBytes`, which stored documents contain. Read it with `maxBufferedBytes`. */
-  bodyDefault: mebibyte,
-  /** The limit of a `requestBuffering` that sets none. Pushes to git and registries need more than 1 MiB. */
-  impliedMax: 4096 * mebibyte,
+  /** Pushes to git and registries need far more than a body in memory. */
+  bodyDefault: 4096 * mebibyte,
+  /** The default with `oversizedBody: stream`, which refuses nothing and does not use the disk. */
+  streamedDefault: mebibyte,
   /** The largest body in memory. */
   memoryMax: 64 * mebibyte,
   /** Imported configurations get no higher limit, so that one body cannot take the default disk space. */
@@ -14,12 +14,6 @@ export const bufferBytes = {
   ingressDefault: 64 * mebibyte,
   leastFree: 256 * mebibyte,
 } as const
-
-/** The largest body that these settings buffer. With `stream`, nothing is refused, so the default stays as it is. */
-export function maxBufferedBytes(settings: { readonly maxBytes: number; readonly oversizedBody: string }): number {
-  const isDefault = settings.maxBytes === bufferBytes.bodyDefault && settings.oversizedBody === 'reject'
-  return isDefault ? bufferBytes.impliedMax : settings.maxBytes
-}
 
 /** The defaults of `requestBuffers`. */
 export const bufferDefaults = {

@@ -21,7 +21,7 @@ const requestBuffering = FilterField(
       1,
       tebibyte,
       bufferBytes.bodyDefault,
-      'The largest body that is buffered. With `oversizedBody: reject`, the default value 1048576 stands for 4 GiB; to refuse bodies above 1 MiB, set `maxRequestBodyBytes`. `requestBuffers.maxDiskBytes` also limits it.',
+      'The largest body that is buffered. `requestBuffers.maxDiskBytes` also limits it. So does `maxRequestBodyBytes`. With `oversizedBody: stream`, the default is 1 MiB.',
     ),
     oversizedBody: OneOf(['reject', 'stream'], {
       default: 'reject',

@@ -10,7 +10,7 @@ export const en = {
   fields: {
     requestBuffering: {
       bodies: ['Bodies', 'gRPC calls and WebSockets are never buffered.'],
-      maxBytes: ['Maximum size', 'Of one body. With Reject, 1048576 stands for 4 GiB. At most 64 MiB with Stream.'],
+      maxBytes: ['Maximum size', 'Of one body. At most 64 MiB with Stream.'],
       oversizedBody: ['Larger bodies', 'A streamed body gets no Content-Length.'],
     },
     requestBuffers: {

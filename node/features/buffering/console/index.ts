@@ -7,8 +7,6 @@ export const buffering: ConsoleFeature = {
   slots: {
     forms: async () => ({
       filters: { requestBuffering: { order: 95, main: ['bodies', 'maxBytes', 'oversizedBody'] } },
-      // Shows the limit that the schema's default stands for.
-      initial: { requestBuffering: { maxBytes: 4 * 2 ** 30 } },
       shared: ['requestBuffers'],
     }),
   },

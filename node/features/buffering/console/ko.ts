@@ -12,10 +12,7 @@ export const ko: typeof en = {
   fields: {
     requestBuffering: {
       bodies: ['대상 본문', 'gRPC 호출과 WebSocket은 버퍼링하지 않습니다.'],
-      maxBytes: [
-        '최대 크기',
-        '본문 하나의 크기입니다. 거부에서는 1048576이 4 GiB를 뜻합니다. 스트리밍에서는 최대 64 MiB입니다.',
-      ],
+      maxBytes: ['최대 크기', '본문 하나의 크기입니다. 스트리밍에서는 최대 64 MiB입니다.'],
       oversizedBody: ['더 큰 본문', '스트리밍하는 본문에는 Content-Length를 추가하지 않습니다.'],
     },
     requestBuffers: {

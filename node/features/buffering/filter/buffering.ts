@@ -1,7 +1,6 @@
 /** Pauses a request until its body has been read, and gives it a Content-Length. */
 import type { Message } from '../../../../messages/message.ts'
 import type { SettingsOf } from '../../../config/schema/filter-settings.ts'
-import { maxBufferedBytes } from '../../../config/values/request-buffering.ts'
 import type { BodyHolder } from '../../../traffic/proxy/filters/core/body-budget.ts'
 import { ruleOf } from '../../../traffic/proxy/filters/core/rule.ts'
 import { isTurnedOff, settingsOf } from '../../../traffic/proxy/filters/core/settings.ts'
@@ -46,14 +45,7 @@ export const requestBuffering: FilterFactory = (context) => {
       `request body above requestBuffering.maxBytes (${settings.maxBytes}) on ${where}: sent without Content-Length, which some applications read as empty`,
     )
   const logRefusal = ({ text }: Message): void => failures.add(`request body refused on ${where}: ${text}`)
-  const route = {
-    ...settings,
-    maxBytes: maxBufferedBytes(settings),
-    rule,
-    warn,
-    logRefusal,
-    buffers: WorkerBuffers.of(context.runtime),
-  }
+  const route = { ...settings, rule, warn, logRefusal, buffers: WorkerBuffers.of(context.runtime) }
   return {
     rules: [rule],
     onRequestHead: (exchange, head) => (exchange.hasBody ? begin(route, exchange, head) : Verdict.continue),

@@ -62,7 +62,7 @@ test('a body on disk survives a failed connection, and is sent as fast as the me
   }
 })
 
-test('bug: requestBuffering without maxBytes takes a body above 1 MiB, unless maxRequestBodyBytes refuses it', async (t) => {
+test('bug: requestBuffering without maxBytes takes a body above 1 MiB, and a written limit of 1 MiB holds', async (t) => {
   const large = body.repeat(3)
   const { proxy, post, untilStored, untilFiles } = siteWith(t, {}, { requestBuffering: {} })
   post(large)
@@ -70,7 +70,7 @@ test('bug: requestBuffering without maxBytes takes a body above 1 MiB, unless ma
   proxy.last.connects()
   await untilFiles(0)
   t.true(proxy.last.sent.endsWith(`ength: ${large.length}\r\n\r\n${large}`))
-  const limited = siteWith(t, {}, { requestBuffering: {}, maxRequestBodyBytes: 2 ** 20 })
+  const limited = siteWith(t, {}, { requestBuffering: { maxBytes: 2 ** 20 } })
   t.is(await limited.refusalOf(limited.post(large)), '413')
 })
 

@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
 import type { ConfigurationDocument } from '../../../config/schema/document.ts'
 import { usesOf } from '../../../config/schema/filter-settings.ts'
-import { bufferDefaults, maxBufferedBytes } from '../../../config/values/request-buffering.ts'
+import { bufferDefaults } from '../../../config/values/request-buffering.ts'
 import type { Page } from '../../../observe/metrics/metrics.ts'
 import { standaloneCacheDirectory } from '../../../services/cache-directory.ts'
 import type { Service, ServiceContext } from '../../../services/context.ts'
@@ -25,9 +25,7 @@ export class BufferingService implements Service {
     const { channels, cluster, proxy } = this.#context
     const limits = { ...bufferDefaults, ...document.requestBuffers }
     const uses = usesOf(document, 'requestBuffering')
-    const descriptors = uses.some(({ settings }) => maxBufferedBytes(settings) > limits.memoryBytesPerBody)
-      ? maxFiles
-      : 0
+    const descriptors = uses.some(({ settings }) => settings.maxBytes > limits.memoryBytesPerBody) ? maxFiles : 0
     if (descriptors !== this.#descriptors) proxy.reserveDescriptors(descriptors - this.#descriptors)
     this.#descriptors = descriptors
     const state = {
