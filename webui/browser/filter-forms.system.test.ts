@@ -138,6 +138,8 @@ withBrowser('filters are set on a listener, and a route inherits, replaces or tu
     await expand(page.getByTestId('auth-providers'))
     const provider = await addProvider(page, 'jwt', 'tokens')
     await field(provider, 'JWKS URL').fill('https://login.example.com/keys')
+    await field(provider, 'Issuer').fill('https://login.example.com')
+    await enter(field(provider, 'Audiences'), 'shop')
     const shared = await expand(page.getByTestId('filter-settings'))
     await choose(field(shared, 'Country database'), 'countries')
     await field(shared, 'WAF processes').fill('3')
