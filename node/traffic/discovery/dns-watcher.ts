@@ -253,7 +253,7 @@ export class DnsWatcher {
     const addresses = new Set([...preferred, ...other].map(({ address }) => address))
     const hasStates =
       users.some(({ member }) => (member.overrides ?? []).length > 0) ||
-      this.#document?.servers?.some(({ address, state }) => state !== 'enabled' && addresses.has(address)) === true
+      this.#document?.servers?.some(({ address }) => addresses.has(address)) === true
     const suspects = users.filter(({ member }) => member.state !== 'disabled' && suspectPorts.has(member.port))
     const ports = otherFamily?.ports.filter((port) => users.some(({ member }) => member.port === port)) ?? []
     const chosen = await chooseFamily(hasStates ? [] : suspects, { preferred, other }, ports, this.#options.probe)
