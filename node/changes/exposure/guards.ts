@@ -6,7 +6,7 @@ import { durationMs } from '../../config/values/duration.ts'
 import { isEnabled, type siteGuardNames } from '../../config/values/guards.ts'
 import { inspectedPart } from '../../features/assessments.ts'
 import type { FilterName } from '../../config/schema/filter-settings.ts'
-import { inheritedGuard } from '../../config/values/inherited-guards.ts'
+import { inheritedGuard } from '../../config/sites/inherited-guards.ts'
 import { isListed } from '../../traffic/proxy/control/address-lists.ts'
 import type { Prefixes } from './clients.ts'
 

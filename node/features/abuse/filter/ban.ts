@@ -5,7 +5,7 @@ import {
   type FilterFactory,
   type ObservedExchange,
 } from '../../../traffic/proxy/http/filter.ts'
-import { inheritedGuard } from '../../../config/values/inherited-guards.ts'
+import { inheritedGuard } from '../../../config/sites/inherited-guards.ts'
 import { buildAddressSet } from '../../../traffic/proxy/shared/address-set.ts'
 import { AuthAllowance } from './auth-allowance.ts'
 import { banListOf, hasBans } from './ban-list.ts'

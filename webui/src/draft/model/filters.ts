@@ -62,3 +62,6 @@ export function withMode(
   if (mode === 'on') return withOptional<Settings, string>(kept ?? inherited ?? fresh, 'enabled', undefined)
   return kept === undefined && listener === undefined ? undefined : { ...(kept ?? unset), enabled: false }
 }
+
+/** Whether a route with its own settings keeps the listener's other guards (node/config/sites/inherited-guards.ts). */
+export const isInheritedInPart = (name: string): boolean => ['access', 'ban', 'geo'].includes(name)

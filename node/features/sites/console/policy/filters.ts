@@ -1,10 +1,14 @@
 /** What a filter's switch does to a site or path, and where else the filter is set. Pure. */
 import { sameValue } from '../../../../../webui/src/draft/model/difference.ts'
-import { isOn, settingsOf, withMode, type Settings } from '../../../../../webui/src/draft/model/filters.ts'
+import {
+  isInheritedInPart,
+  isOn,
+  settingsOf,
+  withMode,
+  type Settings,
+} from '../../../../../webui/src/draft/model/filters.ts'
 import { metadataAt } from '../../../../../webui/src/draft/model/metadata.ts'
 import { partsOf, policyHref, type SitePolicy } from '../../../../../webui/src/draft/model/sites.ts'
-import type { FilterName } from '../../../../config/schema/filter-settings.ts'
-import { inheritedGuard } from '../../../../config/values/inherited-guards.ts'
 import type { SiteRoute } from '../page/model.ts'
 
 /** The fields that add up. Of every other filter, the most specific setting applies. */
@@ -36,8 +40,8 @@ export function sourcesOf({ routes, sites }: Surroundings, field: string): Sourc
     const href = `/listeners/${listener.name}`
     const [own, inherited] = [settingsOf(route, field), settingsOf(listener, field)]
     // A route replaces its listener's filters, but not its rate limit, its access lists or the guards that it leaves out.
-    add('listener', listener.name, href, inheritedGuard(field as FilterName, listener, route))
-    if (own === undefined || field === 'rateLimit') add('listener', listener.name, href, inherited)
+    const keepsListener = own === undefined || field === 'rateLimit' || (isOn(own) && isInheritedInPart(field))
+    if (keepsListener) add('listener', listener.name, href, inherited)
     if (field === 'access' && (listener.allow?.length || listener.deny?.length))
       add('listener', listener.name, href, {})
     add('route', id, `${href}?route=${route.name}`, own, !isGuard || isOn(inherited))

@@ -1,7 +1,7 @@
 /** How a guard runs for the layers of a site policy, in addition to its route or listener. */
 import type { FilterName } from '../../../../config/schema/filter-settings.ts'
 import type { Layer, PolicySettings } from '../../../../config/sites/policy.ts'
-import { inheritedGuard } from '../../../../config/values/inherited-guards.ts'
+import { inheritedGuard } from '../../../../config/sites/inherited-guards.ts'
 import { same } from '../../../../config/values/same.ts'
 import type { ChainEntry, FilterContext, FilterExchange } from '../../http/filter.ts'
 import { settingsOf } from './settings.ts'

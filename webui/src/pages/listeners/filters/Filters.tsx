@@ -1,10 +1,10 @@
 /** The edge filters of a listener or a route, in the order in which a request passes them. */
 import { useTranslation } from 'react-i18next'
-import { isInheritedInPart } from '../../../../../node/config/values/inherited-guards.ts'
 import { useEditing } from '../../../draft/document.tsx'
 import { ChoiceField } from '../../../draft/Fields.tsx'
 import { FoldingPanel, FoldingPart } from '../../../draft/Fold.tsx'
 import {
+  isInheritedInPart,
   isOn,
   settingsOf,
   withMode,

@@ -4,7 +4,7 @@
  * add up, and `enabled: false` lifts everything. Pure.
  */
 import type { FilterName, SettingsOf } from '../schema/filter-settings.ts'
-import { isEnabled } from './guards.ts'
+import { isEnabled } from '../values/guards.ts'
 
 type Owner = { readonly [Name in FilterName]?: SettingsOf<Name> | undefined }
 type Remainder<Name extends FilterName> = (
@@ -50,9 +50,6 @@ const ban: Remainder<'ban'> = ({ requests, errors, ...listener }, route) => {
 
 const remainders: Readonly<Record<string, unknown>> = { access, geo, ban }
 
-/** Whether a route's own setting of this filter can leave a part of the listener's. */
-export const isInheritedInPart = (name: string): boolean => Object.hasOwn(remainders, name)
-
 /** By the settings of the route and of the listener, so that users can keep what they prepare for a result. */
 const known = new WeakMap<object, WeakMap<object, unknown>>()
 
@@ -63,7 +60,7 @@ export function inheritedGuard<Name extends FilterName>(
   route: Owner | undefined,
 ): SettingsOf<Name> | undefined {
   const [outer, own] = [listener[name], route?.[name]] as [SettingsOf<Name>, SettingsOf<Name>]
-  if (!isInheritedInPart(name) || !isEnabled(outer) || !isEnabled(own)) return undefined
+  if (!Object.hasOwn(remainders, name) || !isEnabled(outer) || !isEnabled(own)) return undefined
   const results = known.get(own) ?? new WeakMap<object, unknown>()
   if (!results.has(outer)) known.set(own, results.set(outer, (remainders[name] as Remainder<Name>)(outer, own)))
   return results.get(outer) as SettingsOf<Name> | undefined
