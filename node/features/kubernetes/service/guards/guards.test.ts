@@ -2,6 +2,7 @@ import test from 'ava'
 import { keepManaged, protectManaged, withoutManaged } from '../../../../config/change/managed.ts'
 import { idleRouteFields } from '../../../../config/rules/route-fields.ts'
 import type { Route } from '../../../../config/schema/document.ts'
+import { gateway, planOf, route as gatewayRoute } from '../gateway/testing/objects.ts'
 import { objectName } from '../model/names.ts'
 import type { Ingress } from '../model/objects.ts'
 import type { Plan } from '../model/plan.ts'
@@ -190,6 +191,33 @@ test("bug: a Service gets no client's identity headers through another Ingress",
   const login = { 'auth-url': 'http://web.shop.svc.cluster.local/', 'auth-response-headers': 'X-User, Authorization' }
   t.deepEqual(await removed(login), [['x-user'], []])
   t.deepEqual(await removed({ 'auth-tls-secret': 'ca' }), [certificateHeaders, certificateHeaders])
+})
+
+test("bug: a Service gets no client's identity headers through a Gateway", async (t) => {
+  const adding = {
+    filters: [{ type: 'RequestHeaderModifier', requestHeaderModifier: { add: [{ name: 'X-User', value: 'guest' }] } }],
+    backendRefs: [{ name: 'api', port: 80 }],
+  }
+  const objects = [
+    gateway([{}, { protocol: 'TLS', port: 443, tls: { mode: 'Passthrough' } }]),
+    gatewayRoute('HTTPRoute', 'shop/same', 'shop/api', { hostnames: ['same.test'] }),
+    gatewayRoute('GRPCRoute', 'shop/grpc', 'shop/api', { hostnames: ['grpc.test'] }),
+    gatewayRoute('HTTPRoute', 'shop/other', 'shop/web', { hostnames: ['other.test'] }),
+    gatewayRoute('HTTPRoute', 'shop/adds', 'shop/api', { hostnames: ['adds.test'], rules: [adding] }),
+    gatewayRoute('TLSRoute', 'shop/tls', 'shop/api', { hostnames: ['tls.test'] }),
+  ]
+  const editsWith = async (values: Values) => {
+    const { document } = await planOf(objects, { ingresses: [annotated(admin, values)], referenced })
+    const routes = document.listeners.flatMap((listener) => listener.routes)
+    return (name: string) => routes.find(({ hosts }) => hosts.includes(`${name}.test`))!.headers
+  }
+  const login = await editsWith({ 'auth-url': 'http://web.shop.svc.cluster.local/', 'auth-response-headers': 'X-User' })
+  for (const name of ['same', 'grpc']) t.deepEqual(login(name)?.removeRequest, ['x-user'])
+  for (const name of ['other', 'tls']) t.falsy(login(name)?.removeRequest.length)
+  t.like(login('adds')!.setRequest, [{ name: 'X-User', value: 'guest' }])
+  t.falsy(login('adds')!.setRequest[0]!.append)
+  t.deepEqual((await editsWith({ 'auth-tls-secret': 'ca' }))('same')?.removeRequest, certificateHeaders)
+  t.true((await editsWith({}))('adds')!.setRequest[0]!.append)
 })
 
 test('of two Ingresses with one path, that with the stronger guard wins', async (t) => {

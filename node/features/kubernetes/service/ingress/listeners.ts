@@ -4,6 +4,7 @@ import type { withManaged } from '../../../../config/change/managed.ts'
 import type { ConfigurationDocument, Route } from '../../../../config/schema/document.ts'
 import { familyOf } from '../../../../config/values/address.ts'
 import type { Steps } from '../../../../base/slices/steps.ts'
+import type { IdentitySources } from '../guards/identity.ts'
 import type { Candidate } from '../model/candidate.ts'
 import { certificateName, objectName, ownerOf } from '../model/names.ts'
 import { keyOf, secretKeysOf, type Ingress } from '../model/objects.ts'
@@ -36,6 +37,7 @@ interface IngressAssembly {
   /** What the Ingresses add to the document. */
   readonly shared: Parameters<typeof withManaged>[1][number]
   readonly routes: readonly Route[]
+  readonly identities: IdentitySources
   readonly certificates: readonly string[]
   readonly conflictsOf: (ingress: Ingress) => Message[]
 }
@@ -114,5 +116,5 @@ export function* assembleIngresses(input: AssemblyInput, ingresses: readonly Can
     ...(conflicts.get(keyOf(ingress)) ?? []),
     ...secretKeysOf(ingress).flatMap((key) => chosen.refusals.get(key) ?? []),
   ]
-  return { shared, routes, certificates, conflictsOf }
+  return { shared, routes, identities: { routes, pools, forward: providers.forward }, certificates, conflictsOf }
 }

@@ -66,7 +66,7 @@ export function* routeLists(
   const pools = [...mains.flatMap((one) => formOf(one)!.pools), ...canaryPools].filter(({ name }) => used.has(name))
   const solvers = level < 6 ? [] : solverRoutes(admitted)
   return {
-    routes: withoutForgedIdentity(routes, pools, providers.forward),
+    routes: withoutForgedIdentity({ routes, pools, forward: providers.forward }),
     solvers,
     passed,
     pools,

@@ -50,7 +50,9 @@ export function poolOf(name: string, managedBy: string, service: Service, port: 
 }
 
 /** A text that is equal for the pools of one port of a Service. Undefined: the pool has no servers. */
-export function backendOf({ discover, members }: Pool): string | undefined {
+export function backendOf({ discover, members = [] }: Partial<Pool>): string | undefined {
   const [source] = discover ?? []
-  return source === undefined ? members[0]?.port.toString() : `${source.namespace}/${source.service}:${source.portName}`
+  return source === undefined
+    ? members[0]?.port.toString()
+    : `${source.namespace}/${source.service}:${source.portName ?? ''}`
 }

@@ -7,6 +7,7 @@ import { level5Limits, newerFields } from '../../../../config/levels.ts'
 import { checkSteps, type ValidationResult } from '../../../../config/validate.ts'
 import type { Steps } from '../../../../base/slices/steps.ts'
 import type { GatewayPlan } from '../gateway/plan.ts'
+import { gatewaysWithoutForgedIdentity } from '../guards/identity.ts'
 import { assembleIngresses, type AssemblyInput } from '../ingress/listeners.ts'
 import { formOf, type Candidate } from '../model/candidate.ts'
 import type { Ingress } from '../model/objects.ts'
@@ -29,7 +30,7 @@ export function* assemble(
 ): Steps<Assembly> {
   const { document, connection } = input
   const ingresses = candidates.filter(({ kind }) => kind === 'Ingress')
-  const { shared, routes, certificates, conflictsOf } = yield* assembleIngresses(input, ingresses)
+  const { shared, routes, identities, certificates, conflictsOf } = yield* assembleIngresses(input, ingresses)
   const value = withManaged(document, [
     managedObjects(document, (owner) => connectionOfOwner(owner) !== connection),
     ...withSharedVips(
@@ -38,7 +39,7 @@ export function* assemble(
         .map((candidate) => withDenyLists(formOf(candidate)!, input.settings.policy)),
     ),
     ...(ingresses.length === 0 ? [] : [withPolicy(shared, input.settings.policy)]),
-    withPolicy(yield* gateways.assemble(candidates), input.settings.policy),
+    withPolicy(gatewaysWithoutForgedIdentity(yield* gateways.assemble(candidates), identities), input.settings.policy),
   ])
   yield
   // A plan above the cluster's level would be refused as a whole, and no object would be applied during an upgrade.
