@@ -219,6 +219,29 @@ test('bug: a redirect that follows a login keeps the login', (t) => {
   }
 })
 
+test('bug: a redirect whose target a later rule changes keeps the login, and its target', (t) => {
+  const edits = 'http-request set-path /new\nhttp-request set-header Host b.test'
+  for (const [redirect, location] of [
+    ['location /secret%[path]', '/secret/a'],
+    ['prefix https://secret.test', 'https://secret.test/a?q'],
+    ['location https://secret.test/x', 'https://secret.test/x'],
+    ['scheme http', 'http://a.test/a?q'],
+  ]) {
+    const { document, isBlocked } = haproxy(
+      `http-request auth unless { http_auth(u) }\nhttp-request redirect ${redirect} if { path /a }\n${edits}`,
+      'userlist u\nuser kim insecure-password a',
+    )
+    const listener = document.listeners[0]!
+    const explain = (target: string) =>
+      explainRoute(document, listener, { method: 'GET', target, host: 'a.test', headers: [], source: '192.0.2.1' })
+    t.false(isBlocked)
+    t.false(listener.rules!.some((rule) => rule.redirect))
+    t.like(explain('/a?q'), { status: 302, location })
+    t.truthy(listener.routes.find(({ name }) => name === explain('/a?q').route)!.auth)
+    t.like(explain('/b'), { location: '' })
+  }
+})
+
 test('a redirect to HTTPS comes before the login, so that no password is sent in clear', (t) => {
   for (const route of [behindLogin('https://$host$request_uri'), login('redirect scheme https')])
     t.like(route, { redirect: { scheme: 'https' }, auth: undefined })

@@ -61,14 +61,14 @@ export function validateRepairing(draft: Draft): ValidationResult {
   }
 }
 
-/**
- * A route's redirect is sent before its login, and a rule's after it. A redirect of the same URL to HTTPS stays first:
- * it reveals nothing, and the password is then not sent in clear.
- */
+/** A redirect of the same URL to HTTPS may precede a login: it reveals nothing, and no password is then sent in clear. */
+export const isUpgradeToHttps = ({ scheme, host, path }: Part): boolean =>
+  scheme === 'https' && (host ?? path) === undefined
+
+/** A route's redirect is sent before its login, and a rule's after it. */
 function redirectAfterLogin(route: Part): void {
   const redirect = route['redirect'] as Part | undefined
-  if (redirect === undefined || route['auth'] === undefined) return
-  if (redirect['scheme'] === 'https' && (redirect['host'] ?? redirect['path']) === undefined) return
+  if (redirect === undefined || route['auth'] === undefined || isUpgradeToHttps(redirect)) return
   route['rules'] = [...listOf(route, 'rules'), { redirect }]
   delete route['redirect']
 }

@@ -18,6 +18,12 @@ function fieldsOf(location: string, { flow }: Scope): Part {
   return given({ scheme, host, path, keepQuery: kept === 'request_uri' ? undefined : false })
 }
 
+/** The reverse of `fieldsOf`. */
+export function locationOf(redirect: Part): string {
+  const { location, scheme, host = '${http_host}', path = '${request_uri}' } = redirect as Record<string, string>
+  return location ?? `${scheme}://${host}${path}`
+}
+
 /** The part of the request that `prefix` and `scheme` keep. */
 function keptTarget(options: ReadonlySet<string>, scope: Scope): string {
   const kept = options.has('drop-query') ? '${raw_path}' : targetOf(scope)

@@ -6,6 +6,7 @@
 import { haproxyMessages } from '../../../messages/en/haproxy.ts'
 import type { Message } from '../../../messages/message.ts'
 import { given, type Part } from '../draft/draft.ts'
+import { isUpgradeToHttps } from '../draft/repair.ts'
 import { everything } from '../draft/route-match.ts'
 import { choicesOf, rulesBySni } from './backend-names.ts'
 import { readCondition } from './conditions.ts'
@@ -14,6 +15,7 @@ import { branchesOf, cannotCombine, inFront } from './join.ts'
 import type { Line } from './lines.ts'
 import { block, blocked, flowAfter, isFailure, noteUnsupported, phases } from './model.ts'
 import type { Condition, Entry, Outcome, Phase, Proxy, Rule, Scope } from './model.ts'
+import { locationOf } from './redirects.ts'
 import { errorResponse } from './replies.ts'
 import { RuleList } from './rule-list.ts'
 import { stepsOf, type Step } from './steps.ts'
@@ -105,9 +107,15 @@ function asRules(steps: readonly Step[], list: RuleList, replies: RuleList, scop
       const later = changesOf(steps.slice(index + 1), scope)
       const isStale = effect.kind === 'reply' && overlap(subjectsIn(effect.outcome, scope.draft), later)
       const holds = overlap(reads, later) ? list.flag(when, line) : when
-      // A redirect reveals nothing that a filter protects.
-      if (isStale && effect.outcome.redirect) list.add(when, { redirect: effect.outcome.redirect }, line)
-      else left.push({ ...(isStale ? refused(step, scope) : step), when: holds })
+      const redirect = isStale ? effect.outcome.redirect : undefined
+      if (!isStale || redirect === undefined) left.push({ ...(isStale ? refused(step, scope) : step), when: holds })
+      else if (!isGuarded || isUpgradeToHttps(redirect)) list.add(when, { redirect }, line)
+      else {
+        // A rule of the listener would redirect before the guard, so it only saves the target for a route.
+        const location = list.save(holds, locationOf(redirect), line)
+        const outcome = { ...effect.outcome, redirect: { status: redirect['status'], location, keepQuery: false } }
+        left.push({ ...step, effect: { ...effect, outcome }, when: holds })
+      }
       isGuarded ||= effect.kind === 'change' && effect.coversReplies === true
     }
   }

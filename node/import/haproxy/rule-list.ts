@@ -34,6 +34,13 @@ export class RuleList {
     return matching({ values: [{ value: `\${var.${name}}` }] })
   }
 
+  /** Stores the value that a template has at this place, and returns the template of that variable. */
+  save(when: Formula, value: string, source: Source): string {
+    const name = `${this.#prefix}-${++this.#flags}`
+    this.add(when, { setVariable: { name, value } }, source)
+    return `\${var.${name}}`
+  }
+
   #testsOf(when: Formula, action: Part, source: Source): Part {
     const fieldsOf = (one: Formula): Part => {
       if (one.kind !== 'test') return fieldsOf(this.flag(one, source))
