@@ -76,3 +76,30 @@ test('an unusable directory or a damaged file gives a warning, and the proxy can
   for (let restart = 0; restart < 2; restart++) t.deepEqual(await run(documentOf('store', ['a'])), {})
   t.is(warnings.length, 3)
 })
+
+test('records of processes that serve together are all kept, and a removed one stays removed', async (t) => {
+  const { start, find, warnings } = machine(t)
+  const [old, next] = [start(), start()]
+  const [first, second] = [await old.records(), await next.records()]
+  first.keep('logouts', [{ key: 'a', value: '1' }])
+  first.keep('logouts', [{ key: 'b', value: '2' }])
+  await old.written
+  second.keep('logouts', [{ key: 'c', value: '3' }])
+  await next.written
+  first.keep('logouts', [{ key: 'a', value: null }])
+  await old.written
+  const { tables } = await start().records()
+  t.deepEqual([...tables.logouts.entries.keys()], ['b', 'c'])
+  t.is(statSync(find('*/logouts.jsonl')[0]).mode & 0o777, 0o600)
+  t.deepEqual(warnings, [])
+})
+
+test('a damaged line of records gives a warning, and the others are read', async (t) => {
+  const { start, find, warnings } = machine(t)
+  await start().secret()
+  const lines = ['["(role) a 1","\\"replaced\\""]', '["(role) b 1","{"]', '["x', '{}', '']
+  writeFileSync(join(find('*')[0], 'active-members.jsonl'), lines.join('\n'))
+  const { tables } = await start().records()
+  t.deepEqual([...tables['active-members'].entries.keys()], ['(role) a 1'])
+  t.is(warnings.length, 1)
+})

@@ -1,6 +1,7 @@
 /**
- * What `haechi run` keeps over a restart, so that cookies stay valid: its secret, and the first names of renamed pools
- * and members. Processes with the same configuration path share a directory, because one may replace the other.
+ * What `haechi run` keeps over a restart: its secret, the first names of renamed pools and members, logouts, and the
+ * roles of database servers. Processes with the same configuration path share a directory, because one may replace
+ * the other.
  */
 import { hash, randomBytes } from 'node:crypto'
 import { link, mkdir, readFile, rm } from 'node:fs/promises'
@@ -12,6 +13,8 @@ import { entriesOf } from '../config/change/renames.ts'
 import type { ConfigurationDocument } from '../config/schema/document.ts'
 import { hasAffinity } from '../config/schema/sticky.ts'
 import type { Log } from '../observe/node-log/log.ts'
+import type { KeptRecords, KeptTable } from '../services/context.ts'
+import { recordLimits, RecordStore, type RecordWrite } from '../state/records.ts'
 
 export const minSecretBytes = 16
 const secretBytes = 32
@@ -59,6 +62,7 @@ export class RunState {
   readonly #env: NodeJS.ProcessEnv
   /** The content of the names' file. */
   #stored = ''
+  readonly #unsaved: Record<KeptTable, Map<string, string | null>> = { logouts: new Map(), 'active-members': new Map() }
   #writing: Promise<void> = Promise.resolve()
 
   /** @param file of the configuration */
@@ -122,9 +126,66 @@ export class RunState {
       .catch((error: unknown) => this.#warn('the names of pools and members cannot be kept over a restart', error))
   }
 
-  /** Resolves when the names are on disk. */
+  async records(): Promise<KeptRecords> {
+    const load = async (table: KeptTable): Promise<RecordStore> => {
+      const store = new RecordStore()
+      try {
+        store.write(
+          [...(await this.#read(table))].map(([key, value]) => ({ key, value })),
+          1,
+        )
+      } catch (error) {
+        this.#warn('earlier logouts and replaced database primaries cannot be read', error)
+      }
+      return store
+    }
+    const tables = { logouts: await load('logouts'), 'active-members': await load('active-members') }
+    return { tables, keep: (table, writes) => this.#keep(table, writes) }
+  }
+
+  /** The file has a line `[key, value]` for each record, oldest first, so that an operator can delete one. */
+  async #read(table: KeptTable): Promise<Map<string, string>> {
+    const file = join(await this.#directory(), `${table}.jsonl`)
+    const lines = ((await ifPresent(readFile(file, 'utf8'))) ?? '').split('\n').filter((line) => line.trim() !== '')
+    const records = lines.map(parseRecord).filter((record) => record !== undefined)
+    if (records.length < lines.length) this.#log('warn', `${file} has damaged lines, which are ignored`)
+    return new Map(records.slice(-recordLimits.records))
+  }
+
+  /** Changes the file's own records, because a process that this one replaces may have added some. */
+  #keep(table: KeptTable, writes: readonly RecordWrite[]): void {
+    const unsaved = this.#unsaved[table]
+    for (const { key, value } of writes) unsaved.set(key, value)
+    this.#writing = this.#writing
+      .then(async () => {
+        if (unsaved.size === 0) return undefined
+        const changes = [...unsaved]
+        unsaved.clear()
+        const records = await this.#read(table)
+        for (const [key, value] of changes) {
+          if (value === null) records.delete(key)
+          else records.set(key, value)
+        }
+        const text = [...records].map((record) => `${JSON.stringify(record)}\n`).join('')
+        return replaceFile(await this.#directory(), `${table}.jsonl`, text, 0o600)
+      })
+      .catch((error: unknown) => this.#warn('a restart will forget logouts and replaced database primaries', error))
+  }
+
+  /** Resolves when the names and the records are on disk. */
   get written(): Promise<void> {
     return this.#writing
+  }
+}
+
+function parseRecord(line: string): [key: string, value: string] | undefined {
+  try {
+    const [key, value] = JSON.parse(line) as unknown[]
+    if (typeof key !== 'string' || typeof value !== 'string') return undefined
+    JSON.parse(value)
+    return [key, value]
+  } catch {
+    return undefined
   }
 }
 

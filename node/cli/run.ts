@@ -188,6 +188,7 @@ export async function runStandalone(options: RunOptions): Promise<void> {
     sealer: undefined,
     cluster: undefined,
     configurationFile: resolve(options.file),
+    kept: await kept.records(),
     peers: new Peers(),
     reports: () => [{ id: nodeId, listeners: plane.listeners(), members: proxy.members() }],
     proxy: {
@@ -270,7 +271,8 @@ export async function runStandalone(options: RunOptions): Promise<void> {
     discovery.stop()
     health.stop()
     await proxy.stop(drainMs)
-    await Promise.all([services.wait('stop'), kept.written])
+    await services.wait('stop')
+    await kept.written
     process.exit(0)
   }
   process.on('SIGTERM', () => void stop())

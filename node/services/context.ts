@@ -18,7 +18,7 @@ import type { RouteTable } from '../traffic/proxy/route/table.ts'
 import type { Certificates, TlsMaterial } from '../traffic/proxy/tls/material.ts'
 import type { Sealer } from '../traffic/certificates/seal.ts'
 import type { ClusterState } from '../state/machine/state.ts'
-import type { TableWrites } from '../state/records.ts'
+import type { RecordStore, RecordWrite, TableWrites } from '../state/records.ts'
 import type { Actor, Submission, SubmitResult } from '../state/types.ts'
 import type { ExternalAccounts } from './accounts.ts'
 import type { Peers } from './peers.ts'
@@ -55,6 +55,16 @@ export interface ServiceCluster {
   readonly history: Pick<History, 'has' | 'read'>
 }
 
+export type KeptTable = 'logouts' | 'active-members'
+
+/** The records that `haechi run` has in place of replicated ones. Their values are JSON. */
+export interface KeptRecords {
+  /** They start with what earlier processes have kept. */
+  readonly tables: Readonly<Record<KeptTable, RecordStore>>
+  /** Saves writes that a table has accepted, for the next process. Works in the background, and never fails. */
+  keep(table: KeptTable, writes: readonly RecordWrite[]): void
+}
+
 export interface Nftables {
   /** Runs a script as one transaction. @returns why it was refused, if it was */
   commit(script: string): Promise<Message | undefined>
@@ -77,6 +87,8 @@ export interface ServiceContext {
   readonly cluster: ServiceCluster | undefined
   /** Only in `haechi run`: an absolute path. */
   readonly configurationFile?: string
+  /** Only in `haechi run`. */
+  readonly kept?: KeptRecords
   /** For `openPassword`; undefined in `haechi run`, whose secrets are in clear. */
   readonly sealer: Sealer | undefined
   /** Only a cluster node changes the kernel's rules. */

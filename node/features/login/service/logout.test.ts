@@ -47,10 +47,31 @@ test('a node that starts after a logout refuses the cookie', async (t) => {
   t.is(await start().status(copy, '/', api), 401)
 })
 
+test('bug: `haechi run` keeps a logout just before its stop, and the user’s other session', async (t) => {
+  const { provider, jar, logIn } = await setUp(t)
+  const saved = []
+  const start = (): Node => {
+    const logouts = new RecordStore()
+    logouts.write(saved, 1)
+    const kept = {
+      tables: { logouts, 'active-members': new RecordStore() },
+      keep: (_, writes) => saved.push(...writes),
+    }
+    return new Node(t, documentOf(provider.issuer), { kept })
+  }
+  await logIn()
+  const [node, copy, first] = [start(), jar.copy(), jar.copy()]
+  jar.store(['haechi-oidc.sso=; Max-Age=0'])
+  await logIn()
+  await node.visit(first, '/.haechi/logout')
+  node.service.stop()
+  t.deepEqual([await start().status(copy, '/', api), await start().status(jar, '/', api)], [401, 200])
+})
+
 test('a logout is stored once the upgrade is finished and there is a quorum', async (t) => {
   const { cluster, records, state } = clusterOf()
   const ended: string[] = []
-  const stored = new StoredLogouts(cluster, (id) => ended.push(id))
+  const stored = new StoredLogouts({ cluster }, (id) => ended.push(id))
   stored.add('a', Date.now() + 60_000)
   for (const [level, hasQuorum, size] of [
     [10, true, 0],
@@ -70,7 +91,7 @@ test('a logout is stored once the upgrade is finished and there is a quorum', as
 
 test('expired records are removed, and the oldest make room in a full table', async (t) => {
   const { cluster, records } = clusterOf()
-  const stored = new StoredLogouts(cluster, () => undefined)
+  const stored = new StoredLogouts({ cluster }, () => undefined)
   const value = String(Date.now() + 60_000)
   records.write(
     [

@@ -46,7 +46,7 @@ export class LoginService implements Service {
   /** Holds more ids than a worker keeps, although both the worker and the service write a logout. */
   readonly #ended = new Notices(allocateNotices(65_536, 30))
   readonly #refresher: Refresher
-  readonly #logouts: StoredLogouts | undefined
+  readonly #logouts: StoredLogouts
   readonly #optionalWaitMs: number
   /** Whether the cluster has reached `restartAndRefreshLevel`. */
   #isUpgraded: boolean
@@ -63,7 +63,7 @@ export class LoginService implements Service {
     const channel = (this.#channel = context.channels.get<LoginChannel>(loginChannel))
     this.#isUpgraded = context.cluster === undefined
     this.#refresher = new Refresher(context.nodeId, context.peers, (id) => this.#ended.write(id))
-    this.#logouts = context.cluster && new StoredLogouts(context.cluster, (id) => this.#refresher.end(id))
+    this.#logouts = new StoredLogouts(context, (id) => this.#refresher.end(id))
     channel.onMessage = (worker, message) => {
       const provider = this.#oidc.get(message.provider)
       if ('ticket' in message) {
@@ -71,7 +71,7 @@ export class LoginService implements Service {
         void this.#answer(provider, question).then((outcome) => channel.send(worker, { ticket, outcome }))
       } else if (provider !== undefined) {
         this.#refresher.logOut(message.logout, this.#sessionsOf(provider))
-        this.#logouts?.add(message.logout.id, message.logout.untilEpochMs)
+        this.#logouts.add(message.logout.id, message.logout.untilEpochMs)
       }
     }
   }
@@ -103,7 +103,7 @@ export class LoginService implements Service {
     }
     for (const { connection } of before.values()) connection.close()
     // Before the workers get the keys with which they would accept these sessions.
-    if (this.#oidc.size > 0) this.#logouts?.load()
+    if (this.#oidc.size > 0) this.#logouts.load()
     this.#publish()
   }
 
@@ -115,7 +115,7 @@ export class LoginService implements Service {
   }
 
   stateChanged(): void {
-    if (this.#oidc.size > 0) this.#logouts?.load()
+    if (this.#oidc.size > 0) this.#logouts.load()
     if (this.#isUpgraded || this.#context.cluster!.state().level < restartAndRefreshLevel) return
     this.#isUpgraded = true
     this.#publish()
@@ -124,7 +124,7 @@ export class LoginService implements Service {
   everySecond(): void {
     for (const { connection } of this.#oidc.values()) connection.poll()
     for (const forward of this.#forward.values()) forward.collect()
-    void this.#logouts?.write()
+    void this.#logouts.write()
     this.#failures.flush(performance.now(), ({ text, count }) => this.#context.log('warn', text, { count }))
   }
 
@@ -159,6 +159,7 @@ export class LoginService implements Service {
   }
 
   stop(): void {
+    if (this.#context.kept !== undefined) void this.#logouts.write()
     for (const { connection } of this.#oidc.values()) connection.close()
   }
 

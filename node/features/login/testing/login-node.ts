@@ -62,7 +62,7 @@ export interface Visit {
   readonly hold?: Promise<void>
 }
 
-export interface NodeOptions extends Partial<Pick<ServiceContext, 'nodeId' | 'peers' | 'cluster'>> {
+export interface NodeOptions extends Partial<Pick<ServiceContext, 'nodeId' | 'peers' | 'cluster' | 'kept'>> {
   readonly clusterSecret?: string
   readonly workers?: number
   /** Long by default, so that a busy machine changes no result. */

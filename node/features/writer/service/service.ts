@@ -46,7 +46,7 @@ export class SingleActiveService implements Service {
 
   constructor(context: ServiceContext) {
     this.#context = context
-    this.#store = new SelectionStore(context.cluster)
+    this.#store = new SelectionStore(context.cluster, context.kept)
     this.#fence = context.nftables && new MemberFence(context.log)
     this.#gates = new Gates(context.channels.workers, this.#fence)
     this.#switcher = new Switcher(context, this.#store, this.#gates)

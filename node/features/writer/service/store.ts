@@ -1,5 +1,5 @@
-/** Reads and writes the selections: replicated records in a cluster, and memory in `haechi run`. */
-import type { ServiceCluster } from '../../../services/context.ts'
+/** Reads and writes the selections: replicated records in a cluster, and memory in `haechi run`, which saves the roles. */
+import type { KeptRecords, ServiceCluster } from '../../../services/context.ts'
 import { activeMemberRecordsLevel, RecordStore, type Records, type RecordWrite } from '../../../state/records.ts'
 import {
   lastServersOf,
@@ -14,9 +14,11 @@ import {
   type ServerRoles,
 } from '../../../state/active-members.ts'
 
+const isRole = ({ key }: RecordWrite): boolean => key.startsWith(roleKeyOf(''))
+
 /** The command that makes these writes, without its actor. */
 export function commandOf(writes: readonly RecordWrite[]) {
-  const level = writes.some(({ key }) => key.startsWith(roleKeyOf(''))) ? serverRolesLevel : activeMemberRecordsLevel
+  const level = writes.some(isRole) ? serverRolesLevel : activeMemberRecordsLevel
   return { kind: 'records', level, table: 'active-members', writes } as const
 }
 
@@ -36,11 +38,14 @@ interface Parsed {
 
 export class SelectionStore {
   readonly #cluster: ServiceCluster | undefined
-  readonly #local = new RecordStore()
+  readonly #kept: KeptRecords | undefined
+  readonly #local: RecordStore
   #parsed: Parsed | undefined
 
-  constructor(cluster: ServiceCluster | undefined) {
+  constructor(cluster: ServiceCluster | undefined, kept?: KeptRecords) {
     this.#cluster = cluster
+    this.#kept = kept
+    this.#local = kept?.tables['active-members'] ?? new RecordStore()
   }
 
   /** The same object until a record changes. */
@@ -83,7 +88,11 @@ export class SelectionStore {
 
   /** @returns whether the writes are known to have taken effect */
   async write(writes: readonly RecordWrite[]): Promise<boolean> {
-    if (this.#cluster === undefined) return this.#local.write(writes, this.#local.changes + 1).code === 'ok'
+    if (this.#cluster === undefined) {
+      if (this.#local.write(writes, this.#local.changes + 1).code !== 'ok') return false
+      this.#kept?.keep('active-members', writes.filter(isRole))
+      return true
+    }
     const result = await this.#cluster.submit({ ...commandOf(writes), actor: this.#cluster.systemActor })
     return result.ok && result.outcome.code === 'ok'
   }
