@@ -50,6 +50,8 @@ export const usersMessages = defineMessages('users', {
   fieldAboveRole: 'is higher than the role of {{user}}',
   tokenRoleTooHigh: '{{user}} has the role {{role}}: a token cannot have a higher one.',
   fieldNotANumber: 'must be a number',
+  providerTokenTooLong:
+    'The token of a single sign-on user can last at most {{max}} days, because Haechi does not learn when that user leaves. For a longer one, choose a local user as the owner.',
   tokenMustExpire: 'Only administrators can create tokens that do not expire.',
   fieldNotATopic: 'is not a topic',
   unknownTopic: 'There is no topic {{topic}}. Valid topics: {{known}}.',

@@ -4,7 +4,7 @@
  */
 import { createHash, randomBytes, timingSafeEqual } from 'node:crypto'
 import type { Log } from '../../observe/node-log/log.ts'
-import { apiTokenLevel } from '../../state/accounts/api-tokens.ts'
+import { apiTokenLevel, expiryOf } from '../../state/accounts/api-tokens.ts'
 import type { StoredApiToken, StoredUser } from '../../state/types.ts'
 import type { AuthContext } from './context.ts'
 import { externalRefusal } from './external-accounts.ts'
@@ -52,14 +52,10 @@ export class ApiTokens {
   owner({ id, secretHash, role }: StoredApiToken): StoredUser | undefined {
     const state = this.#context.accessState()
     const token = state.apiToken(id)
-    if (
-      token === undefined ||
-      token.secretHash !== secretHash ||
-      token.role !== role ||
-      (token.expiresEpochMs !== 0 && token.expiresEpochMs <= Date.now())
-    )
-      return undefined
+    if (token === undefined || token.secretHash !== secretHash || token.role !== role) return undefined
     const owner = state.user(token.owner)
+    const expiresEpochMs = expiryOf(token, owner)
+    if (expiresEpochMs !== 0 && expiresEpochMs <= Date.now()) return undefined
     return owner !== undefined && externalRefusal(this.#context, owner) === undefined ? owner : undefined
   }
 

@@ -1,4 +1,5 @@
 /** The register of deadlines and outside services: collects this node's entries, and merges those of the others. */
+import { expiryOf } from '../../state/accounts/api-tokens.ts'
 import { inSlices } from '../../base/slices/slices.ts'
 import type { Dependency } from '../../observe/dependencies/dependency.ts'
 import { type Entry, mergeEntries, nameOf, toReport, withKnownSuccesses } from '../../observe/dependencies/entry.ts'
@@ -53,7 +54,11 @@ export class ExpiryService implements Service {
     // While the log is replayed, the state has certificates and tokens that were replaced long ago.
     if (cluster.isCurrent()) {
       this.#readStore(nowEpochMs)
-      this.#tokens = tokenEntries(cluster.state().apiTokens, nowEpochMs)
+      const state = cluster.state()
+      const tokens = state.apiTokens.map((token) =>
+        token.expiresEpochMs === 0 ? { ...token, expiresEpochMs: expiryOf(token, state.user(token.owner)) } : token,
+      )
+      this.#tokens = tokenEntries(tokens, nowEpochMs)
     }
     const collected = [...services.call('dependencies'), ...this.#sources.map((source) => source())].flat()
     const own = withKnownSuccesses(collected, this.#entries)

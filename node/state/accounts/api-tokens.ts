@@ -22,6 +22,15 @@ export const poolTokenLevel = 5
 export const roleRanks: Readonly<Record<UserRole, number>> = { viewer: 0, operator: 1, administrator: 2 }
 
 const maxTopics = 50
+/** The longest lifetime that a token with an expiry can have. */
+const maxLifetimeMs = 365 * 24 * 3600_000
+
+/** Whether the user is one of the OpenID provider, which tells nobody when a user leaves. Its issuer is a URL. */
+export const usesSingleSignOn = (user: StoredUser | undefined): boolean => /^https?:/i.test(user?.external ?? '')
+
+/** When a token expires; 0: never. The tokens of single sign-on users always do. */
+export const expiryOf = ({ expiresEpochMs, createdEpochMs }: StoredApiToken, owner: StoredUser | undefined): number =>
+  expiresEpochMs === 0 && usesSingleSignOn(owner) ? createdEpochMs + maxLifetimeMs : expiresEpochMs
 
 /** The API tokens by id. A change replaces the token object, so callers may keep the objects they have read. */
 export class ApiTokenStore {

@@ -209,7 +209,8 @@ export const ApiTokenBody = ClosedObject({
       Type.Integer({
         minimum: 1,
         maximum: 365,
-        description: 'Days until it expires. Default: 90. null: never, which only administrators may choose.',
+        description:
+          'Days until it expires. Default: 90. null: never, which only administrators may choose. At most 90 for a single sign-on user.',
       }),
     ),
   ),

@@ -3,7 +3,7 @@ import type { FastifyInstance } from 'fastify'
 import { discoveryMessages } from '../../../../messages/en/discovery.ts'
 import { usersMessages } from '../../../../messages/en/users.ts'
 import type { Message } from '../../../../messages/message.ts'
-import { apiTokenLevel, poolTokenLevel } from '../../../state/accounts/api-tokens.ts'
+import { apiTokenLevel, expiryOf, poolTokenLevel, usesSingleSignOn } from '../../../state/accounts/api-tokens.ts'
 import type { StoredApiToken } from '../../../state/types.ts'
 import { hasRole } from '../../../changes/authorization/principal.ts'
 import { makeApiToken } from '../../auth/api-token.ts'
@@ -19,26 +19,32 @@ import { grantMessages } from '../../../../messages/en/grants.ts'
 const dayMs = 24 * 3600_000
 const defaultDays = 90
 
+function viewOf(
+  token: StoredApiToken,
+  { context, apiTokens }: Pick<RouteOptions, 'context' | 'apiTokens'>,
+): ApiTokenView {
+  const { id, owner, name, role, readOnly, topics, createdBy, createdEpochMs } = token
+  const expiresEpochMs = expiryOf(token, context.state().user(owner))
+  const used = apiTokens.lastUsedEpochMs(token)
+  return {
+    id,
+    owner,
+    name,
+    role,
+    readOnly,
+    topics,
+    ...(token.pool === undefined ? {} : { pool: token.pool }),
+    ...(token.inheritsGrants && { inheritsGrants: true }),
+    createdBy,
+    createdEpochMs,
+    expiresEpochMs: expiresEpochMs === 0 ? null : expiresEpochMs,
+    lastUsedEpochMs: used === 0 ? null : used,
+  }
+}
+
 export function apiTokenRoutes(app: FastifyInstance, { context, apiTokens }: RouteOptions): void {
   const routes = routesOf(app, 'users')
-  const view = (token: StoredApiToken): ApiTokenView => {
-    const { id, owner, name, role, readOnly, topics, createdBy, createdEpochMs, expiresEpochMs } = token
-    const used = apiTokens.lastUsedEpochMs(token)
-    return {
-      id,
-      owner,
-      name,
-      role,
-      readOnly,
-      topics,
-      ...(token.pool === undefined ? {} : { pool: token.pool }),
-      ...(token.inheritsGrants && { inheritsGrants: true }),
-      createdBy,
-      createdEpochMs,
-      expiresEpochMs: expiresEpochMs === 0 ? null : expiresEpochMs,
-      lastUsedEpochMs: used === 0 ? null : used,
-    }
-  }
+  const view = (token: StoredApiToken): ApiTokenView => viewOf(token, { context, apiTokens })
 
   routes.get(
     '/tokens',
@@ -102,6 +108,10 @@ export function apiTokenRoutes(app: FastifyInstance, { context, apiTokens }: Rou
           usersMessages.fieldAboveRole({ user }),
           usersMessages.tokenRoleTooHigh({ user, role: roleName(owner.role) }),
         )
+      if (usesSingleSignOn(owner) && (days ?? Infinity) > defaultDays) {
+        const tooLong = usersMessages.providerTokenTooLong({ max: defaultDays })
+        return wrong('/days', tooLong, tooLong)
+      }
       if (days === null && !isAdministrator)
         return wrong('/days', usersMessages.fieldNotANumber(), usersMessages.tokenMustExpire())
       const known = topicsOf(app)

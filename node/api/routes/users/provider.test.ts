@@ -4,6 +4,7 @@ import { existsSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { chromium } from 'playwright-core'
 import { commandLevel } from '../../../state/level.ts'
+import { makeApiToken } from '../../auth/api-token.ts'
 import { userNameOf, roleOf } from '../../auth/provider-claims.ts'
 import { isIssuer } from '../../auth/provider-client.ts'
 import { type Api, createApi } from '../../server.ts'
@@ -16,7 +17,7 @@ import {
   type TestProvider,
   type TestProviderOptions,
 } from '../../testing/provider.ts'
-import type { ApiTokenMade, AuditView, ProviderView, SessionInfo } from '../../contract/types.ts'
+import type { ApiTokenMade, ApiTokensView, AuditView, ProviderView, SessionInfo } from '../../contract/types.ts'
 import { skipIf } from '../../../../vip/testing/prerequisites.ts'
 import { prepareTeam } from '../../testing/team.ts'
 import { ClusterState } from '../../../state/machine/state.ts'
@@ -288,6 +289,36 @@ test('bug: a sign-in without a role suspends the user’s sessions and tokens, u
     t.deepEqual([await status(), await visitor.session(world.api)], [401, undefined])
     t.is(await signIn(world, provider, kim), 'kim@sso: operator')
     t.is(await status(), 200)
+  })
+})
+
+test('bug: no token of a single sign-on user lasts indefinitely', async (t) => {
+  const world = t.context
+  await withProvider(world, async (provider) => {
+    await signIn(world, provider, kim)
+    const token = await world.token('administrator')
+    const create = async (name: string, days?: number | null, user?: string) =>
+      (await call(world.api, 'POST', '/tokens', { token, body: { name, days, user } })).status
+    for (const days of [null, 91]) t.is(await create('long', days, 'kim@sso'), 400)
+    t.deepEqual([await create('a', 90, 'kim@sso'), await create('b', undefined, 'kim@sso')], [201, 201])
+    t.deepEqual([await create('c', null), await create('d', 365)], [201, 201])
+
+    const { id, token: text, secretHash } = makeApiToken()
+    const scope = { role: 'viewer', readOnly: false, topics: [], expiresEpochMs: 0 } as const
+    await world.node.submit({
+      kind: 'api-token-create',
+      level: commandLevel,
+      actor: { name: 'local', from: '', node: world.node.selfId },
+      token: { id, secretHash, owner: 'kim@sso', name: 'stored', ...scope },
+    })
+    const status = async () => (await call(world.api, 'GET', '/config', { token: text })).status
+    t.is(await status(), 200)
+    const stored = world.node.state().apiToken(id)!
+    const yearMs = 365 * 24 * 3600_000
+    const { tokens } = (await call(world.api, 'GET', '/tokens', { token })).body as ApiTokensView
+    t.is(tokens.find((one) => one.id === id)!.expiresEpochMs, stored.createdEpochMs + yearMs)
+    Object.assign(stored, { createdEpochMs: Date.now() - yearMs })
+    t.is(await status(), 401)
   })
 })
 

@@ -49,7 +49,10 @@ export function addTokenCommands(program: Command, context: CommandContext): voi
       new Option('--pool <pool>', 'only for registering members in this pool').conflicts(['role', 'readOnly', 'topic']),
     )
     .addOption(
-      new Option('--days <count>', 'days until the token expires, at most 365 (default: 90)').argParser(parseDays),
+      new Option(
+        '--days <count>',
+        'days until the token expires, at most 365, or 90 for a single sign-on user (default: 90)',
+      ).argParser(parseDays),
     )
     .option('--no-expiry', 'create a token that never expires (administrators only)')
     .action(async (name: string, options: CreateOptions, command: Command) => {

@@ -50,6 +50,8 @@ export const users: Translation<typeof usersMessages> = {
   fieldAboveRole: '{{user}}의 권한보다 높습니다.',
   tokenRoleTooHigh: '{{user}}의 권한은 {{role}}입니다. 토큰에 더 높은 권한을 줄 수 없습니다.',
   fieldNotANumber: '숫자여야 합니다.',
+  providerTokenTooLong:
+    'Haechi는 SSO 사용자가 조직을 떠나도 알 수 없으므로 그 토큰의 유효 기간은 최대 {{max}}일입니다. 더 긴 토큰은 로컬 사용자를 소유자로 지정하세요.',
   tokenMustExpire: '만료되지 않는 토큰은 관리자만 만들 수 있습니다.',
   fieldNotATopic: '사용 범위에 없는 항목입니다.',
   unknownTopic: '사용 범위 {{topic}}이(가) 없습니다. 선택할 수 있는 범위: {{known}}',
