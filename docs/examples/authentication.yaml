@@ -68,7 +68,7 @@ listeners:
         hosts: [partners.example.com]
         pool: web
         auth: { enabled: false }
-        access: { clientAuthority: company, certificateOptional: false, subjectRegex: '^CN=partner-' }
+        access: { clientAuthority: company, certificateOptional: false, subjectRegex: '^CN=partner-', maxIntermediates: 1 }
       - name: public
         paths: [/public]
         pool: web

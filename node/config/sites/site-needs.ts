@@ -19,6 +19,7 @@ export interface SiteNeeds {
   /** A pattern of SPIFFE ids, with the CA that its site names. */
   readonly spiffeIds: readonly { readonly pattern: string; readonly authority: string | undefined }[]
   readonly hostAuthorities: readonly (readonly [host: string, authority: string])[]
+  readonly chainLimitedHosts: readonly string[]
   readonly rateKeys: readonly { readonly header: string; readonly value: string | undefined }[]
   readonly cacheKeys: readonly { readonly key: NonNullable<SitePolicy['cache']>['key'] }[]
 }
@@ -41,6 +42,9 @@ export function needsOf(site: SitePolicy): SiteNeeds {
       .flatMap(({ spiffe }) => (isEnabled(spiffe) ? (spiffe?.allow?.[0] ?? []) : []))
       .map((pattern) => ({ pattern, authority })),
     hostAuthorities: authority === undefined ? [] : site.hosts.map((host) => [host.toLowerCase(), authority]),
+    chainLimitedHosts: parts.some(({ access }) => isEnabled(access) && access?.maxIntermediates !== undefined)
+      ? site.hosts
+      : [],
     rateKeys: parts.flatMap(({ rateLimit: { header = '', value } = {} }) =>
       header === '' && value === undefined ? [] : { header: header.toLowerCase(), value },
     ),

@@ -37,6 +37,8 @@ function checkAccess({ settings, field }: FilterUse<'access'>, out: ProblemList)
   if (settings.clientAuthority !== undefined) return
   for (const name of ['subjectRegex', 'certificateOptional'] as const)
     if (settings[name]) out.add(`${field}/${name}`, requestAccessMessages.needsAuthority())
+  if (settings.maxIntermediates !== undefined)
+    out.add(`${field}/maxIntermediates`, requestAccessMessages.needsAuthority())
 }
 
 function checkAuthorities(listener: Listener, listenerField: string, out: ProblemList): void {

@@ -13,6 +13,7 @@ export const en = {
       limitGroup: ['Limit group', 'Routes with the same group and equal limits are counted together.'],
       clientAuthority: ['CA of client certificates', 'Only for a site or route with exact hosts.'],
       certificateOptional: ['Certificate is optional', 'An invalid certificate is still refused.'],
+      maxIntermediates: ['Maximum intermediate CAs', 'Clients with a longer certificate chain get 403.'],
       subjectRegex: ['Subject pattern', 'A regular expression, such as ^CN=alice,'],
     },
   },

@@ -18,6 +18,7 @@ export const ko: typeof en = {
       limitGroup: ['제한 그룹', '그룹과 한도가 같은 라우트는 요청을 합산합니다.'],
       clientAuthority: ['클라이언트 인증서의 CA', '정확한 호스트가 있는 사이트나 라우트에만 쓸 수 있습니다.'],
       certificateOptional: ['인증서 없이도 허용', '유효하지 않은 인증서는 계속 거부합니다.'],
+      maxIntermediates: ['최대 중간 CA 수', '인증서 체인이 이보다 긴 클라이언트는 403을 받습니다.'],
       subjectRegex: ['주체 패턴', '정규식입니다. 예: ^CN=alice,'],
     },
   },

@@ -9,7 +9,7 @@ import { redirectTest } from '../../../traffic/proxy/filters/core/layers.ts'
 
 /** Undefined: nothing is required. A redirect may send a client without TLS on to HTTPS */
 export function certificateCheck(
-  { clientAuthority, certificateOptional, subjectRegex }: SettingsOf<'access'>,
+  { clientAuthority, certificateOptional, subjectRegex, maxIntermediates }: SettingsOf<'access'>,
   context: FilterContext,
 ): ((exchange: FilterExchange) => ErrorCode | '') | undefined {
   if (clientAuthority === undefined) return undefined
@@ -27,6 +27,12 @@ export function certificateCheck(
     // The handshake was for another host. After a 421, clients open a connection for this one.
     if (hostAuthorities.get(tls) !== clientAuthority) return ofOtherHost
     if (tls.clientCertificate === undefined) return withoutCertificate
+    if (maxIntermediates !== undefined) {
+      const { intermediates } = tls.clientCertificate
+      // The connection is older than the limit.
+      if (intermediates === undefined) return 'misdirected-request'
+      if (intermediates > maxIntermediates) return 'auth-forbidden'
+    }
     if (regex === undefined || accepted.has(tls)) return ''
     const subject = Buffer.from(tls.clientCertificate.subject.split('\n').reverse().join(','))
     if (!regex.test(subject, 0, subject.length)) return 'auth-forbidden'

@@ -21,6 +21,8 @@ export interface ListenerTlsPlan extends TlsPolicy {
   readonly trustDomains?: readonly (readonly [string, string])[]
   /** Server names whose clients are asked for a certificate, each with its CA. */
   readonly hostAuthorities?: readonly (readonly [string, string])[]
+  /** Those of these names that have `access.maxIntermediates`. */
+  readonly chainLimitedHosts?: readonly string[]
   readonly forwardHeaders: boolean
   readonly handshakeMs: number
   readonly maxHandshakes: number
@@ -59,6 +61,10 @@ export function listenerTlsOf(
   })
   // The CA of a host replaces the listener's in the handshake, so a site would lift the listener's own check.
   if (tls.clientAuth.mode === 'none') for (const entry of sites?.hostAuthorities ?? []) hostAuthorities.push(entry)
+  const chainLimitedHosts = listener.routes
+    .flatMap(({ access, hosts }) => (access?.enabled === false || access?.maxIntermediates === undefined ? [] : hosts))
+    .concat(sites?.chainLimitedHosts ?? [])
+    .map((host) => host.toLowerCase())
   const trustDomains = trustDomainsOf(listener, sites)
   return {
     certificates: tls.certificates,
@@ -73,6 +79,7 @@ export function listenerTlsOf(
     clientCertificate: tls.clientAuth.mode,
     authority: tls.clientAuth.authority ?? '',
     ...(hostAuthorities.length > 0 && { hostAuthorities }),
+    ...(chainLimitedHosts.length > 0 && { chainLimitedHosts }),
     ...(trustDomains.size > 0 && { trustDomains: [...trustDomains] }),
     forwardHeaders: tls.clientAuth.forwardHeaders,
     handshakeMs: durationMs(tls.handshakeTimeout),

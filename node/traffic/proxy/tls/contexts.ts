@@ -25,6 +25,7 @@ import {
   type SharedKeyPair,
   type TlsUpdate,
 } from './shared-material.ts'
+import { intermediatesCounter } from './intermediates.ts'
 import { authorityFor } from './trust-domain.ts'
 import { TrustWatch } from './trust-watch.ts'
 import { afterFirstLabel, CertificatesByName, namesOf, withValidDefault } from './certificate-choice.ts'
@@ -139,7 +140,7 @@ export class TlsContexts {
     return result
   }
 
-  #prepareListener(plan: ListenerTlsPlan, scope: string, use: ServerUse): Prepared<ServerTls> {
+  #prepareListener(plan: ListenerTlsPlan, scope: string, use: ServerUse, countsChains = false): Prepared<ServerTls> {
     const trustDomain = plan.trustDomains?.find(([name]) => name === plan.authority)?.[1]
     const authority = authorityFor(trustDomain, this.#authorities.get(plan.authority))
     if (plan.clientCertificate !== 'none' && authority === undefined) return missing('authority', plan.authority)
@@ -201,6 +202,7 @@ export class TlsContexts {
         checkRevocation: reportingUncovered(revocationCheckOf(trusted), (names) =>
           this.onUncovered?.({ listener: scope, authority: plan.authority, ...names }),
         ),
+        ...(countsChains && trusted !== undefined && { countIntermediates: intermediatesCounter(trusted) }),
         alpn: plan.alpn,
       },
     }
@@ -208,19 +210,24 @@ export class TlsContexts {
 
   /** Built on first use. A session is bound to its CA, so it cannot be resumed for a host with another CA. */
   #forHosts(
-    { hostAuthorities, ...plan }: ListenerTlsPlan,
+    { hostAuthorities, chainLimitedHosts, ...plan }: ListenerTlsPlan,
     scope: string,
     certificateOf: (serverName: string) => string | undefined,
   ): NonNullable<ServerTls['forHost']> {
     const authorities = new Map(hostAuthorities)
+    const limited = new Set(chainLimitedHosts)
     const prepared = new Map<string, Prepared<ServerTls>>()
     return (serverName) => {
       const authority = authorities.get(serverName)
       const certificate = authority === undefined ? undefined : certificateOf(serverName)
       if (authority === undefined || certificate === undefined) return undefined
-      const key = `${certificate} ${authority} ${pastExpiriesOf(this.#authorities.get(authority)).length}`
+      const isLimited = limited.has(serverName)
+      const key = `${certificate} ${authority} ${isLimited} ${pastExpiriesOf(this.#authorities.get(authority)).length}`
       const own = { ...plan, certificates: [certificate], clientCertificate: 'optional', authority } as const
-      const result = prepared.get(key) ?? this.#prepareListener(own, scope, 'server')
+      // A resumed session has no chain to count.
+      const result =
+        prepared.get(key) ??
+        this.#prepareListener(isLimited ? { ...own, tickets: false } : own, scope, 'server', isLimited)
       prepared.set(key, result)
       return result.ok ? { tls: result.tls, authority } : undefined
     }

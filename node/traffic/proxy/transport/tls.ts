@@ -393,6 +393,7 @@ export function secureServer(
           subject: certificate.subject ?? '',
           fingerprint: certificate.fingerprint256.replaceAll(':', '').toLowerCase(),
           der: certificate.raw,
+          intermediates: socket.isSessionReused() ? undefined : tls.countIntermediates?.(certificate),
         }
       } else if (tls.clientCertificate === 'required') return refuse('no client certificate', 'certificate')
     }

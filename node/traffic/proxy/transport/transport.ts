@@ -113,7 +113,13 @@ export interface TlsFacts {
   readonly resumed: boolean
   /** The client's certificate, verified; undefined: it has shown none. */
   readonly clientCertificate:
-    | { readonly subject: string; readonly fingerprint: string; readonly der: Uint8Array }
+    | {
+        readonly subject: string
+        readonly fingerprint: string
+        readonly der: Uint8Array
+        /** The CAs between it and its root. Undefined: not counted, as in a resumed session. */
+        readonly intermediates?: number | undefined
+      }
     | undefined
 }
 
@@ -140,6 +146,8 @@ export interface ServerTls {
   readonly clientCertificate: 'none' | 'optional' | 'required'
   /** Must be called for each verified client certificate, as the contexts have no CRLs. A result refuses the client. */
   readonly checkRevocation?: ((certificate: X509Certificate) => string | undefined) | undefined
+  /** Set if the length of clients' chains matters, for a transport that does not know it. */
+  readonly countIntermediates?: ((certificate: X509Certificate) => number) | undefined
   /** Protocols offered (ALPN), preferred first; empty: ALPN is not negotiated. */
   readonly alpn: readonly string[]
 }

@@ -410,6 +410,7 @@ class RingConnection implements Connection, RingUser {
         subject: certificate.subject ?? '',
         fingerprint: certificate.fingerprint256.replaceAll(':', '').toLowerCase(),
         der: facts.certificate,
+        intermediates: facts.intermediates,
       }
     }
     this.tls = factsOf(facts, clientCertificate)

@@ -330,6 +330,7 @@ export const fieldLabels: Readonly<Record<string, readonly [en: string, ko: stri
   maximum: ['Maximum limit', '최대 한도'],
   maxInspectedBytes: ['Body inspection limit', '본문 검사 한도'],
   maxLatency: ['Latency limit', '응답 시간 한도'],
+  maxIntermediates: ['Maximum intermediate CAs', '최대 중간 CA 수'],
   maxLength: ['Max queue length', '최대 길이'],
   maxMembers: ['Maximum members', '최대 멤버 수'],
   maxMessageBytes: ['Maximum message size', '최대 메시지 크기'],

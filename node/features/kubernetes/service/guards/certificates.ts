@@ -1,8 +1,13 @@
 /** `auth-tls-*` for the certificates of clients, and `proxy-ssl-*` for those of pods. */
 import { MessageError } from '../../../../../messages/message.ts'
+import { hasProfile } from '../../headers.ts'
 import { kubernetesGuardMessages } from '../../messages/guards-en.ts'
 import { storeName } from '../model/credentials.ts'
 import { choiceOf, countOf, invalid, secretOf, type GuardContext, type OwnSecret } from './context.ts'
+
+/** The command level and the bound of `access.maxIntermediates`. OpenSSL accepts no longer chain. */
+const depthLevel = 11
+const maxDepth = 100
 
 /** The fields of `access`. @throws MessageError */
 export function clientCertificate(context: GuardContext): object | undefined {
@@ -19,14 +24,26 @@ export function clientCertificate(context: GuardContext): object | undefined {
     throw new MessageError(
       kubernetesGuardMessages.needs({ annotation: 'auth-tls-secret', other: 'rules[].http.paths' }),
     )
-  warnOfDepth(context, 'auth-tls-verify-depth')
+  const maxIntermediates = depthOf(context)
   const subjectRegex = annotations.read('auth-tls-match-cn')
   if (subjectRegex?.startsWith('CN=') === false) throw invalid('auth-tls-match-cn', subjectRegex)
   return {
     clientAuthority: authorityOf(context, secretOf(context, 'auth-tls-secret', 'ca')!),
     certificateOptional: mode === 'optional',
     ...(subjectRegex !== undefined && { subjectRegex }),
+    ...(maxIntermediates !== undefined && { maxIntermediates }),
   }
+}
+
+/** nginx counts the intermediate CAs. ingress-nginx gives it 1 in place of 0, and without the annotation. */
+function depthOf(context: GuardContext): number | undefined {
+  const { annotations, input } = context
+  if (input.level < depthLevel) {
+    warnOfDepth(context, 'auth-tls-verify-depth')
+    return undefined
+  }
+  const depth = countOf(annotations, 'auth-tls-verify-depth') ?? (hasProfile(input.settings) ? 1 : undefined)
+  return depth === undefined ? undefined : Math.min(Math.max(depth, 1), maxDepth)
 }
 
 /** The `tls` of the pools that use TLS. @throws MessageError */

@@ -27,10 +27,11 @@ export function withClientCertificates(
   return routes.map((route) => {
     const source = byHost.get(route.hosts[0])
     if (source === undefined) return route
-    const { clientAuthority, certificateOptional, subjectRegex } = source
+    const { clientAuthority, certificateOptional, subjectRegex, maxIntermediates } = source
     const access = {
       clientAuthority,
       ...(subjectRegex !== undefined && { subjectRegex }),
+      ...(maxIntermediates !== undefined && { maxIntermediates }),
       ...route.access,
       certificateOptional,
     }

@@ -17,6 +17,7 @@ export function solverRoutes(admitted: readonly Rule[]): Route[] {
       clientAuthority: _authority,
       certificateOptional: _optional,
       subjectRegex: _subject,
+      maxIntermediates: _depth,
       ...lists
     } = access ?? {}
     return {

@@ -101,6 +101,8 @@ export interface HandshakeFacts {
   readonly verdict: string
   /** The peer's certificate (DER), if `secure` asked for it. */
   readonly certificate?: Buffer
+  /** The CAs between that certificate and its root. A resumed session has no count. */
+  readonly intermediates?: number
 }
 /** Flags for `secure`. */
 export const TlsFlag = { asksCertificate: 1, needsCertificate: 2, isClient: 4 } as const

@@ -760,6 +760,9 @@ static napi_value js_facts(napi_env env, napi_callback_info info) {
 			i2d_X509(peer, &to);
 			napi_set_named_property(env, result, "certificate", value);
 		}
+		/* From the peer to the root. A resumed session has none. */
+		STACK_OF(X509) *chain = SSL_get0_verified_chain(tls->ssl);
+		if (chain != NULL && napi_create_int32(env, sk_X509_num(chain) > 2 ? sk_X509_num(chain) - 2 : 0, &value) == napi_ok) napi_set_named_property(env, result, "intermediates", value);
 	}
 	ERR_clear_error();
 	return result;
