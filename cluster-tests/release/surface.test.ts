@@ -18,11 +18,12 @@ import { upgradeNotesSince } from './upgrade-steps.ts'
 const lastRelease = releases.at(-1)!
 const read = (path: string): string => readFileSync(new URL(path, import.meta.url), 'utf8')
 const newest: Surface = JSON.parse(read(`./surfaces/${lastRelease}.json`))
+const upgradeNotes = upgradeNotesSince(read('../../CHANGELOG.md'), lastRelease)
 const current = await collectSurface()
 
 test('each breaking change since the last release has its upgrade step in the changelog', (t) => {
   t.deepEqual(readdirSync(new URL('./surfaces/', import.meta.url)), [`${lastRelease}.json`])
-  const changes = breakingChanges(newest, current, upgradeNotesSince(read('../../CHANGELOG.md'), lastRelease))
+  const changes = breakingChanges(newest, current, upgradeNotes)
   t.is(changes.length, 0, `Changes that the upgrade notes do not name:\n${changes.join('\n')}`)
 })
 
@@ -40,7 +41,7 @@ test('a configuration field that the last release lacks has the current command 
 /** What the guard reports of these subjects. */
 function changesSinceRelease(entries: readonly Entry[]): string[] {
   const released = entries.filter(([subject]) => subject in newest).map(([subject]) => [subject, newest[subject]])
-  return breakingChanges(Object.fromEntries(released), Object.fromEntries(entries))
+  return breakingChanges(Object.fromEntries(released), Object.fromEntries(entries), upgradeNotes)
 }
 
 for (const [subject, path] of [

@@ -82,7 +82,7 @@ export function pointerToken(key: string): string {
 }
 
 /** The English text of `describeValue`. */
-export function inWords(value: unknown): string {
+function inWords(value: unknown): string {
   return textOf(describeValue(value))
 }
 

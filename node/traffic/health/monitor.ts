@@ -571,7 +571,7 @@ class Monitor implements HealthMonitor, SchedulerOwner {
     const { member, health: before } = watched
     const { config } = watched.pool
     // A firewall that admits only UDP looks like a dead host. Silence is a fault only where a member has responded.
-    const isAssumed = isSilent(watched) && !watched.pool.members.values().some(({ hasPassed }) => hasPassed)
+    const isAssumed = isSilent(watched) && ![...watched.pool.members.values()].some(({ hasPassed }) => hasPassed)
     const own = healthOf(member, config.healthCheck, isAssumed ? 'up' : watched.verdict)
     watched.cause = isAssumed ? healthMessages.assumedUp() : undefined
     if (!isCombined(config) || member.state !== 'enabled') return own

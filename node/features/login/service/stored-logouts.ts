@@ -61,7 +61,7 @@ export class StoredLogouts {
     const cluster = this.#cluster
     if (this.#isWriting || (cluster?.state().level ?? logoutRecordsLevel) < logoutRecordsLevel) return
     const removed = cluster?.isLeader('even-if-passive') === false ? [] : this.#removals()
-    const added = [...this.#pending.entries().take(recordLimits.writes - removed.length)]
+    const added = [...this.#pending].slice(0, recordLimits.writes - removed.length)
     const writes = [...removed, ...added.map(([key, untilEpochMs]) => ({ key, value: String(untilEpochMs) }))]
     if (writes.length === 0) return
     this.#isWriting = true
