@@ -1,8 +1,11 @@
 /** Chromium returns by POST from another site, as from a sign-in or payment page, and keeps its member. */
+import { demand } from '../../testing/demands.ts'
 import { launchBrowser } from '../e2e/browser.ts'
 import { startMember } from './http2/member.ts'
 import { https, startSites } from './http2/sites.ts'
 import { testWith } from './programs.ts'
+
+demand('whole-core')
 
 testWith('chromium')('Chromium keeps its member through a cross-site POST, and over plain HTTP', async (t) => {
   const members = await Promise.all(

@@ -38,10 +38,11 @@ test('a configuration field that the last release lacks has the current command 
   )
 })
 
-/** What the guard reports of these subjects. */
+/** What the guard reports of these subjects, without the changes that the current code has made to them. */
 function changesSinceRelease(entries: readonly Entry[]): string[] {
   const released = entries.filter(([subject]) => subject in newest).map(([subject]) => [subject, newest[subject]])
-  return breakingChanges(Object.fromEntries(released), Object.fromEntries(entries), upgradeNotes)
+  const made = breakingChanges(Object.fromEntries(released), current)
+  return breakingChanges(Object.fromEntries(released), Object.fromEntries(entries)).filter((one) => !made.includes(one))
 }
 
 for (const [subject, path] of [

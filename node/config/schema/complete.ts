@@ -7,7 +7,7 @@
  * gain a rule that is not checked.
  */
 import { configMessages } from '../../../messages/en/config.ts'
-import { coded, textOf, type Message } from '../../../messages/message.ts'
+import { coded, type Message } from '../../../messages/message.ts'
 import { readAddress } from '../values/address.ts'
 import { formatDuration, parseDuration } from '../values/duration.ts'
 import { readHost } from '../values/host-name.ts'
@@ -79,11 +79,6 @@ export function isUnknownField({ messageCoded }: Problem): boolean {
 /** RFC 6901 §3. */
 export function pointerToken(key: string): string {
   return key.replaceAll('~', '~0').replaceAll('/', '~1')
-}
-
-/** The English text of `describeValue`. */
-function inWords(value: unknown): string {
-  return textOf(describeValue(value))
 }
 
 /** A short description of a value, for “expected …, found …”. */

@@ -39,8 +39,6 @@ export const authRules: FeatureRules = {
       level: 6,
     })),
     { field: '/authProviders/basic/[]/users/[]/passwordHash', when: (hash) => isSha1Hash(hash as string), level: 6 },
-    { field: '/authProviders/jwt/[]/issuer', value: '*', level: 11 },
-    { field: '/authProviders/jwt/[]/audiences/[]', value: '*', level: 11 },
   ],
 }
 

@@ -59,7 +59,7 @@ async function setUp(t: ExecutionContext, respond: (response: ServerResponse, pa
     contact: () => service.dependencies()[0].contact,
     items: () => state.document.listSources.map((source) => copyOf(source, state)?.items),
     apply(...listSources: object[]): Promise<void> {
-      state.document = { listSources }
+      state.document = { listeners: [], listSources }
       return settle()
     },
     async pass(minutes: number): Promise<void> {

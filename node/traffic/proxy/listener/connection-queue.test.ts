@@ -82,7 +82,11 @@ test('a client that gives up is dropped, and one that half-closes at once is ser
 })
 
 test('the PROXY header, bytes and half-close of a queued tcp client take effect in order', async (t) => {
-  const { proxy, connect, leave } = await start({ protocol: 'tcp', proxyProtocol: 'accept' })
+  const { proxy, connect, leave } = await start({
+    protocol: 'tcp',
+    proxyProtocol: 'accept',
+    trustedSources: ['192.0.2.1'],
+  })
   const body = 'x'.repeat(20_000)
   const [holder, client] = [connect(''), connect(`PROXY TCP4 192.0.2.7 192.0.2.2 1 80\r\n${body}`)]
   t.true(client.paused)
