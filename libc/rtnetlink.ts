@@ -25,3 +25,6 @@ export const NDA = { DST: 1, LLADDR: 2 } as const
  * VIPs therefore gets this loopback address, which is not used on the network.
  */
 export const routeAnchor: string = '127.255.255.254'
+
+/** The mark of the packets that a draining node delivers to its sockets, although their VIP is not a local address. */
+export const deliveryMark: number = 0x6800_0004

@@ -416,16 +416,20 @@ export class KernelMode {
       changed: this.#owner.changed,
       keep: () => this.#keep(),
       followsPause: (taken) => {
-        const specs = taken.flatMap((address) => this.#byAddress.get(address) ?? [])
+        const specs = this.#specsOf(taken)
         this.#owner.handle(specs.map(({ name }) => ({ type: 'follows-pause', name })))
         // A machine whose clock stood still has just replied to the ARP requests that had queued up.
         this.announceAgain(specs)
       },
-      drained: (names) => this.#owner.handle(names.map((name) => ({ type: 'drained', name }))),
+      drained: (done) => this.#owner.handle(this.#specsOf(done).map(({ name }) => ({ type: 'drained', name }))),
       send: (message) => sendDrainMessage(encodeMessage(message)),
       members: () => this.#owner.macs.ofNodes(),
       linkOf: (address) => this.#ethernetLinkOf(address),
     })
+  }
+
+  #specsOf(addresses: readonly string[]): VipSpec[] {
+    return addresses.flatMap((address) => this.#byAddress.get(address) ?? [])
   }
 
   /** Returns the VIPs that have begun to drain. */

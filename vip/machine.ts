@@ -79,14 +79,13 @@ interface Entry {
   followsPause: boolean
 }
 
+/** Whether the connections of one can continue with the other. */
+function sameEndpoint(a: VipSpec, b: VipSpec): boolean {
+  return a.address === b.address && a.interface === b.interface && a.announcer === b.announcer
+}
+
 function sameSettings(a: VipSpec, b: VipSpec): boolean {
-  return (
-    a.address === b.address &&
-    a.prefixLength === b.prefixLength &&
-    a.interface === b.interface &&
-    a.announcer === b.announcer &&
-    a.virtualMac === b.virtualMac
-  )
+  return sameEndpoint(a, b) && a.prefixLength === b.prefixLength && a.virtualMac === b.virtualMac
 }
 
 function sameItems(a: readonly VipSpec[], b: readonly VipSpec[]): boolean {
@@ -249,7 +248,9 @@ export class VipMachine {
       vips.map((spec) => {
         const known = this.#entries.get(spec.name) ?? removed.get(spec.address)
         removed.delete(spec.address)
-        if (known === undefined || !sameSettings(known.spec, spec)) return [spec.name, newEntry(spec)]
+        if (known === undefined || !sameEndpoint(known.spec, spec)) return [spec.name, newEntry(spec)]
+        const drain = known.drain?.released === true ? known.drain : undefined
+        if (!sameSettings(known.spec, spec)) return [spec.name, { ...newEntry(spec), drain }]
         // Callers track a held address by the identity of its spec, so a renamed VIP keeps that object.
         if (known.spec.name !== spec.name) Object.assign(known.spec, { name: spec.name })
         return [spec.name, known]
@@ -285,7 +286,7 @@ export class VipMachine {
   #nextDrain(entry: Entry, nowMs: number): Entry['drain'] {
     const { drain } = entry
     if (drain === undefined || nowMs >= drain.untilMs) return undefined
-    if (!this.#hasDataPlane || !entry.guarded) return undefined
+    if (!this.#hasDataPlane || entry.refusal !== '') return undefined
     // A live migration can drop the carrier. `Drains` ends such a drain if the link stays down.
     if (this.#linkError(entry) !== '' && drain.untilMs !== Infinity) return undefined
     if (this.#opens(entry, nowMs)) return drain.released ? undefined : drain

@@ -10,6 +10,7 @@
  * nftables marks packets from addresses outside the static subnets, and the node marks responses of `forward: nat`.
  */
 import ipaddr from 'ipaddr.js'
+import { deliveryMark } from '../../libc/rtnetlink.ts'
 import { familyOf, kindOf } from '../../node/config/values/address.ts'
 import {
   byGatewayPreference,
@@ -67,7 +68,9 @@ export class Routing {
         const known = [...subnetsOf(one, family), ...(family === 6 ? ['fe80::/10'] : [])]
         const isOther = known.map((subnet) => `${ip} daddr != ${subnet} `).join('')
         sets.push(`set ${set} { type ipv${family}_addr; size 4096; flags dynamic, timeout; timeout 1h; }`)
-        input.push(`iifname "${one.name}" ${isOther}fib daddr . iif type local update @${set} { ${ip} daddr }`)
+        // A VIP whose connections this node keeps is not on the interface, but its packets have a mark.
+        for (const isOwn of ['fib daddr . iif type local', `meta mark ${deliveryMark}`])
+          input.push(`iifname "${one.name}" ${isOther}${isOwn} update @${set} { ${ip} daddr }`)
         output.push(`${ip} saddr @${set} meta mark set ${markOf(one)}`)
       }
     }

@@ -28,10 +28,12 @@ import {
   forOwnedCopy,
   getElements,
   getTable,
+  getTables,
   newSet,
   newTable,
   type NftMessage,
   parseElements,
+  parseTableName,
   typeOf,
 } from './nftables.ts'
 import type { LeaseMap } from './lease-map.ts'
@@ -377,6 +379,24 @@ export class Fence {
     return this.#send(messages).code
   }
 
+  /**
+   * As `changeOtherTables`, for a table that must outlive this process and withstand other programs, as the fence's do.
+   * Where that takes two copies, the result is that of the owned one: another program may have deleted the other.
+   * @param change gets the `owned` of `newTable`
+   */
+  changeLastingTable(table: string, change: (owned: boolean) => readonly NftMessage[]): string {
+    const messages = change(this.#protection === 'owner')
+    if (this.#protection === 'owner') return this.#send(messages).code
+    const { code } = this.#send(messages.map((message) => forOwnedCopy(message, `${table}-owned`)))
+    if (code === '') this.#send(messages)
+    return code
+  }
+
+  /** The names of a family's tables, including those of other programs. */
+  tableNames(in_: Family): string[] {
+    return this.#dump(getTables(in_), 'newTable').map(parseTableName)
+  }
+
   /** Ends every lease, blocking all VIPs. Returns an error code (they may stay open until `untilMs`), or empty. */
   close(): string {
     this.#leaseMap?.close()
@@ -451,13 +471,13 @@ export class Fence {
   }
 
   #elements(set: string): ReturnType<typeof parseElements> {
-    const { kind, body } = getElements('inet', this.#table, set)
+    return this.#dump(getElements('inet', this.#table, set), 'newElements').flatMap(parseElements)
+  }
+
+  #dump({ kind, body }: NftMessage, reply: NftMessage['kind']): Buffer[] {
     if (this.#netlink.send(netlinkMessage(typeOf(kind), NLM_F_REQUEST | NLM_F_DUMP, this.#sequence++, body)) !== '')
       return []
-    return this.#netlink
-      .receive()
-      .filter(({ type }) => type === typeOf('newElements'))
-      .flatMap((answer) => parseElements(answer.body))
+    return this.#netlink.receive().flatMap((answer) => (answer.type === typeOf(reply) ? [answer.body] : []))
   }
 
   /** Sends a query outside a transaction. Returns the error code, or empty. */

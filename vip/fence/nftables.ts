@@ -50,7 +50,7 @@ const NFT_TABLE_F_OWNER = 2
 const NFT_TABLE_F_PERSIST = 4
 const NFT_SET_MAP = 0x8
 export const NFT_SET_TIMEOUT = 0x10
-const NFT_SET_EVAL = 0x20
+export const NFT_SET_EVAL = 0x20
 /** nft's numbers for the key types, so that `nft list` shows addresses. */
 const keyTypes = { 4: 7, 6: 9, 16: 8 } as const
 
@@ -123,9 +123,13 @@ export function newTable(in_: Family, table: string, owned: boolean): NftMessage
     ...tableAttributes(table, owned ? NFT_TABLE_F_OWNER | NFT_TABLE_F_PERSIST : 0),
   )
 }
+/** Only the socket that sends this may change the table, which is deleted with that socket (Linux ≥ 5.12). */
+export function newTransientTable(in_: Family, table: string): NftMessage {
+  return make('newTable', NLM_F_CREATE, in_, ...tableAttributes(table, NFT_TABLE_F_OWNER))
+}
 /**
- * Rewrites a message to apply to the table `copy`. Only the socket that creates the copy may change it, and it is
- * deleted with that socket (Linux ≥ 5.12). Relies on the table's name being the first attribute of every message.
+ * Rewrites a message to apply to the table `copy`, which is like one from `newTransientTable`.
+ * Relies on the table's name being the first attribute of every message.
  */
 export function forOwnedCopy(original: NftMessage, copy: string): NftMessage {
   const { kind, body } = original
@@ -138,6 +142,14 @@ export function deleteTable(in_: Family, table: string): NftMessage {
 }
 export function getTable(in_: Family, table: string): NftMessage {
   return make('getTable', 0, in_, attribute(1, text(table)))
+}
+
+/** A dump request for the tables of a family. `parseTableName` reads each reply. */
+export function getTables(in_: Family): NftMessage {
+  return make('getTable', 0, in_)
+}
+export function parseTableName(body: Buffer): string {
+  return new Map(attributesOf(body, 4)).get(1)!.subarray(0, -1).toString()
 }
 
 /** A set of addresses of `keyBytes` bytes; `timeouts`: its elements expire. `id` is unique in the batch. */
@@ -159,7 +171,7 @@ export function newSet(
 
 type SetLayout = Readonly<Record<'flags' | 'keyType' | 'keyBytes' | 'id', number>>
 
-/** Creates a set, or a map if `data` has the attributes that describe its values. */
+/** Creates a set. `data` has further attributes, such as its size or those that describe the values of a map. */
 export function declareSet(
   in_: Family,
   table: string,
@@ -261,7 +273,7 @@ export interface Hook {
   /** For the netdev family: the network device to which the chain is attached. */
   readonly device?: string
   /** Left out: filter. */
-  readonly type?: 'nat'
+  readonly type?: 'nat' | 'route'
 }
 /** A base chain with policy accept. */
 export function newChain(in_: Family, table: string, chain: string, hook: Hook): NftMessage {
@@ -419,6 +431,13 @@ export function markAsHostPacket(): Buffer[] {
   return [
     expression('immediate', attribute(1, register), nest(2, attribute(1, Buffer.of(0)))),
     expression('meta', attribute(2, u32(metaKeys.packetType)), attribute(3, register)),
+  ]
+}
+/** Sets the packet's mark. */
+export function setMark(mark: number): Buffer[] {
+  return [
+    expression('immediate', attribute(1, register), nest(2, attribute(1, Buffer.from(Uint32Array.of(mark).buffer)))),
+    expression('meta', attribute(2, u32(metaKeys.mark)), attribute(3, register)),
   ]
 }
 const metaKeys = { etherType: 1, mark: 3, networkFamily: 15, transportProtocol: 16, packetType: 19 } as const

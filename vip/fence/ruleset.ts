@@ -200,7 +200,7 @@ export function tables(
     )
   }
   messages.push(newChain('inet', name, 'output', { number: NF_INET_LOCAL_OUT, priority }))
-  messages.push(...drainRules(name, 'output'), ...quicDrainRules(name), ...resetRules(name))
+  messages.push(...resetRules(name), ...drainRules(name, 'output'), ...quicDrainRules(name))
   messages.push(...dropUnleased('inet', name, 'output', 4, load('network', 12, 4), ipv4Only))
   messages.push(...dropUnleased('inet', name, 'output', 6, load('network', 8, 16), ipv6Only))
   rule('inet', 'output', ...ipv6Only, ...ndTarget(neighborAdvertisement))

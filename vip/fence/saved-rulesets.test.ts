@@ -29,6 +29,8 @@ test('the tables of forwarding modes, bans, SNMP and relays are found too', asyn
     'haechi-bans',
     'haechi-snmp-node1',
     'haechi_relay_1',
+    'haechi_relay_1-owned',
+    'haechi_drain',
   ]) {
     const file = join(folder, table)
     await writeFile(file, `table inet ${table} {\n}\n`)

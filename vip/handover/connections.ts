@@ -3,7 +3,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises'
 import { AF } from '../../libc/sockets.ts'
 import { bytesOf } from '../kernel/parsed-addresses.ts'
 import { Netlink, netlinkMessage, NLM_F_DUMP, NLM_F_REQUEST } from '../kernel/syscalls.ts'
-import { flowKey } from '../fence/drain-rules.ts'
+import { flowKey } from '../fence/flows.ts'
 
 export const NETLINK_SOCK_DIAG = 4
 export const SOCK_DIAG_BY_FAMILY = 20
@@ -29,6 +29,9 @@ export interface Connection {
 
 /** Whether the client has yet to acknowledge the SYN-ACK. */
 export const isHalfOpen = ({ socket }: Connection): boolean => socket[1] === SYN_RECV
+
+/** Identifies a socket: a later one with the same addresses and ports has another cookie. */
+export const cookieOf = ({ socket }: Connection): string => socket.toString('latin1', 44, 52)
 
 /** Encodes a sock_diag request for TCP sockets (struct inet_diag_req_v2). */
 export function diagRequest(family: number, states: number, socket?: Buffer): Buffer {
@@ -70,7 +73,7 @@ export async function listConnections(
           // FIN_WAIT2 with no inode: the process has closed the socket, and the client has acknowledged all data.
           const isFinished = socket[1] === FIN_WAIT2 && socket.readUInt32LE(68) === 0
           const list = byKey.get(local.toString('hex'))
-          if (list === undefined || (isFinished && !withFinished) || local.equals(remote)) continue
+          if (list === undefined || (isFinished && !withFinished)) continue
           const key = flowKey(remote, socket.readUInt16BE(6), local, socket.readUInt16BE(4))
           list.push({ key, name: key.toString('latin1'), socket })
         }

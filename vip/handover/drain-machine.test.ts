@@ -90,3 +90,14 @@ test('the move that undoes a failover after a pause has no deadline, and other h
   t.deepEqual(deadlines(after(followsPause, plan).step({ type: 'close' }, 0)), [5000])
   t.deepEqual(deadlines(after(undo).step({ type: 'close' }, 0)), [5000])
 })
+
+test('a drain continues through a new prefix length, but not on another interface or a refused VIP', (t) => {
+  const change = (settings: object): VipEvent => ({ type: 'configure', vips: [{ ...spec, ...settings }] })
+  const longer = change({ prefixLength: 32 })
+  t.like(after(lost, keep).step(longer, 1), {
+    open: [],
+    drains: [{ spec: { prefixLength: 32 }, deadlineMs: Infinity }],
+  })
+  t.deepEqual(deadlines(after(lost, keep).step(change({ interface: 'eth1' }), 1)), [])
+  t.deepEqual(deadlines(after(lost, keep, longer).step({ type: 'refused', name, error: 'occupied' }, 1)), [])
+})

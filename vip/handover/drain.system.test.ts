@@ -30,7 +30,8 @@ for (const virtualMac of [undefined, 0x4d]) {
     await until('the drain ends with its last connection', async () => !(await hasRelay(hosts, 'a')))
     t.deepEqual(await draining(b), [undefined, undefined])
     t.notRegex((await hosts.in('b', 'ip', 'address')).output, /10\.77\.0\.100|fd77::100/)
-    t.is((await hosts.in('b', 'cat', '/proc/sys/net/ipv4/conf/eth0/arp_announce')).output.trim(), '0')
+    const rest = await hosts.in('b', 'sh', '-c', 'ip rule; ip -6 rule; ip route show table all; nft list tables')
+    t.notRegex(rest.output, /26722|haechi_drain/)
   })
 }
 
@@ -76,7 +77,8 @@ onHosts(
     await client({ type: 'reset', set: 'old' })
     t.deepEqual(await client({ type: 'open', set: 'reused', addresses, localPort: 20_000 }), both('b'))
 
-    const tables = (await hosts.in('b', 'nft', 'list', 'ruleset')).output.match(/^table netdev haechi_relay.*?^}/gms)!
+    const relays = (await hosts.in('b', 'nft', 'list', 'ruleset')).output.match(/^table netdev haechi_relay.*?^}/gms)!
+    const tables = [...relays, (await hosts.in('a', 'nft', 'list', 'table', 'inet', 'haechi_drain')).output]
     const load = 'ip link add eth0 type veth peer name other && nft -f -'
     t.deepEqual(await run(['unshare', '--net', 'sh', '-c', load], `${tables.join('\n')}\n`), { code: 0, output: '' })
 

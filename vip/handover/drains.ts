@@ -12,14 +12,16 @@ import { bytesOf } from '../kernel/parsed-addresses.ts'
 import { forEachInSlices, Slices } from '../kernel/slices.ts'
 import type { VipSpec, VipStatus, Desired } from '../kernel/types.ts'
 import { isHalfOpen, listConnections, resetConnections, type Connection } from './connections.ts'
-import { hasOwnAddress, LocalAddresses } from './local-address.ts'
+import { hasOwnAddress, LocalDelivery } from './local-delivery.ts'
 import { decodeMessage, maxDrainedConnections, type DrainMessage } from './messages.ts'
+import { OfferCheck } from './offer-check.ts'
 import { QuicDrainers, type QuicConnections } from './quic-drains.ts'
 import { RelayPaths } from './relay-paths.ts'
 import { Relays, silenceMs, type NodeOffer, type RelaysOptions } from './relays.ts'
 import type { SilentNodes } from './silent-nodes.ts'
 import { Takeover } from './takeover.ts'
-import { expectPermit, flowsPerMessage, forgetFlows, permit, permitFlows, permitQuic } from '../fence/drain-rules.ts'
+import { expectPermit, forgetFlows, permit, permitFlows, permitQuic } from '../fence/drain-rules.ts'
+import { flowsPerMessage } from '../fence/flows.ts'
 
 /** The timeout of the nftables entry that permits a drain. Unless it is renewed, the kernel blocks the connections. */
 const permitMs = 1500
@@ -30,8 +32,6 @@ const countPauseMs = 50
 /** How many drains ask the data plane for their QUIC connections at a time. */
 const drainsPerTurn = 32
 const maxLogLinesPerSecond = 32
-/** Further offers are dropped, and requested again. */
-const maxUnchecked = 2048
 /** A drain without a deadline can last for days, so counting its connections gets at most this share of the time. */
 const unlimitedCountShare = 0.01
 /** For how long replies to a takeover say that this node was paused, because the first reply may be lost. */
@@ -48,8 +48,8 @@ export interface DrainsOptions extends Omit<RelaysOptions, 'warn' | 'completed'>
   readonly addresses: Addresses
   readonly desired: () => Desired
   readonly quic: QuicConnections | undefined
-  /** Called when the VIPs with these names have nothing left to drain. */
-  readonly drained: (names: readonly string[]) => void
+  /** Called when the VIPs with these addresses have nothing left to drain. */
+  readonly drained: (addresses: readonly string[]) => void
   readonly log: (level: 'debug' | 'info' | 'warn' | 'error', message: string) => void
 }
 
@@ -98,7 +98,8 @@ export class Drains {
   readonly #options: DrainsOptions
   readonly #relays: Relays
   readonly #takeover: Takeover
-  readonly #local: LocalAddresses
+  readonly #local: LocalDelivery
+  readonly #offers: OfferCheck
   readonly #quicDrainers = new QuicDrainers()
   /** This node's active drains, by VIP address. */
   readonly #drains = new Map<string, Drain>()
@@ -127,23 +128,28 @@ export class Drains {
   #keptMs = -Infinity
   /** The id of the latest `takeover`. */
   #repliedTo = ''
-  /** Offers of drains without a deadline, which wait for a list of this node's own connections. */
-  #unchecked: NodeOffer[] = []
-  #isChecking = false
+  /** The connections that were draining when their VIP returned, by its address, until the takeover is over. */
+  readonly #returned = new Map<string, readonly Connection[]>()
   #lastStatus = { text: '', version: 0 }
 
   constructor(options: DrainsOptions) {
     this.#options = options
     this.paths = new RelayPaths(options.linkOf, options.addresses)
-    this.#local = new LocalAddresses(options.addresses)
+    this.#local = new LocalDelivery(options.addresses, options.fence, options.table)
     const completed = (): void => this.#takeover.update()
     this.#relays = new Relays({ ...options, completed, warn: (message) => this.#log('warn', message) })
+    this.#offers = new OfferCheck({
+      list: (addresses) => this.#list(addresses.map((address) => ({ address }))),
+      kept: (address) => this.#keptOn(address) ?? this.#returned.get(address) ?? [],
+      relay: (offer) => this.#relays.offered(offer),
+      warn: (message) => this.#log('warn', message),
+    })
     this.#takeover = new Takeover({
       ...options,
       isHeld: (address) => this.#isHeld({ address }),
       isRelayed: ({ id, parts }) => (this.#relays.partsOf(id) ?? 0) >= parts,
     })
-    const code = this.#relays.probe()
+    const code = this.#relays.prepare()
     if (code !== '') {
       options.log('warn', `hand-overs do not drain: the kernel refused the relay rules (${code})`)
       return
@@ -210,6 +216,10 @@ export class Drains {
 
   /** Call it when the open VIPs have changed, and before the fence does. @param taken those that were not open before */
   follow(taken: readonly string[]): void {
+    for (const address of taken) {
+      const kept = this.#keptOn(address)
+      if (kept !== undefined) this.#returned.set(address, kept)
+    }
     for (const drain of this.#drains.values())
       drain.isReleased = !this.#isHeld(drain.spec) && (drain.isReleased || this.#allowed(drain.spec))
     if (taken.length > 0) this.#takeover.begin(taken)
@@ -223,7 +233,7 @@ export class Drains {
     if (message.type === 'kept') return this.#takeover.replied(from, message)
     if (message.type === 'end') {
       this.#quicDrainers.end(message.id)
-      this.#unchecked = this.#unchecked.filter(({ id }) => id !== message.id)
+      this.#offers.drop(message.id)
       return this.#relays.end(message.id)
     }
     if (message.type === 'quic') {
@@ -241,7 +251,7 @@ export class Drains {
     const drain = this.#byId.get(message.id)
     if (message.type === 'relaying') drain?.relayedBy.set(from, message.parts)
     else if (message.type === 'forwarding') drain?.forwardedBy.add(from)
-    else if (message.type === 'too-late') this.#options.drained(drain === undefined ? [] : [drain.spec.name])
+    else if (message.type === 'too-late') this.#options.drained(drain === undefined ? [] : [drain.spec.address])
     else if (drain !== undefined && !this.#pending.offer.has(drain)) {
       drain.next.offer = 0
       this.#pending.offer.add(drain)
@@ -265,6 +275,7 @@ export class Drains {
     this.#stopTicks?.()
     this.#stopTicks = undefined
     this.#takeover.stop()
+    this.#offers.drop()
     await this.#watching
     this.#relays.dispose()
     this.paths.close()
@@ -301,23 +312,13 @@ export class Drains {
     const isNew = this.#relays.partsOf(offer.id) === undefined
     if (isNew && this.#isHeld(offer) && !this.#takeover.awaits(offer.node))
       return this.#send({ type: 'too-late', id: offer.id })
-    if (this.#unchecked.length < maxUnchecked) this.#unchecked.push(offer)
-    if (!this.#isChecking) void this.#checkOffers()
+    this.#offers.add(offer)
   }
 
-  /** A client of the paused node may have connected here from the same port, as it does by retransmitting a SYN. */
-  async #checkOffers(): Promise<void> {
-    this.#isChecking = true
-    while (this.#unchecked.length > 0 && this.#stopTicks !== undefined) {
-      const addresses = new Set(this.#unchecked.map(({ address }) => address))
-      const found = await this.#list([...addresses].map((address) => ({ address })))
-      const own = new Set([...(found?.values() ?? [])].flat().map(({ name }) => name))
-      const offers = Object.groupBy(this.#unchecked, ({ address }) => (addresses.has(address) ? 'checked' : 'later'))
-      this.#unchecked = offers.later ?? []
-      for (const offer of offers.checked ?? [])
-        if (this.#stopTicks !== undefined) this.#relays.offered({ ...offer, own })
-    }
-    this.#isChecking = false
+  /** The connections of a drain whose VIP has left this node. */
+  #keptOn(address: string): readonly Connection[] | undefined {
+    const drain = this.#drains.get(address)
+    return drain?.isReleased === true ? drain.connections : undefined
   }
 
   /** Ends the drains whose packets the new holder cannot relay, so that their connections are reset and do not hang. */
@@ -327,7 +328,7 @@ export class Drains {
     const unrelayed = specs.filter(
       (spec) => !this.#isHeld(spec) && this.paths.isMissing(holder, spec.interface, tolerated),
     )
-    this.#options.drained(unrelayed.map(({ name }) => name))
+    this.#options.drained(unrelayed.map(({ address }) => address))
   }
 
   #send(message: DrainMessage): void {
@@ -381,7 +382,7 @@ export class Drains {
       const open = found?.get(spec.address) ?? []
       const begun = this.#drains.get(spec.address)
       const drain = begun?.listed !== undefined && begun.spec === spec ? begun : this.#create(spec, open)
-      if (drain === undefined) return void idle.push(spec.name)
+      if (drain === undefined) return void idle.push(spec.address)
       drain.isReleased = !this.#isHeld(spec)
       this.#append(drain, open)
       this.#announceQuic(drain)
@@ -403,7 +404,7 @@ export class Drains {
     if (all.length === 0 && quicPorts.length === 0) return undefined
     if (link === undefined || this.#stopTicks === undefined || !this.#allowed(spec)) return undefined
     const error = hasOwnAddress(this.#options.addresses, spec, link.index)
-      ? this.#local.keep(spec, permitMs)
+      ? this.#local.keep(spec.address, permitMs)
       : `${spec.interface} has no address of its own in the VIP's network`
     this.#refused.delete(spec)
     if (error !== '') {
@@ -465,11 +466,12 @@ export class Drains {
 
   #permitConnections({ name, address }: VipSpec, keys: readonly Buffer[]): void {
     const code = this.#options.fence.drain((table) => permitFlows(table, address, keys))
+    this.#local.keepOwnConnections(address, keys)
     if (code === '') return void this.#installed.set(keys, address)
     // Another program has removed the set. The repair calls `restorePermit`.
     if (code === 'ENOENT') return
     this.#log('warn', `VIP ${name} is not drained: ${code}`)
-    this.#options.drained([name])
+    this.#options.drained([address])
   }
 
   #offer(drain: Drain, part: number): void {
@@ -508,6 +510,7 @@ export class Drains {
     const isDead = (node: string, heardMs: number): boolean => silent.isDead(node, heardMs, nowMs, silenceMs)
     this.#relays.expire(isDead)
     this.#quicDrainers.expire(isDead)
+    if (!this.#takeover.isWaiting && !this.#offers.isChecking) this.#returned.clear()
     const drains = [...this.#drains.values()]
     this.#send({
       type: 'status',
@@ -520,9 +523,8 @@ export class Drains {
       if (!this.#isActive(drain)) return
       this.#announceQuic(drain)
       if (this.#options.linkOf(drain.spec.address)?.running === true) drain.linkUpMs = nowMs
-      else if (silent.hasElapsed(drain.linkUpMs, nowMs)) this.#options.drained([drain.spec.name])
-      // Keep the VIP on `lo` as long as nftables permits the drain, or a routing host would forward its packets away.
-      if (this.#allowed(drain.spec)) this.#local.keep(drain.spec, permitMs)
+      else if (silent.hasElapsed(drain.linkUpMs, nowMs)) this.#options.drained([drain.spec.address])
+      if (this.#allowed(drain.spec)) this.#local.keep(drain.spec.address, permitMs)
     })
     if (drains.length > 0) this.#renewPermit()
     void this.#forgetConnections()
@@ -606,13 +608,12 @@ export class Drains {
 
   async #end(drains: readonly Drain[]): Promise<void> {
     if (drains.length === 0) return
-    this.#options.drained(drains.flatMap(({ spec, isReleased }) => (isReleased ? spec.name : [])))
+    this.#options.drained(drains.flatMap(({ spec, isReleased }) => (isReleased ? spec.address : [])))
     for (const { spec } of drains) this.#drains.delete(spec.address)
     this.#renewPermit()
     await forEachInSlices(drains, (drain) => {
-      if (!this.#drains.has(drain.spec.address)) this.#local.remove(drain.spec)
+      if (!this.#drains.has(drain.spec.address)) this.#local.remove(drain.spec.address)
       this.#announceEnd(drain)
     })
-    if (this.#drains.size === 0) this.#local.restoreSettings()
   }
 }

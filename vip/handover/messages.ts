@@ -1,6 +1,6 @@
 /** The messages that nodes exchange about connection draining. Every message goes to all nodes and may be lost. */
 import { isIP } from 'node:net'
-import { flowKeyBytes, flowsPerMessage } from '../fence/drain-rules.ts'
+import { flowKeyBytes, flowsPerMessage } from '../fence/flows.ts'
 
 /** Asks other nodes to forward a batch of draining connections. `mac` is in hex; `flows` is their keys in base64. */
 export interface Offer {
@@ -81,6 +81,13 @@ export type DrainMessage =
 export const maxNamedAddresses = 1000
 /** The most connections that are drained per VIP. The VIP's new holder resets any others. */
 export const maxDrainedConnections = 50_000
+
+/** The nftables keys of the offered connections. */
+export function keysOf({ address, flows }: Pick<Offer, 'address' | 'flows'>): Buffer[] {
+  const all = Buffer.from(flows, 'base64')
+  const bytes = flowKeyBytes(address)
+  return Array.from({ length: all.length / bytes }, (_, i) => all.subarray(i * bytes, (i + 1) * bytes))
+}
 
 export const encodeMessage = (message: DrainMessage): Buffer => Buffer.from(JSON.stringify(message))
 

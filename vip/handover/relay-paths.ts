@@ -12,7 +12,7 @@ import { ethernet, jumpIfEqual, loadByte, loadWord, oneOf, ret } from '../kernel
 import { neighbourUnicast } from '../kernel/frames.ts'
 import { FilteredSocket, PacketSocket, SyscallError, type BpfInstruction } from '../kernel/syscalls.ts'
 import type { MissingRelay, VipSpec } from '../kernel/types.ts'
-import { hasOwnAddress } from './local-address.ts'
+import { hasOwnAddress } from './local-delivery.ts'
 import type { PathProbes } from './messages.ts'
 import { silenceMs, type RelaysOptions } from './relays.ts'
 

@@ -1,13 +1,16 @@
 /**
  * The receiving side of a drain: forwards the packets of another node's connections to that node. Every node sets the
  * relay up before the hand-over, so it does not matter which of them takes the VIP, now or later.
+ *
+ * The tables outlive a killed process, because its lease does. Without them, its kernel would reset the connections.
  */
 import type { Link } from '../kernel/addresses.ts'
 import { Slices } from '../kernel/slices.ts'
 import type { Fence } from '../fence/fence.ts'
 import { deleteTable, type NftMessage } from '../fence/nftables.ts'
-import type { DrainMessage, Offer, Progress } from './messages.ts'
-import { flowKeyBytes, relayFlows, relayHandshakes, relayTable, stopRelayingFlows } from '../fence/drain-rules.ts'
+import { flowKeyBytes } from '../fence/flows.ts'
+import { relayErrors, relayFlows, relayHandshakes, relayTable, stopRelayingFlows } from '../fence/relay-rules.ts'
+import { keysOf, type DrainMessage, type Offer, type Progress } from './messages.ts'
 
 /** A relay outlasts at least this much silence of its draining node. After its end, the holder resets the clients. */
 export const silenceMs = 3000
@@ -53,11 +56,7 @@ interface Relay {
   readonly parts: string[]
 }
 
-function keysOf(address: string, encoded: string): Buffer[] {
-  const flows = Buffer.from(encoded, 'base64')
-  const bytes = flowKeyBytes(address)
-  return Array.from({ length: flows.length / bytes }, (_, i) => flows.subarray(i * bytes, (i + 1) * bytes))
-}
+type Change = (owned: boolean) => readonly NftMessage[]
 
 export class Relays {
   readonly #options: RelaysOptions
@@ -75,12 +74,18 @@ export class Relays {
     this.#options = options
   }
 
-  /** Tests the nftables forwarding rules, which also preloads their modules. Returns an error code, or empty. */
-  probe(): string {
-    const table = `${this.#options.table}_relay_0`
+  /**
+   * Deletes the tables of an earlier process, and tests the forwarding rules, which also preloads their modules.
+   * Returns an error code, or empty.
+   */
+  prepare(): string {
+    const { fence, table: prefix } = this.#options
+    const leftovers = fence.tableNames('netdev').filter((name) => name.startsWith(`${prefix}_relay_`))
+    fence.changeOtherTables(leftovers.map((name) => deleteTable('netdev', name)))
+    const table = `${prefix}_relay_0`
     const mac = Buffer.alloc(6)
     const route = { address: '192.0.2.1', device: 'lo', index: 1, from: mac, to: mac, members: [] }
-    return this.#transact(relayTable(table, route)) || this.#transact([deleteTable('netdev', table)])
+    return fence.changeLastingTable(table, (owned) => relayTable(table, route, owned)) || this.#delete(table)
   }
 
   /** The drains whose connections are relayed, or are about to be. */
@@ -119,19 +124,22 @@ export class Relays {
     if (table.relays.get(address) !== relay) return
     table.relays.delete(address)
     if (table.relays.size > 0) {
+      this.#options.fence.changeLastingTable(table.name, () => relayErrors(table.name, address, false))
       this.#ended.push(relay)
       return this.#slices.runSoon()
     }
     this.#tables.delete(table.route)
-    this.#transact([deleteTable('netdev', table.name)])
+    this.#delete(table.name)
   }
 
   expire(isDead: (node: string, heardMs: number) => boolean): void {
     for (const [id, { node, heardMs }] of this.#relays) if (isDead(node, heardMs)) this.end(id)
   }
 
-  /** Stops pending work. The kernel deletes the forwarding tables when the socket that owns them closes. */
+  /** Stops pending work, and deletes the tables. Close the fence first. */
   dispose(): void {
+    for (const { name } of this.#tables.values()) this.#delete(name)
+    this.#tables.clear()
     this.#queue = []
     this.#ended = []
   }
@@ -142,7 +150,7 @@ export class Relays {
     if (relay === undefined) return false
     const flows = relay.parts.pop()
     if (flows === undefined || relay.table.relays.size === 0) this.#ended.pop()
-    else this.#transact(stopRelayingFlows(relay.table.name, keysOf(relay.address, flows)))
+    else this.#forget(relay.table, keysOf({ address: relay.address, flows }))
     return true
   }
 
@@ -153,11 +161,15 @@ export class Relays {
     const relay = this.#relays.get(offer.id) ?? this.#create(offer)
     if (relay === undefined || offer.part !== relay.parts.length) return true
     const { name } = relay.table
-    const keys = keysOf(offer.address, offer.flows)
+    const keys = keysOf(offer)
     const halfOpen = offer.handshakes?.map((at) => keys[at]!) ?? []
     const foreign = (some: Buffer[]): Buffer[] => some.filter((key) => offer.own?.has(key.toString('latin1')) !== true)
-    if (!this.#apply(offer, [...relayFlows(name, foreign(keys)), ...relayHandshakes(name, foreign(halfOpen))]))
-      return true
+    const errors = offer.part === 0 ? relayErrors(name, offer.address, true) : []
+    const messages = [...errors, ...relayFlows(name, foreign(keys)), ...relayHandshakes(name, foreign(halfOpen))]
+    if (!this.#apply(offer, name, () => messages)) return true
+    // A node that began to drain earlier may list a closed connection whose port the client has used again.
+    for (const other of this.#tables.values())
+      if (other !== relay.table && other.relays.has(offer.address)) this.#forget(other, keys)
     relay.parts.push(offer.flows)
     if (!offer.last) return true
     this.#options.send({ type: 'relaying', id: offer.id, parts: relay.parts.length })
@@ -183,18 +195,22 @@ export class Relays {
     if (this.#tables.has(route)) return this.#tables.get(route)
     const name = `${this.#options.table}_relay_${++this.#tableNumber}`
     const macs = { from: link.mac, to: Buffer.from(mac, 'hex'), members: this.#options.members() }
-    if (this.#apply(offer, relayTable(name, { ...link, address, ...macs })))
+    if (this.#apply(offer, name, (owned) => relayTable(name, { ...link, address, ...macs }, owned)))
       this.#tables.set(route, { name, route, relays: new Map() })
     return this.#tables.get(route)
   }
 
-  #apply({ address }: Offer, messages: readonly NftMessage[]): boolean {
-    const code = this.#transact(messages)
+  #apply({ address }: Offer, table: string, change: Change): boolean {
+    const code = this.#options.fence.changeLastingTable(table, change)
     if (code !== '') this.#options.warn(`connections to ${address} cannot be relayed to the draining node: ${code}`)
     return code === ''
   }
 
-  #transact(messages: readonly NftMessage[]): string {
-    return this.#options.fence.changeOtherTables(messages)
+  #forget({ name }: Table, keys: readonly Buffer[]): void {
+    this.#options.fence.changeLastingTable(name, () => stopRelayingFlows(name, keys))
+  }
+
+  #delete(table: string): string {
+    return this.#options.fence.changeLastingTable(table, () => [deleteTable('netdev', table)])
   }
 }

@@ -18,6 +18,7 @@ import {
   NLM_F_ACK,
   NLM_F_CREATE,
   NLM_F_DUMP,
+  NLM_F_EXCL,
   NLM_F_REPLACE,
   NLM_F_REQUEST,
   refusalIn,
@@ -264,6 +265,12 @@ export class Addresses {
     )
   }
 
+  /** Adds a route or rule unless it exists, or deletes one if it does. Returns the error code, or empty. */
+  changeRouting(type: number, body: Buffer): string {
+    const flags = type === RTM.NEWROUTE || type === RTM.NEWRULE ? NLM_F_CREATE | NLM_F_EXCL : 0
+    return this.#send(type, flags, body, ['EEXIST', 'ESRCH', 'ENOENT'])
+  }
+
   /** Whether any link changed since the last call. Costs one system call when none did. */
   linksChanged(): boolean {
     this.#readChanges()
@@ -325,11 +332,15 @@ export class Addresses {
 
   /** Sends an rtnetlink request. Returns an error, or empty. The error codes in `ignored` count as success. */
   #request(type: number, flags: number, body: Buffer, what: () => Message, ignored: readonly string[] = []): Reason {
+    const code = this.#send(type, flags, body, ignored)
+    return code === '' ? '' : about(what(), code === 'EPERM' ? nodeMessages.needsNetAdmin() : code)
+  }
+
+  #send(type: number, flags: number, body: Buffer, ignored: readonly string[]): string {
     const sequence = this.#sequence++
     const failed = this.#netlink.send(netlinkMessage(type, NLM_F_REQUEST | NLM_F_ACK | flags, sequence, body))
     const code = failed || (refusalIn(this.#netlink.receiveUntil(sequence))?.code ?? '')
-    if (code === '' || ignored.includes(code)) return ''
-    return about(what(), code === 'EPERM' ? nodeMessages.needsNetAdmin() : code)
+    return ignored.includes(code) ? '' : code
   }
 }
 

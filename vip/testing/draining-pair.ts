@@ -11,7 +11,7 @@ export const both = (result: string): string[] => [result, result]
 
 type Peer = (command: PeerCommand) => Promise<readonly string[]>
 
-async function startPeer(hosts: Hosts, host: HostName): Promise<Peer> {
+export async function startPeer(hosts: Hosts, host: HostName): Promise<Peer> {
   const child = hosts.start(host, 'tcp-peer.ts', host)
   const lines = createInterface(child.stdout)[Symbol.asyncIterator]()
   await lines.next()
@@ -22,7 +22,7 @@ async function startPeer(hosts: Hosts, host: HostName): Promise<Peer> {
 }
 
 /** A lease that the kernel was too slow for is void, so it is given until the VIPs are held. */
-async function hold(holder: Holder, term: number): Promise<void> {
+export async function hold(holder: Holder, term: number): Promise<void> {
   await until('the VIPs are held', async () => {
     holder.lease(term, 600_000)
     return (await holder.report()).vips.every(({ state }) => state === 'held')
@@ -43,6 +43,8 @@ interface Pair {
   readonly a: Holder
   readonly b: Holder
   readonly client: Peer
+  /** The servers on the nodes, which can open connections too. */
+  readonly onNode: Readonly<Record<'a' | 'b', Peer>>
   readonly handOver: (from: Holder, timeoutMs: number, peers?: readonly string[]) => Promise<void>
   /** Freezes `from` until its lease has expired, and gives the VIPs to the other node. */
   readonly failOver: (from: Holder) => Promise<void>
@@ -58,7 +60,7 @@ export async function setUp(
   const hosts = await Hosts.make()
   t.teardown(() => hosts.remove())
   const vips = addresses.map((address) => ({ ...vip(address), ...(virtualMac === undefined ? {} : { virtualMac }) }))
-  const [a, b, client] = await Promise.all([
+  const [a, b, client, onA, onB] = await Promise.all([
     hosts.holder('a', { vips, asOnOldKernels, pauseToleranceMs }),
     hosts.holder('b', { vips, asOnOldKernels, pauseToleranceMs }),
     startPeer(hosts, 'client'),
@@ -96,7 +98,7 @@ export async function setUp(
     await delay(50)
     await hold(from === a ? b : a, ++term)
   }
-  return { hosts, a, b, client, handOver, failOver }
+  return { hosts, a, b, client, onNode: { a: onA, b: onB }, handOver, failOver }
 }
 
 export const draining = async (holder: Holder): Promise<(number | undefined)[]> =>

@@ -46,7 +46,7 @@ function obey(command: PeerCommand): readonly (string | Promise<string>)[] {
 }
 
 createServer((socket) => socket.on('error', () => undefined).on('data', () => socket.write(process.argv[2]!))).listen(
-  { port: 7000, host: '::', backlog: 4096 },
+  { port: 7000, host: '::', backlog: 4096, reusePort: true },
   () => console.log('[]'),
 )
 for await (const line of createInterface(process.stdin)) {

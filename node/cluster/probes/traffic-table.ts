@@ -12,7 +12,7 @@
  * For QUIC, the server's first packet stands for the SYN-ACK, and a short header from the client for the ACK.
  * A note is an element of the set `events`, whose remaining time tells when it was made.
  */
-import { loadFlow } from '../../../vip/fence/drain-rules.ts'
+import { loadFlow } from '../../../vip/fence/flows.ts'
 import {
   changeKeys,
   declareSet,

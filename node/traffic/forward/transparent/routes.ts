@@ -1,13 +1,12 @@
 /**
- * The policy route that delivers marked packets locally, whatever their destination (rtnetlink(7), linux/fib_rules.h):
+ * The policy route that delivers marked packets locally, whatever their destination:
  *
  *   ip rule add priority 100 fwmark 0x68000000 lookup 26721
  *   ip route add local default dev lo table 26721
  */
 import { AF } from '../../../../libc/sockets.ts'
+import { localRoute, markRule } from '../../../../vip/kernel/policy-routes.ts'
 import {
-  attribute,
-  interfaceIndex,
   Netlink,
   NETLINK_ROUTE,
   netlinkMessage,
@@ -17,42 +16,15 @@ import {
   refusalsIn,
   SyscallError,
 } from '../../../../vip/kernel/syscalls.ts'
-import { RTA, RTM } from '../../../../libc/rtnetlink.ts'
+import { RTM } from '../../../../libc/rtnetlink.ts'
 import { hasKernelFile, readKernelFile } from '../../../base/disk/kernel-files.ts'
 
 /** The packet mark of responses to transparent sockets. */
 export const socketMark = 0x6800_0000
 const routingTable = 0x6861
-const rulePriority = 100
 
-const RTPROT_STATIC = 4
-const RT_SCOPE_HOST = 254
-const RTN_LOCAL = 2
-const FRA_PRIORITY = 6
-const FRA_FWMARK = 10
-const FRA_TABLE = 15
-const FR_ACT_TO_TBL = 1
-
-function numberAttribute(type: number, value: number): Buffer {
-  const payload = Buffer.alloc(4)
-  payload.writeUInt32LE(value)
-  return attribute(type, payload)
-}
-
-const route = (family: number): Buffer =>
-  Buffer.concat([
-    Buffer.of(family, 0, 0, 0, 0, RTPROT_STATIC, RT_SCOPE_HOST, RTN_LOCAL, 0, 0, 0, 0),
-    numberAttribute(RTA.TABLE, routingTable),
-    numberAttribute(RTA.OIF, interfaceIndex('lo')),
-  ])
-
-const rule = (family: number): Buffer =>
-  Buffer.concat([
-    Buffer.of(family, 0, 0, 0, 0, 0, 0, FR_ACT_TO_TBL, 0, 0, 0, 0),
-    numberAttribute(FRA_PRIORITY, rulePriority),
-    numberAttribute(FRA_FWMARK, socketMark),
-    numberAttribute(FRA_TABLE, routingTable),
-  ])
+const route = (family: number): Buffer => localRoute(family, routingTable)
+const rule = (family: number): Buffer => markRule(family, socketMark, routingTable)
 
 function families(): number[] {
   const addresses = '/proc/net/if_inet6'
