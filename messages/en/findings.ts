@@ -67,6 +67,7 @@ export const findingsMessages = defineMessages('findings', {
   anchorNode: 'There is no failover from the anchor node {{object}}',
   clientsMissing: 'Clients have not reached node {{object}} since it took over',
   drainUnavailable: 'A hand-over to node {{object}} would reset open connections',
+  bfdDown: 'BFD between node {{object}} and a router is down',
   controlStalled: 'The control process of node {{object}} has stalled',
   noWitness: 'Two nodes cannot fail over without a witness',
   clusterPassive: 'The cluster is passive: it stores a restored configuration, but does not run it',

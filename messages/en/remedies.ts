@@ -98,6 +98,8 @@ export const remediesMessages = defineMessages('remedies', {
     'The router may still send to the failed node. Clear its ARP or neighbor cache, and set virtualMac on the VIP to prevent this. Otherwise check the firewalls.',
   drainUnavailable:
     'Turn off port isolation between the nodes, and give each an address in the subnet of the VIPs. To accept the resets, set failover.drainTimeout to 0s.',
+  bfdDown:
+    'If the node dies, that router sends it clients until bgp.holdTime has passed. Enable BFD for this peer on the router, and allow UDP port 3784 in both directions. If no router has BFD, remove bgp.bfd.',
   controlStalled: 'Lease renewals were late. Check for CPU steal, swapping or a stalled disk.',
   noWitness: 'Add a witness.',
   clusterPassive:

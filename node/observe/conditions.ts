@@ -128,6 +128,7 @@ const coreFindings = {
   'node-not-ready': advisory('node'),
   'takeover-impaired': advisory('node'),
   'drain-unavailable': advisory('node'),
+  'bfd-down': alarm('node', 30, 60, 11),
   'not-announcing': advisory('node'),
   'pair-blocked': advisory('node'),
   'anchor-node': advisory('node'),

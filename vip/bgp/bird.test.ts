@@ -27,7 +27,7 @@ import { spawnInside } from '../../testing/namespaces.ts'
 demand('real-timing')
 
 const test = anyTest as TestFn<{ hosts: Hosts; folder: string; ends: (() => Promise<unknown>)[] }>
-const impossible = await whyNoHosts('bird', 'setpriv')
+const impossible = await whyNoHosts('bird', 'setpriv', 'nft', 'ethtool')
 const onHosts = skipIf(test.serial, impossible)
 
 const vip = '192.0.2.10'
@@ -129,6 +129,23 @@ function birds({ context }: Context): number[] {
       }
     })
 }
+
+onHosts('BFD comes up with a router that checks the source port, also after a firewall reload', async (t) => {
+  const { hosts } = t.context
+  await hosts.in('a', 'sysctl', 'net.ipv4.ip_local_port_range=10240 49151')
+  // Without offload, the router verifies the checksum.
+  await hosts.in('a', 'ethtool', '-K', 'eth0', 'tx', 'off')
+  const strict = 'type filter hook input priority 0; udp dport 3784 udp sport < 49152 counter drop'
+  t.is((await hosts.in('client', 'nft', `table inet strict { chain in { ${strict}; }; }`)).code, 0)
+  const node = announcer(t)
+  await node.ask(JSON.stringify(plan))
+  t.is((await hosts.in('a', 'nft', 'flush', 'ruleset')).code, 0)
+  router(t)
+  await until('BFD is up', async () => (await node.ask('status')).routers[0]?.bfd === 'up')
+  t.regex((await hosts.in('client', 'nft', 'list', 'ruleset')).output, /counter packets 0 /)
+  await node.ask('stop')
+  await until('the rule is gone', async () => (await hosts.in('a', 'nft', 'list', 'tables')).output === '')
+})
 
 onHosts('the router has the route only while it is announced, and a dead BIRD is restarted', async (t) => {
   router(t)

@@ -11,6 +11,7 @@ import { mainThreadOf } from '../../libc/scheduler.ts'
 import { nodeMessages } from '../../messages/en/node.ts'
 import { causeOf, coded, type Message, textOf } from '../../messages/message.ts'
 import type { Reason } from '../../messages/reason.ts'
+import { BfdPorts } from './bfd-ports.ts'
 import { birdConfig, type BirdPlan } from './bird-config.ts'
 import { Control, replyTimeoutMs } from './bird-control.ts'
 import { ConfigFile, controlSocket, prepareLaunch, type LaunchOptions } from './bird-launch.ts'
@@ -47,6 +48,7 @@ const birdPriority = -10
 export class Bird {
   readonly #options: BirdOptions
   readonly #config = new ConfigFile()
+  readonly #bfdPorts = new BfdPorts()
   #plan: BirdPlan | undefined
   /** The configuration text that BIRD has loaded. */
   #loadedConfig = ''
@@ -82,6 +84,8 @@ export class Bird {
   async configure(plan: BirdPlan | undefined): Promise<void> {
     this.#plan = plan
     if (plan === undefined) return await this.#end()
+    const code = plan.bfd === undefined ? '' : this.#bfdPorts.set(true)
+    if (code !== '') this.#options.log('warn', `BFD may use source ports that routers refuse: nftables reports ${code}`)
     this.#mayHaveDirectory = true
     this.#pollTimer ??= setInterval(() => {
       if (this.#lines > maxLines)
@@ -259,6 +263,7 @@ export class Bird {
     this.#error = ''
     // BIRD removes its socket when it exits, which waits for the disk.
     await waitAtMost(diskWaitMs, this.#endProcess())
+    if (this.#plan === undefined) this.#bfdPorts.set(false)
     if (this.#plan === undefined && this.#mayHaveDirectory) {
       this.#mayHaveDirectory = false
       this.#enqueueDiskStep(() => this.#removeDirectory())

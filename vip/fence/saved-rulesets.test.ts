@@ -31,6 +31,7 @@ test('the tables of forwarding modes, bans, SNMP and relays are found too', asyn
     'haechi_relay_1',
     'haechi_relay_1-owned',
     'haechi_drain',
+    'haechi_bfd',
   ]) {
     const file = join(folder, table)
     await writeFile(file, `table inet ${table} {\n}\n`)

@@ -22,7 +22,7 @@ export async function filesWithOwnTables(files: readonly string[]): Promise<stri
       if (!facts.isFile() || facts.size > maxFileBytes) continue
       const text = await readFile(file, 'latin1')
       if (
-        /^[ \t]*table \w+ haechi(-owned|-nat|-direct|-transparent|-bans|-active-\d+|-snmp-\S+|_stray|_drain|_relay_\d+(-owned)?)? *\{/m.test(
+        /^[ \t]*table \w+ haechi(-owned|-nat|-direct|-transparent|-bans|-active-\d+|-snmp-\S+|_stray|_bfd|_drain|_relay_\d+(-owned)?)? *\{/m.test(
           text,
         )
       )

@@ -12,7 +12,7 @@ import { checkListenerHosts, missingAddresses, withMissingAddress } from './list
 import { checkListeners, checkVips } from './listeners.ts'
 import { checkNodes } from './nodes.ts'
 import { checkPools, memberCounts } from './pools.ts'
-import { checkDrains, checkRedundancy } from './redundancy.ts'
+import { checkBfd, checkDrains, checkRedundancy } from './redundancy.ts'
 import { stateOf } from './state.ts'
 import { findingsView, withSeverities } from './views.ts'
 import { checkSecrets } from './secrets.ts'
@@ -53,6 +53,7 @@ export function* assessSteps(input: Evidence): Steps<Assessment> {
     ...pools.findings,
     ...redundancy.findings,
     ...checkDrains(evidence),
+    ...checkBfd(evidence),
   ]
   if (findings.every(({ traffic = [] }) => traffic.length === 0)) findings.push(...checkEarlySigns(evidence))
   yield

@@ -60,6 +60,16 @@ export function* checkDrains({ overview }: Evidence): Generator<Finding> {
   }
 }
 
+/** Without BFD, a router notices a dead node only after the hold time. A missing BGP session has its own finding. */
+export function* checkBfd({ overview, document }: Evidence): Generator<Finding> {
+  if (document.bgp?.bfd === undefined) return
+  for (const { id, report } of overview.nodes) {
+    const routers = report?.bgp?.routers.filter(({ state, bfd }) => state === 'established' && bfd === 'down') ?? []
+    const detail = routers.map(({ name, address }) => `${name} (${address})`).join(', ')
+    if (routers.length > 0) yield finding('warning', 'bfd-down', id, { detail, dueTo: [`node/${id}`] })
+  }
+}
+
 /** Whether a reachable node can vote and, unless it is a witness, take over the traffic. */
 function isReady(
   { id, role, report, storage, repairing }: NodeView,

@@ -23,6 +23,14 @@ test('the redundancy state says why a node does not announce', (t) => {
   t.is(detail('no-session'), 'VIP main is not announced: no router gets its IPv4 routes; check its BGP sessions')
 })
 
+test('BFD that is down beside an established BGP session is a finding that names the router', (t) => {
+  const found = (...kinds) => announcing(...kinds).findings.filter(({ code }) => code === 'bfd-down')
+  const cause = 'BFD between node n2 and a router is down: tor (10.0.0.1)'
+  t.like(found('ok', 'no-bfd'), [{ severity: 'warning', cause }, undefined])
+  t.deepEqual(found('ok', 'no-session'), [])
+  t.is(stateOf('ok', 'no-bfd'), 'served; redundant')
+})
+
 test('traffic is not served while no router has a route', (t) => {
   t.is(stateOf('no-session', 'drained'), 'down vip-unheld:main; lost not-announcing:n1 not-announcing:n2')
 })

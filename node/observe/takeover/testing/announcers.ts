@@ -25,7 +25,7 @@ export function documentWith(bgp: object = {}): ConfigurationDocument {
 }
 
 /** `draining`: drained less than a second ago. `withdrawn`, `unrouted`: it has no default route, and the latter still announces. */
-type Announcer = 'ok' | 'no-session' | 'draining' | 'drained' | 'withdrawn' | 'unrouted'
+type Announcer = 'ok' | 'no-session' | 'no-bfd' | 'draining' | 'drained' | 'withdrawn' | 'unrouted'
 
 const noRoute: Fault = { kind: 'gateway', reason: 'no default route', scopes: { '@main': 1 } }
 const template: NodeReport = new TestNode(tmpdir()).report()
@@ -34,6 +34,7 @@ function reportOf(id: string, kind: Announcer): NodeReport {
   const state = kind === 'no-session' ? 'acquiring' : kind === 'drained' || kind === 'withdrawn' ? 'released' : 'held'
   const error = kind === 'withdrawn' ? 'no default route' : ''
   const session = kind === 'no-session' ? 'active' : 'established'
+  const bfd = kind === 'no-bfd' || kind === 'no-session' ? 'down' : 'up'
   return {
     ...template,
     id,
@@ -46,14 +47,14 @@ function reportOf(id: string, kind: Announcer): NodeReport {
       draining: kind === 'draining' || kind === 'drained',
       takesStrayAt: [],
       announced: [],
-      routers: [{ name: 'tor', address: '10.0.0.1', state: session, bfd: 'none', routes: 0, error: '' }],
+      routers: [{ name: 'tor', address: '10.0.0.1', state: session, bfd, routes: 0, error: '' }],
     },
   }
 }
 
 /** The nodes are named n1, n2 and so on. There is a witness too. */
 export function announcing(...kinds: readonly Announcer[]): ClusterOverview {
-  const document = documentWith()
+  const document = documentWith({ bfd: {} })
   const ids = kinds.map((_, at) => `n${at + 1}`)
   const reports = new Map(ids.map((id, at) => [id, reportOf(id, kinds[at]!)]))
   const input = { self: 'n1', clusterId: 'c', atEpochMs: 0, revision: 0, heart: undefined, history: false }

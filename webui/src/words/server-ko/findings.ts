@@ -70,6 +70,7 @@ export const findings = {
   anchorNode: '앵커 노드 {{object}}에 장애가 나면 페일오버되지 않습니다.',
   clientsMissing: '절체 이후 노드 {{object}}에 클라이언트가 도달하지 않습니다.',
   drainUnavailable: '노드 {{object}}(으)로 절체하면 열려 있는 연결이 리셋됩니다.',
+  bfdDown: '노드 {{object}}과(와) 라우터 사이의 BFD가 다운되었습니다.',
   controlStalled: '노드 {{object}}의 제어 프로세스가 잠시 멈췄습니다.',
   noWitness: '위트니스가 없으면 두 노드는 페일오버할 수 없습니다.',
   clusterPassive: '클러스터가 패시브 상태입니다. 복원한 구성을 저장만 하고 실행하지 않습니다.',

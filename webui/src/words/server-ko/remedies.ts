@@ -87,6 +87,8 @@ export const remedies = {
     '라우터의 ARP 또는 이웃 캐시를 지우고, 재발을 막으려면 VIP에 virtualMac을 설정하십시오. 그래도 안 되면 방화벽을 확인하십시오.',
   drainUnavailable:
     '노드 사이의 포트 격리를 끄고, 각 노드에 VIP 서브넷의 주소를 할당하십시오. 리셋을 감수하려면 failover.drainTimeout을 0s로 설정하십시오.',
+  bfdDown:
+    '노드가 중단되면 해당 라우터는 bgp.holdTime이 지날 때까지 클라이언트를 그 노드로 보냅니다. 라우터에서 이 피어의 BFD를 켜고 UDP 포트 3784를 양방향으로 허용하십시오. BFD를 지원하는 라우터가 없으면 bgp.bfd를 제거하십시오.',
   controlStalled: '리스 갱신이 늦어졌습니다. CPU 스틸, 스왑, 디스크 지연을 확인하십시오.',
   noWitness: '위트니스를 추가하십시오.',
   clusterPassive:
