@@ -48,6 +48,10 @@ export const faultsMessages = defineMessages('faults', {
   transparentResets: 'listener {{name}} is transparent, and the members’ gateway moves with the VIP',
   ftpResets: 'the FTP control connections of listener {{name}} cannot move to another node',
   resetsConnections: 'the hand-over resets open connections: {{reason}}',
+  resetsKept: {
+    one: 'this resets {{count}} connection that {{name}} has kept since a pause',
+    other: 'this resets {{count}} connections that {{name}} has kept since a pause',
+  },
   moveFailing:
     "requests to {{name}} failed when the VIPs moved here from {{from}}; check this node's access to the members",
   moveStalled:

@@ -115,6 +115,7 @@ export const reviewMessages = defineMessages('review', {
     other:
       '{{count}} certificates in use, such as {{name}}, will be replaced by test certificates from {{directory}}, which browsers reject. Test with a separate account and certificate.',
   },
+  vipReplaced: 'VIP {{name}} gets another interface or mode: {{impact}}.',
   natCloses: {
     one: 'Listener {{name}} changes to `forward: nat`, which can reset its {{count}} connection.',
     other: 'Listener {{name}} changes to `forward: nat`, which can reset its {{count}} connections.',

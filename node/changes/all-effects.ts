@@ -19,7 +19,8 @@ import { meshSwitches } from './effects/mesh-switch.ts'
 import { lostHosts, lostUsers, uncoveredServices } from '../features/assessments.ts'
 import { validNamesIn } from './effects/uncovered-hosts.ts'
 import { riskySettings } from './effects/risky-settings.ts'
-import { VipPlacement } from './effects/vip-placement.ts'
+import { replacedVips } from './effects/replaced-vips.ts'
+import { interfaceOf, VipPlacement } from './effects/vip-placement.ts'
 import { hiddenWildcards, unreachableListeners } from './effects/listener-places.ts'
 import { ListenerChecks } from '../services/listener-checks/service.ts'
 import { splitBrainRisks } from './effects/split-brain.ts'
@@ -114,6 +115,7 @@ async function allEffects(
     ...(await context.services.get(VipPlacement).hazards(active.vips, draft.vips)),
     ...(await unreachableListeners(active, draft, context.services.get(ListenerChecks))),
     ...(await inSlices(hiddenWildcards(active, draft))),
+    ...replacedVips(active.vips, draft.vips, overview.vips, interfaceOf),
     ...splitBrainRisks(active, draft, overview),
     ...withdrawnVips(active, effectiveDocument(after), overview),
     ...known,

@@ -437,6 +437,25 @@ test('vip hand-over moves VIPs, node token prints a join token, and node remove 
   t.deepEqual(node.removed, ['n2'])
 })
 
+test('node remove says how many connections the node has kept since a pause', async (t) => {
+  const { haechi, node } = t.context
+  const before = node.overview(false)
+  const kept = (connections: number) => ({ draining: [{ node: 'n2', connections, remainingMs: 0, unlimited: true }] })
+  const vip = { name: 'main', address: '192.0.2.100', mode: 'active-passive', holder: 'n1', error: '' }
+  node.overview = () => ({
+    ...before,
+    vips: [
+      { ...vip, ...kept(3) },
+      { ...vip, name: 'second', ...kept(4) },
+    ],
+  })
+  t.notRegex((await haechi('node remove n1')).err, /resets/)
+  t.like(await haechi('node remove n2 --yes'), {
+    code: 0,
+    err: 'Warning: this resets 7 connections that n2 has kept since a pause\n',
+  })
+})
+
 test('node remove on a node without a majority warns about lost changes', async (t) => {
   const { haechi, node } = t.context
   node.alone = true

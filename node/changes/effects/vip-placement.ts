@@ -19,6 +19,21 @@ const keyOf = (vip: Vip): string => `${vip.address} ${vip.interface} ${vip.mode}
 /** Routers deliver the traffic of an active-active VIP, wherever its address is. */
 const needsInterface = ({ mode, address }: Vip): boolean => mode !== 'active-active' && kindOf(address) !== 'loopback'
 
+/** Finds the interface of this node whose subnet contains an address. */
+function subnetFinder(): ReturnType<typeof interfaceFinder> {
+  // The VIPs that this node holds are many, and have no subnet.
+  const subnets = Object.fromEntries(
+    Object.entries(networkInterfaces()).map(([name, list]) => [
+      name,
+      list?.filter(({ cidr, family }) => !cidr?.endsWith(family === 'IPv6' ? '/128' : '/32')),
+    ]),
+  )
+  return interfaceFinder(subnets)
+}
+
+/** The interface that the VIP has on this node. */
+export const interfaceOf = (vip: Vip): string | undefined => vip.interface || subnetFinder()(vip.address)?.interface
+
 export class VipPlacement implements Service {
   readonly #context: ServiceContext
 
@@ -34,14 +49,7 @@ export class VipPlacement implements Service {
 
   /** For each place, whether this node has an interface for it. */
   fit(places: readonly Place[]): Promise<boolean[]> {
-    // The VIPs that this node holds are many, and have no subnet.
-    const subnets = Object.fromEntries(
-      Object.entries(networkInterfaces()).map(([name, list]) => [
-        name,
-        list?.filter(({ cidr, family }) => !cidr?.endsWith(family === 'IPv6' ? '/128' : '/32')),
-      ]),
-    )
-    const find = interfaceFinder(subnets)
+    const find = subnetFinder()
     return inSlices(
       mapSteps(places, ([address, device]) =>
         device === '' ? find(address) !== undefined : interfaceIndex(device) !== 0,

@@ -53,7 +53,15 @@ export const UpdatesView = Type.Object({
   ),
   /** The machines of all nodes and witnesses. */
   machines: List(
-    Type.Object({ id: Type.String(), role: NodeRole, reachable: Type.Boolean(), appliance: Nullable(MachineFacts) }),
+    Type.Object({
+      id: Type.String(),
+      role: NodeRole,
+      reachable: Type.Boolean(),
+      appliance: Nullable(MachineFacts),
+      keptConnections: Type.Optional(
+        Type.Integer({ description: 'Connections that it has kept since a pause. Its restart resets them.' }),
+      ),
+    }),
   ),
 })
 export type UpdatesView = Shape<typeof UpdatesView>

@@ -121,3 +121,19 @@ test('a rollback is checked and audited, and the upgrade cannot be finished whil
   const finish = problemOf(t, await call(api, 'POST', '/upgrade/finish', { token }), 409, 'upgrade-refused')
   t.regex(finish.detail, /rollback or downgrade to 0\.4\.0 is running/)
 })
+
+test('the machines of an update show the connections that they have kept since a pause', async (t) => {
+  const { api, node } = t.context
+  const before = node.overview(false)
+  const draining = [{ node: 'n2', connections: 3, remainingMs: 0, unlimited: true }]
+  node.overview = () => ({ ...before, vips: [{ draining }] })
+  const { machines } = (await call(api, 'GET', '/updates', { token: await t.context.token('administrator') })).body
+  t.deepEqual(
+    machines.map(({ id, keptConnections }) => [id, keptConnections]),
+    [
+      ['n1', undefined],
+      ['n2', 3],
+      ['w', undefined],
+    ],
+  )
+})

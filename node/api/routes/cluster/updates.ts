@@ -5,6 +5,7 @@
 import type { Readable } from 'node:stream'
 import type { FastifyInstance, FastifyReply } from 'fastify'
 import { type Static, Type } from 'typebox'
+import { keptConnections } from '../../../observe/takeover/kept-connections.ts'
 import { jobView } from '../../../operations/updates/job-view.ts'
 import { apiMessages } from '../../../../messages/en/api.ts'
 import { applianceMessages } from '../../../../messages/en/appliance.ts'
@@ -301,14 +302,15 @@ function addPeerRoutes(routes: Routes, { context, now }: RouteOptions): void {
 }
 
 export function machinesOf(context: Pick<NodeContext, 'overview' | 'witnesses'>): View['machines'] {
-  return context
-    .overview(false)
-    .nodes.map(({ id, role, reachable, report }) => ({
-      id,
-      role,
-      reachable,
-      appliance: (role === 'witness' ? context.witnesses.machineOf(id, performance.now()) : report?.appliance) ?? null,
-    }))
+  const { nodes, vips } = context.overview(false)
+  const kept = new Map(keptConnections(vips).map(({ node, connections }) => [node, connections]))
+  return nodes.map(({ id, role, reachable, report }) => ({
+    id,
+    role,
+    reachable,
+    appliance: (role === 'witness' ? context.witnesses.machineOf(id, performance.now()) : report?.appliance) ?? null,
+    ...(kept.has(id) && { keptConnections: kept.get(id)! }),
+  }))
 }
 
 function agentProblem(reply: FastifyReply, error: Error): FastifyReply {

@@ -3,9 +3,11 @@ import { existsSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import type { Command } from 'commander'
 import type { AddressChange } from '../../../../consensus/identity/addresses.ts'
+import type { ClusterOverview } from '../../../api/contract/types.ts'
 import type { CommandContext, GlobalOptions } from '../../core/context.ts'
 import { exit, Failure } from '../../core/terminal.ts'
 import { checkDirectory } from './init.ts'
+import { warnOfKeptConnections } from './kept-connections.ts'
 
 interface Options {
   readonly address?: string
@@ -48,7 +50,9 @@ export function addNodeAddressCommand(node: Command, context: CommandContext): v
       }
       if (peer !== undefined) throw new Failure('--peer needs --offline', exit.usage)
       const connection = await context.connect(command)
+      const overview = await connection.call<ClusterOverview>('GET', '/status')
       const moved = await connection.call<Moved>('POST', '/nodes/address', { body: { address, apiAddress: api } })
+      if (moved.restarting) warnOfKeptConnections(context.terminal, overview, moved.id)
       const next = moved.restarting ? 'It is restarting there: check with haechi node list.' : 'Nothing was changed.'
       context.print(command, moved, () => `${placeOf(moved)} ${next}\n`)
     })

@@ -7,6 +7,7 @@ import { commandLevel } from '../../../state/level.ts'
 import { addDrainCommands } from '../config/drain.ts'
 import { checkDirectory, checkIdentity } from './init.ts'
 import type { CommandContext, GlobalOptions } from '../../core/context.ts'
+import { warnOfKeptConnections } from './kept-connections.ts'
 import { addNodeAddressCommand } from './node-address.ts'
 import { nodeTable } from './status.ts'
 import { confirm, exit, Failure, localTime } from '../../core/terminal.ts'
@@ -123,7 +124,9 @@ export function addNodeCommands(program: Command, context: CommandContext): void
     .option('-y, --yes', 'do not ask for confirmation')
     .action(async (name: string, options: { yes?: boolean }, command: Command) => {
       const api = await context.connect(command)
-      const { pair, self } = await api.call<ClusterOverview>('GET', '/status')
+      const overview = await api.call<ClusterOverview>('GET', '/status')
+      const { pair, self } = overview
+      warnOfKeptConnections(terminal, overview, name)
       const isAlone = pair?.state === 'alone' && name !== self
       const question = isAlone
         ? `${self} stands alone. Remove ${name} only if it is permanently lost, and make sure that it is off: changes that only ${name} had are lost, and ${self} restarts, which interrupts its VIPs for a few seconds. Remove it?`

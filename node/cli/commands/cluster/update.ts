@@ -3,6 +3,7 @@ import { createReadStream, statSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { Transform } from 'node:stream'
 import type { Command } from 'commander'
+import { faultsMessages } from '../../../../messages/en/faults.ts'
 import type { UpdateBundle, UpdateMachine, UpdatesView } from '../../../api/contract/types.ts'
 import type { Connection } from '../../core/connection.ts'
 import type { CommandContext } from '../../core/context.ts'
@@ -66,7 +67,7 @@ export function addUpdateCommands(program: Command, context: CommandContext): vo
         command: Command,
       ) => {
         const api = await context.connect(command)
-        const { bundle, obstacle } = await api.call<UpdatesView>('GET', '/updates')
+        const { bundle, obstacle, machines } = await api.call<UpdatesView>('GET', '/updates')
         if (bundle === null)
           throw new Failure(
             obstacle === ''
@@ -77,6 +78,7 @@ export function addUpdateCommands(program: Command, context: CommandContext): vo
               ? 'Send one: haechi update upload FILE'
               : 'Ask a node that runs on an appliance, with --server.',
           )
+        warnOfRestarts(terminal, machines, options.without)
         if (options.yes !== true)
           await confirm(
             terminal,
@@ -117,6 +119,12 @@ export function addUpdateCommands(program: Command, context: CommandContext): vo
     .action(context.show<UpdatesView>('POST', '/updates/cancel', (view) => statusText(terminal, view)))
 }
 
+function warnOfRestarts(terminal: Terminal, machines: UpdatesView['machines'], without: readonly string[] = []): void {
+  for (const { id: name, keptConnections: count } of machines)
+    if (count !== undefined && !without.includes(name))
+      terminal.err(`Warning: ${printable(faultsMessages.resetsKept({ name, count }).text)}\n`)
+}
+
 interface RollbackOptions {
   readonly allowInterruption?: boolean
   readonly without?: string[]
@@ -126,14 +134,15 @@ interface RollbackOptions {
 
 async function rollBack(api: Connection, options: RollbackOptions, terminal: Terminal): Promise<UpdatesView> {
   const { allowInterruption, without } = options
-  const { rollback } = await api.call<UpdatesView>('GET', '/updates')
+  const { rollback, machines } = await api.call<UpdatesView>('GET', '/updates')
   if (rollback === undefined)
     throw new Failure('the release of this node has no rollback', exit.error, 'Ask an updated node, with --server.')
   // The reported target is that of all machines.
   const version = without === undefined && rollback.version !== '' ? rollback.version : undefined
+  warnOfRestarts(terminal, machines, without)
   if (options.yes !== true) {
-    const machines = `all appliances${without === undefined ? '' : ` but ${without.join(' and ')}`}`
-    const question = `Restart ${machines} with ${printable(version ?? 'their previous release')}, one at a time?`
+    const which = `all appliances${without === undefined ? '' : ` but ${without.join(' and ')}`}`
+    const question = `Restart ${which} with ${printable(version ?? 'their previous release')}, one at a time?`
     await confirm(terminal, question, 'the rollback was not started')
   }
   const body = { version, allowInterruption, without }

@@ -2,6 +2,7 @@
 import { systemMessages } from '../../../../messages/en/system.ts'
 import type { Message } from '../../../../messages/message.ts'
 import type { ClusterOverview } from '../../../observe/schemas.ts'
+import { keptConnections } from '../../../observe/takeover/kept-connections.ts'
 import { stopWarnings } from '../../../observe/takeover/stop-warnings.ts'
 import { interruptionBy } from '../../../operations/updates/order.ts'
 import type { ClusterState } from '../../../state/machine/state.ts'
@@ -22,6 +23,7 @@ export function stopRisks(id: string, overview: ClusterOverview, state: ClusterS
   return [
     hasOther ? (interruptionBy(id, overview) ?? []) : systemMessages.noOtherNode(),
     hasOther ? stopWarnings(id, overview) : [],
+    keptConnections(overview.vips, (node) => node === id).map(({ warning }) => warning),
     state.update?.state === 'running' ? systemMessages.updateRunning() : [],
     stopping === undefined ? [] : systemMessages.otherStopping({ name: stopping }),
   ].flat()

@@ -22,6 +22,7 @@ import { useEditing } from '../../draft/document.tsx'
 import { ChoiceField } from '../../draft/Fields.tsx'
 import { withOptional } from '../../draft/model/operations.ts'
 import { AnchorNotice } from '../../overview/AnchorNotice.tsx'
+import { KeptWarning } from './KeptWarning.tsx'
 import { degradationText, logLag } from './node-figures.ts'
 import { Consensus } from '../../overview/Consensus.tsx'
 import { NodeState } from '../../overview/health.tsx'
@@ -332,6 +333,7 @@ function NodeTable({ overview }: { readonly overview: ClusterOverview }) {
           })}
         </Text>
         {removing?.self === false && <LostPeerWarning overview={overview} name={removing.id} />}
+        <KeptWarning isAffected={(id) => id === removing?.id} />
         {removing?.leader === true && <Status kind="warn">{t('node.removeLeader')}</Status>}
       </Confirm>
     </>

@@ -14,6 +14,7 @@ import { Status, type StatusKind } from '../../display/Status.tsx'
 import { Instant } from '../../display/Values.tsx'
 import { Hint } from '../../display/Text.tsx'
 import { localize } from '../../words/localize.ts'
+import { KeptWarning } from './KeptWarning.tsx'
 
 type Machine = UpdatesView['machines'][number]
 type Job = NonNullable<UpdatesView['job']>
@@ -249,6 +250,7 @@ function Start({
       }}
     >
       <Text>{t(isRollback ? 'update.rollBackHow' : 'update.how')}</Text>
+      <KeptWarning isAffected={(id) => !without.includes(id)} />
       {silent.map((id) => (
         <Checkbox
           key={id}

@@ -44,6 +44,7 @@ export const faults: Translation<typeof faultsMessages> = {
   transparentResets: '리스너 {{name}}은(는) 투명 모드이며, 멤버의 게이트웨이가 VIP와 함께 이동합니다',
   ftpResets: '리스너 {{name}}의 FTP 제어 연결은 다른 노드로 옮길 수 없습니다',
   resetsConnections: '절체하면 열려 있는 연결이 리셋됩니다: {{reason}}',
+  resetsKept: '{{name}}이(가) 일시 정지 이후 유지해 온 연결 {{count}}개가 리셋됩니다.',
   moveFailing:
     'VIP가 {{from}}에서 이 노드로 이동한 뒤 {{name}}의 요청이 실패했습니다. 이 노드에서 멤버에 접근할 수 있는지 확인하세요',
   moveStalled:

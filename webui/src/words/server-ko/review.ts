@@ -98,6 +98,7 @@ export const review: Translation<typeof reviewMessages> = {
     '사용 중인 인증서 {{count}}개({{name}} 포함)가 {{directory}}에서 발급한 인증서로 교체됩니다. 클라이언트가 이 CA를 신뢰해야 합니다.',
   stagingAuthority:
     '사용 중인 인증서 {{count}}개({{name}} 포함)가 브라우저가 거부하는 {{directory}}의 테스트 인증서로 교체됩니다. 별도 계정과 인증서로 테스트하십시오.',
+  vipReplaced: 'VIP {{name}}의 인터페이스나 모드가 바뀝니다. {{impact}}.',
   natCloses: '리스너 {{name}}이(가) `forward: nat`으로 바뀌어 연결 {{count}}개가 재설정될 수 있습니다.',
   pairSplitBrain:
     '두 노드가 서로 통신하지 못하는데 클라이언트는 양쪽에 연결할 수 있으면 두 노드가 모두 VIP를 서비스합니다. 위트니스를 추가하면 이 위험 없이 페일오버할 수 있습니다.',
