@@ -47,6 +47,16 @@ test('a freed slot goes to the waiting client without a sweep, and not to a newe
   await until('the third is served', () => isServed(third))
 })
 
+test('bug: only a connection that has waited is checked against the guards a second time', async (t) => {
+  const { listening, connect, leave } = await start()
+  const checked: (string | undefined)[] = []
+  listening.recheck.check = ({ connection }) => void checked.push(connection?.remoteAddress)
+  const [first, second] = [connect(), connect(request, '192.0.2.2')]
+  leave(first)
+  t.true(isServed(second))
+  t.deepEqual(checked, ['192.0.2.2'])
+})
+
 test('a flood from one address loses its newest connection, and takes turns with another client', async (t) => {
   const { proxy, connect, leave } = await start()
   const flood = Array.from({ length: maxQueuedConnections + 1 }, () => connect(''))

@@ -260,7 +260,7 @@ export class Listening {
   #wait(port: number, connection: Connection, announced: boolean, sourceSlot: number, tracked?: Tracked): void {
     const queued = new QueuedConnection(this.#queue!, connection, (hasSlot) => {
       entry.remove()
-      if (hasSlot) return this.#start(port, connection, announced, sourceSlot, tracked)
+      if (hasSlot) return this.#start(port, connection, announced, sourceSlot, tracked, true)
       tracked?.close()
       this.#worker.shared.sources.close(sourceSlot)
     })
@@ -269,9 +269,16 @@ export class Listening {
     this.runtime.handshakes?.shed()
   }
 
-  #start(port: number, connection: Connection, announced: boolean, sourceSlot: number, tracked?: Tracked): void {
+  #start(
+    port: number,
+    connection: Connection,
+    announced: boolean,
+    sourceSlot: number,
+    tracked?: Tracked,
+    hasWaited = false,
+  ): void {
     if (announced) this.#readHeader(port, connection, tracked)
-    else this.#serve(port, connection, sourceSlot, undefined, tracked)
+    else this.#serve(port, connection, sourceSlot, undefined, tracked, hasWaited)
   }
 
   #isTrusted(address: string): boolean {
@@ -340,8 +347,15 @@ export class Listening {
   }
 
   /** @param rest what has been received already */
-  #serve(port: number, connection: Connection, sourceSlot: number, rest?: Buffer, tracked?: Tracked): void {
-    if (this.runtime.plan.tls === undefined) return this.#begin(port, connection, sourceSlot, rest, tracked)
+  #serve(
+    port: number,
+    connection: Connection,
+    sourceSlot: number,
+    rest?: Buffer,
+    tracked?: Tracked,
+    hasWaited = false,
+  ): void {
+    if (this.runtime.plan.tls === undefined) return this.#begin(port, connection, sourceSlot, rest, tracked, hasWaited)
     // A refused handshake ends inside its constructor, before `entry` is set.
     let entry = noEntry
     const trust = trustSettingsOf(this.#worker, this.runtime)
@@ -352,7 +366,7 @@ export class Listening {
       rest,
       (secured, hello) => {
         entry.remove()
-        this.#begin(port, secured, sourceSlot, hello, tracked, hello !== undefined, trust)
+        this.#begin(port, secured, sourceSlot, hello, tracked, true, hello !== undefined, trust)
       },
       () => {
         entry.remove()
@@ -375,6 +389,7 @@ export class Listening {
     sourceSlot: number,
     rest?: Buffer,
     tracked?: Tracked,
+    hasWaited = false,
     isPassedThrough = false,
     trust?: TrustSettings,
   ): void {
@@ -418,7 +433,7 @@ export class Listening {
       enlist(new HttpClient(this.router, connection, port, gone, onPreface))
     }
     // The guards may have changed during a handshake, or in the queue.
-    if (!over && (trust !== undefined || this.#queue !== undefined)) this.recheck.check(current!)
+    if (!over && hasWaited) this.recheck.check(current!)
     if (over) return
     if (rest !== undefined) connection.owner.received(connection, rest, 0, rest.length)
   }

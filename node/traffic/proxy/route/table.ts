@@ -58,9 +58,9 @@ export interface ListenerPlan extends FeaturePlans {
   /** They run before routing. */
   readonly rules: RoutePlan['rules']
   readonly responseRules: RoutePlan['responseRules']
-  /** How routes see a path, and members get it (`path.ts`). */
   /** The identity headers that the servers of each pool get on some route. */
   readonly trustedHeaders: planners.TrustedHeaders
+  /** How routes see a path, and members get it (`path.ts`). */
   readonly normalizePath: 'match' | 'forward' | 'off'
   /** Port of https that everything is redirected to; 0: none. */
   readonly redirectToHttps: number
