@@ -51,8 +51,8 @@ function siteWith(
     seen++
   }
   if (server !== undefined) get(responseOf(server))
-  const post = (body: string, fields = '') => {
-    const client = proxy.client()
+  const post = (body: string, fields = '', source?: string) => {
+    const client = proxy.client(undefined, source)
     client.receives(`POST / HTTP/1.1\r\nHost: a\r\n${fields}Transfer-Encoding: chunked\r\n\r\n`)
     if (body !== '') client.receives(body)
     return client
@@ -179,11 +179,33 @@ test('a client that leaves cancels the probe', async (t) => {
 })
 
 const shortages: Record<string, Partial<BufferingState>> = {
-  'no disk': { maxDiskBytes: 0 },
-  'a disk that fills up': { maxDiskBytes: 8 * blockBytes },
+  'a full disk': { minFreeBytes: 2 ** 53 },
   'a directory that cannot be made': { directory: '/dev/null/bodies' },
 }
 for (const [name, limits] of Object.entries(shortages))
+  test(`bug: with ${name}, a body for a WSGI server gets 503, and does not arrive as an empty one`, async (t) => {
+    const { proxy, post } = siteWith(t, 'gunicorn', limits)
+    const client = post(chunk(large) + end)
+    await until('an outcome', () => client.sent !== '' || proxy.connections.length > 1)
+    t.regex(client.sent, /^HTTP\/1.1 503/)
+    t.is(proxy.connections.length, 1)
+  })
+
+test('bug: a client that fills the disk does not cost another one the length of its body', async (t) => {
+  const { post, nextMember, ledger } = siteWith(t, 'gunicorn', { maxDiskBytes: 12 * blockBytes })
+  const hog = post(chunk(large + large))
+  await until('the disk is full', () => ledger.total().bytes === 12 * blockBytes)
+  post(chunk('x'.repeat(2000)) + end, '', '192.0.2.77')
+  const member = await nextMember()
+  t.regex(member.sent, /content-length: 2000\r\n/i)
+  await until('the larger upload is refused', () => hog.sent.startsWith('HTTP/1.1 503'))
+})
+
+const lowLimits: Record<string, Partial<BufferingState>> = {
+  'no disk': { maxDiskBytes: 0 },
+  'a disk limit below its size': { maxDiskBytes: 8 * blockBytes },
+}
+for (const [name, limits] of Object.entries(lowLimits))
   test(`with ${name}, a body for a WSGI server is streamed whole, as fast as the member reads`, async (t) => {
     const { proxy, post, nextMember, ledger } = siteWith(t, 'gunicorn', limits)
     const client = post('')

@@ -3,7 +3,8 @@
  * chunks, which a WSGI application reads as empty. So it is held until it ends, and sent with a Content-Length.
  *
  * Only a pool of WSGI servers waits for all of it. For others, the client may be waiting for a response, so the body is
- * streamed unless it ends soon. Nothing here refuses a request: a body that finds no room is streamed too.
+ * streamed unless it ends soon. No size is refused: a body above `maxDiskBytes` is streamed too. One that finds the
+ * disk full or failing gets 503, because its application might take it for empty and report success.
  */
 import type { Message } from '../../../../messages/message.ts'
 import { ExchangeSlot } from '../../../traffic/proxy/http/exchange-slot.ts'

@@ -1,4 +1,4 @@
-/** A request body on disk that has no limit. When the disk takes no more, the file is sent, and the rest is streamed. */
+/** A request body on disk that has no limit. Beyond `maxDiskBytes`, the file is sent, and the rest is streamed. */
 import type { Message } from '../../../../messages/message.ts'
 import type { BodyStore } from '../../../traffic/proxy/http/collected-body.ts'
 import type { BodyStream } from '../../../traffic/proxy/http/stream.ts'
@@ -12,7 +12,7 @@ export interface OverflowOwner {
   /** Exactly one of these two follows, unless the file is lost. */
   onStored(length: number): void
   onOverflow(cause: Message): void
-  /** The file has failed or was evicted. @param result one of `Result` */
+  /** The file has failed, found no room or was evicted. @param result one of `Result` */
   onLost(result: number, cause: Message): void
 }
 

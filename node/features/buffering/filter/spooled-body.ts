@@ -14,7 +14,7 @@ export interface SpoolOwner {
   onDiskReady(): void
   onStored(length: number): void
   /**
-   * Present: the body evicts no others, and ends early if the disk takes no more. It then takes no further data.
+   * Present: the body ends early if it alone exceeds the limit of the disk. It then takes no further data.
    * @param storedBytes what `sendTo` will send. @param unwritten the bytes that follow them
    */
   onOverflow?(cause: Message, storedBytes: number, unwritten: Buffer[]): void
@@ -132,9 +132,7 @@ export class SpooledBody implements BodyStore, DiskUser {
   }
 
   fail(result: number, cause: Message): void {
-    if (this.#isClosed) return
-    if (this.mayOverflow && this.#storedBytes === 0) this.overflow(cause)
-    else this.#owner.refuse(result, cause)
+    if (!this.#isClosed) this.#owner.refuse(result, cause)
   }
 
   overflow(cause: Message): void {

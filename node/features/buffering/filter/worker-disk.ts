@@ -17,12 +17,10 @@ export interface DiskUser {
   readonly silentMs: number
   /** Must call `WorkerDisk.remove` at once. @param result one of `Result` */
   fail(result: number, cause: Message): void
-  /** It evicts no others. If an append fails, `overflow` is called in place of `fail`, and the file stays readable. */
+  /** If the file alone would exceed `maxDiskBytes`, `overflow` is called in place of `fail`, and it stays readable. */
   readonly mayOverflow?: boolean
   overflow?(cause: Message): void
 }
-
-type Fail = DiskUser['fail']
 
 interface BodyFile {
   /** As in `ListedFile`. */
@@ -73,13 +71,13 @@ export class WorkerDisk {
   /** Appends to the user's file, which the first call creates. */
   append(user: DiskUser, blocks: Buffer[], done: () => void): void {
     const bytes = blocks.reduce((sum, { length }) => sum + length, 0)
-    const fail: Fail = (result, cause) => (user.mayOverflow === true ? user.overflow!(cause) : user.fail(result, cause))
-    this.#enqueue(user, done, fail, async (file) => {
-      const { directory } = this.#state()
+    this.#enqueue(user, done, async (file) => {
+      const { directory, maxDiskBytes } = this.#state()
+      if (user.mayOverflow === true && file.bytes + bytes > maxDiskBytes)
+        return user.overflow!(bufferingMessages.diskLimit())
       if (file.handle === undefined) await waitingDisk.mkdir(directory, { recursive: true, mode: 0o700 })
-      const shortage =
-        user.mayOverflow === true ? (await this.#shortage(file, bytes))?.cause : await this.#makeRoom(file, bytes)
-      if (shortage !== undefined) return fail(Result['disk-full'], shortage)
+      const shortage = await this.#makeRoom(file, bytes)
+      if (shortage !== undefined) return user.fail(Result['disk-full'], shortage)
       if (file.handle === undefined) {
         const path = join(directory, randomUUID())
         file.handle = await waitingDisk.open(path, 'wx+', 0o600)
@@ -97,7 +95,7 @@ export class WorkerDisk {
 
   /** Fills `block` from the user's file. */
   read(user: DiskUser, block: Buffer, position: number, done: () => void): void {
-    this.#enqueue(user, done, user.fail.bind(user), async ({ handle }) => {
+    this.#enqueue(user, done, async ({ handle }) => {
       const { bytesRead } = await handle!.read(block, 0, block.length, position)
       if (bytesRead < block.length) throw new Error('incomplete read')
     })
@@ -113,7 +111,7 @@ export class WorkerDisk {
     void this.#run()
   }
 
-  #enqueue(user: DiskUser, done: () => void, fail: Fail, operation: (file: BodyFile) => Promise<void>): void {
+  #enqueue(user: DiskUser, done: () => void, operation: (file: BodyFile) => Promise<void>): void {
     if (this.#stall.stalledMs >= stallMs) return this.#failStalled(user)
     const file = this.#files.get(user) ?? {
       client: hash('sha256', user.client, 'buffer').readUInt32LE() || 1,
@@ -123,7 +121,7 @@ export class WorkerDisk {
     this.#jobs.set(user, async () => {
       await operation(file).catch(({ code, message }: NodeJS.ErrnoException) => {
         const cause = bufferingMessages.diskError({ directory: this.#state().directory, cause: code ?? message })
-        fail(Result[code === 'ENOSPC' || code === 'EDQUOT' ? 'disk-full' : 'disk-failed'], cause)
+        user.fail(Result[code === 'ENOSPC' || code === 'EDQUOT' ? 'disk-full' : 'disk-failed'], cause)
       })
       if (this.#jobs.delete(user)) done()
     })
