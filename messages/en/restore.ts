@@ -33,6 +33,7 @@ export const restoreMessages = defineMessages('restore', {
   monitorDays: 'Daily availability records of monitors: {{count}}',
   bans: 'Manual bans: {{count}}',
   persistenceNames: 'Earlier names of sticky pools and members: {{count}}',
+  serverRoles: 'Known roles of database servers: {{count}}',
   listCopies: 'Downloaded lists: {{count}}',
   acceptedWays: 'Accepted ways around guards: {{count}}',
   formerKeys: 'Keys for the secrets in exported files: {{count}}',

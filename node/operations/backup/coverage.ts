@@ -1,6 +1,7 @@
 /** What a backup does with each part of the replicated state. A new part or table does not compile without an entry. */
 import { restoreMessages } from '../../../messages/en/restore.ts'
 import type { Message } from '../../../messages/message.ts'
+import { roleKeyOf, serverRolesLevel } from '../../state/active-members.ts'
 import {
   exposureRecordsLevel,
   formerKeysLevel,
@@ -85,7 +86,8 @@ export const tableCoverage: Readonly<Record<RecordTable, Coverage | CopiedTable>
   persistence: 'saved',
   'persistence-names': { label: restoreMessages.persistenceNames, level: persistenceNamesLevel },
   'signing-requests': 'saved',
-  'active-members': 'saved',
+  // `active-members.ts` saves the table's selections.
+  'active-members': { label: restoreMessages.serverRoles, prefix: roleKeyOf(''), level: serverRolesLevel },
   registrations: { leftOut: ['registrations'] },
   authority: { leftOut: ['identity'] },
   kubernetes: 'rebuilt',

@@ -12,7 +12,7 @@ import { openPassword, sealPassword } from '../../../traffic/certificates/passwo
 import { Sealer } from '../../../traffic/certificates/seal.ts'
 import { makeCertificate } from '../../../traffic/certificates/testing/chain.ts'
 import { certificateLimitsAt } from '../../../state/certificates.ts'
-import { removedKey, selectionsOf } from '../../../state/active-members.ts'
+import { removedKey, roleKeyOf, selectionsOf, serverRolesOf } from '../../../state/active-members.ts'
 import { commandLevel } from '../../../state/level.ts'
 import { ClusterState } from '../../../state/machine/state.ts'
 import { Scheduler } from '../../../changes/scheduler.ts'
@@ -114,6 +114,31 @@ test('bug: a restore prefers the active member of the backup, unless the cluster
   t.regex(await preview(), /warning: Pool db prefers db2/)
   await restores('added')
   t.like(selection(), { active: undefined, preferred: ['192.0.2.2 3306'] })
+})
+
+test('bug: a restore keeps a replaced database primary out, unless the cluster knows its later role', async (t) => {
+  const world = t.context
+  const { node } = world
+  await ready(node)
+  await putConfig(world, { haechi: 1, pools: [pool] }, '"1"', 'administrator')
+  const [old, successor] = ['192.0.2.1 5432', '192.0.2.2 5432']
+  const actor = { name: 'system', from: '', node: 'n1' }
+  const store = (server: string, role: string | null) => {
+    const writes = [{ key: roleKeyOf(server), value: role && JSON.stringify(role) }]
+    return node.submit({ kind: 'records', level: 11, actor, table: 'active-members', writes })
+  }
+  await store(old, 'replaced')
+  await store(successor, 'primary')
+  const body = { backup: (await backupOf(world)).file.toString('base64'), passphrase }
+  const request = { body, headers: { 'if-match': '"2"' }, token: await world.token('administrator') }
+  const roleAfterRestore = async (): Promise<string | undefined> => {
+    t.is((await call(world.api, 'POST', '/restore', request)).status, 200)
+    return serverRolesOf(node.state().records('active-members')).get(old)?.role
+  }
+  await store(old, null)
+  t.is(await roleAfterRestore(), 'replaced')
+  await store(old, 'replica')
+  t.is(await roleAfterRestore(), 'replica')
 })
 
 test('a restore brings back the managers of objects', async (t) => {

@@ -34,6 +34,7 @@ export const restore: Translation<typeof restoreMessages> = {
   monitorDays: '모니터의 일별 가용성 기록: {{count}}개',
   bans: '수동 차단: {{count}}개',
   persistenceNames: '세션 유지 풀과 멤버의 이전 이름: {{count}}개',
+  serverRoles: '확인된 데이터베이스 서버 역할: {{count}}개',
   listCopies: '내려받은 목록: {{count}}개',
   acceptedWays: '수락한 우회 경로: {{count}}개',
   formerKeys: '내보낸 파일의 비밀 값을 복호화하는 키: {{count}}개',
