@@ -84,6 +84,8 @@ export const healthMessages = defineMessages('health', {
   wrongRole: 'role is {{role}}, expected {{expected}}',
   replacedPrimary:
     'replaced primary, whose data may be old; make it a replica, or use it with `haechi active-member switch {{pool}} {{member}}`',
+  replacedWithoutCluster:
+    'replaced primary, whose data may be old; make it a replica, or stop its successor, delete both from active-members.jsonl in the state directory, and restart',
   replicationUnchecked:
     'role is replica, but replication was not checked; grant the user SELECT on performance_schema.replication_connection_status and replication_applier_status',
   replicationStopped: 'role is replica, but replication is not running',

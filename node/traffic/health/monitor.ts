@@ -84,8 +84,11 @@ export interface HealthMonitor {
   healthOf(pool: string, member: string): MemberHealth | undefined
   /** What the latest probe of the pool's check with `role: primary` has found. Undefined: it got no role. */
   roleOf(pool: string, member: string): FoundServer | 'unprobed' | undefined
-  /** Keeps these servers, given as by `serverOf`, down in all pools that have a check with `role: primary`. */
-  setReplacedPrimaries(servers: ReadonlySet<string>): void
+  /**
+   * Keeps these servers, given as by `serverOf`, down in all pools that have a check with `role: primary`.
+   * @param canSwitch there is an API, with which an operator can use one again
+   */
+  setReplacedPrimaries(servers: ReadonlySet<string>, canSwitch: boolean): void
   /** The pools that still have members up, although each of these has failed its latest probe. */
   failingPools(): string[]
   /** The pools that have members up only because of `serveWhenSlow`. */
@@ -169,6 +172,7 @@ class Monitor implements HealthMonitor, SchedulerOwner {
   readonly #slow = new Set<Watched>()
   #standbyChanges = new Set<string>()
   #replacedPrimaries: ReadonlySet<string> = new Set()
+  #canSwitch = true
   #followUpPools: ReadonlySet<string> = new Set()
   #certificates: CheckCertificates = { authorities: [], keyPairs: [] }
   #scheduler: Scheduler | undefined
@@ -237,7 +241,8 @@ class Monitor implements HealthMonitor, SchedulerOwner {
     return this.#pools.get((pool && primaryCheckOf(pool)) ?? '')?.members.get(member)
   }
 
-  setReplacedPrimaries(servers: ReadonlySet<string>): void {
+  setReplacedPrimaries(servers: ReadonlySet<string>, canSwitch: boolean): void {
+    this.#canSwitch = canSwitch
     const changed = servers.symmetricDifference(this.#replacedPrimaries)
     this.#replacedPrimaries = servers
     if (changed.size === 0) return
@@ -550,7 +555,9 @@ class Monitor implements HealthMonitor, SchedulerOwner {
     const { config, slow } = watched.pool
     watched.isReplaced = health === 'up' && this.#isReplacedPrimary(watched)
     if (watched.isReplaced) {
-      watched.cause = healthMessages.replacedPrimary({ pool: config.name, member: member.name })
+      watched.cause = this.#canSwitch
+        ? healthMessages.replacedPrimary({ pool: config.name, member: member.name })
+        : healthMessages.replacedWithoutCluster()
       slow?.set(watched, undefined)
       return 'down'
     }

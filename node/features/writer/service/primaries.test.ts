@@ -63,7 +63,7 @@ for (const balance of ['single-active', 'round-robin']) {
     const { set, health, service, configure } = await start(t, balance, primary('a'), replica)
     t.is(await set(undefined, primary('b')), 'b')
     t.is(await set(primary('a'), primary('b')), 'b')
-    t.regex(health.statusOf('db', 'a')!.lastProbe, /^replaced primary.*active-member switch db a/)
+    t.regex(health.statusOf('db', 'a')!.lastProbe, /^replaced primary/)
     t.like(service.troubles(), [{ condition: 'several-primaries', detail: 'a (replaced, gets no traffic) and b' }])
     configure('renamed')
     t.is(await set(primary('a'), undefined), '')
@@ -99,6 +99,16 @@ for (const balance of ['single-active', 'round-robin']) {
     })
   }
 }
+
+test('bug: the remedy for a replaced primary names a command only where there is one', async (t) => {
+  const { set, health } = await start(t, 'round-robin', primary('a'), replica)
+  await set(undefined, primary('b'))
+  await set(primary('a'), primary('b'))
+  t.regex(health.statusOf('db', 'a')!.lastProbe, /^replaced primary(?!.*switch).*active-members\.jsonl/)
+  health.setReplacedPrimaries(new Set(), true)
+  health.setReplacedPrimaries(new Set(['192.0.2.1 1']), true)
+  t.regex(health.statusOf('db', 'a')!.lastProbe, /^replaced primary.*active-member switch db a/)
+})
 
 test('two servers that were never replicas raise the alarm', async (t) => {
   const { service } = await start(t, 'single-active', primary('a'), primary('b'))

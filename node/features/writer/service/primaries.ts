@@ -53,7 +53,7 @@ export class Primaries {
     if (this.#enforced?.roles === roles && this.#enforced.named === named.join()) return
     this.#enforced = { roles, named: named.join() }
     const replaced = [...roles].filter(([server, { role }]) => role === 'replaced' && !named.includes(server))
-    this.#health.setReplacedPrimaries(new Set(replaced.map(([server]) => server)))
+    this.#health.setReplacedPrimaries(new Set(replaced.map(([server]) => server)), this.#store.isReplicated)
   }
 
   /** A new pool waits for the first probes of its replicas. Otherwise an early promotion would go unnoticed. */

@@ -58,6 +58,10 @@ export class SelectionStore {
     return this.#parse().roles
   }
 
+  get isReplicated(): boolean {
+    return this.#cluster !== undefined
+  }
+
   get canStoreRoles(): boolean {
     return (this.#cluster?.state().level ?? serverRolesLevel) >= serverRolesLevel
   }
