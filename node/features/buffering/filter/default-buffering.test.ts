@@ -147,6 +147,16 @@ test('bug: a WSGI server gets the length of a slow and large body, also after it
   t.true(member.sent.endsWith(`ength: ${large.length + 3}\r\n\r\nabc${large}`))
 })
 
+test('bug: a first response that is an error page without Server does not hide a WSGI server', async (t) => {
+  const { get, post, nextMember, isHeld } = siteWith(t, undefined)
+  get(responseOf('', 400))
+  post(chunk('abc'))
+  const probe = await nextMember()
+  t.regex(probe.sent, /^OPTIONS/)
+  probe.receives(responseOf('gunicorn', 404))
+  t.true(await isHeld())
+})
+
 test('a pool whose WSGI server was replaced streams again', async (t) => {
   const { get, post, nextMember } = siteWith(t, 'gunicorn')
   get(responseOf('uvicorn'))

@@ -15,10 +15,12 @@ const serverOf = (response: Head): string => response.firstValue(serverName) ?? 
 
 /** Call it with the first response of each connection. @param index of the member; -1: unknown */
 export function noteServer(pool: PoolRuntime, index: number, response: Head): void {
+  const server = serverOf(response)
+  // gunicorn's own error pages have no Server header. The response to a probe is all that can be learned, though.
+  if (server === '' && response.status >= 400 && index >= 0) return
   let members = wsgiMembers.get(pool)
   if (members === undefined) wsgiMembers.set(pool, (members = new Set()))
-  if (wsgiServers.test(serverOf(response))) members.add(index)
-  // gunicorn's own error pages have no Server header.
+  if (wsgiServers.test(server)) members.add(index)
   else if (members.size > 0 && response.status < 400 && !members.delete(index)) members.delete(-1)
 }
 
