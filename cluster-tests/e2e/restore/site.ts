@@ -1,6 +1,6 @@
 /** Fills a cluster, through its API, with every kind of replicated data. */
 import { once } from 'node:events'
-import { createServer } from 'node:http'
+import { createServer, get, type IncomingMessage } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { join } from 'node:path'
 import { buffer } from 'node:stream/consumers'
@@ -10,6 +10,8 @@ import { releaseOf } from '../../../appliance-image/agent/testing/agent.ts'
 import type { ConfigView } from '../../../node/api/contract/types.ts'
 import { startTestProvider } from '../../../node/api/testing/provider.ts'
 import { request } from '../../../node/cli/core/client.ts'
+import { CookieJar } from '../../../node/features/login/testing/cookie-jar.ts'
+import { ScriptedProvider } from '../../../node/features/login/testing/scripted-provider.ts'
 import { freePort } from '../../../testing/ports.ts'
 import { managementToken, startConsul } from '../../interop/consul.ts'
 import { currentCheckout } from '../../release/checkout.ts'
@@ -33,6 +35,8 @@ export class Site {
   readonly uploads: Buffer[] = []
   totp!: TOTP
   scheduleId: string = ''
+  readonly #provider = new ScriptedProvider()
+  #loginPort: number = 0
 
   async fill(t: ExecutionContext, machines: Appliances, earlierBackup: string): Promise<void> {
     const [node] = machines
@@ -46,6 +50,7 @@ export class Site {
     await node.call('PUT', '/config', JSON.parse(JSON.stringify(document).replaceAll('"sticky"', '"cookies"')), true)
     await node.call('PUT', '/config', document, true)
     await this.edge.settle(node)
+    await this.#logOut()
     await this.#writeAccess(node)
     await writeProvider(t, node)
     await this.#writeOperations(node)
@@ -104,7 +109,28 @@ export class Site {
         discover: [{ name: 'mesh', type: 'consul', connection: 'mesh', service: 'web', connect: true }],
       },
     ]
-    return { ...both, discovery, pools, backups: [{ name: 'nightly', passphrase, s3 }] }
+    await this.#provider.start()
+    t.teardown(() => this.#provider.close())
+    this.#loginPort = await freePort()
+    const oidc = [{ name: 'sso', issuer: this.#provider.issuer, clientId: 'app' }]
+    const authProviders = { ...Reflect.get(both, 'authProviders'), oidc }
+    const login = { name: 'login', vip: 'main', port: this.#loginPort, pool: 'app', auth: { provider: 'sso' } }
+    const listeners = [...Reflect.get(both, 'listeners'), login]
+    return { ...both, discovery, pools, authProviders, listeners, backups: [{ name: 'nightly', passphrase, s3 }] }
+  }
+
+  /** Leaves the record of a logout. */
+  async #logOut(): Promise<void> {
+    const jar = new CookieJar()
+    const visit = async (path: string): Promise<IncomingMessage> => {
+      const headers = { accept: 'text/html', cookie: jar.header }
+      const sent = get({ host: this.host, port: this.#loginPort, path, headers, agent: false })
+      const [response] = (await once(sent, 'response')) as [IncomingMessage]
+      jar.store(response.resume().headers['set-cookie'] ?? [])
+      return response
+    }
+    await visit(this.#provider.authorize(await until('a login', async () => (await visit('/')).headers.location)))
+    await visit('/.haechi/logout')
   }
 
   async #writeAccess(node: Machine): Promise<void> {
