@@ -6,6 +6,7 @@
  * has none can compare from the next term on. Of compacted entries, a bounded sample of checkpoints remains.
  */
 import type { Log } from './log.ts'
+import type { StoredEntry } from './options.ts'
 import type { Checkpoint, EntryType, NodeId, SnapshotMeta } from './types.ts'
 
 /** The digest of an entry whose content is not known. It matches every digest. */
@@ -44,6 +45,8 @@ export class History {
   #digests: number[] = [unknown]
   /** Checkpoints up to the log's base, in order. */
   #compacted: readonly Checkpoint[] = []
+  /** The entries before the log's base that were still stored at the start, by index. */
+  readonly #trailing: Map<number, Checkpoint> = new Map()
   /** Indexes at which another history may have branched off: a term or a process began, or a peer was lost. */
   #branchPoints: number[] = []
   /** The last entry that each lost peer was known to have, in the order of the losses. */
@@ -65,16 +68,26 @@ export class History {
     if (this.#beginsTerm(lastIndex)) this.mayBranchAt(lastIndex)
   }
 
+  /** Call at the start, in order, for each stored entry that the snapshot covers, so that it can still be compared. */
+  recall({ index, term, type, checksum }: StoredEntry): void {
+    const known = (at: number): Checkpoint | undefined => this.#compacted.find((checkpoint) => checkpoint[0] === at)
+    const [, termBefore, digestBefore] = this.#trailing.get(index - 1) ?? known(index - 1) ?? [0, term, unknown]
+    const digest = chain(termBefore === term ? digestBefore : 1, type, checksum)
+    this.#trailing.set(index, known(index) ?? [index, term, digest])
+  }
+
   /** Call before the log is compacted up to `through`. */
   compact(through: number): void {
     if (through <= this.#log.baseIndex) return
     this.#compacted = this.checkpoints(through)
+    this.#trailing.clear()
     this.#digests.splice(0, through - this.#log.baseIndex)
   }
 
   /** Call when `snapshot` replaces the log. */
   reset(snapshot: SnapshotMeta): void {
     this.#compacted = checkpointsOf(snapshot)
+    this.#trailing.clear()
     this.#digests = [this.#compacted.at(-1)![2]]
     this.#branchPoints = []
   }
@@ -127,9 +140,12 @@ export class History {
     }
     const inLog = [...indexes]
       .filter((index) => index > log.baseIndex && index <= last)
-      .sort((a, b) => a - b)
       .map((index): Checkpoint => [index, log.termAt(index)!, this.digestAt(index)])
-    return thinned([...this.#compacted, ...inLog], required)
+    const trailing = [...this.#trailing.values()].filter(
+      (checkpoint) => required.has(checkpoint[0]) && !this.#compacted.includes(checkpoint),
+    )
+    const all = [...this.#compacted, ...trailing, ...inLog].sort((a, b) => a[0] - b[0])
+    return thinned(all, required)
   }
 
   /**
@@ -168,6 +184,8 @@ export class History {
   /** The entry at `index`, or the checkpoints around it if it is compacted. */
   #nearest(index: number): readonly Checkpoint[] {
     if (index >= this.#log.baseIndex) return [[index, this.#log.termAt(index)!, this.digestAt(index)]]
+    const trailing = this.#trailing.get(index)
+    if (trailing !== undefined) return [trailing]
     const next = this.#compacted.findIndex((checkpoint) => checkpoint[0] >= index)
     return this.#compacted.slice(Math.max(next - 1, 0), next + 1)
   }

@@ -166,7 +166,10 @@ export class Raft {
     this.#protectedIndex = options.commitIndex ?? 0
     this.#memberships = new MembershipHistory(base, options.snapshot?.membership ?? options.membership)
     for (const entry of options.entries) {
-      if (entry.index <= base) continue
+      if (entry.index <= base) {
+        this.history.recall(entry)
+        continue
+      }
       if (entry.index !== this.#log.lastIndex + 1) {
         throw new Error(`raft: stored log has ${entry.index} after ${this.#log.lastIndex}`)
       }

@@ -16,12 +16,24 @@ class Member extends Solo {
   readonly forks: Forks
   respond: (report: unknown) => unknown = () => undefined
 
-  constructor(id: string, log: string, options: { commitIndex?: number; snapshot?: SnapshotMeta } = {}) {
+  /** `compactedTo`: the last index that is no longer stored. The default is the snapshot's. */
+  constructor(
+    id: string,
+    log: string,
+    options: { commitIndex?: number; snapshot?: SnapshotMeta; compactedTo?: number } = {},
+  ) {
+    const { compactedTo = options.snapshot?.index ?? 0, ...rest } = options
     const entries = log.split(' ').map((word, at) => {
       return { index: at + 1, term: parseInt(word), type: 'command', bytes: 1, checksum: crc32(word) } as const
     })
     const hardState = { term: entries.at(-1)!.term, vote: '' }
-    super(id, membership, { entries, hardState, commitIndex: entries.length, checksum: crc32, ...options })
+    super(id, membership, {
+      entries: entries.slice(compactedTo),
+      hardState,
+      commitIndex: entries.length,
+      checksum: crc32,
+      ...rest,
+    })
     const request = async (_to: string, { report }: { report: unknown }): Promise<unknown> => {
       await Promise.resolve()
       return this.respond(report)
@@ -89,6 +101,16 @@ for (const [title, a, b] of [
     t.deepEqual(await meet(compacted('a', a), compacted('b', b)), ['a', 'b'])
   })
 }
+
+test('after a restart, stored entries that the snapshot covers still show a fork between two checkpoints', async (t) => {
+  const log = times(100, '1x')
+  const { snapshot } = new Member('a', log)
+  const restarted = (): Member => new Member('a', log, { snapshot, compactedTo: 10 })
+  const branch = `${times(40, '1x')} 1q`
+  t.deepEqual(await meet(compacted('a', log), new Member('b', branch)), [])
+  t.deepEqual(await meet(restarted(), new Member('b', branch)), ['a', 'b'])
+  t.deepEqual(await meet(restarted(), new Member('b', times(41, '1x'))), [])
+})
 
 /** The snapshot of a member that lost its peer b at index 600, and many other connections later. */
 function snapshotAfterLoss(): SnapshotMeta {
