@@ -137,7 +137,13 @@ export class Checks {
     )
       return
     const { term, vote } = state?.hardState ?? { term: 0, vote: '' }
-    if (message.term > term)
+    if (message.type === 'vote' && message.term > term) {
+      // The request may leave before the candidate's vote is durable, but not before its log is.
+      const { terms } = this.#disk(message.from)
+      const lastTerm = message.lastIndex === (state?.baseIndex ?? 0) ? state?.baseTerm : terms.get(message.lastIndex)
+      if (message.lastIndex > (state?.lastIndex ?? 0) || message.lastTerm !== (lastTerm ?? 0))
+        this.#cluster.fail(`${message.from} asks for votes with entry ${message.lastIndex}, which is not on disk`)
+    } else if (message.term > term)
       this.#cluster.fail(`${message.from} sends a ${message.type} of term ${message.term}, but has ${term} on disk`)
     if (message.type === 'vote-reply' && message.granted)
       this.#votes.add(`${message.term} ${message.from} ${message.to}`)
@@ -175,7 +181,8 @@ export class Checks {
     if (hardState.term === term && hardState.vote === host.id) this.#elected(host.id, term)
     // A sole voter sends nothing, commits nothing and has no lease until its vote is durable (see `sent` and `leased`).
     // A crash before that undoes its election.
-    else this.#silentLeaders.set(host.id, term)
+    else if (host.driver!.core.membership.voters.length === 1) this.#silentLeaders.set(host.id, term)
+    else this.#cluster.fail(`${host.id} leads in term ${term}, but its vote is not on disk`)
     this.#cluster.counts.elections += 1
     const { core } = host.driver!
     const { anchor = host.id } = core.membership
@@ -225,8 +232,8 @@ export class Checks {
     if (this.#leaders.get(term) !== host.id)
       this.#cluster.fail(`${host.id} holds the lease of term ${term}, but its vote is not on disk`)
     const { core } = host.driver!
-    if (core.termAt(core.commitIndex) !== term)
-      this.#cluster.fail(`${host.id} holds the lease of term ${term} and has committed nothing in it`)
+    if (core.termAt(core.commitIndex) !== term && core.termAt(core.commitIndex + 1) !== term)
+      this.#cluster.fail(`${host.id} holds the lease of term ${term} with uncommitted entries of earlier terms`)
     if (host.role === 'witness') this.#cluster.fail(`the witness ${host.id} holds the lease`)
   }
 

@@ -61,9 +61,9 @@
   file: consensus/driver/driver.ts
   find: "promisedMs: longestPromiseMs"
   replace: "promisedMs: balancedTiming.minElectionMs"
-- name: a lease before an entry of the term has committed
+- name: a lease before the entries of earlier terms have committed
   file: consensus/core/raft.ts
-  find: "    if (leading === undefined || this.#commitIndex < leading.noopIndex || this.nodeRole !== 'node') return undefined"
+  find: "    if (leading === undefined || this.#commitIndex < leading.leaseIndex || this.nodeRole !== 'node') return undefined"
   replace: "    if (leading === undefined || this.nodeRole !== 'node') return undefined"
 - name: the lease is not given up for a transfer
   file: consensus/core/raft.ts
@@ -113,6 +113,28 @@
     - file: consensus/driver/driver.ts
       find: "    if (held) this.#hold(ready.immediate)"
       replace: "    if (held && this.#retired) this.#hold(ready.immediate)"
+- name: a message leaves while an earlier term is being written
+  file: consensus/driver/driver.ts
+  find: " || this.#writing?.hardState !== undefined"
+  replace: ""
+- name: a vote counts before it is durable
+  file: consensus/core/raft.ts
+  find: "    return this.#election.writingSinceMs === undefined && ("
+  replace: "    return ("
+- name: a vote counts although its voter has supported the last leader during the write
+  file: consensus/core/raft.ts
+  find: " && (this.#election.isTransfer || !this.#isSticky())"
+  replace: ""
+- name: a voter supports the last leader after its vote has left
+  file: consensus/core/raft.ts
+  find: "from === this.#election.lastLeader && term === this.#storedTerm && "
+  replace: "term <= this.#storedTerm && "
+  tests: [consensus/scenarios/elections.test.ts]
+- name: a candidate asks for votes with entries that are not durable
+  file: consensus/core/raft.ts
+  find: "    if (isWriting && this.#stable.index < this.#log.lastIndex) return\n"
+  replace: ""
+  tests: [consensus/scenarios/elections.test.ts]
 - name: term and vote are not written
   file: consensus/storage/storage.ts
   find: "        hardState: write.hardState ?? this.#state.hardState,"
@@ -191,7 +213,7 @@
   replace: ""
 - name: a holder whose disk stalls steps down
   file: consensus/core/raft.ts
-  find: "    if (this.nodeRole !== 'node' || this.#commitIndex < leading.noopIndex) this.#stepDownForOthers()"
+  find: "    if (this.nodeRole !== 'node' || this.#commitIndex < leading.leaseIndex) this.#stepDownForOthers()"
   replace: "    if (this.#commitIndex >= 0) this.#stepDownForOthers()"
 - name: a holder hands over to a successor that cannot win
   file: consensus/core/succession.ts

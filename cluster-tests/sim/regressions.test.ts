@@ -11,6 +11,7 @@ for (const [seed, title, world = 'faults'] of [
   [1671371835, 'a name that a leader gives up while it divides its lease never has two holders'],
   [1867268047, 'a pair returns to normal after an interrupted removal'],
   [1500006426, 'a fork that began at a restart is found after its entries were compacted', 'disasters'],
+  [47, 'a member that has restarted still compares the stored entries that its snapshot covers', 'disasters'],
   [363, 'a fork with an unlisted node that connected before the election is reported on both sides', 'disasters'],
 ]) {
   test(title, (t) => {

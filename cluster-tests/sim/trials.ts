@@ -68,7 +68,7 @@ export function trial(cluster: SimulatedCluster, clients: Clients, members: read
   else votersFail(cluster, leader, others)
 }
 
-/** On slow disks, the holder keeps its lease through writes and shared pauses, and is replaced when it dies. */
+/** On slow disks, the holder keeps its lease through writes and shared pauses, and a paused or dead one is replaced. */
 export function slowDiskTrial(
   cluster: SimulatedCluster,
   clients: Clients,
@@ -98,9 +98,22 @@ export function slowDiskTrial(
   if (cluster.random() < 0.3) return sharedPause(cluster, leader, others)
   const nodes = others.filter((id) => cluster.host(id).role === 'node')
   if (nodes.length === 0) return
+  if (cluster.random() < 0.5) return holderIsPaused(cluster, leader, members, writeMs)
   cluster.note(leader, 'trial: dead')
   cluster.crash(leader)
   cluster.until(() => nodes.some((id) => cluster.names.holds(id, 'x')), 4000, 'another node holds the lease')
+}
+
+/** The holder returns at any point of the election that its pause has started. */
+function holderIsPaused(cluster: SimulatedCluster, leader: NodeId, members: readonly NodeId[], writeMs: number): void {
+  const { timing } = cluster.core(leader)!
+  cluster.note(leader, 'trial: a pause on slow disks')
+  boundAnchorDelay(cluster, leader)
+  cluster.freeze(leader)
+  cluster.run(timing.minElectionMs + cluster.random() * 2 * writeMs)
+  cluster.thaw(leader)
+  cluster.run(2 * writeMs + timing.maxElectionMs)
+  cluster.until(() => members.some((id) => cluster.names.holds(id, 'x')), 4000, 'a holder after the pause')
 }
 
 /** The network is silent, or the other voters or all are frozen. The holder must then serve again without a write. */

@@ -23,7 +23,7 @@ export class Election {
   readonly preVotes: Map<NodeId, boolean> = new Map()
   /** Votes received as this term's candidate. They outlast its timeout, because a voter's disk may be slow. */
   readonly votes: Map<NodeId, boolean> = new Map()
-  /** Since when the term and vote are being written, which holds back every message. Undefined once they are durable. */
+  /** Since when the term and vote are being written. Undefined once they are durable. */
   writingSinceMs: number | undefined
   /** How long the write of this node's last vote took: its only estimate of the other voters' disks. */
   voteWriteMs: number = 0
@@ -35,7 +35,7 @@ export class Election {
   #unansweredSinceMs: number | undefined
   /** The time from that round to the latest one. */
   #cutOffMs: number = 0
-  /** The current campaign was started by a leadership transfer. */
+  /** The campaign that has this node's vote was started by a leadership transfer. */
   isTransfer = false
   /** Votes cast since a leader was last known. It grows when votes split, or when disks or the network are slow. */
   #votesCast = 0

@@ -40,13 +40,18 @@ export interface LeadershipOptions {
   readonly now: number
   /** Index of the no-op that starts the term. */
   readonly noopIndex: number
-  /** True if other voters took part in the election: this node then stored its own vote before asking them. */
+  /** True if other voters took part in the election: this node then stored its own vote before it counted theirs. */
   readonly votesDurable: boolean
 }
 
 export class Leadership {
   readonly replication: Replication
   readonly noopIndex: number
+  /**
+   * The lease needs this entry committed: the last one of earlier terms. This leader then knows the current state, and
+   * every later leader has its membership. A sole voter needs its no-op, which is written together with its vote.
+   */
+  readonly leaseIndex: number
   readonly #self: NodeId
   readonly timing: LeaderTiming
   readonly #term: number
@@ -73,6 +78,7 @@ export class Leadership {
     this.#term = options.term
     this.replication = options.replication
     this.noopIndex = options.noopIndex
+    this.leaseIndex = options.votesDurable ? options.noopIndex - 1 : options.noopIndex
     this.electedMs = options.now
     this.#votesDurable = options.votesDurable
     this.heartbeatDueMs = options.now
@@ -173,7 +179,7 @@ export class Leadership {
   /**
    * A sole voter elects itself before its vote is durable, and writes the vote together with its no-op. Until then it
    * must send nothing to learners: after a crash it would reuse the term with different entries. Any other leader's
-   * vote was durable before it requested votes.
+   * vote was durable before it won.
    */
   maySend(stableIndex: number): boolean {
     return this.#votesDurable || stableIndex >= this.noopIndex

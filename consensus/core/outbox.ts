@@ -1,6 +1,6 @@
 /**
- * Collects the core's output into one `Ready`. If the term or vote has changed, all messages are held back until that
- * change is durable (safety rule 7). Pure.
+ * Collects the core's output into one `Ready`. If the term or vote has changed, all but independent messages are held
+ * back until that change is durable (safety rule 7). Pure.
  */
 import type { Entry, HardState, Message, ReadResult, Ready, Role, SnapshotMeta } from './types.ts'
 
@@ -12,6 +12,7 @@ export class Outbox {
   #hardState: HardState | undefined
   #append: Entry[] = []
   #install: SnapshotMeta | undefined
+  #independent: Message[] = []
   #immediate: Message[] = []
   #afterPersist: Message[] = []
   #reads: ReadResult[] | undefined
@@ -28,6 +29,11 @@ export class Outbox {
     this.#hardState = hardState
   }
 
+  /** Queues a message that stays true if a crash loses every pending write, including that of the term and vote. */
+  sendIndependent(message: Message): void {
+    if (!this.#silent) this.#independent.push(message)
+  }
+
   /** Queues a message that need not wait for pending log entries to become durable. */
   send(message: Message): void {
     if (!this.#silent) this.#immediate.push(message)
@@ -40,6 +46,7 @@ export class Outbox {
 
   /** Drops all queued and future messages. Called when this node has lost log entries that it acknowledged. */
   lostEntries(): void {
+    this.#independent = []
     this.#immediate = []
     this.#afterPersist = []
     this.#lostEntries = true
@@ -76,6 +83,7 @@ export class Outbox {
       this.#hardState === undefined &&
       this.#append.length === 0 &&
       this.#install === undefined &&
+      this.#independent.length === 0 &&
       this.#immediate.length === 0 &&
       this.#afterPersist.length === 0 &&
       this.#reads === undefined &&
@@ -91,6 +99,7 @@ export class Outbox {
       hardState: this.#hardState,
       append: this.#append,
       install: this.#install,
+      independent: this.#independent,
       immediate: held ? [] : this.#immediate,
       afterPersist: held ? [...this.#immediate, ...this.#afterPersist] : this.#afterPersist,
       committed,
@@ -105,6 +114,7 @@ export class Outbox {
     this.#hardState = undefined
     this.#append = []
     this.#install = undefined
+    this.#independent = []
     this.#immediate = []
     this.#afterPersist = []
     return ready

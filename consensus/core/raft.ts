@@ -102,6 +102,8 @@ export class Raft {
   #role: Role = 'follower'
   #term: number
   #vote: NodeId
+  /** The newest term known to be durable. No vote of this node in a later term has counted anywhere. */
+  #storedTerm: number
   #leader: NodeId = ''
 
   readonly #log: Log
@@ -154,7 +156,7 @@ export class Raft {
     this.id = options.id
     this.#now = options.now
     this.#preferred = new Preferred(options.id, options.timing)
-    this.#term = options.hardState.term
+    this.#term = this.#storedTerm = options.hardState.term
     this.#vote = options.hardState.vote
     this.#demotedAtIndex = options.demotedAtIndex ?? 0
     this.#restoreTerm = options.restoreTerm
@@ -288,13 +290,13 @@ export class Raft {
 
   /**
    * The leader's lease, counted from the *sending* of the newest heartbeat that a majority acknowledged (safety rule
-   * 2). Undefined until an entry of this term has committed, once a transfer has begun, and on a witness. Expiry is
+   * 2). Undefined until earlier terms' entries have committed, once a transfer has begun, and on a witness. Expiry is
    * checked against `now`, so the result is correct even after a process pause (safety rule 6).
    */
   lease(now: number): { readonly term: number; readonly untilMs: number } | undefined {
     const leading = this.#leading
     // No lease for a witness, or for a leader that is removing itself from the cluster (its `nodeRole` is undefined).
-    if (leading === undefined || this.#commitIndex < leading.noopIndex || this.nodeRole !== 'node') return undefined
+    if (leading === undefined || this.#commitIndex < leading.leaseIndex || this.nodeRole !== 'node') return undefined
     const untilMs = leading.quorumLeaseMs(this.membership, now)
     return untilMs > now ? { term: this.#term, untilMs } : undefined
   }
@@ -316,6 +318,8 @@ export class Raft {
       this.#tickLeader(leading)
     } else if (this.#lostEntries) {
       return
+    } else if (this.#isElected()) {
+      this.#becomeLeader()
     } else if (this.#now >= this.#election.dueMs) {
       this.#startPreVote()
     } else if (this.#now >= this.#election.resendMs) {
@@ -427,9 +431,10 @@ export class Raft {
     this.#outbox.hardState({ term, vote })
   }
 
-  /** Reports that `Ready.hardState` is durable. The timers of an election count from here, when its messages leave. */
+  /** Reports that `Ready.hardState` is durable. Only now can the vote count, and the election's timers start. */
   hardStateStored({ term, vote }: HardState, now: number): void {
     this.#advance(now)
+    this.#storedTerm = term
     const { writingSinceMs } = this.#election
     if (writingSinceMs === undefined || term !== this.#term || vote !== this.#vote) return
     this.#election.writingSinceMs = undefined
@@ -437,6 +442,27 @@ export class Raft {
     const writeMs = this.#now - writingSinceMs
     if (this.#leader === '' && !this.#isSoleVoter()) this.#election.voteStored(writeMs, this.#now)
     else this.#election.voteWriteMs = writeMs
+    if (vote !== this.id) this.#grantVote()
+    else if (this.#isElected()) this.#becomeLeader()
+    else if (this.#role === 'candidate') this.#sendVotes()
+  }
+
+  /** Whether this node's vote may count: it is durable (safety rule 7), and breaks no promise (safety rule 3). */
+  #mayUseVote(): boolean {
+    return this.#election.writingSinceMs === undefined && (this.#election.isTransfer || !this.#isSticky())
+  }
+
+  #isElected(): boolean {
+    const { votes } = this.#election
+    return votes.size > 0 && this.#mayUseVote() && this.#hasWon(votes)
+  }
+
+  /**
+   * Whether this node still supports `from` as the leader of `term`, although it is writing a later term. No vote of a
+   * later term has left it, so a holder that returns from a pause can serve while the election waits for disks.
+   */
+  #stillSupports(from: NodeId, term: number): boolean {
+    return from === this.#election.lastLeader && term === this.#storedTerm && term < this.#term && this.#leader === ''
   }
 
   /** Steps down for lack of a quorum. A node that could still serve asks for pre-votes at once, to resume its term. */
@@ -474,8 +500,8 @@ export class Raft {
 
   #mayCampaign(): boolean {
     if (this.#installing !== undefined || !this.isLogRestored) return false
-    // Resuming a term whose first entry has committed needs no write.
-    const needsDisk = this.#commitIndex < (this.#suspended?.noopIndex ?? Infinity)
+    // Resuming a term that can have a lease needs no write.
+    const needsDisk = this.#commitIndex < (this.#suspended?.leaseIndex ?? Infinity)
     if (needsDisk && this.#now < this.#election.stalledUntilMs) return false
     if (this.#now < this.defersUntilMs) return false
     // A voter whose removal is not known to be committed still campaigns: it may be the only electable one (§4.2.2).
@@ -494,7 +520,7 @@ export class Raft {
   #startPreVote(): void {
     this.#leader = ''
     if (this.#election.writingSinceMs !== undefined) {
-      // No message can leave before the term and vote are durable, so a new campaign could only undo the current one.
+      // No vote counts before it is durable, so a new campaign could only undo the current one.
       this.#election.dueMs = this.#now + this.#election.retryDelay()
       return
     }
@@ -553,11 +579,16 @@ export class Raft {
 
   /** Requests a vote from every voter that has not replied. Repeated, because datagrams can be lost. */
   #sendVotes(): void {
+    const { votes, writingSinceMs, lastLeader } = this.#election
     this.#election.resendMs = this.#now + this.timing.heartbeatMs
+    // The voters write while this node does. After a crash it may use their votes in a second campaign for this term,
+    // so the log that they judge must be durable.
+    const isWriting = writingSinceMs !== undefined
+    if (isWriting && this.#stable.index < this.#log.lastIndex) return
     for (const { id } of this.membership.voters) {
-      if (this.#election.votes.has(id)) continue
-      // The candidate counts its own vote towards the majority, so that vote must be durable first (safety rule 7).
-      this.#outbox.sendDurable({
+      // The last leader can serve during the write if it returns, but not once it has voted.
+      if (votes.has(id) || (isWriting && id === lastLeader)) continue
+      this.#outbox.sendIndependent({
         type: 'vote',
         from: this.id,
         to: id,
@@ -698,11 +729,19 @@ export class Raft {
   /** Replies to a stale leader or candidate with the current term, so that it steps down. */
   #onOldTerm(message: Message): void {
     const { from } = message
+    const election = this.#election
+    if (this.#stillSupports(from, message.term)) {
+      if (message.type === 'heartbeat') this.#supportLastLeader(message)
+      return
+    }
+    // The election is about to end. A holder that learned of it would stop serving, and start another.
+    const endsMs = Math.max(election.stickyUntilMs, election.graceUntilMs)
+    if (from === election.lastLeader && this.#leader === '' && this.#vote !== '' && this.#now < endsMs) return
     if (message.type === 'vote') {
       this.#outbox.sendDurable({ type: 'vote-reply', from: this.id, to: from, term: this.#term, granted: false })
     } else if (message.type === 'heartbeat') {
       // The last leader is back and will campaign. Its voters refuse for a minimum election timeout, so wait longer.
-      if (from === this.#election.lastLeader) this.#election.yieldsUntilMs = this.#now + this.timing.maxElectionMs
+      if (from === election.lastLeader) election.yieldsUntilMs = this.#now + this.timing.maxElectionMs
       this.#outbox.sendDurable({
         type: 'heartbeat-ack',
         from: this.id,
@@ -725,6 +764,23 @@ export class Raft {
     }
   }
 
+  /** Acknowledges a heartbeat in its own, earlier term. The promise also holds back the vote that is being written. */
+  #supportLastLeader({ from, term, sequence, profile }: Message & { type: 'heartbeat' }): void {
+    const election = this.#election
+    election.timing = timingOf(profile)
+    election.refuseVotesUntil(this.#now + election.timing.minElectionMs)
+    election.dueMs = Math.max(election.dueMs, election.stickyUntilMs + election.timeout())
+    this.#outbox.sendIndependent({
+      type: 'heartbeat-ack',
+      from: this.id,
+      to: from,
+      term,
+      sequence,
+      lastIndex: this.#log.lastIndex,
+      profile: election.timing.profile,
+    })
+  }
+
   /** Whether this node must refuse votes, because a leader (possibly itself) may hold a lease that it supported. */
   #isSticky(): boolean {
     if (this.#now < this.#election.stickyUntilMs) return true
@@ -741,6 +797,10 @@ export class Raft {
   #onPreVote(message: Message & { type: 'pre-vote' }): void {
     const election = this.#election
     if (isVoter(this.membership, message.from)) election.heardVoter(this.#now)
+    if (this.#stillSupports(message.from, message.term - 1)) {
+      const { from, term } = message
+      return this.#outbox.sendIndependent({ type: 'pre-vote-reply', from: this.id, to: from, term, granted: true })
+    }
     // A reply would wait for the disk. If it then overtook the vote request, the voter would need one more write.
     if (election.writingSinceMs !== undefined && this.#vote !== '') return
     // This node waits for the sake of the last leader, so not if that one asks. A vote still obeys safety rule 3.
@@ -791,23 +851,32 @@ export class Raft {
         this.#leading === undefined &&
         (message.transfer || !this.#isSticky()) &&
         this.#isUpToDate(message.lastIndex, message.lastTerm))
-    if (granted) {
-      if (this.#role !== 'follower') this.#becomeFollower(this.#term, '')
-      if (this.#vote === '') {
-        this.#enterTerm(this.#term, message.from)
-        this.#election.voted(this.#now)
-        if (message.from !== this.#election.lastLeader) this.#election.lastLeader = ''
-      }
-      this.#election.dueMs = this.#nextElection()
+    if (!granted)
+      return this.#outbox.send({ type: 'vote-reply', from: this.id, to: message.from, term: this.#term, granted })
+    if (this.#role !== 'follower') this.#becomeFollower(this.#term, '')
+    if (this.#vote === '') {
+      this.#enterTerm(this.#term, message.from)
+      this.#election.voted(this.#now)
     }
-    this.#outbox.sendDurable({ type: 'vote-reply', from: this.id, to: message.from, term: this.#term, granted })
+    this.#election.isTransfer = message.transfer
+    // A leader that transfers has no lease to support.
+    if (message.transfer && this.#leader === '') this.#election.lastLeader = ''
+    this.#election.dueMs = this.#nextElection()
+    this.#grantVote()
+  }
+
+  /** Sends this node's vote if it may count. Otherwise the end of the write or a repeated request sends it. */
+  #grantVote(): void {
+    if (!this.#mayUseVote()) return
+    if (this.#leader === '' && this.#vote !== this.#election.lastLeader) this.#election.lastLeader = ''
+    this.#outbox.send({ type: 'vote-reply', from: this.id, to: this.#vote, term: this.#term, granted: true })
   }
 
   #onVoteReply(message: Message & { type: 'vote-reply' }): void {
     const { votes, graceUntilMs } = this.#election
     if (votes.size === 0) return
     votes.set(message.from, message.granted)
-    if (this.#hasWon(votes)) return this.#becomeLeader()
+    if (this.#isElected()) return this.#becomeLeader()
     // This voter supports another candidate or has a newer log, so campaign again before the full election timeout.
     if (!message.granted) {
       const again = this.#now + this.#election.retryDelay() + this.timing.heartbeatMs
@@ -1131,7 +1200,7 @@ export class Raft {
     if (leading === undefined) return
     // A disk that was as slow for the vote still works. If that ended the term, equally slow disks would end every term.
     if (this.#now < leading.electedMs + 2 * this.#election.voteWriteMs) return
-    if (this.nodeRole !== 'node' || this.#commitIndex < leading.noopIndex) this.#stepDownForOthers()
+    if (this.nodeRole !== 'node' || this.#commitIndex < leading.leaseIndex) this.#stepDownForOthers()
     else this.#policy?.probeIfStalled(this.#now)
   }
 

@@ -222,7 +222,8 @@ export type Role = 'follower' | 'pre-candidate' | 'candidate' | 'leader'
 
 /**
  * The core's output. The driver persists `hardState`, `append` and `install`, and then sends `afterPersist`. It may
- * send `immediate` and apply `committed` without waiting for that write.
+ * send `immediate` and apply `committed` without waiting for that write, but holds `immediate` back while an earlier
+ * `hardState` is being written.
  */
 export interface Ready {
   /** The term and vote to persist; undefined if they are unchanged since the last `Ready`. */
@@ -231,6 +232,8 @@ export interface Ready {
   readonly append: readonly Entry[]
   /** A received snapshot that replaces the whole log. */
   readonly install: SnapshotMeta | undefined
+  /** Messages that depend on no unwritten state. They leave at once, even while a term or vote is being written. */
+  readonly independent: readonly Message[]
   readonly immediate: readonly Message[]
   readonly afterPersist: readonly Message[]
   /** Newly committed range to hand to the state machine, or undefined. Only ever covers durable entries. */

@@ -437,7 +437,8 @@ export class Driver implements AbortableConsensus {
     const { append } = ready
     for (const entry of append) this.#cache.put(entry)
     const pending = this.#pending
-    // Safety rule 7: while a term or vote is not yet durable, hold back every message, as it may depend on them.
+    for (const message of ready.independent) this.#send(message)
+    // Safety rule 7: while a term or vote is not yet durable, hold back every other message, as it may depend on them.
     const held = pending.hardState !== undefined || this.#writing?.hardState !== undefined
     if (held) this.#hold(ready.immediate)
     else for (const message of ready.immediate) this.#send(message)
@@ -1168,7 +1169,7 @@ export class Driver implements AbortableConsensus {
       if (result?.ok !== true)
         this.#log('info', `stopping without a hand-over: ${result?.detail ?? 'it took too long'}`)
     }
-    // Stay until the new leader commits an entry of its term, which it needs for a lease. Without this node's
+    // Stay until the new leader commits an entry of its term, which it may need for a lease. Without this node's
     // acknowledgement it would have to wait for the slowest voter.
     if (this.#raft.role === 'follower' && this.#raft.leader !== '') {
       await this.#until(

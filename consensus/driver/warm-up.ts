@@ -43,7 +43,8 @@ export function warmUp(): boolean {
 function deliver(cores: ReadonlyMap<NodeId, Raft>, log: Map<number, Entry>, from: Raft, now: number): void {
   const messages: Message[] = []
   for (let ready = from.ready(); ready !== undefined; ready = from.ready()) {
-    messages.push(...ready.immediate, ...ready.afterPersist)
+    messages.push(...ready.independent, ...ready.immediate, ...ready.afterPersist)
+    if (ready.hardState !== undefined) from.hardStateStored(ready.hardState, now)
     for (const entry of ready.append) log.set(entry.index, entry)
     const last = ready.append.at(-1)
     if (last !== undefined) from.persisted(last.index, last.term, now)

@@ -3,7 +3,7 @@ import test from 'ava'
 import { diskStallMs } from '../core/timing.ts'
 import { balancedTiming as timing } from '../core/types.ts'
 import { Cluster, members } from './harness.ts'
-import { only, Solo } from './solo.ts'
+import { commands, only, Solo } from './solo.ts'
 
 const abc = members('a', 'b', 'c')
 const longAgo = timing.minElectionMs
@@ -81,28 +81,88 @@ test('after a start a voter waits one minimum election timeout before it votes a
   t.like(voter.flush()[0], { type: 'vote-reply', granted: true })
 })
 
-test('a vote is sent only after it is durable', (t) => {
-  const voter = new Solo('a', abc)
-  voter.pass(longAgo)
-  voter.hear('b', { type: 'vote', term: 1, lastIndex: 0, lastTerm: 0, transfer: false })
-  const { hardState, sent, held } = voter.take()
-  t.deepEqual(hardState, { term: 1, vote: 'b' })
-  t.deepEqual(sent, [])
-  t.like(held[0], { type: 'vote-reply', granted: true })
+const request = { type: 'vote', term: 2, lastIndex: 1, lastTerm: 1, transfer: false } as const
+const oldHeartbeat = { type: 'heartbeat', term: 1, sequence: 9, commit: 0 } as const
+
+/** A follower of `c` in term 1, whose election timeout has just passed. */
+function orphan(): Solo {
+  const node = new Solo('a', abc, { terms: [1] })
+  node.hear('c', { ...oldHeartbeat, sequence: 1 })
+  node.pass(node.raft.nextDeadline() - node.now)
+  node.flush()
+  return node
+}
+
+test('a vote is sent only after it is durable, also if the request is repeated during the write', (t) => {
+  const voter = orphan()
+  voter.hear('b', request)
+  t.like(voter.take(), { hardState: { term: 2, vote: 'b' }, sent: [], held: [] })
+  voter.hear('b', request)
+  t.deepEqual(voter.take().sent, [])
+  voter.persist()
+  t.like(voter.take().sent, [{ type: 'vote-reply', to: 'b', term: 2, granted: true }])
 })
 
-test('a candidate asks for votes only when its own vote is durable', (t) => {
-  const candidate = new Solo('a', abc)
-  candidate.pass(timing.maxElectionMs)
-  candidate.flush()
-  candidate.hear('b', { type: 'pre-vote-reply', term: 1, granted: true })
-  const { hardState, sent, held } = candidate.take()
-  t.deepEqual(hardState, { term: 1, vote: 'a' })
-  t.deepEqual(sent, [])
-  t.deepEqual(
-    only(held, 'vote').map((vote) => vote.to),
-    ['b', 'c'],
-  )
+test('a candidate asks for votes during its write, but wins only when its own vote is durable', (t) => {
+  const candidate = orphan()
+  candidate.hear('b', { type: 'pre-vote-reply', term: 2, granted: true })
+  const { hardState, sent } = candidate.take()
+  t.deepEqual(hardState, { term: 2, vote: 'a' })
+  t.deepEqual(sent, [{ ...request, from: 'a', to: 'b' }], 'the last leader is not asked yet')
+  candidate.hear('b', { type: 'vote-reply', term: 2, granted: true })
+  t.is(candidate.raft.role, 'candidate')
+  candidate.persist()
+  t.is(candidate.raft.role, 'leader')
+})
+
+test('a candidate asks for no vote with entries that a crash could lose', (t) => {
+  const candidate = orphan()
+  const entries = commands(2, 1)
+  candidate.hear('c', { type: 'append', term: 1, prevIndex: 1, prevTerm: 1, count: 1, entries, commit: 0 })
+  candidate.pass(candidate.raft.nextDeadline() - candidate.now)
+  candidate.hear('b', { type: 'pre-vote-reply', term: 2, granted: true })
+  t.is(candidate.raft.role, 'candidate')
+  t.deepEqual(only(candidate.take().sent, 'vote'), [])
+  candidate.persist()
+  t.like(only(candidate.take().sent, 'vote'), [
+    { to: 'b', lastIndex: 2 },
+    { to: 'c', lastIndex: 2 },
+  ])
+})
+
+test('a voter supports its last leader during the write, and then keeps its vote until that promise ends', (t) => {
+  const voter = orphan()
+  voter.hear('b', request)
+  voter.take()
+  voter.hear('c', oldHeartbeat)
+  t.like(voter.take().sent, [{ type: 'heartbeat-ack', to: 'c', term: 1, sequence: 9 }])
+  voter.persist()
+  voter.pass(timing.minElectionMs - 1)
+  voter.hear('c', oldHeartbeat)
+  voter.hear('b', request)
+  t.deepEqual(voter.flush(), [])
+  voter.pass(1)
+  voter.hear('b', request)
+  t.like(voter.flush(), [{ type: 'vote-reply', granted: true }])
+})
+
+test('a candidate that has supported its last leader during the write wins only when that promise ends', (t) => {
+  const candidate = orphan()
+  candidate.hear('b', { type: 'pre-vote-reply', term: 2, granted: true })
+  candidate.take()
+  candidate.hear('b', { type: 'vote-reply', term: 2, granted: true })
+  candidate.hear('c', oldHeartbeat)
+  candidate.persist()
+  candidate.pass(timing.minElectionMs - 1)
+  t.is(candidate.raft.role, 'candidate')
+  candidate.pass(timing.heartbeatMs)
+  t.is(candidate.raft.role, 'leader')
+})
+
+test('a restarted voter does not repeat its vote at once, because it may have supported a leader since', (t) => {
+  const voter = new Solo('a', abc, { terms: [1], hardState: { term: 2, vote: 'b' } })
+  voter.hear('b', request)
+  t.deepEqual(voter.flush(), [])
 })
 
 test('a restarted voter remembers its vote', (t) => {

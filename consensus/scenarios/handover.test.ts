@@ -258,7 +258,7 @@ test('a probe that was stored too slowly for an election leads to no hand-over',
 })
 
 test('a leader without a lease steps down when its disk stalls, and does not campaign until it has recovered', (t) => {
-  const leader = new Solo('a', abc)
+  const leader = new Solo('a', abc, { terms: [1] })
   leader.lead('b')
   leader.raft.diskStalled(leader.now)
   t.is(leader.raft.role, 'follower')

@@ -499,7 +499,8 @@ export class Cluster {
       }
       this.#checkMembership(host)
     }
-    // Like the driver, hold every message back while an earlier term or vote is not durable (safety rule 7).
+    for (const message of ready.independent) this.#send(host, message)
+    // Like the driver, hold every other message back while an earlier term or vote is not durable (safety rule 7).
     const isHeld = host.writes.some((write) => write.ready.hardState !== undefined)
     const afterPersist = isHeld ? [...ready.immediate, ...ready.afterPersist] : ready.afterPersist
     if (!isHeld) for (const message of ready.immediate) this.#send(host, message)
@@ -742,14 +743,16 @@ export class Cluster {
     const { hardState, entries, snapshot } = host.disk
     const { term, vote } = hardState
     const voted = (id: NodeId) => term > message.term || (term === message.term && vote === id)
-    if (message.type === 'vote' && !voted(host.id)) this.fail(`${host.id} asks for votes before its own is durable`)
+    const end = entries[entries.length - 1]?.index ?? snapshot?.index ?? 0
+    if (message.type === 'vote' && message.lastIndex > end) {
+      this.fail(`${host.id} asks for votes with entry ${message.lastIndex}, durable is ${end}`)
+    }
     if (message.type === 'vote-reply' && message.granted && !voted(message.to)) {
       this.fail(`${host.id} grants a vote that is not durable`)
     }
-    if ((message.type === 'heartbeat' || message.type === 'append') && hardState.term < message.term) {
-      this.fail(`${host.id} leads in a term that is not durable`)
+    if ((message.type === 'heartbeat' || message.type === 'append') && !voted(host.id)) {
+      this.fail(`${host.id} leads before its own vote is durable`)
     }
-    const end = entries[entries.length - 1]?.index ?? snapshot?.index ?? 0
     if (message.type === 'append-reply' && message.ok && message.term === hardState.term && message.matchIndex > end) {
       this.fail(`${host.id} acknowledges entry ${message.matchIndex}, durable is ${end}`)
     }

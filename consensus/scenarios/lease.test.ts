@@ -33,8 +33,19 @@ test('the lease needs a majority', (t) => {
   t.is(leader.raft.lease(leader.now)?.untilMs, leader.now + timing.leaseMs)
 })
 
-test('no lease before the no-op of the term has committed', (t) => {
-  const leader = new Solo('a', abc)
+test('a leader whose earlier entries are all committed has a lease before its no-op commits', (t) => {
+  const leader = new Solo('a', abc, { terms: [1] })
+  leader.hear('c', { type: 'heartbeat', term: 1, sequence: 1, commit: 1 })
+  leader.lead('b')
+  leader.beat('b', 1)
+  t.is(leader.raft.commitIndex, 1)
+  t.is(leader.raft.lease(leader.now)?.term, 2)
+  leader.raft.diskStalled(leader.now)
+  t.is(leader.raft.lease(leader.now)?.term, 2, 'a stalled disk does not end it (rule 9)')
+})
+
+test('with an uncommitted entry of an earlier term, there is no lease before the no-op has committed', (t) => {
+  const leader = new Solo('a', abc, { terms: [1] })
   leader.lead('b')
   leader.beat('b', 1)
   leader.beat('c', 1)

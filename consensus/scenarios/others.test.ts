@@ -159,6 +159,7 @@ test('a leader that removes itself is replaced after one election, and stays a f
 test('adding a machine that never connects does not cost the quorum', (t) => {
   const cluster = new Cluster({ membership: members('a', 'b') })
   const leader = cluster.settle()
+  cluster.converge()
   t.is(cluster.change(leader, { type: 'add-learner', peer: peer('x') }), undefined)
   cluster.run(5000)
   t.is(cluster.propose(leader, 'still'), undefined)
@@ -172,6 +173,7 @@ test('the cluster stays live when a new voter is needed to commit its own promot
   const cluster = new Cluster({ membership: members('a', 'b') })
   const leader = cluster.settle()
   const other = leader === 'a' ? 'b' : 'a'
+  cluster.converge()
   t.is(cluster.change(leader, { type: 'add-learner', peer: peer('x') }), undefined)
   cluster.add('x')
   cluster.start('x')

@@ -15,9 +15,19 @@ function settled(seed: number, writeMs: number, third = 'w!'): { cluster: Cluste
 }
 
 for (const writeMs of [1, 100, 300, 2000, 4000]) {
-  test(`with writes of ${writeMs} ms, a power-off costs an election timeout and three writes`, (t) => {
+  test(`with writes of ${writeMs} ms, a power-off costs an election timeout and one write`, (t) => {
     for (const seed of seeds) {
       const { cluster, holder } = settled(seed, writeMs, seed % 2 === 0 ? 'c' : 'w!')
+      cluster.crash(holder)
+      t.not(cluster.settleWithout(holder, timing.maxElectionMs + writeMs + 20), holder)
+    }
+  })
+
+  test(`with writes of ${writeMs} ms, a power-off during a change costs at most three writes`, (t) => {
+    for (const seed of seeds) {
+      const { cluster, holder } = settled(seed, writeMs, seed % 2 === 0 ? 'c' : 'w!')
+      cluster.propose(holder, 'uncommitted')
+      cluster.run(2)
       cluster.crash(holder)
       t.not(cluster.settleWithout(holder, timing.maxElectionMs + 3 * writeMs + 20), holder)
     }
@@ -86,17 +96,32 @@ test('a holder that dies during a shared pause is replaced within an election ti
   }
 })
 
-test('a paused holder that returns while the standby is still writing its own vote wins the election', (t) => {
-  for (const seed of seeds) {
-    const { cluster, holder } = settled(seed, 2000)
-    cluster.pause(holder)
-    cluster.run(1500)
-    cluster.resume(holder)
-    t.is(cluster.settle(2 * timing.heartbeatMs), holder)
-    cluster.until(() => cluster.holder === undefined, 1500, 'the later term reaches the holder')
-    t.is(cluster.settle(3 * 2000 + timing.maxElectionMs), holder, `seed ${seed}`)
+/** The longest time without a holder during the next `ms`. */
+function longestGapMs(cluster: Cluster, ms: number): number {
+  let longestMs = 0
+  for (let gapMs = 0, passedMs = 0; passedMs < ms; passedMs += 5) {
+    cluster.run(5)
+    gapMs = cluster.holder === undefined ? gapMs + 5 : 0
+    longestMs = Math.max(longestMs, gapMs)
   }
-})
+  return longestMs
+}
+
+for (const writeMs of [300, 1200, 2000, 20_000]) {
+  test(`with writes of ${writeMs} ms, clients wait for no write once a paused holder is back`, (t) => {
+    for (const seed of seeds) {
+      for (const ms of [350, 600, 1500, 2500]) {
+        const { cluster, holder } = settled(seed, writeMs, seed % 2 === 0 ? 'c' : 'w!')
+        cluster.pause(holder)
+        cluster.run(ms)
+        cluster.resume(holder)
+        const gapMs = longestGapMs(cluster, 2 * writeMs + 3000)
+        t.true(gapMs <= 3 * timing.heartbeatMs, `seed ${seed}, ${ms} ms: no holder for ${gapMs} ms`)
+        cluster.converge(3 * writeMs)
+      }
+    }
+  })
+}
 
 test('a leader that has given up its lease for a transfer does not resume its term', (t) => {
   const { cluster, holder } = settled(1, 1)

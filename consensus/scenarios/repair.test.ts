@@ -215,7 +215,7 @@ test('log loss is reported once, and pending messages are discarded', (t) => {
   follower.hear('b', { type: 'heartbeat', term: 1, sequence: 2, commit: 4 })
   const ready = follower.raft.ready()!
   t.true(ready.lostEntries)
-  t.deepEqual([...ready.immediate, ...ready.afterPersist], [])
+  t.deepEqual([...ready.independent, ...ready.immediate, ...ready.afterPersist], [])
   t.true(follower.raft.lostEntries)
   follower.hear('b', { type: 'heartbeat', term: 1, sequence: 3, commit: 4 })
   follower.hear('b', append(1, 3, 1, commands(4, 1)))

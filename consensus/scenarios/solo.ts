@@ -68,7 +68,7 @@ export class Solo {
       taken.hardState = ready.hardState ?? taken.hardState
       taken.append.push(...ready.append)
       taken.install = ready.install ?? taken.install
-      taken.sent.push(...ready.immediate)
+      taken.sent.push(...ready.independent, ...ready.immediate)
       taken.held.push(...ready.afterPersist)
       if (ready.committed !== undefined) {
         for (let index = ready.committed.from; index <= ready.committed.to; index += 1) taken.committed.push(index)

@@ -14,7 +14,7 @@ const maxEntriesBehind = 10_000
 const maxClockOffsetMs = 2000
 /** A control process that stalled for this long came close to losing its lease. */
 const maxStallMs = 100
-/** An election needs these writes in a row: the candidate's vote, a voter's vote, and the new leader's first entry. */
+/** An election waits for at most these writes in a row: one in progress, the votes, and the leader's first entry. */
 const electionWrites: number = 3
 const rewriteShownMs: number = 24 * 3600_000
 const storageDetails = { stalled: alarmsMessages.storageStalled(), failing: alarmsMessages.storageFailing() }
