@@ -20,6 +20,7 @@ import { CarriedHealth } from '../traffic/forward/shared/carried-health.ts'
 import { commit } from '../traffic/forward/nat/kernel.ts'
 import { RequestSamples } from '../changes/review/sample/service.ts'
 import { ProviderWatch } from '../api/auth/provider-watch.ts'
+import { ConnectionLimits } from '../services/connection-limits/service.ts'
 import { ExpiryService } from '../services/expiry/service.ts'
 import { HostService } from '../services/host/service.ts'
 import { ClientResets } from '../cluster/client-resets/service.ts'
@@ -91,6 +92,7 @@ export function createClusterPlane(options: Options) {
     clusterServices: [
       AuthorityService,
       ClientResets,
+      ConnectionLimits,
       ExpiryService,
       HostService,
       RequestSamples,

@@ -78,7 +78,13 @@ export interface ServiceContext {
   readonly channels: ServiceChannels
   readonly proxy: Pick<
     Proxy,
-    'setChallenges' | 'closeHttp3' | 'routeCounters' | 'reserveDescriptors' | 'accessLogCopies' | 'workerLoads'
+    | 'setChallenges'
+    | 'closeHttp3'
+    | 'routeCounters'
+    | 'limitCounts'
+    | 'reserveDescriptors'
+    | 'accessLogCopies'
+    | 'workerLoads'
   >
   readonly services: Pick<Services, 'get' | 'call' | 'wait'>
   /** Without a cluster, there are no other nodes. */

@@ -103,7 +103,8 @@ export const memberBalanceFields = {
     Type.Integer({
       minimum: 0,
       maximum: 1000000,
-      description: 'Maximum concurrent requests (http) or connections (tcp) per node. Left out or 0: no limit.',
+      description:
+        'Maximum concurrent requests (http) or connections (tcp) per node, with those that stay on another node after a pause or a hand-over. Left out or 0: no limit.',
     }),
     { implied: 0 },
   ),

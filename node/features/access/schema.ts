@@ -33,7 +33,7 @@ const access = FilterField(
     ),
     maxRequestsPerSource: Type.Optional(
       PositiveCount(
-        'Maximum concurrent requests per client address (IPv6: per /64) and node; further requests get 429. Left out: no limit, or for a route that of the listener.',
+        'Maximum concurrent requests per client address (IPv6: per /64) and node, with those that stay on another node after a pause or a hand-over; further requests get 429. Left out: no limit, or for a route that of the listener.',
       ),
     ),
     limitGroup: Type.Optional(

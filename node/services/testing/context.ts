@@ -1,11 +1,13 @@
 /** For tests: the context of a service that has no workers, no peers and no cluster, unless `more` gives it some. */
 import { byFigure } from '../../observe/traffic/route-totals.ts'
 import { ServiceChannels } from '../../traffic/proxy/control/channels.ts'
+import { allocate, Shared } from '../../traffic/proxy/shared/memory.ts'
 import type { ServiceContext } from '../context.ts'
 import { Peers } from '../peers.ts'
 import { Services, type ServicesOptions } from '../services.ts'
 
 export function testOptions(more: Partial<ServicesOptions> = {}): ServicesOptions {
+  let shared: Shared | undefined
   return {
     nodeId: 'test',
     log: () => undefined,
@@ -16,6 +18,9 @@ export function testOptions(more: Partial<ServicesOptions> = {}): ServicesOption
       reserveDescriptors: () => undefined,
       accessLogCopies: [],
       workerLoads: () => [],
+      get limitCounts() {
+        return (shared ??= new Shared(allocate(1), 0))
+      },
       routeCounters: { version: () => 0, routeTotals: () => byFigure(() => 0) },
     },
     peers: new Peers(),

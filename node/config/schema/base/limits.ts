@@ -112,7 +112,7 @@ const ConnectionRateLimit = Type.Object(
   {
     ...closed,
     description:
-      'Limits new connections per client address (IPv6: per /64) and node; excess connections are reset. Left out: no limit.',
+      'Limits new connections per client address (IPv6: per /64) and node, with those that stay on another node after a pause or a hand-over; excess connections are reset. Left out: no limit.',
   },
 )
 
@@ -179,7 +179,7 @@ export const routeLimitFields = {
 export const poolLimitFields = {
   maxConnections: Type.Optional(
     PositiveCount(
-      'Maximum concurrent requests (tcp: connections) to the whole pool, per node. Excess requests wait in `queue`. Left out: no limit.',
+      'Maximum concurrent requests (tcp: connections) to the whole pool, per node, with those that stay on another node after a pause or a hand-over. Excess requests wait in `queue`. Left out: no limit.',
     ),
   ),
   queue: Type.Optional(Queue),

@@ -5,6 +5,7 @@ import { settingsOf } from '../../../traffic/proxy/filters/core/settings.ts'
 import { ExchangeSlot } from '../../../traffic/proxy/http/exchange-slot.ts'
 import { Verdict, type FilterExchange, type FilterFactory } from '../../../traffic/proxy/http/filter.ts'
 import type { ErrorCode } from '../../../traffic/proxy/shared/error-codes.ts'
+import { recheckAfterMs } from '../../../traffic/proxy/shared/other-nodes.ts'
 import { certificateCheck } from './certificate.ts'
 import { hasPassed, isCountedByGroup } from '../../../traffic/proxy/filters/core/layers.ts'
 import { layerPlanOf } from '../../../traffic/proxy/route/site-table.ts'
@@ -41,15 +42,20 @@ export const access: FilterFactory = (context) => {
     if (isDenied?.(exchange) === true || isAllowed?.(exchange) === false) return 'address-denied'
     return checkCertificate?.(exchange) ?? ''
   }
-  const refusalOf = (exchange: FilterExchange): ErrorCode | '' => {
-    const refusal = checkClient(exchange)
-    if (refusal !== '' || max === undefined || isExempt?.(exchange) === true) return refusal
-    if (layer !== undefined && hasPassed(exchange, layer, 'access')) return ''
-    const slot = admission.openRequest(scope, exchange.client.addressText, max)
-    if (slot === -1) return 'source-connection-limit'
-    if (layer === undefined) slots.set(exchange, slot)
-    else layerSlots.set(exchange, [...(layerSlots.get(exchange) ?? []), slot])
-    return ''
+  const refuse = (exchange: FilterExchange, code: ErrorCode): number => {
+    exchange.fail(code)
+    return Verdict.replied
+  }
+  /** Another node's last report may still count a request that has ended. */
+  const recheck = (exchange: FilterExchange, slot: number): number => {
+    const { id } = exchange
+    setTimeout(() => {
+      if (exchange.pausedHead(id) === undefined) return
+      if (!admission.isOverLimit(slot, max)) return exchange.resume(id)
+      exchange.trail.explain(rule)
+      exchange.fail('source-connection-limit')
+    }, recheckAfterMs)
+    return Verdict.pause
   }
   const closeLayers = (exchange: FilterExchange): void => {
     for (const slot of layerSlots.get(exchange) ?? []) admission.closeRequest(slot)
@@ -59,10 +65,15 @@ export const access: FilterFactory = (context) => {
     rules: [rule],
     checkClient,
     onRequestHead(exchange) {
-      const refusal = refusalOf(exchange)
-      if (refusal === '') return Verdict.continue
-      exchange.fail(refusal)
-      return Verdict.replied
+      const refusal = checkClient(exchange)
+      if (refusal !== '') return refuse(exchange, refusal)
+      if (max === undefined || isExempt?.(exchange) === true) return Verdict.continue
+      if (layer !== undefined && hasPassed(exchange, layer, 'access')) return Verdict.continue
+      const slot = admission.openRequest(scope, exchange.client.addressText, max)
+      if (slot === -1) return refuse(exchange, 'source-connection-limit')
+      if (layer === undefined) slots.set(exchange, slot)
+      else layerSlots.set(exchange, [...(layerSlots.get(exchange) ?? []), slot])
+      return admission.isOverLimit(slot, max) ? recheck(exchange, slot) : Verdict.continue
     },
     ...(max !== undefined &&
       layer !== undefined && { onFinish: closeLayers, onReroute: () => ({ onFinish: closeLayers }) }),

@@ -598,6 +598,10 @@ class Manager implements Proxy {
     return this.#shared.traffic
   }
 
+  get limitCounts(): Proxy['limitCounts'] {
+    return this.#shared
+  }
+
   traffic(): TrafficReport {
     return this.#counters.traffic()
   }

@@ -16,6 +16,7 @@ import type {
 } from '../../../observe/counters.ts'
 import type { RequestFeed } from '../../../observe/requests/feed.ts'
 import type { TransportName } from '../transport/names.ts'
+import type { Shared } from '../shared/memory.ts'
 import type { Challenges } from '../runtime/challenges.ts'
 import type { RouteTable } from '../route/table.ts'
 import type { ServiceChannels } from './channels.ts'
@@ -127,6 +128,8 @@ export interface Proxy {
   traffic(): TrafficReport
   /** The counters of single routes, by their slot in the table. */
   readonly routeCounters: Pick<Traffic, 'version' | 'routeTotals'>
+  /** What connection limits count: on this node, and on the others. */
+  readonly limitCounts: Pick<Shared, 'active' | 'poolActive' | 'waiting' | 'hasWaiters' | 'sources' | 'setOtherNodes'>
   listenerTraffic(): TrafficReport['listeners']
   /** A row stays the same object until its counters change. */
   poolTraffic(): TrafficReport['pools']

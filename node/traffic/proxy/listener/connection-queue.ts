@@ -28,17 +28,19 @@ const maxStartsPerTurn = 128
 /** Called once. If the connection has got a slot, it needs a new owner; otherwise it is closed. */
 type Outcome = (hasSlot: boolean) => void
 
+type Queue = Pick<ConnectionQueue, 'runtime' | 'listener' | 'delete'>
+
 export class QueuedConnection implements ConnectionOwner, Closable {
   readonly client: string
   readonly sinceMs: number
-  readonly #queue: ConnectionQueue
+  readonly #queue: Queue
   readonly #connection: Connection
   readonly #outcome: Outcome
   readonly #pending = new PendingBytes()
   #activeMs: number
   #hasEnded = false
 
-  constructor(queue: ConnectionQueue, connection: Connection, outcome: Outcome) {
+  constructor(queue: Queue, connection: Connection, outcome: Outcome) {
     this.client = clientNameOf(connection.remoteAddress)
     this.#activeMs = this.sinceMs = queue.runtime.nowMs
     this.#queue = queue

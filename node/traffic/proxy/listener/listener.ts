@@ -30,6 +30,7 @@ import type { Acceptor, Connection } from '../transport/transport.ts'
 import { UdpPort } from '../udp/port.ts'
 import { explainBindFailure } from './bind-failure.ts'
 import { ConnectionQueue, QueuedConnection } from './connection-queue.ts'
+import { recheckSource } from './source-recheck.ts'
 import { trustSettingsOf, watchClient, type TrustSettings } from './client-trust.ts'
 import { Recheck, type CheckedClient } from './recheck.ts'
 import type { MemberPool } from './upstreams.ts'
@@ -278,7 +279,7 @@ export class Listening {
     hasWaited = false,
   ): void {
     if (announced) this.#readHeader(port, connection, tracked)
-    else this.#serve(port, connection, sourceSlot, undefined, tracked, hasWaited)
+    else this.#serveWithinLimit(port, connection, sourceSlot, undefined, tracked, hasWaited)
   }
 
   #isTrusted(address: string): boolean {
@@ -309,7 +310,7 @@ export class Listening {
           for (const filter of connectionFilters) filter.onProxy?.(this.#worker, this.runtime.plan, proxyAddress)
         const sourceSlot = this.#enter(connection)
         if (sourceSlot === refused) gone()
-        else this.#serve(port, connection, sourceSlot, rest, tracked)
+        else this.#serveWithinLimit(port, connection, sourceSlot, rest, tracked)
       },
       gone,
     )
@@ -344,6 +345,28 @@ export class Listening {
   /** Adds a client that did not come by TCP, so that it is drained and closed with the others. */
   enlist(client: Client): Entry {
     return this.#clients.add(client)
+  }
+
+  /** As `serve`, unless the client's connections on other nodes put it over its limit. */
+  #serveWithinLimit(
+    port: number,
+    connection: Connection,
+    sourceSlot: number,
+    rest?: Buffer,
+    tracked?: Tracked,
+    hasWaited?: boolean,
+  ): void {
+    if (!this.runtime.admission.isOverLimit(sourceSlot))
+      return this.#serve(port, connection, sourceSlot, rest, tracked, hasWaited)
+    const copy = rest && Buffer.from(rest)
+    const waiting = recheckSource(this.#worker, this.runtime, connection, sourceSlot, (isAdmitted) => {
+      entry.remove()
+      if (isAdmitted) return this.#serve(port, connection, sourceSlot, copy, tracked, true)
+      tracked?.close()
+      this.#worker.shared.sources.close(sourceSlot)
+      this.#worker.shared.closeConnection(this.runtime.plan.slot)
+    })
+    const entry = this.#add(waiting, tracked)
   }
 
   /** @param rest what has been received already */

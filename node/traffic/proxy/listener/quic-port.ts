@@ -136,9 +136,10 @@ export class QuicPort implements QuicEndpointHandler, Timed {
     const { slot, maxConnections } = owner.runtime.plan
     let place = owner.admit(addressText(connection.address))
     if (place === refused) return undefined
-    if (!shared.openConnection(slot, maxConnections)) {
+    const isOverLimit = owner.runtime.admission.isOverLimit(place)
+    if (isOverLimit || !shared.openConnection(slot, maxConnections)) {
       shared.sources.close(place)
-      return void this.#refuse('connection-limit')
+      return void this.#refuse(isOverLimit ? 'source-connection-limit' : 'connection-limit')
     }
     shared.addListener(slot, ListenerField.connectionsTotal, 1)
     const client = new Http3Client(owner.router, connection, {

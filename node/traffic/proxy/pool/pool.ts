@@ -112,7 +112,8 @@ export class PoolRuntime {
     this.#look = (member) => {
       const { slot, maxConnections } = members[member]!
       const active = (this.#seen[member] = shared.active(slot))
-      return maxConnections > 0 && (active >= maxConnections || this.#isAwaited(slot)) ? Infinity : active
+      if (maxConnections === 0) return active
+      return active + shared.otherNodes.ofMember(slot) >= maxConnections || this.#isAwaited(slot) ? Infinity : active
     }
     this.#latency = (member) => shared.latencyUs(members[member]!.slot)
     this.#take = (member) => {
@@ -228,7 +229,7 @@ export class PoolRuntime {
   /** Whether the member is at its `maxConnections`. */
   isAtLimit(member: number): boolean {
     const { slot, maxConnections } = this.plan.members[member]!
-    return maxConnections > 0 && this.#shared.active(slot) >= maxConnections
+    return maxConnections > 0 && this.#shared.active(slot) + this.#shared.otherNodes.ofMember(slot) >= maxConnections
   }
 
   /** Whether a backup or a member of a later priority group is on standby. */

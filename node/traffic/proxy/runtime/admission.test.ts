@@ -4,6 +4,7 @@ import { buildAddressSet } from '../shared/address-set.ts'
 import { Admission } from './admission.ts'
 import type { FiltersPlan } from '../route/filter-plan.ts'
 import { allocateRateTable, KeyHash } from '../shared/rate-table.ts'
+import { allocateOtherNodes, OtherNodes } from '../shared/other-nodes.ts'
 import { allocateSourceConnections, SourceConnections } from '../shared/source-connections.ts'
 import { rateOf } from '../shared/token-bucket.ts'
 
@@ -19,9 +20,10 @@ const nothing: FiltersPlan = {
 }
 
 function filtersOf(plan: Partial<FiltersPlan>, requests = false): Admission {
-  return new Admission({ ...nothing, ...plan }, 0, requests, {
+  return new Admission({ ...nothing, ...plan }, { name: 'web', slot: 0 }, requests, {
     hash: new KeyHash(1, 2),
     sources: new SourceConnections(allocateSourceConnections(1), 0),
+    otherNodes: new OtherNodes(allocateOtherNodes({ listeners: 1, pools: 0, members: 0 })),
     zeroMs: 0,
   })
 }

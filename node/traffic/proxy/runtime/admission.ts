@@ -9,6 +9,7 @@ import type { Head } from '../http/message/head.ts'
 import type { ErrorCode } from '../shared/error-codes.ts'
 import type { FiltersPlan, RateLimitPlan } from '../route/filter-plan.ts'
 import { openBuckets, type RateBuckets } from '../shared/pooled-rate-table.ts'
+import type { OtherNodes } from '../shared/other-nodes.ts'
 import type { KeyHash } from '../shared/rate-table.ts'
 import type { SourceConnections } from '../shared/source-connections.ts'
 import type { ClusterRates } from './cluster-rates.ts'
@@ -29,6 +30,7 @@ export interface Limit {
 export interface AdmissionContext {
   readonly hash: KeyHash
   readonly sources: SourceConnections
+  readonly otherNodes: OtherNodes
   /** Add it to this worker's `performance.now()` to get the clock that all workers share, in milliseconds. */
   readonly zeroMs: number
   readonly clusterRates?: Pick<ClusterRates, 'taken'>
@@ -48,6 +50,8 @@ export class Admission {
   readonly #plan: FiltersPlan
   readonly #connectionRate: Limit | undefined
   readonly #slot: number
+  /** The listener's name. Unlike its slot, it gives the same keys on all nodes. */
+  readonly #name: Buffer
   readonly #around: AdmissionContext
   readonly #rate: Limit | undefined
   readonly #routeRates: readonly (Limit | undefined)[]
@@ -60,10 +64,17 @@ export class Admission {
   place: number = uncounted
 
   /** @param requests the listener's rate limit counts requests, not connections */
-  constructor(plan: FiltersPlan, slot: number, requests: boolean, around: AdmissionContext, geo?: GeoAccess) {
+  constructor(
+    plan: FiltersPlan,
+    listener: { readonly name: string; readonly slot: number },
+    requests: boolean,
+    around: AdmissionContext,
+    geo?: GeoAccess,
+  ) {
     this.#geo = geo
     this.#plan = plan
-    this.#slot = slot
+    this.#slot = listener.slot
+    this.#name = Buffer.from(listener.name)
     this.#around = around
     this.#rate = limitOf(plan.rate)
     this.#connectionRate = limitOf(plan.connectionRate)
@@ -121,7 +132,19 @@ export class Admission {
     if (!isForwarded && this.proxies?.plan.trustedOnly === true && !this.proxies.has(address)) return 'address-denied'
     const family = this.#read(address)
     if (this.#listAgainst(family) !== '') return 'address-denied'
-    return isForwarded ? this.#count(family) : ''
+    if (!isForwarded) return ''
+    const refusal = this.#count(family)
+    if (!this.isOverLimit(this.place)) return refusal
+    this.closeRequest(this.place)
+    this.place = uncounted
+    return 'source-connection-limit'
+  }
+
+  /** Whether the client that has this slot is over the limit together with its connections on other nodes. */
+  isOverLimit(place: number, limit = this.#plan.maxPerSource): boolean {
+    if (place < 0 || limit === 0) return false
+    const { sources, otherNodes } = this.#around
+    return otherNodes.countOn(this.#slot) && sources.isOverLimit(place, limit, otherNodes)
   }
 
   /** The setting whose access lists refuse the address; empty: none. */
@@ -140,8 +163,8 @@ export class Admission {
     const { hash, sources } = this.#around
     if (maxPerSource > 0) {
       hash.begin(Kind.listener)
-      hash.word(this.#slot)
       this.#source(family)
+      hash.bytes(this.#name, 0, this.#name.length)
       hash.end()
       const place = sources.open(hash.high, hash.low, maxPerSource)
       if (place === -1) return 'source-connection-limit'

@@ -284,7 +284,13 @@ export class Runtime {
     const [a, b, c, d] = crypto.getRandomValues(new Uint32Array(4))
     this.observers = new ObserverWorker(shared, [a!, b!, c!, d! | 1])
     const { clusterRates } = this
-    this.#filtering = { hash: shared.keyHash, sources: shared.sources, zeroMs: sharedClockMs(0), clusterRates }
+    this.#filtering = {
+      hash: shared.keyHash,
+      sources: shared.sources,
+      otherNodes: shared.otherNodes,
+      zeroMs: sharedClockMs(0),
+      clusterRates,
+    }
   }
 
   setChallenges({ http, alpn }: Challenges): void {
@@ -311,7 +317,7 @@ export class Runtime {
     const { geo } = plan.settings
     const geoAccess =
       isHttp || geo === undefined || geo.enabled === false ? undefined : new GeoAccess(geo, this.locator)
-    return new Admission(plan.filters, plan.slot, isHttp, this.#filtering, geoAccess)
+    return new Admission(plan.filters, plan, isHttp, this.#filtering, geoAccess)
   }
 
   /** How connections to a member are secured; undefined: they are plain. */

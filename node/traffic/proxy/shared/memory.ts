@@ -11,6 +11,7 @@ import { allocateTraffic, Traffic, type TrafficSizes } from '../../../observe/tr
 import { KeyHash } from './rate-table.ts'
 import { allocateConnectionTurns, ConnectionTurns } from './connection-turns.ts'
 import { allocateSourceConnections, SourceConnections } from './source-connections.ts'
+import { allocateOtherNodes, OtherNodes, type OtherCounts, type OtherNodesBuffers } from './other-nodes.ts'
 import { allocateFailedClients, FailedClients } from './failed-clients.ts'
 import { allocateFailedPaths, FailedPaths } from './failed-paths.ts'
 import { allocateStickyClients, StickyClients } from './sticky-clients.ts'
@@ -121,6 +122,7 @@ export interface SharedBuffers {
   /** The number of rows of each kind in `traffic`. */
   readonly trafficSizes: TrafficSizes
   readonly sources: SharedArrayBuffer
+  readonly otherNodes: OtherNodesBuffers
   readonly connectionTurns: SharedArrayBuffer
   /** Queued requests by pool, in total and by worker; and how often a connection slot was freed while some waited. */
   readonly waiting: SharedArrayBuffer
@@ -200,6 +202,7 @@ export function allocate(
     traffic: allocateTraffic(workers, trafficSizes),
     trafficSizes,
     sources: allocateSourceConnections(workers),
+    otherNodes: allocateOtherNodes(slots),
     connectionTurns: allocateConnectionTurns(workers, slots.listeners),
     waiting: new SharedArrayBuffer(4 * (2 + maxPools * (1 + workers))),
     queueRanks: new SharedArrayBuffer((maxPools + slots.members) * workers),
@@ -225,6 +228,7 @@ export function allocate(
 export class Shared {
   readonly traffic: Traffic
   readonly sources: SourceConnections
+  readonly otherNodes: OtherNodes
   readonly connectionTurns: ConnectionTurns
   readonly keyHash: KeyHash
   readonly estimates: Estimates
@@ -311,6 +315,7 @@ export class Shared {
     this.#cuts = new Uint8Array(buffers.cuts)
     this.traffic = new Traffic(buffers.traffic, buffers.trafficSizes, worker)
     this.sources = new SourceConnections(buffers.sources, worker)
+    this.otherNodes = new OtherNodes(buffers.otherNodes)
     this.connectionTurns = new ConnectionTurns(buffers.connectionTurns, buffers.workers, worker)
     this.keyHash = new KeyHash(...buffers.hashSeeds)
     this.logRings = {
@@ -432,15 +437,16 @@ export class Shared {
     this.#activeParts[this.#worker * maxMembers + slot]! += 1
     return true
   }
-  /** Counts one more if there are fewer than `limit`. */
+  /** Counts one more if there are fewer than `limit`, with those of the other nodes. */
   claimBelow(slot: number, limit: number): boolean {
-    if (!addBelow(this.#active, slot, limit)) return false
+    if (!addBelow(this.#active, slot, limit - this.otherNodes.ofMember(slot))) return false
     this.#activeParts[this.#worker * maxMembers + slot]! += 1
     return true
   }
   /** Counts one more for a pool as a whole; false when `limit` (0: none) is reached. */
   claimPool(poolSlot: number, limit: number): boolean {
-    if (!addBelow(this.#poolActive, poolSlot, limit > 0 ? limit : Infinity)) return false
+    if (!addBelow(this.#poolActive, poolSlot, limit > 0 ? limit - this.otherNodes.ofPool(poolSlot) : Infinity))
+      return false
     this.#poolActiveParts[this.#worker * maxPools + poolSlot]! += 1
     return true
   }
@@ -456,6 +462,11 @@ export class Shared {
     Atomics.add(this.#active, slot, amount)
     this.#activeParts[this.#worker * maxMembers + slot]! += amount
     if (amount < 0 && this.#waiting[1] !== 0) this.#wakeQueues()
+  }
+  /** Main thread only. */
+  setOtherNodes(counts: OtherCounts): void {
+    this.otherNodes.replace(counts)
+    if (this.#waiting[1] !== 0) this.#wakeQueues()
   }
 
   // — the queues in front of pools —

@@ -117,3 +117,13 @@ test('a worker that dies while holding a lock blocks no client', (t) => {
   t.true(one.open(1, 2, 1) >= 0)
   t.is(one.open(1, 2, 1), -1)
 })
+
+test('the busiest keys are summed over all workers, and keys that share a half stay apart', (t) => {
+  const buffer = allocateSourceConnections(2)
+  const workers = [new SourceConnections(buffer, 0), new SourceConnections(buffer, 1)] as const
+  for (const [at, high] of [7, 8, 8, 9, 9, 9].entries()) workers[at % 2]!.open(high, 5, 10)
+  t.deepEqual(workers[0].busiest(2), [
+    [9, 5, 3],
+    [8, 5, 2],
+  ])
+})

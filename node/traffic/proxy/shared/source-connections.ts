@@ -7,6 +7,7 @@
  * lies within a window; if the window is full, the connection is neither counted nor limited.
  */
 import { lock, unlock } from './lock.ts'
+import type { OtherNodes, SourceCount } from './other-nodes.ts'
 
 const places = 65_536
 const window = 32
@@ -77,6 +78,45 @@ export class SourceConnections {
     }
     Atomics.add(table, mine + 2, 1)
     return mine
+  }
+
+  /** Whether the client that has this slot is over the limit, given that other nodes have some of its connections. */
+  isOverLimit(place: number, limit: number, others: OtherNodes): boolean {
+    const high = this.#table[place]!
+    const low = this.#table[place + 1]!
+    let sum = others.ofSource(high, low)
+    if (sum === 0) return false
+    for (let worker = 0; worker < this.#workers; worker++) sum += this.#countOf(worker, high, low)
+    return sum > limit
+  }
+
+  /** The keys with the most connections on all workers together, at most `limit` of them. */
+  busiest(limit: number): SourceCount[] {
+    const table = this.#table
+    const byLow = new Map<number, [high: number, low: number, count: number]>()
+    for (let at = 0; at < this.#workers * partWords; at += stride) {
+      if (table[at + 2] === 0) continue
+      const count = Atomics.load(table, at + 2)
+      const high = table[at]!
+      // Half of a key finds its row. The rare key that shares that half takes the next number.
+      let id = table[at + 1]!
+      let row = byLow.get(id)
+      while (row !== undefined && row[0] !== high) row = byLow.get(++id)
+      if (row === undefined) byLow.set(id, [high, table[at + 1]!, count])
+      else row[2] += count
+    }
+    const rows = [...byLow.values()]
+    return rows.length <= limit ? rows : rows.sort((one, other) => other[2] - one[2]).slice(0, limit)
+  }
+
+  #countOf(worker: number, high: number, low: number): number {
+    const table = this.#table
+    for (let i = 0; i < window; i++) {
+      const at = worker * partWords + ((low + i) & (places - 1)) * stride
+      const count = Atomics.load(table, at + 2)
+      if (count > 0 && table[at] === high && table[at + 1] === low) return count
+    }
+    return 0
   }
 
   /** Releases the slot of a closed connection. */
