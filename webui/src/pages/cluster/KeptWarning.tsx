@@ -1,14 +1,14 @@
-/** Warns before an action restarts or removes nodes that keep connections since a pause. */
-import { keptConnections } from '../../../../node/observe/takeover/kept-connections.ts'
+/** Warns before an action restarts or removes a node that keeps connections since a pause. */
+import { useTranslation } from 'react-i18next'
 import { useOverviewPart } from '../../api/queries.ts'
 import { Status } from '../../display/Status.tsx'
-import { localize } from '../../words/localize.ts'
 
-export function KeptWarning({ isAffected }: { readonly isAffected: (node: string) => boolean }) {
-  const vips = useOverviewPart((overview) => overview.vips) ?? []
-  return keptConnections(vips, isAffected).map(({ node, warning }) => (
-    <Status key={node} kind="warn">
-      {localize(warning.text, warning)}
-    </Status>
-  ))
+export function KeptWarning({ node }: { readonly node: string }) {
+  const { t } = useTranslation()
+  const connections = useOverviewPart(({ vips }) =>
+    vips
+      .flatMap(({ draining = [] }) => draining)
+      .reduce((sum, drain) => sum + (drain.node === node && drain.unlimited === true ? drain.connections : 0), 0),
+  )
+  return connections ? <Status kind="warn">{t('taking.resetsKept', { node, connections })}</Status> : null
 }

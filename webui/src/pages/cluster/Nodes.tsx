@@ -333,7 +333,7 @@ function NodeTable({ overview }: { readonly overview: ClusterOverview }) {
           })}
         </Text>
         {removing?.self === false && <LostPeerWarning overview={overview} name={removing.id} />}
-        <KeptWarning isAffected={(id) => id === removing?.id} />
+        {removing !== undefined && <KeptWarning node={removing.id} />}
         {removing?.leader === true && <Status kind="warn">{t('node.removeLeader')}</Status>}
       </Confirm>
     </>

@@ -250,7 +250,7 @@ function Start({
       }}
     >
       <Text>{t(isRollback ? 'update.rollBackHow' : 'update.how')}</Text>
-      <KeptWarning isAffected={(id) => !without.includes(id)} />
+      {machines.map(({ id }) => !without.includes(id) && <KeptWarning key={id} node={id} />)}
       {silent.map((id) => (
         <Checkbox
           key={id}

@@ -867,6 +867,7 @@ export const pagesEn = {
     pauseTolerance: 'Pause tolerance',
     pauseToleranceHint:
       'How long the connections of a silent node wait for its return. Default: 3s, or 0s with fast timing.',
+    resetsKept: 'This resets the connections that {{node}} has kept since a pause: {{connections}} open.',
     drainingAfterPause: '{{node}} keeps its connections after a pause: {{connections}} open',
     resetClients: 'Reset clients after a failover',
     resetClientsHint: 'Clients that wait on a lost connection reconnect at once (tickle ACK).',

@@ -866,6 +866,7 @@ export const pagesKo: WithoutSingular<typeof pagesEn> = {
     pauseTolerance: '일시 정지 허용 시간',
     pauseToleranceHint:
       '응답 없는 노드의 연결이 노드의 복귀를 기다리는 시간입니다. 기본값은 3s이며 fast 타이밍에서는 0s입니다.',
+    resetsKept: '{{node}}이(가) 일시 정지 이후 유지해 온 연결 {{connections}}개가 리셋됩니다.',
     drainingAfterPause: '{{node}} 일시 정지 후 연결 유지 중: {{connections}}개',
     resetClients: '절체 후 클라이언트 연결 리셋',
     resetClientsHint: '끊어진 연결에서 기다리는 클라이언트가 즉시 다시 연결합니다 (tickle ACK).',
