@@ -6,17 +6,30 @@ test('the same seed draws the same events, and another seed draws others', (t) =
   t.notDeepEqual(drawRounds(7, 60), drawRounds(8, 60))
 })
 
-test('19 events cover every event and both controls', (t) => {
-  const events = drawRounds(1, 19).flat()
-  t.deepEqual([...new Set(events.map(({ name }) => name))].toSorted(), kinds.flatMap(namesOf).toSorted())
+test('19 events cover every harmless event, and the first control of each kind', (t) => {
+  const drawn = new Set(drawRounds(1, 19).flatMap((round) => round.map(({ name }) => name)))
+  const missing = kinds.flatMap(namesOf).filter((name) => !drawn.has(name))
+  t.deepEqual(missing, ['kill-holder', 'power-off-standby'])
 })
 
-test('a kind gets a control for every 20 events, and a single event gets none', (t) => {
+test('60 machine events get each control twice, 60 server events get three, and a single event gets none', (t) => {
   const controls = (only: string): string[] =>
     drawRounds(1, 60, only).flatMap((round) => round.filter(({ isControl }) => isControl).map(({ name }) => name))
-  t.deepEqual(controls('machines'), ['power-off', 'power-off', 'power-off'])
+  const twice = ['kill-holder', 'power-off', 'power-off-standby'].flatMap((name) => [name, name])
+  t.deepEqual(controls('machines').toSorted(), twice)
   t.deepEqual(controls('servers'), ['broken-server', 'broken-server', 'broken-server'])
   t.deepEqual(controls('deployment'), [])
+})
+
+test('every machine event has a site with two tiers, a database, and both limits', (t) => {
+  for (const { sites } of drawRounds(1, 60, 'machines').flat()) {
+    t.true(sites.some(({ innerPort }) => innerPort !== undefined))
+    const databases = sites.filter(({ software }) => software === 'database')
+    t.deepEqual(
+      databases.map(({ limit }) => limit),
+      [undefined, 'member', 'source'],
+    )
+  }
 })
 
 test('60 server events fit into 12 rounds, in which no site has two events', (t) => {

@@ -1,6 +1,6 @@
 /** Draws the sequence of events from a seed, and groups it into rounds. Pure. */
 import { seededRandom } from '../measure/random.ts'
-import { operatorSite, sites, type Origin, type Site, type Software } from './sites.ts'
+import { limitedSites, operatorSite, sites, tieredSite, type Origin, type Site, type Software } from './sites.ts'
 
 const frequent = ['pause-holder', 'pause-others', 'pause-together', 'silent-port'] as const
 
@@ -33,19 +33,25 @@ const decks = {
     'slow-disk-pause',
   ],
 } as const
-/** The real faults that are mixed in. */
-const controls = { servers: 'broken-server', operator: undefined, machines: 'power-off' } as const
-const eventsPerControl: number = 20
+/** The real faults that are mixed in, also in turn. */
+const controls = {
+  servers: ['broken-server'],
+  operator: [],
+  machines: ['power-off', 'kill-holder', 'power-off-standby'],
+} as const
+const eventsPerControl: Record<Kind, number> = { servers: 20, operator: Infinity, machines: 10 }
 /** More sites at once would load two cores enough to disturb the timing. */
 const maxEventsPerRound: number = 8
 
 export type Kind = keyof typeof decks
-export type EventName = (typeof decks)[Kind][number] | NonNullable<(typeof controls)[Kind]>
+export type EventName = (typeof decks)[Kind][number] | (typeof controls)[Kind][number]
 /** As at the start of the event. */
 export type Role = 'holder' | 'standby' | 'witness'
 
 export const kinds = Object.keys(decks) as readonly Kind[]
-export const namesOf = (kind: Kind): EventName[] => [...new Set([...decks[kind], controls[kind] ?? []].flat())]
+export const namesOf = (kind: Kind): EventName[] => [...new Set([...decks[kind], ...controls[kind]])]
+const isControl = (name: EventName): boolean =>
+  Object.values(controls).some((names) => names.some((one) => one === name))
 
 export interface DrawnEvent {
   readonly number: number
@@ -79,6 +85,8 @@ const lengthsMs: Partial<Record<EventName, readonly [number, number]>> = {
   'rolling-restart': [1000, 5000],
   'broken-server': [20_000, 20_000],
   'power-off': [8000, 8000],
+  'kill-holder': [8000, 8000],
+  'power-off-standby': [8000, 8000],
 }
 const pauseMs = [300, 2500] as const
 
@@ -101,6 +109,8 @@ const targetChoices: Partial<Record<EventName, readonly (readonly Role[])[]>> = 
   'pause-holder': [['holder']],
   'slow-disk-pause': [['holder']],
   'power-off': [['holder']],
+  'kill-holder': [['holder']],
+  'power-off-standby': [['standby']],
   'pause-others': [['standby'], ['witness'], ['standby', 'witness']],
   'pause-together': [
     ['holder', 'standby'],
@@ -115,8 +125,9 @@ const targetChoices: Partial<Record<EventName, readonly (readonly Role[])[]>> = 
   ],
 }
 
-/** Whether the event ends the long-lived connections on any system. */
-export const endsConnections = (name: EventName): boolean => name === 'restart' || name === 'power-off'
+/** Whether the event stops its machines, which ends their long-lived connections on any system. */
+export const endsConnections = (name: EventName): boolean =>
+  name === 'restart' || controls.machines.some((control) => control === name)
 
 const candidates = (origin: Origin, software: Software): Site[] =>
   sites.filter((site) => site.software === software && (site.origin === origin || software === 'database'))
@@ -139,10 +150,10 @@ function deal(count: number, only: string | undefined): Dealt[] {
     return { ...card, origin: isPublished ? 'published' : 'imported' }
   })
   const mixedIn = kinds.flatMap((kind): Dealt[] => {
-    const name = controls[kind]
-    if (name === undefined || (only !== undefined && only !== kind)) return []
-    const length = Math.ceil(dealt.filter((event) => event.kind === kind).length / eventsPerControl)
-    return Array.from({ length }, () => ({ kind, name, origin: 'published' }))
+    if (only !== undefined && only !== kind) return []
+    const names = controls[kind]
+    const length = Math.ceil(dealt.filter((event) => event.kind === kind).length / eventsPerControl[kind])
+    return Array.from({ length }, (_, i) => ({ kind, name: names[i % names.length]!, origin: 'published' }))
   })
   return [...dealt, ...mixedIn]
 }
@@ -159,13 +170,15 @@ function withDetails({ kind, name, origin }: Dealt, number: number, random: () =
       candidates('published', 'app')[0]!,
       candidates('imported', 'app')[0]!,
       ...candidates(origin, 'database'),
+      tieredSite,
+      ...limitedSites,
     ],
   }
   return {
     number,
     kind,
     name,
-    isControl: name === controls[kind],
+    isControl: isControl(name),
     seed: between(0, 2 ** 31),
     sites: sitesByKind[kind],
     rate: logarithmic(leastRates[name] ?? 3, 40),
@@ -192,7 +205,7 @@ function place(event: DrawnEvent, rounds: DrawnEvent[][]): void {
  */
 export function drawRounds(seed: number, count: number, only?: string): Round[] {
   const random = seededRandom(seed)
-  // Events that end all connections stay in the first half, so that the final watch sees survivors of many pauses.
+  // Events that end connections stay in the first half, so that the final watch sees survivors of many pauses.
   const ordered = deal(count, only)
     .map((dealt) => ({ dealt, key: kinds.indexOf(dealt.kind) + random() * (endsConnections(dealt.name) ? 0.5 : 1) }))
     .toSorted((a, b) => a.key - b.key)

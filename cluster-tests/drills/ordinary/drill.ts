@@ -12,7 +12,7 @@ export interface DrillOptions {
   readonly systems: readonly string[]
   /** The prefix of the labs' names. */
   readonly labName: string
-  /** How long the long-lived connections are watched after the last machine event. */
+  /** How long the clients continue after the last machine event. */
   readonly watchMs: number
   readonly log: (line: string) => void
 }
@@ -57,11 +57,12 @@ export async function ordinaryDrill(owner: Owner, options: DrillOptions): Promis
   await onAll((contestant) => contestant.prepare())
   // The systems wait for each other, so that the start of a node on one never delays a failover on another.
   for (const round of rounds) {
+    await onAll((contestant) => contestant.lead(round))
     await onAll((contestant) => contestant.play(round))
     for (const event of round) log(progress(resultOf(event, contestants)))
   }
   if (watchMs > 0 && events.at(-1)?.kind === 'machines') {
-    log(`watching the long-lived connections for ${watchMs / 1000} s`)
+    log(`watching the clients for ${watchMs / 1000} s`)
     await delay(watchMs)
   }
   await onAll((contestant) => contestant.finish())

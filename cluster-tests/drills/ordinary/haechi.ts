@@ -1,6 +1,7 @@
 /** A Haechi cluster with its defaults, from this tree or a commit, set up with the operator's commands. */
+import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import type { ClusterOverview } from '../../../node/api/contract/types.ts'
+import type { ClusterOverview, ConfigView } from '../../../node/api/contract/types.ts'
 import type { AlarmsView } from '../../../node/operations/alarms/schemas.ts'
 import { judge } from '../../lab/cluster.ts'
 import { setHardware } from '../../lab/hardware.ts'
@@ -37,9 +38,18 @@ export class Haechi implements System {
       const { host, serverPort } = site
       const tls = hasTls(site) ? ['--certificate', 'sites'] : ['--no-tls']
       const servers = serverAddresses.map((address) => `${address}:${serverPort}`)
-      await this.command('site', 'publish', host, '--to', ...servers, ...tls, '--no-test', '--yes')
+      await this.command('site', 'publish', host, '--to', ...servers, ...tls, '--vip', 'front', '--no-test', '--yes')
       await this.command('site', 'sticky', host, 'on', '--yes')
     }
+    const monitored = sites.find(({ innerPort }) => innerPort !== undefined)
+    if (monitored !== undefined) await this.#addMonitor(monitored)
+  }
+
+  /** Replaces the configuration, as a pipeline does. */
+  async apply(document: unknown): Promise<void> {
+    const file = join(this.lab.directory, 'changed.json')
+    writeFileSync(file, JSON.stringify(document))
+    await this.command('config', 'apply', '--file', file, '--yes')
   }
 
   /** Runs `haechi` on node1. @throws Error with the output if the command fails */
@@ -90,5 +100,17 @@ export class Haechi implements System {
         key: `${condition}/${object}`,
         sinceMs: sinceEpochMs + offsetMs,
       }))
+  }
+
+  /** The standby runs it, at the shortest interval. Two failed runs raise a critical alarm. */
+  async #addMonitor({ name, host, port }: Site): Promise<void> {
+    const { document } = await this.lab.node('node1').get<ConfigView>('/config')
+    const listener = document.listeners.find((one) => one.port === port)?.name
+    await this.apply({
+      ...document,
+      monitors: [{ name, url: `http://${host}:${port}/page`, listener, interval: '10s' }],
+    })
+    await this.waitWhole(120_000)
+    await this.command('monitor', 'run', name)
   }
 }

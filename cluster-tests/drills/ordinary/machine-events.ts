@@ -3,11 +3,17 @@ import { setTimeout as delay } from 'node:timers/promises'
 import type { Lab } from '../../lab/lab.ts'
 import { portOf } from '../../lab/links.ts'
 import { must } from '../../lab/network.ts'
-import type { DrawnEvent, Role } from './draw.ts'
+import { monotonicMs } from '../measure/clock.ts'
+import { endsConnections, type DrawnEvent, type Role } from './draw.ts'
+import type { Stop } from './figures.ts'
+import { routeToSmallMtu } from './small-mtu.ts'
 import type { System } from './system.ts'
 
 /** How long the disks stay slow, after the pause if there is one. */
 const slowDisksMs: number = 5000
+
+/** The default `pauseTolerance`. After a longer pause, resets are correct, and say nothing about the system. */
+const harmlessMs: number = 3000
 
 /** The ports forward nothing for a while, and their links stay up. */
 async function silence(lab: Lab, hosts: readonly string[], lengthMs: number): Promise<void> {
@@ -21,10 +27,14 @@ async function silence(lab: Lab, hosts: readonly string[], lengthMs: number): Pr
 }
 
 /** The kernel of a paused virtual machine does not respond either, so its port is silent. */
-async function pause(lab: Lab, system: System, machines: readonly string[], lengthMs: number): Promise<void> {
+export async function pause(lab: Lab, system: System, machines: readonly string[], lengthMs: number): Promise<void> {
+  const beganMs = monotonicMs()
   for (const machine of machines) system.signal(machine, 'SIGSTOP')
   await silence(lab, machines, lengthMs)
   for (const machine of machines) system.signal(machine, 'SIGCONT')
+  const lastedMs = Math.round(monotonicMs() - beganMs)
+  if (lastedMs > harmlessMs)
+    throw new Error(`this machine is overloaded: a pause of ${lengthMs} ms took ${lastedMs} ms`)
 }
 
 async function powerOff(lab: Lab, system: System, machine: string, lengthMs: number): Promise<void> {
@@ -33,17 +43,39 @@ async function powerOff(lab: Lab, system: System, machine: string, lengthMs: num
   system.signal(machine, 'SIGKILL')
   await delay(lengthMs)
   await host.reset()
+  await routeToSmallMtu(lab, machine)
   await host.linkUp()
   system.launch(machine)
 }
 
-export async function playMachineEvent(lab: Lab, system: System, event: DrawnEvent, holder: string): Promise<void> {
-  const roles: Record<Role, string> = { holder, standby: holder === 'node1' ? 'node2' : 'node1', witness: 'witness' }
+/** `kill -9` of the whole service. The kernel keeps running. */
+async function kill(system: System, machine: string, lengthMs: number): Promise<void> {
+  system.signal(machine, 'SIGKILL')
+  await delay(lengthMs)
+  system.launch(machine)
+}
+
+export const standbyOf = (holder: string): string => (holder === 'node1' ? 'node2' : 'node1')
+
+/** Calls `onStop` just before it stops a machine or its service. */
+export async function playMachineEvent(
+  lab: Lab,
+  system: System,
+  event: DrawnEvent,
+  holder: string,
+  onStop: (stop: Stop) => void,
+): Promise<void> {
+  const roles: Record<Role, string> = { holder, standby: standbyOf(holder), witness: 'witness' }
   const machines = event.targets.map((role) => roles[role])
   const { name, lengthMs } = event
-  if (name === 'power-off') await powerOff(lab, system, holder, lengthMs)
-  else if (name === 'restart') for (const machine of machines) await system.restart(machine)
-  else if (name === 'silent-port') await silence(lab, machines, lengthMs)
+  if (endsConnections(name)) {
+    for (const machine of machines) {
+      onStop({ machine, atMs: monotonicMs() })
+      if (name === 'restart') await system.restart(machine)
+      else if (name === 'kill-holder') await kill(system, machine, lengthMs)
+      else await powerOff(lab, system, machine, lengthMs)
+    }
+  } else if (name === 'silent-port') await silence(lab, machines, lengthMs)
   else if (name === 'silent-switch') {
     const everyHost = lab.hosts().map((host) => host.name)
     await silence(lab, everyHost, lengthMs)

@@ -14,12 +14,12 @@ import { scoreTable } from './table.ts'
 const usage: string = `Usage: npm run drill -- ordinary [options]
 Plays harmless events against Haechi and against keepalived with HAProxy, and fails if Haechi's clients are worse off.
   --seed S       draws the events and the clients' schedule (default: random)
-  --events N     harmless events; controls are added (default 19, which covers all)
+  --events N     harmless events; controls are added (default 19, which covers all harmless ones)
   --only NAME    one kind of event, or one event:
 ${kinds.map((kind) => `                   ${kind}: ${namesOf(kind).join(', ')}`).join('\n')}
   --replay N,M   play only the events with these numbers
   --systems A,B  tree, peer (keepalived with HAProxy) or commits (default tree,peer); the first Haechi decides the exit code
-  --watch S      seconds for which long-lived connections are watched after the machine events (default 300)
+  --watch S      seconds for which the clients continue after the machine events (default 300)
   --json FILE    the figures of every event
   --name LAB     prefix of the labs' names (default: ordinary and the process id)
 `
@@ -45,11 +45,12 @@ function missingFor(rounds: readonly Round[], systems: readonly string[]): strin
 }
 
 function failures(results: readonly EventResult[], system: string, command: string): string[] {
-  return results.flatMap(({ event, problems }) => {
+  return results.flatMap(({ event, problems, figures }) => {
     const own = problems[system] ?? []
     if (own.length === 0) return []
     const replay = `${command} --systems ${system},${peerName} --replay ${event.number} --watch 0`
-    return [`${system} fails ${describeEvent(event)}: ${own.join('; ')}\n    ${replay}`]
+    const details = [...figures[system]!.breaks, ...figures[system]!.failures, replay]
+    return [[`${system} fails ${describeEvent(event)}: ${own.join('; ')}`, ...details].join('\n    ')]
   })
 }
 

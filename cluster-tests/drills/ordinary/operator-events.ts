@@ -1,6 +1,4 @@
 /** Plays an operator's changes to a published site, with the commands of the manual. */
-import { writeFileSync } from 'node:fs'
-import { join } from 'node:path'
 import type { ConfigView } from '../../../node/api/contract/types.ts'
 import type { DrawnEvent } from './draw.ts'
 import type { Haechi } from './haechi.ts'
@@ -23,11 +21,6 @@ export async function playOperatorEvent(haechi: Haechi, { name, sites }: DrawnEv
   const pool = document.pools.find((one) => one.name.startsWith(site.name))
   if (pool === undefined) throw new Error(`${site.host} has no pool`)
   const nextName = `${site.name}-next`
-  const apply = async (next: unknown): Promise<void> => {
-    const file = join(haechi.lab.directory, 'changed.json')
-    writeFileSync(file, JSON.stringify(next))
-    await haechi.command('config', 'apply', '--file', file, '--yes')
-  }
   if (name === 'rename-pool') {
     const renamed = {
       ...document,
@@ -36,9 +29,9 @@ export async function playOperatorEvent(haechi: Haechi, { name, sites }: DrawnEv
     const text = JSON.stringify(renamed, (key, value: unknown) =>
       key === 'pool' && value === pool.name ? nextName : value,
     )
-    return await apply(JSON.parse(text))
+    return await haechi.apply(JSON.parse(text))
   }
   const members = ports.map((port) => ({ name: `new${port}`, address, port }))
-  await apply({ ...document, pools: [...document.pools, { ...pool, name: nextName, members }] })
+  await haechi.apply({ ...document, pools: [...document.pools, { ...pool, name: nextName, members }] })
   await haechi.command('site', 'canary', site.host, nextName, '20', '--no-guard', '--yes')
 }

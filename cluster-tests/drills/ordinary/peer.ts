@@ -7,7 +7,7 @@ import { must, runCommand } from '../../lab/network.ts'
 import { isAlive, signal, signalTree } from '../../lab/processes.ts'
 import { waitFor } from '../../lab/wait.ts'
 import { keepalivedConfiguration } from '../keepalived.ts'
-import { importedConfiguration, publishedConfiguration, vip, type Site } from './sites.ts'
+import { importedConfiguration, innerVip, publishedConfiguration, vip, type Site } from './sites.ts'
 import type { CriticalAlarm, System } from './system.ts'
 
 const machines: readonly string[] = ['node1', 'node2']
@@ -23,7 +23,7 @@ export async function writePeerFiles(lab: Lab, sites: readonly Site[]): Promise<
   write('haproxy.cfg', importedConfiguration(sites, join(lab.directory, 'sites.pem')))
   write('published.cfg', publishedConfiguration(sites, join(lab.directory, 'sites.pem')))
   for (const [i, machine] of machines.entries()) {
-    write(`${machine}.conf`, keepalivedConfiguration(vip, 150 - 50 * i, 1))
+    write(`${machine}.conf`, keepalivedConfiguration(vip, 150 - 50 * i, 1, [`${innerVip}/24`]))
     write(`${machine}.cfg`, `global\n  stats socket ${join(lab.directory, `${machine}.sock`)}\n`)
   }
 }

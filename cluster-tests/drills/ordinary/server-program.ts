@@ -9,7 +9,8 @@ import { appendFileSync } from 'node:fs'
 import { createServer as createHttpServer, type IncomingMessage, type ServerResponse } from 'node:http'
 import { createServer, type Server, type Socket } from 'node:net'
 import type { Duplex } from 'node:stream'
-import { polledPath, type ServerCommand, type ServerMode } from './records.ts'
+import { monotonicMs } from '../measure/clock.ts'
+import { polledPath, type ServerCommand, type ServerMode, type ServerType, type SessionRecord } from './records.ts'
 import { serveCommands } from './remote.ts'
 
 const [host = '', formLog = ''] = process.argv.slice(2)
@@ -20,12 +21,13 @@ const webSocketGuid: string = '258EAFA5-E914-47DA-95CA-C5AB0DC85B11'
 const pongFrame: Buffer = Buffer.from([0x8a, 0])
 
 class Service {
+  readonly sessions: SessionRecord[] = []
   readonly #port: number
   readonly #listener: Server
   readonly #sockets = new Set<Socket>()
   #mode: ServerMode = 'healthy'
 
-  constructor(port: number, isDatabase: boolean) {
+  constructor(port: number, type: ServerType) {
     this.#port = port
     const http = createHttpServer((request, response) =>
       request.resume().on('end', () => this.#respond(request, response)),
@@ -35,8 +37,9 @@ class Service {
     this.#listener = createServer({ noDelay: true }, (socket) => {
       this.#sockets.add(socket)
       socket.on('error', () => {}).on('close', () => this.#sockets.delete(socket))
-      if (!isDatabase) return void http.emit('connection', socket)
-      socket.write(host)
+      if (type === 'web') return void http.emit('connection', socket)
+      if (type === 'limited') this.#recordSession(socket)
+      socket.write(type === 'limited' ? (socket.remoteAddress ?? '') : host)
       socket.pipe(socket)
     })
   }
@@ -46,6 +49,13 @@ class Service {
     if (mode === 'refusing' || mode === 'stopped') this.#listener.close()
     else if (!this.#listener.listening) await once(this.#listener.listen(this.#port, '0.0.0.0'), 'listening')
     if (mode === 'stopped') for (const socket of this.#sockets) socket.destroySoon()
+  }
+
+  #recordSession(socket: Socket): void {
+    const nodeAddress = socket.remoteAddress ?? ''
+    const session: SessionRecord = { serverPort: this.#port, nodeAddress, openedMs: monotonicMs() }
+    this.sessions.push(session)
+    for (const name of ['end', 'error', 'close']) socket.on(name, () => (session.closedMs ??= monotonicMs()))
   }
 
   #status(path: string): number {
@@ -75,7 +85,9 @@ function acceptWebSocket(request: IncomingMessage, socket: Duplex): void {
 }
 
 const services = new Map<number, Service>()
-serveCommands(({ port, isDatabase, mode }: ServerCommand) => {
-  if (!services.has(port)) services.set(port, new Service(port, isDatabase))
-  return services.get(port)!.setMode(mode)
+serveCommands(async ({ port, type, mode }: ServerCommand): Promise<SessionRecord[]> => {
+  if (!services.has(port)) services.set(port, new Service(port, type))
+  const service = services.get(port)!
+  if (mode !== undefined) await service.setMode(mode)
+  return service.sessions
 })

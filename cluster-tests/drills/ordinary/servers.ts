@@ -6,9 +6,9 @@ import type { Lab } from '../../lab/lab.ts'
 import { signal } from '../../lab/processes.ts'
 import { scratchDirectory, type Owner } from '../../lab/program.ts'
 import { waitFor } from '../../lab/wait.ts'
-import type { ServerCommand, ServerMode } from './records.ts'
+import type { ServerCommand, ServerMode, SessionRecord } from './records.ts'
 import { Remote } from './remote.ts'
-import { newServers, serverHosts, type Site } from './sites.ts'
+import { limitedSites, newServers, serverHosts, type Site } from './sites.ts'
 
 const wsgiApplication = (host: string, formLog: string): string => `import time
 def application(environ, start_response):
@@ -39,7 +39,7 @@ export class Servers {
   readonly #lab: Lab
   readonly #directory: string
   readonly #formLog: string
-  readonly #programs = new Map<string, Remote<ServerCommand>>()
+  readonly #programs = new Map<string, Remote<ServerCommand, SessionRecord[]>>()
 
   constructor(owner: Owner, lab: Lab) {
     this.#lab = lab
@@ -61,11 +61,16 @@ export class Servers {
   /** Starts the servers to which the operator moves a site. */
   async startNew(): Promise<void> {
     for (const port of newServers.ports)
-      await this.#program(newServers.host).send({ port, isDatabase: false, mode: 'healthy' })
+      await this.#program(newServers.host).send({ port, type: 'web', mode: 'healthy' })
   }
 
   async set(site: Site, mode: ServerMode, hosts: readonly string[] = serverHosts): Promise<void> {
-    const command: ServerCommand = { port: site.serverPort, isDatabase: site.software === 'database', mode }
+    const usualType = site.software === 'database' ? 'database' : 'web'
+    const command: ServerCommand = {
+      port: site.serverPort,
+      type: site.limit === undefined ? usualType : 'limited',
+      mode,
+    }
     await Promise.all(hosts.map((host) => this.#program(host).send(command)))
   }
 
@@ -82,7 +87,15 @@ export class Servers {
     return new Set(urls.filter((url, i) => url === urls[i - 1]))
   }
 
-  #program(host: string): Remote<ServerCommand> {
+  /** All connections that the databases with a limit have accepted so far. */
+  async sessions(): Promise<SessionRecord[]> {
+    const program = this.#program(serverHosts[0]!)
+    return (
+      await Promise.all(limitedSites.map(({ serverPort }) => program.send({ port: serverPort, type: 'limited' })))
+    ).flat()
+  }
+
+  #program(host: string): Remote<ServerCommand, SessionRecord[]> {
     if (!this.#programs.has(host)) {
       const program = new URL('server-program.ts', import.meta.url)
       this.#programs.set(host, new Remote(this.#lab.host(host), program, host, this.#formLog))

@@ -14,9 +14,18 @@ export interface Site {
   readonly port: number
   /** The port of its servers. */
   readonly serverPort: number
+  /** Two tiers: its only member is this port of `innerVip`, which has the servers. */
+  readonly innerPort?: number
+  /** A database with one server, whose clients always want more connections than this limit allows. */
+  readonly limit?: Limit
 }
 
+/** A member's `maxConnections`, and a listener's `maxConnectionsPerSource`. */
+export const limits = { member: 10, source: 4 } as const
+export type Limit = keyof typeof limits
+
 export const vip: string = '10.77.0.100'
+export const innerVip: string = '10.77.0.101'
 /** The two servers of every site. The first is a database's writer, and the second its backup. */
 export const serverHosts: readonly string[] = ['backend1', 'backend2']
 export const serverAddresses: readonly string[] = ['10.77.0.21', '10.77.0.22']
@@ -44,6 +53,13 @@ export const sites: readonly Site[] = [
   ...[...webSoftware, 'database' as const].map((software, i) => siteOf('imported', software, 10 + i)),
 ]
 
+/** Only machine events use these sites. They depend on what a standby does while it keeps connections. */
+export const tieredSite: Site = { ...siteOf('imported', 'app', 20), innerPort: 8220 }
+export const limitedSites: readonly Site[] = [
+  { ...siteOf('imported', 'database', 21), limit: 'member' },
+  { ...siteOf('imported', 'database', 22), limit: 'source' },
+]
+
 /** An operator's event changes its site for good, so each has its own. */
 export function operatorSite(eventNumber: number): Site {
   const name = `shop${eventNumber}x`
@@ -58,7 +74,15 @@ const defaults: string = `defaults
   timeout server 50s
 `
 
-function poolLines({ software, serverPort }: Site): string {
+function poolLines({ software, serverPort, limit }: Site): string {
+  const only = `  mode tcp\n  server only ${serverAddresses[0]}:${serverPort}`
+  if (limit === 'member') return `${only} maxconn ${limits.member}\n`
+  if (limit === 'source')
+    return `${only}
+  stick-table type ip size 1k expire 1m store conn_cur
+  tcp-request connection track-sc0 src
+  tcp-request connection reject if { sc0_conn_cur gt ${limits.source} }
+`
   const [first, second] = serverAddresses.map((address) => `${address}:${serverPort} check`)
   if (software === 'database') return `  mode tcp\n  server writer ${first}\n  server spare ${second} backup\n`
   return `  balance roundrobin
@@ -75,8 +99,16 @@ function bindLine(port: number, certificateFile: string | undefined): string {
 
 /** The file that HAProxy runs and Haechi imports. */
 export function importedConfiguration(used: readonly Site[], certificateFile: string): string {
-  const section = (site: Site): string =>
-    `listen ${site.name}\n${bindLine(site.port, hasTls(site) ? certificateFile : undefined)}${poolLines(site)}`
+  const section = (site: Site): string => {
+    const head = `listen ${site.name}\n${bindLine(site.port, hasTls(site) ? certificateFile : undefined)}`
+    if (site.innerPort === undefined) return `${head}${poolLines(site)}`
+    const inner = `${innerVip}:${site.innerPort}`
+    return `${head}  option httpchk GET /
+  server inner ${inner} check
+listen ${site.name}-inner
+  bind ${inner}
+${poolLines(site)}`
+  }
   return [defaults, ...used.filter(({ origin }) => origin === 'imported').map(section)].join('')
 }
 

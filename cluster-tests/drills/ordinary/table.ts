@@ -1,4 +1,4 @@
-/** The score of a run: one row for each event name and system. Counts are sums, and times are the longest. Pure. */
+/** The score of a run: one row for each event name and system. Counts are sums, and times and peaks are the highest. Pure. */
 import { kinds, namesOf } from './draw.ts'
 import type { EventResult } from './drill.ts'
 import type { Figures } from './figures.ts'
@@ -21,12 +21,17 @@ function resetColumn(all: readonly Figures[]): number | string {
 
 const columns: Readonly<Record<string, Column>> = {
   requests: sum(({ requests }) => requests),
+  kept: sum(({ kept }) => kept),
   broken: sum(({ broken }) => broken),
+  lost: sum(({ lost }) => lost),
   failed: sum(({ failed }) => failed),
+  failedAfter: sum(({ failedAfter }) => failedAfter),
   serverErrors: sum(({ serverErrors }) => serverErrors),
   moved: sum(({ moved }) => moved),
   postedTwice: sum(({ postedTwice }) => postedTwice),
   onBackup: sum(({ onBackup }) => onBackup),
+  memberPeak: longest(({ memberPeak }) => memberPeak),
+  sourcePeak: longest(({ sourcePeak }) => sourcePeak),
   waitMs: longest(({ waitMs }) => waitMs),
   outageMs: longest(({ outageMs }) => outageMs),
   vipMoves: sum(({ vipMoves }) => vipMoves),

@@ -38,25 +38,26 @@ function greetDatabase(site: Site, localAddress: string): Promise<Reply> {
 export class Traffic {
   readonly #event: DrawnEvent
   readonly #startMs: number = monotonicMs()
-  readonly #requests: Promise<RequestRecord>[] = []
+  readonly #requests: Promise<void>[] = []
+  readonly #onRecord: (record: RequestRecord) => void
   readonly #browsers: Browser[] = []
   #isStopped: boolean = false
 
-  constructor(event: DrawnEvent) {
+  constructor(event: DrawnEvent, onRecord: (record: RequestRecord) => void) {
     this.#event = event
-    for (const [i, site] of event.sites.entries()) {
+    this.#onRecord = onRecord
+    for (const [i, site] of event.sites.filter(({ limit }) => limit === undefined).entries()) {
       const random = seededRandom(event.seed + i)
       void (site.software === 'database' ? this.#connectToDatabase(site, random) : this.#visit(site, random))
     }
     if (event.kind === 'machines') void this.#probe(event.sites[0]!)
   }
 
-  /** Waits for the requests in flight, and returns all. */
-  async stop(): Promise<RequestRecord[]> {
+  /** Waits for the requests in flight. */
+  async stop(): Promise<void> {
     this.#isStopped = true
-    const records = await Promise.all(this.#requests)
+    await Promise.all(this.#requests)
     for (const browser of this.#browsers) browser.close()
-    return records
   }
 
   /** Waits until that time after the start. False if the traffic has stopped. */
@@ -68,7 +69,7 @@ export class Traffic {
   #record(site: Site, visitor: number | undefined, path: string, reply: Promise<Reply>): void {
     const sentMs = monotonicMs()
     this.#requests.push(
-      reply.then((got) => ({ site: site.name, visitor, path, sentMs, doneMs: monotonicMs(), ...got })),
+      reply.then((got) => this.#onRecord({ site: site.name, visitor, path, sentMs, doneMs: monotonicMs(), ...got })),
     )
   }
 

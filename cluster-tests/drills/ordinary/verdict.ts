@@ -1,6 +1,7 @@
 /** Judges one event: is Haechi worse than the peer, is it better in a control, and does it keep its limits? Pure. */
-import { endsConnections, type DrawnEvent } from './draw.ts'
+import type { DrawnEvent } from './draw.ts'
 import type { Figures } from './figures.ts'
+import { limits } from './sites.ts'
 
 const compared = ['broken', 'failed', 'moved', 'postedTwice', 'onBackup', 'waitMs', 'outageMs'] as const
 type Compared = (typeof compared)[number]
@@ -36,9 +37,8 @@ function tolerancesOf({ name, kind, rate }: DrawnEvent, peer: Figures): Toleranc
     case 'reload-gunicorn':
     case 'reload-apache':
       return { ...usual, failed: 1, waitMs: maxOutageMs + retryMs }
-    // Both systems lose all long-lived connections, and earlier events decide how many there are.
     default:
-      return endsConnections(name) ? { ...usual, broken: Infinity } : usual
+      return usual
   }
 }
 
@@ -58,16 +58,18 @@ function notBetterThan(event: DrawnEvent, own: Figures, peer: Figures): string[]
 }
 
 /** The limits that hold whatever the peer does. */
-function limitsOf({ kind, name, isControl }: DrawnEvent): Partial<Record<keyof Figures, number>> {
+function limitsOf({ kind, name }: DrawnEvent): Partial<Record<keyof Figures, number>> {
   const always = { twoHoldersMs: 0 }
-  if (isControl || kind === 'servers') return always
+  if (kind === 'servers') return always
   if (kind === 'operator') {
     const clean = { ...always, broken: 0, failed: 0, serverErrors: 0, postedTwice: 0, vipMoves: 0, alarms: 0 }
     // A switch takes the old servers out of service, so its visitors must move.
     return { ...clean, waitMs: maxOutageMs, ...(name === 'switch-servers' ? {} : { moved: 0 }) }
   }
-  if (name === 'restart') return { ...always, alarms: 0, failed: 0 }
-  return { ...always, alarms: 0, broken: 0, ...(name === 'pause-holder' ? { outageMs: maxOutageMs } : {}) }
+  const peaks = { memberPeak: limits.member, sourcePeak: limits.source }
+  const usual = { ...always, ...peaks, alarms: 0, broken: 0, failedAfter: 0 }
+  if (name === 'restart') return { ...usual, failed: 0 }
+  return name === 'pause-holder' || name === 'power-off-standby' ? { ...usual, outageMs: maxOutageMs } : usual
 }
 
 function exceededLimits(event: DrawnEvent, own: Figures): string[] {
@@ -78,15 +80,27 @@ function exceededLimits(event: DrawnEvent, own: Figures): string[] {
   })
 }
 
+/** A machine event proves nothing unless the standby had connections, and the clients reached each limit. */
+function unmetConditions({ kind }: DrawnEvent, { kept, memberPeak, sourcePeak }: Figures): string[] {
+  if (kind !== 'machines') return []
+  return [
+    ...(kept === 0 ? ['not measured: the standby kept no connection'] : []),
+    ...(memberPeak < limits.member ? [`limit not reached: memberPeak ${memberPeak} of ${limits.member}`] : []),
+    ...(sourcePeak < limits.source ? [`limit not reached: sourcePeak ${sourcePeak} of ${limits.source}`] : []),
+  ]
+}
+
 /**
  * Returns what is wrong with Haechi's figures; empty if nothing is.
  * @param peer undefined for an operator's event, or in a run without the peer: only the limits apply
  */
 export function verdict(event: DrawnEvent, own: Figures, peer: Figures | undefined): string[] {
-  const problems = exceededLimits(event, own)
+  const problems = [...exceededLimits(event, own), ...unmetConditions(event, own)]
   if (own.error !== undefined) problems.push(`error: ${own.error}`)
   if (own.requests === 0 || peer?.requests === 0) problems.push('not measured: no requests')
   if (peer === undefined) return problems
   if (peer.error !== undefined) problems.push(`not measured on the peer: ${peer.error}`)
+  // The loss of the peer's standby harms nobody, so there is nothing to halve.
+  if (event.name === 'power-off-standby') return problems
   return [...problems, ...(event.isControl ? notBetterThan : worseThan)(event, own, peer)]
 }
