@@ -127,8 +127,8 @@
   replace: ""
 - name: a voter supports the last leader after its vote has left
   file: consensus/core/raft.ts
-  find: "from === this.#election.lastLeader && term === this.#storedTerm && "
-  replace: "term <= this.#storedTerm && "
+  find: "    return this.#hasLost(from, term) && term === this.#storedTerm"
+  replace: "    return this.#hasLost(from, term)"
   tests: [consensus/scenarios/elections.test.ts]
 - name: a candidate asks for votes with entries that are not durable
   file: consensus/core/raft.ts

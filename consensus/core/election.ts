@@ -29,6 +29,8 @@ export class Election {
   voteWriteMs: number = 0
   /** The last leader that this node has followed or been; empty string if none, or once it has backed a successor. */
   lastLeader: NodeId = ''
+  /** The term in which this node followed `lastLeader`; -1 if that leader is not expected to resume it. */
+  followedTerm: number = -1
   /** Before this time, this node neither campaigns nor grants pre-votes to others than `lastLeader`. */
   yieldsUntilMs: number = -Infinity
   /** When the first pre-vote round began that no voter has responded to. */

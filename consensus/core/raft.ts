@@ -462,7 +462,13 @@ export class Raft {
    * later term has left it, so a holder that returns from a pause can serve while the election waits for disks.
    */
   #stillSupports(from: NodeId, term: number): boolean {
-    return from === this.#election.lastLeader && term === this.#storedTerm && term < this.#term && this.#leader === ''
+    return this.#hasLost(from, term) && term === this.#storedTerm
+  }
+
+  /** Whether `from` led `term` as this node's last leader, and this node has since begun a later term without one. */
+  #hasLost(from: NodeId, term: number): boolean {
+    const { lastLeader, followedTerm } = this.#election
+    return from === lastLeader && term === followedTerm && term < this.#term && this.#leader === ''
   }
 
   /** Steps down for lack of a quorum. A node that could still serve asks for pre-votes at once, to resume its term. */
@@ -558,7 +564,12 @@ export class Raft {
   /** A majority is in no later term, so a suspended leader continues without an election, and so without a write. */
   #onPreVoteWon(): void {
     const leading = this.#suspended
-    if (leading === undefined) return this.#startElection(false)
+    if (leading === undefined) {
+      // A last leader that backs this campaign will not resume its term. Supporting it could only split the vote.
+      const { preVotes, lastLeader } = this.#election
+      if (preVotes.has(lastLeader)) this.#election.followedTerm = -1
+      return this.#startElection(false)
+    }
     this.#suspended = undefined
     leading.resume(this.#log.lastIndex, this.#now)
     this.#lead(leading)
@@ -579,7 +590,7 @@ export class Raft {
 
   /** Requests a vote from every voter that has not replied. Repeated, because datagrams can be lost. */
   #sendVotes(): void {
-    const { votes, writingSinceMs, lastLeader } = this.#election
+    const { votes, writingSinceMs } = this.#election
     this.#election.resendMs = this.#now + this.timing.heartbeatMs
     // The voters write while this node does. After a crash it may use their votes in a second campaign for this term,
     // so the log that they judge must be durable.
@@ -587,7 +598,7 @@ export class Raft {
     if (isWriting && this.#stable.index < this.#log.lastIndex) return
     for (const { id } of this.membership.voters) {
       // The last leader can serve during the write if it returns, but not once it has voted.
-      if (votes.has(id) || (isWriting && id === lastLeader)) continue
+      if (votes.has(id) || this.#stillSupports(id, this.#storedTerm)) continue
       this.#outbox.sendIndependent({
         type: 'vote',
         from: this.id,
@@ -736,7 +747,7 @@ export class Raft {
     }
     // The election is about to end. A holder that learned of it would stop serving, and start another.
     const endsMs = Math.max(election.stickyUntilMs, election.graceUntilMs)
-    if (from === election.lastLeader && this.#leader === '' && this.#vote !== '' && this.#now < endsMs) return
+    if (this.#hasLost(from, message.term) && this.#vote !== '' && this.#now < endsMs) return
     if (message.type === 'vote') {
       this.#outbox.sendDurable({ type: 'vote-reply', from: this.id, to: from, term: this.#term, granted: false })
     } else if (message.type === 'heartbeat') {
@@ -805,7 +816,10 @@ export class Raft {
     if (election.writingSinceMs !== undefined && this.#vote !== '') return
     // This node waits for the sake of the last leader, so not if that one asks. A vote still obeys safety rule 3.
     const isLastLeader = message.from === election.lastLeader
+    // A leader that was cut off first tries to resume its term, while the others wait for it.
+    const isResuming = this.#suspended !== undefined && this.#now < election.yieldsUntilMs
     const granted =
+      !isResuming &&
       this.#mayVoteFor(message) &&
       message.term > this.#term &&
       this.#role !== 'leader' &&
@@ -892,6 +906,7 @@ export class Raft {
     }
     if (this.#role !== 'follower' || this.#leader !== from) this.#becomeFollower(this.#term, from)
     this.#election.timing = timing
+    this.#election.followedTerm = this.#term
     this.#election.heardLeader(from, this.#now)
     this.#election.dueMs = this.#nextElection()
     return true

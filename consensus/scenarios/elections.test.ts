@@ -159,6 +159,25 @@ test('a candidate that has supported its last leader during the write wins only 
   t.is(candidate.raft.role, 'leader')
 })
 
+test('found by simulation: a candidate helps its last leader only to resume the term that it led', (t) => {
+  const candidate = orphan()
+  candidate.hear('b', { type: 'pre-vote-reply', term: 2, granted: true })
+  candidate.flush()
+  while (candidate.raft.role === 'candidate') candidate.pass(1)
+  candidate.hear('b', { type: 'pre-vote-reply', term: 3, granted: true })
+  t.deepEqual(candidate.take().hardState, { term: 3, vote: 'a' })
+  candidate.hear('c', { type: 'pre-vote', term: 3, lastIndex: 1, lastTerm: 1 })
+  t.deepEqual(candidate.take().sent, [])
+})
+
+test('a last leader that has granted the pre-vote is asked for its vote at once, and gets no support', (t) => {
+  const candidate = orphan()
+  candidate.hear('c', { type: 'pre-vote-reply', term: 2, granted: true })
+  t.like(candidate.take().sent, [{ to: 'b' }, { to: 'c' }])
+  candidate.hear('c', { type: 'pre-vote', term: 2, lastIndex: 1, lastTerm: 1 })
+  t.deepEqual(candidate.take().sent, [])
+})
+
 test('a restarted voter does not repeat its vote at once, because it may have supported a leader since', (t) => {
   const voter = new Solo('a', abc, { terms: [1], hardState: { term: 2, vote: 'b' } })
   voter.hear('b', request)
