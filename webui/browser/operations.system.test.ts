@@ -509,6 +509,19 @@ withBrowser('a drain is shown beside the holder until it ends', async (t) => {
   })
 })
 
+withBrowser('the removal of a node says how many kept connections it resets', async (t) => {
+  await opened({}, async ({ page, fixture, errors }) => {
+    fixture.draining = [{ node: 'haechi-2', connections: 20, remainingMs: 0, unlimited: true }]
+    await page.goto('/nodes')
+    await page.getByRole('button', { name: /^Remove .*haechi-2/ }).click()
+    const warning = page.getByRole('dialog').getByText(/^This resets the connections that haechi-2 has kept/)
+    t.regex(await warning.textContent(), /since a pause: [1-9]\d*0 open\.$/)
+    fixture.draining = undefined
+    await warning.waitFor({ state: 'detached' })
+    t.deepEqual(errors, [])
+  })
+})
+
 for (const [language, cause, notChecked] of [
   ['en', /gateway 192.0.2.1/, /^Not checked: whether/],
   ['ko', /게이트웨이 192.0.2.1/, /^확인되지 않음: 단독/],

@@ -10,6 +10,7 @@ import { Dialog, DialogActions, DialogForm } from '../../display/Dialog.tsx'
 import { IconButton } from '../../display/IconButton.tsx'
 import { useAction } from '../../display/use-action.ts'
 import { LiteralInput } from '../../display/Form.tsx'
+import { KeptWarning } from './KeptWarning.tsx'
 
 export function NodeAddress({ node }: { readonly node: NodeView }) {
   const { t } = useTranslation('nodes')
@@ -49,6 +50,7 @@ function AddressForm({ node, close }: { readonly node: NodeView; readonly close:
   return (
     <DialogForm submit={() => isChanged && void move()}>
       <Text c="dimmed">{t('address.note')}</Text>
+      <KeptWarning node={node.id} />
       {(['address', 'apiAddress'] as const).map((field) => (
         <LiteralInput
           key={field}
