@@ -49,3 +49,11 @@ test('a default in a description moves to the default column, and the other sent
     t.deepEqual<string[], string[]>(defaultAndMeaning({ description: description! }), cells)
   t.deepEqual(text.match(/^.*\| – \|.*Left out:.*/gm), null)
 })
+
+test('the limits that count the connections on other nodes say so, and no rate limit does', (t) => {
+  const rows = text.matchAll(/^\| `(\w+)` \|.*with those that stay on another node/gm)
+  t.deepEqual(
+    new Set(rows.map((row) => row[1])),
+    new Set(['maxConnections', 'maxConnectionsPerSource', 'maxRequestsPerSource']),
+  )
+})

@@ -112,7 +112,7 @@ const ConnectionRateLimit = Type.Object(
   {
     ...closed,
     description:
-      'Limits new connections per client address (IPv6: per /64) and node, with those that stay on another node after a pause or a hand-over; excess connections are reset. Left out: no limit.',
+      'Limits new connections per client address (IPv6: per /64) and node; excess connections are reset. Left out: no limit.',
   },
 )
 
@@ -160,7 +160,7 @@ export const listenerLimitFields = {
   deny: listNames('Names of access lists: addresses on one of them may not connect, even if `allow` names them.'),
   maxConnectionsPerSource: Type.Optional(
     PositiveCount(
-      'Maximum concurrent connections per client address (IPv6: per /64) and node; excess connections are closed. Left out: no limit, or 100 on a `dns` listener.',
+      'Maximum concurrent connections per client address (IPv6: per /64) and node, with those that stay on another node after a pause or a hand-over; excess connections are closed. Left out: no limit, or 100 on a `dns` listener.',
     ),
   ),
   rateLimit: OptionalField(RateLimit, { guard: 'request' }),
