@@ -52,3 +52,14 @@ test('a silence of 0.8 s is no outage, although earlier loss has made the probes
   run(2000, (count) => count !== 2)
   t.is(run(800, never).state, 'up')
 })
+
+test('bug: a silence of 0.8 s counts as two lost probes, unless it repeats within 5 s', (t) => {
+  const { run } = prober()
+  const lostAfter = (calmMs) => {
+    run(calmMs, always)
+    run(800, never)
+    return run(500, always).lost
+  }
+  t.deepEqual([lostAfter(6000), lostAfter(6000)], [2, 4])
+  t.is(lostAfter(0), 12)
+})

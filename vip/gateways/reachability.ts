@@ -3,6 +3,12 @@
 /** An address is down after this long without a reply, if at least `downProbes` probes were sent in that time. */
 const downMs: number = 900
 const downProbes: number = 8
+/**
+ * An unbroken run of lost probes after `calmMs` without any loss counts as at most `probes`, because the pause of a switch
+ * would otherwise be a fault for the whole window. With less calm, a link that keeps dropping out would pass. With fewer
+ * probes, a gateway that begins to limit its replies would look healthy.
+ */
+const silence = { probes: 2, calmMs: 5000 } as const
 const windowMs: number = 10_000
 const intervalsMs = { idle: 250, afterLoss: 100, down: 500 } as const
 
@@ -29,12 +35,17 @@ export class Reachability {
   #samples: Sample[] = []
   /** The probes since the last reply. The next reply makes them loss; without one they become an outage. */
   #missed: Sample[] = []
+  /** When replies last resumed after a lost probe. */
+  #resumedMs: number = -Infinity
 
   /** Records the result of the probe that was sent at `sentMs`. */
   record({ neighbour, echo }: Replies, sentMs: number, nowMs: number): void {
     const sample: Sample = { neighbour, echo: this.wantsEcho ? echo : neighbour, sentMs }
     if (neighbour || echo) {
-      const lost = this.#state === 'up' ? this.#missed : []
+      const missed = this.#missed
+      const followsCalm = (missed[0]?.sentMs ?? sentMs) - this.#resumedMs >= silence.calmMs
+      const lost = this.#state === 'up' ? missed.slice(followsCalm ? -silence.probes : 0) : []
+      if (missed.length > 0) this.#resumedMs = sentMs
       this.#samples = [...this.#samples, ...lost, sample].filter((one) => nowMs - one.sentMs < windowMs)
       this.#missed = []
       this.#state = 'up'
