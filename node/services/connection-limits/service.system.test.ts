@@ -149,6 +149,20 @@ for (const listener of [{ maxConnectionsPerSource: 2 }, { protocol: 'http', acce
     t.regex(backend.received[2] ?? '', /^GET \//)
   })
 
+test.serial('bug: a node that has just started learns unchanged counts before it takes over', async (t) => {
+  const { backend, old, next, serves } = await startPair(t, { member: { maxConnections: 1 } })
+  old.gossip.isPaused = true
+  old.open()
+  await serves(1)
+  await settle()
+  old.gossip.isPaused = false
+  await settle()
+  next.use('held', ['old'])
+  next.open()
+  await settle()
+  t.is(backend.accepted, 1)
+})
+
 test.serial('without a limit, a node sends nothing', async (t) => {
   const { old, next, serves } = await startPair(t, {})
   old.open()

@@ -120,7 +120,9 @@ export class ConnectionLimits implements Service {
         slots: slotCounts(proxy.limitCounts, [...pools.values()]),
         sources: hasSources ? proxy.limitCounts.sources.busiest(maxReportedSources) : [],
       }
-      if (!isDeepStrictEqual(report, this.#sent)) peers.broadcast(topic, report)
+      // A node that has just started may take the VIPs within a second, and has missed the last change.
+      const isInUse = report.slots.length + report.sources.length > 0
+      if (isInUse || !isDeepStrictEqual(report, this.#sent)) peers.broadcast(topic, report)
       this.#sent = report
     }
     const pauseMs = Math.min(1000, Math.max(reportEveryMs, (performance.now() - beganMs) / countingShare))

@@ -3,7 +3,7 @@
  * (`node/services/connection-limits`), and a worker reads them only where a limit is set.
  */
 
-/** How often a node reports changed counts. */
+/** How often a node reports its counts. */
 export const reportEveryMs = 100
 /**
  * How long a client waits for a newer report before the other nodes' counts refuse it. With less, a client at its limit
