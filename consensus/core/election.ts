@@ -31,6 +31,8 @@ export class Election {
   lastLeader: NodeId = ''
   /** The term in which this node followed `lastLeader`; -1 if that leader is not expected to resume it. */
   followedTerm: number = -1
+  /** When the candidate that has this node's vote last asked for it. */
+  candidateHeardMs: number = -Infinity
   /** Before this time, this node neither campaigns nor grants pre-votes to others than `lastLeader`. */
   yieldsUntilMs: number = -Infinity
   /** When the first pre-vote round began that no voter has responded to. */

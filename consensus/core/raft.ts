@@ -84,6 +84,12 @@ const lateHeartbeatMs = 5000
  */
 const onwardTransferMs = 2000
 
+/**
+ * How long a candidate that waits for its disk keeps its voters from deposing the last leader. That leader serves
+ * meanwhile, but cannot commit. With less, a stall of both nodes' disks after a pause becomes an outage sooner.
+ */
+const stalledCampaignMs = 30_000
+
 const noBytes = new Uint8Array(0)
 
 const leaderOrCandidateTypes: ReadonlySet<Message['type']> = new Set([
@@ -471,6 +477,16 @@ export class Raft {
     return from === lastLeader && term === followedTerm && term < this.#term && this.#leader === ''
   }
 
+  /**
+   * Whether this node hides its later term from the leader of `term`, because its candidate is still writing. That
+   * leader can serve with the candidate's support, but would need a write of its own once it is deposed.
+   */
+  #awaitsCandidate(term: number): boolean {
+    const { followedTerm, candidateHeardMs, isTransfer } = this.#election
+    if (term !== followedTerm || term >= this.#term || this.#leader !== '' || isTransfer) return false
+    return this.#now < candidateHeardMs + this.timing.minElectionMs
+  }
+
   /** Steps down for lack of a quorum. A node that could still serve asks for pre-votes at once, to resume its term. */
   #suspend(leading: Leadership): void {
     this.#stepDown()
@@ -596,9 +612,12 @@ export class Raft {
     // so the log that they judge must be durable.
     const isWriting = writingSinceMs !== undefined
     if (isWriting && this.#stable.index < this.#log.lastIndex) return
+    // A repeated request tells a voter that this node will still use its vote (see `#awaitsCandidate`).
+    const isPending = isWriting ? this.#now < writingSinceMs + stalledCampaignMs : !this.#mayUseVote()
     for (const { id } of this.membership.voters) {
+      if (id === this.id || (votes.has(id) && !(isPending && votes.get(id) === true))) continue
       // The last leader can serve during the write if it returns, but not once it has voted.
-      if (votes.has(id) || this.#stillSupports(id, this.#storedTerm)) continue
+      if (this.#stillSupports(id, this.#storedTerm)) continue
       this.#outbox.sendIndependent({
         type: 'vote',
         from: this.id,
@@ -745,6 +764,7 @@ export class Raft {
       if (message.type === 'heartbeat') this.#supportLastLeader(message)
       return
     }
+    if (this.#awaitsCandidate(message.term)) return
     // The election is about to end. A holder that learned of it would stop serving, and start another.
     const endsMs = Math.max(election.stickyUntilMs, election.graceUntilMs)
     if (this.#hasLost(from, message.term) && this.#vote !== '' && this.#now < endsMs) return
@@ -812,6 +832,7 @@ export class Raft {
       const { from, term } = message
       return this.#outbox.sendIndependent({ type: 'pre-vote-reply', from: this.id, to: from, term, granted: true })
     }
+    if (this.#awaitsCandidate(message.term - 1)) return
     // A reply would wait for the disk. If it then overtook the vote request, the voter would need one more write.
     if (election.writingSinceMs !== undefined && this.#vote !== '') return
     // This node waits for the sake of the last leader, so not if that one asks. A vote still obeys safety rule 3.
@@ -867,15 +888,19 @@ export class Raft {
         this.#isUpToDate(message.lastIndex, message.lastTerm))
     if (!granted)
       return this.#outbox.send({ type: 'vote-reply', from: this.id, to: message.from, term: this.#term, granted })
-    if (this.#role !== 'follower') this.#becomeFollower(this.#term, '')
+    // A repeated request moves no timer, or a candidate with a stalled disk would keep the others from campaigning.
     if (this.#vote === '') {
+      if (this.#role !== 'follower') this.#becomeFollower(this.#term, '')
       this.#enterTerm(this.#term, message.from)
       this.#election.voted(this.#now)
+      this.#election.dueMs = this.#nextElection()
     }
+    this.#election.candidateHeardMs = this.#now
+    // A witness could only hand over again, and the last leader's vote for it would end that leader's term.
+    if (this.nodeRole === 'witness') this.#election.dueMs = this.#nextElection()
     this.#election.isTransfer = message.transfer
     // A leader that transfers has no lease to support.
     if (message.transfer && this.#leader === '') this.#election.lastLeader = ''
-    this.#election.dueMs = this.#nextElection()
     this.#grantVote()
   }
 

@@ -123,6 +123,33 @@ for (const writeMs of [300, 1200, 2000, 20_000]) {
   })
 }
 
+for (const writeMs of [2000, 20_000]) {
+  test(`with writes of ${writeMs} ms on the nodes only, the witness's early vote does not depose a paused holder`, (t) => {
+    for (const seed of seeds.slice(0, 4)) {
+      for (const ms of [500, 1500]) {
+        const { cluster, holder } = settled(seed, 1)
+        for (const id of ['a', 'b']) cluster.host(id).diskFactor = writeMs
+        cluster.pause(holder)
+        cluster.run(ms)
+        cluster.resume(holder)
+        const gapMs = longestGapMs(cluster, 2 * writeMs + 3000)
+        t.true(gapMs <= 3 * timing.heartbeatMs, `seed ${seed}, ${ms} ms: no holder for ${gapMs} ms`)
+      }
+    }
+  })
+}
+
+test('a candidate whose disk never responds does not keep three other voters from replacing a dead holder', (t) => {
+  for (const seed of seeds) {
+    const cluster = new Cluster({ membership: members('a', 'b', 'c', 'd', 'e'), seed })
+    const holder = cluster.settle()
+    cluster.run(500)
+    cluster.host(holder === 'a' ? 'b' : 'a').diskFactor = 1e6
+    cluster.crash(holder)
+    t.not(cluster.settleWithout(holder, 4 * timing.maxElectionMs), holder)
+  }
+})
+
 test('a leader that has given up its lease for a transfer does not resume its term', (t) => {
   const { cluster, holder } = settled(1, 1)
   const { term } = cluster.raft(holder)
