@@ -69,6 +69,8 @@ function situationOf(site: Site): Situation {
     driver?.core.leader === holder.id &&
     driver.core.isLogRestored &&
     isVoter(membership, id) &&
+    // Until the leader has compared the logs, a member may have an entry that a reverted majority has forgotten.
+    (id === holder.id || holder.driver!.core.progress(id)?.matchIndex === lastIndex) &&
     applied === holder.applied &&
     contains(applied, known.lastCommand)
   const isComplete = membership.voters.length === all.length && membership.anchor === undefined
