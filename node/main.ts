@@ -253,6 +253,7 @@ async function everySecond(): Promise<void> {
   readiness.checkActiveActive()
   monitoring.measure()
   if (replica.isCurrent) {
+    if (replica.state.clusterId !== '') void proposals.raiseOldLevel()
     scheduler
       .tick(Date.now())
       .catch(({ message, stack }: Error) => log('error', `scheduled changes: ${message}`, { stack }))

@@ -1,7 +1,7 @@
 /** Implements the API's view of the node on top of the parts of the child process. */
 import { randomUUID } from 'node:crypto'
 import { join } from 'node:path'
-import { atLevel, encodeCommand } from '../state/encoding/command.ts'
+import { encodeCommand } from '../state/encoding/command.ts'
 import type { Actor } from '../state/types.ts'
 import { coded, type Message, messageAt } from '../../messages/message.ts'
 import type { ProposeResult } from '../../consensus/contract/consensus.ts'
@@ -71,7 +71,7 @@ export function createContext(options: Options): NodeContext {
   }
   const auditCommand = (actor: Actor, action: string, detail: Message): Uint8Array => {
     const entry = { id: randomUUID(), actor, atEpochMs: Date.now(), action, ...coded('detail', detail) }
-    return encodeCommand(atLevel({ kind: 'audit', ...entry }, replica.state.level))
+    return encodeCommand({ kind: 'audit', ...entry })
   }
   const confirmAccess: NodeContext['confirmAccess'] = () => access.confirm()
   return {

@@ -28,7 +28,6 @@ import { ClusterSessions } from '../state/sessions/cluster.ts'
 import { restoredSecrets } from '../operations/backup/cookie-secrets.ts'
 import { memberQuestion, persistenceSecret } from '../state/sessions/keys.ts'
 import { dnsChoicesLevel, levelOfUpdates } from '../state/discovery.ts'
-import { recordsLevel } from '../state/records.ts'
 import { WatchService } from '../changes/guarded-apply/service.ts'
 import { createDataPlane, type DataPlane } from './data-plane.ts'
 import type { Parts } from './parts.ts'
@@ -146,7 +145,7 @@ export function createClusterPlane(options: Options) {
       registrations: {
         records: () => replica.state.records('registrations'),
         write: async (writes) => {
-          const result = await submit({ kind: 'records', level: recordsLevel, actor, table: 'registrations', writes })
+          const result = await submit({ kind: 'records', actor, table: 'registrations', writes })
           return result.ok && result.outcome.code === 'ok'
         },
       },

@@ -1,6 +1,7 @@
 import test from 'ava'
 import { deflateRawSync } from 'node:zlib'
-import { decodeCommand, encode } from '../state/encoding/command.ts'
+import { decodeCommand, encode, encodeCommand } from '../state/encoding/command.ts'
+import { ClusterState } from '../state/machine/state.ts'
 import { Proposals } from './proposals.ts'
 
 const document = { pools: Array.from({ length: 5000 }, (_, n) => ({ name: `pool-${n}`, balance: 'round-robin' })) }
@@ -19,12 +20,62 @@ async function proposedAt(level) {
   return data
 }
 
-test('a large command is compressed, but not while nodes of the previous release must read it', async (t) => {
-  const [plain, compressed] = [await proposedAt(5), await proposedAt(6)]
-  t.true(compressed.length < plain.length / 10)
-  t.deepEqual(decodeCommand(plain, 5).command.document, document)
-  t.deepEqual(decodeCommand(compressed).command.document, document)
-  t.like(decodeCommand(compressed, 5), { ok: false, level: 6 })
+test('a large command is compressed, and has the level of the cluster', async (t) => {
+  for (const level of [10, 11]) {
+    const compressed = await proposedAt(level)
+    t.true(compressed.length < JSON.stringify(document).length / 10)
+    t.like(decodeCommand(compressed).command, { level, document })
+  }
+})
+
+/** A node of a cluster with three members at `level`. Its heart commits every proposal while it has a majority. */
+function nodeAt(level) {
+  const state = ClusterState.empty()
+  const apply = (type, data) => state.apply({ index: state.appliedIndex + 1, term: 1, type, data })
+  const voters = ['n1', 'n2', 'w'].map((id) => ({ id, role: 'node', address: `${id}:1`, apiAddress: '' }))
+  apply('membership', Buffer.from(JSON.stringify({ voters, learners: [] })))
+  const support = voters.map(({ id }) => ({ id, commandLevel: level, version: '' }))
+  const actor = { name: 'system', from: '', node: 'n1' }
+  apply('command', encodeCommand({ kind: 'raise-level', id: 'old', actor, atEpochMs: 1, to: level, support }))
+  const heart = {
+    hasMajority: true,
+    log: [] as string[],
+    async request(message) {
+      await Promise.resolve()
+      if (!heart.hasMajority) return { ok: false, code: 'no-leader', retrySafe: true, detail: 'no leader' }
+      const { command } = decodeCommand(message(1).data)
+      heart.log.push(`${command.kind} ${command.level}`)
+      proposals.settle(apply('command', message(1).data))
+      return { ok: true }
+    },
+  }
+  const proposals = new Proposals('n1', heart, { outdated: '', state })
+  const change = (extra = {}) => proposals.submit({ kind: 'audit', actor, action: 'test', detail: '', ...extra })
+  return { state, heart, change }
+}
+
+test('a cluster below level 10 is raised once, before the first changes', async (t) => {
+  for (const level of [1, 4, 9]) {
+    const { state, heart, change } = nodeAt(level)
+    for (const result of await Promise.all([change(), change()])) t.is(result.outcome.code, 'ok')
+    t.deepEqual(heart.log, [`raise-level ${level}`, 'audit 10', 'audit 10'])
+    t.is(state.level, 10)
+  }
+})
+
+test('a change below level 10 is refused without a majority, and succeeds once there is one', async (t) => {
+  const { heart, change } = nodeAt(9)
+  heart.hasMajority = false
+  t.like(await change(), { ok: false, refusal: { code: 'no-leader', retrySafe: true } })
+  heart.hasMajority = true
+  t.is((await change()).outcome.code, 'ok')
+})
+
+test('a cluster at level 10 is not raised, and refuses a command of level 11', async (t) => {
+  const { heart, change } = nodeAt(10)
+  t.like(await change({ level: 11 }), { ok: false, refusal: { code: 'not-supported' } })
+  t.is((await change()).outcome.code, 'ok')
+  t.deepEqual(heart.log, ['audit 10'])
 })
 
 test('a compressed command that is damaged, cut off or too large is invalid', (t) => {

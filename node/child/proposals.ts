@@ -7,8 +7,9 @@ import { promisify } from 'node:util'
 import { deflateRaw } from 'node:zlib'
 import type { ProposeResult, ReadIndexResult } from '../../consensus/contract/consensus.ts'
 import type { ReadBarrier, Submission, SubmitResult } from '../api/core/context.ts'
-import { compressionLevel, shouldCompress } from '../state/codec/compressed.ts'
-import { atLevel, encode, encodeCommand } from '../state/encoding/command.ts'
+import { shouldCompress } from '../state/codec/compressed.ts'
+import { encode, encodeCommand } from '../state/encoding/command.ts'
+import { oldestPeer } from '../state/level.ts'
 import type { Actor, Command, Outcome, SessionUpdate } from '../state/types.ts'
 import type { HeartClient } from './heart-client.ts'
 import type { Replica } from './replica.ts'
@@ -24,6 +25,7 @@ export class Proposals {
   readonly #heart: HeartClient
   readonly #replica: Replica
   readonly #waiters = new Map<string, { resolve(result: SubmitResult): void; readonly timer: NodeJS.Timeout }>()
+  #raising: Promise<SubmitResult> | undefined
 
   constructor(nodeId: string, heart: HeartClient, replica: Replica) {
     this.systemActor = { name: 'system', from: '', node: nodeId }
@@ -32,12 +34,37 @@ export class Proposals {
   }
 
   async submit(submission: Submission, id: string = randomUUID()): Promise<SubmitResult> {
-    const { state, outdated } = this.#replica
-    if (outdated !== '') return notSupported(this.#replica.outdatedReason)
-    if ((submission.level ?? 1) > state.level)
+    if (this.#replica.outdated !== '') return notSupported(this.#replica.outdatedReason)
+    const raising = this.raiseOldLevel()
+    const raised = raising && (await raising)
+    if (raised?.ok === false) return raised
+    const { state } = this.#replica
+    if ((submission.level ?? oldestPeer.commandLevel) > state.level)
       return notSupported(clusterMessages.upgradeUnfinished({ level: state.level }))
-    const body = submission.kind === 'config-apply' ? state.shortened(submission) : submission
-    const command = atLevel({ ...body, id, atEpochMs: Date.now() } as Command, state.level)
+    return this.#commit(submission.kind === 'config-apply' ? state.shortened(submission) : submission, id)
+  }
+
+  /**
+   * Raises a cluster whose data is older than `oldestPeer` to that level. Undefined if there is nothing to raise.
+   *
+   * Every node does this, because the leader may run the previous release. A majority is enough: a member that is down
+   * can only return with that level, and waiting for a lost one would block the changes that replace it.
+   */
+  raiseOldLevel(): Promise<SubmitResult> | undefined {
+    const { level, membership } = this.#replica.state
+    const { commandLevel: to } = oldestPeer
+    if (level >= to) return undefined
+    const support = [...membership.voters, ...membership.learners].map(({ id }) => ({
+      id,
+      commandLevel: to,
+      version: '',
+    }))
+    const raise = { kind: 'raise-level', actor: this.systemActor, to, support } as const
+    return (this.#raising ??= this.#commit(raise, randomUUID()).finally(() => (this.#raising = undefined)))
+  }
+
+  #commit(submission: Submission, id: string): Promise<SubmitResult> {
+    const command = { ...submission, id, atEpochMs: Date.now() } as Command
     const applied = new Promise<SubmitResult>((resolve) => {
       const timer = setTimeout(() => {
         this.#waiters.delete(id)
@@ -99,12 +126,12 @@ export class Proposals {
     for (const id of this.#waiters.keys()) this.#takeWaiter(id)?.resolve(unknownResult(reason))
   }
 
+  /** Every command gets the cluster's level, which all members can read. */
   async #propose(command: Command, priority: 'normal' | 'bulk'): Promise<ProposeResult> {
-    let data = encodeCommand(command)
-    if (priority === 'normal' && shouldCompress(data, this.#replica.state.level)) {
-      const level = Math.max(command.level ?? 1, compressionLevel)
+    const { level } = this.#replica.state
+    let data = encodeCommand({ ...command, level })
+    if (priority === 'normal' && shouldCompress(data))
       data = encode({ level, deflated: await promisify(deflateRaw)(data) })
-    }
     return this.#heart.request((id) => ({ type: 'propose', id, data, priority })) as Promise<ProposeResult>
   }
 

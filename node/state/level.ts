@@ -23,6 +23,9 @@ import type { NodeId } from '../../consensus/core/types.ts'
  */
 export const commandLevel = 11
 
+/** The oldest release that may be a peer: the previous one. No change is proposed below its level. */
+export const oldestPeer = { commandLevel: 10, product: '0.7.0' } as const
+
 /** The command level from which audit entries and refused schedules store a translatable message beside the English. */
 export const messageLevel = 5
 

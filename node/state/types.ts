@@ -54,7 +54,10 @@ interface Base {
   readonly actor: Actor
   /** The proposer's wall-clock time. For display only: it never decides an outcome. */
   readonly atEpochMs: number
-  /** The command level (format version, see `level.ts`) that a node needs to read this command. Default: 1. */
+  /**
+   * In the log: the cluster's command level (`level.ts`) when the command was proposed. Default: 1.
+   * In a submission: set it only if the command needs more than `oldestPeer`'s level.
+   */
   readonly level?: number
 }
 

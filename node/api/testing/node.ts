@@ -26,7 +26,8 @@ import * as features from '../../features/services.ts'
 import { assess } from '../../observe/findings/assess.ts'
 import { effectiveDocument } from '../../config/schema/effective.ts'
 import { encodeCommand } from '../../state/encoding/command.ts'
-import { commandLevel } from '../../state/level.ts'
+import { emptyParts, writeSnapshot } from '../../state/encoding/snapshot.ts'
+import { commandLevel, oldestPeer } from '../../state/level.ts'
 import { ClusterState } from '../../state/machine/state.ts'
 import type { Actor, Command, Outcome, StoredUser, UserRole } from '../../state/types.ts'
 import type { MachineFacts } from '../../operations/updates/facts.ts'
@@ -110,8 +111,11 @@ export class TestNode implements NodeContext {
   appliance: MachineFacts | undefined
   /** Supplies the result of each read barrier. */
   barrier: () => ReadBarrier | Promise<ReadBarrier> = () => ({ ok: true })
-  /** Takes commands of the next level, too, so that upgrades can be tested before there is one. */
-  readonly #state = ClusterState.empty(commandLevel + 1)
+  /** Starts at the previous release's level. Takes commands of the next level, too, so that upgrades can be tested before there is one. */
+  readonly #state = ClusterState.restore(
+    writeSnapshot({ ...emptyParts(), level: oldestPeer.commandLevel }),
+    commandLevel + 1,
+  )
   /** The shared session table, where a test has one. */
   keeper: ReturnType<NodeContext['sessionTable']>
   readonly #rates = new Rates()
@@ -125,7 +129,9 @@ export class TestNode implements NodeContext {
   constructor(directory: string, peers: readonly Peer[] = defaultPeers) {
     this.#peers = peers
     this.selfId = this.leader = peers[0]!.id
-    this.versions = Object.fromEntries(peers.map(({ id }) => [id, defaultVersions]))
+    this.versions = Object.fromEntries(
+      peers.map(({ id }) => [id, { ...defaultVersions, commandLevel: oldestPeer.commandLevel }]),
+    )
     this.directory = directory
     this.history = new History({ directory: join(directory, 'history'), log: () => undefined, reserveBytes: 0 })
   }
@@ -167,7 +173,8 @@ export class TestNode implements NodeContext {
 
   protected commit(command: Command): Outcome {
     this.commands.push(command)
-    const outcome = this.#apply({ type: 'command', data: encodeCommand(command) })
+    const level = Math.max(command.level ?? 1, this.#state.level)
+    const outcome = this.#apply({ type: 'command', data: encodeCommand({ ...command, level }) })
     if (outcome === undefined) throw new Error('a command has an outcome')
     return outcome
   }

@@ -12,8 +12,8 @@ const minBytes = 128 * 1024
 /** The size limit of a command before compression, and so of one that is decompressed. */
 const maxBytes = 16 * 1024 * 1024
 
-export function shouldCompress(command: Uint8Array, clusterLevel: number): boolean {
-  return clusterLevel >= compressionLevel && command.length >= minBytes && command.length <= maxBytes
+export function shouldCompress(command: Uint8Array): boolean {
+  return command.length >= minBytes && command.length <= maxBytes
 }
 
 /** Decompresses a command that is stored as `{ level, deflated }`. Throws `FormatError`. */
