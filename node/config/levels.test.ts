@@ -22,7 +22,7 @@ function fault(path: string, value?: string, when?: unknown): string {
   return optional ? '' : 'not optional'
 }
 
-test('every field added after the first release is in the schema, is optional and has no default', (t) => {
+test('every field that the last release lacks is in the schema, is optional and has no default', (t) => {
   for (const { field, value, when } of fieldLevels) t.is(fault(field, value, when), '', field)
   t.is(fault('/failover'), '')
   t.is(fault('/listeners/[]/protocol', 'udp'), '')
@@ -53,34 +53,5 @@ test('fields and values above a command level are reported with their paths', (t
   ])
   t.deepEqual(newerFields(result.document, 3, levels), [{ field: '/listeners/0/udpTimeout', level: 4 }])
   t.deepEqual(newerFields(result.document, 4, levels), [])
-  t.deepEqual(newerFields(result.document, 1), [])
-})
-
-test('more than 1,024 routes or 256 certificates on a listener need level 6', (t) => {
-  const fieldsWith = (routes: number, certificates: number): string[] => {
-    const listener = {
-      name: 'a',
-      address: '192.0.2.1',
-      port: 443,
-      protocol: 'https',
-      tls: { certificates: Array.from({ length: certificates }, (_, at) => `c${at}`) },
-      routes: Array.from({ length: routes }, (_, at) => ({ name: `r${at}`, hosts: [`h${at}.test`], pool: 'web' })),
-    }
-    const result = validateDocument({ haechi: 1, pools: [{ name: 'web' }], listeners: [listener] })
-    if (!result.ok) throw new Error(JSON.stringify(result.problems))
-    t.deepEqual(newerFields(result.document, 6), [])
-    return newerFields(result.document, 5).map(({ field }) => field)
-  }
-  t.deepEqual(fieldsWith(1024, 256), [])
-  t.deepEqual(fieldsWith(10_000, 4000), ['/listeners/0/routes', '/listeners/0/tls/certificates'])
-})
-
-test('a header value of more than 1,024 characters needs level 6', (t) => {
-  const counts = [1024, 1025].map((length) => {
-    const headers = { setResponse: [{ name: 'a', value: 'a'.repeat(length) }] }
-    const listeners = [{ name: 'a', address: '192.0.2.1', port: 80, pool: 'web', headers }]
-    const result = validateDocument({ pools: [{ name: 'web' }], listeners })
-    return result.ok && newerFields(result.document, 5).length
-  })
-  t.deepEqual(counts, [0, 1])
+  t.deepEqual(newerFields(result.document, 10), [])
 })

@@ -1,6 +1,5 @@
 /** The rules for access lists, rate limits, queues, the access log and request ids. */
 import test from 'ava'
-import { newerFields } from './levels.ts'
 import { limitsOfLimits } from './schema/base/limits.ts'
 import { validateDocument } from './validate.ts'
 
@@ -205,44 +204,29 @@ test('limit settings beyond the maximum for one document are refused', (t) => {
   )
 })
 
-test('more than 256 rate limits or abuse settings, or 1,024 sources, need level 6', (t) => {
+test('more than 256 rate limits or abuse settings are valid, and more than 1,024 sources only from Kubernetes', (t) => {
   const named = (length: number, fields: object): object[] =>
     Array.from({ length }, (_, i) => ({ name: `n${i}`, ...fields }))
-  const levelsOf = (document: object): unknown[] => {
+  const problemsOf = (document: object): unknown[] => {
     const result = validateDocument(document)
-    return result.ok
-      ? newerFields(result.document, 5).map(({ level }) => level)
-      : result.problems.map(({ message }) => message)
+    return result.ok ? [] : result.problems.map(({ message }) => message)
   }
   for (const guard of [{ rateLimit: { requests: 1 } }, { ban: { requests: 1 } }, { challenge: {} }]) {
-    const levels = [256, 257].map((count) => {
-      const routes = named(count, { respond: { status: 200 }, ...guard })
-      return levelsOf({ listeners: [{ name: 'web', address: '127.0.0.1', port: 80, routes }] })
-    })
-    t.deepEqual(levels, [[], [6]])
+    const routes = named(257, { respond: { status: 200 }, ...guard })
+    t.deepEqual(problemsOf({ listeners: [{ name: 'web', address: '127.0.0.1', port: 80, routes }] }), [])
   }
   const discovery = { kubernetes: [{ name: 'dc', url: 'https://127.0.0.1:6443' }] }
   const sources = (count: number, source: object): unknown[] =>
-    levelsOf({ discovery, pools: named(count, { discover: named(1, source) }) })
-  t.deepEqual(
-    [1024, 1025].map((count) =>
-      sources(count, { type: 'kubernetes', connection: 'dc', namespace: 'shop', service: 'web' }),
-    ),
-    [[], [6]],
-  )
+    problemsOf({ discovery, pools: named(count, { discover: named(1, source) }) })
+  t.deepEqual(sources(1025, { type: 'kubernetes', connection: 'dc', namespace: 'shop', service: 'web' }), [])
   t.deepEqual(sources(1025, { type: 'registration' }), [
     'expected at most 1024 Consul and registration sources, found 1025',
   ])
 })
 
-test('more than 256 VIPs need level 7', (t) => {
-  const levels = [256, 257, 2000].map((length) => {
-    const result = validateDocument({
-      vips: Array.from({ length }, (_, i) => ({ name: `v${i}`, address: `fd00::1:${i}` })),
-    })
-    return result.ok && newerFields(result.document, 6).map(({ level }) => level)
-  })
-  t.deepEqual(levels, [[], [7], [7]])
+test('2,000 VIPs are valid', (t) => {
+  const vips = Array.from({ length: 2000 }, (_, i) => ({ name: `v${i}`, address: `fd00::1:${i}` }))
+  t.true(validateDocument({ vips }).ok)
 })
 
 const many = <T>(length: number, make: (at: number) => T): T[] => Array.from({ length }, (_, at) => make(at))
@@ -276,15 +260,12 @@ const withPatterns = (count: number) => ({
   ],
 })
 
-for (const [what, documentOf, released, large] of [
-  ['DNS names', withNames, 1024, 20_000],
-  ['access lists', withLists, 256, 5000],
-  ['regular expressions', withPatterns, 2000, 5000],
+for (const [what, documentOf, large] of [
+  ['DNS names', withNames, 20_000],
+  ['access lists', withLists, 5000],
+  ['regular expressions', withPatterns, 5000],
 ] as const)
-  test(`${what} fit on every site of the large site, and more than ${released} need level 7`, (t) => {
-    const levels = [released, released + 1, large].map((count) => {
-      const result = validateDocument(documentOf(count))
-      return result.ok ? newerFields(result.document, 6).map(({ level }) => level) : result.problems
-    })
-    t.deepEqual(levels, [[], [7], [7]])
+  test(`${what} fit on every site of the large site`, (t) => {
+    const result = validateDocument(documentOf(large))
+    t.deepEqual(result.ok ? [] : result.problems, [])
   })

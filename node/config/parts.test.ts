@@ -2,7 +2,6 @@ import test from 'ava'
 import * as fc from 'fast-check'
 import { atOnce } from '../base/slices/steps.ts'
 import { arbitraryDocument, randomness } from './fixture/documents.ts'
-import { newerFields } from './levels.ts'
 import { parseSharing } from './parts.ts'
 import { canonicalText } from './schema/canonical.ts'
 import { validateInput } from './typed.ts'
@@ -80,13 +79,8 @@ test('the validation of many new pools can be interrupted after each', (t) => {
   t.true([...checkSteps(site(200))].length > 200)
 })
 
-test('twice the large site needs level 6, and can be read back from the YAML that the API writes', (t) => {
+test('twice the large site can be read back from the YAML that the API writes', (t) => {
   const { document, text } = checkDocument(site(8000, 5))
-  t.deepEqual(
-    newerFields(document, 5).map(({ field }) => field),
-    ['/pools', '/listeners/0/routes'],
-  )
-  t.deepEqual(newerFields(document, 6), [])
   t.true(canonicalText(parseYaml(toYaml(document)).document) === text)
 })
 

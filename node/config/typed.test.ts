@@ -3,7 +3,6 @@ import test from 'ava'
 import { atOnce } from '../base/slices/steps.ts'
 import fc from 'fast-check'
 import { addressBytes, contains, readNetwork } from './values/cidr.ts'
-import { newerFields } from './levels.ts'
 import { parsePart } from './change/merge.ts'
 import { pathProblems } from './submission/route-paths.ts'
 import type { ConfigurationDocument } from './schema/document.ts'
@@ -197,12 +196,6 @@ test('a wildcard path is refused when it is new, and still opens when it is stor
   const next = documentOf(route('paths: [/api/*, "/a?b=1"], match: {pathsExact: [/*.php]}'))
   const fields = pathProblems(next, stored).map(({ field }) => field.replace('/listeners/0/routes/0/', ''))
   t.deepEqual(fields, ['paths/1', 'match/pathsExact/0'])
-})
-
-test('host names that older nodes refuse need level 5', (t) => {
-  const document = documentOf(route('hosts: [a.example., a_b.example, "::1"], rewrite: {host: a_b}'))
-  const fields = newerFields(document, 4).map(({ field }) => field.replace('/listeners/0/routes/0/', ''))
-  t.deepEqual(fields, ['hosts/1', 'hosts/2', 'rewrite/host'])
 })
 
 test('non-ASCII paths are stored percent-encoded', (t) => {

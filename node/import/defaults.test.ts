@@ -2,7 +2,6 @@
 import test from 'ava'
 import type { ConfigurationDocument } from '../config/schema/document.ts'
 import { validateDocument } from '../config/validate.ts'
-import { newerFields } from '../config/levels.ts'
 import { explainRoute } from '../traffic/proxy/control/explain.ts'
 import { FakeProxy } from '../traffic/proxy/testing/fake-transport.ts'
 import { noFiles } from './draft/files.ts'
@@ -122,24 +121,6 @@ const streamBy = (variable: string, key: string): string => `stream {
 
 test('bug: a client without TLS gets the default of an nginx map by server name', (t) => {
   t.is(destinations(streamBy('server_name', 'a.test')), 'b b a')
-})
-
-test('bug: an nginx import for a cluster below level 8 has no newer field, and reports each loss', (t) => {
-  const location = (lines: string): string => `upstream a { server 192.0.2.1; }
-    server { location / { proxy_pass http://a; ${lines} } location = /auth { internal; proxy_pass http://a; } }`
-  const auth = 'auth_request /auth; auth_request_set $u $upstream_http_x_user; proxy_set_header X-Login $u;'
-  for (const [text, code] of [
-    [location('proxy_connect_timeout 2s; health_check;'), 'imports.checkNeedsUpgrade'],
-    [location('proxy_cookie_flags id secure;'), 'nginx.cookieFlagsLost'],
-    [location(auth), 'imports.identityHeader'],
-    [streamBy('server_name', 'a.test'), 'haproxy.passthroughOnlyTls'],
-    [streamBy('protocol', '""'), 'imports.ruleBlocked'],
-  ] as const) {
-    const { document, codes } = imported(text, 7)
-    t.deepEqual(newerFields(document, 7), [], code)
-    t.true(codes.includes(code), code)
-  }
-  t.deepEqual(imported(location(auth), 7).listener.routes.at(-1)!.headers?.removeRequest, ['x-login'])
 })
 
 test('bug: `monitor-uri` leaves a request with a query to the members', (t) => {

@@ -1,5 +1,4 @@
 import test from 'ava'
-import { newerFields } from '../../config/levels.ts'
 import type { ConfigurationDocument } from '../../config/schema/document.ts'
 import { anchorDelayMs, wantsDynamicQuorum } from './dynamic-quorum.ts'
 
@@ -15,7 +14,6 @@ test('dynamic quorum is on by default from level 5, and undecided below it', (t)
   t.true(wantsDynamicQuorum(withSetting(true), 5))
   t.false(wantsDynamicQuorum(withSetting(false), 5))
   t.is(wantsDynamicQuorum(emptyDocument, 4), undefined)
-  t.deepEqual(newerFields(withSetting(false), 4), [{ field: '/failover/dynamicQuorum', level: 5 }])
 })
 
 test('a downgraded member switches dynamic quorum off; one that has not connected yet does not', (t) => {

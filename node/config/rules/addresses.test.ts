@@ -1,24 +1,22 @@
 /** Validation of forwarded client addresses, Unix sockets, verification by CA and shared ports. */
 import test from 'ava'
-import { newerFields } from '../levels.ts'
 import { validateDocument } from '../validate.ts'
 
-/** The refused fields; or for a valid document, the level that it needs. */
+/** The refused fields, or `valid`. */
 function check(pool: object, ...listeners: object[]): string {
   const result = validateDocument({
     haechi: 1,
     pools: [{ name: 'app', ...pool }],
     listeners: listeners.map((one, i) => ({ name: `l${i}`, address: '192.0.2.1', port: 80, pool: 'app', ...one })),
   })
-  if (!result.ok) return result.problems.map(({ field }) => field).join(' ')
-  return `level ${Math.max(5, ...newerFields(result.document, 5).map(({ level }) => level))}`
+  return result.ok ? 'valid' : result.problems.map(({ field }) => field).join(' ')
 }
 
 const unix = (more = {}): object => ({ members: [{ name: 'a', address: 'unix:/run/App.sock', ...more }] })
 
 test('a Unix socket needs an absolute path, and no setting that needs an IP address or a port', (t) => {
   const field = '/pools/0/members/0/address'
-  t.is(check(unix(), { address: '::' }), 'level 6')
+  t.is(check(unix(), { address: '::' }), 'valid')
   t.is(check(unix({ port: 80 })), '/pools/0/members/0/port')
   for (const path of ['', 'app.sock', '/a\0b', `/${'a'.repeat(107)}`])
     t.is(check(unix({ address: `unix:${path}` })), field)
@@ -40,11 +38,11 @@ test('verifyName false needs an authority, and clientAddress needs known proxies
 
 test('a wildcard shares a TCP port with specific addresses, unless it has HTTP/3', (t) => {
   const wildcard = { address: '0.0.0.0' }
-  t.is(check({}, wildcard, {}), 'level 6')
-  t.is(check({}, {}, { address: '::' }), 'level 6')
-  t.is(check({}, wildcard, { address: '2001:db8::1' }), 'level 5')
+  t.is(check({}, wildcard, {}), 'valid')
+  t.is(check({}, {}, { address: '::' }), 'valid')
+  t.is(check({}, wildcard, { address: '2001:db8::1' }), 'valid')
   t.is(check({}, wildcard, wildcard), '/listeners/1/port')
-  t.is(check({}, wildcard, { address: '::' }), 'level 7')
+  t.is(check({}, wildcard, { address: '::' }), 'valid')
   t.is(
     check({}, { ...wildcard, protocol: 'https', tls: { certificates: ['a'] }, http3: true }, {}),
     '/listeners/1/port',

@@ -1,6 +1,5 @@
 /** Validation and command levels of combined checks, RADIUS checks and single-active pools. */
 import test from 'ava'
-import { newerFields } from '../levels.ts'
 import { validateDocument } from '../validate.ts'
 
 const member = { name: 'a', address: '192.0.2.1', port: 80 }
@@ -35,17 +34,4 @@ test('a setting that cannot work is refused at its field', (t) => {
     const result = validate(pool, listener)
     t.regex(result.ok ? '' : result.problems.map((problem) => problem.field).join(), new RegExp(`^[^,]*/${field}$`))
   }
-})
-
-test('the new fields and values need command level 7', (t) => {
-  const pool = {
-    balance: 'single-active',
-    additionalChecks: [{}],
-    minimumChecks: 1,
-    trackPool: 'q',
-    agentCheck: { port: 1 },
-  }
-  const result = validate({ ...pool, healthCheck: { type: 'radius', secret: 's' } }, routed({ pool: 'q' }))
-  const names = result.ok ? newerFields(result.document, 6).map(({ field }) => field.split('/').at(-1)) : []
-  t.deepEqual(names.toSorted(), [...Object.keys(pool), 'type', 'secret', 'poolHealth'].toSorted())
 })

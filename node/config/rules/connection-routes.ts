@@ -24,11 +24,6 @@ export function hasConnectionRoutes({ managedBy, protocol, forward = 'proxy', tl
   )
 }
 
-/** Whether a tcp listener has routes other than those, which needs command level 7. */
-export function hasTcpRoutes(listener: Listener): boolean {
-  return listener.protocol === 'tcp' && listener.routes.length > 0 && !hasConnectionRoutes(listener)
-}
-
 export function checkConnectionRoutes(listener: Listener, field: string, out: ProblemList): void {
   const { protocol, routes, forward = 'proxy' } = listener
   checkHelloConditions(listener, field, out)

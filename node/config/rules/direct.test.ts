@@ -1,5 +1,4 @@
 import test from 'ava'
-import { newerFields } from '../levels.ts'
 import { validateDocument } from '../validate.ts'
 
 const member = { name: 'm', address: '10.0.0.21', port: 80 }
@@ -65,10 +64,4 @@ test('bug: a direct listener cannot share VIP and protocol with SNAT, whose resp
   t.regex(problems({ protocol: 'udp' }, {}, nat({ protocol: 'udp' })), refusal)
   for (const changes of [{ vip: 'w' }, { protocol: 'udp' }, { transparent: true }, { forward: 'proxy' }])
     t.is(problems({}, {}, nat(changes)), '', JSON.stringify(changes))
-})
-
-test('direct waits until all nodes have level 5', (t) => {
-  const checked = validate({ direct: {} })
-  const fields = checked.ok ? newerFields(checked.document, 4).map(({ field }) => field) : []
-  t.deepEqual(fields.sort(), ['/listeners/0/direct', '/listeners/0/forward'])
 })

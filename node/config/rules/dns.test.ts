@@ -1,6 +1,5 @@
 /** Which members with DNS names a document may have. */
 import test from 'ava'
-import { newerFields } from '../levels.ts'
 import { validateDocument } from '../validate.ts'
 
 const documentOf = (member: object, more: object = {}): object => ({
@@ -8,13 +7,12 @@ const documentOf = (member: object, more: object = {}): object => ({
   ...more,
 })
 
-test('names are stored in lower case and need level 5', (t) => {
+test('names are stored in lower case', (t) => {
   const listeners = [{ name: 'front', address: '0.0.0.0', port: 80, pool: 'web' }]
   for (const member of [{ address: 'App.Internal.' }, { address: 'db' }, { address: '_http._tcp.App', port: 0 }]) {
     const result = validateDocument(documentOf(member, { listeners }))
     if (!result.ok) return t.fail(JSON.stringify(result.problems))
     t.is(result.document.pools[0]!.members[0]!.address, member.address.toLowerCase())
-    t.deepEqual(newerFields(result.document, 4)[0], { field: '/pools/0/members/0/address', level: 5 })
   }
 })
 

@@ -1,5 +1,4 @@
 import test from 'ava'
-import { newerFields } from '../levels.ts'
 import { validateDocument, type ValidationResult } from '../validate.ts'
 
 interface Parts {
@@ -251,15 +250,4 @@ test('settings that a layer 4 listener would ignore are refused', (t) => {
   ]
   for (const [field, listener, pool = {}] of cases)
     t.regex(problems({ listeners: [listener], pool }).join(), new RegExp(`/listeners/0/${field}: `))
-})
-
-test('tcp routes, RDP cookies and large ranges need command level 7', (t) => {
-  const levels = (listener: object, pool = {}): unknown => {
-    const checked = validate({ listeners: [listener], pool })
-    return checked.ok ? newerFields(checked.document, 6).map(({ level }) => level) : checked.problems
-  }
-  t.deepEqual(levels({ port: 21_000, portEnd: 21_999 }), [])
-  t.deepEqual(levels({ port: 21_000, portEnd: 22_000 }), [7])
-  t.deepEqual(levels(withRoute({ match: { sources: ['10.0.0.0/8'] } })), [7])
-  t.deepEqual(levels({ ...onTcp, requestHeadTimeout: '2s' }, { persistence: { type: 'rdp-cookie' } }), [7])
 })

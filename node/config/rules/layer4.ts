@@ -24,12 +24,6 @@ function rangeSizeOf({ port, portEnd = port }: Listener): number {
 
 const isProxied = ({ forward = 'proxy' }: Listener): boolean => forward === 'proxy'
 
-/** Whether the port ranges need command level 7. */
-export function hasLargeRanges(listeners: readonly Listener[]): boolean {
-  const sizes = listeners.map(rangeSizeOf)
-  return sizes.some((size) => size > 1000) || sizes.reduce((sum, size) => sum + size, 0) > 4096
-}
-
 /** The transport whose port a listener uses. A `dns` listener uses the UDP port as well as the TCP port. */
 export function transportOf(listener: Listener): 'udp' | 'tcp' {
   return listener.protocol === 'udp' ? 'udp' : 'tcp'

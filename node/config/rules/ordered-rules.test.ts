@@ -1,5 +1,4 @@
 import test from 'ava'
-import { newerFields } from '../levels.ts'
 import type { ConfigurationDocument } from '../schema/document.ts'
 import { submissionErrors, warningsOf } from '../submission/submission.ts'
 import { validateInput } from '../typed.ts'
@@ -140,18 +139,6 @@ test('a rule cannot change an identity header of its authentication', (t) => {
     'rules/0/setHeader/name',
   ])
   t.deepEqual([onSite('*.test'), onSite('b.test')], [['routes/0/rules/0/setHeader/name'], []])
-})
-
-test('rules need level 9, and so do their variables in older fields', (t) => {
-  for (const document of [
-    valid({ rules: [deny] }),
-    valid(onRoute({ responseRules: [deny] })),
-    valid(onRoute({ rewrite: { target: '/a$raw_path' } })),
-    valid(onRoute({ rewrite: { target: '/a$decoded_path' } })),
-    valid({}, { maps: [{ name: 'm', key: '$static_file' }] }),
-    valid({}, { maps: [{ name: 'm', key: '$status' }] }),
-  ])
-    t.deepEqual([newerFields(document, 8).length, newerFields(document, 9).length], [1, 0])
 })
 
 test('the patterns of rules count toward the limit', (t) => {

@@ -1,5 +1,4 @@
 import test from 'ava'
-import { newerFields } from '../levels.ts'
 import { validateDocument } from '../validate.ts'
 
 function problems(persistence: object, listener: object = {}): string[] {
@@ -68,13 +67,9 @@ test('each persistence type accepts only its own fields', (t) => {
   }
 })
 
-test('limits may add up to more than the table from command level 7', (t) => {
-  const newer = [10, 11].map((length) => {
-    const pools = Array.from({ length }, (_, index) => ({ name: `p${index}`, persistence: { type: 'source' } }))
-    const result = validateDocument({ pools })
-    return result.ok && newerFields(result.document, 6)
-  })
-  t.deepEqual(newer, [[], [{ field: '/pools', level: 7 }]])
+test('limits may add up to more than the table', (t) => {
+  const pools = Array.from({ length: 11 }, (_, index) => ({ name: `p${index}`, persistence: { type: 'source' } }))
+  t.true(validateDocument({ pools }).ok)
 })
 
 test('the pools of a persistence group must use the session table, with the same settings', (t) => {

@@ -3,7 +3,7 @@ import { rulesMessages } from '../../../messages/en/rules.ts'
 import type { Message } from '../../../messages/message.ts'
 import type { ProblemList } from '../schema/complete.ts'
 import { isGiven } from '../schema/base/parts.ts'
-import { InsertedCookie, maxSessionEntries, Persistence } from '../schema/persistence.ts'
+import { InsertedCookie, Persistence } from '../schema/persistence.ts'
 import { durationMs } from '../values/duration.ts'
 import { poolsOfRoute } from './route.ts'
 import type { ConfigurationDocument, Pool } from '../schema/document.ts'
@@ -27,14 +27,6 @@ export function checkPersistence(document: ConfigurationDocument, out: ProblemLi
     else firstOfGroup.set(group, pool)
   }
   checkListeners(document, out)
-}
-
-/** Whether the pools' limits add up to more than the session table holds, which needs command level 7. */
-export function overbooksSessionTable(pools: readonly Pool[]): boolean {
-  let entries = 0
-  for (const { persistence } of pools)
-    if (persistence !== undefined && usesTable(persistence)) entries += persistence.maxEntries
-  return entries > maxSessionEntries
 }
 
 /** The pools of a group share entries, so they must agree on the settings of those. */

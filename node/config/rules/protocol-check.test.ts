@@ -1,6 +1,5 @@
 /** Validation and command levels of protocol checks, steps, `checkPort` and `closeOnDown`. */
 import test from 'ava'
-import { newerFields } from '../levels.ts'
 import { validateDocument } from '../validate.ts'
 
 const member = { name: 'a', address: '10.0.0.1', port: 5432 }
@@ -51,21 +50,4 @@ test('closeOnDown is refused with panic and with kernel forwarding', (t) => {
   const vips = [{ name: 'v', address: '10.0.0.9' }]
   const listeners = [{ name: 'l', vip: 'v', port: 5432, protocol: 'tcp', forward: 'nat', pool: 'db' }]
   t.regex(JSON.stringify(validate({ closeOnDown: true }, { vips, listeners })), /`closeOnDown`, which is not possible/)
-})
-
-test('every new field needs level 5', (t) => {
-  const healthCheck = {
-    type: 'postgresql',
-    steps: [],
-    user: 'a',
-    password: 'b',
-    database: 'c',
-    role: 'primary',
-    tls: true,
-  }
-  const result = validate({ healthCheck, closeOnDown: true, members: [{ ...member, checkPort: 1 }] })
-  if (!result.ok) return t.fail(JSON.stringify(result.problems))
-  const names = newerFields(result.document, 4).map(({ field }) => field.split('/').at(-1))
-  t.deepEqual(names.toSorted(), [...Object.keys(healthCheck), 'checkPort', 'closeOnDown'].toSorted())
-  t.deepEqual(newerFields(result.document, 5), [])
 })

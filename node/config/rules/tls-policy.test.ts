@@ -1,21 +1,21 @@
-/** Older TLS needs command level 7 and gives a warning; a cipher list that would be ignored is refused. */
+/** Older TLS gives a warning; a cipher list that would be ignored is refused. */
 import test from 'ava'
-import { newerFields } from '../levels.ts'
 import { validateDocument } from '../validate.ts'
 import { olderTlsWarnings } from './tls-policy.ts'
 
 function findings(tls: object): string {
   const result = validateDocument({ haechi: 1, pools: [{ name: 'a', members: [], tls }] })
   if (!result.ok) return `error ${result.problems[0]!.field}`
-  const warnings = olderTlsWarnings(result.document).map(({ field }) => field)
-  return [...newerFields(result.document, 6).map(({ level }) => level), ...warnings].join()
+  return olderTlsWarnings(result.document)
+    .map(({ field }) => field)
+    .join()
 }
 
 test('only older profiles and weak suites give a warning', (t) => {
   t.is(findings({}), '')
-  t.is(findings({ ciphers: ['DHE-RSA-AES128-GCM-SHA256'] }), '7')
-  t.is(findings({ ciphers: ['AES128-GCM-SHA256'] }), '7,/pools/0/tls/ciphers')
-  for (const profile of ['legacy', 'insecure']) t.is(findings({ profile }), '7,/pools/0/tls/profile')
+  t.is(findings({ ciphers: ['DHE-RSA-AES128-GCM-SHA256'] }), '')
+  t.is(findings({ ciphers: ['AES128-GCM-SHA256'] }), '/pools/0/tls/ciphers')
+  for (const profile of ['legacy', 'insecure']) t.is(findings({ profile }), '/pools/0/tls/profile')
 })
 
 test('a cipher list has only names of supported suites', (t) => {

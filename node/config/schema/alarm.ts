@@ -43,13 +43,12 @@ const commonFields = {
     }),
     { refersTo: 'authority' },
   ),
-  heartbeatInterval: OptionalField(
+  heartbeatInterval: Type.Optional(
     Type.String({
       pattern: durationPattern,
       description:
         'Interval of heartbeat messages, for a receiver that alerts when they stop. Silences and `minimumSeverity` do not apply to them. A new leader begins with one, and a failed one is retried after 5 s. Not for the formats alertmanager and pagerduty. Left out: no heartbeat.',
     }),
-    { level: 8 },
   ),
 }
 
@@ -125,7 +124,7 @@ export const AlarmMail = Type.Object(
       }),
     ),
     password: Type.Optional(Secret('Password for SMTP authentication.')),
-    oauth: OptionalField(MailOAuth, { level: 9 }),
+    oauth: Type.Optional(MailOAuth),
     from: Mailbox('Address of the sender.'),
     to: Type.Array(Mailbox('An address.'), { maxItems: 20, description: 'Recipient addresses.' }),
     ...commonFields,
@@ -148,7 +147,7 @@ export const AlarmSyslog = Type.Object(
         description:
           'tcp, tls: how messages are separated (RFC 6587). Logstash needs newline. Left out: octet-counting.',
       }),
-      { implied: 'octet-counting', level: 8 },
+      { implied: 'octet-counting' },
     ),
     facility: Type.Integer({ minimum: 0, maximum: 23, default: 16, description: 'Facility of RFC 5424; 16: local0.' }),
     ...commonFields,

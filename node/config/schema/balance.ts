@@ -47,12 +47,11 @@ const Hash = Type.Object(
         description: 'header, cookie: name of the header or cookie.',
       }),
     ),
-    value: OptionalField(
+    value: Type.Optional(
       TextLine(
         1024,
         'With `on: value`: text with variables, such as `$host${query.user}`. If it is empty, the request goes to any member.',
       ),
-      { level: 6 },
     ),
     balanceFactor: annotated(
       Type.Integer({
@@ -69,7 +68,7 @@ const Hash = Type.Object(
         description:
           'What identifies a member in the hash table. address: pools with the same member addresses and weights send a key to the same server, whatever their ports. Their listeners need the same `forward` mode, and each pool follows its own health checks. Members with one address are matched in the order of their ports. A change remaps most keys once. `forward: direct` always ignores the port. Left out: address-port.',
       }),
-      { implied: 'address-port', level: 7 },
+      { implied: 'address-port' },
     ),
   },
   {

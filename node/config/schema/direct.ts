@@ -23,6 +23,6 @@ export const listenerDirectFields = {
           'tcp, udp: options of `forward: direct`. Each node replicates up to 160,000 flow changes per second, and waits up to 30 s for a copy when it starts. A flow that was not replicated, or outlives a restart of all nodes, survives only if the pool has not changed. After a failover, an idle flow can expire a quarter of its timeout early. A member without a next hop gets no new flows. A listener whose program cannot load is retried every 10 s. Left out: no encapsulation, automatic attachment.',
       },
     ),
-    { appliesTo: ['tcp', 'udp'], level: 5 },
+    { appliesTo: ['tcp', 'udp'] },
   ),
 }

@@ -40,7 +40,6 @@ export type Discovery = Static<typeof Discovery>
 
 export const documentDiscoveryFields = {
   discovery: OptionalField(Discovery, {
-    level: 5,
     administratorOnly: { forbidden: apiMessages.discoveryForbidden(), skipped: apiMessages.scheduleDiscovery() },
   }),
 }
@@ -100,12 +99,11 @@ export const DiscoverySource = Type.Object(
 export type DiscoverySource = Static<typeof DiscoverySource>
 
 export const poolDiscoveryFields = {
-  discover: OptionalField(
+  discover: Type.Optional(
     Type.Array(DiscoverySource, {
       maxItems: 16,
       description:
         'Sources of further members, which change without a new revision. Not for `forward: nat`. Left out: none.',
     }),
-    { level: 5 },
   ),
 }

@@ -2,7 +2,7 @@
 import Type, { type Static } from 'typebox'
 import { configMessages } from '../../../messages/en/config.ts'
 import type { Message } from '../../../messages/message.ts'
-import { closed, Duration, durationPattern, OneOf, OptionalField } from './base/parts.ts'
+import { closed, Duration, durationPattern, OneOf } from './base/parts.ts'
 import { drainDeadlineFields } from './drain-deadline.ts'
 
 const domainPattern = '^[A-Za-z0-9_]([A-Za-z0-9._-]{0,251}[A-Za-z0-9])?$'
@@ -70,13 +70,12 @@ const Dns = Type.Object(
     ),
     maxTtl: Duration('5m', 'Longest time between two lookups of a name, whatever its TTL.'),
     queryTimeout: Duration('2s', 'Longest wait for one response. Each server is tried twice.'),
-    holdObsolete: OptionalField(
+    holdObsolete: Type.Optional(
       Type.String({
         pattern: durationPattern,
         description:
           'How long an address or SRV record stays a member while responses do not list it. The time counts only while lookups succeed, and starts again with a new leader. Held members count towards the 256 of a name. Left out: omitted records go at once, unless the name returns a changing subset of them and a pool with persistence or hashing uses it.',
       }),
-      { level: 6 },
     ),
   },
   { ...closed, description: 'How the DNS names of members are resolved. Left out: the defaults.' },

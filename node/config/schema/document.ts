@@ -207,15 +207,13 @@ export const Member = Type.Object(
     }),
     ...drainDeadlineFields,
     ...memberBalanceFields,
-    checkPort: OptionalField(
+    checkPort: Type.Optional(
       Port('Port that the health check probes on this member. Left out: `port` of the check, else of the member.'),
-      { level: 5 },
     ),
     ...memberDnsFields,
     ...memberPersistenceFields,
-    trackMember: OptionalField(
+    trackMember: Type.Optional(
       NameOf('With `trackPool`: name of the member to follow in that pool. Left out: the one with the same address.'),
-      { level: 7 },
     ),
   },
   { ...closed, description: 'One server of a pool.' },
@@ -277,11 +275,8 @@ export const Pool = Type.Object(
       description:
         'Number of retries after a connection failure. Each goes to another member; see also `retryDelay`. A request is never retried once the response has started. A request without a body is resent once if the member was closing the pooled connection. udp: after ICMP port unreachable, the next datagram goes to another member; the rejected one is lost.',
     }),
-    retryDelay: annotated(
-      optionalDuration(
-        'When a connection fails and no other member is left to try, the remaining retries go to the same member, each after this delay. Does not apply to udp. See docs/listeners/routing.md. Left out: each member is tried once, but the delay is 1s while a backup or a later priority group is available and may not take the retry (see `retryOnBackup`).',
-      ),
-      { level: 8 },
+    retryDelay: optionalDuration(
+      'When a connection fails and no other member is left to try, the remaining retries go to the same member, each after this delay. Does not apply to udp. See docs/listeners/routing.md. Left out: each member is tried once, but the delay is 1s while a backup or a later priority group is available and may not take the retry (see `retryOnBackup`).',
     ),
     maxIdleConnections: Type.Integer({
       minimum: 0,
@@ -315,7 +310,6 @@ export const Listener = Type.Object(
     enabled: Switch(
       true,
       'false: the port is closed, and no other listener can use it. The listener is still validated and keeps its certificates and pools, which are still checked. If an administrator-only setting depends on it, only an administrator can switch it.',
-      { level: 7 },
     ),
     vip: Type.Optional(
       Type.String({ maxLength: 63, description: 'Name of the VIP to listen on. Either this or `address`.' }),
@@ -485,12 +479,11 @@ export const ConfigurationDocument = Type.Object(
     ...documentDnsFields,
     ...featureSections,
     console: Type.Optional(ConsoleSettings),
-    servers: OptionalField(
+    servers: Type.Optional(
       Type.Array(Server, {
         maxItems: 4096,
         description: 'Servers that are drained or disabled in all pools. Left out: none.',
       }),
-      { level: 7 },
     ),
     ...documentSiteFields,
     ...documentSecretDateFields,

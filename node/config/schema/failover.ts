@@ -28,13 +28,12 @@ export const failoverFields = {
     }),
     { implied: '30s' },
   ),
-  pauseTolerance: OptionalField(
+  pauseTolerance: Type.Optional(
     Type.String({
       pattern: durationPattern,
       description:
         'How long the connections of a silent node wait for its return after the VIPs have moved, as during a snapshot or live migration. If it returns in time, they continue there until they close. Otherwise their clients are reset. New clients do not wait. 0s: they are reset at once. Left out: 3s, or 0s with `timing: fast`.',
     }),
-    { level: 10 },
   ),
   conflictTimeout: OptionalField(
     Type.String({
@@ -42,12 +41,11 @@ export const failoverFields = {
       description:
         'How long the address of a VIP must be silent before Haechi takes it from a machine outside the cluster. It must outlast a failover among those machines: for keepalived, five times `advert_int`. Shorten it only for a cut-over, when no other machine is left to take the address. It does not delay a failover between nodes. Left out: 5s.',
     }),
-    { implied: '5s', level: 10 },
+    { implied: '5s' },
   ),
   resetClients: Switch(
     true,
     'After a failover, makes the clients of the failed node reconnect as soon as `pauseTolerance` has passed, even if they are only waiting for data. false: they notice with their next packet or their own timeout. See docs/availability/client-resets.md.',
-    { level: 6 },
   ),
   membersOutOfReach: OptionalField(
     OneOf(['hand-over', 'stay'], {
@@ -56,18 +54,16 @@ export const failoverFields = {
     }),
     { implied: 'hand-over' },
   ),
-  track: OptionalField(
+  track: Type.Optional(
     Type.Array(Type.String({ minLength: 1, maxLength: 45 }), {
       maxItems: 16,
       description:
         'IP addresses that every node probes in addition to the gateways of the VIPs, by ARP or neighbour discovery on a local network and otherwise by ICMP echo. The VIPs leave a node that does not reach an address that another node reaches.',
     }),
-    { level: 7 },
   ),
   forwardingProbes: Switch(
     true,
     'Each node checks that its gateways forward packets, with UDP probes whose source and destination are its own address. A firewall may log them as a LAND attack. Where none has ever returned, they slow down to one an hour. false: none is sent, forwarding is shown as not checked, and a gateway that replies to ping but forwards nothing for one node moves no VIP.',
-    { level: 9 },
   ),
   dynamicQuorum: Switch(
     true,

@@ -70,13 +70,12 @@ const RewriteResponse = Type.Object(
         description: 'Sets the SameSite attribute of every Set-Cookie. Left out: unchanged.',
       }),
     ),
-    cookieFlags: OptionalField(
+    cookieFlags: Type.Optional(
       Type.Array(CookieFlags, {
         maxItems: 16,
         description:
           'Flags of named cookies. `cookieSecure`, `cookieHttpOnly` and `cookieSameSite` do not apply to these cookies.',
       }),
-      { level: 8 },
     ),
   },
   {
@@ -123,7 +122,7 @@ export const listenerHttpFields = {
       description:
         'http: the URLs in the WebDAV headers Destination and If keep the client’s scheme, for members that know their public URL. They always keep it on a route that has pools with and without TLS. Left out: false, and they get the scheme of the connection to the member.',
     }),
-    { appliesTo: httpProtocols, implied: false, level: 6 },
+    { appliesTo: httpProtocols, implied: false },
   ),
   maxRequestBodyBytes: annotated(
     bodyLimit(
@@ -152,7 +151,7 @@ export const routeHttpFields = {
       description:
         'Whether a redirect to a member’s own address or port gets the scheme, host and port of the request instead. Redirects that would then loop stay unchanged. See docs/reference/protocols.md. Left out: false.',
     }),
-    { implied: false, level: 8, appliesToRoutes: ['pool'] },
+    { implied: false, appliesToRoutes: ['pool'] },
   ),
 }
 
@@ -169,13 +168,13 @@ export const poolHttpFields = {
       description:
         'http: whether a request that has failed on all active members is retried on later `priority` groups and `backup` members. false: it waits for an active member, as tcp connections always do; see `retryDelay`. Left out: true.',
     }),
-    { implied: true, level: 10 },
+    { implied: true },
   ),
   abortOnClose: OptionalField(
     Type.Boolean({
       description:
         'http: true aborts a request when its HTTP/1.x client closes or half-closes: in the queue, at the member, or during the response. false serves clients that half-close, and notices a close only when a write fails or a timeout passes. Even then, a close after about 0.5 s prevents retries, and drops a request that waits for a filter. Left out: false.',
     }),
-    { implied: false, level: 8 },
+    { implied: false },
   ),
 }

@@ -29,7 +29,7 @@ export const listenerHttp2Fields = {
       },
       { ...closed, description: 'HTTP/2 for clients.' },
     ),
-    { appliesTo: httpProtocols, level: 5 },
+    { appliesTo: httpProtocols },
   ),
 }
 
@@ -39,7 +39,7 @@ export const poolHttp2Fields = {
       description:
         'http: the HTTP version used to members. http2: over TLS or cleartext; required for gRPC. auto: negotiated with each member by ALPN; requires `tls`. A member that chose HTTP/1.1 is offered HTTP/2 again after a minute. Over HTTP/2, a request with more than 8 KiB of headers gets its own connection. A connection gets no new requests while it has been silent for `connectTimeout`, or after 100 cancellations plus 3 per second. Left out: http1.',
     }),
-    { implied: 'http1', level: 5 },
+    { implied: 'http1' },
   ),
 }
 

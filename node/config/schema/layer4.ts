@@ -65,7 +65,6 @@ export const listenerLayer4Fields = {
   transparent: Switch(
     false,
     'Transparent mode: members see the client’s address as the source. They must send their responses through Haechi, with a VIP on their network as the gateway. Needs CAP_NET_ADMIN. See docs/listeners/transparent.md.',
-    { level: 5 },
   ),
   udpTimeout: annotated(
     optionalDuration(
@@ -87,14 +86,14 @@ export const listenerLayer4Fields = {
       description:
         'udp: when a member is selected. session: once per client address and port. datagram: for each datagram, as for syslog; needs a round-robin pool without persistence or connection limits. The client then has a session with each member, and a member that reports the port unreachable is skipped for 5 seconds. Left out: session.',
     }),
-    { appliesTo: ['udp'], implied: 'session', level: 7 },
+    { appliesTo: ['udp'], implied: 'session' },
   ),
   natHelper: OptionalField(
     OneOf(['none', 'ftp', 'tftp'], {
       description:
         'With `forward: nat`: the kernel’s conntrack helper that forwards the protocol’s data connections. ftp: active and passive FTP without TLS, on a tcp listener. tftp: on a udp listener. Without its kernel module, the listener refuses clients. Counters and `maxConnections` do not include data connections. Left out: none.',
     }),
-    { appliesTo: ['tcp', 'udp'], implied: 'none', level: 7 },
+    { appliesTo: ['tcp', 'udp'], implied: 'none' },
   ),
   drainTimeout: annotated(
     optionalDuration(

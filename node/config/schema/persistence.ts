@@ -5,7 +5,7 @@
 import Type, { type Static } from 'typebox'
 import { configMessages } from '../../../messages/en/config.ts'
 import type { Message } from '../../../messages/message.ts'
-import { closed, Duration, Name, OneOf, OptionalField, Switch } from './base/parts.ts'
+import { closed, Duration, Name, OneOf, Switch } from './base/parts.ts'
 
 /** RFC 6265 §4.1.1 (token of RFC 9110 §5.6.2). */
 const cookieNamePattern = "^[!#$%&'*+.^_`|~A-Za-z0-9-]+$"
@@ -106,13 +106,12 @@ export const Persistence = Type.Object(
       description:
         'source: IPv6 clients that share a prefix of this length count as one client. 64 covers one subnet, within which clients change their addresses.',
     }),
-    group: OptionalField(
+    group: Type.Optional(
       Type.String({
         ...Name,
         description:
           'app-cookie, source, header, rdp-cookie: pools with the same group name keep a client on the same server, which they identify by its address, and also by name if members of a pool share that address. They need the same type, ttl, maxEntries and ipv6PrefixLength. Left out: the pool has its own entries.',
       }),
-      { level: 7 },
     ),
     cookie: InsertedCookie,
   },
@@ -125,14 +124,13 @@ export const Persistence = Type.Object(
 export type Persistence = Static<typeof Persistence>
 
 export const memberPersistenceFields = {
-  cookiePrefix: OptionalField(
+  cookiePrefix: Type.Optional(
     Type.String({
       pattern: cookiePrefixPattern,
       maxLength: 128,
       description:
         'With `persistence.type: prefix-cookie`: identifies the member in the cookie. Members that share a prefix, such as the addresses of a DNS name, append their names to it. Left out: the first name of the member.',
     }),
-    { level: 9 },
   ),
 } as const
 
@@ -141,6 +139,5 @@ export const poolPersistenceFields = {
   rdpRoutingToken: Switch(
     false,
     'tcp listeners: an RDP client with a connection broker’s routing token (msts) goes to the member whose address and port the token names. That member may be draining or a backup. Any other token is ignored. A client whose first packet is incomplete after `requestHeadTimeout` is balanced as usual.',
-    { level: 7 },
   ),
 } as const

@@ -2,16 +2,7 @@
 import Type, { type Static } from 'typebox'
 import { FieldName } from './base/headers.ts'
 import { linePattern } from './base/health.ts'
-import {
-  annotated,
-  closed,
-  methodPattern,
-  NameOf,
-  OptionalField,
-  printablePattern,
-  Switch,
-  TextLine,
-} from './base/parts.ts'
+import { annotated, closed, methodPattern, NameOf, printablePattern, Switch, TextLine } from './base/parts.ts'
 import { headerPurposes, HeaderSecret, MaybeCredential } from './base/secret.ts'
 import { ofFeatures } from './feature-fields.ts'
 
@@ -95,7 +86,6 @@ export const Match = Type.Object(
     ignoreCase: Switch(
       false,
       'true: `paths`, `pathsExact`, `pathRegex` and `rewrite.regex` ignore letter case, as members such as IIS and Express do.',
-      { level: 6 },
     ),
     methods: Type.Array(Type.String({ pattern: methodPattern, maxLength: 20 }), {
       maxItems: 16,
@@ -114,38 +104,33 @@ export const Match = Type.Object(
       default: [],
       description: 'Client addresses or networks (CIDR) to match. Empty: every client.',
     }),
-    ports: OptionalField(
+    ports: Type.Optional(
       Type.Array(Type.Integer({ minimum: 1, maximum: 65535 }), {
         maxItems: 256,
         description: 'Destination ports, for a listener with a port range or the PROXY protocol. Left out: every port.',
       }),
-      { level: 6 },
     ),
-    values: OptionalField(
+    values: Type.Optional(
       Type.Array(TemplateRule, { maxItems: 16, description: 'Conditions on variables; all must match.' }),
-      { level: 6 },
     ),
-    alpn: OptionalField(
+    alpn: Type.Optional(
       Type.Array(Type.String({ pattern: printablePattern, minLength: 1, maxLength: 255 }), {
         maxItems: 16,
         description:
           'ALPN protocols, such as `h2`. tls-passthrough: the client offers one of them. tcp with `tls`: one of them was negotiated.',
       }),
-      { level: 8 },
     ),
     notTls: Switch(
       false,
       'tls-passthrough: true matches the connections that do not begin with TLS, or send nothing within `requestHeadTimeout`. Without such a route, they are refused. Any client can reach this pool by waiting, whatever it sends later.',
-      { level: 8 },
     ),
     ...ofFeatures('match'),
-    poolHealth: OptionalField(
+    poolHealth: Type.Optional(
       Type.Array(PoolHealthRule, {
         maxItems: 16,
         description:
           'Conditions on the health of pools; all must hold. Traffic is refused while the result depends on a member’s first check.',
       }),
-      { level: 7 },
     ),
   },
   { ...closed, description: 'Additional conditions: a request must match `hosts`, `paths` and all of these.' },

@@ -1,7 +1,7 @@
 /** Configuration schema for the redirects and fixed responses of routes and rules. */
 import Type, { type Static } from 'typebox'
 import { bodyPattern } from './base/health.ts'
-import { closed, OneOf, OptionalField, Port, ShortHeaderValue, Switch } from './base/parts.ts'
+import { closed, OneOf, Port, ShortHeaderValue, Switch } from './base/parts.ts'
 import { cleanPathPattern } from './route-match.ts'
 import { ReplyHeaders } from './base/headers.ts'
 
@@ -37,14 +37,13 @@ export const Redirect = Type.Object(
     ),
     path: Type.Optional(CleanPath('Replaces the entire path. Left out: the request path.')),
     prefix: Type.Optional(CleanPath('Replaces the matched prefix from `paths`.')),
-    location: OptionalField(
+    location: Type.Optional(
       Type.String({
         pattern: locationPattern,
         maxLength: 2048,
         description:
           'The whole target, with variables, such as `https://$host/users/$1?$query`. Use it instead of `scheme`, `host`, `port`, `path` and `prefix`.',
       }),
-      { level: 6 },
     ),
     keepQuery: Type.Boolean({
       default: true,
@@ -70,11 +69,10 @@ export const Respond = Type.Object(
       maxLength: 16_384,
       description: 'The body, at most 16 KiB in UTF-8; none with status 204, 205 and 304.',
     }),
-    variables: Switch(false, 'true: the body can have variables, which are escaped for `contentType`.', { level: 6 }),
+    variables: Switch(false, 'true: the body can have variables, which are escaped for `contentType`.'),
     close: Switch(
       false,
       'true: the connection, or the HTTP/2 or HTTP/3 stream, is reset without a response. `status` is only logged and counted, and must be at least 400.',
-      { level: 7 },
     ),
   },
   { ...closed, description: 'Returns a fixed response.' },

@@ -108,14 +108,13 @@ const Rewrite = Type.Object(
           'Replacement for the match: `$1` to `$9` are capture groups, `$0` is the whole match, and `$$` is a dollar sign. Other variables work too.',
       }),
     ),
-    target: OptionalField(
+    target: Type.Optional(
       Type.String({
         pattern: targetPattern,
         maxLength: 2048,
         description:
           'The whole new path, with variables, such as `/user?id=$1`. With a `?`, it also replaces the query. With `regex`, it applies only to paths that match.',
       }),
-      { level: 6 },
     ),
     host: Type.Optional(
       Type.String({
@@ -127,12 +126,10 @@ const Rewrite = Type.Object(
     decodeSlashes: Switch(
       false,
       'true: `%2F` in the path becomes `/`. It needs path normalization. With `regex`, it applies only to paths that match.',
-      { level: 7 },
     ),
     last: Switch(
       false,
       'true: the route is selected again for the rewritten request, at most 10 times, and the request passes the guards of each route. false: the request stays on this route, and can skip the guards of the route for its new path. See docs/listeners/routing.md.',
-      { level: 6 },
     ),
   },
   {
@@ -202,7 +199,6 @@ export const Route = Type.Object(
     enabled: Switch(
       true,
       'false: the route matches nothing, so later routes get its requests. It is still validated. If an administrator-only setting depends on it, only an administrator can switch it.',
-      { level: 7 },
     ),
     hosts: Type.Array(Type.String({ pattern: routeHostPattern, maxLength: 253 }), {
       maxItems: 256,
@@ -238,7 +234,7 @@ export const Route = Type.Object(
       NameOf(
         'Name of a map whose value names the pool. Each value must be a literal pool name, or empty. If the value is empty, `pool` or `pools` is used; without them, the response is 404.',
       ),
-      { level: 6, appliesToRoutes: ['pool'] },
+      { appliesToRoutes: ['pool'] },
     ),
     split: OptionalField(
       OneOf(['request', 'source'], {
@@ -250,7 +246,7 @@ export const Route = Type.Object(
     passthrough: Switch(
       false,
       'https: true forwards TLS connections for `hosts` to `pool` without decryption, by server name (SNI). The route can have no other fields. Requests for these hosts on a terminated connection or over HTTP/3 get 421. The route is refused if it would bypass a listener setting such as `auth`, `waf`, `rateLimit` or `tls.clientAuth`; set guards on the other routes instead.',
-      { level: 6, appliesToRoutes: ['pool', 'passthrough'] },
+      { appliesToRoutes: ['pool', 'passthrough'] },
     ),
     ...routeRuleFields,
     redirect: OptionalField(Redirect, { appliesToRoutes: ['redirect', 'rules'] }),

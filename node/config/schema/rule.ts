@@ -185,12 +185,11 @@ const RuleList = <Item extends TSchema>(item: Item, description: string) =>
 
 export const listenerRuleFields = {
   rules: OptionalField(RuleList(Rule, 'http: rules that run in order, before a route is selected.'), {
-    level: 9,
     appliesTo: httpProtocols,
   }),
   responseRules: OptionalField(
     RuleList(ResponseRule, 'http: rules that run in order on the response, after those of the route.'),
-    { level: 9, appliesTo: httpProtocols },
+    { appliesTo: httpProtocols },
   ),
 }
 
@@ -200,10 +199,9 @@ export const routeRuleFields = {
       Rule,
       'Rules that run in order, after the route’s guards and before its `respond`, `rewrite` and `headers`.',
     ),
-    { level: 9, appliesToRoutes: httpRoutes },
+    { appliesToRoutes: httpRoutes },
   ),
   responseRules: OptionalField(RuleList(ResponseRule, 'Rules that run in order on the response.'), {
-    level: 9,
     appliesToRoutes: finalRoutes,
   }),
 }

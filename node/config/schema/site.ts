@@ -102,11 +102,10 @@ export const settingNamesOf = (owner: SitePolicy | SitePath): string[] =>
   )
 
 export const documentSiteFields = {
-  sites: OptionalField(
+  sites: Type.Optional(
     Type.Array(SitePolicy, {
       maxItems: 10_000,
       description: 'The policies of sites. Routes decide where their requests go. Left out: none.',
     }),
-    { level: 9 },
   ),
 }

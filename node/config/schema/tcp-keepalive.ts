@@ -40,7 +40,7 @@ const towards = (peers: string) =>
 export type TcpKeepalive = Static<ReturnType<typeof towards>>
 
 export const listenerTcpKeepaliveFields = {
-  tcpKeepalive: OptionalField(towards('clients'), { level: 6, appliesTo: streamProtocols }),
+  tcpKeepalive: OptionalField(towards('clients'), { appliesTo: streamProtocols }),
 }
 
-export const poolTcpKeepaliveFields = { tcpKeepalive: OptionalField(towards('members'), { level: 6 }) }
+export const poolTcpKeepaliveFields = { tcpKeepalive: Type.Optional(towards('members')) }

@@ -96,33 +96,12 @@ export function variablesIn(value: string): Variable[] {
   return template.ok ? template.parts.filter((part) => 'variable' in part) : []
 }
 
-/** Whether a template has a variable that needs command level 7. */
-export function hasLevel7Variable(text: string): boolean {
-  return text.includes('client_cert_der') && variablesIn(text).some(({ variable }) => variable === 'client_cert_der')
-}
-
-const level9Variables: ReadonlySet<RequestVariableName> = new Set([
-  'raw_path',
-  'var',
-  'status',
-  'static_file',
-  'response',
-])
-
-/** Whether a template has a variable that needs command level 9. */
-export function hasLevel9Variable(text: string): boolean {
-  return (
-    text.includes('$') &&
-    variablesIn(text).some(({ variable, form }) => form !== undefined || level9Variables.has(variable))
-  )
-}
-
 /** Whether a `rewrite.replacement` has more than groups and `$$`. */
 export function hasNamedVariables(replacement: string): boolean {
   return replacement.replaceAll(/\$[\d$]/g, '').includes('$')
 }
 
-/** Whether a header value has variables beyond the basic and geo ones, or more of them than level 5 allows. */
+/** Whether a header value has variables beyond the basic and geo ones, or more of them than `parseTemplate` allows. */
 export function hasRequestVariables(header: { readonly value: string; readonly variables?: boolean }): boolean {
   return header.variables === true && !parseTemplate(header.value.replaceAll(/geo_(country|asn)/g, 'host')).ok
 }

@@ -1,16 +1,13 @@
 /** What bans and challenges must fulfil beyond their shape. */
 import { abuseMessages } from './messages/en.ts'
 import type { ProblemList } from '../../config/schema/complete.ts'
-import type { ConfigurationDocument, Listener } from '../../config/schema/document.ts'
+import type { ConfigurationDocument } from '../../config/schema/document.ts'
 import { usesOf } from '../../config/schema/filter-settings.ts'
 import { maxAbuseSettings } from './schema.ts'
 import { checkNetwork } from '../../config/values/cidr.ts'
 import type { FeatureRules } from '../../config/rules/feature.ts'
 
-export const abuseRules: FeatureRules = {
-  check: checkAbuse,
-  levels: [{ field: '/listeners', when: (listeners) => countSettings(listeners as Listener[]) > 256, level: 6 }],
-}
+export const abuseRules: FeatureRules = { check: checkAbuse }
 
 function checkAbuse(document: ConfigurationDocument, out: ProblemList): void {
   const bans = usesOf(document, 'ban')
@@ -24,8 +21,4 @@ function checkAbuse(document: ConfigurationDocument, out: ProblemList): void {
   }
   if (uses.length > maxAbuseSettings)
     out.add('/listeners', abuseMessages.tooManySettings({ max: maxAbuseSettings, count: uses.length }))
-}
-
-function countSettings(listeners: Listener[]): number {
-  return usesOf({ listeners }, 'ban').length + usesOf({ listeners }, 'challenge').length
 }

@@ -36,7 +36,7 @@ const ban = FilterField(
     ),
   },
   'Temporarily bans client addresses (IPv6: the /64) from the listener, on all nodes. Without `requests` and `errors`, only manual bans apply. A route that sets one of them, or `exempt`, keeps the listener’s other thresholds. Each node counts separately. The listener’s `trustedSources`, the trusted proxies of `clientAddress`, proxies that send PROXY headers, nodes and witnesses are never banned. Automatic bans need no quorum, and reach the other nodes in about a second. With `haechi run`, only the proxy enforces bans, and they end with the process.',
-  { level: 5, guard: 'connection', appliesToRoutes: httpRoutes },
+  { guard: 'connection', appliesToRoutes: httpRoutes },
 )
 
 const challenge = FilterField(
@@ -59,7 +59,7 @@ const challenge = FilterField(
     exempt: Networks('Addresses and prefixes that are never challenged.'),
   },
   'Makes browsers solve a proof-of-work puzzle before their requests are forwarded. Only GET navigations get the page, which is in English or Korean and has its own Content-Security-Policy. It gives up after three rejected solutions. Other clients get 403.',
-  { level: 5, appliesToRoutes: nonRedirectRoutes },
+  { appliesToRoutes: nonRedirectRoutes },
 )
 
 export const abuseSchema = {

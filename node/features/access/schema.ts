@@ -15,7 +15,7 @@ const Networks = (description: string) =>
   Type.Array(Type.String({ pattern: prefixPattern, maxLength: 49 }), { maxItems: 1024, default: [], description })
 
 const Lists = (description: string) =>
-  OptionalField(Type.Array(NameOf('Name of an access list.'), { maxItems: 32, description }), { level: 9 })
+  Type.Optional(Type.Array(NameOf('Name of an access list.'), { maxItems: 32, description }))
 
 const access = FilterField(
   {
@@ -74,7 +74,7 @@ const access = FilterField(
     ),
   },
   'Admits requests by client address and client certificate. On a route, an allow list or `maxRequestsPerSource` replaces the listener’s. The listener’s other restrictions still apply, unless `enabled` is false. Left out: all, or for a route the setting of the listener.',
-  { level: 6, appliesToRoutes: httpRoutes },
+  { appliesToRoutes: httpRoutes },
 )
 
 export const accessSchema = { filters: { access } } satisfies FeatureSchema

@@ -1,7 +1,6 @@
 import test from 'ava'
 import { validateDocument } from '../../config/validate.ts'
 import { challengeOf } from './rules.ts'
-import { newerFields } from '../../config/levels.ts'
 
 const account = { name: 'main', directory: 'https://127.0.0.1/dir', agreeToTerms: true }
 const provider = { name: 'corp', server: '127.0.0.1', zone: 'Example.com.', keyName: 'key', secret: 'c2VjcmV0' }
@@ -80,14 +79,9 @@ test('accounts and providers must be complete, and errors do not repeat secrets'
   t.notRegex(problem!, /hush/)
 })
 
-test('a host outside the zone of its DNS provider is valid, and needs level 9', (t) => {
-  const newer = (host: string): unknown => {
-    const certificates = [{ name: 'shop', hosts: [host] }]
-    const read = validateDocument({ acme: { accounts: [account], dnsProviders: [provider], certificates } })
-    return read.ok ? newerFields(read.document, 8) : read.problems
-  }
-  t.deepEqual(newer('*.example.com'), [])
-  t.deepEqual(newer('*.notexample.com'), [{ field: '/acme/certificates/0', level: 9 }])
+test('a host outside the zone of its DNS provider is valid', (t) => {
+  const certificates = [{ name: 'shop', hosts: ['*.notexample.com'] }]
+  t.true(validateDocument({ acme: { accounts: [account], dnsProviders: [provider], certificates } }).ok)
 })
 
 test('challengeZone must be a GSLB zone, and needs dns-01', (t) => {

@@ -8,7 +8,7 @@ import type { ProblemList } from '../../config/schema/complete.ts'
 import { effectiveDocument, isDisabled } from '../../config/schema/effective.ts'
 import type { ConfigurationDocument, Listener, Problem } from '../../config/schema/document.ts'
 import { readHost } from '../../config/values/host-name.ts'
-import { canonicalName, isInZone, zoneOf } from '../../config/values/zone-name.ts'
+import { canonicalName, zoneOf } from '../../config/values/zone-name.ts'
 import { unknownName } from '../../config/rules/wording.ts'
 import type { FeatureRules } from '../../config/rules/feature.ts'
 
@@ -71,22 +71,6 @@ export const acmeRules: FeatureRules = {
   warnings: unreachableChallenges,
   standaloneErrors: ({ acme }) =>
     acme === undefined ? [] : [{ field: '/acme', message: acmeMessages.needsCluster().text }],
-  levels: [
-    { field: '/acme/certificates', when: (list) => (list as unknown[]).length > 500, level: 6 },
-    {
-      field: '/acme/certificates/[]',
-      when: (one, document) => isDelegatedToProvider(one as AcmeCertificate, document),
-      level: 9,
-    },
-  ],
-}
-
-/** Whether a host is outside the zone of its DNS provider, so that it needs a CNAME. */
-function isDelegatedToProvider(certificate: AcmeCertificate, document: ConfigurationDocument): boolean {
-  const zone = chosen(document.acme!.dnsProviders, certificate.dnsProvider)?.zone
-  if (zone === undefined || challengeOf(certificate, []) !== 'dns-01' || usesOwnZones(certificate, document))
-    return false
-  return certificate.hosts.some((host) => !isInZone(challengeName(host), canonicalName(zone)))
 }
 
 function unreachableChallenges(document: ConfigurationDocument): Problem[] {

@@ -144,24 +144,20 @@ export const AcmeCertificate = Type.Object(
     dnsProvider: Reference(
       'dns-01: name of the DNS provider. Required if there are several. Left out with all hosts in `gslb.zones`: the `dns` listeners publish the records.',
     ),
-    challengeZone: annotated(
-      DnsName(
-        'dns-01: the zone of `gslb.zones` in which the `dns` listeners publish the records, instead of a DNS provider. For each host outside it, `_acme-challenge.HOST` must be a CNAME to a name in it.',
-      ),
-      { level: 9 },
+    challengeZone: DnsName(
+      'dns-01: the zone of `gslb.zones` in which the `dns` listeners publish the records, instead of a DNS provider. For each host outside it, `_acme-challenge.HOST` must be a CNAME to a name in it.',
     ),
-    profile: OptionalField(
+    profile: Type.Optional(
       PrintableText(
         64,
         'Certificate profile that the CA offers, such as `shortlived`. Left out: the default of the CA.',
       ),
-      { level: 9 },
     ),
     keyType: OneOf(['ec-p256', 'ec-p384', 'rsa-2048', 'rsa-4096'], {
       default: 'ec-p256',
       description: 'Type of the private key. Every order gets a new key.',
     }),
-    managedBy: annotated(managedFields.managedBy, { level: 6 }),
+    managedBy: managedFields.managedBy,
   },
   {
     ...closed,
@@ -198,7 +194,7 @@ export const AcmeSettings = Type.Object(
 export type AcmeSettings = Static<typeof AcmeSettings>
 
 export const acmeSchema = {
-  document: { acme: OptionalField(AcmeSettings, { level: 5 }) },
+  document: { acme: Type.Optional(AcmeSettings) },
   patternText,
   durationLimits: { propagationDelay: { minimumMs: 0, maximumMs: 3600_000 } },
 } satisfies FeatureSchema

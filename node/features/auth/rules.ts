@@ -32,14 +32,6 @@ export const authRules: FeatureRules = {
   check: checkAuth,
   submissionErrors: (document, current) => [...secretErrors(document), ...unboundTokens(document, current)],
   warnings: (document) => [...weakHashes(document), ...routesByIdentity(document)],
-  levels: [
-    ...['basic', 'forward'].map((type) => ({
-      field: `/authProviders/${type}`,
-      when: (list: unknown) => (list as unknown[]).length > 64,
-      level: 6,
-    })),
-    { field: '/authProviders/basic/[]/users/[]/passwordHash', when: (hash) => isSha1Hash(hash as string), level: 6 },
-  ],
 }
 
 function checkAuth(document: ConfigurationDocument, out: ProblemList): void {

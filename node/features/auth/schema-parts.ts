@@ -2,7 +2,6 @@
 import Type, { type Static } from 'typebox'
 import { authMessages } from './messages/en.ts'
 import {
-  annotated,
   closed,
   HeaderName,
   managedFields,
@@ -18,7 +17,7 @@ const urlPattern = '^https?://([A-Za-z0-9.-]{1,253}|\\[[0-9A-Fa-f:.]{2,45}\\])(:
 export const authPatternText = { [urlPattern]: authMessages.urlText() }
 
 /** Of the providers that a Kubernetes controller can create. */
-export const managedProviderFields = { managedBy: annotated(managedFields.managedBy, { level: 6 }) }
+export const managedProviderFields = { managedBy: managedFields.managedBy }
 
 export const AuthSecret = (description: string) => Secret('auth-secret', description)
 

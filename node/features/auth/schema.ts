@@ -193,9 +193,7 @@ const AuthProviders = <Others extends TProperties>(others: Others) =>
       basic: Type.Array(BasicProvider, { maxItems: 2048, default: [], description: 'Basic authentication providers.' }),
       signedUrl: Type.Array(SignedUrlProvider, { maxItems: 64, default: [], description: 'Signed URL providers.' }),
       ...others,
-      ldap: OptionalField(Type.Array(LdapProvider, { maxItems: 64, description: 'LDAP providers. Left out: none.' }), {
-        level: 6,
-      }),
+      ldap: Type.Optional(Type.Array(LdapProvider, { maxItems: 64, description: 'LDAP providers. Left out: none.' })),
     },
     {
       ...closed,
@@ -210,7 +208,7 @@ const auth = FilterField(
     claims: ClaimRules('Claims that the user must have. A user without them gets 403.'),
   },
   'Requires authentication. Left out: none, or for a route that of the listener.',
-  { level: 5, appliesToRoutes: nonRedirectRoutes },
+  { appliesToRoutes: nonRedirectRoutes },
 )
 
 /** A document may omit managed providers, and nobody can change them. */
@@ -227,7 +225,6 @@ export const authSchemaWith = <Others extends TProperties>(other: FeatureSchema 
     filters: { auth },
     document: {
       authProviders: OptionalField(AuthProviders(other.providers), {
-        level: 5,
         administratorOnly: {
           forbidden: authMessages.forbidden(),
           skipped: authMessages.scheduleForbidden(),

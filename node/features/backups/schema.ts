@@ -121,7 +121,6 @@ export const backupsSchema = {
           'Scheduled encrypted backups. Only administrators can change them, and not with an API token that is limited to topics.',
       }),
       {
-        level: 7,
         describeEntry: backupsMessages.entry,
         administratorOnly: {
           forbidden: backupsMessages.forbidden(),

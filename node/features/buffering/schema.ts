@@ -30,7 +30,7 @@ const requestBuffering = FilterField(
     }),
   },
   'Reads a request body into memory or onto disk before a member is chosen, and sends it with Content-Length. Left out: a body without a length is read whole only for WSGI servers such as gunicorn, and for at most 200 ms for others. gRPC calls and WebSockets are not buffered. Haechi itself responds to `Expect: 100-continue`, and drops request trailers. `clientIdleTimeout` and `timeouts.request` apply while the body is read. A failed connection is retried with the whole body; once it is sent, `retries.maxBodyBytes` applies.',
-  { level: 7, guard: false, appliesToRoutes: ['pool'], notApplicable: bufferingMessages.noMembers() },
+  { guard: false, appliesToRoutes: ['pool'], notApplicable: bufferingMessages.noMembers() },
 )
 
 const RequestBuffers = Type.Object(
@@ -68,5 +68,5 @@ const RequestBuffers = Type.Object(
 
 export const bufferingSchema = {
   filters: { requestBuffering },
-  document: { requestBuffers: OptionalField(RequestBuffers, { level: 7 }) },
+  document: { requestBuffers: Type.Optional(RequestBuffers) },
 } satisfies FeatureSchema

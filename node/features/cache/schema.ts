@@ -74,7 +74,7 @@ const cache = FilterField(
         description:
           'true: a response without a lifetime is stored even if it is not `public`, and is fresh for a tenth of the time since its `Last-Modified`, at most 24 hours. All clients share it, so do not use this behind a login by cookie or signed URL. It covers the heuristically cacheable statuses of RFC 9110, such as 200, 301 and 404. Once it is turned off, its entries are no longer served. Left out: false.',
       }),
-      { implied: false, level: 8 },
+      { implied: false },
     ),
     staleWhileRevalidate: Duration(
       '0s',
@@ -95,7 +95,7 @@ const cache = FilterField(
     }),
   },
   'Caches responses in memory (RFC 9111). `{}` follows the Cache-Control of the members. A valid CDN-Cache-Control (RFC 9213) replaces Cache-Control and Expires. Compressed forms are stored too, unless the route edits a response header that compression depends on. Setting the clock back keeps no entry fresh, and a forward step of a second or more ages all entries.',
-  { level: 5, guard: false, appliesToRoutes: ['pool'], notApplicable: cacheMessages.nothingToCache() },
+  { guard: false, appliesToRoutes: ['pool'], notApplicable: cacheMessages.nothingToCache() },
 )
 
 const CacheStore = Type.Object(
@@ -126,7 +126,7 @@ const CacheStore = Type.Object(
         description:
           'Cache warming: each node fetches this many of the public objects that the other nodes serve most often. Each `Vary` variant counts. Of a client’s headers, only Accept, Accept-Encoding, Accept-Language, Origin, User-Agent, Save-Data, X-Requested-With, `Sec-CH-*` and `Sec-Fetch-*` are repeated, if `Vary` or the key names them. `setRequest` headers are omitted if they use variables other than `$host`, `$http_host`, `$scheme`, `$port`, `$server_ip`, `$path` and `$client_ip`. A failed fetch is retried after a minute. Left out: 0, which is off.',
       }),
-      { implied: 0, level: 6 },
+      { implied: 0 },
     ),
     warmRequestsPerSecond: OptionalField(
       Type.Integer({
@@ -135,9 +135,9 @@ const CacheStore = Type.Object(
         description:
           'The most requests per second that cache warming sends from one node to members. At most 8 run at a time. A response is stored only if it has the same status as on the other node. A purged object is fetched again within about 30 s. Left out: 20.',
       }),
-      { implied: defaultWarmRequestsPerSecond, level: 6 },
+      { implied: defaultWarmRequestsPerSecond },
     ),
-    disk: OptionalField(DiskCache, { level: 6 }),
+    disk: Type.Optional(DiskCache),
   },
   {
     ...closed,
@@ -147,7 +147,7 @@ const CacheStore = Type.Object(
 
 export const cacheSchema = {
   filters: { cache },
-  document: { cacheStore: OptionalField(CacheStore, { level: 5 }) },
+  document: { cacheStore: Type.Optional(CacheStore) },
   patternText: diskPatternText,
   durationLimits: {
     freshFor: { minimumMs: 0, maximumMs: yearMs },

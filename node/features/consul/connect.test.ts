@@ -16,7 +16,6 @@ import { until } from '../../../testing/until.ts'
 import type { MeshView } from './api-schemas.ts'
 import { certificateState, meshTroubles } from './service/mesh-status.ts'
 import { rootsQuery } from './service/mesh-queries.ts'
-import { newerFields } from '../../config/levels.ts'
 import { makeCertificate } from '../../traffic/certificates/testing/chain.ts'
 import { ConsulService } from './service/service.ts'
 import { memberTlsOf } from '../../traffic/proxy/route/tls-plan.ts'
@@ -261,8 +260,8 @@ test('a CA under an external root keeps all certificates of its RootCert', async
   t.throws(() => read(''), { message: /not valid/ })
 })
 
-test('a port name needs level 7, and is refused for sidecars', (t) => {
+test('a port name is refused for sidecars', (t) => {
   const named = (connect: boolean) => ({ pools: [{ ...pool, discover: [{ ...source, connect, portName: 'http' }] }] })
-  t.deepEqual(newerFields(documentOf(named(false)), 6), [{ field: '/pools/0/discover/0', level: 7 }])
+  t.true(validate(named(false)).ok)
   t.like(validate(named(true)), { problems: [{ field: '/pools/0/discover/0/portName' }] })
 })

@@ -4,7 +4,6 @@ import { coded } from '../../../messages/message.ts'
 import { checkedSources } from '../../config/rules/discovery.ts'
 import type { FeatureRules } from '../../config/rules/feature.ts'
 import type { ProblemList } from '../../config/schema/complete.ts'
-import type { DiscoverySource } from '../../config/schema/discovery.ts'
 import type { ConfigurationDocument, Pool, Problem } from '../../config/schema/document.ts'
 import { consulMessages } from './messages/en.ts'
 
@@ -18,8 +17,6 @@ const meshName = /^(?!\.+$)[\w.-]+$/
 
 const hasOnlySidecars = ({ members, discover = [] }: Pool): boolean =>
   members.length === 0 && discover.length > 0 && discover.every(({ connect }) => connect === true)
-
-const hasNamedPort = ({ type, portName }: DiscoverySource): boolean => type === 'consul' && portName !== undefined
 
 export const consulRules: FeatureRules = {
   check(document, out) {
@@ -43,7 +40,6 @@ export const consulRules: FeatureRules = {
     })
   },
   warnings: plainMemberWarnings,
-  levels: [{ field: '/pools/[]/discover/[]', when: (source) => hasNamedPort(source as DiscoverySource), level: 7 }],
 }
 
 const isImplicitlyPlain = ({ tls, discover = [] }: Pool): boolean =>

@@ -15,7 +15,7 @@ export const ConsulConnection = Type.Object(
       Text(
         'For sources with `connect`: the service name that Haechi has in the mesh, and that intentions refer to. It needs no registration in the catalog. For a second identity, add a second connection. After a change, the previous certificate is used until Consul issues the new one. Left out: haechi.',
       ),
-      { implied: defaultIdentity, level: 6 },
+      { implied: defaultIdentity },
     ),
   },
   { ...closed, description: 'A connection to Consul.' },
@@ -44,7 +44,6 @@ export const consulSchema = {
     connect: Switch(
       false,
       "consul: joins the service mesh. The members are the service's sidecars, reached with mutual TLS and verified by SPIFFE id. The pool’s `tls` cannot turn that off, and applies to its other members. Those on the sidecar ports 21000 to 21255 are never reached in plain text. A `tcp` check without data does not verify a sidecar. There are no members until the first certificate arrives. Cannot be combined with `portName`, `sendProxyProtocol`, UDP, TLS passthrough or kernel forwarding.",
-      { level: 6 },
     ),
   },
 } satisfies FeatureSchema

@@ -1,6 +1,5 @@
 /** The validation of the settings, and the comparison of group names. */
 import test from 'ava'
-import { newerFields } from '../../config/levels.ts'
 import { validateDocument } from '../../config/validate.ts'
 import { normalizeDn } from './dn.ts'
 
@@ -34,12 +33,11 @@ test('DNs are equal in spite of case, spacing and escapes, and an escaped comma 
   t.is(normalizeDn('cn=a,'), undefined)
 })
 
-test('RADIUS can wait two minutes for a push approval from level 7, and LDAP cannot', (t) => {
-  const levelOf = (serverTimeout: string) => {
+test('RADIUS can wait two minutes for a push approval, and LDAP cannot', (t) => {
+  const isValid = (serverTimeout: string) => {
     const radius = { servers: [{ host: 'a' }], secret: 's', serverTimeout }
-    const result = validateDocument({ haechi: 1, directory: { radius, roles: { viewer: ['v'] } } })
-    return result.ok ? (newerFields(result.document, 6)[0]?.level ?? 6) : 'invalid'
+    return validateDocument({ haechi: 1, directory: { radius, roles: { viewer: ['v'] } } }).ok
   }
-  t.deepEqual(['30s', '60s', '2m', '121s'].map(levelOf), [6, 7, 7, 'invalid'])
+  t.deepEqual(['30s', '60s', '2m', '121s'].map(isValid), [true, true, true, false])
   t.deepEqual(faults({ serverTimeout: '31s' }), ['/directory/ldap/serverTimeout'])
 })

@@ -18,7 +18,6 @@ export const directoryRules: FeatureRules = {
     if (durationMs(maxUnverifiedTime) < 2 * durationMs(recheckInterval))
       out.add('/directory/maxUnverifiedTime', directoryMessages.belowRecheck())
   },
-  levels: [{ field: '/directory/radius/serverTimeout', when: (text) => durationMs(text as string) > 30_000, level: 7 }],
   standaloneErrors: ({ directory }) =>
     directory === undefined ? [] : [{ field: '/directory', ...coded('message', directoryMessages.needsCluster()) }],
 }

@@ -87,13 +87,12 @@ const Radius = Type.Object(
       '3s',
       'Time that a server has to respond, before the next server is tried. Push approval needs 60s or more. A request is sent up to three times within it. The console and the CLI wait for all servers, and a request that nobody approves may prompt again at the next one.',
     ),
-    newUsers: OptionalField(
+    newUsers: Type.Optional(
       Type.Array(Text('A user name, or `*` if the servers accept no aliases.', 100), {
         maxItems: 1000,
         description:
           'Once a RADIUS user has TOTP, only these names can sign in for the first time, because others may be aliases. The audit log names refused ones. List `*` if the servers accept no aliases. `kim` and `kim@example.com` are separate users, and once one has TOTP, those without it cannot sign in. Left out: none.',
       }),
-      { level: 7 },
     ),
   },
   {
@@ -139,7 +138,6 @@ export type Directory = Static<typeof Directory>
 export const directorySchema = {
   document: {
     directory: OptionalField(Directory, {
-      level: 6,
       administratorOnly: {
         forbidden: directoryMessages.forbidden(),
         skipped: directoryMessages.scheduleForbidden(),

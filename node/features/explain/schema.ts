@@ -1,7 +1,7 @@
 /** The part of the configuration document about the records of refused and failed requests. */
 import Type from 'typebox'
 import type { FeatureSchema } from '../../config/schema/base/feature.ts'
-import { closed, OptionalField } from '../../config/schema/base/parts.ts'
+import { closed } from '../../config/schema/base/parts.ts'
 import { defaultRetentionDays, maxRetentionDays } from './values.ts'
 
 const FailedRequests = Type.Object(
@@ -19,6 +19,4 @@ const FailedRequests = Type.Object(
   },
 )
 
-export const explainSchema = {
-  document: { failedRequests: OptionalField(FailedRequests, { level: 9 }) },
-} satisfies FeatureSchema
+export const explainSchema = { document: { failedRequests: Type.Optional(FailedRequests) } } satisfies FeatureSchema

@@ -1,6 +1,6 @@
 /** The part of the configuration document about a pool's load forecast. */
 import Type, { type Static } from 'typebox'
-import { annotated, closed, Duration, OptionalField } from '../../config/schema/base/parts.ts'
+import { annotated, closed, Duration } from '../../config/schema/base/parts.ts'
 import type { FeatureSchema } from '../../config/schema/base/feature.ts'
 
 const maxMembers = 20_000
@@ -37,6 +37,6 @@ const ForecastSettings = Type.Object(
 export type ForecastSettings = Static<typeof ForecastSettings>
 
 export const forecastSchema = {
-  pool: { forecast: OptionalField(ForecastSettings, { level: 5 }) },
+  pool: { forecast: Type.Optional(ForecastSettings) },
   durationLimits: { leadTime: { minimumMs: 60_000, maximumMs: 12 * 3600_000 } },
 } satisfies FeatureSchema

@@ -2,7 +2,7 @@
 import Type from 'typebox'
 import { geoMessages } from './messages/en.ts'
 import { FilterField, type FeatureSchema } from '../../config/schema/base/feature.ts'
-import { closed, NameOf, OptionalField } from '../../config/schema/base/parts.ts'
+import { closed, NameOf } from '../../config/schema/base/parts.ts'
 import { httpRoutes } from '../../config/values/route-kinds.ts'
 
 const countryPattern = '^[A-Za-z]{2}$'
@@ -31,23 +31,21 @@ const geo = FilterField(
     }),
   },
   'Allows and denies clients by country and autonomous system. Needs `geoDatabases`. A route’s allow lists replace the listener’s, and deny lists add up. On a layer 4 listener, it applies to connections and sessions. The route tester does not apply it.',
-  { level: 5, appliesToRoutes: httpRoutes },
+  { appliesToRoutes: httpRoutes },
 )
 
 const match = {
-  countries: OptionalField(
+  countries: Type.Optional(
     Type.Array(Country, {
       maxItems: maxCountries,
       description: 'Countries of the client, as ISO 3166-1 codes such as `KR`. Left out or empty: every client.',
     }),
-    { level: 5 },
   ),
-  asns: OptionalField(
+  asns: Type.Optional(
     Type.Array(Asn, {
       maxItems: maxAsns,
       description: 'Autonomous system numbers of the client, without `AS`. Left out or empty: every client.',
     }),
-    { level: 5 },
   ),
 }
 
@@ -57,7 +55,7 @@ export const geoSchema = {
   listener: { geo },
   match,
   document: {
-    geoDatabases: OptionalField(
+    geoDatabases: Type.Optional(
       Type.Object(
         {
           country: Database(
@@ -71,7 +69,6 @@ export const geoSchema = {
             'The databases of country and ASN rules. A new database also applies to open HTTP connections. An unknown address, or one with a damaged record, matches neither `match.countries` nor `match.asns`, and has empty `$geo_country` and `$geo_asn`.',
         },
       ),
-      { level: 5 },
     ),
   },
   patternText: { [countryPattern]: geoMessages.expectedCountry() },

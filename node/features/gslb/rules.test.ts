@@ -1,5 +1,4 @@
 import test from 'ava'
-import { newerFields } from '../../config/levels.ts'
 import { validateInput } from '../../config/typed.ts'
 
 const zone = { name: 'example.test', nameServers: ['ns.example.net'] }
@@ -123,10 +122,4 @@ test('DNS-01 needs no provider for hosts in the zones, but a dns listener', (t) 
   t.deepEqual(problemsOf({ ...listeners(dns), acme: acme('*.example.test') }), [])
   t.regex(problemsOf({ ...listeners(), acme: acme('*.example.test') }).join(), /challenge: .*dns/)
   t.regex(problemsOf({ ...listeners(dns), acme: acme('*.example.net') }).join(), /dnsProvider: /)
-})
-
-test('the section and the protocol need level 5', (t) => {
-  const result = validateInput(listeners(dns))
-  const fields = result.ok ? newerFields(result.document, 4).map(({ field }) => field) : []
-  t.deepEqual(fields.toSorted(), ['/gslb', '/listeners/0/protocol'])
 })

@@ -160,7 +160,7 @@ export type Gslb = Static<typeof Gslb>
 export const defaultResponsesPerSecond = 1000
 
 export const gslbSchema = {
-  document: { gslb: OptionalField(Gslb, { level: 5 }) },
+  document: { gslb: Type.Optional(Gslb) },
   listener: {
     responsesPerSecond: OptionalField(
       Type.Integer({
@@ -169,7 +169,7 @@ export const gslbSchema = {
         description:
           'dns: response rate limit over UDP, per client network (/24, /56), response and node. Every second limited response is sent truncated, so that a real client retries over TCP. 0: no limit. Left out: 1000.',
       }),
-      { appliesTo: ['dns'], implied: defaultResponsesPerSecond, level: 5 },
+      { appliesTo: ['dns'], implied: defaultResponsesPerSecond },
     ),
   },
   patternText: { [zoneNamePattern]: gslbMessages.expectedName() },

@@ -3,7 +3,6 @@ import { rulesMessages } from '../../../messages/en/rules.ts'
 import { checkedSources } from '../../config/rules/discovery.ts'
 import type { FeatureRules } from '../../config/rules/feature.ts'
 import { readAddressRange } from '../../config/values/address-range.ts'
-import { isOlderProfile } from '../../config/values/tls-policy.ts'
 import { controllerErrors } from './controller-rules.ts'
 import { kubernetesMessages } from './messages/en.ts'
 
@@ -13,10 +12,6 @@ const sourceFields = { required: ['connection', 'namespace', 'service'], optiona
 const label = /^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$/
 
 export const kubernetesRules: FeatureRules = {
-  levels: [
-    { field: '/discovery/kubernetes/[]/controller/policy/tls/profile', when: isOlderProfile, level: 7 },
-    { field: '/discovery/kubernetes/[]/controller/policy/accessLog/format', value: 'haproxy', level: 10 },
-  ],
   check(document, out) {
     for (const [index, { controller }] of (document.discovery?.kubernetes ?? []).entries()) {
       if (controller === undefined) continue

@@ -1,5 +1,5 @@
 /** Connections to Kubernetes with their controllers, and the settings of a Kubernetes source. */
-import Type, { type Static, type TSchema } from 'typebox'
+import Type, { type Static } from 'typebox'
 import { ClientAddress, ProxyProtocol, TrustedSources } from '../../config/schema/base/client-address.ts'
 import { HeaderEdits } from '../../config/schema/base/headers.ts'
 import { connectionFields, Text } from '../../config/schema/base/connection.ts'
@@ -19,8 +19,6 @@ import { AccessLog } from '../../config/schema/base/observation.ts'
 import { ListenerTls } from '../../config/schema/base/tls.ts'
 import { Waf } from '../waf/exports.ts'
 
-const Level6 = <Schema extends TSchema>(schema: Schema) => OptionalField(schema, { level: 6 })
-const Level7 = <Schema extends TSchema>(schema: Schema) => OptionalField(schema, { level: 7 })
 const Printable = (maxLength: number, options: { readonly description?: string } = {}) =>
   Type.String({ pattern: printablePattern, minLength: 1, maxLength, ...options })
 const Switch = (description: string) =>
@@ -56,10 +54,10 @@ const ListenerPolicy = Type.Object(
       }),
       { unit: 'bytes' },
     ),
-    headers: Level7(HeaderEdits),
-    clientAddress: Level7(ClientAddress),
-    proxyProtocol: OptionalField(ProxyProtocol, { level: 7, implied: 'off' }),
-    trustedSources: Level7(TrustedSources),
+    headers: Type.Optional(HeaderEdits),
+    clientAddress: Type.Optional(ClientAddress),
+    proxyProtocol: OptionalField(ProxyProtocol, { implied: 'off' }),
+    trustedSources: Type.Optional(TrustedSources),
     waf: Waf,
     accessLog: Type.Optional(AccessLog),
   },
@@ -143,14 +141,14 @@ export const KubernetesController = Type.Object(
       description:
         'pods: traffic goes to pod addresses, which requires routes to the pod network. node-ports: it goes to the node port of the Service on the `InternalIP` of every Kubernetes node, except those being deleted, tainted `ToBeDeletedByClusterAutoscaler` or labelled `node.kubernetes.io/exclude-from-external-load-balancers`. Health checks then select the nodes, so traffic survives a lost control plane; only unchecked UDP ports follow `Ready`. With `externalTrafficPolicy: Local`, the check asks `healthCheckNodePort`. The backends of Ingresses need node ports too, affinity selects a node instead of a pod, and a change of nodes creates a revision.',
     }),
-    namedPools: Level6(
+    namedPools: Type.Optional(
       Type.Array(NamedPool, {
         maxItems: 32,
         description: 'Further address pools, which a Service selects with the annotation `metallb.io/address-pool`.',
       }),
     ),
     forward: annotated(
-      Level6(
+      Type.Optional(
         Type.Union([Type.Literal('proxy'), Type.Literal('nat'), Type.Literal('direct')], {
           description:
             'Forwarding mode of Services without the annotation `haechi/forward`. nat and direct keep the client address, and send traffic to the Kubernetes nodes. nat: the nodes must route responses through Haechi. direct: they must be on the VIP’s network. Left out: proxy.',
@@ -158,12 +156,12 @@ export const KubernetesController = Type.Object(
       ),
       { implied: 'proxy' },
     ),
-    gatewayControllerName: Level6(
+    gatewayControllerName: Type.Optional(
       Printable(253, {
         description: 'The `controllerName` of the GatewayClasses to serve. Left out: `haechi.io/CLASS`.',
       }),
     ),
-    externalAuthUrls: Level6(
+    externalAuthUrls: Type.Optional(
       Type.Array(Printable(2000), {
         maxItems: 64,
         description:
@@ -175,24 +173,24 @@ export const KubernetesController = Type.Object(
         description:
           'ingress-nginx: all Ingresses get that controller’s forwarding headers, request buffering, HSTS and redirect to HTTPS, and pods do not get Basic passwords. The console and `haechi kubernetes connect` select it for a new controller. Left out: none.',
       }),
-      { level: 7, implied: 'none' },
+      { implied: 'none' },
     ),
-    sharedHosts: Level7(
+    sharedHosts: Type.Optional(
       Type.Array(SharedHost, {
         maxItems: 256,
         description:
           'The most specific entry applies to a host. The namespace of the oldest Ingress with `tls` supplies the certificate. Canaries and `auth-url` stay within their namespace. When an entry is removed, the namespace of the oldest served Ingress keeps the host. Left out: each host belongs to one namespace.',
       }),
     ),
-    sharedCaSecrets: Level7(
+    sharedCaSecrets: Type.Optional(
       Type.Array(Printable(317), {
         maxItems: 64,
         description:
           'Secrets, as `NAMESPACE/NAME`, whose `ca.crt` and `ca.crl` any Ingress may use in `auth-tls-secret` and `proxy-ssl-secret`. Other namespaces never get their private keys. Left out: none.',
       }),
     ),
-    policy: Level6(ListenerPolicy),
-    acme: Level6(ControllerAcme),
+    policy: Type.Optional(ListenerPolicy),
+    acme: Type.Optional(ControllerAcme),
   },
   {
     ...closed,

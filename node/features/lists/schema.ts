@@ -24,7 +24,7 @@ const ListSource = Type.Object(
       NameOf(
         'The CA in the certificate store that must have issued the certificates of the https servers in `urls`. Left out: the system’s CAs.',
       ),
-      { refersTo: 'authority', level: 10 },
+      { refersTo: 'authority' },
     ),
     select: Type.Optional(
       TextLine(
@@ -51,10 +51,7 @@ export const listsSchema = {
         description:
           'Lists that the leader downloads for the cluster, through the outbound proxy. Only administrators can change this.',
       }),
-      {
-        level: 9,
-        administratorOnly: { forbidden: listsMessages.forbidden(), skipped: listsMessages.scheduleForbidden() },
-      },
+      { administratorOnly: { forbidden: listsMessages.forbidden(), skipped: listsMessages.scheduleForbidden() } },
     ),
   },
   patternText: { [urlPattern]: listsMessages.url() },

@@ -57,7 +57,7 @@ const ForwardProvider = Type.Object(
       description:
         'Headers of a 2xx response that members get as request headers. Headers of these names from clients are removed.',
     }),
-    renamedHeaders: OptionalField(
+    renamedHeaders: Type.Optional(
       Type.Array(
         Type.Object(
           { from: HeaderName('Header of the service’s response.'), to: HeaderName('Request header that members get.') },
@@ -69,12 +69,10 @@ const ForwardProvider = Type.Object(
             'Like `identityHeaders`, for headers that members expect under another name. Headers from clients with a name in `to` are removed.',
         },
       ),
-      { level: 8 },
     ),
     originalHeaders: Switch(
       false,
       'true: the subrequest also has X-Original-URI, X-Original-URL and X-Original-Method, as services written for nginx expect.',
-      { level: 6 },
     ),
     signInUrl: Type.Optional(
       Type.String({
@@ -137,7 +135,6 @@ const OidcProvider = Type.Object(
     useRefreshTokens: Switch(
       true,
       'Whether a refresh token from the provider is used to extend the session and to check the user again. Set it to false if several `haechi run` processes serve one host, because they do not coordinate. See docs/filters/login.md.',
-      { level: 6 },
     ),
     maxSessionLifetime: OptionalField(
       Type.String({
@@ -145,7 +142,7 @@ const OidcProvider = Type.Object(
         description:
           'Time from a login after which a session ends in spite of refreshes. Left out: 168h, or `sessionLifetime` if that is longer.',
       }),
-      { implied: impliedMaxSessionLifetime, level: 6 },
+      { implied: impliedMaxSessionLifetime },
     ),
     claims: ClaimRules('Claims that every user must have. A user without them gets 403 and no session.'),
     claimHeaders: ClaimHeaders,

@@ -9,12 +9,7 @@ import type { ProblemList } from '../../config/schema/complete.ts'
 import type { ConfigurationDocument } from '../../config/schema/document.ts'
 import { checkNetwork } from '../../config/values/cidr.ts'
 import { compilePattern } from '../../config/values/pattern.ts'
-import {
-  hasLevel7Variable,
-  hasLevel9Variable,
-  parseRequestTemplate,
-  variablesIn,
-} from '../../config/values/variables.ts'
+import { parseRequestTemplate, variablesIn } from '../../config/values/variables.ts'
 import type { Steps } from '../../base/slices/steps.ts'
 import { entriesPerStep, identityOf, keyOf, kindOf } from './entries.ts'
 import { mapsMessages } from './messages/en.ts'
@@ -28,17 +23,9 @@ export const mapsRules: FeatureRules = {
   checkInSteps: checkMaps,
   warnings: (document) =>
     idleRouteFields(document, (_field, kind) => (kind === 'rewrite.last' ? mapsMessages.skipped() : undefined)),
-  levels: [
-    { field: '/maps/[]', when: (map) => templatesOfMap(map as NamedMap).some(hasLevel7Variable), level: 7 },
-    { field: '/maps/[]', when: (map) => templatesOfMap(map as NamedMap).some(hasLevel9Variable), level: 9 },
-  ],
 }
 
 const templatesOf = templateFinder((text) => text.includes('{map.'))
-
-function templatesOfMap({ key = '', default: fallback = '', variables, entries }: NamedMap): string[] {
-  return variables === true ? [key, fallback, ...entries.map(({ value }) => value)] : [key]
-}
 
 interface Contents {
   patterns: number

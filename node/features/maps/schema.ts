@@ -65,7 +65,7 @@ export const mapsSchema = {
         maxItems: mapLimits.maps,
         description: 'Lookup tables for the variable `${map.NAME}`, for the `poolMap` of routes, and for scripts.',
       }),
-      { level: 6, describeEntry: mapsMessages.named },
+      { describeEntry: mapsMessages.named },
     ),
   },
 } satisfies FeatureSchema

@@ -151,7 +151,6 @@ export const monitorsSchema = {
         description: 'Synthetic monitors. Only administrators can change those with `secrets` or without `listener`.',
       }),
       {
-        level: 6,
         describeEntry: monitorMessages.entry,
         administratorOnly: {
           forbidden: monitorMessages.forbidden(),

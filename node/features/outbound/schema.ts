@@ -50,7 +50,6 @@ export type OutboundProxy = Static<typeof OutboundProxy>
 export const outboundSchema = {
   document: {
     outboundProxy: OptionalField(OutboundProxy, {
-      level: 7,
       administratorOnly: { forbidden: outboundMessages.forbidden(), skipped: outboundMessages.scheduleForbidden() },
     }),
   },

@@ -29,12 +29,11 @@ export const scriptSchema = {
   document: {
     scripts: OptionalField(
       Type.Array(Script, { maxItems: scriptLimits.scripts, description: 'Scripts that listeners and routes can run.' }),
-      { level: 6, describeEntry: scriptsMessages.entry, administratorOnly },
+      { describeEntry: scriptsMessages.entry, administratorOnly },
     ),
   },
   filters: {
     scripts: OptionalField(ScriptNames, {
-      level: 6,
       guard: 'request',
       administratorOnly,
       appliesToRoutes: nonRedirectRoutes,

@@ -16,7 +16,7 @@ const Selection = OneOf(['auto', 'client', 'round-robin'], {
 
 export const snatSchema = {
   pool: {
-    sourceAddresses: OptionalField(SourceAddresses, { level: 6 }),
-    sourceAddressSelection: OptionalField(Selection, { implied: 'auto', level: 7 }),
+    sourceAddresses: Type.Optional(SourceAddresses),
+    sourceAddressSelection: OptionalField(Selection, { implied: 'auto' }),
   },
 } satisfies FeatureSchema

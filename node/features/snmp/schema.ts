@@ -104,7 +104,6 @@ export type Snmp = Static<typeof Snmp>
 export const snmpSchema = {
   document: {
     snmp: OptionalField(Snmp, {
-      level: 6,
       administratorOnly: { forbidden: snmpMessages.forbidden(), skipped: snmpMessages.scheduleForbidden() },
     }),
   },

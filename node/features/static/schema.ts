@@ -82,7 +82,6 @@ const StaticFiles = Type.Object(
 export const staticSchema = {
   route: {
     static: OptionalField(StaticFiles, {
-      level: 6,
       appliesToRoutes: contentRoutes,
       administratorOnly: {
         forbidden: staticFilesMessages.forbidden(),

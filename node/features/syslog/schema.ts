@@ -31,7 +31,7 @@ const Collector = Type.Object(
         description:
           'The header of each message. haproxy: HAProxy’s default header (RFC 3164 without a host name), with the tag `haproxy` on access lines. The listener’s `accessLog` sets the format of the line itself. Left out: rfc5424.',
       }),
-      { implied: 'rfc5424', level: 10 },
+      { implied: 'rfc5424' },
     ),
     facility: OptionalField(
       Type.Integer({ minimum: 0, maximum: 23, description: 'Facility of RFC 5424. Left out: 16, which is local0.' }),
@@ -81,7 +81,6 @@ const Syslog = Type.Object(
 export const syslogSchema = {
   document: {
     syslog: OptionalField(Syslog, {
-      level: 7,
       administratorOnly: { forbidden: syslogMessages.forbidden(), skipped: syslogMessages.scheduleForbidden() },
     }),
   },

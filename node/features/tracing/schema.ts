@@ -62,7 +62,6 @@ export type Tracing = Static<typeof Tracing>
 export const tracingSchema = {
   document: {
     tracing: OptionalField(Tracing, {
-      level: 5,
       administratorOnly: { forbidden: tracingMessages.forbidden(), skipped: tracingMessages.scheduleForbidden() },
     }),
   },

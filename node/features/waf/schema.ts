@@ -35,30 +35,28 @@ export const WafExclusion = Type.Object(
         description: 'Instead of `rule`: all rules with this tag, such as `attack-sqli`.',
       }),
     ),
-    profile: OptionalField(
+    profile: Type.Optional(
       Type.String({
         pattern: wafProfilePattern,
         maxLength: 63,
         description:
           'Instead of `rule`: an application profile. Built in: `git`, `registry`, `s3`, `rest`. Others, such as `wordpress`, come from the rule set. CRS 3 includes them; in CRS 4, `plugins/NAME-rule-exclusions-before.conf` is the profile `NAME`. An unknown profile is refused, or with a `ruleSet` reported in the status and the log.',
       }),
-      { level: 8 },
     ),
-    freeText: OptionalField(
+    freeText: Type.Optional(
       Type.String({
         pattern: wafFieldPattern,
         maxLength: 136,
         description:
           'Instead of `rule`: no rule inspects the value of `arg:NAME`, `header:NAME` or `cookie:NAME`. `*` stands for one array index or id. See docs/filters/waf.md.',
       }),
-      { level: 8 },
     ),
     files: OptionalField(
       Type.Boolean({
         description:
           'Instead of `rule`: with `true`, bodies are files of any type and size, and are not inspected, not even forms or JSON. The request line and headers still are. A PUT may have any file extension.',
       }),
-      { implied: false, level: 8 },
+      { implied: false },
     ),
     maxInspectedBytes: OptionalField(
       Type.Integer({
@@ -66,7 +64,7 @@ export const WafExclusion = Type.Object(
         description:
           "Instead of `rule`: a higher limit than the WAF's `maxInspectedBytes`, for large forms. The whole body is inspected. If several entries match, the highest holds.",
       }),
-      { level: 9, unit: 'bytes' },
+      { unit: 'bytes' },
     ),
     path: Type.Optional(
       Type.String({
@@ -76,14 +74,13 @@ export const WafExclusion = Type.Object(
           'Only for this path and the paths below it, however the client percent-encodes them. `*` is refused, or logged if it is already stored. A request with `..` or `%25` in its path gets no exclusion that has a path. Left out: every path.',
       }),
     ),
-    pathPattern: OptionalField(
+    pathPattern: Type.Optional(
       Type.String({
         pattern: pathPattern,
         maxLength: 512,
         description:
           'Instead of `path`: the same, but a segment `*` matches any one segment. That segment must have no `;`, backslash, or encoded `/`, `?` or `#`. Only a final `*` matches a script, such as `login.php`.',
       }),
-      { level: 8 },
     ),
     target: Type.Optional(
       Type.String({
@@ -93,30 +90,27 @@ export const WafExclusion = Type.Object(
           'The rule skips only this part of the request: `arg:NAME`, `header:NAME` or `cookie:NAME`; without a name, all of that kind. JSON values have names such as `json.user.name`. Left out: the rule is off.',
       }),
     ),
-    host: OptionalField(
+    host: Type.Optional(
       Type.String({
         pattern: wafHostPattern,
         maxLength: 253,
         description:
           'Only for requests to this host, in any letter case and with any port. A trailing dot and X-Forwarded-Host are ignored. Clients choose the host, so this separates sites only if routes or members tell them apart by it. Left out: every host.',
       }),
-      { level: 8 },
     ),
-    method: OptionalField(
+    method: Type.Optional(
       Type.String({
         pattern: methodPattern,
         description: 'Only for requests with this method, such as `PUT`. Left out: every method.',
       }),
-      { level: 9 },
     ),
-    contentType: OptionalField(
+    contentType: Type.Optional(
       Type.String({
         pattern: wafContentTypePattern,
         maxLength: 80,
         description:
           'Only for requests with this media type, such as `text/calendar` or `image/*`; `none` means without a Content-Type. The header may have any letter case, and parameters without `/` or `,`. Clients choose the type, so this protects only an application that respects it. Left out: every type.',
       }),
-      { level: 9 },
     ),
   },
   {
@@ -192,7 +186,7 @@ export const Waf = FilterField(
     }),
   },
   'Web application firewall: inspects requests with ModSecurity and the OWASP Core Rule Set.',
-  { level: 5, appliesToRoutes: nonRedirectRoutes },
+  { appliesToRoutes: nonRedirectRoutes },
 )
 
 const WafEngine = Type.Object(
@@ -209,7 +203,7 @@ const WafEngine = Type.Object(
         description:
           'Whether requests that no rule can match skip ModSecurity. Verdicts stay the same. Multipart, XML, bodies above 128 KiB and unusual encodings always get the full inspection. So does a request that reaches an unsupported part of a rule, such as `t:md5`, `allow`, or more than 16 `@ipMatch` lists. ModSecurity rechecks an engine’s first 10 screened requests, and then 1 in 500. If it disagrees, which is a bug to report, the node raises `node-degraded` and turns the screen off until the rules or this field change, or it restarts. Left out: true.',
       }),
-      { implied: true, level: 7 },
+      { implied: true },
     ),
     maxQueuedRequests: Type.Integer({
       minimum: 1,
@@ -236,7 +230,7 @@ export const wafSchema = {
   listener: {
     defaultPoolWafExclusions: OptionalField(
       Exclusions('WAF exclusions only for requests that match no route, in addition to `waf.exclusions`.'),
-      { level: 8, appliesTo: httpProtocols },
+      { appliesTo: httpProtocols },
     ),
   },
   route: {
@@ -244,10 +238,10 @@ export const wafSchema = {
       Exclusions(
         "WAF exclusions only for this route, in addition to those of its own or the listener's `waf`. An ambiguous path gets 400 if it would gain those of another route to the same pool.",
       ),
-      { level: 8, appliesToRoutes: nonRedirectRoutes },
+      { appliesToRoutes: nonRedirectRoutes },
     ),
   },
-  document: { wafEngine: OptionalField(WafEngine, { level: 5 }) },
+  document: { wafEngine: Type.Optional(WafEngine) },
   patternText: {
     [wafContentTypePattern]: wafMessages.contentTypePattern(),
     [wafHostPattern]: wafMessages.hostPattern(),

@@ -25,7 +25,6 @@ function conflictsOf(pool: Pool): string[] {
 }
 
 export const singleActiveRules: FeatureRules = {
-  levels: [{ field: '/pools/[]/balance', value: 'single-active', level: 7 }],
   check(document, out) {
     const fields = new Map<string | undefined, string>()
     for (const [index, pool] of document.pools.entries()) {

@@ -73,10 +73,9 @@ const PoolXds = Type.Object(
 export const xdsSchema = {
   document: {
     xds: OptionalField(Xds, {
-      level: 6,
       administratorOnly: { forbidden: xdsMessages.forbidden(), skipped: xdsMessages.scheduleForbidden() },
     }),
   },
-  pool: { xds: OptionalField(PoolXds, { level: 6 }) },
+  pool: { xds: Type.Optional(PoolXds) },
   patternText: { [secretPattern]: xdsMessages.secret(), [hostPattern]: xdsMessages.host() },
 } satisfies FeatureSchema

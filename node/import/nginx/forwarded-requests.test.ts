@@ -1,6 +1,5 @@
 /** What members and clients get through an imported nginx file. */
 import test from 'ava'
-import { newerFields } from '../../config/levels.ts'
 import type { ConfigurationDocument } from '../../config/schema/document.ts'
 import { FakeProxy } from '../../traffic/proxy/testing/fake-transport.ts'
 import { noFiles } from '../draft/files.ts'
@@ -40,14 +39,6 @@ test('bug: only a location that sets Upgrade opens a tunnel to its member', (t) 
     member.receives(`HTTP/1.1 101 Switching Protocols\r\n${handshake}\r\n`)
     t.is(client.sent.slice(9, 12), status)
   }
-})
-
-test('removing Upgrade needs level 9, and an import for an older cluster reports that it stays', (t) => {
-  const server = `location / { ${pass} }`
-  t.like(newerFields(imported(server).document, 8), [{ field: '/listeners/0/routes/1/headers/removeRequest/0' }])
-  const older = imported(server, 8)
-  t.deepEqual(newerFields(older.document, 8), [])
-  t.true(older.codes.includes('nginx.upgradesPassed'))
 })
 
 test('bug: `Host $host` does not refuse an HTTP/1.0 request without Host', (t) => {

@@ -3,7 +3,6 @@ import { once } from 'node:events'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import test from 'ava'
-import { newerFields } from '../../config/levels.ts'
 import { validateDocument } from '../../config/validate.ts'
 import { conditions } from '../../observe/conditions.ts'
 import { withoutSecrets } from '../support/cleaned.ts'
@@ -116,14 +115,13 @@ test('a response that quotes the key or the URL is shown without them', async (t
   t.is(answer?.text, 'HTTP 400 Bad Request [removed] /hook?sig=[removed]')
 })
 
-test('the routing key belongs to PagerDuty, needs level 5, and is left out of support bundles', (t) => {
+test('the routing key belongs to PagerDuty, and is left out of support bundles', (t) => {
   const read = (more: object) =>
     validateDocument({ haechi: 1, alarms: { webhooks: [{ name: 'a', url: 'https://example.com/', ...more }] } })
   for (const wrong of [{ format: 'pagerduty' }, { format: 'slack', routingKey }])
     t.like(read(wrong), { problems: [{ field: '/alarms/webhooks/0/routingKey' }] })
   const result = read({ format: 'pagerduty', routingKey })
   if (!result.ok) return t.fail()
-  t.is(newerFields(result.document, 4).length, 2)
   t.false(JSON.stringify(withoutSecrets(result.document, () => undefined)).includes(routingKey))
 })
 

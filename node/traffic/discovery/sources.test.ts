@@ -9,7 +9,6 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { untilWith } from '../../../testing/until.ts'
 import { withOpenedPasswords, withSealedPasswords } from '../certificates/passwords.ts'
 import { sealerOf } from '../certificates/seal.ts'
-import { newerFields } from '../../config/levels.ts'
 import type { ConfigurationDocument } from '../../config/schema/document.ts'
 import { validateDocument } from '../../config/validate.ts'
 import { withUpdates, type DiscoveryResults, type DiscoveryUpdate } from '../../state/discovery.ts'
@@ -68,12 +67,6 @@ test('the rules name the field at fault', (t) => {
   t.deepEqual(fieldsOf(inputOf({ maxConnections: 5 }, { queue: {} })), [])
   const listeners = [{ name: 'l', vip: 'v', port: 80, protocol: 'tcp', forward: 'nat', pool: 'web' }]
   t.deepEqual(fieldsOf({ ...inputOf(), vips: [{ name: 'v', address: '10.9.0.1' }], listeners }), ['/listeners/0/pool'])
-  t.deepEqual(
-    newerFields(documentOf(), 4)
-      .map(({ field }) => field)
-      .toSorted(),
-    ['/discovery', '/pools/0/discover'],
-  )
 })
 
 test('a token is sealed, opened for the connection and for backups, and kept out of messages and bundles', (t) => {

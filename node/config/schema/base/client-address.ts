@@ -51,5 +51,5 @@ export const ClientAddress = Type.Object(
 )
 
 export const clientAddressFields = {
-  clientAddress: OptionalField(ClientAddress, { level: 6, guard: 'request', appliesTo: httpProtocols }),
+  clientAddress: OptionalField(ClientAddress, { guard: 'request', appliesTo: httpProtocols }),
 }

@@ -1,6 +1,6 @@
 /** The part of the configuration document about a pool's adaptive concurrency limit. */
 import Type from 'typebox'
-import { annotated, closed, OptionalField } from './parts.ts'
+import { annotated, closed } from './parts.ts'
 
 const ConcurrencyLimit = Type.Object(
   {
@@ -36,4 +36,4 @@ const ConcurrencyLimit = Type.Object(
   },
 )
 
-export const poolConcurrencyFields = { concurrencyLimit: OptionalField(ConcurrencyLimit, { level: 5 }) }
+export const poolConcurrencyFields = { concurrencyLimit: Type.Optional(ConcurrencyLimit) }

@@ -43,7 +43,7 @@ const enabled = annotated(
 export const FilterField = <Properties extends TProperties>(
   properties: Properties,
   description: string,
-  annotations: Required<Pick<Annotations, 'level' | 'appliesToRoutes'>> & Pick<Annotations, 'guard' | 'notApplicable'>,
+  annotations: Required<Pick<Annotations, 'appliesToRoutes'>> & Pick<Annotations, 'level' | 'guard' | 'notApplicable'>,
 ) =>
   annotated(Type.Optional(Type.Object({ enabled, ...properties }, { ...closed, description })), {
     guard: 'request',

@@ -1,6 +1,6 @@
 /** Configuration schema for header edits. */
 import Type, { type Static } from 'typebox'
-import { closed, headerNamePattern, headerValuePattern, OptionalField, Switch, TextLine } from './parts.ts'
+import { closed, headerNamePattern, headerValuePattern, Switch, TextLine } from './parts.ts'
 import { headerPurposes, HeaderSecret, MaybeCredential } from './secret.ts'
 
 export const statusPattern = '^[1-5]([0-9]{2}|xx)$'
@@ -8,7 +8,7 @@ export const statusPattern = '^[1-5]([0-9]{2}|xx)$'
 export const FieldName = (description: string) =>
   Type.String({ pattern: headerNamePattern, minLength: 1, maxLength: 128, description })
 
-export const ReplyHeaders = OptionalField(
+export const ReplyHeaders = Type.Optional(
   Type.Array(
     Type.Object(
       {
@@ -23,7 +23,6 @@ export const ReplyHeaders = OptionalField(
         'Additional headers of this response, at most 8 KiB in total. Cache-Control and Retry-After replace Haechi’s own. A header that `headers.setResponse` or a filter adds replaces one of the same name, except Set-Cookie. Content-Type, X-Haechi-* and the framing headers are reserved.',
     },
   ),
-  { level: 9 },
 )
 export type ReplyHeaders = Static<typeof ReplyHeaders>
 
@@ -43,11 +42,8 @@ const SetHeader = Type.Object(
     append: Switch(
       false,
       'true: the header is added, and existing headers of that name stay. The name may then be repeated in the list. In the console, start the line with `+`.',
-      { level: 6 },
     ),
-    omitEmpty: Switch(false, 'true: the header is not added if its value is empty. In the console: `Name?: value`.', {
-      level: 6,
-    }),
+    omitEmpty: Switch(false, 'true: the header is not added if its value is empty. In the console: `Name?: value`.'),
   },
   { ...closed, description: 'A header to set. Without `append`, it replaces all existing headers of that name.' },
 )
@@ -57,26 +53,23 @@ const SetResponseHeader = Type.Object(
     membersOnly: Switch(
       false,
       'true: redirects, errors and other responses that Haechi generates do not get the header. In the console: `[members] Name: value`.',
-      { level: 7 },
     ),
-    statuses: OptionalField(
+    statuses: Type.Optional(
       Type.Array(Type.String({ pattern: statusPattern, maxLength: 3 }), {
         maxItems: 32,
         description:
           'Status codes or classes that get the header, such as `301` or `2xx`. Of several entries that replace a header, the first that applies is used. In the console: `[2xx 301] Name: value`. Left out: every status.',
       }),
-      { level: 6 },
     ),
   },
   { ...closed, description: 'A header to set. Without `append`, it replaces all existing headers of that name.' },
 )
 const NamePatterns = (subject: string) =>
-  OptionalField(
+  Type.Optional(
     Type.Array(TextLine(512, ''), {
       maxItems: 16,
       description: `Case-insensitive regular expressions, such as \`^x-internal-\`. ${subject} with a matching name are removed. The patterns of both listener and route apply. Headers that you set stay.`,
     }),
-    { level: 7 },
   )
 export const HeaderEdits = Type.Object(
   {

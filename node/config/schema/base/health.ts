@@ -231,28 +231,25 @@ export const HealthCheck = Type.Object(
       Port('Port that is probed, unless the member has a `checkPort`. Left out: the port of the member.'),
     ),
     downInterval: optionalDuration('Time between two probes of a member that is down. Left out: `interval`.'),
-    fastInterval: annotated(
-      optionalDuration(
-        'Pause before the next probe while a member is about to go down or come up. Left out: the normal interval applies.',
-      ),
-      { level: 8 },
+    fastInterval: optionalDuration(
+      'Pause before the next probe while a member is about to go down or come up. Left out: the normal interval applies.',
     ),
     connectTimeout: annotated(
       optionalDuration(
         'The part of `timeout` within which the TCP connection must be established. Not for udp, radius and script checks. Left out: `timeout`.',
       ),
-      { appliesTo: connectingChecks, level: 8 },
+      { appliesTo: connectingChecks },
     ),
     protocol: OptionalField(
       OneOf(['http1', 'http2', 'auto'], {
         description:
           'http, https: the HTTP version of the probe. auto (https only): the member chooses by ALPN. Left out: `protocol` of the pool if the probe goes to the traffic port, else http1.',
       }),
-      { appliesTo: httpChecks, level: 5 },
+      { appliesTo: httpChecks },
     ),
     service: OptionalField(
       TextLine(256, 'grpc: the service whose health is requested. Left out: the server as a whole.'),
-      { appliesTo: ['grpc'], level: 5 },
+      { appliesTo: ['grpc'] },
     ),
     ...protocolCheckFields,
   },
@@ -281,7 +278,7 @@ export const PassiveHealth = Type.Object(
         description:
           'For `failures`: the number of client addresses (IPv6: /64 networks) that they must come from, so that one client cannot eject a member. Above 1, a member is ejected only if it goes on failing while the others succeed, and returns early if all others fail. Left out: 1.',
       }),
-      { implied: 1, level: 9 },
+      { implied: 1 },
     ),
     statuses: Type.String({
       default: defaultFailures,
@@ -416,7 +413,6 @@ export const poolHealthFields = {
   serveWhenSlow: Switch(
     false,
     'While no member passes its health check, members that accept the check’s connection but respond too late stay up. Does not apply to udp, radius and script checks. Cannot be combined with a check of a `role`. They keep their persistent clients, count as up for tracking pools, and go down when any member passes, even a backup. Requests to one that hangs wait for `serverIdleTimeout`. Members that are slow for all nodes move no VIP. The API shows them with `slow: true`.',
-    { level: 8 },
   ),
   slowStart: optionalDuration(
     'Time over which a member’s weight ramps up from one eighth to its full value after it comes up. After a node starts, members whose first result is up skip it. Refused with first-available and single-active. Left out: the full weight applies immediately.',
@@ -427,16 +423,14 @@ export const poolHealthFields = {
   closeOnDown: Switch(
     false,
     'Whether the open connections of a member are closed when its health check marks it down. Unless it is set to false, those of a demoted or replaced database primary are closed anyway. Ejected and draining members keep theirs. Its UDP sessions always end. Cannot be combined with `panicThreshold` or `forward: nat`.',
-    { level: 5 },
   ),
   circuitBreaker: Type.Optional(CircuitBreaker),
   maintenance: Type.Optional(Maintenance),
   unavailableOnConnectFailure: Switch(
     false,
     'http: true sends 503 or the `maintenance` page, instead of 502 or 504, when connecting to the members fails. A failed TLS handshake counts too.',
-    { level: 7 },
   ),
-  additionalChecks: OptionalField(
+  additionalChecks: Type.Optional(
     Type.Array(
       Type.Object(HealthCheck.properties, {
         ...closed,
@@ -448,21 +442,19 @@ export const poolHealthFields = {
           'Health checks that run beside `healthCheck`, each with its own interval and thresholds. When one is added, members keep their health until it has a result. The console’s test of a member does not run them.',
       },
     ),
-    { level: 7 },
   ),
-  minimumChecks: OptionalField(
+  minimumChecks: Type.Optional(
     Type.Integer({
       minimum: 1,
       maximum: 8,
       description: 'How many of `healthCheck` and `additionalChecks` a member must pass. Left out: all.',
     }),
-    { level: 7 },
   ),
   trackPool: OptionalField(
     NameOf(
       'Name of a pool whose health this one follows: a member is up only while the member with its address is up there. The pool’s own checks apply too, unless `healthCheck.type` is `none`. If several members have the address, the port decides. A member drains with the tracked one, is down if that is disabled or missing, and gets no traffic until that is checked. Ejection is not followed. The tracked pool cannot have a `trackPool` itself.',
     ),
-    { level: 7, refersTo: 'pool' },
+    { refersTo: 'pool' },
   ),
-  agentCheck: OptionalField(AgentCheck, { level: 7 }),
+  agentCheck: Type.Optional(AgentCheck),
 }

@@ -94,7 +94,7 @@ export interface Annotations<Value = unknown> {
   readonly notApplicable?: Message
   /** The value that has the same effect as omitting an optional field. Unlike `default`, it is never stored. */
   readonly implied?: Value
-  /** The command level from which a document may contain the field. */
+  /** For a field that the last release lacks: the command level from which a document may contain it. */
   readonly level?: number
   /**
    * The text is a secret: the API seals it, support bundles remove it, and error messages do not quote it.
@@ -138,7 +138,7 @@ export function annotated<Schema extends TSchema>(
   return Object.defineProperties({}, descriptors) as Schema
 }
 
-/** An optional field with annotations, which is the form of every field added after the first release. */
+/** An optional field with annotations. */
 export const OptionalField = <Schema extends TSchema>(
   schema: Schema,
   annotations: NoInfer<Annotations<Static<Schema>>>,
@@ -163,23 +163,21 @@ export const PlainHeaderName = (description: string) =>
 export const oneLinePattern = '^[^\\x00-\\x1f\\x7f-\\x9f]*$'
 export const maxDescriptionLength = 256
 
-export const Description = OptionalField(
+export const Description = Type.Optional(
   Type.String({
     pattern: oneLinePattern,
     maxLength: maxDescriptionLength,
     description: 'A note for people, in any language. It has no effect on traffic.',
   }),
-  { level: 7 },
 )
 
 /** The ownership fields of VIPs, pools, listeners and access lists. */
 export const managedFields = {
-  managedBy: OptionalField(
+  managedBy: Type.Optional(
     PrintableText(
       512,
       'Set by a Kubernetes controller on the objects that it manages: `kubernetes/CONNECTION/KIND/NAMESPACE/NAME`. Such an object is read-only, and stays when a document omits it.',
     ),
-    { level: 5 },
   ),
 }
 

@@ -40,43 +40,41 @@ export const protocolCheckFields = {
       description:
         'tcp, tls: send/expect steps, run in order on one connection, in place of `send` and `expect`. They share one `timeout`. A step without `send` examines the same response as the one before. A step passes as soon as it matches, so match up to the end of a response that may arrive in pieces.',
     }),
-    { appliesTo: ['tcp', 'tls'], level: 5 },
+    { appliesTo: ['tcp', 'tls'] },
   ),
   user: annotated(
     line(
       256,
       'postgresql, mysql: user to log in as (required). redis: ACL user. ldap: bind DN. radius: user of an Access-Request.',
     ),
-    { appliesTo: loginChecks, level: 5 },
+    { appliesTo: loginChecks },
   ),
   password: OptionalField(
     AsciiSecret(
       'check-password',
       'postgresql, mysql, redis, ldap, radius: password to log in with. Without it, a radius check also passes on Access-Reject.',
     ),
-    { appliesTo: loginChecks, level: 5 },
+    { appliesTo: loginChecks },
   ),
   database: annotated(line(63, 'postgresql: database to connect to. Left out: postgres.'), {
     appliesTo: ['postgresql'],
     implied: 'postgres',
-    level: 5,
   }),
   role: OptionalField(
     OneOf(['primary', 'replica'], {
       description:
         'postgresql, mysql, redis: only a member with this replication role is healthy. A member gets no traffic before its first probe has passed. Left out: any role.',
     }),
-    { appliesTo: databaseChecks, level: 5 },
+    { appliesTo: databaseChecks },
   ),
   tls: OptionalField(
     Type.Boolean({
       description:
         'grpc, postgresql, mysql, redis, smtp, ldap: whether the check uses TLS. postgresql and mysql negotiate it, and fail if the server does not offer it; redis, smtp and ldap begin with the handshake (no STARTTLS). On the traffic port of a pool with TLS, it is required, and all begin with the handshake. For a CA or client certificate that only the check uses, set the pool’s `tls` with `enabled: false`. Left out: false, except that a grpc check uses TLS if the pool does.',
     }),
-    { appliesTo: [...protocolCheckTypes, 'grpc'], level: 5 },
+    { appliesTo: [...protocolCheckTypes, 'grpc'] },
   ),
   secret: OptionalField(AsciiSecret('check-password', 'radius: the shared secret (required).'), {
     appliesTo: ['radius'],
-    level: 7,
   }),
 }

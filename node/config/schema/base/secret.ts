@@ -1,7 +1,7 @@
 /** Text fields that hold a secret. `purpose` is the annotation `secret`. */
 import Type, { type TString } from 'typebox'
 import { configMessages } from '../../../../messages/en/config.ts'
-import { annotated, OptionalField } from './parts.ts'
+import { annotated } from './parts.ts'
 
 // Each pattern accepts the secret as typed, or as sealed by the API.
 const shortPattern = '^([ -~]{1,200}|sealed:[A-Za-z0-9_-]{40,310})$'
@@ -32,7 +32,7 @@ export const headerPurposes = { sent: 'header-value', matched: 'header-match' } 
 /** The field `secret` of a header or condition, which takes the place of the field `clear`. */
 export function HeaderSecret(purpose: string, clear: string) {
   const text = `Instead of \`${clear}\`, for a credential. In the console, start the line with \`[secret]\`.`
-  return OptionalField(CustomSecret(purpose, headerPattern, 5507, text), { level: 9 })
+  return Type.Optional(CustomSecret(purpose, headerPattern, 5507, text))
 }
 
 /** A value that is stored in clear, although it may be a credential. */

@@ -43,13 +43,12 @@ const policyFields = {
     description:
       'modern: TLS 1.3 only. compatible: TLS 1.2 too, with ECDHE and AEAD ciphers only. legacy: also CBC ciphers, and DHE and RSA key exchange. insecure: also TLS 1.0 and 1.1, short keys and weak signatures. It also accepts members without secure renegotiation (RFC 5746). SSL 3, RC4 and 3DES are not available, and the system’s openssl.cnf can restrict the choice.',
   }),
-  ciphers: OptionalField(
+  ciphers: Type.Optional(
     Type.Array(Type.String({ maxLength: 64 }), {
       maxItems: 64,
       description:
         'Cipher suites for TLS 1.2 and older, by their OpenSSL names and in order of preference. Any suite of `legacy` is accepted, but no keyword such as HIGH. For HTTP/2 clients, put ECDHE with GCM first. CBC and RSA key exchange give a warning, as `insecure` does. Left out: those of `profile`.',
     }),
-    { level: 7 },
   ),
 }
 
@@ -86,7 +85,7 @@ export const ListenerTls = Type.Object(
       description:
         'Names of certificates. The certificate is selected by server name (SNI): an exact match first, then a wildcard, otherwise the first in the list. A wildcard matches one label. One that has expired or is not valid yet is used only if no valid one matches. If a replacement is missing or unusable, the listener keeps its current one.',
     }),
-    certificateByHost: OptionalField(
+    certificateByHost: Type.Optional(
       Type.Array(
         Type.Object(
           {
@@ -108,7 +107,6 @@ export const ListenerTls = Type.Object(
             'Chooses among several certificates that cover a host. Left out: an exact name wins, then the earlier one.',
         },
       ),
-      { level: 8 },
     ),
     strictSni: Type.Boolean({
       default: false,
@@ -162,18 +160,15 @@ export const PoolTls = Type.Object(
     verifyName: Switch(
       true,
       'false: any certificate that `authority` has issued is accepted, whatever names it contains. This also applies to health checks.',
-      { level: 6 },
     ),
     applyToChecks: Switch(
       true,
       'Whether health checks with TLS on the traffic port verify the certificate and send the server name as traffic does, unless they set `verify` or `sni`. A pool with `xds`, or without `verify`, must set it explicitly.',
-      { level: 9 },
     ),
-    spiffeIds: OptionalField(
+    spiffeIds: Type.Optional(
       SpiffeIds(
         'Verifies members by SPIFFE id instead of by name, also in health checks. All entries are in one trust domain, whose roots are in `authority`. It requires `verify` and `authority`. See docs/pools/spiffe.md.',
       ),
-      { level: 6 },
     ),
     certificate: StoreName(
       'key-pair',

@@ -1,6 +1,5 @@
 import test from 'ava'
 import type { ConfigurationDocument } from '../../../config/schema/document.ts'
-import { newerFields } from '../../../config/levels.ts'
 import { validateInput } from '../../../config/typed.ts'
 import { atOnce } from '../../../base/slices/steps.ts'
 import type { PublishBody } from '../api-schemas.ts'
@@ -248,7 +247,6 @@ test('a site outlasts slow and restarting servers, with settings that are left o
     [undefined, undefined, undefined, true],
   )
   t.like(at(8).pools[1], { serveWhenSlow: true, retryDelay: '1s', healthCheck: { timeout: '5s' } })
-  t.deepEqual([newerFields(at(8), 7).length, newerFields(at(7), 7).length], [4, 0])
 })
 
 test('a site ejects a failing server, but not below level 9, where one client could cause that', (t) => {
@@ -256,7 +254,6 @@ test('a site ejects a failing server, but not below level 9, where one client co
   const at = (level: number) => valid(atOnce(publish(valid({}), store, body, new Findings(), level))!.input)
   t.like(at(9).pools[1], { passiveHealth: { failures: 10, minimumClients: 3, maxEjected: 10 } })
   t.is(at(8).pools[1]!.passiveHealth, undefined)
-  t.deepEqual(newerFields(at(8), 8), [])
 })
 
 test("a site rewrites its servers' redirects, and still inherits the listener's response rewrites", (t) => {

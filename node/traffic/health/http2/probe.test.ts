@@ -10,7 +10,6 @@ import {
 import { createServer as createTcpServer, type AddressInfo, type Server, type Socket } from 'node:net'
 import { createServer as createTlsServer } from 'node:tls'
 import test, { type ExecutionContext } from 'ava'
-import { newerFields } from '../../../config/levels.ts'
 import { validateDocument } from '../../../config/validate.ts'
 import { TestAuthority } from '../../proxy/testing/certificates.ts'
 import { createHealthMonitor } from '../monitor.ts'
@@ -171,15 +170,6 @@ test('fields that would have no effect are refused', (t) => {
   t.deepEqual(refused({ type: 'grpc', path: '/a', protocol: 'http2' }), ['path', 'protocol'])
   t.deepEqual(refused({ type: 'grpc', verify: true }), ['verify'])
   t.deepEqual(refused({ type: 'grpc', tls: false }, { tls: {} }), ['tls'])
-})
-
-test('the new fields need level 5', (t) => {
-  const newer = (check: object): unknown => {
-    const result = validate(80, check)
-    return result.ok && newerFields(result.document, 4).map(({ field }) => field.split('/').at(-1))
-  }
-  t.deepEqual(newer({ type: 'grpc', service: 'a' }), ['type', 'service'])
-  t.deepEqual(newer({ type: 'http', protocol: 'http2' }), ['protocol'])
 })
 
 test('bug: a check verifies as traffic does, but an xDS pool whose CA only clients know stays up', async (t) => {

@@ -1,6 +1,5 @@
 /** Header variables, response rewrites, the request body limit and error pages. */
 import test from 'ava'
-import { newerFields } from '../../../config/levels.ts'
 import { validateDocument } from '../../../config/validate.ts'
 import { FakeProxy } from '../testing/fake-transport.ts'
 import { maskReferences } from '../testing/reference.ts'
@@ -235,14 +234,6 @@ for (const [listener, field, message] of [
     t.regex(problems[0].message, message)
   })
 }
-
-test('a cluster of the released level refuses these settings, and takes other header edits', (t) => {
-  const { document } = documentWith({ via: true, headers: { setRequest: set('$host'), removeRequest: ['X-A', 'VIA'] } })
-  t.deepEqual(
-    newerFields(document, 4).map(({ field }) => field),
-    ['/listeners/0/via', '/listeners/0/headers/setRequest/0/variables', '/listeners/0/headers/removeRequest/1'],
-  )
-})
 
 test('an error page has its headers once each, beside those of Haechi and of `setResponse`', (t) => {
   const listOf = (fields) => Object.entries(fields).map(([name, value]) => ({ name, value }))

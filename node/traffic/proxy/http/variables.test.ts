@@ -1,6 +1,5 @@
 /** Variables in redirects, rewrites, bodies, headers, conditions and keys, and how they are escaped. */
 import test from 'ava'
-import { newerFields } from '../../../config/levels.ts'
 import { validateDocument } from '../../../config/validate.ts'
 import { FakeProxy } from '../testing/fake-transport.ts'
 
@@ -139,17 +138,6 @@ test('a pattern removes headers and trailers in every spelling, but no framing o
   t.deepEqual(valuesOf(client, 'X-V'), [])
 })
 
-test('`$client_cert_der` needs level 7, unless it is literal text', (t) => {
-  const levelsOf = (variables: boolean, key = '$host'): number[] => {
-    const routes = [{ name: 'r', respond: { body: '$client_cert_der', variables } }]
-    const listeners = [{ name: 'l', address: '127.0.0.1', port: 80, routes }]
-    const result = validateDocument({ haechi: 1, listeners, maps: [{ name: 'm', key, entries: [] }] })
-    if (!result.ok) throw new Error(JSON.stringify(result.problems))
-    return newerFields(result.document, 6).map(({ level }) => level)
-  }
-  t.deepEqual([levelsOf(true), levelsOf(false), levelsOf(false, '$client_cert_der')], [[7], [], [7]])
-})
-
 test('a long, repeated or respelled value does not evade a deny route', (t) => {
   const statusOf = (rule: object, target: string, ...fields: string[]): number =>
     send(proxyWith({ match: { values: [rule] }, respond: { status: 403 } }), target, fields).status
@@ -242,22 +230,6 @@ test('validation refuses templates and conditions that cannot work', (t) => {
     const result = validated(route)
     t.regex(result.ok ? '' : result.problems[0]!.message, message)
   }
-})
-
-test('new variables in released fields need command level 6', (t) => {
-  const header = (value: string) => ({ headers: { setRequest: [{ name: 'A', value, variables: true }] } })
-  const replace = (replacement: string) => ({ rewrite: { regex: '(a)', replacement } })
-  const counts = [
-    header('$host'),
-    replace('/$1a$$b'),
-    header('$path'),
-    replace('/$host'),
-    { rewrite: { host: '$host' } },
-  ].map((route) => {
-    const result = validated({ pool: 'web', ...route })
-    return result.ok ? newerFields(result.document, 5).length : -1
-  })
-  t.deepEqual(counts, [0, 0, 1, 1, 1])
 })
 
 test('TLS variables describe the connection and the verified certificate', (t) => {

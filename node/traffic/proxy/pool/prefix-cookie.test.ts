@@ -1,6 +1,5 @@
 /** Persistence by a prefix in the application's cookie. */
 import test from 'ava'
-import { newerFields } from '../../../config/levels.ts'
 import { validateDocument } from '../../../config/validate.ts'
 import { Head } from '../http/message/head.ts'
 import { PrefixCookie } from './prefix-cookie.ts'
@@ -51,14 +50,14 @@ test('Set-Cookie gets the prefix and keeps its attributes, also after a rewrite,
   t.is(addedOf(head), 'Set-Cookie:ID=dns/d~3\r\nSet-Cookie: ID=dns/d~1; Secure\r\n')
 })
 
-test('prefix cookies need level 9 and a cookie name, and settings without effect are refused', (t) => {
+test('prefix cookies need a cookie name, and settings without effect are refused', (t) => {
   const validate = (persistence, cookiePrefix = 's1') =>
     validateDocument({
       haechi: 1,
       pools: [{ name: 'web', persistence, members: [{ name: 'a', address: '10.0.0.1', port: 80, cookiePrefix }] }],
     })
   const faults = (...args) => validate(...args).problems.map(({ field }) => field.split('/').at(-1))
-  t.is(newerFields(validate(persistence).document, 8).length, 2)
+  t.true(validate(persistence).ok)
   t.deepEqual(faults({ type: 'prefix-cookie', ttl: '1h', group: 'g' }), ['cookieName', 'ttl', 'group'])
   t.deepEqual(faults({ type: 'cookie' }), ['cookiePrefix'])
   for (const prefix of ['', 'a~', 'a;', 'a b']) t.deepEqual(faults(persistence, prefix), ['cookiePrefix'])

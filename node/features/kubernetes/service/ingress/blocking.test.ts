@@ -1,5 +1,4 @@
 import test from 'ava'
-import { newerFields } from '../../../../config/levels.ts'
 import type { Ingress } from '../model/objects.ts'
 import { annotated, backend, ingress, planIngresses, responses, routesOf, summary } from '../plan/testing/plans.ts'
 
@@ -81,10 +80,9 @@ test('a blocked wildcard also covers the copies that isolate a host from other n
   t.deepEqual(responses(result, 'a.example/Admin.php', 'a.example/x'), ['403', 'shop/web'])
 })
 
-test('403 routes are valid before an upgrade is finished, and a second plan changes nothing', async (t) => {
+test('a second plan with 403 routes changes nothing', async (t) => {
   const ingresses = [open, guarded('/admin ImplementationSpecific'), ingress('blog/any', 3, ['- / Prefix web'])]
   const result = await planIngresses(ingresses)
-  t.deepEqual(newerFields(result.document, 5), [])
   t.deepEqual((await planIngresses(ingresses, result)).document, result.document)
 })
 

@@ -237,22 +237,3 @@ test('at level 6, Ingresses may have more than 1,024 routes and pools, and more 
   const { routes, tls } = document.listeners.find(({ port }) => port === 443)!
   t.deepEqual([routes.length, document.pools.length, tls!.certificates.length], [1025, 1025, 300])
 })
-
-test('at level 5, an Ingress whose pool would need level 6 is refused alone', async (t) => {
-  const pools = Array.from({ length: 1023 }, (_, i) => ({
-    name: `p${i}`,
-    discover: [{ name: 'own', type: 'registration' }],
-  }))
-  const ingresses = [1, 2].map((day) => ingress(`shop/i${day}`, day, [`h${day}.example / Prefix web`]))
-  const [first, second] = summary(await plan({ document: documentOf({}, { pools }), services: backends, ingresses }))
-  t.regex(first!, /^i1 served/)
-  t.regex(second!, /^i2 refused .*upgrade/)
-})
-
-test('at level 6, a Service whose access list would need level 7 is refused alone', async (t) => {
-  const accessLists = Array.from({ length: 255 }, (_, i) => ({ name: `a${i}` }))
-  const services = [1, 2].map((day) => service(`shop/s${day}`, day, { loadBalancerSourceRanges: ['10.0.0.0/8'] }))
-  const [first, second] = summary(await plan({ document: documentOf({}, { accessLists }), services, level: 6 }))
-  t.regex(first!, /^s1 served/)
-  t.regex(second!, /^s2 refused .*upgrade/)
-})
