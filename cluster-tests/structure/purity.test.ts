@@ -11,6 +11,7 @@ const root = fileURLToPath(new URL('../..', import.meta.url))
 
 const pure = [
   'messages/**/*.ts',
+  'libc/{backoff,bounded-map}.ts',
   'node/features/*/{schema*,finding-kinds,nginx,rules,rules/*,values,messages/*}.ts',
   'consensus/core/*.ts',
   'consensus/scenarios/harness*.ts',

@@ -1,4 +1,5 @@
 /** The size limits of the replicated state, and its record of command ids. All nodes must drop the same data. */
+import { BoundedMap } from '../../libc/bounded-map.ts'
 import type { OutcomeCode } from './types.ts'
 
 export const stateLimits = {
@@ -41,11 +42,10 @@ export interface CommandResult {
 
 /** The ids of the most recent commands, so that a command that is proposed twice is applied once. */
 export class CommandIds {
-  readonly #limit: number
-  readonly #results = new Map<string, CommandResult>()
+  readonly #results: BoundedMap<string, CommandResult>
 
   constructor(limit: number) {
-    this.#limit = limit
+    this.#results = new BoundedMap(limit)
   }
 
   get(id: string): CommandResult | undefined {
@@ -54,7 +54,6 @@ export class CommandIds {
 
   add(id: string, result: CommandResult): void {
     this.#results.set(id, result)
-    if (this.#results.size > this.#limit) this.#results.delete(this.#results.keys().next().value!)
   }
 
   withPrefix(prefix: string): [string, CommandResult][] {

@@ -2,6 +2,7 @@
  * Authenticates each request and checks its access before the body is read. Every route declares the access that it
  * needs in `config.access`, or it cannot be registered.
  */
+import { BoundedMap } from '../../../libc/bounded-map.ts'
 import { auditMessages } from '../../../messages/en/audit.ts'
 import { createHmac, randomBytes, timingSafeEqual } from 'node:crypto'
 import '@fastify/cookie'
@@ -425,7 +426,10 @@ function wrongCredentials(reply: FastifyReply): FastifyReply {
 class BasicCredentials {
   readonly #options: GuardOptions
   readonly #key = randomBytes(32)
-  readonly #cache = new Map<string, { readonly hash: Buffer; readonly generation: number; readonly untilMs: number }>()
+  readonly #cache = new BoundedMap<
+    string,
+    { readonly hash: Buffer; readonly generation: number; readonly untilMs: number }
+  >(maxBasicCached)
 
   constructor(options: GuardOptions) {
     this.#options = options
@@ -464,9 +468,7 @@ class BasicCredentials {
       }
       if (right && user !== undefined) {
         signInLimit.succeeded(address, name)
-        this.#cache.delete(name)
-        this.#cache.set(name, { hash, generation: user.generation, untilMs: now() + basicCacheMs })
-        if (this.#cache.size > maxBasicCached) this.#cache.delete(this.#cache.keys().next().value!)
+        this.#cache.setNewest(name, { hash, generation: user.generation, untilMs: now() + basicCacheMs })
       }
     }
     if (!right || user === undefined) {

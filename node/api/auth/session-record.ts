@@ -2,6 +2,7 @@
  * Sign-ins and sign-outs, derived from the audit log. It is replicated, so without further state every node knows who
  * is signed in where, which sessions have ended, and each user's earlier addresses.
  */
+import { BoundedMap } from '../../../libc/bounded-map.ts'
 import { auditMessages } from '../../../messages/en/audit.ts'
 import type { Coded } from '../../../messages/message.ts'
 import { codedEntry, contentOf, entryDetail } from '../../state/audit-content.ts'
@@ -46,9 +47,9 @@ export class SessionRecord {
   readonly #ended = new Map<string, number>()
   /** The newest sign-out that has been dropped. Any session that began before it may be that one. */
   #droppedEpochMs = -Infinity
-  readonly #signIns = new Map<string, SignIn>()
+  readonly #signIns = new BoundedMap<string, SignIn>(maxEntries)
   /** Earlier sign-ins, as `ADDRESS USER`. */
-  readonly #places = new Set<string>()
+  readonly #places = new BoundedMap<string, true>(maxEntries)
   readonly #log = new AuditFollower(/^session\.sign-(?:in|out)$/)
 
   /** `state` is read at each use. */
@@ -65,7 +66,6 @@ export class SessionRecord {
   /** Records the session on this node, even if its audit entry is never committed. */
   begin(signIn: SignIn): void {
     this.#signIns.set(signIn.id, signIn)
-    if (this.#signIns.size > maxEntries) this.#signIns.delete(this.#signIns.keys().next().value!)
   }
 
   /** Whether the session was ended, on any node. Also true if that can no longer be known. */
@@ -98,7 +98,7 @@ export class SessionRecord {
         if (typeof session === 'string') this.end(session, atEpochMs)
         continue
       }
-      remember(this.#places, `${placeOf(actor.from)} ${actor.name}`)
+      this.#places.setNewest(`${placeOf(actor.from)} ${actor.name}`, true)
       if (typeof session !== 'string' || this.#ended.has(session)) continue
       this.begin({
         id: session,
@@ -112,10 +112,4 @@ export class SessionRecord {
       })
     }
   }
-}
-
-function remember(set: Set<string>, entry: string): void {
-  set.delete(entry)
-  set.add(entry)
-  if (set.size > maxEntries) set.delete(set.values().next().value!)
 }

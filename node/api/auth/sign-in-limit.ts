@@ -8,6 +8,8 @@
  * of parallel attempts gains nothing.
  */
 import ipaddr from 'ipaddr.js'
+import { backoff } from '../../../libc/backoff.ts'
+import { BoundedMap } from '../../../libc/bounded-map.ts'
 
 interface Count {
   failures: number
@@ -62,12 +64,12 @@ export type SignInPermit = { readonly ok: true } | { readonly ok: false; readonl
 export class SignInLimit {
   readonly #limits: SignInLimits
   readonly #hasSignedIn: (address: string, name: string) => boolean
-  readonly #addresses = new Map<string, Count>()
-  readonly #pairs = new Map<string, Count>()
+  readonly #addresses: BoundedMap<string, Count>
+  readonly #pairs: BoundedMap<string, Count>
   /** By user name, when the budget is full again. */
   readonly #refilledAtMs = new Map<string, number>()
   /** The pairs of address and user that have signed in on this node. */
-  readonly #known = new Set<string>()
+  readonly #known: BoundedMap<string, true>
 
   /** `hasSignedIn`: whether the user has signed in from this address before, on any node. */
   constructor(
@@ -76,6 +78,9 @@ export class SignInLimit {
   ) {
     this.#limits = limits
     this.#hasSignedIn = hasSignedIn
+    this.#addresses = new BoundedMap(limits.maxEntries)
+    this.#pairs = new BoundedMap(limits.maxEntries)
+    this.#known = new BoundedMap(limits.maxEntries)
   }
 
   /** Starts an attempt. If it is allowed, it counts as failed until `succeeded` is called. */
@@ -103,9 +108,7 @@ export class SignInLimit {
     const pair = `${place} ${name}`
     this.#addresses.delete(place)
     this.#pairs.delete(pair)
-    this.#known.delete(pair)
-    this.#known.add(pair)
-    if (this.#known.size > this.#limits.maxEntries) this.#known.delete(this.#known.values().next().value!)
+    this.#known.setNewest(pair, true)
   }
 
   /** The attempt was neither right nor wrong (it could not be checked): it does not count. */
@@ -134,14 +137,12 @@ export class SignInLimit {
       : { failures: 0, allowedMs: nowMs, lastMs: nowMs }
   }
 
-  #fail(map: Map<string, Count>, key: string, count: Count, free: number, maxMs: number, nowMs: number): void {
+  #fail(map: BoundedMap<string, Count>, key: string, count: Count, free: number, maxMs: number, nowMs: number): void {
     count.failures++
     count.lastMs = nowMs
     const over = count.failures - free
-    if (over >= 0) count.allowedMs = nowMs + Math.min(maxMs, this.#limits.firstDelayMs * 2 ** Math.min(over, 30))
-    map.delete(key)
-    map.set(key, count)
-    if (map.size > this.#limits.maxEntries) map.delete(map.keys().next().value!)
+    if (over >= 0) count.allowedMs = nowMs + backoff(this.#limits.firstDelayMs, over, maxMs)
+    map.setNewest(key, count)
   }
 
   #spend(name: string, wholeMs: number, nowMs: number): void {

@@ -3,6 +3,7 @@
  * a `move` fault: the comparison of the nodes returns the group, and keeps it away while the fault lasts.
  * A takeover from a node that has fallen silent goes to `arrivals.ts` instead. Pure.
  */
+import { backoff } from '../../../libc/backoff.ts'
 import { faultsMessages } from '../../../messages/en/faults.ts'
 import type { Message } from '../../../messages/message.ts'
 import type { Comparison, Fault } from '../../base/ipc/measurements.ts'
@@ -260,7 +261,7 @@ export class MoveCheck {
     const count = undone !== undefined && nowMs - undone.atMs < 2 * holdDownMs.max ? undone.count : 0
     this.#badMoves.set(scope, {
       from: release.from,
-      untilMs: nowMs + Math.min(holdDownMs.min * 2 ** count, holdDownMs.max),
+      untilMs: nowMs + backoff(holdDownMs.min, count, holdDownMs.max),
       failures,
       trial: 'due',
     })

@@ -1,4 +1,5 @@
 /** How long an advantage must last, and how long a node that lost its VIPs waits for them. Pure. */
+import { backoff } from '../../../libc/backoff.ts'
 import { faultKinds, weightOf, type Fault, type FaultKind } from '../../base/ipc/measurements.ts'
 
 /** Time for the other node to notice and report the same fault. For other kinds, their source has waited already. */
@@ -99,6 +100,5 @@ export function isLasting(advantage: Advantage, worse: History, better: History,
   if (excess <= 0 || outageKinds.includes(kind)) return true
   // It ends before `nextHistory` forgets the displacements, which would restart the count.
   const maxBackOffMs = maxHoldDownMs - minHoldDownMs
-  const backOffMs = Math.min(minHoldDownMs * 2 ** (excess - 1), maxBackOffMs)
-  return nowMs - behindMs >= backOffMs
+  return nowMs - behindMs >= backoff(minHoldDownMs, excess - 1, maxBackOffMs)
 }

@@ -1,5 +1,6 @@
 /** Decides when Haechi may contact an outside service. See `../../services/budget/README.md`. */
 import { createHmac, randomBytes } from 'node:crypto'
+import { backoff } from '../../../libc/backoff.ts'
 import { Ledger } from './ledger.ts'
 import { maxRetryAfterMs, type Outcome } from './outcome.ts'
 
@@ -172,7 +173,7 @@ export class Budget {
     const { scope, intervalMs, minIntervalMs, maxBackoffMs = intervalMs } = this.#rules
     const last = this.#schedules.read(this.#taskKey, nowMs)
     if (last === undefined) return scope === 'node' && this.#credentialKey !== undefined ? this.#firstTurnMs(nowMs) : 0
-    const backoffMs = Math.min(maxBackoffMs, minIntervalMs * 2 ** Math.min(last.failures - 1, 30))
+    const backoffMs = backoff(minIntervalMs, last.failures - 1, maxBackoffMs)
     const pauseMs = last.failures > 0 ? backoffMs : isEarly ? 0 : (last.waitMs ?? intervalMs)
     return last.epochsMs[0]! + Math.max(minIntervalMs, pauseMs)
   }

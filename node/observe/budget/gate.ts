@@ -2,6 +2,7 @@
  * Applies a service's budget to work that has a queue or a replicated schedule of its own: alarms, backups and ACME.
  * That work cannot wait 4 hours after one refusal, so it gets the attempts of a user's request.
  */
+import { BoundedMap } from '../../../libc/bounded-map.ts'
 import { clauses, commonMessages } from '../../../messages/en/common.ts'
 import { type Message, MessageError } from '../../../messages/message.ts'
 import type { Reason } from '../../../messages/reason.ts'
@@ -42,7 +43,7 @@ export class BudgetGate {
   readonly #budgets: Budgets
   readonly #running = new Map<string, Set<Promise<unknown>>>()
   /** The last refusal of each credential that this node has had. */
-  readonly #refusals = new Map<string, Reason>()
+  readonly #refusals = new BoundedMap<string, Reason>(maxRememberedRefusals)
 
   constructor(budgets: Budgets) {
     this.#budgets = budgets
@@ -84,7 +85,6 @@ export class BudgetGate {
     }
     budget.record({ result: 'refused' })
     this.#refusals.set(key, refusal)
-    if (this.#refusals.size > maxRememberedRefusals) this.#refusals.delete(this.#refusals.keys().next().value!)
     return result
   }
 }

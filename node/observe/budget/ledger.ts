@@ -1,4 +1,5 @@
 /** The recent attempts to use outside services, by keyed fingerprint. Copies merge entry by entry. Pure. */
+import { BoundedMap } from '../../../libc/bounded-map.ts'
 
 export interface Entry {
   /** The higher one wins a merge. */
@@ -22,7 +23,7 @@ export const maxEntries: number = 10_000
 const maxAgeMs = 35 * 24 * 3600_000
 
 export class Ledger {
-  readonly entries: Map<string, Entry> = new Map()
+  readonly entries: BoundedMap<string, Entry> = new BoundedMap(maxEntries)
   /** Called for what this node writes. */
   onWrite: ((key: string, entry: Entry) => void) | undefined
 
@@ -36,7 +37,7 @@ export class Ledger {
 
   write(key: string, fields: Omit<Entry, 'version'>, nowEpochMs: number): void {
     const entry = { ...fields, version: Math.max(nowEpochMs, (this.entries.get(key)?.version ?? 0) + 1) }
-    this.#set(key, entry)
+    this.entries.setNewest(key, entry)
     this.onWrite?.(key, entry)
   }
 
@@ -52,19 +53,13 @@ export class Ledger {
     const newer = entries
       .filter(isPair)
       .filter(([key, { version }]) => version > (this.entries.get(key)?.version ?? -1))
-    for (const [key, entry] of newer) this.#set(key, shifted(entry, offsetMs))
+    for (const [key, entry] of newer) this.entries.setNewest(key, shifted(entry, offsetMs))
     return newer.length > 0
   }
 
   removeOld(nowEpochMs: number): void {
     for (const [key, { epochsMs, waitMs = 0 }] of this.entries)
       if (epochsMs.at(-1)! + waitMs + maxAgeMs < nowEpochMs) this.entries.delete(key)
-  }
-
-  #set(key: string, entry: Entry): void {
-    this.entries.delete(key)
-    this.entries.set(key, entry)
-    if (this.entries.size > maxEntries) this.entries.delete(this.entries.keys().next().value!)
   }
 }
 

@@ -1,4 +1,5 @@
 /** One alarm destination: its settings, the alarms that it has received, and its retries. */
+import { backoff } from '../../../libc/backoff.ts'
 import { alarmsMessages } from '../../../messages/en/alarms.ts'
 import { messageAt } from '../../../messages/message.ts'
 import type { Reason } from '../../../messages/reason.ts'
@@ -195,9 +196,7 @@ export class Destination {
       if (answer.ok && repeat) this.#repeatedMs = now()
       this.#failures = answer.ok ? 0 : this.#failures + 1
       // Cap the backoff at the repeat interval: Alertmanager resolves alerts that are not repeated in time.
-      this.#retryAtMs = answer.ok
-        ? -Infinity
-        : now() + Math.min(repeatMs ?? maxRetryMs, retryMs * 2 ** Math.min(10, this.#failures - 1))
+      this.#retryAtMs = answer.ok ? -Infinity : now() + backoff(retryMs, this.#failures - 1, repeatMs ?? maxRetryMs)
       after()
     })
   }

@@ -2,6 +2,7 @@
  * The periodic heartbeat of one destination. It has its own retries, so that it never delays an alarm. Nodes share no
  * state for it: a node that becomes the sender begins with a heartbeat.
  */
+import { backoff } from '../../../libc/backoff.ts'
 import { messageAt } from '../../../messages/message.ts'
 import type { Reason } from '../../../messages/reason.ts'
 import { durationMs } from '../../config/values/duration.ts'
@@ -34,7 +35,7 @@ export class Heartbeat {
     void send(noticeOf(this.#interval)).then((answer) => {
       this.#failures = answer.ok ? 0 : this.#failures + 1
       this.problem = this.#failures >= failuresBeforeAlarm ? messageAt(answer, 'text') : ''
-      const backoffMs = answer.ok ? Infinity : Math.min(maxRetryMs, retryMs * 2 ** (this.#failures - 1))
+      const backoffMs = answer.ok ? Infinity : backoff(retryMs, this.#failures - 1, maxRetryMs)
       this.#dueMs = nowMs + Math.min(durationMs(this.#interval), backoffMs)
       after(answer)
     })

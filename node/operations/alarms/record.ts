@@ -1,4 +1,5 @@
 /** Reads acknowledgements and silences from the audit log, which is replicated and so survives a failover. */
+import { BoundedMap } from '../../../libc/bounded-map.ts'
 import type { AlarmSilence } from './schemas.ts'
 import { contentOf } from '../../state/audit-content.ts'
 import { AuditFollower, type AuditReader } from '../../state/audit/audit-follower.ts'
@@ -25,8 +26,8 @@ const toleranceMs = 5000
 
 export class AlarmRecord {
   readonly #log = new AuditFollower(/^alarm\./)
-  readonly #acknowledgements = new Map<string, Acknowledgement>()
-  readonly #silences = new Map<string, Silence>()
+  readonly #acknowledgements = new BoundedMap<string, Acknowledgement>(maxAcknowledgements)
+  readonly #silences = new BoundedMap<string, Silence>(maxSilences)
 
   /** Applies the audit entries that are new since the last call. */
   follow(state: AuditReader): void {
@@ -38,9 +39,8 @@ export class AlarmRecord {
 
   #take({ action, atEpochMs, actor: { name: by } }: AuditEntry, content: Record<string, unknown>): void {
     const data = content as unknown as Silence
-    if (action === acknowledged)
-      remember(this.#acknowledgements, keyOf(data), { by, atEpochMs, comment: data.comment }, maxAcknowledgements)
-    else if (action === silenced) remember(this.#silences, data.id, { ...data, by, atEpochMs }, maxSilences)
+    if (action === acknowledged) this.#acknowledgements.setNewest(keyOf(data), { by, atEpochMs, comment: data.comment })
+    else if (action === silenced) this.#silences.setNewest(data.id, { ...data, by, atEpochMs })
     else if (action === unsilenced) this.#silences.delete(data.id)
   }
 
@@ -64,9 +64,3 @@ export const isSilenced = (
   silences: readonly Silence[],
 ): boolean =>
   silences.some((silence) => silence.condition === condition && (silence.object === '' || silence.object === object))
-
-function remember<T>(map: Map<string, T>, key: string, value: T, most: number): void {
-  map.delete(key)
-  map.set(key, value)
-  if (map.size > most) map.delete(map.keys().next().value!)
-}

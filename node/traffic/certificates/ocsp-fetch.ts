@@ -3,6 +3,7 @@
  * response is verified, replicated, and refreshed after half of its validity.
  */
 import { X509Certificate } from 'node:crypto'
+import { backoff } from '../../../libc/backoff.ts'
 import { certificatesMessages } from '../../../messages/en/certificates.ts'
 import { type Budget, Budgets } from '../../observe/budget/budget.ts'
 import { retryAfterOf } from '../../observe/budget/outcome.ts'
@@ -155,7 +156,7 @@ export class OcspAsker {
       const stored = check.ok && answer.ok ? await store(pair, answer.response) : false
       attempt.failures = stored ? 0 : attempt.failures + 1
       // Also wait after a success, or a response that is already old on arrival would be fetched every second.
-      attempt.againMs = nowMs() + Math.min(maxRetryMs, retryMs * 2 ** Math.min(10, Math.max(0, attempt.failures - 1)))
+      attempt.againMs = nowMs() + backoff(retryMs, Math.max(0, attempt.failures - 1), maxRetryMs)
       const said = check.ok ? '' : check.message
       if (said !== '' && said !== attempt.said)
         log('warn', `certificate ${pair.name}: the OCSP response of ${url} ${said}`, { certificate: pair.name })

@@ -1,5 +1,6 @@
 /** When a managed certificate is due, and how long a failure delays the next attempt. */
 import { createHash } from 'node:crypto'
+import { backoff } from '../../../../libc/backoff.ts'
 import { validityOf } from '../../../traffic/certificates/describe.ts'
 import type { Validity } from '../../../traffic/certificates/expiry.ts'
 import type { StoredCertificate } from '../../../state/types.ts'
@@ -102,6 +103,6 @@ export function backoffMs(count: number, isTemporary: boolean, leftMs: number, r
   // An outage causes no failed validations, so its retries slow down only gradually after the expiry.
   const nearExpiryMs = leftMs > 0 || isTemporary ? Math.max(15 * minuteMs, Math.abs(leftMs) / 10) : Infinity
   const longestMs = Math.min((count < dailyFromCount || isTemporary ? 6 : 24) * hourMs, nearExpiryMs)
-  const delayMs = Math.min((isTemporary ? 10_000 : 2 * minuteMs) * 2 ** (count - 1), longestMs)
+  const delayMs = backoff(isTemporary ? 10_000 : 2 * minuteMs, count - 1, longestMs)
   return Math.round(delayMs * (1 + random / 5))
 }

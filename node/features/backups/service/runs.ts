@@ -1,4 +1,5 @@
 /** The replicated record of a schedule's latest run, and when the next one is due. Pure. */
+import { backoff } from '../../../../libc/backoff.ts'
 import type { Reason } from '../../../../messages/reason.ts'
 import { durationMs } from '../../../config/values/duration.ts'
 import type { BackupScheduleView } from '../api-schemas.ts'
@@ -54,7 +55,7 @@ export function nextAttempt(
   const scheduled = { dueEpochMs: timeAfter(schedule, run.startEpochMs), isNew: true }
   if (run.state === 'succeeded') return scheduled
   const retryEpochMs =
-    run.state === 'running' ? nowEpochMs : run.endEpochMs + Math.min(hourMs, minuteMs * 2 ** (run.attempts - 1))
+    run.state === 'running' ? nowEpochMs : run.endEpochMs + backoff(minuteMs, run.attempts - 1, hourMs)
   return Math.max(retryEpochMs, nowEpochMs) < scheduled.dueEpochMs
     ? { dueEpochMs: retryEpochMs, isNew: false }
     : scheduled

@@ -1,6 +1,7 @@
 /** Turns a script's TypeScript into JavaScript with the same lines and columns, and checks it without running it. */
 import { stripTypeScriptTypes } from 'node:module'
 import { compileFunction } from 'node:vm'
+import { BoundedMap } from '../../../../libc/bounded-map.ts'
 import { scriptLimits } from '../limits.ts'
 import type { ScriptFailure } from './host.ts'
 import { bytecodeOf, failureOf, printable } from './quickjs.ts'
@@ -10,12 +11,11 @@ export const tooComplex: ScriptFailure = { cause: 'the script is nested too deep
 
 /** Room for the scripts of two documents. Every validation asks for all of them. */
 const maxCached = 2 * scriptLimits.scripts
-const cache = new Map<string, string | ScriptFailure>()
+const cache = new BoundedMap<string, string | ScriptFailure>(maxCached)
 
 function remember(source: string, result: string | ScriptFailure): string | ScriptFailure {
   cache.delete(source)
   if (result !== tooComplex) cache.set(source, result)
-  if (cache.size > maxCached) cache.delete(cache.keys().next().value!)
   return result
 }
 

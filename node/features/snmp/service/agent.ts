@@ -1,5 +1,6 @@
 /** Keeps the source filter, snmpd and the AgentX session of one plan running. */
 import { join } from 'node:path'
+import { backoff } from '../../../../libc/backoff.ts'
 import { causeOf, type Message, MessageError } from '../../../../messages/message.ts'
 import { openPassword } from '../../../traffic/certificates/passwords.ts'
 import type { ClusterServiceContext } from '../../../services/context.ts'
@@ -53,7 +54,7 @@ export class Agent {
       const problem = snmpMessages.failed({ reason: causeOf(error) })
       if (problem.text !== this.problem?.text) this.#context.log('error', problem.text)
       this.problem = problem
-      this.#retrySecond = this.#seconds + Math.min(2 ** this.#failures++, maxRetrySeconds)
+      this.#retrySecond = this.#seconds + backoff(1, this.#failures++, maxRetrySeconds)
       await this.#stopSnmpd()
     }
   }

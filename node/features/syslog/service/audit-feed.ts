@@ -2,6 +2,7 @@
  * Feeds the audit log to the collectors. The replicated log is the queue: the leader sends from each collector's
  * position, and stores the positions in a record, from which the next leader continues.
  */
+import { backoff } from '../../../../libc/backoff.ts'
 import type { Reason } from '../../../../messages/reason.ts'
 import type { ServiceCluster } from '../../../services/context.ts'
 import { syslogRecordsLevel } from '../../../state/records.ts'
@@ -102,7 +103,7 @@ export class AuditFeed {
     feed.dueMs = Infinity
     feed.error = await this.#outlet.deliver(feed.name, entries)
     feed.failures = feed.error === '' ? 0 : feed.failures + 1
-    feed.dueMs = nowMs + Math.min(maxRetryMs, 500 * 2 ** feed.failures)
+    feed.dueMs = nowMs + backoff(500, feed.failures, maxRetryMs)
     if (feed.error !== '') return
     feed.sent += entries.length
     feed.index = entries.at(-1)!.index

@@ -1,6 +1,7 @@
 /** Sends to one collector: keeps a connection, empties the queues into it, and confirms audit entries. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { isDeepStrictEqual } from 'node:util'
+import { backoff } from '../../../../libc/backoff.ts'
 import { MessageError } from '../../../../messages/message.ts'
 import type { Reason } from '../../../../messages/reason.ts'
 import type { AuditEntry } from '../../../state/types.ts'
@@ -82,7 +83,7 @@ export class Sender {
       connection.close()
       failures = this.#isAccepted || connection.target !== this.#target ? 0 : failures + 1
       this.#isAccepted = false
-      await sleep(Math.min(retryMs.max, retryMs.min * 2 ** failures))
+      await sleep(backoff(retryMs.min, failures, retryMs.max))
     }
   }
 

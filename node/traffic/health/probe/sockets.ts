@@ -9,6 +9,7 @@ import {
   type SecureContext,
   type TLSSocket,
 } from 'node:tls'
+import { BoundedMap } from '../../../../libc/bounded-map.ts'
 import { about } from '../../../../messages/en/common.ts'
 import { healthMessages } from '../../../../messages/en/health.ts'
 import { causeOf, MessageError, type Message } from '../../../../messages/message.ts'
@@ -60,8 +61,7 @@ export function openPlain(target: ProbeTarget): Socket {
 }
 
 /** A context is slow to build, so probes with the same settings share one. The oldest are dropped first. */
-const contexts = new Map<string, SecureContext>()
-const maxContexts = 256
+const contexts = new BoundedMap<string, SecureContext>(256)
 
 function contextOf({ authorities, keyPair, tlsPolicy, verify }: ProbeTarget): SecureContext {
   const key = hash('sha256', JSON.stringify([authorities, keyPair, tlsPolicy, verify]))
@@ -69,7 +69,6 @@ function contextOf({ authorities, keyPair, tlsPolicy, verify }: ProbeTarget): Se
   if (context !== undefined) return context
   const options = tlsPolicy && contextOptionsOf(tlsPolicy)
   context = createSecureContext({ ...options, ca: authorities, cert: keyPair?.chain, key: keyPair?.key })
-  if (contexts.size === maxContexts) contexts.delete(contexts.keys().next().value!)
   contexts.set(key, context)
   return context
 }

@@ -1,4 +1,5 @@
 /** One site's round-trip times by client prefix: bounded, ageing, and readable as a stream of changes. */
+import { BoundedMap } from '../../../../../libc/bounded-map.ts'
 import { isPrefix } from './client-prefix.ts'
 
 /** It carries an age rather than a time, so that clocks need not agree. */
@@ -26,7 +27,7 @@ export function isRttSamples(value: unknown): value is readonly RttSample[] {
 
 export class RttTable {
   /** In the order of their versions. */
-  readonly #entries = new Map<string, Entry>()
+  readonly #entries = new BoundedMap<string, Entry>(maxPrefixes)
   #version = 0
 
   get entries(): ReadonlyMap<string, { readonly rttMs: number }> {
@@ -65,8 +66,6 @@ export class RttTable {
   }
 
   #set(prefix: string, rttMs: number, measuredAtMs: number): void {
-    this.#entries.delete(prefix)
-    this.#entries.set(prefix, { rttMs, measuredAtMs, version: ++this.#version })
-    if (this.#entries.size > maxPrefixes) this.#entries.delete(this.#entries.keys().next().value!)
+    this.#entries.setNewest(prefix, { rttMs, measuredAtMs, version: ++this.#version })
   }
 }

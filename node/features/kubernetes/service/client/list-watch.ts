@@ -3,6 +3,7 @@
  * server no longer has the history. See "Efficient detection of changes" in the Kubernetes API concepts.
  */
 import { setTimeout as delay } from 'node:timers/promises'
+import { backoff } from '../../../../../libc/backoff.ts'
 import { kubernetesMessages } from '../../messages/en.ts'
 import { causeOf } from '../../../../../messages/message.ts'
 import { RefusedStream } from '../../../../observe/budget/refused-stream.ts'
@@ -121,7 +122,7 @@ export class ListWatch<T extends KubernetesObject, Kept = T> {
       if (failure !== undefined && (!isRoutine || failures > 1)) this.#setError(failure)
       const refusedMs = refused.pauseAfter(wasHealthy ? 0 : (failure?.status ?? 0), performance.now())
       if (wasHealthy && failure === undefined) continue
-      const backoffMs = Math.min(maxBackoffMs, minBackoffMs * 2 ** failures++) * (0.5 + Math.random() / 2)
+      const backoffMs = backoff(minBackoffMs, failures++, maxBackoffMs) * (0.5 + Math.random() / 2)
       await delay(Math.max(backoffMs, refusedMs, failure?.retryAfterMs ?? 0), undefined, { signal }).catch(
         () => undefined,
       )
