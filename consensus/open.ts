@@ -99,6 +99,7 @@ export async function openConsensus(options: ConsensusOptions, world: World = th
       known,
       movedTo: (peer) => announcer.movedTo(peer),
       ...(options.versions === undefined ? {} : { versions: options.versions }),
+      oldestPeer: options.oldestPeer,
       serve: (request, response) => rescue.handle(request, response),
       onOtherGeneration: (peer, host) => void watcher.met(peer, host),
       ...parts,

@@ -35,7 +35,7 @@ import { supervise } from './cluster/control-process/systemd.ts'
 import { VipControl } from './cluster/control-process/vip-control.ts'
 import { aliveEveryMs, type ToHeart } from './base/ipc/link.ts'
 import { createLog } from './observe/node-log/log.ts'
-import { commandLevel } from './state/level.ts'
+import { commandLevel, oldestPeer } from './state/level.ts'
 import { probeWrite, StorageWatch } from './state/disk-stalls/watch.ts'
 import { version } from './operations/support/version.ts'
 
@@ -162,6 +162,7 @@ export async function runHeart(options: HeartOptions): Promise<void> {
     directory: options.directory,
     ...(options.listen === undefined ? {} : { listen: options.listen }),
     versions: { protocol: spokenProtocols, commandLevel, product: version.slice(0, maxProductLength) },
+    oldestPeer,
     credentials: credentials.store,
     ...(!witness && { onRepair: (record) => auditRepair(options.directory, node.id, record) }),
     onFiles: (files) => storage.setFiles(files),

@@ -15,7 +15,7 @@ import type {
   Timing,
   TimingProfile,
 } from '../core/types.ts'
-import type { Versions } from './versions.ts'
+import type { OldestPeer, Versions } from './versions.ts'
 
 export type { Preference } from '../core/options.ts'
 
@@ -283,6 +283,8 @@ export interface ConsensusOptions {
   readonly listen?: string
   /** The versions announced to peers. Default: this build's protocols, and version 1 of the command set. */
   readonly versions?: Versions
+  /** Peers below its command level are refused. */
+  readonly oldestPeer?: OldestPeer
   /** Default: those in `directory` at the start. */
   readonly credentials?: LiveCredentials
   readonly hooks: ConsensusHooks

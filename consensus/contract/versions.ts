@@ -21,6 +21,9 @@ export interface Versions {
   readonly product: string
 }
 
+/** The oldest release that may be a peer. */
+export type OldestPeer = Pick<Versions, 'commandLevel' | 'product'>
+
 /** Longest accepted `Versions.product`, in UTF-16 code units. */
 export const maxProductLength = 64
 
@@ -46,6 +49,11 @@ export function noCommonProtocol(own: Versions, peer: NodeId, theirs: Versions):
     `${peer} (${named(theirs)}) speaks protocol ${range(theirs.protocol)}, this node (${named(own)}) ${range(own.protocol)}: no stream between them; ` +
     `upgrade ${what} to a version that speaks protocol ${needed}, or take the other one back to a version that both understand`
   )
+}
+
+/** The log message for a peer that is older than `oldest`. */
+export function peerTooOld(peer: NodeId, theirs: Versions, oldest: OldestPeer): string {
+  return `${peer} (${named(theirs)}) is too old to be a peer, and is refused: install ${oldest.product} on every machine first, or stop all machines and install this version on each`
 }
 
 function range({ min, max }: ProtocolRange): string {

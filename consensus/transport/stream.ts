@@ -5,7 +5,7 @@
 import type { Socket } from 'node:net'
 import type { WebSocket } from 'ws'
 import type { NodeId } from '../core/types.ts'
-import { commonProtocol, noCommonProtocol, type Versions } from '../contract/versions.ts'
+import { commonProtocol, noCommonProtocol, peerTooOld, type OldestPeer, type Versions } from '../contract/versions.ts'
 import { decodeFrame, encodeFrame, type Frame, type ReceivedFrame } from './wire.ts'
 
 /** The reason for closing a stream when only one side has been through `haechi recover`. */
@@ -19,7 +19,7 @@ export interface StreamHandlers {
   /** Called once both sides have completed the `hello` handshake. Frames may be sent from then on. */
   ready(stream: Stream, session: Uint8Array, key: Uint8Array): void
   frame(stream: Stream, frame: ReceivedFrame): void
-  /** Called if the peer is authenticated but shares no protocol version with this node. `closed` follows. */
+  /** Called if the peer is authenticated but is too old or shares no protocol version with this node. `closed` follows. */
   refused(stream: Stream, versions: Versions, why: string): void
   closed(stream: Stream, why: string): void
 }
@@ -32,6 +32,12 @@ export interface StreamOptions {
   readonly fingerprint: string
   readonly clusterId: string
   readonly versions: Versions
+  readonly oldestPeer: OldestPeer | undefined
+  /**
+   * The peer was too old last time, so its `hello` is awaited before this node sends its own. An old peer that gets
+   * one counts the stream as working, and dials again without a back-off.
+   */
+  readonly awaitsHello: boolean
   /** Whether this node opened the connection. */
   readonly dialled: boolean
   readonly session: Uint8Array
@@ -72,14 +78,12 @@ export class Stream {
     socket.on('message', (data: Buffer, isBinary: boolean) => this.#received(data, isBinary))
     socket.on('error', (error) => this.#end(error.message))
     socket.on('close', (code, reason) => this.#end(reason.length > 0 ? reason.toString() : `closed (${code})`))
-    this.send({
-      kind: 'hello',
-      id: options.self,
-      clusterId: options.clusterId,
-      session: options.session,
-      key: options.key,
-      versions: options.versions,
-    })
+    if (!options.awaitsHello) this.#sendHello()
+  }
+
+  #sendHello(): void {
+    const { self, clusterId, session, key, versions } = this.#options
+    this.send({ kind: 'hello', id: self, clusterId, session, key, versions })
   }
 
   get ready(): boolean {
@@ -147,11 +151,16 @@ export class Stream {
     const frame = isBinary ? decodeFrame(data) : undefined
     if (frame === undefined) return this.terminate('an unintelligible frame')
     if (frame.kind === 'hello') {
-      const { self, peer, clusterId, versions } = this.#options
+      const { self, peer, clusterId, versions, oldestPeer, awaitsHello } = this.#options
       if (this.#agreed !== undefined) return this.terminate('a second hello')
       if (isOtherGeneration(frame.clusterId, clusterId)) return this.terminate(otherGeneration)
       if (frame.clusterId !== clusterId || frame.id !== peer || frame.id === self)
         return this.terminate('it is not who it should be')
+      if (oldestPeer !== undefined && frame.versions.commandLevel < oldestPeer.commandLevel) {
+        this.#handlers.refused(this, frame.versions, peerTooOld(peer, frame.versions, oldestPeer))
+        return this.close('too old')
+      }
+      if (awaitsHello) this.#sendHello()
       const protocol = commonProtocol(versions.protocol, frame.versions.protocol)
       if (protocol === undefined) {
         const why = noCommonProtocol(versions, peer, frame.versions)

@@ -35,7 +35,7 @@ import { recordProbeReply, isUp, newPath, Paths, statusOf, type Path } from './p
 import { ProbeSchedule } from './probe-schedule.ts'
 import { ReceivingSessions, SendingSession } from './sessions.ts'
 import { IncomingSnapshot, OutgoingSnapshots } from './snapshots.ts'
-import { defaultVersions, type Versions } from '../contract/versions.ts'
+import { defaultVersions, type OldestPeer, type Versions } from '../contract/versions.ts'
 import { otherGeneration, Stream, type StreamHandlers } from './stream.ts'
 import { encodeFrame, maxFrameBytes, maxGossipBytes, notSupported, type ReceivedFrame } from './wire.ts'
 
@@ -71,6 +71,7 @@ export interface TransportOptions extends NetworkParts, Credentials {
   readonly listen: HostPort
   /** The versions that this node announces. Default: this build's. */
   readonly versions?: Versions
+  readonly oldestPeer?: OldestPeer | undefined
   /** An address to dial in turn with the recorded one, for a member that may have moved there. */
   readonly movedTo?: (id: NodeId) => string | undefined
   /** Gets each HTTP request first, and returns whether it responds. */
@@ -93,7 +94,7 @@ interface PeerLink {
   /** The address to connect to; undefined for a peer whose connections this node only accepts. */
   address: HostPort | undefined
   datagramAddress: HostPort | undefined
-  /** The peer's addresses on additional networks; undefined until it announces them, which older versions never do. */
+  /** The peer's addresses on additional networks; undefined until it announces them. */
   otherAddresses: readonly string[] | undefined
   /** The network paths to the peer: its advertised address first. Empty until `otherAddresses` is known. */
   paths: Path[]
@@ -667,6 +668,7 @@ export class Transport implements Network {
   }
 
   #adopt(ws: WebSocket, raw: Socket, link: PeerLink, dialled: boolean, fingerprint: string): void {
+    const { oldestPeer } = this.#options
     const session = new SendingSession()
     const stream = new Stream(
       ws,
@@ -677,6 +679,8 @@ export class Transport implements Network {
         fingerprint,
         clusterId: this.#options.clusterId,
         versions: this.#versions,
+        oldestPeer,
+        awaitsHello: (link.versions?.commandLevel ?? Infinity) < (oldestPeer?.commandLevel ?? 0),
         dialled,
         session: session.id,
         key: session.key,
@@ -712,6 +716,7 @@ export class Transport implements Network {
     const link = this.#links.get(stream.peer)
     if (link === undefined || !link.streams.includes(stream)) return
     link.versions = versions
+    link.portClosedMs = -1 // It runs, and may still serve.
     this.#warn(link, why, {})
   }
 

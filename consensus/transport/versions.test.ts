@@ -1,11 +1,12 @@
 /** Transports of two versions on loopback: which protocol they use, what they ignore, when they reject each other. */
+import { setTimeout as sleep } from 'node:timers/promises'
 import { Packr } from 'msgpackr'
 import test, { type ExecutionContext } from 'ava'
 import { WebSocket } from 'ws'
 import { until } from '../../testing/until.ts'
 import { createAuthority, createRequest, issue, type CertificateAuthority } from '../identity/certificates.ts'
 import type { NodeId, Peer } from '../core/types.ts'
-import type { Versions } from '../contract/versions.ts'
+import type { OldestPeer, Versions } from '../contract/versions.ts'
 import { Transport } from './transport.ts'
 import { encodeFrame } from './wire.ts'
 
@@ -30,6 +31,7 @@ async function open(
   id: NodeId,
   versions: Versions,
   port = 0,
+  oldestPeer?: OldestPeer,
 ): Promise<Node> {
   const { csrPem, keyPem } = await createRequest(id)
   const certificate = await issue(authority, csrPem, { id, role: 'node', address: '127.0.0.1:1', apiAddress: '' })
@@ -42,6 +44,7 @@ async function open(
     ca: authority.certificatePem,
     certificate,
     versions,
+    oldestPeer,
     join: undefined,
     mayConnect: () => true,
     log: (level, message) => void (level === 'warn' && warnings!.push(message)),
@@ -160,3 +163,34 @@ test.serial('nodes without a common protocol both report why, and connect after 
   await until('they are connected', () => upgraded.transport.connected('b') && b.transport.connected('a'))
   t.is(b.transport.protocol('a'), 2)
 })
+
+for (const [oldId, newId] of [
+  ['a', 'b'],
+  ['b', 'a'],
+]) {
+  test.serial(
+    `a peer ${oldId} below the oldest level is refused, backs off, and connects after an upgrade`,
+    async (t) => {
+      const authority = await createAuthority(clusterId)
+      const [old, current] = [await open(t, authority, oldId, older), await open(t, authority, newId, newer, 0, newer)]
+      meet(old, current)
+      await until('the refusal', () => current.warnings.length > 0)
+      t.regex(
+        current.warnings[0],
+        /\(version 0\.1\.0\) is too old to be a peer, and is refused: install 0\.2\.0 on every/,
+      )
+      // Without the back-off, the old peer would have a stream every 50 ms.
+      await sleep(1000)
+      t.true(old.disconnected.length <= 2, `${old.disconnected.length} streams`)
+      t.deepEqual(
+        [current.transport.announced(oldId), current.transport.connected(oldId), current.disconnected],
+        [older, false, []],
+      )
+      const { port } = old.transport
+      await old.transport.close(true)
+      const upgraded = await open(t, authority, oldId, newer, port, newer)
+      meet(upgraded, current)
+      await until('they are connected', () => upgraded.transport.connected(newId) && current.transport.connected(oldId))
+    },
+  )
+}

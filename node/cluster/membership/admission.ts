@@ -7,6 +7,7 @@ import { readHeld } from '../../../consensus/storage/held-files.ts'
 import { disk } from '../../base/disk/disk.ts'
 import type { Log } from '../../observe/node-log/log.ts'
 import { hasVoted } from '../../state/encoding/membership.ts'
+import { oldestPeer } from '../../state/level.ts'
 import type { ClusterState } from '../../state/machine/state.ts'
 import type { Command, Outcome } from '../../state/types.ts'
 import type { IncompleteJoins } from './incomplete-joins.ts'
@@ -42,7 +43,11 @@ export function admit(request: JoinRequest, options: AdmissionOptions): Promise<
 
 async function tryToAdmit(request: JoinRequest, options: AdmissionOptions): Promise<Admission> {
   const { directory, identity, log, incompleteJoins, replica, proposals } = options
-  const { peer } = request
+  const { peer, commandLevel = 1 } = request
+  if (commandLevel < oldestPeer.commandLevel) {
+    const error = `${peer.id} is too old to be a peer: install the cluster's version on it, which is ${oldestPeer.product} or newer`
+    return { ok: false, error }
+  }
   // A stale state could miss a new token, or let a spent one remove its namesake below.
   const barrier = await proposals.readBarrier()
   if (!barrier.ok) return { ok: false, error: barrier.detail }
@@ -61,7 +66,7 @@ async function tryToAdmit(request: JoinRequest, options: AdmissionOptions): Prom
     secretHash: createHash('sha256').update(request.secret).digest('hex'),
     peer,
     nowEpochMs: Date.now(),
-    commandLevel: request.commandLevel ?? 1,
+    commandLevel,
   }
   // A guessed token must cost neither a signature nor a log entry.
   const problem = replica.state.joinProblem(claim)
