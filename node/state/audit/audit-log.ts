@@ -38,21 +38,12 @@ function firstOf<Item>(items: Iterator<Item, void>, limit: number): Item[] {
   return first
 }
 
-/**
- * Snapshot records that later changes do not affect.
- * @param oldRecord the record of one item below `packedHistoryLevel`
- */
-function recordsOf<Item extends { readonly index: number }>(
-  lists: Lists<Item>,
-  level: number,
-  tag: string,
-  oldRecord: (item: Item) => unknown[],
-): Iterable<unknown[]> {
-  const copies: Lists<Item> = new Map([...lists].map(([name, list]) => [name, list.copy()]))
+/** Snapshot records that later changes do not affect. */
+function recordsOf(lists: Lists<{ readonly index: number }>, tag: string): Iterable<unknown[]> {
+  const copies = [...lists].map(([name, list]) => [name, list.copy()] as const)
   return {
     *[Symbol.iterator]() {
-      if (level < packedHistoryLevel) for (const item of oldestFirst(copies, -1)) yield oldRecord(item)
-      else for (const [name, list] of copies) for (const record of list.records()) yield [tag, name, ...record]
+      for (const [name, list] of copies) for (const record of list.records()) yield [tag, name, ...record]
     },
   }
 }
@@ -131,8 +122,8 @@ export class AuditLog {
     return [...this.#lists.values()].reduce((sum, list) => sum + list.countAfter(after), 0)
   }
 
-  records(level: number): Iterable<unknown[]> {
-    return recordsOf(this.#lists, level, 'audit-list', (entry) => ['audit', entry])
+  records(): Iterable<unknown[]> {
+    return recordsOf(this.#lists, 'audit-list')
   }
 
   /** Takes an `audit-list` record, without its tag. */
@@ -195,8 +186,8 @@ export class AuditMessages {
     this.#stored.get('people')!.push({ index, json })
   }
 
-  records(level: number): Iterable<unknown[]> {
-    return recordsOf(this.#stored, level, 'message-list', ({ index, json }) => ['audit-message', index, json])
+  records(): Iterable<unknown[]> {
+    return recordsOf(this.#stored, 'message-list')
   }
 
   /** Takes a `message-list` record, without its tag. */

@@ -50,12 +50,6 @@ export function deltaOfSplice({ keepStart, keepEnd, insert }: Splice, length: nu
   return deltaOf([0, 0, keepStart, insert.length, length - keepEnd, keepEnd], insert)
 }
 
-/** The inverse of `deltaOfSplice`. */
-export function spliceOfDelta({ operations, inserted }: Delta): Splice {
-  const numbers = JSON.parse(operations.read()) as number[]
-  return { keepStart: numbers[2]!, keepEnd: numbers[5]!, insert: inserted.read() }
-}
-
 /** The `length` characters at `at` in the new text equal those at `from` in the previous one. */
 interface Copy {
   readonly at: number

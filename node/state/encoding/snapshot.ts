@@ -145,8 +145,8 @@ export function writeSnapshot(parts: Parts): Iterable<Uint8Array> {
   const tokens = [...parts.tokens.values()]
   const groups = parts.history.groups()
   const revisions = [...parts.revisions]
-  const entries = audit.records(level)
-  const messages = parts.auditMessages.records(level)
+  const entries = audit.records()
+  const messages = parts.auditMessages.records()
   const ids = parts.commandIds.entries()
   const sessionIds = parts.sessionCommandIds.entries()
   const sessions = parts.sessions.freeze()
@@ -164,13 +164,12 @@ export function writeSnapshot(parts: Parts): Iterable<Uint8Array> {
     yield ['meta', meta]
     for (const user of users) yield ['user', user]
     for (const token of tokens) yield ['token', token]
-    yield* historyRecords(groups, revisions, level)
+    yield* historyRecords(groups, revisions)
     yield* entries
     for (const batch of batches(ids)) yield ['ids', batch.map(([id, { index, code }]) => [id, index, code])]
     for (const batch of batches(sessionIds))
       yield ['session-ids', batch.map(([id, { index, code }]) => [id, index, code])]
     for (const batch of batches(sessions)) yield ['sessions', encodeSessions(batch)]
-    // The records below exist only once all nodes support them, so older releases can still read the snapshot.
     for (const certificate of certificates) yield ['certificate', certificate]
     for (const certificate of replaced) yield ['replaced-certificate', certificate]
     if (ticketKeys !== undefined) yield ['ticket-keys', ticketKeys]

@@ -1,7 +1,9 @@
 /** Messages beside stored English text: they change no hash, and are stored only from level 5. */
 import test from 'ava'
 import { createHash } from 'node:crypto'
-import { atLevel, encodeCommand } from '../encoding/command.ts'
+import { readFileSync } from 'node:fs'
+import { gunzipSync } from 'node:zlib'
+import { encodeCommand } from '../encoding/command.ts'
 import { ClusterState } from './state.ts'
 import type { Command } from '../types.ts'
 
@@ -120,14 +122,34 @@ function replay(level: number): ClusterState {
   return state
 }
 
-test('at level 4 the hash and the snapshot are those that the release b65acb7 computes', (t) => {
-  const state = replay(4)
-  t.is(state.hash(), '12b3938a7e1270c839ca76c43a0b94ca113eef3359f965a612627ac2edc41516')
+/** The snapshot of `replay(level)` in the plain records that releases up to 0.4.0 wrote. */
+const plainSnapshot = (level: number): Buffer =>
+  gunzipSync(readFileSync(`${import.meta.dirname}/testing/snapshot-level-${level}.gz`))
+
+test('at level 4 the hash and the stored snapshot are those that 0.1.0 computes', (t) => {
+  t.is(replay(4).hash(), '12b3938a7e1270c839ca76c43a0b94ca113eef3359f965a612627ac2edc41516')
   t.is(
-    createHash('sha256').update(snapshotOf(state)).digest('hex'),
+    createHash('sha256').update(plainSnapshot(4)).digest('hex'),
     '094020254fa0f7dc3c90ce4586b3680090ae31918342db2387646a2c1ac2f2ce',
   )
 })
+
+for (const level of [4, 5]) {
+  test(`at level ${level} the log, the release's snapshot and today's snapshot give the same state`, (t) => {
+    const state = replay(level)
+    const contentOf = (one: ClusterState) => [
+      one.level,
+      one.hash(),
+      one.audit(undefined, 1000),
+      one.revisions(undefined, 1000).map(({ document }) => document),
+    ]
+    for (const snapshot of [plainSnapshot(level), snapshotOf(state)]) {
+      const restored = ClusterState.restore([snapshot])
+      t.deepEqual(contentOf(restored), contentOf(state))
+      t.deepEqual(restored.auditMessage(state.appliedIndex), level === 5 ? late : undefined)
+    }
+  })
+}
 
 test('at level 5 messages survive a snapshot; a malformed one is dropped and its entry recorded', (t) => {
   const state = replay(5)
@@ -150,12 +172,6 @@ test('the summary of a revision is derived again after a restore', (t) => {
   t.deepEqual(restored.summaryCoded(2), state.summaryCoded(2))
   t.like(restored.summaryCoded(2).at(-1)!.params['subject'], { code: 'changes.added', text: 'failover added' })
   t.deepEqual(restored.summaryCoded(99), [])
-})
-
-test('a command is proposed with its messages only from level 5', (t) => {
-  const plain = { kind: 'audit', id: 'c', actor, atEpochMs: 0, action: 'example', detail: late.text } as const
-  t.deepEqual(atLevel({ ...plain, detailCoded: late }, 4), plain)
-  t.deepEqual(atLevel({ ...plain, detailCoded: late }, 5), { ...plain, detailCoded: late })
 })
 
 for (const level of [4, 5]) {

@@ -4,7 +4,7 @@ import type { Actor } from '../types.ts'
 /** No user can have this name. */
 export const controllerActorName = 'system:kubernetes'
 
-/** Below this command level all changes share the same limits, as they do on older nodes. */
+/** Below this command level all changes share the same limits. A replay needs that. */
 export const separateLimitsLevel = 6
 
 export const isController = ({ name }: Actor): boolean => name === controllerActorName

@@ -1,13 +1,13 @@
 /**
- * The revisions in a snapshot. From `packedHistoryLevel`, their texts are written as they are stored, mostly
- * compressed, and a restore does not read them. Below it, they are written in full, as older nodes expect.
+ * The revisions in a snapshot. Their texts are written as they are stored, mostly compressed, and a restore does not
+ * read them. Releases up to 0.4.0 wrote the records `group`, `splice` and `revision` instead.
  */
-import { deltaOfSplice, spliceOfDelta } from '../codec/delta.ts'
+import { deltaOfSplice } from '../codec/delta.ts'
 import { FormatError } from '../codec/msgpack.ts'
 import { StoredText } from '../codec/stored-text.ts'
 import { separateLimitsLevel } from './controller-changes.ts'
 import { DocumentHistory, type RevisionGroup } from './history.ts'
-import { packedHistoryLevel, writers, type Writer } from './retention.ts'
+import { writers, type Writer } from './retention.ts'
 import type { Revision } from '../types.ts'
 
 /** A revision without its document. */
@@ -20,23 +20,11 @@ const deltaBytesPerRecord = 64 * 1024
 export function* historyRecords(
   groups: readonly RevisionGroup[],
   revisions: readonly RevisionMeta[],
-  level: number,
 ): Generator<unknown[]> {
-  for (const group of groups) yield* level < packedHistoryLevel ? plainRecords(group) : packedRecords(group)
-  if (level < packedHistoryLevel) for (const revision of revisions) yield ['revision', revision]
-  else {
-    // JSON is parsed many times faster than MessagePack.
-    for (let at = 0; at < revisions.length; at += revisionsPerRecord)
-      yield ['revisions', JSON.stringify(revisions.slice(at, at + revisionsPerRecord))]
-  }
-}
-
-function* plainRecords({ writer, revisions: [first], base, deltas }: RevisionGroup): Generator<unknown[]> {
-  yield writer === 'controller' ? ['group', first, base.read(), true] : ['group', first, base.read()]
-  for (const delta of deltas) {
-    const { keepStart, keepEnd, insert } = spliceOfDelta(delta)
-    yield ['splice', keepStart, keepEnd, insert]
-  }
+  for (const group of groups) yield* packedRecords(group)
+  // JSON is parsed many times faster than MessagePack.
+  for (let at = 0; at < revisions.length; at += revisionsPerRecord)
+    yield ['revisions', JSON.stringify(revisions.slice(at, at + revisionsPerRecord))]
 }
 
 function* packedRecords({ writer, revisions, base, deltas }: RevisionGroup): Generator<unknown[]> {

@@ -94,11 +94,23 @@ test('inconsistent revision groups are refused', (t) => {
   t.throws(() => restore([group(1), ...metas(2)], 8), { message: /do not match/ })
 })
 
+/** The records that releases up to 0.4.0 wrote. */
+function* plainRecords(groups, metas) {
+  for (const { writer, revisions, base, deltas } of groups) {
+    yield ['group', revisions[0], base.read(), ...(writer === 'controller' ? [true] : [])]
+    for (const { operations, inserted } of deltas) {
+      const [, , keepStart, , , keepEnd] = JSON.parse(operations.read())
+      yield ['splice', keepStart, keepEnd, inserted.read()]
+    }
+  }
+  for (const meta of metas) yield ['revision', meta]
+}
+
 test('writers that take turns, a rising level and restores in between change no revision', (t) => {
   const step = fc.record({
     writer: fc.constantFrom(...writers),
     edits: fc.array(fc.nat(59), { maxLength: 4 }),
-    next: fc.constantFrom('', '', 'keep', 'restore', 'raise', 'prepare'),
+    next: fc.constantFrom('', '', 'keep', 'restore', 'restore-plain', 'raise', 'prepare'),
   })
   fc.assert(
     fc.property(fc.array(step, { maxLength: 40, size: 'max' }), (steps) => {
@@ -114,7 +126,8 @@ test('writers that take turns, a rising level and restores in between change no 
         if (next === 'keep') for (const one of [steady, history]) one.keepNewest(level)
         if (next === 'raise') level = 8
         const metas = Array.from({ length: at + 1 }, (_, index) => ({ revision: index + 1 }))
-        if (next === 'restore') history = restore(historyRecords(history.groups(), metas, level), level)
+        if (next === 'restore') history = restore(historyRecords(history.groups(), metas), level)
+        if (next === 'restore-plain' && level < 8) history = restore(plainRecords(history.groups(), metas), level)
         return text
       })
       t.deepEqual(

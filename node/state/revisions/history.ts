@@ -3,7 +3,7 @@
  * so revisions are stored in groups: a full text, then a delta for each further one. Each class of writers
  * (`retention.ts`) has its own groups and limits, and loses its oldest group first, so the kept numbers can have gaps.
  *
- * Below `packedHistoryLevel`, a group has consecutive revisions and each delta is one splice, as on older nodes.
+ * Below `packedHistoryLevel`, a group has consecutive revisions and each delta is one splice. A replay needs that.
  */
 import { atOnce, type Steps } from '../../base/slices/steps.ts'
 import { applyDeltas, deltaBetween, deltaOfSplice, type Delta } from '../codec/delta.ts'
