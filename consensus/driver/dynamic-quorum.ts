@@ -202,7 +202,7 @@ export class DynamicQuorum {
           log('info', `${peer} is the anchor node and keeps serving while this node is stopped`)
           return true
         }
-        // The peer is stopping too, has dynamic quorum turned off, or runs an older version.
+        // The peer is stopping too, or has dynamic quorum turned off.
         if (anchored !== false) break
       }
       await pause(clock, anchorPeerEveryMs)

@@ -255,7 +255,7 @@ export class Forks {
         this.#checkLeadership(comparison, reply)
       }
     }
-    // A reply without a report comes from an older version, or from a member that has set its log aside.
+    // A reply without a report comes from a member that has set its log aside.
     if (known !== undefined) this.forget(id)
   }
 

@@ -102,7 +102,6 @@ export class ServeAloneOverride implements ServeAlone {
     const { anchor, lastTerm, lastIndex, activity } = (reply ?? {}) as Record<string, unknown>
     // A voter that waits for the repair of its log is connected, but sends no log end and cannot vote.
     if (attempt !== this.#attempt || typeof lastTerm !== 'number' || typeof lastIndex !== 'number') return
-    // An older version does not report its activity, so it may be serving.
     const isHarmless = activity === 'idle' || (activity === 'probing' && attempt.hasServed)
     if (!isHarmless && raft.role !== 'leader') return this.end(clusterMessages.alonePeerServes({ node: id }))
     const end = { anchor: typeof anchor === 'string' ? anchor : undefined, lastTerm, lastIndex }

@@ -118,7 +118,6 @@ async function ask(
       `the log is damaged and cannot be repaired: ${detail}. Delete this data directory; the machine can join as a new node`,
     )
   }
-  if (log === undefined) return 'older-release'
   return log === 'damaged' || isLogReport(log) ? log : undefined
 }
 

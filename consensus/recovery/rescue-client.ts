@@ -17,7 +17,7 @@ type Target = Pick<Peer, 'id' | 'address' | 'fingerprint'>
 const idleTimeoutMs = 4000
 const maxTextLength = 1024 * 1024
 
-/** Never rejects. `older-version`: the member runs, but cannot report. */
+/** Never rejects. `older-version`: the member runs, but gives no report: it is too old, or refuses the certificate. */
 export async function askForReport(
   credentials: Credentials,
   peer: Target,

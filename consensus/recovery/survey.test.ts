@@ -39,7 +39,6 @@ test('an intact majority repairs by demotion, unless its anchor is unreachable',
 test('a repair without a leader waits for every member, even with consent', (t) => {
   const hasConsent = true
   t.is(judge({}, { hasConsent }), 'waiting')
-  t.is(judge({ a: 'older-release' }, { hasConsent }), 'waiting')
   t.is(judge({ a: whole(three) }, { hasConsent }), 'waiting')
   t.is(judge({ a: whole({ ...pair, learners: [peer('b')] }) }, { hasConsent }), 'waiting')
   t.is(judge({ a: whole(pair) }, { hasConsent, known: three.voters }), 'waiting')

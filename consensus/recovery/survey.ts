@@ -8,8 +8,8 @@ import { isVoter } from '../core/membership.ts'
 import { majority } from '../core/quorum.ts'
 import type { Membership, NodeId, NodeRole, Peer } from '../core/types.ts'
 
-/** What a peer said about its own log. An older release says nothing. */
-export type PeerLog = LogReport | 'damaged' | 'older-release'
+/** What a peer said about its own log. */
+export type PeerLog = LogReport | 'damaged'
 
 /** The initial state of the new, empty log. */
 export interface RepairStart {
@@ -35,7 +35,7 @@ export interface RepairProgress {
   readonly members: readonly {
     readonly id: NodeId
     readonly role: NodeRole
-    readonly state: 'whole' | 'damaged' | 'unreachable' | 'older-release'
+    readonly state: 'whole' | 'damaged' | 'unreachable'
     readonly lastIndex?: number
     readonly lastTerm?: number
   }[]

@@ -9,7 +9,7 @@ const maxBodyLength = 64 * 1024
 const timeoutMs = 2500
 const statusCodes = { same: 204, differs: 409 } as const
 
-/** Whether the peer's history differs. Undefined if it gives no verdict, like an older version. Never rejects. */
+/** Whether the peer's history differs. Undefined if it gives no verdict. Never rejects. */
 export function requestComparison(
   connection: RequestOptions,
   clusterId: string,

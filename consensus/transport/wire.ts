@@ -398,7 +398,7 @@ export type Probe =
   /** `sentMs` is on the clock of the node that sent the probe. */
   { readonly type: 'probe'; readonly sentMs: number } | { readonly type: 'probe-reply'; readonly sentMs: number }
 
-/** The type byte of a path probe. Older versions do not know it, but announce no addresses and so get no probes. */
+/** The type byte of a path probe. */
 const probeType = 0x40
 
 export function writeProbe({ type, sentMs }: Probe, out: Buffer, offset: number): void {

@@ -97,8 +97,6 @@ export const certificatesMessages = defineMessages('certificates', {
   authorityRenewed: 'the cluster CA was renewed until {{date}}',
   renewalUnconfirmed: 'the cluster did not confirm the renewal: {{cause}}',
   clusterExpiry: 'valid until {{date}}; {{cause}}',
-  renewalNeedsUpgrade:
-    'renewal needs a finished upgrade: upgrade all nodes and witnesses, then run haechi upgrade finish',
   renewalNeedsClocks:
     'renewal needs a majority of voters that are reachable and agree on the date: see haechi authority',
   renewalOverdue: 'the automatic renewal is overdue: run haechi authority renew',

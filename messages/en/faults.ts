@@ -35,7 +35,6 @@ export const faultsMessages = defineMessages('faults', {
   mtuUnchecked: 'whether full-size packets pass between this node and gateway {{address}}',
   portsUnchecked: 'whether the firewall of this node lets clients reach {{ports}}',
   reachUnchecked: 'whether clients reach this node',
-  releaseUnchecked: 'its routes, firewall and MTU, which its release does not probe',
 
   // What went wrong after a move.
   movedListeners: { one: 'listener {{name}}', other: 'listeners {{name}}' },

@@ -6,7 +6,6 @@ import type { ConfigurationDocument } from '../config/schema/document.ts'
 import { durationMs } from '../config/values/duration.ts'
 import { quicPortsOf } from '../services/quic-steering/ports.ts'
 import { defaultDrainTimeout, pauseToleranceMs } from '../observe/takeover/draining.ts'
-import { wantsDynamicQuorum } from '../cluster/failover/dynamic-quorum.ts'
 import { defaultGroup } from '../cluster/failover/placement.ts'
 import { VipHomes } from '../cluster/failover/vip-interfaces.ts'
 import type { ToHeart } from '../base/ipc/link.ts'
@@ -49,9 +48,9 @@ export class FailoverSettings {
     this.#send({ type: 'pair', wanted: failover?.pair !== undefined, gateway: failover?.gateway ?? '' })
   }
 
-  sendDynamicQuorum({ document, level }: ClusterState): void {
-    const wanted = wantsDynamicQuorum(document, level)
-    if (wanted !== undefined) this.#send({ type: 'dynamic-quorum', wanted })
+  /** A node that has no revision yet does not know the setting. */
+  sendDynamicQuorum({ document, revision }: ClusterState): void {
+    if (revision > 0) this.#send({ type: 'dynamic-quorum', wanted: document.failover?.dynamicQuorum ?? true })
   }
 
   /** Tells the heart which claims are the cluster's, and not those of keepalived on a node. `others`: their reports. */

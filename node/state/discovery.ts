@@ -6,6 +6,7 @@ import type { Message } from '../../messages/message.ts'
 import { readAddress } from '../config/values/address.ts'
 import { sourceLimits } from '../config/schema/discovery.ts'
 import { Fields } from './codec/fields.ts'
+import { oldestPeer } from './level.ts'
 import { FormatError } from './codec/msgpack.ts'
 
 /** The cluster command level (replication format version, see `level.ts`) that introduced discovery results. */
@@ -71,7 +72,7 @@ export interface DiscoveryUpdate extends Omit<DiscoveryResult, 'endpoints'> {
 
 /** The command level that these updates need. */
 export const levelOfUpdates = (updates: readonly DiscoveryUpdate[]): number =>
-  updates.some(({ otherFamily, isRotating }) => otherFamily ?? isRotating) ? dnsChoicesLevel : discoveryLevel
+  updates.some(({ otherFamily, isRotating }) => otherFamily ?? isRotating) ? dnsChoicesLevel : oldestPeer.commandLevel
 
 /** The discovery results by source key. The map is immutable: every change creates a new one. */
 export type DiscoveryResults = ReadonlyMap<string, DiscoveryResult>

@@ -70,7 +70,7 @@ export class Bird {
   /** Resolves when `#diskQueue` is empty, or `diskWaitMs` after its last step was added. */
   #diskWait: Promise<void> = Promise.resolve()
   #isStartQueued = false
-  /** True at first: an earlier version may have left BGP passwords in the directory. */
+  /** True at first: an earlier process may have left BGP passwords in the directory. */
   #mayHaveDirectory = true
 
   constructor(options: BirdOptions) {

@@ -243,9 +243,9 @@ export class Drains {
     }
     if (message.type === 'status') {
       this.#peers.set(from, performance.now())
-      if (message.keeps === true) this.#takeover.heard(from)
-      if (message.paths !== undefined) this.paths.heard(from, message.paths)
-      this.#abandonUnrelayed(from, message.taken ?? [])
+      this.#takeover.heard(from)
+      this.paths.heard(from, message.paths)
+      this.#abandonUnrelayed(from, message.taken)
       return this.#relays.renew(message.drains)
     }
     const drain = this.#byId.get(message.id)

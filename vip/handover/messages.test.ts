@@ -11,6 +11,7 @@ const offer: Offer = {
   part: 0,
   last: true,
   flows: flows(32),
+  handshakes: [],
 }
 
 test('an offer is decoded as it was sent', (t) => {

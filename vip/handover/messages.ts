@@ -12,8 +12,8 @@ export interface Offer {
   /** Whether this is the last batch of connections so far. The receiver confirms it with a `relaying` message. */
   readonly last: boolean
   readonly flows: string
-  /** The positions in `flows` of the connections whose TCP handshake is incomplete. Absent from older releases. */
-  readonly handshakes?: readonly number[]
+  /** The positions in `flows` of the connections whose TCP handshake is incomplete. */
+  readonly handshakes: readonly number[]
   /** The drain has no deadline. It may have begun after the receiver took the VIP. */
   readonly unlimited?: true
 }
@@ -58,12 +58,11 @@ export type DrainMessage =
   | {
       readonly type: 'status'
       readonly drains: readonly Progress[]
-      /** Absent from older releases, as is the next. */
-      readonly paths?: PathProbes
+      readonly paths: PathProbes
       /** The VIPs that the sender holds while another node drains them. */
-      readonly taken?: readonly string[]
-      /** The sender replies to `takeover`. Absent from releases before 0.7.0. */
-      readonly keeps?: true
+      readonly taken: readonly string[]
+      /** Tells 0.7.0 that the sender replies to `takeover`. */
+      readonly keeps: true
     }
   /** Confirms that the sender forwards the connections in the first `parts` batches of a drain. */
   | ({ readonly type: 'relaying' } & Progress)
@@ -119,14 +118,9 @@ function isPathProbes(value: unknown): boolean {
 }
 
 function isMessage(message: Readonly<Record<string, unknown>>): boolean {
-  const { type, id, drains, address, mac, part, last, flows, paths, taken = [], handshakes = [] } = message
+  const { type, id, drains, address, mac, part, last, flows, paths, taken, handshakes } = message
   if (type === 'status')
-    return (
-      Array.isArray(drains) &&
-      drains.every(isProgress) &&
-      isTexts(taken) &&
-      (paths === undefined || isPathProbes(paths))
-    )
+    return Array.isArray(drains) && drains.every(isProgress) && isTexts(taken) && isPathProbes(paths)
   if (type === 'relaying') return isProgress(message)
   if (typeof id !== 'string') return false
   if (type === 'quic') return typeof address === 'string' && isIP(address) !== 0

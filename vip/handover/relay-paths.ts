@@ -139,7 +139,7 @@ export class RelayPaths {
     }
   }
 
-  /** False without evidence, as for a node of an older release. @param tolerated probes that may be lost in any case */
+  /** False without evidence. @param tolerated probes that may be lost in any case */
   isMissing(node: string, device: string, tolerated = 0): boolean {
     return (this.#peers.get(node)?.lost.get(device) ?? 0) >= Math.max(maxLost, tolerated + 1)
   }

@@ -162,7 +162,7 @@ export class Relays {
     if (relay === undefined || offer.part !== relay.parts.length) return true
     const { name } = relay.table
     const keys = keysOf(offer)
-    const halfOpen = offer.handshakes?.map((at) => keys[at]!) ?? []
+    const halfOpen = offer.handshakes.map((at) => keys[at]!)
     const foreign = (some: Buffer[]): Buffer[] => some.filter((key) => offer.own?.has(key.toString('latin1')) !== true)
     const errors = offer.part === 0 ? relayErrors(name, offer.address, true) : []
     const messages = [...errors, ...relayFlows(name, foreign(keys)), ...relayHandshakes(name, foreign(halfOpen))]

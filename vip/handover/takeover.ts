@@ -33,7 +33,7 @@ export interface TakeoverOptions {
 
 export class Takeover {
   readonly #options: TakeoverOptions
-  /** When each node last said that it keeps its connections through a pause. Older releases do not. */
+  /** When each node last sent its status. Such a node keeps its connections through a pause. */
   readonly #keepers = new Map<string, number>()
   /** The nodes whose connections are not relayed yet, each with its reply. */
   readonly #awaited = new Map<string, { readonly sinceMs: number; reply?: Kept }>()

@@ -225,7 +225,7 @@ export type ToHeart =
   | { readonly type: 'prefer'; readonly preferred: string; readonly preempt: boolean; readonly preemptDelayMs: number }
   /** The failure detection timing of the active document. */
   | { readonly type: 'timing'; readonly profile: TimingProfile }
-  /** Whether the leader may become the anchor node. Not sent until the cluster's command level allows it. */
+  /** Whether the leader may become the anchor node. */
   | { readonly type: 'dynamic-quorum'; readonly wanted: boolean }
   /** How long connections outlive a planned hand-over, by the applied document; 0: they do not. */
   | { readonly type: 'drain-timeout'; readonly timeoutMs: number }

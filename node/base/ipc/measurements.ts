@@ -14,7 +14,7 @@ export const faultKinds = [
   'listener',
   'pool', // All members are down here, and some are up on another node.
   'move', // After the last move of the VIPs to this node, services that had clients got none or failed.
-  'unspecified', // A node of an older release reports only that it is degraded.
+  'unspecified', // The node is degraded, and its measurement has not arrived yet.
 ] as const
 export type FaultKind = (typeof faultKinds)[number]
 
@@ -66,9 +66,9 @@ export interface Measurement {
   readonly probes: Readonly<Record<string, ProbeState>>
   /** The number of configured VIPs. It differs between nodes while they apply a change. */
   readonly vips: number
-  /** That of the node's `ServiceList`. Absent from older releases. */
+  /** That of the node's `ServiceList`. */
   readonly digest?: string
-  /** The states of the checks of routes and gateways (`CheckState`), by name. Absent from older releases, as are the next two. */
+  /** The states of the checks of routes and gateways (`CheckState`), by name. */
   readonly checks?: Readonly<Record<string, string>>
   /** The first service of each listener whose port the node's firewall lets pass. */
   readonly openPorts?: ServiceSet
@@ -91,7 +91,7 @@ export interface ComparedNode extends Pick<Measurement, 'lacksEvidence' | 'isUnr
   readonly id: NodeId
   /** False: the node is silent, or cannot serve at all. */
   readonly ready: boolean
-  /** False for a silent node, and for one of an older release. */
+  /** False for a silent node, and for one whose measurement is late. */
   readonly measured: boolean
   /** The most severe first. */
   readonly faults: readonly ComparedFault[]

@@ -6,18 +6,16 @@ const forced = auditMessages.handOverTo({ to: 'b' })
 const safe = auditMessages.handOverIfSafe({ what: forced })
 const ofGroup = (group, what) => auditMessages.ofGroup({ group, what })
 
-for (const [title, messages, expected, { level = 8, action = 'cluster.hand-over' } = {}] of [
+for (const [title, messages, expected, { action = 'cluster.hand-over' } = {}] of [
   ['without a hand-over, no move is forced', [], ''],
   ['a hand-over of one group forces only its move', [ofGroup('x', forced)], 'x'],
   ['the newest hand-over of each group decides', [forced, ofGroup('x', safe)], 'y'],
   ['the end of a hand-over changes nothing', [ofGroup('x', safe), ofGroup('x', auditMessages.handOverDone())], ''],
   ['an entry without a message counts as forced', [undefined], 'x,y'],
   ['a drill forces its moves', [undefined], 'x,y', { action: 'drill.begin' }],
-  ['beside an older release, every move counts as forced', [safe], 'x,y', { level: 7 }],
 ])
   test(title, (t) => {
     const stateWith = (count) => ({
-      level,
       appliedIndex: count,
       auditTotal: count,
       auditSince: (_after, _limit, actions) =>
@@ -32,7 +30,7 @@ for (const [title, messages, expected, { level = 8, action = 'cluster.hand-over'
 
 test('a move a minute into a drill is not undone, but one a minute after a hand-over is', (t) => {
   const areForced = ['drill.begin', 'cluster.hand-over'].map((action) => {
-    const state = { level: 8, auditSince: () => [{ index: 1, action }], auditMessage: () => forced }
+    const state = { auditSince: () => [{ index: 1, action }], auditMessage: () => forced }
     const handOvers = new HandOvers()
     for (const count of [0, 1]) handOvers.update({ ...state, appliedIndex: count, auditTotal: count }, 0)
     return handOvers.isForced('x', 60_000)

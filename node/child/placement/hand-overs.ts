@@ -4,8 +4,6 @@ import { textOf, type Message } from '../../../messages/message.ts'
 import { isMessage } from '../../../messages/reason.ts'
 import type { ClusterState } from '../../state/machine/state.ts'
 
-/** Older releases do not see a `move` fault, and would send the VIPs back to its node again and again. */
-const undoLevel = 8
 /** For how long after its audit entry a move is attributed to a hand-over, and to a drill. */
 const validMs = { handOver: 10_000, drill: 120_000 }
 
@@ -22,16 +20,16 @@ interface Request {
   readonly untilMs: number
 }
 
-type State = Pick<ClusterState, 'level' | 'appliedIndex' | 'auditTotal' | 'auditSince' | 'auditMessage'>
+type State = Pick<ClusterState, 'appliedIndex' | 'auditTotal' | 'auditSince' | 'auditMessage'>
 
 export class HandOvers {
-  #seen: Pick<State, 'level' | 'appliedIndex' | 'auditTotal'> | undefined
+  #seen: Pick<State, 'appliedIndex' | 'auditTotal'> | undefined
   #requests: readonly Request[] = []
 
   /** Reads the entries that are new since the last call. */
   update(state: State, nowMs: number): void {
     const seen = this.#seen
-    this.#seen = { level: state.level, appliedIndex: state.appliedIndex, auditTotal: state.auditTotal }
+    this.#seen = { appliedIndex: state.appliedIndex, auditTotal: state.auditTotal }
     if (seen === undefined || seen.auditTotal === state.auditTotal) return
     const entries = state.auditSince(seen.appliedIndex, Infinity, /^(cluster\.hand-over|drill\.begin)$/)
     const added = entries.flatMap(({ index, action }): Request[] =>
@@ -44,7 +42,6 @@ export class HandOvers {
 
   /** Whether a move of this scope at this time may only raise the alarm. The newest request decides. */
   isForced(scope: string, atMs: number): boolean {
-    if ((this.#seen?.level ?? 0) < undoLevel) return true
     return this.#requests.findLast((one) => (one.scope ?? scope) === scope && atMs <= one.untilMs)?.isForced === true
   }
 }

@@ -22,7 +22,7 @@ export class WildcardRates {
     this.#nodes = new Map(counting.map((report) => [report.id, advance(this.#nodes.get(report.id), report)]))
   }
 
-  /** Undefined if a holder of the VIP does not count its clients by VIP, as in an older release. */
+  /** Undefined if a holder of the VIP has not reported its clients by VIP. */
   of(key: string, holders: readonly string[]): Clients | undefined {
     if (holders.some((id) => id !== '' && !this.#nodes.has(id))) return undefined
     const total = { requestsPerSecond: 0, connections: 0 }

@@ -25,14 +25,13 @@ const alarms = (changes: Partial<AuthorityView>, at: number = now): string[] =>
     ({ severity, condition, object }) => `${severity} ${condition} ${object}`,
   )
 
-test('a renewal needs command level 7 and a majority of voters that agree on the date', (t) => {
-  t.regex(renewalObstacle(6, [0])!.text, /haechi upgrade finish/)
-  for (const clocks of [[0], [0, 5000, undefined], [0, 0, 99 * dayMs]]) t.is(renewalObstacle(7, clocks), undefined)
+test('a renewal needs a majority of voters that agree on the date', (t) => {
+  for (const clocks of [[0], [0, 5000, undefined], [0, 0, 99 * dayMs]]) t.is(renewalObstacle(clocks), undefined)
   for (const clocks of [
     [0, 2 * dayMs],
     [0, undefined, -2 * dayMs],
   ])
-    t.regex(renewalObstacle(7, clocks)!.text, /agree on the date/)
+    t.regex(renewalObstacle(clocks)!.text, /agree on the date/)
 })
 
 test('a CA that was not renewed is a warning 180 days before its expiry, and critical from 30 days', (t) => {

@@ -3,7 +3,6 @@ import { certificatesMessages } from '../../../messages/en/certificates.ts'
 import { coded, type Message } from '../../../messages/message.ts'
 import type { Dependency } from '../../observe/dependencies/dependency.ts'
 import type { NodeTrouble } from '../../observe/report.ts'
-import { authorityRecordsLevel } from '../../state/records.ts'
 import type { AuthorityView } from './schemas.ts'
 
 const dayMs = 86_400_000
@@ -15,8 +14,7 @@ const urgentBeforeMs = 30 * dayMs
 const dateOf = (epochMs: number): string => new Date(epochMs).toISOString().slice(0, 10)
 
 /** Why this node must not renew the CA now. `voterClocks`: how far each voter's clock is ahead, if that is known. */
-export function renewalObstacle(level: number, voterClocks: readonly (number | undefined)[]): Message | undefined {
-  if (level < authorityRecordsLevel) return certificatesMessages.renewalNeedsUpgrade()
+export function renewalObstacle(voterClocks: readonly (number | undefined)[]): Message | undefined {
   const agreeing = voterClocks.filter((aheadMs) => aheadMs !== undefined && Math.abs(aheadMs) <= dayMs)
   return agreeing.length > voterClocks.length / 2 ? undefined : certificatesMessages.renewalNeedsClocks()
 }

@@ -15,8 +15,7 @@ export const AuthorityView = Type.Object({
     Type.Object({
       id: Type.String(),
       state: OneOf(['current', 'pending', 'unknown'], {
-        description:
-          'pending: it has not installed the last renewal. unknown: it is unreachable or runs an older version.',
+        description: 'pending: it has not installed the last renewal. unknown: it is unreachable.',
       }),
       notAfterEpochMs: numberOrNull('When its certificate expires.'),
       clockAheadMs: numberOrNull('How far its clock is ahead of the responding node’s.'),

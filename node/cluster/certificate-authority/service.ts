@@ -12,7 +12,7 @@ import type { Dependency } from '../../observe/dependencies/dependency.ts'
 import type { Page } from '../../observe/metrics/metrics.ts'
 import type { NodeTrouble } from '../../observe/report.ts'
 import type { ClusterServiceContext, Service } from '../../services/context.ts'
-import { authorityRecordsLevel, type StoredRecord } from '../../state/records.ts'
+import { type StoredRecord } from '../../state/records.ts'
 import type { Actor } from '../../state/types.ts'
 import { type Announced, Announcements } from './announcements.ts'
 import { authorityDeadlines, authorityTroubles, renewalObstacle, renewBeforeMs, resetClocks } from './policy.ts'
@@ -54,7 +54,7 @@ export class AuthorityService implements Service {
       const authority = this.#authority()
       if (authority === undefined) return undefined
       this.#announcements.add(announcement, authority.certificate)
-      if (!cluster.isLeader('even-if-passive') || cluster.state().level < authorityRecordsLevel) return undefined
+      if (!cluster.isLeader('even-if-passive')) return undefined
       const peer = this.#members().find(({ id }) => id === announcement.from)
       const announced = peer && this.#announcements.of(peer)
       if (peer === undefined || announced === undefined) return undefined
@@ -94,13 +94,7 @@ export class AuthorityService implements Service {
       { key: 'certificate', value: renewed, expect },
       { key: 'replaced', value: replaced.join(' ') },
     ]
-    const result = await cluster.submit({
-      kind: 'records',
-      level: authorityRecordsLevel,
-      actor,
-      table: 'authority',
-      writes,
-    })
+    const result = await cluster.submit({ kind: 'records', actor, table: 'authority', writes })
     if (!result.ok) return certificatesMessages.renewalUnconfirmed({ cause: messageAt(result.refusal, 'detail') })
     if (result.outcome.code !== 'ok')
       return certificatesMessages.renewalUnconfirmed({ cause: messageAt(result.outcome, 'detail') })
@@ -141,8 +135,8 @@ export class AuthorityService implements Service {
   }
 
   /**
-   * How far the other members' clocks are ahead, for comparison with this node's. `reported` covers older nodes, which
-   * announce nothing. Clocks that were reset are left out, so that two of them cannot make a correct one look wrong.
+   * How far the other members' clocks are ahead, for comparison with this node's. `reported` covers nodes that have
+   * announced nothing yet. Clocks that were reset are left out, so that two of them cannot make a correct one look wrong.
    */
   comparableClocks(reported: ReadonlyMap<string, number>): ReadonlyMap<string, number> {
     const view = this.view()
@@ -187,10 +181,10 @@ export class AuthorityService implements Service {
   }
 
   #obstacle(): Message | undefined {
-    const { level, membership } = this.#context.cluster.state()
+    const { membership } = this.#context.cluster.state()
     const aheadMs = (peer: Peer): number | undefined =>
       peer.id === this.#context.nodeId ? 0 : this.#announcements.of(peer)?.aheadMs
-    return renewalObstacle(level, membership.voters.map(aheadMs))
+    return renewalObstacle(membership.voters.map(aheadMs))
   }
 
   #authority(): Authority | undefined {

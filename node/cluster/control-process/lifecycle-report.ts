@@ -1,6 +1,6 @@
 /**
  * The lifecycle report that every member, also a witness, gossips twice a second: whether it is starting or stopping,
- * and the pauses that it has noticed. Older releases neither send nor read it. Pure; times are monotonic milliseconds.
+ * and the pauses that it has noticed. Pure; times are monotonic milliseconds.
  */
 import type { NodeId } from '../../../consensus/core/types.ts'
 

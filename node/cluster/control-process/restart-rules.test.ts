@@ -41,7 +41,7 @@ test('a node has started when it votes and could take over, and a witness when i
   t.false(isOperational(status('w', ''), false))
 })
 
-test('a stopping holder waits for a starting standby, also of an older release', (t) => {
+test('a stopping holder waits for a starting standby, also before its first report', (t) => {
   t.deepEqual(awaited({ n2: starting, w: running }), ['n2'])
   t.deepEqual(awaited({ n2: {}, w: {} }), ['n2'])
   t.deepEqual(awaited({ n2: standby, w: running }), [])

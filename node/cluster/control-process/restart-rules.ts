@@ -61,6 +61,6 @@ function stateOf({ peer, connected, lastHeardAgoMs }: PeerStatus, input: StopInp
   // Its reports have ended and yet it is heard, so this is its next process.
   if (report?.phase === 'stopping' && ageMs < returnMs) return ageMs < 2 * tickMs ? 'absent' : 'starting'
   if (report !== undefined && ageMs < silentMs) return report.phase === 'starting' ? 'starting' : 'running'
-  // An older release, or a process whose first report is on its way.
+  // A process whose first report is on its way.
   return peer.role === 'witness' || input.isReady(peer.id) ? 'running' : 'starting'
 }

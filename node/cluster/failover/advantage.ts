@@ -68,7 +68,7 @@ export function weigh(own: readonly Fault[], other: readonly Fault[], scope: str
   return { cause: here!.reduce((a, b) => (gainFrom(b) > gainFrom(a) ? b : a)), lacksAny }
 }
 
-/** An older release, or another revision, gives only counts. They become one service for each VIP, and one for pools. */
+/** A late measurement, or another revision, gives only counts. They become one service for each VIP, and one for pools. */
 function guessedServices(faults: readonly Fault[], scope: string): ScopeServices {
   const vips = Math.max(1, ...faults.filter((fault) => !isPartial(fault)).map((fault) => weightOf(fault, scope)))
   const numbers = Array.from({ length: vips + 1 }, (_, at) => at)

@@ -1,7 +1,6 @@
 /**
  * Tracks whether this node may have missed changes, and when it has applied them. A node returns when its control
  * process starts, and when it hears a leader after a partition or a pause. docs/internals/processes.md has the rules.
- * It uses only a read index and the readiness gossip, so it also works beside older releases.
  */
 import type { Consensus, ConsensusStatus, ReadIndexResult } from '../../../consensus/contract/consensus.ts'
 

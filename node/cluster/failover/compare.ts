@@ -4,7 +4,6 @@
  * docs/internals/placement.md explains the decision.
  */
 import type { NodeId } from '../../../consensus/core/types.ts'
-import { faultsMessages } from '../../../messages/en/faults.ts'
 import {
   activeActiveScope,
   type ComparedGroup,
@@ -223,8 +222,7 @@ function describeNode(context: Context, node: MeasuredNode, groups: readonly Hel
     scope.startsWith(activeActiveScope) || groups.some(({ name, holder }) => name === scope && holder === node.id)
   for (const fault of node.suspected ?? [])
     if (Object.keys(fault.scopes ?? {}).some(serves)) faults.push({ ...fault, shared: true })
-  const unchecked = node.unchecked ?? (node.measured ? [faultsMessages.releaseUnchecked()] : [])
-  const { id, ready, measured, lacksEvidence, isUnreached } = node
+  const { id, ready, measured, unchecked = [], lacksEvidence, isUnreached } = node
   return {
     id,
     ready,

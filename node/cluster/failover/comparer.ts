@@ -91,7 +91,7 @@ export class Comparer {
     return measurement !== undefined && this.#record(from, text, measurement)
   }
 
-  /** Gossips this node's measurement. Older releases ignore it. */
+  /** Gossips this node's measurement. */
   announce(): void {
     const own = this.#reports.get(this.#node.id)
     if (own !== undefined) this.#node.consensus.gossip(tagged(gossipTag.measurement, Buffer.from(own.text)))

@@ -5,7 +5,7 @@ import type { Fault, FaultKind, Measurement } from '../../base/ipc/measurements.
 export interface MeasuredNode extends Measurement {
   readonly id: NodeId
   readonly ready: boolean
-  /** False for an older release, whose only faults are `unspecified` and `network`. */
+  /** False while its measurement is late. Its only faults are then `unspecified` and `network`. */
   readonly measured: boolean
   /** Its latest report is overdue, so it may have a fault that is not known yet. */
   readonly stale: boolean
@@ -56,7 +56,7 @@ export function isConfirmed(
   return state !== 'down' && nowMs - (doubt.downSinceMs.get(node.id) ?? nowMs) >= certainMs
 }
 
-/** The faults for which an older release reports itself degraded. */
+/** The faults for which a node reports itself degraded. */
 const degradingKinds: ReadonlySet<FaultKind> = new Set(['vip', 'workers', 'listener', 'pool'])
 
 /** @param isTarget the VIPs would move to `node`, so its faults count even if they are in doubt */
@@ -70,7 +70,7 @@ export function faultsAgainst(
     fault.probe === undefined ||
     (isTarget ? (other.probes[fault.probe] ?? 'down') !== 'down' : isConfirmed(fault, [node, other], doubts, nowMs))
   const faults = node.faults.filter((fault) => (isTarget || !fault.advisory) && counts(fault))
-  // An older node does not say what it lacks, so it is never known to be better than one that is degraded too.
+  // A node without a measurement does not say what it lacks, so it is never known to be better than one that is degraded too.
   const isOpaque = other.faults.some(({ kind }) => kind === 'unspecified')
   const degrading = isOpaque ? faults.find(({ kind }) => degradingKinds.has(kind)) : undefined
   if (degrading === undefined) return faults

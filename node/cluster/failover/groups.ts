@@ -47,8 +47,7 @@ interface Assignment {
   readonly number: number
   readonly placed: Readonly<Record<string, NodeId>>
   readonly pinned: Readonly<Record<string, NodeId>>
-  /** Absent from older releases. */
-  readonly displaced?: Readonly<Record<string, NodeId>>
+  readonly displaced: Readonly<Record<string, NodeId>>
 }
 
 type Result = { readonly ok: true; readonly to: NodeId } | { readonly ok: false; readonly detail: string }

@@ -169,7 +169,7 @@ export class OwnMeasurement {
     if (this.#obstructed.length + this.#failed.size + this.#vipFaults.length > 0) this.#countVips()
   }
 
-  /** The flag that older releases read instead of the measurement. */
+  /** The flag that other nodes read until the measurement arrives. */
   get degraded(): boolean {
     const isActivePassive = ({ scopes }: Fault): boolean =>
       scopes === undefined || Object.keys(scopes).some((scope) => !scope.startsWith(activeActiveScope))

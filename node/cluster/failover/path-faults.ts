@@ -149,7 +149,7 @@ export class PathFindings {
   #enter(check: string, key: string): CheckState | undefined {
     const state = this.#probed.results.get(key)
     if (state === 'paused') this.#paused.add(check)
-    // Older releases do not know `paused`.
+    // Other nodes see a paused check as dead.
     if (state !== undefined) this.checks[check] = state === 'paused' ? 'dead' : state
     return state
   }
@@ -165,7 +165,6 @@ export class PathFindings {
     if (!isDown(own)) return false
     const { peers } = this.#probed
     const others = peers.flatMap(({ checks }) => checks?.[check] ?? [])
-    // An older release reports no checks, so it confirms no failure. Beside it alone, the result is "not checked".
     const isWitness = ({ checks, probes }: Measurement): boolean => {
       const state = checks?.[check]
       // A node whose link is lossy is a witness too. Other loss may be a rate limit, which needs longer evidence.

@@ -2,12 +2,14 @@
 import type { NodeId, TimingProfile } from '../../../consensus/core/types.ts'
 import type { Presence } from '../../../vip/handover/silent-nodes.ts'
 import type { ComparedGroup, Comparison } from '../../base/ipc/measurements.ts'
-import { anchorDelayMs } from './dynamic-quorum.ts'
 import { tickMs } from './gossip.ts'
 import type { LocalNode } from './local-node.ts'
 import { safeTiming, cutOff, IsolationTracker, reached } from './networks.ts'
 import { defaultGroup } from './placement.ts'
 import { readiness, StatusReports } from './readiness.ts'
+
+/** How long a voter must be silent before the leader becomes the anchor: the node that may serve without a majority. */
+export const anchorAfterMs = 10_000
 
 type Node = LocalNode<'id' | 'log' | 'storage' | 'consensus' | 'vips' | 'groups' | 'stopping'>
 
@@ -99,6 +101,6 @@ export class Peers {
     if (configured === undefined || this.#node.stopping) return
     // Every lease needs the anchor's promise, so an anchor would take the groups of a node that it does not reach.
     const isWanted = configured && !this.hasIndirectHolder
-    this.#node.consensus.setDynamicQuorum(anchorDelayMs(isWanted, this.#node.consensus.status().peers))
+    this.#node.consensus.setDynamicQuorum(isWanted ? anchorAfterMs : undefined)
   }
 }

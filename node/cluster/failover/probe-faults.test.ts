@@ -101,12 +101,6 @@ for (const [title, here, there, faults, unchecked = ''] of [
 ])
   test(title, (t) => void t.deepEqual(summary(node('eth0').measure(here, peer(there))), [faults, unchecked]))
 
-test('beside an older release, failed probes are not checked', (t) => {
-  const older = { faults: [], probes: { '10.0.0.1': 'up' }, vips: 1 }
-  const measured = node('eth0').measure({ ...all('dead'), route: 'dead', web: 'dead' }, older)
-  t.deepEqual(summary(measured), ['', `portsUnchecked,${noPath}`])
-})
-
 test('a fault names the services that it breaks', (t) => {
   const { faults } = node('eth0').measure({ tls: 'down', route: 'dead' }, peer())
   t.like(faults, [

@@ -99,7 +99,7 @@ export class Liveness {
 export const readiness = {
   notReady: 0,
   ready: 1,
-  /** The node serves with a fault. Only older releases decide by this; others compare measurements. */
+  /** The node serves with a fault. This counts only until its measurement arrives. */
   degraded: 2,
   /** The node is ready, but reaches no peer on a VIP network. The fault may be with the peers. */
   cutOff: 3,

@@ -1,6 +1,6 @@
 /**
  * Status reports between nodes that reach the witness but not each other. They are kept apart from the direct reports,
- * because such a node is no standby: it has no current log, and cannot relay connections. Older releases ignore them.
+ * because such a node is no standby: it has no current log, and cannot relay connections.
  */
 import type { NodeId } from '../../../consensus/core/types.ts'
 import { parseMeasurement, type Measurement } from '../../base/ipc/measurements.ts'

@@ -56,7 +56,7 @@ test('a full disk counts as a storage failure, but a lack of file descriptors do
 test('one slow write of the log is no fault, a lasting one is; malformed gossip is ignored', (t) => {
   const { world, own } = members()
   own.heard('b', new Uint8Array([1]))
-  own.heard('b', new Uint8Array([9, 0, 0, 0, 0]))
+  own.heard('b', new Uint8Array(16).fill(9, 0, 1))
   world.logFault = { state: 'stalled', forMs: 300 }
   t.deepEqual(own.faults('a'), {})
   world.logFault = { state: 'stalled', forMs: 1500 }

@@ -28,10 +28,9 @@ const diskErrors: ReadonlySet<string> = new Set([...spaceErrors, 'EIO', 'EROFS']
 const states = [undefined, 'stalled', 'failing', 'damaged'] as const
 /**
  * State u8, its duration u32 (ms), rewrites u32, time since the last u32 (s), `canVote` u8, a slow disk's time per
- * write u16 (ms). Older releases lack the last one, or have only the first two.
+ * write u16 (ms).
  */
 const reportBytes: number = 16
-const bytesWithRewrites: number = 14
 
 /** Writes one block to a new file in `directory` and forces it to disk. Leaves nothing behind. */
 export async function probeWrite(directory: string, onProgress?: () => void): Promise<void> {
@@ -211,18 +210,16 @@ export class StorageWatch {
 
   /** Processes a node's gossip, and ignores malformed data. */
   heard(from: NodeId, data: Uint8Array): void {
-    if (data.length < 5) return
+    if (data.length < reportBytes) return
     const state = states[data[0]!]
     const view = new DataView(data.buffer, data.byteOffset)
     const forMs = view.getUint32(1)
-    if (data.length >= reportBytes)
-      this.#slowPeers.set(from, { writeMs: view.getUint16(14), atMs: this.#options.now() })
-    if (data.length >= bytesWithRewrites)
-      this.#peerRewrites.set(from, {
-        count: view.getUint32(5),
-        agoMs: view.getUint32(9) * 1000,
-        atMs: this.#options.now(),
-      })
+    this.#slowPeers.set(from, { writeMs: view.getUint16(14), atMs: this.#options.now() })
+    this.#peerRewrites.set(from, {
+      count: view.getUint32(5),
+      agoMs: view.getUint32(9) * 1000,
+      atMs: this.#options.now(),
+    })
     if (state === undefined) this.#peers.delete(from)
     else
       this.#peers.set(from, {

@@ -1,7 +1,7 @@
 /** Sends a file through the log in chunks, one at a time, so that other changes pass between them. */
 import { randomUUID } from 'node:crypto'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { fileLimits, filesLevel, type FileDescription, type FinishedUpload } from '../files.ts'
+import { fileLimits, type FileDescription, type FinishedUpload } from '../files.ts'
 import type { Actor, Submission, SubmitResult } from '../types.ts'
 
 /** Enough to outlast an election. */
@@ -37,7 +37,7 @@ export class Uploads {
     const upload = randomUUID()
     this.#begun.push(upload)
     for (const [position, data] of chunks.entries()) {
-      const chunk = { kind: 'file-chunk', level: filesLevel, actor: this.#actor, upload, position, data } as const
+      const chunk = { kind: 'file-chunk', actor: this.#actor, upload, position, data } as const
       let result = await this.#submit(chunk)
       for (let attempt = 1; attempt < attempts && !result.ok && position > 0; attempt++) {
         await sleep(retryMs)
@@ -51,7 +51,6 @@ export class Uploads {
 
   /** Removes the chunks after a failure. The leader later removes any that remain (`FileService`). */
   async abort(): Promise<void> {
-    for (const upload of this.#begun)
-      await this.#submit({ kind: 'file-abort', level: filesLevel, actor: this.#actor, upload })
+    for (const upload of this.#begun) await this.#submit({ kind: 'file-abort', actor: this.#actor, upload })
   }
 }

@@ -89,7 +89,6 @@ export const certificates: Translation<typeof certificatesMessages> = {
   authorityRenewed: '클러스터 인증 기관을 {{date}}까지로 갱신했습니다.',
   renewalUnconfirmed: '클러스터가 갱신을 확정하지 않았습니다: {{cause}}',
   clusterExpiry: '만료일 {{date}}. {{cause}}',
-  renewalNeedsUpgrade: '갱신하려면 모든 노드와 위트니스를 업그레이드한 뒤 haechi upgrade finish를 실행하십시오.',
   renewalNeedsClocks:
     '갱신하려면 투표 노드의 과반수가 연결되어 있고 날짜가 일치해야 합니다. haechi authority로 확인하십시오.',
   renewalOverdue: '자동 갱신 시점이 지났습니다. haechi authority renew를 실행하십시오.',

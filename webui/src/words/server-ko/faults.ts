@@ -26,7 +26,6 @@ export const faults: Translation<typeof faultsMessages> = {
   mtuUnchecked: '이 노드와 게이트웨이 {{address}} 사이의 최대 크기 패킷 통과 여부',
   portsUnchecked: '이 노드 방화벽의 {{ports}} 허용 여부',
   reachUnchecked: '클라이언트가 이 노드에 도달하는지 여부',
-  releaseUnchecked: '이 릴리스는 경로, 방화벽, MTU를 검사하지 않습니다',
   loss: '{{address}} 방향 패킷 손실이 약 {{percent}}%입니다',
   cutOff: 'VIP 네트워크에서 다른 노드와 단절되었습니다',
   pool: '이 노드에서는 풀 {{name}}에 연결할 수 없지만 다른 노드에서는 연결됩니다',
