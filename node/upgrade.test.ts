@@ -7,6 +7,7 @@ import type { HeartStatus } from './base/ipc/link.ts'
 import { upgradeView } from './api/routes/cluster/upgrade.ts'
 import { LevelError } from './state/level.ts'
 import { encodeCommand } from './state/encoding/command.ts'
+import { atOnce } from './base/slices/steps.ts'
 import { ClusterState } from './state/machine/state.ts'
 import type { Command, Outcome } from './state/types.ts'
 
@@ -38,7 +39,7 @@ class Node {
       restore: async (_meta, chunks) => {
         const restoration = ClusterState.restoration(versions.commandLevel)
         for await (const chunk of chunks) this.#apply(() => void restoration.add(chunk))
-        if (this.stopped === undefined) this.state = restoration.finish()
+        if (this.stopped === undefined) this.state = atOnce(restoration.finish())
       },
     })
   }

@@ -22,6 +22,7 @@ import {
 } from '../../consensus/identity/identity.ts'
 import { heartEnvironment, heartFlags } from '../../node/cluster/control-process/settings.ts'
 import { encodeCommand } from '../../node/state/encoding/command.ts'
+import { atOnce } from '../../node/base/slices/steps.ts'
 import { ClusterState } from '../../node/state/machine/state.ts'
 import type { SnapshotAnswer, SnapshotQuestion } from './snapshot-member.ts'
 import { freePort } from '../../testing/ports.ts'
@@ -268,7 +269,8 @@ function state(): StateFigures {
     restoration.add(chunks[at++]!)
     return true
   })
-  if (restoration.finish().sessionsHash !== machine.sessionsHash) throw new Error('the restored state is another one')
+  if (atOnce(restoration.finish()).sessionsHash !== machine.sessionsHash)
+    throw new Error('the restored state is another one')
   const total = (list: readonly Uint8Array[]) => list.reduce((sum, { length }) => sum + length, 0)
   return {
     sessions,

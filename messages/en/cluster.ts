@@ -82,6 +82,9 @@ export const clusterMessages = defineMessages('cluster', {
   scheduleExists: 'there is a scheduled change {{id}} already',
   tooManySchedules: 'there are {{max}} scheduled changes already; cancel some',
   schedulesTooLarge: 'the scheduled changes would exceed their total size limit; cancel some',
+  unknownFormat: 'the document has a field that release 0.7.0 did not have',
+  notLoaded:
+    'revision {{revision}} cannot be loaded, so this node serves an earlier one; a change made on this node replaces it ({{problem}})',
   editMismatch: 'the edit cannot be applied to the current configuration',
   noUser: 'there is no user {{user}}',
   noSecondFactor: '{{user}} has no second factor',

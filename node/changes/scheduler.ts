@@ -4,9 +4,8 @@
  */
 import { apiMessages } from '../../messages/en/api.ts'
 import { type Message, coded, messageAt, textOf } from '../../messages/message.ts'
-import { parseSharing } from '../config/parts.ts'
+import { loadSteps } from '../config/load.ts'
 import { atOnce } from '../base/slices/steps.ts'
-import type { ConfigurationDocument } from '../config/schema/document.ts'
 import type { Log } from '../observe/node-log/log.ts'
 import { scheduleLevel } from '../state/revisions/schedules.ts'
 import type { Schedule } from '../state/types.ts'
@@ -102,8 +101,9 @@ export function currentOf(schedule: Schedule, context: ChangeContext): Pick<Draf
 function draftOf({ text, baseRevision: revision }: Schedule, context: ChangeContext): Draft | Obstacle {
   const base = documentAt(context.state(), revision)
   if (base === undefined) return { reason: apiMessages.scheduleBaseGone({ revision }) }
-  const document = atOnce(parseSharing(text, context.state().document)) as ConfigurationDocument
-  return { source: 'stored', document, ...madeFrom({ revision, document: base }) }
+  const loaded = atOnce(loadSteps(text, context.state().document))
+  if (!loaded.ok) return { reason: problemText(loaded.problems[0]!, '') }
+  return { source: 'stored', document: loaded.document, ...madeFrom({ revision, document: base }) }
 }
 
 function obstacleOf({ baseRevision: revision }: Schedule, refusal: Refusal): Obstacle {

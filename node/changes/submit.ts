@@ -1,6 +1,7 @@
 /** Commits a planned change. No other code proposes a command that changes the configuration. */
+import { inSlices } from '../base/slices/slices.ts'
 import { same } from '../config/values/same.ts'
-import type { Submission, SubmitResult } from '../state/types.ts'
+import type { DocumentChange, SubmitResult } from '../state/types.ts'
 import { authorize, type Denial } from './authorization/authorize.ts'
 import { rightsOf } from './authorization/principal.ts'
 import type { ClusterContext } from './context.ts'
@@ -9,9 +10,7 @@ import type { CheckedChange } from './plan.ts'
 type WithoutPlan<Each> = Each extends unknown ? Omit<Each, 'expectRevision' | 'document'> : never
 
 /** A command that replaces or schedules the document. Its revision and its document come from the plan. */
-export type ChangeCommand = WithoutPlan<
-  Extract<Submission, { expectRevision: number; document: unknown } | { toRevision: number }>
->
+export type ChangeCommand = WithoutPlan<DocumentChange>
 
 export type ChangeResult = SubmitResult | { readonly denial: Denial }
 
@@ -68,9 +67,12 @@ async function propose(
   command: ChangeCommand,
   id?: string,
 ): Promise<ChangeResult> {
+  const entry = await inSlices(context.state().entryOf({ ...command, expectRevision, document }))
+  if ('code' in entry) {
+    const { appliedIndex: index, revision } = context.state()
+    return { ok: true, outcome: { ...entry, id: id ?? '', index, revision } }
+  }
   // A right may have been revoked while the effects were found.
   const denial = same(rights, rightsOf(principal)) ? undefined : authorize(principal, active, document)
-  if (denial !== undefined) return { denial }
-  if (command.kind === 'config-rollback') return context.submit({ ...command, expectRevision }, id)
-  return context.submit({ ...command, expectRevision, document }, id)
+  return denial === undefined ? context.submit(entry, id) : { denial }
 }

@@ -110,7 +110,6 @@ export function newerThanCluster(
   })
 }
 
-/** This is no rule of the document: versions of Node may parse URLs differently, and replicas must agree. */
 function unreadableUrls({ alarms }: ConfigurationDocument): Problem[] {
   return (alarms?.webhooks ?? []).flatMap(({ url }, i) =>
     URL.canParse(url) ? [] : [fieldProblem(`/alarms/webhooks/${i}/url`, apiMessages.invalidUrl({ url }))],

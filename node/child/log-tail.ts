@@ -92,7 +92,7 @@ export class LogTail {
       restoration.add(chunk)
       yield
     }
-    const copy = restoration.finish()
+    const copy = yield* restoration.finish()
     for (const entry of this.#skipped.splice(0)) {
       yield* copy.applySteps(entry)
       yield

@@ -9,7 +9,7 @@ const document = { pools: Array.from({ length: 5000 }, (_, n) => ({ name: `pool-
 async function proposedAt(level) {
   let data
   const heart = { request: async (message) => (({ data } = message(1)), { ok: false }) }
-  const proposals = new Proposals('n1', heart, { outdated: '', state: { level, shortened: (change) => change } })
+  const proposals = new Proposals('n1', heart, { outdated: '', state: { level } })
   await proposals.submit({
     kind: 'config-apply',
     actor: proposals.systemActor,

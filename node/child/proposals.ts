@@ -41,7 +41,7 @@ export class Proposals {
     const { state } = this.#replica
     if ((submission.level ?? oldestPeer.commandLevel) > state.level)
       return notSupported(clusterMessages.upgradeUnfinished({ level: state.level }))
-    return this.#commit(submission.kind === 'config-apply' ? state.shortened(submission) : submission, id)
+    return this.#commit(submission, id)
   }
 
   /**

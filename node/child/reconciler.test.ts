@@ -20,7 +20,7 @@ test('a node that starts never listens on a bind-mode VIP that it does not hold'
   }
   await new Promise((onSettled) => {
     const plane = new Proxy(parts, { get: (_, name) => parts[name] ?? anything })
-    const replica = { state: { revision: 1, document } }
+    const replica = { state: { loadedRevision: 1, document } }
     new Reconciler({
       plane,
       replica,
@@ -38,7 +38,7 @@ test('an index is reported as served only after the proxy has its revision', asy
   const { document } = validateDocument({})
   const applying = Promise.withResolvers()
   const parts = { members: { update: () => document }, proxy: { apply: () => applying.promise } }
-  const replica = { state: { revision: 5, appliedIndex: 10, document } }
+  const replica = { state: { loadedRevision: 5, appliedIndex: 10, document } }
   const served = []
   const reconciler = new Reconciler({
     plane: new Proxy(parts, { get: (_, name) => parts[name] ?? anything }),
@@ -50,7 +50,7 @@ test('an index is reported as served only after the proxy has its revision', asy
     onSettled() {},
   })
   reconciler.reconcile()
-  replica.state = { revision: 34, appliedIndex: 40, document }
+  replica.state = { loadedRevision: 34, appliedIndex: 40, document }
   reconciler.reconcile()
   replica.state.appliedIndex = 41
   reconciler.reportServed()
@@ -59,4 +59,25 @@ test('an index is reported as served only after the proxy has its revision', asy
   applying.resolve({ revision: 34, failures: [] })
   await until(() => served.length === 3)
   t.is(served.at(-1), 41)
+})
+
+test('a node that cannot load the active revision serves the last one that it can, and reports why', async (t) => {
+  const { document } = validateDocument({})
+  const loadFailure = { code: 'cluster.notLoaded', params: {}, text: 'revision 8 cannot be loaded' }
+  const parts = { members: { update: () => document }, proxy: { apply: (revision) => ({ revision, failures: [] }) } }
+  const logged = []
+  const settled = Promise.withResolvers()
+  const reconciler = new Reconciler({
+    plane: new Proxy(parts, { get: (_, name) => parts[name] ?? anything }),
+    replica: { state: { revision: 8, loadedRevision: 7, loadFailure, document } },
+    heart: anything,
+    settings: anything,
+    readiness: anything,
+    log: (level, text) => logged.push([level, text]),
+    onSettled: settled.resolve,
+  })
+  reconciler.reconcile()
+  await settled.promise
+  t.like(reconciler, { appliedRevision: 7, failure: loadFailure })
+  t.deepEqual(logged, [['error', loadFailure.text]])
 })

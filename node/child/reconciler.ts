@@ -43,8 +43,7 @@ function persistenceStateOf(state: ClusterState): PersistenceState {
 export class Reconciler {
   /** The revision that the proxy serves; 0 before the first. */
   appliedRevision = 0
-  /** Why the newest revision could not be applied, or empty. */
-  failure: Reason = ''
+  #failure: Reason = ''
   readonly #options: Options
   #queue: Promise<void> = Promise.resolve()
   #isMemberRefreshQueued = false
@@ -63,6 +62,11 @@ export class Reconciler {
     this.#options = options
   }
 
+  /** Why the newest revision could not be loaded or applied, or empty. */
+  get failure(): Reason {
+    return this.#failure || (this.#options.replica.state.loadFailure ?? '')
+  }
+
   /** The document with its discovered members. */
   get expansion(): Expansion {
     const { state } = this.#options.replica
@@ -72,17 +76,18 @@ export class Reconciler {
   /** Queues the current revision. */
   reconcile(): void {
     const { replica, settings, log } = this.#options
-    const { revision } = replica.state
+    const { loadedRevision: revision } = replica.state
     const document = (this.#queued = runningDocument(replica.state))
     const persistence = (this.#persistence = persistenceStateOf(replica.state))
+    if (replica.state.loadFailure !== undefined) log('error', replica.state.loadFailure.text)
     this.watchNames()
     settings.sendDynamicQuorum(replica.state)
     this.#enqueue(
       () => this.#apply(revision, effectiveDocument(document), persistence),
       (error) => {
         // A committed revision stays committed: the previous one keeps serving, and the node reports the failure.
-        this.failure = nodeMessages.revisionNotApplied({ revision, reason: causeOf(error) })
-        log('error', this.failure.text, { stack: error.stack })
+        this.#failure = nodeMessages.revisionNotApplied({ revision, reason: causeOf(error) })
+        log('error', this.#failure.text, { stack: error.stack })
         this.#settledRevision = revision
       },
     )
@@ -108,7 +113,7 @@ export class Reconciler {
 
   /** Tells the heart when the data plane serves the state as it is now. */
   reportServed(): void {
-    const { revision, appliedIndex: index } = this.#options.replica.state
+    const { loadedRevision: revision, appliedIndex: index } = this.#options.replica.state
     void this.#queue.then(
       () => this.#settledRevision >= revision && this.#options.heart.send({ type: 'served', index }),
     )
@@ -161,7 +166,7 @@ export class Reconciler {
   async #apply(revision: number, document: ConfigurationDocument, persistence: PersistenceState): Promise<void> {
     const { heart, replica, plane, settings, readiness } = this.#options
     await this.#options.beforeListening?.(document)
-    if (revision !== replica.state.revision) return // A newer one is queued behind.
+    if (revision !== replica.state.loadedRevision) return // A newer one is queued behind.
     const { discovery, appliedIndex } = replica.state
     await plane.activeActive.release(document)
     settings.send(document)
@@ -180,7 +185,7 @@ export class Reconciler {
     await this.#applyHealthChecks(revision, document, expanded)
     this.appliedRevision = report.revision
     this.#logFailures(report.failures, revision)
-    this.failure = ''
+    this.#failure = ''
     this.#settledRevision = revision
     heart.send({ type: 'served', index: appliedIndex })
     readiness.announce()
@@ -192,7 +197,7 @@ export class Reconciler {
   async #applyMembers(): Promise<void> {
     const { replica, plane, isStopping } = this.#options
     this.#isMemberRefreshQueued = false
-    const { revision, discovery } = replica.state
+    const { loadedRevision: revision, discovery } = replica.state
     const document = runningDocument(replica.state)
     // A newer revision is queued behind, and expands the names itself.
     if (revision !== this.appliedRevision || isStopping()) return

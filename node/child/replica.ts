@@ -9,7 +9,7 @@ import type { Log } from '../observe/node-log/log.ts'
 import { inSlices } from '../base/slices/slices.ts'
 import type { Steps } from '../base/slices/steps.ts'
 import { LevelError } from '../state/level.ts'
-import { ClusterState } from '../state/machine/state.ts'
+import { ClusterState, type Restoration } from '../state/machine/state.ts'
 import type { Outcome } from '../state/types.ts'
 import { version } from '../operations/support/version.ts'
 import { HistoryCompressor } from './history-compressor.ts'
@@ -53,7 +53,7 @@ export class Replica {
   readonly #waitingReads = new Set<{ readonly index: number; readonly resolve: (applied: boolean) => void }>()
   readonly #pending: ReplicaMessage[] = []
   readonly #schedule = new SnapshotSchedule(() => void this.#onQuiet())
-  #restoring: ReturnType<typeof ClusterState.restoration> | undefined
+  #restoring: Restoration | undefined
 
   constructor(options: Options) {
     this.#options = options
@@ -86,7 +86,7 @@ export class Replica {
       case 'restore-chunk':
         return yield* this.#unlessOutdated(this.#restore(message.data))
       case 'restore-end':
-        if (this.outdated === '' && this.#restoring !== undefined) this.#install(this.#restoring.finish())
+        if (this.outdated === '' && this.#restoring !== undefined) this.#install(yield* this.#restoring.finish())
         this.#restoring = undefined
         return
       case 'entries': {

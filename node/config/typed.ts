@@ -1,7 +1,7 @@
 /**
  * Normalizes a document as a user typed it, in front of `validateDocument`. What has one meaning is rewritten to the
  * schema's form, what has several is refused, and everything else is left for the validation to describe.
- * The replicated state never calls this, so it may become more lenient without a new command level. Pure.
+ * Pure.
  */
 import { configMessages } from '../../messages/en/config.ts'
 import { pointerToken, ProblemList, type SchemaNode } from './schema/complete.ts'
@@ -24,6 +24,7 @@ import {
   typedStatuses,
 } from './typed-values.ts'
 import { atOnce, type Steps } from '../base/slices/steps.ts'
+import { migrate } from './format/migrate.ts'
 import { mapParts, type PartPlace } from './parts.ts'
 import { same } from './values/same.ts'
 import { checkSteps, type ValidationResult } from './validate.ts'
@@ -49,7 +50,7 @@ export function validateInput(value: unknown, options: InputOptions = {}): Valid
 export function* inputSteps(value: unknown, { spelling, known }: InputOptions = {}): Steps<ValidationResult> {
   const normalizer = new Normalizer(spelling)
   const document = isFields(value)
-    ? Object.fromEntries(Object.entries(value).filter(([key]) => !isExtensionKey(key)))
+    ? migrate(Object.fromEntries(Object.entries(value).filter(([key]) => !isExtensionKey(key))))
     : value
   const withParts = yield* mapParts(document, known, (part, place) => normalizer.part(part, place))
   const result = yield* checkSteps(

@@ -1,6 +1,6 @@
 /**
- * Turns any value into a complete configuration document, or its problems. Deterministic and pure: the same code runs
- * in the API, in the CLI, and again on each node when a revision is applied.
+ * Turns any value into a complete configuration document, or its problems. Pure: the same code runs in the CLI and on
+ * the node that proposes a change. Other nodes only load the result (`load.ts`).
  */
 import { atOnce, type Steps } from '../base/slices/steps.ts'
 import { mapParts } from './parts.ts'
@@ -47,10 +47,7 @@ export function checkDocument(value: unknown, known?: ConfigurationDocument): Ch
 /** `checkDocument` in steps. */
 export function* checkSteps(value: unknown, known?: ConfigurationDocument): Steps<CheckResult> {
   const out = new ProblemList()
-  const withParts = yield* completeParts(value, known, out)
-  // Faulty parts are read again, so that problems come in the order of the document.
-  out.problems.length = 0
-  const document = reader.read(withParts, '', out) as ConfigurationDocument
+  const document = yield* completeSteps(value, known, out)
   // References between parts that are not even well-formed would only repeat the same complaints.
   if (out.problems.length > 0) return { ok: false, problems: out.problems }
   // Rules remember their findings only for frozen lists.
@@ -71,6 +68,18 @@ export function* checkSteps(value: unknown, known?: ConfigurationDocument): Step
   if (out.problems.length > 0) return { ok: false, problems: out.problems }
   if (known !== undefined) validated.add(document)
   return { ok: true, document, text }
+}
+
+/** Checks a value against the schema alone, and completes it. The result is a document unless `out` gets a problem. */
+export function* completeSteps(
+  value: unknown,
+  known: ConfigurationDocument | undefined,
+  out: ProblemList,
+): Steps<ConfigurationDocument> {
+  const withParts = yield* completeParts(value, known, out)
+  // Faulty parts are read again, so that problems come in the order of the document.
+  out.problems.length = 0
+  return reader.read(withParts, '', out) as ConfigurationDocument
 }
 
 function hasSameRouting(before: ConfigurationDocument, after: ConfigurationDocument): boolean {

@@ -192,25 +192,3 @@ test('a machine with an old version cannot join a cluster at a higher level', (t
   t.regex(refused!.detail, /the version of n3 is too old: it understands command levels up to 1, the cluster is at 2/)
   t.like(nodes.run({ ...join, commandLevel: 2 })[0], { code: 'ok' }, 'the token is still good')
 })
-
-test('bug: all nodes refuse a field that older nodes lack until the level is raised', (t) => {
-  // The newer version has had `failover` since level 2 only; the older one does not know a field of that name.
-  const newer = new Nodes(ClusterState.empty(2, [{ field: '/failover', level: 2 }]))
-  const older = new Nodes(1)
-  const apply = (nodes: Nodes, field: string, id: string) =>
-    nodes.run(
-      {
-        kind: 'config-apply',
-        expectRevision: nodes.states[0]!.revision,
-        document: { haechi: 1, [field]: { preferredNode: 'n1' } } as never,
-        comment: '',
-      },
-      id,
-    )[0]!
-  const refused = apply(newer, 'failover', 'a')
-  t.like(refused, { code: 'invalid', detail: '/failover: needs command level 2, the cluster is at 1', revision: 0 })
-  t.like(apply(older, 'failovr', 'a'), { code: refused.code, revision: refused.revision })
-  t.is(bytesOf(newer.states[0]!), bytesOf(older.states[0]!))
-  newer.run({ kind: 'raise-level', to: 2, support: everybody })
-  t.like(apply(newer, 'failover', 'b'), { code: 'ok', revision: 1 })
-})

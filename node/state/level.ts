@@ -3,10 +3,9 @@
  * every node can read. The level is raised once all nodes support the new one, and is never lowered.
  *
  * To add a command or field: give it the new `commandLevel` where it is proposed (`Command.level`), and have
- * `encoding/snapshot.ts` write it only from that level on. The document's fields, defaults and validation rules depend on the
- * level too, because `apply` validates. New fields are listed in `../config/levels.ts`; any other change must keep the
- * old rules until the cluster's level is high enough. This mechanism (the `level` field of commands and snapshots, and
- * `raise-level`) belongs to level 1 and never changes.
+ * `encoding/snapshot.ts` write it only from that level on. New fields of the document are listed in
+ * `../config/levels.ts`. This mechanism (the `level` field of commands and snapshots, and `raise-level`) belongs to
+ * level 1 and never changes.
  */
 import { auditMessages, lines } from '../../messages/en/audit.ts'
 import { clusterMessages } from '../../messages/en/cluster.ts'

@@ -48,6 +48,19 @@ export interface Actor {
   readonly node: NodeId
 }
 
+/** The result of a change, as its proposer has validated it (`revisions/proposed.ts`). */
+export interface Proposed {
+  /** Makes the new text from that of the expected revision. A typical edit has a few bytes, and a document megabytes. */
+  readonly splice: Splice
+  /** The SHA-256 of the new text, in hexadecimal. */
+  readonly hash: string
+  /** The lines of the audit entry, as a JSON list of messages. Those nest too deeply for the log's encoding. */
+  readonly changes: string
+}
+
+/** A command's document: whole up to command level 10, and from then on as its proposer's result. */
+type Content = { readonly document: ConfigurationDocument } | { readonly proposed: Proposed }
+
 interface Base {
   /** Unique per request (random UUID): a command seen twice is applied once. */
   readonly id: string
@@ -64,22 +77,21 @@ interface Base {
 /** A Raft command. Its `…Coded` fields are optional translatable messages, sent only from command level 5. */
 export type Command = Base &
   (
-    | {
+    | (Content & {
         readonly kind: 'init'
         readonly clusterId: string
         readonly user: StoredUser
         readonly secrets: ClusterSecrets
-        readonly document: ConfigurationDocument
-      }
-    | (WatchFields & {
-        readonly kind: 'config-apply'
-        /** The tool that makes the change (`managers.ts`). Command level 7. */
-        readonly manager?: string
-        readonly expectRevision: number
-        readonly document: ConfigurationDocument
-        readonly comment: string
       })
-    /** Like `config-apply`, but carries only the changed part of the document's text (`revisions/edit.ts`). Command level 2. */
+    | (WatchFields &
+        Content & {
+          readonly kind: 'config-apply'
+          /** The tool that makes the change (`managers.ts`). Command level 7. */
+          readonly manager?: string
+          readonly expectRevision: number
+          readonly comment: string
+        })
+    /** Up to command level 10: like `config-apply`, with only the changed part of the document's text. */
     | (WatchFields & {
         readonly kind: 'config-edit'
         readonly manager?: string
@@ -92,6 +104,8 @@ export type Command = Base &
         readonly expectRevision: number
         readonly toRevision: number
         readonly comment: string
+        /** Absent up to command level 10, where each node works out the result. */
+        readonly proposed?: Proposed
       }
     | ManagersCommand
     | { readonly kind: 'grant-put'; readonly grant: GrantContent }
@@ -189,21 +203,15 @@ export type Command = Base &
         readonly recoveryHash?: string
       }
     /** Schedules a configuration change based on `expectRevision`. All `schedule-*` commands need command level 2. */
-    | {
+    | (Content & {
         readonly kind: 'schedule-put'
         readonly scheduleId: string
         readonly dueEpochMs: number
         readonly expectRevision: number
-        readonly document: ConfigurationDocument
         readonly comment: string
-      }
-    /** Applies `document` for a schedule that is due, in the name of the user who scheduled it. */
-    | {
-        readonly kind: 'schedule-apply'
-        readonly scheduleId: string
-        readonly expectRevision: number
-        readonly document: ConfigurationDocument
-      }
+      })
+    /** Applies the document of a schedule that is due, in the name of the user who scheduled it. */
+    | (Content & { readonly kind: 'schedule-apply'; readonly scheduleId: string; readonly expectRevision: number })
     /** Records why a due scheduled change could not be applied. It stays listed until it is cancelled. */
     | {
         readonly kind: 'schedule-refuse'
@@ -240,10 +248,9 @@ export type Command = Base &
      * Restores a backup atomically; only `firstUser` replaces a user. `expect` is as in `certificate-put`. `summary`
      * names the backup's origin in the audit log. Needs command level 2.
      */
-    | {
+    | (Content & {
         readonly kind: 'restore'
         readonly expectRevision: number
-        readonly document: ConfigurationDocument
         readonly comment: string
         readonly certificates: readonly (CertificateContent & { readonly expect: number })[]
         readonly users: readonly StoredUser[]
@@ -275,7 +282,7 @@ export type Command = Base &
         readonly provider: StoredProvider | null
         readonly summary: string
         readonly summaryCoded?: Message
-      }
+      })
   )
 
 export interface SessionUpdate {
@@ -473,6 +480,11 @@ export interface Outcome extends Verdict {
 
 /** A command without the fields that `submit` adds. */
 export type Submission = Command extends infer C ? (C extends Command ? Omit<C, 'id' | 'atEpochMs'> : never) : never
+
+/** A change as its writer gives it. `ClusterState.entryOf` turns it into a submission. */
+export type DocumentChange =
+  | Extract<Submission, { readonly expectRevision: number; readonly document: unknown }>
+  | (Extract<Submission, { readonly kind: 'config-rollback' }> & { readonly document: ConfigurationDocument })
 
 /** The result of a proposal: applied here (with its outcome), or refused by consensus. */
 export type SubmitResult =

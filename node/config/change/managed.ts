@@ -118,12 +118,18 @@ export function keepManaged(
   current: ConfigurationDocument,
   adopt = false,
 ): ValidationResult {
-  if (!hasManaged(next) && !hasManaged(current)) return { ok: true, document: next }
+  const document = withKeptManaged(next, current, adopt)
+  return document === next ? { ok: true, document: next } : checkDocument(document, current)
+}
+
+/** The result of `keepManaged`, not validated. */
+export function withKeptManaged(next: ConfigurationDocument, current: ConfigurationDocument, adopt = false): unknown {
+  if (!hasManaged(next) && !hasManaged(current)) return next
   const [wanted, running] = [controllersOf(next), controllersOf(current)]
   const added = adopt ? wanted.filter((name) => !running.includes(name)) : []
   const kept = managedObjects(current, (owner) => wanted.includes(connectionOfOwner(owner)))
   const adopted = managedObjects(next, (owner) => added.includes(connectionOfOwner(owner)))
-  return checkDocument(withManaged(next, [kept, adopted]), current)
+  return withManaged(next, [kept, adopted])
 }
 
 /** As `keepManaged`, for a document that a user has written: it may omit managed objects or repeat them unchanged. */

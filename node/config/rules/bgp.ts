@@ -113,7 +113,7 @@ function unique(
 
 /**
  * Reports each node that uses AS path prepending with an iBGP router, which would discard such routes (RFC 4271
- * §9.1.2). This is checked on submission, not in `validateDocument`, because stored documents must still replay.
+ * §9.1.2).
  * @param current the applied document; a problem that it already has does not block other changes
  */
 export function prependProblems(document: ConfigurationDocument, current?: ConfigurationDocument): Problem[] {

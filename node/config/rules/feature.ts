@@ -31,7 +31,7 @@ export interface NodeHost {
 export type ProblemsOf = (value: unknown) => readonly Problem[]
 
 export interface FeatureRules {
-  /** Cross-field checks. They must never become stricter, or documents in the Raft log would fail when replayed. */
+  /** Cross-field checks. A stricter one needs a step in `../format/migrate.ts` that repairs stored documents. */
   readonly check: (document: ConfigurationDocument, out: ProblemList) => void
   /** More of the same, where they may take long. */
   readonly checkInSteps?: (document: ConfigurationDocument, out: ProblemList) => Steps

@@ -17,7 +17,7 @@ export const appliesToRoute = (name: string, kind: RouteKind): boolean =>
   annotationsOfField(name).appliesToRoutes?.includes(kind) ?? true
 
 const bodyFilters = ['cache', 'compression', 'replace', 'requestBuffering', 'responseRate']
-/** Releases accepted these fields, so stored documents have them, and they get only a warning. Never add to this. */
+/** Users' files have these fields, so they get only a warning. */
 const accepted: Readonly<Partial<Record<RouteKind, readonly string[]>>> = {
   redirect: ['auth', 'challenge', 'compression', 'responseRate', 'waf', 'wafExclusions'],
   respond: ['compression', 'responseRate'],
@@ -27,7 +27,7 @@ const accepted: Readonly<Partial<Record<RouteKind, readonly string[]>>> = {
 
 const isHttp = (kind: RouteKind): boolean => httpRoutes.some((one) => one === kind)
 
-/** Which empty values are accepted differs by kind. It must not change: nodes of two releases validate one log. */
+/** Which empty values are accepted differs by kind. */
 function unusedFields(route: Route, kind: RouteKind): string[] {
   return Object.entries<unknown>(route).flatMap(([name, value]) => {
     if (value === undefined || appliesToRoute(name, kind) || (Array.isArray(value) && value.length === 0)) return []

@@ -147,7 +147,7 @@ export const documentLimits = {
   yamlBytes: 12 * 1024 * 1024,
 } as const
 
-// Two fields of features keep their released places among those of the core, because key order is hashed.
+// Two fields of features stand among those of the core, where users' exported files have them.
 const { acme, ...featureSections } = ofFeatures('document')
 const { responsesPerSecond, ...featureListenerFields } = ofFeatures('listener')
 

@@ -8,8 +8,8 @@ type Intersection<Union> = (Union extends unknown ? (one: Union) => void : never
   : never
 type PartOf<Feature, Key extends string> = Feature extends Record<Key, infer Part> ? Part : never
 
-/** The order of keys is part of a stored document's hash, so these keep their released order. Others follow by name. */
-const released = [
+/** The order of keys in exported files. Other features follow by name. */
+const first = [
   features.tracingSchema,
   features.cacheSchema,
   features.compressionSchema,
@@ -19,7 +19,7 @@ const released = [
   features.geoSchema,
   features.abuseSchema,
 ]
-const schemas: readonly FeatureSchema[] = [...new Set([...released, ...Object.values(features)])]
+const schemas: readonly FeatureSchema[] = [...new Set([...first, ...Object.values(features)])]
 
 /** One part of the schemas of all features, such as their fields of a pool. */
 export function ofFeatures<Key extends keyof FeatureSchema>(key: Key): Intersection<PartOf<Features, Key>> {

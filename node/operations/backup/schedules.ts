@@ -7,7 +7,8 @@ import { received } from '../../../messages/received.ts'
 import type { Steps } from '../../base/slices/steps.ts'
 import { keepManaged } from '../../config/change/managed.ts'
 import { mergeDocuments } from '../../config/change/rebase.ts'
-import { parseSharing } from '../../config/parts.ts'
+import { loadSteps } from '../../config/load.ts'
+import { migrate } from '../../config/format/migrate.ts'
 import { canonicalText } from '../../config/schema/canonical.ts'
 import type { ConfigurationDocument } from '../../config/schema/document.ts'
 import { checkSteps } from '../../config/validate.ts'
@@ -33,7 +34,8 @@ export function* schedulesToSave(
   // Rebasing can enlarge every document, and a backup must stay small enough to be read.
   let room = 2 * stateLimits.scheduleCharacters
   for (const { text, hash: _hash, baseRevision, ...schedule } of schedules) {
-    const planned = (yield* parseSharing(text, active)) as ConfigurationDocument
+    const loaded = yield* loadSteps(text, active)
+    const planned = loaded.ok ? loaded.document : (JSON.parse(text) as ConfigurationDocument)
     const base = room > 0 ? history.findRevision(baseRevision)?.document : undefined
     yield
     const merged = base && mergeDocuments(base, planned, active)
@@ -115,7 +117,7 @@ export function* planSchedules(saved: readonly SavedSchedule[], target: Schedule
 /** Undefined if its document is not valid. */
 function* restoredSchedule(saved: SavedSchedule, target: ScheduleTarget): Steps<Schedule | undefined> {
   const { document, ...rest } = saved
-  const checked = yield* checkSteps(document, target.document)
+  const checked = yield* checkSteps(migrate(document), target.document)
   if (!checked.ok) return undefined
   yield
   const text = canonicalText(target.seal(checked.document))

@@ -37,16 +37,15 @@ import {
 } from '../records.ts'
 import { readSecondFactor, readSecondFactorUse, secondFactorLevel } from '../accounts/second-factors.ts'
 import { decodeSessions, encodeSessions, type SessionBlockLimits } from '../session-store/session-block.ts'
-import { documentLimits } from '../../config/schema/document.ts'
 import { discoveryLevel, maxDiscoveryUpdates, readDiscoveryUpdate } from '../discovery.ts'
-import { editLevel } from '../revisions/edit.ts'
+import { readProposed, readSplice } from '../revisions/proposed.ts'
 import type { Peer } from '../../../consensus/core/types.ts'
 import { stateLimits } from '../bounded.ts'
 import { readDue, readSchedule, readScheduleId, scheduleLevel } from '../revisions/schedules.ts'
 import { commandLevel, messageLevel, type Support } from '../level.ts'
 import { readUpdateId, readUpdateStart, readUpdateStep, updateLevel } from '../update-job.ts'
 import { readWatchCommand, readWatchFields, watchLevel } from '../watches.ts'
-import type { Actor, ClusterSecrets, Command, SessionUpdate, StoredProvider, StoredUser } from '../types.ts'
+import type { Actor, ClusterSecrets, Command, Proposed, SessionUpdate, StoredProvider, StoredUser } from '../types.ts'
 import { managersLevel, readManager, readManagerRecords, readManagersCommand } from '../managers.ts'
 import { grantsLevel, readGrant, readGrants, readNames } from '../accounts/grants.ts'
 import { passiveLevel } from '../passive.ts'
@@ -111,7 +110,7 @@ export function encode(value: unknown): Uint8Array {
 }
 
 /** Replaces lone surrogates with U+FFFD. They have no UTF-8 encoding, and would make the command unreadable. */
-function wellFormed(value: unknown): unknown {
+export function wellFormed(value: unknown): unknown {
   return isWellFormed(value) ? value : repaired(value)
 }
 
@@ -131,7 +130,7 @@ function repaired(value: unknown): unknown {
   return Object.fromEntries(Object.entries(value).map(([key, item]) => [key, repaired(item)]))
 }
 
-/** A decoded command. Its configuration document, if it has one, has not been validated yet. */
+/** A decoded command. A whole document in it may have the form of any release. */
 export type ReadCommand = Unvalidated<Command>
 type Unvalidated<C> = C extends { readonly document: unknown }
   ? Omit<C, 'document'> & { readonly document: unknown }
@@ -254,6 +253,10 @@ function readCommand(fields: Fields, level: number): ReadCommand {
   }
 }
 
+function readContent(fields: Fields): { readonly proposed: Proposed } | { readonly document: unknown } {
+  return readProposed(fields) ?? { document: fields.any('document') }
+}
+
 function readConfigCommand(kind: KindsLike<`config-${string}`>, fields: Fields, base: CommonFields): ReadCommand {
   const { level } = base
   switch (kind) {
@@ -262,34 +265,28 @@ function readConfigCommand(kind: KindsLike<`config-${string}`>, fields: Fields, 
         ...base,
         kind,
         expectRevision: fields.number('expectRevision'),
-        document: fields.any('document'),
+        ...readContent(fields),
         comment: fields.prose('comment'),
         ...readWatchFields(fields, level),
         ...readManager(fields, level),
       }
-    case 'config-edit': {
-      requireLevel(level, editLevel)
-      const splice = fields.fields('splice')
+    case 'config-edit':
       return {
         ...base,
         kind,
         expectRevision: fields.number('expectRevision'),
-        splice: {
-          keepStart: splice.number('keepStart'),
-          keepEnd: splice.number('keepEnd'),
-          insert: splice.text('insert', documentLimits.bytes),
-        },
+        splice: readSplice(fields.fields('splice')),
         comment: fields.prose('comment'),
         ...readWatchFields(fields, level),
         ...readManager(fields, level),
       }
-    }
     case 'config-rollback':
       return {
         ...base,
         kind,
         expectRevision: fields.number('expectRevision'),
         toRevision: fields.number('toRevision'),
+        ...readProposed(fields),
         comment: fields.prose('comment'),
       }
   }
@@ -368,7 +365,7 @@ function readClusterCommand(
         clusterId: fields.text('clusterId', commandLimits.name, 1),
         user: readUser(fields.fields('user'), level),
         secrets: readSecrets(fields.fields('secrets')),
-        document: fields.any('document'),
+        ...readContent(fields),
       }
     case 'token-create':
       return {
@@ -467,7 +464,7 @@ function readScheduleCommand(kind: KindsLike<`schedule-${string}`>, fields: Fiel
         scheduleId: readScheduleId(fields),
         dueEpochMs: readDue(fields),
         expectRevision: fields.number('expectRevision'),
-        document: fields.any('document'),
+        ...readContent(fields),
         comment: fields.prose('comment'),
       }
     case 'schedule-apply':
@@ -477,7 +474,7 @@ function readScheduleCommand(kind: KindsLike<`schedule-${string}`>, fields: Fiel
         kind,
         scheduleId: readScheduleId(fields),
         expectRevision: fields.number('expectRevision'),
-        document: fields.any('document'),
+        ...readContent(fields),
       }
     case 'schedule-refuse':
       requireLevel(level, scheduleLevel)
@@ -527,7 +524,7 @@ function readRestoreCommand(kind: 'restore', fields: Fields, base: CommonFields)
     ...base,
     kind,
     expectRevision: fields.number('expectRevision'),
-    document: fields.any('document'),
+    ...readContent(fields),
     comment: fields.prose('comment'),
     certificates: fields.list('certificates', certificateLimitsAt(level).count).map((item) => {
       const one = new Fields(item, 'certificate')

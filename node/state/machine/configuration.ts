@@ -4,42 +4,28 @@
  */
 import { auditMessages, lines } from '../../../messages/en/audit.ts'
 import { clusterMessages } from '../../../messages/en/cluster.ts'
-import { about, verbatim } from '../../../messages/en/common.ts'
-import { coded, messageAt, type Message } from '../../../messages/message.ts'
-import { auditedChanges, diffDocuments, type Change } from '../../config/change/diff.ts'
-import { keepManaged } from '../../config/change/managed.ts'
-import { newerFields, type FieldLevel } from '../../config/levels.ts'
+import type { Message } from '../../../messages/message.ts'
+import { diffDocuments } from '../../config/change/diff.ts'
+import { loadSteps } from '../../config/load.ts'
 import { discoveryKeysOf } from '../../config/rules/discovery.ts'
-import { canonicalText } from '../../config/schema/canonical.ts'
 import type { ConfigurationDocument } from '../../config/schema/document.ts'
-import {
-  checkSteps,
-  isValidated,
-  validateDocument,
-  type CheckResult,
-  type ValidationResult,
-} from '../../config/validate.ts'
-import { parseSharing } from '../../config/parts.ts'
-import { frozen } from '../../config/values/frozen.ts'
 import { atOnce, type Steps } from '../../base/slices/steps.ts'
-import { sha256Hex, sha256Steps } from '../../config/values/sha256.ts'
+import { parseJson } from '../../base/json/parse.ts'
 import { done, quotedComment, verdict } from '../audit-content.ts'
 import type { CommandOf, ReadCommand } from '../encoding/command.ts'
 import { writerOf } from '../revisions/retention.ts'
 import { withUpdates } from '../discovery.ts'
-import { checkText, editLevel, editOf } from '../revisions/edit.ts'
-import { applySplice, type Splice } from '../codec/splice.ts'
+import type { Stored } from '../old-entries/entries.ts'
+import { lineOf, maxDetailLines } from '../revisions/proposed.ts'
 import { StoredRevision } from '../revisions/revision.ts'
 import type { RevisionMeta } from '../revisions/history-records.ts'
 import type { Parts } from '../encoding/snapshot.ts'
-import type { Actor, Applied, Revision, Verdict } from '../types.ts'
+import type { Actor, Applied, DocumentChange, Revision, Submission, Verdict } from '../types.ts'
 import { storePersistenceNames } from '../persistence-names.ts'
 import { recordChange } from '../managers.ts'
 import { dropRemovedPools } from '../accounts/grants.ts'
-import { same } from '../../config/values/same.ts'
+import { candidateOf, entryOf, firstProblem, type Candidate, type NextRevision, type OwnProposal } from './candidate.ts'
 
-/** The most lines of a diff, or names of a list, in one audit entry. */
-export const maxDetailLines = 20
 /** The most revisions whose summary is cached. */
 const maxSummaries = 1000
 
@@ -58,44 +44,51 @@ interface RevisionOrigin {
   readonly manager?: string
 }
 
-/** A command that replaces or schedules the configuration document, based on an expected revision. */
-type DocumentCommand = Extract<ReadCommand, { readonly expectRevision: number }>
+/** A command that creates, replaces or schedules the configuration document. */
+type DocumentCommand = Extract<ReadCommand, { readonly expectRevision: number } | { readonly kind: 'init' }>
 
-/** The validated document of the command that is applied next. */
-interface Prepared {
-  readonly command: ReadCommand
-  readonly result: CheckResult
-  /** The SHA-256 of the document's canonical text, in hexadecimal. */
-  readonly hash: string
+/** The newest revision that this node can load. */
+interface Loaded {
+  readonly revision: number
+  readonly document: ConfigurationDocument
+  /** Why it cannot load the active revision; undefined if that is this one. */
+  readonly failure?: Message | undefined
 }
-
-/** A validated configuration document, or the reason why its command is rejected. */
-type Candidate =
-  | { readonly ok: true; readonly document: ConfigurationDocument }
-  | { readonly ok: false; readonly rejection: Verdict }
 
 export class Configuration {
   readonly #parts: ConfigurationParts
-  readonly #fieldLevels: readonly FieldLevel[]
-  #document: ConfigurationDocument
+  #loaded: Loaded = { revision: 0, document: emptyDocument() }
   readonly #summaries = new Map<number, readonly Message[]>()
-  /** This node's last proposed edit of the active revision. Its document is not validated again when it is applied. */
-  #proposed: { readonly splice: Splice; readonly result: CheckResult } | undefined
-  #prepared: Prepared | undefined
+  readonly #own: OwnProposal = {}
+  /** The result of the command that is applied next. */
+  #prepared: { readonly command: ReadCommand; readonly candidate: Candidate } | undefined
 
-  /** @param fieldLevels for each newer configuration field, the cluster command level from which it is allowed */
-  constructor(parts: ConfigurationParts, fieldLevels: readonly FieldLevel[]) {
+  /** If `parts` come from a snapshot, run `load` next. */
+  constructor(parts: ConfigurationParts) {
     this.#parts = parts
-    this.#fieldLevels = fieldLevels
-    const text = parts.history.newestText
-    this.#document = frozen(text === '' ? emptyDocument() : (JSON.parse(text) as ConfigurationDocument))
+  }
+
+  /** Loads the active revision, or else the newest one that this release can read. */
+  *load(): Steps {
+    let failure: Message | undefined
+    for (const { revision } of this.#parts.revisions.toReversed()) {
+      const result = yield* loadSteps(this.#parts.history.text(revision)!)
+      if (result.ok) this.#loaded = { revision, document: result.document }
+      if (result.ok) break
+      failure ??= clusterMessages.notLoaded({ revision, problem: firstProblem(result) })
+    }
+    this.#loaded = { ...this.#loaded, failure }
   }
 
   // Reading the configuration and its revisions
 
-  /** The active document. Frozen. */
+  get loaded(): Loaded {
+    return this.#loaded
+  }
+
+  /** The document that this node serves. Frozen. */
   get document(): ConfigurationDocument {
-    return this.#document
+    return this.#loaded.document
   }
 
   /** The number of the active revision; 0: there is none yet. */
@@ -106,7 +99,7 @@ export class Configuration {
   /** The newest revision; undefined when there is none yet. */
   get current(): Revision | undefined {
     const meta = this.#parts.revisions.at(-1)
-    return meta === undefined ? undefined : new StoredRevision(meta, () => this.#document)
+    return meta === undefined ? undefined : new StoredRevision(meta, () => this.document)
   }
 
   /** One revision; undefined when it does not exist or is no longer kept. */
@@ -126,12 +119,13 @@ export class Configuration {
       .map((meta) => this.#stored(meta))
   }
 
+  /** A revision that cannot be loaded is given as it is stored, so that an operator can still compare it. */
   #stored(meta: RevisionMeta): Revision {
-    const { history } = this.#parts
-    return new StoredRevision(
-      meta,
-      () => atOnce(parseSharing(history.text(meta.revision)!, this.#document)) as ConfigurationDocument,
-    )
+    return new StoredRevision(meta, () => {
+      const text = this.#parts.history.text(meta.revision)!
+      const result = atOnce(loadSteps(text, this.document))
+      return result.ok ? result.document : { ...emptyDocument(), ...(parseJson(text) as object) }
+    })
   }
 
   /** The cached summary of a revision. A revision is cached when this node applies it, or when `summary` is called. */
@@ -156,86 +150,60 @@ export class Configuration {
     if (this.#summaries.size > maxSummaries) this.#summaries.delete(this.#summaries.keys().next().value!)
   }
 
-  // Preparing a change on the node that proposes it
-
-  /** Turns a change into a compact text edit, if it is based on the active revision and all nodes support edits. */
-  shortestCommand(change: Parameters<typeof editOf>[0]): ReturnType<typeof editOf> {
-    if (this.#parts.level < editLevel || change.expectRevision !== this.revision) return change
-    const { document } = change
-    const text = canonicalText(document)
-    const command = editOf(change, this.#parts.history.newestText, text)
-    if (command.kind === 'config-edit' && isValidated(document))
-      this.#proposed = { splice: command.splice, result: { ok: true, document, text } }
-    return command
+  /** On the node that proposes a change. */
+  entryOf(change: DocumentChange): Steps<Submission | Verdict> {
+    const { level, history } = this.#parts
+    return entryOf(
+      change,
+      { level, revision: this.revision, text: history.newestText, document: this.document },
+      this.#own,
+    )
   }
 
   // Applying commands
 
-  /** Validates the next command's document in advance, so that applying it is quick. Has no visible effect. */
+  /** Works out the next command's result in advance, so that applying it is quick. Has no visible effect. */
   *prepare(command: ReadCommand): Steps {
     this.#prepared = undefined
-    if (!hasDocument(command) || command.expectRevision !== this.revision) return
-    if (command.kind === 'config-rollback' && this.findRevision(command.toRevision) === undefined) return
-    const result = yield* this.#check(command)
-    yield
-    this.#prepared = { command, result, hash: result.ok ? yield* sha256Steps(result.text) : '' }
-    yield
+    if (!('expectRevision' in command)) return
+    const candidate = yield* this.#candidate(command)
+    this.#prepared = { command, candidate }
     const { history, level } = this.#parts
-    if (result.ok) yield* history.prepare(result.text, writerOf(command.actor, level), level)
+    if (candidate.ok) yield* history.prepare(candidate.text, writerOf(command.actor, level), level)
     yield
   }
 
-  *#check(command: DocumentCommand): Steps<CheckResult> {
-    if ('document' in command) return yield* checkSteps(command.document, this.#document)
-    if (command.kind === 'config-edit' && same(command.splice, this.#proposed?.splice)) return this.#proposed!.result
-    const { history } = this.#parts
-    const text =
-      command.kind === 'config-edit'
-        ? applySplice(history.newestText, command.splice)
-        : history.text(command.toRevision)!
-    return yield* checkText(text, this.#document)
+  /** The revision that a command would create. */
+  candidate(command: DocumentCommand): Candidate {
+    const prepared = this.#prepared
+    this.#prepared = undefined
+    return prepared?.command === command ? prepared.candidate : atOnce(this.#candidate(command))
+  }
+
+  *#candidate(command: DocumentCommand): Steps<Candidate> {
+    const { history, level } = this.#parts
+    const rejection = command.kind === 'init' ? undefined : this.#conflict(command.expectRevision)
+    if (rejection !== undefined) return { ok: false, rejection }
+    if (command.kind === 'config-rollback' && this.findRevision(command.toRevision) === undefined) {
+      const detail = clusterMessages.noRevision({ revision: command.toRevision })
+      return { ok: false, rejection: verdict('not-found', detail) }
+    }
+    const stored: Stored = {
+      // A new cluster has one node, and its command level is raised next.
+      level: command.kind === 'init' ? Number.MAX_SAFE_INTEGER : level,
+      text: (revision) => (revision === undefined ? history.newestText : history.text(revision)!),
+      known: this.document,
+    }
+    return yield* candidateOf(command, stored, this.#own)
   }
 
   /** Applies a configuration change, edit or rollback. A rejected command leaves the replicated state unchanged. */
   apply(command: CommandOf<'config-apply' | 'config-edit' | 'config-rollback'>): Applied {
-    if (command.kind === 'config-rollback') return this.#conflict(command.expectRevision) ?? this.#rollBack(command)
     const candidate = this.candidate(command)
-    return candidate.ok ? this.replace(candidate.document, command, '') : candidate.rejection
-  }
-
-  #rollBack(command: CommandOf<'config-rollback'>): Applied {
-    const { toRevision, actor, atEpochMs, comment } = command
-    if (this.findRevision(toRevision) === undefined)
-      return verdict('not-found', clusterMessages.noRevision({ revision: toRevision }))
-    // Validate the old revision again, because rules added since it was stored may reject it.
-    const stored = this.candidate(command)
-    if (!stored.ok) return stored.rejection
-    const result = keepManaged(stored.document, this.#document)
-    if (!result.ok) return invalidDocument(result)
-    const heading = auditMessages.rolledBack({ revision: toRevision })
-    return this.replace(result.document, { actor, atEpochMs, comment, rolledBackTo: toRevision }, heading)
-  }
-
-  /** Checks that a command is based on the active revision, and that its document is valid for every node's release. */
-  candidate(command: DocumentCommand): Candidate {
-    const conflict = this.#conflict(command.expectRevision)
-    if (conflict !== undefined) return { ok: false, rejection: conflict }
-    const checked = this.#prepared?.command === command ? this.#prepared.result : atOnce(this.#check(command))
-    const result = this.#rejectNewerFields(checked)
-    return result.ok ? result : { ok: false, rejection: invalidDocument(result) }
-  }
-
-  /** Rejects configuration fields that older nodes do not know, with the outcome code that those nodes would give. */
-  #rejectNewerFields(result: ValidationResult): ValidationResult {
-    const newer = result.ok ? newerFields(result.document, this.#parts.level, this.#fieldLevels) : []
-    if (newer.length === 0) return result
-    return {
-      ok: false,
-      problems: newer.map(({ field, level }) => ({
-        field,
-        ...coded('message', clusterMessages.needsLevel({ level, current: this.#parts.level })),
-      })),
-    }
+    if (!candidate.ok) return candidate.rejection
+    if (command.kind !== 'config-rollback') return this.replace(candidate, command, '')
+    const { toRevision: revision } = command
+    return this.replace(candidate, { ...command, rolledBackTo: revision }, auditMessages.rolledBack({ revision }))
   }
 
   #conflict(expectRevision: number): Verdict | undefined {
@@ -247,17 +215,16 @@ export class Configuration {
   }
 
   /**
-   * Activates a validated document. One that equals the active document creates no revision and no audit entry.
+   * Activates a document. One that equals the active document creates no revision and no audit entry.
    * @param heading the first line of the audit entry; empty: none
    */
-  replace(document: ConfigurationDocument, origin: RevisionOrigin, heading: Message | string): Applied {
-    const changes = changesOf(this.#document, document)
-    if (changes.length === 0) return verdict('ok', clusterMessages.revisionIdentical())
-    const summary = summaryOf(this.#document, document)
-    this.addRevision(document, origin)
-    this.#cacheSummary(this.revision, summary)
+  replace(next: NextRevision, origin: RevisionOrigin, heading: Message | string): Applied {
+    if (next.changes.length === 0) return verdict('ok', clusterMessages.revisionIdentical())
+    const before = this.document
+    this.addRevision(next, origin)
+    if (next.loaded.ok) this.#cacheSummary(this.revision, summaryOf(before, this.document))
     const action = origin.rolledBackTo === undefined ? 'config.apply' : 'config.rollback'
-    const detail = lines([heading, quotedComment(origin.comment), ...changes])
+    const detail = lines([heading, quotedComment(origin.comment), ...next.changes])
     return done(action, detail, { revision: this.revision, actor: origin.actor })
   }
 
@@ -266,14 +233,22 @@ export class Configuration {
     this.#parts.history.keepNewest(this.#parts.level)
   }
 
-  /** Stores a validated document as the next revision and activates it. The caller returns the audit entry. */
-  addRevision(document: ConfigurationDocument, origin: RevisionOrigin): void {
+  /** Stores the active text again, as the next revision. The caller returns the audit entry. */
+  repeatRevision(origin: RevisionOrigin): void {
+    this.#store(this.#parts.history.newestText, this.#parts.revisions.at(-1)!.hash, origin)
+    if (this.#loaded.failure === undefined) this.#activate(this.document)
+  }
+
+  /** Stores the next revision, and activates it if this node can load it. The caller returns the audit entry. */
+  addRevision({ text, hash, loaded }: NextRevision, origin: RevisionOrigin): void {
+    this.#store(text, hash, origin)
+    if (loaded.ok) return this.#activate(loaded.document, origin.manager)
+    const failure = clusterMessages.notLoaded({ revision: this.revision, problem: firstProblem(loaded) })
+    this.#loaded = { ...this.#loaded, failure }
+  }
+
+  #store(text: string, hash: string, origin: RevisionOrigin): void {
     const parts = this.#parts
-    const { result, hash: preparedHash } = this.#prepared ?? {}
-    this.#prepared = this.#proposed = undefined
-    const isPrepared = result?.ok === true && result.document === document
-    const text = isPrepared ? result.text : canonicalText(document)
-    const hash = isPrepared ? preparedHash! : sha256Hex(text)
     const dropped = new Set(parts.history.add(text, writerOf(origin.actor, parts.level), parts.level))
     parts.revisions.push({
       revision: parts.history.newest,
@@ -285,41 +260,26 @@ export class Configuration {
       hash,
       ...(origin.manager !== undefined && { manager: origin.manager }),
     })
-    if (origin.manager !== undefined) recordChange(parts.managers, origin.manager, this.#document, document)
     if (dropped.size > 0) parts.revisions = parts.revisions.filter(({ revision }) => !dropped.has(revision))
-    storePersistenceNames(parts, this.#document, document)
-    this.#document = frozen(document)
+  }
+
+  #activate(document: ConfigurationDocument, manager?: string): void {
+    const parts = this.#parts
+    if (manager !== undefined) recordChange(parts.managers, manager, this.document, document)
+    storePersistenceNames(parts, this.document, document)
+    this.#loaded = { revision: this.revision, document }
     dropRemovedPools(parts, document)
     if (parts.discovery.size > 0) parts.discovery = withUpdates(parts.discovery, [], discoveryKeysOf(document))
   }
 }
 
-/** The differences between two documents, as lines of an audit entry. */
-export function changesOf(before: ConfigurationDocument, after: ConfigurationDocument): Message[] {
-  return auditedChanges(before, after, maxDetailLines).map(lineOf)
-}
-
-/** The same differences with their values. This wording is not replicated, so it may differ between versions. */
+/** The differences between two documents, with their values. Unlike the audit log's lines, they are not replicated. */
 function summaryOf(before: ConfigurationDocument, after: ConfigurationDocument): Message[] {
   return diffDocuments(before, after, maxDetailLines).map(lineOf)
 }
 
-const lineOf = (change: Change): Message => verbatim(messageAt(change, 'text'))
-
-/** The outcome of a command whose document is invalid: the first problem, and the number of further ones. */
-export function invalidDocument({ problems }: Extract<ValidationResult, { ok: false }>): Verdict {
-  const first = problems[0]!
-  const problem = about(first.field || clusterMessages.document(), messageAt(first, 'message'))
-  const count = problems.length - 1
-  return verdict('invalid', count === 0 ? problem : clusterMessages.moreProblems({ problem, count }))
-}
-
 function emptyDocument(): ConfigurationDocument {
-  const result = validateDocument({})
+  const result = atOnce(loadSteps('{}'))
   if (!result.ok) throw new Error('the empty document is not valid')
   return result.document
-}
-
-function hasDocument(command: ReadCommand): command is DocumentCommand {
-  return 'expectRevision' in command
 }

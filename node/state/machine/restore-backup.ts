@@ -12,7 +12,8 @@ import { recordTables, restoredSecretsKey, type RecordTable, type RecordWrite } 
 import { Schedules } from '../revisions/schedules.ts'
 import type { Parts } from '../encoding/snapshot.ts'
 import type { Applied, Schedule, Verdict } from '../types.ts'
-import { changesOf, maxDetailLines, type Configuration } from './configuration.ts'
+import { maxDetailLines } from '../revisions/proposed.ts'
+import type { Configuration } from './configuration.ts'
 import { isUnusedFirstUser, lowestGenerationOfNewUser } from './users.ts'
 import { restoreManagers } from '../managers.ts'
 import { grantMessages } from '../../../messages/en/grants.ts'
@@ -83,7 +84,8 @@ export function restoreBackup(
     schedulesRefusal(parts, schedules) ??
     tables.flatMap(({ name, writes }) => parts.records[name].refusal(writes) ?? [])[0]
   if (noRoom !== undefined) return noRoom
-  const changes = changesOf(configuration.document, candidate.document)
+  const { changes } = candidate
+  const document = candidate.loaded.ok ? candidate.loaded.document : configuration.document
   const becomesPassive = command.passive === true && !isPassiveIn(parts.records.activation)
   const hasRevision = changes.length > 0 || becomesPassive
   if (
@@ -113,12 +115,12 @@ export function restoreBackup(
     parts.records.persistence.write([{ key: restoredSecretsKey, value: cookieSecrets }], index)
   // A choice that the cluster has made meanwhile refuses its write, and stays.
   for (const write of activeMembers) parts.records['active-members'].write([write], index)
-  restoreManagers(parts.managers, managers, candidate.document)
+  restoreManagers(parts.managers, managers, document)
   parts.grants = grants
   dropRemovedHolders(parts)
-  dropRemovedPools(parts, candidate.document)
+  dropRemovedPools(parts, document)
   if (becomesPassive) setMode(parts.records.activation, 'passive', index)
-  if (hasRevision) configuration.addRevision(candidate.document, command)
+  if (hasRevision) configuration.addRevision(candidate, command)
   for (const { name, writes } of tables) parts.records[name].write(writes, index)
   // The backup may have names of pools that were not restored, or names that other pools have here.
   storePersistenceNames(parts, configuration.document, configuration.document)
@@ -159,7 +161,7 @@ export function activate(
 ): Applied {
   if (!isPassiveIn(records.activation)) return verdict('ok', restoreMessages.auditActive())
   setMode(records.activation, 'active', index)
-  configuration.addRevision(configuration.document, { actor, atEpochMs, comment: 'cluster activated' })
+  configuration.repeatRevision({ actor, atEpochMs, comment: 'cluster activated' })
   return done('cluster.activate', restoreMessages.auditActive(), { revision: configuration.revision })
 }
 

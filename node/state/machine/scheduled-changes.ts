@@ -2,19 +2,17 @@
 import { auditMessages, lines } from '../../../messages/en/audit.ts'
 import { clusterMessages } from '../../../messages/en/cluster.ts'
 import { about } from '../../../messages/en/common.ts'
-import { canonicalText } from '../../config/schema/canonical.ts'
-import { sha256Hex } from '../../config/values/sha256.ts'
 import { done, quotedComment, storedAt, verdict } from '../audit-content.ts'
 import type { CommandOf } from '../encoding/command.ts'
 import { messageLevel } from '../level.ts'
 import { instantText } from '../revisions/schedules.ts'
 import type { Parts } from '../encoding/snapshot.ts'
 import type { Applied, Verdict } from '../types.ts'
-import { changesOf, type Configuration } from './configuration.ts'
+import type { Configuration } from './configuration.ts'
 
 type ScheduleParts = Pick<Parts, 'schedules' | 'level'>
 
-/** Stores a valid document that differs from the active one, to be applied later. */
+/** Stores a document that differs from the active one, to be applied later. */
 export function putSchedule(
   { schedules }: ScheduleParts,
   configuration: Configuration,
@@ -23,22 +21,11 @@ export function putSchedule(
   const { scheduleId: id, dueEpochMs, comment, actor, atEpochMs, expectRevision: baseRevision } = command
   const candidate = configuration.candidate(command)
   if (!candidate.ok) return candidate.rejection
-  const changes = changesOf(configuration.document, candidate.document)
+  const { text, hash, changes } = candidate
   if (changes.length === 0) return verdict('invalid', clusterMessages.noChange())
-  const text = canonicalText(candidate.document)
   const refusal = schedules.refusal({ id, text })
   if (refusal !== undefined) return verdict('invalid', refusal)
-  schedules.put({
-    id,
-    actor,
-    atEpochMs,
-    dueEpochMs,
-    comment,
-    baseRevision,
-    text,
-    hash: sha256Hex(new TextEncoder().encode(text)),
-    refusal: '',
-  })
+  schedules.put({ id, actor, atEpochMs, dueEpochMs, comment, baseRevision, text, hash, refusal: '' })
   configuration.keepActive()
   const detail = [auditMessages.scheduled({ id, time: instantText(dueEpochMs) }), quotedComment(comment), ...changes]
   return done('schedule.put', lines(detail))
@@ -58,7 +45,7 @@ export function applySchedule(
   const { actor, comment, id, dueEpochMs } = schedule
   const heading = auditMessages.scheduledAs({ id, time: instantText(dueEpochMs) })
   const before = configuration.revision
-  const replaced = configuration.replace(candidate.document, { actor, atEpochMs: command.atEpochMs, comment }, heading)
+  const replaced = configuration.replace(candidate, { actor, atEpochMs: command.atEpochMs, comment }, heading)
   return configuration.revision === before
     ? done('schedule.needless', about(heading, auditMessages.scheduleNeedless()))
     : replaced

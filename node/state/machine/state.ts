@@ -7,10 +7,8 @@ import { auditMessages } from '../../../messages/en/audit.ts'
 import { clusterMessages } from '../../../messages/en/cluster.ts'
 import { textOf, type Message } from '../../../messages/message.ts'
 import { discoveryKeysOf } from '../../config/rules/discovery.ts'
-import { fieldLevels, type FieldLevel } from '../../config/levels.ts'
 import type { ConfigurationDocument } from '../../config/schema/document.ts'
 import { sha256Hex } from '../../config/values/sha256.ts'
-import { validateDocument } from '../../config/validate.ts'
 import type { Entry, Membership } from '../../../consensus/core/types.ts'
 import { applyApiTokenCommand } from '../accounts/api-tokens.ts'
 import { done, storedAt, verdict } from '../audit-content.ts'
@@ -19,7 +17,6 @@ import { applyCertificateCommand } from '../certificates.ts'
 import { atLevel, decodeCommand, type CommandOf, type DecodeResult, type ReadCommand } from '../encoding/command.ts'
 import { withUpdates, type DiscoveryResults } from '../discovery.ts'
 import type { Records, RecordTable } from '../records.ts'
-import type { editOf } from '../revisions/edit.ts'
 import type { Watch } from '../watches.ts'
 import { applyChange, applyWatchCommand } from './watched-changes.ts'
 import type { FileStore } from '../files.ts'
@@ -36,6 +33,7 @@ import type {
   Applied,
   AuditEntry,
   ClusterSecrets,
+  DocumentChange,
   Grant,
   Outcome,
   Revision,
@@ -47,9 +45,10 @@ import type {
   StoredSecondFactor,
   StoredTicketKeys,
   StoredUser,
+  Submission,
   Verdict,
 } from '../types.ts'
-import { Configuration, invalidDocument } from './configuration.ts'
+import { Configuration } from './configuration.ts'
 import { consumeJoinToken, createJoinToken, joinProblem, type JoinClaim } from './join-tokens.ts'
 import { checkRaise, raiseLevel } from './raise-level.ts'
 import { activate, restoreBackup } from './restore-backup.ts'
@@ -64,6 +63,11 @@ const maxPage = 1000
 const system: Actor = { name: 'system', from: '', node: '' }
 const ok: Verdict = { code: 'ok', detail: '' }
 
+export interface Restoration {
+  add(chunk: Uint8Array): void
+  finish(): Steps<ClusterState>
+}
+
 export class ClusterState {
   readonly #parts: Parts
   readonly #supportedLevel: number
@@ -72,28 +76,35 @@ export class ClusterState {
   #hash: string | undefined
   #sessionsApplied: ((updates: readonly SessionUpdate[], actor: Actor) => void) | undefined
 
-  private constructor(parts: Parts, supportedLevel: number, levels: readonly FieldLevel[] = fieldLevels) {
+  private constructor(parts: Parts, supportedLevel: number) {
     this.#parts = parts
     this.#supportedLevel = supportedLevel
-    this.#configuration = new Configuration(parts, levels)
+    this.#configuration = new Configuration(parts)
   }
 
-  /** The state before the first entry. Tests pass `supportedLevel` and `levels` to imitate other versions. */
-  static empty(supportedLevel: number = commandLevel, levels: readonly FieldLevel[] = fieldLevels): ClusterState {
-    return new ClusterState(emptyParts(), supportedLevel, levels)
+  /** The state before the first entry. Tests pass `supportedLevel` to imitate other versions. */
+  static empty(supportedLevel: number = commandLevel): ClusterState {
+    return new ClusterState(emptyParts(), supportedLevel)
   }
 
   /** Restores the state from the chunks of a `snapshot()`. Throws if it is damaged, or too new (`LevelError`). */
   static restore(chunks: Iterable<Uint8Array>, supportedLevel: number = commandLevel): ClusterState {
     const restoration = ClusterState.restoration(supportedLevel)
     for (const chunk of chunks) restoration.add(chunk)
-    return restoration.finish()
+    return atOnce(restoration.finish())
   }
 
   /** An incremental `restore`, so that a large state does not block the event loop. Throws like `restore`. */
-  static restoration(supportedLevel: number = commandLevel): { add(chunk: Uint8Array): void; finish(): ClusterState } {
+  static restoration(supportedLevel: number = commandLevel): Restoration {
     const reader = new SnapshotReader(supportedLevel)
-    return { add: (chunk) => reader.add(chunk), finish: () => new ClusterState(reader.finish(), supportedLevel) }
+    return {
+      add: (chunk) => reader.add(chunk),
+      *finish() {
+        const state = new ClusterState(reader.finish(), supportedLevel)
+        yield* state.#configuration.load()
+        return state
+      },
+    }
   }
 
   /** The state at the time of the call, in chunks of at most 256 KiB. Entries may be applied while they are read. */
@@ -134,9 +145,9 @@ export class ClusterState {
     return this.#configuration.summary(revision)
   }
 
-  /** Turns a configuration change into a compact text edit where possible, before it is proposed. */
-  shortened(change: Parameters<typeof editOf>[0]): ReturnType<typeof editOf> {
-    return this.#configuration.shortestCommand(change)
+  /** Validates a change, and gives the entry to propose for it, or the reason why there is none. */
+  entryOf(change: DocumentChange): Steps<Submission | Verdict> {
+    return this.#configuration.entryOf(change)
   }
 
   #assertUnderstood(index: number, decoded: DecodeResult): void {
@@ -193,7 +204,17 @@ export class ClusterState {
     return [...history.uncompressedTexts, ...audit.texts, ...messages.texts].filter((text) => text.needsCompression)
   }
 
-  /** The active document. Frozen. */
+  /** The revision of `document`. It is older than the active one if this node cannot load that. */
+  get loadedRevision(): number {
+    return this.#configuration.loaded.revision
+  }
+
+  /** Why this node cannot load the active revision; undefined if it can. */
+  get loadFailure(): Message | undefined {
+    return this.#configuration.loaded.failure
+  }
+
+  /** The document of `loadedRevision`, in today's form. Frozen. */
   get document(): ConfigurationDocument {
     return this.#configuration.document
   }
@@ -515,14 +536,13 @@ export class ClusterState {
     if (parts.clusterId !== '')
       return verdict('already-initialised', clusterMessages.alreadyInitialized({ id: parts.clusterId }))
     if (command.user.role !== 'administrator') return verdict('invalid', clusterMessages.firstUserRole())
-    // Allow every field that this release knows: a new cluster has one node, and its command level is raised next.
-    const result = validateDocument(command.document)
-    if (!result.ok) return invalidDocument(result)
+    const candidate = this.#configuration.candidate(command)
+    if (!candidate.ok) return candidate.rejection
     parts.clusterId = command.clusterId
     parts.secrets = command.secrets
     parts.users.set(command.user.name, command.user)
     const { actor, atEpochMs } = command
-    this.#configuration.addRevision(result.document, { actor, atEpochMs, comment: 'first configuration' })
+    this.#configuration.addRevision(candidate, { actor, atEpochMs, comment: 'first configuration' })
     const detail = auditMessages.init({ id: command.clusterId, user: command.user.name })
     return done('cluster.init', detail, { revision: this.revision })
   }

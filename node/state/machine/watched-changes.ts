@@ -36,7 +36,7 @@ function start(parts: WatchParts, configuration: Configuration, command: Change,
     return verdict('invalid', watchMessages.tooMany({ limit: watchLimits.open }))
   const candidate = configuration.candidate(command)
   if (!candidate.ok) return candidate.rejection
-  const applied = configuration.replace(candidate.document, command, headingOf(settings))
+  const applied = configuration.replace(candidate, command, headingOf(settings))
   if (applied.audit === undefined) return applied
   const { revision } = configuration
   const dropped = others.length < watchLimits.kept ? undefined : others.findLast((one) => !isOpen(one))

@@ -94,11 +94,11 @@ test('a refused scheduled change is kept with its reason until it is cancelled',
   )
 })
 
-test('scheduling is refused for a stale revision, no change, an invalid document, a duplicate id or too many schedules', (t) => {
+test('scheduling is refused for a stale revision, no change, a malformed document, a duplicate id or too many schedules', (t) => {
   const cluster = new Cluster()
   t.is(cluster.put('s1', 8080, 9).code, 'revision-conflict')
   t.like(cluster.put('s1', 80), { code: 'invalid', detail: 'it would change nothing' })
-  t.is(cluster.put('s1', 0).code, 'invalid')
+  t.is(cluster.put('s1', -1).code, 'invalid')
   for (let at = 0; at < stateLimits.schedules; at++) t.is(cluster.put(`s${at}`, 1000 + at).code, 'ok')
   t.regex(cluster.put('s1').detail, /already/)
   t.regex(cluster.put('more').detail, /there are 100 scheduled changes already/)

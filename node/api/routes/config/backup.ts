@@ -15,6 +15,7 @@ import { mapSteps } from '../../../base/slices/steps.ts'
 import { validityOf } from '../../../traffic/certificates/describe.ts'
 import { type Sealer, sealerOf } from '../../../traffic/certificates/seal.ts'
 import { inSlices } from '../../../base/slices/slices.ts'
+import { migrate } from '../../../config/format/migrate.ts'
 import { checkSteps } from '../../../config/validate.ts'
 import { certificateLevel } from '../../../state/certificates.ts'
 import { levelOfFile } from '../../../state/files.ts'
@@ -137,7 +138,7 @@ async function restore(request: RestoreRequest, reply: FastifyReply, { context }
   if (read === undefined) return reply
   const { header } = read
   const content = users ? read.content : { ...read.content, users: [], grants: [], provider: null }
-  const stored = await inSlices(checkSteps(content.document, state.document))
+  const stored = await inSlices(checkSteps(migrate(content.document), state.document))
   if (!stored.ok) return invalid(reply, stored.problems)
   const firstUser = state.level < fullRestoreLevel ? undefined : firstUserOf(content, state, sealer)
   const plan = planRestore(content.certificates, content.users, state, replaceCertificates, firstUser)

@@ -150,7 +150,7 @@ test('a rollback that is committed after the confirmation is refused', async (t)
     endsWatch: 3,
     reason: '',
   }
-  t.like(await world.node.submit(world.node.state().shortened({ kind: 'config-apply', ...rollback })), {
+  t.like(await world.node.submit({ kind: 'config-apply', ...rollback }), {
     outcome: { code: 'not-found', revision: 3 },
   })
 })

@@ -4,6 +4,8 @@ import { statSync } from 'node:fs'
 import { auditMessages } from '../../../../messages/en/audit.ts'
 import { coded } from '../../../../messages/message.ts'
 import { generatePassword, hashPassword } from '../../../api/auth/password.ts'
+import { atOnce } from '../../../base/slices/steps.ts'
+import { problemText } from '../../../config/problem-text.ts'
 import type { ConfigurationDocument } from '../../../config/schema/document.ts'
 import { joinSecretBegins, keepJoinKey } from '../../../cluster/membership/join-secret.ts'
 import { firstUser } from '../../../state/accounts/first-user.ts'
@@ -30,14 +32,16 @@ export interface InitOptions {
   readonly joinSecret?: string
 }
 
-const emptyDocument: ConfigurationDocument = { haechi: 1, vips: [], pools: [], listeners: [] }
-
 /** Makes a cluster of one node in a directory, without starting it. Revision 1 is its document; the password of `admin`
  *  is generated, is shown this once, and has to be changed at the first sign-in. */
 export async function initNode(options: InitOptions): Promise<{ readonly password: string }> {
   // Loaded when needed: the database and the certificates are large, and most commands are only requests.
   const { initCluster, newClusterId } = await import('../../../../consensus/identity/identity.ts')
   const { encodeCommand } = await import('../../../state/encoding/command.ts')
+  const { proposedOf } = await import('../../../state/revisions/proposed.ts')
+  const { validateDocument } = await import('../../../config/validate.ts')
+  const checked = validateDocument(options.document ?? {})
+  if (!checked.ok) throw new Failure(problemText(checked.problems[0]!, 'the configuration').text)
   const password = options.password ?? generatePassword()
   const passwordHash = await hashPassword(password)
   const clusterId = newClusterId()
@@ -58,7 +62,7 @@ export async function initNode(options: InitOptions): Promise<{ readonly passwor
         clusterId,
         user: { name: firstUser, role: 'administrator', passwordHash, mustChangePassword: true, generation: 1 },
         secrets: { sessionKey: randomBytes(32).toString('base64url') },
-        document: options.document ?? emptyDocument,
+        proposed: atOnce(proposedOf(checked.document)),
       }),
       // There is no older member that would have to understand it: a new cluster starts with all that this version has.
       encodeCommand({

@@ -1,0 +1,80 @@
+/**
+ * Up to command level 10, an entry holds a document, an edit or the number of a revision, and each node works out the
+ * text to store and the lines of the audit log. This file must keep giving the results that releases up to 0.7.0 gave:
+ * nodes take their snapshots at different points, so some replay these entries while others have their results.
+ */
+import { clusterMessages } from '../../../messages/en/cluster.ts'
+import type { Message } from '../../../messages/message.ts'
+import type { Steps } from '../../base/slices/steps.ts'
+import { withKeptManaged } from '../../config/change/managed.ts'
+import { downgrade } from '../../config/format/migrate.ts'
+import { parseSharing } from '../../config/parts.ts'
+import { canonicalText } from '../../config/schema/canonical.ts'
+import type { ConfigurationDocument } from '../../config/schema/document.ts'
+import { isFields } from '../../config/values/fields.ts'
+import { verdict } from '../audit-content.ts'
+import { applySplice, spliceBetween, type Splice } from '../codec/splice.ts'
+import { changesOf } from '../revisions/proposed.ts'
+import type { DocumentChange, Submission, Verdict } from '../types.ts'
+import { completeOld } from './complete.ts'
+
+export type OldContent = { readonly document: unknown } | { readonly splice: Splice } | { readonly toRevision: number }
+
+export interface Stored {
+  readonly level: number
+  /** The text of the active revision, or of a given one. */
+  text(revision?: number): string
+  /** The loaded document, whose parts are shared instead of parsed. */
+  readonly known: ConfigurationDocument
+}
+
+export type OldResult =
+  | { readonly text: string; readonly changes: readonly Message[] }
+  /** The entry was committed, and then rejected by every node. */
+  | { readonly rejection: Message }
+
+/** A longer document is always sent as an edit, which decodes many times faster than MessagePack. */
+const alwaysEditLength = 256 * 1024
+
+export function* oldResultOf(content: OldContent, { level, text, known }: Stored): Steps<OldResult> {
+  function* parse(json: string): Steps<ConfigurationDocument> {
+    return (yield* parseSharing(json, known)) as ConfigurationDocument
+  }
+  const active = (yield* completeOld(yield* parse(text() || '{}'))).value as ConfigurationDocument
+  let value: unknown
+  if ('document' in content) value = content.document
+  else if ('toRevision' in content) value = withKeptManaged(yield* parse(text(content.toRevision)), active)
+  else {
+    try {
+      value = yield* parse(applySplice(text(), content.splice))
+    } catch {
+      return { rejection: clusterMessages.editMismatch() }
+    }
+  }
+  const completed = yield* completeOld(value)
+  if (!isFields(completed.value) || completed.level === Infinity) return { rejection: clusterMessages.unknownFormat() }
+  if (completed.level > level)
+    return { rejection: clusterMessages.needsLevel({ level: completed.level, current: level }) }
+  const document = completed.value as ConfigurationDocument
+  yield
+  return { text: canonicalText(document), changes: changesOf(active, document) }
+}
+
+/**
+ * The entry for a validated change in a cluster that may still have nodes of 0.7.0.
+ * @param base the text of the revision that the change expects
+ */
+export function* oldEntryOf(change: DocumentChange, base: string): Steps<Submission | Verdict> {
+  const { document: today, ...rest } = change
+  if (rest.kind === 'config-rollback') return rest
+  const { value, level } = yield* completeOld(downgrade(today))
+  if (level === Infinity) return verdict('invalid', clusterMessages.unknownFormat())
+  const document = value as ConfigurationDocument
+  if (rest.kind === 'config-apply') {
+    const text = canonicalText(document)
+    const splice = spliceBetween(base, text)
+    if (splice.insert.length <= text.length / 2 || text.length >= alwaysEditLength)
+      return { ...rest, kind: 'config-edit', splice }
+  }
+  return { ...rest, document }
+}
