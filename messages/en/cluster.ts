@@ -18,7 +18,6 @@ export const clusterMessages = defineMessages('cluster', {
   addressIsVip: '{{address}} is a VIP, which moves between the nodes',
   addressNotLocal: 'no network interface of this machine has {{address}}; add it first',
   addressUnusable: 'cannot listen on {{address}}: {{cause}}',
-  addressNeedsUpgrade: 'changing an address needs haechi upgrade finish first',
   addressNeedsVoters: '{{node}} is unreachable or not ready, so restarting this node could interrupt traffic',
   alreadyMember: '{{node}} is already a member',
   tooManyMembers: 'there are already {{max}} members',

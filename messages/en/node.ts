@@ -39,7 +39,6 @@ export const nodeMessages = defineMessages('node', {
   addressLocked: 'another process holds {{address}}',
   lockFailed: '{{address}} cannot be locked: {{error}}',
 
-  // Older nodes raise their alarms by the wording of these: see node/observe/vip-errors.ts.
   addressConflict: '{{mac}} claims this address, too, and is no node of the cluster',
   addressTaken: 'another machine, {{mac}}, has this address: Haechi waits until that machine has released it',
   noNftables:

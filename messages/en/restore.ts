@@ -16,8 +16,6 @@ export const restoreMessages = defineMessages('restore', {
     'This node did not find the original cluster, so this cluster takes over its VIPs, alarms and backups at once. If the original still runs, use a passive restore (--passive).',
   notTheOriginal:
     'This cluster made the backup, and a passive restore would stop its traffic. Test the backup in a new cluster.',
-  passiveNeedsUpgrade:
-    '{{cause}} A cluster cannot become passive during an upgrade. Run `haechi upgrade finish`, then restore again.',
   stillInUse:
     'Another machine responds on {{names}}. Shut down the original cluster first. If that machine is not part of it, force the activation (--force).',
   needsActive:

@@ -1,5 +1,4 @@
 /** Calls every writing route of the OpenAPI document with a team's token. A new route is covered automatically. */
-import { watchLevel } from '../state/watches.ts'
 import type { SignInView } from './contract/types.ts'
 import { call, test } from './testing/api.ts'
 import { poolIn, prepareTeam, raiseWeight, shiftCanary } from './testing/team.ts'
@@ -41,7 +40,7 @@ test("a team's token succeeds only on the granted routes, and only on its own ob
     'POST /config/watches/{revision}/dismiss': async (name) => {
       const revision = await revisionOf(name, 'confirmWithin=1h')
       const actor = { name: 'system', from: '', node: 'n1' }
-      await node.submit({ kind: 'watch-end', level: watchLevel, actor, revision, outcome: 'blocked', reason: '' })
+      await node.submit({ kind: 'watch-end', actor, revision, outcome: 'blocked', reason: '' })
       return [`/config/watches/${revision}/dismiss`]
     },
   }

@@ -6,7 +6,6 @@ import { call, listener, pool, problemOf, test, type World } from '../api/testin
 import { runCli } from '../cli/program.ts'
 import { logHardEffects } from '../features/kubernetes/service/controller/effects.ts'
 import { commandLevel } from '../state/level.ts'
-import { watchLevel } from '../state/watches.ts'
 import { VipPlacement } from './effects/vip-placement.ts'
 import { Scheduler } from './scheduler.ts'
 import { WatchRunner } from './watch-runner.ts'
@@ -64,9 +63,9 @@ async function writersOf({ node, api, directory, token }: World, harmful, role =
     },
     async automaticRollback(out) {
       await store(harmful)
-      await store(safe, { level: watchLevel, watch: { guardMs: 0, confirmWithinMs: 10_000, role, plan: '' } })
+      await store(safe, { watch: { guardMs: 0, confirmWithinMs: 10_000, role, plan: '' } })
       const { revision } = node.state()
-      await node.submit({ kind: 'watch-progress', level: watchLevel, actor, revision, elapsedMs: 10_000 })
+      await node.submit({ kind: 'watch-progress', actor, revision, elapsedMs: 10_000 })
       await new WatchRunner(node, (_level, text) => out(text)).tick()
       out(node.state().watches[0]!.reason)
     },

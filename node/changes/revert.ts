@@ -58,7 +58,7 @@ export function undoTarget(state: ClusterState, caller: string, manager: string 
   const isTarget = ({ revision, author, comment, manager: recorded }: Revision): boolean => {
     // The search must not pass an automatic rollback, and revert an older change instead.
     if (author === 'system') return manager === undefined || revision > 1
-    // Older providers, and clusters below command level 7, record no manager.
+    // Revisions from before 0.4.0 record no manager.
     const madeBy = recorded ?? (comment.startsWith('Terraform: ') ? 'terraform' : undefined)
     if (manager !== undefined) return madeBy === manager
     if (author.includes('/')) return author === caller && madeBy !== 'terraform'

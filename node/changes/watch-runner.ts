@@ -4,7 +4,7 @@ import { watchMessages } from '../../messages/en/watch.ts'
 import { coded, messageAt, type Message } from '../../messages/message.ts'
 import type { Log } from '../observe/node-log/log.ts'
 import type { Actor } from '../state/types.ts'
-import { watchLevel, type Watch } from '../state/watches.ts'
+import type { Watch } from '../state/watches.ts'
 import { WatchService } from './guarded-apply/service.ts'
 import { revertDraft } from './revert.ts'
 import { submitChange } from './submit.ts'
@@ -18,7 +18,7 @@ const progressEveryMs = 5000
 export class WatchRunner {
   readonly #context: ChangeContext
   readonly #log: Log
-  readonly #base: { readonly level: number; readonly actor: Actor }
+  readonly #base: { readonly actor: Actor }
   #isBusy = false
   /** The last revision that was checked for having undone a watched one. */
   #checkedRevision = 0
@@ -26,7 +26,7 @@ export class WatchRunner {
   constructor(context: ChangeContext, log: Log) {
     this.#context = context
     this.#log = log
-    this.#base = { level: watchLevel, actor: { name: 'system', from: '', node: context.selfId } }
+    this.#base = { actor: { name: 'system', from: '', node: context.selfId } }
   }
 
   /** Call it every second on every node. What cannot be committed now is tried again. Never rejects. */

@@ -2,7 +2,6 @@
 import type { NodeId } from '../../consensus/core/types.ts'
 import type { NodeReport } from '../api/contract/types.ts'
 import { isLarge, ReportReader, ReportWriter } from '../observe/gossip/gossip.ts'
-import { withErrorKinds } from '../observe/vip-errors.ts'
 
 export const reportEveryMs = 1000
 /** An older report is ignored. */
@@ -92,10 +91,9 @@ export class Reports {
   /** Returns the report, or undefined if `data` does not yield one. */
   receive(from: NodeId, data: Uint8Array): NodeReport | undefined {
     const reader = this.#readers.get(from) ?? new ReportReader()
-    const received = reader.read(from, data)
+    const report = reader.read(from, data)
     this.#readers.set(from, reader)
-    if (received === undefined) return undefined
-    const report = withErrorKinds(received)
+    if (report === undefined) return undefined
     if (
       reader.wantsSnapshotOf.includes(this.#options.nodeId) &&
       performance.now() - this.#snapshotMs >= snapshotGapMs

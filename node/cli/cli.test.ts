@@ -623,12 +623,6 @@ test('node drain and return change only the BGP drain flag of that node', async 
   file('c.yaml', good)
   t.is((await haechi('config apply -f c.yaml --yes')).code, 0)
   t.regex((await haechi('node drain n2')).err, /no active-active VIPs/)
-  await node.submit({
-    kind: 'raise-level',
-    actor: { name: 'system', from: '', node: 'n1' },
-    to: 2,
-    support: ['n1', 'n2', 'w'].map((id) => ({ id, commandLevel: 2, version: '0.1.0' })),
-  })
   file('c.yaml', `${good}bgp: {localAs: 65001, neighbors: [{name: tor, address: 10.0.0.254, remoteAs: 65000}]}\n`)
   t.is((await haechi('config apply -f c.yaml --yes')).code, 0)
   const before = node.state().document
@@ -905,33 +899,33 @@ test('config get --linearizable returns the latest revision, or fails with the c
 test('upgrade: status lists outdated nodes; finish needs all upgraded and a confirmation', async (t) => {
   const { haechi, node } = t.context
   const versions = (commandLevel: number, product: string) => ({
-    protocol: { min: 1, max: commandLevel },
+    protocol: { min: 1, max: commandLevel - 9 },
     commandLevel,
     product,
   })
   t.regex(
     (await haechi('upgrade')).out,
-    /^The command level is 1\. There is nothing to finish\.\n\nNODE +ROLE +VERSION +LEVEL +PROTOCOLS +STATE/,
+    /^The command level is 10\. There is nothing to finish\.\n\nNODE +ROLE +VERSION +LEVEL +PROTOCOLS +STATE/,
   )
   t.like(await haechi('upgrade finish'), {
     code: 0,
-    out: 'There is nothing to finish: the command level is 1, the highest that any node supports.\n',
+    out: 'There is nothing to finish: the command level is 10, the highest that any node supports.\n',
   })
-  node.versions = { n1: versions(2, '0.2.0'), n2: versions(2, '0.2.0'), w: versions(1, '0.1.0') }
+  node.versions = { n1: versions(11, '0.8.0'), n2: versions(11, '0.8.0'), w: versions(10, '0.7.0') }
   const { out } = await haechi('upgrade status')
-  t.regex(out, /Level 2 cannot be enabled yet; .*\n {2}w understands levels up to 1 \(version 0\.1\.0\)\n/)
-  t.regex(out, /n1 +node +0\.2\.0 +2 +1-2 +this node/)
-  t.regex(out, /w +witness +0\.1\.0 +1 +1 +connected, protocol 1/)
+  t.regex(out, /Level 11 cannot be enabled yet; .*\n {2}w understands levels up to 10 \(version 0\.7\.0\)\n/)
+  t.regex(out, /n1 +node +0\.8\.0 +11 +1-2 +this node/)
+  t.regex(out, /w +witness +0\.7\.0 +10 +1 +connected, protocol 1/)
   const refused = await haechi('upgrade finish --yes')
   t.is(refused.code, 1)
-  t.regex(refused.err, /w understands levels up to 1/)
-  node.versions = { ...node.versions, w: versions(2, '0.2.0') }
-  t.regex((await haechi('upgrade status')).out, /All nodes support level 2: run haechi upgrade finish/)
+  t.regex(refused.err, /w understands levels up to 10/)
+  node.versions = { ...node.versions, w: versions(11, '0.8.0') }
+  t.regex((await haechi('upgrade status')).out, /All nodes support level 11: run haechi upgrade finish/)
   t.like(await haechi('upgrade finish'), { code: 2 }, 'there is no terminal to prompt on')
   const declined = await haechi('upgrade finish', { interactive: true, askConfirm: async () => false })
   t.is(declined.code, 1)
   t.regex(declined.err, /snapshots .* only be reverted all together/)
-  t.is(node.state().level, 1)
+  t.is(node.state().level, 10)
   let asked = ''
   const done = await haechi('upgrade finish', {
     interactive: true,
@@ -940,9 +934,9 @@ test('upgrade: status lists outdated nodes; finish needs all upgraded and a conf
       return true
     },
   })
-  t.like(done, { code: 0, out: 'The upgrade is finished: the command level is 2 now.\n' }, done.err)
-  t.regex(asked, /from 1 to 2\? No node can be downgraded/)
-  t.is(JSON.parse((await haechi('upgrade status --json')).out).level, 2)
+  t.like(done, { code: 0, out: 'The upgrade is finished: the command level is 11 now.\n' }, done.err)
+  t.regex(asked, /from 10 to 11\? No node can be downgraded/)
+  t.is(JSON.parse((await haechi('upgrade status --json')).out).level, 11)
 })
 
 skipIf(test, whyNoPrograms('openssl'))('certificate: put and show warn of an authority without its root', async (t) => {
@@ -1352,12 +1346,6 @@ test('update: uploads, starts and cancels a release, and fails on a non-applianc
   await agent.start()
   t.teardown(() => agent.remove())
   process.env['HAECHI_AGENT'] = agent.socket
-  await node.submit({
-    kind: 'raise-level',
-    actor: { name: 'a', from: '', node: 'n1' },
-    to: 2,
-    support: ['n1', 'n2', 'w'].map((id) => ({ id, commandLevel: 2, version: '' })),
-  })
   node.appliance = { version: '0.1.0', slot: 'A', otherVersion: '', failure: '' }
   t.regex((await haechi(['update', 'upload', file('wrong.raucb', 'x')])).err, /not signed with the key/)
   t.regex((await haechi(['update', 'upload', release])).out, /Release 0\.2\.0 is uploaded/)

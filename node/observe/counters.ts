@@ -14,7 +14,7 @@ const ResponsesTotal = Type.Unsafe<readonly [number, number, number, number, num
   description: '1xx to 5xx.',
 })
 
-/** Requests that Haechi itself redirected or refused. Absent without any, and from older versions. */
+/** Requests that Haechi itself redirected or refused. Absent without any. */
 const RedirectedOrRefusedTotal = Type.Optional(Type.Number())
 
 const SlowTotal = Type.Optional(
@@ -79,7 +79,6 @@ export const ListenerCounters = Type.Object({
   bytesOutTotal: Type.Number(),
   /** Local replies and terminated connections, by error code. */
   errorsTotal: Type.Record(Type.String(), Type.Number()),
-  /** Absent from older versions. */
   routing: Type.Optional(
     Type.Object({
       retriesTotal: Type.Number(),
@@ -88,9 +87,9 @@ export const ListenerCounters = Type.Object({
       copiesSkippedTotal: Type.Number(),
     }),
   ),
-  /** Replies of ordered rules. Absent until there is one, and from older versions. */
+  /** Replies of ordered rules. Absent until there is one. */
   ruleReplies: Type.Optional(Type.Object({ request: Type.Number(), response: Type.Number() })),
-  /** The part of the connections and requests that used HTTP/2. Absent until there is one, and from older versions. */
+  /** The part of the connections and requests that used HTTP/2. Absent until there is one. */
   http2: Type.Optional(Type.Object({ connectionsTotal: Type.Number(), requestsTotal: Type.Number() })),
   transparent: Type.Optional(TransparentCounters),
   /** Only of a listener with `http3: true`. */
@@ -109,9 +108,9 @@ export const ListenerCounters = Type.Object({
   ),
   /** Only of a listener with `forward: direct`. */
   direct: Type.Optional(DirectCounters),
-  /** gRPC calls by the name of their status. Absent until there is one, and from older versions. */
+  /** gRPC calls by the name of their status. Absent until there is one. */
   grpcResponsesTotal: Type.Optional(Type.Record(Type.String(), Type.Number())),
-  /** Routes that have matched. Absent without routes, and from older versions. */
+  /** Routes that have matched. Absent without routes. */
   routes: Type.Optional(
     List(
       Type.Object({
@@ -156,7 +155,7 @@ const memberCounters = Type.Object({
   requestsTotal: Type.Number(),
   connectFailuresTotal: Type.Number(),
   errorsTotal: Type.Number(),
-  /** Requests and sessions that ended at this member with a server error. Absent from older versions. */
+  /** Requests and sessions that ended at this member with a server error. */
   serverErrorsTotal: Type.Optional(Type.Number()),
   health: MemberHealth,
   /** It is up only because of the pool's `serveWhenSlow`. */
@@ -164,7 +163,7 @@ const memberCounters = Type.Object({
   /** It is down only because of its replication role. */
   standby: Type.Optional(Type.Boolean()),
   healthSinceEpochMs: EpochMs,
-  /** Ejections by passive health checks. Absent from older versions. */
+  /** Ejections by passive health checks. */
   ejectionsTotal: Type.Optional(Type.Number()),
   /** Last probe in words: `200 in 3 ms`, `connection refused`. */
   lastProbe: Type.String(),
@@ -186,7 +185,7 @@ export type MemberCounters = Shape<typeof memberCounters> & {
   readonly unverifiedCertificatesTotal?: number
   /** While it is draining: the clients of the minute before its last request. Not part of the API schema. */
   readonly stickyClients?: number
-  /** HTTP responses, and the sum of their times to first byte. Absent without any, and from older versions. */
+  /** HTTP responses, and the sum of their times to first byte. Absent without any. */
   readonly timedResponsesTotal?: number
   readonly firstByteUsTotal?: number
 }

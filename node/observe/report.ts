@@ -33,7 +33,9 @@ export type AlarmAnswer = Shape<typeof AlarmAnswer>
 export const AlarmHistoryEntry = Type.Object({
   condition: AlarmCondition,
   object: Type.String(),
-  server: Type.Optional(Type.String({ description: 'For a member: its `address:port`. Older nodes record none.' })),
+  server: Type.Optional(
+    Type.String({ description: 'For a member: its `address:port`. Entries of old releases have none.' }),
+  ),
   severity: AlarmSeverity,
   detail: Type.String({ description: 'As of the time when the alarm reached its highest severity.' }),
   detailCoded: CodedMessage,
@@ -133,7 +135,7 @@ export const NodeReport = Type.Object({
   /** Why the node is degraded or not ready; empty when it is healthy. */
   degraded: Type.String(),
   degradedCoded: CodedMessage,
-  /** Local problems that raise alarms. Absent from older versions. */
+  /** Local problems that raise alarms. */
   troubles: Type.Optional(
     List(
       Type.Object({
@@ -187,9 +189,9 @@ export const NodeReport = Type.Object({
       ),
     }),
   ),
-  /** Has entries only while another node's digest differs. Absent from older versions. */
+  /** Has entries only while another node's digest differs. */
   alarmHistory: Type.Optional(AlarmHistoryPage),
-  /** Console users connected to this node, at most 50. Absent from older versions. */
+  /** Console users connected to this node, at most 50. */
   people: Type.Optional(List(Person)),
   /** Installed releases; absent unless the node is an appliance. */
   appliance: Type.Optional(MachineFacts),
@@ -209,7 +211,7 @@ export const NodeReport = Type.Object({
       errorKind: Type.Optional(OneOf(['foreign-claim', 'fence-missing'])),
     }),
   ),
-  /** Absent without `bgp` in the configuration, and from older versions. */
+  /** Absent without `bgp` in the configuration. */
   bgp: Type.Optional(BgpReport),
   asSurvivor: Type.Optional(
     Type.Object(
@@ -238,15 +240,15 @@ export const NodeReport = Type.Object({
       description: 'Some counters of routes, pools and members have not arrived yet, or are out of date.',
     }),
   ),
-  /** Listeners and pools that have had requests; filled only in `GET /nodes`. Absent from older versions. */
+  /** Listeners and pools that have had requests; filled only in `GET /nodes`. */
   services: Type.Optional(List(ServiceCounters)),
-  /** For pools that have a circuit breaker. Absent from older versions. */
+  /** For pools that have a circuit breaker. */
   circuits: Type.Optional(List(Type.Object({ pool: Type.String(), state: OneOf(circuitStates) }))),
-  /** For pools that have a concurrency limit. Absent from older versions. */
+  /** For pools that have a concurrency limit. */
   concurrencyLimits: Type.Optional(List(ConcurrencyCounters)),
-  /** For the first 256 pools with requests in the last 30 seconds. Absent from older versions. */
+  /** For the first 256 pools with requests in the last 30 seconds. */
   latencies: Type.Optional(List(Type.Object({ pool: Type.String(), ...latencyFields }))),
-  /** Absent from witnesses and older versions. */
+  /** Absent from witnesses. */
   transport: Type.Optional(TransportReport),
   hostLimits: Type.Optional(
     Type.Object(
@@ -257,7 +259,6 @@ export const NodeReport = Type.Object({
       },
     ),
   ),
-  /** Absent from older versions. */
   listenerChecks: Type.Optional(
     Type.Object({
       absentAddresses: List(
@@ -280,13 +281,12 @@ export const NodeReport = Type.Object({
   heartPid: Type.Optional(Type.Integer()),
   heartLoopGapMs: Type.Number(),
   heartWasPaused: Type.Optional(Type.Boolean({ description: '`heartLoopGapMs` was a pause of the machine.' })),
-  /** Longest event loop gap of the last minute. Absent from older versions. */
+  /** Longest event loop gap of the last minute. */
   heartLoopGapMaxMs: Type.Optional(Type.Number()),
   /** The proxy responds to the ACME challenges as of this log index. Left out: it has none. */
   challengesIndex: Type.Optional(Type.Integer()),
   heartResidentBytes: Type.Number(),
   residentBytes: Type.Number(),
-  /** Absent from older versions. */
   memory: Type.Optional(
     Type.Object({
       limitBytes: Type.Number({ description: 'The memory of the machine, or a lower cgroup limit.' }),

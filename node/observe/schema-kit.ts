@@ -18,7 +18,7 @@ export const EpochMs = Type.Number({
 export const NodeRole = OneOf(['node', 'witness'])
 export const Actor = Type.Object({ name: Type.String(), from: Type.String(), node: Type.String() })
 
-/** The `<field>Coded` beside a text field. Older nodes and text from other programs have none. */
+/** The `<field>Coded` beside a text field. Old stored texts and text from other programs have none. */
 export const CodedMessage = Type.Optional(
   Type.Unsafe<Message>(
     Type.Object(

@@ -147,9 +147,7 @@ export const ServiceView = Type.Object(
       ),
     ),
   },
-  {
-    description: 'Traffic of all nodes, averaged over 5 seconds. Absent while there is none, and from older versions.',
-  },
+  { description: 'Traffic of all nodes, averaged over 5 seconds. Absent while there is none.' },
 )
 export type ServiceView = Shape<typeof ServiceView>
 
@@ -423,9 +421,7 @@ export const OverviewState = Type.Object(
       reasons: reasons(redundancyReasons),
     }),
   },
-  {
-    description: 'Whether traffic is served, and whether it would survive a node failure. Absent from older versions.',
-  },
+  { description: 'Whether traffic is served, and whether it would survive a node failure.' },
 )
 export type OverviewState = Shape<typeof OverviewState>
 
@@ -489,7 +485,7 @@ export const ClusterOverview = Type.Object({
     ),
   ),
   state: Type.Optional(OverviewState),
-  /** The first 50 of `GET /findings`. Absent from older versions. */
+  /** The first 50 of `GET /findings`. */
   findings: Type.Optional(FindingsView.properties.findings),
   findingCounts: Type.Optional(FindingsView.properties.findingCounts),
   takeovers: Type.Optional(

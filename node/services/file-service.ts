@@ -1,7 +1,7 @@
 /** Provides the files of the replicated state, or of `haechi run --files`, to the other services. */
 import { promisify } from 'node:util'
 import { gunzip, gunzipSync } from 'node:zlib'
-import { fileLimits, filesLevel, type FileDescription, type StoredFile } from '../state/files.ts'
+import { fileLimits, type FileDescription, type StoredFile } from '../state/files.ts'
 import type { ServiceContext, Service } from './context.ts'
 
 /** Uploads are abandoned when none has received a chunk for this long: in a restore, several wait for the last. */
@@ -69,8 +69,7 @@ export class FileService implements Service {
     this.#uploadProgress = progress
     if (this.#idleSeconds < abandonedAfterSeconds) return
     this.#idleSeconds = 0
-    for (const upload of uploads.keys())
-      void cluster.submit({ kind: 'file-abort', level: filesLevel, actor: cluster.systemActor, upload })
+    for (const upload of uploads.keys()) void cluster.submit({ kind: 'file-abort', actor: cluster.systemActor, upload })
   }
 
   #announce(): void {

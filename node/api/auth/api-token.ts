@@ -4,7 +4,7 @@
  */
 import { createHash, randomBytes, timingSafeEqual } from 'node:crypto'
 import type { Log } from '../../observe/node-log/log.ts'
-import { apiTokenLevel, expiryOf } from '../../state/accounts/api-tokens.ts'
+import { expiryOf } from '../../state/accounts/api-tokens.ts'
 import type { StoredApiToken, StoredUser } from '../../state/types.ts'
 import type { AuthContext } from './context.ts'
 import { externalRefusal } from './external-accounts.ts'
@@ -75,7 +75,7 @@ export class ApiTokens {
     const actor = { name: 'system', from: '', node: this.#context.selfId }
     // Not awaited, and a failure is harmless: the time only helps users to find unused tokens.
     this.#context
-      .submit({ kind: 'api-token-used', level: apiTokenLevel, actor, token: id })
+      .submit({ kind: 'api-token-used', actor, token: id })
       .catch((error: unknown) => this.#log('debug', 'the use of an API token could not be recorded', { error }))
   }
 }

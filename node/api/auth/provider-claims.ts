@@ -1,13 +1,9 @@
 /** Reads the identity provider's settings, and maps its claims to a user name and role. Pure. */
 import { roleRanks } from '../../state/accounts/api-tokens.ts'
-import { providerLevel } from '../../state/encoding/command.ts'
 import type { StoredProvider, UserRole } from '../../state/types.ts'
 import type { ProviderSettings } from '../contract/types.ts'
 
 type Claims = Readonly<Record<string, unknown>>
-
-/** Nodes below this level refuse a name with an apostrophe in their routes, so they could not remove such a user. */
-const apostropheLevel = 5
 
 /** Undefined: there is no provider. */
 export function settingsOf(stored: StoredProvider | undefined): ProviderSettings | undefined {
@@ -27,11 +23,6 @@ export function userNameOf(
   const name = text.trim().toLowerCase()
   const whole = name.includes('@') ? name : `${name}@sso`
   return /^[a-z0-9]([a-z0-9._+'-]{0,62}[a-z0-9'])?@[a-z0-9]([a-z0-9.-]{0,61}[a-z0-9])?$/.test(whole) ? whole : undefined
-}
-
-/** The command level that a user of this name needs. */
-export function levelOfName(name: string): number {
-  return name.includes("'") ? apostropheLevel : providerLevel
 }
 
 /** Whether the claims suffice to determine the user name and role. */

@@ -11,7 +11,6 @@ import { usersMessages } from '../../../messages/en/users.ts'
 import { coded } from '../../../messages/message.ts'
 import { type SealedFor, sealerOf } from '../../traffic/certificates/seal.ts'
 import type { Log } from '../../observe/node-log/log.ts'
-import { secondFactorLevel } from '../../state/accounts/second-factors.ts'
 import type { StoredSecondFactor, StoredUser } from '../../state/types.ts'
 import { problem } from '../contract/problems.ts'
 import { refused } from '../contract/refusal.ts'
@@ -98,7 +97,7 @@ export class SecondFactors {
     this.#usedSteps.set(user, step)
     if (this.#usedSteps.size > maxRemembered) this.#usedSteps.delete(this.#usedSteps.keys().next().value!)
     const actor = { name: user, from: '', node: this.#context.selfId }
-    const noted = this.#context.submit({ kind: 'second-factor-use', level: secondFactorLevel, actor, user, step })
+    const noted = this.#context.submit({ kind: 'second-factor-use', actor, user, step })
     const result = await Promise.race([noted, delay(noteMs, undefined, { ref: false })])
     if (result?.ok === true) return result.outcome.code === 'code-used' ? 'used' : 'right'
     this.#log('warn', 'a code was taken that other nodes may not know as used', { user })
@@ -116,14 +115,7 @@ export class SecondFactors {
     const recoveryHash = recoveryHashOf(secret, code)
     if (!factor.recoveryHashes.includes(recoveryHash)) return 'wrong'
     const actor = { name: user, from: clientAddress(request), node: this.#context.selfId }
-    const result = await this.#context.submit({
-      kind: 'second-factor-use',
-      level: secondFactorLevel,
-      actor,
-      user,
-      step: 0,
-      recoveryHash,
-    })
+    const result = await this.#context.submit({ kind: 'second-factor-use', actor, user, step: 0, recoveryHash })
     if (!result.ok) {
       refused(reply, result.refusal)
       return 'answered'

@@ -118,7 +118,6 @@ function isDryRun(request: FastifyRequest): boolean {
 /** The parts of a request that a retry must repeat exactly. */
 function contentOf({ method, url, headers, body }: FastifyRequest): string {
   const text = body instanceof YamlText && body.decoded.ok ? body.decoded.text : JSON.stringify(body ?? null)
-  // A client that falls back to If-Match for an older node still makes the same request.
   const base = /\d+/.exec(String(headers['haechi-base-revision']))?.[0]
   return [method, url, base === undefined ? (headers['if-match'] ?? '') : `"${base}"`, text].join('\n')
 }

@@ -245,11 +245,6 @@ test('bug: the route testers confirm no guess of a hidden or sealed condition, a
   }
 })
 
-test('header secrets need level 9', async (t) => {
-  const { admin } = await prepareTeam(t.context, 8)
-  t.is(problemOf(t, await admin.change(seal), 422, 'invalid-document').problems.length, 3)
-})
-
 test('a new sealed value that does not open is refused; a stored one gets a finding and blocks nothing', async (t) => {
   const { admin, edited, state } = await prepareTeam(t.context)
   const password =

@@ -5,11 +5,7 @@ import { effectKinds } from '../review/model/hazard.ts'
 
 /** How a change would affect current traffic. */
 export const Effect = Type.Object({
-  id: Type.Optional(
-    Type.String({
-      description: 'Names the effect in `accept`. The same change gives the same id. Older nodes send none.',
-    }),
-  ),
+  id: Type.Optional(Type.String({ description: 'Names the effect in `accept`. The same change gives the same id.' })),
   kind: OneOf(effectKinds),
   /** Name of the object; `pool/member` for a member. Empty if the effect is about the whole change. */
   object: Type.String(),

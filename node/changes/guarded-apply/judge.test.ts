@@ -296,13 +296,6 @@ test('bug: the silence after one page load on a quiet site is no harm', (t) => {
   )
 })
 
-test('bug: latency is not judged against the baseline of a node that did not report it', (t) => {
-  t.is(
-    judged(movePort, { ok: 5 }, () => ({ ok: 5, slow: 5 }), 20, { knowsLatency: false }),
-    'passed',
-  )
-})
-
 test('bug: a short silence is harm for a site that loses its certificate, and for no other', (t) => {
   const outcome = (route: string) => judged(editListener, { ok: 1 }, () => ({}), 12, { uncovered: new Set([route]) })
   t.regex(outcome('web/small'), /^route web\/small: its traffic stopped/)

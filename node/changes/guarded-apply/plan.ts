@@ -56,8 +56,6 @@ interface PlanOptions {
   readonly expectations?: Expectations | undefined
   readonly intended?: readonly IntendedRefusals[]
   readonly monitors?: readonly string[]
-  /** False while some nodes may not count slow responses, which would make every site look fast before the change. */
-  readonly knowsLatency?: boolean
   /** The routes, as `listener/route`, with a host that the change leaves without a certificate. */
   readonly uncovered?: ReadonlySet<string>
 }
@@ -129,7 +127,7 @@ export class Baseline {
   *plan(
     touched: readonly Touched[],
     reports: readonly Report[],
-    { expectations, intended = [], monitors = [], knowsLatency = true, uncovered }: PlanOptions = {},
+    { expectations, intended = [], monitors = [], uncovered }: PlanOptions = {},
   ): Steps<string> {
     const known = [...this.#nodes.values()]
     const recent = new Period(known.map(({ long, latest }) => [long[0]!, latest]))
@@ -163,7 +161,7 @@ export class Baseline {
         intendedShares(subject, intended, () => lately.counts(subject)[0] / lately.seconds) ??
         (expectations && acceptedShares(subject, expectations))
       const pace = former && paceOf(former, accepted ? 0 : keptShare(one, expectations), recent, lately)
-      const slow = former && knowsLatency && hasSameRequests(one, former) ? slowLevelOf(former, recent) : undefined
+      const slow = former && hasSameRequests(one, former) ? slowLevelOf(former, recent) : undefined
       const losesCertificate = subject.kind === 'routes' && uncovered?.has(`${subject.owner}/${subject.names![0]}`)
       checks.push({
         ...subject,

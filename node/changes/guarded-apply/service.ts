@@ -24,8 +24,6 @@ export type WatchDecision = { readonly outcome: 'roll-back' | 'passed' | 'not-as
 const overtimeMs = 15_000
 /** A newer guarded revision may be the cause of harm, so its guard gets this long to act first. */
 const yieldMs = 10_000
-/** From this command level, all nodes report their slow responses. */
-const slowCountsLevel = 7
 
 interface Guard {
   readonly judge: Judge
@@ -68,10 +66,7 @@ export class WatchService implements Service {
     const uncovered = await inSlices(uncoveredRoutes(before, after, validNames))
     const reports = this.#context.reports()
     this.#baseline.add(reports, performance.now())
-    const knowsLatency = this.#context.cluster.state().level >= slowCountsLevel
-    return inSlices(
-      this.#baseline.plan(touched, reports, { expectations, intended, monitors, knowsLatency, uncovered }),
-    )
+    return inSlices(this.#baseline.plan(touched, reports, { expectations, intended, monitors, uncovered }))
   }
 
   stateChanged(): void {

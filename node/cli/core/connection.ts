@@ -17,7 +17,6 @@ import { type ApiAnswer, type ApiRequest, ConnectionFailed, request, type Target
 import { readCredentials, serverUrl } from './credentials.ts'
 import { absenceOf, isDenied } from './installed-node.ts'
 import { exit, Failure, printable, type Terminal } from './terminal.ts'
-import { requestWithFallback } from './base-revision.ts'
 import { strictFailure } from './strict-failure.ts'
 
 export interface ConnectionOptions {
@@ -68,7 +67,7 @@ export class Connection {
     options: Omit<ApiRequest, 'method' | 'path'>,
   ): Promise<ApiAnswer | ConnectionFailed> {
     try {
-      return await requestWithFallback(this.target, { method, path: `/api/v1${path}`, ...options })
+      return await request(this.target, { method, path: `/api/v1${path}`, ...options })
     } catch (error) {
       if (error instanceof ConnectionFailed) return error
       throw error

@@ -14,7 +14,7 @@ export function allFindingsText(terminal: Terminal, view: FindingsView): string 
 
 const maxInStatus = 10
 
-/** The first findings that match any of the filters, for the top of a `show` command. Older nodes report none. */
+/** The first findings that match any of the filters, for the top of a `show` command. */
 export async function ownFindingsText(
   api: Awaited<ReturnType<CommandContext['connect']>>,
   terminal: Terminal,
@@ -29,13 +29,13 @@ export async function ownFindingsText(
   } catch (error) {
     if (!(error instanceof Failure)) throw error
     // For example, a token may have the object's topic but not `cluster`.
-    return error.problem === 'not-found' ? '' : `Findings not checked: ${printable(error.message)}\n\n`
+    return `Findings not checked: ${printable(error.message)}\n\n`
   }
   const more = texts.size > maxInStatus ? 'For more: haechi findings\n\n' : ''
   return [...texts].slice(0, maxInStatus).join('') + more
 }
 
-/** The first findings, for `haechi status`. Older nodes report none. */
+/** The first findings, for `haechi status`. */
 export function findingsText(terminal: Terminal, { findings = [], findingCounts }: Partial<FindingsView>): string {
   if (findingCounts === undefined || findings.length === 0) return ''
   const lines = findings.slice(0, maxInStatus).map((one) => headline(terminal, one))

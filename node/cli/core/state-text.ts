@@ -73,7 +73,7 @@ type MemberState = Pick<MemberView, 'health' | 'slow' | 'standby' | 'failure' | 
 
 type Draining = Pick<MemberView, 'active' | 'drained' | 'sticky'>
 
-/** What draining or disabled members still wait for; undefined: nothing. Older nodes report only `active`. */
+/** What draining or disabled members still wait for; undefined: nothing. */
 export function remainingText(members: readonly Draining[]): string | undefined {
   const active = members.reduce((sum, one) => sum + one.active, 0)
   const sticky = members.flatMap((one) => one.sticky ?? [])
@@ -115,7 +115,7 @@ export const countStandbys = (members: readonly MemberState[]): number =>
 export const standbyText = (terminal: Terminal, count: number = 0): string =>
   count === 0 ? '' : `, ${paint(terminal, 'dim', `${count} standby`)}`
 
-/** How urgent a row is: 0 is no problem. Older nodes report no `severity`, so their figures decide. */
+/** How urgent a row is: 0 is no problem. Without a finding, its figures decide. */
 export function urgencyOf(row: PoolView | ListenerView): number {
   if (row.severity !== undefined) return row.severity === 'critical' ? 2 : 1
   if ('problems' in row) return row.problems.length > 0 ? 2 : Number(hasHighErrorRate(row.service))

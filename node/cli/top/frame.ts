@@ -72,7 +72,7 @@ const errorRate: Column<Service> = {
   value: ({ service }) => service?.errorRatio ?? -1,
   text: ({ service }) => errorRateText(service),
 }
-/** A node of an older version has no `service`, and no p95. */
+/** An idle pool has no `service`, and no p95. */
 const poolLatency = ({ service, latency }: PoolView): { p50Ms?: number; p95Ms?: number; p99Ms?: number } =>
   service?.latency ?? latency ?? {}
 

@@ -62,7 +62,7 @@ export const AccessSearchView = Type.Object({
   entries: Type.Array(AccessEntry, { description: 'Newest first.' }),
   next: Nullable(Type.String({ description: 'The cursor for older lines, even after a short page; null: the end.' })),
   missingNodes: Type.Array(Type.String(), {
-    description: 'Nodes that are unreachable, busy, on an older version, or cannot read their log.',
+    description: 'Nodes that are unreachable, busy, or cannot read their log.',
   }),
   lacksFields: Type.Boolean({
     description: 'Lines in formats other than JSON were left out, because they lack a field of the filter.',

@@ -214,18 +214,16 @@ test('long polling and a certificate from a private root raise no alarm, but a m
   t.deepEqual(alarmsOf(assessed(polling, { document, certificates })), ['chain-incomplete'])
 })
 
-test('clients that no CRL covers give one finding for all nodes, and an alarm once the upgrade is finished', (t) => {
+test('clients that no CRL covers give one finding for all nodes, and an alarm', (t) => {
   const troubles = [{ condition: 'crl-missing', object: 'front', severity: 'critical', detail: '' }]
   const assessment = assessed(reports({ troubles }, { troubles }, {}), { document })
-  t.deepEqual([alarmsOf(assessment, 9), alarmsOf(assessment, 10)], [[], ['crl-missing']])
+  t.deepEqual(alarmsOf(assessment, 10), ['crl-missing'])
   t.deepEqual(assessment.incidents[0].cause.listeners, ['front'])
 })
 
-test('during an upgrade, a dead server raises only the alarms that an older leader can resolve', (t) => {
+test('a dead server raises its alarm before those of its pools and members', (t) => {
   const assessment = assessed(pools([down('1.1')], [down('1.1'), up('1.2')]), { document })
-  t.deepEqual(alarmsOf(assessment, 8), ['server-down', 'pool-empty', 'member-down'])
-  t.deepEqual(alarmsOf(assessment, 7), ['pool-empty', 'member-down'])
-  t.false(candidatesOf(assessment, 7).some(({ causedBy }) => causedBy))
+  t.deepEqual(alarmsOf(assessment, 10), ['server-down', 'pool-empty', 'member-down'])
 })
 
 test('a pool has the severity of its worst finding, and stays the same object while it is unchanged', (t) => {

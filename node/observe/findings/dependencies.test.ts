@@ -91,9 +91,8 @@ test('what is unused, or has a finding of its own, raises no alarm', (t) => {
   t.deepEqual(alarms([{ ...provider({ failed: 0 }), ownFinding: 'backup-failing' }]), [])
 })
 
-test('a deadline that only another node knows warns here, but not before command level 9', (t) => {
+test('a deadline that only another node knows warns here', (t) => {
   t.deepEqual(alarms([], [dated('consul', 90, 5)]), ['warning dependency-expiring consul/a'])
-  t.deepEqual(candidatesOf(assess([dated('consul', 90, 5), provider({ failed: 0 })]), 8), [])
 })
 
 test('a provider that fails on any nodes is one finding with its cause and sites, and traffic is not called served', (t) => {

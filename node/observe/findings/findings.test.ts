@@ -6,7 +6,7 @@ import { nodeMessages } from '../../../messages/en/node.ts'
 import { coded } from '../../../messages/message.ts'
 import { diskTroubles } from '../../operations/alarms/disk.ts'
 import { candidatesOf, maxAlarms } from '../../operations/alarms/candidates.ts'
-import { vipErrorKind, withErrorKinds } from '../vip-errors.ts'
+import { vipErrorKind, withErrorKind } from '../vip-errors.ts'
 import { assessed, memberOf, nodeOf, overviewOf, poolOf, reportOf } from '../../operations/alarms/testing/overview.ts'
 
 const found = (more: Partial<ClusterOverview>, clocks: Readonly<Record<string, number>> = {}): string[] =>
@@ -61,11 +61,6 @@ const cases: readonly (readonly [what: string, more: Partial<ClusterOverview>, e
     ['warning node-lagging w'],
   ],
   [
-    'an older version is degraded',
-    { nodes: [nodeOf('n2', { report: { ...reportOf('n2', { degraded: 'API: port taken' }), troubles: undefined! } })] },
-    ['warning node-degraded n2 warning'],
-  ],
-  [
     'lost data files',
     { nodes: [nodeOf('n2', { storage: { state: 'damaged', forMs: 1 } })] },
     ['critical storage-damaged n2'],
@@ -80,20 +75,18 @@ const cases: readonly (readonly [what: string, more: Partial<ClusterOverview>, e
     {
       nodes: [
         nodeOf('n2', {
-          report: withErrorKinds(
-            reportOf('n2', {
-              vips: [
-                {
-                  name: 'front',
-                  address: '',
-                  state: 'failed',
-                  sinceEpochMs: 0,
-                  leaseRemainingMs: 0,
-                  ...coded('error', nodeMessages.noNftables({ code: 'EPROTONOSUPPORT' })),
-                },
-              ],
-            }),
-          ),
+          report: reportOf('n2', {
+            vips: [
+              withErrorKind({
+                name: 'front',
+                address: '',
+                state: 'failed',
+                sinceEpochMs: 0,
+                leaseRemainingMs: 0,
+                ...coded('error', nodeMessages.noNftables({ code: 'EPROTONOSUPPORT' })),
+              }),
+            ],
+          }),
         }),
       ],
     },
@@ -143,20 +136,12 @@ test('a large disk with a tenth free raises no alarm', (t) => {
   t.is(diskTroubles('a', gib, 20 * gib)[0]?.severity, 'warning')
 })
 
-test('the error texts of the VIP module are recognized', (t) => {
-  t.true(isForeignClaim('another machine, 02:00:00:00:00:09, has this address: it is not claimed until that has gone'))
-  t.false(isForeignClaim('interface eth0 is down'))
-  t.true(isFenceMissing('no permission to change nftables: run as root or give CAP_NET_ADMIN and CAP_NET_RAW'))
-  t.false(isFenceMissing('interface eth0 is down'))
-})
-
-test('VIP errors are recognized by their code, and by older nodes from their text', (t) => {
+test('VIP errors are recognized by their code', (t) => {
   const mac = '02:00:00:00:00:09'
   for (const error of [nodeMessages.addressTaken({ mac }), nodeMessages.addressConflict({ mac })]) {
     t.true(isForeignClaim(clauses(['n1: no permission', about('n2', { ...error, text: '' })])))
-    t.true(isForeignClaim(error.text))
   }
-  t.true(isFenceMissing(nodeMessages.noNftables({ code: 'ENOENT' }).text))
+  t.true(isFenceMissing(nodeMessages.noNftables({ code: 'ENOENT' })))
   t.false(isFenceMissing(about('VIP fence', nodeMessages.interfaceDown({ device: 'nftables' }))))
 })
 

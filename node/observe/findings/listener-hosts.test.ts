@@ -29,7 +29,7 @@ test('a listener on an address that no node has is down, and its finding has the
 
 for (const [title, reports, options] of [
   ['one node has it', [lacking, { listenerChecks: { absentAddresses: [], sharedPorts: [] } }]],
-  ['a node runs an older release', [lacking, {}]],
+  ['a node has not checked yet', [lacking, {}]],
   ['a node sends no report', [lacking, null]],
   ['it has just become a VIP', [lacking, lacking], { vips: [{ name: 'main', address }] }],
   ['the listener has clients', [lacking, lacking], { connections: 1 }],
@@ -41,7 +41,7 @@ for (const [title, reports, options] of [
 const entry = { listener: 'portal', detail: 'cause' }
 const sharing = (winner) => ({ listenerChecks: { absentAddresses: [], sharedPorts: [{ ...entry, winner }] } })
 
-test('each finding that costs clients raises an alarm once the upgrade is finished', (t) => {
+test('each finding that costs clients raises an alarm', (t) => {
   for (const [reports, expected] of [
     [[lacking, lacking], ['address-missing']],
     [[{}, sharing('both')], ['port-shared']],
@@ -49,7 +49,7 @@ test('each finding that costs clients raises an alarm once the upgrade is finish
     [[{}, { unreadableFolders: [entry] }], ['folder-unreadable']],
   ]) {
     const { alarms } = judge(reports)
-    t.deepEqual([alarms(9), alarms(10)], [[], expected])
+    t.deepEqual(alarms(10), expected)
   }
 })
 

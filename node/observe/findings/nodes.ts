@@ -109,9 +109,7 @@ function lagOf(node: NodeView, { self, leader, nodes, revision: newest }: Cluste
 
 function* checkReport(id: string, report: NodeReport, { document }: Evidence): Generator<Finding> {
   const { troubles, appliance, heartLoopGapMs } = report
-  // The first release reports no `troubles`, and a later one may have conditions that this one does not know.
-  if (troubles === undefined && report.degraded !== '')
-    yield finding('warning', 'node-degraded', id, { detail: messageAt(report, 'degraded'), stage: 'warning' })
+  // A later release may have conditions that this one does not know.
   for (const trouble of troubles?.filter(({ condition }) => isCondition(condition)) ?? []) {
     const { severity, condition, object, sites, isSecondary } = trouble
     // A monitor fails while its site is out of service.

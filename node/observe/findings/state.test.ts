@@ -366,7 +366,7 @@ test('bug: a pair is redundant only if each node would serve alone', (t) => {
   t.regex(
     overviewOf(pair('', undefined)).takeovers[0].standbys[0].notChecked[0].text,
     /serve alone/,
-    'an older release',
+    'n2 has reported no forecast',
   )
 })
 
@@ -416,7 +416,7 @@ test('bug: a rolling update does not take the holder out while its successor wou
   t.regex(obstacle('n1', worse), /^n2 may serve worse than n1: gateway/)
   t.is(obstacle('n2', worse), undefined, 'the standby itself')
   t.is(obstacle('n1', worse, true), undefined, 'the operator allows it')
-  t.is(obstacle('n1', faulty([], null)), undefined, 'an older release cannot be checked')
+  t.is(obstacle('n1', faulty([], null)), undefined, 'a node without a measurement cannot be checked')
   t.regex(obstacle('n1', { measured: { comparison: comparisonOf('n1', { n1: [] }) } }), /no other node is ready/)
 })
 

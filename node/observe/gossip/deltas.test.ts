@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto'
-import { deflateRawSync, inflateRawSync } from 'node:zlib'
+import { inflateRawSync } from 'node:zlib'
 import test from 'ava'
-import { pack, unpack } from 'msgpackr'
+import { unpack } from 'msgpackr'
 import { maxGossipBytes } from '../../../consensus/transport/wire.ts'
 import { Rates } from '../rates/rates.ts'
 import { ReportReader, ReportWriter } from './gossip.ts'
@@ -104,15 +104,7 @@ test('totals that arrive late at a new node are not taken for the traffic of one
   t.is(rateAt(3000, members.with(0, { ...member(0), requestsTotal: 1007 })), 7)
 })
 
-test('reports travel in pages until the last node of an older version is upgraded', (t) => {
-  const { writer, read } = link()
-  const report = reportOf(times(5000, member))
-  const readers = new Map([['b', new ReportReader()]])
-  const other = reportOf([], { id: 'b' })
-  t.deepEqual(readers.get('b').read('b', deflateRawSync(pack({ report: other, at: 0, total: 0 }))), other)
-  const paged = [...writer.messages(report, readers)]
-  t.like(unpack(inflateRawSync(paged[0])), { at: 0, total: 5000, report: { id: 'a' } })
-  t.is(read(paged).members.length, 4000)
-  readers.get('b').read('b', new ReportWriter().write(other))
-  t.is(read([...writer.messages(report, readers)]).members.length, 5000)
+test('a small report has the fields that 0.7.0 needs', (t) => {
+  const [message] = new ReportWriter().messages(reportOf(times(3, member)), new Map())
+  t.like(unpack(inflateRawSync(message)), { at: 0, total: 3, report: { id: 'a' }, wantsSnapshotOf: [] })
 })

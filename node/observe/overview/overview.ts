@@ -376,17 +376,13 @@ function index<T>(
   return map
 }
 
-/** Versions below this command level do not make their peer the anchor node when they stop. */
-const cleanStopLevel = 7
-
 /** The ways in which this node serves, or could serve, without a majority. */
 function quorumExceptions({
   consensus,
   serveAlone,
 }: HeartStatus): Pick<ClusterOverview, 'serveAlone' | 'anchorsOnStop'> {
-  const isSupported = consensus.peers.every(({ versions }) => (versions?.commandLevel ?? 0) >= cleanStopLevel)
   return {
-    ...(consensus.anchorsOnStop === true && isSupported ? { anchorsOnStop: true } : {}),
+    ...(consensus.anchorsOnStop === true ? { anchorsOnStop: true } : {}),
     ...(serveAlone === undefined ? {} : { serveAlone }),
   }
 }

@@ -131,7 +131,10 @@ test('routes with traffic have rates, summed over the nodes', (t) => {
       ...rest,
       listeners: listeners.map((listener) => ({
         ...listener,
-        routes: requestsTotal === undefined ? [] : [{ name: 'api', requestsTotal, errorsTotal: requestsTotal / 10 }],
+        routes:
+          requestsTotal === undefined
+            ? []
+            : [{ name: 'api', requestsTotal, errorsTotal: requestsTotal / 10, serverErrorsTotal: requestsTotal / 10 }],
       })),
     }
   }

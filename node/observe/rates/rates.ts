@@ -11,7 +11,7 @@ import { MemberLatencies } from './member-latency.ts'
 import { RecentRequests } from './recent-requests.ts'
 import { MemberMap } from '../rows/member-map.ts'
 import { increase, Totals } from '../rows/totals.ts'
-import { addTally, noTally, serviceKey, serviceSamples, servicesOf, tallyOf, type Tally } from './services.ts'
+import { addTally, noTally, serviceKey, serviceSamples, tallyOf, type Tally } from './services.ts'
 
 export interface ListenerRates {
   readonly requestsPerSecond: number
@@ -204,7 +204,6 @@ export class Rates {
     const interval: Interval = { report, totals, nowMs, seconds: intervalMs / 1000, wasComplete }
     const services = serviceRates(interval)
     const members = memberRates(interval, this.failing, this.latencies, this.recent)
-    if (report.services === undefined) estimatePools(services, report, members)
     this.#nodes.set(id, {
       report,
       seenMs: nowMs,
@@ -294,7 +293,7 @@ interface Interval {
 
 function serviceRates({ report, totals, nowMs, seconds, wasComplete }: Interval): Map<string, Tally> {
   const services = new Map<string, Tally>()
-  totals.services.advance(servicesOf(report), nowMs, wasComplete, (row, old) => {
+  totals.services.advance(report.services ?? [], nowMs, wasComplete, (row, old) => {
     const before = old && tallyOf(old)
     const rates = tallyOf(row).map((total, at) => increase(before?.[at], total) / seconds)
     if (rates.some((rate) => rate > 0)) services.set(serviceKey(row.kind, row.name), rates)
@@ -319,7 +318,7 @@ function listenerAndRouteRates(
         routes.set(name, row.name, {
           requestsPerSecond: increase(old?.requestsTotal, row.requestsTotal) / seconds,
           errorsPerSecond: increase(old?.errorsTotal, row.errorsTotal) / seconds,
-          serverErrorsPerSecond: increase(old && serverErrorsOf(old, report), serverErrorsOf(row, report)) / seconds,
+          serverErrorsPerSecond: increase(old?.serverErrorsTotal, row.serverErrorsTotal ?? 0) / seconds,
         }),
       )
     if (seconds === 0) continue
@@ -359,7 +358,7 @@ function memberRates(
     latencies.add(row, old, nowMs)
     const requestsPerSecond = increase(old?.requestsTotal, row.requestsTotal) / seconds
     const errorsPerSecond = increase(old && failuresOf(old), failuresOf(row)) / seconds
-    const serverErrorsPerSecond = increase(old && serverErrorsOf(old, report), serverErrorsOf(row, report)) / seconds
+    const serverErrorsPerSecond = increase(old?.serverErrorsTotal, row.serverErrorsTotal ?? 0) / seconds
     if (requestsPerSecond > 0 || errorsPerSecond > 0 || serverErrorsPerSecond > 0)
       rates.set(row.pool, row.member, { requestsPerSecond, errorsPerSecond, serverErrorsPerSecond })
   })
@@ -385,20 +384,6 @@ function shedRates(before: NodeReport | undefined, report: NodeReport, seconds: 
   return new Map(
     totalsOf(report.concurrencyLimits).map(([pool, total]) => [pool, increase(old.get(pool), total) / seconds]),
   )
-}
-
-/** Older versions report nothing per pool, so the attempts at its members stand in for its requests. */
-function estimatePools(services: Map<string, Tally>, report: NodeReport, members: MemberMap<MemberRates>): void {
-  for (const { pool, member } of report.members) {
-    const { requestsPerSecond, errorsPerSecond } = members.get(pool, member) ?? noMember
-    if (requestsPerSecond > 0)
-      addTally(services, serviceKey('pool', pool), [requestsPerSecond, errorsPerSecond, 0, 0, 0, 0, 0])
-  }
-}
-
-/** Older versions do not count server errors; their own error counts come closest. */
-function serverErrorsOf(counters: RouteCounters | MemberCounters, report: NodeReport): number {
-  return report.services === undefined ? counters.errorsTotal : (counters.serverErrorsTotal ?? 0)
 }
 
 /**

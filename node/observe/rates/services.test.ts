@@ -78,24 +78,3 @@ test('errors leave the average after five seconds', (t) => {
   t.is(errors.at(-2)!.serverErrorsPerSecond, 2)
   t.like(errors.at(-1), { serverErrorsPerSecond: 0, errorRatio: 0 })
 })
-
-test('a node of an older version contributes the 5xx of its listeners and the failures of its members', (t) => {
-  const old = (second: number): NodeReport => {
-    const [requestsTotal, errorsTotal] = [10 * second, 5 * second]
-    const responsesTotal = [0, errorsTotal, 0, 0, errorsTotal] as const
-    const listener = { name: 'front', connections: 0, connectionsTotal: 0, bytesInTotal: 0, bytesOutTotal: 0 }
-    const member = { pool: 'web', member: 'a', active: 0, connectFailuresTotal: 0, healthSinceEpochMs: 0 }
-    return {
-      ...blank,
-      id: 'n1',
-      atEpochMs: 1000 * second,
-      listeners: [{ ...listener, requestsTotal, responsesTotal, errorsTotal: {}, error: '' }],
-      members: [{ ...member, requestsTotal, errorsTotal, health: 'up', lastProbe: '' }],
-    }
-  }
-  for (const key of ['listener/front', 'pool/web']) {
-    const rates = new Rates()
-    sample(rates, [old(1)])
-    t.like(sample(rates, [old(2)], key), { requestsPerSecond: 10, errorRatio: 0.5, latency: null })
-  }
-})

@@ -7,7 +7,6 @@ import { bucketCount, countOf, emptyHistogram, type Histogram, quantile, slowCou
 import { keptEveryMs, LatencyWindow } from '../traffic/latency.ts'
 import { diffRows, isSameData } from '../rows/diff.ts'
 import { withRows } from '../rows/next-list.ts'
-import type { NodeReport } from '../report.ts'
 import type { ServiceView } from '../schemas.ts'
 import type { TrafficCounters, TrafficReport } from '../traffic/traffic.ts'
 
@@ -125,16 +124,6 @@ function moveWindow(totals: Totals, nowMs: number): void {
       : { kind, name, requestsTotal, serverErrorsTotal, responsesTotal, latencyBuckets }
   const withSlow = slowTotal === undefined ? row : { ...row, slowTotal }
   totals.row = redirectedOrRefusedTotal === undefined ? withSlow : { ...withSlow, redirectedOrRefusedTotal }
-}
-
-/** The totals in a report. For a node of an older version they are estimated from its listeners. */
-export function servicesOf({ services, listeners }: NodeReport): readonly ServiceCounters[] {
-  return (
-    services ??
-    listeners.map(({ name, requestsTotal, responsesTotal }) => {
-      return { kind: 'listener', name, requestsTotal, serverErrorsTotal: responsesTotal[4], responsesTotal }
-    })
-  )
 }
 
 export const tallyOf = (row: ServiceCounters): Tally => [

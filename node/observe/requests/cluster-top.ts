@@ -1,7 +1,7 @@
 /** The top lists of the whole cluster. The other nodes are asked only when somebody wants to see them. */
 import { randomUUID } from 'node:crypto'
 import { encode, type Message, type NodeLink } from './messages.ts'
-import type { NodeTopLists, TopRequestsView } from './schemas.ts'
+import type { TopLists, TopRequestsView } from './schemas.ts'
 import { mergeTop } from './top-lists.ts'
 
 /** How long a query waits for the other nodes. Callers within this time share one query, which bounds the gossip. */
@@ -9,7 +9,7 @@ const queryMs = 2000
 
 interface Query {
   readonly id: string
-  readonly lists: Map<string, NodeTopLists>
+  readonly lists: Map<string, TopLists>
   readonly complete: PromiseWithResolvers<void>
 }
 
@@ -25,14 +25,11 @@ export class ClusterTop {
   async read(minutes: number, limit: number): Promise<TopRequestsView> {
     const query = this.#queries.get(minutes) ?? this.#start(minutes)
     if (this.#missing(query).length > 0) await query.complete.promise
-    const nodesWithoutRefusals = [...query.lists].flatMap(([node, { refusals }]) =>
-      refusals === undefined ? node : [],
-    )
     return {
       minutes,
       ...mergeTop([...query.lists.values()], limit),
       missingNodes: this.#missing(query),
-      nodesWithoutRefusals,
+      nodesWithoutRefusals: [],
     }
   }
 

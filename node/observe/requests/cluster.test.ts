@@ -1,10 +1,10 @@
-/** Two nodes joined by gossip, and a third of an older version that never responds. */
+/** Two nodes joined by gossip, and a third that never responds. */
 import { mock } from 'node:test'
 import test from 'ava'
 import { TestRequestFeed } from '../../api/testing/request-feed.ts'
 import { ReportReader } from '../gossip/gossip.ts'
 import { ClusterRequests } from './cluster.ts'
-import { decode, encode, type Message } from './messages.ts'
+import { encode, type Message } from './messages.ts'
 import type { LiveRequestBatch } from './schemas.ts'
 
 mock.timers.enable({ apis: ['setTimeout', 'setInterval'] })
@@ -29,31 +29,27 @@ function cluster(ids: readonly string[]) {
 }
 
 test.serial('top lists cover all nodes, and name one that does not respond', async (t) => {
-  const { a, b, network } = cluster(['a', 'b', 'old'])
+  const { a, b, network } = cluster(['a', 'b', 'silent'])
   a.feed.finish({}, 2)
   b.feed.finish({}, 3)
   const views = Promise.all([a.requests.top.read(5, 10), a.requests.top.read(5, 1)])
   pass(2000)
-  for (const view of await views) t.like(view, { requests: 5, clients: [{ requests: 5 }], missingNodes: ['old'] })
+  for (const view of await views) t.like(view, { requests: 5, clients: [{ requests: 5 }], missingNodes: ['silent'] })
   t.is(network.sent.length, 2, 'both callers share one query')
   for (const data of network.sent)
     t.is(new ReportReader().read('a', data), undefined, 'it is not mistaken for a report')
   t.false(a.requests.hear('b', Uint8Array.of(1)))
 })
 
-test.serial('refusals are added up, and the lists of a version without them still count', async (t) => {
-  const { a, b, network } = cluster(['a', 'b', 'old'])
+test.serial('refusals are added up', async (t) => {
+  const { a, b } = cluster(['a', 'b'])
   for (const { feed } of [a, b]) feed.finish({ status: 429, error: 'rate-limited' }, 2)
-  const view = a.requests.top.read(5, 10)
-  const { id } = decode(network.sent[0]!) as { id: string }
-  const lists = { requests: 1, errors: 0, clients: [], paths: [], failures: [] }
-  t.true(a.requests.hear('old', encode({ type: 'top', id, lists })))
-  t.like(await view, { requests: 5, refused: 4, refusals: [{ refused: 4 }], nodesWithoutRefusals: ['old'] })
+  t.like(await a.requests.top.read(5, 10), { requests: 4, refused: 4, refusals: [{ refused: 4 }] })
   pass(2000)
 })
 
 test.serial('a viewer sees the requests of every node, within the rate limit; then all is quiet', (t) => {
-  const { a, b, network } = cluster(['a', 'b', 'old'])
+  const { a, b, network } = cluster(['a', 'b', 'silent'])
   const batches: LiveRequestBatch[] = []
   const close = a.requests.live.open({ path: '/api' }, (batch) => batches.push(batch))!
   t.like(b.feed.watches, [{ filter: { path: '/api' } }])
@@ -66,7 +62,7 @@ test.serial('a viewer sees the requests of every node, within the rate limit; th
     batches.reduce((sum, { skipped }) => sum + skipped, 0),
     30,
   )
-  t.deepEqual(batches.at(-1)!.missingNodes, ['old'])
+  t.deepEqual(batches.at(-1)!.missingNodes, ['silent'])
   close()
   t.deepEqual([a.feed.watches, b.feed.watches], [[], []])
   network.sent = []

@@ -1,12 +1,12 @@
-/** The gossip between nodes for the top lists and the live view. Older versions cannot read it, and ignore it. */
+/** The gossip between nodes for the top lists and the live view. */
 import { Packr } from 'msgpackr'
 import { gossipPrefixes } from '../gossip/types.ts'
 import type { RequestFeed, Watch, WatchMatches } from './feed.ts'
-import { type NodeTopLists, RequestFilter } from './schemas.ts'
+import { type TopLists, RequestFilter } from './schemas.ts'
 
 export type Message =
   | { readonly type: 'top-query'; readonly id: string; readonly minutes: number }
-  | { readonly type: 'top'; readonly id: string; readonly lists: NodeTopLists }
+  | { readonly type: 'top'; readonly id: string; readonly lists: TopLists }
   /** All viewers of the sender; repeated while it has any. */
   | { readonly type: 'watches'; readonly watches: readonly Watch[] }
   | { readonly type: 'matches'; readonly matches: WatchMatches }

@@ -72,17 +72,13 @@ const TopLists = Type.Object({
 })
 export type TopLists = Shape<typeof TopLists>
 
-type RefusalField = 'refused' | 'refusals' | 'refusedClients'
-/** The lists as a node sends them. An older version has no refusals. */
-export type NodeTopLists = Omit<TopLists, RefusalField> & Partial<Pick<TopLists, RefusalField>>
-
 export const TopRequestsView = Type.Object({
   minutes: Type.Integer(),
   ...TopLists.properties,
   missingNodes: Type.Array(Type.String(), {
-    description: 'Nodes whose requests are not included: they are unreachable or run an older version.',
+    description: 'Nodes whose requests are not included: they are unreachable.',
   }),
-  nodesWithoutRefusals: Type.Array(Type.String(), { description: 'Nodes of an older version that count no refusals.' }),
+  nodesWithoutRefusals: Type.Array(Type.String(), { description: 'Always empty.' }),
 })
 export type TopRequestsView = Shape<typeof TopRequestsView>
 

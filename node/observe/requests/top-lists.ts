@@ -1,6 +1,6 @@
 /** One node's top clients, paths, errors and refusals, from weighted samples, in bounded memory. Pure. */
 import { maxTopRows, topWindowsMinutes } from './limits.ts'
-import type { NodeTopLists, TopLists } from './schemas.ts'
+import type { TopLists } from './schemas.ts'
 
 /** `weight`: the number of requests that the sample stands for. No text contains a line feed. */
 export interface RequestSample {
@@ -187,9 +187,9 @@ export class RecentTop {
 }
 
 /** Adds up the lists of several nodes. */
-export function mergeTop(nodes: readonly NodeTopLists[], limit: number): TopLists {
+export function mergeTop(nodes: readonly TopLists[], limit: number): TopLists {
   const sum = new Tallies()
-  for (const { requests, errors, clients, paths, failures, refused = 0, refusals = [], refusedClients = [] } of nodes) {
+  for (const { requests, errors, clients, paths, failures, refused, refusals, refusedClients } of nodes) {
     sum.requests += requests
     sum.errors += errors
     for (const row of clients) sum.clients.add(row.client, row.requests, row.errors)

@@ -61,7 +61,7 @@ export const AlarmsView = Type.Object({
     Type.Object({
       name: Type.String(),
       kind: OneOf(['webhook', 'mail', 'syslog']),
-      format: Type.Optional(Type.String({ description: 'The webhook format. Absent from older versions.' })),
+      format: Type.Optional(Type.String({ description: 'The webhook format.' })),
       to: Type.String(),
       heartbeatInterval: Type.Optional(Type.String({ description: 'Absent: the destination gets no heartbeat.' })),
       minimumSeverity: AlarmSeverity,

@@ -2,13 +2,7 @@
 import { restoreMessages } from '../../../messages/en/restore.ts'
 import type { Message } from '../../../messages/message.ts'
 import { roleKeyOf, serverRolesLevel } from '../../state/active-members.ts'
-import {
-  exposureRecordsLevel,
-  formerKeysLevel,
-  listRecordsLevel,
-  persistenceNamesLevel,
-  type RecordTable,
-} from '../../state/records.ts'
+import type { RecordTable } from '../../state/records.ts'
 import type { Parts } from '../../state/encoding/snapshot.ts'
 import { formerKeyPurpose } from '../../traffic/certificates/former-keys.ts'
 
@@ -78,13 +72,13 @@ export const tableCoverage: Readonly<Record<RecordTable, Coverage | CopiedTable>
   // Open orders are placed again.
   acme: { label: restoreMessages.acmeAccounts, prefix: 'account/', sealedFor: 'acme-record' },
   bans: { label: restoreMessages.bans, expires: true },
-  exposure: { label: restoreMessages.acceptedWays, level: exposureRecordsLevel },
-  'former-keys': { label: restoreMessages.formerKeys, sealedFor: formerKeyPurpose, level: formerKeysLevel },
-  lists: { label: restoreMessages.listCopies, level: listRecordsLevel },
+  exposure: { label: restoreMessages.acceptedWays },
+  'former-keys': { label: restoreMessages.formerKeys, sealedFor: formerKeyPurpose },
+  lists: { label: restoreMessages.listCopies },
   machines: { label: restoreMessages.machines },
   monitors: { label: restoreMessages.monitorDays },
   persistence: 'saved',
-  'persistence-names': { label: restoreMessages.persistenceNames, level: persistenceNamesLevel },
+  'persistence-names': { label: restoreMessages.persistenceNames },
   'signing-requests': 'saved',
   // `active-members.ts` saves the table's selections.
   'active-members': { label: restoreMessages.serverRoles, prefix: roleKeyOf(''), level: serverRolesLevel },

@@ -16,7 +16,7 @@ import { ClaimProbe, mayWatchClaims } from './claim-probe.ts'
 import type { RunningDrill } from './record.ts'
 import { RequestProbe } from './request-probe.ts'
 import { blackout, type Asked } from './trace.ts'
-import { measuresClientReset, WaitingProbe } from './waiting-probe.ts'
+import { WaitingProbe } from './waiting-probe.ts'
 
 /** What the observer of a drill reads from its node. */
 export interface ObservedNode {
@@ -86,8 +86,8 @@ export async function observe({ context, drill, strike }: ObservationOptions): P
     await steady(asked, (seconds) => drillsMessages.unsteadyBefore({ seconds }))
     const before = countersOf(context)
     const sessions = sessionsOf(context)
-    if (measuresClientReset(drill.drill, context.state().level))
-      waiting = new WaitingProbe(listener.address, listener.port, now)
+    // A hand-over drains its connections, so it resets no client.
+    if (drill.drill !== 'hand-over') waiting = new WaitingProbe(listener.address, listener.port, now)
     await delay(reportedWithinMs + Math.random() * phaseMs)
     const moments: DrillReport['timeline'][number][] = []
     const startMs = now()

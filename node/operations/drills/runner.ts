@@ -26,8 +26,6 @@ export interface DrillContext extends ObservedNode {
 const freshMs = 5000
 /** Length limit of a problem's text and of its code as JSON, so that the report fits into an audit entry. */
 const maxProblemLength = 500
-/** The command level from which message codes are stored. */
-const codesLevel = 5
 
 const nothing: Figures = {
   blackoutMs: null,
@@ -101,8 +99,7 @@ export class DrillRunner {
             problem: textOf(failure) === problem ? failure : problem,
           })
     this.#log(problem === '' ? 'info' : 'warn', `drill: ${words.text}`)
-    const hasCode =
-      isMessage(failure) && JSON.stringify(failure).length <= maxProblemLength && context.state().level >= codesLevel
+    const hasCode = isMessage(failure) && JSON.stringify(failure).length <= maxProblemLength
     const signature = signatureOf(report, context.directory)
     await this.#write(ended, words, { report, signature, ...(hasCode ? { problemCoded: failure } : {}) })
   }

@@ -1,13 +1,5 @@
 /** A client that connects and then sends nothing, so that it learns of a failover only if it is told. */
 import { connect, type Socket } from 'node:net'
-import type { DrillKind } from './schemas.ts'
-
-/** Nodes below this command level drop `clientResetMs` from a report, which breaks its signature. */
-const clientResetLevel = 6
-
-/** A hand-over drains its connections, so it resets no client. */
-export const measuresClientReset = (drill: DrillKind, level: number): boolean =>
-  drill !== 'hand-over' && level >= clientResetLevel
 
 export class WaitingProbe {
   readonly #socket: Socket

@@ -31,27 +31,6 @@ test('stored update reasons are mapped to their message codes', (t) => {
   t.is(jobView(afterStep('rolled-back', 'rauc: 1'), overview).reasonCoded?.code, 'updates.stoppedByRollback')
 })
 
-test('update texts in the wording of db377591 get their message codes', (t) => {
-  for (const [text, code] of [
-    ['no node answers', 'updates.noNodeResponds'],
-    ['nobody takes over: no other node is fit to serve', 'updates.noTakeOver'],
-    ['this machine is no Haechi appliance: there is no agent', 'updates.noAgent'],
-  ]) {
-    const view = jobView(afterStep('failed', text), overview)
-    t.is(view.machines[0].textCoded?.code, code)
-    t.like(view.reasonCoded, { code: 'updates.stoppedByFailure', params: { reason: { code } } })
-  }
-  const codeOf = (text: string, step: string) => {
-    const machines = [
-      { ...started.machines[0], step: 'ready', text },
-      { ...started.machines[1], step },
-    ]
-    return jobView({ ...started, machines } as UpdateJob, overview).machines[0].textCoded?.code
-  }
-  t.is(codeOf('n2 has its turn', 'installing'), 'updates.otherIsUpdating')
-  t.is(codeOf('n2 has not said how it is', 'done'), 'updates.noReport')
-})
-
 test('an empty or unknown update reason gets no message code', (t) => {
   const job = afterStep('fetching', 'a text of another release')
   t.deepEqual(jobView(job, overview), job)

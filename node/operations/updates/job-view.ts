@@ -1,5 +1,5 @@
 /**
- * The update job with message codes, for the API. The job's reason, a witness's text and all texts below level 5 are
+ * The update job with message codes, for the API. The job's reason and a witness's text are
  * stored without a code, so the possible messages are built here and matched against the stored text. Pure.
  */
 import { updatesMessages } from '../../../messages/en/updates.ts'
@@ -48,21 +48,6 @@ export function jobView(job: UpdateJob, overview: ClusterOverview): JobView {
   }
 }
 
-/** Phrases that db377591 and earlier releases store, each with its current wording. */
-const rewordings = [
-  ['has not said how it is', 'has not reported its status'],
-  ['nobody answers for the VIPs then', 'the VIPs would be unavailable'],
-  ['has its turn', 'is being updated'],
-  ['nobody takes over', 'no node can take over'],
-  ['no other node is fit to serve', 'no other node is ready to serve'],
-  ['no node answers', 'no node responds'],
-  ['is no Haechi appliance', 'is not a Haechi appliance'],
-] as const
-
-const reworded = (text: string): string => rewordings.reduce((result, [old, now]) => result.replaceAll(old, now), text)
-
 function matching(text: string, candidates: readonly (Message | undefined)[]): Message | string {
-  const wanted = reworded(text)
-  // A candidate can quote a stored text, so it may have the old wording too.
-  return candidates.find((message) => message !== undefined && reworded(message.text) === wanted) ?? text
+  return candidates.find((message) => message?.text === text) ?? text
 }

@@ -8,7 +8,7 @@ import type { Log } from '../../observe/node-log/log.ts'
 import type { ClusterOverview } from '../../observe/schemas.ts'
 import type { ClusterState } from '../../state/machine/state.ts'
 import type { Submission, SubmitResult } from '../../state/types.ts'
-import { hasTurn, updateLevel } from '../../state/update-job.ts'
+import { hasTurn } from '../../state/update-job.ts'
 import { type AgentStatus, askAgent } from './agent.ts'
 import { AgentSync, auditCommandOf } from './agent-sync.ts'
 import { factsOf, type MachineFacts } from './facts.ts'
@@ -77,7 +77,6 @@ export class NodeUpdates {
       report: async ({ id: updateId }, step, percent, text) => {
         const result = await context.submit({
           kind: 'update-step',
-          level: updateLevel,
           actor: { name: 'system', from: '', node: id },
           updateId,
           machine: id,

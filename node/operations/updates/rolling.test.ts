@@ -11,7 +11,8 @@ import type { ClusterOverview } from '../../api/contract/types.ts'
 import { encodeCommand } from '../../state/encoding/command.ts'
 import { ClusterState } from '../../state/machine/state.ts'
 import type { Command, Outcome } from '../../state/types.ts'
-import { rollbackFields, updateLevel } from '../../state/update-job.ts'
+import { commandLevel } from '../../state/level.ts'
+import { rollbackFields } from '../../state/update-job.ts'
 import { askAgent } from './agent.ts'
 import { UpdatingMachine } from './machine.ts'
 import { interruptionBy, obstacleTo } from './order.ts'
@@ -47,11 +48,7 @@ class Cluster {
       data: new TextEncoder().encode(JSON.stringify({ voters: members, learners: [] })),
     })
     cluster.run(
-      {
-        kind: 'raise-level',
-        to: updateLevel,
-        support: ids.map((id) => ({ id, commandLevel: updateLevel, version: '' })),
-      },
+      { kind: 'raise-level', to: commandLevel, support: ids.map((id) => ({ id, commandLevel, version: '' })) },
       1,
     )
     for (const id of ids) {
@@ -65,7 +62,7 @@ class Cluster {
     return cluster
   }
 
-  run(body: object, level = updateLevel): Outcome {
+  run(body: object, level = commandLevel): Outcome {
     const command = { id: `c${++this.#index}`, actor, atEpochMs: this.#index, level, ...body } as Command
     return this.state.apply({ index: this.#index, term: 1, type: 'command', data: encodeCommand(command) })!
   }

@@ -25,13 +25,11 @@ export const UpdatesView = Type.Object({
   obstacle: Type.String({ description: 'Why nothing can be uploaded to this node; empty: it can.' }),
   obstacleCoded: CodedMessage,
   bundle: Nullable(UpdateBundle),
-  rollback: Type.Optional(
-    Type.Object({
-      version: Type.String({ description: 'The release that a rollback would return to; empty with an obstacle.' }),
-      obstacle: Type.String({ description: 'Why the appliances cannot roll back; empty if no reason is known.' }),
-      obstacleCoded: CodedMessage,
-    }),
-  ),
+  rollback: Type.Object({
+    version: Type.String({ description: 'The release that a rollback would return to; empty with an obstacle.' }),
+    obstacle: Type.String({ description: 'Why the appliances cannot roll back; empty if no reason is known.' }),
+    obstacleCoded: CodedMessage,
+  }),
   /** The rolling update that is under way, else the last one. */
   job: Nullable(
     Type.Object({

@@ -19,7 +19,7 @@ import { peersOf } from './peers.ts'
 /** A witness's report to a node. */
 export interface WitnessWord {
   readonly machine: MachineFacts
-  /** An entry of the witness's menu for the audit log. Nodes before 0.5.0 refuse it. */
+  /** An entry of the witness's menu for the audit log. */
   readonly audit?: Omit<MenuAudit, 'id'>
   /** The witness's update progress, if it has changed. */
   readonly step?: {
@@ -40,8 +40,8 @@ export interface Instructions {
   /** The cluster hears the witness, and has a quorum. */
   readonly isHeard: boolean
   readonly appliedIndex: number
-  /** The cluster's command level. Absent from nodes before 0.5.0. */
-  readonly level?: number
+  /** The cluster's command level. */
+  readonly level: number
 }
 
 /** Nodes that a member without an API can ask. Rejects when it belongs to no cluster. */
@@ -121,11 +121,8 @@ export class WitnessUpdates {
   async #machineFacts(): Promise<MachineFacts> {
     const { agent } = this.#options
     // A machine that has just started may not know its slot yet.
-    if (this.#facts === undefined || this.#facts.slot === '') {
-      // Older nodes do not know the code.
-      const { failureCoded: _, ...facts } = factsOf(await askAgent<AgentStatus>('GET', '/status', {}, agent))
-      this.#facts = facts
-    }
+    if (this.#facts === undefined || this.#facts.slot === '')
+      this.#facts = factsOf(await askAgent<AgentStatus>('GET', '/status', {}, agent))
     return this.#facts
   }
 
@@ -139,10 +136,7 @@ export class WitnessUpdates {
     // Query the installed releases again, because they may have changed.
     if (this.isBusy) this.#facts = undefined
     this.#last = await askNodes(this.#options.directory, { machine: await this.#machineFacts() })
-    await this.#sync.tick(
-      { clusterId: this.#clusterId, level: this.#last.level ?? 0 },
-      this.isBusy && this.#last.isHeard,
-    )
+    await this.#sync.tick({ clusterId: this.#clusterId, level: this.#last.level }, this.isBusy && this.#last.isHeard)
     await this.#machine.tick()
   }
 }

@@ -81,7 +81,7 @@ test('an absent address is reported after 15 s, and a loopback address never', a
   t.deepEqual(await absentAt('127.120.0.4', 60_000), [])
 })
 
-test('a survey asks the other nodes, and is incomplete beside an older release', async (t) => {
+test('a survey asks the other nodes, and is incomplete beside one that has not started its checks', async (t) => {
   const near = new Peers({ otherNodes: () => ['far'], broadcast: (data) => far.hear('test', data) })
   const far = new Peers({ otherNodes: () => ['test'], broadcast: (data) => near.hear('far', data) })
   const other = new ListenerChecks(testContext({ peers: far }))

@@ -77,7 +77,7 @@ export class ListenerChecks implements Service {
     return { listenerChecks: { absentAddresses: absent, sharedPorts } }
   }
 
-  /** What listeners would meet on each node. `isComplete`: all nodes have responded, which older releases do not. */
+  /** What listeners would meet on each node. `isComplete`: all nodes have responded. */
   async survey(places: readonly Place[]): Promise<{ byNode: Map<string, Inspection>; isComplete: boolean }> {
     if (!this.#isStarted) return { byNode: new Map(), isComplete: false }
     const { peers, nodeId } = this.#context

@@ -15,7 +15,6 @@ export interface NodeMemory {
   readonly id: string
   readonly limitBytes: number
   readonly budgetBytes: number
-  /** Absent from older versions. */
   readonly workers?: number
 }
 

@@ -67,9 +67,7 @@ export const CertificateResult = Type.Object({
     },
   ),
   endsEarlier: Type.Boolean({ description: 'The certificate expires before the one that it replaces.' }),
-  isFinal: Type.Boolean({
-    description: 'The replaced version and its key are not kept, because an upgrade is unfinished.',
-  }),
+  isFinal: Type.Boolean({ description: 'Always false: the replaced version and its key are kept.' }),
 })
 export type CertificateResult = Shape<typeof CertificateResult>
 

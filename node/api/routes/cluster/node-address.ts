@@ -9,7 +9,7 @@ import { clusterMessages } from '../../../../messages/en/cluster.ts'
 import { about } from '../../../../messages/en/common.ts'
 import { causeOf, coded, type Message } from '../../../../messages/message.ts'
 import { listenObstacle } from '../../../cluster/membership/local-address.ts'
-import { addressesOf, addressLevel } from '../../../state/encoding/membership.ts'
+import { addressesOf } from '../../../state/encoding/membership.ts'
 import { NonEmptyText } from '../../../observe/schema-kit.ts'
 import { actorOf } from '../../auth/guard.ts'
 import { invalidField, problem } from '../../contract/problems.ts'
@@ -39,7 +39,6 @@ export function nodeAddressRoutes(app: FastifyInstance, { context }: RouteOption
   const routes = routesOf(app, 'cluster')
   /** Why this node must not restart now; undefined if it may. */
   function obstacle(): Message | undefined {
-    if (context.state().level < addressLevel) return clusterMessages.addressNeedsUpgrade()
     const absent = context.heart()?.consensus.peers.find(({ voter, connected }) => voter && !connected)
     const { nodes, revision } = context.overview(false)
     const starting = nodes.find(
@@ -56,7 +55,7 @@ export function nodeAddressRoutes(app: FastifyInstance, { context }: RouteOption
       summary: 'Change the addresses of this node',
       description:
         'The machine must already have the new addresses. The node hands over its VIPs and restarts. ' +
-        '`membership-refused` while a voter is unreachable or not ready, or an upgrade is unfinished.',
+        '`membership-refused` while a voter is unreachable or not ready.',
       body: Body,
       response: { 200: Result },
     },

@@ -5,7 +5,7 @@ import { apiMessages } from '../../../../messages/en/api.ts'
 import { allOf, clauses } from '../../../../messages/en/common.ts'
 import { messageAt } from '../../../../messages/message.ts'
 import { restartRisk, troubles } from '../../../operations/updates/order.ts'
-import { type UpdateJob, updateLevel } from '../../../state/update-job.ts'
+import type { UpdateJob } from '../../../state/update-job.ts'
 import { invalidField, problem } from '../../contract/problems.ts'
 import { refused } from '../../contract/refusal.ts'
 import type { MachineFacts, UpdatesView } from '../../contract/types.ts'
@@ -60,7 +60,7 @@ export async function startJob(
   }
   const updateId = randomBytes(6).toString('hex')
   const machines = appliances.map(({ id, role, version }) => ({ id, role, version }))
-  return changeJob(context, { kind: 'update-start', level: updateLevel, updateId, ...job, machines }, reply)
+  return changeJob(context, { kind: 'update-start', updateId, ...job, machines }, reply)
 }
 
 /** False: an error response was sent. */

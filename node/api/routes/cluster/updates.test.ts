@@ -64,12 +64,6 @@ test('an update is uploaded, started once and cancelled, and refusals give their
     problems: [{ field: '/without/1' }],
   })
   t.is(node.state().update, undefined)
-  await node.submit({
-    kind: 'raise-level',
-    actor: { name: 'a', from: '', node: 'n1' },
-    to: 2,
-    support: ['n1', 'n2', 'w'].map((id) => ({ id, commandLevel: 2, version: '' })),
-  })
   const all = await Promise.all([
     begin({ allowInterruption: true, without }),
     begin({ allowInterruption: true, without }),
@@ -104,11 +98,9 @@ test('a rollback is checked and audited, and the upgrade cannot be finished whil
   t.teardown(() => agent.remove())
   process.env['HAECHI_AGENT'] = agent.socket
   const token = await t.context.token('administrator')
-  const support = ['n1', 'n2', 'w'].map((id) => ({ id, commandLevel: 7, version: '' }))
-  await node.submit({ kind: 'raise-level', actor: { name: 'a', from: '', node: 'n1' }, to: 7, support })
   const begin = (more = {}) => call(api, 'POST', '/updates/rollback', { token, body: { without: ['n2'], ...more } })
   const refusal = async (more = {}) => problemOf(t, await begin(more), 409, 'update-refused').detail
-  node.appliance = { ...machine, version: '0.5.0', otherVersion: '0.4.0', otherLevel: 7 }
+  node.appliance = { ...machine, version: '0.5.0', otherVersion: '0.4.0', otherLevel: 10 }
   node.witnesses.heard('w', { ...machine, version: '0.5.0' }, performance.now())
   t.regex(await refusal(), /slot of w has no usable 0\.4\.0/)
   node.witnesses.heard('w', node.appliance, performance.now())
@@ -116,7 +108,7 @@ test('a rollback is checked and audited, and the upgrade cannot be finished whil
   t.regex(await refusal(), /allow the interruption explicitly/)
   t.like((await begin({ allowInterruption: true })).body, { job: { version: '0.4.0', rollback: true } })
   t.like(node.state().audit(undefined, 1), [{ action: 'update.rollback', detail: '0.4.0' }])
-  const versions = { protocol: { min: 1, max: 1 }, commandLevel: 8, product: '0.5.0' }
+  const versions = { protocol: { min: 1, max: 1 }, commandLevel: 11, product: '0.5.0' }
   node.versions = { n1: versions, n2: versions, w: versions }
   const finish = problemOf(t, await call(api, 'POST', '/upgrade/finish', { token }), 409, 'upgrade-refused')
   t.regex(finish.detail, /rollback or downgrade to 0\.4\.0 is running/)

@@ -12,7 +12,7 @@ import { applianceMessages } from '../../../../messages/en/appliance.ts'
 import { about, verbatim } from '../../../../messages/en/common.ts'
 import { causeOf, coded, messageAt } from '../../../../messages/message.ts'
 import { fieldProblem } from '../../contract/coded.ts'
-import { rollbackFields, updateLevel } from '../../../state/update-job.ts'
+import { rollbackFields } from '../../../state/update-job.ts'
 import { AgentRefusal, type AgentStatus, askAgent, askForStream, NoAgent } from '../../../operations/updates/agent.ts'
 import { auditCommandOf } from '../../../operations/updates/agent-sync.ts'
 import { newChallenge } from '../../../operations/updates/member.ts'
@@ -216,7 +216,7 @@ function addJobRoutes(routes: Routes, { context }: RouteOptions, { ownAgent, vie
       if (job?.state !== 'running') return problem(reply, 'update-refused', apiMessages.noUpdate())
       return (await changeJob(
         context,
-        { kind: 'update-cancel', level: updateLevel, actor: actorOf(request, context), updateId: job.id },
+        { kind: 'update-cancel', actor: actorOf(request, context), updateId: job.id },
         reply,
       ))
         ? view()
@@ -279,7 +279,6 @@ function addPeerRoutes(routes: Routes, { context, now }: RouteOptions): void {
       if (step !== undefined) {
         const result = await context.submit({
           kind: 'update-step',
-          level: updateLevel,
           actor: { name: 'system', from: '', node: peer.id },
           machine: peer.id,
           ...step,

@@ -90,11 +90,10 @@ test('a restore becomes passive only where that stops no cluster in service', as
     ['into the original, with an address conflict', 'active', { inUse, clusterId: 'own' }],
     ['into a cluster that holds a VIP of the backup', 'active', { inUse, holder: 'n2' }],
     ['into the original, with `passive`', 'passive-refused', { wantsPassive: true, clusterId: 'own' }],
-    ['beside its original during an upgrade', 'not-supported', { inUse, level: 8 }],
   ]) {
-    const { wantsPassive, isPassive, clusterId = 'other', holder = '', level = commandLevel } = situation
+    const { wantsPassive, isPassive, clusterId = 'other', holder = '' } = situation
     const context = {
-      state: () => ({ clusterId: 'own', isPassive, level }),
+      state: () => ({ clusterId: 'own', isPassive }),
       overviewInSlices: async () => ({ vips: [{ address, holder }] }),
       vipsInUse: async () => situation.inUse ?? [],
     }

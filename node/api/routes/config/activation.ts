@@ -4,7 +4,6 @@ import { restoreMessages } from '../../../../messages/en/restore.ts'
 import { coded, type Message } from '../../../../messages/message.ts'
 import type { ConfigurationDocument } from '../../../config/schema/document.ts'
 import { naming } from '../../../operations/backup/omissions.ts'
-import { passiveLevel } from '../../../state/passive.ts'
 import { problem, type ProblemCode } from '../../contract/problems.ts'
 import { ActivationQuery, ActivationView, type RestoreView } from '../../contract/schemas/backup.ts'
 import { submitAsCaller } from '../../core/change.ts'
@@ -30,7 +29,7 @@ export function activationRoutes(app: FastifyInstance, { context }: RouteOptions
       const inUse = request.query.force === true ? [] : await context.vipsInUse(document)
       const [refusal] = naming(restoreMessages.stillInUse, inUse)
       if (refusal !== undefined) return problem(reply, 'vip-in-use', refusal)
-      const outcome = await submitAsCaller(reply, context, { kind: 'activate', level: passiveLevel })
+      const outcome = await submitAsCaller(reply, context, { kind: 'activate' })
       return outcome === undefined ? reply : { revision: outcome.revision, applied: true }
     },
   )
@@ -67,7 +66,6 @@ export async function planMode(
   if (cause === undefined) return mode(false, restoreMessages.becomesActive())
   // A node of this cluster may have taken over during the probe, and responded.
   if (!wantsPassive && (await holdsAny(document, context))) return {}
-  if (state.level < passiveLevel) return { refusal: ['not-supported', restoreMessages.passiveNeedsUpgrade({ cause })] }
   return mode(true, restoreMessages.becomesPassive({ cause }))
 }
 

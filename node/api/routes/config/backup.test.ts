@@ -11,7 +11,7 @@ import { makeBackup } from '../../../operations/backup/make.ts'
 import { openPassword, sealPassword } from '../../../traffic/certificates/passwords.ts'
 import { Sealer } from '../../../traffic/certificates/seal.ts'
 import { makeCertificate } from '../../../traffic/certificates/testing/chain.ts'
-import { certificateLimitsAt } from '../../../state/certificates.ts'
+import { stateLimits } from '../../../state/bounded.ts'
 import { removedKey, roleKeyOf, selectionsOf, serverRolesOf } from '../../../state/active-members.ts'
 import { commandLevel } from '../../../state/level.ts'
 import { ClusterState } from '../../../state/machine/state.ts'
@@ -395,8 +395,8 @@ test('a backup with more certificates than one log entry holds is restored in se
 
 test('a backup that would overfill the certificate store is refused before any command', async (t) => {
   const { node, api, token } = t.context
-  await ready(node, 5)
-  const common = { level: 5, actor: { name: 'anna', from: '', node: 'n1' } }
+  await ready(node)
+  const common = { actor: { name: 'anna', from: '', node: 'n1' } }
   const put = (name: string, certificates: string) => {
     const certificate = { kind: 'authority', name, certificates, revocations: '' } as const
     return node.submit({ ...common, kind: 'certificate-put', certificate, summary: '' })
@@ -405,7 +405,7 @@ test('a backup that would overfill the certificate store is refused before any c
   await put('saved', certificates)
   const { file } = await backupOf(t.context)
   await node.submit({ ...common, kind: 'certificate-remove', name: 'saved' })
-  for (let at = 1; at * certificates.length <= certificateLimitsAt(5).bytes; at++) await put(`ca${at}`, certificates)
+  for (let at = 1; at * certificates.length <= stateLimits.certificatesBytes; at++) await put(`ca${at}`, certificates)
   for (const path of ['/restore?dryRun=true', '/restore']) {
     const refused = await call(api, 'POST', path, {
       body: { backup: file.toString('base64'), passphrase },
@@ -467,11 +467,10 @@ test('bug: a restored schedule runs and keeps later changes, unless it is overdu
 /** A backup in which `admin` has a password and a second factor, and a cluster in which it is unused. */
 async function withUnusedAdmin(
   world: World,
-  level: number,
   { role = 'administrator', purpose = 'admin', mustChangePassword = false, generation = 1, clusterId = '' } = {},
 ): Promise<Buffer> {
   const { node } = world
-  const sealer = await ready(node, level)
+  const sealer = await ready(node)
   const user = {
     name: 'admin',
     role: 'administrator',
@@ -498,13 +497,9 @@ async function withUnusedAdmin(
   ).file
 }
 
-test('bug: the unused first administrator, schedules and unexpired bans are restored, but only after a rolling upgrade', async (t) => {
+test('bug: the unused first administrator, schedules and unexpired bans are restored', async (t) => {
   const { node } = t.context
-  const file = await withUnusedAdmin(t.context, 7)
-  const { applied, leftOut } = await restore(t.context, file)
-  t.false(applied)
-  t.is(leftOut!.filter(({ text }) => text.includes('upgrade finish')).length, 3)
-  await ready(node)
+  const file = await withUnusedAdmin(t.context)
   t.like(await restore(t.context, file), { applied: true, users: [{ action: 'replaced' }] })
   const state = node.state()
   t.like(state.user('admin'), { passwordHash: 'own', generation: 2 })
@@ -520,7 +515,7 @@ for (const [title, saved] of Object.entries({
 }))
   test(`a first administrator who ${title} is kept, and the restore says so`, async (t) => {
     const { node } = t.context
-    const file = await withUnusedAdmin(t.context, commandLevel, saved)
+    const file = await withUnusedAdmin(t.context, saved)
     const user = { ...node.state().user('admin'), passwordHash: 'chosen', mustChangePassword: false }
     if (saved === undefined) await node.submit({ kind: 'user-put', actor: local, user })
     const leftOut = ['restore.passwords', 'restore.secondFactors'].map((code) => ({ textCoded: { code } }))
@@ -530,7 +525,7 @@ for (const [title, saved] of Object.entries({
 
 test('bug: a first administrator who has chosen a password gets the second factor back, but only in a new cluster', async (t) => {
   const { node } = t.context
-  const file = await withUnusedAdmin(t.context, commandLevel, { clusterId: 'f'.repeat(32) })
+  const file = await withUnusedAdmin(t.context, { clusterId: 'f'.repeat(32) })
   const user = {
     ...node.state().user('admin'),
     passwordHash: node.state().user('anna').passwordHash,

@@ -311,29 +311,9 @@ test('viewers can read certificates, and operators can change them', async (t) =
   problemOf(t, await call(world.api, 'DELETE', '/certificates/web', { token }), 403, 'forbidden')
 })
 
-test('certificates are refused before an upgrade is finished, and on a node without the cluster CA’s key', async (t) => {
+test('certificates are refused on a node without the cluster CA’s key', async (t) => {
   const world = t.context
   problemOf(t, await put(world, 'web', pairOf(web)), 503, 'not-ready')
-  writeFileSync(join(world.directory, 'ca.key'), root.keyPem)
-  problemOf(t, await put(world, 'web', pairOf(web)), 409, 'not-supported')
-})
-
-test('before an upgrade is finished, a replacement warns that it cannot be rolled back', async (t) => {
-  const world = t.context
-  writeFileSync(join(world.directory, 'ca.key'), root.keyPem)
-  const support = ['n1', 'n2', 'w'].map((id) => ({ id, commandLevel, version: '' }))
-  await world.node.submit({ kind: 'raise-level', actor: { name: 'system', from: '', node: 'n1' }, to: 2, support })
-  t.like((await put(world, 'web', pairOf(web))).body, { isFinal: false })
-  const next = await makeCertificate('next', { names: ['www.example.org'] })
-  t.like((await put(world, 'web?dryRun=true', { ocspFetch: false })).body, { isFinal: false })
-  t.like((await put(world, 'web?dryRun=true', pairOf(next))).body, { isFinal: true })
-  await world.node.submit({
-    kind: 'raise-level',
-    actor: { name: 'system', from: '', node: 'n1' },
-    to: commandLevel,
-    support,
-  })
-  t.like((await put(world, 'web?dryRun=true', pairOf(next))).body, { isFinal: false })
 })
 
 test('a certificate that expires soon has a warning', async (t) => {

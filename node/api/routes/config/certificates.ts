@@ -29,14 +29,7 @@ import { jsonBody } from '../../../base/slices/json.ts'
 import { inSlices } from '../../../base/slices/slices.ts'
 import { mapSteps } from '../../../base/slices/steps.ts'
 import { stateLimits } from '../../../state/bounded.ts'
-import { levelToStore } from '../../../traffic/certificates/revocation-level.ts'
-import {
-  certificateLevel,
-  largeListsLevel,
-  isSameCertificate,
-  sizeProblem,
-  replacedLevel,
-} from '../../../state/certificates.ts'
+import { largeListsLevel, sizeProblem } from '../../../state/certificates.ts'
 import type { ClusterState } from '../../../state/machine/state.ts'
 import type { CertificateContent, StoredCertificate } from '../../../state/types.ts'
 import { administratorCertificates } from '../../../changes/authorization/administrator-references.ts'
@@ -178,12 +171,7 @@ export function certificateRoutes(app: FastifyInstance, options: RouteOptions): 
           { problems: fields.slice(0, 100).map((field) => fieldProblem(field, apiMessages.refersTo({ name }))) },
         )
       }
-      const outcome = await submitAsCaller(reply, context, {
-        kind: 'certificate-remove',
-        level: certificateLevel,
-        name,
-        ...expected.expect,
-      })
+      const outcome = await submitAsCaller(reply, context, { kind: 'certificate-remove', name, ...expected.expect })
       return outcome === undefined ? reply : reply.code(204).send()
     },
   )
@@ -228,7 +216,6 @@ export async function putCertificate(
   if (request.query.dryRun === true) return planned(reply, known, content, said, context)
   const outcome = await submitAsCaller(reply, context, {
     kind: 'certificate-put',
-    level: levelToStore(content),
     certificate: content,
     ...coded('summary', summaryOf(content)),
     // If stored parts were reused, the stored version must not have changed meanwhile.
@@ -275,8 +262,8 @@ async function rollBack(
   const content = withRefreshedLists(before, state)
   const outcome = await submitAsCaller(reply, context, {
     ...(content === before
-      ? { kind: 'certificate-rollback', level: replacedLevel, name }
-      : { kind: 'certificate-put', level: levelToStore(content), certificate: content }),
+      ? { kind: 'certificate-rollback', name }
+      : { kind: 'certificate-put', certificate: content }),
     expect: known.index,
     ...coded('summary', summaryOf(before)),
   })
@@ -321,7 +308,7 @@ async function effectsOf(
   return {
     lostHosts: lostHosts(state.document, known.name, hostsOf(known), hostsOf(next), namesOf),
     endsEarlier,
-    isFinal: state.level < replacedLevel && !isSameCertificate(known, next),
+    isFinal: false,
   }
 }
 

@@ -48,8 +48,6 @@ async function haechi({ directory, api, token }: World, line: string, agrees?: b
 
 test('bug: config check and apply name a deny route that never matches, and fail only with --strict', async (t) => {
   await putConfig(t.context, document, '"1"')
-  const support = ['n1', 'n2', 'w'].map((id) => ({ id, commandLevel: 2, version: '' }))
-  await t.context.node.submit({ kind: 'raise-level', actor: { name: 'system', from: '', node: 'n1' }, to: 2, support })
   writeFileSync(join(t.context.directory, 'c.json'), JSON.stringify(shadowed))
   for (const line of [
     'config check c.json',

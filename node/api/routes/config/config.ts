@@ -63,7 +63,6 @@ import type {
 import { emptyDocument } from '../../../changes/validation.ts'
 import { hasRole } from '../../../changes/authorization/principal.ts'
 import { managerOf, writerHeaders } from '../../core/writer.ts'
-import { managersLevel } from '../../../state/managers.ts'
 import { changeRights } from '../../../changes/authorization/grant-scope.ts'
 import { inTurn } from '../../../base/slices/slices.ts'
 import { reviewMessages } from '../../../../messages/en/review.ts'
@@ -349,12 +348,12 @@ export async function applyPlan(
   if (watched === undefined) return reply
   if (plan.request.dryRun === true) return planned(reply, plan)
   if (plan.changes.length === 0) return unchanged(reply, plan.revision)
-  const manager = context.state().level < managersLevel ? undefined : plan.request.manager
+  const { manager } = plan.request
   const outcome = await commitAsCaller(reply, context, plan, {
     kind: 'config-apply',
     comment,
     ...watched,
-    ...(manager !== undefined && { manager, level: managersLevel }),
+    ...(manager !== undefined && { manager }),
   })
   return outcome === undefined ? reply : applied(reply, outcome.revision, plan.changes, plan.effects)
 }

@@ -14,7 +14,6 @@ test('a haproxy.cfg is converted to a document, with notes on the unsupported pa
     notes: [{ kind: 'skipped', line: 4, text: 'source 192.0.2.1:999' }],
   })
   t.regex((made.body as { yaml: string }).yaml, /port: 5432/)
-  t.notRegex((made.body as { yaml: string }).yaml, /retryDelay/, 'the cluster is below level 8')
   t.like((await ask({ text: `${text}${text.replace('db', 'other')}` })).body, {
     yaml: '',
     problems: [{ field: '/listeners/1/port' }],

@@ -5,7 +5,6 @@ import { writersMessages } from '../../../../messages/en/writers.ts'
 import { connectionOfOwner } from '../../../config/change/managed.ts'
 import { changedObjects } from '../../../config/change/objects.ts'
 import type { ClusterState } from '../../../state/machine/state.ts'
-import { managersLevel } from '../../../state/managers.ts'
 import { invalidField } from '../../contract/problems.ts'
 import { ManagersBody, ManagerView } from '../../contract/schemas/managers.ts'
 import { submitAsCaller } from '../../core/change.ts'
@@ -34,7 +33,7 @@ export function managerRoutes(app: FastifyInstance, { context }: RouteOptions): 
     async ({ body }, reply) => {
       if (body.manager !== undefined && !isManagerName(body.manager))
         return invalidField(reply, writersMessages.managerInvalid(), '/manager', writersMessages.managerInvalid())
-      const outcome = await submitAsCaller(reply, context, { kind: 'managers-put', level: managersLevel, ...body })
+      const outcome = await submitAsCaller(reply, context, { kind: 'managers-put', ...body })
       return outcome === undefined ? reply : list()
     },
   )

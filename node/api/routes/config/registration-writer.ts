@@ -1,6 +1,6 @@
 /** Stores registrations in batches, so that the number of log entries does not grow with the number of renewals. */
 import { orphansOf, removalOf, type Registration } from '../../../traffic/discovery/registration/store.ts'
-import { recordLimits, recordsLevel, type RecordWrite } from '../../../state/records.ts'
+import { recordLimits, type RecordWrite } from '../../../state/records.ts'
 import type { NodeContext, SubmitResult } from '../../core/context.ts'
 
 const batchMs = 200
@@ -54,6 +54,6 @@ export class RegistrationWriter {
 
   #submit(writes: readonly RecordWrite[]): Promise<SubmitResult> {
     const actor = { name: 'system', from: '', node: this.#context.selfId }
-    return this.#context.submit({ kind: 'records', level: recordsLevel, actor, table: 'registrations', writes })
+    return this.#context.submit({ kind: 'records', actor, table: 'registrations', writes })
   }
 }

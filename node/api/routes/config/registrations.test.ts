@@ -77,10 +77,6 @@ test("a token for a pool can use only that pool's registrations, and only while 
     t.is((await call(api, method, path, { token })).status, 403, `${method} ${url}`)
   }
   t.like(node.state().apiToken(tokenId), { pool: 'web', topics: ['registrations'] })
-  t.like(
-    node.commands.find(({ kind }) => kind === 'api-token-create'),
-    { level: 5 },
-  )
   for (const [role, body] of [
     ['viewer', { pool: 'web' }],
     ['operator', { pool: 'nosuch' }],

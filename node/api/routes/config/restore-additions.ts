@@ -18,8 +18,6 @@ import { requestAction } from '../../../operations/backup/signing-requests.ts'
 import { credentialOmissions, firstUserFactorOf, firstUserOf } from '../../../operations/backup/users.ts'
 import type { CommandOf } from '../../../state/encoding/command.ts'
 import type { ClusterState } from '../../../state/machine/state.ts'
-import { managersLevel } from '../../../state/managers.ts'
-import { fullRestoreLevel, persistenceRecordsLevel } from '../../../state/records.ts'
 import { withSealedPasswords } from '../../../traffic/certificates/passwords.ts'
 import type { Sealer } from '../../../traffic/certificates/seal.ts'
 import type { RestoreView } from '../../contract/types.ts'
@@ -104,14 +102,10 @@ function trafficPart({ content, document, state, sealer, directory }: Restoratio
   const choices = planActiveMembers(content.activeMembers, document.pools, state)
   const activeMembers = choices.filter(isAdded).map(({ write }) => write)
   const usesCookies = document.pools.some(({ persistence }) => persistence?.type === 'cookie')
-  const cookieSecrets =
-    usesCookies && state.level >= persistenceRecordsLevel
-      ? sealRestoredSecrets(content.cookieSecrets, acceptedSecrets(state, sealer, directory), sealer)
-      : undefined
-  const managers =
-    state.level < managersLevel
-      ? []
-      : content.managers.filter(({ path, manager }) => state.managers.get(path) !== manager)
+  const cookieSecrets = usesCookies
+    ? sealRestoredSecrets(content.cookieSecrets, acceptedSecrets(state, sealer, directory), sealer)
+    : undefined
+  const managers = content.managers.filter(({ path, manager }) => state.managers.get(path) !== manager)
   return {
     fields: {
       ...(activeMembers.length > 0 && { activeMembers }),
@@ -126,7 +120,7 @@ function trafficPart({ content, document, state, sealer, directory }: Restoratio
   }
 }
 
-/** The first user, records and schedules. Nodes of older releases would ignore them, so they wait for the upgrade. */
+/** The first user, records and schedules. */
 async function fullRestorePart(restoration: Restoration, others: readonly Part[]): Promise<Part> {
   const { header, content, document, state, sealer, directory } = restoration
   // The clock of a new machine may not be set yet.
@@ -156,8 +150,6 @@ async function fullRestorePart(restoration: Restoration, others: readonly Part[]
     ...tables.added,
   ]
   const leftOut = [...changes.leftOut, ...tables.leftOut]
-  if (state.level < fullRestoreLevel)
-    return { leftOut: [...added.map((what) => restoreMessages.needsUpgrade({ what })), ...leftOut] }
   return {
     fields: added.length === 0 ? {} : { records, schedules, ...(firstUserFactor && { firstUserFactor }) },
     added,

@@ -6,7 +6,6 @@ import { apiMessages } from '../../../../messages/en/api.ts'
 import { coded } from '../../../../messages/message.ts'
 import { diffDocuments } from '../../../config/change/diff.ts'
 import type { ConfigurationDocument } from '../../../config/schema/document.ts'
-import { scheduleLevel } from '../../../state/revisions/schedules.ts'
 import type { Schedule } from '../../../state/types.ts'
 import { precondition, submitAsCaller, baseOf, callerOf, commitAsCaller } from '../../core/change.ts'
 import { changeHeaders, invalid, maxDocumentBytes, refuseChange } from './config.ts'
@@ -124,13 +123,7 @@ export function scheduleRoutes(app: FastifyInstance, options: RouteOptions): voi
       const plan = await planChange(context, { ...draft, ...callerOf(request), isScheduled: true })
       if (!('document' in plan)) return refuseChange(reply, context, expected, plan)
       const scheduleId = randomBytes(4).toString('hex')
-      const made = await commitAsCaller(reply, context, plan, {
-        kind: 'schedule-put',
-        level: scheduleLevel,
-        scheduleId,
-        dueEpochMs,
-        comment,
-      })
+      const made = await commitAsCaller(reply, context, plan, { kind: 'schedule-put', scheduleId, dueEpochMs, comment })
       if (made === undefined) return reply
       const schedule = state().schedule(scheduleId)
       return schedule === undefined
@@ -149,11 +142,7 @@ export function scheduleRoutes(app: FastifyInstance, options: RouteOptions): voi
       response: { 204: { type: 'null' } },
     },
     async (request, reply) => {
-      const outcome = await submitAsCaller(reply, context, {
-        kind: 'schedule-cancel',
-        level: scheduleLevel,
-        scheduleId: request.params.id,
-      })
+      const outcome = await submitAsCaller(reply, context, { kind: 'schedule-cancel', scheduleId: request.params.id })
       return outcome === undefined ? reply : reply.code(204).send()
     },
   )

@@ -16,10 +16,15 @@ const withOpenssl = skipIf(test, whyNoPrograms('openssl'))
 const path = '/certificate-requests/shop'
 const settings = { hosts: ['shop.test'], keyType: 'ecdsa-p256' }
 
-async function start(world: World, to: number = commandLevel) {
+async function start(world: World) {
   writeFileSync(join(world.directory, 'ca.key'), await generateKey())
   const support = ['n1', 'n2', 'w'].map((id) => ({ id, commandLevel, version: '' }))
-  await world.node.submit({ kind: 'raise-level', actor: { name: 'system', from: '', node: 'n1' }, to, support })
+  await world.node.submit({
+    kind: 'raise-level',
+    actor: { name: 'system', from: '', node: 'n1' },
+    to: commandLevel,
+    support,
+  })
   const token = await world.token('administrator')
   const send = (method: string, target: string, body?: object, headers = {}) =>
     call(world.api, method, target, { token, body, headers })
@@ -79,11 +84,10 @@ withOpenssl('a second request, a wrong reply, a dry run and another upload leave
   problemOf(t, await complete(other.pem), 404, 'not-found')
 })
 
-test('a request needs valid hosts and a finished upgrade', async (t) => {
-  const { send } = await start(t.context, 6)
+test('a request needs valid hosts', async (t) => {
+  const { send } = await start(t.context)
   for (const hosts of [undefined, [''], ['https://shop.test'], ['a.*.test'], ['*.192.0.2.1'], ['shop.test:443']])
     t.regex(problemOf(t, await send('POST', path, { hosts }), 422, 'invalid-certificate').detail, /\/hosts/)
-  problemOf(t, await send('POST', path, settings), 409, 'not-supported')
 })
 
 withOpenssl('a backup restores a pending request with its key, unless it has been completed', async (t) => {

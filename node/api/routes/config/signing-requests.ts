@@ -4,7 +4,7 @@ import { type Static, Type } from 'typebox'
 import { apiMessages } from '../../../../messages/en/api.ts'
 import { certificatesMessages } from '../../../../messages/en/certificates.ts'
 import { coded, type Message, messageAt } from '../../../../messages/message.ts'
-import { type RecordWrite, signingRequestsLevel } from '../../../state/records.ts'
+import type { RecordWrite } from '../../../state/records.ts'
 import { Refused } from '../../../traffic/certificates/parts.ts'
 import { SigningRequest } from '../../../traffic/certificates/schemas.ts'
 import { sealerOf } from '../../../traffic/certificates/seal.ts'
@@ -159,7 +159,7 @@ async function commit(
   detail: Message,
 ): Promise<boolean> {
   const action = write.value === null ? 'certificate.request-remove' : 'certificate.request'
-  const entry = { kind: 'audit', level: signingRequestsLevel, action, ...coded('detail', detail) } as const
+  const entry = { kind: 'audit', action, ...coded('detail', detail) } as const
   if ((await submitAsCaller(reply, context, entry)) === undefined) return false
   const result = await writeSigningRequest(reply.request, context, write)
   if (!result.ok) refused(reply, result.refusal)

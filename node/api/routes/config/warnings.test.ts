@@ -53,13 +53,11 @@ test('a stored revision opens with warnings, and only administrators get those a
   t.deepEqual(await warnedFields(t.context, 'viewer', '/config/revisions/2'), [path])
 })
 
-test('a {SHA} hash is accepted with a warning, once all nodes can check it', async (t) => {
+test('a {SHA} hash is accepted with a warning', async (t) => {
   const body = withUser({ passwordHash: '{SHA}W6ph5Mm5Pz8GgiULbPgzG37mj9g=' })
   const token = await t.context.token('administrator')
   const validate = async () => (await call(t.context.api, 'POST', '/config/validate', { token, body })).body
   const fields = [{ field: '/authProviders/basic/0/users/0/passwordHash' }]
-  await raiseLevel(t.context, 5)
-  t.like(await validate(), { valid: false, problems: fields })
   await raiseLevel(t.context, commandLevel)
   t.like(await validate(), { valid: true, warnings: fields })
 })

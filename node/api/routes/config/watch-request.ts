@@ -2,11 +2,10 @@
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import type { Static } from 'typebox'
 import { apiMessages } from '../../../../messages/en/api.ts'
-import { clusterMessages } from '../../../../messages/en/cluster.ts'
 import { watchMessages } from '../../../../messages/en/watch.ts'
 import type { Message } from '../../../../messages/message.ts'
 import { formatDuration, parseDuration } from '../../../config/values/duration.ts'
-import { isOpen, watchLevel, watchLimits, type WatchStart } from '../../../state/watches.ts'
+import { isOpen, watchLimits, type WatchStart } from '../../../state/watches.ts'
 import { WatchService } from '../../../changes/guarded-apply/service.ts'
 import { identityOfRequest } from '../../auth/guard.ts'
 import { fieldProblem } from '../../contract/coded.ts'
@@ -23,7 +22,7 @@ export async function watchOfRequest(
   reply: FastifyReply,
   context: NodeContext,
   { active, document, outlook, intendedRefusals }: ChangePlan,
-): Promise<{ readonly level?: number; readonly watch?: WatchStart } | undefined> {
+): Promise<{ readonly watch?: WatchStart } | undefined> {
   const { guard, confirmWithin, acceptRefusals } = request.query as Static<typeof ChangeQuery>
   const refuse = (field: string, cause: Message): undefined =>
     void problem(reply, 'invalid-request', apiMessages.unchanged({ cause }), {
@@ -40,13 +39,6 @@ export async function watchOfRequest(
   }
   const [guardMs, confirmWithinMs] = [msOf(guard), msOf(confirmWithin)]
   if (confirmWithinMs > 0 && guardMs > confirmWithinMs) return refuse('guard', watchMessages.guardTooLong())
-  const { level } = context.state()
-  if (level < watchLevel)
-    return void problem(
-      reply,
-      'not-supported',
-      apiMessages.unchanged({ cause: clusterMessages.upgradeUnfinished({ level }) }),
-    )
   const total = context.state().watches.filter(isOpen).length
   if (total >= watchLimits.open / 2 && !hasRole(identityOfRequest(request), 'operator'))
     return refuse(guard === undefined ? 'confirmWithin' : 'guard', grantMessages.tooManyWatches({ total }))
@@ -55,5 +47,5 @@ export async function watchOfRequest(
   const expectations = outlook && { outlook, acceptance: acceptRefusals ?? 'none' }
   const plan =
     guardMs === 0 ? '' : await context.services.get(WatchService).plan(active, document, expectations, intendedRefusals)
-  return { level: watchLevel, watch: { guardMs, confirmWithinMs, role, plan } }
+  return { watch: { guardMs, confirmWithinMs, role, plan } }
 }

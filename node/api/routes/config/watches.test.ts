@@ -4,7 +4,7 @@ import type { Terminal } from '../../../cli/core/terminal.ts'
 import type { ConfigurationDocument } from '../../../config/schema/document.ts'
 import { ClusterState } from '../../../state/machine/state.ts'
 import type { UserRole } from '../../../state/types.ts'
-import { watchLevel, watchLimits } from '../../../state/watches.ts'
+import { watchLimits } from '../../../state/watches.ts'
 import { WatchService } from '../../../changes/guarded-apply/service.ts'
 import { call, document, pool, problemOf, putConfig, test, type World } from '../../testing/api.ts'
 import { WatchRunner } from '../../../changes/watch-runner.ts'
@@ -24,9 +24,7 @@ const syslog: Edit = (next) =>
 const memberOf = ({ node }: World) => node.state().document.pools[0]!.members[0]
 
 /** Makes revision 2. */
-async function prepare(world: World, level = watchLevel): Promise<World> {
-  const support = ['n1', 'n2', 'w'].map((id) => ({ id, commandLevel: level, version: '' }))
-  await world.node.submit({ kind: 'raise-level', actor, to: level, support })
+async function prepare(world: World): Promise<World> {
   await putConfig(world, document, '"1"')
   return world
 }
@@ -44,7 +42,7 @@ function change(world: World, edit: Edit, query = '', role?: UserRole) {
 
 /** A new leader takes over after this much of the watch has passed. */
 async function elapse({ node }: World, revision: number, elapsedMs: number): Promise<void> {
-  await node.submit({ kind: 'watch-progress', level: watchLevel, actor, revision, elapsedMs })
+  await node.submit({ kind: 'watch-progress', actor, revision, elapsedMs })
   await new WatchRunner(node, () => undefined).tick()
 }
 
@@ -97,9 +95,7 @@ test("an operator can neither revert nor confirm an administrator's section, but
 })
 
 test('a change is refused if its watch cannot run, and a refused change starts no watch', async (t) => {
-  const world = await prepare(t.context, watchLevel - 1)
-  problemOf(t, await change(world, port(81), 'guard=2m'), 409, 'not-supported')
-  await prepare(world)
+  const world = await prepare(t.context)
   for (const query of ['guard=', 'guard=9s', 'guard=2', 'confirmWithin=2h', 'guard=5m&confirmWithin=1m'])
     problemOf(t, await change(world, port(81), query), 400, 'invalid-request')
   for (const path of ['/config/rollback?', `/config/schedules?dueEpochMs=${Date.now() + 3600_000}&`])
@@ -141,15 +137,7 @@ test('a rollback that is committed after the confirmation is refused', async (t)
   await change(world, port(81), 'confirmWithin=5m')
   for (const attempt of ['first', 'repeated'])
     t.like((await send(world, 'POST', '/config/watches/3/confirm')).body, { state: 'confirmed' }, attempt)
-  const rollback = {
-    level: watchLevel,
-    actor,
-    expectRevision: 3,
-    document: before,
-    comment: '',
-    endsWatch: 3,
-    reason: '',
-  }
+  const rollback = { actor, expectRevision: 3, document: before, comment: '', endsWatch: 3, reason: '' }
   t.like(await world.node.submit({ kind: 'config-apply', ...rollback }), {
     outcome: { code: 'not-found', revision: 3 },
   })

@@ -4,7 +4,7 @@ import { Type } from 'typebox'
 import { apiMessages } from '../../../../messages/en/api.ts'
 import { watchMessages } from '../../../../messages/en/watch.ts'
 import { coded } from '../../../../messages/message.ts'
-import { watchLevel, type Watch } from '../../../state/watches.ts'
+import type { Watch } from '../../../state/watches.ts'
 import { WatchService } from '../../../changes/guarded-apply/service.ts'
 import { actorOf, identityOfRequest } from '../../auth/guard.ts'
 import { problem } from '../../contract/problems.ts'
@@ -83,7 +83,6 @@ export function watchRoutes(app: FastifyInstance, { context }: RouteOptions): vo
       const reason = coded('reason', watchMessages.confirmed({ name: actorOf(request, context).name }))
       const outcome = await submitAsCaller(reply, context, {
         kind: 'watch-end',
-        level: watchLevel,
         revision,
         outcome: 'confirmed',
         ...reason,
@@ -107,7 +106,7 @@ export function watchRoutes(app: FastifyInstance, { context }: RouteOptions): vo
       if (watch === undefined) return problem(reply, 'not-found', watchMessages.none({ revision }))
       if (!isAuthorOrOperator(reply, watch)) return reply
       if (!hasRole(identityOfRequest(reply.request), 'operator') && !(await mayMake(reply, watch))) return reply
-      const outcome = await submitAsCaller(reply, context, { kind: 'watch-dismiss', level: watchLevel, revision })
+      const outcome = await submitAsCaller(reply, context, { kind: 'watch-dismiss', revision })
       return outcome === undefined ? reply : viewOf({ ...watch, alarm: false })
     },
   )

@@ -195,13 +195,3 @@ test('a manager survives an edit, an undone removal and a snapshot, and can be a
   t.deepEqual(Object.fromEntries(restored.managers), { 'pools/web': 'git', 'pools/web/members/a': 'git' })
   t.is(restored.findRevision(4)!.manager, 'terraform')
 })
-
-test('before the upgrade is finished, a change with a manager is applied and records none', async (t) => {
-  const { api, node } = t.context
-  const headers = { ...from(1), 'haechi-manager': 'terraform' }
-  t.is(
-    (await call(api, 'PUT', '/pools/a', { body: {}, headers, token: await t.context.token('operator') })).status,
-    200,
-  )
-  t.is(node.state().managers.size, 0)
-})

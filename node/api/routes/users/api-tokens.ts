@@ -3,7 +3,7 @@ import type { FastifyInstance } from 'fastify'
 import { discoveryMessages } from '../../../../messages/en/discovery.ts'
 import { usersMessages } from '../../../../messages/en/users.ts'
 import type { Message } from '../../../../messages/message.ts'
-import { apiTokenLevel, expiryOf, poolTokenLevel, usesSingleSignOn } from '../../../state/accounts/api-tokens.ts'
+import { expiryOf, usesSingleSignOn } from '../../../state/accounts/api-tokens.ts'
 import type { StoredApiToken } from '../../../state/types.ts'
 import { hasRole } from '../../../changes/authorization/principal.ts'
 import { makeApiToken } from '../../auth/api-token.ts'
@@ -138,8 +138,7 @@ export function apiTokenRoutes(app: FastifyInstance, { context, apiTokens }: Rou
         expiresEpochMs,
       }
       const actor = actorOf(request, context)
-      const level = pool === undefined ? apiTokenLevel : poolTokenLevel
-      if ((await submit(context, { kind: 'api-token-create', level, actor, token: content }, reply)) === undefined)
+      if ((await submit(context, { kind: 'api-token-create', actor, token: content }, reply)) === undefined)
         return reply
       const made = context.state().apiToken(id) ?? {
         ...content,
@@ -170,11 +169,7 @@ export function apiTokenRoutes(app: FastifyInstance, { context, apiTokens }: Rou
       const isLimited = !hasRole({ role }, token.role) || (role === 'viewer' && (grants?.().length ?? 0) > 0)
       if (caller !== undefined && caller.id !== token.id && isLimited)
         return problem(reply, 'forbidden', grantMessages.cannotRevoke({ name: token.name }))
-      const outcome = await submitAsCaller(reply, context, {
-        kind: 'api-token-revoke',
-        level: apiTokenLevel,
-        token: token.id,
-      })
+      const outcome = await submitAsCaller(reply, context, { kind: 'api-token-revoke', token: token.id })
       return outcome === undefined ? reply : reply.code(204).send()
     },
   )

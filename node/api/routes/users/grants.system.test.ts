@@ -2,7 +2,7 @@
 import type { Terminal } from '../../../cli/core/terminal.ts'
 import { runCli } from '../../../cli/program.ts'
 import { ClusterState } from '../../../state/machine/state.ts'
-import { watchLevel, watchLimits } from '../../../state/watches.ts'
+import { watchLimits } from '../../../state/watches.ts'
 import { pool, problemOf, test } from '../../testing/api.ts'
 import { passwords } from '../../testing/node.ts'
 import { type Edit, poolIn, prepareTeam, raiseWeight, routeIn, shiftCanary } from '../../testing/team.ts'
@@ -168,7 +168,7 @@ test("a team's watched change is rolled back after a revocation, and operators k
   t.deepEqual([await watched(team), await watched(admin)], [400, 200])
   t.is((await team.send('POST', `/config/watches/${state.revision}/confirm`)).status, 403)
   await admin.send('DELETE', '/grants/shop')
-  await node.submit({ kind: 'watch-progress', level: watchLevel, actor, revision: 3, elapsedMs: 60_000 })
+  await node.submit({ kind: 'watch-progress', actor, revision: 3, elapsedMs: 60_000 })
   await new WatchRunner(node, () => undefined).tick()
   t.is(routeIn(state.document, 'shop').pools![1]!.weight, 50)
 })
@@ -197,13 +197,6 @@ test('a grant that cannot work is refused or gets a warning', async (t) => {
   })
   const confined = await newToken('users', { role: 'administrator', topics: ['users'] })
   t.is((await confined.send('PUT', '/grants/own', { rights: ['members'], pools: ['web'] })).status, 403)
-})
-
-test('no grant is proposed before the upgrade is finished', async (t) => {
-  const { grant, team } = await prepareTeam(t.context, 6)
-  problemOf(t, await grant(), 409, 'not-supported')
-  t.false(t.context.node.commands.some(({ kind }) => kind === 'grant-put'))
-  t.is(await team.weigh('shop'), 403)
 })
 
 test('the CLI manages a grant, and a team weights a member and undoes it', async (t) => {

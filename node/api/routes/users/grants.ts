@@ -1,14 +1,12 @@
 /** Routes that manage the grants of application teams. `changes/authorization` enforces them. */
 import type { FastifyInstance } from 'fastify'
 import { Type } from 'typebox'
-import { apiMessages } from '../../../../messages/en/api.ts'
-import { clusterMessages } from '../../../../messages/en/cluster.ts'
 import { verbatim } from '../../../../messages/en/common.ts'
 import { messageAt } from '../../../../messages/message.ts'
 import { inSlices } from '../../../base/slices/slices.ts'
 import { mapSteps } from '../../../base/slices/steps.ts'
 import { scopeOf } from '../../../changes/authorization/grant-scope.ts'
-import { allRights, grantsLevel } from '../../../state/accounts/grants.ts'
+import { allRights } from '../../../state/accounts/grants.ts'
 import type { Grant, GrantContent } from '../../../state/types.ts'
 import { identityOfRequest } from '../../auth/guard.ts'
 import { problem } from '../../contract/problems.ts'
@@ -67,13 +65,6 @@ export function grantRoutes(app: FastifyInstance, { context }: RouteOptions): vo
       response: { 200: GrantView },
     },
     async ({ params: { name }, body }, reply) => {
-      const { level } = context.state()
-      if (level < grantsLevel)
-        return problem(
-          reply,
-          'not-supported',
-          apiMessages.unchanged({ cause: clusterMessages.upgradeUnfinished({ level }) }),
-        )
       const grant: GrantContent = {
         name,
         rights: [...new Set(body.rights)],
@@ -86,7 +77,7 @@ export function grantRoutes(app: FastifyInstance, { context }: RouteOptions): vo
       const problems = grantProblems(grant, context.state()).slice(0, 100)
       if (problems[0] !== undefined)
         return problem(reply, 'invalid-request', verbatim(messageAt(problems[0], 'message')), { problems })
-      const outcome = await submitAsCaller(reply, context, { kind: 'grant-put', level: grantsLevel, grant })
+      const outcome = await submitAsCaller(reply, context, { kind: 'grant-put', grant })
       return outcome === undefined ? reply : viewOf({ ...grant, removedPools: [] })
     },
   )
@@ -101,7 +92,7 @@ export function grantRoutes(app: FastifyInstance, { context }: RouteOptions): vo
       response: { 204: { type: 'null' } },
     },
     async ({ params: { name } }, reply) => {
-      const outcome = await submitAsCaller(reply, context, { kind: 'grant-delete', level: grantsLevel, name })
+      const outcome = await submitAsCaller(reply, context, { kind: 'grant-delete', name })
       return outcome === undefined ? reply : reply.code(204).send()
     },
   )

@@ -7,7 +7,6 @@ import type { FastifyReply, FastifyRequest } from 'fastify'
 import { usersMessages } from '../../../../messages/en/users.ts'
 import { coded, type Message } from '../../../../messages/message.ts'
 import { sealerOf } from '../../../traffic/certificates/seal.ts'
-import { providerLevel } from '../../../state/encoding/command.ts'
 import { providerVersion } from '../../../state/accounts/provider.ts'
 import { submitAsCaller } from '../../core/change.ts'
 import type { NodeContext } from '../../core/context.ts'
@@ -124,7 +123,6 @@ function addPutRoute(routes: Routes, context: NodeContext, configured: Configure
       ])
       const outcome = await submitAsCaller(reply, context, {
         kind: 'provider-put',
-        level: providerLevel,
         provider,
         expect,
         ...coded('summary', summary),
@@ -156,7 +154,6 @@ function addDeleteRoute(routes: Routes, context: NodeContext, { settings }: Conf
       const summary = lines([auditMessages.providerRemoved(), ...changesOf(stored, undefined)])
       const outcome = await submitAsCaller(reply, context, {
         kind: 'provider-put',
-        level: providerLevel,
         provider: null,
         expect,
         ...coded('summary', summary),

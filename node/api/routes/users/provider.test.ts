@@ -3,7 +3,6 @@ import { generateKeyPairSync } from 'node:crypto'
 import { existsSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { chromium } from 'playwright-core'
-import { commandLevel } from '../../../state/level.ts'
 import { makeApiToken } from '../../auth/api-token.ts'
 import { userNameOf, roleOf } from '../../auth/provider-claims.ts'
 import { isIssuer } from '../../auth/provider-client.ts'
@@ -29,22 +28,12 @@ const executablePath = '/usr/bin/chromium'
 const callback = '/api/v1/session/provider/callback'
 const kim = { sub: 'u-1', claims: { preferred_username: 'Kim', groups: ['staff', 'netops'] } }
 
-const olderLevel = 4
-const duringUpgrade = 'during an upgrade'
-
 test.beforeEach(async (t) => {
-  const { node, directory } = t.context
   writeFileSync(
-    join(directory, 'ca.key'),
+    join(t.context.directory, 'ca.key'),
     generateKeyPairSync('ec', { namedCurve: 'P-256' }).privateKey.export({ type: 'pkcs8', format: 'pem' }),
   )
-  await raiseLevel(node, t.title.includes(duringUpgrade) ? olderLevel : commandLevel)
 })
-
-async function raiseLevel(node: World['node'], to: number): Promise<void> {
-  const support = ['n1', 'n2', 'w'].map((id) => ({ id, commandLevel, version: '' }))
-  await node.submit({ kind: 'raise-level', actor: { name: 'system', from: '', node: 'n1' }, to, support })
-}
 
 const settingsFor = ({ issuer }: TestProvider, more: object = {}) => ({
   label: 'Example staff',
@@ -235,16 +224,11 @@ test('bug: a complete ID token is enough when userinfo responds with 401', async
   )
 })
 
-test(`bug: an address with an apostrophe signs in, but not ${duringUpgrade}`, async (t) => {
+test('bug: an address with an apostrophe signs in', async (t) => {
   const world = t.context
   const pat = { sub: 'u-5', claims: { preferred_username: "Pat.O'Brien@example.com", groups: ['netops'] } }
   const name = "pat.o'brien@example.com"
   await withProvider(world, async (provider) => {
-    t.is(world.node.state().level, olderLevel)
-    t.is(await signIn(world, provider, pat), '?refused=upgrade')
-    t.is(world.node.state().user(name), undefined)
-    t.is(await signIn(world, provider, kim), 'kim@sso: operator')
-    await raiseLevel(world.node, commandLevel)
     t.is(await signIn(world, provider, pat), `${name}: operator`)
     const token = await world.token('administrator')
     t.is((await call(world.api, 'DELETE', `/users/${encodeURIComponent(name)}`, { token })).status, 204)
@@ -307,7 +291,6 @@ test('bug: no token of a single sign-on user lasts indefinitely', async (t) => {
     const scope = { role: 'viewer', readOnly: false, topics: [], expiresEpochMs: 0 } as const
     await world.node.submit({
       kind: 'api-token-create',
-      level: commandLevel,
       actor: { name: 'local', from: '', node: world.node.selfId },
       token: { id, secretHash, owner: 'kim@sso', name: 'stored', ...scope },
     })

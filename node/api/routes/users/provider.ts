@@ -8,11 +8,10 @@ import { clusterMessages } from '../../../../messages/en/cluster.ts'
 import { usersMessages } from '../../../../messages/en/users.ts'
 import { textOf } from '../../../../messages/message.ts'
 import { sealerOf } from '../../../traffic/certificates/seal.ts'
-import { suspensionLevel } from '../../../state/encoding/command.ts'
 import type { StoredUser } from '../../../state/types.ts'
 import { clientAddress } from '../../auth/guard.ts'
 import { problem } from '../../contract/problems.ts'
-import { isRoleClaimOmitted, levelOfName, roleOf, userNameOf, valuesOf } from '../../auth/provider-claims.ts'
+import { isRoleClaimOmitted, roleOf, userNameOf, valuesOf } from '../../auth/provider-claims.ts'
 import { type PendingSignIn, ProviderClient, TokenFailure } from '../../auth/provider-client.ts'
 import { reasonOf } from '../../auth/provider-access.ts'
 import { ProviderWatch } from '../../auth/provider-watch.ts'
@@ -21,7 +20,7 @@ import { ProviderBeginQuery, ProviderOffer } from '../../contract/schemas/users.
 import { SessionStart } from './session.ts'
 import type { ProviderOffer as ProviderOfferType, ProviderSettings } from '../../contract/types.ts'
 import { same } from '../../../config/values/same.ts'
-import { grantedGroups, grantsLevel } from '../../../state/accounts/grants.ts'
+import { grantedGroups } from '../../../state/accounts/grants.ts'
 import { type ConfiguredProvider, configuredProvider, signInPath } from './provider-access.ts'
 import { addProviderSettingsRoutes } from './provider-settings.ts'
 
@@ -34,7 +33,7 @@ const overageAdvice =
   'the user is in too many groups (group overage): emit only the groups assigned to the application, or use app roles'
 
 /** Why a sign-in callback is refused. The sign-in page shows a text for each. */
-type Refusal = 'cancelled' | 'expired' | 'name' | 'role' | 'groups' | 'upgrade' | 'quorum' | 'failed'
+type Refusal = 'cancelled' | 'expired' | 'name' | 'role' | 'groups' | 'quorum' | 'failed'
 
 type Claims = Awaited<ReturnType<ProviderClient['finish']>>
 
@@ -185,8 +184,6 @@ async function signIn(
   const claimed = valuesOf(claims, provider.roleClaim)
   const { groups } = grantedGroups(context.accessState().grants, role, (group) => claimed.includes(group))
   if (user?.role !== role || user.suspended === true || !same(user.groups, groups)) {
-    const level = groups === undefined ? levelOfName(name) : grantsLevel
-    if (context.state().level < level) return refuse(log, reply, 'upgrade', `${name} needs haechi upgrade finish first`)
     if (request.isProvisional) return refuse(log, reply, 'quorum', clusterMessages.noLeader().text)
     const changed: StoredUser = {
       name,
@@ -199,7 +196,6 @@ async function signIn(
     }
     const result = await context.submit({
       kind: 'user-put',
-      level,
       actor: { name, from: address, node: context.selfId },
       user: changed,
     })
@@ -221,10 +217,9 @@ async function suspend(
 ): Promise<void> {
   const known = context.accessState().user(name)
   if (known?.external !== external || known.suspended === true) return
-  if (request.isProvisional || context.state().level < suspensionLevel) return
+  if (request.isProvisional) return
   await context.submit({
     kind: 'user-put',
-    level: known.groups === undefined ? suspensionLevel : grantsLevel,
     actor: { name, from: clientAddress(request), node: context.selfId },
     user: { ...known, suspended: true, generation: known.generation + 1 },
     expectGeneration: known.generation,

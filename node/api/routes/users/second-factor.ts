@@ -5,7 +5,6 @@ import { Secret, TOTP } from 'otpauth'
 import { usersMessages } from '../../../../messages/en/users.ts'
 import { coded } from '../../../../messages/message.ts'
 import { type SealedFor, sealerOf } from '../../../traffic/certificates/seal.ts'
-import { secondFactorLevel } from '../../../state/accounts/second-factors.ts'
 import type { StoredSecondFactor } from '../../../state/types.ts'
 import { submitAsCaller } from '../../core/change.ts'
 import type { NodeContext } from '../../core/context.ts'
@@ -113,11 +112,7 @@ export function secondFactorRoutes(app: FastifyInstance, options: RouteOptions):
         usedStep: TOTP.counter({ period: periodS, timestamp: nowEpochMs }) + delta,
         sinceEpochMs: nowEpochMs,
       }
-      const outcome = await submitAsCaller(reply, context, {
-        kind: 'second-factor-put',
-        level: secondFactorLevel,
-        factor,
-      })
+      const outcome = await submitAsCaller(reply, context, { kind: 'second-factor-put', factor })
       return outcome === undefined ? reply : { recoveryCodes: codes }
     },
   )
@@ -134,11 +129,7 @@ export function secondFactorRoutes(app: FastifyInstance, options: RouteOptions):
     async (request, reply) => {
       const user = await confirmedUser(options, request, reply, request.body.password)
       if (user === undefined) return reply
-      const outcome = await submitAsCaller(reply, context, {
-        kind: 'second-factor-remove',
-        level: secondFactorLevel,
-        user: user.name,
-      })
+      const outcome = await submitAsCaller(reply, context, { kind: 'second-factor-remove', user: user.name })
       return outcome === undefined ? reply : reply.code(204).send()
     },
   )
@@ -158,11 +149,7 @@ export function secondFactorRoutes(app: FastifyInstance, options: RouteOptions):
       const known = context.state().user(request.params.name)
       const why = known && untouchable(request, known)
       if (why !== undefined) return problem(reply, 'forbidden', why)
-      const outcome = await submitAsCaller(reply, context, {
-        kind: 'second-factor-remove',
-        level: secondFactorLevel,
-        user: request.params.name,
-      })
+      const outcome = await submitAsCaller(reply, context, { kind: 'second-factor-remove', user: request.params.name })
       return outcome === undefined ? reply : reply.code(204).send()
     },
   )

@@ -7,7 +7,6 @@ import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
 import { usersMessages } from '../../../../messages/en/users.ts'
 import { coded } from '../../../../messages/message.ts'
 import type { SignInResult } from '../../../services/accounts.ts'
-import { providerLevel } from '../../../state/encoding/command.ts'
 import type { StoredUser } from '../../../state/types.ts'
 import { submitAsCaller } from '../../core/change.ts'
 import { type PasswordCheck, passwordCheckOf } from '../../auth/external-accounts.ts'
@@ -220,7 +219,7 @@ function addPasswordRoute(routes: Routes, options: RouteOptions): void {
       const changed: StoredUser = { ...user, passwordHash, mustChangePassword: false, generation: user.generation + 1 }
       const outcome = await submitAsCaller(reply, context, {
         kind: 'user-put',
-        ...(context.state().level < providerLevel ? {} : { level: providerLevel, expectGeneration: user.generation }),
+        expectGeneration: user.generation,
         user: changed,
       })
       if (outcome === undefined) return reply

@@ -2,7 +2,6 @@
 import type { FastifyInstance } from 'fastify'
 import { Type } from 'typebox'
 import { usersMessages } from '../../../../messages/en/users.ts'
-import { newUserLevel, providerLevel, suspensionLevel } from '../../../state/encoding/command.ts'
 import type { StoredUser } from '../../../state/types.ts'
 import { submitAsCaller } from '../../core/change.ts'
 import { beyondTopics, untouchable } from '../../auth/guard.ts'
@@ -12,7 +11,6 @@ import { type RouteOptions, routesOf } from '../../core/route-kit.ts'
 import { UserBody, userNamePattern, UserParameter, UserView } from '../../contract/schemas/users.ts'
 import { checked } from './session.ts'
 import type { UserView as UserViewType } from '../../contract/types.ts'
-import { grantsLevel } from '../../../state/accounts/grants.ts'
 
 /** Names that the audit log gives to something other than a user. */
 const reservedNames: ReadonlySet<string> = new Set(['local', 'system', 'unknown', 'join-token'])
@@ -99,9 +97,8 @@ export function userRoutes(app: FastifyInstance, options: RouteOptions): void {
       }
       const outcome = await submitAsCaller(reply, context, {
         kind: 'user-put',
-        ...expectation(known, context.state().level),
-        ...(user.suspended && { level: suspensionLevel }),
-        ...(user.groups && { level: grantsLevel }),
+        // Clients need no If-Match, because a request changes only the fields that it names.
+        ...(known === undefined ? { expectNone: true } : { expectGeneration: known.generation }),
         user,
       })
       if (outcome === undefined) return reply
@@ -127,17 +124,4 @@ export function userRoutes(app: FastifyInstance, options: RouteOptions): void {
       return outcome === undefined ? reply : reply.code(204).send()
     },
   )
-}
-
-/**
- * The preconditions of a `user-put` command, as far as the cluster's command level supports them. Clients need no
- * If-Match, because a request changes only the fields that it names.
- */
-function expectation(
-  known: StoredUser | undefined,
-  level: number,
-): { readonly level?: number; readonly expectGeneration?: number; readonly expectNone?: true } {
-  if (known !== undefined)
-    return level < providerLevel ? {} : { level: providerLevel, expectGeneration: known.generation }
-  return level < newUserLevel ? {} : { level: newUserLevel, expectNone: true }
 }

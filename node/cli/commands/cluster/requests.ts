@@ -40,9 +40,7 @@ function topText(terminal: Terminal, view: TopRequestsView): string {
     const cells = rows.map((row) => row.map((cell) => printable(cell) || '-'))
     return rows.length === 0 ? '' : `\n${table(terminal, headings, cells)}`
   }
-  // An older node sends no refusals.
-  const { refusals = [], refusedClients = [], nodesWithoutRefusals = [] }: Partial<TopRequestsView> = view
-  const refusal = (row: (typeof refusals)[number]): string[] => [
+  const refusal = (row: TopRequestsView['refusals'][number]): string[] => [
     about(row.refused),
     String(row.status || ''),
     row.cause,
@@ -63,17 +61,16 @@ function topText(terminal: Terminal, view: TopRequestsView): string {
       ['>ERRORS', 'STATUS', 'ERROR CODE', 'LISTENER', 'POOL/MEMBER'],
       view.failures.map((row) => [about(row.errors), String(row.status || ''), row.error, row.listener, target(row)]),
     ),
-    list(['>REFUSED', 'STATUS', 'CAUSE', 'LISTENER'], refusals.map(refusal)),
+    list(['>REFUSED', 'STATUS', 'CAUSE', 'LISTENER'], view.refusals.map(refusal)),
     list(
       ['>REFUSED', 'STATUS', 'CAUSE', 'LISTENER', 'CLIENT'],
-      refusedClients.map((row) => [...refusal(row), row.client]),
+      view.refusedClients.map((row) => [...refusal(row), row.client]),
     ),
-    ...nodesWithoutRefusals.map((node) => `Node ${printable(node)} runs an older version, and counts no refusals.\n`),
   ].join('')
 }
 
 function missingText(nodes: readonly string[]): string {
-  return nodes.length === 0 ? '' : `Not included (unreachable or an older version): ${printable(nodes.join(', '))}\n`
+  return nodes.length === 0 ? '' : `Not included (unreachable): ${printable(nodes.join(', '))}\n`
 }
 
 function target({ pool, member }: Pick<LiveRequest, 'pool' | 'member'>): string {

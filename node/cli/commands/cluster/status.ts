@@ -283,7 +283,7 @@ function lostLines(terminal: Terminal, { nodes }: ClusterOverview): string[] {
   return sentences.length === 0 ? [] : [paint(terminal, 'red', printable(sentences.join(' ')))]
 }
 
-/** The traffic and redundancy lines. Older nodes report neither. */
+/** The traffic and redundancy lines. */
 function stateLines(terminal: Terminal, { state }: ClusterOverview): string[] {
   if (state === undefined) return []
   const gaps = printable(state.traffic.notChecked?.map(({ text }) => text).join('; ') ?? '')

@@ -135,8 +135,6 @@ interface RollbackOptions {
 async function rollBack(api: Connection, options: RollbackOptions, terminal: Terminal): Promise<UpdatesView> {
   const { allowInterruption, without } = options
   const { rollback, machines } = await api.call<UpdatesView>('GET', '/updates')
-  if (rollback === undefined)
-    throw new Failure('the release of this node has no rollback', exit.error, 'Ask an updated node, with --server.')
   // The reported target is that of all machines.
   const version = without === undefined && rollback.version !== '' ? rollback.version : undefined
   warnOfRestarts(terminal, machines, without)
@@ -147,9 +145,7 @@ async function rollBack(api: Connection, options: RollbackOptions, terminal: Ter
   }
   const body = { version, allowInterruption, without }
   const started = await api.call<UpdatesView>('POST', '/updates/rollback', { body })
-  const view = options.wait === true ? await ended(api, started, terminal) : started
-  // The older release may report the job as an update.
-  return { ...view, job: view.job && { ...view.job, rollback: true } }
+  return options.wait === true ? ended(api, started, terminal) : started
 }
 
 async function upload(api: Connection, file: string, terminal: Terminal): Promise<UpdateBundle> {

@@ -141,8 +141,7 @@ async function restore(
     users: options.users,
     replaceCertificates: options.replaceCertificates === true,
     comment: options.comment,
-    // Older nodes refuse the field.
-    ...(options.passive === true && { passive: true }),
+    passive: options.passive === true,
   }
   if (options.dryRun !== true) await latestConfig(api)
   const plan = await api.call<RestoreView>('POST', '/restore?dryRun=true', { body })

@@ -5,7 +5,7 @@ import { localTime, paint, printable, type Terminal } from '../../core/terminal.
 /** `isDry`: nothing was changed. */
 export function resultText(
   terminal: Terminal,
-  { certificate, warnings, lostHosts, endsEarlier, isFinal }: CertificateResult,
+  { certificate, warnings, lostHosts, endsEarlier }: CertificateResult,
   isDry = false,
 ): string {
   const { name, version, notAfterEpochMs } = certificate
@@ -22,11 +22,9 @@ export function resultText(
         `${isDry ? 'There would be' : 'There is'} no certificate for ${host} any more, which ${field} serves.`,
     ),
     ...(endsEarlier ? ['It expires earlier than the certificate that it replaces.'] : []),
-    ...(isFinal ? ['The previous version is not kept until you run haechi upgrade finish.'] : []),
     ...warnings,
   ]
   for (const note of notes) lines.push(`${paint(terminal, 'yellow', 'note:')} ${printable(note)}`)
-  if (!isDry && !isFinal && lostHosts.length > 0)
-    lines.push(`To restore the previous version: haechi certificate rollback ${name}`)
+  if (!isDry && lostHosts.length > 0) lines.push(`To restore the previous version: haechi certificate rollback ${name}`)
   return `${lines.join('\n')}\n`
 }

@@ -14,7 +14,7 @@ import type {
   ValidateResult,
 } from '../../../api/contract/types.ts'
 import { withoutManaged } from '../../../config/change/managed.ts'
-import { planOf, planWords } from '../../../config/change/plan.ts'
+import { planWords } from '../../../config/change/plan.ts'
 import type { ConfigurationDocument, Problem } from '../../../config/schema/document.ts'
 import { updateYaml } from '../../../config/change/yaml-update.ts'
 import { toYaml } from '../../../config/yaml/yaml.ts'
@@ -399,14 +399,7 @@ async function compare(
     warnings = [],
   } = await api.call<ValidateResult>('POST', '/config/validate?plan=true', { body: document, headers })
   if (!valid) throw invalid(locate(problems))
-  // Older nodes return no plan.
-  return {
-    changes,
-    effects,
-    replay,
-    warnings: locate(warnings),
-    plan: plan ?? planOf(current.document, document, `revision ${current.revision}`, 'new'),
-  }
+  return { changes, effects, replay, warnings: locate(warnings), plan: plan! }
 }
 
 function warn(terminal: Terminal, warnings: readonly FileProblem[] = []): void {

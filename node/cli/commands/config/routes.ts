@@ -235,8 +235,7 @@ function refusalText(
   return `But ${cause}. Test another client with --from.\n`
 }
 
-/** An older node sends no `filters`. */
-function filtersText(terminal: Terminal, { filters = [], client }: Partial<RouteTestView>, source: string): string {
+function filtersText(terminal: Terminal, { filters, client }: RouteTestView, source: string): string {
   if (filters.length === 0) return ''
   const rows = filters.map(({ name, scope, owner, settings, refuses }) => {
     const values = settings.map((one) => (one.name === '' ? one.value : `${one.name}: ${one.value}`)).join('; ')

@@ -10,13 +10,9 @@ export async function revisionToUndo(
   options: ManagerOptions,
   terminal: Terminal,
 ): Promise<number> {
-  const { revision, author, comment } = await api
-    .call<UndoTarget>('GET', '/config/undo', { headers: managerHeader(options) })
-    .catch((error: unknown) => {
-      // An older node lacks the route.
-      if (error instanceof Failure && error.problem === 'not-found' && options.manager === undefined) return current
-      throw error
-    })
+  const { revision, author, comment } = await api.call<UndoTarget>('GET', '/config/undo', {
+    headers: managerHeader(options),
+  })
   // Undoing an automatic rollback would bring the failed change back.
   if (author === 'system')
     throw new Failure(

@@ -12,7 +12,7 @@ import {
 } from '../../../operations/system/saved-settings.ts'
 import type { Outcome } from '../../../operations/system/task.ts'
 import type { ClusterServiceContext } from '../../../services/context.ts'
-import { fullRestoreLevel, recordLimits, type RecordWrite } from '../../../state/records.ts'
+import { recordLimits, type RecordWrite } from '../../../state/records.ts'
 
 /** Finds changes that were made at a machine. Each request starts its agent, so they are rare. */
 const everyMs = 15 * 60_000
@@ -43,7 +43,7 @@ export class SettingsCollector {
 
   everySecond(): void {
     const { cluster } = this.#context
-    if (!cluster.isLeader('even-if-passive') || cluster.state().level < fullRestoreLevel) return
+    if (!cluster.isLeader('even-if-passive')) return
     for (const machine of this.#members)
       if ((this.#dueMs.get(machine) ?? 0) <= performance.now()) void this.#collect(machine, [])
   }
@@ -93,16 +93,9 @@ export class SettingsCollector {
 
   async #store(record: RecordWrite): Promise<boolean> {
     const { cluster } = this.#context
-    if (cluster.state().level < fullRestoreLevel) return false
     const former = savedMachines(cluster.state()).filter(({ inUse }) => !inUse)
     const writes = [...former.slice(maxFormer, recordLimits.writes).map(({ id }) => ({ key: id, value: null })), record]
-    const result = await cluster.submit({
-      kind: 'records',
-      level: fullRestoreLevel,
-      actor: cluster.systemActor,
-      table: 'machines',
-      writes,
-    })
+    const result = await cluster.submit({ kind: 'records', actor: cluster.systemActor, table: 'machines', writes })
     if (result.ok && result.outcome.code !== 'ok') throw new Error(result.outcome.detail)
     return result.ok
   }

@@ -13,7 +13,7 @@ export const lostGateway: Fault = {
   reason: faultsMessages.gatewayDown({ address, device: 'eth0' }),
 }
 
-/** `faults`: by node; null for an older release. */
+/** `faults`: by node; null for a node without a measurement. */
 export function comparisonOf(holder: string, faults: Readonly<Record<string, readonly Fault[] | null>>): Comparison {
   const nodes = Object.entries(faults).map(([id, list]) => {
     const kind = list?.find(({ probe }) => probe === address)?.kind

@@ -19,7 +19,6 @@ export const cluster: Translation<typeof clusterMessages> = {
   addressIsVip: '{{address}}은(는) 노드 사이를 이동하는 VIP입니다.',
   addressNotLocal: '이 장비의 네트워크 인터페이스에 {{address}} 주소가 없습니다. 먼저 추가하십시오.',
   addressUnusable: '{{address}}에서 수신할 수 없습니다: {{cause}}',
-  addressNeedsUpgrade: '주소를 변경하려면 먼저 haechi upgrade finish를 실행하십시오.',
   addressNeedsVoters: '{{node}}에 연결할 수 없거나 준비되지 않아 이 노드를 재시작하면 트래픽이 중단될 수 있습니다.',
   alreadyMember: '{{node}}은(는) 이미 클러스터에 있습니다.',
   tooManyMembers: '멤버가 이미 {{max}}대입니다.',

@@ -17,8 +17,6 @@ export const restore: Translation<typeof restoreMessages> = {
     '이 노드에서 원본 클러스터를 찾지 못했으므로 이 클러스터가 VIP, 알람, 백업을 즉시 넘겨받습니다. 원본이 아직 동작 중이면 패시브 복원(--passive)을 사용하십시오.',
   notTheOriginal:
     '이 클러스터에서 만든 백업이며, 패시브로 복원하면 트래픽이 중단됩니다. 새 클러스터에서 백업을 테스트하십시오.',
-  passiveNeedsUpgrade:
-    '{{cause}} 업그레이드 중에는 패시브 상태로 전환할 수 없습니다. `haechi upgrade finish`를 실행한 뒤 다시 복원하십시오.',
   stillInUse:
     '{{names}}에서 다른 장비가 응답합니다. 먼저 원본 클러스터를 종료하십시오. 원본 클러스터의 장비가 아니면 강제로 활성화(--force)하십시오.',
   needsActive:
