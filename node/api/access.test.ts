@@ -73,7 +73,7 @@ class Credentials {
       expiresEpochMs: 0,
       ...scope,
     }
-    const result = await this.#world.node.submit({ kind: 'api-token-create', level: 2, actor: system, token: content })
+    const result = await this.#world.node.submit({ kind: 'api-token-create', actor: system, token: content })
     if (!result.ok || result.outcome.code !== 'ok') throw new Error(JSON.stringify(result))
     return token
   }

@@ -7,7 +7,6 @@ import { type Message, coded, messageAt, textOf } from '../../messages/message.t
 import { loadSteps } from '../config/load.ts'
 import { atOnce } from '../base/slices/steps.ts'
 import type { Log } from '../observe/node-log/log.ts'
-import { scheduleLevel } from '../state/revisions/schedules.ts'
 import type { Schedule } from '../state/types.ts'
 import { administratorSections } from './authorization/administrator-sections.ts'
 import { hasRole, principalOfAuthor, type UserPrincipal } from './authorization/principal.ts'
@@ -50,11 +49,7 @@ export class Scheduler {
 
   async #end(schedule: Schedule, nowEpochMs: number): Promise<void> {
     const context = this.#context
-    const base = {
-      level: scheduleLevel,
-      actor: { name: 'system', from: '', node: context.selfId },
-      scheduleId: schedule.id,
-    } as const
+    const base = { actor: { name: 'system', from: '', node: context.selfId }, scheduleId: schedule.id } as const
     const subject = `the scheduled change ${schedule.id}`
     const refuse = async (reason: Message | string): Promise<void> => {
       const result = await context.submit({ ...base, kind: 'schedule-refuse', ...coded('reason', reason) })
@@ -112,7 +107,7 @@ function obstacleOf({ baseRevision: revision }: Schedule, refusal: Refusal): Obs
   return { reason: apiMessages.scheduleConflict({ revision, paths: refusal.conflicts.slice(0, 10) }) }
 }
 
-/** The message of a stored refusal. Below level 5 only the text is stored; it is matched to this file's reasons. */
+/** The message of a stored refusal. Release 0.1.0 stored only the text; it is matched to this file's reasons. */
 export function refusalOf({ refusal, refusalCoded, actor, baseRevision: revision }: Schedule): Message | string {
   if (refusalCoded !== undefined) return refusalCoded
   const reasons = [

@@ -62,7 +62,7 @@ export const noneText = (nouns: string, state: OverviewState | undefined): strin
     ? `The cluster is passive, and runs no ${nouns}. To see the stored ones: haechi config get\n`
     : `There are no ${nouns}.\n`
 
-/** Server errors per second. A node of an older version reports only the errors that it detected itself. */
+/** Server errors per second. Old points of the history have only the errors that Haechi detected itself. */
 export function errorsOf(row: { readonly errorsPerSecond: number; readonly serverErrorsPerSecond?: number }): number {
   return row.serverErrorsPerSecond ?? row.errorsPerSecond
 }

@@ -52,7 +52,7 @@ export interface UpdateRecord {
     readonly quorum: boolean
     readonly degraded: string
     readonly reachable: readonly string[]
-    /** The codes and parameters of `degraded`. Absent if a reason had no code, and in records up to db377591. */
+    /** The codes and parameters of `degraded`. Absent if a reason had no code, and in records up to 0.3.0. */
     readonly reasonKeys?: readonly string[]
   } | null
 }

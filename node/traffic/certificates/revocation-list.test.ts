@@ -4,7 +4,6 @@ import test, { type ExecutionContext } from 'ava'
 import { skipIf, whyNoPrograms } from '../../../vip/testing/prerequisites.ts'
 import { authorityWarnings } from './authority-warnings.ts'
 import { revocationPeriodOf } from './facts.ts'
-import { levelToStore } from './revocation-level.ts'
 import { revocationFaults } from './revocation-list.ts'
 import { Openssl, serialNumbers, type Issued } from './testing/openssl.ts'
 import { revocationCheckOf } from '../proxy/tls/revocation-check.ts'
@@ -64,15 +63,6 @@ withOpenssl('bug: an upload whose delta list needs a newer full list is refused'
     list([], '2.5.29.20=ASN1:INTEGER:9', `2.5.29.27=critical,ASN1:INTEGER:${base}`)
   t.regex(faults(full, delta(8)), /needs full CRL number 8 or later/)
   t.deepEqual([faults(full, delta(5)), faults(full, delta(4))], ['', ''])
-})
-
-withOpenssl('a delta list and a list above 256 KiB need command level 10', (t) => {
-  const { root, list } = setUp(t)
-  const full = list([])
-  const levels = [full, full + list([], '2.5.29.27=critical,ASN1:INTEGER:0'), list(serialNumbers(6000))].map(
-    (revocations) => levelToStore({ kind: 'authority', name: 'ca', certificates: root.pem, revocations }),
-  )
-  t.deepEqual(levels, [2, 10, 10])
 })
 
 withOpenssl('the list of step-ca covers its certificates that name no distribution point', (t) => {

@@ -31,7 +31,7 @@ import { appliancesOf, changeJob, chooseAppliances, refuseStranger, startJob } f
 /** The agent's status is cached, because polling by open consoles would keep the on-demand agent running. */
 const statusValidMs = 5000
 
-type AgentView = Omit<View, 'job' | 'machines'>
+type AgentView = Omit<View, 'job' | 'machines' | 'rollback'>
 
 interface UpdateStatus {
   /** The status of this machine's appliance agent. */

@@ -28,13 +28,7 @@ test('a restore beside its original runs nothing until it is activated, also aft
   const support = ['n1', 'n2', 'w'].map((id) => ({ id, commandLevel, version: '' }))
   await node.submit({ kind: 'raise-level', actor, to: commandLevel, support })
   const content = gzipSync(JSON.stringify({ document, certificates: [], users: [], secondFactors: [], provider: null }))
-  const file = await sealBackup(content, 'secret', {
-    madeBy: '0.1.0',
-    level: 7,
-    clusterId: 'other',
-    revision: 1,
-    atEpochMs: 1,
-  })
+  const file = await sealBackup(content, 'secret', { madeBy: '0.1.0', clusterId: 'other', revision: 1, atEpochMs: 1 })
   const token = await t.context.token('administrator')
   const post = async (path, body) =>
     (await call(api, 'POST', path, { body, token, headers: { 'if-match': '"1"' } })).body

@@ -79,7 +79,7 @@ test('bug: a restore prefers the active member of the backup, unless the cluster
   const actor = { name: 'system', from: '', node: 'n1' }
   const choose = (key: string, active?: string) => {
     const value = active === undefined ? null : JSON.stringify({ active, sinceEpochMs: 1 })
-    return node.submit({ kind: 'records', level: 7, actor, table: 'active-members', writes: [{ key, value }] })
+    return node.submit({ kind: 'records', actor, table: 'active-members', writes: [{ key, value }] })
   }
   const selection = () => selectionsOf(node.state().records('active-members')).get('db')
   await choose('db', '192.0.2.2 3306')
@@ -97,7 +97,7 @@ test('bug: a restore prefers the active member of the backup, unless the cluster
     await choose(name)
   }
   const writes = [{ key: removedKey, value: JSON.stringify({ pools: [['db', '192.0.2.3 3306']] }) }]
-  await node.submit({ kind: 'records', level: 7, actor, table: 'active-members', writes })
+  await node.submit({ kind: 'records', actor, table: 'active-members', writes })
   await restores('kept')
   t.is(selection(), undefined)
   writeFileSync(join(world.directory, 'b'), Buffer.from(body.backup, 'base64'))
@@ -146,12 +146,7 @@ test('a restore brings back the managers of objects', async (t) => {
   const { node } = world
   await ready(node)
   await putConfig(world, { haechi: 1, pools: [pool] }, '"1"', 'administrator')
-  const release = {
-    kind: 'managers-put',
-    level: 7,
-    actor: { name: 'system', from: '', node: 'n1' },
-    objects: ['pools/web'],
-  }
+  const release = { kind: 'managers-put', actor: { name: 'system', from: '', node: 'n1' }, objects: ['pools/web'] }
   await node.submit({ ...release, manager: 'terraform' })
   const { file } = await backupOf(world)
   await node.submit(release)
@@ -427,11 +422,11 @@ const restore = async ({ api, token, node }: World, file: Buffer, query = ''): P
 const schedule = (node: TestNode, scheduleId: string, inMs: number, actor = local) => {
   const { document, revision: expectRevision } = node.state()
   const change = { document: { ...document, pools: [{ ...pool, name: scheduleId }] }, expectRevision, comment: '' }
-  return node.submit({ kind: 'schedule-put', level: 2, actor, scheduleId, dueEpochMs: Date.now() + inMs, ...change })
+  return node.submit({ kind: 'schedule-put', actor, scheduleId, dueEpochMs: Date.now() + inMs, ...change })
 }
 const cancelSchedules = async (node: TestNode): Promise<void> => {
   for (const { id } of node.state().schedules)
-    await node.submit({ kind: 'schedule-cancel', level: 2, actor: local, scheduleId: id })
+    await node.submit({ kind: 'schedule-cancel', actor: local, scheduleId: id })
 }
 
 test('bug: a restored schedule runs and keeps later changes, unless it is overdue, in conflict or without its author', async (t) => {
@@ -554,12 +549,11 @@ test('a restore whose first user, schedule or records are rejected changes nothi
   await ready(node)
   await schedule(node, 'taken', 600_000)
   const state = node.state()
-  await node.submit({ kind: 'records', level: 8, actor: local, table: 'monitors', writes: [{ key: 'a', value: '' }] })
+  await node.submit({ kind: 'records', actor: local, table: 'monitors', writes: [{ key: 'a', value: '' }] })
   const [before, writes] = [state.hash(), [{ key: 'a', value: '{}' }]]
   const monitors = Array.from({ length: 20_000 }, (_, at) => ({ key: String(at), value: '' }))
   const command = {
     kind: 'restore',
-    level: 8,
     actor: local,
     expectRevision: 1,
     document: { haechi: 1, pools: [pool] },

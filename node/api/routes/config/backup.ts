@@ -17,8 +17,6 @@ import { type Sealer, sealerOf } from '../../../traffic/certificates/seal.ts'
 import { inSlices } from '../../../base/slices/slices.ts'
 import { migrate } from '../../../config/format/migrate.ts'
 import { checkSteps } from '../../../config/validate.ts'
-import { certificateLevel } from '../../../state/certificates.ts'
-import { levelOfFile } from '../../../state/files.ts'
 import { FormatError } from '../../../state/codec/msgpack.ts'
 import { precondition, commitAsCaller, replacingCallerOf } from '../../core/change.ts'
 import { withUploads } from '../../core/uploads.ts'
@@ -29,7 +27,6 @@ import { problem } from '../../contract/problems.ts'
 import { type RouteOptions, routesOf } from '../../core/route-kit.ts'
 import { BackupBody, RestoreBody, RestoreQuery, RestoreView } from '../../contract/schemas/backup.ts'
 import type { RestoreView as RestoreViewType } from '../../contract/types.ts'
-import { fullRestoreLevel } from '../../../state/records.ts'
 import { planAdditions } from './restore-additions.ts'
 import { checkChange, planChange, type ChangePlan } from '../../../changes/plan.ts'
 import { planMode } from './activation.ts'
@@ -140,7 +137,7 @@ async function restore(request: RestoreRequest, reply: FastifyReply, { context }
   const content = users ? read.content : { ...read.content, users: [], grants: [], provider: null }
   const stored = await inSlices(checkSteps(migrate(content.document), state.document))
   if (!stored.ok) return invalid(reply, stored.problems)
-  const firstUser = state.level < fullRestoreLevel ? undefined : firstUserOf(content, state, sealer)
+  const firstUser = firstUserOf(content, state, sealer)
   const plan = planRestore(content.certificates, content.users, state, replaceCertificates, firstUser)
   const brought = plan.certificates.filter(({ action }) => action === 'added' || action === 'replaced')
   const newFiles = content.files.filter(({ name }) => state.files.get(name) === undefined)
@@ -192,7 +189,7 @@ async function restore(request: RestoreRequest, reply: FastifyReply, { context }
     revision: header.revision,
     time: new Date(header.atEpochMs).toISOString(),
   })
-  const common = { level: Math.max(state.level, certificateLevel), comment, ...coded('summary', summary) } as const
+  const common = { comment, ...coded('summary', summary) } as const
   const batches = batchesOf(certificates, Buffer.byteLength(JSON.stringify([document, additions.fields])))
   for (const batch of batches) {
     const unchanged = checkChange(context, { ...caller, source: 'stored', document: change.active })
@@ -205,7 +202,7 @@ async function restore(request: RestoreRequest, reply: FastifyReply, { context }
     commitAsCaller(reply, context, change, {
       kind: 'restore',
       ...common,
-      ...(uploads.length === 0 ? {} : { level: Math.max(common.level, ...newFiles.map(levelOfFile)), files: uploads }),
+      ...(uploads.length === 0 ? {} : { files: uploads }),
       certificates: batches.length === 0 ? certificates : [],
       users: [],
       secondFactors: [],

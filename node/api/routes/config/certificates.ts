@@ -29,7 +29,7 @@ import { jsonBody } from '../../../base/slices/json.ts'
 import { inSlices } from '../../../base/slices/slices.ts'
 import { mapSteps } from '../../../base/slices/steps.ts'
 import { stateLimits } from '../../../state/bounded.ts'
-import { largeListsLevel, sizeProblem } from '../../../state/certificates.ts'
+import { sizeProblem } from '../../../state/certificates.ts'
 import type { ClusterState } from '../../../state/machine/state.ts'
 import type { CertificateContent, StoredCertificate } from '../../../state/types.ts'
 import { administratorCertificates } from '../../../changes/authorization/administrator-references.ts'
@@ -210,7 +210,7 @@ export async function putCertificate(
   if (unfit !== undefined && known?.kind === 'key-pair' && !lacksClientAuth(known.chain))
     return faulty(reply, [fieldProblem(body.pkcs12 === undefined ? '/certificate' : '/pkcs12', unfit)])
   if (unfit !== undefined) warnings.push(unfit)
-  const misfit = sizeProblem(content, largeListsLevel)
+  const misfit = sizeProblem(content, context.state().level)
   if (misfit !== undefined) return faulty(reply, [fieldProblem('', apiMessages.cannotStore({ cause: misfit }))])
   const said = { ...codedList('warnings', warnings), ...(await effectsOf(known, content, context.state())) }
   if (request.query.dryRun === true) return planned(reply, known, content, said, context)

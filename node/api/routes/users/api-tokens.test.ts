@@ -176,10 +176,9 @@ test('a token stops working when it is revoked, expires or loses its owner, and 
   const { token, id } = await made(world, { name: 'old' }, 'viewer')
   t.is(await use(token), 200)
   const stored = node.state().apiToken(id)!
-  await node.submit({ kind: 'api-token-revoke', level: 2, actor: { name: 'system', from: '', node: 'n1' }, token: id })
+  await node.submit({ kind: 'api-token-revoke', actor: { name: 'system', from: '', node: 'n1' }, token: id })
   await node.submit({
     kind: 'api-token-create',
-    level: 2,
     actor: { name: 'system', from: '', node: 'n1' },
     token: { ...stored, expiresEpochMs: Date.now() - 1 },
   })
@@ -317,7 +316,7 @@ test('bug: a user who is removed while a new password is being hashed stays remo
   const olga = node.state().user('olga')!
   const actor = { name: 'anna', from: '', node: 'n1' }
   await node.submit({ kind: 'user-delete', actor, name: 'olga' })
-  const late = await node.submit({ kind: 'user-put', level: 2, actor, user: olga, expectGeneration: olga.generation })
+  const late = await node.submit({ kind: 'user-put', actor, user: olga, expectGeneration: olga.generation })
   t.true(late.ok && late.outcome.code === 'not-found', JSON.stringify(late))
   t.is(node.state().user('olga'), undefined)
 })

@@ -154,7 +154,7 @@ test('a follower that has not applied a revocation yet refuses the change and th
   for (const send of [() => team.weigh('shop'), purge]) {
     node.barrier = barrier
     t.is((await grant()).status, 200)
-    node.barrier = () => node.submit({ kind: 'grant-delete', level: 7, actor, name: 'shop' }).then(barrier)
+    node.barrier = () => node.submit({ kind: 'grant-delete', actor, name: 'shop' }).then(barrier)
     t.is(await send(), 403)
   }
 })

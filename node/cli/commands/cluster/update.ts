@@ -227,7 +227,7 @@ function statusText(terminal: Terminal, { job, machines, bundle, obstacle, rollb
           ? 'No release was uploaded.'
           : `Release ${printable(bundle.version)} was uploaded (${bytes(bundle.bytes)}, SHA-256 ${bundle.sha256}).`,
     )
-  if (job?.state !== 'running' && rollback?.version)
+  if (job?.state !== 'running' && rollback.version)
     lines.push(`To return to ${printable(rollback.version)}: haechi update rollback`)
   const failures = machines.flatMap(({ id, appliance }) =>
     appliance === null || appliance.failure === '' ? [] : [`${id} rolled back: ${printable(appliance.failure)}`],

@@ -189,7 +189,6 @@ function Release({ view }: { readonly view: UpdatesView }) {
 function Previous({ view: { rollback, machines } }: { readonly view: UpdatesView }) {
   const { t } = useTranslation()
   const [isAsked, setAsked] = useState(false)
-  if (rollback === undefined) return null
   const { version } = rollback
   const obstacle = rollback.obstacle === '' ? undefined : localize(rollback.obstacle, rollback.obstacleCoded)
   return (
