@@ -134,10 +134,9 @@ export const configMessages = defineMessages('config', {
   tooManyPrefixes: 'the ranges expand to more prefixes than the list can hold',
 
   // Encodings and pasted text.
-  utf32: 'the text is UTF-32; save it as UTF-8',
   notUtf8: 'the text is not UTF-8 but in another encoding, such as Windows-1252 or EUC-KR; save it as UTF-8',
   damagedUtf16: 'the text is damaged or truncated UTF-16; save it as UTF-8',
-  nulByte: 'found a NUL byte: the file is binary or mixes encodings; save it as UTF-8',
+  nulByte: 'found a NUL byte: the file is binary, is UTF-32 or mixes encodings; save it as UTF-8',
   invisibleSpace: 'found a no-break or invisible space; replace it with an ordinary space',
   tabIndentation: 'found a tab in the indentation; YAML is indented with spaces',
   codeFence: 'found a Markdown code fence; remove the lines of backticks',

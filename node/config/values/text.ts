@@ -1,4 +1,5 @@
 /** From the bytes of a file, as editors and shells save it, to text with LF line ends. Pure. */
+import { getBOMEncoding, legacyHookDecode } from '@exodus/bytes/encoding-lite.js'
 import { configMessages } from '../../../messages/en/config.ts'
 import { coded, type Coded, type Message } from '../../../messages/message.ts'
 
@@ -7,25 +8,23 @@ export type DecodedText =
   /** `line` and `column` are 1-based and name the first character that cannot be read. */
   | ({ readonly ok: false; readonly line: number; readonly column: number } & Coded<'message'>)
 
-type Encoding = 'utf-8' | 'utf-16le' | 'utf-16be' | 'utf-32'
+/** The encoding of a file without a byte order mark, as YAML 1.2 §5.2 defines it. */
+const defaultEncoding = ([first, second]: Uint8Array): string =>
+  first === 0 ? 'utf-16be' : second === 0 ? 'utf-16le' : 'utf-8'
 
-/**
- * Decodes UTF-8 or UTF-16, with or without a byte order mark, and turns CRLF and CR into LF. Legacy encodings cannot
- * be told from each other, so they are refused, not guessed. Never throws.
- */
+/** Decodes UTF-8 or UTF-16, and turns CRLF and CR into LF. Bytes of another encoding become U+FFFD. */
+export const textOfBytes = (bytes: Uint8Array): string => withLineFeeds(legacyHookDecode(bytes, defaultEncoding(bytes)))
+
+/** As `textOfBytes`, but other encodings are refused: they cannot be told from each other. Never throws. */
 export function decodeText(bytes: Uint8Array): DecodedText {
-  const encoding = encodingOf(bytes)
-  if (encoding === 'utf-32') return refusedAfter('', configMessages.utf32())
-  let text: string
-  try {
-    text = withLineFeeds(new TextDecoder(encoding, { fatal: true }).decode(bytes))
-  } catch {
-    const message = encoding === 'utf-8' ? configMessages.notUtf8() : configMessages.damagedUtf16()
-    return refusedAfter(withLineFeeds(validStart(bytes, encoding)), message)
-  }
+  const text = textOfBytes(bytes)
+  const encoding = getBOMEncoding(bytes) ?? defaultEncoding(bytes)
+  // A valid file can contain U+FFFD too.
+  const valid = text.includes('\ufffd') ? withLineFeeds(validStart(bytes, encoding)) : text
+  if (valid !== text)
+    return refusedAfter(valid, encoding === 'utf-8' ? configMessages.notUtf8() : configMessages.damagedUtf16())
   const zero = text.indexOf('\0')
-  if (zero < 0) return { ok: true, text }
-  return refusedAfter(text.slice(0, zero), configMessages.nulByte())
+  return zero < 0 ? { ok: true, text } : refusedAfter(text.slice(0, zero), configMessages.nulByte())
 }
 
 /** Turns CRLF and CR into LF, and drops byte order marks at the start of lines, where joined files have them. */
@@ -34,25 +33,16 @@ export function withLineFeeds(text: string): string {
   return text.replaceAll(/\r\n?/g, '\n').replaceAll(/^\ufeff+/gm, '')
 }
 
-/** By the byte order mark, else by the zero bytes of a first ASCII character (YAML 1.2 §5.2). */
-function encodingOf([first, second, third, fourth]: Uint8Array): Encoding {
-  if (first === 0 && second === 0) return (third === 0xfe || third === 0) && fourth !== 0 ? 'utf-32' : 'utf-8'
-  const littleEndian = (first === 0xff && second === 0xfe) || second === 0
-  if (littleEndian) return third === 0 && fourth === 0 ? 'utf-32' : 'utf-16le'
-  return (first === 0xfe && second === 0xff) || first === 0 ? 'utf-16be' : 'utf-8'
-}
-
 /** The text before the first invalid sequence. */
-function validStart(bytes: Uint8Array, encoding: Encoding): string {
+function validStart(bytes: Uint8Array, encoding: string): string {
   let text = ''
   let valid = 0
-  for (let invalid = bytes.length + 1; invalid - valid > 1;) {
-    const middle = (valid + invalid) >>> 1
+  for (let end = bytes.length, invalid = end + 1; end > valid; end = (valid + invalid) >>> 1) {
     try {
-      text = new TextDecoder(encoding, { fatal: true }).decode(bytes.subarray(0, middle), { stream: true })
-      valid = middle
+      text = new TextDecoder(encoding, { fatal: true }).decode(bytes.subarray(0, end), { stream: true })
+      valid = end
     } catch {
-      invalid = middle
+      invalid = end
     }
   }
   return text

@@ -1,6 +1,7 @@
 /** Streams the lines of a file that may be gzip-compressed or in UTF-16. Each character of a line is one byte. */
 import { pipeline } from 'node:stream'
 import { createGunzip } from 'node:zlib'
+import { getBOMEncoding } from '@exodus/bytes/encoding-lite.js'
 
 /** A longer line is cut to one byte more than this. */
 export const maxLineBytes: number = 64 * 1024
@@ -33,15 +34,15 @@ async function* decode(input: Chunks, mayBeGzip = true): AsyncGenerator<Buffer> 
     yield head
     yield* { [Symbol.asyncIterator]: () => iterator }
   }
-  const magic = head.toString('hex', 0, 2)
-  if (magic === '1f8b' && mayBeGzip) {
+  const encoding = getBOMEncoding(head)
+  if (head.toString('hex', 0, 2) === '1f8b' && mayBeGzip) {
     // Errors reach the reader through the last stream.
     yield* decode(
       pipeline(whole(), createGunzip(), () => undefined),
       false,
     )
-  } else if (magic === 'fffe' || magic === 'feff') {
-    const decoder = new TextDecoder(magic === 'fffe' ? 'utf-16le' : 'utf-16be')
+  } else if (encoding !== null && encoding !== 'utf-8') {
+    const decoder = new TextDecoder(encoding)
     for await (const chunk of whole()) yield Buffer.from(decoder.decode(chunk, { stream: true }))
   } else yield* whole()
 }

@@ -1,5 +1,6 @@
 /** The text of a map file, as editors and spreadsheets save it. */
 import { isAscii, isUtf8 } from 'node:buffer'
+import { getBOMEncoding } from '@exodus/bytes/encoding-lite.js'
 import { decoderOf } from '../../base/encodings/decoder.ts'
 import { problemLines, textOf } from '../../cli/core/config-files.ts'
 import { exit, Failure, printable } from '../../cli/core/terminal.ts'
@@ -33,7 +34,7 @@ export async function mapText(file: string, bytes: Buffer, encoding?: string): P
 }
 
 function isUnicode(bytes: Buffer, encoding: string): boolean {
-  if (/^(fffe|feff)/.test(bytes.toString('hex', 0, 2))) return true
+  if (getBOMEncoding(bytes) !== null) return true
   if (isAscii(bytes) || !isUtf8(bytes)) return false
   // In a double-byte encoding such as CP949, a short text can consist of valid two-byte sequences of UTF-8.
   return /125\d|8859|latin/i.test(encoding) || /[\u0800-\uffff]/.test(bytes.toString())

@@ -178,11 +178,12 @@ function nameCertificateOptions(error: unknown): never {
 
 const isNotFound = (error: unknown): boolean => error instanceof Failure && error.problem === 'not-found'
 
-async function readPage(file: string): Promise<string> {
+/** Throws `Failure`. */
+export async function readPage(file: string): Promise<string> {
   const bytes = await readFile(file).catch((error: Error) => {
     throw new Failure(`cannot read ${printable(file)}: ${error.message}`)
   })
-  const text = new TextDecoder().decode(bytes)
-  if (text.trim() === '' || text.includes('\uFFFD')) throw new Failure(`${printable(file)} is empty, or not in UTF-8`)
+  const text = (await import('../../cli/core/config-files.ts')).textOf(file, bytes)
+  if (text.trim() === '') throw new Failure(`${printable(file)} is empty`)
   return text
 }

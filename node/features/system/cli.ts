@@ -13,6 +13,7 @@ import {
   table,
   type Terminal,
 } from '../../cli/core/terminal.ts'
+import { textOfBytes } from '../../config/values/text.ts'
 import type { SystemSettings, SystemView } from './api-schemas.ts'
 import { addDiagnosticCommands, machineCommand, pathOf, timeoutMs } from './cli-diagnostics.ts'
 import { addRestoreCommands } from './cli-restore.ts'
@@ -30,7 +31,7 @@ function routeList(text: string, before: SystemSettings['routes'] = []): SystemS
 
 function readKeys(path: string): string[] {
   try {
-    const lines = readFileSync(path, 'utf8').split('\n')
+    const lines = textOfBytes(readFileSync(path)).split('\n')
     return lines.map((line) => line.trim()).filter((line) => line !== '' && !line.startsWith('#'))
   } catch (error) {
     throw new InvalidArgumentError((error as Error).message)

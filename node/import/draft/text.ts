@@ -1,5 +1,5 @@
 /** The bytes of an imported file as text. Pure. */
-import { decodeText, withLineFeeds, type DecodedText } from '../../config/values/text.ts'
+import { decodeText, textOfBytes, withLineFeeds, type DecodedText } from '../../config/values/text.ts'
 
 /**
  * As `decodeText`, but comments may be in a legacy encoding: the programs whose files are imported do not decode them,
@@ -8,7 +8,7 @@ import { decodeText, withLineFeeds, type DecodedText } from '../../config/values
 export function decodeImported(bytes: Uint8Array): DecodedText {
   const decoded = decodeText(bytes)
   if (decoded.ok || bytes.includes(0)) return decoded
-  const text = withLineFeeds(new TextDecoder().decode(bytes))
+  const text = textOfBytes(bytes)
   const place = garbledPlace(text)
   return place === undefined ? { ok: true, text } : { ...decoded, ...place }
 }

@@ -4,6 +4,7 @@ import { join, resolve } from 'node:path'
 import { Argument, type Command } from 'commander'
 import { certificateFingerprint } from '../../../../consensus/identity/identity.ts'
 import type { DrillKind, DrillReport, DrillStarted, DrillsView } from '../../../api/contract/types.ts'
+import { textOfBytes } from '../../../config/values/text.ts'
 import { drillKinds } from '../../../operations/drills/plan.ts'
 import { verifyReport } from '../../../operations/drills/signature.ts'
 import { readCa, type Connection } from '../../core/connection.ts'
@@ -82,7 +83,7 @@ export function addDrillCommands(program: Command, context: CommandContext): voi
     .action((file: string, _options: unknown, command: Command) => {
       let text: string
       try {
-        text = readFileSync(resolve(terminal.cwd, file), 'utf8')
+        text = textOfBytes(readFileSync(resolve(terminal.cwd, file)))
       } catch (error) {
         throw new Failure(`${file} cannot be read: ${(error as Error).message}`, exit.usage)
       }

@@ -5,6 +5,7 @@ import { checkServerIdentity, TLSSocket } from 'node:tls'
 import { promisify } from 'node:util'
 import { brotliDecompress, unzip } from 'node:zlib'
 import { MessageError } from '../../../../messages/message.ts'
+import { decodePage } from '../../../base/encodings/decoder.ts'
 import { readBody, type Received, send } from '../../../base/http-client/send.ts'
 import { monitorMessages } from '../messages/en.ts'
 import { hostOf, httpUrl } from '../values.ts'
@@ -118,21 +119,17 @@ async function textOf({ body, headers }: Received, needsText: boolean): Promise<
     const encoding = headers['content-encoding']?.toLowerCase() ?? 'identity'
     const decompress = encoding === 'br' ? promisify(brotliDecompress) : promisify(unzip)
     const plain = encoding === 'identity' ? bytes : await decompress(bytes, { maxOutputLength: maxBodyBytes })
-    return decode(plain, headers['content-type'] ?? '')
+    return await decode(plain, headers['content-type'] ?? '')
   } catch (error) {
     if (error === tooLarge && !needsText) return ''
     throw (error as NodeJS.ErrnoException).code === 'ERR_BUFFER_TOO_LARGE' ? tooLarge : error
   }
 }
 
-/** The charset is that of Content-Type or of a `meta` element. An unknown one is read as UTF-8. */
-function decode(bytes: Buffer, contentType: string): string {
+/** The charset is that of Content-Type or of a `meta` element. */
+function decode(bytes: Buffer, contentType: string): Promise<string> {
   const declared =
     /charset="?([\w-]+)/i.exec(contentType) ??
     /<meta[^<>]*charset=["']?([\w-]+)/i.exec(bytes.toString('latin1', 0, 1024))
-  try {
-    return new TextDecoder(declared?.[1]).decode(bytes)
-  } catch {
-    return bytes.toString()
-  }
+  return decodePage(bytes, declared?.[1] ?? 'utf-8')
 }

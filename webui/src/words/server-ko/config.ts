@@ -127,10 +127,9 @@ export const config: Translation<typeof configMessages> = {
   conflictingSuffix: '주소 끝의 값({{number}})이 `{{field}}` 값과 다릅니다. 하나만 남기세요.',
   tooManyPrefixes: '범위를 펼치면 목록의 최대 프리픽스 수를 넘습니다.',
 
-  utf32: 'UTF-32 텍스트입니다. UTF-8로 저장하세요.',
   notUtf8: 'UTF-8이 아닌 인코딩(Windows-1252, EUC-KR 등)입니다. UTF-8로 저장하세요.',
   damagedUtf16: '손상되었거나 잘린 UTF-16 텍스트입니다. UTF-8로 저장하세요.',
-  nulByte: 'NUL 바이트가 있습니다. 바이너리 파일이거나 인코딩이 섞여 있습니다. UTF-8로 저장하세요.',
+  nulByte: 'NUL 바이트가 있습니다. 바이너리 또는 UTF-32 파일이거나 인코딩이 섞여 있습니다. UTF-8로 저장하세요.',
   invisibleSpace: '줄 바꿈 없는 공백 또는 보이지 않는 공백이 있습니다. 일반 공백으로 바꾸세요.',
   tabIndentation: '들여쓰기에 탭이 있습니다. YAML은 공백으로 들여씁니다.',
   codeFence: 'Markdown 코드 블록 표시가 있습니다. 백틱 줄을 지우세요.',

@@ -1,6 +1,7 @@
 /** A rule set's files, from an uploaded archive or the distribution's package. Text is latin1, to keep its bytes. */
 import { readdirSync, readFileSync } from 'node:fs'
 import { gunzipSync } from 'node:zlib'
+import { getBOMEncoding } from '@exodus/bytes/encoding-lite.js'
 import { wafMessages } from '../../messages/en.ts'
 import { MessageError } from '../../../../../messages/message.ts'
 import { decodeText } from '../../../../config/values/text.ts'
@@ -18,14 +19,9 @@ const maxUnpackedMiB = 64
 /** The first group is the archive's top folder, if it has one. */
 const wantedEntry = /^(?:\.\/)?([^/]+\/)??(crs-setup\.conf(?:\.example)?|(?:rules|plugins)\/[\w.-]+)$/
 
-/** Whether the bytes start with the byte order mark of UTF-8 or UTF-16, as Windows editors write it. */
-function hasByteOrderMark(bytes: Buffer): boolean {
-  return /^(?:efbbbf|fffe|feff)/.test(bytes.toString('hex', 0, 3))
-}
-
 /** Converts a file with a byte order mark to UTF-8 without one. Other files, and undecodable ones, are unchanged. */
 export function withoutByteOrderMark(bytes: Buffer): Buffer {
-  const decoded = hasByteOrderMark(bytes) ? decodeText(bytes) : undefined
+  const decoded = getBOMEncoding(bytes) === null ? undefined : decodeText(bytes)
   return decoded?.ok === true ? Buffer.from(decoded.text) : bytes
 }
 
