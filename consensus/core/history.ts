@@ -5,6 +5,7 @@
  * digest of itself and of the earlier entries of its term. Digests restart with each term, so a member whose snapshot
  * has none can compare from the next term on. Of compacted entries, a bounded sample of checkpoints remains.
  */
+import { BoundedMap } from '../../libc/bounded-map.ts'
 import type { Log } from './log.ts'
 import type { StoredEntry } from './options.ts'
 import type { Checkpoint, EntryType, NodeId, SnapshotMeta } from './types.ts'
@@ -50,7 +51,7 @@ export class History {
   /** Indexes at which another history may have branched off: a term or a process began, or a peer was lost. */
   #branchPoints: number[] = []
   /** The last entry that each lost peer was known to have, in the order of the losses. */
-  readonly #lostPeers = new Map<NodeId, number>()
+  readonly #lostPeers = new BoundedMap<NodeId, number>(maxLostPeers)
   /** For each forked peer, the index that proves the fork. Its checkpoint is never dropped. */
   readonly evidence = new Map<NodeId, number>()
 
@@ -101,9 +102,7 @@ export class History {
   /** Keeps the checkpoints at which the log of `id` probably ends, however long that peer stays away. */
   peerLost(id: NodeId, index: number): void {
     this.mayBranchAt(index)
-    this.#lostPeers.delete(id)
-    this.#lostPeers.set(id, index)
-    if (this.#lostPeers.size > maxLostPeers) this.#lostPeers.delete(this.#lostPeers.keys().next().value!)
+    this.#lostPeers.setNewest(id, index)
   }
 
   #beginsTerm(index: number): boolean {

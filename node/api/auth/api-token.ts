@@ -3,6 +3,7 @@
  * fast hash of it is safe to store. Tokens are in the replicated state.
  */
 import { createHash, randomBytes, timingSafeEqual } from 'node:crypto'
+import { BoundedMap } from '../../../libc/bounded-map.ts'
 import type { Log } from '../../observe/node-log/log.ts'
 import { expiryOf } from '../../state/accounts/api-tokens.ts'
 import type { StoredApiToken, StoredUser } from '../../state/types.ts'
@@ -30,7 +31,7 @@ export class ApiTokens {
   readonly #context: AuthContext
   readonly #log: Log
   /** By token id, when it was last used on this node and when that was last replicated, in epoch milliseconds. */
-  readonly #uses = new Map<string, { readonly lastEpochMs: number; readonly toldEpochMs: number }>()
+  readonly #uses = new BoundedMap<string, { readonly lastEpochMs: number; readonly toldEpochMs: number }>(maxRemembered)
 
   constructor(context: AuthContext, log: Log) {
     this.#context = context
@@ -68,9 +69,7 @@ export class ApiTokens {
     const nowEpochMs = Date.now()
     const toldEpochMs = this.#uses.get(id)?.toldEpochMs ?? 0
     const due = nowEpochMs - usedEpochMs > replicateUseAfterMs && nowEpochMs - toldEpochMs > retryAfterMs
-    this.#uses.delete(id)
-    this.#uses.set(id, { lastEpochMs: nowEpochMs, toldEpochMs: due ? nowEpochMs : toldEpochMs })
-    if (this.#uses.size > maxRemembered) this.#uses.delete(this.#uses.keys().next().value!)
+    this.#uses.setNewest(id, { lastEpochMs: nowEpochMs, toldEpochMs: due ? nowEpochMs : toldEpochMs })
     if (!due) return
     const actor = { name: 'system', from: '', node: this.#context.selfId }
     // Not awaited, and a failure is harmless: the time only helps users to find unused tokens.

@@ -7,6 +7,7 @@ import { createHmac } from 'node:crypto'
 import { setTimeout as delay } from 'node:timers/promises'
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import { Secret, TOTP } from 'otpauth'
+import { BoundedMap } from '../../../libc/bounded-map.ts'
 import { usersMessages } from '../../../messages/en/users.ts'
 import { coded } from '../../../messages/message.ts'
 import { type SealedFor, sealerOf } from '../../traffic/certificates/seal.ts'
@@ -31,7 +32,7 @@ export class SecondFactors {
   readonly #now: () => number
   readonly #log: Log
   /** Newest step used on this node, by user. */
-  readonly #usedSteps = new Map<string, number>()
+  readonly #usedSteps = new BoundedMap<string, number>(maxRemembered)
 
   /** `now`: monotonic milliseconds. */
   constructor(context: AuthContext, limit: SignInLimit, now: () => number, log: Log) {
@@ -93,9 +94,7 @@ export class SecondFactors {
     const step = TOTP.counter({ period: periodS, timestamp: nowEpochMs }) + delta
     if (step <= Math.max(factor.usedStep, this.#usedSteps.get(user) ?? 0)) return 'used'
     // Mark the code before any `await`, so that a concurrent request with the same code is refused.
-    this.#usedSteps.delete(user)
-    this.#usedSteps.set(user, step)
-    if (this.#usedSteps.size > maxRemembered) this.#usedSteps.delete(this.#usedSteps.keys().next().value!)
+    this.#usedSteps.setNewest(user, step)
     const actor = { name: user, from: '', node: this.#context.selfId }
     const noted = this.#context.submit({ kind: 'second-factor-use', actor, user, step })
     const result = await Promise.race([noted, delay(noteMs, undefined, { ref: false })])

@@ -4,6 +4,7 @@
  */
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
 import { type Static, Type } from 'typebox'
+import { BoundedMap } from '../../../../libc/bounded-map.ts'
 import { catchUpMs, confirmQuorum } from '../../core/quorum-gate.ts'
 import { apiMessages } from '../../../../messages/en/api.ts'
 import { grantMessages } from '../../../../messages/en/grants.ts'
@@ -478,7 +479,7 @@ function wantsYaml(accept: string | undefined): boolean {
 
 /** Caches recent diffs, which are costly for large documents and never change. */
 class DiffCache {
-  readonly #cache = new Map<string, DiffViewType>()
+  readonly #cache = new BoundedMap<string, DiffViewType>(maxDiffs)
 
   async of(key: string, make: () => Promise<DiffViewType>): Promise<DiffViewType> {
     const known = this.#cache.get(key)
@@ -486,14 +487,13 @@ class DiffCache {
     const view = await make()
     if (view.unified.length > maxCachedDiffLength) return view
     this.#cache.set(key, view)
-    if (this.#cache.size > maxDiffs) this.#cache.delete(this.#cache.keys().next().value!)
     return view
   }
 }
 
 /** Caches the summaries of revisions, which never change. */
 class SummaryCache {
-  readonly #cache = new Map<string, RevisionSummaryType>()
+  readonly #cache = new BoundedMap<string, RevisionSummaryType>(maxSummaries)
 
   async of(revision: Revision, state: ClusterState): Promise<RevisionSummaryType> {
     const key = `${revision.revision} ${revision.hash}`
@@ -517,7 +517,6 @@ class SummaryCache {
       ...(changes.length === 0 ? {} : { summaryCoded: [...changes] }),
     }
     this.#cache.set(key, summary)
-    if (this.#cache.size > maxSummaries) this.#cache.delete(this.#cache.keys().next().value!)
     return summary
   }
 }
