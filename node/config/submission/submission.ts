@@ -1,6 +1,6 @@
 /**
- * Checks of a valid document that `validateDocument` cannot make, because stored documents must replay. An error for a
- * submitted document is only a warning for a stored revision.
+ * Mistakes in a document that can run, which no migration could correct without guessing. A new one is refused. One that
+ * the cluster or a backup already has is a warning, so that it blocks neither other changes nor a restore.
  */
 import { prependProblems } from '../rules/bgp.ts'
 import { ProblemList } from '../schema/complete.ts'
