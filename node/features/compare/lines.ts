@@ -13,6 +13,7 @@ export async function* readLines(input: Chunks): AsyncGenerator<string> {
   let rest = ''
   let afterReturn = false
   for await (const chunk of decode(input)) {
+    if (chunk.length === 0) continue
     const text = chunk.toString('latin1', afterReturn && chunk[0] === 0x0a ? 1 : 0)
     afterReturn = chunk.at(-1) === 0x0d
     const lines = (rest + text).split(/\r\n|\r|\n/).map((line) => line.slice(0, maxLineBytes + 1))
