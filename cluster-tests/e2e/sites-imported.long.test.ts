@@ -2,8 +2,6 @@
 import test from 'ava'
 import type { ConfigView } from '../../node/api/contract/types.ts'
 import { convert } from '../../node/import/import.ts'
-import { routesOf } from '../../node/features/sites/console/page/model.ts'
-import { switchedRoutes, withField } from '../../node/features/sites/testing/released-console.ts'
 import { startServer, visit } from '../../node/features/sites/testing/visits.ts'
 import { freePort } from '../../testing/ports.ts'
 import { until } from './dev-cluster.ts'
@@ -52,18 +50,7 @@ async function onlyGuardedGet(path: string, reply: string): Promise<void> {
   await allGet(neighbor, '/admin', served)
 }
 
-/** Does what the switch on a site's page does. */
-async function switchAccess(host: string, access: object | undefined): Promise<void> {
-  const { document } = await configOn('node2')
-  const { inherited } = (await cluster.api('node2', 'GET', `/sites/${host}/settings`)).body
-  const routes = switchedRoutes(document, routesOf(document, host), inherited, host)
-  await change(
-    'node2',
-    'PUT',
-    '/config',
-    withField(document, routes, 'access', () => access),
-  )
-}
+const switchAccess = (host: string, body: object) => change('node2', 'PUT', `/sites/${host}/access`, body)
 
 test('site edits hold for unknown hosts through the loss of the leader, and the other node can undo them', async (t) => {
   t.timeout(400_000)
@@ -94,11 +81,11 @@ test('site edits hold for unknown hosts through the loss of the leader, and the 
   await onlyGuardedGet('/admin', served)
   t.deepEqual((await configOn('node2')).document, original)
 
-  const access = { allowSources: ['10.0.0.0/8'] }
+  const access = { allow: ['10.0.0.0/8'] }
   await switchAccess('news.test', access)
   for (const path of ['/', '/blog']) await allGet(neighbor, path, '403')
   await allGet(['www.test'], '/admin', served)
-  await switchAccess('news.test', undefined)
+  await switchAccess('news.test', { clear: true })
   await onlyGuardedGet('/admin', served)
   await switchAccess('www.test', access)
   const { revision } = await configOn('node2')

@@ -266,30 +266,6 @@ withBrowser('a way around the guard of a route is accepted and revoked, and adop
   })
 })
 
-withBrowser('before the upgrade is finished, the page shows the filters of routes and offers no policy', async (t) => {
-  await opened({ scene: 'edge', level: 8 }, async ({ page, errors }) => {
-    await page.goto('/sites/api.example.com')
-    await page.getByText('haechi upgrade finish').first().waitFor()
-    await settled(page)
-    await wholePage(page, 'site-before-upgrade')
-    t.is(await page.getByTestId('site-filters').getByRole('switch').count(), 0)
-    t.is(await page.getByRole('button', { name: /(Restrict access|^Adopt|^Accept)$/ }).count(), 0)
-    await click(page, 'site-add-path')
-    await page.getByTestId('path-timeout').waitFor()
-    t.is(
-      await page
-        .getByRole('dialog')
-        .getByLabel(/Allow only|Block|Body limit|Exceptions/)
-        .count(),
-      0,
-    )
-    await page.getByRole('button', { name: 'Cancel' }).click()
-    await page.getByTestId('filter-waf').getByRole('link', { name: 'route web/api' }).click()
-    await page.getByTestId('route-details').waitFor()
-    t.deepEqual(errors, [])
-  })
-})
-
 withBrowser('the first click on Apply counts while a list field has unfinished text', async (t) => {
   await opened({}, async ({ page, fixture }) => {
     fixture.otherApplies(withSitePolicies, 'site policies')

@@ -11,7 +11,6 @@ import { inputSteps } from '../../config/typed.ts'
 import { withoutManaged } from '../../config/change/managed.ts'
 import { parseSharing } from '../../config/parts.ts'
 import { canonicalText } from '../../config/schema/canonical.ts'
-import { withRequestedExtensions } from '../../config/stored-copies/unknown-hosts.ts'
 import { frozen } from '../../config/values/frozen.ts'
 import { submissionSteps } from '../../config/submission/submission.ts'
 import { inSlices, inTurn } from '../../base/slices/slices.ts'
@@ -68,13 +67,6 @@ function inTurns<T>(steps: Steps<T>): Promise<T> {
  * @param known the active document; the result shares its unchanged parts
  */
 export async function readDocument(body: unknown, known?: ConfigurationDocument): Promise<ValidationResult> {
-  const read = await readBody(body, known)
-  if (!read.ok) return read
-  const extended = withRequestedExtensions(read.document)
-  return extended === read.document ? read : readBody(extended, known)
-}
-
-async function readBody(body: unknown, known: ConfigurationDocument | undefined): Promise<ValidationResult> {
   if (body instanceof YamlText) return readText(body, known)
   if (body === null || body === undefined) return { ok: false, problems: [fieldProblem('', apiMessages.emptyBody())] }
   return inTurns(inputSteps(body, { known }))

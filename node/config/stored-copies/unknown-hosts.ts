@@ -78,20 +78,6 @@ export function withExtensions(
   return listeners.every((one, at) => one === document.listeners[at]) ? document : { ...document, listeners }
 }
 
-/** Replaces the placeholders with which the console asks for extensions. A document without any is returned as it is. */
-export function withRequestedExtensions(document: ConfigurationDocument): ConfigurationDocument {
-  const isPlaceholder = (route: Route): boolean =>
-    route.enabled === false && route.name.startsWith('unknown-hosts-pending') && isExtension(route)
-  const edited = document.listeners
-    .flatMap(({ routes }) => routes.filter(isPlaceholder))
-    .map((route) => {
-      const { host, fields } = extensionOf(route)!
-      const formerHosts = aliasesOf(document, host)
-      return { host: formerHosts[0], formerHosts, guards: fields }
-    })
-  return edited.length === 0 ? document : withExtensions(document, document, edited)
-}
-
 /** The guards that have an extension on the listener, by the site's name after the edit. */
 function extendedGuards(
   before: ConfigurationDocument,

@@ -6,7 +6,6 @@ test('a purge needs an operator, is replicated, and is audited without its query
   const body = { urls: ['https://Shop.test/a?signature=secret'], tags: ['one'] }
   const viewer = await token('viewer')
   t.is((await call(api, 'POST', '/cache/purge', { token: viewer, body })).status, 403)
-  problemOf(t, await call(api, 'POST', '/cache/purge', { token: await token('operator'), body }), 409, 'not-supported')
   const support = ['n1', 'n2', 'w'].map((id) => ({ id, commandLevel, version: '' }))
   await node.submit({ kind: 'raise-level', actor: { name: 'system', from: '', node: 'n1' }, to: commandLevel, support })
   const purged = await call(api, 'POST', '/cache/purge', { token: await token('operator'), body })

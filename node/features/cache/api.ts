@@ -4,7 +4,6 @@ import type { FastifyInstance } from 'fastify'
 import { cacheMessages } from './messages/en.ts'
 import { coded, type Message } from '../../../messages/message.ts'
 import { cacheUrlOf } from './service/purge-log.ts'
-import { recordsLevel } from '../../state/records.ts'
 import { actorOf, identityOfRequest } from '../../api/auth/guard.ts'
 import { fieldProblem } from '../../api/contract/coded.ts'
 import { problem } from '../../api/contract/problems.ts'
@@ -54,7 +53,6 @@ export function cacheRoutes(app: FastifyInstance, { context }: RouteOptions): vo
     async (request, reply) => {
       const problems = problemsOf(request.body)
       if (problems.length > 0) return problem(reply, 'invalid-request', cacheMessages.invalidPurge(), { problems })
-      if (context.state().level < recordsLevel) return problem(reply, 'not-supported', cacheMessages.needsUpgrade())
       const { all = false, urls = [], prefixes = [], tags = [] } = request.body
       const hosts =
         all || tags.length > 0 ? 'any' : [...urls, ...prefixes].map((url) => cacheUrlOf(url)!.split('/', 1)[0]!)

@@ -13,10 +13,6 @@ interface PurgeOptions {
 const mebibytes = (bytes: number): string => `${(bytes / 1024 / 1024).toFixed(1)} MiB`
 const collect = (value: string, before: string[] = []): string[] => [...before, value]
 
-/** An older node reports no counts. */
-const removedText = (removed: CachePurgeView['removed'] | undefined): string =>
-  removed === undefined ? '' : ` Entries removed: ${removed.entries} (${bytes(removed.bytes)}).`
-
 function diskTable({ terminal }: CommandContext, nodes: CacheView['nodes']): string {
   const rows = nodes.flatMap(({ node, disk }) => {
     if (disk === undefined) return []
@@ -86,7 +82,9 @@ export function addCacheCommands(program: Command, context: CommandContext): voi
           command,
           view,
           ({ purged, pending, removed }) =>
-            (purged.length === 0 ? '' : `Purged on ${purged.join(', ')}.${removedText(removed)}\n`) +
+            (purged.length === 0
+              ? ''
+              : `Purged on ${purged.join(', ')}. Entries removed: ${removed.entries} (${bytes(removed.bytes)}).\n`) +
             (pending.length === 0
               ? ''
               : `Not confirmed by ${pending.join(', ')}. A node applies the purge as soon as it reaches the cluster.\n`),

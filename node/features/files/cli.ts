@@ -78,12 +78,9 @@ async function upload(
     try {
       return await send({ strict: true })
     } catch (error) {
-      // An older node does not know `strict`.
-      if (!(error instanceof Failure) || !['hard-effects', 'invalid-request'].includes(error.problem)) throw error
-      if (error.problem === 'hard-effects') {
-        for (const { message } of error.fields) warn(message)
-        await confirm(terminal, 'Upload this anyway?')
-      }
+      if (!(error instanceof Failure) || error.problem !== 'hard-effects') throw error
+      for (const { message } of error.fields) warn(message)
+      await confirm(terminal, 'Upload this anyway?')
       return send({})
     }
   }

@@ -18,7 +18,7 @@ const ControllerStatus = Type.Object({
   errorCoded: CodedMessage,
   services: Counts,
   ingresses: Counts,
-  // Absent while the leader runs an older release.
+  // Absent from a status that 0.2.0 stored.
   kinds: Type.Optional(List(Type.Object({ kind: Type.String(), ...Counts.properties }))),
   // What is not read although the controller works, such as kinds without a CRD.
   notices: Type.Optional(List(Type.Object({ text: Type.String(), textCoded: CodedMessage }))),
@@ -71,8 +71,6 @@ export type ObjectQuery = Shape<typeof ObjectQuery>
 export const ObjectPage = Type.Object({
   objects: List(ObjectStatus),
   total: Type.Integer({ description: 'Matching objects on all pages.' }),
-  omitted: Type.Integer({
-    description: 'Objects that are counted but not listed: the list is full, or the leader runs an older release.',
-  }),
+  omitted: Type.Integer({ description: 'Objects that are counted but not listed, as when the list is full.' }),
 })
 export type ObjectPage = Shape<typeof ObjectPage>

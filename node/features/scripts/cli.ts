@@ -27,7 +27,6 @@ export function addScriptCommands(program: Command, context: CommandContext): vo
 
   extendRouteTest(program, async (tested, command) => {
     const { script: drafts = [], data } = command.opts<{ script?: string[]; data?: string }>()
-    // An older node sends no `filters`.
     if (drafts.length === 0 && tested.view.filters?.some(({ name }) => name === 'scripts') !== true) return undefined
     const { testRoute } = await import('./cli-trial.ts')
     return testRoute(context, command, tested, drafts, data)

@@ -1,14 +1,13 @@
 /** Moves guards from routes into `sites`, for one site or for all. Each adoption is one change of the document. */
 import type { FastifyInstance, FastifyReply } from 'fastify'
-import { codedList, fieldProblem } from '../../api/contract/coded.ts'
+import { codedList } from '../../api/contract/coded.ts'
 import { problem } from '../../api/contract/problems.ts'
 import { type RouteOptions, routesOf } from '../../api/core/route-kit.ts'
-import { applyDocument, changeRoutesOf, invalid } from '../../api/routes/config/config.ts'
+import { applyDocument, changeRoutesOf } from '../../api/routes/config/config.ts'
 import { inSlices } from '../../base/slices/slices.ts'
 import { listenersOf, siteNames } from '../../config/sites/reach.ts'
 import { adopt } from './adopt/adopt.ts'
 import { AdoptionPreview, HostParameter as params } from './api-schemas.ts'
-import { policyLevel } from './edit/draft.ts'
 import { siteMessages } from './messages/en.ts'
 import { Findings } from './publish/findings.ts'
 
@@ -17,11 +16,10 @@ export function siteAdoptionRoutes(app: FastifyInstance, options: RouteOptions):
   const changeRoutes = changeRoutesOf(app, options.context)
   /** Undefined: the error response has been sent. */
   const prepare = async (reply: FastifyReply, name?: string) => {
-    const { document, revision, level } = options.context.state()
+    const { document, revision } = options.context.state()
     const host = name?.toLowerCase()
     if (host !== undefined && listenersOf(document, host).length === 0)
       return void problem(reply, 'not-found', siteMessages.noSite({ host }))
-    if (level < policyLevel) return void invalid(reply, [fieldProblem('', siteMessages.needsUpgrade())])
     const out = new Findings()
     const next = await inSlices(adopt(document, host === undefined ? siteNames(document) : [host], out))
     const texts = { ...codedList('steps', out.steps), ...codedList('warnings', out.warnings) }

@@ -103,7 +103,7 @@ export function siteEditRoutes(app: FastifyInstance, options: RouteOptions): voi
     async ({ params: { host }, query }, reply) => {
       const draft = draftOf(reply, context, host)
       if (draft === undefined) return reply
-      const adoptable = draft.canUsePolicy ? new SiteMoves(draft.document, draft.hosts).moves.length : 0
+      const adoptable = new SiteMoves(draft.document, draft.hosts).moves.length
       const settings = { revision: context.state().revision, ...settingsOf(draft), adoptable }
       const previous = query.previous === true ? await inSlices(previousOf(context.state(), draft)) : undefined
       return { ...settings, ...(previous && { previous }) }
@@ -218,7 +218,7 @@ export function siteEditRoutes(app: FastifyInstance, options: RouteOptions): voi
 /** Undefined: the error response has been sent. */
 function draftOf(reply: FastifyReply, context: NodeContext, host: string): SiteDraft | undefined {
   const state = context.state()
-  const draft = SiteDraft.of(state.document, host, storeOf(state.certificates), state.level)
+  const draft = SiteDraft.of(state.document, host, storeOf(state.certificates))
   return draft ?? void problem(reply, 'not-found', siteMessages.noSite({ host }))
 }
 

@@ -58,15 +58,14 @@ test('a strict site command accepts the removal that it confirms with --bypass',
   }
 })
 
-test('a way around a guard is an informational finding until an operator accepts it, from level 9 on', async (t) => {
+test('a way around a guard is an informational finding until an operator accepts it', async (t) => {
   const { node } = t.context
   const { send, cli } = await setUp(t.context)
   const { findings, canAccept } = (await send('GET', '/exposure?host=Shop.test', undefined, 'viewer')).body
   const advisories = () => node.services.get(ExposureService).advisories()
   t.like(advisories(), [{ code: 'guard-bypassable', severity: 'info', sites: ['shop.test'] }])
   const path = `/exposure/accepted/${findings[0].id}`
-  t.false(canAccept)
-  t.is((await send('PUT', path, {})).status, 409)
+  t.true(canAccept)
   const support = ['n1', 'n2', 'w'].map((id) => ({ id, commandLevel, version: '' }))
   await node.submit({ kind: 'raise-level', actor: { name: 'system', from: '', node: 'n1' }, to: commandLevel, support })
   problemOf(t, await send('PUT', path, {}, 'viewer'), 403, 'forbidden')

@@ -15,11 +15,12 @@ const access = { allowSources: ['10.0.0.0/8'] }
 const stricter = { allowSources: ['10.1.0.0/16'] }
 const main = { name: 'main', hosts, pool: 'shop' }
 const deny = { name: 'no-git', hosts, paths: ['/.git'], respond: { status: 404 } }
-const placeholder = {
-  name: 'unknown-hosts-pending',
+/** What a release stored to extend the access list of `main` to unknown hosts. */
+const storedCopy = {
+  name: 'unknown-hosts-shop-test',
   description: 'Extends access of shop.test to unknown hosts.',
-  enabled: false,
-  respond: { status: 403 },
+  pool: 'shop',
+  access,
 }
 const pools = ['shop', 'blog'].map((name, at) => ({
   name,
@@ -28,15 +29,14 @@ const pools = ['shop', 'blog'].map((name, at) => ({
 const web = (routes: object[], fields = {}) => ({ name: 'web', address: '127.0.0.1', port: 8080, routes, ...fields })
 const secondAddress = { hosts, servers: ['192.0.2.1'], tls: false, address: '127.0.0.1', httpPort: 8081 }
 
-async function start({ context }: ExecutionContext<any>, sections: object, level = commandLevel) {
-  const raise = (to: number) =>
-    context.node.submit({
-      kind: 'raise-level',
-      actor: { name: 'system', from: '', node: 'n1' },
-      to,
-      support: ['n1', 'n2', 'w'].map((id) => ({ id, commandLevel, version: '' })),
-    })
-  await raise(level)
+async function start({ context }: ExecutionContext<any>, sections: object) {
+  const support = ['n1', 'n2', 'w'].map((id) => ({ id, commandLevel, version: '' }))
+  await context.node.submit({
+    kind: 'raise-level',
+    actor: { name: 'system', from: '', node: 'n1' },
+    to: commandLevel,
+    support,
+  })
   const token = await context.token('administrator')
   const config = async () => (await call(context.api, 'GET', '/config', { token })).body
   const send = async (method: string, path: string, body?: object) => {
@@ -47,49 +47,40 @@ async function start({ context }: ExecutionContext<any>, sections: object, level
   }
   await send('PUT', '/config', { pools, accessLists: [{ name: 'office', prefixes: ['10.0.0.0/8'] }], ...sections })
   const stored = async (): Promise<ConfigurationDocument> => (await config()).document
-  return { send, raise, stored, before: await stored() }
+  return { send, stored, before: await stored() }
 }
 
-for (const [first, second] of [
-  [8, 8],
-  [8, 9],
-  [9, 9],
-]) {
-  test(`the same requests set guards at level ${first}, and end them without a trace at level ${second}`, async (t) => {
-    const { send, raise, stored, before } = await start(t, { listeners: [web([main], { pool: 'shop' })] }, first)
-    const rules = [{ path: '/admin', status: 451 }]
-    t.regex((await send('PATCH', site, { rules })).results.join(), /also applies to the IP address/)
-    await send('PUT', `${site}/maintenance`, { enabled: true, allow: ['10.0.0.1'] })
-    t.is((await stored()).sites?.length, first === 9 ? 1 : undefined)
-    if (second !== first) await raise(second)
-    t.like(await send('GET', `${site}/settings`), { rules, maintenance: { enabled: true, allow: ['10.0.0.1'] } })
-    t.like(await send('GET', site), { maintenance: true })
-    await send('PUT', `${site}/maintenance`, { enabled: true, allow: [] })
-    await send('PUT', `${site}/maintenance`, { enabled: false })
-    await t.throwsAsync(send('PATCH', site, { removeRules: ['/admin'] }), { message: /bypass route shop-test-admin/ })
-    await send('PATCH', `${site}?strict=true`, { removeRules: ['/admin'], bypass: ['shop-test-admin'] })
-    t.deepEqual(await stored(), before)
-  })
-}
+test('requests set guards, and end them without a trace', async (t) => {
+  const { send, stored, before } = await start(t, { listeners: [web([main], { pool: 'shop' })] })
+  const rules = [{ path: '/admin', status: 451 }]
+  t.regex((await send('PATCH', site, { rules })).results.join(), /also applies to the IP address/)
+  await send('PUT', `${site}/maintenance`, { enabled: true, allow: ['10.0.0.1'] })
+  t.is((await stored()).sites?.length, 1)
+  t.like(await send('GET', `${site}/settings`), { rules, maintenance: { enabled: true, allow: ['10.0.0.1'] } })
+  t.like(await send('GET', site), { maintenance: true })
+  await send('PUT', `${site}/maintenance`, { enabled: true, allow: [] })
+  await send('PUT', `${site}/maintenance`, { enabled: false })
+  await t.throwsAsync(send('PATCH', site, { removeRules: ['/admin'] }), { message: /bypass route shop-test-admin/ })
+  await send('PATCH', `${site}?strict=true`, { removeRules: ['/admin'], bypass: ['shop-test-admin'] })
+  t.deepEqual(await stored(), before)
+})
 
-for (const level of [8, 9])
-  test(`at level ${level}, a path is refused and opened beside the stored copies of a release`, async (t) => {
-    const listeners = [web([{ ...main, access }, placeholder], { pool: 'shop' })]
-    const { send, raise, stored } = await start(t, { listeners }, 8)
-    await send('PATCH', site, { rules: [{ path: '/old', status: 403 }] })
-    const before = await stored()
-    if (level > 8) await raise(level)
-    await send('PATCH', site, { rules: [{ path: '/extra', status: 403 }] })
-    const { opened, closed } = atOnce(compareGuards(before, await stored()))
-    t.deepEqual(opened, [])
-    for (const host of ['shop.test', '127.0.0.1'])
-      t.true(
-        closed.some(({ url }) => url.startsWith(`http://${host}:8080/extra`)),
-        host,
-      )
-    await send('PATCH', `${site}?strict=true`, { removeRules: ['/extra'], bypass: ['shop-test-extra'] })
-    t.deepEqual(await stored(), before)
-  })
+test('a path is refused and opened beside the stored copies of a release', async (t) => {
+  const listeners = [web([{ ...main, access }, storedCopy], { pool: 'shop' })]
+  const { send, stored } = await start(t, { listeners })
+  await send('PATCH', site, { rules: [{ path: '/old', status: 403 }] })
+  const before = await stored()
+  await send('PATCH', site, { rules: [{ path: '/extra', status: 403 }] })
+  const { opened, closed } = atOnce(compareGuards(before, await stored()))
+  t.deepEqual(opened, [])
+  for (const host of ['shop.test', '127.0.0.1'])
+    t.true(
+      closed.some(({ url }) => url.startsWith(`http://${host}:8080/extra`)),
+      host,
+    )
+  await send('PATCH', `${site}?strict=true`, { removeRules: ['/extra'], bypass: ['shop-test-extra'] })
+  t.deepEqual(await stored(), before)
+})
 
 const withRefusals = {
   sites: [{ name: 'shop', hosts, paths: ['/admin', '/new'].map((path) => ({ path, deny: true })) }],
@@ -182,7 +173,7 @@ test('bug: a rule to the servers of the site ignores letter case, so that its gu
 test('bug: a second address keeps the guards of routes and listener, and gets the new servers too', async (t) => {
   const rateLimit = { requests: 5 }
   const listeners = [web([deny, { ...main, rateLimit }], { access, deny: ['office'] })]
-  const { send, stored } = await start(t, { listeners }, 8)
+  const { send, stored } = await start(t, { listeners })
   await send('POST', '/sites?strict=true', { ...secondAddress, healthPath: '/up' })
   t.like((await stored()).listeners[1], { deny: ['office'], routes: [deny, { access, rateLimit, pool: 'shop-test' }] })
   await send('PATCH', site, { servers: ['192.0.2.7'] })
@@ -192,11 +183,9 @@ test('bug: a second address keeps the guards of routes and listener, and gets th
   )
 })
 
-test('a guard that would replace that of the second listener moves into the policy, or is refused', async (t) => {
+test('a guard that would replace that of the second listener moves into the policy', async (t) => {
   const listeners = [web([{ ...main, access }]), web([], { name: 'second', port: 8081, access: stricter })]
-  const { send, raise, stored } = await start(t, { listeners }, 8)
-  await t.throwsAsync(send('POST', '/sites', secondAddress), { message: /guardsConflict/ })
-  await raise(9)
+  const { send, stored } = await start(t, { listeners })
   await send('POST', '/sites?strict=true', { ...secondAddress, hosts: [...hosts, 'www.test'] })
   t.like(await stored(), { sites: [{ hosts: [...hosts, 'www.test'], access }] })
   t.like((await stored()).listeners[1]!.routes, [{ pool: 'shop', access: undefined }])
@@ -204,7 +193,7 @@ test('a guard that would replace that of the second listener moves into the poli
 
 test('bug: stored copies follow every writer, and outlast a site that is renamed', async (t) => {
   const { send, stored, before } = await start(t, {
-    listeners: [web([{ ...main, access }, placeholder], { pool: 'shop' })],
+    listeners: [web([{ ...main, access }, storedCopy], { pool: 'shop' })],
   })
   const copies = async () => (await stored()).listeners[0]!.routes.filter(isExtension)
   const [copy] = await copies()
@@ -231,7 +220,7 @@ test('adoption moves guards and copies in one strict revision, and lists what st
     { ...deny, name: 'no-trace', paths: [], match: { methods: ['TRACE'] } },
     { ...main, name: 'admin', paths: ['/admin'], access: stricter },
     { ...main, access },
-    placeholder,
+    storedCopy,
   ]
   const { send, stored } = await start(t, { listeners: [web(routes, { pool: 'shop' })] })
   await send('PATCH', site, { rules: [{ path: '/blog', pool: 'blog' }] })

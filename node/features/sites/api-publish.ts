@@ -16,7 +16,6 @@ import type { ConfigurationDocument, Problem } from '../../config/schema/documen
 import { inSlices, inTurn } from '../../base/slices/slices.ts'
 import { adopt } from './adopt/adopt.ts'
 import { PreviewBody, PublishBody, SitePreview } from './api-schemas.ts'
-import { policyLevel } from './edit/draft.ts'
 import { readHosts } from './publish/addresses.ts'
 import type { CertificateStore } from './publish/certificate.ts'
 import { Findings } from './publish/findings.ts'
@@ -80,7 +79,7 @@ type Prepared =
   | { readonly problems: readonly Problem[] }
 
 async function prepare({ certificateHosts, ...body }: PreviewBody, context: NodeContext): Promise<Prepared> {
-  const { document, revision, certificates, level } = context.state()
+  const { document, revision, certificates } = context.state()
   const store: CertificateStore = {
     certificates,
     hostsOf(name) {
@@ -90,16 +89,13 @@ async function prepare({ certificateHosts, ...body }: PreviewBody, context: Node
     },
   }
   let findings = new Findings()
-  let publication = await inSlices(publish(document, store, body, findings, level))
+  let publication = await inSlices(publish(document, store, body, findings))
   // Guards in `sites` add up, where copies would replace those of the listener.
-  if (
-    level >= policyLevel &&
-    findings.problems.some(({ messageCoded }) => messageCoded?.code === 'site.guardsConflict')
-  ) {
+  if (findings.problems.some(({ messageCoded }) => messageCoded?.code === 'site.guardsConflict')) {
     findings = new Findings()
     const hosts = readHosts(body.hosts, body.httpsPort ?? body.httpPort ?? 443, new Findings())
     const adopted = await inSlices(adopt(document, hosts, findings))
-    publication = await inSlices(publish(adopted.document, store, body, findings, level))
+    publication = await inSlices(publish(adopted.document, store, body, findings))
   }
   if (publication === undefined) return findings
   const { input, ...site } = publication

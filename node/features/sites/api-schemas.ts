@@ -329,7 +329,7 @@ export const SiteSettings = Type.Object({
   revision: Type.Integer(),
   hosts: List(Type.String({ description: 'A name of the site.' })),
   policy: Nullable(Type.String({ description: 'Name of the site’s own entry in `sites`.' })),
-  canUsePolicy: Type.Boolean({ description: 'false: `sites` needs `haechi upgrade finish` first.' }),
+  canUsePolicy: Type.Boolean({ description: 'Always true.' }),
   adoptable: Type.Integer({ description: 'The number of guards on routes that adoption would move into `sites`.' }),
   access: List(
     Type.Object(
@@ -377,34 +377,28 @@ export const SiteSettings = Type.Object({
       { description: 'The servers before the last move, if it was within the last 25 revisions.' },
     ),
   ),
-  sticky: Type.Optional(Type.String({ description: 'The `persistence.type` of the main pool.' })),
-  healthPath: Type.Optional(Nullable(Type.String({ description: 'Null: the check asks for no particular path.' }))),
-  errorPages: Type.Optional(List(Type.Object({ statuses: List(Type.Integer()) }))),
-  addresses: Type.Optional(
-    List(
-      Type.Object({
-        address: Type.String(),
-        port: Type.Integer(),
-        protocol: OneOf(['http', 'https']),
-        redirectsToHttps: Type.Boolean(),
-      }),
-    ),
+  sticky: Type.String({ description: 'The `persistence.type` of the main pool.' }),
+  healthPath: Nullable(Type.String({ description: 'Null: the check asks for no particular path.' })),
+  errorPages: List(Type.Object({ statuses: List(Type.Integer()) })),
+  addresses: List(
+    Type.Object({
+      address: Type.String(),
+      port: Type.Integer(),
+      protocol: OneOf(['http', 'https']),
+      redirectsToHttps: Type.Boolean(),
+    }),
   ),
-  redirects: Type.Optional(
-    List(
-      Type.Object(
-        { from: Type.String(), to: Type.String() },
-        { description: 'The redirect of a whole domain, from or to this site.' },
-      ),
+  redirects: List(
+    Type.Object(
+      { from: Type.String(), to: Type.String() },
+      { description: 'The redirect of a whole domain, from or to this site.' },
     ),
   ),
   rules: List(Type.Omit(PathRule, ['servers'])),
-  forwardedPaths: Type.Optional(
-    List(
-      Type.Object(
-        { ...PathLimits.properties, pools: List(Type.String()) },
-        { description: 'A path with a forwarding route of its own, and the limits of that route.' },
-      ),
+  forwardedPaths: List(
+    Type.Object(
+      { ...PathLimits.properties, pools: List(Type.String()) },
+      { description: 'A path with a forwarding route of its own, and the limits of that route.' },
     ),
   ),
   maintenance: Type.Object({

@@ -41,9 +41,6 @@ export function addExposureCommand(site: Command, context: CommandContext): void
 const placeOf = ({ host, listener }: { readonly host: string; readonly listener: string }): string =>
   `${host} ${listener}`
 
-/** Older nodes list each way by itself. */
-const waysOf = (finding: Exposure['findings'][number]) => finding.ways ?? [finding]
-
 function rowsText(terminal: Terminal, exposure: Exposure, pager: Pager): string {
   if (exposure.rows.length === 0) return 'Nothing is served.\n'
   const rows = exposure.rows.map(({ host, listener, path, condition, action, pools, audience, guards }) =>
@@ -59,7 +56,7 @@ function rowsText(terminal: Terminal, exposure: Exposure, pager: Pager): string 
   const open = new Set(
     exposure.findings
       .filter(({ accepted }) => accepted === null)
-      .flatMap(waysOf)
+      .flatMap(({ ways }) => ways)
       .map(placeOf),
   )
   const faulty = new Set(rows.filter((_row, at) => open.has(placeOf(exposure.rows[at]!))))
@@ -72,19 +69,18 @@ function rowsText(terminal: Terminal, exposure: Exposure, pager: Pager): string 
   return table(terminal, ['HOST', 'LISTENER', 'PATH', 'WHO', 'REACHES', 'GUARDS'], shown)
 }
 
-function notesText({ findings, notChecked, canAccept }: Exposure, pager: Pager): string {
+function notesText({ findings, notChecked }: Exposure, pager: Pager): string {
   const ways = pager
     .select({
       noun: 'ways around guards',
       rows: findings,
-      searchText: (one) => [one.text, one.guardedUrl, ...waysOf(one).map(({ url }) => url)].join(' '),
+      searchText: (one) => [one.text, one.guardedUrl, ...one.ways.map(({ url }) => url)].join(' '),
       severity: ({ accepted }) => Number(accepted === null),
     })
     .map(({ id, text, accepted }) => `  ${id}  ${text}${accepted === null ? '' : ` (accepted by ${accepted.by})`}`)
-  const hint =
-    canAccept && findings.some(({ accepted }) => accepted === null)
-      ? ['If one is intended: haechi site exposure --accept ID']
-      : []
+  const hint = findings.some(({ accepted }) => accepted === null)
+    ? ['If one is intended: haechi site exposure --accept ID']
+    : []
   const gaps = [...new Set(notChecked.map(({ text }) => text))]
   return [
     '',

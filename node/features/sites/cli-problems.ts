@@ -30,9 +30,7 @@ export async function siteProblems(
 
 async function readProblems(api: Connection): Promise<ProblemOfSite> {
   const overview = await api.call<ClusterOverview>('GET', '/status')
-  // Older nodes report no findings.
-  const findings =
-    overview.findingCounts === undefined ? [] : (await api.call<FindingsView>('GET', '/findings')).findings
+  const { findings } = await api.call<FindingsView>('GET', '/findings')
   // The worst finding is the first, and so is entered last.
   const byHost = new Map<string, SiteProblem>()
   for (const { severity, cause, affects } of findings.toReversed())

@@ -26,7 +26,7 @@ export function addShowCommand(parent: Command, context: CommandContext): void {
         api.call<SiteTraffic>('GET', `${path}/traffic?range=${range}`),
         api.call<SiteCertificate[]>('GET', `${path}/certificates`),
         api.call<ClusterOverview>('GET', '/status'),
-        api.call<SiteSettings>('GET', `${path}/settings`).catch(unlessOlderNode),
+        api.call<SiteSettings>('GET', `${path}/settings`).catch(unlessNotFound),
       ])
       const pools = overview.pools.filter(({ name }) => site.pools.includes(name))
       const { terminal } = context
@@ -44,14 +44,13 @@ export function addShowCommand(parent: Command, context: CommandContext): void {
     })
 }
 
-function unlessOlderNode(error: unknown): undefined {
+/** Only a site on an HTTP listener has settings. */
+function unlessNotFound(error: unknown): undefined {
   if (!(error instanceof Failure) || error.problem !== 'not-found') throw error
 }
 
 function settingsLines(terminal: Terminal, settings: SiteSettings, pools: readonly PoolView[]): string[] {
-  const { hosts, maintenance, rules } = settings
-  // An older node does not send these.
-  const { policy, adoptable = 0, access = [] }: Partial<SiteSettings> = settings
+  const { hosts, maintenance, rules, policy, adoptable, access } = settings
   const clients = access.map(({ path, allow, deny }) => [path, allow.join(', ') || 'all', deny.join(', ') || '-'])
   const rows = rules.map(({ path, pool, replacePrefix, redirect, status, permanent, keepPath }) => [
     path,
@@ -76,9 +75,7 @@ function settingsLines(terminal: Terminal, settings: SiteSettings, pools: readon
   ].filter((text) => text !== '')
 }
 
-/** An older node sends none of these. */
-function jobLines({ sticky, healthPath, errorPages = [], addresses = [], redirects = [] }: SiteSettings): string[] {
-  if (sticky === undefined) return []
+function jobLines({ sticky, healthPath, errorPages, addresses, redirects }: SiteSettings): string[] {
   const plain = addresses.filter(({ protocol }) => protocol === 'http')
   const upgraded = plain.filter(({ redirectsToHttps }) => redirectsToHttps).length
   return [

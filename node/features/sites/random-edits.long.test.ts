@@ -64,7 +64,6 @@ interface Site {
   stable?: string
 }
 interface Situation {
-  readonly level: number
   readonly site: Site
   readonly sites: readonly Site[]
   /** What unknown names got before the first edit. */
@@ -151,7 +150,7 @@ function putRule(situation: Situation): Edit {
     if (!`${old.path}/`.startsWith(`${path}/`)) return reply === old.reply
     if (redirectsAll) {
       // A refusal in `sites` comes before the redirect to HTTPS.
-      if (situation.level === 9 && reply === '451') return find(after, { ...old, isSecure: true }).reply === reply
+      if (reply === '451') return find(after, { ...old, isSecure: true }).reply === reply
       return reply === (old.reply === '451' ? find(before, { ...old, path: '/' }).reply + old.path.slice(1) : old.reply)
     }
     // As documented, more specific routes stay in front: longer rules, nginx's added slash, and patterns.
@@ -286,12 +285,7 @@ async function faultOf(edit: Edit, situation: Situation, after: Visit[], named: 
 
 test.after.always(() => Promise.all([canary!, ...servers].map((server) => server.close())))
 
-// Level 8 stores guards on routes, and level 9 in `sites`.
-for (const level of [8, 9])
-  test.serial(
-    `${editCount} random edits at level ${level} have their effect and change no other site; at most 5% are refused`,
-    (t) => judgeEdits(t, level),
-  )
+test.serial(`${editCount} random edits have their effect and change no other site; at most 5% are refused`, judgeEdits)
 
 test.serial(
   `in ${sequenceCount} sequences of moves, canaries, renames and mounts, visitors keep their servers and guards hold`,
@@ -314,7 +308,7 @@ test.serial(
   },
 )
 
-async function judgeEdits(t: ExecutionContext, level: number): Promise<void> {
+async function judgeEdits(t: ExecutionContext): Promise<void> {
   draws = 0
   t.timeout(900_000)
   const proxy = await TestProxy.start()
@@ -335,9 +329,9 @@ async function judgeEdits(t: ExecutionContext, level: number): Promise<void> {
         sites.find(({ hosts }) => hosts.map(concrete).includes(one.host))?.servers.add(serverOf(one)!)
       const site = pick(sites.filter(({ hosts }) => hosts.length > 0))
       const host = pick(site.hosts)
-      const draft = SiteDraft.of(document, host, store, level)
+      const draft = SiteDraft.of(document, host, store)
       const root = find(before, { host: concrete(host), isSecure: true, path: '/' })
-      const situation = { level, site, sites, unknown, before, root, rules: draft ? settingsOf(draft).rules : [] }
+      const situation = { site, sites, unknown, before, root, rules: draft ? settingsOf(draft).rules : [] }
       const edit = drawEdit(situation, document)
       const title = `${round}.${step} ${source.name} ${host} ${edit.title}`
       const next = submit(draft, edit)

@@ -87,7 +87,7 @@ export function addAcceptRoute(app: FastifyInstance, { context }: RouteOptions):
       const active = context.state().document
       const site = findSite(active, request.body)
       if ('field' in site) return refuse(reply, site)
-      const document = tuned(active, site, { exclusions, block }, context.state().level)
+      const document = tuned(active, site, { exclusions, block })
       if ('field' in document) return refuse(reply, document)
       const checked = await inSlices(checkSteps(document, active))
       if (!checked.ok) return invalid(reply, checked.problems)

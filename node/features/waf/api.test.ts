@@ -41,30 +41,6 @@ test('an exclusion goes to its route, to the default pool or to the listener, as
   t.is((await call(api, 'GET', '/waf', { token: viewer })).status, 200)
 })
 
-test('at level 7, an exclusion that cannot be limited to its site is refused, and not added for all', async (t) => {
-  const { api, node } = t.context
-  const support = ['n1', 'n2', 'w'].map((id) => ({ id, commandLevel: 7, version: '' }))
-  await node.submit({ kind: 'raise-level', actor: { name: 'system', from: '', node: 'n1' }, to: 7, support })
-  const routes = [
-    { name: 'own', hosts: ['own.test'], pool: 'web', waf: {} },
-    { name: 'inherits', hosts: ['db.test'], pool: 'web' },
-  ]
-  t.is((await putConfig(t.context, { ...document, listeners: [{ ...listener, routes, waf: {} }] }, '"1"')).status, 200)
-  const token = await t.context.token('operator')
-  const add = (route: string | undefined, host?: string) =>
-    call(api, 'POST', '/waf/exclusions', {
-      token,
-      body: { listener: listener.name, route, exclusion: { rule: 1, host } },
-      headers: { 'if-match': '"2"' },
-    })
-  for (const refused of [await add('inherits'), await add(''), await add(undefined, 'db.test')]) {
-    t.is(refused.status, 422)
-    t.regex(refused.text, /upgrade/)
-  }
-  t.like((await add('own', 'own.test')).body, { changed: true, revision: 3 })
-  t.deepEqual(node.state().document.listeners[0]!.waf?.exclusions, [])
-})
-
 test('an event offers its exclusion for its host only, and none if the host is unusable', async (t) => {
   const { api, node } = t.context
   const exclusion = { rule: 1, path: '/a' }
@@ -80,10 +56,10 @@ test('an event offers its exclusion for its host only, and none if the host is u
   )
 })
 
-test('below level 9, a review loads its exclusions first, and changes only its routes in one revision', async (t) => {
+test('a review loads its exclusions first, and changes only its site in one revision', async (t) => {
   const { api, node } = t.context
   const support = ['n1', 'n2', 'w'].map((id) => ({ id, commandLevel, version: '' }))
-  await node.submit({ kind: 'raise-level', actor: { name: 'system', from: '', node: 'n1' }, to: 8, support })
+  await node.submit({ kind: 'raise-level', actor: { name: 'system', from: '', node: 'n1' }, to: commandLevel, support })
   const routes = [
     { name: 'shared', hosts: ['shop.test', 'db.test'], paths: ['/api'], pool: 'web' },
     ...['blog', 'shop'].map((name) => ({ name, hosts: [`${name}.test`], pool: 'web' })),
@@ -111,37 +87,31 @@ test('below level 9, a review loads its exclusions first, and changes only its r
   t.deepEqual(await modes(), ['block', 'detect', 'detect'])
   await accept({ listener: listener.name })
   t.deepEqual(await modes(), ['block', 'detect', 'block'])
-  t.deepEqual(
-    node.state().document.listeners[0]!.routes.map((route) => route.wafExclusions),
-    [undefined, exclusions, undefined],
-  )
-  t.regex((await accept({ host: 'shop.test' })).text, /also serves the site db.test/)
+  t.like(node.state().document.sites, [{ hosts: ['blog.test'], waf: { exclusions } }, undefined])
   for (const query of ['', 'host=none.test', 'host=blog.test&trust=me'])
     problemOf(t, await read(query), 400, 'invalid-request')
 })
 
-test('offers have no ids, except in a cluster with older nodes, and a 413 offers its fix', (t) => {
+test('offers have no ids, and a 413 offers its fix', (t) => {
   const [path, host] = ['/posts/12', 'blog.test']
   const rules = ['arg:a', 'arg:a[3]'].map((target) => ({ exclusion: { rule: 1, path, target } }))
   const event = { method: 'POST', host, path, reason: 'body-too-large', rules, contentType: 'image/png' }
   const scope = { pathPattern: '/posts/*', path: undefined, host }
   const form = { contentType: 'application/x-www-form-urlencoded', bodyBytes: 200_000 }
-  t.like(withOffers({ ...event, ...form }, 9).exclusion, { maxInspectedBytes: 2 ** 20, files: undefined, ...scope })
-  t.like(withOffers(event, 9).exclusion, { files: true, method: 'POST', contentType: 'image/*', ...scope })
-  t.like(withOffers(event, 8), {
-    exclusion: null,
+  t.like(withOffers({ ...event, ...form }).exclusion, { maxInspectedBytes: 2 ** 20, files: undefined, ...scope })
+  t.like(withOffers(event).exclusion, { files: true, method: 'POST', contentType: 'image/*', ...scope })
+  t.like(withOffers(event), {
     rules: [{ exclusion: { rule: 1, target: 'arg:a', ...scope } }, { exclusion: { freeText: 'arg:a[*]', ...scope } }],
   })
-  t.like(withOffers(event, 7), { exclusion: null, rules })
 })
 
-test('bug: a review that older nodes cannot apply is refused before any engine is replaced', async (t) => {
+test('bug: an invalid review is refused before any engine is replaced', async (t) => {
   const { api, node } = t.context
   const support = ['n1', 'n2', 'w'].map((id) => ({ id, commandLevel, version: '' }))
-  await node.submit({ kind: 'raise-level', actor: { name: 'system', from: '', node: 'n1' }, to: 7, support })
+  await node.submit({ kind: 'raise-level', actor: { name: 'system', from: '', node: 'n1' }, to: commandLevel, support })
   await putConfig(t.context, { ...document, listeners: [{ ...listener, waf: { mode: 'detect' } }] }, '"1"')
   node.services.get(WafService).preload = async () => ['n2']
-  const body = { listener: listener.name, exclusions: [{ profile: 'git' }], block: true }
+  const body = { listener: listener.name, exclusions: [{}], block: true }
   const token = await t.context.token('operator')
   const response = await call(api, 'POST', '/waf/review', { token, body, headers: { 'if-match': '"2"' } })
   t.regex(response.text, /invalid-document.*defaultPoolWafExclusions/)

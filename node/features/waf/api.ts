@@ -50,8 +50,8 @@ export function wafRoutes(app: FastifyInstance, options: RouteOptions): void {
       if (isViewer && request.query.client !== undefined)
         return problem(reply, 'forbidden', wafMessages.clientFilterForbidden())
       const { items, missing } = await context.services.get(WafService).events({ ...request.query })
-      const { document, level } = context.state()
-      const events = items.map((event) => withOffers(withSite(event, document), level))
+      const { document } = context.state()
+      const events = items.map((event) => withOffers(withSite(event, document)))
       return { events: isViewer ? events.map((event) => ({ ...event, client: '***' })) : events, missing }
     },
   )

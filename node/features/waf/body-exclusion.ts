@@ -7,7 +7,7 @@ interface Body {
   readonly method: string
   /** In lower case, and without parameters. */
   readonly contentType: string
-  /** Older nodes do not report it. */
+  /** Only of a body that was too large. */
   readonly bodyBytes?: number
 }
 

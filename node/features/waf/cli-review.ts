@@ -69,8 +69,7 @@ function supportLines(one: Proposal | WafReviewView['setAside'][number]): string
 }
 
 function reviewText(view: WafReviewView): string {
-  // An older node sends no `uninspected` and no `refusals`.
-  const { hosts, mode, passed, unrecorded, uninspected = [], proposals, setAside, refusals = [], nodes, missing } = view
+  const { hosts, mode, passed, unrecorded, uninspected, proposals, setAside, refusals, nodes, missing } = view
   const lines = [`${hosts.join(', ') || 'Default pool'}: ${mode} mode. Clean requests in detect mode: ${passed}.`]
   for (const { node, sinceEpochMs } of nodes)
     lines.push(

@@ -38,7 +38,7 @@ export function addWafCommands(program: Command, context: CommandContext): void 
         state,
         String(engines),
         screenText(screen),
-        problem || (screen?.problem ?? ''),
+        problem || screen.problem,
       ])
       const heading = ['NODE', 'RULE SET', 'VERSION', 'STATE', 'ENGINES', 'SCREENED', 'PROBLEM']
       const text = rows.length === 0 ? 'No listener, route or site uses the WAF.\n' : table(terminal, heading, rows)
@@ -151,13 +151,13 @@ async function confirmEverySite(
 }
 
 function screenText(screen: RuleSet['screen']): string {
-  if (screen?.state !== 'on') return screen?.state ?? '-'
+  if (screen.state !== 'on') return screen.state
   const total = screen.screened + screen.referred
   return total === 0 ? 'on' : `${((100 * screen.screened) / total).toFixed(1)}%`
 }
 
 function referralText({ node, name, screen }: RuleSet): string {
-  if (screen?.state !== 'on' || screen.rules.length === 0) return ''
+  if (screen.state !== 'on' || screen.rules.length === 0) return ''
   const lines = screen.rules.map(({ rule, requests, unsupported }) => {
     const cause =
       unsupported === '' ? 'may match' : `the screen does not support ${unsupported.replace(/\p{Cc}/gu, '?')}`

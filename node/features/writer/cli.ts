@@ -7,7 +7,7 @@ import type { ActiveMemberView } from './api-schemas.ts'
 
 const switchLimitMs = 30_000
 
-/** A node of the previous release sends no `replaced`. */
+/** A node of 0.7.0 sends no `replaced`. */
 type Row = Omit<ActiveMemberView, 'replaced'> & Partial<Pick<ActiveMemberView, 'replaced'>>
 
 function rowOf({ pool, member, state, sinceEpochMs, standbys, replaced = [] }: Row): string[] {

@@ -20,7 +20,6 @@ import type {
   RevisionSummary,
   SessionEntriesView,
   UpdatesView,
-  UpgradeView,
   UserView,
 } from '../../../node/api/contract/types.ts'
 import { withChanges } from './changes.ts'
@@ -213,10 +212,4 @@ export function useGet<View>(queryKey: readonly unknown[], path: string, options
 /** Reloads the queries whose key begins with one of these names. */
 export function invalidate(...names: string[]): void {
   for (const name of names) void queries.invalidateQueries({ queryKey: [name] })
-}
-
-/** The cluster's command level; undefined until it is known. */
-export function useCommandLevel(): number | undefined {
-  return useQuery({ queryKey: ['upgrade'], queryFn: ({ signal }) => call<UpgradeView>('GET', '/upgrade', { signal }) })
-    .data?.level
 }

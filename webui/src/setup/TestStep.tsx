@@ -127,7 +127,7 @@ function Requests(props: {
   const [round, setRound] = useState({ path: props.path })
   const { responses, latest, failure, busy } = useTestRequests(name, isHttp, round)
 
-  // An older node does not report the member.
+  // Only an HTTP response names its member.
   const memberOf = ({ member }: TestRequestView) => (member === '' ? t('test.someServer') : member)
   const adviceOf = ({ error }: TestRequestView) => t(`test.advice.${adviceForRequest(error)}`, { error })
   const url =

@@ -2,7 +2,6 @@
 import type { ConfigurationDocument, HealthCheck, Listener, Pool } from '../../../node/api/contract/types.ts'
 import { derivedName, listenersOf } from '../../../node/config/templates/build.ts'
 import { templates, type Template, type TemplateId } from '../../../node/config/templates/catalog.ts'
-import { poolAtLevel } from '../../../node/config/templates/pools.ts'
 import { withDefaults } from '../draft/model/metadata.ts'
 import { isAddress } from '../draft/model/checks.ts'
 import type { Place } from '../draft/model/typed-servers.ts'
@@ -35,8 +34,6 @@ export interface Service {
   readonly template?: TemplateId
   /** For a template that terminates TLS. */
   readonly certificate?: string
-  /** The cluster's command level. Left out: the newest. */
-  readonly level?: number | undefined
 }
 
 export const templateOf = ({ template = 'web' }: Service): Template => templates[template]
@@ -112,7 +109,7 @@ function poolFromTemplate(service: Service): Pool {
   const template = templateOf(service)
   return {
     ...pool,
-    ...poolAtLevel(template.pool ?? {}, service.level),
+    ...template.pool,
     ...(template.persistence && { persistence: withDefaults('/pools/[]/persistence', template.persistence) }),
     healthCheck: { ...pool.healthCheck, ...template.healthCheck },
   }

@@ -14,7 +14,6 @@ export const cacheMessages = defineMessages('cache', {
   invalidUrl: 'must be an http or https URL without a fragment, such as https://shop.example.com/a',
   invalidTag: 'a tag consists of visible ASCII characters other than the comma',
   tooManyPurges: 'Too many purges are pending. Try again in a few seconds.',
-  needsUpgrade: 'The cluster has no cache until `haechi upgrade finish` has run.',
   directoryPath: 'must be an absolute path, such as /var/cache/haechi',
   directoryForbidden: 'Only an administrator can change the directory of the disk cache.',
   diskUnavailable: 'the disk cache is unavailable: {{error}}',

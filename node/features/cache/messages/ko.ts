@@ -15,7 +15,6 @@ export const cache: Translation<typeof cacheMessages> = {
   invalidUrl: 'https://shop.example.com/a처럼 프래그먼트가 없는 http 또는 https URL이어야 합니다',
   invalidTag: '태그에는 쉼표와 공백을 제외한 ASCII 문자만 쓸 수 있습니다',
   tooManyPurges: '대기 중인 캐시 삭제가 너무 많습니다. 몇 초 후에 다시 시도하세요.',
-  needsUpgrade: '`haechi upgrade finish`를 실행하기 전에는 클러스터에 캐시가 없습니다.',
   directoryPath: '/var/cache/haechi와 같은 절대 경로여야 합니다',
   directoryForbidden: '디스크 캐시의 디렉터리는 관리자만 변경할 수 있습니다.',
   diskUnavailable: '디스크 캐시를 사용할 수 없습니다: {{error}}',

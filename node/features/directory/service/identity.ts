@@ -7,9 +7,6 @@ import { externalPrefix, type Grant, type Source } from './source.ts'
 
 type State = ReturnType<ServiceCluster['state']>
 
-/** The command level from which administrators can set `radius.newUsers`. */
-const newUsersLevel = 7
-
 /** Why the grant must not be stored, for the audit log. */
 export function identityConflict(state: State, source: Source, { name, external }: Grant): Message | undefined {
   const known = state.user(name)
@@ -27,7 +24,7 @@ export function identityConflict(state: State, source: Source, { name, external 
   const alias = enrolled.find((user) => user.name.startsWith(withoutRealm))
   if (alias !== undefined) return directoryMessages.aliasHasSecondFactor({ name: alias.name })
   // An Access-Accept does not identify the account, so any new name may be an alias.
-  if (enrolled.length === 0 || known?.external === external || state.level < newUsersLevel) return undefined
+  if (enrolled.length === 0 || known?.external === external) return undefined
   const isListed = radius.newUsers?.some((listed) => listed === '*' || userNameOf(listed) === name) === true
   return isListed ? undefined : directoryMessages.possibleAlias()
 }

@@ -7,7 +7,7 @@ import { Code } from '../../../base/radius/packet.ts'
 import { DirectoryService } from './service.ts'
 
 /** A node whose RADIUS server accepts every name. */
-async function radiusNode(t: ExecutionContext, newUsers = ['*'], level = 7) {
+async function radiusNode(t: ExecutionContext, newUsers = ['*']) {
   const { host, port } = await startServer(t, (request) => [respond(request, Code.accept, [group('staff')])])
   const directory = {
     radius: {
@@ -26,7 +26,6 @@ async function radiusNode(t: ExecutionContext, newUsers = ['*'], level = 7) {
   const state = {
     document: { directory },
     users,
-    level,
     user: (name: string) => users.find((user) => user.name === name),
     secondFactor: (name: string) => factors.get(name),
     certificate: () => undefined,
@@ -60,13 +59,6 @@ test('once a RADIUS user has a second factor, only known and listed names sign i
   factors.set('kim@directory', {})
   t.is(await signIn('employee1042'), 'rejected')
   for (const name of ['kim', 'lee', 'dana']) t.is(await signIn(name), 'accepted', name)
-})
-
-test('new RADIUS names sign in while the command level does not allow listing them', async (t) => {
-  const { factors, signIn } = await radiusNode(t, [], 6)
-  await signIn('kim')
-  factors.set('kim@directory', {})
-  t.is(await signIn('dana'), 'accepted')
 })
 
 test('a RADIUS user has no API tokens, and a session ends after maxUnverifiedTime', async (t) => {

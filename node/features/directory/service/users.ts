@@ -18,11 +18,10 @@ export function matches(user: StoredUser, grant: Grant | undefined): boolean {
   )
 }
 
-/** Ends the user's sessions, and keeps the API tokens and the second factor. Older nodes cannot store that. */
-function suspension(cluster: ServiceCluster, actor: Actor, known: StoredUser): Submission[] {
-  if (cluster.state().level < suspensionLevel) return []
+/** Ends the user's sessions, and keeps the API tokens and the second factor. */
+function suspension(actor: Actor, known: StoredUser): Submission {
   const user = { ...known, suspended: true as const, generation: known.generation + 1 }
-  return [{ kind: 'user-put', level: suspensionLevel, actor, user, expectGeneration: known.generation }]
+  return { kind: 'user-put', level: suspensionLevel, actor, user, expectGeneration: known.generation }
 }
 
 /**
@@ -38,7 +37,7 @@ export async function storeUser(
   if (known !== undefined && matches(known, grant)) return undefined
   const kept = known?.external === grant?.external ? known : undefined
   const commands: Submission[] = []
-  if (known !== undefined && grant === undefined) commands.push(...suspension(cluster, actor, known))
+  if (known !== undefined && grant === undefined) commands.push(suspension(actor, known))
   else if (known !== undefined && kept === undefined) commands.push({ kind: 'user-delete', actor, name: known.name })
   if (grant !== undefined) {
     const generation = kept === undefined ? Date.now() : kept.generation + 1

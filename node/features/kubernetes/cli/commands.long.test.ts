@@ -172,8 +172,8 @@ test('connect stores embedded and file credentials, renews them, and leaves noth
   }
   const { run, cwd } = setup(t, files, { KUBECONFIG: 'missing:kube/config' })
   const node = await TestNode.create(cwd)
-  const support = node.state().membership.voters.map(({ id }) => ({ id, commandLevel: 7, version: '' }))
-  await node.submit({ kind: 'raise-level', actor: { name: 'kim', from: '', node: '' }, to: 6, support })
+  const support = node.state().membership.voters.map(({ id }) => ({ id, commandLevel: 10, version: '' }))
+  await node.submit({ kind: 'raise-level', actor: { name: 'kim', from: '', node: '' }, to: 10, support })
   const api = await createApi(
     node,
     { host: '127.0.0.1', port: 0, socketPath: join(cwd, 'api.sock'), consoleDirectory: cwd },
@@ -193,12 +193,11 @@ test('connect stores embedded and file credentials, renews them, and leaves noth
   const [connection] = node.state().document.discovery!.kubernetes
   t.like(connection, { certificate: undefined, controller: { addressPool: ['192.0.2.16/28'] } })
   t.regex(connection!.token!, /^sealed:/)
-  await node.submit({ kind: 'raise-level', actor: { name: 'kim', from: '', node: '' }, to: 7, support })
   for (const line of ['prod', 'new --address-pool 192.0.2.40', 'new', 'plain --address-pool 192.0.2.41 --profile none'])
     t.regex(await run(`connect ${line}`), /profile is.*exit 0$/s)
   t.deepEqual(
     node.state().document.discovery!.kubernetes.map(({ controller }) => controller!.profile),
-    [undefined, 'ingress-nginx', undefined],
+    ['ingress-nginx', 'ingress-nginx', undefined],
   )
   t.regex(await run('objects shop --state refused --json'), /"total": 0.*exit 0$/s)
 })

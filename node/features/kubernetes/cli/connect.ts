@@ -97,7 +97,7 @@ async function changeOf(
       'Select another context, or add --replace.',
     )
   const isNew = before?.controller === undefined && options.addressPool !== undefined
-  const profile = options.profile ?? (isNew ? await defaultProfile(api) : before?.controller?.profile) ?? 'none'
+  const profile = options.profile ?? (isNew ? 'ingress-nginx' : before?.controller?.profile) ?? 'none'
   const { profile: _profile, ...kept } = before?.controller ?? {}
   const controller = {
     ...kept,
@@ -114,10 +114,4 @@ async function changeOf(
   const result = validateDocument(body)
   if (!result.ok) throw new Failure(result.problems.map(({ field, message }) => `${field}: ${message}`).join('\n'))
   return { request: { body, headers: basedOn(revision) }, profile: after === fields ? undefined : profile }
-}
-
-/** The cluster refuses a profile until its upgrade is finished. */
-async function defaultProfile(api: Connection): Promise<string> {
-  const { level } = await api.call<{ readonly level: number }>('GET', '/upgrade')
-  return level < 7 ? 'none' : 'ingress-nginx'
 }

@@ -36,7 +36,6 @@ export const listsMessages = defineMessages('lists', {
   wrongIssuer: 'no CA of the authority has issued and signed the list',
   partial: 'the list is an indirect CRL, covers only some revocation reasons, or has an unknown critical extension',
   deltaAlone: '{{subject}} has only a delta CRL; add the URL of its full CRL',
-  needsUpgrade: 'delta CRLs, and more than 256 KiB of CRLs, need `haechi upgrade finish`',
   notCurrent: 'the list has expired or is not valid yet',
   uncovered: '{{subject}} has no revocation list, so its clients would be refused; add its URL',
   notStored: 'the cluster did not store the list: {{cause}}',

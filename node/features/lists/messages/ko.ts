@@ -37,7 +37,6 @@ export const lists: Translation<typeof listsMessages> = {
   wrongIssuer: '이 인증 기관의 CA가 발급하고 서명한 목록이 아닙니다.',
   partial: '간접 CRL이거나, 일부 폐기 사유만 다루거나, 알 수 없는 필수 확장이 있는 목록입니다.',
   deltaAlone: '{{subject}}에 델타 CRL만 있습니다. 전체 CRL의 URL을 추가하세요.',
-  needsUpgrade: '델타 CRL과 256 KiB를 넘는 CRL은 `haechi upgrade finish` 후에 사용할 수 있습니다.',
   notCurrent: '목록이 만료되었거나 아직 유효하지 않습니다.',
   uncovered: '{{subject}}의 폐기 목록이 없어 해당 클라이언트가 거부됩니다. URL을 추가하세요.',
   notStored: '클러스터가 목록을 저장하지 못했습니다: {{cause}}',

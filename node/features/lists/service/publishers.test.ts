@@ -150,10 +150,10 @@ test.serial('bug: a failing CRL is requested at most once a minute, also if its 
 
 const withOpenssl = skipIf(test.serial, whyNoPrograms('openssl'))
 
-async function withAuthority(t: ExecutionContext, certificates: string, level: number, published: () => string) {
+async function withAuthority(t: ExecutionContext, certificates: string, published: () => string) {
   const site = await setUp(t, (response) => response.end(published()))
   const authority = { kind: 'authority', name: 'staff', certificates, revocations: '', index: 1 }
-  Object.assign(site.state, { level, certificate: () => authority })
+  Object.assign(site.state, { certificate: () => authority })
   await site.apply({ authority: 'staff', urls: [site.url] })
   return site
 }
@@ -166,7 +166,7 @@ withOpenssl('bug: a CRL of 3 minutes that is published at its end is replaced wi
   const lists = [0, 1, 2, 3].map((at) =>
     openssl.revocationList(root, [], ['-crl_lastupdate', time(at), '-crl_nextupdate', time(at + 1)]),
   )
-  const site = await withAuthority(t, root.pem, 10, () => lists[Math.floor((Date.now() - startMs) / lifetimeMs)]!)
+  const site = await withAuthority(t, root.pem, () => lists[Math.floor((Date.now() - startMs) / lifetimeMs)]!)
   for (let step = 0; step < 120; step++) {
     await site.pass(1 / 12)
     const [list] = listsOf(site.state.certificate().revocations)
@@ -193,7 +193,7 @@ withOpenssl('bug: a delta CRL that is ahead of its full CRL adds revocations, an
     [list(12, [bob, cem, dan]) + list(13, [], 12), 'ann', 2, undefined],
   ]
   let published = steps[0]![0]
-  const site = await withAuthority(t, root.pem, 10, () => published)
+  const site = await withAuthority(t, root.pem, () => published)
   await site.apply({ authority: 'staff', urls: [site.url], refreshInterval: '1m' })
   for (const [lists, admitted, stored, number] of steps) {
     published = lists
@@ -206,17 +206,4 @@ withOpenssl('bug: a delta CRL that is ahead of its full CRL adds revocations, an
     if (number !== undefined)
       t.regex(textOf(site.contact().lastFailure.cause), new RegExp(`full CRL number ${number} `))
   }
-})
-
-withOpenssl('a delta CRL is not stored before every node can apply it', async (t) => {
-  const openssl = new Openssl(t)
-  const root = openssl.authority('Root')
-  const delta = openssl.listExtensions('2.5.29.27=critical,ASN1:INTEGER:0')
-  const lists = openssl.revocationList(root) + openssl.revocationList(root, [], delta)
-  const site = await withAuthority(t, root.pem, 9, () => lists)
-  t.is(site.state.certificate().revocations, '')
-  t.is(textOf(site.contact().lastFailure.cause), listsMessages.needsUpgrade().text)
-  site.state.level = 10
-  await site.pass(2)
-  t.is(listsOf(site.state.certificate().revocations).length, 2)
 })

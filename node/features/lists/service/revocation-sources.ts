@@ -18,7 +18,6 @@ import { stageOf } from '../../../observe/dependencies/warning.ts'
 import { stateLimits } from '../../../state/bounded.ts'
 import { largeListsLevel, sizeProblem } from '../../../state/certificates.ts'
 import { copyOf, originOf, type ListCopy } from '../../../state/list-copies.ts'
-import { listRecordsLevel } from '../../../state/records.ts'
 import type { StoredCertificate } from '../../../state/types.ts'
 import { listsMessages } from '../messages/en.ts'
 import type { ListSource } from '../schema.ts'
@@ -156,17 +155,13 @@ export class RevocationSources {
     const content = { ...authority, revocations }
     if (sizeProblem(content, largeListsLevel) !== undefined)
       throw new MessageError(listsMessages.tooLarge({ max: stateLimits.revocationsBytes }))
-    const canStoreAll = cluster.state().level >= largeListsLevel
-    // A delta list that an earlier release has stored must not hold back the full lists.
-    if (!canStoreAll && (fresh.some(isDelta) || sizeProblem(content) !== undefined))
-      throw new MessageError(listsMessages.needsUpgrade())
-    const level = canStoreAll ? largeListsLevel : listRecordsLevel
+    const level = largeListsLevel
     if (refresh !== undefined) {
       if (!refresh.isCurrent()) return
       const own = merged.filter((list) => downloaded.includes(list) || isInCopy(copy, list))
-      const items = own.map(({ pem }) => (canStoreAll && pem.length > maxCopiedBytes ? sha256Hex(pem) : pem))
-      const leads = canStoreAll && { leads: leadsOf(own, listsOf(authority.revocations), copy) }
-      await refresh.store({ origin: originOf(source), items, ...leads })
+      const items = own.map(({ pem }) => (pem.length > maxCopiedBytes ? sha256Hex(pem) : pem))
+      const leads = leadsOf(own, listsOf(authority.revocations), copy)
+      await refresh.store({ origin: originOf(source), items, leads })
     }
     if (!isChanged || this.#authority(source) !== authority) return
     const { name, index: expect } = authority

@@ -35,7 +35,7 @@ function copyFor({ listSources: [source] }, network: string, more: object = {}) 
 function stateOf(document, ...copies: object[]) {
   const tables = emptyRecords()
   tables.lists.write(copies, 1)
-  return { document, level: 9, records: (table) => tables[table], certificate: () => undefined }
+  return { document, records: (table) => tables[table], certificate: () => undefined }
 }
 
 test('bug: a restore brings its copy although a list of that name has other URLs', (t) => {

@@ -36,7 +36,7 @@ export function serveCallback(
   const callbacks = candidates.map((candidate) => new Callback(context, exchange, head, candidate, url))
   const callback =
     callbacks.find(({ login }) => login !== undefined) ??
-    callbacks.find(({ state }) => Number.isFinite(state?.restarts)) ??
+    callbacks.find(({ state }) => state !== undefined) ??
     callbacks.find(({ hasSession }) => hasSession) ??
     callbacks[0]!
   return callback.serve()

@@ -38,8 +38,6 @@ export interface OidcPlan {
   readonly maxLifetimeMs: number
   /** Whether refresh tokens are used. */
   readonly refreshes: boolean
-  /** Whether all nodes can read a `state` with a note (`login-state.ts`). */
-  readonly restartsLogins: boolean
   /** Seals the cookies of logins in progress. */
   readonly loginKey: Uint8Array
   /** Seals sessions. It changes with every setting that their content depends on. */

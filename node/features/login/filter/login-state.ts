@@ -37,8 +37,6 @@ export function encodeState(
 export function decodeState(key: Uint8Array, host: string, state: string): ReturnedState | undefined {
   const id = state.slice(0, 22)
   if (!loginIdPattern.test(id)) return undefined
-  // Below command level 6, there is no note. Nothing could count the restarts of such a login.
-  if (state === id) return { id, target: '/', restarts: Infinity, beganEpochMs: 0 }
   const note = state[22] === '.' ? unseal(key, { name: `state ${id}`, host }, state.slice(23)) : undefined
   if (note === undefined) return undefined
   const [restarts, target = '/'] = note.content.toString().split(' ')

@@ -47,13 +47,13 @@ export class Logins {
 
   /** @returns the parameters of the authorization request, and Set-Cookie lines */
   begin(target: string, restarts: number, nowEpochMs: number): { parameters: string; cookies: string } {
-    const { loginKey, restartsLogins } = this.#plan
+    const { loginKey } = this.#plan
     const host = hostOf(this.#head)
     const random = randomBytes(64)
     const id = random.toString('base64url', 0, 16)
     const nonce = random.toString('base64url', 16, 32)
     const verifier = random.toString('base64url', 32)
-    const state = restartsLogins ? encodeState(loginKey, host, { id, target, restarts }, nowEpochMs) : id
+    const state = encodeState(loginKey, host, { id, target, restarts }, nowEpochMs)
     const name = this.#prefix + id
     const value = seal(loginKey, { name, host }, `${nonce} ${verifier} ${target}`, nowEpochMs)
     const lifetimeMs = target.length > maxStateTargetBytes ? targetLifetimeMs : loginLifetimeMs

@@ -1,7 +1,5 @@
 /** Callbacks without the cookie of their login: the login starts again, or ends on a page with a link. */
 import test from 'ava'
-import type { ServiceCluster } from '../../../services/context.ts'
-import { RecordStore } from '../../../state/records.ts'
 import { CookieJar } from '../testing/cookie-jar.ts'
 import { documentOf, Node, sessionName, setUp, useClock } from '../testing/login-node.ts'
 
@@ -97,23 +95,4 @@ test.serial('a long target keeps the state within 500 characters, and stays in t
 test("the listener's own error page replaces that of a failed login", async (t) => {
   const { node, jar } = await setUp(t, {}, { errorPages: [{ statuses: [401], body: 'Ask the help desk.' }] })
   t.regex((await node.visit(jar, '/.haechi/callback')).text, /^HTTP\/1.1 401 .*Ask the help desk\.$/s)
-})
-
-test('until an upgrade is finished, states and sessions have the form that older nodes read', async (t) => {
-  const { provider, jar } = await setUp(t)
-  provider.refreshTokens = 'rotating'
-  const state = { level: 5, records: () => new RecordStore() }
-  const node = new Node(t, documentOf(provider.issuer), {
-    cluster: { state: () => state } as unknown as ServiceCluster,
-  })
-  node.service.stateChanged()
-  const { location } = await node.visit(jar, '/doc')
-  t.regex(parameter(location, 'state'), /^[\w-]{22}$/)
-  t.is(linkOf((await node.visit(new CookieJar(), provider.authorize(location))).text), 'http://app/')
-  state.level = 6
-  const early = await node.visit(jar.copy(), provider.authorize(location))
-  t.regex(early.text, /oidc\.sso=[\w-]+; Max-Age=28800;/)
-  node.service.stateChanged()
-  t.regex((await node.visit(jar, provider.authorize(location))).text, /oidc\.sso=[\w-]+; Max-Age=604800;/)
-  t.regex(parameter((await node.visit(new CookieJar(), '/')).location, 'state'), /^[\w-]{22}\./)
 })

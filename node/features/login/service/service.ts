@@ -23,9 +23,6 @@ import { Refresher } from './refresher.ts'
 import { policyOf } from './session-policy.ts'
 import { StoredLogouts } from './stored-logouts.ts'
 
-/** Nodes below this command level cannot read a `state` with a note, and take no part in a refresh or a logout. */
-const restartAndRefreshLevel = 6
-
 /** How long a request waits for a refresh without which its session is not valid. */
 const requiredWaitMs = 30_000
 
@@ -48,8 +45,6 @@ export class LoginService implements Service {
   readonly #refresher: Refresher
   readonly #logouts: StoredLogouts
   readonly #optionalWaitMs: number
-  /** Whether the cluster has reached `restartAndRefreshLevel`. */
-  #isUpgraded: boolean
   #document: ConfigurationDocument | undefined
   #forward = new Map<string, ForwardContact>()
   #oidc = new Map<string, Provider>()
@@ -61,7 +56,6 @@ export class LoginService implements Service {
     this.#context = context
     this.#budgets = context.services.get(BudgetService).budgets
     const channel = (this.#channel = context.channels.get<LoginChannel>(loginChannel))
-    this.#isUpgraded = context.cluster === undefined
     this.#refresher = new Refresher(context.nodeId, context.peers, (id) => this.#ended.write(id))
     this.#logouts = new StoredLogouts(context, (id) => this.#refresher.end(id))
     channel.onMessage = (worker, message) => {
@@ -116,9 +110,6 @@ export class LoginService implements Service {
 
   stateChanged(): void {
     if (this.#oidc.size > 0) this.#logouts.load()
-    if (this.#isUpgraded || this.#context.cluster!.state().level < restartAndRefreshLevel) return
-    this.#isUpgraded = true
-    this.#publish()
   }
 
   everySecond(): void {
@@ -216,17 +207,12 @@ export class LoginService implements Service {
       logoutPath,
       lifetimeMs,
       maxLifetimeMs: Math.max(lifetimeMs, durationMs(settings.maxSessionLifetime ?? impliedMaxSessionLifetime)),
-      refreshes: this.#refreshes(settings),
-      restartsLogins: this.#isUpgraded,
+      refreshes: settings.useRefreshTokens !== false,
       loginKey: keyOf('login'),
       sessionKey: keyOf('session', this.#secretOf(settings), policy),
       authorizationUrl: connection.isUp ? connection.client?.authorizationUrl : undefined,
       logoutUrl: connection.client?.logoutUrl ?? settings.postLogoutUrl,
     }
-  }
-
-  #refreshes({ useRefreshTokens = true }: OidcProvider): boolean {
-    return useRefreshTokens && this.#isUpgraded
   }
 
   #sessionsOf(provider: Provider): ProviderSessions {
@@ -242,7 +228,7 @@ export class LoginService implements Service {
         await connection.discover()
         return { result: 'unavailable' }
       case 'redeem':
-        return this.#sessionsOf(provider).logIn(question.callback, this.#refreshes(settings), () => {
+        return this.#sessionsOf(provider).logIn(question.callback, settings.useRefreshTokens !== false, () => {
           const current = this.#oidc.get(name)
           return current?.connection === connection && JSON.stringify(current.policy) === JSON.stringify(policy)
         })

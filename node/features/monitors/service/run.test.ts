@@ -206,10 +206,9 @@ test('a monitor reaches a wildcard listener from loopback, and through its VIP w
   t.deepEqual([await hostFor('http://shop.test/'), await hostFor('http://10.0.0.3/')], ['10.0.0.2', '10.0.0.3'])
 })
 
-test('the holder runs the monitor of a wildcard listener, except beside an older release', (t) => {
-  const standby = { id: 'a', vips: [], wildcardClients: [] }
-  const older = { id: 'b', vips: [{ name: 'front', state: 'held' }] }
-  t.is(wildcardRunnerOf([standby, { ...older, wildcardClients: [] }], 'front'), 'b')
-  t.is(wildcardRunnerOf([standby, older], 'front'), 'a')
+test('the holder runs the monitor of a wildcard listener', (t) => {
+  const standby = { id: 'a', vips: [] }
+  const holder = { id: 'b', vips: [{ name: 'front', state: 'held' }] }
+  t.is(wildcardRunnerOf([standby, holder], 'front'), 'b')
   t.is(wildcardRunnerOf([standby], 'front'), 'a')
 })

@@ -12,12 +12,8 @@ export function runnerOf(reports: readonly NodeReport[], vip: string | undefined
   return reports.toSorted((a, b) => rank(a) - rank(b) || held(a) - held(b) || (a.id < b.id ? -1 : 1))[0]?.id
 }
 
-/**
- * A wildcard listener is tested through loopback, so the holder of its VIP runs the monitor. Older releases, which do
- * not report `wildcardClients`, ignore the VIP, and all nodes must choose alike.
- */
+/** A wildcard listener is tested through loopback, so the holder of its VIP runs the monitor. */
 export function wildcardRunnerOf(reports: readonly NodeReport[], vip: string | undefined): string | undefined {
   const holders = reports.filter((report) => holds(report, vip))
-  const isAgreed = reports.every(({ wildcardClients }) => wildcardClients !== undefined)
-  return runnerOf(isAgreed && holders.length > 0 ? holders : reports, undefined)
+  return runnerOf(holders.length > 0 ? holders : reports, undefined)
 }

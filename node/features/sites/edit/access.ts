@@ -42,7 +42,6 @@ export const accessOf = (draft: SiteDraft): SiteSettings['access'] =>
 
 export function setAccess(draft: SiteDraft, body: AccessBody): void {
   const { host, out } = draft
-  if (!draft.canUsePolicy) return out.refuse('', siteMessages.needsUpgrade())
   if (isDivided(draft)) return out.refuse('', siteMessages.dividedPolicy())
   const path = body.path === undefined || /^\/\*?$/.test(body.path) ? '' : readPath(draft, body.path, '/path')
   if (path === undefined) return

@@ -18,9 +18,6 @@ import type { CertificateStore } from '../publish/certificate.ts'
 import { Findings } from '../publish/findings.ts'
 import type { Observation } from './probes.ts'
 
-/** The command level of `sites`. */
-export const policyLevel = 9
-
 export interface PlacedRoute {
   readonly listener: HttpListener
   /** One of `routesWithDefault`. */
@@ -102,33 +99,20 @@ export class SiteDraft {
   host: string
   /** All its names, in lower case. */
   hosts: readonly string[]
-  /** The cluster's command level; undefined: the newest. */
-  readonly level: number | undefined
   readonly #listenerNames: ReadonlySet<string>
 
   /** Undefined: the host is no site. */
-  static of(
-    document: ConfigurationDocument,
-    name: string,
-    store: CertificateStore,
-    level?: number,
-  ): SiteDraft | undefined {
+  static of(document: ConfigurationDocument, name: string, store: CertificateStore): SiteDraft | undefined {
     const host = name.toLowerCase()
-    return listenersOf(document, host).length === 0 ? undefined : new SiteDraft(document, host, store, level)
+    return listenersOf(document, host).length === 0 ? undefined : new SiteDraft(document, host, store)
   }
 
-  private constructor(
-    document: ConfigurationDocument,
-    host: string,
-    store: CertificateStore,
-    level: number | undefined,
-  ) {
+  private constructor(document: ConfigurationDocument, host: string, store: CertificateStore) {
     this.document = withoutExtensions(document)
     this.host = host
     this.hosts = [...new Set([...aliasesOf(document, host), host])]
     this.original = { document, hosts: this.hosts }
     this.store = store
-    this.level = level
     this.#listenerNames = new Set(this.hosts.flatMap((one) => listenersOf(document, one)).map(({ name }) => name))
   }
 
@@ -145,10 +129,6 @@ export class SiteDraft {
         listener.protocol === 'https',
       ].reduce((sum, isMet) => 2 * sum + Number(isMet), 0)
     return this.listeners.flatMap((listener) => routesFor(listener, [this.host])).sort((a, b) => rank(b) - rank(a))[0]!
-  }
-
-  get canUsePolicy(): boolean {
-    return (this.level ?? policyLevel) >= policyLevel
   }
 
   get routes(): PlacedRoute[] {

@@ -5,12 +5,9 @@ import { authorize } from '../../../changes/authorization/authorize.ts'
 import { listenerChanges } from '../../../changes/effects/predecessors.ts'
 import { shadowedRoutes } from '../../../changes/effects/shadowed-routes.ts'
 import { isExtension, withoutExtensions } from '../../../config/stored-copies/format/extensions.ts'
-import { withRequestedExtensions } from '../../../config/stored-copies/unknown-hosts.ts'
 import { validateInput } from '../../../config/typed.ts'
 import { maintenanceScopeOf } from '../../../config/sites/maintenance-scope.ts'
 import type { EditBody, RemovalQuery, PublishBody } from '../api-schemas.ts'
-import { routesOf } from '../console/page/model.ts'
-import { switchedRoutes, withField } from '../testing/released-console.ts'
 import { Findings } from '../publish/findings.ts'
 import { publish } from '../publish/publish.ts'
 import { setCanary } from './canary.ts'
@@ -22,8 +19,6 @@ import { type Origin, originOf } from './origin.ts'
 import { removeSite } from './removal.ts'
 import { settingsOf } from './settings.ts'
 
-/** The last level at which guards are stored on routes. `../api-policy.system.test.ts` covers `sites`. */
-const level = 8
 const [shop, www] = ['shop.a.test', 'www.b.test']
 const stored: Record<string, string[]> = {
   wild: ['*.a.test', '*.b.test'],
@@ -49,14 +44,28 @@ function valid(input: object): ConfigurationDocument {
   return result.document
 }
 
+/** A policy that differs by listener keeps a site's guards on its routes. `../api-policy.system.test.ts` covers `sites`. */
+function changeOnRoutes(
+  document: ConfigurationDocument,
+  host: string,
+  change: (draft: SiteDraft) => unknown,
+): SiteDraft {
+  const sites = [{ name: 'divided', hosts: [host], listeners: [] }]
+  const draft = SiteDraft.of({ ...document, sites }, host, store)!
+  change(draft)
+  const { sites: _sites, ...rest } = draft.document
+  draft.document = rest
+  return draft
+}
+
 function changed(
   document: ConfigurationDocument,
   change: (draft: SiteDraft) => unknown,
   host = shop,
-  atLevel: number = level,
+  usesPolicy = false,
 ): ConfigurationDocument {
-  const draft = SiteDraft.of(document, host, store, atLevel)!
-  change(draft)
+  const draft = usesPolicy ? SiteDraft.of(document, host, store)! : changeOnRoutes(document, host, change)
+  if (usesPolicy) change(draft)
   if (draft.out.problems.length === 0) atOnce(checkResult(draft, valid(draft.document)))
   const problems = draft.out.problems.map(({ field, messageCoded }) => `${field} ${messageCoded?.code}`)
   if (problems.length > 0) throw new Error(problems.join())
@@ -385,8 +394,7 @@ const refusal = { rules: [{ path: '/admin', status: 403 }] }
 
 test('bug: maintenance closes a default server for unknown hosts, and states that a common service stays open', (t) => {
   const lastResult = (...routes: object[]) => {
-    const draft = SiteDraft.of(withRoutes(routes), shop, store, level)!
-    setMaintenance(draft, { enabled: true })
+    const draft = changeOnRoutes(withRoutes(routes), shop, (one) => setMaintenance(one, { enabled: true }))
     return atOnce(checkResult(draft, valid(draft.document))).at(-1)!.code
   }
   t.is(lastResult({ ...main, match: { hostRegex: '.*' } }), 'site.resultUnknownHosts')
@@ -426,7 +434,7 @@ test('a grant closes unknown hosts only on its default server, and cannot alter 
 
 test('bug: with site policies too, a grant closes unknown hosts only on its default server', (t) => {
   const set = (document: ConfigurationDocument, enabled: boolean, isByGrant: boolean = true) =>
-    changed(document, (draft) => setMaintenance(draft, { enabled }, isByGrant), shop, 9)
+    changed(document, (draft) => setMaintenance(draft, { enabled }, isByGrant), shop, true)
   const pooled = withRoutes([main], { pool: 'shop' })
   const sites = [{ name: 'shop', hosts: [shop], access, maintenance: { enabled: false, allow: ['10.0.0.1'] } }]
   const unrouted = withRoutes([], { pool: 'shop' })
@@ -448,111 +456,15 @@ test('bug: with site policies too, a grant closes unknown hosts only on its defa
   }
 })
 
-/** The console's draft after a filter switch of a site. `draft` defaults to the applied document. */
-function filtered(applied: ConfigurationDocument, host: string, settings: object | undefined, draft = applied) {
-  const { inherited } = settingsOf(SiteDraft.of(applied, host, store)!)
-  return withField(draft, switchedRoutes(draft, routesOf(draft, host), inherited, host), 'access', () => settings)
-}
-const restricted = (document: ConfigurationDocument, host: string) =>
-  valid(withRequestedExtensions(valid(filtered(document, host, access))))
-const accessIn = (document: ConfigurationDocument) =>
-  routesIn(withoutExtensions(document)).map(
-    (one) => `${one.hosts.join()} ${one.pool} ${one.access ? 'closed' : 'open'}`,
-  )
-
-test("bug: a filter switch covers the site's hostless routes and default pool, but no shared ACME client", (t) => {
-  const certbot = { name: 'certbot', paths: ['/.well-known/acme-challenge'], pool: 'old' }
-  const before = withRoutes([certbot, api, blog], { pool: 'shop' })
-  const after = restricted(before, shop)
-  t.deepEqual(accessIn(after), [
-    ' old open',
-    `${shop} old closed`,
-    ' old open',
-    `${shop} old closed`,
-    `${shop} shop closed`,
-  ])
-  t.deepEqual(restricted(after, shop), after)
-  t.like(accessIn(filtered(after, shop, undefined)), accessIn(before), 'the copy of /api is removed')
-  t.deepEqual(filtered(before, shop, undefined, filtered(before, shop, access)), before)
-})
-
-test('bug: a filter switch covers the other paths of a shared route that also serves ACME challenges', (t) => {
-  const mixed = { name: 'mixed', paths: ['/.well-known', '/api'], pool: 'old' }
-  const before = withRoutes([mixed, main])
-  const after = restricted(before, shop)
-  t.like(routesIn(withoutExtensions(after)), [
-    { hosts: [shop], paths: ['/api'], pool: 'old', access },
-    { ...mixed, access: undefined },
-    { ...main, access },
-  ])
-  t.like(extensionsIn(after), [{ paths: ['/api'], pool: 'old', access }])
-  t.deepEqual(restricted(after, shop), after)
-  t.deepEqual(withoutExtensions(filtered(after, shop, undefined)), before)
-  const catchAll = { ...mixed, paths: ['/.well-known', '/'] }
-  t.like(routesIn(restricted(withRoutes([{ ...main, paths: ['/cart'] }, catchAll]), shop)), [
-    { paths: ['/cart'], access },
-    { hosts: [shop], paths: catchAll.paths, access },
-  ])
-})
-
-test("bug: a neighbor's filter switch keeps a refusal on a site's former servers", (t) => {
-  const guarded = edited(withRoutes([main, { ...blog, hosts: [www] }], { pool: 'shop' }), refusal)
-  const moved = edited(guarded, { servers: ['192.0.2.77'] })
-  t.like(extensionsIn(restricted(moved, www)), [{ paths: ['/admin'] }])
-})
-
-test('a filter switch of a wildcard site leaves the sites below it unchanged', (t) => {
-  const before = withRoutes([api, main, { name: 'all', hosts: ['*.a.test'], pool: 'shop' }])
-  t.like(accessIn(restricted(before, '*.a.test')), [`${shop} old open`, '*.a.test old closed', ' old open'])
-})
-
 test('bug: unknown hosts lose a common service once every site guards it', (t) => {
   const before = withRoutes([api, main, neighbor])
   const withRefusal = (document: ConfigurationDocument, host: string) =>
     changed(document, (draft) => atOnce(editSite(draft, { rules: [{ path: '/api/admin', status: 403 }] })), host)
-  for (const [guard, extension] of [
-    [restricted, { pool: 'old', access }],
-    [withRefusal, { paths: ['/api/admin'], respond: { status: 403 } }],
-  ]) {
-    t.deepEqual(extensionsIn(guard(before, shop)), [])
-    t.like(extensionsIn(guard(guard(before, shop), www)), [extension])
-  }
+  t.deepEqual(extensionsIn(withRefusal(before, shop)), [])
+  t.like(extensionsIn(withRefusal(withRefusal(before, shop), www)), [
+    { paths: ['/api/admin'], respond: { status: 403 } },
+  ])
 })
-
-const restrictions = {
-  access,
-  auth: { provider: 'staff' },
-  geo: { allowCountries: ['KR'] },
-  spiffe: { allow: ['spiffe://a.test/shop'] },
-}
-for (const [field, value] of Object.entries(restrictions)) {
-  test(`bug: the console's ${field} switch also applies to unknown hosts, until it is turned off`, (t) => {
-    const routes = [{ name: 'up', hosts: [shop], redirect: { scheme: 'https' } }]
-    const before = valid({
-      authProviders: { forward: [{ name: 'staff', pool: 'old' }] },
-      geoDatabases: { country: 'countries' },
-      listeners: [
-        {
-          ...https,
-          tls: { ...https.tls, clientAuth: { mode: 'optional', authority: 'ca' } },
-          pool: 'shop',
-          routes: [main],
-        },
-        { name: 'plain', vip: 'main', port: 80, pool: 'shop', routes },
-      ],
-    })
-    const drafted = (document: ConfigurationDocument, settings?: object) =>
-      withField(document, routesOf(document, shop).slice(0, 1), field, () => settings)
-    const applied = (draft: object) => valid(withRequestedExtensions(valid(draft)))
-    const after = applied(drafted(before, value))
-    t.like(
-      after.listeners.map((one) => one.routes[1]),
-      [{ pool: 'shop', [field]: value }, { respond: { status: 403 } }],
-    )
-    t.deepEqual(applied(drafted(after)), before)
-    t.deepEqual(drafted(drafted(before, value)), before)
-  })
-}
 
 test('maintenance of a default server reports no shadowed route, which a strict apply would refuse', (t) => {
   const before = withRoutes([{ ...main, match: { hostRegex: '.*' } }])
@@ -630,7 +542,7 @@ test('bug: a new wildcard is refused if a refusing rule of the listener would th
 test('bug: maintenance states that a pool stays open to unknown hosts whose requests are rerouted to it', (t) => {
   const alias = { name: 'alias', rewrite: { host: 'inner.test', last: true } }
   const before = withRoutes([main, { ...main, name: 'inner', hosts: ['inner.test'] }, alias])
-  const draft = SiteDraft.of(before, shop, store, level)!
+  const draft = SiteDraft.of(before, shop, store)!
   setMaintenance(draft, { enabled: true })
   t.is(atOnce(checkResult(draft, valid(draft.document))).at(-1)!.code, 'site.resultOtherHosts')
 })

@@ -51,8 +51,7 @@ export function namesBelow({ document, hosts }: Names): string[] {
 }
 
 /** Whether an entry can hold a guard for this site alone. */
-export const usesEntry = (draft: SiteDraft): boolean =>
-  draft.canUsePolicy && !isDivided(draft) && namesBelow(draft).length === 0
+export const usesEntry = (draft: SiteDraft): boolean => !isDivided(draft) && namesBelow(draft).length === 0
 
 export const pathKey = (path: string): string => prefixOf(path).toLowerCase()
 

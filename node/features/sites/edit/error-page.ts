@@ -11,7 +11,6 @@ const outageStatuses = [502, 503, 504]
 
 export function setErrorPage(draft: SiteDraft, { body, statuses: given }: NonNullable<EditBody['errorPage']>): void {
   const { out, results } = draft
-  if (!draft.canUsePolicy) return out.refuse('/errorPage', siteMessages.needsUpgrade())
   if (isDivided(draft)) return out.refuse('/errorPage', siteMessages.dividedPolicy())
   const present = wholeEntry(draft)?.errorPages ?? []
   const statuses = [...new Set(given ?? (body === '' ? present.flatMap((page) => page.statuses) : outageStatuses))]

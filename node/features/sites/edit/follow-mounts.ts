@@ -31,7 +31,7 @@ export function* followMounts(draft: SiteDraft): Steps {
   const replaced = before.filter(({ path }) => changed.some((part) => pathKey(part.path) === pathKey(path)))
   let { document } = checked
   for (const loss of yield* mountsAround(yield* Model.of(checked.document), draft)) {
-    const other = SiteDraft.of(document, loss.open.view.host, draft.store, draft.level)
+    const other = SiteDraft.of(document, loss.open.view.host, draft.store)
     if (other === undefined || !usesEntry(other)) continue
     // A name that only mounts the servers has its own reasons for the guards of all its paths.
     const isOwner = !loss.guarded.view.mainServers.isDisjointFrom(loss.guarded.servers)

@@ -19,7 +19,6 @@ import { hasPattern, ignoresCase, isBelow, overlaps, prefixOf, takesAll } from '
 import { RouteServers } from '../../../config/sites/route-servers.ts'
 import { guardingRules, keepsRefusals, setsPath } from '../../../config/sites/rule-effects.ts'
 import { appliesToRoute } from '../../../config/rules/route-fields.ts'
-import { poolAtLevel } from '../../../config/templates/pools.ts'
 import { guardsOf, isDenyRoute } from '../../../config/values/guards.ts'
 import { same } from '../../../config/values/same.ts'
 import { without } from '../../../config/values/fields.ts'
@@ -303,9 +302,7 @@ function actionOf(
   if (read.length === 0) return undefined
   const name = poolNameFor(hosts[0]!, path, document.pools)
   out.trace(`/pools/${document.pools.length}`, `${field}/servers`)
-  draft.set({
-    pools: [...document.pools, poolAtLevel(poolOf(document, {}, hosts, read, out, name), draft.level) as Pool],
-  })
+  draft.set({ pools: [...document.pools, poolOf(document, {}, hosts, read, out, name) as Pool] })
   return { pool: name }
 }
 

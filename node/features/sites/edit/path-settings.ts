@@ -28,7 +28,7 @@ const forwards = (route: Route | undefined): route is Route =>
 const pathOf = (route: Route): string | undefined =>
   forwards(route) ? ruleOf({ ...route, pool: poolsOf(route)[0]! })?.path : undefined
 
-export function forwardedPathsOf({ main, host }: SiteDraft): NonNullable<SiteSettings['forwardedPaths']> {
+export function forwardedPathsOf({ main, host }: SiteDraft): SiteSettings['forwardedPaths'] {
   return [...Map.groupBy(reachedRoutes(main.listener, host), pathOf)].flatMap(([path, [route]]) => {
     if (path === undefined) return []
     const { timeouts, maxRequestBodyBytes } = route!
@@ -43,7 +43,6 @@ export function forwardedPathsOf({ main, host }: SiteDraft): NonNullable<SiteSet
 }
 
 export function setPathPolicies(draft: SiteDraft, paths: NonNullable<EditBody['pathPolicies']>): void {
-  if (!draft.canUsePolicy) return draft.out.refuse('/pathPolicies', siteMessages.needsUpgrade())
   const change = (entry: SitePolicy): SitePolicy =>
     paths.length === 0 ? without(entry, 'paths') : { ...entry, paths: paths as SitePath[] }
   const entry = entryOf(draft.document, draft.host)

@@ -39,7 +39,7 @@ export function settingsOf(draft: SiteDraft): Omit<SiteSettings, 'revision' | 'a
   return {
     hosts,
     policy: entryOf(document, host)?.name ?? null,
-    canUsePolicy: draft.canUsePolicy,
+    canUsePolicy: true,
     access: accessOf(draft),
     sharedWith: [],
     inherited: inheritedOf(draft),

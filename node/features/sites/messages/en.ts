@@ -161,7 +161,6 @@ export const siteMessages = defineMessages('site', {
   resultForwarded: 'Requests for {{path}} go to pool {{name}}.',
   resultRewritten: 'Requests for {{path}} go to pool {{name}}, which gets {{path}}/page as {{target}}.',
   resultNoRule: 'Requests for {{path}} are handled like the paths around it.',
-  needsUpgrade: 'site policies need the newest command level; run haechi upgrade finish',
   otherPolicy: 'policy {{name}} sets this for other sites too; edit that policy',
   wildcardCoversSites: 'the guards of the site would also apply to {{hosts}}; add exact names, or edit its policy',
   removesPolicy: 'Remove site policy {{name}}.',

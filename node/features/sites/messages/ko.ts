@@ -163,7 +163,6 @@ export const site: Translation<typeof siteMessages> = {
   resultForwarded: '{{path}} 요청은 풀 {{name}}(으)로 전달됩니다.',
   resultRewritten: '{{path}} 요청은 풀 {{name}}(으)로 전달되며, {{path}}/page는 {{target}}(으)로 바뀝니다.',
   resultNoRule: '{{path}} 요청은 상위 경로와 같이 처리됩니다.',
-  needsUpgrade: '사이트 정책에는 최신 명령 레벨이 필요합니다. haechi upgrade finish를 실행하세요',
   otherPolicy: '정책 {{name}}에서 다른 사이트에도 적용하는 설정입니다. 해당 정책을 수정하세요',
   wildcardCoversSites: '사이트의 보호 설정이 {{hosts}}에도 적용됩니다. 정확한 이름을 추가하거나 정책을 수정하세요',
   removesPolicy: '사이트 정책 {{name}}을(를) 삭제합니다.',

@@ -169,12 +169,10 @@ test('a request that cannot work names its field', (t) => {
     t.deepEqual(run({ listeners }, change).problems, [problem])
 })
 
-test('bug: the check of HTTPS servers connects as traffic does, once the cluster can store that', (t) => {
+test('bug: the check of HTTPS servers connects as traffic does', (t) => {
   const body = { hosts: ['shop.example.test'], servers: ['https://192.0.2.21'], tls: false }
-  const tlsAt = (level: number) =>
-    valid(atOnce(publish(valid({}), store, body, new Findings(), level))!.input).pools[1]!.tls
-  t.like(tlsAt(9), { verify: true, applyToChecks: true })
-  for (const level of [7, 8]) t.like(tlsAt(level), { verify: true, applyToChecks: undefined })
+  const { pools } = valid(atOnce(publish(valid({}), store, body, new Findings()))!.input)
+  t.like(pools[1]!.tls, { verify: true, applyToChecks: true })
 })
 
 test('existing managed certificates keep their account and challenge', (t) => {
@@ -239,21 +237,16 @@ test('a site gets a monitor on request, for its first host without a wildcard', 
   t.deepEqual(run({}, { hosts: ['*.other.test'], monitor: {} }).problems, ['/monitor site.monitorNeedsHost'])
 })
 
-test('a site outlasts slow and restarting servers, with settings that are left out below level 8', (t) => {
+test('a site outlasts slow and restarting servers', (t) => {
   const body = { hosts: ['shop.example.test'], servers: ['192.0.2.21'], certificate: 'wild' }
-  const at = (level: number) => valid(atOnce(publish(valid({}), store, body, new Findings(), level))!.input)
-  t.deepEqual(
-    [...at(7).pools, ...at(8).pools].map((pool) => pool.abortOnClose),
-    [undefined, undefined, undefined, true],
-  )
-  t.like(at(8).pools[1], { serveWhenSlow: true, retryDelay: '1s', healthCheck: { timeout: '5s' } })
+  const { pools } = valid(atOnce(publish(valid({}), store, body, new Findings()))!.input)
+  t.like(pools[1], { abortOnClose: true, serveWhenSlow: true, retryDelay: '1s', healthCheck: { timeout: '5s' } })
 })
 
-test('a site ejects a failing server, but not below level 9, where one client could cause that', (t) => {
+test('a site ejects a failing server', (t) => {
   const body = { hosts: ['shop.example.test'], servers: ['192.0.2.21', '192.0.2.22'], certificate: 'wild' }
-  const at = (level: number) => valid(atOnce(publish(valid({}), store, body, new Findings(), level))!.input)
-  t.like(at(9).pools[1], { passiveHealth: { failures: 10, minimumClients: 3, maxEjected: 10 } })
-  t.is(at(8).pools[1]!.passiveHealth, undefined)
+  const { pools } = valid(atOnce(publish(valid({}), store, body, new Findings()))!.input)
+  t.like(pools[1], { passiveHealth: { failures: 10, minimumClients: 3, maxEjected: 10 } })
 })
 
 test("a site rewrites its servers' redirects, and still inherits the listener's response rewrites", (t) => {

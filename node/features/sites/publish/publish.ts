@@ -2,7 +2,7 @@
 import type { ConfigurationDocument } from '../../../config/schema/document.ts'
 import { withoutExtensions } from '../../../config/stored-copies/format/extensions.ts'
 import { withExtensions } from '../../../config/stored-copies/unknown-hosts.ts'
-import { poolAtLevel, webCheckTiming } from '../../../config/templates/pools.ts'
+import { webCheckTiming } from '../../../config/templates/pools.ts'
 import { readAddress } from '../../../config/values/address.ts'
 import { isGuard } from '../../../config/values/guards.ts'
 import type { Steps } from '../../../base/slices/steps.ts'
@@ -26,13 +26,12 @@ interface Named {
   readonly [field: string]: unknown
 }
 
-/** Returns undefined if `out` has problems. `level`: the cluster's command level; undefined: the newest. */
+/** Returns undefined if `out` has problems. */
 export function* publish(
   applied: ConfigurationDocument,
   store: CertificateStore,
   body: PublishBody,
   out: Findings,
-  level?: number,
 ): Steps<Publication | undefined> {
   const document = withoutExtensions(applied)
   const { httpsPort = defaultPorts.https, httpPort = defaultPorts.http } = body
@@ -55,14 +54,14 @@ export function* publish(
   const models = modelsOf(document, hosts, listenerAt(document, place, protocol, port, new Findings()))
   const present = presentPool(document, models, servers)
   const isReused = present !== undefined && (body.healthPath ?? body.serverTls) === undefined
-  const pools = isReused ? [] : [poolAtLevel(poolOf(document, body, hosts, servers, out), level)]
+  const pools = isReused ? [] : [poolOf(document, body, hosts, servers, out)]
   const pool = pools[0]?.name ?? present!
   if (isReused) out.steps.push(siteMessages.usesPool({ name: pool }))
   const main = withListenerGuards(document, listenerAt(document, place, protocol, port, out), models, bypass, out)
   const plain = redirects ? listenerAt(document, place, 'http', httpPort, out) : undefined
   if (out.problems.length > 0) return undefined
 
-  const route = { hosts, pool, ...((level === undefined || level >= 8) && { rewriteRedirects: true }) }
+  const route = { hosts, pool, rewriteRedirects: true }
   const copies = models.flatMap((model) =>
     copiedRoutes(model, pool, model.main.pool === present && present !== undefined),
   )

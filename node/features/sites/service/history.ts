@@ -4,7 +4,8 @@
  */
 import type { Peers } from '../../../services/peers.ts'
 import type { SiteCounts } from './sampler.ts'
-import { baseFigures, baseSeriesBytes, isSeriesLength, Series, seriesBytes } from './series.ts'
+import { figures } from '../../../observe/traffic/route-totals.ts'
+import { Series, seriesBytes } from './series.ts'
 
 export const maxSites = 10_000
 /** A page has about 195 KiB. */
@@ -20,8 +21,8 @@ interface Sample {
 
 /** One site, or the page that follows a host in alphabetical order. */
 type Wanted = ({ readonly host: string } | { readonly after: string }) & {
-  /** How much of each series the sender can read. Absent from older versions. */
-  readonly seriesBytes?: number
+  /** Without it, a node of 0.7.0 shortens each series. */
+  readonly seriesBytes: number
 }
 
 interface Copies {
@@ -41,7 +42,7 @@ const isNow = (epochMs: number): boolean => Math.abs(epochMs - Date.now()) <= ma
 
 const isSiteCounts = ([host, counts]: SiteCounts): boolean =>
   typeof host === 'string' &&
-  counts.length >= baseFigures &&
+  counts.length >= figures.length &&
   counts.every((count) => Number.isSafeInteger(count) && count >= 0)
 
 function isUsable(body: unknown): body is Copies {
@@ -50,7 +51,7 @@ function isUsable(body: unknown): body is Copies {
     Array.isArray(site) &&
     typeof site[0] === 'string' &&
     site[1] instanceof Uint8Array &&
-    isSeriesLength(site[1].length)
+    site[1].length === seriesBytes
   return isNow(nowEpochMs) && Number.isFinite(sinceEpochMs) && Array.isArray(sites) && sites.every(isCopy)
 }
 
@@ -109,10 +110,7 @@ export class SiteHistory {
       'host' in wanted
         ? [wanted.host].filter((host) => this.#series.has(host))
         : [...this.#series.keys()].filter((host) => host > wanted.after).sort()
-    const length = wanted.seriesBytes ?? baseSeriesBytes
-    const sites = hosts
-      .slice(0, sitesPerPage)
-      .map((host) => [host, this.#series.get(host)!.bytes.subarray(0, length)] as const)
+    const sites = hosts.slice(0, sitesPerPage).map((host) => [host, this.#series.get(host)!.bytes] as const)
     return { nowEpochMs: Date.now(), sinceEpochMs: this.#sinceEpochMs, sites }
   }
 

@@ -1,7 +1,7 @@
 /** The recent counts of one site, in one buffer of fixed size with a ring of cells for each range. Pure. */
 import { byFigure, figures, type Figure } from '../../../observe/traffic/route-totals.ts'
 
-/** One number for each of `figures`. Older versions send only the first `baseFigures`. */
+/** One number for each of `figures`. */
 export type Counts = readonly number[]
 
 export const rings = {
@@ -14,18 +14,11 @@ type Ring = (typeof rings)[Range]
 
 const allRings = Object.values(rings)
 const cells = allRings.reduce((sum, { length }) => sum + length, 0)
-/** The figures that every version has. */
-export const baseFigures = 11
-const addedFigures = figures.length - baseFigures
+/** The figures that are stored in the cells. The others follow the last cell. Nodes exchange this layout. */
+const baseFigures = 11
 /** A cell is the number of its step since the epoch, and then its counts. An idle site thus needs no clearing. */
 const cellWords = 1 + baseFigures
-/** The series of an older version ends here. The counts of the added figures follow. */
-export const baseSeriesBytes = 4 * cellWords * cells
-export const seriesBytes = baseSeriesBytes + 4 * addedFigures * cells
-
-/** Whether a series of this or an older version has this length. */
-export const isSeriesLength = (bytes: number): boolean =>
-  bytes >= baseSeriesBytes && bytes <= seriesBytes && (bytes - baseSeriesBytes) % (4 * cells) === 0
+export const seriesBytes = 4 * (1 + figures.length) * cells
 
 const cellOf = ({ first, length }: Ring, step: number): number => (first + (step % length)) * cellWords
 
@@ -54,7 +47,7 @@ export class Series {
       const step = Math.floor(atEpochMs / ring.stepMs)
       const cell = cellOf(ring, step)
       if (this.#steps[cell] !== step) this.#restart(cell, step)
-      for (let i = 0; i < figures.length; i++) this.#counts[countAt(cell, i)]! += counts[i] ?? 0
+      for (let i = 0; i < figures.length; i++) this.#counts[countAt(cell, i)]! += counts[i]!
     }
   }
 

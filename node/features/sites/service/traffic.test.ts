@@ -78,19 +78,6 @@ test('nodes with and without latency figures exchange their samples and series',
   t.is(await read(joined, host), 3)
 })
 
-test('the series of a 0.6.0 node, which lacks the redirects and refusals, is read', async (t) => {
-  const nodes = new Map<string, Peers>()
-  const host = 'shop.test'
-  record(join(nodes, 'a'), [host], 3)
-  join(nodes, 'b')
-  const older = nodes.get('b')!
-  const copies = (await older.query('site-history', { host, seriesBytes: 7728 })).byNode.get('a')
-  t.is(copies.sites[0][1].length, 7728)
-  older.listen('site-history', () => copies)
-  nodes.delete('a')
-  t.is(await read(join(nodes, 'c'), host), 3)
-})
-
 test('a full history is reported, and has room again when sites have been idle for a day', async (t) => {
   const history = new SiteHistory(new Peers())
   record(history, [...hostNames(maxSites), 'late.test'], 1)

@@ -89,7 +89,7 @@ function nginx({ httpPort, httpsPort, pick, newServer }: Setting): Configuration
   return imported(text, 'nginx')
 }
 
-/** What release b4c5c4df makes of nginx: prefixes are patterns, and the first server's routes have no hosts. */
+/** What 0.4.0 makes of nginx: prefixes are patterns, and the first server's routes have no hosts. */
 function earlierNginx({ httpPort, httpsPort, pick, newServer }: Setting): ConfigurationDocument {
   const pools: object[] = []
   const newPool = (): string => {

@@ -3,12 +3,12 @@ import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { ManagerView } from '../../../api/contract/schemas/managers.ts'
 import type { ApiProblem } from '../../../api/contract/types.ts'
-import { ConnectionFailed, type ApiAnswer, type ApiRequest, type Target } from '../../../cli/core/client.ts'
+import { request, ConnectionFailed, type ApiAnswer, type ApiRequest, type Target } from '../../../cli/core/client.ts'
 import { isUntrusted } from '../../../cli/core/connection.ts'
 import { readCredentials, serverUrl } from '../../../cli/core/credentials.ts'
 import { isFields, type Fields } from '../../../config/values/fields.ts'
 import { hasUnknown, Refused } from './resource.ts'
-import { basedOn, requestWithFallback } from '../../../cli/core/base-revision.ts'
+import { basedOn } from '../../../cli/core/base-revision.ts'
 
 interface Settings {
   readonly endpoints?: readonly string[]
@@ -94,7 +94,7 @@ export class Cluster {
         const target = this.#targets[index]!
         const name = 'url' in target ? target.url : target.socketPath
         try {
-          const response = await requestWithFallback(target, { method, path: `/api/v1${path}`, ...options, headers })
+          const response = await request(target, { method, path: `/api/v1${path}`, ...options, headers })
           if (!temporaryStatuses.includes(response.status)) {
             this.#preferred = index
             return { ...response, wasResent: round + offset > 0 }
@@ -122,12 +122,11 @@ export class Cluster {
     return response.body as unknown as Revision
   }
 
-  /** The paths of the objects that have Terraform as their manager. Nodes of release 0.3 record none. */
+  /** The paths of the objects that have Terraform as their manager. */
   async managedPaths(): Promise<ReadonlySet<string>> {
-    const { status, body } = await this.send('GET', '/config/managers')
-    return new Set(
-      status === 200 ? (body as ManagerView[]).find(({ manager }) => manager === 'terraform')?.objects : [],
-    )
+    const response = await this.send('GET', '/config/managers')
+    if (response.status !== 200) throw new Refused(failureText(response))
+    return new Set((response.body as ManagerView[]).find(({ manager }) => manager === 'terraform')?.objects)
   }
 
   /** The configuration that all resources of one plan are compared with. */

@@ -61,7 +61,7 @@ function Engines() {
                 (row.problem !== '' || hasScreenDetails(row.screen)) && (
                   <>
                     {row.problem !== '' && <EngineProblem ruleSet={row} />}
-                    {hasScreenDetails(row.screen) && <ScreenDetails screen={row.screen!} />}
+                    {hasScreenDetails(row.screen) && <ScreenDetails screen={row.screen} />}
                   </>
                 )
               }

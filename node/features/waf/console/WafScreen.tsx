@@ -5,7 +5,7 @@ import type { WafStatusView } from '../api-schemas.ts'
 import { Status } from '../../../../webui/src/display/Status.tsx'
 import { localize } from '../../../../webui/src/words/localize.ts'
 
-type Screen = NonNullable<WafStatusView['ruleSets'][number]['screen']>
+type Screen = WafStatusView['ruleSets'][number]['screen']
 
 /** A rule that matches fewer of the requests is not worth an operator's attention. */
 const minShare = 0.01
@@ -18,13 +18,12 @@ function notableRules(screen: Screen): Screen['rules'] {
   return screen.rules.filter(({ requests, unsupported }) => unsupported !== '' || shareOf(requests, screen) >= minShare)
 }
 
-export function hasScreenDetails(screen: Screen | undefined): boolean {
-  return screen !== undefined && (screen.problem !== '' || notableRules(screen).length > 0)
+export function hasScreenDetails(screen: Screen): boolean {
+  return screen.problem !== '' || notableRules(screen).length > 0
 }
 
-export function ScreenShare({ screen }: { readonly screen: Screen | undefined }) {
+export function ScreenShare({ screen }: { readonly screen: Screen }) {
   const { t } = useTranslation('waf')
-  if (screen === undefined) return '–'
   if (screen.state === 'failed') return <Status kind="bad">{t('state.failed')}</Status>
   if (screen.state !== 'on') return t('screen.off')
   return screen.screened + screen.referred === 0 ? '–' : percent(shareOf(screen.screened, screen))

@@ -75,7 +75,7 @@ export const wafMessages = defineMessages('waf', {
   noSite: 'no route or site lists the host {{host}}; for a default pool, review its listener',
   sharedRoute: 'the route {{route}} also serves the site {{host}}; give each site its own route first',
   commonRoute:
-    '{{place}} serves other hosts besides {{host}}, so it cannot be changed for this site alone; set `waf` in `sites` (after `haechi upgrade finish`), or give the site its own route',
+    '{{place}} serves other hosts besides {{host}}, so it cannot be changed for this site alone; set `waf` in `sites`, or give the site its own route',
   sharedPolicy:
     'the WAF of {{host}} is set in an entry of `sites` that does not match this site alone; change its mode there',
   listenerOrSite: 'give either listener or site; route needs listener',

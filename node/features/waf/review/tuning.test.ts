@@ -17,10 +17,10 @@ function valid(input: object) {
   return result.document
 }
 
-function blocked(listener: object, { sites, level = 9, host = 'shop.test' } = {}) {
+function blocked(listener: object, { sites, host = 'shop.test' } = {}) {
   const listeners = [{ name: 'front', address: '127.0.0.1', port: 80, pool: 'web', ...listener }]
   const document = valid({ pools: [{ name: 'web' }], listeners, sites })
-  return tuned(document, findSite(document, { host }), { exclusions: [{ rule: 1 }], block: true }, level)
+  return tuned(document, findSite(document, { host }), { exclusions: [{ rule: 1 }], block: true })
 }
 
 /** The mode and the excluded rules at each URL. */
@@ -43,17 +43,16 @@ function modes(input: object, ...urls: string[]): Promise<string[]> {
   )
 }
 
-test('bug: a site blocks on its shared routes too, and below level 9 the review refuses', async (t) => {
+test('bug: a site blocks on its shared routes too', async (t) => {
   const routes = [route('api', { hosts: [], paths: ['/api'] }), route('shop', { paths: ['/app'] }), route('blog')]
   const listener = { routes, waf: { ...waf, exclusions: [{ rule: 7 }] } }
   t.deepEqual(
     await modes(blocked(listener), 'shop.test/', 'shop.test/app', 'shop.test/api', 'blog.test/', 'blog.test/api'),
     ['block 7, 1', 'block 7, 1', 'block 7, 1', 'detect 7', 'detect 7'],
   )
-  t.regex(blocked(listener, { level: 8 }).message, /^front\/api serves other hosts/)
 })
 
-test('a listener that names the site without a WAF is covered at both levels', async (t) => {
+test('a listener that names the site without a WAF is covered', async (t) => {
   const listeners = [{}, { waf }].map((more, at) => ({
     name: `l${at}`,
     address: '127.0.0.1',
@@ -62,14 +61,13 @@ test('a listener that names the site without a WAF is covered at both levels', a
     ...more,
   }))
   const document = valid({ pools: [{ name: 'web' }], listeners })
-  for (const level of [8, 9])
-    t.deepEqual(
-      await modes(
-        tuned(document, findSite(document, { host: 'shop.test' }), { exclusions: [], block: true }, level),
-        'shop.test/',
-      ),
-      ['block'],
-    )
+  t.deepEqual(
+    await modes(
+      tuned(document, findSite(document, { host: 'shop.test' }), { exclusions: [], block: true }),
+      'shop.test/',
+    ),
+    ['block'],
+  )
 })
 
 test('a WAF on a site or path is switched in place, and keeps its exceptions', async (t) => {

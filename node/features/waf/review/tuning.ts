@@ -23,9 +23,6 @@ import {
   type Site,
 } from './site.ts'
 
-/** The command level of `sites`. */
-const policyLevel = 9
-
 export interface Tuning {
   readonly exclusions: readonly WafExclusion[]
   readonly block: boolean
@@ -34,15 +31,10 @@ export interface Tuning {
 const missingFrom = (stored: readonly WafExclusion[], wanted: readonly WafExclusion[]): WafExclusion[] =>
   wanted.filter((one) => !stored.some((other) => covers(other, one)))
 
-/** The site's entry in `sites` takes what it can, and its routes the rest. @param level the cluster's command level */
-export function tuned(
-  document: ConfigurationDocument,
-  site: Site,
-  tuning: Tuning,
-  level: number,
-): ConfigurationDocument | Problem {
+/** The site's entry in `sites` takes what it can, and its routes the rest. */
+export function tuned(document: ConfigurationDocument, site: Site, tuning: Tuning): ConfigurationDocument | Problem {
   const { host } = site
-  const policy = host === undefined || level < policyLevel ? undefined : tunedPolicy(document, site, tuning)
+  const policy = host === undefined ? undefined : tunedPolicy(document, site, tuning)
   if (policy === undefined) return tunedRoutes(document, site, tuning)
   const { sites = [] } = document
   const next = { ...document, sites: site.policy ? sites.with(sites.indexOf(site.policy), policy) : [...sites, policy] }

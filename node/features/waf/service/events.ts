@@ -12,8 +12,6 @@ const importSchemaCheck = disk.lazy(() => import('typebox/schema'))
 
 const limits = { events: 2000, characters: 4 * 1024 * 1024 }
 const maxListed = 1000
-/** A response to another node must fit into one gossip message. */
-const maxResponseBytes = 200_000
 
 export class WafEvents {
   readonly #context: ServiceContext
@@ -22,12 +20,8 @@ export class WafEvents {
   constructor(context: ServiceContext) {
     this.#context = context
     this.#shared = new SharedEvents('waf-event-copies', context.peers, limits)
-    // Older nodes neither send nor keep copies. They ask each node for its own events, and are asked for theirs.
-    context.peers.listen('waf-events', async (_from, filter) => {
-      let bytes = 0
-      const events = await inSlices(this.#find(filter as WafEventFilter, context.nodeId))
-      return events.filter((event) => (bytes += Buffer.byteLength(JSON.stringify(event))) <= maxResponseBytes)
-    })
+    // Shows that this node is reachable. A node of 0.7.0 expects a list.
+    context.peers.listen('waf-events', () => [])
   }
 
   add(events: readonly WorkerEvent[]): void {
@@ -41,26 +35,22 @@ export class WafEvents {
     this.#shared.everySecond()
   }
 
-  /** Newest first. @param reported what other nodes have responded, which may repeat the copies */
-  async list(filter: WafEventFilter, reported: readonly WafEvent[]): Promise<WafEvent[]> {
+  /** Newest first. */
+  async list(filter: WafEventFilter): Promise<WafEvent[]> {
     const { Check } = await importSchemaCheck()
-    const stored = await inSlices(this.#find(filter, undefined, (event) => Check(WafEvent, event)))
-    const known = new Set(stored.map((event) => JSON.stringify(event)))
-    const all = [...stored, ...reported.filter((event) => !known.has(JSON.stringify(event)))]
-    return all.sort((a, b) => b.time - a.time).slice(0, filter.limit)
+    return inSlices(this.#find(filter, (event) => Check(WafEvent, event)))
   }
 
-  *#find(filter: WafEventFilter, node: string | undefined, isValid?: (event: unknown) => boolean): Steps<WafEvent[]> {
+  *#find(filter: WafEventFilter, isValid: (event: unknown) => boolean): Steps<WafEvent[]> {
     const { listener, route, client, rule, limit = maxListed } = filter
     const found: WafEvent[] = []
     for (const { json } of this.#shared.newestFirst()) {
       const event = JSON.parse(json) as WafEvent
       const matches =
-        (node ?? event.node) === event.node &&
         (listener ?? event.listener) === event.listener &&
         (route ?? event.route) === event.route &&
         (client ?? event.client) === event.client &&
-        isValid?.(event) !== false &&
+        isValid(event) &&
         (rule === undefined || event.rules.some(({ id }) => id === rule))
       if (matches && found.push(event) >= limit) break
       yield

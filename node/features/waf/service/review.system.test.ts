@@ -126,18 +126,16 @@ wafTest('bug: a review of an imported site blocks attacks on all its paths, and 
     )
   const site = findSite(document, { host: 'shop.test' })
   const route = routes.find(({ paths }) => paths?.[0]?.startsWith('/api')).name
-  for (const level of [9, 8]) {
-    const blocking = tuned(document, site, { exclusions: [{ freeText: 'arg:text' }], block: true }, level)
-    t.is(blocking.sites?.length, level === 9 ? 1 : undefined)
-    await proxy.test.apply(withExclusion(blocking, { listener: name, route, exclusion: { freeText: 'arg:code' } }))
-    await until(
-      'the engine is ready',
-      async () => (await proxy.services.get(WafService).status()).items[0]?.state === 'ready',
-      60_000,
-    )
-    t.deepEqual(await statuses('shop.test'), [403, 403, 403, 403])
-    t.deepEqual(await statuses('shop.test', 'text'), [200, 200, 200, 200])
-    t.deepEqual(await statuses('shop.test', 'code'), [403, 200, 403, 403])
-    t.deepEqual(await statuses('blog.test'), [200, 200, 200, 200])
-  }
+  const blocking = tuned(document, site, { exclusions: [{ freeText: 'arg:text' }], block: true })
+  t.is(blocking.sites?.length, 1)
+  await proxy.test.apply(withExclusion(blocking, { listener: name, route, exclusion: { freeText: 'arg:code' } }))
+  await until(
+    'the engine is ready',
+    async () => (await proxy.services.get(WafService).status()).items[0]?.state === 'ready',
+    60_000,
+  )
+  t.deepEqual(await statuses('shop.test'), [403, 403, 403, 403])
+  t.deepEqual(await statuses('shop.test', 'text'), [200, 200, 200, 200])
+  t.deepEqual(await statuses('shop.test', 'code'), [403, 200, 403, 403])
+  t.deepEqual(await statuses('blog.test'), [200, 200, 200, 200])
 })

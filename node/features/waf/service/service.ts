@@ -176,8 +176,8 @@ export class WafService implements Service {
 
   /** Of all nodes, newest first. */
   async events(filter: WafEventFilter): Promise<FromCluster<WafEvent>> {
-    const { items, missing } = await this.#gather('waf-events', filter, WafEvent, (): WafEvent[] => [])
-    return { items: await this.#events.list(filter, items), missing }
+    const { missing } = await this.#context.peers.query('waf-events', { limit: 1 }, 2000)
+    return { items: await this.#events.list(filter), missing }
   }
 
   /** What each node has seen on these routes in `detect` mode. */
@@ -191,7 +191,7 @@ export class WafService implements Service {
     return { items, missing: unknown }
   }
 
-  /** What the nodes have refused on these routes in `block` mode. Older nodes do not respond. */
+  /** What the nodes have refused on these routes in `block` mode. */
   async refusals(routes: readonly string[]): Promise<Evidence[]> {
     const { byNode } = await this.#context.peers.query('waf-refusals', routes, 2000)
     return [this.#refusals.evidenceOf(routes), ...([...byNode.values()] as Evidence[])]

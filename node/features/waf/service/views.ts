@@ -65,8 +65,7 @@ export const WafRuleSetStatus = Type.Object({
   engines: Type.Integer({ description: 'Processes that inspect requests.' }),
   problem: Type.String(),
   problemCoded: CodedMessage,
-  // Older nodes do not send it.
-  screen: Type.Optional(WafScreenStatus),
+  screen: WafScreenStatus,
 })
 export type WafRuleSetStatus = Shape<typeof WafRuleSetStatus>
 

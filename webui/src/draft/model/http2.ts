@@ -1,4 +1,4 @@
-/** A listener's HTTP/2 settings in a draft. Defaults are omitted, so that the previous release accepts it. Pure. */
+/** A listener's HTTP/2 settings in a draft. Defaults are omitted. Pure. */
 import type { Listener } from '../../../../node/api/contract/types.ts'
 import { withOptional } from './operations.ts'
 import { impliedAt } from './metadata.ts'

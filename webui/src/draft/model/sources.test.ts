@@ -22,7 +22,7 @@ test('a member of a source is drained by an override, which follows a new name o
   t.deepEqual(actionsFor(withMemberState(pool, 'pods', 'disabled'), pod), [])
 })
 
-test('removing the last source or connection leaves no field that older nodes would reject', (t) => {
+test('removing the last source or connection leaves no empty field', (t) => {
   t.deepEqual(withSources(pool, []), newPool('web'))
   const connected = withDiscovery(document, { consul: [{ name: 'dc1', url: '' }] })
   t.is(connected.discovery?.emptyGrace, '1m')

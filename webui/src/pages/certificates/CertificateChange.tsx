@@ -18,7 +18,7 @@ const shown = 12
 /** `plan`: the result of a dry run. */
 export function CertificateChange({
   known,
-  plan: { certificate, lostHosts, endsEarlier, isFinal, warnings, warningsCoded },
+  plan: { certificate, lostHosts, endsEarlier, warnings, warningsCoded },
 }: {
   readonly known: CertificateView | undefined
   readonly plan: CertificateResult
@@ -87,11 +87,6 @@ export function CertificateChange({
         {endsEarlier && (
           <li>
             <Status kind="warn">{t('certificate.endsEarlier')}</Status>
-          </li>
-        )}
-        {isFinal && (
-          <li>
-            <Status kind="bad">{t('certificate.isFinal')}</Status>
           </li>
         )}
         {localizeAll(warnings, warningsCoded).map((warning) => (

@@ -218,7 +218,7 @@ function ChangePreview({
       <CertificateChange known={known} plan={plan} />
       {known !== undefined && (
         <Hint>
-          {t('certificate.atOnce')} {!plan.isFinal && t('certificate.kept')}
+          {t('certificate.atOnce')} {t('certificate.kept')}
         </Hint>
       )}
       {failure !== undefined && <FailureNote error={failure} />}

@@ -55,9 +55,6 @@ export function TopLists() {
         </Text>
       </Group>
       <MissingNodes nodes={data.missingNodes} />
-      {data.nodesWithoutRefusals.length > 0 && (
-        <Status kind="warn">{t('withoutRefusals', { nodes: data.nodesWithoutRefusals.join(', ') })}</Status>
-      )}
       <div className="h-requests-lists">
         <List
           caption={t('topClients')}

@@ -7,7 +7,6 @@ import { useTranslation } from 'react-i18next'
 import { Button, Stepper } from '@mantine/core'
 import { useLocation, useSearch } from 'wouter'
 import type { ConfigurationDocument } from '../../../../node/api/contract/types.ts'
-import { useCommandLevel } from '../../api/queries.ts'
 import { PageHead } from '../../display/Panel.tsx'
 import { useEditing } from '../../draft/document.tsx'
 import { ReadOnlyNote, WithDocument } from '../../draft/ObjectPage.tsx'
@@ -58,8 +57,7 @@ function Steps({ document }: { readonly document: ConfigurationDocument }) {
     current !== undefined &&
     listenerOf(current.document, stored) !== undefined
   const kept = isOver ? undefined : stored
-  const level = useCommandLevel()
-  const plan: Plan = { ...(kept ?? newPlan(document)), level }
+  const plan: Plan = kept ?? newPlan(document)
   const step = steps.find((one) => one === asked) ?? plan.step
   const go = (change: Partial<Plan>): void => {
     const next = { ...plan, ...change }

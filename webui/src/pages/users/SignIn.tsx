@@ -16,8 +16,7 @@ import { Hint } from '../../display/Text.tsx'
 function refusedText(t: TFunction<'console'>): string {
   const why = new URLSearchParams(location.search).get('refused')
   if (why === null) return ''
-  if (why === 'groups' || why === 'upgrade') return t(`signIn.refused.${why}`)
-  return why === 'role' || why === 'name' || why === 'quorum' || why === 'cancelled'
+  return why === 'groups' || why === 'role' || why === 'name' || why === 'quorum' || why === 'cancelled'
     ? t(`signIn.refused.${why}`)
     : t('signIn.refused.failed')
 }

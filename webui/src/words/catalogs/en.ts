@@ -199,8 +199,6 @@ export const en = {
       name: 'Your name at the identity provider cannot be used here. Ask an administrator of the cluster.',
       groups:
         'The identity provider did not send your groups, usually because you are in too many (Entra ID group overage). Ask an administrator to send only the groups assigned to this application, or to use app roles.',
-      upgrade:
-        'A user name with an apostrophe can be added only after the cluster upgrade is finished. Ask an administrator to finish it.',
       quorum: 'The cluster has no quorum and cannot add you now. Try again later, or sign in with a password.',
       cancelled: 'The identity provider did not sign you in.',
       failed: 'Single sign-on failed. Try again, or sign in with a password. See the node’s log for details.',

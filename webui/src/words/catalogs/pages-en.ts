@@ -702,7 +702,6 @@ export const pagesEn = {
     endsEarlier: 'It expires before the current certificate.',
     atOnce: 'New connections use it immediately on all nodes.',
     kept: 'The current certificate is kept for rollback until the next replacement.',
-    isFinal: 'The current certificate and key will be lost: rollback requires a finished cluster upgrade.',
     replaced: 'Previous version',
     rollBackOf: 'Roll back {{name}}',
     rollBackTitle: 'Roll back {{name}} to the previous version?',

@@ -700,7 +700,6 @@ export const pagesKo: WithoutSingular<typeof pagesEn> = {
     endsEarlier: '현재 인증서보다 먼저 만료됩니다.',
     atOnce: '모든 노드의 새 연결에 즉시 사용됩니다.',
     kept: '현재 인증서는 다음 교체 때까지 보관되며 롤백할 수 있습니다.',
-    isFinal: '현재 인증서와 키는 보관되지 않아 되돌릴 수 없습니다. 업그레이드를 완료한 뒤부터 보관합니다.',
     replaced: '이전 인증서',
     rollBackOf: '{{name}} 롤백',
     rollBackTitle: '{{name}}을(를) 이전 인증서로 롤백하시겠습니까?',

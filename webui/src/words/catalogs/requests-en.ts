@@ -8,7 +8,7 @@ export const requestsEn = {
   window: 'Time window',
   minutes: 'Last {{minutes}} min',
   totals: 'Requests: {{requests}}. Errors: {{errors}}. Refused: {{refused}}. Counts are estimates from samples.',
-  missing: 'Nodes not included (unreachable or on an older version): {{nodes}}',
+  missing: 'Nodes not included (unreachable): {{nodes}}',
   topClients: 'Top clients',
   topPaths: 'Top paths',
   topErrors: 'Top errors',
@@ -69,7 +69,6 @@ export const requestsEn = {
   noRefusals: 'No refusals in this time window.',
   refused: 'Refused',
   cause: 'Cause',
-  withoutRefusals: 'Nodes on an older version, which count no refusals: {{nodes}}',
   search: {
     note: 'The access logs of all nodes, newest first.',
     tail: 'Live access lines',

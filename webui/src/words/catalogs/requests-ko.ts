@@ -11,7 +11,7 @@ export const requestsKo: Widen<typeof requestsEn> = {
   window: '기간',
   minutes: '최근 {{minutes}}분',
   totals: '요청 {{requests}}건, 오류 {{errors}}건, 거부 {{refused}}건. 건수는 표본으로 추정한 값입니다.',
-  missing: '연결할 수 없거나 이전 버전이어서 포함하지 못한 노드: {{nodes}}',
+  missing: '연결할 수 없어 포함하지 못한 노드: {{nodes}}',
   topClients: '상위 클라이언트',
   topPaths: '상위 경로',
   topErrors: '상위 오류',
@@ -72,7 +72,6 @@ export const requestsKo: Widen<typeof requestsEn> = {
   noRefusals: '이 기간에는 거부된 요청이 없습니다.',
   refused: '거부',
   cause: '원인',
-  withoutRefusals: '이전 버전이어서 거부를 집계하지 않는 노드: {{nodes}}',
   search: {
     note: '모든 노드의 액세스 로그를 최신순으로 보여 줍니다.',
     tail: '실시간 액세스 원문',

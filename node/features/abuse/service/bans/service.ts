@@ -144,7 +144,7 @@ export class BanService implements Service {
     return failure
   }
 
-  /** Bans that were made before the upgrade was finished have no record. */
+  /** A ban whose record could not be stored is included too. */
   async recordsToBackUp(): Promise<TableWrites> {
     const manual = this.list().filter(({ reason }) => reason === 'manual')
     return { bans: manual.map((ban) => banRecord(ban, ban.remainingMs)) }

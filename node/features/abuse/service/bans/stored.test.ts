@@ -5,10 +5,10 @@ import { BanTable } from './table.ts'
 
 const ban = { listener: 'web', client: '192.0.2.1', node: 'n2' }
 
-function start(level = 8) {
+function start() {
   const [records, table] = [new RecordStore(), new BanTable('n1')]
   const cluster = {
-    state: () => ({ level, records: () => records }),
+    state: () => ({ records: () => records }),
     isCurrent: () => true,
     isLeader: () => true,
     submit: async ({ writes }) => ({ ok: true, outcome: records.write(writes, records.changes + 1) }),
@@ -32,11 +32,5 @@ test('an expired ban does not return, and its record is removed', async (t) => {
   await stored.write([{ key: 'web 192.0.2.1', value: '{"durationMs":60000,"untilEpochMs":1}' }])
   t.deepEqual(stored.load(), [])
   await stored.sweep()
-  t.is(records.entries.size, 0)
-})
-
-test('no ban is stored during a rolling upgrade', async (t) => {
-  const { stored, records } = start(7)
-  await stored.write([banRecord(ban, 3600_000)])
   t.is(records.entries.size, 0)
 })

@@ -37,10 +37,9 @@ export class StoredBans {
     this.#table = table
   }
 
-  /** Stores nothing until the upgrade is finished. @returns the first result that is not a success */
+  /** @returns the first result that is not a success */
   async write(all: readonly RecordWrite[]): Promise<SubmitResult | undefined> {
     const cluster = this.#cluster
-    if (cluster.state().level < fullRestoreLevel) return undefined
     for (let at = 0; at < all.length; at += recordLimits.writes) {
       const writes = all.slice(at, at + recordLimits.writes)
       const result = await cluster.submit({

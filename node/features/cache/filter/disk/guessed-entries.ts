@@ -1,4 +1,4 @@
-/** Releases before 0.5 stored responses with a guessed lifetime, which may be one user's. Their files still load. */
+/** Releases before 0.5.0 stored responses with a guessed lifetime, which may be one user's. Their files still load. */
 import { Head } from '../../../../traffic/proxy/http/message/head.ts'
 import { unpackHead } from '../../../../traffic/proxy/http/message/packed-head.ts'
 import { fieldsOf } from '../policy/fields.ts'

@@ -82,7 +82,7 @@ function* shardsOf(
   state: StatusSource,
   { connection, kinds, problems }: ControllerStatus,
 ): Generator<readonly ObjectStatus[]> {
-  // A leader of an older release stores only the problems, and leaves the shards outdated.
+  // A status that 0.2.0 stored has only the problems, and no shards.
   if (kinds === undefined) return yield problems.map((problem) => ({ connection, addresses: [], ...problem }))
   const { entries } = state.records('kubernetes')
   for (const record of shardKeys(connection).flatMap((key) => entries.get(key) ?? [])) {

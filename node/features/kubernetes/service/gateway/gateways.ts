@@ -1,5 +1,4 @@
 /** Checks a Gateway as a whole, and claims its addresses. */
-import { apiMessages } from '../../../../../messages/en/api.ts'
 import type { Message } from '../../../../../messages/message.ts'
 import { familyOf } from '../../../../config/values/address.ts'
 import { gatewayApiMessages } from '../../messages/gateway-en.ts'
@@ -32,8 +31,6 @@ export const gatewayPorts = (input: GatewayInput): ServicePort[] =>
   ownGateways(input).flatMap(({ spec }) => spec.listeners.map(portOf))
 
 function refusalOf({ spec }: Gateway, input: PlanInput): Fault | undefined {
-  // A leader of the previous release would remove the Gateway's objects.
-  if (input.level < 6) return { reason: 'Pending', message: apiMessages.needsFinish() }
   for (const { type = 'IPAddress', value = '' } of spec.addresses ?? []) {
     if (type !== 'IPAddress') return { reason: 'UnsupportedAddress', message: gatewayApiMessages.addressType({ type }) }
     if (value !== '' && canonicalAddress(value) === undefined)

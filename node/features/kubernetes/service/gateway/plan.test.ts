@@ -57,7 +57,6 @@ test('a Gateway setting that cannot be enforced opens no port', async (t) => {
     t.regex(faultsOf(result, 'edge').join(), new RegExp(reason))
     t.deepEqual([result.document.listeners, result.outcomes[2].state], [[], 'refused'], reason)
   }
-  t.deepEqual((await planOf([gateway([{}])], { level: 5 })).document.vips, [])
 })
 
 test('client certificates are required on every port without an exception', async (t) => {

@@ -32,7 +32,7 @@ const certificateHeaders = ['ssl-client-verify', 'ssl-client-subject-dn', 'ssl-c
 const open = ingress('shop/open', 1, ['a.test / Prefix web'])
 const admin = ingress('shop/admin', 2, ['a.test /admin ImplementationSpecific api'])
 const planWith = (values: Values, document = documentOf(), ...more: Ingress[]): Promise<Plan> =>
-  plan({ level: 6, document, referenced, services: backends, ingresses: [open, annotated(admin, values), ...more] })
+  plan({ document, referenced, services: backends, ingresses: [open, annotated(admin, values), ...more] })
 const routeOf = ({ document }: Plan, path = '/admin'): Route =>
   document.listeners[0]!.routes.find(({ paths }) => paths[0] === path)!
 

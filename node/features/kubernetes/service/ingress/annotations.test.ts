@@ -8,13 +8,13 @@ function verdictOf(values: Record<string, string>, family: 4 | 6 = 4): string {
   return guards.length > 0 ? 'blocked' : ignored.length > 0 ? 'reported' : 'silent'
 }
 
-test('a canary gets no requests, and an ignored annotation is reported', async (t) => {
+test('a canary without a weight gets no requests, and an ignored annotation is reported', async (t) => {
   const result = await planIngresses([
     annotated(ingress('shop/canary', 1, ['a.example / Prefix api']), { canary: 'true' }),
-    annotated(ingress('shop/main', 2, ['a.example / Prefix web']), { 'rewrite-target': '/' }),
+    annotated(ingress('shop/main', 2, ['a.example / Prefix web']), { 'enable-opentracing': 'true' }),
   ])
   t.deepEqual(routesOf(result), ['a.example / web'])
-  t.regex(summary(result).join(), /^canary refused .*,main partial .* no effect: .*rewrite-target$/)
+  t.regex(summary(result).join(), /^canary served .*,main partial .* no effect: .*enable-opentracing$/)
 })
 
 test('a canary is recognized under a custom annotation prefix', (t) => {

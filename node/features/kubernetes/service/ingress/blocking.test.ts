@@ -87,7 +87,7 @@ test('a second plan with 403 routes changes nothing', async (t) => {
 })
 
 test('at the route limit, a guard blocks its host instead of its paths', async (t) => {
-  const result = await planIngresses([open, ...fillers(1023), guarded('/admin Prefix')])
+  const result = await planIngresses([open, ...fillers(9999), guarded('/admin Prefix')])
   t.deepEqual(responses(result, 'a.example/admin', 'a.example/', 'h3.example/'), ['403', '403', 'blog/web'])
 })
 
@@ -95,7 +95,7 @@ test('a guard without room for a 403 route does not fall through to a broader In
   const broad = ingress('shop/broad', 1, ['*.example / Prefix web', '- / Prefix web', 'b.example / Prefix web'], {
     defaultBackend: backend('web'),
   })
-  const result = await planIngresses([broad, ...fillers(1018), guarded('/admin Prefix')])
+  const result = await planIngresses([broad, ...fillers(9994), guarded('/admin Prefix')])
   t.deepEqual(responses(result, 'a.example/admin', 'b.example/', 'h3.example/'), ['404', 'shop/web', 'blog/web'])
   t.regex(summary(result)[0]!, /^broad partial .* blocked Ingress shop\/admin/)
   t.regex(summary(result).at(-1)!, /^admin refused .* the 403 routes exceed a limit/)

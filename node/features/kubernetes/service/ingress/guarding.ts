@@ -19,9 +19,9 @@ export interface Guarding {
   readonly warnings: readonly Message[]
 }
 
-/** Until an upgrade is finished, nothing is read, so the guards block. @throws MessageError */
+/** @throws MessageError */
 export function guardingOf(ingress: Ingress, owner: string, { input, targets, services }: Translation): Guarding {
-  if (input.level < 6 || !hasNginxAnnotations(ingress)) return { rest: ingress, warnings: [] }
+  if (!hasNginxAnnotations(ingress)) return { rest: ingress, warnings: [] }
   const annotations = new Annotations(ingress)
   const { warnings } = annotations
   const guards = translateGuards({ input, targets, services, ingress, owner, annotations, warnings }, hostsOf(ingress))

@@ -36,9 +36,7 @@ export interface AssemblyInput extends PlanInput {
 interface IngressAssembly {
   /** What the Ingresses add to the document. */
   readonly shared: Parameters<typeof withManaged>[1][number]
-  readonly routes: readonly Route[]
   readonly identities: IdentitySources
-  readonly certificates: readonly string[]
   readonly conflictsOf: (ingress: Ingress) => Message[]
 }
 
@@ -116,5 +114,5 @@ export function* assembleIngresses(input: AssemblyInput, ingresses: readonly Can
     ...(conflicts.get(keyOf(ingress)) ?? []),
     ...secretKeysOf(ingress).flatMap((key) => chosen.refusals.get(key) ?? []),
   ]
-  return { shared, routes, identities: { routes, pools, forward: providers.forward }, certificates, conflictsOf }
+  return { shared, identities: { routes, pools, forward: providers.forward }, conflictsOf }
 }

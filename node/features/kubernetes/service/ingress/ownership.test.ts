@@ -49,7 +49,7 @@ test('an older Ingress that grows does not push a served one over the route limi
       day,
       Array.from({ length }, (_, at) => `h${day}.example /${at} Prefix web`),
     )
-  const served = [2, 3, 4, 5].map((day) => large(`shop/i${day}`, day, 250))
+  const served = Array.from({ length: 39 }, (_, at) => large(`shop/i${at + 2}`, at + 2, 256))
   const before = await planIngresses([large('blog/old', 1, 1), ...served])
   const result = await planIngresses([large('blog/old', 1, 100), ...served], before)
   t.deepEqual(result.document, before.document)

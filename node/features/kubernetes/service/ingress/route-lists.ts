@@ -34,7 +34,7 @@ interface RouteLists extends Pick<MergedRoutes, 'conflicts' | 'owners' | 'owning
 /** @param ingresses oldest first */
 export function* routeLists(
   ingresses: readonly Candidate[],
-  { serves, settings, level }: PlanInput & { readonly serves: Serves },
+  { serves, settings }: PlanInput & { readonly serves: Serves },
   family: 4 | 6,
 ): Steps<RouteLists> {
   const { mains = [], canaries = [] } = Object.groupBy(ingresses, (one) =>
@@ -64,7 +64,7 @@ export function* routeLists(
   )
   const used = new Set([...routes.flatMap(poolsOfRoute), ...providers.forward.map(({ pool }) => pool)])
   const pools = [...mains.flatMap((one) => formOf(one)!.pools), ...canaryPools].filter(({ name }) => used.has(name))
-  const solvers = level < 6 ? [] : solverRoutes(admitted)
+  const solvers = solverRoutes(admitted)
   return {
     routes: withoutForgedIdentity({ routes, pools, forward: providers.forward }),
     solvers,

@@ -13,7 +13,7 @@ const secrets = new Map([['shop/tls', { isUsable: true, names: ['two.test'] }]])
 
 /** Serves the last planned listener. @param ports of the pods, by Service */
 async function serve(t: ExecutionContext, ingresses: Ingress[], ports: Record<string, number>): Promise<TestProxy> {
-  const { document } = await plan({ services: backends, ingresses, secrets, level: 6 })
+  const { document } = await plan({ services: backends, ingresses, secrets })
   const proxy = await TestProxy.start()
   t.teardown(() => proxy.proxy.stop(0))
   await proxy.proxy.setTlsMaterial(await materialOf())
@@ -108,7 +108,7 @@ test('4,000 Ingresses with redirects, 200 rewrites and 200 canaries are all serv
   })
   const wildcard = new Map([['shop/tls', { isUsable: true, names: ['*.example'] }]])
   const start = process.cpuUsage()
-  const { outcomes, document } = await plan({ services: backends, ingresses, secrets: wildcard, level: 6 })
+  const { outcomes, document } = await plan({ services: backends, ingresses, secrets: wildcard })
   t.log(`${process.cpuUsage(start).user / 1000} ms of CPU, ${JSON.stringify(document).length} bytes`)
   t.is(
     outcomes.find(({ state }) => state !== 'served'),

@@ -12,7 +12,7 @@ const main = (values: Values, path = '/', spec = {}): Ingress =>
 const canary = (values: Values, path = '/'): Ingress =>
   annotated(ingress('shop/canary', 1, [`a.example ${path} Prefix api`]), { canary: 'true', ...values })
 const planOf = (ingresses: readonly Ingress[], document = documentOf()): Promise<Plan> =>
-  plan({ services: backends, ingresses, secrets, document, level: 6 })
+  plan({ services: backends, ingresses, secrets, document })
 const states = ({ outcomes }: Plan): string => outcomes.map(({ state }) => state).join()
 
 /** The status and location, or the Services and the target that they get. */

@@ -26,15 +26,14 @@ export interface Routing extends PathOptions {
 }
 
 /** Does not throw, so that the guards are decided first. A fatal value throws when the routes are built. */
-export function routingOf(ingress: Ingress, facts: HostFacts, { level, settings }: PlanInput): Routing {
+export function routingOf(ingress: Ingress, facts: HostFacts, { settings }: PlanInput): Routing {
   const plain = { isRegex: (host: string) => facts.hasRegex(ingress, host), rest: ingress, warnings: [] }
   const annotations = new Annotations(ingress)
   if (!hasNginxAnnotations(ingress))
     return hasProfile(settings) ? { ...plain, addRedirects: redirectsOf(ingress, annotations, facts) } : plain
   annotations.flag('use-regex')
   try {
-    // Until an upgrade is finished, the annotations are reported as ignored.
-    const parts = level < 6 ? {} : readParts(ingress, annotations, facts, hasProfile(settings))
+    const parts = readParts(ingress, annotations, facts, hasProfile(settings))
     return { ...plain, ...parts, rest: annotations.rest(), warnings: annotations.warnings }
   } catch (error) {
     if (!(error instanceof MessageError)) throw error

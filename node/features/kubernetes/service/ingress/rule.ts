@@ -31,7 +31,7 @@ export const labelOf = ({ host, path }: Rule): string => `${host}${path || '/'}`
 
 const firstLabel = '^[^.]+'
 
-/** What every `pathRegex` starts with. Unlike `match.ignoreCase`, `(?i)` also works during a rolling upgrade. */
+/** What every `pathRegex` starts with. */
 export const pathRegexStart = '(?i)^'
 
 /** An Ingress wildcard covers exactly one label, whereas `*.` in `hosts` covers any number. */

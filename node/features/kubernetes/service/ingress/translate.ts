@@ -83,7 +83,7 @@ export function translateIngress(candidate: Candidate, translation: IngressTrans
     })
     return { ...managedObjects(own, () => true), routes: own.listeners[0]!.routes }
   }
-  if (input.level >= 6 && isCanary(object as Ingress)) {
+  if (isCanary(object as Ingress)) {
     candidate.lastGood = undefined
     const { guards, ignored } = reviewAnnotations(routing.rest, family)
     // The protocol and the guards are those of the main Ingress.

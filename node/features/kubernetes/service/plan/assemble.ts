@@ -1,9 +1,8 @@
 /** Builds the whole document from the forms of the objects, and validates it. */
 import { apiMessages } from '../../../../../messages/en/api.ts'
-import { configMessages } from '../../../../../messages/en/config.ts'
 import { coded, type Message } from '../../../../../messages/message.ts'
 import { connectionOfOwner, managedObjects, withManaged } from '../../../../config/change/managed.ts'
-import { level5Limits, newerFields } from '../../../../config/levels.ts'
+import { newerFields } from '../../../../config/levels.ts'
 import { checkSteps, type ValidationResult } from '../../../../config/validate.ts'
 import type { Steps } from '../../../../base/slices/steps.ts'
 import type { GatewayPlan } from '../gateway/plan.ts'
@@ -30,7 +29,7 @@ export function* assemble(
 ): Steps<Assembly> {
   const { document, connection } = input
   const ingresses = candidates.filter(({ kind }) => kind === 'Ingress')
-  const { shared, routes, identities, certificates, conflictsOf } = yield* assembleIngresses(input, ingresses)
+  const { shared, identities, conflictsOf } = yield* assembleIngresses(input, ingresses)
   const value = withManaged(document, [
     managedObjects(document, (owner) => connectionOfOwner(owner) !== connection),
     ...withSharedVips(
@@ -42,23 +41,9 @@ export function* assemble(
     withPolicy(gatewaysWithoutForgedIdentity(yield* gateways.assemble(candidates), identities), input.settings.policy),
   ])
   yield
+  const result = yield* checkSteps(value, document)
   // A plan above the cluster's level would be refused as a whole, and no object would be applied during an upgrade.
-  const result =
-    (input.level < 6 ? overLimit({ routes, certificates }) : undefined) ?? (yield* checkSteps(value, document))
   const newer = result.ok ? newerFields(result.document, input.level) : []
   const problems = newer.map(({ field }) => ({ field, ...coded('message', apiMessages.needsFinish()) }))
   return { result: problems.length === 0 ? result : { ok: false, problems }, conflictsOf }
-}
-
-/** Checks the limits of a listener below level 6, which is cheaper than validating the document. */
-function overLimit(lists: Record<keyof typeof level5Limits, readonly unknown[]>): ValidationResult | undefined {
-  for (const name of ['routes', 'certificates'] as const) {
-    const [max, { length }] = [level5Limits[name], lists[name]]
-    if (length > max)
-      return {
-        ok: false,
-        problems: [{ field: `/${name}`, ...coded('message', configMessages.tooManyEntries({ max, length })) }],
-      }
-  }
-  return undefined
 }

@@ -188,11 +188,12 @@ test('an Ingress that exceeds the shared route limit is refused alone', async (t
       day,
       Array.from({ length: paths }, (_, at) => `h${day}.example /${at} Prefix web`),
     )
-  const ingresses = [250, 250, 250, 250, 250, 1, 257].map((paths, at) => large(at + 1, paths))
+  const fitting = Array.from({ length: 39 }, () => 256)
+  const ingresses = [...fitting, 256, 1, 257].map((paths, at) => large(at + 1, paths))
   const { outcomes } = await plan({ services: backends, ingresses })
   t.deepEqual(
     outcomes.map(({ state }) => state),
-    ['served', 'served', 'served', 'served', 'refused', 'served', 'refused'],
+    [...fitting.map(() => 'served'), 'refused', 'served', 'refused'],
   )
 })
 
@@ -227,12 +228,12 @@ test('paths with escapes or non-ASCII text match and conflict in the canonical f
   t.regex(summary(result)[1]!, /^second partial .* is already routed by Ingress shop\/first$/)
 })
 
-test('at level 6, Ingresses may have more than 1,024 routes and pools, and more than 256 Secrets', async (t) => {
+test('Ingresses may have more than 1,024 routes and pools, and more than 256 Secrets', async (t) => {
   const ingresses = Array.from({ length: 1025 }, (_, i) =>
     ingress(`shop/i${i}`, 1, [`h${i}.example / Prefix web`], { tls: [{ secretName: `s${i % 300}` }] }),
   )
   const secrets = new Map(Array.from({ length: 300 }, (_, i) => [`shop/s${i}`, { isUsable: true }]))
-  const { document, outcomes } = await plan({ services: backends, ingresses, secrets, level: 6 })
+  const { document, outcomes } = await plan({ services: backends, ingresses, secrets })
   t.true(outcomes.every(({ state }) => state === 'served'))
   const { routes, tls } = document.listeners.find(({ port }) => port === 443)!
   t.deepEqual([routes.length, document.pools.length, tls!.certificates.length], [1025, 1025, 300])

@@ -1,13 +1,14 @@
 import test from 'ava'
 import type { ConfigurationDocument } from '../../../../config/schema/document.ts'
 import { inSlices } from '../../../../base/slices/slices.ts'
+import { commandLevel } from '../../../../state/level.ts'
 import { stagePools } from './staging.ts'
 import { backends, documentOf, ingress, plan, responses } from './testing/plans.ts'
 
 const planTo = (service: string, document: ConfigurationDocument) =>
   plan({ document, services: backends, ingresses: [ingress('shop/site', 1, [`a.example / Prefix ${service}`])] })
-const stage = (current: ConfigurationDocument, planned: ConfigurationDocument, level = 5) =>
-  inSlices(stagePools(current, planned, 'prod', level))
+const stage = (current: ConfigurationDocument, planned: ConfigurationDocument) =>
+  inSlices(stagePools(current, planned, 'prod', commandLevel))
 const nothing = { document: undefined, keys: [] }
 
 test('bug: the pool of a new backend is added before the path moves to it', async (t) => {
@@ -31,8 +32,8 @@ test('the first Ingress takes one revision', async (t) => {
 
 test('without room for both pools, the path still moves', async (t) => {
   const source = { type: 'kubernetes', connection: 'prod', namespace: 'shop', service: 'web' }
-  // One below the 1,024 sources of level 5.
-  const pools = Array.from({ length: 93 }, (_, pool) => ({
+  // One below the limit of 10,000 sources.
+  const pools = Array.from({ length: 909 }, (_, pool) => ({
     name: `p${pool}`,
     discover: Array.from({ length: 11 }, (_, at) => ({ ...source, name: `s${at}` })),
   }))
@@ -40,5 +41,4 @@ test('without room for both pools, the path still moves', async (t) => {
   const moved = await planTo('api', first.document)
   t.deepEqual(responses(moved, 'a.example/'), ['shop/api'])
   t.deepEqual(await stage(first.document, moved.document), nothing)
-  t.not((await stage(first.document, moved.document, 6)).document, undefined)
 })

@@ -11,7 +11,7 @@ const policyOf = (policy: object) => documentOf({ policy }).discovery!.kubernete
 const secure = (key: string, day: number, host: string, tls: object = {}) =>
   ingress(key, day, [`${host} / Prefix web`], { tls: [{ hosts: [host], ...tls }] })
 const planFor = (document, ingresses, secrets = {}) =>
-  plan({ document, ingresses, services: backends, level: 6, secrets: new Map(Object.entries(secrets)) })
+  plan({ document, ingresses, services: backends, secrets: new Map(Object.entries(secrets)) })
 const ordered = ({ document }): string[] => document.acme.certificates.flatMap(({ hosts }) => hosts)
 
 test('settings that would fail only once an object needs them are refused on submission', (t) => {
@@ -153,14 +153,14 @@ test('the PROXY protocol applies to all listeners but UDP, and headers and trust
 test("bug: the policy's deny lists cover Services of type LoadBalancer, until they are removed", async (t) => {
   const services = [service('shop/db', 1)]
   const before = documentOf({ policy: { allow: ['office'], deny: ['office'] } }, { accessLists })
-  const { document } = await plan({ document: before, services, level: 6 })
+  const { document } = await plan({ document: before, services })
   t.like(document.listeners, [{ deny: ['office'] }])
   t.falsy(document.listeners[0]!.allow?.length)
   // A Service without ports that Haechi supports keeps its last good form.
   const invalid = [service('shop/db', 1, { ports: [{ port: 80, protocol: 'SCTP' }] })]
   for (const next of [services, invalid]) {
     const without = { ...document, discovery: documentOf().discovery! }
-    const { listeners } = (await plan({ document: without, services: next, level: 6 })).document
+    const { listeners } = (await plan({ document: without, services: next })).document
     t.deepEqual(
       listeners.map(({ deny = [] }) => deny),
       [[]],

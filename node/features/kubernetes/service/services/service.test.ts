@@ -40,7 +40,7 @@ test('a named pool is used only on request, and an unknown one is refused', asyn
     { 'metallb.universe.tf/address-pool': 'default' },
     { 'metallb.io/address-pool': 'internal' },
   ].map((annotations, at) => dns(`a/s${at}`, 1, 'TCP', annotations))
-  const { outcomes } = await plan({ document, services, level: 6 })
+  const { outcomes } = await plan({ document, services })
   t.deepEqual(
     outcomes.map(({ addresses }) => addresses.join()),
     ['198.51.100.2', '198.51.100.1', '192.0.2.10', ''],
@@ -61,8 +61,7 @@ test('kernel forwarding sends each IP family to the nodes, with affinity by hash
   const nodes = [{ metadata: { name: 'worker' }, status: { addresses } }]
   const document = documentOf({ forward: 'nat', addressPool: ['192.0.2.10', '2001:db8::10'] })
   const spec = { ipFamilies: ['IPv4', 'IPv6'], sessionAffinity: 'ClientIP' }
-  const planWith = (annotations) =>
-    plan({ document, nodes, level: 6, services: [dns('a/x', 1, 'TCP', annotations, spec)] })
+  const planWith = (annotations) => plan({ document, nodes, services: [dns('a/x', 1, 'TCP', annotations, spec)] })
   const [nat, direct] = [await planWith({}), await planWith({ 'haechi/forward': 'direct' })]
   t.regex(summary(nat)[0], /^x partial .* externalTrafficPolicy: Local$/)
   t.like(nat.document.listeners[0], { forward: 'nat', transparent: true })

@@ -12,10 +12,10 @@ import { ChangeDialog, type DialogProps, type SiteProps, useChange } from './cha
 export function AdoptSite(props: SiteProps) {
   const { t } = useTranslation('sites', { keyPrefix: 'policy' })
   const [isOpen, setOpen] = useState(false)
-  const { canUsePolicy, adoptable } = props.settings
+  const { adoptable } = props.settings
   return (
     <>
-      {canUsePolicy && adoptable > 0 && (
+      {adoptable > 0 && (
         <Callout kind="info" role="note" mb="sm">
           <Group justify="space-between" gap="xs">
             {t('adoptable', { guards: adoptable })}

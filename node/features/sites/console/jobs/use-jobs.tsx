@@ -10,9 +10,8 @@ import type { Setting } from './SettingsPanel.tsx'
 export function useJobs(site: SiteProps | undefined): { readonly jobs: Setting[]; readonly dialog: ReactNode } {
   const { t } = useTranslation('sites', { keyPrefix: 'jobs' })
   const [dialog, setDialog] = useState<ReactNode>()
-  // An older node does not have these jobs.
-  if (site?.settings.sticky === undefined) return { jobs: [], dialog }
-  const { sticky, healthPath, addresses = [], redirects = [], pool, shares } = site.settings
+  if (site === undefined) return { jobs: [], dialog }
+  const { sticky, healthPath, addresses, redirects, pool, shares } = site.settings
   const props = { ...site, close: () => setDialog(undefined) }
   const show = (next: ReactNode) => () => setDialog(next)
   const off = (title: string, body: EditBody, host = site.host) =>

@@ -32,9 +32,9 @@ export function SiteExposure({ host, revision }: { readonly host: string; readon
       ) : (
         <>
           {data.findings.map((finding) => (
-            <WayAround key={finding.id} finding={finding} canAccept={data.canAccept} />
+            <WayAround key={finding.id} finding={finding} />
           ))}
-          {data.canAccept && data.findings.some(({ accepted }) => accepted === null) && (
+          {data.findings.some(({ accepted }) => accepted === null) && (
             <div className="h-site-filter h-dim">{t('howToClose')}</div>
           )}
           {[...new Set(data.notChecked.map(({ text, textCoded }) => localize(text, textCoded)))].map((text) => (
@@ -104,13 +104,7 @@ function GuardSource({ setting }: { readonly setting: string }) {
   return <span className="h-dim">· {t(`source.${kind}`, { name })}</span>
 }
 
-function WayAround({
-  finding,
-  canAccept,
-}: {
-  readonly finding: Exposure['findings'][number]
-  readonly canAccept: boolean
-}) {
+function WayAround({ finding }: { readonly finding: Exposure['findings'][number] }) {
   const { t } = useTranslation('sites', { keyPrefix: 'exposure' })
   const [isOpen, setOpen] = useState(false)
   const [comment, setComment] = useState('')
@@ -128,7 +122,7 @@ function WayAround({
         <Status kind={accepted === null ? 'bad' : 'off'}>
           {accepted === null ? t('wayAround') : t('acceptedBy', { user: accepted.by })}
         </Status>
-        {canAccept && <RowAction onClick={() => setOpen(true)}>{action}</RowAction>}
+        <RowAction onClick={() => setOpen(true)}>{action}</RowAction>
       </Group>
       {text}
       {accepted !== null && (

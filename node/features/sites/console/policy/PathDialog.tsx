@@ -36,8 +36,6 @@ export interface PathsProps {
   readonly hosts: readonly string[]
   /** Undefined: the routes cannot be edited together with this entry. */
   readonly settings: SiteSettings | undefined
-  /** False: the cluster cannot store site policies yet. */
-  readonly hasPolicy: boolean
   readonly around: Surroundings
   /** Notes on what the entry covers. */
   readonly scope: ReactNode
@@ -64,7 +62,7 @@ const examples = { servers: '10.0.0.31:8080', redirect: '/new', status: '403' } 
 
 /** Without `row`, it adds a path. */
 export function PathDialog(props: PathsProps & { readonly row?: PathRow | undefined; readonly close: () => void }) {
-  const { hosts, hasPolicy, around, scope, close } = props
+  const { hosts, around, scope, close } = props
   const { t } = useTranslation('sites', { keyPrefix: 'policy' })
   const { current, mayEdit } = useEditing()
   const isNew = props.row === undefined
@@ -78,7 +76,7 @@ export function PathDialog(props: PathsProps & { readonly row?: PathRow | undefi
       row: own,
       rows: all,
       old: valuesOf(own, isNew ? { name: '', hosts: [] } : props.site, outer ? outer.rule?.pool : props.settings?.pool),
-      hasRoutes: props.settings?.forwardedPaths !== undefined,
+      hasRoutes: props.settings !== undefined,
       hasRouteLimit: around.routes.some(
         ({ route, listener }) => route.maxRequestBodyBytes || listener.maxRequestBodyBytes,
       ),
@@ -132,19 +130,17 @@ export function PathDialog(props: PathsProps & { readonly row?: PathRow | undefi
           )}
           {!isWhole && forwards(values) && (
             <FieldGrid columns={2}>
-              {hasPolicy && <LiteralInput {...form.bind('limit')} label={t('limit')} description={t('limitHint')} />}
+              <LiteralInput {...form.bind('limit')} label={t('limit')} description={t('limitHint')} />
               {hasRoutes && (
                 <LiteralInput {...form.bind('timeout')} label={t('timeout')} description={t('timeoutHint')} />
               )}
             </FieldGrid>
           )}
-          {hasPolicy && (
-            <FieldGrid columns={2}>
-              <ClientsField {...form} name="allow" lists={lists} />
-              <ClientsField {...form} name="deny" lists={lists} />
-            </FieldGrid>
-          )}
-          {hasPolicy && !isWhole && (
+          <FieldGrid columns={2}>
+            <ClientsField {...form} name="allow" lists={lists} />
+            <ClientsField {...form} name="deny" lists={lists} />
+          </FieldGrid>
+          {!isWhole && (
             <PathFilters
               site={site}
               around={around}

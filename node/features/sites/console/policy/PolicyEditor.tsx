@@ -1,9 +1,6 @@
 /** The settings, access rules and paths of a site. Each change is previewed in a dialog, and applied at once. */
 import { useState, type ReactNode } from 'react'
 import { useTranslation } from 'react-i18next'
-import { Text } from '@mantine/core'
-import { useCommandLevel } from '../../../../../webui/src/api/queries.ts'
-import { Panel } from '../../../../../webui/src/display/Panel.tsx'
 import { Callout } from '../../../../../webui/src/display/Status.tsx'
 import { InlineLink } from '../../../../../webui/src/display/Text.tsx'
 import { ManagerMark } from '../../../../../webui/src/draft/ManagerMark.tsx'
@@ -16,15 +13,9 @@ import { SettingsPanel } from '../jobs/SettingsPanel.tsx'
 import { useJobs } from '../jobs/use-jobs.tsx'
 import type { SiteRoute } from '../page/model.ts'
 import { covers, entryOf, policiesOf } from './entry.ts'
-import { sourcesOf, type Surroundings } from './filters.ts'
-import { useSettingTitles } from './PartSettings.tsx'
 import { PolicyDialog, type PolicyChange } from './PolicyDialog.tsx'
 import { SitePaths } from './SitePaths.tsx'
-import { Sources } from './Sources.tsx'
 import { useFilters } from './use-filters.tsx'
-
-/** The command level from which a document can have `sites`. */
-const sitesLevel = 9
 
 interface Props {
   /** False: there is no such site, or its names are not known yet. */
@@ -45,7 +36,6 @@ interface Props {
 }
 
 export function PolicyEditor({ isShown, document, hosts, routes, settings, site, wanted, children }: Props) {
-  const level = useCommandLevel()
   // An entry stays on the page when an edit changes its hosts or listeners.
   const [lastEdited, setLastEdited] = useState<string>()
   const [change, setChange] = useState<PolicyChange>()
@@ -57,30 +47,23 @@ export function PolicyEditor({ isShown, document, hosts, routes, settings, site,
   }
   const { jobs, dialog } = useJobs(site)
   const { errorPage, filters } = useFilters(entry, around, open)
-  const isKnown = isShown && (settings ?? level) !== undefined
-  const hasPolicy = isKnown && (settings?.canUsePolicy === true || (level ?? 0) >= sitesLevel)
   // The routes belong to this site, and not to another entry that the page shows.
   const isOwn = entry.name === settings?.policy || (settings?.policy === null && !document.sites?.includes(entry))
   const scope = <ScopeNotes entry={entry} hosts={hosts} others={[]} />
   return (
     <>
-      {hasPolicy && <ScopeNotes entry={entry} hosts={hosts} others={policiesOf(document, hosts[0]!, [])} />}
-      {isKnown && (
-        <SettingsPanel
-          jobs={hasPolicy ? jobs.toSpliced(2, 0, errorPage) : jobs}
-          filters={hasPolicy ? filters : []}
-          mark={<ManagerMark path={`sites/${entry.name}`} />}
-        />
-      )}
-      {isKnown && (hasPolicy || site !== undefined) && (
-        <SitePaths
-          site={entry}
-          settings={isOwn ? site?.settings : undefined}
-          {...{ hosts, hasPolicy, around, scope }}
-        />
+      {isShown && (
+        <>
+          <ScopeNotes entry={entry} hosts={hosts} others={policiesOf(document, hosts[0]!, [])} />
+          <SettingsPanel
+            jobs={jobs.toSpliced(2, 0, errorPage)}
+            filters={filters}
+            mark={<ManagerMark path={`sites/${entry.name}`} />}
+          />
+          <SitePaths site={entry} settings={isOwn ? site?.settings : undefined} {...{ hosts, around, scope }} />
+        </>
       )}
       {children}
-      {isKnown && !hasPolicy && <FiltersBeforeUpgrade around={around} />}
       {dialog}
       {change && (
         <PolicyDialog {...change} name={entry.name} hosts={hosts} scope={scope} close={() => setChange(undefined)} />
@@ -115,21 +98,5 @@ function ScopeNotes(props: Pick<Props, 'hosts'> & { readonly entry: SitePolicy; 
         </div>
       ))}
     </Callout>
-  )
-}
-
-function FiltersBeforeUpgrade({ around }: { readonly around: Surroundings }) {
-  const { t } = useTranslation(['sites', 'filterForms'])
-  const titles = [...useSettingTitles()].filter(([field]) => sourcesOf(around, field).length > 0)
-  return (
-    <Panel title={t('filterForms:title')} flush testId="site-filters">
-      <div className="h-site-filter">{t('policy.needsUpgrade')}</div>
-      {titles.map(([field, title]) => (
-        <div key={field} className="h-site-filter" data-testid={`filter-${field}`}>
-          <Text fw={500}>{title}</Text>
-          <Sources around={around} field={field} />
-        </div>
-      ))}
-    </Panel>
   )
 }

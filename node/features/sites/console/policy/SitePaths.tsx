@@ -33,7 +33,7 @@ const poolLinks = (names: readonly string[]) => (
 )
 
 export function SitePaths(props: PathsProps) {
-  const { site, hosts, settings, hasPolicy, around, scope } = props
+  const { site, hosts, settings, around, scope } = props
   const { t } = useTranslation('sites', { keyPrefix: 'policy' })
   const { filtersOf, titleOf } = usePathTexts()
   const [edited, setEdited] = useState<{ readonly row?: PathRow }>()
@@ -81,11 +81,9 @@ export function SitePaths(props: PathsProps) {
     const label = t(row.path === '' ? 'restrict' : 'edit')
     return (
       <Group gap="xs" justify="flex-end" wrap="nowrap">
-        {(hasPolicy || row.path !== '') && (
-          <RowButton aria-label={`${nameOf(row)}: ${label}`} onClick={() => setEdited({ row })} data-testid="path-edit">
-            {label}
-          </RowButton>
-        )}
+        <RowButton aria-label={`${nameOf(row)}: ${label}`} onClick={() => setEdited({ row })} data-testid="path-edit">
+          {label}
+        </RowButton>
         {row.path !== '' && (
           <RemoveButton label={title} onClick={() => setRemoval({ title, ...removalOf(site, row) })} />
         )}

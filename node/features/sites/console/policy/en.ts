@@ -84,8 +84,6 @@ export const policy = {
   doesNotCover: 'The policy on this page does not cover:',
   onlyOn: 'The policy on this page applies only on these listeners:',
   otherPolicy: 'Another policy also applies:',
-  needsUpgrade:
-    'Site policies are available after “haechi upgrade finish”. Until then, edit the filters of the site’s routes on their listener’s page.',
   unrouted: 'Other site policies',
   unroutedNote: 'For wildcards and names that no route lists.',
   adopt: 'Adopt',

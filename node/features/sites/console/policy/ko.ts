@@ -80,8 +80,6 @@ export const policy: typeof enPolicy = {
   doesNotCover: '이 페이지의 정책은 다음 호스트에 적용되지 않습니다:',
   onlyOn: '이 페이지의 정책은 다음 리스너에서만 적용됩니다:',
   otherPolicy: '함께 적용되는 다른 정책:',
-  needsUpgrade:
-    '사이트 정책은 “haechi upgrade finish” 이후에 사용할 수 있습니다. 그전에는 리스너 페이지에서 라우트의 필터를 편집하세요.',
   unrouted: '기타 사이트 정책',
   unroutedNote: '라우트에 없는 와일드카드와 호스트 이름의 정책입니다.',
   adopt: '정책으로 이전',

@@ -14,7 +14,7 @@ export interface PathRow {
   readonly path: string
   readonly policy?: SitePath | undefined
   readonly rule?: SiteSettings['rules'][number] | undefined
-  readonly route?: NonNullable<SiteSettings['forwardedPaths']>[number] | undefined
+  readonly route?: SiteSettings['forwardedPaths'][number] | undefined
 }
 
 export interface PathValues {

@@ -45,7 +45,7 @@ export function planOf(objects: readonly Manifest[], input: Partial<PlanInput> =
   const GatewayClass = [{ metadata: { name: 'haechi' }, spec: { controllerName: 'haechi.io/haechi' } }]
   const gatewayApi = { GatewayClass, ...Object.groupBy(objects, ({ kind }) => kind) }
   const secrets = new Map(['shop/tls', 'blog/tls'].map((key) => [key, { isUsable: true }]))
-  return plan({ level: 6, services: backends, secrets, gatewayApi, ...input })
+  return plan({ services: backends, secrets, gatewayApi, ...input })
 }
 
 /** The reasons of an object's false conditions: its own, then those of each listener or parent. */

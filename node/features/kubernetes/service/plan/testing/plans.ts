@@ -4,6 +4,7 @@ import type { ConfigurationDocument } from '../../../../../config/schema/documen
 import { validateDocument } from '../../../../../config/validate.ts'
 import { explainRoute } from '../../../../../traffic/proxy/control/explain.ts'
 import { inSlices } from '../../../../../base/slices/slices.ts'
+import { commandLevel } from '../../../../../state/level.ts'
 import type { Ingress, IngressBackend, Service } from '../../model/objects.ts'
 import type { Plan, PlanInput } from '../../model/plan.ts'
 import { planDocument } from '../plan.ts'
@@ -16,11 +17,10 @@ export function documentOf(controller: object = {}, rest: object = {}): Configur
   return result.document
 }
 
-/** At level 5 by default, whose limits are cheap to reach. */
 export function plan({ document = documentOf(), ...input }: Partial<PlanInput>): Promise<Plan> {
   const settings = document.discovery!.kubernetes[0]!.controller!
   const empty = { services: [], ingresses: [], nodes: [], secrets: new Map(), ownAddresses: [] }
-  return inSlices(planDocument({ document, connection: 'prod', settings, level: 5, ...empty, ...input }))
+  return inSlices(planDocument({ document, connection: 'prod', settings, level: commandLevel, ...empty, ...input }))
 }
 
 /** A lower `day` is older. */

@@ -1,4 +1,4 @@
-/** Plans at the current level with a TLS Secret for `a.test`, and a Secret `guard` in every namespace. */
+/** Plans with a TLS Secret for `a.test`, and a Secret `guard` in every namespace. */
 import type { Route } from '../../../../../config/schema/document.ts'
 import { explainRoute } from '../../../../../traffic/proxy/control/explain.ts'
 import type { Ingress, Secret } from '../../model/objects.ts'
@@ -16,7 +16,7 @@ const secrets = new Map([['shop/tls', { isUsable: true, names: ['a.test'] }]])
 
 export function planSite(controller: object, ingresses: readonly Ingress[], before?: Plan): Promise<Plan> {
   const { discovery: _discovery, ...rest } = before?.document ?? {}
-  return plan({ level: 7, document: documentOf(controller, rest), services: backends, secrets, referenced, ingresses })
+  return plan({ document: documentOf(controller, rest), services: backends, secrets, referenced, ingresses })
 }
 
 /** The route that the proxy's matcher selects. @param text relative to `http://a.test` */
