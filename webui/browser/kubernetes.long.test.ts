@@ -28,7 +28,7 @@ for (const [language, search] of [
       const results = [{ status: statusOf('prod', outcomes), outcomes }]
       const actor = { name: 'system', from: '', node: '' }
       for (const writes of atOnce(statusWrites(fixture.state().records('kubernetes'), results)))
-        await fixture.submit({ kind: 'records', level: 5, actor, table: 'kubernetes', writes })
+        await fixture.submit({ kind: 'records', actor, table: 'kubernetes', writes })
       await page.goto('/kubernetes')
       const rows = page.getByTestId('kubernetes-objects').locator('[data-row]')
       await rows.first().getByText('<b>server-snippet</b>').waitFor()

@@ -60,7 +60,7 @@ withBrowser('bug: after Esc during a slow apply, later edits stay a draft and ge
 withBrowser("Terraform's object is marked, and the review begins with its removal", async (t) => {
   await opened({}, async ({ page, fixture }) => {
     const actor = { name: 'kim', from: '', node: '' }
-    await fixture.submit({ kind: 'managers-put', level: 7, actor, manager: 'terraform', objects: ['listeners/*'] })
+    await fixture.submit({ kind: 'managers-put', actor, manager: 'terraform', objects: ['listeners/*'] })
     await page.goto('/listeners/orders-db')
     t.is(await page.getByTestId('manager').textContent(), 'terraform')
     await page.getByTestId('remove').click()

@@ -9,7 +9,6 @@ import { AcmeRecords } from './service/records.ts'
 import { ManagedCertificate } from './api-schemas.ts'
 import { statusOf, statusOfAll } from './service/status.ts'
 import { sealerOf } from '../../traffic/certificates/seal.ts'
-import { recordsLevel } from '../../state/records.ts'
 import { actorOf } from '../../api/auth/guard.ts'
 import { problem } from '../../api/contract/problems.ts'
 import { refused } from '../../api/contract/refusal.ts'
@@ -65,7 +64,6 @@ export function acmeRoutes(app: FastifyInstance, { context }: RouteOptions): voi
         return reply
       const result = await context.submit({
         kind: 'records',
-        level: recordsLevel,
         actor: actorOf(request, context),
         table: 'acme',
         writes: [records.write('request', name, { requestedFor })],

@@ -1,4 +1,3 @@
-import { commandLevel } from '../../state/level.ts'
 import { call, problemOf, test } from '../../api/testing/api.ts'
 
 test('a purge needs an operator, is replicated, and is audited without its query', async (t) => {
@@ -6,8 +5,6 @@ test('a purge needs an operator, is replicated, and is audited without its query
   const body = { urls: ['https://Shop.test/a?signature=secret'], tags: ['one'] }
   const viewer = await token('viewer')
   t.is((await call(api, 'POST', '/cache/purge', { token: viewer, body })).status, 403)
-  const support = ['n1', 'n2', 'w'].map((id) => ({ id, commandLevel, version: '' }))
-  await node.submit({ kind: 'raise-level', actor: { name: 'system', from: '', node: 'n1' }, to: commandLevel, support })
   const purged = await call(api, 'POST', '/cache/purge', { token: await token('operator'), body })
   t.deepEqual(JSON.parse(purged.text), { purged: [node.selfId], pending: [], removed: { entries: 0, bytes: 0 } })
   const [record] = node.state().records('cache-purges').entries.values()

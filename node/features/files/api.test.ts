@@ -6,18 +6,12 @@ import { join } from 'node:path'
 import { gzipSync } from 'node:zlib'
 import { abandonedAfterSeconds, FileService } from '../../services/file-service.ts'
 import { asnDatabase, builtEpochMs, countryDatabase, makeDatabase } from '../../traffic/proxy/testing/mmdb.ts'
-import { fileLimits, filesLevel } from '../../state/files.ts'
-import { commandLevel } from '../../state/level.ts'
+import { fileLimits } from '../../state/files.ts'
 import { ClusterState } from '../../state/machine/state.ts'
 import type { UserRole } from '../../state/types.ts'
 import { call, document, listener, problemOf, putConfig, test, type World } from '../../api/testing/api.ts'
 
 const actor = { name: 'system', from: '', node: 'n1' }
-
-async function raiseLevel({ node }: World): Promise<void> {
-  const support = ['n1', 'n2', 'w'].map((id) => ({ id, commandLevel, version: '' }))
-  await node.submit({ kind: 'raise-level', actor, to: commandLevel, support })
-}
 
 async function upload(world: World, name: string, bytes: Buffer, role: UserRole = 'operator') {
   const response = await fetch(`${world.api.url}/api/v1/files/${name}`, {
@@ -40,8 +34,6 @@ test('databases are uploaded as they are downloaded, used, replaced and removed'
   const world = t.context
   const { api, node, directory } = world
   const token = await world.token('operator')
-  problemOf(t, await upload(world, 'countries', countryDatabase()), 409, 'not-supported')
-  await raiseLevel(world)
   const geoDatabases = { country: 'countries', asn: 'networks' }
   const routes = [{ name: 'korea', match: { countries: ['KR'] }, pool: 'web' }]
   const using = { ...document, geoDatabases, listeners: [{ ...listener, routes }] }
@@ -106,12 +98,11 @@ test('databases are uploaded as they are downloaded, used, replaced and removed'
 test('files survive snapshots and backups, and unfinished uploads stay invisible and are removed', async (t) => {
   const world = t.context
   const { api, node } = world
-  await raiseLevel(world)
   const database = largeDatabase(3 * fileLimits.chunkBytes)
   t.is((await upload(world, 'countries', database)).status, 201)
   t.is(node.commands.filter(({ kind }) => kind === 'file-chunk').length, 4)
 
-  const base = { level: filesLevel, actor, upload: 'interrupted' }
+  const base = { actor, upload: 'interrupted' }
   await node.submit({ ...base, kind: 'file-chunk', position: 0, data: Uint8Array.of(1) })
   const gap = await node.submit({ ...base, kind: 'file-chunk', position: 2, data: Uint8Array.of(1) })
   const early = await node.submit({ ...base, kind: 'file-put', chunkCount: 2, file: node.state().files.list[0]! })

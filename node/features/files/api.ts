@@ -10,7 +10,7 @@ import { causeOf, MessageError, messageAt, type Message } from '../../../message
 import { fileReferences, unknownFiles } from '../../services/files/references.ts'
 import { inspect, unpack } from '../../services/files/unpack.ts'
 import { chunksOf } from '../../state/uploads/uploads.ts'
-import { fileLimits, filesLevel, levelOfFile, sizeOf, type StoredFile } from '../../state/files.ts'
+import { fileLimits, sizeOf, type StoredFile } from '../../state/files.ts'
 import { identityOfRequest } from '../../api/auth/guard.ts'
 import { fieldProblem } from '../../api/contract/coded.ts'
 import { invalidField, problem } from '../../api/contract/problems.ts'
@@ -103,7 +103,7 @@ export function fileRoutes(app: FastifyInstance, { context }: RouteOptions): voi
           problems: usedBy.slice(0, 100).map((field) => fieldProblem(field, apiMessages.refersTo({ name }))),
         })
       }
-      const outcome = await submitAsCaller(reply, context, { kind: 'file-remove', level: filesLevel, name })
+      const outcome = await submitAsCaller(reply, context, { kind: 'file-remove', name })
       return outcome === undefined ? reply : reply.code(204).send()
     },
   )
@@ -144,7 +144,7 @@ async function put(request: FastifyRequest<Named>, reply: FastifyReply, context:
     })
   }
   const outcome = await withUploads(reply, context, [file], ([upload]) =>
-    submitAsCaller(reply, context, { kind: 'file-put', level: levelOfFile(file), ...upload! }),
+    submitAsCaller(reply, context, { kind: 'file-put', ...upload! }),
   )
   if (outcome === undefined) return reply
   const stored = context.state().files.get(name) ?? { ...file, atEpochMs: Date.now() }

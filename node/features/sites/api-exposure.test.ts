@@ -3,7 +3,6 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { call, document, listener, problemOf, putConfig, test, type World } from '../../api/testing/api.ts'
 import { runCli } from '../../cli/program.ts'
-import { commandLevel } from '../../state/level.ts'
 import { ExposureService } from './service/exposure.ts'
 
 const shop = { name: 'shop', hosts: ['shop.test'], pool: 'web' }
@@ -66,8 +65,6 @@ test('a way around a guard is an informational finding until an operator accepts
   t.like(advisories(), [{ code: 'guard-bypassable', severity: 'info', sites: ['shop.test'] }])
   const path = `/exposure/accepted/${findings[0].id}`
   t.true(canAccept)
-  const support = ['n1', 'n2', 'w'].map((id) => ({ id, commandLevel, version: '' }))
-  await node.submit({ kind: 'raise-level', actor: { name: 'system', from: '', node: 'n1' }, to: commandLevel, support })
   problemOf(t, await send('PUT', path, {}, 'viewer'), 403, 'forbidden')
   problemOf(t, await send('PUT', '/exposure/accepted/other', {}), 404, 'not-found')
   for (const { id } of findings) t.like(await cli(`site exposure --accept ${id}`), { code: 0 })
@@ -82,8 +79,6 @@ test('a way around a guard is an informational finding until an operator accepts
 test('bug: one rule for many names is one finding, which is accepted as a whole or way by way', async (t) => {
   const { node } = t.context
   const { send } = await setUp(t.context)
-  const support = ['n1', 'n2', 'w'].map((id) => ({ id, commandLevel, version: '' }))
-  await node.submit({ kind: 'raise-level', actor: { name: 'system', from: '', node: 'n1' }, to: commandLevel, support })
   const sites = [...'abcdefg'].map((name) => ({ ...shop, name, hosts: [`${name}.test`] }))
   await send('PUT', '/config', withRoutes({ ...deny('metrics'), hosts: [] }, ...sites))
   const findings = async (query = '') => (await send('GET', `/exposure${query}`)).body.findings

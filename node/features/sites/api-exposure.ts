@@ -17,7 +17,7 @@ import { causesOf, describeWays } from '../../changes/exposure/causes.ts'
 import type { Survey, WayAround } from '../../changes/exposure/findings.ts'
 import { tableOf } from '../../changes/exposure/table.ts'
 import { routeHostCovers } from '../../config/values/host-patterns.ts'
-import { exposureRecordsLevel, recordLimits, type RecordWrite } from '../../state/records.ts'
+import { recordLimits, type RecordWrite } from '../../state/records.ts'
 import { AcceptanceBody, Exposure, ExposureQuery, FindingParameter } from './api-exposure-schemas.ts'
 import { ExposureService } from './service/exposure.ts'
 
@@ -153,14 +153,10 @@ async function commit(
   detail: Message,
   writes: readonly RecordWrite[],
 ): Promise<FastifyReply> {
-  const level = exposureRecordsLevel
-  if (
-    (await submitAsCaller(reply, context, { kind: 'audit', level, action, ...coded('detail', detail) })) === undefined
-  )
+  if ((await submitAsCaller(reply, context, { kind: 'audit', action, ...coded('detail', detail) })) === undefined)
     return reply
   const result = await context.submit({
     kind: 'records',
-    level,
     actor: actorOf(reply.request, context),
     table: 'exposure',
     writes,

@@ -1,16 +1,10 @@
-/** Archives and directories through the API: command level, roles, bad archives and the route tester. */
+/** Archives and directories through the API: roles, bad archives and the route tester. */
 import { buffer } from 'node:stream/consumers'
 import { pack } from 'tar-stream'
 import { call, document, listener, test, type World } from '../../api/testing/api.ts'
-import { commandLevel } from '../../state/level.ts'
 import type { UserRole } from '../../state/types.ts'
 
 type Header = Parameters<ReturnType<typeof pack>['entry']>[0]
-
-async function raiseLevel({ node }: World, to: number): Promise<void> {
-  const support = ['n1', 'n2', 'w'].map((id) => ({ id, commandLevel, version: '' }))
-  await node.submit({ kind: 'raise-level', actor: { name: 'system', from: '', node: 'n1' }, to, support })
-}
 
 const upload = (world: World, ...headers: Header[]): Promise<string> => uploadWith(world, '', ...headers)
 
@@ -33,12 +27,9 @@ async function putRoutes(world: World, role: UserRole, ...routes: object[]): Pro
   return (await call(world.api, 'PUT', '/config', { token, body, headers })).status
 }
 
-test('an archive needs level 6, is checked, and cannot be removed while a route uses it', async (t) => {
+test('an archive is checked, and cannot be removed while a route uses it', async (t) => {
   const world = t.context
   const route = { name: 'site', static: { archive: 'site' } }
-  await raiseLevel(world, 5)
-  t.regex(await upload(world, { name: 'index.html' }), /^409.*not-supported/)
-  await raiseLevel(world, 6)
   t.is(await putRoutes(world, 'operator', route), 422)
   for (const name of ['../a', '/a', 'a'.repeat(513)]) t.regex(await upload(world, { name }), /relative path/)
   for (const type of ['symlink', 'link', 'fifo'] as const)
@@ -59,7 +50,6 @@ test('bug: an upload that loses the home page is a hard effect', async (t) => {
   const world = t.context
   const good = [{ name: 'dist/index.html' }, { name: 'dist/404.html' }]
   const bad = [{ name: 'package.json' }, good[0]!, { name: '404.html' }]
-  await raiseLevel(world, 6)
   t.regex(await upload(world, ...good), /^201/)
   const route = { name: 'site', static: { archive: 'site', fallback: '/404.html', status: 404 } }
   t.is(await putRoutes(world, 'operator', route), 200)
@@ -76,7 +66,6 @@ test('bug: an upload that loses the home page is a hard effect', async (t) => {
 test('only administrators decide which directories are served', async (t) => {
   const world = t.context
   const route = { name: 'site', static: { directory: '/srv/www' } }
-  await raiseLevel(world, 6)
   t.is(await putRoutes(world, 'operator', route), 403)
   t.is(await putRoutes(world, 'administrator', route), 200)
   for (const change of [{ directory: '/srv' }, { dotFiles: true }])

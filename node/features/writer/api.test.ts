@@ -6,8 +6,6 @@ import { writeOf } from './service/store.ts'
 
 test('bug: a member that is named just as the quorum returns starts an ordinary switch', async (t) => {
   const { node, api } = t.context
-  const support = ['n1', 'n2', 'w'].map((id) => ({ id, commandLevel: 7, version: '' }))
-  await node.submit({ kind: 'raise-level', actor: { name: 'system', from: '', node: 'n1' }, to: 7, support })
   // The route sees a node that serves alone, but `nameActive` has no effect.
   const service = node.services.get(SingleActiveService)
   service.needsOperator = () => true

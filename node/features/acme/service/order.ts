@@ -5,7 +5,6 @@
 import { acmeMessages } from '../messages/en.ts'
 import { coded } from '../../../../messages/message.ts'
 import { day } from '../../../traffic/certificates/facts.ts'
-import { certificateLevel } from '../../../state/certificates.ts'
 import { unfinishedDeadlineOf } from './order-retention.ts'
 import { sealWithOrigin } from './origin.ts'
 import type { Plan } from './plan.ts'
@@ -214,7 +213,6 @@ async function store({ session, plan, client, account }: OrderContext, order: Or
   const ocspFetch = stored?.kind === 'key-pair' ? stored.ocspFetch : true
   await commit(environment, {
     kind: 'certificate-put',
-    level: certificateLevel,
     actor,
     certificate: { kind: 'key-pair', name, chain, sealedKey, ocspResponse: new Uint8Array(), ocspFetch },
     expect: stored?.index ?? 0,

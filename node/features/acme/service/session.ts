@@ -5,7 +5,7 @@ import { acmeMessages } from '../messages/en.ts'
 import type { AcmeAccount, AcmeDnsProvider } from '../schema.ts'
 import type { BudgetGate } from '../../../observe/budget/gate.ts'
 import type { Log } from '../../../observe/node-log/log.ts'
-import { recordsLevel, type RecordWrite } from '../../../state/records.ts'
+import { type RecordWrite } from '../../../state/records.ts'
 import type { Actor, Submission, SubmitResult } from '../../../state/types.ts'
 import type { DnsProvider } from './dns/types.ts'
 import type { AcmeClient } from './protocol/types.ts'
@@ -51,7 +51,7 @@ export async function commit(environment: Environment, submission: Submission): 
 }
 
 export function commitRecords(environment: Environment, writes: readonly RecordWrite[]): Promise<number> {
-  return commit(environment, { kind: 'records', level: recordsLevel, actor: environment.actor, table: 'acme', writes })
+  return commit(environment, { kind: 'records', actor: environment.actor, table: 'acme', writes })
 }
 
 export class Session {

@@ -10,6 +10,7 @@ import type { ConfigurationDocument } from '../../../config/schema/document.ts'
 import { validateDocument } from '../../../config/validate.ts'
 import { noChallenges } from '../../../traffic/proxy/runtime/challenges.ts'
 import { applyCertificateCommand, CertificateStore } from '../../../state/certificates.ts'
+import { commandLevel } from '../../../state/level.ts'
 import { RecordStore } from '../../../state/records.ts'
 import type { Outcome, Submission, SubmitResult } from '../../../state/types.ts'
 import { ChallengeFeed } from '../service/challenge-feed.ts'
@@ -163,7 +164,7 @@ export class World {
 
   async submit(submission: Submission): Promise<SubmitResult> {
     const index = ++this.#index
-    const parts = { level: 5, certificates: this.store, ticketKeys: undefined }
+    const parts = { level: commandLevel, certificates: this.store, ticketKeys: undefined }
     if (submission.kind !== 'records' && submission.kind !== 'certificate-put') throw new Error(submission.kind)
     const verdict =
       submission.kind === 'records'

@@ -7,7 +7,7 @@ import type { Page } from '../../../observe/metrics/metrics.ts'
 import type { NodeTrouble } from '../../../observe/report.ts'
 import { BudgetService } from '../../../services/budget/service.ts'
 import type { ClusterServiceContext, Service } from '../../../services/context.ts'
-import { backupRecordsLevel, type RecordWrite } from '../../../state/records.ts'
+import { type RecordWrite } from '../../../state/records.ts'
 import type { BackupScheduleView } from '../api-schemas.ts'
 import { backupsMessages } from '../messages/en.ts'
 import type { Schedule } from '../schema.ts'
@@ -126,7 +126,6 @@ export class BackupService implements Service {
     const { cluster } = this.#context
     const result = await cluster.submit({
       kind: 'records',
-      level: backupRecordsLevel,
       actor: cluster.systemActor,
       table: 'backups',
       writes: [write],

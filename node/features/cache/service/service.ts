@@ -13,7 +13,7 @@ import { QueryFilter } from '../filter/policy/query.ts'
 import { Control, Counter, counterNames, type CacheMemory } from '../filter/store/blocks.ts'
 import { Entries } from '../filter/store/entries.ts'
 import type { Removed } from '../filter/store/purge.ts'
-import { recordsLevel, type RecordWrite } from '../../../state/records.ts'
+import { type RecordWrite } from '../../../state/records.ts'
 import type { Submission } from '../../../state/types.ts'
 import type { ServiceContext, Service } from '../../../services/context.ts'
 import { addDiskMetrics, readDiskStatus, type DiskStatus } from './disk/status.ts'
@@ -206,7 +206,7 @@ export class CacheService implements Service {
 
   #submission(writes: readonly RecordWrite[]): Submission {
     const actor = this.#context.cluster!.systemActor
-    return { kind: 'records', level: recordsLevel, actor, table: 'cache-purges', writes }
+    return { kind: 'records', actor, table: 'cache-purges', writes }
   }
 
   /** What a recent purge has removed on this node; undefined: there was no cache. */

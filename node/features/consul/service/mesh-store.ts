@@ -4,7 +4,7 @@
  */
 import { meshCertificateName } from '../../../config/rules/discovery.ts'
 import type { ServiceContext } from '../../../services/context.ts'
-import { consulRecordsLevel, type Records } from '../../../state/records.ts'
+import { type Records } from '../../../state/records.ts'
 import type { Leaf, Roots } from './mesh-queries.ts'
 
 export interface MeshCredentials {
@@ -57,7 +57,7 @@ export class MeshStore {
     const sealed = credentials && sealer!.seal(purposeOf(connection), Buffer.from(JSON.stringify(credentials)))
     const writes = [{ key: connection, value: sealed === undefined ? null : Buffer.from(sealed).toString('base64') }]
     await cluster
-      .submit({ kind: 'records', level: consulRecordsLevel, actor: cluster.systemActor, table: 'consul', writes })
+      .submit({ kind: 'records', actor: cluster.systemActor, table: 'consul', writes })
       .catch(() => undefined)
     return this.refresh()
   }

@@ -1,11 +1,9 @@
 /** Writes what the directory says of a user into the replicated state. */
 import { type Message, messageAt } from '../../../../messages/message.ts'
 import type { ServiceCluster } from '../../../services/context.ts'
-import { newUserLevel, suspensionLevel } from '../../../state/encoding/command.ts'
 import type { Actor, StoredUser, Submission } from '../../../state/types.ts'
 import type { Grant } from './source.ts'
 import { same } from '../../../config/values/same.ts'
-import { grantsLevel } from '../../../state/accounts/grants.ts'
 
 /** Whether the stored user is up to date. @param grant undefined: the user has no access */
 export function matches(user: StoredUser, grant: Grant | undefined): boolean {
@@ -21,7 +19,7 @@ export function matches(user: StoredUser, grant: Grant | undefined): boolean {
 /** Ends the user's sessions, and keeps the API tokens and the second factor. */
 function suspension(actor: Actor, known: StoredUser): Submission {
   const user = { ...known, suspended: true as const, generation: known.generation + 1 }
-  return { kind: 'user-put', level: suspensionLevel, actor, user, expectGeneration: known.generation }
+  return { kind: 'user-put', actor, user, expectGeneration: known.generation }
 }
 
 /**
@@ -43,8 +41,7 @@ export async function storeUser(
     const generation = kept === undefined ? Date.now() : kept.generation + 1
     const user = { ...grant, passwordHash: '', mustChangePassword: false, generation }
     const expectation = kept === undefined ? { expectNone: true as const } : { expectGeneration: kept.generation }
-    const level = grant.groups === undefined ? newUserLevel : grantsLevel
-    commands.push({ kind: 'user-put', level, actor, user, ...expectation })
+    commands.push({ kind: 'user-put', actor, user, ...expectation })
   }
   for (const command of commands) {
     const result = await cluster.submit(command)

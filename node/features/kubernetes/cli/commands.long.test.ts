@@ -172,8 +172,6 @@ test('connect stores embedded and file credentials, renews them, and leaves noth
   }
   const { run, cwd } = setup(t, files, { KUBECONFIG: 'missing:kube/config' })
   const node = await TestNode.create(cwd)
-  const support = node.state().membership.voters.map(({ id }) => ({ id, commandLevel: 10, version: '' }))
-  await node.submit({ kind: 'raise-level', actor: { name: 'kim', from: '', node: '' }, to: 10, support })
   const api = await createApi(
     node,
     { host: '127.0.0.1', port: 0, socketPath: join(cwd, 'api.sock'), consoleDirectory: cwd },

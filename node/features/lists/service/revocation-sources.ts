@@ -155,7 +155,6 @@ export class RevocationSources {
     const content = { ...authority, revocations }
     if (sizeProblem(content, largeListsLevel) !== undefined)
       throw new MessageError(listsMessages.tooLarge({ max: stateLimits.revocationsBytes }))
-    const level = largeListsLevel
     if (refresh !== undefined) {
       if (!refresh.isCurrent()) return
       const own = merged.filter((list) => downloaded.includes(list) || isInCopy(copy, list))
@@ -165,7 +164,7 @@ export class RevocationSources {
     }
     if (!isChanged || this.#authority(source) !== authority) return
     const { name, index: expect } = authority
-    await submit(cluster, { kind: 'revocations-put', level, actor: cluster.systemActor, name, expect, revocations })
+    await submit(cluster, { kind: 'revocations-put', actor: cluster.systemActor, name, expect, revocations })
   }
 }
 

@@ -12,7 +12,7 @@ import { BudgetService } from '../../../services/budget/service.ts'
 import type { ClusterServiceContext, Service } from '../../../services/context.ts'
 import { scopeOfFields } from '../../../services/expiry/stored.ts'
 import { copyKeyOf, copyOf, originOf, readCopy, type ListCopy } from '../../../state/list-copies.ts'
-import { listRecordsLevel as level, recordLimits } from '../../../state/records.ts'
+import { recordLimits } from '../../../state/records.ts'
 import { listsMessages } from '../messages/en.ts'
 import type { ListSource } from '../schema.ts'
 import { actionOfList } from '../../../config/access-list-file.ts'
@@ -279,7 +279,7 @@ export class ListService implements Service {
     if (value !== null && copy?.removedEpochMs === undefined && value.length > recordLimits.value - 64)
       throw new MessageError(listsMessages.tooLarge({ max: recordLimits.value }))
     const writes = [{ key, value, expect: stored?.version ?? 0 }]
-    await submit(cluster, { kind: 'records', level, actor: cluster.systemActor, table: 'lists', writes })
+    await submit(cluster, { kind: 'records', actor: cluster.systemActor, table: 'lists', writes })
   }
 
   /** Marks one copy whose source is gone, or removes it after a while. */

@@ -11,7 +11,6 @@ import type { Page } from '../../../observe/metrics/metrics.ts'
 import type { NodeTrouble } from '../../../observe/report.ts'
 import { effectiveMonitors } from './disabled-targets.ts'
 import type { ClusterServiceContext, MonitorState, Service } from '../../../services/context.ts'
-import { monitorRecordsLevel } from '../../../state/records.ts'
 import { MonitorResult, type MonitorView } from '../api-schemas.ts'
 import type { Monitor } from '../schema.ts'
 import { destinationOf } from './destination.ts'
@@ -272,7 +271,7 @@ export class MonitorService implements Service {
     )
     if (writes.length === 0) return
     await cluster
-      .submit({ kind: 'records', level: monitorRecordsLevel, actor: cluster.systemActor, table: 'monitors', writes })
+      .submit({ kind: 'records', actor: cluster.systemActor, table: 'monitors', writes })
       .catch((error: Error) => log('error', `the results of monitors were not stored: ${error.message}`))
   }
 }

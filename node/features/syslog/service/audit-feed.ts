@@ -5,7 +5,6 @@
 import { backoff } from '../../../../libc/backoff.ts'
 import type { Reason } from '../../../../messages/reason.ts'
 import type { ServiceCluster } from '../../../services/context.ts'
-import { syslogRecordsLevel } from '../../../state/records.ts'
 import type { AuditEntry } from '../../../state/types.ts'
 import type { Counts } from '../api-schemas.ts'
 import { endpointOf, withDefaults } from '../values.ts'
@@ -115,9 +114,7 @@ export class AuditFeed {
     const writes = [{ key, value: positions === '[]' ? null : positions }]
     this.#isStoring = true
     // After a failure, the next second tries again.
-    await this.#cluster
-      .submit({ kind: 'records', level: syslogRecordsLevel, actor, table: 'syslog', writes })
-      .catch(() => undefined)
+    await this.#cluster.submit({ kind: 'records', actor, table: 'syslog', writes }).catch(() => undefined)
     this.#isStoring = false
   }
 

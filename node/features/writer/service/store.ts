@@ -1,6 +1,6 @@
 /** Reads and writes the selections: replicated records in a cluster, and memory in `haechi run`, which saves the roles. */
 import type { KeptRecords, ServiceCluster } from '../../../services/context.ts'
-import { activeMemberRecordsLevel, RecordStore, type Records, type RecordWrite } from '../../../state/records.ts'
+import { RecordStore, type Records, type RecordWrite } from '../../../state/records.ts'
 import {
   lastServersOf,
   removedKey,
@@ -18,8 +18,8 @@ const isRole = ({ key }: RecordWrite): boolean => key.startsWith(roleKeyOf(''))
 
 /** The command that makes these writes, without its actor. */
 export function commandOf(writes: readonly RecordWrite[]) {
-  const level = writes.some(isRole) ? serverRolesLevel : activeMemberRecordsLevel
-  return { kind: 'records', level, table: 'active-members', writes } as const
+  const level = writes.some(isRole) ? { level: serverRolesLevel } : {}
+  return { kind: 'records', ...level, table: 'active-members', writes } as const
 }
 
 /** A write that is refused unless the pool's record still has the version `expect`. */

@@ -4,7 +4,7 @@
  */
 import { parseJson } from '../../../../base/json/parse.ts'
 import type { ServiceCluster } from '../../../../services/context.ts'
-import { fullRestoreLevel, recordLimits, type Records, type RecordWrite } from '../../../../state/records.ts'
+import { recordLimits, type Records, type RecordWrite } from '../../../../state/records.ts'
 import type { SubmitResult } from '../../../../state/types.ts'
 import { banDurationLimits } from '../../schema.ts'
 import { readClient } from './client.ts'
@@ -42,13 +42,7 @@ export class StoredBans {
     const cluster = this.#cluster
     for (let at = 0; at < all.length; at += recordLimits.writes) {
       const writes = all.slice(at, at + recordLimits.writes)
-      const result = await cluster.submit({
-        kind: 'records',
-        level: fullRestoreLevel,
-        actor: cluster.systemActor,
-        table: 'bans',
-        writes,
-      })
+      const result = await cluster.submit({ kind: 'records', actor: cluster.systemActor, table: 'bans', writes })
       if (!result.ok || result.outcome.code !== 'ok') return result
     }
     return undefined

@@ -9,7 +9,7 @@ import type { KubernetesController } from '../../schema.ts'
 import type { ConfigurationDocument } from '../../../../config/schema/document.ts'
 import { same } from '../../../../config/values/same.ts'
 import { inSlices } from '../../../../base/slices/slices.ts'
-import { certificateLevel, sizeProblem } from '../../../../state/certificates.ts'
+import { sizeProblem } from '../../../../state/certificates.ts'
 import { controllerActorName } from '../../../../state/revisions/controller-changes.ts'
 import type { ClusterState } from '../../../../state/machine/state.ts'
 import type { Actor, Outcome as CommandOutcome, Submission } from '../../../../state/types.ts'
@@ -131,7 +131,7 @@ export class Controller {
     const isNeeded = (name: string): boolean =>
       !this.#isStopped && named.has(name) && host.state().certificate(name) === undefined
     let isSecretRejected = !(await this.#credentials.store(isNeeded, sealer, async (certificate) => {
-      const put = { kind: 'certificate-put', level: certificateLevel, actor, certificate } as const
+      const put = { kind: 'certificate-put', actor, certificate } as const
       const outcome = await commit(host, { ...put, summary: `Kubernetes connection ${connection}` })
       return outcome.code === 'ok' ? undefined : messageAt(outcome, 'detail')
     }))
@@ -139,7 +139,7 @@ export class Controller {
       if (this.#isStopped || update === undefined || !named.has(update.name)) continue
       let refusal: Message | string | undefined = sizeProblem(update)
       if (refusal === undefined) {
-        const put = { kind: 'certificate-put', level: certificateLevel, actor, certificate: update } as const
+        const put = { kind: 'certificate-put', actor, certificate: update } as const
         const outcome = await commit(host, { ...put, summary: `Secret ${key}` })
         if (outcome.code === 'ok') continue
         refusal = messageAt(outcome, 'detail')

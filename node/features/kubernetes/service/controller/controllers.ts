@@ -16,8 +16,6 @@ import { validNamesIn } from '../../../../changes/effects/uncovered-hosts.ts'
 import { VipPlacement } from '../../../../changes/effects/vip-placement.ts'
 import { inSlices } from '../../../../base/slices/slices.ts'
 import type { ClusterServiceContext, Service } from '../../../../services/context.ts'
-import { certificateLevel } from '../../../../state/certificates.ts'
-import { recordsLevel } from '../../../../state/records.ts'
 import type { ClusterState } from '../../../../state/machine/state.ts'
 import { kubernetesMessages } from '../../messages/en.ts'
 import { createClient } from '../client/client.ts'
@@ -183,7 +181,7 @@ export class KubernetesControllers implements Service {
     }
     for (const writes of await inSlices(statusWrites(state.records('kubernetes'), results))) {
       const actor = controllerActor(this.#host)
-      await commit(this.#host, { kind: 'records', level: recordsLevel, actor, table: 'kubernetes', writes })
+      await commit(this.#host, { kind: 'records', actor, table: 'kubernetes', writes })
     }
   }
 
@@ -195,7 +193,7 @@ export class KubernetesControllers implements Service {
     const actor = controllerActor(this.#host)
     for (const { name, index: expect } of managed) {
       if (used.has(name) || !this.#isActive || this.#host.state().document !== document) continue
-      await commit(this.#host, { kind: 'certificate-remove', level: certificateLevel, actor, name, expect })
+      await commit(this.#host, { kind: 'certificate-remove', actor, name, expect })
     }
   }
 }

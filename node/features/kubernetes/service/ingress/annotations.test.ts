@@ -11,10 +11,12 @@ function verdictOf(values: Record<string, string>, family: 4 | 6 = 4): string {
 test('a canary without a weight gets no requests, and an ignored annotation is reported', async (t) => {
   const result = await planIngresses([
     annotated(ingress('shop/canary', 1, ['a.example / Prefix api']), { canary: 'true' }),
-    annotated(ingress('shop/main', 2, ['a.example / Prefix web']), { 'enable-opentracing': 'true' }),
+    annotated(ingress('shop/main', 2, ['a.example / Prefix web']), {
+      'alb.ingress.kubernetes.io/ssl-policy': 'modern',
+    }),
   ])
   t.deepEqual(routesOf(result), ['a.example / web'])
-  t.regex(summary(result).join(), /^canary served .*,main partial .* no effect: .*enable-opentracing$/)
+  t.regex(summary(result).join(), /^canary served .*,main partial .* no effect: .*ssl-policy$/)
 })
 
 test('a canary is recognized under a custom annotation prefix', (t) => {
