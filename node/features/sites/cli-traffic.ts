@@ -18,7 +18,7 @@ export function addTrafficCommands(parent: Command, context: CommandContext): vo
     .option('--body <html>', 'the page; empty for the default page (default: as the last time)')
     .action(async (host: string, state: string, options: MaintenanceOptions, command: Command) => {
       const site = await openSite(context, command, host)
-      const { hosts, sharedWith, maintenance } = site.settings
+      const { hosts, maintenance } = site.settings
       const enabled = state === 'on'
       const allow = options.allow === undefined ? undefined : wordsOf(options.allow || [])
       const steps = [`${enabled ? 'Start' : 'End'} the maintenance of ${hosts.join(', ')}.`]
@@ -27,7 +27,6 @@ export function addTrafficCommands(parent: Command, context: CommandContext): vo
       const warnings = poolsInMaintenance.map(
         (name) => `Pool ${name} stays in its own maintenance mode, for all clients.`,
       )
-      if (sharedWith.length > 0) warnings.push(`Shared routes also affect ${sharedWith.join(', ')}.`)
       await applyChange(site, options, {
         method: 'PUT',
         suffix: '/maintenance',

@@ -14,7 +14,6 @@ import { Openssl } from '../../../traffic/certificates/testing/openssl.ts'
 import { TestAuthority } from '../../../traffic/proxy/testing/certificates.ts'
 import { until } from '../../../traffic/proxy/testing/proxy.ts'
 import { revocationCheckOf } from '../../../traffic/proxy/tls/revocation-check.ts'
-import { listsMessages } from '../messages/en.ts'
 import { ListService } from './service.ts'
 
 const [v4, v6] = ['192.0.2.0/24', '2001:db8::/32']

@@ -50,7 +50,7 @@ function changeOnRoutes(
   host: string,
   change: (draft: SiteDraft) => unknown,
 ): SiteDraft {
-  const sites = [{ name: 'divided', hosts: [host], listeners: [] }]
+  const sites = [{ name: 'divided', hosts: [...SiteDraft.of(document, host, store)!.hosts], listeners: [] }]
   const draft = SiteDraft.of({ ...document, sites }, host, store)!
   change(draft)
   const { sites: _sites, ...rest } = draft.document

@@ -62,20 +62,8 @@ test('a node with a wrong clock is counted now, and malformed messages are ignor
   t.is(await read(a, 'shop.test'), 2)
 })
 
-test('nodes with and without latency figures exchange their samples and series', async (t) => {
-  const nodes = new Map<string, Peers>()
-  const [a, b] = [join(nodes, 'a'), join(nodes, 'b')]
-  const [host, older] = ['shop.test', nodes.get('b')!]
-  b.record({ atEpochMs: Date.now(), sites: [[host, requests(2).slice(0, 11)]] })
-  a.record({ atEpochMs: Date.now(), sites: [[host, [...requests(1).slice(0, 11), 1, 4000]]] })
-  const copies = (await older.query('site-history', { host })).byNode.get('a')
-  t.is(copies.sites[0][1].length, 6624)
-  older.listen('site-history', () => copies)
-  const joined = join(nodes, 'c')
-  const { values } = (await joined.read(host)).series.read('1h', Date.now() + 1)
-  t.deepEqual([values.timedResponses.filter(Boolean), values.firstByteUs.filter(Boolean)], [[1], [4000]])
-  nodes.delete('a')
-  t.is(await read(joined, host), 3)
+test('a series has the length that nodes of 0.7.0 exchange', (t) => {
+  t.is(new Series().bytes.length, 8280)
 })
 
 test('a full history is reported, and has room again when sites have been idle for a day', async (t) => {

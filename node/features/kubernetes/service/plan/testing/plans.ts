@@ -26,7 +26,7 @@ export function plan({ document = documentOf(), ...input }: Partial<PlanInput>):
 /** A lower `day` is older. */
 export function metadataOf(key: string, day: number): Service['metadata'] {
   const [namespace, name] = key.split('/') as [string, string]
-  return { namespace, name, creationTimestamp: `2026-01-0${day}T00:00:00Z` }
+  return { namespace, name, creationTimestamp: new Date(Date.UTC(2026, 0, day)).toISOString().replace('.000', '') }
 }
 
 export const service = (key: string, day: number, spec: Service['spec'] = {}): Service => ({
