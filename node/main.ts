@@ -90,7 +90,6 @@ const replica: Replica = new Replica({
   onOutcome: (outcome) => proposals.settle(outcome),
   onOutcomesLost: (reason) => proposals.abandon(reason),
   onMembership: () => reports.notify(),
-  onLevel: () => settings.sendDynamicQuorum(replica.state),
   onRevision: () => {
     send({ type: 'revisions', revisions: replica.state.revisions(undefined, shownRevisions).map(noteOf) })
     reconciler.reconcile()

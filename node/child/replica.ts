@@ -29,8 +29,7 @@ interface Options {
   /** The outcomes of pending proposals may never be seen on this node. */
   onOutcomesLost(reason: Reason): void
   onMembership(): void
-  /** This and the next two are not called before the replica has caught up. */
-  onLevel(): void
+  /** This and the next are not called before the replica has caught up. */
   onRevision(): void
   onDiscovery(): void
   /** After a batch of entries or a snapshot. `live`: new entries, as opposed to a replay. */
@@ -177,7 +176,6 @@ export class Replica {
     if (this.state.auditTotal !== auditTotal) this.#compressor.runSoon()
     if (this.state.revision !== revision) this.#schedule.countRevision(this.state.documentLength)
     if (this.state.level !== level && revision > 1) this.#schedule.countFormatChange()
-    if (this.state.level !== level && this.caughtUp) this.#options.onLevel()
     if (outcome !== undefined) this.#options.onOutcome(outcome)
     if (entry.type === 'membership') this.#options.onMembership()
     if (this.state.revision !== revision && this.caughtUp) this.#options.onRevision()

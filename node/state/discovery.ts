@@ -9,9 +9,6 @@ import { Fields } from './codec/fields.ts'
 import { oldestPeer } from './level.ts'
 import { FormatError } from './codec/msgpack.ts'
 
-/** The cluster command level (replication format version, see `level.ts`) that introduced discovery results. */
-export const discoveryLevel = 5
-
 /** The command level of a result's `otherFamily` and `isRotating`. */
 export const dnsChoicesLevel = 11
 

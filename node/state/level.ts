@@ -2,10 +2,12 @@
  * Command levels version the replicated data for rolling upgrades. Nodes propose only up to the cluster's level, which
  * every node can read. The level is raised once all nodes support the new one, and is never lowered.
  *
- * To add a command or field: give it the new `commandLevel` where it is proposed (`Command.level`), and have
- * `encoding/snapshot.ts` write it only from that level on. New fields of the document are listed in
- * `../config/levels.ts`. This mechanism (the `level` field of commands and snapshots, and `raise-level`) belongs to
- * level 1 and never changes.
+ * `../child/proposals.ts` puts the cluster's level on every command, and first raises data of an older release to the
+ * level of `oldestPeer`. Only this folder knows the levels below that: it reads them and replays them by their rules.
+ *
+ * To add a command or field: give its submission the new `commandLevel`, list a new kind in `encoding/first-levels.ts`,
+ * and have `encoding/snapshot.ts` write it only from that level on. This mechanism (the `level` field of commands and
+ * snapshots, and `raise-level`) belongs to level 1 and never changes.
  */
 import { auditMessages, lines } from '../../messages/en/audit.ts'
 import { clusterMessages } from '../../messages/en/cluster.ts'

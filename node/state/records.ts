@@ -21,8 +21,6 @@ export const syslogRecordsLevel = 7
 /** The command level of the table `persistence`, which a restore writes, and the key of its one record. */
 export const persistenceRecordsLevel = 7
 export const restoredSecretsKey = 'cookie-secrets'
-/** The command level of the table `authority`. Older versions also reject the renewed certificates of their peers. */
-export const authorityRecordsLevel = 7
 /** The command level of the table `signing-requests`. */
 export const signingRequestsLevel = 7
 /** The command level of the tables `bans` and `machines`, and of restoring records, schedules and the first user. */

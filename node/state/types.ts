@@ -20,7 +20,7 @@ export type UserRole = 'viewer' | 'operator' | 'administrator'
 
 export type Right = 'members' | 'maintenance' | 'canary' | 'purge'
 
-/** Rights on sites and pools, and who holds them (`accounts/grants.ts`). Command level 7. */
+/** Rights on sites and pools, and who holds them (`accounts/grants.ts`). */
 export interface GrantContent {
   readonly name: string
   readonly rights: readonly Right[]
@@ -74,7 +74,7 @@ interface Base {
   readonly level?: number
 }
 
-/** A Raft command. Its `…Coded` fields are optional translatable messages, sent only from command level 5. */
+/** A Raft command. Its `…Coded` fields are optional translatable messages. */
 export type Command = Base &
   (
     | (Content & {
@@ -86,7 +86,7 @@ export type Command = Base &
     | (WatchFields &
         Content & {
           readonly kind: 'config-apply'
-          /** The tool that makes the change (`managers.ts`). Command level 7. */
+          /** The tool that makes the change (`managers.ts`). */
           readonly manager?: string
           readonly expectRevision: number
           readonly comment: string
@@ -113,9 +113,9 @@ export type Command = Base &
     | {
         readonly kind: 'user-put'
         readonly user: StoredUser
-        /** The command is refused unless the stored user's `generation` has this value. Needs command level 2. */
+        /** The command is refused unless the stored user's `generation` has this value. */
         readonly expectGeneration?: number
-        /** The command is refused if the user already exists. Needs command level 4. */
+        /** The command is refused if the user already exists. */
         readonly expectNone?: true
       }
     | { readonly kind: 'user-delete'; readonly name: string }
@@ -139,17 +139,17 @@ export type Command = Base &
     | { readonly kind: 'raise-level'; readonly to: number; readonly support: readonly Support[] }
     | { readonly kind: 'audit'; readonly action: string; readonly detail: string; readonly detailCoded?: Message }
     | { readonly kind: 'sessions'; readonly entries: readonly SessionUpdate[] }
-    /** Writes key-value records (`records.ts`), without a revision or an audit entry. Needs command level 5. */
+    /** Writes key-value records (`records.ts`), without a revision or an audit entry. */
     | { readonly kind: 'records'; readonly table: RecordTable; readonly writes: readonly RecordWrite[] }
-    /** The commands that upload and remove files (`files.ts`). They need command level 5. */
+    /** The commands that upload and remove files (`files.ts`). */
     | FileCommand
-    /** The commands of guarded and confirmed changes (`watches.ts`). They need command level 6. */
+    /** The commands of guarded and confirmed changes (`watches.ts`). */
     | WatchCommand
-    /** Updates service discovery results (`discovery.ts`), without a revision or an audit entry. Command level 5. */
+    /** Updates service discovery results (`discovery.ts`), without a revision or an audit entry. */
     | { readonly kind: 'discovery'; readonly updates: readonly DiscoveryUpdate[] }
     /**
      * Adds or replaces a certificate. `expect`: the log index of the version to replace; 0: none may exist; absent:
-     * any. `summary` goes into the audit log, and must contain no key material. Needs command level 2.
+     * any. `summary` goes into the audit log, and must contain no key material.
      */
     | {
         readonly kind: 'certificate-put'
@@ -159,7 +159,7 @@ export type Command = Base &
         readonly expect?: number
       }
     | { readonly kind: 'certificate-remove'; readonly name: string; readonly expect?: number }
-    /** Swaps a certificate with its previous version, if the current one has log index `expect`. Command level 3. */
+    /** Swaps a certificate with its previous version, if the current one has log index `expect`. */
     | {
         readonly kind: 'certificate-rollback'
         readonly name: string
@@ -167,13 +167,13 @@ export type Command = Base &
         readonly summary: string
         readonly summaryCoded?: Message
       }
-    /** Stores an OCSP response, if the certificate still has log index `expect`. Not audited. Command level 2. */
+    /** Stores an OCSP response, if the certificate still has log index `expect`. Not audited. */
     | { readonly kind: 'ocsp-put'; readonly name: string; readonly expect: number; readonly response: Uint8Array }
-    /** Replaces an authority's revocation lists, if it still has log index `expect`. Not audited. Command level 9. */
+    /** Replaces an authority's revocation lists, if it still has log index `expect`. Not audited. */
     | { readonly kind: 'revocations-put'; readonly name: string; readonly expect: number; readonly revocations: string }
-    /** Stores the next TLS session ticket key, encrypted, as generation `expectGeneration` + 1. Command level 2. */
+    /** Stores the next TLS session ticket key, encrypted, as generation `expectGeneration` + 1. */
     | { readonly kind: 'ticket-keys'; readonly expectGeneration: number; readonly sealed: Uint8Array }
-    /** Creates an API token. All `api-token-*` commands need command level 2. */
+    /** Creates an API token. */
     | {
         readonly kind: 'api-token-create'
         readonly token: Omit<StoredApiToken, 'createdBy' | 'createdEpochMs' | 'usedEpochMs'>
@@ -181,12 +181,12 @@ export type Command = Base &
     | { readonly kind: 'api-token-revoke'; readonly token: string }
     /** Records `atEpochMs` as the token's last use, for display. Sent only occasionally, and not in the audit log. */
     | { readonly kind: 'api-token-used'; readonly token: string }
-    /** Adds or replaces a user's second factor. All `second-factor-*` commands need command level 2. */
+    /** Adds or replaces a user's second factor. */
     | { readonly kind: 'second-factor-put'; readonly factor: StoredSecondFactor }
     | { readonly kind: 'second-factor-remove'; readonly user: string }
     /**
      * Sets the identity provider, or removes it (`null`). `expect`: the version to replace (`accounts/provider.ts`); absent:
-     * any. `summary` goes into the audit log, and must not contain the secret. Command level 2.
+     * any. `summary` goes into the audit log, and must not contain the secret.
      */
     | {
         readonly kind: 'provider-put'
@@ -202,7 +202,7 @@ export type Command = Base &
         readonly step: number
         readonly recoveryHash?: string
       }
-    /** Schedules a configuration change based on `expectRevision`. All `schedule-*` commands need command level 2. */
+    /** Schedules a configuration change based on `expectRevision`. */
     | (Content & {
         readonly kind: 'schedule-put'
         readonly scheduleId: string
@@ -220,7 +220,7 @@ export type Command = Base &
         readonly reasonCoded?: Message
       }
     | { readonly kind: 'schedule-cancel'; readonly scheduleId: string }
-    /** Starts a rolling update, listing each machine's current version. All `update-*` need command level 2. */
+    /** Starts a rolling update, listing each machine's current version. */
     | {
         readonly kind: 'update-start'
         readonly updateId: string
@@ -242,11 +242,11 @@ export type Command = Base &
         readonly textCoded?: Message
       }
     | { readonly kind: 'update-cancel'; readonly updateId: string }
-    /** Makes a passive cluster active. Needs command level 9. */
+    /** Makes a passive cluster active. */
     | { readonly kind: 'activate' }
     /**
      * Restores a backup atomically; only `firstUser` replaces a user. `expect` is as in `certificate-put`. `summary`
-     * names the backup's origin in the audit log. Needs command level 2.
+     * names the backup's origin in the audit log.
      */
     | (Content & {
         readonly kind: 'restore'
@@ -256,27 +256,26 @@ export type Command = Base &
         readonly users: readonly StoredUser[]
         /** The second factors of `users`. Those of existing users are ignored. */
         readonly secondFactors: readonly StoredSecondFactor[]
-        /** The backup's files, already uploaded in chunks. Needs command level 5. */
+        /** The backup's files, already uploaded in chunks. */
         readonly files?: readonly FinishedUpload[]
-        /** The sealed secrets of earlier clusters' persistence cookies. Needs command level 7. */
+        /** The sealed secrets of earlier clusters' persistence cookies. */
         readonly cookieSecrets?: string
-        /** New records of the table `signing-requests`. Needs command level 7. */
+        /** New records of the table `signing-requests`. */
         readonly signingRequests?: readonly RecordWrite[]
-        /** Records of the table `active-members`. Needs command level 7. */
+        /** Records of the table `active-members`. */
         readonly activeMembers?: readonly RecordWrite[]
-        /** Needs command level 7. */
         readonly managers?: readonly ManagerRecord[]
-        /** Existing grants stay as they are. Needs command level 7. */
+        /** Existing grants stay as they are. */
         readonly grants?: readonly GrantContent[]
-        /** The one of `users` who replaces the cluster's unused first administrator. Needs command level 8. */
+        /** The one of `users` who replaces the cluster's unused first administrator. */
         readonly firstUser?: string
-        /** The second factor of a first administrator who keeps the present password. Needs command level 8. */
+        /** The second factor of a first administrator who keeps the present password. */
         readonly firstUserFactor?: StoredSecondFactor
-        /** Their `baseRevision` becomes the restored revision. Needs command level 8. */
+        /** Their `baseRevision` becomes the restored revision. */
         readonly schedules?: readonly Schedule[]
-        /** Existing records stay as they are. Needs command level 8. */
+        /** Existing records stay as they are. */
         readonly records?: TableWrites
-        /** Makes the cluster passive. Needs command level 9. */
+        /** Makes the cluster passive. */
         readonly passive?: true
         /** `null` keeps the current provider, if any. */
         readonly provider: StoredProvider | null
@@ -302,11 +301,11 @@ export interface StoredUser {
   readonly mustChangePassword: boolean
   /** Incremented at each password or role change, which invalidates earlier sessions. */
   readonly generation: number
-  /** The issuer and subject of a passwordless user who signs in through the identity provider. Command level 2. */
+  /** The issuer and subject of a passwordless user who signs in through the identity provider. */
   readonly external?: string
-  /** The directory no longer confirms the user, whose sessions and API tokens are refused. Command level 7. */
+  /** The directory no longer confirms the user, whose sessions and API tokens are refused. */
   readonly suspended?: true
-  /** An external viewer's groups, as far as grants named them at the last check. Command level 7. */
+  /** An external viewer's groups, as far as grants named them at the last check. */
   readonly groups?: readonly string[]
 }
 
@@ -331,7 +330,7 @@ export interface StoredApiToken {
   readonly readOnly: boolean
   /** The API topics that the token may use (`node/api/auth/guard.ts`); empty: all. */
   readonly topics: readonly string[]
-  /** If set, the token may only register members in this pool. Needs command level 5. */
+  /** If set, the token may only register members in this pool. */
   readonly pool?: string
   /** When the token expires; 0 if it never does. */
   readonly expiresEpochMs: number

@@ -1,50 +1,32 @@
 /** Encodes commands for the log, and decodes them with full validation. */
 import { Packr } from 'msgpackr'
-import { apiTokenLevel, poolTokenLevel, readApiToken } from '../accounts/api-tokens.ts'
-import {
-  certificateLevel,
-  certificateLimitsAt,
-  readCertificate,
-  readExpectation,
-  readRevocations,
-  readSealed,
-  replacedLevel,
-} from '../certificates.ts'
+import { readApiToken } from '../accounts/api-tokens.ts'
+import { certificateLimitsAt, readCertificate, readExpectation, readRevocations, readSealed } from '../certificates.ts'
 import { Fields, maxProse, withPackedMessages } from '../codec/fields.ts'
 import { compressionLevel, inflateCommand } from '../codec/compressed.ts'
 import { decodeMsgpack, FormatError } from '../codec/msgpack.ts'
 import { fileLimits, filesLevel, readFileCommand, readFinishedUpload } from '../files.ts'
 import {
-  authorityRecordsLevel,
-  backupRecordsLevel,
-  consulRecordsLevel,
-  logoutRecordsLevel,
-  persistenceNamesLevel,
   persistenceRecordsLevel,
-  monitorRecordsLevel,
-  exposureRecordsLevel,
-  formerKeysLevel,
-  listRecordsLevel,
   fullRestoreLevel,
   readRecordWrite,
   readTableWrites,
   recordLimits,
-  recordsLevel,
   recordTables,
   signingRequestsLevel,
-  syslogRecordsLevel,
   activeMemberRecordsLevel,
 } from '../records.ts'
-import { readSecondFactor, readSecondFactorUse, secondFactorLevel } from '../accounts/second-factors.ts'
+import { readSecondFactor, readSecondFactorUse } from '../accounts/second-factors.ts'
+import { firstLevelOf } from './first-levels.ts'
 import { decodeSessions, encodeSessions, type SessionBlockLimits } from '../session-store/session-block.ts'
-import { discoveryLevel, maxDiscoveryUpdates, readDiscoveryUpdate } from '../discovery.ts'
+import { maxDiscoveryUpdates, readDiscoveryUpdate } from '../discovery.ts'
 import { readProposed, readSplice } from '../revisions/proposed.ts'
 import type { Peer } from '../../../consensus/core/types.ts'
 import { stateLimits } from '../bounded.ts'
-import { readDue, readSchedule, readScheduleId, scheduleLevel } from '../revisions/schedules.ts'
+import { readDue, readSchedule, readScheduleId } from '../revisions/schedules.ts'
 import { commandLevel, messageLevel, type Support } from '../level.ts'
-import { readUpdateId, readUpdateStart, readUpdateStep, updateLevel } from '../update-job.ts'
-import { readWatchCommand, readWatchFields, watchLevel } from '../watches.ts'
+import { readUpdateId, readUpdateStart, readUpdateStep } from '../update-job.ts'
+import { readWatchCommand, readWatchFields } from '../watches.ts'
 import type { Actor, ClusterSecrets, Command, Proposed, SessionUpdate, StoredProvider, StoredUser } from '../types.ts'
 import { managersLevel, readManager, readManagerRecords, readManagersCommand } from '../managers.ts'
 import { grantsLevel, readGrant, readGrants, readNames } from '../accounts/grants.ts'
@@ -95,7 +77,7 @@ export function encodeCommand(command: Command): Uint8Array {
   return encode(wellFormed(withPackedMessages(command)))
 }
 
-/** Removes a command's translatable messages (`…Coded` fields) if the cluster's command level predates them. */
+/** For a replay: removes a command's translatable messages (`…Coded` fields) if the cluster's level predates them. */
 export function atLevel<Kind extends Command | ReadCommand>(command: Kind, level: number): Kind {
   if (level >= messageLevel) return command
   return Object.fromEntries(Object.entries(command).filter(([key]) => !key.endsWith('Coded'))) as Kind
@@ -177,6 +159,8 @@ function readCommand(fields: Fields, level: number): ReadCommand {
     level,
   }
   const kind = fields.text('kind', 32, 1) as Command['kind']
+  const least = firstLevelOf(kind, fields)
+  if (level < least) throw new FormatError(`a command of this kind is of level ${least}, not of ${level}`)
   switch (kind) {
     case 'config-apply':
     case 'config-edit':
@@ -219,15 +203,12 @@ function readCommand(fields: Fields, level: number): ReadCommand {
     case 'restore':
       return readRestoreCommand(kind, fields, base)
     case 'activate':
-      requireLevel(level, passiveLevel)
       return { ...base, kind }
     case 'managers-put':
-      requireLevel(level, managersLevel)
       return { ...base, ...readManagersCommand(fields) }
     case 'watch-progress':
     case 'watch-end':
     case 'watch-dismiss':
-      requireLevel(level, watchLevel)
       return { ...base, ...readWatchCommand(kind, fields) }
     case 'audit':
       return {
@@ -240,13 +221,11 @@ function readCommand(fields: Fields, level: number): ReadCommand {
     case 'sessions':
       return { ...base, kind, entries: readSessions(fields.any('entries')) }
     case 'discovery':
-      requireLevel(level, discoveryLevel)
       return { ...base, kind, updates: fields.list('updates', maxDiscoveryUpdates).map(readDiscoveryUpdate) }
     case 'file-chunk':
     case 'file-abort':
     case 'file-put':
     case 'file-remove':
-      requireLevel(level, filesLevel)
       return { ...base, ...readFileCommand(kind, fields) }
     default:
       throw new FormatError(`there is no command ${JSON.stringify(kind satisfies never)}`)
@@ -314,20 +293,15 @@ function readAccountCommand(
     case 'user-delete':
       return { ...base, kind, name: fields.text('name', commandLimits.name, 1) }
     case 'grant-put':
-      requireLevel(level, grantsLevel)
       return { ...base, kind, grant: readGrant(fields.fields('grant')) }
     case 'grant-delete':
-      requireLevel(level, grantsLevel)
       return { ...base, kind, name: fields.text('name', commandLimits.name, 1) }
     case 'api-token-create':
-      requireLevel(level, fields.fields('token').any('pool') === undefined ? apiTokenLevel : poolTokenLevel)
       return { ...base, kind, token: readApiToken(fields.fields('token')) }
     case 'api-token-revoke':
     case 'api-token-used':
-      requireLevel(level, apiTokenLevel)
       return { ...base, kind, token: fields.text('token', commandLimits.id, 1) }
     case 'provider-put':
-      requireLevel(level, providerLevel)
       return {
         ...base,
         kind,
@@ -340,13 +314,10 @@ function readAccountCommand(
           : { summary: fields.prose('summary'), ...fields.message('summaryCoded') }),
       }
     case 'second-factor-put':
-      requireLevel(level, secondFactorLevel)
       return { ...base, kind, factor: readSecondFactor(fields.fields('factor')) }
     case 'second-factor-remove':
-      requireLevel(level, secondFactorLevel)
       return { ...base, kind, user: fields.text('user', commandLimits.name, 1) }
     case 'second-factor-use':
-      requireLevel(level, secondFactorLevel)
       return { ...base, kind, user: fields.text('user', commandLimits.name, 1), ...readSecondFactorUse(fields) }
   }
 }
@@ -388,13 +359,10 @@ function readClusterCommand(
     case 'raise-level':
       return { ...base, kind, to: fields.number('to'), support: fields.list('support', maxMembers).map(readSupport) }
     case 'update-start':
-      requireLevel(level, updateLevel)
       return { ...base, kind, ...readUpdateStart(fields) }
     case 'update-step':
-      requireLevel(level, updateLevel)
       return { ...base, kind, ...readUpdateStep(fields) }
     case 'update-cancel':
-      requireLevel(level, updateLevel)
       return { ...base, kind, updateId: readUpdateId(fields) }
   }
 }
@@ -407,7 +375,6 @@ function readCertificateCommand(
   const { level } = base
   switch (kind) {
     case 'certificate-put':
-      requireLevel(level, certificateLevel)
       return {
         ...base,
         kind,
@@ -417,10 +384,8 @@ function readCertificateCommand(
         ...readExpectation(fields),
       }
     case 'certificate-remove':
-      requireLevel(level, certificateLevel)
       return { ...base, kind, name: fields.text('name', commandLimits.name, 1), ...readExpectation(fields) }
     case 'certificate-rollback':
-      requireLevel(level, replacedLevel)
       return {
         ...base,
         kind,
@@ -430,7 +395,6 @@ function readCertificateCommand(
         ...fields.message('summaryCoded'),
       }
     case 'ocsp-put':
-      requireLevel(level, certificateLevel)
       return {
         ...base,
         kind,
@@ -439,7 +403,6 @@ function readCertificateCommand(
         response: fields.bytes('response', stateLimits.certificateBytes),
       }
     case 'revocations-put':
-      requireLevel(level, listRecordsLevel)
       return {
         ...base,
         kind,
@@ -448,16 +411,13 @@ function readCertificateCommand(
         revocations: readRevocations(fields, level),
       }
     case 'ticket-keys':
-      requireLevel(level, certificateLevel)
       return { ...base, kind, expectGeneration: fields.number('expectGeneration'), sealed: readSealed(fields) }
   }
 }
 
 function readScheduleCommand(kind: KindsLike<`schedule-${string}`>, fields: Fields, base: CommonFields): ReadCommand {
-  const { level } = base
   switch (kind) {
     case 'schedule-put':
-      requireLevel(level, scheduleLevel)
       return {
         ...base,
         kind,
@@ -468,7 +428,6 @@ function readScheduleCommand(kind: KindsLike<`schedule-${string}`>, fields: Fiel
         comment: fields.prose('comment'),
       }
     case 'schedule-apply':
-      requireLevel(level, scheduleLevel)
       return {
         ...base,
         kind,
@@ -477,7 +436,6 @@ function readScheduleCommand(kind: KindsLike<`schedule-${string}`>, fields: Fiel
         ...readContent(fields),
       }
     case 'schedule-refuse':
-      requireLevel(level, scheduleLevel)
       return {
         ...base,
         kind,
@@ -486,29 +444,11 @@ function readScheduleCommand(kind: KindsLike<`schedule-${string}`>, fields: Fiel
         ...fields.message('reasonCoded'),
       }
     case 'schedule-cancel':
-      requireLevel(level, scheduleLevel)
       return { ...base, kind, scheduleId: readScheduleId(fields) }
   }
 }
 
 function readRecordsCommand(kind: 'records', fields: Fields, base: CommonFields): ReadCommand {
-  const { level } = base
-  if (fields.any('table') === 'monitors') requireLevel(level, monitorRecordsLevel)
-  if (fields.any('table') === 'consul') requireLevel(level, consulRecordsLevel)
-  if (fields.any('table') === 'syslog') requireLevel(level, syslogRecordsLevel)
-  if (fields.any('table') === 'active-members') requireLevel(level, activeMemberRecordsLevel)
-  if (fields.any('table') === 'backups') requireLevel(level, backupRecordsLevel)
-  if (fields.any('table') === 'persistence') requireLevel(level, persistenceRecordsLevel)
-  if (fields.any('table') === 'authority') requireLevel(level, authorityRecordsLevel)
-  if (fields.any('table') === 'signing-requests') requireLevel(level, signingRequestsLevel)
-  if (fields.any('table') === 'bans' || fields.any('table') === 'machines') requireLevel(level, fullRestoreLevel)
-  if (fields.any('table') === 'exposure') requireLevel(level, exposureRecordsLevel)
-  if (fields.any('table') === 'activation') requireLevel(level, passiveLevel)
-  if (fields.any('table') === 'former-keys') requireLevel(level, formerKeysLevel)
-  if (fields.any('table') === 'lists') requireLevel(level, listRecordsLevel)
-  if (fields.any('table') === 'persistence-names') requireLevel(level, persistenceNamesLevel)
-  if (fields.any('table') === 'logouts') requireLevel(level, logoutRecordsLevel)
-  requireLevel(level, recordsLevel)
   return {
     ...base,
     kind,
@@ -519,7 +459,6 @@ function readRecordsCommand(kind: 'records', fields: Fields, base: CommonFields)
 
 function readRestoreCommand(kind: 'restore', fields: Fields, base: CommonFields): ReadCommand {
   const { level } = base
-  requireLevel(level, certificateLevel)
   return {
     ...base,
     kind,
@@ -570,11 +509,6 @@ function readFullRestore(
     }),
     ...(fields.any('records') !== undefined && { records: readTableWrites(fields.fields('records')) }),
   }
-}
-
-/** Rejects a command whose format version (`level`) predates its kind. Older nodes skip it, so every node must. */
-function requireLevel(level: number, least: number): void {
-  if (level < least) throw new FormatError(`a command of this kind is of level ${least}, not of ${level}`)
 }
 
 export function readActor(fields: Fields): Actor {

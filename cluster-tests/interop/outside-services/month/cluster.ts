@@ -80,7 +80,6 @@ export class Node {
       onRestored: ignore,
       onOutcomesLost: ignore,
       onMembership: ignore,
-      onLevel: ignore,
       onOutdated: ignore,
       log,
       send: ignore,
