@@ -16,7 +16,6 @@ import {
 import type { AlarmsView, AuthorityView, JoinToken } from '../../node/api/contract/types.ts'
 import { askMember, authorizationFor, jsonOf, memberOf, newChallenge } from '../../node/operations/updates/member.ts'
 import { untilWith } from '../../testing/until.ts'
-import { checkOut, unavailableReason } from '../release/checkout.ts'
 import { fetchOnce } from './dev-cluster.ts'
 import { LoopbackCluster } from './loopback-cluster.ts'
 import { cli } from './node-process.ts'
@@ -200,38 +199,5 @@ scenario(
       String((await cluster.api('node1', 'GET', '/metrics')).body),
       /^haechi_cluster_certificate_expiry_seconds\{peer="witness"\} 315\d{6}/m,
     )
-  },
-)
-
-scenario(
-  'beside a witness of db377591 an expiring CA raises an alarm, and is renewed after the upgrade',
-  missing ?? unavailableReason('db377591'),
-  async (t, cluster) => {
-    const program = join(checkOut('db377591', join(cluster.directory, 'release')).directory, 'node/cli/main.ts')
-    await haechi(['init', ...identityArguments(cluster, 'node1')], shifted('-3553d'), program)
-    await cluster.start('node1')
-    await haechi(
-      ['node', 'join', await joinToken(cluster, 'witness'), ...identityArguments(cluster, 'witness')],
-      {},
-      program,
-    )
-    await cluster.start('witness', { program })
-    await cluster.until('node1', 'the witness votes', ({ nodes }) => nodes.filter(({ voter }) => voter).length === 2)
-    t.regex((await untilAlarms(cluster, 'certificate-expiring', 'cluster:ca'))[0]!.detail, /haechi upgrade finish/)
-    t.is((await cluster.api('node1', 'POST', '/authority/renew')).status, 409)
-    await untilStates(cluster, 'current,unknown')
-
-    await cluster.kill('witness')
-    await cluster.start('witness')
-    await untilStates(cluster, 'current,current')
-    await until(
-      'the upgrade is finished',
-      async () => (await cluster.api('node1', 'POST', '/upgrade/finish', {})).status === 200,
-    )
-    await until('the witness has a renewed certificate', () => {
-      const { certificate } = loadCredentials(join(cluster.directory, 'witness'))
-      return new X509Certificate(certificate).validToDate.getTime() > Date.now() + 9 * yearMs
-    })
-    await untilAlarms(cluster, 'certificate-expiring', '')
   },
 )

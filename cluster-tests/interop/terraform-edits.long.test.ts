@@ -146,11 +146,11 @@ test('objects in use are renamed and replaced in place, a count list shifts, and
   for (const object of [/late/, /bare\.test/, /empty/, /partial/, /203\.0\.113\.64/]) t.regex(warnings, object)
 })
 
-const unavailable = unavailableReason('db377591')
+const unavailable = unavailableReason('0.3.0')
 const releaseTest = unavailable === undefined ? test : ava.serial.skip
-releaseTest(`a state of db377591 has an empty plan, and can be edited ${unavailable ?? ''}`.trim(), async (t) => {
+releaseTest(`a state of 0.3.0 has an empty plan, and can be edited ${unavailable ?? ''}`.trim(), async (t) => {
   t.timeout(900_000)
-  const { directory } = checkOut('db377591', join(scratchDirectory(t), 'release'))
+  const { directory } = checkOut('0.3.0', join(scratchDirectory(t), 'release'))
   const release = (await import(join(directory, 'node/features/terraform/cli/provider.ts'))) as {
     providerMethods(env: object): Record<string, (call: object) => Promise<{ fingerprint?: string }>>
   }

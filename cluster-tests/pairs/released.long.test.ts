@@ -1,4 +1,4 @@
-/** The cache faults of db377591: the pair test finds them, and what they have left on disk is not served. */
+/** The cache faults of 0.3.0: the pair test finds them, and what they have left on disk is not served. */
 import { once } from 'node:events'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
@@ -15,7 +15,7 @@ import { check } from './check.ts'
 import { samples } from './samples.ts'
 import { startSite } from './site.ts'
 
-const release = 'db377591'
+const release = '0.3.0'
 const reason = unavailableReason(release)
 const releaseTest = reason === undefined ? test.serial : test.serial.skip
 const suffix = reason === undefined ? '' : ` (${reason})`

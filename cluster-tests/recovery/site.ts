@@ -7,7 +7,7 @@ import { createLab, type Lab } from '../lab/lab.ts'
 import { defaultWorkers } from '../lab/node-defaults.ts'
 import { isAlive, recordTree, signal } from '../lab/processes.ts'
 import { waitFor } from '../lab/wait.ts'
-import { checkOut, releases, type Checkout } from '../release/checkout.ts'
+import { checkOut, previousRelease, type Checkout } from '../release/checkout.ts'
 import { documentWith, firstChange } from './changes.ts'
 import { copyDisk, emptyDisk } from './disks.ts'
 import type { Draw } from './draw.ts'
@@ -47,7 +47,7 @@ export class Site {
     const image = isUpgrading ? 'released' : 'current'
     const nodes = this.lab.nodes()
     if (!existsSync(this.#savedDisk(image, nodes[0]!)))
-      await this.#prepare(image, isUpgrading ? this.#checkOut(releases.at(-1)!, 'release') : this.#baseline)
+      await this.#prepare(image, isUpgrading ? this.#checkOut(previousRelease, 'release') : this.#baseline)
     for (const node of nodes) {
       node.checkout = this.#baseline
       this.revert(node, image)

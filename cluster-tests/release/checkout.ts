@@ -7,16 +7,22 @@ import { fileURLToPath } from 'node:url'
 const root: string = fileURLToPath(new URL('../..', import.meta.url))
 const cacheRoot: string = join(root, 'node_modules/.cache/haechi-release')
 
-/** The released commits, oldest first. */
-export const releases: readonly string[] = [
-  'b65acb7',
-  '637b7df6',
-  'db377591',
-  'b4c5c4df',
-  'a74f7e2a',
-  'e16902404',
-  'd7fcd30ad',
-]
+/** The commit of each release. Elsewhere, releases are named by their version. */
+const releasedCommits: Readonly<Record<string, string>> = {
+  '0.1.0': 'b65acb7',
+  '0.2.0': '637b7df6',
+  '0.3.0': 'db377591',
+  '0.4.0': 'b4c5c4df',
+  '0.5.0': 'a74f7e2a',
+  '0.6.0': 'e16902404',
+  '0.7.0': 'd7fcd30ad',
+}
+
+/** The only release that runs beside the working tree. */
+export const previousRelease: string = Object.keys(releasedCommits).at(-1)!
+
+/** The commit of a release's version. Any other name is left to git. */
+export const commitOf = (name: string): string => releasedCommits[name] ?? name
 
 /** A source tree that can be run. */
 export interface Checkout {
@@ -34,20 +40,21 @@ interface Lockfile {
 /** The working tree. */
 export const currentCheckout: Checkout = { directory: root, node: process.execPath }
 
-/** Why `commit` cannot be checked out here, or undefined if it can. */
-export function unavailableReason(commit: string): string | undefined {
+/** Why a release or commit cannot be checked out here, or undefined if it can. */
+export function unavailableReason(name: string): string | undefined {
+  const commit = commitOf(name)
   const { error, status } = spawnSync('git', ['cat-file', '-e', `${commit}^{commit}`], { cwd: root })
   if (error !== undefined) return 'git is not installed'
   return status === 0 ? undefined : `commit ${commit} is not in this clone`
 }
 
 /**
- * Puts the source of `commit` into `directory`, which the caller removes. The cached copy cannot be run in place,
+ * Puts the source of a release or commit into `directory`, which the caller removes. The cached copy cannot be run in place,
  * because Node.js does not strip types from files under node_modules.
  * @param runtime `released`: the commit runs on the Node.js that it pins, which needs access to the package registry
  */
-export function checkOut(commit: string, directory: string, runtime: Runtime = 'any'): Checkout {
-  const hash = execFileSync('git', ['rev-parse', `${commit}^{commit}`], { cwd: root, encoding: 'utf8' }).trim()
+export function checkOut(name: string, directory: string, runtime: Runtime = 'any'): Checkout {
+  const hash = execFileSync('git', ['rev-parse', `${commitOf(name)}^{commit}`], { cwd: root, encoding: 'utf8' }).trim()
   const source = cached(`${hash}-source`, (draft) => {
     const archive = execFileSync('git', ['archive', hash], { cwd: root, maxBuffer: 1024 ** 3 })
     execFileSync('tar', ['-x', '-C', draft], { input: archive })

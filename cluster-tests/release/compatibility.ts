@@ -1,6 +1,6 @@
 /**
  * The released program writes a cluster's data directories and a backup. The current code must open both without loss,
- * and must run in one cluster with the release. Every test starts from a copy of what the release wrote. Each release
+ * and must run in one cluster with the previous release. Every test starts from a copy of what the release wrote. Each release
  * has a test file that calls `testRelease`.
  */
 import { once } from 'node:events'
@@ -25,9 +25,9 @@ import { request } from '../../node/cli/core/client.ts'
 import { TestAuthority } from '../../node/traffic/proxy/testing/certificates.ts'
 import { isController } from '../../node/state/revisions/controller-changes.ts'
 import type { Actor } from '../../node/state/types.ts'
-import { commandLevel } from '../../node/state/level.ts'
+import { commandLevel, oldestPeer } from '../../node/state/level.ts'
 import { skipIf } from '../../vip/testing/prerequisites.ts'
-import { checkOut, currentCheckout, releases, unavailableReason, type Checkout } from './checkout.ts'
+import { checkOut, currentCheckout, previousRelease, unavailableReason, type Checkout } from './checkout.ts'
 import type { Owner } from '../interop/programs.ts'
 import { loopbackAddress, Machine, until } from './machine.ts'
 import { takeSnapshots } from './snapshots.ts'
@@ -77,7 +77,6 @@ export interface Document {
 let features: FeatureData | undefined
 let scratch: string
 let release: Checkout
-let isNewestRelease: boolean
 let machines: Machines
 let authority: TestAuthority
 let vip: { readonly host: string; readonly port: number }
@@ -306,8 +305,8 @@ async function provokeSnapshot(): Promise<void> {
   }
 }
 
-async function writeWithRelease(commit: string): Promise<void> {
-  release = checkOut(commit, join(scratch, 'release'), 'released')
+async function writeWithRelease(version: string): Promise<void> {
+  release = checkOut(version, join(scratch, 'release'), 'released')
   authority = await TestAuthority.create('release')
   const host = loopbackAddress()
   vip = { host, port: await freePort() }
@@ -380,7 +379,11 @@ function opensDirectories(t: ExecutionContext): Promise<void> {
     await Promise.all([first, second].map((node) => assertStored(t, node)))
     for (const node of [first, second]) {
       assertKept(t, await readConfig(node), written.config, `the configuration on ${node.id}`)
-      t.is((await node.call<UpgradeView>('GET', '/upgrade')).level, written.level, 'the level does not rise by itself')
+      const level = await until('the old level to be raised', async () => {
+        const view = await node.call<UpgradeView>('GET', '/upgrade')
+        return view.level >= oldestPeer.commandLevel && view.level
+      })
+      t.is(level, oldestPeer.commandLevel, 'the level rises no further by itself')
     }
     const history = await readHistory(first, written.historyPath)
     t.deepEqual(new Map([...history].filter(([point]) => written.history.has(point))), written.history)
@@ -467,13 +470,13 @@ async function assertMixedCluster(t: ExecutionContext): Promise<Stored> {
   await features?.assertContinues(t, first)
 
   // Until the upgrade is finished, a node can return to the release, also with a snapshot by the current code.
-  if (isNewestRelease) await takeSnapshots([first])
+  await takeSnapshots([first])
   for (const [name, checkout] of Object.entries({ downgraded: release, 'upgraded-again': currentCheckout })) {
     await first.stop()
     await first.start(checkout)
     await ready(first, 3)
     await assertReplicates(t, name, first, [first, second])
-    if (isNewestRelease && checkout === release) await assertStored(t, first)
+    if (checkout === release) await assertStored(t, first)
   }
   return withRenewals(second)
 }
@@ -518,24 +521,23 @@ function upgradesNodeByNode(t: ExecutionContext): Promise<void> {
 }
 
 /** Declares the tests of one release. `missing`: why they cannot run on this machine, or empty. */
-export function testRelease(commit: string, featureData?: FeatureData, missing: string = ''): void {
+export function testRelease(version: string, featureData?: FeatureData, missing: string = ''): void {
   features = featureData
-  isNewestRelease = commit === releases.at(-1)
-  const skipReason = unavailableReason(commit) ?? missing
+  const skipReason = unavailableReason(version) ?? missing
   const releaseTest = skipIf(test.serial, skipReason)
-  releaseTest(`data directories of ${commit} open without loss`, opensDirectories)
-  releaseTest(`a backup of ${commit} restores into a new cluster`, restoresBackup)
-  releaseTest(`a cluster of ${commit} is upgraded node by node`, upgradesNodeByNode)
+  releaseTest(`data directories of ${version} open without loss`, opensDirectories)
+  releaseTest(`a backup of ${version} restores into a new cluster`, restoresBackup)
+  if (version === previousRelease) releaseTest(`a cluster of ${version} is upgraded node by node`, upgradesNodeByNode)
   if (skipReason !== '') return
 
-  test.before(`${commit} writes data directories and a backup`, async (t) => {
+  test.before(`${version} writes data directories and a backup`, async (t) => {
     scratch = mkdtempSync(join(tmpdir(), 'haechi-release-'))
     machines = [
       new Machine(scratch, 'n1', 'node'),
       new Machine(scratch, 'n2', 'node'),
       new Machine(scratch, 'w', 'witness'),
     ]
-    await withLogs(t, machines, () => writeWithRelease(commit))
+    await withLogs(t, machines, () => writeWithRelease(version))
   })
   test.after.always(async () => {
     for (const server of backends) server.close().closeAllConnections()

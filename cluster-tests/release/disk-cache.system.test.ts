@@ -1,4 +1,4 @@
-/** The disk cache that release b4c5c4df wrote, which guessed lifetimes from Last-Modified. */
+/** The disk cache that release 0.4.0 wrote, which guessed lifetimes from Last-Modified. */
 import { join } from 'node:path'
 import ava from 'ava'
 import { DiskSite } from '../../node/features/cache/testing/disk-site.ts'
@@ -8,7 +8,7 @@ import { checkOut, unavailableReason } from './checkout.ts'
 
 demand('whole-core', 'host-network')
 
-const release = 'b4c5c4df'
+const release = '0.4.0'
 const test = skipIf(ava.serial, unavailableReason(release))
 const fromDisk = 'hit; detail=disk'
 const pathOf = (name: string, cacheControl: string, bytes = 100): string =>

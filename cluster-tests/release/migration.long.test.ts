@@ -1,17 +1,19 @@
-/** A node is killed at random moments while it converts the data of b4c5c4df to the snapshots of level 8. */
+/** A node is killed at random moments while it takes over the data of a release. */
 import { mkdtempSync, rmSync, cpSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { isDeepStrictEqual } from 'node:util'
 import test from 'ava'
+import { TestAuthority } from '../../node/traffic/proxy/testing/certificates.ts'
 import { commandLevel } from '../../node/state/level.ts'
 import { seededRandom } from '../drills/measure/random.ts'
-import { checkOut, currentCheckout, unavailableReason } from './checkout.ts'
+import { checkOut, currentCheckout, previousRelease, unavailableReason } from './checkout.ts'
 import { Machine } from './machine.ts'
 import { takeSnapshots } from './snapshots.ts'
 
-const unavailable = unavailableReason('b4c5c4df')
-const releaseTest = unavailable === undefined ? test : test.skip
+const unavailable = unavailableReason('0.4.0')
+const releaseTest = unavailable === undefined ? test.serial : test.serial.skip
 const seed = Number(process.env.HAECHI_SEED ?? Date.now() % 2 ** 31)
 const rounds = 4
 
@@ -33,7 +35,7 @@ async function historyOf(node) {
   return history
 }
 
-releaseTest(`kills during the migration from b4c5c4df lose no revision ${unavailable ?? ''}`.trim(), async (t) => {
+releaseTest(`kills during the migration from 0.4.0 lose no revision ${unavailable ?? ''}`.trim(), async (t) => {
   t.timeout(600_000)
   t.log(`seed ${seed}; replay with HAECHI_SEED=${seed}`)
   const random = seededRandom(seed)
@@ -42,7 +44,7 @@ releaseTest(`kills during the migration from b4c5c4df lose no revision ${unavail
   t.teardown(() => node.kill().then(() => rmSync(scratch, { recursive: true, force: true })))
   const change = async (number) => (await node.call('PUT', '/config', documentOf(number), true)).revision
 
-  await node.create(checkOut('b4c5c4df', join(scratch, 'release')))
+  await node.create(checkOut('0.4.0', join(scratch, 'release')))
   for (let number = 1; number <= 80; number++) await change(number)
   await takeSnapshots([node])
   for (let number = 81; number <= 100; number++) await change(number)
@@ -82,3 +84,68 @@ releaseTest(`kills during the migration from b4c5c4df lose no revision ${unavail
     await node.kill()
   }
 })
+
+async function storedOf(node) {
+  await node.call('GET', '/config?consistency=linearizable')
+  const list = async (path, ...keys) => (await node.call('GET', path)).map((item) => keys.map((key) => item[key]))
+  return {
+    history: await historyOf(node),
+    audit: await list('/audit?limit=200', 'index', 'atEpochMs', 'actor', 'action', 'detail'),
+    users: await list('/users', 'name', 'role'),
+    certificates: await list('/certificates', 'name', 'version', 'state', 'certificates'),
+  }
+}
+
+releaseTest(
+  `20 kills during the first start on the data of ${previousRelease} lose nothing ${unavailable ?? ''}`.trim(),
+  async (t) => {
+    t.timeout(1_200_000)
+    t.log(`seed ${seed}; replay with HAECHI_SEED=${seed}`)
+    const random = seededRandom(seed)
+    const scratch = mkdtempSync(join(tmpdir(), 'haechi-first-start-'))
+    const node = new Machine(scratch, 'node1', 'node')
+    t.teardown(() => node.kill().then(() => rmSync(scratch, { recursive: true, force: true })))
+    const change = async (number) => (await node.call('PUT', '/config', documentOf(number), true)).revision
+    const password = 'correct horse battery staple'
+    const authority = await TestAuthority.create('release')
+
+    await node.create(checkOut(previousRelease, join(scratch, 'release')))
+    for (const [batch, name] of ['in-snapshot', 'in-log'].entries()) {
+      const { chain, key } = await authority.issue(name, [`${name}.example`])
+      await node.call('PUT', `/certificates/${name}`, { certificate: chain, key })
+      await node.call('PUT', `/users/${name}`, { role: 'operator', password, mustChangePassword: false })
+      for (let number = 1; number <= 6; number++) await change(6 * batch + number)
+      if (batch === 0) await takeSnapshots([node])
+    }
+    const released = await storedOf(node)
+    t.deepEqual([released.history.length, released.users.length, released.certificates.length], [14, 3, 2])
+    await node.stop()
+    const original = join(scratch, 'original')
+    cpSync(node.directory, original, { recursive: true, filter: (path) => !path.endsWith('.sock') })
+
+    // The first start fills the compile cache. Each later round kills within its own twentieth of the latest start's time.
+    await node.start(currentCheckout)
+    let startMs = 0
+    for (let round = -1; round < 20; round++) {
+      await node.kill()
+      rmSync(node.directory, { recursive: true })
+      cpSync(original, node.directory, { recursive: true })
+      if (round >= 0) {
+        node.launch(currentCheckout)
+        // A quarter more covers the work that follows the first response.
+        await sleep((1.25 * startMs * (round + random())) / 20)
+        await node.kill()
+      }
+      const startedMs = performance.now()
+      await node.start(currentCheckout)
+      await node.call('GET', '/config?consistency=linearizable')
+      startMs = performance.now() - startedMs
+      const stored = await storedOf(node)
+      const audit = stored.audit.filter(([index]) => index <= released.audit[0][0])
+      t.true(isDeepStrictEqual(stored.history, released.history), `the revisions in round ${round}`)
+      t.deepEqual({ ...stored, audit, history: null }, { ...released, history: null }, `round ${round}`)
+      t.is(await node.signIn('in-log', password), 200)
+      t.is(await change(1000), released.history.length)
+    }
+  },
+)

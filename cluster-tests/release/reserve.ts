@@ -6,24 +6,24 @@ import { join } from 'node:path'
 import test, { type ExecutionContext } from 'ava'
 import type { ConfigView } from '../../node/api/contract/types.ts'
 import { skipIf, whyNoRoot } from '../../vip/testing/prerequisites.ts'
-import { checkOut, currentCheckout, unavailableReason, type Checkout } from './checkout.ts'
+import { checkOut, currentCheckout, previousRelease, unavailableReason, type Checkout } from './checkout.ts'
 import { Machine, until } from './machine.ts'
 
 const diskBytes: number = 32 * 1024 * 1024
 
 /** Declares the test of one release. */
-export function testReserve(commit: string): void {
-  skipIf(test.serial, whyNoRoot() || (unavailableReason(commit) ?? ''))(
-    `changes in the reserve of ${commit} survive an upgrade and a downgrade on a full disk`,
-    (t) => opensReserve(t, commit),
+export function testReserve(version: string): void {
+  skipIf(test.serial, whyNoRoot() || (unavailableReason(version) ?? ''))(
+    `changes in the reserve of ${version} survive an upgrade${version === previousRelease ? ' and a downgrade' : ''} on a full disk`,
+    (t) => opensReserve(t, version),
   )
 }
 
-async function opensReserve(t: ExecutionContext, commit: string): Promise<void> {
+async function opensReserve(t: ExecutionContext, version: string): Promise<void> {
   t.timeout(600_000)
   const scratch = mkdtempSync(join(tmpdir(), 'haechi-reserve-'))
   t.teardown(() => rmSync(scratch, { recursive: true, force: true }))
-  const release = checkOut(commit, join(scratch, 'release'), 'released')
+  const release = checkOut(version, join(scratch, 'release'), 'released')
   const node = new Machine(scratch, 'n1', 'node')
   mkdirSync(node.directory)
   execFileSync('mount', ['-t', 'tmpfs', '-o', `size=${diskBytes},mode=700`, 'haechi-test', node.directory])
@@ -52,7 +52,7 @@ async function opensReserve(t: ExecutionContext, commit: string): Promise<void> 
   await node.create(release)
   await changeAndRestart('in-database', release, true)
   await changeAndRestart('by-release', currentCheckout, true)
-  await changeAndRestart('by-current-code', release, true)
+  await changeAndRestart('by-current-code', version === previousRelease ? release : currentCheckout, true)
   await changeAndRestart('before-space-is-freed', currentCheckout, false)
   await changeAndRestart('in-database-again', currentCheckout, false)
 }

@@ -8,21 +8,20 @@ import { fieldLevels } from '../../node/config/levels.ts'
 import { scriptDeclarations } from '../../node/features/scripts/declarations.ts'
 import { mibText } from '../../node/features/snmp/mib/text.ts'
 import { commandLevel } from '../../node/state/level.ts'
-import { releases } from './checkout.ts'
+import { previousRelease } from './checkout.ts'
 import { addedFields, breakingChanges, schemaFacts, type Entry, type Schema, type Surface } from './facts.ts'
 import { mibEntries } from './mib.ts'
 import { scriptApiEntries } from './script-api.ts'
 import { collectSurface } from './surface.ts'
 import { upgradeNotesSince } from './upgrade-steps.ts'
 
-const lastRelease = releases.at(-1)!
 const read = (path: string): string => readFileSync(new URL(path, import.meta.url), 'utf8')
-const newest: Surface = JSON.parse(read(`./surfaces/${lastRelease}.json`))
-const upgradeNotes = upgradeNotesSince(read('../../CHANGELOG.md'), lastRelease)
+const newest: Surface = JSON.parse(read(`./surfaces/${previousRelease}.json`))
+const upgradeNotes = upgradeNotesSince(read('../../CHANGELOG.md'), previousRelease)
 const current = await collectSurface()
 
 test('each breaking change since the last release has its upgrade step in the changelog', (t) => {
-  t.deepEqual(readdirSync(new URL('./surfaces/', import.meta.url)), [`${lastRelease}.json`])
+  t.deepEqual(readdirSync(new URL('./surfaces/', import.meta.url)), [`${previousRelease}.json`])
   const changes = breakingChanges(newest, current, upgradeNotes)
   t.is(changes.length, 0, `Changes that the upgrade notes do not name:\n${changes.join('\n')}`)
 })

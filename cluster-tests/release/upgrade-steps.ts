@@ -6,11 +6,11 @@ export interface Changed {
   readonly path: string
 }
 
-/** The text of the sections "Upgrade notes" above the heading that names the commit of the last release. */
-export function upgradeNotesSince(changelog: string, commit: string): string {
+/** The text of the sections "Upgrade notes" above the heading that names the last release. */
+export function upgradeNotesSince(changelog: string, version: string): string {
   const releases = changelog.split(/^## /m)
-  const last = releases.findIndex((release) => release.split('\n', 1)[0]!.includes(commit))
-  if (last < 0) throw new Error(`No heading of the changelog names the release ${commit}.`)
+  const last = releases.findIndex((release) => release.split('\n', 1)[0]!.includes(version))
+  if (last < 0) throw new Error(`No heading of the changelog names the release ${version}.`)
   const sections = releases.slice(0, last).flatMap((release) => release.split(/^### /m))
   return sections.filter((section) => section.startsWith('Upgrade notes\n')).join('')
 }

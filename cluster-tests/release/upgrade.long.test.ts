@@ -15,35 +15,31 @@ import { visitCluster } from '../lab/internet/in-lab.ts'
 import { scoreSummary } from '../lab/internet/score.ts'
 import { createLab } from '../lab/lab.ts'
 import { waitFor } from '../lab/wait.ts'
-import { checkOut, currentCheckout, releases, unavailableReason } from './checkout.ts'
+import { checkOut, currentCheckout, previousRelease, unavailableReason } from './checkout.ts'
 import { visitStickyPools, withStickyPools } from './sticky-visitors.ts'
 import { demand } from '../../testing/demands.ts'
 
 demand('real-timing', 'whole-core', 'host-network')
 
-for (const commit of releases) {
-  const onLab = skipIf(test.serial, whyNoRoot() || whyNoPrograms('ip', 'nft') || (unavailableReason(commit) ?? ''))
-  onLab(`a rolling upgrade from ${commit} loses no request, moves no sticky visitor and never has two holders`, (t) =>
-    upgrade(t, commit),
-  )
-}
-
-const newest = releases.at(-1)!
-skipIf(test.serial, whyNoInternetClients() || (unavailableReason(newest) ?? ''))(
-  `an upgrade from ${newest} loses no request of distant clients`,
-  (t) => upgrade(t, newest, true),
+const unavailable = unavailableReason(previousRelease) ?? ''
+skipIf(test.serial, whyNoRoot() || whyNoPrograms('ip', 'nft') || unavailable)(
+  `a rolling upgrade from ${previousRelease} loses no request, moves no sticky visitor and never has two holders`,
+  (t) => upgrade(t),
 )
 
-async function upgrade(t: ExecutionContext, commit: string, hasDistantClients = false): Promise<void> {
+skipIf(test.serial, whyNoInternetClients() || unavailable)(
+  `an upgrade from ${previousRelease} loses no request of distant clients`,
+  (t) => upgrade(t, true),
+)
+
+async function upgrade(t: ExecutionContext, hasDistantClients = false): Promise<void> {
   const scratch = mkdtempSync(join(tmpdir(), 'haechi-upgrade-'))
   t.teardown(() => rmSync(scratch, { recursive: true, force: true }))
-  const release = checkOut(commit, join(scratch, 'release'), 'released')
+  const release = checkOut(previousRelease, join(scratch, 'release'), 'released')
   const lab = await createLab({ name: `u${randomBytes(4).toString('hex')}` })
   t.teardown(() => lab.destroy())
   for (const node of lab.nodes()) node.checkout = release
-  // b65acb7 does not know the field.
-  const document = seedDocument(lab) as { pools: object[]; listeners: { via?: boolean }[] }
-  for (const listener of document.listeners) delete listener.via
+  const document = seedDocument(lab) as { pools: object[]; listeners: object[] }
   await lab.startCluster({ document: withStickyPools(document) })
   const members = await waitFor(
     'sticky visitors on several members',

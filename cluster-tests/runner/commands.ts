@@ -53,8 +53,8 @@ export const imageCluster = (): CommandStep =>
 export const imageBonds = (): CommandStep => image('VIPs on bonds and VLANs', 'test-long', '--case', 'bonds-and-vlans')
 export const imageRestore = (): CommandStep =>
   image('a backup restores a lost appliance', 'test-long', '--case', 'replacement')
-export const imageUpdate = (from: 'release' | 'bookworm'): CommandStep =>
-  image('an appliance of an earlier release updates to this one', 'test-long', '--case', `from-${from}`)
+export const imageUpdate = (): CommandStep =>
+  image('an appliance of the previous release updates to this one', 'test-long', '--case', 'from-release')
 export const imageRollback = (): CommandStep =>
   image('two updates, a rollback and a new signing key', 'test-long', '--case', 'rollback')
 export const imageDatacenter = (): CommandStep => ({

@@ -60,7 +60,7 @@ export const gate: readonly Shard[] = [
     ],
   },
   { name: 'gate-console', files: ['webui/browser/pages.system.test.ts', 'cluster-tests/e2e/setup.test.ts'] },
-  { name: 'gate-release', files: ['cluster-tests/{package/install,release/d7fcd30ad}.system.test.ts'] },
+  { name: 'gate-release', files: ['cluster-tests/{package/install,release/0.7.0}.system.test.ts'] },
 ]
 
 /** Files and folders of the cluster tests and the features whose names begin with one of these. */
@@ -117,8 +117,7 @@ export const shards: readonly Shard[] = [
   { name: 'image-cluster', steps: () => [commands.imageBuild(), commands.imageCluster()] },
   { name: 'image-networks', steps: () => [commands.imageBuild(), commands.imageBonds()] },
   { name: 'image-restore', steps: () => [commands.imageBuild(), commands.imageRestore()] },
-  { name: 'image-update', steps: () => [commands.imageBuild(), commands.imageUpdate('release')] },
-  { name: 'image-update-bookworm', steps: () => [commands.imageBuild(), commands.imageUpdate('bookworm')] },
+  { name: 'image-update', steps: () => [commands.imageBuild(), commands.imageUpdate()] },
   { name: 'image-rollback', steps: () => [commands.imageBuild(), commands.imageRollback()] },
   { name: 'image-datacenter', steps: () => [commands.imageBuild(), commands.imageDatacenter()] },
   { name: 'image-memory', steps: () => [commands.imageBuild(), commands.imageMemory()] },

@@ -1,4 +1,4 @@
-/** A real node of a74f7e2a stores the sites. After its upgrade, each document is applied again and adopted. */
+/** A real node of 0.5.0 stores the sites. After its upgrade, each document is applied again and adopted. */
 import test from 'ava'
 import type { Exposure } from '../../../node/features/sites/api-exposure-schemas.ts'
 import { unavailableReason } from '../../release/checkout.ts'
@@ -10,7 +10,7 @@ import { urlOf } from './writers.ts'
 
 const { HAECHI_SEED = '1', HAECHI_SEQUENCES = '40', HAECHI_REPLAY } = process.env
 const numbers = HAECHI_REPLAY?.split(',').map(Number) ?? [...Array(Number(HAECHI_SEQUENCES)).keys()]
-const release = 'a74f7e2a'
+const release = '0.5.0'
 const unavailable = unavailableReason(release)
 const releaseTest = unavailable === undefined ? test : test.skip
 

@@ -1,4 +1,4 @@
-/** The ways to set and remove a guard: those of the current code, and those of release a74f7e2a. */
+/** The ways to set and remove a guard: those of the current code, and those of release 0.5.0. */
 import { join } from 'node:path'
 import { stringify } from 'yaml'
 import type { ConfigurationDocument, Route } from '../../../node/api/contract/types.ts'

@@ -5,11 +5,12 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { repository } from '../../../appliance-image/build/places.ts'
 import { run } from '../../../appliance-image/build/programs.ts'
-import { checkOut } from '../../release/checkout.ts'
+import { checkOut, commitOf } from '../../release/checkout.ts'
 import { cached } from '../debian/base.ts'
 
 /** To save minutes, the package has no console and is not compressed. */
-export async function releasedDeb(commit: string): Promise<string> {
+export async function releasedDeb(release: string): Promise<string> {
+  const commit = commitOf(release)
   const folder = await cached(`deb-${commit}`, async (output) => {
     const source = await mkdtempDisposable(join(tmpdir(), 'haechi-release-'))
     await build(commit, source.path, output).finally(source.remove)

@@ -148,17 +148,14 @@ onHost('the deb installs without libbpf, and the node says what the host lacks w
   t.deepEqual(JSON.parse(await host.sh('haechi alarms --json')).present, [])
 })
 
-skipIf(onHost, unavailableReason('b4c5c4df') ?? '')(
-  'the deb of b4c5c4df upgrades, and a purge leaves nothing',
-  async (t) => {
-    const host = await boot(t, debian13)
-    await host.sh(`dpkg --ignore-depends=libbpf1 --install ${await host.upload(await releasedDeb('b4c5c4df'))}`)
-    await createCluster(host)
-    const { clusterId, revision } = await assertServes(t, host, await host.sh('haechi --version'))
-    await host.sh(`dpkg --install ${await host.upload(built.deb)}`)
-    t.like(await assertServes(t, host), { clusterId, revision })
-    t.is(await host.sh('dpkg --verify haechi'), '')
-    await host.sh('dpkg --remove haechi; test -e /var/lib/haechi/identity.json; dpkg --purge haechi')
-    await assertRemoved(t, host, '/usr /etc /var/lib')
-  },
-)
+skipIf(onHost, unavailableReason('0.4.0') ?? '')('the deb of 0.4.0 upgrades, and a purge leaves nothing', async (t) => {
+  const host = await boot(t, debian13)
+  await host.sh(`dpkg --ignore-depends=libbpf1 --install ${await host.upload(await releasedDeb('0.4.0'))}`)
+  await createCluster(host)
+  const { clusterId, revision } = await assertServes(t, host, await host.sh('haechi --version'))
+  await host.sh(`dpkg --install ${await host.upload(built.deb)}`)
+  t.like(await assertServes(t, host), { clusterId, revision })
+  t.is(await host.sh('dpkg --verify haechi'), '')
+  await host.sh('dpkg --remove haechi; test -e /var/lib/haechi/identity.json; dpkg --purge haechi')
+  await assertRemoved(t, host, '/usr /etc /var/lib')
+})

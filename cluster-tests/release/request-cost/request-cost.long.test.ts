@@ -5,10 +5,9 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import test from 'ava'
 import { skipIf } from '../../../node/traffic/proxy/testing/prerequisites.ts'
-import { checkOut, currentCheckout, releases, unavailableReason } from '../checkout.ts'
+import { checkOut, currentCheckout, previousRelease as release, unavailableReason } from '../checkout.ts'
 import { measureRequest } from './measure.ts'
 
-const release = releases.at(-1)
 const releaseTest = skipIf(test, unavailableReason(release) ?? '')
 const sumOf = (tokens) => tokens.values().reduce((sum, count) => sum + count, 0)
 

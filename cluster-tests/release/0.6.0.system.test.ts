@@ -1,9 +1,9 @@
 import { demand } from '../../testing/demands.ts'
 import { testRelease } from './compatibility.ts'
-import { Level10Data } from './level-10.ts'
+import { Level9Data } from './level-9.ts'
 import { testReserve } from './reserve.ts'
 
 demand('whole-core', 'host-network')
 
-testRelease('d7fcd30ad', new Level10Data())
-testReserve('d7fcd30ad')
+testRelease('0.6.0', new Level9Data())
+testReserve('0.6.0')

@@ -1,7 +1,7 @@
 import { demand } from '../../testing/demands.ts'
 import { testRelease } from './compatibility.ts'
-import { Level7Data } from './level-7.ts'
+import { Level6Data } from './level-6.ts'
 
 demand('whole-core', 'host-network')
 
-testRelease('b4c5c4df', new Level7Data())
+testRelease('0.3.0', new Level6Data())

@@ -1,7 +1,7 @@
 import { demand } from '../../testing/demands.ts'
 import { testRelease } from './compatibility.ts'
-import { Level6Data } from './level-6.ts'
+import { Level7Data } from './level-7.ts'
 
 demand('whole-core', 'host-network')
 
-testRelease('db377591', new Level6Data())
+testRelease('0.4.0', new Level7Data())

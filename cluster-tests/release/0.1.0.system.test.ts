@@ -3,4 +3,4 @@ import { demand } from '../../testing/demands.ts'
 
 demand('whole-core', 'host-network')
 
-testRelease('b65acb7')
+testRelease('0.1.0')

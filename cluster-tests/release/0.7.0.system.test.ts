@@ -1,9 +1,9 @@
 import { demand } from '../../testing/demands.ts'
 import { testRelease } from './compatibility.ts'
-import { Level9Data } from './level-9.ts'
+import { Level10Data } from './level-10.ts'
 import { testReserve } from './reserve.ts'
 
 demand('whole-core', 'host-network')
 
-testRelease('e16902404', new Level9Data())
-testReserve('e16902404')
+testRelease('0.7.0', new Level10Data())
+testReserve('0.7.0')

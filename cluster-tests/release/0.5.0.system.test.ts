@@ -4,4 +4,4 @@ import { Level8Data } from './level-8.ts'
 
 demand('whole-core', 'host-network')
 
-testRelease('a74f7e2a', new Level8Data())
+testRelease('0.5.0', new Level8Data())

@@ -5,4 +5,4 @@ import { demand } from '../../testing/demands.ts'
 
 demand('whole-core', 'host-network')
 
-testRelease('637b7df6', new Level5Data(), whyNoPrograms('pebble', 'knotd'))
+testRelease('0.2.0', new Level5Data(), whyNoPrograms('pebble', 'knotd'))
