@@ -63,6 +63,7 @@ export const findingsMessages = defineMessages('findings', {
   takeoverImpaired: 'A failover to node {{object}} may break services',
   notAnnouncing: 'Node {{object}} does not announce all VIPs',
   pairBlocked: 'Node {{object}} would not serve alone',
+  nodeRefused: 'Machine {{object}} is refused as a peer, because its release is older than 0.7.0',
   nodeOutdated: 'Machine {{object}} runs a release that cannot read the cluster’s data',
   anchorNode: 'There is no failover from the anchor node {{object}}',
   clientsMissing: 'Clients have not reached node {{object}} since it took over',

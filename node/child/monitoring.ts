@@ -22,6 +22,7 @@ import type { Evidence } from '../observe/findings/finding.ts'
 import { ThresholdWatch } from '../observe/findings/thresholds.ts'
 import { ExpiryService } from '../services/expiry/service.ts'
 import type { ClusterPlane } from './cluster-plane.ts'
+import { oldestPeer } from '../state/level.ts'
 import type { Parts } from './parts.ts'
 import { type Service, servicesOf } from './placement/services.ts'
 import { ProbeResults } from './probe-results.ts'
@@ -135,15 +136,16 @@ export class Monitoring {
   /** The overview is built at once, so that the steps read nothing that changes. */
   #build(input: OverviewInput, ranked?: readonly NodeReport[]): Steps<Assessment> {
     const { plane, replica } = this.#options
+    const below = (level: number): string[] | undefined =>
+      input.heart?.consensus.peers.flatMap(({ peer, versions }) => (versions && versions.commandLevel < level ? peer.id : []))
     return this.#assess({
       overview: { ...buildOverview(input, this.#views, ranked), events: this.#events.live(input.atEpochMs) },
       document: input.document,
       measured: input.heart,
       isPassive: this.#options.replica.state.isPassive,
       services: { all: () => this.#servicesOf(input.document), failedShare },
-      outdated: input.heart?.consensus.peers
-        .filter(({ versions }) => versions && versions.commandLevel < replica.state.level)
-        .map(({ peer }) => peer.id),
+      outdated: below(replica.state.level),
+      refused: below(oldestPeer.commandLevel),
       clocks: this.#clocks,
       certificates: plane.certificates.served,
       dependencies: plane.services.get(ExpiryService).entries(),

@@ -15,7 +15,7 @@ import { done, storedAt, verdict } from './audit-content.ts'
 /** The cluster command level (replication format version, see `level.ts`) that introduced certificates. */
 export const certificateLevel = 2
 /** The cluster command level (replication format version) from which a certificate's previous version is kept. */
-export const replacedLevel = 3
+const replacedLevel = 3
 
 /** The cluster command level from which revocation lists have a limit of their own, and delta lists are applied. */
 export const largeListsLevel = 10

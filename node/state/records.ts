@@ -27,8 +27,6 @@ export const signingRequestsLevel = 7
 export const fullRestoreLevel = 8
 /** The command level of the table `exposure`, which has the accepted ways around guards. */
 export const exposureRecordsLevel = 9
-/** The command level of the table `former-keys`, which a restore writes. */
-export const formerKeysLevel = 9
 /** The command level of the table `lists`, and of the command `revocations-put`. */
 export const listRecordsLevel = 9
 /** The command level of the table `persistence-names`, which each revision updates. */

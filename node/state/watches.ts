@@ -7,7 +7,7 @@ import { watchMessages } from '../../messages/en/watch.ts'
 import type { Coded } from '../../messages/message.ts'
 import type { Fields } from './codec/fields.ts'
 
-export const watchLevel = 6
+const watchLevel = 6
 
 export const watchLimits = {
   /** Watches that are running or whose alarm is not dismissed. */

@@ -51,6 +51,8 @@ export interface Evidence {
   }
   /** The machines whose release does not support the cluster's command level. */
   readonly outdated?: readonly string[] | undefined
+  /** The machines whose release is too old to be a peer. */
+  readonly refused?: readonly string[] | undefined
   /** How far each other node's clock is ahead, in milliseconds. */
   readonly clocks?: ReadonlyMap<string, number>
   /** The certificates of listeners. `missingIssuers` has those with an incomplete chain. */

@@ -164,6 +164,14 @@ test('a witness that waits for a repair is no redundancy, and the finding names 
   t.regex(overview.findings.find(({ object }) => object === 'w').cause, /log is damaged.*haechi recover/)
 })
 
+test('a peer that is too old is the cause of its own absence and of the lost quorum, and still raises their alarms', (t) => {
+  const nodes = [nodeOf('n1'), nodeOf('n2', { reachable: false, report: null })]
+  const assessment = assessed({ nodes, quorum: false, leader: '' }, { refused: ['n2'] })
+  t.like(assessment.incidents, [{ cause: { code: 'node-refused', object: 'n2' } }])
+  t.regex(assessment.overview.findings[0].remedy, /^Install 0\.7\.0 on every machine first/)
+  t.deepEqual(candidatesOf(assessment).map(({ condition }) => condition), ['node-gone', 'no-quorum'])
+})
+
 test('a machine that was reverted to before the finished upgrade warns against reverting the next', (t) => {
   const { findings } = assessed({}, { outdated: ['n2'] }).overview
   t.like(findings, [{ code: 'node-outdated', object: 'n2' }])

@@ -49,6 +49,10 @@ function checkQuorum({ self, quorum, pair, serveAlone, dynamicQuorum, nodes }: C
 function* checkNode(node: NodeView, evidence: Evidence): Generator<Finding> {
   const { id, role, voter, report, storage } = node
   if (!node.reachable && !node.self) {
+    if (evidence.refused?.includes(id)) {
+      const explains = [`node-gone/${id}`, `witness-gone/${id}`, `no-quorum/${evidence.overview.self}`, 'voters']
+      yield finding('critical', 'node-refused', id, { explains })
+    }
     const more = voter
       ? ({ redundancy: [{ code: 'node-unreachable', object: id }], explains: ['voters'] } as const)
       : {}

@@ -13,11 +13,6 @@ import { Fields } from '../codec/fields.ts'
 import type { Command, Grant, StoredApiToken, StoredUser, UserRole, Applied } from '../types.ts'
 import { dropRemovedHolders, grantsOf } from './grants.ts'
 
-/** The cluster command level (replication format version, see `../level.ts`) that introduced API tokens. */
-export const apiTokenLevel = 2
-/** The cluster command level (replication format version, see `../level.ts`) that introduced tokens scoped to a pool. */
-export const poolTokenLevel = 5
-
 /** A role has all permissions of the roles with a lower rank. */
 export const roleRanks: Readonly<Record<UserRole, number>> = { viewer: 0, operator: 1, administrator: 2 }
 

@@ -8,9 +8,6 @@ import { Fields } from '../codec/fields.ts'
 import type { Command, StoredSecondFactor, StoredUser, Applied } from '../types.ts'
 import { done, verdict } from '../audit-content.ts'
 
-/** The cluster command level (replication format version, see `../level.ts`) that introduced two-factor sign-in. */
-export const secondFactorLevel = 2
-
 const maxRecoveryCodes = 20
 
 type SecondFactorCommand = Extract<

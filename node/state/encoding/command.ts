@@ -49,7 +49,7 @@ export const commandLimits = {
 const maxMembers = 1000
 
 /** The cluster command level (replication format version) that introduced the identity provider and its users. */
-export const providerLevel = 2
+const providerLevel = 2
 
 /** The cluster command level (replication format version) that introduced `expectNone` in `user-put`. */
 export const newUserLevel = 4

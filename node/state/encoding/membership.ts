@@ -13,7 +13,7 @@ const maxPeers = 1000
 const asLearner = ' as learner'
 
 /** From this command level on, members can change their addresses, and the audit log also names that of the API. */
-export const addressLevel = 7
+const addressLevel = 7
 
 /** A member's addresses for the audit log. */
 export const addressesOf = ({ address, apiAddress }: Peer): string =>

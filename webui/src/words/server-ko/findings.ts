@@ -66,6 +66,7 @@ export const findings = {
   takeoverImpaired: '노드 {{object}}(으)로 페일오버하면 서비스가 중단될 수 있습니다.',
   notAnnouncing: '노드 {{object}}이(가) 일부 VIP를 광고하지 않습니다.',
   pairBlocked: '노드 {{object}}은(는) 단독으로 서비스할 수 없습니다.',
+  nodeRefused: '{{object}} 머신은 릴리스가 0.7.0보다 오래되어 피어 연결이 거부됩니다.',
   nodeOutdated: '{{object}} 머신의 릴리스는 클러스터 데이터를 읽을 수 없습니다.',
   anchorNode: '앵커 노드 {{object}}에 장애가 나면 페일오버되지 않습니다.',
   clientsMissing: '절체 이후 노드 {{object}}에 클라이언트가 도달하지 않습니다.',
