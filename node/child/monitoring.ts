@@ -137,7 +137,9 @@ export class Monitoring {
   #build(input: OverviewInput, ranked?: readonly NodeReport[]): Steps<Assessment> {
     const { plane, replica } = this.#options
     const below = (level: number): string[] | undefined =>
-      input.heart?.consensus.peers.flatMap(({ peer, versions }) => (versions && versions.commandLevel < level ? peer.id : []))
+      input.heart?.consensus.peers.flatMap(({ peer, versions }) =>
+        versions && versions.commandLevel < level ? peer.id : [],
+      )
     return this.#assess({
       overview: { ...buildOverview(input, this.#views, ranked), events: this.#events.live(input.atEpochMs) },
       document: input.document,

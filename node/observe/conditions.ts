@@ -61,6 +61,7 @@ const coreFindings = {
   // Nodes.
   'history-forked': alarm('node', 3, 30),
   'state-differs': alarm('node', 5, 300),
+  'node-refused': advisory('node'),
   'node-gone': alarm('node', 10, 60),
   'witness-gone': alarm('node', 30, 60),
   'no-quorum': alarm('node', 15, 30),
