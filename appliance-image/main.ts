@@ -13,7 +13,6 @@ function releaseOptions(command: Command): Command {
     .option('--release <version>', 'override the version in package.json, for update tests')
     .option('--overlay <folder>', 'copy this folder over the root file system, for tests of broken releases')
     .option('--locked', "fail unless Debian's packages have the versions in packages.lock, as for a release")
-    .addOption(new Option('--any-packages', 'the default').conflicts('locked').hideHelp())
 }
 
 interface ReleaseOptions {

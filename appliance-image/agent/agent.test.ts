@@ -178,7 +178,7 @@ test('nothing is written over the last good release while another one is on tria
 })
 
 test('a wrong signature, a downgrade, a different release and damaged content are refused with advice', async (t) => {
-  const agent = await agentOf(t, '0.5.0')
+  const agent = await agentOf(t, '1.5.0')
   const refused = async (what: Promise<unknown>, code: string, message: RegExp) => {
     const error = await t.throwsAsync(what, { instanceOf: AgentRefusal })
     t.is(error.code, code)
@@ -186,11 +186,11 @@ test('a wrong signature, a downgrade, a different release and damaged content ar
   }
   await refused(put(agent, Buffer.from('anything')), 'wrong-signature', /nothing was installed/)
   t.deepEqual(readdirSync(join(agent.directory, 'updates')), [], 'nothing of it is left')
-  const { sha256 } = await put(agent, releaseOf('0.4.0'))
+  const { sha256 } = await put(agent, releaseOf('1.4.0'))
   await refused(
     askAgent('POST', '/updates/install', { body: { sha256 } }, agent.socket),
     'downgrade',
-    /0\.4\.0 is older than 0\.5\.0.*allow the downgrade explicitly/,
+    /1\.4\.0 is older than 1\.5\.0.*allow the downgrade explicitly/,
   )
   await refused(
     askAgent('POST', '/updates/install', { body: { sha256: 'f'.repeat(64) } }, agent.socket),
@@ -206,15 +206,15 @@ test('a wrong signature, a downgrade, a different release and damaged content ar
 })
 
 test('a security rebuild updates its release and earlier rebuilds, and going back is a downgrade', async (t) => {
-  const [first, second] = ['2027-01-15T09:30Z', '2027-02-01T00:00Z'].map((at) => rebuildVersion('0.4.0', new Date(at)))
-  t.is(first, '0.4.0+deb.202701150930')
+  const [first, second] = ['2027-01-15T09:30Z', '2027-02-01T00:00Z'].map((at) => rebuildVersion('1.4.0', new Date(at)))
+  t.is(first, '1.4.0+deb.202701150930')
   for (const [running, offered, expected] of [
-    ['0.4.0', first, 'accepted'],
+    ['1.4.0', first, 'accepted'],
     [first, second, 'accepted'],
-    [second, '0.4.1', 'accepted'],
+    [second, '1.4.1', 'accepted'],
     [second, first, 'downgrade'],
-    [first, '0.4.0', 'downgrade'],
-    ['0.4.1', second, 'downgrade'],
+    [first, '1.4.0', 'downgrade'],
+    ['1.4.1', second, 'downgrade'],
   ]) {
     const agent = await agentOf(t, running)
     const { sha256 } = await put(agent, releaseOf(offered))
@@ -227,16 +227,16 @@ test('a security rebuild updates its release and earlier rebuilds, and going bac
 })
 
 test('the status reports why a release was refused, also after the agent restarts', async (t) => {
-  const agent = await agentOf(t, '0.5.0')
+  const agent = await agentOf(t, '1.5.0')
   await t.throwsAsync(put(agent, Buffer.from('anything')))
   // The agent exits after a minute without requests.
   await agent.stop()
   await agent.start()
   t.regex((await status(agent)).refusal, /is not signed with the key/)
-  const { sha256 } = await put(agent, releaseOf('0.4.0'))
+  const { sha256 } = await put(agent, releaseOf('1.4.0'))
   t.is((await status(agent)).refusal, '')
   await t.throwsAsync(askAgent('POST', '/updates/check', { body: { sha256 } }, agent.socket))
-  t.regex((await status(agent)).refusal, /0\.4\.0 is older than 0\.5\.0/)
+  t.regex((await status(agent)).refusal, /1\.4\.0 is older than 1\.5\.0/)
   await askAgent('POST', '/updates/check', { body: { sha256, allowDowngrade: true } }, agent.socket)
   t.is((await status(agent)).refusal, '')
 })

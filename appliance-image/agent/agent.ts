@@ -62,7 +62,6 @@ export function agentRoutes(options: AgentOptions, isConsole: boolean): readonly
   /** Refused while the other slot is being written: GRUB would skip the partial release, but the work is lost. */
   async function shutDown(verb: 'reboot' | 'poweroff'): Promise<{ readonly status: number }> {
     if (updates.isInstalling) throw new Refusal('busy', 'A release is being installed. Wait until that is done.')
-    if (verb === 'reboot') await updates.checkRestart()
     // The response must be sent before the sockets close.
     const { code, errors } = await run('/usr/bin/systemctl', ['--no-block', verb])
     if (code !== 0) throw new Refusal('failed', `The machine could not shut down: ${errors.trim()}.`)

@@ -28,7 +28,7 @@ export function baselineOf(nodes: readonly { readonly self: boolean; readonly re
 }
 
 /**
- * The reasons in `report` that the baseline lacks. Codes are missing from the baselines of releases up to db377591, and
+ * The reasons in `report` that the baseline lacks. Codes are missing from the baselines of releases up to 0.3.0, and
  * from very long reports. Only the subjects are compared then, so that a reworded reason causes no rollback.
  */
 export function addedReasons(report: Report, { degraded, reasonKeys }: Baseline): Reason[] {

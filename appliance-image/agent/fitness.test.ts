@@ -101,7 +101,7 @@ test("a peer's coded reasons are tolerated only if they move with the leader or 
   t.is(obstacle(overviewOf({ n1: all }), conditionOf(overviewOf({ n1: '', n2: all }))), local.text)
 })
 
-test('a baseline that db377591 stored tolerates its problems, but no others', (t) => {
+test('a baseline that 0.3.0 stored tolerates its problems, but no others', (t) => {
   const degraded = `listener web: port 80 is taken; ${timing.replace('in force', 'active')}`
   const before = { quorum: true, degraded, wording: 2, reachable: ['n1'] }
   const old = [listenerProblem('web', 'port 80 is in use'), nodeMessages.fastTimingUnavailable()]

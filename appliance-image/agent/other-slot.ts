@@ -2,14 +2,14 @@
 import { open } from 'node:fs/promises'
 import { slotBytes } from '../boot/layout.ts'
 import type { HashTree } from './verity.ts'
-import { compareVersions, isVersion } from './version.ts'
+import { isVersion } from './version.ts'
 
 const pageBytes = 4096
 
 export interface SlotRelease extends HashTree {
   readonly version: string
-  /** The highest command level that the release reads; undefined if that is not known. */
-  readonly commandLevel: number | undefined
+  /** The highest command level that the release reads; 0 before 0.5.0, whose slots do not state it. */
+  readonly commandLevel: number
 }
 
 /** Undefined if the slot is empty or unreadable. A half-written slot still has the page of its earlier release. */
@@ -23,14 +23,8 @@ export async function readSlotRelease(path: string): Promise<SlotRelease | undef
     version,
     rootHash: value('root-hash'),
     hashOffset: Number(value('hash-offset')),
-    commandLevel: Number(value('command-level')) || levelOfEarlyRelease(version),
+    commandLevel: Number(value('command-level')),
   }
-}
-
-/** Slots state their level from 0.5.0 on. The two releases before 0.3.0 have the same version and different levels. */
-function levelOfEarlyRelease(version: string): number | undefined {
-  if (compareVersions(version, '0.4.0') >= 0) return 7
-  return compareVersions(version, '0.3.0') >= 0 ? 6 : undefined
 }
 
 async function readLastPage(path: string): Promise<string> {

@@ -2,9 +2,8 @@
 import { applianceMessages } from '../../messages/en/appliance.ts'
 import { coded, type Message } from '../../messages/message.ts'
 import type { RollbackView } from '../../node/operations/updates/agent.ts'
-import { rollbackNetwork } from '../settings/rollback-network.ts'
+import { oldestPeer } from '../../node/state/level.ts'
 import type { ClusterLink } from './cluster-link.ts'
-import { reserveObstacle } from './log-reserve.ts'
 import { readSlotRelease, type SlotRelease } from './other-slot.ts'
 import type { Run } from './program.ts'
 import { type Slots, slots } from './rauc.ts'
@@ -15,10 +14,6 @@ import type { SigningKey } from './signing-key.ts'
 import type { Updates } from './updates.ts'
 import { matchesHashTree } from './verity.ts'
 import { isDowngrade } from './version.ts'
-
-/** The command levels of the first releases that enforce interface roles, and a key that was trusted at the menu. */
-const rolesLevel = 7
-const signingKeyLevel = 8
 
 export interface RollbackOptions {
   /** `/data/appliance`. */
@@ -32,8 +27,6 @@ export interface RollbackOptions {
   readonly signingKey: SigningKey
   readonly cluster: ClusterLink
 }
-
-type Target = SlotRelease & { readonly commandLevel: number }
 
 export class Rollback {
   readonly #options: RollbackOptions
@@ -65,7 +58,7 @@ export class Rollback {
     })
   }
 
-  async #allowedTarget(version: string): Promise<Target> {
+  async #allowedTarget(version: string): Promise<SlotRelease> {
     const target = await this.#target(await slots(this.#options.run))
     if ('code' in target) throw new Refusal('no-rollback', target)
     const obstacle =
@@ -77,31 +70,26 @@ export class Rollback {
   }
 
   /** The complete, older release in the other slot, or why there is none. */
-  async #target({ other, otherDevice, isOtherGood }: Slots): Promise<Target | Message> {
+  async #target({ other, otherDevice, isOtherGood }: Slots): Promise<SlotRelease | Message> {
     const { directory, release } = this.#options
     if (other === '') return applianceMessages.slotsUnknown()
     const [found, record] = await Promise.all([readSlotRelease(otherDevice), readRecord(directory)])
     if (found === undefined) return applianceMessages.slotEmpty()
     const hasFailed = record?.slot === other && record.state === 'rolled-back' && record.wasWithdrawn !== true
     if (!isOtherGood || hasFailed) return applianceMessages.slotUnusable()
-    const { version, commandLevel } = found
+    const { version } = found
     if (!isDowngrade(version, release.version)) return applianceMessages.slotNotOlder({ version })
-    return commandLevel === undefined ? applianceMessages.slotTooOld({ version }) : { ...found, commandLevel }
+    const oldest = oldestPeer.product
+    return isDowngrade(version, oldest) ? applianceMessages.releaseTooOld({ version, oldest }) : found
   }
 
-  async #obstacle({ version, commandLevel }: Target): Promise<Message | undefined> {
-    const { directory, isDataLost, settings, signingKey, cluster } = this.#options
+  async #obstacle({ version, commandLevel }: SlotRelease): Promise<Message | undefined> {
+    const { directory, isDataLost, settings, cluster } = this.#options
     if (isDataLost) return applianceMessages.needsDataPartition()
     const undecided = await undecidedRecord(directory, this.#options)
     if (undecided !== undefined) return applianceMessages.onTrial({ version: undecided.version })
     const level = await cluster.commandLevel()
     if (level > commandLevel) return applianceMessages.dataTooNew({ version, level, supported: commandLevel })
-    if (settings.trialRemainingMs !== null) return applianceMessages.networkOnTrial()
-    const { network } = (await settings.view()).settings
-    if (commandLevel < rolesLevel && JSON.stringify(network) !== JSON.stringify(rollbackNetwork(network)))
-      return applianceMessages.settingsTooNew({ version })
-    if (commandLevel < signingKeyLevel && (await signingKey.isReplaced()))
-      return applianceMessages.keyTooNew({ version })
-    return reserveObstacle(directory, version)
+    return settings.trialRemainingMs === null ? undefined : applianceMessages.networkOnTrial()
   }
 }

@@ -1,5 +1,5 @@
 /**
- * Images of release b4c5c4df trusted the CAs in `signing.crt` for RAUC's default purpose, S/MIME, so their owners could
+ * Images of release 0.4.0 trusted the CAs in `signing.crt` for RAUC's default purpose, S/MIME, so their owners could
  * change keys without visiting a machine. That stays possible for exactly those certificates.
  */
 import { X509Certificate } from 'node:crypto'

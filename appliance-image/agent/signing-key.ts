@@ -43,11 +43,6 @@ export class SigningKey {
     }
   }
 
-  /** Whether the trusted key differs from that of the running image. */
-  async isReplaced(): Promise<boolean> {
-    return !hasFingerprint(this.#image, await this.fingerprint())
-  }
-
   /** Stores the trusted key, so that it still applies after a rollback. A key from a trusted CA needs no entry. */
   async keep(): Promise<void> {
     if (!isSignerOf(this.authorities, this.#image)) await this.trust(await this.fingerprint())

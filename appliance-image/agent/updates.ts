@@ -11,7 +11,7 @@ import { causeOf, coded, MessageError } from '../../messages/message.ts'
 import { applianceMessages } from '../../messages/en/appliance.ts'
 import { replaceFile } from '../../consensus/storage/durable-file.ts'
 import type { AgentStatus, BundleView, UpdateRecord } from '../../node/operations/updates/agent.ts'
-import { reserveObstacle } from './log-reserve.ts'
+import { oldestPeer } from '../../node/state/level.ts'
 import type { Run } from './program.ts'
 import { install, leave, type Slots, slots, stay } from './rauc.ts'
 import {
@@ -233,27 +233,16 @@ export class Updates {
         applianceMessages.otherRelease({ version: bundle.version, sha256: bundle.sha256.slice(0, 12) }),
       )
     const { version } = this.#options.release
-    if (!allowDowngrade && isDowngrade(bundle.version, version)) {
-      const refusal = new Refusal(
-        'downgrade',
-        applianceMessages.downgrade({ version: bundle.version, current: version }),
-      )
-      await this.#noteRefusal(refusal.message)
-      throw refusal
+    const isTooOld = isDowngrade(bundle.version, oldestPeer.product)
+    if (isDowngrade(bundle.version, version) && (isTooOld || !allowDowngrade)) {
+      const reason = isTooOld
+        ? applianceMessages.releaseTooOld({ version: bundle.version, oldest: oldestPeer.product })
+        : applianceMessages.downgrade({ version: bundle.version, current: version })
+      await this.#noteRefusal(reason.text)
+      throw new Refusal('downgrade', reason)
     }
-    const obstacle = reserveObstacle(this.#options.directory, bundle.version)
-    await this.#noteRefusal(obstacle?.text ?? '')
-    if (obstacle !== undefined) throw new Refusal('disk-full', obstacle)
+    await this.#noteRefusal('')
     return bundle
-  }
-
-  /** Rejects with a `Refusal` if the release that waits for a restart can no longer read the log. */
-  async checkRestart(): Promise<void> {
-    const { directory, bootId } = this.#options
-    const record = await readRecord(directory)
-    if (record?.state !== 'installed' || record.bootId !== bootId) return
-    const obstacle = reserveObstacle(directory, record.version)
-    if (obstacle !== undefined) throw new Refusal('disk-full', obstacle)
   }
 
   /** Starts the installation, whose progress is in `installation`. Rejects with a `Refusal` if it cannot start. */

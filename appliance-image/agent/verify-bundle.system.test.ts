@@ -62,7 +62,7 @@ withRauc(`a renewed certificate is accepted, and another key of the same CA is n
   t.regex(await verdict(readFileSync(at('mixed.raucb'))), /not signed with the key/)
 })
 
-withRauc(`a CA that b4c5c4df trusted can issue a new signer, until a key is chosen${needs}`, async (t) => {
+withRauc(`a CA that 0.4.0 trusted can issue a new signer, until a key is chosen${needs}`, async (t) => {
   const leaf = ['basicConstraints=CA:FALSE']
   const first = makeSigner(at('first'), leaf, issuer)
   const key = new SigningKey(folder, readFileSync(first.certificate, 'utf8'))

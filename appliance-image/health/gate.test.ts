@@ -197,23 +197,3 @@ test('the reason of a rollback has a code, and a code that an older release left
   t.like(await rolledBack(waiting.text), { reasonCoded: { code, params: { reason: waiting } } })
   t.like(await rolledBack('no quorum'), { reasonCoded: { code, params: { reason: 'no quorum' } } })
 })
-
-test('bug: a failed trial returns to the previous release only when that can read the log', async (t) => {
-  const machine = new PlayedMachine()
-  machine.record = { ...good, state: 'installed' }
-  let nowMs = 0
-  let waiting: object = {}
-  machine.overrides = {
-    obstacle: async () => 'the node does not respond',
-    returnObstacle: (version) => (nowMs < 200_000 ? applianceMessages.reserveInUse({ version }) : undefined),
-    clock: () => nowMs,
-    sleep: async (ms) => {
-      nowMs += ms
-      waiting = { ...machine.memory, ...machine.record }
-    },
-  }
-  t.is(await machine.start(), 'A')
-  t.is(nowMs, 200_000)
-  t.like(waiting, { ORDER: 'B A', B_TRY: '0', state: 'on-trial' })
-  t.regex(JSON.stringify(waiting), /does not respond.*0\.1\.0 cannot read/)
-})

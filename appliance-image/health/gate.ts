@@ -26,8 +26,6 @@ export interface GateOptions extends Running {
   readonly limitMs: number
   /** Why the machine is not healthy yet; empty if it is. */
   readonly obstacle: () => Promise<Message | string>
-  /** Why the machine cannot return to the release `version` now. */
-  readonly returnObstacle?: (version: string) => Message | undefined
   /** Stores the record. Resolves with an error text, or ''. */
   readonly write: (record: UpdateRecord) => Promise<string>
   /** Makes GRUB boot this slot; with `stay`, never the other one. Both resolve with an error text, or ''. */
@@ -167,15 +165,9 @@ async function trial(options: GateOptions, record: UpdateRecord): Promise<GateRe
   const startedMs = clock()
   let fitSinceMs: number | undefined
   let told: string | undefined
-  let hasResetTries = false
   log(`release ${record.version} is on trial: it has ${Math.round(limitMs / 60_000)} min to become healthy`)
   for (;;) {
-    const found = await options.obstacle()
-    const hasFailed = textOf(found) !== '' && clock() - startedMs > limitMs
-    const cause = hasFailed ? options.returnObstacle?.(record.from) : undefined
-    // This boot must not count as a try, or GRUB would return to the previous release by itself.
-    if (cause !== undefined && !hasResetTries) hasResetTries = (await options.markGood()) === ''
-    const obstacle = cause === undefined ? found : applianceMessages.returnPostponed({ reason: found, cause })
+    const obstacle = await options.obstacle()
     const reason = textOf(obstacle)
     if (reason !== told) {
       told = reason
@@ -189,7 +181,7 @@ async function trial(options: GateOptions, record: UpdateRecord): Promise<GateRe
       log(`release ${record.version} is good`)
       return 'good'
     }
-    if (hasFailed && cause === undefined) {
+    if (reason !== '' && clock() - startedMs > limitMs) {
       const why = applianceMessages.notHealthyInTime({ minutes: Math.round(limitMs / 60_000), reason: obstacle })
       warn(`release ${record.version} is given up: ${why.text}. The machine restarts with ${record.from}.`)
       const fault = await options.leave()

@@ -9,7 +9,6 @@ import { loadIdentity } from '../../consensus/identity/identity.ts'
 import { printWarning } from '../../node/observe/node-log/journal.ts'
 import { factsOf } from '../../node/operations/updates/facts.ts'
 import { askNodes } from '../../node/operations/updates/witness.ts'
-import { reserveObstacle } from '../agent/log-reserve.ts'
 import { run } from '../agent/program.ts'
 import { leave, markGood, slots, stay } from '../agent/rauc.ts'
 import { readBootId, readRelease, recordAtStart, type Running, writeRecord } from '../agent/record.ts'
@@ -59,7 +58,6 @@ await passGate({
   isDataLost: existsSync('/run/haechi/data-lost'),
   limitMs: Number(values.minutes) * 60_000,
   obstacle: () => standing().catch(causeOf),
-  returnObstacle: (version) => reserveObstacle(appliance, version),
   // A full disk must not affect whether the release stays.
   write: (next) =>
     writeRecord(appliance, next).then(

@@ -5,7 +5,7 @@ import { architecture } from '../build/architecture.ts'
 import { run } from '../build/programs.ts'
 import { epochOf } from '../build/release.ts'
 import { description, type PackageJob, packageVersion, summary } from './format.ts'
-import { activate, createUser, holdDowngrade, purge, reload, services, stop } from './scripts.ts'
+import { activate, createUser, purge, reload, services, stop } from './scripts.ts'
 import { put } from './tree.ts'
 
 const controlFile = (version: string, installedBytes: number): string => `Package: haechi
@@ -27,8 +27,7 @@ const scripts = {
 ${createUser}
 for unit in ${services}; do deb-systemd-helper enable "$unit" >/dev/null; done
 ${activate}`,
-  prerm: `${holdDowngrade}
-[ "$1" = remove ] || exit 0
+  prerm: `[ "$1" = remove ] || exit 0
 ${stop}`,
   postrm: `${reload}
 [ "$1" = purge ] || exit 0

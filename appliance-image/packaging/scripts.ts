@@ -1,5 +1,4 @@
 /** The shell commands that all formats run as root. A chroot or container may have no running systemd. Pure. */
-import { currentWhileFull, firstReleaseWithReserve } from '../../consensus/storage/reserve.ts'
 import { dataDirectory, retryService, settingsPath } from '../deb/contents.ts'
 
 export const services = 'haechi-join.service haechi.service'
@@ -30,20 +29,6 @@ if [ ! -e ${dataDirectory}/identity.json ]; then
   echo "Write ${settingsPath} (example: /usr/share/doc/haechi/haechi.yaml), then: systemctl start haechi-join"
 elif [ -d /run/systemd/system ] && ! systemctl --quiet is-active haechi.service; then
   echo "Haechi is installed and not running. To start it with the data in ${dataDirectory}: systemctl start haechi"
-fi`
-
-const reserveMarker = `${dataDirectory}/log/${currentWhileFull}`
-
-/**
- * The deb's prerm, before version `$2` replaces this one. It waits instead of failing: after a failure or an interrupt,
- * dpkg runs the older package's prerm, which succeeds, and continues.
- */
-export const holdDowngrade = `if [ "$1" = upgrade ] && [ -e ${reserveMarker} ] && dpkg --compare-versions "$2" lt ${firstReleaseWithReserve}~; then
-  trap '' HUP INT QUIT
-  echo "The downgrade is on hold: Haechi $2 cannot read what this machine stored while its disk was full." >&2
-  echo "Free some space in ${dataDirectory}, and start Haechi if it is stopped. The downgrade then continues." >&2
-  echo "To downgrade anyway, although $2 will treat the log as damaged: kill $$" >&2
-  while [ -e ${reserveMarker} ]; do sleep 2; done
 fi`
 
 /** Runs when the deb is purged, which may be long after its removal. */

@@ -210,31 +210,30 @@ test('the examples of docs/install/seed.md are valid', (t) => {
   for (const example of examples) t.deepEqual(problems(example), [])
 })
 
-test('after a rollback the stored addresses are valid, and no restricted ssh key has lost its options', async (t) => {
+test('settings are stored once, and the second copies that 0.7.0 stored take precedence', async (t) => {
   const directory = await mkdtemp(join(tmpdir(), 'haechi-settings-'))
   t.teardown(() => rm(directory, { recursive: true }))
   const file = join(directory, 'settings.json')
-  const other = `ssh-ed25519 ${'C'.repeat(68)}`
-  const network = { cards: [{ card: 1, addresses: ['192.0.2.7/32'], gateway: '10.0.0.1' }], search: ['example.com.'] }
-  for (const [keys, left] of [
-    [[`restrict ${key}`, key], []],
-    [[`from="10.0.0.1" ${key}`, other], [other]],
-  ]) {
-    const result = readSettings({ network, ssh: { enabled: true, keys } })
-    if (!result.ok) return t.fail()
-    await saveSettings(result.settings, file)
-    t.deepEqual(await loadSettings(file), result.settings)
-    // The fields that the first release knows.
-    const stored = JSON.parse(readFileSync(file, 'utf8'), (name, value: unknown) =>
-      name === 'onLinkRoutes' || name === 'sshWithOptions' ? undefined : value,
-    ) as Record<string, unknown>
-    t.deepEqual(stored['ssh'], { enabled: left!.length > 0, keys: left })
-    t.deepEqual(stored['network'], {
-      cards: [{ card: 1, dhcp: false, addresses: ['192.0.2.7/32'], routes: [] }],
-      dns: [],
-      search: ['example.com'],
-    })
-  }
+  const cards = [{ card: 1, addresses: ['192.0.2.7/32'], gateway: '10.0.0.1' }]
+  const result = readSettings({
+    network: { cards, search: ['example.com.'], allowedSources: { ssh: ['10.9.0.0/24'] } },
+    ssh: { enabled: true, keys: [`restrict ${key}`, key] },
+  })
+  if (!result.ok) return t.fail()
+  const { settings } = result
+  await saveSettings(settings, file)
+  t.deepEqual(JSON.parse(readFileSync(file, 'utf8')), settings)
+  t.deepEqual(await loadSettings(file), settings)
+  t.like(settings.network, {
+    cards: [{ gateway: undefined, onLinkRoutes: [{ via: '10.0.0.1' }] }],
+    search: ['example.com'],
+  })
+  const reduced = { ssh: { enabled: false, keys: [] }, network: { ...settings.network, allowedSources: undefined } }
+  await writeFile(
+    file,
+    JSON.stringify({ ...settings, ...reduced, sshWithOptions: settings.ssh, fullNetwork: settings.network }),
+  )
+  t.deepEqual(await loadSettings(file), settings)
 })
 
 test('an on-link route is checked like any other', (t) => {

@@ -23,10 +23,3 @@ export function readAuthorizedKey(line: string): AuthorizedKey | undefined {
   const match = keyLine.exec(line)
   return match === null ? undefined : { options: match[1] ?? '', key: match[2]! }
 }
-
-/** The lines whose key has no options, on that line or on any other. */
-export function unrestrictedKeys(lines: readonly string[]): string[] {
-  const keys = lines.map(readAuthorizedKey)
-  const restricted = new Set(keys.filter((read) => read?.options !== '').map((read) => read?.key))
-  return lines.filter((_, index) => !restricted.has(keys[index]?.key))
-}

@@ -4,9 +4,7 @@ import { basename, dirname } from 'node:path'
 import { replaceFile } from '../../consensus/storage/durable-file.ts'
 import { isUnknownField } from '../../node/config/schema/complete.ts'
 import { problemText, readSettings } from './read.ts'
-import { rollbackNetwork } from './rollback-network.ts'
 import type { Settings } from './schema.ts'
-import { unrestrictedKeys } from './ssh-keys.ts'
 
 export const settingsFile = '/data/appliance/settings.json'
 
@@ -44,27 +42,10 @@ export async function loadSettings(file = settingsFile): Promise<Settings | unde
   return result.settings
 }
 
+/** Up to 0.7.0, `ssh` and `network` held only what 0.1.0 could read, and these fields held the whole settings. */
 type StoredSettings = Settings & {
   readonly sshWithOptions?: Settings['ssh']
   readonly fullNetwork?: Settings['network']
-}
-
-/** An older release rejects a file with two gateways. It drops `fullNetwork` as unknown, and uses `network`. */
-function withRollbackNetwork(settings: Settings): StoredSettings {
-  const network = rollbackNetwork(settings.network)
-  const isSame = JSON.stringify(network) === JSON.stringify(settings.network)
-  return isSame ? settings : { ...settings, network, fullNetwork: settings.network }
-}
-
-/**
- * A release that knows no key options rejects a file that has them in `ssh.keys`, and would start without its
- * addresses after a rollback. It drops `sshWithOptions` as unknown, and finds only the unrestricted keys in `ssh`.
- */
-function storedForm(settings: Settings): StoredSettings {
-  const { ssh } = settings
-  const keys = unrestrictedKeys(ssh.keys)
-  if (keys.length === ssh.keys.length) return settings
-  return { ...settings, ssh: { enabled: ssh.enabled && keys.length > 0, keys }, sshWithOptions: ssh }
 }
 
 /** `pointer`: RFC 6901. */
@@ -81,10 +62,5 @@ function removeField(value: unknown, pointer: string): void {
 /** Durable when the promise resolves; only root can read it, since a secret for joining may be in it. */
 export async function saveSettings(settings: Settings, file = settingsFile): Promise<void> {
   await mkdir(dirname(file), { recursive: true, mode: 0o755 })
-  await replaceFile(
-    dirname(file),
-    basename(file),
-    `${JSON.stringify(storedForm(withRollbackNetwork(settings)), undefined, 2)}\n`,
-    0o600,
-  )
+  await replaceFile(dirname(file), basename(file), `${JSON.stringify(settings, undefined, 2)}\n`, 0o600)
 }

@@ -37,13 +37,13 @@ export type BundleName =
   | 'installer'
   | keyof typeof releasedCommits
 
-/** `next` comes after the release under test, `rebuild`, `later` and `broken` after that, and `older` before all. */
+/** `next` comes after the release under test, `rebuild`, `later` and `broken` after that, and `older` is the oldest downgrade. */
 export const releases = {
   next: '90.1.0',
   rebuild: '90.1.0+deb.202701150930',
   later: '90.1.1',
   broken: '90.2.0',
-  older: '0.0.1',
+  older: '0.7.0',
 } as const
 
 const folder = join(outputFolder, 'tests')

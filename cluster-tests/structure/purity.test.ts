@@ -58,7 +58,7 @@ const pure = [
   'node/traffic/proxy/shared/{address-set,token-bucket}.ts',
   'appliance-image/settings/{schema,rules,read,render,canonical,ssh-keys}.ts',
   'appliance-image/menu/{canvas,keys,form,facts,menu,home,screens}.ts',
-  'appliance-image/settings/{interfaces,link-rules,links,access,access-rules,nftables,routing,rollback-network}.ts',
+  'appliance-image/settings/{interfaces,link-rules,links,access,access-rules,nftables,routing}.ts',
   'appliance-image/menu/{addressing,links}.ts',
   'appliance-image/menu/words/*.ts',
   'cluster-tests/placement/{document,draw,imported,verdict}.ts',

@@ -19,7 +19,6 @@ import type { Operation } from './store.ts'
 export const reserveFile: string = 'reserve'
 /** CURRENT's name while the reserve holds writes. An older release would else open the log without them. */
 export const currentWhileFull: string = 'CURRENT.full'
-export const firstReleaseWithReserve: string = '0.6.0'
 
 const maxBytes: number = 8 * 1024 * 1024
 const stepBytes: number = 64 * 1024

@@ -58,20 +58,12 @@ export const applianceMessages = defineMessages('appliance', {
   slotDamaged: 'The release {{version}} in the other slot is damaged. Install its bundle as a downgrade instead.',
   slotNotOlder:
     'The other slot has {{version}}, which is not older than the running release. To run it, install its bundle.',
-  slotTooOld:
-    'It is not known whether {{version}} in the other slot can read the data and settings. Install its bundle as a downgrade instead.',
+  releaseTooOld:
+    'The release {{version}} is too old to return to. Rollbacks and downgrades reach back to {{oldest}}. To run it, install new machines and restore a backup that it made.',
   slotHasOther: 'The other slot has {{version}}, not {{wanted}}.',
   slotNotSelected: 'The other slot could not be selected: {{cause}}.',
-  reserveInUse:
-    'The release {{version}} cannot read what this machine stored while its disk was full. Free some space on the data partition, and let Haechi run until the alarm storage-failing ends.',
-  returnPostponed:
-    '{{reason}}. The rollback is postponed. {{cause}} If the trial then does not end, restart the machine.',
   dataTooNew:
     "The release {{version}} cannot read the cluster's data: it supports command level {{supported}}, and the cluster is at level {{level}}. Install a newer release, or restore a backup from before the upgrade onto a new cluster.",
-  settingsTooNew:
-    "The release {{version}} would ignore this machine's interface roles, allowed sources or additional gateways. Remove those settings first.",
-  keyTooNew:
-    "The release {{version}} would trust the signing key that was replaced on this machine. To accept that, first trust that key again at the machine's menu.",
   needsDataPartition: 'This needs the data partition, which cannot be read.',
   clusterUpdating: 'An update or rollback of the cluster is running. Wait for it to finish, or cancel it.',
 

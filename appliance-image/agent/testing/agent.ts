@@ -31,7 +31,6 @@ import { createAgentServer } from '../server.ts'
 import { MachineSettings } from '../settings.ts'
 import { SigningKey } from '../signing-key.ts'
 import { Updates } from '../updates.ts'
-import { isDowngrade } from '../version.ts'
 
 /** A bundle that the fake `rauc` accepts. */
 export const releaseOf = (version: string): Buffer => Buffer.from(`release ${version}\n${'x'.repeat(100_000)}`)
@@ -99,10 +98,9 @@ export class TestAgent {
     const version = this.slots[slot]
     const path = join(this.data, `slot-${version}`)
     if (version === '' || existsSync(path) || !existsSync(this.data)) return path
-    const page = lastPage('0'.repeat(64), version)
     writeFileSync(path, '')
     truncateSync(path, slotBytes - blockBytes)
-    appendFileSync(path, isDowngrade(version, '0.5.0') ? page.replace(/command-level=.*\n/, '') : page)
+    appendFileSync(path, lastPage('0'.repeat(64), version))
     return path
   }
 

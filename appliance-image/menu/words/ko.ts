@@ -12,16 +12,11 @@ const rollbackObstacles: Readonly<Record<string, string>> = {
   'appliance.slotEmpty': '다른 슬롯이 비어 있습니다.',
   'appliance.slotUnusable': '다른 슬롯이 일부만 기록되었거나, 그 릴리스가 취소되었거나 헬스 체크에 실패했습니다.',
   'appliance.slotNotOlder': '다른 슬롯의 릴리스가 이전 버전이 아닙니다.',
-  'appliance.slotTooOld': '이전 릴리스가 데이터를 읽을 수 있는지 알 수 없습니다. 번들로 다운그레이드하십시오.',
+  'appliance.releaseTooOld': '이전 릴리스가 너무 오래되어 되돌릴 수 없습니다.',
   'appliance.needsDataPartition': '데이터 파티션을 읽을 수 없습니다.',
   'appliance.onTrial': '현재 릴리스의 헬스 체크가 끝날 때까지 기다리십시오.',
   'appliance.dataTooNew': '업그레이드가 완료되어 이전 릴리스는 클러스터의 데이터를 읽을 수 없습니다.',
-  'appliance.reserveInUse':
-    '이전 릴리스는 디스크가 가득 찬 동안 저장한 데이터를 읽을 수 없습니다. 먼저 공간을 확보하십시오.',
   'appliance.networkOnTrial': '시험 중인 네트워크 설정을 먼저 유지하거나 되돌리십시오.',
-  'appliance.settingsTooNew':
-    '이전 릴리스가 무시하는 인터페이스 역할, 허용 출발지, 추가 게이트웨이를 먼저 제거하십시오.',
-  'appliance.keyTooNew': '이전 릴리스는 교체하기 전의 서명 키를 신뢰합니다. 먼저 그 키를 다시 신뢰하십시오.',
 }
 
 export const ko: Words = {

@@ -109,7 +109,7 @@ class Cluster {
     )
   }
 
-  content = releaseOf('0.2.0')
+  content = releaseOf('1.2.0')
   async #bundle(): Promise<Readable> {
     return Readable.from([this.content])
   }
@@ -151,7 +151,7 @@ class Cluster {
       bytes: this.content.length,
       allowDowngrade: false,
       allowInterruption,
-      machines: ids.map((id) => ({ id, role: roles[id], version: '0.1.0' })),
+      machines: ids.map((id) => ({ id, role: roles[id], version: '1.1.0' })),
     })
   }
 
@@ -196,7 +196,7 @@ test('the witness is updated first, then the standby, and the holder last after 
   t.is(cluster.state.update?.state, 'done')
   t.deepEqual(
     ids.map((id) => cluster.agents[id].version),
-    ['0.2.0', '0.2.0', '0.2.0'],
+    ['1.2.0', '1.2.0', '1.2.0'],
   )
 })
 
@@ -225,13 +225,13 @@ test("the leader's process restarts again and again in the middle, and the updat
   t.is(cluster.state.update?.state, 'done')
   t.deepEqual(
     ids.map((id) => cluster.agents[id].version),
-    ['0.2.0', '0.2.0', '0.2.0'],
+    ['1.2.0', '1.2.0', '1.2.0'],
   )
 })
 
 test('a machine that rolls back stops the update, and the others keep the old release', async (t) => {
   const cluster = await Cluster.begin(t)
-  cluster.agents.n2.unfit = '0.2.0'
+  cluster.agents.n2.unfit = '1.2.0'
   cluster.update()
   await cluster.roll(t)
   t.like(cluster.state.update, {
@@ -240,17 +240,17 @@ test('a machine that rolls back stops the update, and the others keep the old re
   })
   t.deepEqual(
     ids.map((id) => cluster.agents[id].version),
-    ['0.1.0', '0.1.0', '0.2.0'],
+    ['1.1.0', '1.1.0', '1.2.0'],
   )
   t.is(cluster.leader, 'n1', 'clients have noticed nothing')
 })
 
 test('a machine that refuses the release stops the update before any installation', async (t) => {
   const cluster = await Cluster.begin(t)
-  cluster.content = releaseOf('0.0.9')
+  cluster.content = releaseOf('1.0.9')
   cluster.update()
   await cluster.roll(t)
-  t.regex(cluster.state.update!.reason, /0\.0\.9 is older than 0\.1\.0/)
+  t.regex(cluster.state.update!.reason, /1\.0\.9 is older than 1\.1\.0/)
   t.false(cluster.story.some((line) => line.endsWith('leaving')))
 })
 
@@ -288,7 +288,7 @@ test('if no node takes over, the update fails, or continues after a delay if an 
       if (cluster.state.update?.machines.find(({ id }) => id === 'n1')?.text !== '') cluster.laterMs += 30_000
     })
     t.is(cluster.state.update?.state, state)
-    t.is(cluster.agents.n1.version, allowInterruption ? '0.2.0' : '0.1.0')
+    t.is(cluster.agents.n1.version, allowInterruption ? '1.2.0' : '1.1.0')
   }
 })
 
@@ -327,7 +327,7 @@ test('bug: a power cut right after the installation does not install the release
   cluster.update()
   await cluster.roll(t)
   t.is(cluster.state.update?.state, 'done')
-  t.deepEqual(n2.slots, { A: '0.1.0', B: '0.2.0' })
+  t.deepEqual(n2.slots, { A: '1.1.0', B: '1.2.0' })
 })
 
 test('bug: a machine does not restart if the previous one failed during its installation', async (t) => {
@@ -339,7 +339,7 @@ test('bug: a machine does not restart if the previous one failed during its inst
     if (n1.text !== '') cluster.laterMs += 120_000
   })
   t.like(cluster.state.update, { state: 'stopped', reason: 'n1 could not take the release: n2 cannot be reached' })
-  t.is(cluster.agents.n1.version, '0.1.0')
+  t.is(cluster.agents.n1.version, '1.1.0')
   t.true(
     cluster.agents.n1.ran.includes('/usr/bin/rauc status mark-active booted'),
     'nor does it begin with the next power cut',
@@ -349,7 +349,7 @@ test('bug: a machine does not restart if the previous one failed during its inst
 test('bug: uploading another release to a machine does not end the running update', async (t) => {
   const cluster = await Cluster.begin(t)
   cluster.update()
-  const other = releaseOf('0.3.0')
+  const other = releaseOf('1.3.0')
   let isSent = false
   await cluster.roll(t, () => {
     if (isSent || cluster.state.update!.machines.find(({ id }) => id === 'n2')!.step !== 'ready') return
@@ -362,21 +362,21 @@ test('bug: uploading another release to a machine does not end the running updat
     )
   })
   t.is(cluster.state.update?.state, 'done', cluster.state.update?.reason)
-  t.is(cluster.agents.n2.version, '0.2.0')
+  t.is(cluster.agents.n2.version, '1.2.0')
 })
 
 test('a rollback restarts no machine if one refuses, and otherwise takes the turns of an update', async (t) => {
-  const cluster = await Cluster.begin(t, '0.5.0')
+  const cluster = await Cluster.begin(t, '1.5.0')
   cluster.agents.n2.isSlotDamaged = true
-  cluster.rollBack('0.4.0')
+  cluster.rollBack('1.4.0')
   await cluster.roll(t)
   t.regex(cluster.state.update!.reason, /^n2 .* in the other slot is damaged/)
   cluster.agents.n2.isSlotDamaged = false
-  cluster.rollBack('0.4.0')
+  cluster.rollBack('1.4.0')
   await cluster.roll(t)
   t.is(
     turns(cluster.story).join(', '),
     'n2 failed, w leaving, w done, n2 leaving, n2 done, n1 leaving, n1 hands over, n1 done',
   )
-  for (const id of ids) t.like(cluster.agents[id], { version: '0.4.0', bootId: 'boot-2' })
+  for (const id of ids) t.like(cluster.agents[id], { version: '1.4.0', bootId: 'boot-2' })
 })

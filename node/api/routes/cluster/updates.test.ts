@@ -92,26 +92,26 @@ test('an update is uploaded, started once and cancelled, and refusals give their
 
 test('a rollback is checked and audited, and the upgrade cannot be finished while it runs', async (t) => {
   const { api, node } = t.context
-  const agent = new TestAgent('0.5.0')
-  agent.slots.B = '0.4.0'
+  const agent = new TestAgent('1.5.0')
+  agent.slots.B = '1.4.0'
   await agent.start()
   t.teardown(() => agent.remove())
   process.env['HAECHI_AGENT'] = agent.socket
   const token = await t.context.token('administrator')
   const begin = (more = {}) => call(api, 'POST', '/updates/rollback', { token, body: { without: ['n2'], ...more } })
   const refusal = async (more = {}) => problemOf(t, await begin(more), 409, 'update-refused').detail
-  node.appliance = { ...machine, version: '0.5.0', otherVersion: '0.4.0', otherLevel: 10 }
-  node.witnesses.heard('w', { ...machine, version: '0.5.0' }, performance.now())
-  t.regex(await refusal(), /slot of w has no usable 0\.4\.0/)
+  node.appliance = { ...machine, version: '1.5.0', otherVersion: '1.4.0', otherLevel: 10 }
+  node.witnesses.heard('w', { ...machine, version: '1.5.0' }, performance.now())
+  t.regex(await refusal(), /slot of w has no usable 1\.4\.0/)
   node.witnesses.heard('w', node.appliance, performance.now())
-  t.regex(await refusal({ version: '0.3.0' }), /has 0\.4\.0, not 0\.3\.0/)
+  t.regex(await refusal({ version: '1.3.0' }), /has 1\.4\.0, not 1\.3\.0/)
   t.regex(await refusal(), /allow the interruption explicitly/)
-  t.like((await begin({ allowInterruption: true })).body, { job: { version: '0.4.0', rollback: true } })
-  t.like(node.state().audit(undefined, 1), [{ action: 'update.rollback', detail: '0.4.0' }])
-  const versions = { protocol: { min: 1, max: 1 }, commandLevel: 11, product: '0.5.0' }
+  t.like((await begin({ allowInterruption: true })).body, { job: { version: '1.4.0', rollback: true } })
+  t.like(node.state().audit(undefined, 1), [{ action: 'update.rollback', detail: '1.4.0' }])
+  const versions = { protocol: { min: 1, max: 1 }, commandLevel: 11, product: '1.5.0' }
   node.versions = { n1: versions, n2: versions, w: versions }
   const finish = problemOf(t, await call(api, 'POST', '/upgrade/finish', { token }), 409, 'upgrade-refused')
-  t.regex(finish.detail, /rollback or downgrade to 0\.4\.0 is running/)
+  t.regex(finish.detail, /rollback or downgrade to 1\.4\.0 is running/)
 })
 
 test('the machines of an update show the connections that they have kept since a pause', async (t) => {

@@ -53,20 +53,12 @@ export const appliance: Translation<typeof applianceMessages> = {
   slotDamaged: '다른 슬롯의 릴리스 {{version}}이(가) 손상되었습니다. 해당 번들을 다운그레이드로 설치하십시오.',
   slotNotOlder:
     '다른 슬롯의 {{version}}은(는) 실행 중인 릴리스보다 이전 버전이 아닙니다. 실행하려면 해당 번들을 설치하십시오.',
-  slotTooOld:
-    '다른 슬롯의 {{version}}이(가) 데이터와 설정을 읽을 수 있는지 알 수 없습니다. 해당 번들을 다운그레이드로 설치하십시오.',
+  releaseTooOld:
+    '릴리스 {{version}}은(는) 너무 오래되어 되돌릴 수 없습니다. 롤백과 다운그레이드는 {{oldest}}까지만 가능합니다. 이 릴리스를 실행하려면 장비를 새로 설치하고 해당 릴리스의 백업을 복원하십시오.',
   slotHasOther: '다른 슬롯의 릴리스는 {{wanted}}이(가) 아니라 {{version}}입니다.',
   slotNotSelected: '다른 슬롯을 선택하지 못했습니다: {{cause}}',
-  reserveInUse:
-    '릴리스 {{version}}은(는) 디스크가 가득 찬 동안 이 장비가 저장한 데이터를 읽을 수 없습니다. 데이터 파티션의 공간을 확보하고 storage-failing 알람이 해제될 때까지 Haechi를 실행해 두십시오.',
-  returnPostponed:
-    '{{reason}}. 롤백을 보류합니다. {{cause}} 그 뒤에도 헬스 체크가 끝나지 않으면 장비를 재시작하십시오.',
   dataTooNew:
     '릴리스 {{version}}은(는) 클러스터의 데이터를 읽을 수 없습니다. 명령 레벨 {{supported}}까지 지원하지만 클러스터는 레벨 {{level}}입니다. 더 새로운 릴리스를 설치하거나 업그레이드 전의 백업을 새 클러스터에 복원하십시오.',
-  settingsTooNew:
-    '릴리스 {{version}}은(는) 이 장비의 인터페이스 역할, 허용 출발지, 추가 게이트웨이를 무시합니다. 해당 설정을 먼저 제거하십시오.',
-  keyTooNew:
-    '릴리스 {{version}}은(는) 이 장비에서 교체한 이전 서명 키를 신뢰합니다. 그래도 롤백하려면 먼저 장비의 메뉴에서 이전 키를 다시 신뢰하십시오.',
   needsDataPartition: '데이터 파티션을 읽을 수 없어 실행할 수 없습니다.',
   clusterUpdating: '클러스터의 업데이트 또는 롤백이 진행 중입니다. 끝날 때까지 기다리거나 취소하십시오.',
 
