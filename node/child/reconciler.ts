@@ -8,16 +8,14 @@ import type { ConfigurationDocument } from '../config/schema/document.ts'
 import type { Expansion } from '../traffic/discovery/expand.ts'
 import { forProxy } from '../traffic/forward/shared/listeners.ts'
 import { effectiveDocument } from '../config/schema/effective.ts'
-import type { ApplyReport, PersistenceState } from '../traffic/proxy/control/proxy.ts'
+import type { ApplyReport } from '../traffic/proxy/control/proxy.ts'
 import { isLoopback } from '../config/values/address.ts'
 import type { ClusterPlane } from './cluster-plane.ts'
 import type { FailoverSettings } from './failover-settings.ts'
 import type { Parts } from './parts.ts'
 import type { Readiness } from './readiness.ts'
-import { noNames } from '../config/change/persistence-names.ts'
+import type { PersistenceNames } from '../config/change/persistence-names.ts'
 import { persistenceNamesOf } from '../state/persistence-names.ts'
-import { persistenceNamesLevel } from '../state/records.ts'
-import type { ClusterState } from '../state/machine/state.ts'
 import { runningDocument } from '../state/passive.ts'
 
 interface Options extends Pick<Parts, 'log' | 'heart' | 'replica'> {
@@ -34,12 +32,6 @@ interface Options extends Pick<Parts, 'log' | 'heart' | 'replica'> {
 /** A status report lists all members. With more than these, a change by discovery waits for the next regular report. */
 const promptReportMembers = 256
 
-function persistenceStateOf(state: ClusterState): PersistenceState {
-  if (state.level >= persistenceNamesLevel) return { names: persistenceNamesOf(state), hasPlainPrefixes: false }
-  const hasPlainPrefixes = state.document.pools.some(({ persistence }) => persistence?.type === 'prefix-cookie')
-  return { names: noNames, hasPlainPrefixes }
-}
-
 export class Reconciler {
   /** The revision that the proxy serves; 0 before the first. */
   appliedRevision = 0
@@ -53,7 +45,7 @@ export class Reconciler {
   /** The running document that was queued last. */
   #queued: ConfigurationDocument | undefined
   /** What was queued with it. */
-  #persistence: PersistenceState | undefined
+  #names: PersistenceNames | undefined
   #loggedFailures = new Set<string>()
   /** VIP addresses that the heart holds in bind mode. */
   #boundVips: readonly string[] = []
@@ -78,12 +70,12 @@ export class Reconciler {
     const { replica, settings, log } = this.#options
     const { loadedRevision: revision } = replica.state
     const document = (this.#queued = runningDocument(replica.state))
-    const persistence = (this.#persistence = persistenceStateOf(replica.state))
+    const names = (this.#names = persistenceNamesOf(replica.state))
     if (replica.state.loadFailure !== undefined) log('error', replica.state.loadFailure.text)
     this.watchNames()
     settings.sendDynamicQuorum(replica.state)
     this.#enqueue(
-      () => this.#apply(revision, effectiveDocument(document), persistence),
+      () => this.#apply(revision, effectiveDocument(document), names),
       (error) => {
         // A committed revision stays committed: the previous one keeps serving, and the node reports the failure.
         this.#failure = nodeMessages.revisionNotApplied({ revision, reason: causeOf(error) })
@@ -94,21 +86,14 @@ export class Reconciler {
     this.reportServed()
   }
 
-  /** Applies the revision again if one of its downloaded access lists has changed, or what its persistence depends on. */
+  /** Applies the revision again if one of its downloaded access lists has changed, or its persistence names. */
   stateChanged(): void {
     const { state } = this.#options.replica
     const hasLists = state.document.listSources !== undefined && this.#queued !== undefined
-    if ((hasLists && this.#queued !== runningDocument(state)) || this.#isPersistenceOutdated(state)) this.reconcile()
+    // A restore can bring names without a revision.
+    const hasNewNames = this.#names !== undefined && this.#names !== persistenceNamesOf(state)
+    if ((hasLists && this.#queued !== runningDocument(state)) || hasNewNames) this.reconcile()
     else this.reportServed()
-  }
-
-  /** A restore can bring names without a revision, and the end of an upgrade allows another form of prefixes. */
-  #isPersistenceOutdated(state: ClusterState): boolean {
-    const queued = this.#persistence
-    if (queued === undefined) return false
-    return (
-      state.level >= persistenceNamesLevel && (queued.hasPlainPrefixes || queued.names !== persistenceNamesOf(state))
-    )
   }
 
   /** Tells the heart when the data plane serves the state as it is now. */
@@ -163,7 +148,7 @@ export class Reconciler {
       .then(onSettled)
   }
 
-  async #apply(revision: number, document: ConfigurationDocument, persistence: PersistenceState): Promise<void> {
+  async #apply(revision: number, document: ConfigurationDocument, names: PersistenceNames): Promise<void> {
     const { heart, replica, plane, settings, readiness } = this.#options
     await this.#options.beforeListening?.(document)
     if (revision !== replica.state.loadedRevision) return // A newer one is queued behind.
@@ -176,7 +161,7 @@ export class Reconciler {
     const hasBoundVips = document.vips.some((vip) => isLoopback(vip.address))
     // Until it is told otherwise the proxy listens on every VIP, and no fence guards those in bind mode.
     if (hasBoundVips) await plane.proxy.setHeld(this.#heldAddresses(this.#served ?? document))
-    const report = await plane.proxy.apply(revision, forProxy(expanded), persistence)
+    const report = await plane.proxy.apply(revision, forProxy(expanded), names)
     this.#served = document
     plane.carriedHealth.follow(expanded)
     await plane.forwarding.apply(document)

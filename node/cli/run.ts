@@ -249,7 +249,7 @@ export async function runStandalone(options: RunOptions): Promise<void> {
   }
   const applyExpanded = async (document: ConfigurationDocument): Promise<Applied> => {
     const proxied = forProxy(document)
-    const report = await proxy.apply(++revision, proxied, { names, hasPlainPrefixes: false })
+    const report = await proxy.apply(++revision, proxied, names)
     await services.wait('listen', document)
     const served = [...proxied.listeners, ...document.listeners.filter(({ protocol }) => protocol === 'dns')]
     const closed = services

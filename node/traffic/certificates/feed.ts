@@ -26,7 +26,6 @@ import { ticketKeyBytes, ticketKeysDue } from './ticket-keys.ts'
 
 /** The part of the replicated state that the feed reads. */
 export interface CertificateState {
-  readonly level: number
   readonly certificates: readonly StoredCertificate[]
   readonly ticketKeys: StoredTicketKeys | undefined
   readonly document: ConfigurationDocument
@@ -154,7 +153,7 @@ export class CertificateFeed {
       this.#described = state.certificates
     if (this.#described === state.certificates) this.#updateServed(state)
     this.#isLeader = leader
-    if (!leader || state.level < certificateLevel || this.#fed === undefined) return
+    if (!leader || this.#fed === undefined) return
     void this.#rotate(state)
     if (state.isPassive !== true && this.#nowMs() - this.#asked >= ocspEveryMs) this.#askForOcsp(state)
   }

@@ -129,7 +129,7 @@ export class MoveSequence {
   async #apply(document: ConfigurationDocument): Promise<void> {
     this.#names = followRenames(this.#documents.at(-1) ?? document, document, this.#names)
     this.#documents.push(document)
-    await this.#setting.proxy.proxy.apply(++revision, document, { names: this.#names, hasPlainPrefixes: false })
+    await this.#setting.proxy.proxy.apply(++revision, document, this.#names)
   }
 
   /** @returns whether the change was applied */

@@ -33,13 +33,14 @@ import { Http3Statuses } from './http3-status.ts'
 import { DescriptorAlarm, descriptorLimits, noneLeft, softLimit } from '../shared/descriptors.ts'
 import { DynamicWeights } from './dynamic-weights.ts'
 import { releaseDeparted } from './departed-slots.ts'
-import { noRenames, Renames, withPersistenceNames } from './renames.ts'
+import { noNames, type PersistenceNames } from '../../../config/change/persistence-names.ts'
+import { Renames, withPersistenceNames } from './renames.ts'
 import { differInMembersOnly } from './member-diff.ts'
 import { lookEveryMs, MemberWatch } from './member-watch.ts'
 import type { SessionKeeper } from '../../../state/sessions/keeper.ts'
 import { WorkerRequestFeed } from './request-feed.ts'
 import { KeptSessions } from './session-table.ts'
-import type { ApplyReport, PersistenceState, Proxy, ProxyOptions } from './proxy.ts'
+import type { ApplyReport, Proxy, ProxyOptions } from './proxy.ts'
 import { TransparentListeners } from './transparent-listeners.ts'
 import { keepWarm, warmUpTable } from './warm-up-table.ts'
 import { WorkerTransports } from './worker-transports.ts'
@@ -140,7 +141,7 @@ class Manager implements Proxy {
   /** The document that `#table` was compiled from. */
   #document: ConfigurationDocument | undefined
   /** What came with the last revision. */
-  #persistence: PersistenceState = noRenames
+  #persistenceNames: PersistenceNames = noNames
   #held: readonly string[] | undefined
   /** Until ticket keys are supplied, only this process can resume its TLS sessions. */
   readonly #tls = new SharedMaterial(randomBytes(48))
@@ -434,17 +435,13 @@ class Manager implements Proxy {
     return { revision, failures: this.#failures }
   }
 
-  apply(
-    revision: number,
-    document: ConfigurationDocument,
-    persistence: PersistenceState = noRenames,
-  ): Promise<ApplyReport> {
+  apply(revision: number, document: ConfigurationDocument, names: PersistenceNames = noNames): Promise<ApplyReport> {
     const mine = ++this.#newest
     const work = this.#working.then(async () => {
       // A newer call is queued, and its result covers this one.
       if (mine !== this.#newest) return { revision: this.#table.revision, failures: this.#failures }
       await this.#options.beforeDocument?.(document)
-      this.#persistence = persistence
+      this.#persistenceNames = names
       const { replaced } = await inSlices(this.#compile(revision, document, false))
       return this.#applyTableOnAll().finally(() => inSlices(this.#setStates(replaced)))
     })
@@ -454,7 +451,7 @@ class Manager implements Proxy {
 
   /** Makes the document's table the active one, in the last step. `isEdit`: only members have changed. */
   *#compile(revision: number, document: ConfigurationDocument, isEdit: boolean): Steps<Compilation> {
-    const opened = withPersistenceNames(this.#options.openSecrets?.(document) ?? document, this.#persistence)
+    const opened = withPersistenceNames(this.#options.openSecrets?.(document) ?? document, this.#persistenceNames)
     for (const map of document.maps ?? []) yield* compileMap(map)
     if (!isEdit && this.#options.prepareDocument !== undefined) yield* this.#options.prepareDocument(document)
     if (!isEdit) this.#renames.moveSlots(this.#table.pools, opened.pools)

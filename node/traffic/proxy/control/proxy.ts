@@ -84,7 +84,7 @@ export interface Proxy {
   start(): Promise<void>
   /** Builds the RouteTable, swaps it on every worker, binds and closes listeners. Never cuts a connection of a listener
    *  that stays. Resolves when every worker has applied it. Calls are serialised; only the newest waiting one runs. */
-  apply(revision: number, document: ConfigurationDocument, persistence?: PersistenceState): Promise<ApplyReport>
+  apply(revision: number, document: ConfigurationDocument, names?: PersistenceNames): Promise<ApplyReport>
   /** Applies another expansion of the last document, under the same revision. Workers get only the changed members. */
   applyMembers(document: ConfigurationDocument): Promise<unknown>
   /**
@@ -167,11 +167,4 @@ export interface Proxy {
   closeHttp3(address: string): Promise<void>
   /** Stops accepting, lets exchanges finish until the deadline, then ends the workers. */
   stop(drainMs: number): Promise<void>
-}
-
-/** What persistence needs besides the document. */
-export interface PersistenceState {
-  readonly names: PersistenceNames
-  /** See `PersistencePlan`. */
-  readonly hasPlainPrefixes: boolean
 }

@@ -5,7 +5,7 @@
 import type { ConfigurationDocument, ExpandedMember } from '../../../config/schema/document.ts'
 import { hasAffinity } from '../../../config/schema/sticky.ts'
 import type { MemberHealth } from '../../../observe/counters.ts'
-import { memberNameIn, noNames } from '../../../config/change/persistence-names.ts'
+import { memberNameIn, type PersistenceNames } from '../../../config/change/persistence-names.ts'
 import { persistenceNameOf, type Named } from '../../../state/sessions/keys.ts'
 import type { RunningPool } from '../route/persistence-plan.ts'
 import type { MemberPlan, PoolPlan } from '../route/table.ts'
@@ -13,26 +13,19 @@ import type { Shared } from '../shared/memory.ts'
 import type { NamedSlots, SlotMove } from '../shared/slots.ts'
 import { entryLifetimeMs } from './departed-slots.ts'
 import type { MemberWatch } from './member-watch.ts'
-import type { PersistenceState } from './proxy.ts'
-
-export const noRenames: PersistenceState = { names: noNames, hasPlainPrefixes: false }
 
 /** The document for the compiler. Pools and members that need nothing added stay the same objects. */
-export function withPersistenceNames(
-  document: ConfigurationDocument,
-  { names, hasPlainPrefixes }: PersistenceState,
-): ConfigurationDocument {
-  if (names.size === 0 && !hasPlainPrefixes) return document
+export function withPersistenceNames(document: ConfigurationDocument, names: PersistenceNames): ConfigurationDocument {
+  if (names.size === 0) return document
   const renamed = new Set([...names.keys()].map((key) => key.split('/', 1)[0]!))
   const pools = document.pools.map((pool): RunningPool => {
-    const isPlain = hasPlainPrefixes && pool.persistence?.type === 'prefix-cookie'
-    if (!isPlain && !renamed.has(pool.name)) return pool
+    if (!renamed.has(pool.name)) return pool
     const members = pool.members.map((member): ExpandedMember => {
       const persistenceName = memberNameIn(names, pool.name, member.name)
       return persistenceName === member.name ? member : { ...member, persistenceName }
     })
     const persistenceName = names.get(pool.name)
-    return { ...pool, members, hasPlainPrefixes: isPlain, ...(persistenceName !== undefined && { persistenceName }) }
+    return { ...pool, members, ...(persistenceName !== undefined && { persistenceName }) }
   })
   return { ...document, pools }
 }

@@ -73,8 +73,7 @@ export class PrefixCookie implements PoolPersistence {
         other.persistence.cookieName === persistence!.cookieName &&
         other.members.some((member) => own.has(prefixOf(member))),
     )
-    if (this.#collides && persistence!.hasPlainPrefixes !== true)
-      this.#prefixes = this.#prefixes.map((prefix) => ascii(`${name}:${prefix.toString('latin1')}`))
+    if (this.#collides) this.#prefixes = this.#prefixes.map((prefix) => ascii(`${name}:${prefix.toString('latin1')}`))
   }
 
   read(stick: Stick, head: Head, buffer: Buffer): void {

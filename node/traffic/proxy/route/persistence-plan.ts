@@ -26,12 +26,10 @@ export interface PersistencePlan {
   readonly groupNumbers?: { readonly slot: number; readonly servers: readonly number[] } | undefined
   /** A hash of the key places new clients, so that the nodes of an active-active VIP agree. */
   readonly isHashed?: boolean
-  /** A prefix never names its pool, because the cluster may have nodes that cannot read that form. */
-  readonly hasPlainPrefixes?: boolean
 }
 
 /** A pool with what `../control/renames.ts` adds. */
-export type RunningPool = Pool & { readonly persistenceName?: string; readonly hasPlainPrefixes?: boolean }
+export type RunningPool = Pool & { readonly persistenceName?: string }
 
 const sameSites = { lax: '; SameSite=Lax', strict: '; SameSite=Strict', none: '; SameSite=None', unset: '' } as const
 
@@ -58,6 +56,5 @@ export function persistencePlan(pool: RunningPool): PersistencePlan | undefined 
     secure: cookie.secure,
     removed: type === 'cookie' && !cookie.toMember,
     group: persistence.group === undefined ? undefined : `@${persistence.group}`,
-    ...(pool.hasPlainPrefixes === true && { hasPlainPrefixes: true }),
   }
 }

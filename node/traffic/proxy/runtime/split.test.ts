@@ -133,16 +133,6 @@ test('split: source places new visitors by their address, and a change of weight
   t.deepEqual(await serversOf(visitors), first)
 })
 
-test('during an upgrade, prefixes have the form that older nodes read, and split: source tells their pools apart', async (t) => {
-  const { route } = setup(httpPersistence['prefix-cookie']!)
-  site.hasPlainPrefixes = true
-  await route({ pools: shares(1, 1), split: 'source' })
-  const visitors = site.visitors(16)
-  const first = await serversOf(visitors)
-  for (const { cookies } of visitors) t.regex(cookies.get('sid')!, /^m[12]~/)
-  t.deepEqual(await serversOf(visitors), first)
-})
-
 /** Only a controller's listeners can split UDP and TLS passthrough. */
 const managedBy = 'kubernetes/main/gateway/default/web'
 

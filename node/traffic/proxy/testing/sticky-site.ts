@@ -30,7 +30,6 @@ function startServer(number: number): Promise<Backend> {
 export class StickySite {
   readonly proxy: TestProxy
   readonly replicated: readonly SessionUpdate[]
-  hasPlainPrefixes: boolean = false
   readonly #servers: readonly Backend[]
   #document: ConfigurationDocument | undefined
   #names: PersistenceNames = noNames
@@ -54,7 +53,6 @@ export class StickySite {
   async reset(): Promise<void> {
     const { proxy } = this.proxy
     for (const { pool, member } of proxy.members()) proxy.setMemberHealth(pool, member, 'checking')
-    this.hasPlainPrefixes = false
     await this.apply([], { routes: [{ name: 'none', respond: { status: 404 } }] })
   }
 
@@ -81,8 +79,7 @@ export class StickySite {
     const { document } = checked
     this.#names = followRenames(this.#document ?? document, document, this.#names)
     this.#document = document
-    const persistence = { names: this.#names, hasPlainPrefixes: this.hasPlainPrefixes }
-    await this.proxy.proxy.apply(++this.#revision, document, persistence)
+    await this.proxy.proxy.apply(++this.#revision, document, this.#names)
   }
 
   visitors(count: number): Visitor[] {
