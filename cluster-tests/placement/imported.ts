@@ -6,9 +6,6 @@ import { servicePrefixLength } from '../lab/datacenter-hosts.ts'
 import { ports } from '../lab/plan.ts'
 import { hasOnlyVipInSubnet, listenersOf, pools, scopesOf, type Layout } from './draw.ts'
 
-/** That of a74f7e2a, so that a baseline gets the same document. */
-const level = 8
-
 function haproxyFile(layout: Layout): string {
   const listeners = listenersOf(layout).filter(({ pool }) => pool !== 'nat')
   const frontends = listeners.map(
@@ -50,7 +47,7 @@ function keepalivedFile(layout: Layout): string {
 /** Its VIPs are active-passive, and it has no `forward: nat` listener. @throws Error if the import fails */
 export function importedDocument(layout: Layout): ConfigurationDocument {
   const keepalived = { name: 'keepalived.conf', text: keepalivedFile(layout), files: noFiles }
-  const result = convert(haproxyFile(layout), 'haproxy', noFiles, { level, keepalived })
+  const result = convert(haproxyFile(layout), 'haproxy', noFiles, { keepalived })
   if (typeof result === 'string') throw new Error(result)
   if (result.problems.length > 0) throw new Error(JSON.stringify(result.problems))
   return result.document as ConfigurationDocument

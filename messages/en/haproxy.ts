@@ -44,8 +44,6 @@ export const haproxyMessages = defineMessages('haproxy', {
   passthroughOnlyTls: 'a tls-passthrough listener serves only clients that begin with a TLS handshake',
   requestIdFormat: 'a request id is 32 hexadecimal digits',
   seeAccessLog: '`accessLog` of a listener configures its logging',
-  accessLogJson:
-    'the access log has JSON lines, because `format: haproxy` needs the upgrade of the cluster to be finished',
   defaultLogLine:
     'the lines keep their format, with the new names of listeners, pools and members, and without captured headers and cookies',
   otherLogLine:
@@ -54,8 +52,6 @@ export const haproxyMessages = defineMessages('haproxy', {
   keepAlive:
     'connections are kept alive and reused; for members that need a new one for each request, set `connectionReuse: never`',
   timeInvalid: 'the timeout is not a valid duration',
-  abortOnCloseNeedsUpgrade:
-    'needs command level 8; finish the upgrade of the cluster, then set abortOnClose on the pool',
   abortOnCloseTcp: 'in TCP mode, a client that has closed stays in the queue',
   halfClosedTimeout: 'a half-closed connection has the timeout of an open one',
   longestTimeout: 'the longest timeout that Haechi allows is used',
@@ -146,8 +142,6 @@ export const haproxyMessages = defineMessages('haproxy', {
   consistentHash: 'Haechi always uses consistent hashing (Maglev), so keys map to different members than in HAProxy',
   checkWaits: 'a check may take 2 s, not one interval, so a dead member is noticed later; set `healthCheck.timeout`',
   retryOtherMember: 'a retry goes to another member immediately, if there is one',
-  backupGetsRetries:
-    'a request that fails on the other servers is retried on this backup; finish the upgrade of the cluster to command level 10, then set `retryOnBackup: false` on the pool',
   reuseAlways: 'every request may use an idle connection',
   persistenceNeedsHttp: 'persistence by cookie or header needs `mode http`',
   onePersistence: 'a pool has one kind of persistence',

@@ -100,7 +100,4 @@ export const importsMessages = defineMessages('imports', {
     'authenticated requests bypass the cache, the key always has the host and query, X-Accel-Expires is ignored, and responses get Age and Cache-Status',
   defaultMediaTypes: 'the default list of `compression.types` is used',
   sharedMediaTypes: 'all encodings share one list of types and one minimum size',
-  fieldNeedsUpgrade: '`{{field}}` is left out until the upgrade of the cluster is finished; then import the file again',
-  checkNeedsUpgrade:
-    'a dead member may be noticed later: `healthCheck.{{field}}` needs command level 8, so finish the upgrade of the cluster first',
 })

@@ -126,7 +126,6 @@ export const nginxMessages = defineMessages('nginx', {
     'the address of the proxy in front is appended to X-Forwarded-For; set `clientAddress` and `forwardedHeaders: replace` to send only the client address',
   forwardedProtoFromProxy: 'members get `X-Forwarded-Proto: https` only if the proxy in front sends it',
   hostKeepsCase: '`$host` keeps the letter case that the client sent; nginx changes it to lower case',
-  upgradesPassed: 'WebSocket upgrades reach members; nginx removes the Upgrade header here',
   forwardedNotPassed:
     'a client’s own X-Forwarded-For and -Proto reach members only if the listener has `forwardedHeaders: append`',
   upgradesRefused:

@@ -15,7 +15,6 @@ const names: Readonly<Record<string, Partial<Record<Consequence, string>>>> = {
     refuses: `listenerAddress certificateMissing userLeftOut passwordLooksUnintended rangeShortened jwtNeedsExpiry
       jwtProvider`,
     protection: 'insecureTls secureLink credentialsCopied',
-    failure: 'checkNeedsUpgrade',
     general: 'forwardedHeadersAdded forwardedForReplaced',
     minor: 'syslogFormat syslogHaproxy authStatuses geoResponds403 cacheOnDisk defaultMediaTypes sharedMediaTypes',
   },
@@ -26,9 +25,9 @@ const names: Readonly<Record<string, Partial<Record<Consequence, string>>>> = {
       'everySourceTrusted privateProxiesOnly forwardedKept checkPasswordVisible refusedAtOnce halfClosedTimeout',
     failure: `serverWithoutFallback serverPool singleActive checkWithoutUser disableOn404 allChecked checkNeedsPort
       checkProxyHeader observe agentLimits settingsOfFirstServer logForwarded checkWaits dnsTiming abortOnCloseTcp
-      smtpHello reuseAlways retryMovesClient backupGetsRetries`,
+      smtpHello reuseAlways retryMovesClient`,
     general: 'forwardedRemoved',
-    minor: `globalMaxconn acceptsHttp1 prefersHttp2 accessLogJson longestTimeout backendUnused sectionDisabled
+    minor: `globalMaxconn acceptsHttp1 prefersHttp2 longestTimeout backendUnused sectionDisabled
       defaultLogLine localSyslog compressionVary wordsAfterPattern weightAdded retryOtherMember`,
   },
   keepalived: {
@@ -45,7 +44,7 @@ const names: Readonly<Record<string, Partial<Record<Consequence, string>>>> = {
       onlySniRouting variableTarget largeBodiesRefused noDefaultRoot oldTlsOff ratesCombined limitByAddress
       connectionLimit`,
     protection: `oneTlsTarget serverAssumed unsupportedConnectionKey revocationLists chainDepth cookieFlagsLost
-      ratePerLocation ratePerLocationWith429 upgradesPassed`,
+      ratePerLocation ratePerLocationWith429`,
     failure: 'retryConditionsLost retriesLimited checkLost checkTestLost optionOfFirstServer queueNeedsLimit',
     general: 'forwardedNotPassed hostKeepsCase',
     minor: `insideSkippedBlock listenerAccessLog varyAutomatic dryRun combinedAccessLog jsonAccessLog http3ForAll

@@ -8,8 +8,8 @@ import { noFiles } from './draft/files.ts'
 import { formatOf } from './conversion.ts'
 import { convert } from './import.ts'
 
-function imported(text: string, level?: number, files = noFiles) {
-  const made = convert(text, formatOf(text)!, files, { level })
+function imported(text: string, files = noFiles) {
+  const made = convert(text, formatOf(text)!, files)
   if (typeof made === 'string' || made.problems.length > 0) throw new Error(JSON.stringify(made))
   const document = made.document as ConfigurationDocument
   const codes = made.notes.map(({ whyCoded }) => whyCoded?.code)
@@ -23,9 +23,6 @@ test('`timeout check` does not lengthen the wait for a connection', (t) => {
   t.like(imported(web('timeout check 10s')).pool.healthCheck, { timeout: '2s', connectTimeout: undefined })
   const text = web('timeout check 10s', 'timeout connect 3s', 'option httpchk', 'default-server inter 5s fastinter 1s')
   t.like(imported(text).pool.healthCheck, { timeout: '10s', connectTimeout: '3s', fastInterval: '1s' })
-  const older = imported(text, 7)
-  t.notRegex(JSON.stringify(older.pool.healthCheck), /connectTimeout|fastInterval/)
-  t.true(older.codes.includes('imports.checkNeedsUpgrade'))
 })
 
 test('without timeouts, slow responses and idle tunnels are not cut, and `log 127.0.0.1` is no collector', (t) => {
@@ -46,7 +43,7 @@ test('keepalived retries a failed check after its default delay, and ends connec
 
 test('a directory after `crt` gives its certificates with their keys', (t) => {
   const files = { ...noFiles, list: () => ['.old', 'a.pem', 'a.pem.ocsp', 'b.crt', 'b.crt.key'] }
-  const { certificates } = imported(web('bind :443 ssl crt /certs/'), undefined, files)
+  const { certificates } = imported(web('bind :443 ssl crt /certs/'), files)
   t.deepEqual(
     certificates.flatMap(({ file, keyFile }) => [file, keyFile]),
     ['/certs/a.pem', undefined, '/certs/b.crt', '/certs/b.crt.key'],
@@ -138,12 +135,11 @@ test('bug: `monitor-uri` leaves a request with a query to the members', (t) => {
   }
 })
 
-test('HAProxy’s log lines and syslog header are kept from level 10, and a line that changes is reported', (t) => {
+test('HAProxy’s log lines and syslog header are kept, and a line that changes is reported', (t) => {
   const text = web('option httplog', 'log 192.0.2.9 local0', 'log 192.0.2.8 format rfc5424 local0')
   const { listener, document } = imported(text)
   t.is(listener.accessLog?.format, 'haproxy')
   t.like(document.syslog, { collectors: [{ format: 'haproxy' }, { format: undefined }] })
-  t.notRegex(JSON.stringify(imported(text, 9).document), /haproxy/)
   for (const option of ['httplog clf', 'httpslog', 'tcplog'])
     t.true(imported(web(`option ${option}`)).codes.includes('haproxy.otherLogLine'), option)
 })

@@ -4,7 +4,6 @@ import { coded, textOf, type Message } from '../../messages/message.ts'
 import { additionKey } from '../config/change/addition.ts'
 import type { ValidationResult } from '../config/validate.ts'
 import { withLineFeeds } from '../config/values/text.ts'
-import { poolAtLevel } from '../config/templates/pools.ts'
 import { toYaml } from '../config/yaml/yaml.ts'
 import type { Conversion, Format } from './conversion.ts'
 import { cutOverFactsOf } from './cut-over.ts'
@@ -27,8 +26,6 @@ export interface ConvertOptions extends F5Options {
   readonly name?: string
   /** The node that replaces the machine of the keepalived.conf. */
   readonly node?: string | undefined
-  /** The command level of the cluster that gets the document. Left out: the newest. */
-  readonly level?: number | undefined
 }
 
 /** Why a file cannot be parsed. */
@@ -50,7 +47,7 @@ export function tryConvert(
   files: Files = noFiles,
   options: ConvertOptions = {},
 ): Conversion | Unreadable {
-  const { keepalived, node, level } = options
+  const { keepalived, node } = options
   if (format === 'f5') {
     if (keepalived !== undefined) return { cause: bigipMessages.keepalivedWithF5(), input: 'keepalived' }
     const imported = importF5(saved, files, options)
@@ -60,24 +57,16 @@ export function tryConvert(
   const text = withLineFeeds(saved)
   let draft =
     format === 'keepalived'
-      ? importKeepalived(text, files, { node, level })
+      ? importKeepalived(text, files, { node })
       : format === 'haproxy'
-        ? importHaproxy(text, files, options.level)
-        : importNginx(text, files, level)
+        ? importHaproxy(text, files)
+        : importNginx(text, files)
   if (!(draft instanceof Draft)) return { cause: draft, input: 'text' }
   if (keepalived !== undefined) {
-    draft = importKeepalived(withLineFeeds(keepalived.text), keepalived.files, {
-      draft,
-      node,
-      level,
-      file: keepalived.name,
-    })
+    draft = importKeepalived(withLineFeeds(keepalived.text), keepalived.files, { draft, node, file: keepalived.name })
     if (!(draft instanceof Draft)) return { cause: draft, input: 'keepalived' }
   }
-  const result = validateRepairing(draft)
-  if (!result.ok) return conversionOf(format, draft, result)
-  const pools = result.document.pools.map((pool) => poolAtLevel(pool, options.level))
-  return conversionOf(format, draft, { ...result, document: { ...result.document, pools } }, options.name)
+  return conversionOf(format, draft, validateRepairing(draft), options.name)
 }
 
 function conversionOf(format: Format, draft: Draft, result: ValidationResult, name: string = format): Conversion {

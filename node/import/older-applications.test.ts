@@ -59,16 +59,6 @@ test('HAProxy: option abortonclose is inherited, can be turned off, and applies 
   ])
 })
 
-test('bug: below level 8, option abortonclose is left out with a note', (t) => {
-  const text = 'listen a\nmode http\noption abortonclose\nbind :80\nserver a 192.0.2.1:80'
-  for (const level of [7, 8]) {
-    const result = convert(text, 'haproxy', undefined, { level })
-    if (typeof result === 'string') throw new Error(result)
-    const hasNote = result.notes.some(({ line, why }) => line === 3 && why.includes('level 8'))
-    t.deepEqual([result.problems, result.yaml.includes('abortOnClose'), hasNote], [[], level === 8, level === 7])
-  }
-})
-
 test('nginx: TLS 1.0 is imported only where it is in use', (t) => {
   const all = 'ssl_protocols TLSv1 TLSv1.1 TLSv1.2 TLSv1.3;'
   t.like(nginx(all), defaults)

@@ -22,12 +22,12 @@ test('every classified code is a message', (t) => {
 
 test('the report has each cause once, the worst first, and hides no unclassified or blocking note', (t) => {
   const draft = new Draft()
-  draft.note('differs', { line: 1, text: 'a' }, haproxy.accessLogJson())
-  draft.note('differs', { line: 2, text: 'b' }, haproxy.accessLogJson().text.toUpperCase())
+  draft.note('differs', { line: 1, text: 'a' }, haproxy.defaultLogLine())
+  draft.note('differs', { line: 2, text: 'b' }, haproxy.defaultLogLine().text.toUpperCase())
   for (const line of [9, 3, 4, 5]) draft.note('differs', { line, text: `c ${line}` }, haproxy.observe())
   draft.note('differs', { line: 3, text: 'd 1', file: 'other' }, haproxy.observe())
   draft.note('differs', { line: 6, text: 'e' }, imports.insecureTls())
-  draft.block({ line: 7, text: 'f' }, haproxy.accessLogJson())
+  draft.block({ line: 7, text: 'f' }, haproxy.defaultLogLine())
   t.deepEqual(
     reportOf(draft.notes, 'main').map(({ consequence, places, directives }) => [consequence, places, directives]),
     [
@@ -110,19 +110,4 @@ test('an ordinary file has nothing to review', (t) => {
     convert(proxied(`proxy_set_header Host $host; limit_rate 1m; ${appended}`), 'nginx'),
   ]
   for (const { notes } of results) t.deepEqual(reportOf(notes).filter(needsReview), [])
-})
-
-test('an import for level 8 reports the settings of level 9, and leaves them out', (t) => {
-  const files = { read: (path) => [{ path, text: 'HTTP/1.0 502 No\r\nRefresh: 5\r\n\r\n' }] }
-  for (const [format, text, expected] of [
-    ['haproxy', `${listen} cookie a\n mode http\n cookie ID prefix`, /sessions end/],
-    ['haproxy', `${listen}\n mode http\n errorfile 502 /a`, /Refresh/],
-    ['nginx', proxied('limit_rate 1m;'), /responseRate/],
-    ['haproxy', `${listen}\n maxconn 5`, /connectionQueueTimeout/],
-    ['nginx', `limit_req_zone $remote_addr zone=z:1m rate=1r/s; ${proxied('limit_req zone=z burst=5;')}`, /delayAfter/],
-  ]) {
-    const { notes, yaml } = convert(text, format, files, { level: 8 })
-    t.regex(notes.map(({ why }) => why).join(), expected)
-    t.notRegex(yaml, /prefix-cookie|cookiePrefix|Refresh|responseRate|connectionQueueTimeout|delayAfter/)
-  }
 })

@@ -16,8 +16,6 @@ import { Visitors } from './visitors.ts'
 
 const until = untilWith({ timeoutMs: 60_000, everyMs: 10 })
 const hasIpv6 = Object.values(networkInterfaces()).some((all) => all?.some(({ address }) => address === '::1'))
-/** That of a74f7e2a. */
-const releasedLevel = 8
 
 /** The API did not accept a change. */
 export class Rejection extends Error {}
@@ -30,15 +28,12 @@ export class Stage {
   /** HTTP, HTTPS, and those that a sequence can add. */
   ports: readonly Port[] = []
   revision = 0
-  /** The command level for imports. Undefined: the newest. */
-  level: number | undefined
   /** The hard effects of all changes, until the caller empties the list. */
   readonly effects: Effect[] = []
   readonly #node: Machine
 
   private constructor(scratch: string, release: string | undefined) {
     this.checkout = release === undefined ? currentCheckout : checkOut(release, join(scratch, 'release'))
-    this.level = release === undefined ? undefined : releasedLevel
     this.#node = new Machine(scratch, 'node1', 'node')
   }
 
@@ -78,7 +73,6 @@ export class Stage {
     await this.#node.stop()
     await this.#node.start(currentCheckout)
     await this.#node.call('POST', '/upgrade/finish')
-    this.level = undefined
     this.revision = (await this.get<ConfigView>('/config')).revision
   }
 

@@ -1,5 +1,6 @@
 /** The first configuration of a sequence: written by hand, imported or published. Some have guards on routes. */
-import { convert } from '../../../node/import/import.ts'
+import { existsSync } from 'node:fs'
+import type * as Importer from '../../../node/import/import.ts'
 import { office, partner, type Endpoint, type Guard, type Intent, type Site } from './model.ts'
 import type { Stage } from './stage.ts'
 import { user } from './visitors.ts'
@@ -63,8 +64,11 @@ const handWritten: Start = async (stage, sites, pick) => {
   return endpointsOf(stage, sites, false, pool)
 }
 
-function applyImport(stage: Stage, text: string, format: 'haproxy' | 'nginx'): Promise<void> {
-  const result = convert(text, format, undefined, { level: stage.level })
+/** Uses the importer of the stage's release, which writes only the fields that its node knows. */
+async function applyImport(stage: Stage, text: string, format: 'haproxy' | 'nginx'): Promise<void> {
+  const files = ['import', 'changes/import'].map((folder) => `${stage.checkout.directory}/node/${folder}/import.ts`)
+  const { convert }: typeof Importer = await import(files.find(existsSync)!)
+  const result = convert(text, format)
   if (typeof result === 'string' || result.problems.length > 0) throw new Error(JSON.stringify(result))
   return stage.change('PUT', '/config', { ...(result.document as object), ...common })
 }

@@ -125,7 +125,7 @@ export function listenersByRoutes(
   return [...named, ...beside.filter((listener) => !named.includes(listener) && serves(listener))]
 }
 
-/** Up to release b4c5c4df, the name of nginx's default server was imported only into the names of its routes. */
+/** Up to 0.4.0, the name of nginx's default server was imported only into the names of its routes. */
 function hasDefaultServer(listener: Listener, host: string): boolean {
   const last = /^[a-z0-9-]+(\.[a-z0-9-]+)+$/.test(host) ? reachedRoutes(listener, host).at(-1) : undefined
   return last?.hosts.length === 0 && last.name.startsWith(`${nameLike(host.slice(0, 22))}-`)

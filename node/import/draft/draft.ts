@@ -75,8 +75,6 @@ export class Draft {
   cacheBytes = 0
   diskCache: { maxBytes: number; minFreeBytes?: number } | undefined
   cacheObjectBytes = 0
-  /** The command level of the cluster that gets the document; undefined: the newest. */
-  level: number | undefined
   /** A route has a rule about countries. */
   usesCountries = false
   /** The line of a site or listener whose main route has lost all its members. */

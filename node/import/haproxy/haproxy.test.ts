@@ -467,28 +467,25 @@ test('a path after the port of a server is ignored', (t) => {
   t.like(tcp('server s 192.0.2.1:81/app').pools[0]!.members, [{ address: '192.0.2.1', port: 81 }])
 })
 
-test('retries are paced as in HAProxy, except for a cluster below level 8', (t) => {
-  const pool = (line: string, level?: number) =>
-    convert(`listen web\n bind :80\n ${line}\n server a 192.0.2.1:80\n`, 'haproxy', undefined, { level }).document
-      .pools[0]
+test('retries are paced as in HAProxy', (t) => {
+  const pool = (line: string) =>
+    convert(`listen web\n bind :80\n ${line}\n server a 192.0.2.1:80\n`, 'haproxy').document.pools[0]
   t.like(pool(''), { retries: 3, retryDelay: '1s' })
   t.like(pool('timeout connect 300ms'), { retryDelay: '300ms' })
   t.like(pool('timeout connect 5'), { retryDelay: '100ms' })
   t.like(pool('retries 0'), { retries: 0, retryDelay: undefined })
-  t.like(pool('', 7), { retries: 3, retryDelay: undefined })
 })
 
-test('bug: an HTTP backend with a backup server retries on no backup, or has a note below level 10', (t) => {
-  const outcome = (lines: string, level?: number): unknown[] => {
+test('bug: an HTTP backend with a backup server retries on no backup', (t) => {
+  const outcome = (lines: string): unknown[] => {
     const text = `listen web\n bind :80\n server a 192.0.2.1:80\n ${lines}\n`
-    const { document, notes, problems } = convert(text, 'haproxy', undefined, { level })
+    const { document, notes, problems } = convert(text, 'haproxy')
     const { retryOnBackup } = document.pools[0] as { retryOnBackup?: boolean }
     return [retryOnBackup, JSON.stringify(notes).includes('retryOnBackup'), problems.length]
   }
   const backup = 'server b 192.0.2.2:80 backup'
   t.deepEqual(outcome(`mode http\n${backup}`), [false, false, 0])
-  t.deepEqual(outcome(`mode http\n${backup}\nserver c 192.0.2.3:80 backup`, 10), [false, false, 0])
-  t.deepEqual(outcome(`mode http\n${backup}`, 9), [undefined, true, 0])
-  t.deepEqual(outcome(`mode tcp\n${backup}`, 9), [undefined, false, 0])
-  t.deepEqual(outcome('mode http', 9), [undefined, false, 0])
+  t.deepEqual(outcome(`mode http\n${backup}\nserver c 192.0.2.3:80 backup`), [false, false, 0])
+  t.deepEqual(outcome(`mode tcp\n${backup}`), [undefined, false, 0])
+  t.deepEqual(outcome('mode http'), [undefined, false, 0])
 })

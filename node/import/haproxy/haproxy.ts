@@ -24,9 +24,8 @@ const readElsewhere = wordSet('global defaults frontend backend listen resolvers
 /** Enough for thousands of rules, and about a second of work. */
 const maxSteps = 2_000_000
 
-export function importHaproxy(text: string, files: Files = noFiles, level?: number): Draft {
+export function importHaproxy(text: string, files: Files = noFiles): Draft {
   const draft = new Draft()
-  draft.level = level
   const environment = new Map<string, string>()
   for (const [name, value] of Object.entries(files.environment ?? {}))
     if (value !== undefined) environment.set(name, value)

@@ -50,14 +50,14 @@ export function helloTest(
 /** @param negotiable the protocols of a bind that terminates TLS */
 function alpnTest(
   { how, values, ignoresCase }: Test,
-  { draft, decidesAccess }: Scope,
+  { decidesAccess }: Scope,
   negotiable?: readonly string[],
 ): Tested | undefined {
   // Real clients offer no other protocol that contains one of these.
   const isWhole =
     how === 'str' ||
     (/^(sub|beg)$/.test(how) && !decidesAccess && values.every((value) => /^(h2|http\/1\.1|acme-tls\/1)$/.test(value)))
-  if (!isWhole || values.length > 16 || (draft.level ?? 8) < 8) return undefined
+  if (!isWhole || values.length > 16) return undefined
   const fold = (text: string): string => (ignoresCase ? text.toLowerCase() : text)
   const alpn = negotiable?.filter((name) => values.map(fold).includes(fold(name))) ?? [
     ...new Set([...values, ...values.map(fold)]),

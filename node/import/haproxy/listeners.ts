@@ -173,7 +173,8 @@ function listenerOf(scope: Scope): Part {
     ...(traffic['protocol'] === 'tcp' && rdpWait([...pools], scope)),
     tcpKeepalive: keepaliveField(frontend.keepalive.cli),
     maxConnections: limits.length === 0 ? undefined : Math.min(...limits),
-    connectionQueueTimeout: limits.length === 0 ? undefined : queueTimeoutOf(scope),
+    // HAProxy sets no limit on the wait at `maxconn`.
+    connectionQueueTimeout: limits.length === 0 ? undefined : '10m',
     proxyProtocol: bind.acceptProxy ? 'accept' : undefined,
     ...transparentOf(
       [...pools].flatMap(({ pool }) => pool.clientSources),
@@ -186,13 +187,6 @@ function listenerOf(scope: Scope): Part {
     clientAddress: clientAddress?.setting ?? traffic['clientAddress'],
     tls: bind.tls && given({ ...bind.tls, alpn: isHttp ? undefined : bind.tls['alpn'] }),
   })
-}
-
-/** HAProxy sets no limit on the wait at `maxconn`. */
-function queueTimeoutOf({ draft, frontend }: Scope): string | undefined {
-  if ((draft.level ?? 9) >= 9) return '10m'
-  const note = importsMessages.fieldNeedsUpgrade({ field: 'connectionQueueTimeout' })
-  return void draft.note('differs', frontend.section.head, note)
 }
 
 /** `inspect-delay` limits the wait for the client's first bytes. */

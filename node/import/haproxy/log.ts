@@ -9,15 +9,9 @@ const localTarget = /^(global$|stdout$|stderr$|\/|(fd|unix|uxdg|uxst|abns)@)/
 /** The way out of HAProxy's chroot in stock files. A node need not have a daemon on this port. */
 const localDaemon = /^((udp|ipv)[46]?@)?(127\.0\.0\.1|localhost|\[?::1\]?)(:(514)?)?$/
 
-const hasHaproxyFormats = (draft: Draft): boolean => (draft.level ?? 10) >= 10
-
 /** `option httplog`, `httpslog` or `tcplog`, as a listener's `accessLog`. */
 export function readLogOption(line: Line, isHttp: boolean, draft: Draft): Part {
   const [, option, variant] = line.words
-  if (!hasHaproxyFormats(draft)) {
-    draft.note('differs', line, haproxyMessages.accessLogJson())
-    return {}
-  }
   // In TCP mode, HAProxy also writes the TCP line for `httplog`.
   const isSame = variant === undefined && (!isHttp || option === 'httplog')
   draft.note('differs', line, isSame ? haproxyMessages.defaultLogLine() : haproxyMessages.otherLogLine())
@@ -44,7 +38,7 @@ export function readLog(line: Line, draft: Draft): void {
     // HAProxy logs requests at the level info.
     access: level === 'info' || level === 'debug',
     level,
-    format: hasDefaultHeader && hasHaproxyFormats(draft) ? 'haproxy' : undefined,
+    format: hasDefaultHeader ? 'haproxy' : undefined,
     maxMessageBytes: whole(valueAfter(line.words, 'len'), 1024, 65_000),
   } as const
   addCollector(server, line, draft)

@@ -29,7 +29,6 @@ export function backendWithoutTls(scope: Scope, guards: readonly Phase[]): Proxy
   )
   if (entries.every(({ outcome }) => outcome.backend === undefined)) return undefined
   const { match, outcome } = entries[0]!
-  if (isEverything(match) && (outcome.rate ?? outcome.ban) === undefined && (draft.level ?? 8) >= 8)
-    return outcome.backend
+  if (isEverything(match) && (outcome.rate ?? outcome.ban) === undefined) return outcome.backend
   return void draft.note('differs', frontend.section.head, haproxyMessages.passthroughOnlyTls())
 }

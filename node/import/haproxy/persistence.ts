@@ -55,8 +55,8 @@ export function dropSingleGroups(pools: readonly Part[]): void {
 
 function cookieOf(line: Line, draft: Draft): Part | undefined {
   const [, cookieName = '', ...options] = line.words
-  if (options.includes('prefix') && (draft.level ?? 9) >= 9) return { type: 'prefix-cookie', cookieName }
-  if (options.includes('prefix') || options.includes('rewrite')) {
+  if (options.includes('prefix')) return { type: 'prefix-cookie', cookieName }
+  if (options.includes('rewrite')) {
     draft.note('differs', line, haproxyMessages.cookieLearned())
     return { type: 'app-cookie', cookieName }
   }

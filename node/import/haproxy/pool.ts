@@ -4,7 +4,6 @@ import { importsMessages } from '../../../messages/en/imports.ts'
 import { durationMs } from '../../config/values/duration.ts'
 import { isHostName, isServiceName } from '../../config/values/host-name.ts'
 import { duration, given, Names, type Draft, type Part } from '../draft/draft.ts'
-import { checkAtLevel } from '../draft/check-timing.ts'
 import { fixedSource } from '../draft/source-address.ts'
 import { checkOptions, checkProtocolOf, readCheck, type Check } from './check.ts'
 import { wordsFrom } from './global.ts'
@@ -179,7 +178,8 @@ export class PoolDraft implements BackendPool {
       serverIdleTimeout: server || isHttp ? duration(server?.ms ?? Infinity) : undefined,
       tcpKeepalive: keepaliveField(proxy.keepalive.srv),
       ...this.#retrySettings(draft),
-      retryOnBackup: isHttp ? retryOnBackupOf(servers, draft) : undefined,
+      // HAProxy sends no retry to a backup server while another server is up.
+      retryOnBackup: isHttp && servers.some(({ flags }) => flags.has('backup')) ? false : undefined,
       sourceAddresses: sourceAddressesOf(this.#servers, this.#fixedSource, draft),
       protocol: isHttp ? first.protocol : undefined,
       connectionReuse: this.#reuse(isHttp, draft),
@@ -294,7 +294,7 @@ export class PoolDraft implements BackendPool {
       port,
       ...this.#checkTimeouts(intervalMs, onlyConnects),
     }
-    return checkAtLevel(check, line, draft)
+    return given(check)
   }
 
   /** `timeout check` starts once the check has connected. Without it, HAProxy allows one interval for everything. */
@@ -350,9 +350,7 @@ export class PoolDraft implements BackendPool {
   #abortOnClose(isHttp: boolean, draft: Draft): true | undefined {
     const line = this.#settings.get('abortonclose')
     if (line === undefined) return undefined
-    if (!isHttp) return void draft.note('differs', line, haproxyMessages.abortOnCloseTcp())
-    if (draft.level === undefined || draft.level >= 8) return true
-    return void draft.note('skipped', line, haproxyMessages.abortOnCloseNeedsUpgrade())
+    return isHttp ? true : void draft.note('differs', line, haproxyMessages.abortOnCloseTcp())
   }
 
   #routingToken(isHttp: boolean, draft: Draft): true | undefined {
@@ -384,14 +382,6 @@ export class PoolDraft implements BackendPool {
     else if (reuse !== line.words[1]) draft.note('differs', line, haproxyMessages.reuseAlways())
     return reuse
   }
-}
-
-/** HAProxy sends no retry to a backup server while another server is up. */
-function retryOnBackupOf(servers: readonly Server[], draft: Draft): false | undefined {
-  const backup = servers.find(({ flags }) => flags.has('backup'))
-  if (backup === undefined) return undefined
-  if ((draft.level ?? 10) >= 10) return false
-  return void draft.note('differs', backup.line, haproxyMessages.backupGetsRetries())
 }
 
 /** Reports a server's own settings that Haechi has only per pool. */

@@ -1,6 +1,5 @@
 /** Responses that HAProxy gives itself: `return`, `deny` and error files. Pure. */
 import { haproxyMessages } from '../../../messages/en/haproxy.ts'
-import { importsMessages } from '../../../messages/en/imports.ts'
 import type { Message } from '../../../messages/message.ts'
 import { isReservedInReply } from '../../config/rules/reply-headers.ts'
 import { bodyPattern } from '../../config/schema/base/health.ts'
@@ -39,10 +38,7 @@ export function readErrorFile(path: string, status: number, line: Line, { files,
   }
   const headers = [...head.matchAll(/\n([^:\n]+):(.*)/g)].flatMap(([, name = '', value = '']) => {
     if (isReservedInReply(name)) return []
-    const isOld = (draft.level ?? 9) < 9
-    const fault = isOld
-      ? importsMessages.fieldNeedsUpgrade({ field: name })
-      : headerFault(name, value.trim(), 'response')
+    const fault = headerFault(name, value.trim(), 'response')
     if (fault !== undefined) draft.note('skipped', line, fault)
     return fault === undefined ? [{ name, value: value.trim() }] : []
   })

@@ -1,7 +1,6 @@
 /** The checkers of one `real_server` as health checks. Pure. */
 import { keepalivedMessages } from '../../../messages/en/keepalived.ts'
 import { addressOf, duration, given, patternFault, plainName, type Draft, type Part } from '../draft/draft.ts'
-import { checkAtLevel } from '../draft/check-timing.ts'
 import { Block, skipArguments } from './block.ts'
 import type { Statement } from './lines.ts'
 
@@ -107,12 +106,7 @@ function checksOf(
     fall,
     fastInterval: fall === 1 || pauseMs === intervalMs ? undefined : duration(pauseMs),
   }
-  return probes.map(({ blocks = false, ...probe }) => ({
-    source,
-    check: checkAtLevel({ ...probe, ...common }, source, draft),
-    port,
-    blocks,
-  }))
+  return probes.map(({ blocks = false, ...probe }) => ({ source, check: given({ ...probe, ...common }), port, blocks }))
 }
 
 type Probe = Part & { readonly blocks?: boolean }

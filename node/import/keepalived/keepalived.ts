@@ -14,8 +14,6 @@ export interface KeepalivedOptions {
   readonly draft?: Draft
   /** How notes name this file when it is not the only one. */
   readonly file?: string
-  /** The command level of the cluster. Left out: the newest. */
-  readonly level?: number | undefined
 }
 
 /** @returns the draft, or why the text cannot be read */
@@ -25,7 +23,6 @@ export function importKeepalived(
   options: KeepalivedOptions = {},
 ): Draft | Message {
   const { draft = new Draft(), node, file } = options
-  draft.level ??= options.level
   const notesBefore = draft.notes.length
   const parsed = parseKeepalived(text, draft, files, file, node)
   if ('code' in parsed) return parsed

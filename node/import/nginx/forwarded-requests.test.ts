@@ -2,14 +2,13 @@
 import test from 'ava'
 import type { ConfigurationDocument } from '../../config/schema/document.ts'
 import { FakeProxy } from '../../traffic/proxy/testing/fake-transport.ts'
-import { noFiles } from '../draft/files.ts'
 import { convert } from '../import.ts'
 
 const pass = 'proxy_pass http://192.0.2.10;'
 const handshake = 'Connection: Upgrade\r\nUpgrade: websocket\r\n'
 
-function imported(server: string, level?: number) {
-  const result = convert(`server { ${server} }`, 'nginx', noFiles, { level })
+function imported(server: string) {
+  const result = convert(`server { ${server} }`, 'nginx')
   if (typeof result === 'string' || result.problems.length > 0) throw new Error(JSON.stringify(result))
   return {
     document: result.document as ConfigurationDocument,

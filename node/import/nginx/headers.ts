@@ -127,7 +127,6 @@ export function noteDefaultHeaders(scope: Scope, { draft }: Context): void {
   const pass = scope.last('proxy_pass')
   if (pass === undefined) return
   const names = new Set(scope.all('proxy_set_header').map(({ args }) => args[0]?.toLowerCase()))
-  if (!names.has('upgrade') && (draft.level ?? 9) < 9) draft.note('differs', pass, nginxMessages.upgradesPassed())
   if (!names.has('x-forwarded-for')) draft.note('differs', pass, nginxMessages.forwardedNotPassed())
   for (const directive of scope.all('proxy_set_header'))
     if (/\$\{?host\b/.test(directive.args[1] ?? '')) draft.note('differs', directive, nginxMessages.hostKeepsCase())
@@ -218,7 +217,7 @@ export function proxyHeaders(scope: Scope, context: Context): Part | undefined {
       removed.add(lower)
   }
   const setsUpgrade = scope.all('proxy_set_header').some(({ args }) => args[0]?.toLowerCase() === 'upgrade')
-  if (!setsUpgrade && (draft.level ?? 9) >= 9) removed.add('upgrade')
+  if (!setsUpgrade) removed.add('upgrade')
   const hidden = new Set<string>()
   for (const directive of scope.all('proxy_hide_header')) {
     const name = (directive.args[0] ?? '').toLowerCase()
@@ -255,14 +254,13 @@ function setCookieFlags(words: readonly string[], result: Part): boolean {
 /** Adds `proxy_cookie_flags` to a `rewriteResponse`. The first line that matches a cookie applies. */
 function addCookieFlags(scope: Scope, result: Part, { draft }: Context): void {
   const named = new Map<string, Part>()
-  const maxNamed = (draft.level ?? 8) >= 8 ? 16 : 0
   for (const directive of scope.all('proxy_cookie_flags')) {
     const [cookie = '', ...words] = directive.args
     if (cookie === 'off' || (/^~\^?(\.[*+]\$?|\.)?$/.test(cookie) && setCookieFlags(words, result))) break
     const name = cookie.replace(/^~\^([\w-]+)\$$/, '$1')
     if (named.has(name.toLowerCase())) continue
     const flags = { ...result }
-    if (/^[\w.-]{1,128}$/.test(name) && named.size < maxNamed && setCookieFlags(words, flags)) {
+    if (/^[\w.-]{1,128}$/.test(name) && named.size < 16 && setCookieFlags(words, flags)) {
       const { cookieSecure: secure, cookieHttpOnly: httpOnly, cookieSameSite: sameSite } = flags
       named.set(name.toLowerCase(), given({ name, secure, httpOnly, sameSite }))
     } else draft.note('skipped', directive, nginxMessages.cookieFlagsLost())

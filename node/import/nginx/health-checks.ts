@@ -1,6 +1,5 @@
 /** `health_check` and `match` of NGINX Plus. A check applies to its upstream, wherever that is used. Pure. */
 import { nginxMessages } from '../../../messages/en/nginx.ts'
-import { checkAtLevel } from '../draft/check-timing.ts'
 import { duration, given, headerFault, patternFault, type Draft, type Part } from '../draft/draft.ts'
 import { ignoringCase } from '../draft/route-match.ts'
 import { expand } from './context.ts'
@@ -119,7 +118,7 @@ function httpProbe(check: Check, upstream: string, scheme = 'grpc'): Part {
   const timeout = duration(readMs)
   const connectMs = scope.time('proxy_connect_timeout', maxTimeoutMs) ?? 60_000
   const connectTimeout = connectMs < readMs ? duration(connectMs) : undefined
-  const timing = checkAtLevel({ timeout, connectTimeout }, line, draft)
+  const timing = given({ timeout, connectTimeout })
   // `grpc_status` is for servers without the health service, which would fail a gRPC check.
   if (options.has('grpc_status')) {
     draft.note('skipped', line, nginxMessages.checkTestLost())

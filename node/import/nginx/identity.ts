@@ -21,13 +21,11 @@ export interface IdentityHeader {
 }
 
 /** The headers that members get from the service, by their name in lower case. */
-export function identityHeaders(scope: Scope, { site, draft }: Context): Map<string, IdentityHeader> {
+export function identityHeaders(scope: Scope, { site }: Context): Map<string, IdentityHeader> {
   const headers = new Map<string, IdentityHeader>()
   if (scope.last('auth_request_set') === undefined) return headers
   const add = (from: string | undefined, to: string | undefined, line: Directive): void => {
     if (from === undefined || to === undefined || /^(cookie|x-client-cert-.*)$/i.test(to)) return
-    // `renamedHeaders` needs command level 8.
-    if ((draft.level ?? 8) < 8 && from !== to.toLowerCase()) return
     if (!headers.has(to.toLowerCase()) && !headerFault(to, undefined, 'request'))
       headers.set(to.toLowerCase(), { from, to, line })
   }

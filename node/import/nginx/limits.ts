@@ -1,5 +1,4 @@
 /** `limit_req`, `limit_conn` and `client_max_body_size`. A limit that cannot be enforced locks its traffic. Pure. */
-import { importsMessages } from '../../../messages/en/imports.ts'
 import { nginxMessages } from '../../../messages/en/nginx.ts'
 import type { Message } from '../../../messages/message.ts'
 import { given, type Draft, type Part } from '../draft/draft.ts'
@@ -75,11 +74,7 @@ function rateOf(directive: Directive, scope: Scope, context: Context): Rate | Me
   if (value !== undefined) draft.note('differs', zone, nginxMessages.emptyKeyLimited())
   const requests = countOf(rate[1], zone, draft, 1, 1_000_000) ?? 1
   const burst = countOf(/burst=(\S+)/.exec(text)?.[1] ?? '0', directive, draft, 0, 999_999) ?? 0
-  let delay = directive.args.includes('nodelay') ? burst : Number(/\bdelay=(\d+)/.exec(text)?.[1] ?? 0)
-  if (delay < burst && (draft.level ?? 9) < 9) {
-    draft.note('differs', directive, importsMessages.fieldNeedsUpgrade({ field: 'rateLimit.delayAfter' }))
-    delay = burst
-  }
+  const delay = directive.args.includes('nodelay') ? burst : Number(/\bdelay=(\d+)/.exec(text)?.[1] ?? 0)
   const status = scope.value('limit_req_status') ?? '503'
   draft.note(
     'differs',
@@ -124,10 +119,7 @@ export function responseRateOf(scope: Scope, draft: Draft): Part | undefined {
     if (bytes === undefined) draft.note('skipped', line!, nginxMessages.unsupportedVariableInValue())
     return bytes || undefined
   })
-  if (bytesPerSecond === undefined) return undefined
-  if ((draft.level ?? 9) >= 9) return given({ bytesPerSecond, afterBytes })
-  const note = importsMessages.fieldNeedsUpgrade({ field: 'responseRate' })
-  return void draft.note('skipped', scope.last('limit_rate')!, note)
+  return bytesPerSecond === undefined ? undefined : given({ bytesPerSecond, afterBytes })
 }
 
 /** The `requestBuffering` of a proxied location. Only bodies without a length need it to reach members as from nginx. */

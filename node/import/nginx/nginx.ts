@@ -72,14 +72,13 @@ function noteReliances(directives: readonly Directive[], draft: Draft): void {
 }
 
 /** @returns what is wrong, if the file cannot be read */
-export function importNginx(text: string, files: Files = noFiles, level?: number): Draft | Message {
+export function importNginx(text: string, files: Files = noFiles): Draft | Message {
   const dump = readDump(text)
   if (dump !== undefined && !('main' in dump)) return dump
   const includes = dump?.includes ?? files
   const read = readDirectives(dump?.main.text ?? text, dump?.main.path, includes.environment)
   if (!Array.isArray(read)) return read
   const draft = new Draft()
-  draft.level = level
   const directives = withIncludes(read, includes, draft)
   noteUnsetEnvironment(directives, draft)
   for (const directive of descendants(directives).filter(logsToSyslog)) readSyslog(directive, draft)

@@ -1,5 +1,4 @@
 /** A stream's `map` of `$ssl_preread_protocol` or `$ssl_preread_alpn_protocols` as passthrough routes. Pure. */
-import { haproxyMessages } from '../../../messages/en/haproxy.ts'
 import { nginxMessages } from '../../../messages/en/nginx.ts'
 import type { Message } from '../../../messages/message.ts'
 import type { Draft, Part } from '../draft/draft.ts'
@@ -61,7 +60,7 @@ export function byHello(
     map.args[0] === '$ssl_preread_protocol'
       ? byProtocol(map, entries, otherwise, draft)
       : byAlpn(entries, otherwise, draft)
-  if (choices === undefined || (draft.level ?? 8) < 8) return nginxMessages.unsupportedCondition()
+  if (choices === undefined) return nginxMessages.unsupportedCondition()
   for (const { match, target } of choices.filter((choice) => choice.target !== '')) {
     if (target.includes('$')) return nginxMessages.variableTarget()
     const pool = poolOf(target)
@@ -73,9 +72,7 @@ export function byHello(
 }
 
 /** A client without TLS has an empty server name in nginx, so a map of that name gives it the default pool. */
-export function routesWithoutTls(map: Directive, pool: string | undefined, draft: Draft): Part[] {
+export function routesWithoutTls(map: Directive, pool: string | undefined): Part[] {
   if (pool === undefined || map.args[0] !== '$ssl_preread_server_name') return []
-  if ((draft.level ?? 8) >= 8) return [{ name: 'not-tls', match: { notTls: true }, pool }]
-  draft.note('differs', map, haproxyMessages.passthroughOnlyTls())
-  return []
+  return [{ name: 'not-tls', match: { notTls: true }, pool }]
 }

@@ -220,7 +220,7 @@ function byName(
     } else if (entry.name === 'default') fallback = pool
     else routes.push({ name: `name-${routes.length + 1}`, hosts: name[0] === '.' ? [bare, `*${name}`] : [name], pool })
   }
-  routes.push(...routesWithoutTls(map, fallback, draft))
+  routes.push(...routesWithoutTls(map, fallback))
   return fault ?? fallback
 }
 

@@ -8,15 +8,14 @@ import { garbledPlace } from '../../../import/draft/text.ts'
 import { lowerThisThread } from '../../../traffic/proxy/worker/thread-priority.ts'
 
 lowerThisThread()
-const { text, format, keepalived, node, level } = workerData as {
+const { text, format, keepalived, node } = workerData as {
   text: string
   format: Format
   keepalived?: string
   node?: string
-  level: number
 }
 const second = keepalived === undefined ? undefined : { name: 'keepalived.conf', text: keepalived, files: noFiles }
-const made = encodingError() ?? tryConvert(text, format, noFiles, { keepalived: second, node, level })
+const made = encodingError() ?? tryConvert(text, format, noFiles, { keepalived: second, node })
 // Omit the parsed document: the caller does not need it, and cloning it would block the main thread.
 parentPort?.postMessage('cause' in made ? made : { ...made, document: undefined })
 

@@ -44,7 +44,7 @@ export function importRoutes(app: FastifyInstance, { context }: RouteOptions): v
       }
       const made = await readApart<Conversion | Unreadable | { readonly fault: Message | string }>(
         new URL('./import-worker.ts', import.meta.url),
-        { text, format, keepalived, node, level: context.state().level },
+        { text, format, keepalived, node },
         (fault: string, message?: Message) => ({ fault: message ?? fault }),
       )
       if ('fault' in made) return refuse(made.fault)

@@ -2,8 +2,7 @@
 import type { Command } from 'commander'
 import type { ConfigView } from '../../../api/contract/types.ts'
 import type { CutOverStep, TargetCluster } from '../../../import/cut-over.ts'
-import { namesCluster } from '../../core/cluster-level.ts'
-import type { CommandContext } from '../../core/context.ts'
+import type { CommandContext, GlobalOptions } from '../../core/context.ts'
 import { Failure, printable } from '../../core/terminal.ts'
 
 /** Subjects or commands of one step without `--verbose`. */
@@ -11,7 +10,9 @@ const maxShown = 5
 
 /** Undefined: no cluster is named, or it cannot be asked. The import works without one. */
 export async function targetCluster(command: Command, context: CommandContext): Promise<TargetCluster | undefined> {
-  if (!namesCluster(command, context)) return undefined
+  const { server, dir } = command.optsWithGlobals<GlobalOptions>()
+  const { env } = context.terminal
+  if (!(server || dir || env['HAECHI_SERVER'] || env['HAECHI_DIR'])) return undefined
   try {
     const nodes = await context.call<TargetCluster['nodes']>(command, 'GET', '/nodes', { timeoutMs: 3000 })
     return { nodes, document: (await context.call<ConfigView>(command, 'GET', '/config')).document }

@@ -12,7 +12,6 @@ import { cutOverLines, targetCluster } from './import-cut-over.ts'
 import { certificateOffer, uploadCertificates, virtualServerReport } from './import-f5.ts'
 import { inputOf, type Input } from './import-input.ts'
 import { noteLines } from './import-report.ts'
-import { namedClusterLevel } from '../../core/cluster-level.ts'
 import type { CommandContext } from '../../core/context.ts'
 import { exit, Failure, paint, printable, type Terminal } from '../../core/terminal.ts'
 
@@ -107,12 +106,11 @@ async function run(
       'Add --force to overwrite it.',
     )
   const names = keepalived === undefined ? [name] : [name, keepalived.name]
-  const level = format === 'f5' ? undefined : await namedClusterLevel(command, context)
   const made = convert(
     text,
     format,
     { ...files, environment: options.env },
-    { name, keepalived, level, node: options.node, virtualServers: options.virtual, moreFiles: archive?.moreFiles },
+    { name, keepalived, node: options.node, virtualServers: options.virtual, moreFiles: archive?.moreFiles },
   )
   if (typeof made === 'string') throw new Failure(`${names.join(' with ')} cannot be read: ${printable(made)}`)
   const json = command.optsWithGlobals<Options>().json === true

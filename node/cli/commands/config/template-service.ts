@@ -9,7 +9,6 @@ import {
   portFault,
 } from '../../../config/templates/build.ts'
 import { templates, type TemplateId } from '../../../config/templates/catalog.ts'
-import { poolAtLevel } from '../../../config/templates/pools.ts'
 import { readHost } from '../../../config/values/host-name.ts'
 import { labelsIn } from '../../../config/templates/servers.ts'
 import { exit, Failure, printable } from '../../core/terminal.ts'
@@ -42,15 +41,9 @@ const portFaults = {
 }
 
 /**
- * @param level the cluster's command level; undefined: the newest
  * @throws a usage failure if an option is missing, or would have no effect
  */
-export function serviceObjects(
-  id: TemplateId,
-  options: ServiceOptions,
-  at: ServiceAddress,
-  level?: number,
-): ServiceObjects {
+export function serviceObjects(id: TemplateId, options: ServiceOptions, at: ServiceAddress): ServiceObjects {
   const template = templates[id]
   const refusal = (reason: string): Failure => new Failure(`the template ${id} ${reason}`, exit.usage)
   const { name = template.name, healthPath, certificate } = options
@@ -85,10 +78,7 @@ export function serviceObjects(
     members,
   }
   const tls = certificate === undefined ? {} : { tls: { certificates: [certificate] } }
-  return {
-    pools: [poolAtLevel(pool, level)],
-    listeners: listenersOf(template, name, port).map((one) => ({ ...one, ...at, ...tls })),
-  }
+  return { pools: [pool], listeners: listenersOf(template, name, port).map((one) => ({ ...one, ...at, ...tls })) }
 }
 
 function parseServer(text: string, usualPort: number): { readonly address: string; readonly port: number } {

@@ -1,7 +1,6 @@
 /** `haechi template …`: lists the service templates, prints one as a document, or adds it to the cluster. */
 import { Argument, type Command, Option } from 'commander'
 import { latestConfig } from '../../core/latest-config.ts'
-import type { UpgradeView } from '../../../api/contract/types.ts'
 import type { ConfigurationDocument } from '../../../config/schema/document.ts'
 import { listenersOf } from '../../../config/templates/build.ts'
 import { templateIds, templates, type TemplateId } from '../../../config/templates/catalog.ts'
@@ -9,7 +8,6 @@ import { validateInput } from '../../../config/typed.ts'
 import { withoutDefaults } from '../../../config/validate.ts'
 import { toYaml } from '../../../config/yaml/yaml.ts'
 import { positiveInteger } from '../../core/arguments.ts'
-import { namedClusterLevel } from '../../core/cluster-level.ts'
 import { problemLines } from '../../core/config-files.ts'
 import type { CommandContext } from '../../core/context.ts'
 import { acceptOption, strictOption } from '../../core/hard-effects.ts'
@@ -47,8 +45,7 @@ export function addTemplateCommands(program: Command, context: CommandContext): 
     .description('print a configuration document with the service; needs no cluster')
     .requiredOption('--address <address>', 'address to listen on')
     .action(async (id: TemplateId, options: Options & { readonly address: string }, command: Command) => {
-      const level = await namedClusterLevel(command, context)
-      const objects = serviceObjects(id, await withCredentials(options, terminal), { address: options.address }, level)
+      const objects = serviceObjects(id, await withCredentials(options, terminal), { address: options.address })
       const result = validateInput({ haechi: 1, ...objects })
       if (!result.ok) throw new Failure(problemLines(result.problems))
       context.print(command, withoutDefaults(result.document), () => toYaml(result.document, { omitDefaults: true }))
@@ -66,13 +63,7 @@ export function addTemplateCommands(program: Command, context: CommandContext): 
     .action(async (id: TemplateId, options: Options, command: Command) => {
       const api = await context.connect(command)
       const current = await latestConfig(api, options)
-      const { level } = await api.call<UpgradeView>('GET', '/upgrade')
-      const added = serviceObjects(
-        id,
-        await withCredentials(options, terminal),
-        addressOf(options, current.document),
-        level,
-      )
+      const added = serviceObjects(id, await withCredentials(options, terminal), addressOf(options, current.document))
       for (const kind of ['pool', 'listener'] as const) {
         const taken = added[`${kind}s`].find(({ name }) =>
           current.document[`${kind}s`].some((one) => one.name === name),

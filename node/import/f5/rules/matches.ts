@@ -5,7 +5,7 @@ import type { Context } from '../file/context.ts'
 import type { Check } from './cases.ts'
 import type { Test } from './program.ts'
 
-/** Fits the limit of every command level, with room for health checks. */
+/** Leaves room in the document’s limit for health checks and other routes. */
 const maxRoutePatterns = 1500
 
 export function matchOf(checks: readonly Check[], label: string, context: Context): Part {

@@ -43,7 +43,6 @@ export const haproxy: Translation<typeof haproxyMessages> = {
   passthroughOnlyTls: 'tls-passthrough 리스너는 TLS 핸드셰이크로 시작하는 클라이언트만 처리합니다.',
   requestIdFormat: 'ID는 16진수 32자리입니다.',
   seeAccessLog: '리스너의 `accessLog`를 참고하십시오.',
-  accessLogJson: '`format: haproxy`는 클러스터 업그레이드를 완료해야 사용할 수 있으므로 액세스 로그는 JSON 형식입니다.',
   defaultLogLine:
     '로그 형식은 유지됩니다. 리스너, 풀, 멤버는 새 이름으로 기록되며 캡처한 헤더와 쿠키는 기록되지 않습니다.',
   otherLogLine:
@@ -52,7 +51,6 @@ export const haproxy: Translation<typeof haproxyMessages> = {
   keepAlive:
     '연결을 유지하고 재사용합니다. 요청마다 새 연결이 필요한 멤버에는 `connectionReuse: never`를 설정하십시오.',
   timeInvalid: '올바른 시간 값이 아닙니다.',
-  abortOnCloseNeedsUpgrade: '명령 레벨 8이 필요합니다. 클러스터 업그레이드를 마친 뒤 풀에 abortOnClose를 설정하세요.',
   abortOnCloseTcp: 'TCP 모드에서는 연결을 닫은 클라이언트도 대기열에 남습니다.',
   halfClosedTimeout: '절반만 닫힌 연결에도 열린 연결과 같은 타임아웃을 적용합니다.',
   longestTimeout: 'Haechi가 허용하는 가장 긴 타임아웃을 사용합니다.',
@@ -140,8 +138,6 @@ export const haproxy: Translation<typeof haproxyMessages> = {
   checkWaits:
     '검사가 한 주기가 아니라 2초까지 기다리므로 응답 없는 멤버를 더 늦게 감지합니다. `healthCheck.timeout`을 설정하십시오.',
   retryOtherMember: '다른 멤버가 있으면 기다리지 않고 그 멤버로 재시도합니다.',
-  backupGetsRetries:
-    '다른 서버에서 실패한 요청을 이 백업 서버로 재시도합니다. 클러스터를 명령 레벨 10으로 업그레이드한 뒤 풀에 `retryOnBackup: false`를 설정하세요.',
   reuseAlways: '모든 요청이 유휴 연결을 사용할 수 있습니다.',
   persistenceNeedsHttp: '쿠키와 헤더 필드는 HTTP 요청에만 있습니다.',
   onePersistence: '풀에는 세션 유지 방식을 하나만 설정할 수 있습니다.',

@@ -99,8 +99,4 @@ export const imports: Translation<typeof importsMessages> = {
     '인증된 요청은 캐시를 우회하고, 키에는 항상 호스트와 쿼리가 들어가며, X-Accel-Expires는 무시되고, 응답에 Age와 Cache-Status가 추가됩니다',
   defaultMediaTypes: '`compression.types`의 기본 목록을 사용합니다',
   sharedMediaTypes: '모든 인코딩이 하나의 형식 목록과 최소 크기를 공유합니다',
-  fieldNeedsUpgrade:
-    '클러스터 업그레이드를 마치기 전에는 `{{field}}` 설정을 가져오지 않습니다. 업그레이드 후 다시 가져오십시오.',
-  checkNeedsUpgrade:
-    '멤버 장애를 더 늦게 감지할 수 있습니다. `healthCheck.{{field}}`에는 명령 수준 8이 필요하므로 클러스터 업그레이드를 먼저 마치십시오.',
 }

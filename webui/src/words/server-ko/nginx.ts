@@ -117,7 +117,6 @@ export const nginx: Translation<typeof nginxMessages> = {
     '앞단 프록시의 주소가 X-Forwarded-For에 추가됩니다. 클라이언트 주소만 보내려면 `clientAddress`와 `forwardedHeaders: replace`를 설정하십시오.',
   forwardedProtoFromProxy: '앞단 프록시가 보낸 경우에만 멤버가 `X-Forwarded-Proto: https`를 받습니다.',
   hostKeepsCase: '`$host`는 클라이언트가 보낸 대소문자를 유지합니다. nginx는 소문자로 바꿉니다.',
-  upgradesPassed: 'WebSocket 업그레이드가 멤버에 전달됩니다. nginx는 여기서 Upgrade 헤더를 제거합니다.',
   forwardedNotPassed:
     '클라이언트가 보낸 X-Forwarded-For와 -Proto는 리스너에 `forwardedHeaders: append`가 있어야 멤버에 전달됩니다.',
   upgradesRefused:
