@@ -66,11 +66,10 @@ export const RateLimit = Type.Object(
         'Burst size: number of requests allowed at once after an idle period. Left out: as many as `requests`.',
       ),
     ),
-    delayAfter: OptionalField(
+    delayAfter: Type.Optional(
       PositiveCount(
         'HTTP only: how many requests of a burst pass at once. The rest of `burst` is delayed to keep the rate; a request that would wait more than 10 minutes gets 429. Left out: no request is delayed.',
       ),
-      { level: 9 },
     ),
     key: OneOf(['source', 'header', 'value'], {
       default: 'source',
@@ -78,19 +77,18 @@ export const RateLimit = Type.Object(
         'Rate limit key. source: the client address (IPv6: its /64). header: the value of `header`; requests without that header are counted by client address. value: the variables in `value`.',
     }),
     header: Type.Optional(PlainHeaderName('With `key: header`: the name of the header field, such as `X-Api-Key`.')),
-    value: OptionalField(
+    value: Type.Optional(
       TextLine(
         1024,
         'With `key: value`: text with variables, such as `$client_ip $path`. If it is empty, the request is counted by client address.',
       ),
-      { level: 6 },
     ),
     scope: OptionalField(
       OneOf(['node', 'cluster'], {
         description:
           'node: each node counts by itself. cluster: the nodes exchange their counts, so that the limit applies to all of them together. Requests that they admit in excess become a debt of up to about eight bursts, which `Retry-After` includes. Lost counts are not sent again, and a restarted node begins with full allowances. Left out: node.',
       }),
-      { implied: 'node', level: 5 },
+      { implied: 'node' },
     ),
   },
   {
@@ -150,7 +148,7 @@ export const connectionQueueTimeout = OptionalField(
   optionalDuration(
     'How long a TCP connection may wait at `maxConnections` before it is reset. Each worker queues up to 4,096, and client addresses take turns. Idle HTTP/1.1 and HTTP/2 connections are closed to make room. QUIC clients do not wait. The wait comes after the access lists, and before the PROXY header and TLS. A client that leaves is noticed only within its first 16 KiB. The queue stops growing when file descriptors are scarce. Left out: 1m.',
   ),
-  { implied: '1m', level: 9, appliesTo: streamProtocols },
+  { implied: '1m', appliesTo: streamProtocols },
 )
 
 export const listenerLimitFields = {
@@ -164,7 +162,7 @@ export const listenerLimitFields = {
     ),
   ),
   rateLimit: OptionalField(RateLimit, { guard: 'request' }),
-  connectionRateLimit: OptionalField(ConnectionRateLimit, { level: 6, appliesTo: streamProtocols }),
+  connectionRateLimit: OptionalField(ConnectionRateLimit, { appliesTo: streamProtocols }),
 }
 export const routeLimitFields = {
   rateLimit: OptionalField(RateLimit, { guard: 'request', appliesToRoutes: [...httpRoutes, ...connectionRoutes] }),
