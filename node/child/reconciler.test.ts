@@ -4,6 +4,8 @@ import { until } from '../../testing/until.ts'
 import { validateDocument } from '../config/validate.ts'
 import { Reconciler } from './reconciler.ts'
 
+const noRecords = new Map()
+
 /** Has every method and property, and does nothing. */
 const anything = new Proxy(() => undefined, { get: () => anything })
 
@@ -20,7 +22,7 @@ test('a node that starts never listens on a bind-mode VIP that it does not hold'
   }
   await new Promise((onSettled) => {
     const plane = new Proxy(parts, { get: (_, name) => parts[name] ?? anything })
-    const replica = { state: { loadedRevision: 1, document } }
+    const replica = { state: { loadedRevision: 1, document, records: () => noRecords } }
     new Reconciler({
       plane,
       replica,
@@ -38,7 +40,7 @@ test('an index is reported as served only after the proxy has its revision', asy
   const { document } = validateDocument({})
   const applying = Promise.withResolvers()
   const parts = { members: { update: () => document }, proxy: { apply: () => applying.promise } }
-  const replica = { state: { loadedRevision: 5, appliedIndex: 10, document } }
+  const replica = { state: { loadedRevision: 5, appliedIndex: 10, document, records: () => noRecords } }
   const served = []
   const reconciler = new Reconciler({
     plane: new Proxy(parts, { get: (_, name) => parts[name] ?? anything }),
@@ -69,7 +71,7 @@ test('a node that cannot load the active revision serves the last one that it ca
   const settled = Promise.withResolvers()
   const reconciler = new Reconciler({
     plane: new Proxy(parts, { get: (_, name) => parts[name] ?? anything }),
-    replica: { state: { revision: 8, loadedRevision: 7, loadFailure, document } },
+    replica: { state: { loadedRevision: 8, loadedRevision: 7, loadFailure, document } },
     heart: anything,
     settings: anything,
     readiness: anything,

@@ -71,7 +71,6 @@ class World {
   }
 }
 const state = (more: Partial<CertificateState> = {}): CertificateState => ({
-  level: 2,
   certificates: [],
   ticketKeys: undefined,
   document: { vips: [], listeners: [], pools: [] } as never,
@@ -129,11 +128,10 @@ test('the leader creates ticket keys once a listener needs them, and rotates the
     return world.submitted.length
   }
   t.is(await tick(state()), 0, 'nobody needs them')
-  t.is(await tick(state({ document: tls, level: 1 })), 0, 'older members would not understand')
   t.is(await tick(state({ document: tls }), false), 0, 'another node leads')
   t.is(await tick(state({ document: tls })), 1)
   const [first] = world.submitted
-  t.like(first, { kind: 'ticket-keys', level: 2, expectGeneration: 0, actor: { name: 'system', node: 'n1' } })
+  t.like(first, { kind: 'ticket-keys', expectGeneration: 0, actor: { name: 'system', node: 'n1' } })
   const { sealed } = first as Extract<Submission, { kind: 'ticket-keys' }>
   t.is(sealer.open({ ticketKeys: 1 }, sealed)!.length, 48)
   const keys = { generation: 1, sealed, index: 9, atEpochMs: world.nowEpochMs }

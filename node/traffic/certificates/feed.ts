@@ -14,7 +14,6 @@ import type { Dependency } from '../../observe/dependencies/dependency.ts'
 import type { Budgets } from '../../observe/budget/budget.ts'
 import type { Log } from '../../observe/node-log/log.ts'
 import type { AuthorityMaterial, KeyPairMaterial, TlsMaterial } from '../proxy/tls/material.ts'
-import { certificateLevel } from '../../state/certificates.ts'
 import { inSlices } from '../../base/slices/slices.ts'
 import type { Steps } from '../../base/slices/steps.ts'
 import { ocspFactsOf } from './ocsp.ts'
@@ -238,7 +237,6 @@ export class CertificateFeed {
     const { submit, nodeId } = this.#options
     const result = await submit({
       kind: 'ocsp-put',
-      level: certificateLevel,
       actor: { name: 'system', from: '', node: nodeId },
       name,
       expect: index,
@@ -267,7 +265,6 @@ export class CertificateFeed {
       const sealed = sealer.seal({ ticketKeys: expectGeneration + 1 }, randomBytes(ticketKeyBytes))
       const result = await submit({
         kind: 'ticket-keys',
-        level: certificateLevel,
         actor: { name: 'system', from: '', node: nodeId },
         expectGeneration,
         sealed,
