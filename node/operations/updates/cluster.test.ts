@@ -43,7 +43,7 @@ class Machine {
   readonly id: string
   readonly role: 'node' | 'witness'
   readonly directory: string
-  readonly agent = new TestAgent('0.5.0')
+  readonly agent = new TestAgent('1.5.0')
   log = ''
   #process: ChildProcess | undefined
 
@@ -179,13 +179,13 @@ async function begin(t: ExecutionContext): Promise<Cluster> {
 /** From the upload to the end of the last machine's turn. */
 async function update(t: ExecutionContext, { machines, logs }: Cluster): Promise<void> {
   const [n1] = machines
-  const release = releaseOf('0.6.0')
+  const release = releaseOf('1.6.0')
   const uploaded = await n1.call('PUT', '/updates/bundle', {
     stream: { from: Readable.from([release]), bytes: release.length },
   })
   t.is(uploaded.status, 200, JSON.stringify(uploaded.body))
   const { sha256 } = uploaded.body as UpdateBundle
-  await runJob(t, { machines, logs }, '/updates', { sha256 }, '0.6.0')
+  await runJob(t, { machines, logs }, '/updates', { sha256 }, '1.6.0')
 }
 
 /** Starts an update or a rollback, and waits until all machines run `version`. */
@@ -237,7 +237,7 @@ test.serial(
     t.is(machines.filter(({ agent }) => agent.bootId === 'boot-2').length, 3, 'each has restarted once')
     const body = { fingerprint: 'ab'.repeat(32) }
     for (const { agent } of machines) await askAgent('PUT', '/updates/key', { body }, agent.consoleSocket)
-    await runJob(t, cluster, '/updates/rollback', {}, '0.5.0')
+    await runJob(t, cluster, '/updates/rollback', {}, '1.5.0')
     const audit = JSON.stringify((await machines[0].call('GET', '/audit?limit=200')).body)
     for (const { id } of machines) t.regex(audit, new RegExp(`"${id}: fingerprint=`))
   },
@@ -273,7 +273,7 @@ test.serial("bug: each node's turn moves only its own VIP groups, which return a
   // While the cluster started, the groups may have moved for other reasons.
   const updateOffset = n1.log.length
   await update(t, cluster)
-  const [before] = n1.log.slice(updateOffset).split('update to 0.6.0: leaving')
+  const [before] = n1.log.slice(updateOffset).split('update to 1.6.0: leaving')
   t.notRegex(before!, /group left goes/, 'n2 has its turn before, and that is of no concern to what n1 holds')
   await atHome()
 })
