@@ -113,6 +113,5 @@ test('neither a rollback nor an allowed downgrade leads to a release before 0.7.
   await t.throwsAsync(downgrade('/updates/install', '0.6.0+deb.1'), refusal)
   t.false(agent.ran.some((line) => /mark-|reboot|rauc install/.test(line)))
   await downgrade('/updates/check', '0.7.0')
-  agent.slots.B = '0.7.0'
-  t.is((await status(agent)).rollback.obstacle, '')
+  t.is((await status(await agentWith(t, '0.7.0'))).rollback.obstacle, '')
 })

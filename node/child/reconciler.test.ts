@@ -4,7 +4,7 @@ import { until } from '../../testing/until.ts'
 import { validateDocument } from '../config/validate.ts'
 import { Reconciler } from './reconciler.ts'
 
-const noRecords = new Map()
+const noRecords = { entries: new Map() }
 
 /** Has every method and property, and does nothing. */
 const anything = new Proxy(() => undefined, { get: () => anything })

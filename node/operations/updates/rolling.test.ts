@@ -52,7 +52,7 @@ class Cluster {
       1,
     )
     for (const id of ids) {
-      const agent = new TestAgent(version)
+      const agent = new TestAgent(version ?? '1.1.0')
       t.teardown(() => agent.remove())
       await agent.start()
       cluster.agents[id] = agent
