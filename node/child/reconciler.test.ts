@@ -52,7 +52,7 @@ test('an index is reported as served only after the proxy has its revision', asy
     onSettled() {},
   })
   reconciler.reconcile()
-  replica.state = { loadedRevision: 34, appliedIndex: 40, document }
+  replica.state = { loadedRevision: 34, appliedIndex: 40, document, records: () => noRecords }
   reconciler.reconcile()
   replica.state.appliedIndex = 41
   reconciler.reportServed()
@@ -71,7 +71,7 @@ test('a node that cannot load the active revision serves the last one that it ca
   const settled = Promise.withResolvers()
   const reconciler = new Reconciler({
     plane: new Proxy(parts, { get: (_, name) => parts[name] ?? anything }),
-    replica: { state: { loadedRevision: 8, loadedRevision: 7, loadFailure, document } },
+    replica: { state: { revision: 8, loadedRevision: 7, loadFailure, document, records: () => noRecords } },
     heart: anything,
     settings: anything,
     readiness: anything,
