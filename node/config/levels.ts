@@ -11,9 +11,6 @@ import type { FieldLevel } from './rules/feature.ts'
 
 export type { FieldLevel }
 
-/** The limits of one listener below level 6. */
-export const level5Limits = { routes: 1024, certificates: 256 } as const
-
 const annotatedLevels = schemaFields().flatMap(({ path, schema }) => {
   const { level } = annotationsOf(schema)
   return level === undefined ? [] : [{ field: path, level }]
