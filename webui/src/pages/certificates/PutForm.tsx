@@ -15,13 +15,13 @@ import {
 } from '@mantine/core'
 import { IconCheck, IconFileUpload } from '@tabler/icons-react'
 import type { CertificateResult, CertificateView } from '../../../../node/api/contract/types.ts'
+import { textOfFile } from '../../../../node/traffic/certificates/file-text.ts'
 import { call } from '../../api/client.ts'
 import { invalidate } from '../../api/queries.ts'
 import { DialogActions, DialogForm } from '../../display/Dialog.tsx'
 import { notify } from '../../display/notify.ts'
 import { FailureNote } from '../../display/Panel.tsx'
 import { CertificateChange } from './CertificateChange.tsx'
-import { certificateText } from '../../display/chosen-file.ts'
 import { useAction } from '../../display/use-action.ts'
 import { Hint } from '../../display/Text.tsx'
 import { LiteralInput } from '../../display/Form.tsx'
@@ -345,9 +345,7 @@ export function PemField(props: {
       />
       <FileChooser
         subtle
-        onChange={(file) =>
-          void file?.arrayBuffer().then((bytes) => props.onChange(certificateText(new Uint8Array(bytes))))
-        }
+        onChange={(file) => void file?.arrayBuffer().then((bytes) => props.onChange(textOfFile(new Uint8Array(bytes))))}
         accept=".pem,.crt,.cer,.der,.p7b,.p7c,.key,.crl,.txt"
         aria-label={t('certificate.fileFor', { field: props.label })}
       >
