@@ -62,9 +62,6 @@ export type FileCommand =
   | ({ readonly kind: 'file-put' } & FinishedUpload)
   | { readonly kind: 'file-remove'; readonly name: string }
 
-/** The command level from which the file can be stored. */
-export const levelOfFile = ({ kind }: FileDescription): number => (kind === 'static-site' ? 6 : filesLevel)
-
 export const sizeOf = (chunks: readonly Uint8Array[]): number => chunks.reduce((sum, { length }) => sum + length, 0)
 
 const ok: Verdict = { code: 'ok', detail: '' }

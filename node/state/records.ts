@@ -7,17 +7,8 @@ import { coded } from '../../messages/message.ts'
 import { Fields } from './codec/fields.ts'
 import type { Verdict } from './types.ts'
 
-export const recordsLevel = 5
-/** The command level of the table `monitors`. */
-export const monitorRecordsLevel = 6
-/** The command level of the table `backups`. */
-export const backupRecordsLevel = 7
-/** The command level of the table `consul`. */
-export const consulRecordsLevel = 6
 /** The command level of the table `active-members`. */
 export const activeMemberRecordsLevel = 7
-/** The command level of the table `syslog`. */
-export const syslogRecordsLevel = 7
 /** The command level of the table `persistence`, which a restore writes, and the key of its one record. */
 export const persistenceRecordsLevel = 7
 export const restoredSecretsKey = 'cookie-secrets'
@@ -25,10 +16,6 @@ export const restoredSecretsKey = 'cookie-secrets'
 export const signingRequestsLevel = 7
 /** The command level of the tables `bans` and `machines`, and of restoring records, schedules and the first user. */
 export const fullRestoreLevel = 8
-/** The command level of the table `exposure`, which has the accepted ways around guards. */
-export const exposureRecordsLevel = 9
-/** The command level of the table `lists`, and of the command `revocations-put`. */
-export const listRecordsLevel = 9
 /** The command level of the table `persistence-names`, which each revision updates. */
 export const persistenceNamesLevel = 10
 /** The command level of the table `logouts`. */

@@ -3,7 +3,7 @@ import test from 'ava'
 import type { Command, Outcome } from './types.ts'
 import { encodeCommand } from './encoding/command.ts'
 import { ClusterState } from './machine/state.ts'
-import { updateLevel, type UpdateStep } from './update-job.ts'
+import type { UpdateStep } from './update-job.ts'
 
 const actor = { name: 'olga', from: '', node: 'n1' }
 const members = {
@@ -28,16 +28,12 @@ class Log {
       data: new TextEncoder().encode(JSON.stringify(members)),
     })
     this.run(
-      {
-        kind: 'raise-level',
-        to: updateLevel,
-        support: members.voters.map(({ id }) => ({ id, commandLevel: updateLevel, version: '' })),
-      },
+      { kind: 'raise-level', to: 2, support: members.voters.map(({ id }) => ({ id, commandLevel: 2, version: '' })) },
       1,
     )
   }
 
-  run(body: object, level = updateLevel): Outcome {
+  run(body: object, level = 2): Outcome {
     const command = { id: `c${++this.#index}`, actor, atEpochMs: 1000 + this.#index, level, ...body } as Command
     return this.state.apply({ index: this.#index, term: 1, type: 'command', data: encodeCommand(command) })!
   }

@@ -8,9 +8,6 @@ import { coded, type Coded, textOf, type Message } from '../../messages/message.
 import { Fields } from './codec/fields.ts'
 import type { Actor, Command, OutcomeCode } from './types.ts'
 
-/** The cluster command level (replication format version, see `level.ts`) that introduced rolling updates. */
-export const updateLevel = 2
-
 /**
  * A machine's steps. `waiting`: not started. `fetching`: downloads the release from another machine. `ready`: could
  * install it. Its turn consists of `leaving` (hands over its VIPs), `installing`, and `restarting` (until the new

@@ -52,10 +52,10 @@ const maxMembers = 1000
 const providerLevel = 2
 
 /** The cluster command level (replication format version) that introduced `expectNone` in `user-put`. */
-export const newUserLevel = 4
+const newUserLevel = 4
 
 /** The command level from which a user can be stored as suspended. */
-export const suspensionLevel = 7
+const suspensionLevel = 7
 
 /** The limits for the session updates of one command. */
 export const sessionLimits: SessionBlockLimits = {

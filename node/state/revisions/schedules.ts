@@ -6,9 +6,6 @@ import type { Fields } from '../codec/fields.ts'
 import { FormatError } from '../codec/msgpack.ts'
 import type { Actor, Schedule } from '../types.ts'
 
-/** The cluster command level (replication format version, see `../level.ts`) that introduced scheduled changes. */
-export const scheduleLevel = 2
-
 /** The latest time that a `Date` can represent (ECMA-262, time values). */
 const lastEpochMs = 8.64e15
 
