@@ -1,6 +1,5 @@
 /** Wrong dates and certificate renewal, with real processes under libfaketime. */
 import { execFile, execFileSync } from 'node:child_process'
-import { X509Certificate } from 'node:crypto'
 import { globSync, writeFileSync } from 'node:fs'
 import { networkInterfaces } from 'node:os'
 import { join } from 'node:path'

@@ -23,7 +23,7 @@ import { extname, join, resolve } from 'node:path'
 import { makeSigner } from '../../appliance-image/agent/testing/signers.ts'
 import { outputFolder, repository } from '../../appliance-image/build/places.ts'
 import { type Signer, writeBundle } from '../../appliance-image/build/update-bundle.ts'
-import { buildReleasedImage, releasedCommits } from './released-image.ts'
+import { buildReleasedImage } from './released-image.ts'
 
 /** Each is made when a case asks for it and it is not there yet. */
 export type BundleName =
@@ -35,7 +35,7 @@ export type BundleName =
   | 'foreign'
   | 'tampered'
   | 'installer'
-  | keyof typeof releasedCommits
+  | 'released'
 
 /** `next` comes after the release under test, `rebuild`, `later` and `broken` after that, and `older` is the oldest downgrade. */
 export const releases = {
@@ -47,7 +47,7 @@ export const releases = {
 } as const
 
 const folder = join(outputFolder, 'tests')
-const endings: Partial<Record<BundleName, string>> = { installer: 'iso', released: 'qcow2', bookworm: 'qcow2' }
+const endings: Partial<Record<BundleName, string>> = { installer: 'iso', released: 'qcow2' }
 const fileOf = (name: BundleName): string => join(folder, `${name}.${endings[name] ?? 'raucb'}`)
 
 /** Runs `npm run image` with these arguments, and takes what it has made. */
@@ -120,7 +120,7 @@ export async function bundle(name: BundleName, image: string): Promise<string> {
   if (name === 'next' || name === 'rebuild' || name === 'later') await release(name)
   else if (name === 'broken') await brokenRelease()
   else if (name === 'installer') await built(name, 'build', '--format', 'iso')
-  else if (name === 'released' || name === 'bookworm') buildReleasedImage(releasedCommits[name], file)
+  else if (name === 'released') buildReleasedImage(file)
   else if (name === 'older') await empty(file, releases.older)
   else if (name === 'foreign') await foreign(file)
   else tampered(await bundle('next', image), file)

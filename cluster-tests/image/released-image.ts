@@ -1,19 +1,16 @@
-/** Builds the image of a released commit with that commit's own build, trusting the same key as today's image. */
+/** Builds the image of the previous release with that release's own build, trusting the same key as today's image. */
 import { execFileSync } from 'node:child_process'
 import { copyFileSync, globSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { cacheFolder, keyFolder, repository } from '../../appliance-image/build/places.ts'
-import { checkOut } from '../release/checkout.ts'
-
-/** The latest release, and the one that is based on Debian 12. */
-export const releasedCommits = { released: 'd7fcd30ad', bookworm: 'b65acb7' } as const
+import { checkOut, commitOf, previousRelease } from '../release/checkout.ts'
 
 /** Writes the qcow2 image to `file`. Needs Debian 12 with `grub-efi-amd64-bin`, as that release's build did. */
-export function buildReleasedImage(releasedCommit: string, file: string): void {
+export function buildReleasedImage(file: string): void {
   const folder = mkdtempSync(join(tmpdir(), 'haechi-released-'))
   try {
-    const { directory, node } = checkOut(releasedCommit, join(folder, 'source'))
+    const { directory, node } = checkOut(previousRelease, join(folder, 'source'))
     const output = join(folder, 'output')
     const env = {
       ...process.env,
@@ -26,7 +23,7 @@ export function buildReleasedImage(releasedCommit: string, file: string): void {
     // The build asks git for the commit and its files.
     run('git', 'clone', '--quiet', '--shared', '--no-checkout', repository, join(folder, 'clone'))
     symlinkSync(join(folder, 'clone/.git'), join(directory, '.git'))
-    run('git', 'reset', '--quiet', releasedCommit)
+    run('git', 'reset', '--quiet', commitOf(previousRelease))
     run(node, join(repository, 'node_modules/vite/bin/vite.js'), 'build', 'webui', '--logLevel', 'warn')
     // The mirror no longer has every version in that release's lock file.
     run(node, 'appliance-image/main.ts', 'build', '--any-packages')

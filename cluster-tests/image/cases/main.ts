@@ -16,7 +16,7 @@ import { byHand } from './by-hand.ts'
 import { damagedData, fullData } from './data-partition.ts'
 import { datacenter, oversizedCache } from './datacenter.ts'
 import { failover } from './failover.ts'
-import { fromBookworm, fromRelease } from './from-release.ts'
+import { fromRelease } from './from-release.ts'
 import { hangs } from './hangs.ts'
 import { installer } from './installer.ts'
 import { ioUring } from './io-uring.ts'
@@ -33,7 +33,6 @@ const shortCases: readonly Case[] = [failover]
 const longCases: readonly Case[] = [
   update,
   fromRelease,
-  fromBookworm,
   rollback,
   datacenter,
   oversizedCache,

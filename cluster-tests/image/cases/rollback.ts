@@ -6,11 +6,11 @@ import { codeSigning, makeIssuer, makeSigner, resign } from '../../../appliance-
 import { keyOf } from '../../../appliance-image/menu/menu.ts'
 import { waitFor } from '../../lab/wait.ts'
 import { ask } from '../api.ts'
+import { previousRelease } from '../../release/checkout.ts'
 import { releases } from '../bundles.ts'
 import type { Case, CaseContext } from '../case.ts'
 import { ImageCluster, startBackend } from '../cluster.ts'
 import { servedDocument } from '../plan.ts'
-import { releasedCommits } from '../released-image.ts'
 import { Screen } from '../screen.ts'
 import { Shell } from '../shell.ts'
 import { saidIn, Updates } from '../updates.ts'
@@ -101,7 +101,7 @@ async function changeKey(context: Context): Promise<void> {
 
 export const rollback: Case = {
   name: 'rollback',
-  about: `${releasedCommits.released} updates twice, rolls back with its data, and then accepts only a new signing key`,
+  about: `${previousRelease} updates twice, rolls back with its data, and then accepts only a new signing key`,
   needs: ['released', 'next', 'rebuild', 'tampered', 'older'],
   async run(given) {
     await startBackend()
