@@ -38,7 +38,7 @@ export interface FileKind {
   unpack(
     file: { readonly upload: Buffer; readonly plain: Buffer; readonly isTar: boolean },
     options: UnpackOptions,
-  ): Promise<Buffer> | Buffer | undefined
+  ): Promise<Buffer | undefined> | undefined
   inspect(bytes: Buffer, fileName: string): Promise<Pick<FileDescription, 'contents' | 'databaseType' | 'builtEpochMs'>>
   references(document: ConfigurationDocument): FileReference[]
 }

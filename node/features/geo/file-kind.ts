@@ -3,7 +3,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises'
 import { MessageError } from '../../../messages/message.ts'
 import { GeoDatabase, metadataStart } from '../../traffic/proxy/geo/database.ts'
 import type { FileKind } from '../../services/file-kind.ts'
-import { filesInTar } from '../../services/tar-files.ts'
+import { filesInTar } from '../../services/archives/tar.ts'
 import { fileContents, type FileContents } from '../../state/files.ts'
 import { filesMessages } from '../../../messages/en/files.ts'
 import { geoMessages } from './messages/en.ts'
@@ -19,9 +19,9 @@ export const mmdbFile: FileKind = {
   title: 'MMDB databases',
   description: 'an MMDB database (.mmdb, .mmdb.gz or .tar.gz)',
   expected: geoMessages.database(),
-  unpack({ plain, isTar }) {
+  async unpack({ plain, isTar }) {
     if (!isTar) return metadataStart(plain) >= 0 ? plain : undefined
-    const databases = filesInTar(plain, databaseName)
+    const databases = await filesInTar(plain, databaseName)
     if (databases.length > 1) throw new MessageError(filesMessages.severalDatabases({ count: databases.length }))
     return databases[0]
   },

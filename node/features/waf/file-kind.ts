@@ -3,7 +3,7 @@ import { MessageError } from '../../../messages/message.ts'
 import type { ConfigurationDocument } from '../../config/schema/document.ts'
 import { usesOf, type FilterUse } from '../../config/schema/filter-settings.ts'
 import type { FileKind } from '../../services/file-kind.ts'
-import { filesInTar } from '../../services/tar-files.ts'
+import { filesInTar } from '../../services/archives/tar.ts'
 import { wafMessages } from './messages/en.ts'
 import { checkRuleSet } from './service/rule-set-check.ts'
 import { withoutByteOrderMark } from './service/rules/source.ts'
@@ -24,8 +24,8 @@ export const ruleSetFile: FileKind = {
   expected: wafMessages.ruleSet(),
   forbidden: wafMessages.ruleSetForbidden(),
   /** The upload stays as it is, except that text with a byte order mark becomes UTF-8 without one. */
-  unpack({ upload, plain, isTar }) {
-    if (isTar) return filesInTar(plain, ruleFileName).length > 0 ? upload : undefined
+  async unpack({ upload, plain, isTar }) {
+    if (isTar) return (await filesInTar(plain, ruleFileName)).length > 0 ? upload : undefined
     const text = withoutByteOrderMark(plain)
     // A damaged database has NUL bytes from its first nodes on, and the text of rules has none.
     if (text.subarray(0, 512).includes(0)) return undefined

@@ -51,6 +51,12 @@ export async function readTar(tar: Buffer): Promise<RawEntry[]> {
   return entries
 }
 
+/** The contents of the regular files whose path matches. Throws `MessageError`. */
+export async function filesInTar(tar: Buffer, pattern: RegExp): Promise<Buffer[]> {
+  const entries = await readTar(tar)
+  return entries.filter(({ type, name }) => type === 'file' && pattern.test(String(name))).map(({ content }) => content)
+}
+
 /** The same entries always give the same bytes. */
 export async function writeTar(entries: readonly ArchiveEntry[]): Promise<Buffer> {
   const { pack } = await importTarStream()

@@ -40,6 +40,7 @@ async function filesOf(upload: Buffer, options?: UnpackOptions): Promise<Record<
 test('a single top folder becomes the root, in tar and in stored, streamed and ZIP64 archives', async (t) => {
   for (const command of [tar, 'tar -cz ./dist/', zip(), zip('-0'), zip('-D'), zip('-fz'), 'zip -qr - dist | cat'])
     t.deepEqual(await filesOf(packed(command)), site, command)
+  t.deepEqual(await filesOf(Buffer.concat([packed(zip()), Buffer.alloc(512)])), site, 'padded, as by bsdtar')
   t.deepEqual(await filesOf(packed('mkdir __MACOSX', 'touch __MACOSX/._dist dist/.DS_Store', zip())), site)
   t.deepEqual(await filesOf(packed("mv dist/index.html 'dist\\index.html'", zip())), site)
   t.deepEqual(await filesOf(packed('ln dist/index.html dist/b', tar)), { ...site, '/b': page })
@@ -94,6 +95,7 @@ test('a ZIP archive that is damaged, too large or unsupported is refused with th
   }
   const refusals: [Buffer, RegExp][] = [
     [packed(zip('-P secret')), /password/],
+    [edited((bytes, record) => bytes.writeUInt16LE(0x41, record + 8)), /password/],
     [packed(zip('-Z bzip2')), /Deflate/],
     [packed(zip()).subarray(0, -30), /damaged/],
     [packed('truncate -s 33M dist/large', zip('-1')), /larger than 32 MiB/],
