@@ -1,6 +1,7 @@
 /** Interface names, bonds, VLANs and MIME user-data in cloud seeds. */
 import test from 'ava'
-import { readSeed, type SeedFiles } from './seed.ts'
+import type { MimeReading } from './cloud-mime.ts'
+import { readSeed, readSeedMime, type SeedFiles } from './seed.ts'
 
 const machine = ['ens192', 'ens224', 'ens256'].map((name, at) => ({
   name,
@@ -8,8 +9,8 @@ const machine = ['ens192', 'ens224', 'ens256'].map((name, at) => ({
   mac: `02:00:00:00:00:0${at + 1}`,
   place: '',
 }))
-function read(files: SeedFiles, label = 'cidata') {
-  const seed = readSeed(label, files, machine)!
+function read(files: SeedFiles, label = 'cidata', mime?: MimeReading) {
+  const seed = readSeed(label, files, machine, mime)!
   if (!seed.ok) throw new Error(seed.problems.join('\n'))
   return { ...seed.settings, notices: seed.notices }
 }
@@ -73,19 +74,20 @@ test('an unsupported bond mode, a port with an address and an undefined parent a
   t.throws(() => netplan('vlans: { v: { link: x, id: 2 } }'), { message: /"x" is not defined/ })
 })
 
+const readWithMime = async (files: SeedFiles) => read(files, 'cidata', await readSeedMime('cidata', files))
 const mime = (...parts: string[]): string =>
   `Content-Type: multipart/mixed;\n boundary="==b=="\nMIME-Version: 1.0\n\n${parts.map((part) => `--==b==\n${part}\n`).join('')}--==b==--\n`
 const cloudConfig = (text: string, encoding = '7bit'): string =>
   `Content-Type: text/cloud-config; charset="utf-8"\nContent-Transfer-Encoding: ${encoding}\n\n${text}`
 
-test('MIME user-data: cloud-config parts are decoded and merged, and a script gets a notice', (t) => {
+test('MIME user-data: cloud-config parts are decoded and merged, and a script gets a notice', async (t) => {
   const message = mime(
     cloudConfig(btoa('#cloud-config\nhostname: node1'), 'base64'),
     'Content-Type: text/x-shellscript\n\n#!/bin/sh',
     cloudConfig('haechi=3A { network: { allowed=\nSources: { ssh: [10.0.0.1] } } }', 'quoted-printable'),
   )
   for (const text of [message, message.replaceAll('\n', '\r\n')]) {
-    t.like(read({ 'user-data': text, 'network-config': '{ version: 2, ethernets: { eth1: {} } }' }), {
+    t.like(await readWithMime({ 'user-data': text, 'network-config': '{ version: 2, ethernets: { eth1: {} } }' }), {
       hostname: 'node1',
       network: { cards: [{ card: 2 }], allowedSources: { ssh: ['10.0.0.1'] } },
       notices: ['user-data: part 2 was skipped: scripts are not run'],
@@ -93,9 +95,23 @@ test('MIME user-data: cloud-config parts are decoded and merged, and a script ge
   }
 })
 
-test('MIME user-data whose settings would be lost is refused', (t) => {
+test('MIME user-data whose settings would be lost is refused', async (t) => {
   const own = cloudConfig('haechi: {}')
-  t.throws(() => read({ 'user-data': mime(own, own) }), { message: /two parts have "haechi"/ })
-  t.throws(() => read({ 'user-data': mime('Content-Type: text/jinja2\n\na: b') }), { message: /not supported/ })
-  t.throws(() => read({ 'user-data': mime() }), { message: /expected 1 to 64 MIME parts/ })
+  await t.throwsAsync(readWithMime({ 'user-data': mime(own, own) }), { message: /two parts have "haechi"/ })
+  await t.throwsAsync(readWithMime({ 'user-data': mime('Content-Type: text/jinja2\n\na: b') }), {
+    message: /not supported/,
+  })
+  await t.throwsAsync(readWithMime({ 'user-data': mime() }), { message: /expected 1 to 64 MIME parts/ })
+  const nested = (depth: number): string =>
+    depth === 0 ? own : mime(nested(depth - 1)).replaceAll('==b==', `level${depth}`)
+  await t.notThrowsAsync(readWithMime({ 'user-data': nested(4) }))
+  const refusals: [string, RegExp][] = [
+    [nested(5), /nested at most 4 deep/],
+    [mime(...Array<string>(65).fill(cloudConfig(''))), /expected 1 to 64 MIME parts/],
+    [mime(own).replace('boundary', 'other'), /expected 1 to 64 MIME parts/],
+    [mime(cloudConfig('a: b', 'x-uuencode')), /cannot be decoded as x-uuencode/],
+    [mime(cloudConfig('a: b', 'base64')), /cannot be decoded as base64/],
+    [mime(`Content-Type: message/rfc822\n\n${own}`), /not supported/],
+  ]
+  for (const [text, message] of refusals) await t.throwsAsync(readWithMime({ 'user-data': text }), { message })
 })

@@ -12,7 +12,7 @@ import { type Settings, SettingsSchema } from '../settings/schema.ts'
 import { type CloudNetworkResult, type Fields, usableValues } from './cloud-cards.ts'
 import { readInterfacesFile } from './cloud-interfaces.ts'
 import { readCloudKeys } from './cloud-keys.ts'
-import { isMime, readMime } from './cloud-mime.ts'
+import { isMime, readMime, type MimeReading } from './cloud-mime.ts'
 import { readNetworkConfig, readOpenStackNetwork } from './cloud-network.ts'
 
 /** Paths that are read from a volume when they are there. */
@@ -46,8 +46,19 @@ const networkDataPath = 'openstack/latest/network_data.json'
 /** Limits the notices to a few screen pages. */
 const noticeLimits = { count: 20, characters: 400 }
 
+/** Unpacks the volume's user-data for `readSeed`, if it is a MIME message. */
+export async function readSeedMime(label: string, files: SeedFiles): Promise<MimeReading | undefined> {
+  const text = files[label.toLowerCase() === 'cidata' ? 'user-data' : 'openstack/latest/user_data'] ?? ''
+  return isMime(text) ? readMime(text) : undefined
+}
+
 /** Undefined when the volume holds no seed. `label`: of the file system. */
-export function readSeed(label: string, files: SeedFiles, cards: readonly NumberedCard[] = []): Seed | undefined {
+export function readSeed(
+  label: string,
+  files: SeedFiles,
+  cards: readonly NumberedCard[] = [],
+  mime?: MimeReading,
+): Seed | undefined {
   const base: Base = { cards, notices: [] }
   if (files['haechi.yaml'] !== undefined) return combine('haechi.yaml', files['haechi.yaml'], base)
   const isNoCloud = label.toLowerCase() === 'cidata'
@@ -61,7 +72,7 @@ export function readSeed(label: string, files: SeedFiles, cards: readonly Number
       interfacesFrom(base, 'meta-data', interfaces)
     }
     const fault = networkFrom(base, 'network-config', files['network-config'], readNetworkConfig)
-    return fault ?? readUserData('user-data', files['user-data'], base)
+    return fault ?? readUserData('user-data', files['user-data'], base, mime)
   }
   if (label.toLowerCase() === 'config-2') {
     const meta = yamlFields(metaDataPath, files[metaDataPath])
@@ -71,7 +82,7 @@ export function readSeed(label: string, files: SeedFiles, cards: readonly Number
     const content = networkContentPath(files)
     if (content !== undefined) interfacesFrom(base, content, files[content])
     const fault = networkFrom(base, networkDataPath, files[networkDataPath], readOpenStackNetwork)
-    return fault ?? readUserData('openstack/latest/user_data', files['openstack/latest/user_data'], base)
+    return fault ?? readUserData('openstack/latest/user_data', files['openstack/latest/user_data'], base, mime)
   }
   return undefined
 }
@@ -97,9 +108,8 @@ interface Base {
   readonly notices: string[]
 }
 
-function readUserData(file: string, text: string | undefined, base: Base): Seed {
-  if (text === undefined || !isMime(text)) return combine(file, text, base)
-  const read = readMime(text)
+function readUserData(file: string, text: string | undefined, base: Base, read: MimeReading | undefined): Seed {
+  if (read === undefined) return combine(file, text, base)
   if ('fault' in read) return { ok: false, file, problems: [`${file}: ${read.fault}`] }
   base.notices.push(...read.notices.map((notice) => `${file}: ${notice}`))
   return combine(file, read.text, base)

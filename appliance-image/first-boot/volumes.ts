@@ -6,7 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { presentCards, type Run, runProgram } from '../settings/apply.ts'
 import { readText } from '../settings/cards.ts'
 import { readOvfSeed } from './ovf-seed.ts'
-import { networkContentPath, type Seed, type SeedPath, readSeed, seedPaths } from './seed.ts'
+import { networkContentPath, type Seed, type SeedPath, readSeed, readSeedMime, seedPaths } from './seed.ts'
 
 /** More than the longest configuration document. */
 const maxFileBytes = 13 * 1024 * 1024
@@ -69,7 +69,7 @@ async function lookOnce({
     const { TYPE: type = '', LABEL: label = '' } = await probe(device, run)
     if (!fileSystems.has(type)) continue
     const files = await readVolume(device, type, mountPoint, run)
-    const seed = readSeed(label, files, await presentCards(sys))
+    const seed = readSeed(label, files, await presentCards(sys), await readSeedMime(label, files))
     if (seed !== undefined) found.push({ device, seed, text: JSON.stringify(files) })
     const ovf = readOvfSeed(files['ovf-env.xml'] ?? files['ovf_env.xml'] ?? '')
     if (ovf !== undefined) found.push({ device, ...ovf })
