@@ -3,6 +3,7 @@ import type { DataPlane } from '../child/data-plane.ts'
 import type { Log } from '../observe/node-log/log.ts'
 import { noMaterial, withCertificates, type Certificates, type TlsMaterial } from '../traffic/proxy/tls/material.ts'
 import {
+  ocspCheckFor,
   readCertificatesInSteps,
   withoutStale,
   type CertificatesRead,
@@ -83,7 +84,8 @@ export async function serveCertificates(
   }, ocspCheckEveryMs).unref()
   const reload = async (): Promise<void> => {
     if (options.certificates === undefined) return
-    const fresh = await inSlices(readCertificatesInSteps(options.certificates, Date.now(), parsedPairs))
+    const checkOcsp = await ocspCheckFor(options.certificates)
+    const fresh = await inSlices(readCertificatesInSteps(options.certificates, Date.now(), parsedPairs, checkOcsp))
     if ('error' in fresh) log('error', `${fresh.error}; the previous certificates stay active`)
     else void useCertificates(fresh).then(() => log('info', 'certificates read again'))
   }

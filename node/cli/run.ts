@@ -22,7 +22,7 @@ import { unknownFiles } from '../services/files/references.ts'
 import type { FileDescription } from '../state/files.ts'
 import { createLog, type Log } from '../observe/node-log/log.ts'
 import { forProxy } from '../traffic/forward/shared/listeners.ts'
-import { readCertificates, type ParsedPairs } from './commands/config/certificate-directory.ts'
+import { ocspCheckFor, readCertificates, type ParsedPairs } from './commands/config/certificate-directory.ts'
 import { serveCertificates } from './run-certificates.ts'
 import type { StandaloneState } from './run-metrics.ts'
 import { deferReloads, onReopenSignals } from './run-signals.ts'
@@ -173,7 +173,9 @@ export async function runStandalone(options: RunOptions): Promise<void> {
   if ('error' in first) exitWithError(first.error)
   const parsedPairs: ParsedPairs = new Map()
   const certificates =
-    options.certificates === undefined ? undefined : readCertificates(options.certificates, Date.now(), parsedPairs)
+    options.certificates === undefined
+      ? undefined
+      : readCertificates(options.certificates, Date.now(), parsedPairs, await ocspCheckFor(options.certificates))
   if (certificates !== undefined && 'error' in certificates) exitWithError(certificates.error)
   const kept = new RunState(options.file, log)
   let names = await kept.names(first.document)

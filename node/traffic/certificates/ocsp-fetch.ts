@@ -14,10 +14,14 @@ import type { Log } from '../../observe/node-log/log.ts'
 import type { StoredCertificate } from '../../state/types.ts'
 import { summariesOf } from '../../base/x509/summary.ts'
 import { certificatesOf } from './facts.ts'
-import { checkOcspResponse, ocspFactsOf, ocspRequest, responderOf, type OcspCheck } from './ocsp.ts'
+import type { OcspCheck } from './ocsp-messages.ts'
+import { ocspFactsOf, responderOf } from './ocsp.ts'
+import { waitingDisk } from '../../base/disk/disk.ts'
 import { responderRule, type ResponderRule } from '../../base/http-client/responder-address.ts'
 import { sendOutbound } from '../../base/http-client/outbound.ts'
 import { readBody } from '../../base/http-client/send.ts'
+
+const importMessages = waitingDisk.lazy(() => import('./ocsp-messages.ts'))
 
 type KeyPair = Extract<StoredCertificate, { kind: 'key-pair' }>
 
@@ -145,6 +149,7 @@ export class OcspAsker {
     attempt.asking = true
     this.#asking++
     try {
+      const { checkOcspResponse, ocspRequest } = await importMessages()
       const chain = certificatesOf(pair.chain)
       const rule = await (this.#options.rule ?? responderRule)(own)
       const answer = await post(url, ocspRequest(chain[0]!, chain[1]!), rule, this.#options.timeoutMs ?? timeoutMs)

@@ -4,7 +4,8 @@ import { generateKeyPairSync, X509Certificate } from 'node:crypto'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import * as x509 from '@peculiar/x509'
-import { ocspFactsOf, ocspRequest } from '../../../traffic/certificates/ocsp.ts'
+import { ocspRequest } from '../../../traffic/certificates/ocsp-messages.ts'
+import { ocspFactsOf } from '../../../traffic/certificates/ocsp.ts'
 import { Sealer } from '../../../traffic/certificates/seal.ts'
 import {
   dayMs,

@@ -15,7 +15,7 @@ import { expiryOf } from '../../../traffic/certificates/expiry.ts'
 import { certificatesOf, day, hostNamesOf } from '../../../traffic/certificates/facts.ts'
 import { lostHosts } from '../../../traffic/certificates/hosts.ts'
 import { importCertificate } from '../../../traffic/certificates/import.ts'
-import { checkOcspResponse } from '../../../traffic/certificates/ocsp.ts'
+import { disk } from '../../../base/disk/disk.ts'
 import type { Fault, ReadInput, ReadResult } from '../../../traffic/certificates/read.ts'
 import { type Sealer, sealerOf } from '../../../traffic/certificates/seal.ts'
 import { Refused } from '../../../traffic/certificates/parts.ts'
@@ -52,6 +52,8 @@ import { changesMessages } from '../../../../messages/en/changes.ts'
 import { hasRole } from '../../../changes/authorization/principal.ts'
 import { withRefreshedLists } from './refreshed-lists.ts'
 import { clientUsageFault, lacksClientAuth } from '../../../traffic/certificates/client-usage.ts'
+
+const importOcspMessages = disk.lazy(() => import('../../../traffic/certificates/ocsp-messages.ts'))
 
 type Body = Static<typeof CertificateBody>
 interface Change {
@@ -376,7 +378,7 @@ async function contentOf(
   if (!pair.ok) return pair
   if (pair.value.kind !== 'key-pair') throw new Error('a key pair was read as something else')
   const { chain, key } = pair.value
-  const ocsp = ocspOf(body, chain, before)
+  const ocsp = await ocspOf(body, chain, before)
   if (!ocsp.ok) return ocsp
   const sealedKey = key === undefined ? before!.sealedKey : sealer.seal({ keyPair: name }, Buffer.from(key))
   const warnings = [...messagesAt(pair, 'warnings'), ...(ocsp.warning === undefined ? [] : [ocsp.warning])]
@@ -439,16 +441,17 @@ type Ocsp =
   | { readonly ok: false; readonly faults: readonly Fault[] }
 
 /** The response to staple: a new one must match this certificate; a stored one stays only with its own certificate. */
-function ocspOf(
+async function ocspOf(
   { ocspResponse }: Body,
   chain: string,
   before: Extract<StoredCertificate, { kind: 'key-pair' }> | undefined,
-): Ocsp {
+): Promise<Ocsp> {
   if (ocspResponse === undefined)
     return { ok: true, response: before?.chain === chain ? before.ocspResponse : new Uint8Array() }
   if (!/^[A-Za-z0-9+/\s]*={0,2}\s*$/.test(ocspResponse)) return fault('/ocspResponse', apiMessages.notBase64())
   const response = new Uint8Array(Buffer.from(ocspResponse, 'base64'))
   if (response.length === 0) return { ok: true, response }
+  const { checkOcspResponse } = await importOcspMessages()
   const check = checkOcspResponse(response, certificatesOf(chain), Date.now())
   // A refusal would leave the good response stapled.
   if (!check.ok && check.revoked !== undefined && before?.chain === chain && before.ocspResponse.length > 0) {

@@ -5,10 +5,10 @@ import { join } from 'node:path'
 import test from 'ava'
 import { TestAuthority } from '../../../traffic/proxy/testing/certificates.ts'
 import { certificatesOf } from '../../../traffic/certificates/facts.ts'
-import { ocspRequest } from '../../../traffic/certificates/ocsp.ts'
+import { ocspRequest } from '../../../traffic/certificates/ocsp-messages.ts'
 import { dayMs, makeCertificate } from '../../../traffic/certificates/testing/chain.ts'
 import { respond } from '../../../traffic/certificates/testing/responder.ts'
-import { readCertificates, readCertificatesInSteps, withoutStale } from './certificate-directory.ts'
+import { ocspCheckFor, readCertificates, readCertificatesInSteps, withoutStale } from './certificate-directory.ts'
 import { skipIf, whyNoPrograms } from '../../../../vip/testing/prerequisites.ts'
 
 const authority = await TestAuthority.create('one')
@@ -102,9 +102,9 @@ withOpenssl(
     const [own, its] = certificatesOf(chain)
     const request = ocspRequest(own!, its!)
     const good = Buffer.from(respond(request, { issuer, serial }))
-    const read = (ocsp: Buffer, atEpochMs = Date.now(), pem = chain + leaf.keyPem) => {
+    const read = async (ocsp: Buffer, atEpochMs = Date.now(), pem = chain + leaf.keyPem) => {
       const { path, end } = directory({ 'www.pem': pem, 'www.ocsp': ocsp })
-      const result = readCertificates(path, atEpochMs)
+      const result = readCertificates(path, atEpochMs, new Map(), await ocspCheckFor(path))
       end()
       if ('error' in result) throw new Error(result.error)
       return {
@@ -113,15 +113,15 @@ withOpenssl(
         material: result.material,
       }
     }
-    const { stapled, warnings, material } = read(good)
+    const { stapled, warnings, material } = await read(good)
     t.deepEqual([Buffer.from(stapled!), warnings], [good, ''])
     for (const [refused, why] of [
-      [read(Buffer.from('response')), /www\.ocsp is not an OCSP response; it is not stapled$/],
-      [read(Buffer.from(respond(request, { issuer, serial, status: 'R' }))), /is revoked/],
-      [read(Buffer.from(respond(request, { issuer, signer: sibling, serial }))), /is not signed by/],
-      [read(good, Date.now(), sibling.pem + issuer.pem + sibling.keyPem), /is not about this certificate/],
-      [read(good, Date.now() + 3 * dayMs), /expired at/],
-      [read(good, Date.now(), leaf.pem + leaf.keyPem), /the chain lacks the issuer's certificate/],
+      [await read(Buffer.from('response')), /www\.ocsp is not an OCSP response; it is not stapled$/],
+      [await read(Buffer.from(respond(request, { issuer, serial, status: 'R' }))), /is revoked/],
+      [await read(Buffer.from(respond(request, { issuer, signer: sibling, serial }))), /is not signed by/],
+      [await read(good, Date.now(), sibling.pem + issuer.pem + sibling.keyPem), /is not about this certificate/],
+      [await read(good, Date.now() + 3 * dayMs), /expired at/],
+      [await read(good, Date.now(), leaf.pem + leaf.keyPem), /the chain lacks the issuer's certificate/],
     ] as const) {
       t.is(refused.stapled, undefined)
       t.regex(refused.warnings, why)

@@ -6,13 +6,14 @@
  * `.crt`, `.cer` or `.der`. Other files are not looked at.
  */
 import { hash } from 'node:crypto'
-import { readdirSync, readFileSync } from 'node:fs'
+import { globSync, readdirSync, readFileSync } from 'node:fs'
 import { extname, join } from 'node:path'
 import { authorityWarnings } from '../../../traffic/certificates/authority-warnings.ts'
 import { certificatesOf, factsOf } from '../../../traffic/certificates/facts.ts'
 import { textOfFile } from '../../../traffic/certificates/file-text.ts'
 import { blocksOf } from '../../../traffic/certificates/forms.ts'
-import { checkOcspResponse, ocspFactsOf } from '../../../traffic/certificates/ocsp.ts'
+import type { checkOcspResponse } from '../../../traffic/certificates/ocsp-messages.ts'
+import { ocspFactsOf } from '../../../traffic/certificates/ocsp.ts'
 import { fromPem, leafOf, orderChain, pemOf, Refused, x509Of } from '../../../traffic/certificates/parts.ts'
 import { revocationBlocks, revocationFaults } from '../../../traffic/certificates/revocation-list.ts'
 import { namePattern } from '../../../config/schema/document.ts'
@@ -38,16 +39,24 @@ export type ParsedPairs = Map<
   { readonly hash: string; readonly pair: KeyPairMaterial; readonly warnings: readonly string[] }
 >
 
+/** Loads the check of OCSP responses, if the directory has any. */
+export async function ocspCheckFor(directory: string): Promise<typeof checkOcspResponse | undefined> {
+  if (globSync('*.ocsp', { cwd: directory }).length === 0) return undefined
+  return (await import('../../../traffic/certificates/ocsp-messages.ts')).checkOcspResponse
+}
+
 /**
  * Reads the directory. Errors name the file, and never quote a key.
  * @param parsed kept between calls, so that only changed key pairs are parsed again
+ * @param checkOcsp from `ocspCheckFor`; without it, nothing is stapled
  */
 export function readCertificates(
   directory: string,
   nowEpochMs: number = Date.now(),
   parsed: ParsedPairs = new Map(),
+  checkOcsp?: typeof checkOcspResponse,
 ): CertificatesRead {
-  return atOnce(readCertificatesInSteps(directory, nowEpochMs, parsed))
+  return atOnce(readCertificatesInSteps(directory, nowEpochMs, parsed, checkOcsp))
 }
 
 /** `readCertificates`, one file per step. */
@@ -55,6 +64,7 @@ export function* readCertificatesInSteps(
   directory: string,
   nowEpochMs: number,
   parsed: ParsedPairs,
+  checkOcsp?: typeof checkOcspResponse,
 ): Steps<CertificatesRead> {
   const warnings: string[] = []
   const keyPairs: KeyPairMaterial[] = []
@@ -103,10 +113,7 @@ export function* readCertificatesInSteps(
           continue
         }
         const ocspResponse = files.has(`${name}.ocsp`) ? read(`${name}.ocsp`) : undefined
-        const check =
-          ocspResponse === undefined
-            ? undefined
-            : checkOcspResponse(ocspResponse, certificatesOf(pair.chain), nowEpochMs)
+        const check = ocspResponse && checkOcsp?.(ocspResponse, certificatesOf(pair.chain), nowEpochMs)
         // Clients reject a certificate with an invalid OCSP response, but accept it without one.
         if (check?.ok === false) warnings.push(`${file} ${check.message}; it is not stapled`)
         keyPairs.push(ocspResponse !== undefined && check?.ok === true ? { ...pair, ocspResponse } : pair)
