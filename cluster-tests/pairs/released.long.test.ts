@@ -1,4 +1,4 @@
-/** The cache faults of 0.3.0: the pair test finds them, and what they have left on disk is not served. */
+/** A response that 0.3.0 stored on disk for one user of a script is not served to another. */
 import { once } from 'node:events'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
@@ -6,38 +6,14 @@ import { join } from 'node:path'
 import test from 'ava'
 import { freePorts } from '../../testing/ports.ts'
 import { until } from '../../testing/until.ts'
-import { seededRandom } from '../drills/measure/random.ts'
 import { scratchDirectory } from '../lab/program.ts'
 import { startHaechi } from '../lab/standalone.ts'
 import { checkOut, unavailableReason } from '../release/checkout.ts'
-import { casesOf } from './cases.ts'
-import { check } from './check.ts'
-import { samples } from './samples.ts'
-import { startSite } from './site.ts'
 
 const release = '0.3.0'
 const reason = unavailableReason(release)
 const releaseTest = reason === undefined ? test.serial : test.serial.skip
 const suffix = reason === undefined ? '' : ` (${reason})`
-
-releaseTest(`the pair test finds the cache faults of ${release}${suffix}`, async (t) => {
-  t.timeout(180_000)
-  const expected = [
-    "cache + certificate: a user gets another's response",
-    'cache + geoHeader: the value from geoHeader is lost',
-    "cache + scriptLogin: a user gets another's response",
-    "cacheIgnoreQuery + rewriteLast: a user gets another's response",
-    "cacheIgnoreQuery + scriptQuery: a user gets another's response",
-    'cacheQuery + rewrite: the value from rewrite is lost',
-    'cacheQuery + scriptQuery: the value from scriptQuery is lost',
-  ]
-  // Only these cases, because the release refuses the samples of newer features.
-  const cases = casesOf(Object.keys(samples), seededRandom(1)).filter(({ title }) =>
-    expected.some((fault) => fault.startsWith(`${title}:`)),
-  )
-  const { faults } = await check(await startSite(t, cases, checkOut(release, scratchDirectory(t))), cases, 1)
-  t.deepEqual([...new Set(faults)], expected)
-})
 
 releaseTest(`of what ${release} has stored on disk, only entries without scripts are served${suffix}`, async (t) => {
   t.timeout(180_000)

@@ -15,7 +15,6 @@ import { freePorts } from '../../testing/ports.ts'
 import { certificateDirectory } from '../examples/tls.ts'
 import { scratchDirectory } from '../lab/program.ts'
 import { startHaechi } from '../lab/standalone.ts'
-import type { Checkout } from '../release/checkout.ts'
 import type { Case } from './cases.ts'
 import { Client, host, userNames, users, type User } from './client.ts'
 import { samples, scripts, secret } from './samples.ts'
@@ -71,7 +70,7 @@ async function issueCertificates(t: ExecutionContext): Promise<{ directory: stri
   }
 }
 
-export async function startSite(t: ExecutionContext, cases: readonly Case[], checkout?: Checkout): Promise<Site> {
+export async function startSite(t: ExecutionContext, cases: readonly Case[]): Promise<Site> {
   const provider = new ScriptedProvider()
   await provider.start()
   t.teardown(() => provider.close())
@@ -116,7 +115,7 @@ export async function startSite(t: ExecutionContext, cases: readonly Case[], che
   }
   const { directory, client } = await issueCertificates(t)
   const options = ['--files', await writeFiles(t), '--certificates', directory]
-  const haechi = await startHaechi(t, document, { arguments: options, checkout })
+  const haechi = await startHaechi(t, document, { arguments: options })
   t.teardown(() => client.close())
   if (cases.some(({ names }) => names.includes('waf')))
     await haechi.until('the WAF is ready', () => haechi.output().includes('a WAF engine is ready'))
