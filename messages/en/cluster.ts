@@ -83,7 +83,7 @@ export const clusterMessages = defineMessages('cluster', {
   schedulesTooLarge: 'the scheduled changes would exceed their total size limit; cancel some',
   unknownFormat: 'the document has a field that release 0.7.0 did not have',
   notLoaded:
-    'revision {{revision}} cannot be loaded, so this node serves an earlier one; a change made on this node replaces it ({{problem}})',
+    'revision {{revision}} cannot be loaded, so this node serves an earlier one, and accepts only a rollback or a restore ({{problem}})',
   editMismatch: 'the edit cannot be applied to the current configuration',
   noUser: 'there is no user {{user}}',
   noSecondFactor: '{{user}} has no second factor',

@@ -183,6 +183,30 @@ test('an old entry that was committed and then rejected for its level is rejecte
   }
 })
 
+test('a scheduled change that 0.4.0 or older merged into an invalid document is rejected again in a replay', (t) => {
+  for (const level of [4, 7]) {
+    const state = started(level)
+    const schedule = { scheduleId: '0123abcd', document: page('x') }
+    apply(state, change({ pools: [pool('web', 1)] }, 0))
+    apply(state, { kind: 'schedule-put', ...schedule, dueEpochMs: 9, expectRevision: 1, comment: '' })
+    apply(state, change({}, 1))
+    const due = { kind: 'schedule-apply', ...schedule, expectRevision: 2 }
+    t.like(apply(state, { ...due, document: { ...page('x'), pools: [] } }), { code: 'invalid', revision: 2 })
+    t.like(apply(state, due), { code: 'ok', revision: 3 })
+  }
+})
+
+test('an old entry whose sealed secrets took it over the size limit is rejected again in a replay', (t) => {
+  const ofMebibytes = (size) => {
+    const { pools, listeners } = page('x'.repeat(16 * 1024))
+    const routes = Array.from({ length: size * 64 }, (_, n) => ({ ...listeners[0].routes[0], name: `r${n}` }))
+    return { pools, listeners: [{ ...listeners[0], routes }] }
+  }
+  t.is(apply(started(5), change(ofMebibytes(8), 0)).code, 'invalid')
+  t.is(apply(started(6), change(ofMebibytes(8), 0)).code, 'ok')
+  t.is(apply(started(10), change(ofMebibytes(12), 0)).code, 'invalid')
+})
+
 test('an old entry is stored with the key order and the defaults of its release', (t) => {
   const state = started(10)
   const listener = { requestBuffering: {}, pool: 'web', port: 80, address: '0.0.0.0', name: 'web' }
@@ -213,8 +237,17 @@ test('a node that cannot load a revision keeps its last one and says so, also af
       t.regex(state.loadFailure.text, /^revision 2 cannot be loaded, so this node serves an earlier one/)
       t.is(state.document.listeners[0].routes[0].respond.body, 'one')
       t.true(state.summaryCoded(2).length > 0)
-      t.is(apply(state, entryOf(state, page('two'))).code, 'ok')
-      t.like(restarted(state), { revision: 3, loadedRevision: 3, loadFailure: undefined })
     }
   }
+})
+
+test('a node that cannot load a revision does not overwrite it with a change, but can roll it back', (t) => {
+  const state = started(11)
+  apply(state, entryOf(state, page('one')))
+  apply(state, entryWithText(state, '{"later":true}'))
+  t.like(entryOf(state, page('two')), { code: 'invalid', detail: state.loadFailure.text })
+  const rollback = { ...change(state.findRevision(1).document, 2), kind: 'config-rollback', toRevision: 1 }
+  t.like(apply(state, atOnce(state.entryOf(rollback))), { code: 'ok', revision: 3 })
+  t.is(apply(state, entryOf(state, page('two'))).code, 'ok')
+  t.like(restarted(state), { revision: 4, loadedRevision: 4, loadFailure: undefined })
 })

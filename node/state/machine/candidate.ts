@@ -15,7 +15,7 @@ import { sha256Steps } from '../../config/values/sha256.ts'
 import { verdict } from '../audit-content.ts'
 import { applySplice } from '../codec/splice.ts'
 import { wellFormed } from '../encoding/command.ts'
-import { oldEntryOf, oldResultOf, type OldContent, type Stored } from '../old-entries/entries.ts'
+import { isUnvalidated, oldEntryOf, oldResultOf, type OldContent, type Stored } from '../old-entries/entries.ts'
 import { proposedLevel, proposedOf } from '../revisions/proposed.ts'
 import type { DocumentChange, Proposed, Submission, Verdict } from '../types.ts'
 
@@ -39,10 +39,16 @@ interface Active {
   readonly revision: number
   readonly text: string
   readonly document: ConfigurationDocument
+  /** Set if the text cannot be loaded, so that `document` is that of an earlier revision. */
+  readonly failure?: Message | undefined
 }
 
 /** Validates a change, and gives its entry in the format of the cluster's level, or the reason why there is none. */
 export function* entryOf(change: DocumentChange, active: Active, own: OwnProposal): Steps<Submission | Verdict> {
+  const { failure } = active
+  // Any other change was made from the earlier document, and would discard the active revision unnoticed.
+  if (failure !== undefined && change.kind !== 'config-rollback' && change.kind !== 'restore')
+    return verdict('invalid', failure)
   let { document } = change
   // JSON writes a lone surrogate as an escape.
   if (!isValidated(document) || canonicalText(document).includes('\\ud')) {
@@ -61,11 +67,14 @@ export function* entryOf(change: DocumentChange, active: Active, own: OwnProposa
   const base = change.expectRevision === active.revision ? active : undefined
   if (active.level < proposedLevel) return yield* oldEntryOf({ ...change, document }, base?.text ?? '')
   const { document: _document, ...rest } = change
-  return { ...rest, level: proposedLevel, proposed: yield* proposedOf(document, base) }
+  const proposed = yield* proposedOf(document, base)
+  // A rollback to the earlier document differs from the active revision, but this node cannot say how.
+  const changes = failure !== undefined && change.kind === 'config-rollback' ? JSON.stringify([failure]) : undefined
+  return { ...rest, level: proposedLevel, proposed: { ...proposed, changes: changes ?? proposed.changes } }
 }
 
 export function* candidateOf(
-  content: { readonly proposed: Proposed } | OldContent,
+  content: { readonly kind: string } & ({ readonly proposed: Proposed } | OldContent),
   stored: Stored,
   own: OwnProposal,
 ): Steps<Candidate> {
@@ -80,7 +89,8 @@ export function* candidateOf(
   if (proposed !== undefined && proposed.hash !== hash) return rejected(clusterMessages.editMismatch())
   const document = own.last?.text === text ? own.last.document : undefined
   own.last = undefined
-  const loaded: ValidationResult = document ? { ok: true, document } : yield* loadSteps(text, stored.known)
+  let loaded: ValidationResult = document ? { ok: true, document } : yield* loadSteps(text, stored.known)
+  if (loaded.ok && isUnvalidated(content.kind, stored.level)) loaded = yield* checkSteps(loaded.document, stored.known)
   // Releases up to 0.7.0 rejected a malformed document when they applied it.
   if (proposed === undefined && !loaded.ok) return rejected(firstProblem(loaded))
   return { ok: true, text, hash, changes, loaded }

@@ -153,11 +153,7 @@ export class Configuration {
   /** On the node that proposes a change. */
   entryOf(change: DocumentChange): Steps<Submission | Verdict> {
     const { level, history } = this.#parts
-    return entryOf(
-      change,
-      { level, revision: this.revision, text: history.newestText, document: this.document },
-      this.#own,
-    )
+    return entryOf(change, { ...this.#loaded, level, revision: this.revision, text: history.newestText }, this.#own)
   }
 
   // Applying commands

@@ -4,6 +4,7 @@
  * nodes take their snapshots at different points, so some replay these entries while others have their results.
  */
 import { clusterMessages } from '../../../messages/en/cluster.ts'
+import { rulesMessages } from '../../../messages/en/rules.ts'
 import type { Message } from '../../../messages/message.ts'
 import type { Steps } from '../../base/slices/steps.ts'
 import { withKeptManaged } from '../../config/change/managed.ts'
@@ -57,8 +58,15 @@ export function* oldResultOf(content: OldContent, { level, text, known }: Stored
     return { rejection: clusterMessages.needsLevel({ level: completed.level, current: level }) }
   const document = completed.value as ConfigurationDocument
   yield
-  return { text: canonicalText(document), changes: changesOf(active, document) }
+  const result = canonicalText(document)
+  // Secrets were sealed after the validation, which made them longer.
+  const [count, max] = [Buffer.byteLength(result), (level < 6 ? 8 : 12) * 1024 * 1024]
+  if (count > max) return { rejection: rulesMessages.documentTooLarge({ max, count }) }
+  return { text: result, changes: changesOf(active, document) }
 }
+
+/** Releases up to 0.4.0 (level 7) merged a scheduled change with later revisions, and left its validation to the log. */
+export const isUnvalidated = (kind: string, level: number): boolean => kind === 'schedule-apply' && level <= 7
 
 /**
  * The entry for a validated change in a cluster that may still have nodes of 0.7.0.

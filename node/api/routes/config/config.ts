@@ -261,7 +261,7 @@ function addRevisionRoutes(app: FastifyInstance, options: RouteOptions): void {
       const plan = await planChange(context, { ...draft, ...replacingCallerOf(request) })
       if (!('document' in plan)) return refuseChange(reply, context, expected, plan)
       if (request.query.dryRun === true) return planned(reply, plan)
-      if (plan.changes.length === 0) return unchanged(reply, plan.revision)
+      if (plan.changes.length === 0 && state().loadFailure === undefined) return unchanged(reply, plan.revision)
       const outcome = await commitAsCaller(reply, context, plan, { kind: 'config-rollback', toRevision, comment })
       return outcome === undefined ? reply : applied(reply, outcome.revision, plan.changes, plan.effects)
     },

@@ -7,6 +7,10 @@ import type { UserRole } from '../../../state/types.ts'
 import { watchLimits } from '../../../state/watches.ts'
 import { WatchService } from '../../../changes/guarded-apply/service.ts'
 import { call, document, pool, problemOf, putConfig, test, type World } from '../../testing/api.ts'
+import { verbatim } from '../../../../messages/en/common.ts'
+import { sha256Hex } from '../../../config/values/sha256.ts'
+import { commandLevel } from '../../../state/level.ts'
+import { spliceBetween } from '../../../state/codec/splice.ts'
 import { WatchRunner } from '../../../changes/watch-runner.ts'
 
 type Edit = (document: ConfigurationDocument) => unknown
@@ -180,4 +184,21 @@ test('the CLI undoes and confirms changes, and lists watches', async (t) => {
   await elapse(world, 5, 0)
   await elapse(world, 5, 200_000)
   t.regex(await haechi('watches'), /5 +olga +not-assessed.*4 +olga +confirmed.*3 +olga +undone/s)
+})
+
+test('a node that cannot load the active revision rolls back to the one that it serves', async (t) => {
+  const world = await prepare(t.context)
+  const support = ['n1', 'n2', 'w'].map((id) => ({ id, commandLevel, version: '' }))
+  await world.node.submit({ kind: 'raise-level', actor, to: commandLevel, support })
+  const text = '{"later":true}'
+  const proposed = {
+    splice: spliceBetween('', text),
+    hash: sha256Hex(text),
+    changes: JSON.stringify([verbatim('new')]),
+  }
+  await world.node.submit({ kind: 'config-apply', actor, expectRevision: 2, comment: '', proposed })
+  t.like(world.node.state(), { revision: 3, loadedRevision: 2 })
+  const request = { token: await world.token('operator'), body: { toRevision: 2 }, headers: { 'if-match': '"3"' } }
+  t.like(await call(world.api, 'POST', '/config/rollback', request), { status: 200, body: { revision: 4 } })
+  t.is(world.node.state().loadFailure, undefined)
 })

@@ -83,7 +83,7 @@ export const cluster: Translation<typeof clusterMessages> = {
   schedulesTooLarge: '예약된 변경의 크기가 너무 큽니다. 일부를 취소하십시오.',
   unknownFormat: '문서에 릴리스 0.7.0에 없던 필드가 있습니다.',
   notLoaded:
-    '리비전 {{revision}}을(를) 읽을 수 없어 이 노드는 이전 리비전으로 서비스합니다. 이 노드에서 구성을 변경하면 해당 리비전이 대체됩니다({{problem}}).',
+    '리비전 {{revision}}을(를) 읽을 수 없어 이 노드는 이전 리비전으로 서비스합니다. 이 노드에서는 롤백과 복원만 할 수 있습니다({{problem}}).',
   editMismatch: '변경 내용이 현재 구성과 맞지 않습니다.',
   noUser: '사용자 {{user}}이(가) 없습니다.',
   noSecondFactor: '{{user}}은(는) 2단계 인증을 사용하지 않습니다.',
