@@ -1,12 +1,11 @@
 /** Roles and allowed sources: validation, the node's address, and the stored form. */
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import test from 'ava'
 import { orderOf } from '../first-boot/order.ts'
 import { parseSettings, problemText } from './read.ts'
 import { renderSettings, sshListenFile } from './render.ts'
-import type { Settings } from './schema.ts'
 import { loadSettings, saveSettings } from './store.ts'
 
 function settingsOf(text: string): Settings {
@@ -24,16 +23,15 @@ test('a new node takes the address of its management interface', (t) => {
   t.like(orderOf({ ...example, hostname: 'n' }, {}, cards), { card: 'card2', ownAddress: '10.0.2.11' })
 })
 
-test('a release with one gateway finds that of the management interface in the stored settings', async (t) => {
+test("both gateways are read from settings in today's form, and in that of 0.7.0", async (t) => {
   const folder = mkdtempSync(join(tmpdir(), 'haechi-access-'))
   t.teardown(() => rmSync(folder, { recursive: true }))
   const file = join(folder, 'settings.json')
   await saveSettings(example, file)
   t.deepEqual(await loadSettings(file), example)
-  t.deepEqual((JSON.parse(readFileSync(file, 'utf8')) as Settings).network.cards, [
-    { card: 1, dhcp: false, addresses: ['10.0.1.11/24'], routes: [] },
-    { card: 2, dhcp: false, addresses: ['10.0.2.11/24'], gateway: '10.0.2.1', routes: [] },
-  ])
+  const network = { ...example.network, cards: example.network.cards.slice(1) }
+  writeFileSync(file, JSON.stringify({ ...example, network, fullNetwork: example.network }))
+  t.deepEqual(await loadSettings(file), example)
 })
 
 test('an update leaves the routing and the sshd of a machine without roles as they were', (t) => {

@@ -57,7 +57,8 @@ export function simulate(seed: number): Outcome {
     undefined,
     undefined,
     { preferred: 'a', preempt: false, preemptDelayMs: 0 },
-    { preferred: 'a', preempt: true, preemptDelayMs: pick([0, 200, 1000]) },
+    { preferred: 'a', preempt: true, preemptDelayMs: 0 },
+    { preferred: 'a', preempt: true, preemptDelayMs: pick([200, 1000]) },
   ])
   for (const host of cluster.hosts.values()) {
     host.rate = pick([1 - drift, 1, 1 + drift, between(1 - drift, 1 + drift)])

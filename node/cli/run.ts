@@ -162,6 +162,16 @@ async function startMetrics(options: Parameters<typeof import('./run-metrics.ts'
   }
 }
 
+/** Reads the certificates at the start, and ends the process if one is invalid. */
+async function firstCertificates(
+  directory: string | undefined,
+  parsed: ParsedPairs,
+): Promise<Exclude<ReturnType<typeof readCertificates>, { error: string }> | undefined> {
+  if (directory === undefined) return undefined
+  const certificates = readCertificates(directory, Date.now(), parsed, await ocspCheckFor(directory))
+  return 'error' in certificates ? exitWithError(certificates.error) : certificates
+}
+
 /** Resolves once the proxy serves, which it does until a signal ends it. An invalid file ends the process with code 1. */
 export async function runStandalone(options: RunOptions): Promise<void> {
   const onReload = deferReloads()
@@ -172,11 +182,7 @@ export async function runStandalone(options: RunOptions): Promise<void> {
   const first = await readWithFiles(options)
   if ('error' in first) exitWithError(first.error)
   const parsedPairs: ParsedPairs = new Map()
-  const certificates =
-    options.certificates === undefined
-      ? undefined
-      : readCertificates(options.certificates, Date.now(), parsedPairs, await ocspCheckFor(options.certificates))
-  if (certificates !== undefined && 'error' in certificates) exitWithError(certificates.error)
+  const certificates = await firstCertificates(options.certificates, parsedPairs)
   const kept = new RunState(options.file, log)
   let names = await kept.names(first.document)
   const secret = options.secretFile === undefined ? await kept.secret() : readSecret(options.secretFile)

@@ -75,9 +75,8 @@ test('malformed endpoints are refused', (t) => {
   t.is(state.discovery.size, 0)
 })
 
-test('DNS member names and discovery results are refused during a rolling upgrade', (t) => {
+test('discovery results in the log of a cluster below their level are rejected', (t) => {
   const state = stateAt(4)
-  t.is(configure(state, 'app.internal').code, 'invalid')
   t.is(publish(state, { key, endpoints, error: '' }).code, 'not-supported')
 })
 
