@@ -1,19 +1,20 @@
-/** A rolling upgrade from each release in the lab, while a client opens a new connection every 10 ms. Needs root. */
+/** A rolling upgrade from the last release in the lab, while a client opens a new connection every 10 ms. Needs root. */
 import { randomBytes } from 'node:crypto'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import test, { type ExecutionContext } from 'ava'
 import type { UpgradeView } from '../../node/api/contract/types.ts'
-import { commandLevel } from '../../node/state/level.ts'
+import { commandLevel, oldestPeer } from '../../node/state/level.ts'
 import { skipIf, whyNoPrograms, whyNoRoot } from '../../vip/testing/prerequisites.ts'
 import { handOver } from '../drills/faults.ts'
 import { runDrill } from '../drills/run.ts'
+import { equalHashes } from '../lab/agreement.ts'
 import { describe, seedDocument } from '../lab/cluster.ts'
 import { whyNoInternetClients } from '../lab/internet/clients.ts'
 import { visitCluster } from '../lab/internet/in-lab.ts'
 import { scoreSummary } from '../lab/internet/score.ts'
-import { createLab } from '../lab/lab.ts'
+import { createLab, type Lab } from '../lab/lab.ts'
 import { waitFor } from '../lab/wait.ts'
 import { checkOut, currentCheckout, previousRelease, unavailableReason } from './checkout.ts'
 import { visitStickyPools, withStickyPools } from './sticky-visitors.ts'
@@ -23,7 +24,7 @@ demand('real-timing', 'whole-core', 'host-network')
 
 const unavailable = unavailableReason(previousRelease) ?? ''
 skipIf(test.serial, whyNoRoot() || whyNoPrograms('ip', 'nft') || unavailable)(
-  `a rolling upgrade from ${previousRelease} loses no request, moves no sticky visitor and never has two holders`,
+  `a rolling upgrade from ${previousRelease}, back and again loses no request, sticky visitor or change, and never has two holders`,
   (t) => upgrade(t),
 )
 
@@ -31,6 +32,21 @@ skipIf(test.serial, whyNoInternetClients() || unavailable)(
   `an upgrade from ${previousRelease} loses no request of distant clients`,
   (t) => upgrade(t, true),
 )
+
+/** Each node makes two changes and rolls the second one back. All nodes must then have the same state. */
+async function changeOnEveryNode(t: ExecutionContext, lab: Lab): Promise<void> {
+  for (const node of lab.cluster.serving()) {
+    const { revision } = await node.get<{ revision: number }>('/config?consistency=linearizable')
+    const change = async (at: number, method: string, path: string, body: object): Promise<void> => {
+      const answer = await node.api(method, path, body, { headers: { 'if-match': `"${revision + at}"` } })
+      t.like(answer.body, { revision: revision + at + 1 }, `${path} on ${node.name}`)
+    }
+    for (const [at, name] of [`kept-${revision}`, 'undone'].entries())
+      await change(at, 'PUT', `/access-lists/${name}`, { name, prefixes: ['198.51.100.0/24'] })
+    await change(2, 'POST', '/config/rollback', { toRevision: revision + 1 })
+  }
+  await equalHashes(lab, 30_000)
+}
 
 async function upgrade(t: ExecutionContext, hasDistantClients = false): Promise<void> {
   const scratch = mkdtempSync(join(tmpdir(), 'haechi-upgrade-'))
@@ -54,6 +70,7 @@ async function upgrade(t: ExecutionContext, hasDistantClients = false): Promise<
   // With all groups beside the drill's probes, two cores are saturated.
   const distant = hasDistantClients ? await visitCluster(t, lab, { protocols, only: ['300 ms'] }) : undefined
 
+  const rounds = hasDistantClients ? [currentCheckout] : [currentCheckout, release, currentCheckout]
   const result = await runDrill({
     lab,
     system: lab,
@@ -66,24 +83,26 @@ async function upgrade(t: ExecutionContext, hasDistantClients = false): Promise<
       holderMayStay: true,
       async inject({ holder }) {
         const standby = lab.cluster.serving().find((node) => node !== holder)!
-        for (const node of [lab.node('witness'), standby, holder]) {
+        const machines = [lab.node('witness'), standby, holder]
+        for (const [node, checkout] of rounds.flatMap((one) => machines.map((machine) => [machine, one] as const))) {
+          const level = checkout === release ? oldestPeer.commandLevel : commandLevel
           await node.stop()
-          node.checkout = currentCheckout
+          node.checkout = checkout
           node.launch()
           // For a moment, its peers still count it as reachable because of its earlier process.
           await waitFor(
-            `${node.name} with this version`,
+            `${node.name} at level ${level}`,
             async () => {
               const { nodes: members } = await (node === holder ? standby : holder).get<UpgradeView>('/upgrade')
               return (
-                members.some((member) => member.id === node.name && member.commandLevel === commandLevel) ||
-                describe(members)
+                members.some((member) => member.id === node.name && member.commandLevel === level) || describe(members)
               )
             },
             { timeoutMs: 60_000, everyMs: 200 },
           )
           await lab.waitHealthy(60_000)
-          t.deepEqual(await visitStickyPools(lab, scratch), members, `after the upgrade of ${node.name}`)
+          t.deepEqual(await visitStickyPools(lab, scratch), members, `after the restart of ${node.name}`)
+          await changeOnEveryNode(t, lab)
         }
         await waitFor(
           'the end of the upgrade',
@@ -99,6 +118,7 @@ async function upgrade(t: ExecutionContext, hasDistantClients = false): Promise<
   t.log(result.ok ? result.figures : result.error)
   t.like(result, { ok: true, figures: { failed_requests: 0, dual_holder_ms: 0 } })
   t.deepEqual(await visitStickyPools(lab, scratch), members, 'after the end of the upgrade')
+  await changeOnEveryNode(t, lab)
   if (distant === undefined) return
 
   await handOver.begin(lab.node((await lab.waitHealthy()).holder), { lab, system: lab, random: Math.random }, {})
