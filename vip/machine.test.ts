@@ -325,10 +325,10 @@ class Oracle {
   }
 }
 
-test('random histories: a VIP opens only when ready, guarded and validly leased, and is announced only when held', (t) => {
+test('random histories: a VIP opens only when ready, guarded and validly leased, and is announced only when held', async (t) => {
   let opened = 0
   let announced = 0
-  fc.assert(
+  await fc.assert(
     fc.property(history, (steps) => {
       const machine = new VipMachine()
       const oracle = new Oracle()
@@ -382,8 +382,8 @@ test('random histories: a VIP opens only when ready, guarded and validly leased,
   t.true(opened > 1000 && announced > 100, 'the histories must reach what they are about')
 })
 
-test('random histories: before wakeMs time alone changes nothing', (t) => {
-  fc.assert(
+test('random histories: before wakeMs time alone changes nothing', async (t) => {
+  await fc.assert(
     fc.property(history, fc.integer({ min: 0, max: 999 }), (steps, permille) => {
       const machine = new VipMachine()
       let nowMs = 0

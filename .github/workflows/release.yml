@@ -17,7 +17,7 @@ jobs:
     environment: release
     runs-on: ubuntu-24.04
     container:
-      image: node:20-bookworm
+      image: node:26-bookworm
       options: --privileged --init --shm-size=2g --volume /lib/modules:/lib/modules:ro
     timeout-minutes: 60
     steps:

@@ -20,6 +20,9 @@ jobs:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 26
       - id: list
         run: |
           shards=$(npm run --silent test:all -- --list | awk '$3 == "files" && !/^gate-/ { print $1 }' | jq -Rcn '[inputs]')
@@ -32,7 +35,7 @@ jobs:
         shard: ${{ fromJSON(needs.list.outputs.shards) }}
     runs-on: ubuntu-24.04
     container:
-      image: node:20-bookworm
+      image: node:26-bookworm
       options: --privileged --init --shm-size=2g --volume /lib/modules:/lib/modules:ro
     timeout-minutes: 90
     steps:

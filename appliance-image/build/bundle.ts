@@ -7,7 +7,7 @@ import { globSync } from 'node:fs'
 import { cp, lstat, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { dirname, join, relative } from 'node:path'
-import { rolldown } from 'rolldown'
+import { rolldown, type Plugin } from 'rolldown'
 import { parseSync, Visitor } from 'rolldown/utils'
 import { repository } from './places.ts'
 
@@ -46,6 +46,19 @@ export const appliancePrograms: readonly string[] = [
 /** Packages that are not bundled, because they load neighbouring files or native code. */
 export const packagesLeftAlone =
   /^(koffi|classic-level|msgpackr-extract|pino|thread-stream|@fastify\/swagger|@fastify\/swagger-ui)(\/|$)/
+
+/**
+ * `@peculiar/x509` loads tsyringe, which throws unless `reflect-metadata` has run. Rolldown keeps the order of two
+ * imports only within a chunk, so tsyringe must import the polyfill itself.
+ */
+export const reflectFirst: Plugin = {
+  name: 'reflect-first',
+  transform: {
+    filter: { id: /node_modules\/tsyringe\/dist\/\w+\/index\.js$/ },
+    handler: (code, id) =>
+      `${id.includes('/cjs/') ? "require('reflect-metadata')" : "import 'reflect-metadata'"};${code}`,
+  },
+}
 
 /** Directories and files that refer to the product's programs by path. */
 const starters = ['usr/bin/haechi', 'usr/lib/systemd/system', `${productPath}/appliance-image/deb`] as const
@@ -104,6 +117,7 @@ export async function bundle(source: string, entries: readonly string[], output:
     external: packagesLeftAlone,
     preserveEntrySignatures: false,
     plugins: [
+      reflectFirst,
       {
         name: 'places',
         transform: (code, id) => {

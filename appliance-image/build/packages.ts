@@ -65,6 +65,8 @@ export const wantedPackages: readonly string[] = [
   // Updates
   'rauc',
   'grub-common',
+  // Node.js
+  'libatomic1',
   // The rest
   'ca-certificates',
   'openssl',

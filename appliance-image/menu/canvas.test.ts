@@ -1,5 +1,5 @@
 import test from 'ava'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { difference, plainText, span, wrapped, type Line, type Picture } from './canvas.ts'
 import { seenTerminal } from './terminal.fixture.ts'
 
@@ -17,8 +17,8 @@ const seen = (lines: readonly Line[]): string => {
   return terminal.text()
 }
 
-test('the terminal shows the new picture, whatever it showed before', (t) => {
-  fc.assert(
+test('the terminal shows the new picture, whatever it showed before', async (t) => {
+  await fc.assert(
     fc.property(fc.array(picture, { minLength: 1, maxLength: 5 }), (pictures) => {
       const terminal = seenTerminal(size.columns, size.rows)
       let before: Picture | undefined

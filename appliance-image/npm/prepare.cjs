@@ -1,5 +1,5 @@
 // npm's `prepare` script: builds dist/ for `npm pack` and for an installation from a git URL, and generates the types
-// of the API client for those and for `npm ci` in a clone. Runs on any Node >= 18.
+// of the API client for those and for `npm ci` in a clone. Runs on the host's Node.
 'use strict'
 var bootstrap = require('../../node/cli/bootstrap.cjs')
 var fs = require('node:fs')

@@ -13,7 +13,7 @@ Version: ${version}
 Architecture: ${architecture.name}
 Maintainer: Haechi maintainers <haechi@localhost>
 Installed-Size: ${Math.ceil(installedBytes / 1024)}
-Depends: init-system-helpers, kmod, libc6 (>= 2.28), libgcc-s1 | libgcc1, libstdc++6 (>= 8), passwd, util-linux
+Depends: init-system-helpers, kmod, libatomic1, libc6 (>= 2.28), libgcc-s1 | libgcc1, libstdc++6 (>= 8), passwd, util-linux
 Recommends: iputils-ping, libbpf1 (>= 1:1.1), libmodsecurity3t64 | libmodsecurity3, modsecurity-crs, nftables, openssh-client, systemd, tcpdump, traceroute
 Suggests: bird2, chrony | systemd-timesyncd, snmpd
 Section: net

@@ -8,9 +8,10 @@ const newestVersions: Readonly<Record<string, string>> = {
   GLIBCXX: '3.4.25',
   CXXABI: '1.3.11',
   GCC: '7.0.0',
+  LIBATOMIC: '1.2',
 }
 const hostLibrary =
-  /^(lib(c|m|stdc\+\+)\.so\.6|libdl\.so\.2|libpthread\.so\.0|lib(rt|gcc_s)\.so\.1|ld-linux-[\w-]+\.so\.\d)$/
+  /^(lib(c|m|stdc\+\+)\.so\.6|libdl\.so\.2|libpthread\.so\.0|lib(rt|gcc_s|atomic)\.so\.1|ld-linux-[\w-]+\.so\.\d)$/
 
 export interface Elf {
   readonly path: string

@@ -15,7 +15,7 @@ Release: 1
 Summary: ${summary}
 License: Apache-2.0
 AutoReqProv: no
-Requires: glibc >= 2.28, libgcc >= 8, libstdc++ >= 8, util-linux
+Requires: glibc >= 2.28, libatomic, libgcc >= 8, libstdc++ >= 8, util-linux
 Requires(pre): coreutils, shadow-utils
 Recommends: iputils, libbpf, nftables, openssh-clients, systemd, tcpdump, traceroute
 

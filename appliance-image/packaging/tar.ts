@@ -37,7 +37,7 @@ for path in $paths; do
   chmod -R u=rwX,go=rX "/$path.haechi-new"
 done
 /${productPath}.haechi-new/bin/node /${productPath}.haechi-new/node/cli/main.js --version >/dev/null ||
-  fail "this build does not run here. It needs ${architecture.name}, glibc 2.28 and libstdc++ 8 or later. Nothing was changed."
+  fail "this build does not run here. It needs ${architecture.name}, libatomic, and glibc 2.28 and libstdc++ 8 or later. Nothing was changed."
 ${createUser}
 [ -d /etc/haechi ] || install -d -m 0700 /etc/haechi
 sync -f /${productPath}.haechi-new

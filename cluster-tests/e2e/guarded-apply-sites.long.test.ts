@@ -113,9 +113,10 @@ test.before(async (t) => {
   for (const server of Object.values(servers)) await once(server.listen(0, address), 'listening')
   await cluster.create()
   await cluster.until('node1', 'it has a configuration', ({ revision }) => revision > 0)
+  const staging = await TestAuthority.create('staging')
   const pairs = await Promise.all([
     ...sites.map((site) => authority.issue(site, [hostOf(site), `*.${site}.test`])),
-    (await TestAuthority.create('staging')).issue('untrusted', [hostOf('s0')]),
+    staging.issue('untrusted', [hostOf('s0')]),
   ])
   for (const { name, chain, key } of pairs) {
     const { status, body } = await cluster.api(

@@ -62,7 +62,14 @@ export async function fuzzApi(seed: number, count: number, options: ApiFuzzOptio
   )
   // Rounds are a bit less than half full on average.
   const numRuns = Math.ceil(count / (requestsPerRound * 0.4))
-  const result = await fc.check(round, { seed, numRuns, ...options })
+  const { interruptAfterTimeLimit: limitMs, ...parameters } = options
+  type Round = typeof round extends fc.Property<infer Values> ? Values : never
+  const { promise: details, resolve } = Promise.withResolvers<fc.RunDetails<Round>>()
+  const plugins: fc.Plugin<Round>[] = [() => ({ onAllRunsComplete: resolve })]
+  if (limitMs !== undefined) plugins.push(fc.interruptAfterTimeLimit(limitMs))
+  // The default plugins would throw on a failure, which is reported below.
+  await fc.assert(round, { seed, numRuns, ...parameters, plugins, noDefaultPlugins: true })
+  const result = await details
   const all = [...taken.values()].reduce((sum, one) => sum + one, 0)
   const neverTaken = [...taken].filter(([, times]) => times === 0).map(([key]) => key)
   if (!result.failed) return { requests, taken: all, neverTaken, fault: undefined }

@@ -2,7 +2,7 @@
  * The checker against histories made by a real object, against the same histories falsified, and against brute force.
  */
 import test from 'ava'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { checkLinearizable, type Model, type Operation } from './linearizability.ts'
 import { casRegister, registers, type CasOp, type CasResult, type RegisterOp, type RegisterResult } from './models.ts'
 
@@ -282,8 +282,8 @@ test('a check that would cost too much gives up and says so', (t) => {
   t.is(checkLinearizable(registers, history, { maxConfigurations: 500 }).verdict, 'undecided')
 })
 
-test('histories of a real register pass, with and without unknown outcomes', (t) => {
-  fc.assert(
+test('histories of a real register pass, with and without unknown outcomes', async (t) => {
+  await fc.assert(
     fc.property(seeds, fc.integer({ min: 1, max: 8 }), fc.constantFrom(0, 0.1, 0.3), (seed, clients, unknown) => {
       const verdict = casVerdict(casHistory(seed, 120, clients, unknown))
       if (verdict !== 'linearizable') throw new Error(verdict)
@@ -295,9 +295,9 @@ test('histories of a real register pass, with and without unknown outcomes', (t)
   t.pass()
 })
 
-test('a stale read is found wherever it is', (t) => {
+test('a stale read is found wherever it is', async (t) => {
   let tried = 0
-  fc.assert(
+  await fc.assert(
     fc.property(seeds, fc.integer({ min: 1, max: 6 }), (seed, clients) => {
       const history = casHistory(seed, 80, clients, 0.1)
       const written = history.filter(({ result }) => result?.kind === 'written')
@@ -319,9 +319,9 @@ test('a stale read is found wherever it is', (t) => {
   t.true(tried > 30)
 })
 
-test('an acknowledged update that is lost is found', (t) => {
+test('an acknowledged update that is lost is found', async (t) => {
   let tried = 0
-  fc.assert(
+  await fc.assert(
     fc.property(seeds, fc.integer({ min: 1, max: 6 }), (seed, clients) => {
       const history = casHistory(seed, 80, clients, 0)
       const written = history.flatMap((one, i) => (one.result?.kind === 'written' ? [i] : []))
@@ -346,9 +346,9 @@ test('an acknowledged update that is lost is found', (t) => {
   t.true(tried > 50)
 })
 
-test('two reads with swapped results are a violation', (t) => {
+test('two reads with swapped results are a violation', async (t) => {
   let tried = 0
-  fc.assert(
+  await fc.assert(
     fc.property(seeds, fc.integer({ min: 1, max: 6 }), (seed, clients) => {
       const history = casHistory(seed, 80, clients, 0.2)
       const reads = history.flatMap((one, i) => (one.result?.kind === 'read' ? [{ one, i }] : []))
@@ -375,9 +375,9 @@ test('two reads with swapped results are a violation', (t) => {
   t.true(tried > 50)
 })
 
-test('small valid and invalid histories get the same verdict as by brute force', (t) => {
+test('small valid and invalid histories get the same verdict as by brute force', async (t) => {
   const seen = { linearizable: 0, violation: 0 }
-  fc.assert(
+  await fc.assert(
     fc.property(seeds, fc.integer({ min: 1, max: 4 }), fc.boolean(), (seed, clients, falsify) => {
       const random = generator(seed ^ 0x5bd1e995)
       const compare = <State, Op, Result>(

@@ -5,13 +5,14 @@ import { chmodSync, mkdtempSync, rmSync } from 'node:fs'
 import { connect } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import type { ExecutionContext } from 'ava'
 import { inside } from '../../testing/namespaces.ts'
 import { Hopeless, waitFor } from './wait.ts'
 import { findProgram } from '../../testing/find-program.ts'
 
 /** A test, or an object that collects the teardowns of programs that several tests share. */
-export type Owner = Pick<ExecutionContext, 'teardown'>
+export interface Owner {
+  teardown(end: (() => void) | (() => Promise<void>)): void
+}
 
 /** An owner outside a test. */
 export class Teardowns implements Owner {

@@ -7,7 +7,7 @@ import { mkdirSync, mkdtempSync, rmSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { rolldown } from 'rolldown'
-import { nodePrograms, packagesLeftAlone } from '../../appliance-image/build/bundle.ts'
+import { nodePrograms, packagesLeftAlone, reflectFirst } from '../../appliance-image/build/bundle.ts'
 import { cacheFolder, root } from './paths.ts'
 
 /** Builds the bundle, which lasts until this process exits. Returns the environment in which programs use it. */
@@ -22,7 +22,7 @@ export async function bundlePrograms(): Promise<NodeJS.ProcessEnv> {
     external: packagesLeftAlone,
     preserveEntrySignatures: false,
     logLevel: 'silent',
-    plugins: [{ name: 'source-paths', transform: (code, id) => withSourcePaths(code, id) }],
+    plugins: [reflectFirst, { name: 'source-paths', transform: (code, id) => withSourcePaths(code, id) }],
   })
   await build.write({ dir: folder, format: 'esm', entryFileNames: '[name].mjs', chunkFileNames: '[name]-[hash].mjs' })
   await build.close()

@@ -126,7 +126,7 @@ async function main(): Promise<number> {
           console.log(show())
         }
       })
-      worker.on('error', (error) => resolve({ seed: -1, world: names[0]!, error: String(error.stack) }))
+      worker.on('error', (error: Error) => resolve({ seed: -1, world: names[0]!, error: String(error.stack) }))
       worker.on('exit', () => {
         running -= 1
         if (running === 0) resolve(undefined)

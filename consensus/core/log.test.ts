@@ -25,8 +25,8 @@ const step: fc.Arbitrary<Step> = fc.oneof(
   { weight: 1, arbitrary: fc.record({ do: fc.constant('reset' as const), ahead: fc.integer({ min: 0, max: 50 }) }) },
 )
 
-test('the log agrees with a plain array', (t) => {
-  fc.assert(
+test('the log agrees with a plain array', async (t) => {
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 30 }), (steps) => {
       const log = new Log(0, 0)
       let base = { index: 0, term: 0 }

@@ -1,5 +1,5 @@
 import test from 'ava'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import type { Entry } from '../core/types.ts'
 import { packEntries, unpackEntries } from './entries.ts'
 
@@ -11,8 +11,8 @@ const anyEntry = fc.record({
 const plain = (entries: readonly Entry[] | undefined) =>
   entries?.map(({ index, term, type, data }) => `${index} ${term} ${type} ${Buffer.from(data).toString('hex')}`)
 
-test('packed entries unpack unchanged, at any offset', (t) => {
-  fc.assert(
+test('packed entries unpack unchanged, at any offset', async (t) => {
+  await fc.assert(
     fc.property(
       fc.array(anyEntry, { maxLength: 40 }),
       fc.nat({ max: 2 ** 45 }),

@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { crc32 } from 'node:zlib'
 import test, { type ExecutionContext } from 'ava'
 import { ClassicLevel } from 'classic-level'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { encodeMembership } from '../core/membership.ts'
 import type { Entry, Membership } from '../core/types.ts'
 import {
@@ -434,10 +434,12 @@ test('a record names its index, so that a swapped one is noticed', (t) => {
 test('entries written as a batch can be truncated, compacted, replaced and read individually', async (t) => {
   const seed = Number(process.env['SEED'] ?? process.env['HAECHI_SEED'] ?? Math.floor(Math.random() * 1e6))
   t.log(`replay: SEED=${seed} ava consensus/storage/storage.test.ts`)
-  const random = fc.sample(fc.infiniteStream(fc.double({ min: 0, max: 1, maxExcluded: true, noNaN: true })), {
-    seed,
-    numRuns: 1,
-  })[0]!
+  const random = (
+    await fc.sample(
+      fc.iterator(fc.double({ min: 0, max: 1, maxExcluded: true, noNaN: true }), { minLength: Infinity }),
+      { seed, numRuns: 1 },
+    )
+  )[0]!
   const number = (low: number, high: number) => low + Math.floor((random.next().value as number) * (high - low + 1))
   const { path, storage: first } = await fresh(t)
   let storage = first

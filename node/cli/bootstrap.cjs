@@ -1,14 +1,14 @@
-// Prepares a fresh clone, then runs a script on the Node that the lockfile pins. Works on Node >= 18. It uses old
-// syntax, so that much older versions can still parse it and print an error.
+// Prepares a fresh clone, then runs a script on the Node that the lockfile pins. It uses old syntax, so that
+// older versions of Node can still parse it and print an error.
 'use strict'
 
 var major = Number(process.versions.node.split('.')[0])
-if (major < 18) {
-  console.error('Haechi needs Node.js 18 or newer to start its installation; this is ' + process.version + '.')
+if (major < 26) {
+  console.error('Haechi needs Node.js 26 or newer to start its installation; this is ' + process.version + '.')
   process.exit(1)
 }
 
-// Without a listener, SIGUSR1 opens Node's debugger port. Node 18 and 20 have no --disable-sigusr1.
+// Without a listener, SIGUSR1 opens Node's debugger port.
 process.on('SIGUSR1', function () {})
 
 var childProcess = require('node:child_process')

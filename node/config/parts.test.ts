@@ -57,8 +57,8 @@ test('a known part in the wrong list, and a number in a list of parts, are not t
     t.deepEqual(atOnce(parseSharing(JSON.stringify(value), known)), value)
 })
 
-test('validation has the same result with and without a known document', (t) => {
-  fc.assert(
+test('validation has the same result with and without a known document', async (t) => {
+  await fc.assert(
     fc.property(
       arbitraryDocument,
       arbitraryDocument,

@@ -85,7 +85,7 @@ const findingsOf = (document) => [
   warningsOf(document),
 ]
 
-test('along random edits, passes over shared parts give the same results as full passes', (t) => {
+test('along random edits, passes over shared parts give the same results as full passes', async (t) => {
   const first = site(17)
   const outcomes = new Set()
   const steps = fc.array(fc.tuple(fc.constantFrom(...edits), fc.nat(3)), { minLength: 6, maxLength: 10 })
@@ -104,11 +104,11 @@ test('along random edits, passes over shared parts give the same results as full
       t.is(JSON.stringify(findingsOf(known)), JSON.stringify(findingsOf(JSON.parse(full.text))))
     }
   })
-  fc.assert(property, randomness(t, 100))
+  await fc.assert(property, randomness(t, 100))
   t.is(outcomes.size, 2)
 })
 
-test('after a splice of a frozen list, only the new items are tested, and all entries have their new index', (t) => {
+test('after a splice of a frozen list, only the new items are tested, and all entries have their new index', async (t) => {
   const splices = fc.array(fc.tuple(fc.nat(50), fc.nat(2), fc.array(fc.boolean(), { maxLength: 3 })), { maxLength: 8 })
   const property = fc.property(splices, (all) => {
     const tested = []
@@ -122,7 +122,7 @@ test('after a splice of a frozen list, only the new items are tested, and all en
       t.is(tested.length, marks.length)
     }
   })
-  fc.assert(property, randomness(t, 100))
+  await fc.assert(property, randomness(t, 100))
 })
 
 test('an unchanged pool is refused when its connection is removed', (t) => {

@@ -1,7 +1,7 @@
 /** Configuration as people type it: what is accepted, and what is refused with line and cause. */
 import test from 'ava'
 import { atOnce } from '../base/slices/steps.ts'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { addressBytes, contains, readNetwork } from './values/cidr.ts'
 import { parsePart } from './change/merge.ts'
 import { pathProblems } from './submission/route-paths.ts'
@@ -138,9 +138,9 @@ test('a fraction from JSON is not taken as text: its spelling is lost', (t) => {
   t.false(validateInput({ pools: [{ name: 'web', healthCheck: { type: 'http', expectBody: 1.1 } }] }).ok)
 })
 
-test('a range covers its addresses and no others', (t) => {
+test('a range covers its addresses and no others', async (t) => {
   const address = (n: number): string => `10.0.${n >> 8}.${n & 255}`
-  fc.assert(
+  await fc.assert(
     fc.property(fc.nat(1023), fc.nat(1023), fc.nat(1023), (a, b, probe) => {
       const [low, high] = [Math.min(a, b), Math.max(a, b)]
       const networks = (typedNetworks(`${address(low)}-${address(high)}`) as string[]).map(readNetwork)

@@ -760,13 +760,13 @@ test('validation neither changes nor retains its input', (t) => {
   t.deepEqual(validateDocument({}), { ok: true, document: { haechi: 1, vips: [], pools: [], listeners: [] } })
 })
 
-test('the random document generator produces varied documents', (t) => {
-  const documents = fc.sample(arbitraryDocument, { seed: 1, numRuns: 50 })
+test('the random document generator produces varied documents', async (t) => {
+  const documents = await fc.sample(arbitraryDocument, { seed: 1, numRuns: 50 })
   t.true(documents.filter((document) => document.pools.length > 1 && document.listeners.length > 1).length > 10)
 })
 
-test('validating a completed document changes nothing; stripping and completing is the same document', (t) => {
-  fc.assert(
+test('validating a completed document changes nothing; stripping and completing is the same document', async (t) => {
+  await fc.assert(
     fc.property(arbitraryDocument, (document) => {
       t.pass()
       const again = validateDocument(document)
@@ -782,7 +782,7 @@ test('validating a completed document changes nothing; stripping and completing 
   )
 })
 
-test('a general JSON Schema validator has the same verdict on the shape', (t) => {
+test('a general JSON Schema validator has the same verdict on the shape', async (t) => {
   const ajv = new Ajv({ strict: false, useDefaults: true })
   ajv.addFormat('ip-address', (text: string) => readAddress(text).ok)
   ajv.addFormat('ip-address-or-name', (text: string) => readHost(text).ok)
@@ -812,7 +812,7 @@ test('a general JSON Schema validator has the same verdict on the shape', (t) =>
     ['a'],
     [{}],
   )
-  fc.assert(
+  await fc.assert(
     fc.property(
       arbitraryDocument,
       fc.array(fc.nat(), { minLength: 1, maxLength: 12 }),

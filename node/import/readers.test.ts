@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import test from 'ava'
 import type { Message } from '../../messages/message.ts'
 import { validateDocument } from '../config/validate.ts'
@@ -271,7 +271,7 @@ for (const [name, vocabulary, convert] of [
   ['haproxy', haproxyWords, importHaproxy],
   ['nginx', nginxWords, importNginx],
 ] as const) {
-  test(`${name}: random input never throws, and every note has a line number`, (t) => {
+  test(`${name}: random input never throws, and every note has a line number`, async (t) => {
     const check = (text: string): void => {
       const draft = convert(text)
       if (typeof draft === 'string' || 'code' in draft) return
@@ -279,10 +279,10 @@ for (const [name, vocabulary, convert] of [
       t.true(draft.notes.every(({ line, why }) => line >= 1 && line <= lines && why !== ''))
       validateDocument(draft.document())
     }
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(vocabulary, { maxLength: 80 }), (parts) => check(parts.join(' '))),
       { numRuns: inputCount(1500) },
     )
-    fc.assert(fc.property(fc.string({ maxLength: 300, unit: 'binary' }), check), { numRuns: inputCount(500) })
+    await fc.assert(fc.property(fc.string({ maxLength: 300, unit: 'binary' }), check), { numRuns: inputCount(500) })
   })
 }

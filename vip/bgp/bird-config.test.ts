@@ -178,11 +178,13 @@ test('invalid values are rejected instead of being written into the configuratio
   t.throws(() => birdConfig({ ...plan, localAs: 1.5 }))
 })
 
-withBird('a password of any characters that are allowed stays one string', (t) => {
+withBird('a password of any characters that are allowed stays one string', async (t) => {
   const passwords = fc.stringMatching(/^[ !#-~]{1,80}$/)
   // One start of BIRD for all of them.
-  const neighbors = fc
-    .sample(passwords, 200)
-    .map((password, index) => ({ ...router, address: `10.0.1.${index + 1}`, password }))
+  const neighbors = (await fc.sample(passwords, 200)).map((password, index) => ({
+    ...router,
+    address: `10.0.1.${index + 1}`,
+    password,
+  }))
   t.is(refusal(birdConfig({ ...plan, neighbors })), '')
 })

@@ -19,7 +19,7 @@ apt-get update -q
 # The guests reach no mirror, so the last line has what the Vagrantfile installs.
 apt-get install -qy --no-install-recommends < /dev/null \
   linux-image-cloud-amd64 initramfs-tools zstd systemd-sysv udev dbus iproute2 procps openssh-server sudo \
-  adduser kmod libbpf1 nftables python3 curl
+  adduser kmod libatomic1 libbpf1 nftables python3 curl
 apt-get clean
 rm -rf /usr/sbin/policy-rc.d /etc/apt/sources.list /etc/apt/sources.list.d/* /var/lib/apt/lists/*
 

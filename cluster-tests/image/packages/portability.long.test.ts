@@ -66,7 +66,7 @@ withTree(whyNoFile(join(glibcPrefix, 'lib/libstdc++.so.6.0.25')), whyNoPrograms(
     const listeners = [{ ...front, protocol: 'https', tls: { certificates: ['www'] }, http3: true, scripts: ['mark'] }]
     const { sh, log, get } = await site(t, { listeners, scripts: [{ name: 'mark', source }] })
     const haechi = 'chroot . /usr/lib/haechi/bin/node /usr/lib/haechi/node/cli/main.js --dir /data'
-    await sh(`cp -a '${sysroot}/lib64' .; cp '${glibcPrefix}/lib/libstdc++.so.6' '${glibcPrefix}/lib/libgcc_s.so.1' lib64
+    await sh(`cp -a '${sysroot}/lib64' .; cp '${glibcPrefix}/lib/libstdc++.so.6' '${glibcPrefix}/lib/libgcc_s.so.1' '${glibcPrefix}/lib/libatomic.so.1' lib64
       mkdir proc dev tmp; mount -t proc proc proc; mknod dev/null c 1 3
       openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=www -keyout key.pem -out www.pem
       ${haechi} init --name n1 --address 127.0.0.1:7400 --api 127.0.0.1:8443

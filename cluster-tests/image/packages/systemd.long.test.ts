@@ -25,8 +25,8 @@ const until = untilWith({ timeoutMs: 120_000, everyMs: 1000, retriesErrors: true
 const scratch = mkdtempSync(join(tmpdir(), 'haechi-packages-'))
 test.after.always(() => rmSync(scratch, { recursive: true }))
 
-const debian12 = () => minimalRoot('bookworm', ['systemd', 'rpm'])
-const debian13 = () => minimalRoot('trixie', ['systemd', 'adduser', 'kmod'])
+const debian12 = () => minimalRoot('bookworm', ['systemd', 'rpm', 'libatomic1'])
+const debian13 = () => minimalRoot('trixie', ['systemd', 'adduser', 'kmod', 'libatomic1'])
 const earlierVersion = `${version.split('-')[0]}-0`
 const configuration = {
   haechi: 1,
@@ -127,7 +127,15 @@ onHost('the rpm installs, upgrades and removes, and keeps the data', async (t) =
   await lifeCycle(t, host, 'rpm', (file) => `rpm --upgrade --nodeps ${file}`, 'rpm --erase haechi')
   t.is(await host.sh('rpm --verify --nodeps haechi'), '')
   const required = (await run('rpm', ['-qp', '--requires', built.rpm])).match(/^(?!rpmlib|\/bin\/sh).+/gm)
-  t.deepEqual(required, ['coreutils', 'glibc >= 2.28', 'libgcc >= 8', 'libstdc++ >= 8', 'shadow-utils', 'util-linux'])
+  t.deepEqual(required, [
+    'coreutils',
+    'glibc >= 2.28',
+    'libatomic',
+    'libgcc >= 8',
+    'libstdc++ >= 8',
+    'shadow-utils',
+    'util-linux',
+  ])
   await t.throwsAsync(host.sh(installTar(await host.upload(built.tar))), { message: /with the package manager/ })
 })
 

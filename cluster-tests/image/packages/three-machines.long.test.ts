@@ -36,7 +36,7 @@ const command = (start: string): string => manual('install/packages.md', start)
 
 /** Boots the machines on one bridge, which is in the network of the last one, at 10.0.0.11 and up. */
 async function bootNetwork(t: ExecutionContext, count: number): Promise<Host[]> {
-  const root = await minimalRoot('trixie', ['systemd', 'adduser', 'kmod'])
+  const root = await minimalRoot('trixie', ['systemd', 'adduser', 'kmod', 'libatomic1'])
   const hosts: Host[] = []
   t.teardown(async () => {
     for (const host of hosts) {

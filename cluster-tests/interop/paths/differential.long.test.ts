@@ -15,7 +15,7 @@ import { defaultWorkers } from '../../lab/node-defaults.ts'
 const seed = Number(process.env.HAECHI_SEED ?? 1)
 const files = ['/admin/x', '/v1/users:export', '/@admin', '/café/a+b']
 const prefixes = ['/admin', '/v1/users:export', '/@admin', '/caf%C3%A9']
-const spellings = spellingsOf(files, 24_000, seed)
+const spellings = await spellingsOf(files, 24_000, seed)
 const release = '0.2.0'
 
 /** The ways to protect a path, by the host name under which each is tested. */

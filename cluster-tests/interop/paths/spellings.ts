@@ -1,5 +1,5 @@
 /** Generates other spellings of a URL path, most of which some server takes for the original. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 
 const separators: readonly string[] = [
   '//',
@@ -80,7 +80,7 @@ function spellingOfSegment(segment: string, isFirst: boolean): fc.Arbitrary<stri
 }
 
 /** `count` different request targets, as text with unescaped non-ASCII characters in some. */
-export function spellingsOf(paths: readonly string[], count: number, seed: number): string[] {
+export async function spellingsOf(paths: readonly string[], count: number, seed: number): Promise<string[]> {
   const spelling = fc.oneof(
     ...paths.map((path) => {
       const segments = path.slice(1).split('/')
@@ -89,6 +89,7 @@ export function spellingsOf(paths: readonly string[], count: number, seed: numbe
   )
   const found = new Set<string>()
   for (let round = 0; found.size < count; round++)
-    for (const text of fc.sample(spelling, { seed: seed + round, numRuns: count, unbiased: true })) found.add(text)
+    for (const text of await fc.sample(spelling, { seed: seed + round, numRuns: count, plugins: [fc.unbiased()] }))
+      found.add(text)
   return [...found].slice(0, count)
 }

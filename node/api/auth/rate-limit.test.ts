@@ -1,5 +1,5 @@
 import test from 'ava'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { Pace } from './rate-limit.ts'
 
 test('a user gets a burst and then one action per interval, independently of other users', (t) => {
@@ -18,8 +18,8 @@ test('a user gets a burst and then one action per interval, independently of oth
   )
 })
 
-test('no period allows more actions than the burst plus one per interval', (t) => {
-  fc.assert(
+test('no period allows more actions than the burst plus one per interval', async (t) => {
+  await fc.assert(
     fc.property(fc.array(fc.integer({ min: 0, max: 900 }), { minLength: 1, maxLength: 200 }), (gaps) => {
       const pace = new Pace(5, 200)
       let nowMs = 0

@@ -1,10 +1,10 @@
 /** The shares of clients, compared with a plain list. */
 import assert from 'node:assert/strict'
 import test from 'ava'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { ClientShares, type Holder } from './client-shares.ts'
 
-test('the largest user and its holders are known after any series of changes', (t) => {
+test('the largest user and its holders are known after any series of changes', async (t) => {
   const holders = Array.from({ length: 24 }, (_, i) => ({ client: `${i % 10}` }))
   const changes = fc.array(fc.tuple(fc.nat(23), fc.integer({ min: -9, max: 20 })), { minLength: 100, maxLength: 100 })
   const property = fc.property(changes, (list) => {
@@ -28,5 +28,5 @@ test('the largest user and its holders are known after any series of changes', (
       assert.equal(shares.oldestOfLargest ?? newest, heldBy(newest)[0]![0])
     }
   })
-  t.notThrows(() => fc.assert(property, { numRuns: 20 }))
+  await t.notThrowsAsync(fc.assert(property, { numRuns: 20 }))
 })

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict'
 import test from 'ava'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { inputCount } from '../../../testing/input-count.ts'
 import type { Holder } from './client-shares.ts'
 import { FairQueue, maxUsers } from './fair-queue.ts'
 
 const options = { numRuns: inputCount(200), seed: Number(process.env['HAECHI_SEED'] ?? 1) }
 
-test('under random arrivals and removals, items keep their order, nobody starves, and nothing is left', (t) => {
+test('under random arrivals and removals, items keep their order, nobody starves, and nothing is left', async (t) => {
   const clients = 8
   const event = fc.tuple(fc.constantFrom('add', 'flood', 'take', 'delete'), fc.nat(clients - 1), fc.nat(90))
   const property = fc.property(fc.array(event, { maxLength: 60, size: 'max' }), (events) => {
@@ -38,7 +38,7 @@ test('under random arrivals and removals, items keep their order, nobody starves
     assert.deepEqual([queue.take(), [...queue.shares.holders]], [undefined, []])
     assert.deepEqual(longestWaits(20, [10], queue), longestWaits(20, [10]))
   })
-  t.notThrows(() => fc.assert(property, options))
+  await t.notThrowsAsync(fc.assert(property, options))
 })
 
 /** Each user sends one item after the other. @returns the longest wait in items: of the visitors, and of each office */
@@ -55,13 +55,13 @@ function longestWaits(visitors: number, offices: number[], queue = new FairQueue
   return longest
 }
 
-test('a visitor waits for at most two items per client, and for at most 64 of one address', (t) => {
+test('a visitor waits for at most two items per client, and for at most 64 of one address', async (t) => {
   const sizes = fc.array(fc.integer({ min: 2, max: 300 }), { maxLength: 4 })
   const property = fc.property(fc.integer({ min: 1, max: 300 }), sizes, (visitors, offices) => {
     const [wait] = longestWaits(visitors, offices)
     return wait <= 2 * (visitors + offices.length) && wait <= visitors + maxUsers * offices.length
   })
-  t.notThrows(() => fc.assert(property, options))
+  await t.notThrowsAsync(fc.assert(property, options))
 })
 
 test('bug: 60 users behind one address wait at most twice as long as in arrival order, and a flood at most triples that', (t) => {

@@ -1,5 +1,5 @@
 import test from 'ava'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { randomness } from '../../config/fixture/documents.ts'
 import { HpackDecoder, maxBlockBytes } from './decoder.ts'
 import { fieldDecoder, type Field } from './testing/fields.ts'
@@ -212,9 +212,9 @@ test('a sink stops decoding, and classifies a stored field once', (t) => {
   t.deepEqual([classified, seen], [1, 3])
 })
 
-test('damaged blocks never throw', (t) => {
+test('damaged blocks never throw', async (t) => {
   const damage = fc.array(fc.tuple(fc.nat(), fc.nat(255)), { maxLength: 4 })
-  fc.assert(
+  await fc.assert(
     fc.property(fc.constantFrom(...sequences), damage, ({ blocks }, changes) => {
       const bytes = hex(blocks.join(''))
       for (const [at, byte] of changes) bytes[at % bytes.length] = byte

@@ -1,4 +1,4 @@
-// The steps that the `build.cjs` files of native code share. Like bootstrap.cjs, this file runs on any Node >= 18.
+// The steps that the `build.cjs` files of native code share. Like bootstrap.cjs, this file runs on the host's Node.
 'use strict'
 
 var childProcess = require('node:child_process')

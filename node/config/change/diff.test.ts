@@ -177,9 +177,9 @@ test('more changes than the limit are counted', (t) => {
   })
 })
 
-test('documents differ exactly when there are changes, and the unified diff leads from one to the other', (t) => {
+test('documents differ exactly when there are changes, and the unified diff leads from one to the other', async (t) => {
   t.plan(1)
-  fc.assert(
+  await fc.assert(
     fc.property(arbitraryDocument, arbitraryDocument, fc.boolean(), (before, other, equal) => {
       const after = equal ? structuredClone(before) : other
       const same = canonicalText(before) === canonicalText(after)
@@ -194,12 +194,12 @@ test('documents differ exactly when there are changes, and the unified diff lead
   t.pass()
 })
 
-test('a patch of random lines turns one text into the other, and is minimal', (t) => {
+test('a patch of random lines turns one text into the other, and is minimal', async (t) => {
   t.plan(1)
   const lines = fc
     .array(fc.constantFrom('a', 'b', 'c', '', ' x'), { maxLength: 40 })
     .map((all) => all.map((line) => `${line}\n`).join(''))
-  fc.assert(
+  await fc.assert(
     fc.property(lines, lines, fc.nat(4), (from, to, context) => {
       const patch = unifiedText(from, to, 'from', 'to', context)
       if (patch === '') return from === to

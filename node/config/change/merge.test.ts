@@ -17,8 +17,8 @@ const documentOf = (text: string): ConfigurationDocument => {
   return result.document
 }
 
-test('a document that is split into parts merges back, in any order', (t) => {
-  fc.assert(
+test('a document that is split into parts merges back, in any order', async (t) => {
+  await fc.assert(
     fc.property(arbitraryDocument, (document) => {
       const { pools, listeners, ...rest } = withoutDefaults(document)
       const parts = [{ pools: pools ?? [] }, { listeners: listeners ?? [] }, rest]
@@ -131,8 +131,8 @@ test('updating a file preserves the aliases that still match, and expands the ot
   t.regex(updated.text, /name: b\n {4}members: \*m/)
 })
 
-test('any file parses to the target document after an update', (t) => {
-  fc.assert(
+test('any file parses to the target document after an update', async (t) => {
+  await fc.assert(
     fc.property(arbitraryDocument, arbitraryDocument, fc.boolean(), (before, after, omitDefaults) => {
       const updated = updateYaml(toYaml(before, { omitDefaults }), after)
       if (!updated.ok) throw new Error(JSON.stringify(updated.problems))

@@ -1,5 +1,5 @@
 import test from 'ava'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { carriedOver } from './rebase.ts'
 import type { ConfigurationDocument } from '../schema/document.ts'
 import { validateDocument } from '../validate.ts'
@@ -45,11 +45,11 @@ test('changes to different objects are merged, and changes to the same object co
   })
 })
 
-test('property: if one side is unchanged, the result equals the other side', (t) => {
+test('property: if one side is unchanged, the result equals the other side', async (t) => {
   const any = fc
     .dictionary(fc.constantFrom('a', 'b', 'c', 'd'), fc.integer({ min: 1, max: 3 }))
     .map((pools) => document({ ...pools }))
-  fc.assert(
+  await fc.assert(
     fc.property(any, any, (base, other) => {
       const names = (carried: ReturnType<typeof carriedOver>) =>
         carried.ok ? carried.document.pools.map((pool) => JSON.stringify(pool)).toSorted() : []

@@ -1,6 +1,6 @@
 /** Tests the validation errors of routes, and the strict parsing of the networks in `sources`. */
 import test from 'ava'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { addressBytes, checkNetwork, contains, readNetwork } from '../values/cidr.ts'
 import { ProblemList } from '../schema/complete.ts'
 import { randomness } from '../fixture/documents.ts'
@@ -269,8 +269,8 @@ test('a document from an earlier release keeps its canonical text', (t) => {
     t.deepEqual(result.document.listeners[0]!.routes, [{ name: 'r', hosts: ['a.example'], paths: ['/x'], pool: 'web' }])
 })
 
-test('a network has exactly the addresses that begin with its prefix', (t) => {
-  fc.assert(
+test('a network has exactly the addresses that begin with its prefix', async (t) => {
+  await fc.assert(
     fc.property(fc.ipV4(), fc.ipV4(), fc.integer({ min: 0, max: 32 }), (one, other, bits) => {
       const number = (address: string): number => address.split('.').reduce((sum, part) => sum * 256 + Number(part), 0)
       const size = 2 ** (32 - bits)
@@ -290,8 +290,8 @@ test('a network has exactly the addresses that begin with its prefix', (t) => {
   t.false(readNetwork('2001:db8::/129').ok)
 })
 
-test('bug: routes and access lists both refuse a network with host bits set', (t) => {
-  fc.assert(
+test('bug: routes and access lists both refuse a network with host bits set', async (t) => {
+  await fc.assert(
     fc.property(
       fc.oneof(fc.ipV4(), fc.ipV6()),
       fc.integer({ min: 0, max: 130 }),

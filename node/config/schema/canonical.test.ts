@@ -21,9 +21,9 @@ test('SHA-256 matches node:crypto at every length around a block boundary', (t) 
   t.is(sha256Hex(part), platform(part))
 })
 
-test('the hash of a document is that of its canonical text', (t) => {
+test('the hash of a document is that of its canonical text', async (t) => {
   t.plan(1)
-  fc.assert(
+  await fc.assert(
     fc.property(
       arbitraryDocument,
       (document) =>
@@ -96,18 +96,18 @@ test('valid durations parse to milliseconds, and invalid ones are rejected', (t)
   ])
 })
 
-test('durations are read back as they were written', (t) => {
+test('durations are read back as they were written', async (t) => {
   t.plan(1)
-  fc.assert(
+  await fc.assert(
     fc.property(fc.nat(999_999_999), (ms) => parseDuration(formatDuration(ms)) === ms),
     randomness(t, 200),
   )
   t.pass()
 })
 
-test('IPv6 addresses have one spelling', (t) => {
+test('IPv6 addresses have one spelling', async (t) => {
   t.plan(1)
-  fc.assert(
+  await fc.assert(
     fc.property(fc.ipV6(), (text) => {
       const result = readAddress(text)
       // The mapped form of an IPv4 address is refused by rule.

@@ -3,7 +3,7 @@
  */
 import { createContext, Script } from 'node:vm'
 import test from 'ava'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { compilePattern, maxPatternSize } from './pattern.ts'
 import { randomness } from '../fixture/documents.ts'
 import { Regex, Threads } from './regex.ts'
@@ -88,10 +88,10 @@ test('the comparison with RegExp ends even if RegExp backtracks exponentially', 
   t.false(verdict![1])
 })
 
-test('matches agree with RegExp on random patterns and inputs', (t) => {
+test('matches agree with RegExp on random patterns and inputs', async (t) => {
   let matched = 0
   let runs = 0
-  fc.assert(
+  await fc.assert(
     fc.property(pattern, fc.array(input, { minLength: 1, maxLength: 8 }), fc.boolean(), (text, inputs, ignoreCase) => {
       const mine = compilePattern(text, ignoreCase)
       if (!mine.ok) return mine.error.includes('too complex')
@@ -114,7 +114,7 @@ test('matches agree with RegExp on random patterns and inputs', (t) => {
   t.true(matched > runs / 20 && matched < runs, `${matched} of ${runs}`)
 })
 
-test('capture groups agree with RegExp unless an empty match is repeated', (t) => {
+test('capture groups agree with RegExp unless an empty match is repeated', async (t) => {
   const piece = fc.tuple(
     fc.boolean(),
     fc.oneof(
@@ -128,7 +128,7 @@ test('capture groups agree with RegExp unless an empty match is repeated', (t) =
       ([begin, pieces, end]) =>
         begin + pieces.map(([capture, text]) => (capture ? `(${text})` : `(?:${text})`)).join('') + end,
     )
-  fc.assert(
+  await fc.assert(
     fc.property(grouped, fc.array(input, { minLength: 1, maxLength: 6 }), (text, inputs) => {
       const engine = regex(text)
       const theirs = new RegExp(text, 'ds')
@@ -149,8 +149,8 @@ test('capture groups agree with RegExp unless an empty match is repeated', (t) =
   )
 })
 
-test("short inputs get the same groups as from Pike's simulation", (t) => {
-  fc.assert(
+test("short inputs get the same groups as from Pike's simulation", async (t) => {
+  await fc.assert(
     fc.property(pattern, fc.array(input, { minLength: 1, maxLength: 6 }), (text, inputs) => {
       const compiled = compilePattern(text, false)
       if (!compiled.ok) return true
@@ -250,8 +250,8 @@ for (const [text, message] of wrong) {
   })
 }
 
-test('a program is no larger than was counted', (t) => {
-  fc.assert(
+test('a program is no larger than was counted', async (t) => {
+  await fc.assert(
     fc.property(pattern, (text) => {
       const result = compilePattern(text)
       t.pass()

@@ -26,8 +26,8 @@ dns:
   minTtl: 5s
 `
 
-test('generated YAML, also with CRLF, and JSON are parsed without the library', (t) => {
-  fc.assert(
+test('generated YAML, also with CRLF, and JSON are parsed without the library', async (t) => {
+  await fc.assert(
     fc.property(arbitraryDocument, (document) => {
       const yaml = toYaml(document)
       for (const text of [
@@ -44,7 +44,7 @@ test('generated YAML, also with CRLF, and JSON are parsed without the library', 
   t.deepEqual(readSimpleYaml(sample), readYaml(sample).value)
 })
 
-test('the fast reader agrees with the library on every randomly edited text that it accepts', (t) => {
+test('the fast reader agrees with the library on every randomly edited text that it accepts', async (t) => {
   const pieces = [
     ...' \n\t\r:,-#[]{}"\'\\&*!|>?%.0e~',
     '  ',
@@ -62,7 +62,7 @@ test('the fast reader agrees with the library on every randomly edited text that
   ]
   const edit = fc.tuple(fc.nat(sample.length), fc.nat(3), fc.constantFrom(...pieces))
   let accepted = 0
-  fc.assert(
+  await fc.assert(
     fc.property(fc.noBias(fc.array(edit, { minLength: 1, maxLength: 3 })), (edits) => {
       const text = edits.reduce((all, [at, length, piece]) => all.slice(0, at) + piece + all.slice(at + length), sample)
       const value = readSimpleYaml(text)

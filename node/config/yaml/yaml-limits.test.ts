@@ -61,7 +61,7 @@ test('scalars and comments that look like structure are not counted', (t) => {
   for (const text of texts) t.like(readYaml(text), { ok: true, value: parse(text) as unknown }, text)
 })
 
-test('in any style, the scan accepts a shallow text and finds deep nesting after it', (t) => {
+test('in any style, the scan accepts a shallow text and finds deep nesting after it', async (t) => {
   const pieces = ['- ', '? ', ': ', '[', '{', ']', '"', "'", '\\', ' #', '\n', ' ', '|', '&a', '*a', 'x', deep]
   const tricky = fc.array(fc.constantFrom(...pieces), { maxLength: 12 }).map((parts) => parts.join(''))
   const { value } = fc.letrec((tie) => ({
@@ -73,7 +73,7 @@ test('in any style, the scan accepts a shallow text and finds deep nesting after
     defaultStringType: fc.constantFrom('PLAIN', 'QUOTE_SINGLE', 'QUOTE_DOUBLE', 'BLOCK_LITERAL', 'BLOCK_FOLDED'),
     indentSeq: fc.boolean(),
   })
-  t.notThrows(() =>
+  await t.notThrowsAsync(
     fc.assert(
       fc.property(value, style, (data, options) => {
         const text = `first:\n${stringify(data, options).replaceAll(/^(?=.)/gm, '  ')}`

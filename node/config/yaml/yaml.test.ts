@@ -147,9 +147,9 @@ test('JSON is accepted as YAML', (t) => {
   t.true(result.ok)
 })
 
-test('exported YAML parses to the same document, with and without defaults, also as YAML 1.1', (t) => {
+test('exported YAML parses to the same document, with and without defaults, also as YAML 1.1', async (t) => {
   t.plan(1)
-  fc.assert(
+  await fc.assert(
     fc.property(arbitraryDocument, fc.boolean(), (document, omitDefaults) => {
       const text = toYaml(document, { omitDefaults })
       const back = parseYaml(text)

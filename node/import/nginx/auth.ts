@@ -1,5 +1,5 @@
 /** `auth_basic`, `auth_request` and `auth_jwt` as authentication providers. Pure. */
-import { createPublicKey, type JsonWebKey } from 'node:crypto'
+import { createPublicKey, type webcrypto } from 'node:crypto'
 import { importsMessages } from '../../../messages/en/imports.ts'
 import { nginxMessages } from '../../../messages/en/nginx.ts'
 import type { Message } from '../../../messages/message.ts'
@@ -182,8 +182,8 @@ function forward(guard: Directive, outer: Scope, context: Context): Result {
 /** The public keys of a JSON Web Key Set; none if it has any other kind of key. */
 function publicKeysOf(text: string): Part[] {
   try {
-    return (JSON.parse(text) as { keys: JsonWebKey[] }).keys.map((key) =>
-      given({ id: key['kid'], pem: createPublicKey({ key, format: 'jwk' }).export({ type: 'spki', format: 'pem' }) }),
+    return (JSON.parse(text) as { keys: (webcrypto.JsonWebKey & { kid?: string })[] }).keys.map((key) =>
+      given({ id: key.kid, pem: createPublicKey({ key, format: 'jwk' }).export({ type: 'spki', format: 'pem' }) }),
     )
   } catch {
     return []

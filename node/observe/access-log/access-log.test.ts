@@ -3,7 +3,7 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, renameSync, rmSync 
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import test from 'ava'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { AccessLines, maxLineBytes, RequestNote, type AccessFormat, type AccessRecord } from './access-line.ts'
 import { parseAccessLine } from '../access-search/parse.ts'
 import { AccessLog } from './access-log.ts'
@@ -149,9 +149,9 @@ test('a request is written in the common and combined formats', (t) => {
   )
 })
 
-test('whatever a client sends, it is one line, and JSON gives it back byte for byte', (t) => {
+test('whatever a client sends, it is one line, and JSON gives it back byte for byte', async (t) => {
   const bytes = fc.uint8Array({ maxLength: 300 }).map((array) => Buffer.from(array).toString('latin1'))
-  fc.assert(
+  await fc.assert(
     fc.property(bytes, bytes, bytes, bytes, (target, host, referer, userAgent) => {
       const note = noteOf({ target, host, referer, userAgent })
       const json = line('json', { note })
@@ -331,13 +331,13 @@ test('after the file is moved or deleted, lines go to a new one', async (t) => {
   t.is(readFileSync(`${path}.moved`, 'latin1'), 'a\n')
 })
 
-test('a line in HAProxy’s format keeps its fields whatever the target is, and a search reads it back', (t) => {
+test('a line in HAProxy’s format keeps its fields whatever the target is, and a search reads it back', async (t) => {
   const timers = { requestMs: 0, queueMs: 1, connectMs: 2.9, responseMs: -1 }
   const counts = { nodeConnections: 5, listenerConnections: 4, poolConnections: 3, memberConnections: 2 }
   const haproxy = { clientPort: 4000, cause: 'S', stage: 'H', queuePosition: 7, ...timers, ...counts }
   const start =
     /^192\.0\.2\.7:4000 \[\S+\] front web\/web1 0\/1\/2\/-1\/9 200 12345 - - SH-- 5\/4\/3\/2\/0 0\/7 "GET [!#-~]+ HTTP\/1\.1"\n?$/
-  fc.assert(
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 200 }), (bytes) => {
       const target = `/${Buffer.from(bytes).toString('latin1')} <NOSRV> "#41\n`
       const text = line('haproxy', { haproxy, totalMs: 9, note: noteOf({ target }) })

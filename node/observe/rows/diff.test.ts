@@ -4,7 +4,7 @@ import { randomness } from '../../config/fixture/documents.ts'
 import { diffRows } from './diff.ts'
 import { changedPositions, NextList, withRows } from './next-list.ts'
 
-test('any two versions of a list yield exactly their changed and removed rows', (t) => {
+test('any two versions of a list yield exactly their changed and removed rows', async (t) => {
   const names = [...'abcdef']
   const steps = fc.array(fc.tuple(fc.oneof(fc.constant(names), fc.shuffledSubarray(names)), fc.subarray(names)))
   const property = fc.property(steps, (edits) => {
@@ -27,7 +27,7 @@ test('any two versions of a list yield exactly their changed and removed rows', 
       })
     })
   })
-  t.notThrows(() => fc.assert(property, randomness(t, 300)))
+  await t.notThrowsAsync(fc.assert(property, randomness(t, 300)))
 })
 
 test('changed positions are known only for the direct predecessor, in order and once each', (t) => {

@@ -1,6 +1,6 @@
 /** Histograms: buckets, percentiles, and the rows of several workers. */
 import test from 'ava'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { boundsMs, bucketCount, bucketOf, countOf, quantile, since, type Histogram } from './histogram.ts'
 import { latencyOf, LatencyWindow, poolLatencies } from './latency.ts'
 import { ServiceReporter } from '../rates/services.ts'
@@ -21,8 +21,8 @@ test('a value is in the bucket whose bound it does not exceed', (t) => {
   for (let i = 1; i < boundsMs.length; i++) t.true(boundsMs[i]! > boundsMs[i - 1]!)
 })
 
-test('a percentile is off by no more than its bucket', (t) => {
-  fc.assert(
+test('a percentile is off by no more than its bucket', async (t) => {
+  await fc.assert(
     fc.property(
       fc.array(fc.double({ min: 0.1, max: 90_000, noNaN: true }), { minLength: 1, maxLength: 200, size: 'max' }),
       fc.constantFrom(0.5, 0.9, 0.99, 1),

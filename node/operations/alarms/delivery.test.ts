@@ -172,7 +172,7 @@ test('mail is sent with STARTTLS and a login, and an unknown recipient does not 
   t.is(words, '[warning] Member web/a is down: 거절됨 . QUIT (and 1 more)')
   t.regex(
     Buffer.from(body, 'base64').toString(),
-    /^WARNING: Member web\/a is down: 거절됨[^]*Since [\d-]+ [\d:]+ UTC\n\nOVER: /,
+    /^WARNING: Member web\/a is down: 거절됨[^]*Since [\d-]+ [\d:]+ UTC\r\n\r\nOVER: /,
   )
   const refused = await mail(settings, 'wrong')([raised], sender, safe)
   t.deepEqual(refused, {

@@ -1,5 +1,5 @@
 import test from 'ava'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { emptyParts } from '../../state/encoding/snapshot.ts'
 import { type Opened, openBackup, sealBackup } from './envelope.ts'
 import { inputCount } from '../../../testing/input-count.ts'

@@ -1,5 +1,5 @@
 import test from 'ava'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { cleaner, piecesOf, urlWithoutPath } from './cleaned.ts'
 
 test('known secrets are removed in every encoding, and so is text that looks like a secret', (t) => {
@@ -26,9 +26,9 @@ test('a redacted URL keeps its host', (t) => {
   t.is(urlWithoutPath('https://hooks.example.com/'), 'https://hooks.example.com/')
 })
 
-test('a text is split at line ends without loss, and never inside a key', (t) => {
+test('a text is split at line ends without loss, and never inside a key', async (t) => {
   const key = `-----BEGIN PRIVATE KEY-----\n${'MHc\n'.repeat(2000)}-----END PRIVATE KEY-----\n`
-  fc.assert(
+  await fc.assert(
     fc.property(fc.integer({ min: 0, max: 6000 }), fc.integer({ min: 0, max: 12_000 }), (before, after) => {
       const text = 'x'.repeat(60).concat('\n').repeat(before) + key + 'a line\n'.repeat(after)
       const pieces = [...piecesOf(text)]

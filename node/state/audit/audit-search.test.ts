@@ -1,5 +1,5 @@
 import test from 'ava'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { AuditLog } from './audit-log.ts'
 import { csvLine, searchAudit, type AuditFilter } from './audit-search.ts'
 import type { AuditEntry } from '../types.ts'
@@ -38,9 +38,9 @@ test('audit entries are filtered by user, action prefix, time, and words in any 
   t.deepEqual(found(log, { since: 2000 }, 3), [2])
 })
 
-test('a paged audit search neither skips nor repeats entries', (t) => {
+test('a paged audit search neither skips nor repeats entries', async (t) => {
   const log = logOf(Array.from({ length: 2500 }, (_, at) => entry(at + 1, { detail: `entry ${at + 1}` })))
-  fc.assert(
+  await fc.assert(
     fc.property(fc.integer({ min: 1, max: 3000 }), fc.integer({ min: 0, max: 9 }), (before, digit) => {
       const expected = Array.from({ length: 2500 }, (_, at) => 2500 - at).filter(
         (index) => index < before && String(index).includes(String(digit)),

@@ -9,10 +9,10 @@ const between = (before, after) => atOnce(deltaBetween(before, after))
 const members = (count) =>
   Array.from({ length: count }, (_, at) => ({ name: `m${at}`, address: '192.0.2.1', port: 8080, note: 'z'.repeat(70) }))
 
-test('a chain of deltas gives the last text, whatever is inserted, removed, moved or repeated', (t) => {
+test('a chain of deltas gives the last text, whatever is inserted, removed, moved or repeated', async (t) => {
   const words = fc.string({ unit: fc.constantFrom('a', 'b', '😀', '😁', '🄀', '한'), maxLength: 80, size: 'max' })
   const order = fc.array(fc.nat(11), { maxLength: 20, size: 'max' })
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(words, { minLength: 12, maxLength: 12 }),
       fc.array(order, { minLength: 2, maxLength: 9 }),

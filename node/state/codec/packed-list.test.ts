@@ -11,13 +11,13 @@ function restored(list) {
   return copy
 }
 
-test('a packed list behaves like an array through additions, drops and restores', (t) => {
+test('a packed list behaves like an array through additions, drops and restores', async (t) => {
   const step = fc.oneof(
     fc.record({ push: fc.nat(300), size: fc.constantFrom(1, 50_000), tag: fc.constantFrom('a', 'b') }),
     fc.record({ drop: fc.nat(300) }),
     fc.constant({}),
   )
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 12 }), fc.nat(1500), (steps, at) => {
       let [list, index] = [new PackedList(kind), 0]
       const items = []

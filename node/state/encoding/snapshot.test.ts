@@ -197,10 +197,10 @@ function bytesOf(state: ClusterState): string {
   return Buffer.concat([...state.snapshot()]).toString('hex')
 }
 
-test('the same log gives the same bytes, outcomes and hash, whether or not the state was restored on the way', (t) => {
+test('the same log gives the same bytes, outcomes and hash, whether or not the state was restored on the way', async (t) => {
   t.plan(2)
   const codes = new Set<string>()
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { minLength: 1, maxLength: 40, size: 'max' }), fc.nat(), (steps, cut) => {
       const one = ClusterState.empty(understood)
       let two = ClusterState.empty(understood)
@@ -242,7 +242,7 @@ test('the same log gives the same bytes, outcomes and hash, whether or not the s
   t.pass()
 })
 
-test('apply never throws on arbitrary bytes, and decoding returns the encoded value', (t) => {
+test('apply never throws on arbitrary bytes, and decoding returns the encoded value', async (t) => {
   t.plan(2)
   const valid = encodeCommand({
     id: 'i',
@@ -253,7 +253,7 @@ test('apply never throws on arbitrary bytes, and decoding returns the encoded va
     comment: '',
     document: { haechi: 1, vips: [], pools: [], listeners: [] },
   })
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(fc.record({ at: fc.nat(valid.length - 1), byte: fc.nat(255) }), { maxLength: 3 }),
       fc.nat(valid.length),
@@ -268,7 +268,7 @@ test('apply never throws on arbitrary bytes, and decoding returns the encoded va
   t.pass()
   // A key `__proto__` is no field of anything here, and does not become a prototype.
   const plain = fc.jsonValue({ maxDepth: 5 }).filter((value) => !JSON.stringify(value).includes('__proto__'))
-  fc.assert(
+  await fc.assert(
     fc.property(plain, (value) => JSON.stringify(decodeMsgpack(encode(value))) === JSON.stringify(value)),
     randomness(t, 500),
   )

@@ -60,10 +60,10 @@ const page = (body) => ({
   ],
 })
 
-test('every form of an entry gives the same revisions and audit text, wherever a node took its snapshot', (t) => {
+test('every form of an entry gives the same revisions and audit text, wherever a node took its snapshot', async (t) => {
   const kinds = []
   const step = fc.tuple(arbitraryDocument, fc.constantFrom('large', 'small', 'rollback'), fc.boolean())
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { minLength: 2, maxLength: 6 }), (steps) => {
       const [whole, old, current] = [started(10), started(10), started(11)]
       const followers = [started(10), started(11)]

@@ -9,9 +9,9 @@ import { writers } from './retention.ts'
 
 const roomy = { revisions: 1000, bytes: 1_000_000, groupSize: 4 }
 
-test('every revision’s text is read back unchanged, also after a restore', (t) => {
+test('every revision’s text is read back unchanged, also after a restore', async (t) => {
   t.plan(1)
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(fc.string({ unit: fc.constantFrom('a', 'b'), maxLength: 12 }), { minLength: 1, maxLength: 30 }),
       (texts) => {
@@ -106,13 +106,13 @@ function* plainRecords(groups, metas) {
   for (const meta of metas) yield ['revision', meta]
 }
 
-test('writers that take turns, a rising level and restores in between change no revision', (t) => {
+test('writers that take turns, a rising level and restores in between change no revision', async (t) => {
   const step = fc.record({
     writer: fc.constantFrom(...writers),
     edits: fc.array(fc.nat(59), { maxLength: 4 }),
     next: fc.constantFrom('', '', 'keep', 'restore', 'restore-plain', 'raise', 'prepare'),
   })
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 40, size: 'max' }), (steps) => {
       const items = Array.from({ length: 60 }, (_, at) => ({ name: `member ${at} 😀`, port: at }))
       const steady = new DocumentHistory()

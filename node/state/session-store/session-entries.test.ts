@@ -35,9 +35,9 @@ const update = fc.record({
   ttlMs: fc.oneof(fc.constant(0), fc.nat(5), fc.integer({ min: 1, max: 2 ** 35 })),
 })
 
-test('session entries match a plain map in content, order and limit, and snapshots are unaffected by later updates', (t) => {
+test('session entries match a plain map in content, order and limit, and snapshots are unaffected by later updates', async (t) => {
   t.plan(1)
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(update, { maxLength: 120, size: 'max' }),
       fc.integer({ min: 1, max: 25 }),
@@ -109,9 +109,9 @@ test('deleted slots are reused across slabs, and the oldest entries are evicted 
   t.deepEqual(first, { key: 'session 10001', member: `web/${10_001 % 7}`, ttlMs: 10_002 })
 })
 
-test('session blocks round-trip, and equal updates give equal bytes', (t) => {
+test('session blocks round-trip, and equal updates give equal bytes', async (t) => {
   t.plan(1)
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(update, { maxLength: 100 }), (updates) => {
       const block = encodeSessions(updates)
       const back: SessionUpdate[] = []
@@ -123,14 +123,14 @@ test('session blocks round-trip, and equal updates give equal bytes', (t) => {
   t.pass()
 })
 
-test('a malformed session block throws only a format error', (t) => {
+test('a malformed session block throws only a format error', async (t) => {
   t.plan(1)
   const block = encodeSessions([
     { key: 'k1', member: 'web/a', ttlMs: 300 },
     { key: '한', member: 'web/b', ttlMs: 0 },
     { key: 'k3', member: 'web/a', ttlMs: 2 ** 34 },
   ])
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(fc.record({ at: fc.nat(block.length - 1), byte: fc.nat(255) }), { maxLength: 3 }),
       fc.nat(block.length),
@@ -173,8 +173,8 @@ for (const [what, bytes, message] of wrong) {
   })
 }
 
-test('an incremental scan visits every entry once, and can stop anywhere', (t) => {
-  fc.assert(
+test('an incremental scan visits every entry once, and can stop anywhere', async (t) => {
+  await fc.assert(
     fc.property(
       fc.array(update, { maxLength: 60 }),
       fc.integer({ min: 1, max: 30 }),

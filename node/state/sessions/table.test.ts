@@ -1,6 +1,6 @@
 import { Worker } from 'node:worker_threads'
 import test from 'ava'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { maxMembers, maxPools } from '../../traffic/proxy/shared/memory.ts'
 import { readUpdates, SessionUpdates } from './updates.ts'
 import { allocateSessions, SessionTable } from './table.ts'
@@ -30,8 +30,8 @@ function halves(key: number): [number, number] {
   return [Math.imul(key + 1, 0x9e3779b1), Math.imul(key + 7, 0x85ebca6b) ^ key]
 }
 
-test('the session table behaves like a map with expiry', (t) => {
-  fc.assert(
+test('the session table behaves like a map with expiry', async (t) => {
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 300 }), (steps) => {
       const buffer = allocateSessions(400, 1)
       const writer = new SessionTableWriter(buffer)

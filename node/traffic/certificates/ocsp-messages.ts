@@ -3,8 +3,7 @@
  * it is stapled. No I/O; `ocsp-fetch.ts` sends the request. Import it lazily: the library takes memory.
  */
 import { createHash, X509Certificate } from 'node:crypto'
-import * as ocsp from '@peculiar/asn1-ocsp'
-import { AsnConvert, OctetString } from '@peculiar/asn1-schema'
+import * as pki from 'pkijs'
 import { certificatesMessages } from '../../../messages/en/certificates.ts'
 import { coded, type Coded, type Message } from '../../../messages/message.ts'
 import { inside, readDer, tags, type DerValue } from '../../base/x509/der.ts'
@@ -18,15 +17,17 @@ export type OcspCheck =
 
 /** How far a responder's clock may be ahead. */
 const skewMs = 5 * 60_000
-const oidSha1 = '1.3.14.3.2.26'
+/** The algorithm identifier of SHA-1, with NULL parameters. */
+const sha1 = new Uint8Array(Buffer.from('300906052b0e03021a0500', 'hex'))
+/** By their tag number. */
+const certStatuses = ['good', 'revoked', 'unknown']
 const oidOcspSigning = '1.3.6.1.5.5.7.3.9'
 
 /** A request about one certificate, with SHA-1 in its id as RFC 5019 §2.1.1 wants it. */
 export function ocspRequest(certificate: X509Certificate, issuer: X509Certificate): Uint8Array {
-  const reqCert = new ocsp.CertID(idOf(certificate, issuer, 'sha1'))
-  Object.assign(reqCert.hashAlgorithm, { algorithm: oidSha1, parameters: null })
-  const tbsRequest = new ocsp.TBSRequest({ requestList: [new ocsp.Request({ reqCert })] })
-  return new Uint8Array(AsnConvert.serialize(new ocsp.OCSPRequest({ tbsRequest })))
+  const reqCert = idOf(certificate, issuer, pki.AlgorithmIdentifier.fromBER(sha1))!
+  const tbsRequest = new pki.TBSRequest({ requestList: [new pki.Request({ reqCert })] })
+  return new Uint8Array(new pki.OCSPRequest({ tbsRequest }).toSchema(true).toBER())
 }
 
 /**
@@ -41,40 +42,34 @@ export function checkOcspResponse(
   const [leaf, issuer] = chain
   if (leaf === undefined || issuer === undefined) return no(certificatesMessages.ocspNoIssuer())
   try {
-    const { responseStatus: status, responseBytes } = AsnConvert.parse(response, ocsp.OCSPResponse)
-    if (status !== ocsp.OCSPResponseStatus.successful) return no(certificatesMessages.ocspError({ status }))
-    if (responseBytes?.responseType !== ocsp.id_pkix_ocsp_basic) return no(certificatesMessages.ocspType())
-    // Signatures cover the bytes as they were sent, which the library does not keep.
-    const [data, algorithm, signature, certificates] = partsOf(responseBytes.response.buffer)
+    const { responseStatus, responseBytes } = pki.OCSPResponse.fromBER(new Uint8Array(response))
+    const status = responseStatus.valueBlock.valueDec
+    if (status !== 0) return no(certificatesMessages.ocspError({ status }))
+    if (responseBytes?.responseType !== pki.id_PKIX_OCSP_Basic) return no(certificatesMessages.ocspType())
+    // Node verifies the signature, over the bytes as they were sent.
+    const [data, algorithm, signature, certificates] = partsOf(responseBytes.response.valueBlock.valueHexView)
     // The library also accepts BER, whose times could not be read later.
     if (!data || !algorithm || !signature || !ocspFactsOf(response)) return no(certificatesMessages.notOcsp())
     if (!signedBy({ data, algorithm, signature, certificates }, issuer, nowEpochMs))
       return no(certificatesMessages.ocspSigner())
-    const { responses } = AsnConvert.parse(data.whole, ocsp.ResponseData)
-    const single = responses.find(({ certID }) => isAbout(certID, leaf, issuer))
+    const { responses } = pki.ResponseData.fromBER(new Uint8Array(data.whole))
+    const single = responses.find(({ certID }) => idOf(leaf, issuer, certID.hashAlgorithm)?.isEqual(certID))
     return single === undefined ? no(certificatesMessages.ocspOtherCertificate()) : judge(single, nowEpochMs)
   } catch {
     return no(certificatesMessages.notOcsp())
   }
 }
 
-function judge({ certStatus, thisUpdate, nextUpdate }: ocsp.SingleResponse, nowEpochMs: number): OcspCheck {
+function judge({ certStatus, thisUpdate, nextUpdate }: pki.SingleResponse, nowEpochMs: number): OcspCheck {
   const [thisUpdateEpochMs, nextUpdateEpochMs] = [thisUpdate.getTime(), nextUpdate?.getTime()]
-  if (certStatus.revoked !== undefined)
+  const status = certStatuses[certStatus.idBlock.tagNumber]
+  if (status === 'revoked')
     return { ok: false, ...coded('message', certificatesMessages.ocspRevoked()), revoked: { thisUpdateEpochMs } }
-  if (certStatus.good === undefined) return no(certificatesMessages.ocspUnknown())
+  if (status !== 'good') return no(certificatesMessages.ocspUnknown())
   if (thisUpdateEpochMs > nowEpochMs + skewMs) return no(certificatesMessages.ocspFuture())
   if (nextUpdateEpochMs !== undefined && nextUpdateEpochMs < nowEpochMs)
     return no(certificatesMessages.ocspExpired({ time: new Date(nextUpdateEpochMs).toISOString() }))
   return { ok: true, facts: { thisUpdateEpochMs, nextUpdateEpochMs } }
-}
-
-function isAbout(id: ocsp.CertID, leaf: X509Certificate, issuer: X509Certificate): boolean {
-  const { hashAlgorithm } = id
-  const hash = hashOf(readDer(encoded(hashAlgorithm))?.[0])
-  return (
-    hash !== undefined && encoded(id).equals(encoded(new ocsp.CertID({ hashAlgorithm, ...idOf(leaf, issuer, hash) })))
-  )
 }
 
 interface SignedData extends Signed {
@@ -103,23 +98,27 @@ function signedBy({ certificates, ...signed }: SignedData, issuer: X509Certifica
   return candidates.some(({ publicKey }) => isSignedWith(signed, publicKey))
 }
 
-/** The hashes of the issuer's name and public key, and the serial number (RFC 6960 §4.1.1). */
-function idOf(certificate: X509Certificate, issuer: X509Certificate, hash: string): Partial<ocsp.CertID> {
+/** The hashes of the issuer's name and public key, and the serial number (RFC 6960 §4.1.1). Undefined: an unknown hash. */
+function idOf(
+  certificate: X509Certificate,
+  issuer: X509Certificate,
+  hashAlgorithm: pki.AlgorithmIdentifier,
+): pki.CertID | undefined {
+  const hash = hashOf(readDer(new Uint8Array(hashAlgorithm.toSchema().toBER()))?.[0])
+  if (hash === undefined) return undefined
   // Field [0], the version, is optional.
   const fieldsOf = ({ raw }: X509Certificate): DerValue[] =>
     inside(partsOf(raw)[0], tags.sequence)!.filter(({ tag }) => tag !== 0xa0)
-  const digest = (bytes: Uint8Array): OctetString => new OctetString(createHash(hash).update(bytes).digest())
+  const digest = (bytes: Uint8Array): Uint8Array<ArrayBuffer> => new Uint8Array(createHash(hash).update(bytes).digest())
   const [name, key] = fieldsOf(issuer).slice(4)
-  return {
-    issuerNameHash: digest(name!.whole),
-    issuerKeyHash: digest(inside(key, tags.sequence)![1]!.content.subarray(1)),
-    serialNumber: Uint8Array.from(fieldsOf(certificate)[0]!.content).buffer,
-  }
+  const id = new pki.CertID({ hashAlgorithm })
+  id.issuerNameHash.valueBlock.valueHexView = digest(name!.whole)
+  id.issuerKeyHash.valueBlock.valueHexView = digest(inside(key, tags.sequence)![1]!.content.subarray(1))
+  id.serialNumber.valueBlock.valueHexView = new Uint8Array(fieldsOf(certificate)[0]!.content)
+  return id
 }
 
-const partsOf = (der: ArrayBuffer | Uint8Array): DerValue[] =>
-  inside(readDer(new Uint8Array(der))?.[0], tags.sequence) ?? []
-const encoded = (value: object): Buffer => Buffer.from(AsnConvert.serialize(value))
+const partsOf = (der: Uint8Array): DerValue[] => inside(readDer(der)?.[0], tags.sequence) ?? []
 
 function no(message: Message): OcspCheck {
   return { ok: false, ...coded('message', message) }

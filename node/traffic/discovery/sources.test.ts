@@ -93,13 +93,13 @@ test('a token is sealed, opened for the connection and for backups, and kept out
   })
 })
 
-test('an update holds only the difference, makes the stored list equal, and may be applied twice', (t) => {
+test('an update holds only the difference, makes the stored list equal, and may be applied twice', async (t) => {
   const endpoint = fc.record({ host: fc.integer({ min: 1, max: 9 }), weight: fc.nat(2), draining: fc.boolean() })
   const list = fc
     .uniqueArray(endpoint, { selector: ({ host }) => host })
     .map((all) => all.map(({ host, ...more }) => at(host, more)))
   const textOf = ({ address, weight, draining = false }: SourceEndpoint): string => `${address} ${weight} ${draining}`
-  fc.assert(
+  await fc.assert(
     fc.property(list, list, (first, second) => {
       const before = stored(...first)
       const update = updateOf(before, second)

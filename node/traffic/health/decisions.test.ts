@@ -106,14 +106,14 @@ test('a member that its check takes down is not ejected any more', (t) => {
   t.is(out(ejectMembers(now, members(undefined, 0, 0), policy, 2)), '...')
 })
 
-test('no sequence of events ejects more than the maximum share, or all members', (t) => {
+test('no sequence of events ejects more than the maximum share, or all members', async (t) => {
   const look = fc.record({
     candidates: fc.array(fc.boolean(), { minLength: 6, maxLength: 6 }),
     failures: fc.array(fc.nat(12), { minLength: 6, maxLength: 6 }),
     passesMs: fc.nat(1500),
   })
   const share = fc.integer({ min: 1, max: 100 })
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(look, { maxLength: 30 }),
       share,
@@ -150,12 +150,12 @@ test('slow start raises the weight from an eighth to the full value', (t) => {
   t.is(slowStartFactor(0, 0), 16)
 })
 
-test('the member that has been up longest has full weight, so members that start together are not slowed', (t) => {
+test('the member that has been up longest has full weight, so members that start together are not slowed', async (t) => {
   t.deepEqual(slowStartFactors([0, 0, 0], 10_000), [16, 16, 16])
   t.deepEqual(slowStartFactors([100_000, 0, undefined], 10_000), [16, 2, 16])
   t.deepEqual(slowStartFactors([5000, 2500], 10_000), [16, 8])
   t.deepEqual(slowStartFactors([undefined, undefined], 10_000), [16, 16])
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.option(fc.nat(20_000), { nil: undefined }), { maxLength: 8 }), (since) => {
       const factors = slowStartFactors(since, 10_000)
       const up = factors.filter((_, member) => since[member] !== undefined)
@@ -238,9 +238,9 @@ test('unfinished trial requests are replaced by new ones', (t) => {
   t.true(circuit.admits())
 })
 
-test('in any order of events, an open circuit admits nothing, and a half-open one only its trial requests', (t) => {
+test('in any order of events, an open circuit admits nothing, and a half-open one only its trial requests', async (t) => {
   const event = fc.oneof(fc.constantFrom('ask', 'good', 'bad'), fc.nat(600))
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(event, { maxLength: 80 }), (events) => {
       const bench = new Bench()
       let nowMs = 0

@@ -178,11 +178,11 @@ test('only the first 16 KiB of a body are searched, and a body without end ends 
   t.like(await run({ port, expectBody: 'y' }), { success: false })
 })
 
-test('the result does not depend on how a response is split, and text beyond the limit is not found', (t) => {
+test('the result does not depend on how a response is split, and text beyond the limit is not found', async (t) => {
   const seed = Number(process.env['HAECHI_SEED'] ?? Math.floor(Math.random() * 2 ** 31))
   t.log(`seed ${seed}; replay with HAECHI_SEED=${seed}`)
   const body = fc.string({ unit: fc.constantFrom('a', 'b', '\r', '\n', '0'), maxLength: 60 })
-  fc.assert(
+  await fc.assert(
     fc.property(body, fc.boolean(), fc.array(fc.nat(20), { maxLength: 20 }), (text, chunked, cuts) => {
       const half = text.length >> 1
       const chunks = [text.slice(0, half), text.slice(half)]

@@ -1,6 +1,6 @@
 import test from 'ava'
 import { createTwoFilesPatch } from 'diff'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { rowsOf } from './sides.ts'
 
 test('changed lines are paired, and the differing part is marked', (t) => {
@@ -29,9 +29,9 @@ test('changed lines are paired, and the differing part is marked', (t) => {
   ])
 })
 
-test('property: each side has its own text, line by line', (t) => {
+test('property: each side has its own text, line by line', async (t) => {
   const text = fc.array(fc.constantFrom('a', 'b', 'c', 'd', '- e', '+ f', ' g'), { maxLength: 12 })
-  fc.assert(
+  await fc.assert(
     fc.property(text, text, (old, now) => {
       const rows = rowsOf(
         createTwoFilesPatch(

@@ -1,6 +1,6 @@
 import { deepStrictEqual } from 'node:assert'
 import test from 'ava'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import type { ConfigurationDocument, ListenerView, MemberView, PoolView } from '../../../node/api/contract/types.ts'
 import { newListener, newMember, newPool, newVip } from '../draft/model/operations.ts'
 import { chosenOf, graphOf, type Graph } from './graph.ts'
@@ -204,8 +204,8 @@ const anyDocument = fc
     })),
   }))
 
-test('every part has a place of its own in the column of its kind, and all lines lead to the right', (t) => {
-  fc.assert(
+test('every part has a place of its own in the column of its kind, and all lines lead to the right', async (t) => {
+  await fc.assert(
     fc.property(anyDocument, (any) => {
       const graph = graphOf(any)
       const { places, width, height } = layOut(graph)
@@ -243,10 +243,10 @@ function pointsOn(path: string): { x: number; y: number }[] {
   return points
 }
 
-test('every edge joins its two boxes and runs behind no other box', (t) => {
+test('every edge joins its two boxes and runs behind no other box', async (t) => {
   const clearance = 4
   let passingColumns = 0
-  fc.assert(
+  await fc.assert(
     fc.property(anyDocument, (any) => {
       const graph = graphOf(any)
       const { places, edges } = layOut(graph)

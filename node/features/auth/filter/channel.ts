@@ -59,8 +59,8 @@ export interface AuthChannel {
     /** `credentials`: base64, as the client sent them. */
     | { readonly type: 'password'; readonly queue: string; readonly provider: string; readonly credentials: string }
   readonly toWorker:
-    /** New keys have been published before. `waitMs`: until the next refetch is allowed. */
-    | { readonly type: 'refetch'; readonly provider: string; readonly waitMs: number }
-    | { readonly type: 'password'; readonly queue: string; readonly result: PasswordResult }
+      /** New keys have been published before. `waitMs`: until the next refetch is allowed. */
+      | { readonly type: 'refetch'; readonly provider: string; readonly waitMs: number }
+      | { readonly type: 'password'; readonly queue: string; readonly result: PasswordResult }
 }
 export const authChannel = 'auth'

@@ -98,5 +98,5 @@ export async function makeRevocations(
     signingKey: issuer.keys.privateKey,
     entries: revoked.map(({ certificate }) => ({ serialNumber: certificate.serialNumber, revocationDate: new Date() })),
   })
-  return `${list.toString('pem')}\n`.replaceAll(' CRL-----', ' X509 CRL-----')
+  return `${list.toString('pem')}\n`
 }

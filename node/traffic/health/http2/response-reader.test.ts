@@ -1,5 +1,5 @@
 import test from 'ava'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { frame } from '../../../base/http2/frames.ts'
 import { randomness } from '../../../config/fixture/documents.ts'
 import { readGrpcCheck } from './grpc.ts'
@@ -54,9 +54,9 @@ test('a response is read byte by byte, and SETTINGS and PING are acknowledged', 
   t.deepEqual(sent, [frame(4, 1, 0), frame(6, 1, 0, Buffer.from('12345678'))])
 })
 
-test('a damaged response has the same result however it is split', (t) => {
+test('a damaged response has the same result however it is split', async (t) => {
   const changes = fc.array(fc.tuple(fc.nat(elaborate.length - 1), fc.nat(255)), { maxLength: 3 })
-  fc.assert(
+  await fc.assert(
     fc.property(changes, fc.nat(elaborate.length), (damage, cut) => {
       const bytes = Buffer.from(elaborate)
       for (const [at, byte] of damage) bytes[at] = byte

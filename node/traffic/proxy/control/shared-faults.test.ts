@@ -1,6 +1,6 @@
 /** Ejection on a published site with sticky visitors: a broken server is ejected, and a fault of all servers ejects none. */
 import test from 'ava'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { inputCount } from '../../../../testing/input-count.ts'
 import { atOnce } from '../../../base/slices/steps.ts'
 import { PoolHealth } from '../pool/health.ts'
@@ -69,8 +69,8 @@ const harmless: Record<string, Application> = {
     server === 0 ? [`/poll?${random()}`, 500] : [page(random), 200],
 }
 for (const [event, application] of Object.entries(harmless))
-  test(`bug: no server is ejected when ${event}`, (t) => {
-    fc.assert(
+  test(`bug: no server is ejected when ${event}`, async (t) => {
+    await fc.assert(
       fc.property(sites, (site) => play(site, application).server === -1),
       settings,
     )
@@ -82,8 +82,8 @@ const broken: Record<string, Application> = {
   'the only path of a site': ({ server, second }) => ['/', server === 1 && second > 5 ? 500 : 200],
 }
 for (const [requests, application] of Object.entries(broken))
-  test(`a server that alone fails ${requests} is ejected after few errors`, (t) => {
-    fc.assert(
+  test(`a server that alone fails ${requests} is ejected after few errors`, async (t) => {
+    await fc.assert(
       fc.property(sites, (site) => {
         const { server, errors } = play(site, application)
         return server === 1 && errors <= 50

@@ -40,10 +40,10 @@ test('a cookie is found by its whole name, in any of the fields', (t) => {
   t.is(cookieKey(empty, bytes, ascii('sid')), noKey)
 })
 
-test('cookie parsing agrees with a simple reference parser', (t) => {
+test('cookie parsing agrees with a simple reference parser', async (t) => {
   const name = fc.constantFrom('a', 'ab', 'b', 'sid')
   const value = fc.stringMatching(/^[a-c=]{0,4}$/)
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(fc.tuple(name, value, fc.constantFrom(';', '; ', ' ; ')), { maxLength: 6 }),
       name,

@@ -31,10 +31,10 @@ test('malformed, absurd and oversized reports are ignored', (t) => {
     t.is(parseLoadReport(value, false), -1, value)
 })
 
-test('any bytes give a utilization within bounds, or none', (t) => {
+test('any bytes give a utilization within bounds, or none', async (t) => {
   const isBounded = (bytes: Uint8Array): boolean => {
     const utilization = parseLoadReport(Buffer.from(bytes).toString('base64'), true)
     return utilization === -1 || (utilization >= 0 && utilization <= 10)
   }
-  t.notThrows(() => fc.assert(fc.property(fc.uint8Array({ maxLength: 40 }), isBounded)))
+  await t.notThrowsAsync(fc.assert(fc.property(fc.uint8Array({ maxLength: 40 }), isBounded)))
 })

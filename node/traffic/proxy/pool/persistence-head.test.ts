@@ -1,6 +1,6 @@
 /** In-place removal of the persistence cookie, compared with a simple cookie parser. */
 import test from 'ava'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { cookieValue } from '../../../state/sessions/keys.ts'
 import { FieldKind, fieldStride, Head } from '../http/message/head.ts'
 import { Stick } from './stick.ts'
@@ -90,9 +90,9 @@ const field = fc
   .array(fc.tuple(pair, separator), { maxLength: 7 })
   .map((parts) => parts.map(([text, after], i) => text + (i + 1 < parts.length ? after : '')).join(''))
 
-test('only the persistence cookies are removed; other cookies, other fields and the head length are unchanged', (t) => {
+test('only the persistence cookies are removed; other cookies, other fields and the head length are unchanged', async (t) => {
   const [taking, leaving] = [persistence(true), persistence(false)]
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(field, { maxLength: 3 }), fc.boolean(), (cookies, last) => {
       const lines = [
         'Host: a',

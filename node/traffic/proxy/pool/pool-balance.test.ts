@@ -51,14 +51,14 @@ const balances = [
 ] as const
 
 for (const balance of balances) {
-  test(`${balance}: picks are counted, skip excluded, ineligible and full members, and succeed while a member is left`, (t) => {
+  test(`${balance}: picks are counted, skip excluded, ineligible and full members, and succeed while a member is left`, async (t) => {
     const one = fc.record({
       weight: fc.nat(4),
       health: fc.constantFrom('up', 'up', 'up', 'down', 'draining', 'disabled'),
       maxConnections: fc.nat(3),
     })
     const members = fc.array(one, { minLength: 1, maxLength: 6 })
-    fc.assert(
+    await fc.assert(
       fc.property(
         members,
         fc.array(fc.nat(5), { maxLength: 4 }),

@@ -3,7 +3,7 @@
  * returns to zero.
  */
 import test from 'ava'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { FakeProxy, type FakeConnection } from '../testing/fake-transport.ts'
 
 const events = fc.array(

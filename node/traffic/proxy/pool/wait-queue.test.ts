@@ -1,9 +1,9 @@
 /** The order of the queue, compared with a sorted list. */
 import test from 'ava'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { WaitQueue, type Ticket } from './wait-queue.ts'
 
-test('the queue orders by class and then by arrival, under random additions and removals', (t) => {
+test('the queue orders by class and then by arrival, under random additions and removals', async (t) => {
   const event = fc.oneof(
     fc.record({
       kind: fc.constant('add' as const),
@@ -14,7 +14,7 @@ test('the queue orders by class and then by arrival, under random additions and 
     fc.record({ kind: fc.constant('leave' as const), which: fc.nat() }),
     fc.record({ kind: fc.constant('time' as const), ms: fc.integer({ min: 0, max: 20 }) }),
   )
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(event, { maxLength: 100, size: 'max' }),
       fc.integer({ min: 1, max: 10 }),

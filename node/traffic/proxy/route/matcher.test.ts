@@ -1,6 +1,6 @@
 /** Route matching: compared with a simple reference on random routes and requests, and each kind of rule separately. */
 import test from 'ava'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { randomness } from '../../../config/fixture/documents.ts'
 import { validateDocument } from '../../../config/validate.ts'
 import { KeptFilterMemory } from '../control/filter-memory.ts'
@@ -91,7 +91,7 @@ function plainMatch(routes: readonly RouteInput[], request: RequestInput): numbe
   })
 }
 
-test('the first matching route agrees with a simple reference matcher', (t) => {
+test('the first matching route agrees with a simple reference matcher', async (t) => {
   const some = <T>(arbitrary: fc.Arbitrary<T>, max: number): fc.Arbitrary<T[]> =>
     fc.oneof(fc.constant<T[]>([]), fc.uniqueArray(arbitrary, { maxLength: max }))
   const route: fc.Arbitrary<RouteInput> = fc.record({
@@ -131,7 +131,7 @@ test('the first matching route agrees with a simple reference matcher', (t) => {
   })
   let taken = 0
   let all = 0
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(route, { maxLength: 6 }),
       fc.array(request, { minLength: 1, maxLength: 10 }),

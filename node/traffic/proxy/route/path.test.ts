@@ -1,6 +1,6 @@
 /** Path normalization: compared with Node's URL parser, and spellings that only some servers read as `..`. */
 import test from 'ava'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { randomness } from '../../../config/fixture/documents.ts'
 import { isNormal, normalize } from './path.ts'
 
@@ -61,8 +61,8 @@ const segment = fc.oneof(
 )
 const paths = fc.array(segment, { minLength: 1, maxLength: 6 }).map((list) => `/${list.join('/')}`)
 
-test('resolved paths are what the URL Standard makes of them, apart from empty segments and escapes', (t) => {
-  fc.assert(
+test('resolved paths are what the URL Standard makes of them, apart from empty segments and escapes', async (t) => {
+  await fc.assert(
     fc.property(paths, (path) => {
       t.pass()
       const mine = form(path, true)
@@ -77,8 +77,8 @@ test('resolved paths are what the URL Standard makes of them, apart from empty s
   )
 })
 
-test('normalization is idempotent, and leaves a normal path unchanged', (t) => {
-  fc.assert(
+test('normalization is idempotent, and leaves a normal path unchanged', async (t) => {
+  await fc.assert(
     fc.property(fc.oneof(paths, fc.stringMatching(/^\/[!-~]{0,20}$/)), (path) => {
       t.pass()
       const once = form(path, true)

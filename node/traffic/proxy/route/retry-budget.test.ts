@@ -1,16 +1,16 @@
 /** The retry budget against a plain count of what happened in the last ten seconds. */
 import test from 'ava'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { randomness } from '../../../config/fixture/documents.ts'
 import { RetryBudget } from './retry-budget.ts'
 
-test('the budget allows exactly its share of the last ten seconds of requests, plus the minimum', (t) => {
+test('the budget allows exactly its share of the last ten seconds of requests, plus the minimum', async (t) => {
   const event = fc.record({
     waitMs: fc.constantFrom(0, 0, 1, 10, 300, 999, 1000, 4000, 11_000, 60_000),
     retry: fc.boolean(),
     times: fc.integer({ min: 1, max: 40 }),
   })
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.integer({ min: 0, max: 100 }),
       fc.array(event, { maxLength: 60 }),

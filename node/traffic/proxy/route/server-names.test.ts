@@ -1,6 +1,6 @@
 /** Routing by server name: the lookup tables must agree with a linear search of the routes. */
 import test from 'ava'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { noRoute } from './matcher.ts'
 import { ServerNames } from './server-names.ts'
 
@@ -21,11 +21,11 @@ test('the first route in order decides, whether it names the host or has a wildc
   )
 })
 
-test('the lookup agrees with a linear search of the routes', (t) => {
+test('the lookup agrees with a linear search of the routes', async (t) => {
   const label = fc.constantFrom('a', 'b', 'aa')
   const name = fc.array(label, { minLength: 1, maxLength: 4 }).map((labels) => labels.join('.'))
   const host = fc.tuple(fc.boolean(), name).map(([wild, text]) => (wild ? `*.${text}` : text))
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.array(host, { maxLength: 3 }), { maxLength: 8 }), name, (routes, asked) => {
       const plans = routes.map(plan)
       const first = plans.findIndex(

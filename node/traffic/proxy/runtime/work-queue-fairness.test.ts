@@ -1,6 +1,6 @@
 /** A saturated worker in simulated time, on which each start takes 5 ms. */
 import test from 'ava'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { inputCount } from '../../../../testing/input-count.ts'
 import { KeyHash } from '../shared/rate-table.ts'
 import { WorkQueue, WorkScheduler } from './work-queue.ts'
@@ -44,7 +44,7 @@ function longestWaitsMs(groups: { clients: number; isShared?: boolean; timeoutMs
   return longest
 }
 
-test('nobody starves: a wait is bounded by the own line and the number of lines, whatever the others send', (t) => {
+test('nobody starves: a wait is bounded by the own line and the number of lines, whatever the others send', async (t) => {
   const sizes = fc.array(fc.integer({ min: 17, max: 1000 }), { minLength: 1, maxLength: 4 })
   const property = fc.property(fc.integer({ min: 1, max: 400 }), sizes, (visitors, offices) => {
     const groups = [{ clients: visitors }, ...offices.map((clients) => ({ clients, isShared: true }))]
@@ -53,7 +53,9 @@ test('nobody starves: a wait is bounded by the own line and the number of lines,
     const ownBound = (index) => commonBound + offices.length * (2 * offices[index] + visitors)
     return common <= commonBound && own.every((starts, index) => starts <= ownBound(index))
   })
-  t.notThrows(() => fc.assert(property, { numRuns: inputCount(100), seed: Number(process.env['HAECHI_SEED'] ?? 1) }))
+  await t.notThrowsAsync(
+    fc.assert(property, { numRuns: inputCount(100), seed: Number(process.env['HAECHI_SEED'] ?? 1) }),
+  )
 })
 
 test('bug: 60 clients behind one address wait about as long as 200 with an address each', (t) => {

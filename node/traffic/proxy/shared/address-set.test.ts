@@ -1,6 +1,6 @@
 /** Address sets compared with a naive model, and address parsing compared with that of the configuration. */
 import test from 'ava'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { readAddress } from '../../../config/values/address.ts'
 import { parseAddress } from './address.ts'
 import { buildAddressSet, inAddressSet } from './address-set.ts'
@@ -48,8 +48,8 @@ const prefix = fc.oneof(
     .map(([address, length]) => (length === null ? address : `${address}/${length}`)),
 )
 
-test('a set has exactly the addresses of its prefixes', (t) => {
-  fc.assert(
+test('a set has exactly the addresses of its prefixes', async (t) => {
+  await fc.assert(
     fc.property(
       fc.array(prefix, { maxLength: 40, size: 'max' }),
       fc.array(fc.oneof(v4, v6), { minLength: 1, maxLength: 40 }),
@@ -79,7 +79,7 @@ test('an invalid prefix throws, because validation should have rejected it', (t)
   for (const text of ['', '10.0.0.0/33', '::/129', '10.0.0', 'a', '10.0.0.0/x']) t.throws(() => buildAddressSet([text]))
 })
 
-test('addresses are parsed as in the configuration', (t) => {
+test('addresses are parsed as in the configuration', async (t) => {
   const text = fc.oneof(
     v4,
     v6,
@@ -105,7 +105,7 @@ test('addresses are parsed as in the configuration', (t) => {
       '::1.2.3',
     ),
   )
-  fc.assert(
+  await fc.assert(
     fc.property(text, (address) => {
       const read = readAddress(address)
       const family = parseAddress(address, words)

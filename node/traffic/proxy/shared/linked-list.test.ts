@@ -5,10 +5,10 @@ import { LinkedList, type Entry } from './linked-list.ts'
 
 const seed = Number(process.env['SEED'] ?? process.env['HAECHI_SEED'] ?? Date.now() % 1_000_000)
 
-test('two concurrent iterations see additions and removals as those of a Set do', (t) => {
+test('two concurrent iterations see additions and removals as those of a Set do', async (t) => {
   t.log(`replay: SEED=${seed} ava node/traffic/proxy/shared/linked-list.test.ts`)
   const step = fc.tuple(fc.constantFrom('add', 'add', 'remove', 'walk', 'walk', 'begin anew'), fc.nat({ max: 11 }))
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 80, size: 'max' }), (steps) => {
       const [roster, set] = [new LinkedList<object>(), new Set<object>()]
       const added: [object, Entry][] = []

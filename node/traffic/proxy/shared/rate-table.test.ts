@@ -2,13 +2,13 @@
 import { once } from 'node:events'
 import { Worker } from 'node:worker_threads'
 import test from 'ava'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { allocateRateTable, KeyHash, RateTable, rateTableKeys } from './rate-table.ts'
 import { maxBatchKeys, RateUsage } from './rate-usage.ts'
 import { withDebt, rateOf, takeToken } from './token-bucket.ts'
 
-test('a bucket admits the same requests as a simple token counter', (t) => {
-  fc.assert(
+test('a bucket admits the same requests as a simple token counter', async (t) => {
+  await fc.assert(
     fc.property(
       fc.integer({ min: 1, max: 50 }),
       fc.constantFrom(100, 1000, 60_000),

@@ -1,7 +1,7 @@
 /** Connection counts per client address, with several workers and after a worker dies. */
 import { Worker } from 'node:worker_threads'
 import test from 'ava'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { allocateSourceConnections, SourceConnections } from './source-connections.ts'
 
 test('the limit applies across all workers, and closed connections free their slots', (t) => {
@@ -20,14 +20,14 @@ test('the limit applies across all workers, and closed connections free their sl
   t.true(one.open(1, 2, 3) >= 0, 'what a dead worker had is free')
 })
 
-test('the counts agree with a Map under random opens and closes', (t) => {
+test('the counts agree with a Map under random opens and closes', async (t) => {
   const action = fc.record({
     worker: fc.constantFrom(0, 1),
     key: fc.integer({ min: 0, max: 40 }),
     open: fc.boolean(),
     limit: fc.integer({ min: 1, max: 4 }),
   })
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(action, { maxLength: 300, size: 'max' }), (actions) => {
       const buffer = allocateSourceConnections(2)
       const workers = [new SourceConnections(buffer, 0), new SourceConnections(buffer, 1)]

@@ -11,7 +11,7 @@ import type { AuthorityMaterial, KeyPairMaterial } from '../tls/material.ts'
 const algorithm = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' } as const
 const dayMs = 86_400_000
 
-x509.cryptoProvider.set(webcrypto as unknown as Parameters<typeof x509.cryptoProvider.set>[0])
+x509.cryptoProvider.set(crypto)
 
 export class TestAuthority {
   readonly name: string
@@ -111,7 +111,7 @@ export class TestAuthority {
       extensions: [await x509.AuthorityKeyIdentifierExtension.create(this.#certificate)],
     })
     // RFC 7468 §6; the library writes another label.
-    const revocations = `${list.toString('pem').replaceAll(' CRL-----', ' X509 CRL-----')}\n`
+    const revocations = `${list.toString('pem')}\n`
     return { name: this.name, certificates: this.pem, revocations }
   }
 }

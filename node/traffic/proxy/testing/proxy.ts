@@ -38,7 +38,7 @@ export class Backend {
       socket.on('close', () => this.sockets.delete(socket))
       socket.on('error', () => undefined)
       socket.on('end', () => socket.end())
-      socket.on('data', (data) => {
+      socket.on('data', (data: Buffer) => {
         this.received[at] += data.toString('latin1')
         handle(socket, data, this.received[at]!)
       })

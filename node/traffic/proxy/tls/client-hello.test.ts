@@ -2,7 +2,7 @@
 import { createServer } from 'node:net'
 import { connect, type ConnectionOptions } from 'node:tls'
 import test from 'ava'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { HelloReader, maxHelloBytes } from './client-hello.ts'
 import { inputCount } from '../../../../testing/input-count.ts'
 
@@ -130,8 +130,8 @@ const hello: fc.Arbitrary<Hello> = fc.record({
 const pieces = fc.array(fc.integer({ min: 1, max: 400 }), { maxLength: 12 })
 const cuts = fc.array(fc.nat(), { maxLength: 4 })
 
-test('the name is found, however the hello is cut into records and pieces, and not a byte too early', (t) => {
-  fc.assert(
+test('the name is found, however the hello is cut into records and pieces, and not a byte too early', async (t) => {
+  await fc.assert(
     fc.property(
       hello,
       fc.option(host, { nil: undefined }),
@@ -155,12 +155,12 @@ test('the name is found, however the hello is cut into records and pieces, and n
   t.pass()
 })
 
-test('a mutated hello gets the same verdict as from a reference parser, whole or fragmented', (t) => {
+test('a mutated hello gets the same verdict as from a reference parser, whole or fragmented', async (t) => {
   const change = fc.record({
     at: fc.nat(),
     to: fc.oneof(fc.constantFrom(0, 1, 2, 3, 22, 255), fc.integer({ min: 0, max: 255 })),
   })
-  fc.assert(
+  await fc.assert(
     fc.property(
       hello,
       host,
@@ -187,8 +187,8 @@ test('a mutated hello gets the same verdict as from a reference parser, whole or
   t.pass()
 })
 
-test('random bytes: no crash, no hang, and never more than the limit is waited for', (t) => {
-  fc.assert(
+test('random bytes: no crash, no hang, and never more than the limit is waited for', async (t) => {
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 3000 }), pieces, fc.boolean(), (random, into, headed) => {
       const bytes = headed
         ? Buffer.concat([Buffer.from([22, 3, 1, 0x10, 0, 1, 0, 0x0f, 0xfc]), random])

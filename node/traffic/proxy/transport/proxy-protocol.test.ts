@@ -1,6 +1,6 @@
 /** The PROXY protocol: vectors of the specification, round trips, splits at every point, and what must be refused. */
 import test from 'ava'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import type { Endpoints } from './transport.ts'
 import { maxProxyHeaderBytes, proxyHeader, readProxyHeader, scanProxyHeader } from './proxy-protocol.ts'
 
@@ -160,8 +160,8 @@ const endpoints = fc.oneof(
   fc.record({ source: ipv4, destination: ipv6, sourcePort: portNumber, destinationPort: portNumber }),
 )
 
-test('a written header parses back, split at any point and with any trailing bytes', (t) => {
-  fc.assert(
+test('a written header parses back, split at any point and with any trailing bytes', async (t) => {
+  await fc.assert(
     fc.property(
       endpoints,
       fc.constantFrom(1 as const, 2 as const),
@@ -209,8 +209,8 @@ function plain(all: Buffer): number {
   return 16 + all.readUInt16BE(14)
 }
 
-test('a mutated header never hangs the parser, or gets another length than from a reference parser', (t) => {
-  fc.assert(
+test('a mutated header never hangs the parser, or gets another length than from a reference parser', async (t) => {
+  await fc.assert(
     fc.property(
       endpoints,
       fc.constantFrom(1 as const, 2 as const),
@@ -232,8 +232,8 @@ test('a mutated header never hangs the parser, or gets another length than from 
   t.pass()
 })
 
-test('garbage is never accepted, and is refused within the bound', (t) => {
-  fc.assert(
+test('garbage is never accepted, and is refused within the bound', async (t) => {
+  await fc.assert(
     fc.property(fc.uint8Array({ minLength: 1, maxLength: 700 }), (garbage) => {
       const buffer = Buffer.from(garbage)
       const length = scanProxyHeader(buffer, 0, buffer.length)

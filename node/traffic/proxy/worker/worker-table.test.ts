@@ -1,7 +1,7 @@
 /** Incremental updates, from a document through the compiler and the edits to a worker's routes. */
 import assert from 'node:assert/strict'
 import test from 'ava'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import type { ConfigurationDocument } from '../../../config/schema/document.ts'
 import { validateDocument } from '../../../config/validate.ts'
 import { atOnce } from '../../../base/slices/steps.ts'
@@ -165,7 +165,7 @@ function behaviorOf(proxy: FakeProxy): unknown {
   return { outcomes, filters, admission: proxy.listener.admission.enter('10.0.0.1') }
 }
 
-test('a sequence of incremental updates equals a fresh compilation', (t) => {
+test('a sequence of incremental updates equals a fresh compilation', async (t) => {
   const rates = new KeptFilterMemory()
   const memory: FilterMemory = {
     rateTable: (name) => rates.rateTable(name),
@@ -176,7 +176,7 @@ test('a sequence of incremental updates equals a fresh compilation', (t) => {
       value instanceof SharedArrayBuffer && key !== 'table' ? Buffer.from(value).toString('hex') : value,
     )
   const step = fc.tuple(fc.nat(choiceCount - 1), fc.nat(11), fc.boolean())
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(fc.nat(11), { minLength: choiceCount, maxLength: choiceCount }),
       fc.array(step, { minLength: 25, maxLength: 25 }),
@@ -200,7 +200,7 @@ test('a sequence of incremental updates equals a fresh compilation', (t) => {
         }
       },
     ),
-    { numRuns: 10, endOnFailure: true, includeErrorInReport: true, seed: Number(process.env['HAECHI_SEED'] ?? 1) },
+    { numRuns: 10, endOnFailure: true, seed: Number(process.env['HAECHI_SEED'] ?? 1) },
   )
   t.pass()
 })

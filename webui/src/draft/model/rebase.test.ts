@@ -1,5 +1,5 @@
 import test from 'ava'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import type { ConfigurationDocument } from '../../../../node/api/contract/types.ts'
 import { busyDocument } from '../../../fixture/documents.ts'
 import { differences, sameValue } from './difference.ts'
@@ -109,8 +109,8 @@ const apply = (list: readonly { pool: number; member: number; weight: number }[]
     })(d)
   }, base)
 
-test('no change of either side is lost unless it is named as an overlap', (t) => {
-  fc.assert(
+test('no change of either side is lost unless it is named as an overlap', async (t) => {
+  await fc.assert(
     fc.property(edits, edits, (a, b) => {
       const [mine, theirs] = [apply(a), apply(b)]
       const { document, overlaps } = rebase(base, mine, theirs)

@@ -1,5 +1,5 @@
 import test from 'ava'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { canarySteps, percentOf, sharesText, withShare } from './shares.ts'
 
 const of = (...weights: readonly number[]) => weights.map((weight, at) => ({ pool: `p${at}`, weight }))
@@ -27,8 +27,8 @@ test('the other pools share the remainder in their previous proportions', (t) =>
   t.deepEqual(withShare(of(7), 0, 50), of(7), 'one alone has everything')
 })
 
-test('for any weights, the requested share is met within 0.1 % and the new weights are valid', (t) => {
-  fc.assert(
+test('for any weights, the requested share is met within 0.1 % and the new weights are valid', async (t) => {
+  await fc.assert(
     fc.property(
       fc.array(fc.nat({ max: 1000 }), { minLength: 2, maxLength: 8 }),
       fc.nat(),

@@ -4,7 +4,7 @@ import { createServer as createHttpServer, type IncomingHttpHeaders } from 'node
 import { createServer, type AddressInfo, type Server, type Socket } from 'node:net'
 import { text } from 'node:stream/consumers'
 import test, { type ExecutionContext } from 'ava'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { words } from '../../../../base/dns/message.ts'
 import { signatureOf } from '../../../../base/http-client/webhook.ts'
 import { decodeResponse, encodeUpdate } from './message.ts'
@@ -56,10 +56,10 @@ test('a server that is broken, silent or not permitted is a failure', async (t) 
   t.regex(await update(t, () => t.fail('it was called'), { allowed: () => false }), /failed: 127\.0\.0\.1/)
 })
 
-test('a damaged response neither throws nor verifies', (t) => {
+test('a damaged response neither throws nor verifies', async (t) => {
   const request = sign(encodeUpdate(1, 'example.test', 'add', record), key, 0)
   const damage = fc.array(fc.tuple(fc.nat(request.bytes.length - 1), fc.nat(255)), { maxLength: 6 })
-  fc.assert(
+  await fc.assert(
     fc.property(damage, fc.nat(20), (changes, cut) => {
       const bytes = Buffer.from(request.bytes).fill(0xa8, 2, 3)
       for (const [at, value] of changes) bytes[at] = value

@@ -1,6 +1,6 @@
 import test from 'ava'
 import dnsPacket, { type DecodedPacket, type OptAnswer, type Packet, type RecordType } from 'dns-packet'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { parseAddress } from '../../../../traffic/proxy/shared/address.ts'
 import { createCounters, readCounters } from './counters.ts'
 import { Query } from './query.ts'
@@ -70,10 +70,10 @@ const encodedQueries = queries.map(({ id, labels, inZone, type, edns }) => {
   })
 })
 
-test('the parser reads what dns-packet reads, and the response repeats the question', (t) => {
+test('the parser reads what dns-packet reads, and the response repeats the question', async (t) => {
   const { ask } = setUp()
   const parsed = new Query()
-  fc.assert(
+  await fc.assert(
     fc.property(encodedQueries, (message) => {
       const expected = dnsPacket.decode(message)
       const edns = expected.additionals![0] as OptAnswer | undefined
@@ -96,10 +96,10 @@ test('the parser reads what dns-packet reads, and the response repeats the quest
   )
 })
 
-test('a damaged query gets a well-formed response or none', (t) => {
+test('a damaged query gets a well-formed response or none', async (t) => {
   const { ask } = setUp()
   const edits = fc.array(fc.tuple(fc.nat(), fc.constantFrom(0, 1, 2, 41, 63, 64, 192, 255)), { maxLength: 3 })
-  fc.assert(
+  await fc.assert(
     fc.property(encodedQueries, edits, fc.nat(12), (valid, changes, cut) => {
       const message = Buffer.from(valid.subarray(0, valid.length - (cut > 6 ? 0 : cut)))
       for (const [at, byte] of changes) message[at % message.length] = byte

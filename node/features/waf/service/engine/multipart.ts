@@ -23,7 +23,7 @@ export function closedBody(headers: Headers, body: Buffer): Buffer {
   const value = multipartType.exec(type)?.[1]?.trimEnd()
   if (value === undefined) return body
   const delimiter = `\r\n--${value}`
-  const last = body.lastIndexOf(delimiter, undefined, 'latin1')
+  const last = body.lastIndexOf(delimiter, 'latin1')
   const end = last < 0 || body.includes('\r\n\r\n', last) ? body.length : last
   return Buffer.concat([body.subarray(0, end), Buffer.from(`${delimiter}--\r\n`, 'latin1')])
 }

@@ -3,7 +3,7 @@ import * as fc from 'fast-check'
 import { randomness } from '../../../../config/fixture/documents.ts'
 import { SlotRows } from './slot-rows.ts'
 
-test('a list that inherits rows equals one that reads all of them', (t) => {
+test('a list that inherits rows equals one that reads all of them', async (t) => {
   const all = Array.from({ length: 8 }, (_, slot) => ({ slot }))
   const steps = fc.array(fc.tuple(fc.subarray(all), fc.nat(7), fc.boolean()), { minLength: 3 })
   const property = fc.property(steps, (changes) => {
@@ -22,5 +22,5 @@ test('a list that inherits rows equals one that reads all of them', (t) => {
       if (isRead) t.is(list.rows().join(), new SlotRows(items, counters).rows().join())
     }
   })
-  fc.assert(property, randomness(t, 100))
+  await fc.assert(property, randomness(t, 100))
 })

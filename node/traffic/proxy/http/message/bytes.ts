@@ -33,14 +33,9 @@ const isHostByte = new Uint8Array(256)
 for (const char of "-._~!$&'()*+;=%:[]0123456789abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ")
   isHostByte[char.charCodeAt(0)] = 1
 
-/** Node's types lack `end`. Early releases of Node 24 ignore it and search to the end of the buffer. */
-interface Searched {
-  indexOf(what: number | Uint8Array, start: number, end: number): number
-}
 /** The first whole match in `[start, end)`, or -1. Never reads past `end`: 50 MB of other connections may follow. */
 export function find(buffer: Buffer, what: number | Uint8Array, start: number, end: number): number {
-  const found = (buffer as unknown as Searched).indexOf(what, start, end)
-  return found + (typeof what === 'number' ? 1 : what.length) > end ? -1 : found
+  return buffer.indexOf(what, start, end)
 }
 
 const emptyLine = Buffer.from('\r\n\r\n')

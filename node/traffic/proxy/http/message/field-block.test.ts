@@ -64,7 +64,7 @@ test('both parsers agree on every byte in a name, a value, a cookie and each pse
   )
 })
 
-test('both parsers agree on combinations of fields that have rules', (t) => {
+test('both parsers agree on combinations of fields that have rules', async (t) => {
   const names = `cookie cookie x accept host content-length content_length transfer_encoding expect te via authorization
     x-forwarded-for x_forwarded_for x-haechi-who-answers http2-settings content-type`.split(/\s+/)
   const values = [
@@ -83,7 +83,7 @@ test('both parsers agree on combinations of fields that have rules', (t) => {
   ]
   const lists = fc.array(fc.tuple(fc.constantFrom(...names), fc.constantFrom(...values)), { maxLength: 7 })
   const property = fc.property(lists, (fields) => void parseBothWays([...pseudo(), ...fields], 6))
-  t.notThrows(() => fc.assert(property, { numRuns: inputCount(2000) }))
+  await t.notThrowsAsync(fc.assert(property, { numRuns: inputCount(2000) }))
 })
 
 test('both parsers agree on empty values, and on a request line inside a pseudo-header', (t) => {

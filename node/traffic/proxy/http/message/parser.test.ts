@@ -63,9 +63,9 @@ const nearly = fc
   })
 const anything = fc.oneof(nearly, text)
 
-test('where a head ends does not depend on how its bytes are split', (t) => {
+test('where a head ends does not depend on how its bytes are split', async (t) => {
   t.log(seedNote(seed))
-  fc.assert(
+  await fc.assert(
     fc.property(anything, fc.array(fc.nat({ max: 200 }), { maxLength: 8 }), (whole, cuts) => {
       const buffer = Buffer.from(whole, 'latin1')
       const once = new HeadScanner().scan(buffer, 0, buffer.length)
@@ -82,11 +82,11 @@ test('where a head ends does not depend on how its bytes are split', (t) => {
   t.pass()
 })
 
-test('an accepted head is unambiguous: token names, no control characters in values, and a single framing', (t) => {
+test('an accepted head is unambiguous: token names, no control characters in values, and a single framing', async (t) => {
   t.log(seedNote(seed))
   const head = new Head()
   let taken = 0
-  fc.assert(
+  await fc.assert(
     fc.property(anything, (whole) => {
       const buffer = Buffer.from(whole, 'latin1')
       const length = new HeadScanner().scan(buffer, 0, buffer.length)
@@ -157,9 +157,9 @@ const chunkPiece = fc.constantFrom(
   '0\r\n\r\n',
 )
 
-test('the chunked reader and a simple reference agree, however the bytes are split', (t) => {
+test('the chunked reader and a simple reference agree, however the bytes are split', async (t) => {
   t.log(seedNote(seed))
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(chunkPiece, { minLength: 1, maxLength: 12 }),
       fc.nat({ max: 30 }),

@@ -6,8 +6,8 @@ import { maxScheduleLength, schedule } from './schedule.ts'
 
 const weights = fc.array(fc.integer({ min: 0, max: 256 }), { minLength: 1, maxLength: 12 })
 
-test('a schedule gives each member exactly its weight', (t) => {
-  fc.assert(
+test('a schedule gives each member exactly its weight', async (t) => {
+  await fc.assert(
     fc.property(weights, (given) => {
       const order = schedule(given)
       const total = given.reduce((a, b) => a + b, 0)
@@ -19,8 +19,8 @@ test('a schedule gives each member exactly its weight', (t) => {
   t.pass()
 })
 
-test('a schedule spreads: in any stretch no member is more than two picks from its share', (t) => {
-  fc.assert(
+test('a schedule spreads: in any stretch no member is more than two picks from its share', async (t) => {
+  await fc.assert(
     fc.property(weights, fc.nat(), fc.nat(), (given, from, length) => {
       const order = schedule(given)
       if (order.length === 0) return true
@@ -44,8 +44,8 @@ test('weights beyond the longest schedule are scaled down, and no member with a 
   t.is(new Set(order).size, given.length)
 })
 
-test('round robin never picks an excluded member while another is left', (t) => {
-  fc.assert(
+test('round robin never picks an excluded member while another is left', async (t) => {
+  await fc.assert(
     fc.property(weights, fc.nat(), fc.array(fc.nat({ max: 11 }), { maxLength: 6 }), (given, cursor, excluded) => {
       const picked = roundRobin(schedule(given), given, cursor, excluded, () => true)
       const left = given.some((weight, member) => weight > 0 && !excluded.includes(member))
@@ -55,8 +55,8 @@ test('round robin never picks an excluded member while another is left', (t) => 
   t.pass()
 })
 
-test('round robin skips full members, and finds the one with a free slot at any position', (t) => {
-  fc.assert(
+test('round robin skips full members, and finds the one with a free slot at any position', async (t) => {
+  await fc.assert(
     fc.property(weights, fc.nat(), fc.array(fc.boolean(), { minLength: 12, maxLength: 12 }), (given, cursor, room) => {
       const taken: number[] = []
       const picked = roundRobin(schedule(given), given, cursor, [], (member) => room[member]! && taken.push(member) > 0)
@@ -84,8 +84,8 @@ test('round robin finds a light member wherever the cursor is, when the heavy on
   }
 })
 
-test('a schedule of a bounded length keeps every member in', (t) => {
-  fc.assert(
+test('a schedule of a bounded length keeps every member in', async (t) => {
+  await fc.assert(
     fc.property(weights, (given) => {
       const order = schedule(
         given.map((weight) => weight * 16),
@@ -97,8 +97,8 @@ test('a schedule of a bounded length keeps every member in', (t) => {
   t.pass()
 })
 
-test('least connections picks the smallest share and takes turns among equals', (t) => {
-  fc.assert(
+test('least connections picks the smallest share and takes turns among equals', async (t) => {
+  await fc.assert(
     fc.property(
       weights,
       fc.array(fc.nat({ max: 50 }), { minLength: 12, maxLength: 12 }),

@@ -25,8 +25,8 @@ function place(given: readonly number[], requests: number, hot: number, factor: 
   return active
 }
 
-test('no member exceeds c times its fair share, and every request gets a member', (t) => {
-  fc.assert(
+test('no member exceeds c times its fair share, and every request gets a member', async (t) => {
+  await fc.assert(
     fc.property(
       weights,
       fc.integer({ min: 1, max: 400 }),
@@ -44,9 +44,9 @@ test('no member exceeds c times its fair share, and every request gets a member'
   t.pass()
 })
 
-test('without load the choice is that of the hash', (t) => {
+test('without load the choice is that of the hash', async (t) => {
   t.true(hasCapacity(0, 1, 1000, 0, 1.01))
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.integer({ min: 1, max: 256 }),
       fc.nat(1000),

@@ -5,8 +5,8 @@ import { usableMembers } from './groups.ts'
 
 const member = fc.record({ priority: fc.nat(3), backup: fc.boolean(), up: fc.boolean() })
 
-test('groups join in order until there are enough; backups come last and alone', (t) => {
-  fc.assert(
+test('groups join in order until there are enough; backups come last and alone', async (t) => {
+  await fc.assert(
     fc.property(fc.array(member, { maxLength: 12 }), fc.integer({ min: 1, max: 6 }), (members, minimum) => {
       const now = usableMembers(
         members,
@@ -24,8 +24,8 @@ test('groups join in order until there are enough; backups come last and alone',
   t.pass()
 })
 
-test('first available fills one member before the next, in the order of the list', (t) => {
-  fc.assert(
+test('first available fills one member before the next, in the order of the list', async (t) => {
+  await fc.assert(
     fc.property(
       fc.array(fc.record({ limit: fc.nat(5), weight: fc.nat(2) }), { minLength: 1, maxLength: 8 }),
       fc.nat(50),

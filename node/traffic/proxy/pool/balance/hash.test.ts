@@ -33,8 +33,8 @@ test('xxHash32 gives the known values', (t) => {
   }
 })
 
-test('a range of a buffer hashes as the same bytes alone', (t) => {
-  fc.assert(
+test('a range of a buffer hashes as the same bytes alone', async (t) => {
+  await fc.assert(
     fc.property(
       fc.uint8Array({ maxLength: 80 }),
       fc.uint8Array({ maxLength: 20 }),

@@ -13,8 +13,8 @@ test('a slower response raises the estimate at once, and a faster one lowers it 
   t.true(later > 1000 && later < 80_000 / 2, String(later))
 })
 
-test('the average stays between the old estimate and the new sample, and never below the decayed peak', (t) => {
-  fc.assert(
+test('the average stays between the old estimate and the new sample, and never below the decayed peak', async (t) => {
+  await fc.assert(
     fc.property(us, age, us, (before, ageMs, sample) => {
       const next = peakEwma(before, ageMs, sample)
       const left = before * Math.exp(-ageMs / 10_000)
@@ -31,8 +31,8 @@ test('bug: a peak fades however short the times between responses are', (t) => {
   t.true(latency < 5000, String(latency))
 })
 
-test('the latency of an unused member decays, so that it is tried again', (t) => {
-  fc.assert(
+test('the latency of an unused member decays, so that it is tried again', async (t) => {
+  await fc.assert(
     fc.property(us, age, age, (latency, a, b) => faded(latency, Math.max(a, b)) <= faded(latency, Math.min(a, b))),
   )
   t.is(faded(1000, 0), 1000)
@@ -41,8 +41,8 @@ test('the latency of an unused member decays, so that it is tried again', (t) =>
   t.is(faded(1_000_000, -2_000_000_000), 0)
 })
 
-test('the member with the lowest latency times load per weight is picked', (t) => {
-  fc.assert(
+test('the member with the lowest latency times load per weight is picked', async (t) => {
+  await fc.assert(
     fc.property(
       fc.array(fc.record({ weight: fc.nat(8), busy: fc.nat(40), latency: us }), { minLength: 1, maxLength: 10 }),
       fc.nat(9),

@@ -12,8 +12,8 @@ const shares = (table: Uint16Array, count: number): number[] => {
 const sum = (given: readonly number[]): number => given.reduce((a, b) => a + b, 0)
 const always = (): boolean => true
 
-test('each member has its share of the table', (t) => {
-  fc.assert(
+test('each member has its share of the table', async (t) => {
+  await fc.assert(
     fc.property(weights, (given) => {
       const size = tableSize(given)
       const table = maglevTable(names(given.length), given, size)
@@ -76,8 +76,8 @@ test('a member that is removed from or added to the document moves few other key
   }
 })
 
-test('a member that goes down moves its own keys only, and gets exactly them back', (t) => {
-  fc.assert(
+test('a member that goes down moves its own keys only, and gets exactly them back', async (t) => {
+  await fc.assert(
     fc.property(weights, fc.array(fc.boolean(), { minLength: 12, maxLength: 12 }), fc.nat(11), (given, up, at) => {
       const member = at % given.length
       const table = maglevTable(names(given.length), given, 1021)
@@ -126,8 +126,8 @@ test('reducing all weights by the same factor moves no key', (t) => {
   t.true(resolve(table, [0, 0, 0]).every((member) => member === nobody))
 })
 
-test('a key keeps its member; excluded and full ones are skipped in a fixed order, until none is left', (t) => {
-  fc.assert(
+test('a key keeps its member; excluded and full ones are skipped in a fixed order, until none is left', async (t) => {
+  await fc.assert(
     fc.property(weights, fc.nat(), fc.array(fc.nat(11), { maxLength: 11 }), (given, key, excluded) => {
       const table = maglevTable(names(given.length), given, 1021)
       const first = maglev(table, table, given, key, [], always)
@@ -185,13 +185,13 @@ test('a pool is served even if its eligible members have too little weight for a
   )
 })
 
-test('bug: the order of the members in the document moves no key', (t) => {
+test('bug: the order of the members in the document moves no key', async (t) => {
   const several = fc
     .uniqueArray(fc.nat(2000), { minLength: 2, maxLength: 12 })
     .chain((ids) =>
       fc.tuple(fc.constant(ids), fc.shuffledSubarray(ids, { minLength: ids.length, maxLength: ids.length })),
     )
-  fc.assert(
+  await fc.assert(
     fc.property(several, ([ids, shuffled]) => {
       const tableOf = (order: readonly number[]): number[] => {
         const given = order.map((id) => 1 + (id % 5))

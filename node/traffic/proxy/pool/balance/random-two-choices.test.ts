@@ -6,8 +6,8 @@ import { schedule } from './schedule.ts'
 const weights = fc.array(fc.integer({ min: 0, max: 32 }), { minLength: 1, maxLength: 12 })
 const always = (): boolean => true
 
-test('an eligible member is found whenever there is one, and never another', (t) => {
-  fc.assert(
+test('an eligible member is found whenever there is one, and never another', async (t) => {
+  await fc.assert(
     fc.property(weights, fc.nat(), fc.array(fc.nat(11), { maxLength: 8 }), (given, draw, unusable) => {
       const order = schedule(given)
       const left = given.some((weight, member) => weight > 0 && !unusable.includes(member))

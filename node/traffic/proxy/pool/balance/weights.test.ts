@@ -22,8 +22,8 @@ function after(seconds: number, measures: readonly Measure[], from = measures.ma
   return factors
 }
 
-test('effective weights are whole numbers that are never 0 unless the weight is', (t) => {
-  fc.assert(
+test('effective weights are whole numbers that are never 0 unless the weight is', async (t) => {
+  await fc.assert(
     fc.property(
       fc.nat(256),
       fc.integer({ min: 1, max: 16 }),
@@ -43,8 +43,8 @@ test('effective weights are whole numbers that are never 0 unless the weight is'
   t.is(effectiveWeight(3, 16, 16), 48)
 })
 
-test('factors are bounded, move by small steps, and stand still when nothing changes', (t) => {
-  fc.assert(
+test('factors are bounded, move by small steps, and stand still when nothing changes', async (t) => {
+  await fc.assert(
     fc.property(
       fc.array(fc.tuple(measure, fc.integer({ min: 2, max: 16 })), { minLength: 1, maxLength: 8 }),
       (members) => {

@@ -1,5 +1,5 @@
 // Builds the HTTP/3 addon with the machine's compiler, the headers of the pinned Node, and the system's ngtcp2 and
-// nghttp3. Like bootstrap.cjs, this file runs on any Node >= 18.
+// nghttp3. Like bootstrap.cjs, this file runs on the host's Node.
 'use strict'
 
 var fs = require('node:fs')

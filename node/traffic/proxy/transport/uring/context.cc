@@ -1,5 +1,5 @@
 // What TLS on io_uring and QUIC share: the OpenSSL context behind a `SecureContext` of `node:tls`, which Node-API does
-// not give, and the handling of the server name. Needs Node 24.
+// not give, and the handling of the server name.
 #include <cstring>
 #include <node.h>
 #include <node_api.h>
