@@ -31,8 +31,7 @@ export const originOf = ({ accessList, urls, select }: Source): string =>
 const parsed = new WeakMap<StoredRecord, ListCopy>()
 
 export function readCopy(record: StoredRecord): ListCopy {
-  if (!parsed.has(record)) parsed.set(record, JSON.parse(record.value) as ListCopy)
-  return parsed.get(record)!
+  return parsed.getOrInsertComputed(record, () => JSON.parse(record.value) as ListCopy)
 }
 
 /** A renamed or restored list finds its copy by the URLs. A source keeps its copy when its URLs change, until they work. */

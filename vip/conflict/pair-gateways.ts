@@ -51,8 +51,7 @@ export class PairGateways {
       const index = interfaceIndex(device)
       if (index === 0) continue
       const key = `${index} ${address}`
-      if (!this.#probes.has(key)) this.#probes.set(key, new Probe(address, index))
-      this.#probes.get(key)!.chooseSender(addresses)
+      this.#probes.getOrInsertComputed(key, () => new Probe(address, index)).chooseSender(addresses)
       stale.delete(key)
     }
     for (const [key, probe] of stale) {

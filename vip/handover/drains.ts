@@ -352,9 +352,10 @@ export class Drains {
   }
 
   #addressesIn(list: Desired['open' | 'drains']): ReadonlySet<string> {
-    if (!this.#addresses.has(list))
-      this.#addresses.set(list, new Set(list.map((one) => ('spec' in one ? one.spec : one).address)))
-    return this.#addresses.get(list)!
+    return this.#addresses.getOrInsertComputed(
+      list,
+      () => new Set(list.map((one) => ('spec' in one ? one.spec : one).address)),
+    )
   }
 
   #log(level: 'info' | 'warn', message: string): void {

@@ -38,8 +38,7 @@ export class Announcer {
 
   #isRouter(device: string): boolean {
     if (this.#forwards.size === 0) queueMicrotask(() => this.#forwards.clear())
-    if (!this.#forwards.has(device)) this.#forwards.set(device, forwards(device))
-    return this.#forwards.get(device)!
+    return this.#forwards.getOrInsertComputed(device, () => forwards(device))
   }
 
   close(): void {

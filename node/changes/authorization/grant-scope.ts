@@ -75,8 +75,7 @@ export function usageOf(document: ConfigurationDocument): Usage {
       useScripts(route, used.hosts)
       for (const host of used.hosts) {
         for (const pool of used.pools) use(pool, host)
-        if (!usage.sites.has(host)) usage.sites.set(host, [])
-        usage.sites.get(host)!.push(used)
+        usage.sites.getOrInsert(host, []).push(used)
       }
     }
   }

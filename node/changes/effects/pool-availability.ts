@@ -69,8 +69,7 @@ export function* downPools(
   const fails = (pool: Pool | undefined): boolean => {
     // A maintenance page needs no member.
     if (pool === undefined || pool.maintenance?.enabled === true) return false
-    if (!verdicts.has(pool)) verdicts.set(pool, !canServe(pool, active.get(pool.name), views.get(pool.name)))
-    return verdicts.get(pool)!
+    return verdicts.getOrInsertComputed(pool, () => !canServe(pool, active.get(pool.name), views.get(pool.name)))
   }
   const wasDown = (name: string): boolean => fails(active.get(name))
   const isDown = (name: string): boolean => fails(after.pools[positions.get(name) ?? -1])

@@ -110,8 +110,7 @@ export class Model {
   }
 
   #indexOf(listener: Listener): RouteIndex {
-    if (!this.#indexes.has(listener)) this.#indexes.set(listener, routeIndexOf(listener.routes))
-    return this.#indexes.get(listener)!
+    return this.#indexes.getOrInsertComputed(listener, () => routeIndexOf(listener.routes))
   }
 
   /** The names that the routes and rules of a listener and their maps list. */

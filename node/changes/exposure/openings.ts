@@ -43,6 +43,5 @@ export class Opening {
 }
 
 export function addLoss(openings: Map<string, Opening>, key: string, loss: GuardLoss): void {
-  if (!openings.has(key)) openings.set(key, new Opening(loss))
-  openings.get(key)!.add(loss)
+  openings.getOrInsertComputed(key, () => new Opening(loss)).add(loss)
 }

@@ -72,8 +72,7 @@ export class Rows {
   }
 
   route(listener: string, name: string): RouteCounters | undefined {
-    if (!this.#routes.has(listener)) this.#routes.set(listener, byName(this.listener(listener)?.routes))
-    return this.#routes.get(listener)!.get(name)
+    return this.#routes.getOrInsertComputed(listener, () => byName(this.listener(listener)?.routes)).get(name)
   }
 
   service(kind: ServiceCounters['kind'], name: string): ServiceCounters | undefined {

@@ -27,8 +27,7 @@ export function* applyRateLimits(predictions: readonly Prediction[]): Steps {
     if (request.weight !== 1) thinned.add(request.listener)
     for (const limit of limits) {
       const key = `${limit.isShared ? '' : request.listener} ${keyOf(limit, request)}`
-      if (!buckets.has(key)) buckets.set(key, { limit, bucket: [] })
-      buckets.get(key)!.bucket.push(prediction)
+      buckets.getOrInsertComputed(key, () => ({ limit, bucket: [] })).bucket.push(prediction)
       yield
     }
   }

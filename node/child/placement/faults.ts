@@ -19,8 +19,7 @@ function foldedTest(
   return ({ vip, listener, pool }) => {
     if (listener !== foldedListeners) return false
     const listeners = vipListeners(document).wildcardsOf(vip)
-    if (!known.has(listeners)) known.set(listeners, brokenFolds(listeners.flatMap(failures)))
-    return known.get(listeners)!.includes(pool)
+    return known.getOrInsertComputed(listeners, () => brokenFolds(listeners.flatMap(failures))).includes(pool)
   }
 }
 

@@ -30,8 +30,7 @@ export const foldedListeners = '*'
 const known = new WeakMap<ConfigurationDocument, Services>()
 
 export function servicesOf(document: ConfigurationDocument): Services {
-  if (!known.has(document)) known.set(document, numberServices(document))
-  return known.get(document)!
+  return known.getOrInsertComputed(document, () => numberServices(document))
 }
 
 function numberServices(document: ConfigurationDocument): Services {

@@ -6,7 +6,9 @@ const indexes = new WeakMap<object, ReadonlyMap<string, readonly string[]>>()
 /** The prefixes of a list of a valid document. */
 export function prefixesOfList({ accessLists }: ConfigurationDocument, name: string): readonly string[] {
   if (accessLists === undefined) return []
-  if (!indexes.has(accessLists))
-    indexes.set(accessLists, new Map(accessLists.map((list) => [list.name, list.prefixes])))
-  return indexes.get(accessLists)!.get(name) ?? []
+  return (
+    indexes
+      .getOrInsertComputed(accessLists, () => new Map(accessLists.map((list) => [list.name, list.prefixes])))
+      .get(name) ?? []
+  )
 }

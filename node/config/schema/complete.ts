@@ -301,8 +301,7 @@ const objectReaders = new WeakMap<SchemaNode, Reader>()
 
 /** Listeners, sites and routes have the same filters, whose readers are most of all readers. */
 function sharedObjectReader(schema: SchemaNode): Reader {
-  if (!objectReaders.has(schema)) objectReaders.set(schema, compileObject(schema, false))
-  return objectReaders.get(schema)!
+  return objectReaders.getOrInsertComputed(schema, () => compileObject(schema, false))
 }
 
 function compileObject(schema: SchemaNode, isRestricted: boolean): Reader {

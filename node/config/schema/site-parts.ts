@@ -45,6 +45,5 @@ const finders = new Map<SharedField, ReturnType<typeof finderOf>>()
 /** The sites and paths that have a field. */
 export function sitePartsWith({ sites }: Pick<ConfigurationDocument, 'sites'>, name: SharedField): readonly SitePart[] {
   if (sites === undefined) return []
-  if (!finders.has(name)) finders.set(name, finderOf(name))
-  return finders.get(name)!(sites)
+  return finders.getOrInsertComputed(name, () => finderOf(name))(sites)
 }

@@ -36,6 +36,5 @@ const indexes = new WeakMap<readonly SitePolicy[], SiteIndex>()
 
 /** The list must not be modified later. */
 export function siteIndexOf(sites: readonly SitePolicy[] = none): SiteIndex {
-  if (!indexes.has(sites)) indexes.set(sites, new SiteIndex(sites))
-  return indexes.get(sites)!
+  return indexes.getOrInsertComputed(sites, () => new SiteIndex(sites))
 }

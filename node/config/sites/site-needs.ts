@@ -80,8 +80,7 @@ export function* needsByListener(sites: readonly SitePolicy[]): Steps<(listener:
     const items = itemsOf(site)
     if (site.listeners === undefined) for (const item of items) onAll.set(...item)
     for (const name of site.listeners ?? []) {
-      if (!onNamed.has(name)) onNamed.set(name, [])
-      onNamed.get(name)!.push(...items)
+      onNamed.getOrInsert(name, []).push(...items)
     }
     if (index % sitesPerStep === 0) yield
   }

@@ -77,8 +77,7 @@ function guardsByHost(listener: Listener): Map<string, Route[]> {
   for (const route of pool === undefined ? routes : [...routes, { name, pool, hosts: [], paths: [] }]) {
     if (isDisabled(route) || (!isInherited && !isGuard(route))) continue
     for (const host of hostsOf(route)) {
-      if (!byHost.has(host)) byHost.set(host, [])
-      byHost.get(host)!.push(route)
+      byHost.getOrInsert(host, []).push(route)
     }
   }
   return byHost

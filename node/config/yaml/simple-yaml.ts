@@ -198,8 +198,7 @@ class Reader {
   /** Records an entry whose value comes next. */
   #note(collection: object, name: string | number, keyAt: number): void {
     if (this.#offsets === undefined) return
-    if (!this.#offsets.has(collection)) this.#offsets.set(collection, new Map())
-    this.#offsets.get(collection)!.set(String(name), [keyAt, this.#at])
+    this.#offsets.getOrInsertComputed(collection, () => new Map()).set(String(name), [keyAt, this.#at])
   }
 
   #require(condition: boolean): void {

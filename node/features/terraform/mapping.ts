@@ -71,8 +71,7 @@ export function attributesOf(object: SchemaNode): readonly Attribute[] {
 
 /** Fills in (`read`) and removes (`strip`) the defaults of one object. */
 export function readerOf({ schema, list }: ResourceKind): Reader {
-  if (!readers.has(schema)) readers.set(schema, compile(schema, list))
-  return readers.get(schema)!
+  return readers.getOrInsertComputed(schema, () => compile(schema, list))
 }
 
 /** A configuration value with Terraform's names. Every attribute is present, and null if it is not set. */

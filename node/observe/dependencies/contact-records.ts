@@ -6,8 +6,7 @@ export class ContactRecords {
 
   /** For services with a finding of their own, which has its own delay: the first failure counts. */
   of(name: string): ContactRecord {
-    if (!this.#byName.has(name)) this.#byName.set(name, new ContactRecord(0))
-    return this.#byName.get(name)!
+    return this.#byName.getOrInsertComputed(name, () => new ContactRecord(0))
   }
 
   /** Forgets all other services. */

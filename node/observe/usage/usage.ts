@@ -60,6 +60,5 @@ function* usesIn({ listeners, maps = [] }: ConfigurationDocument): Generator<Use
 const known = new WeakMap<ConfigurationDocument, Usage>()
 
 export function usageOf(document: ConfigurationDocument): Usage {
-  if (!known.has(document)) known.set(document, new Usage(document))
-  return known.get(document)!
+  return known.getOrInsertComputed(document, () => new Usage(document))
 }

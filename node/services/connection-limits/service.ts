@@ -31,9 +31,10 @@ const knownMembers = new WeakMap<PoolPlan['members'], ReadonlyMap<string, number
 
 /** The slots of a pool's members that have a limit, by name. */
 function limitedMembers({ members }: PoolPlan): ReadonlyMap<string, number> {
-  if (!knownMembers.has(members))
-    knownMembers.set(members, new Map(members.flatMap((one) => (one.maxConnections > 0 ? [[one.name, one.slot]] : []))))
-  return knownMembers.get(members)!
+  return knownMembers.getOrInsertComputed(
+    members,
+    () => new Map(members.flatMap((one) => (one.maxConnections > 0 ? [[one.name, one.slot]] : []))),
+  )
 }
 
 interface Limits {

@@ -79,8 +79,7 @@ const validities = new WeakMap<StoredCertificate, Validity>()
 
 /** The same times as `describe` gives, at a fraction of its cost. */
 export function validityOf(stored: StoredCertificate): Validity {
-  if (!validities.has(stored)) validities.set(stored, readValidity(stored))
-  return validities.get(stored)!
+  return validities.getOrInsertComputed(stored, () => readValidity(stored))
 }
 
 function readValidity(stored: StoredCertificate): Validity {

@@ -319,8 +319,7 @@ const knownHosts = new WeakMap<CertificateContent, ReadonlySet<string>>()
 /** The names in a key pair's certificate, in lower case. */
 export function hostsOf(content: CertificateContent | undefined): ReadonlySet<string> {
   if (content?.kind !== 'key-pair') return new Set()
-  if (!knownHosts.has(content)) knownHosts.set(content, hostNamesOf(new X509Certificate(content.chain)))
-  return knownHosts.get(content)!
+  return knownHosts.getOrInsertComputed(content, () => hostNamesOf(new X509Certificate(content.chain)))
 }
 
 /** The warnings for a stored certificate as of now; they may differ from those at its upload. */
@@ -538,8 +537,7 @@ function usersOf({
 }: Pick<ClusterState, 'document' | 'provider'>): ReadonlyMap<string, readonly string[]> {
   const users = new Map<string, string[]>()
   const add = (name: string, field: string): void => {
-    if (!users.has(name)) users.set(name, [])
-    users.get(name)!.push(field)
+    users.getOrInsert(name, []).push(field)
   }
   for (const { field, name } of certificateNamesOf(document)) add(name, field)
   const authority = settingsOf(provider)?.authority ?? ''

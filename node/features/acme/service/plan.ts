@@ -72,8 +72,7 @@ const listenersDigests = new WeakMap<ConfigurationDocument, Map<string, string>>
 
 /** Leaves out routes and `deny`, which programs change often: each change would cause more failed validations. */
 function listenersDigestOf(document: ConfigurationDocument, protocol: string): string {
-  if (!listenersDigests.has(document)) listenersDigests.set(document, new Map())
-  const byProtocol = listenersDigests.get(document)!
+  const byProtocol = listenersDigests.getOrInsertComputed(document, () => new Map())
   if (!byProtocol.has(protocol)) {
     const vips = new Map(document.vips.map(({ name, address }) => [name, address]))
     const endpoints = effectiveDocument(document)

@@ -85,8 +85,7 @@ export class ZoneCheck {
   }
 
   #setsOf(name: string): Map<string, RecordSet> {
-    if (!this.#sets.has(name)) this.#sets.set(name, new Map())
-    return this.#sets.get(name)!
+    return this.#sets.getOrInsertComputed(name, () => new Map())
   }
 
   #checkRecord(record: GslbRecord, field: string): void {

@@ -66,8 +66,7 @@ export class SystemService implements Service {
   }
 
   queueOf(witness: string): WitnessQueue {
-    if (!this.#queues.has(witness)) this.#queues.set(witness, new WitnessQueue(witness))
-    return this.#queues.get(witness)!
+    return this.#queues.getOrInsertComputed(witness, () => new WitnessQueue(witness))
   }
 
   setClock(machine: string, state: ClockState): void {

@@ -27,8 +27,7 @@ export function withUdpFallback(pool: Pool): Pool {
   const { type, address, port, send, expect, steps, maxLatency } = pool.healthCheck
   if (type !== 'tcp' || (address ?? port ?? send ?? expect ?? steps ?? maxLatency) !== undefined) return pool
   const healthCheck: MarkedCheck = { ...pool.healthCheck, fallsBackToUdp: true }
-  if (!marked.has(pool)) marked.set(pool, { ...pool, healthCheck })
-  return marked.get(pool)!
+  return marked.getOrInsertComputed(pool, () => ({ ...pool, healthCheck }))
 }
 
 export const fallsBackToUdp = (check: MarkedCheck): boolean => check.fallsBackToUdp === true

@@ -38,8 +38,7 @@ const locators = new WeakMap<SharedArrayBuffer, Locator>()
 
 function locatorOf(country: SharedArrayBuffer | undefined): Locator {
   if (country === undefined) return noLocation
-  if (!locators.has(country)) locators.set(country, new Locator({ state: { country, asn: undefined } }))
-  return locators.get(country)!
+  return locators.getOrInsertComputed(country, () => new Locator({ state: { country, asn: undefined } }))
 }
 
 export class Zones implements Authority {

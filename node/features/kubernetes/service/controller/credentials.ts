@@ -30,8 +30,7 @@ export class CredentialStore {
         return this.#refusals.get(name)
       },
       seal: (hash) => {
-        if (!sealed.has(hash)) sealed.set(hash, sealPassword(hash, sealer, purpose))
-        return sealed.get(hash)!
+        return sealed.getOrInsertComputed(hash, () => sealPassword(hash, sealer, purpose))
       },
     }
   }

@@ -69,8 +69,7 @@ const parsedStatuses = new WeakMap<StoredRecord, ControllerStatus>()
 export function storedStatus(state: StatusSource, connection: string): ControllerStatus {
   const record = state.records('kubernetes').entries.get(statusKey(connection))
   if (record === undefined) return withError(statusOf(connection, []), kubernetesMessages.notListed())
-  if (!parsedStatuses.has(record)) parsedStatuses.set(record, JSON.parse(record.value) as ControllerStatus)
-  return parsedStatuses.get(record)!
+  return parsedStatuses.getOrInsertComputed(record, () => JSON.parse(record.value) as ControllerStatus)
 }
 
 export const kubernetesStatus = (state: StatusSource): KubernetesStatus => ({

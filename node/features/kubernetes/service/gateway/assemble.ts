@@ -19,8 +19,7 @@ export function routesByListener(
   const lists = new Map<CheckedListener, AttachedRoute[]>()
   for (const route of routes) {
     for (const listener of route.placements.keys()) {
-      if (!lists.has(listener)) lists.set(listener, [])
-      lists.get(listener)!.push(route)
+      lists.getOrInsert(listener, []).push(route)
     }
   }
   return (listener) => lists.get(listener) ?? []

@@ -39,9 +39,7 @@ const routePrefixes = new WeakMap<Ingress, string>()
 
 /** What the names of an Ingress's routes start with. */
 export function routePrefix(ingress: Ingress): string {
-  if (!routePrefixes.has(ingress))
-    routePrefixes.set(ingress, `${uniqueName(keyOf(ingress).slice(0, 40), keyOf(ingress))}-`)
-  return routePrefixes.get(ingress)!
+  return routePrefixes.getOrInsertComputed(ingress, () => `${uniqueName(keyOf(ingress).slice(0, 40), keyOf(ingress))}-`)
 }
 
 /** The `routePrefix` of the Ingress that a route comes from. */

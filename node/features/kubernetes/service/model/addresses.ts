@@ -129,8 +129,9 @@ export function assignAddresses(claims: readonly AddressClaim[], space: AddressS
   const free = new Map<string, Generator<string>>()
   const nextFree = ({ family, pool = addressPool }: AddressClaim): string | undefined => {
     const key = `${family} ${pool.join()}`
-    if (!free.has(key)) free.set(key, freeAddresses(rangesOf(pool), family, isFree))
-    return free.get(key)!.next().value as string | undefined
+    return free.getOrInsertComputed(key, () => freeAddresses(rangesOf(pool), family, isFree)).next().value as
+      | string
+      | undefined
   }
   for (const claim of claims) {
     if (assignments.has(claim)) continue

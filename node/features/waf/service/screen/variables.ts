@@ -39,8 +39,7 @@ export function readerOf(variable: Variable, context: Context): Reader {
 export function readSlotOf({ prefix, name, selector }: Variable, { readSlots }: Context): number {
   if (name === 'TX' || name === 'REQBODY_PROCESSOR' || name.startsWith('MATCHED_')) return -1
   const key = `${prefix}${name}:${selector}`
-  if (!readSlots.has(key)) readSlots.set(key, readSlots.size)
-  return readSlots.get(key)!
+  return readSlots.getOrInsertComputed(key, () => readSlots.size)
 }
 
 function valuesOf(variable: Variable, context: Context): Reader {
