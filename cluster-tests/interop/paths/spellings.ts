@@ -88,8 +88,9 @@ export async function spellingsOf(paths: readonly string[], count: number, seed:
     }),
   )
   const found = new Set<string>()
-  for (let round = 0; found.size < count; round++)
-    for (const text of await fc.sample(spelling, { seed: seed + round, numRuns: count, plugins: [fc.unbiased()] }))
-      found.add(text)
+  for (let round = 0; found.size < count; round++) {
+    const texts = await fc.sample<string>(spelling, { seed: seed + round, numRuns: count, plugins: [fc.unbiased()] })
+    for (const text of texts) found.add(text)
+  }
   return [...found].slice(0, count)
 }
