@@ -126,5 +126,5 @@ export const reviewMessages = defineMessages('review', {
     'VIP {{name}} becomes active-passive, but the cluster cannot reach {{nodes}}, which may keep announcing it. Reconnect or power off these nodes first.',
   vipWithdrawn: 'Clients of VIP {{name}} may not be served: {{reason}}.',
   strict:
-    'Nothing was changed, because `strict` allows no hard effect. If one is intended, name its id in `accept`: {{ids}}.',
+    'Nothing was changed, because the change has hard effects. If one is intended, name its id in `accept`: {{ids}}.',
 })

@@ -33,7 +33,7 @@ import type { Stores } from './validation.ts'
 import { unfitClientCertificates } from './effects/client-certificates.ts'
 
 export interface EffectOptions extends Accepted {
-  /** Whether recent requests are replayed. */
+  /** Whether recent requests are replayed. Default: true. */
   readonly wantsReplay?: boolean
   /** The tool that makes the change. */
   readonly manager?: string | undefined
@@ -84,9 +84,10 @@ export async function hardEffectsOf(
   options: EffectOptions,
   context: ChangeContext,
 ): Promise<{ readonly effects: Effect[]; readonly outlook: Review['outlook'] }> {
-  const review: Review = options.wantsReplay
-    ? await replayInTurn(active, draft, context, options.requestedRefusals)
-    : { hazards: [] }
+  const review: Review =
+    options.wantsReplay === false
+      ? { hazards: [] }
+      : await replayInTurn(active, draft, context, options.requestedRefusals)
   const effects = await allEffects(active, draft, review, context, options)
   const isReported = ({ kind, isHard, isAccepted }: Effect): boolean =>
     isHard || (kind === 'requests-refused' && isAccepted === true)
@@ -159,7 +160,7 @@ async function allEffects(
 async function assess(
   active: ConfigurationDocument,
   draft: ConfigurationDocument,
-  { principal, wantsReplay }: Caller,
+  { principal, wantsReplay = true }: Caller,
   context: ChangeContext,
 ): Promise<Review> {
   if (!wantsReplay) return { hazards: [gap(reviewMessages.notRequested())] }

@@ -9,6 +9,7 @@ import { authorize, type Denial, denialOf } from './authorization/authorize.ts'
 import { isUserWithRole, rightsOf, type Principal } from './authorization/principal.ts'
 import { takenFromCluster } from './cluster-endpoints.ts'
 import type { ChangeContext, ClusterContext } from './context.ts'
+import { allEffects } from './effects/accept-query.ts'
 import type { Effect } from './effects/schemas.ts'
 import { madeFrom, overwrittenObjects, rebase, type Draft } from './rebase.ts'
 import type { IntendedRefusals, Outlook } from './review/outlook.ts'
@@ -21,8 +22,6 @@ export interface ChangeRequest extends Draft, EffectOptions {
   readonly dryRun?: boolean
   /** The document is stored to be applied later. */
   readonly isScheduled?: boolean
-  /** A hard effect refuses the change, unless it is accepted. */
-  readonly strict?: boolean
 }
 
 /** `conflicts` names the objects that others have changed too. It is empty if the revision as a whole is outdated. */
@@ -46,28 +45,23 @@ export interface CheckedChange {
 }
 
 export interface ChangePlan extends CheckedChange {
-  /** The hard effects. */
+  /** The hard effects, all of which are accepted. */
   readonly effects: Effect[]
   readonly outlook: Outlook | undefined
   readonly intendedRefusals?: readonly IntendedRefusals[]
 }
 
-/** The refusal of a strict change. */
+/** The refusal of a change whose hard effects are not all accepted. */
 export interface Harmful {
   readonly hardEffects: readonly Effect[]
 }
 
 /** Decides whether a change may be made, and what it would do to traffic. `submitChange` commits the plan. */
-export function planChange(
-  context: ChangeContext,
-  request: ChangeRequest & { readonly strict?: false },
-): Promise<ChangePlan | Refusal>
-export function planChange(context: ChangeContext, request: ChangeRequest): Promise<ChangePlan | Refusal | Harmful>
 export async function planChange(
   context: ChangeContext,
   request: ChangeRequest,
 ): Promise<ChangePlan | Refusal | Harmful> {
-  const { principal, source, strict = false } = request
+  const { principal, source } = request
   // This is slow and precedes authorization, so only administrators can cause it.
   if (source === 'written' && isUserWithRole(principal, 'administrator'))
     await inSlices(submissionSteps(request.document))
@@ -80,12 +74,12 @@ export async function planChange(
     ? effects
     : effects.map(({ examples: _examples, ...effect }) => effect)
   const hardEffects = shown.filter(({ isAccepted }) => !isAccepted)
-  if (strict && hardEffects.length > 0) return { hardEffects }
+  if (hardEffects.length > 0) return { hardEffects }
   return {
     ...checked,
     effects: shown,
     outlook,
-    ...(strict && { recheck: () => planChange(context, repeated(checked)) }),
+    ...(!request.accept?.includes(allEffects) && { recheck: () => planChange(context, repeated(checked)) }),
   }
 }
 

@@ -13,14 +13,14 @@ import { hasRole, principalOfAuthor, type UserPrincipal } from './authorization/
 import { submitChange } from './submit.ts'
 import type { ChangeContext } from './context.ts'
 import { problemText } from '../config/problem-text.ts'
-import { planChange, type ChangePlan, type Refusal } from './plan.ts'
+import { planChange, type ChangePlan, type Harmful, type Refusal } from './plan.ts'
 import { documentAt, madeFrom, rebase, type Draft } from './rebase.ts'
 
 /** A change that is later than this is not applied, because its maintenance window may be over. */
 const maxLateMs = 15 * 60_000
 
 interface Obstacle {
-  readonly reason: Message
+  readonly reason: Message | string
 }
 
 export class Scheduler {
@@ -59,7 +59,7 @@ export class Scheduler {
     const plan = await planOf(schedule, context, nowEpochMs)
     if ('reason' in plan) return refuse(plan.reason)
     const result = await submitChange(context, plan, { kind: 'schedule-apply', ...base })
-    if ('denial' in result) return refuse(result.denial.skipped)
+    if ('denial' in result || 'hardEffects' in result) return refuse(obstacleOf(schedule, result).reason)
     if (!result.ok) return this.#log('warn', `${subject} is still due: ${result.refusal.detail}`)
     if (result.outcome.code === 'invalid') return refuse(messageAt(result.outcome, 'detail'))
     if (result.outcome.code !== 'ok') return
@@ -101,7 +101,8 @@ function draftOf({ text, baseRevision: revision }: Schedule, context: ChangeCont
   return { source: 'stored', document: loaded.document, ...madeFrom({ revision, document: base }) }
 }
 
-function obstacleOf({ baseRevision: revision }: Schedule, refusal: Refusal): Obstacle {
+function obstacleOf({ baseRevision: revision }: Schedule, refusal: Refusal | Harmful): Obstacle {
+  if ('hardEffects' in refusal) return { reason: messageAt(refusal.hardEffects[0]!, 'text') }
   if ('denial' in refusal) return { reason: refusal.denial.skipped }
   if ('problems' in refusal) return { reason: problemText(refusal.problems[0]!, '') }
   return { reason: apiMessages.scheduleConflict({ revision, paths: refusal.conflicts.slice(0, 10) }) }

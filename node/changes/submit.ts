@@ -5,14 +5,14 @@ import type { DocumentChange, SubmitResult } from '../state/types.ts'
 import { authorize, type Denial } from './authorization/authorize.ts'
 import { rightsOf } from './authorization/principal.ts'
 import type { ClusterContext } from './context.ts'
-import type { CheckedChange } from './plan.ts'
+import type { CheckedChange, Harmful } from './plan.ts'
 
 type WithoutPlan<Each> = Each extends unknown ? Omit<Each, 'expectRevision' | 'document'> : never
 
 /** A command that replaces or schedules the document. Its revision and its document come from the plan. */
 export type ChangeCommand = WithoutPlan<DocumentChange>
 
-export type ChangeResult = SubmitResult | { readonly denial: Denial }
+export type ChangeResult = SubmitResult | { readonly denial: Denial } | Harmful
 
 /** A change that other writers keep overtaking is reported as a conflict after this time. */
 const maxRebaseMs = 10_000
@@ -37,6 +37,10 @@ export async function submitChange(
     while (performance.now() < deadlineMs) {
       const next = await plan.recheck()
       if ('denial' in next) return next
+      if ('hardEffects' in next) {
+        const result = await attempt(plan)
+        return isConflict(result) ? next : result
+      }
       if (!('document' in next)) break
       const result = await attempt(next)
       if (!isConflict(result) || context.state().revision === next.revision) return result

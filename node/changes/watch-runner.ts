@@ -10,6 +10,7 @@ import { revertDraft } from './revert.ts'
 import { submitChange } from './submit.ts'
 import type { ChangeContext } from './context.ts'
 import { problemText } from '../config/problem-text.ts'
+import { allEffects } from './effects/accept-query.ts'
 import { checkChange, planChange, type ChangePlan, type ChangeRequest, type Refusal } from './plan.ts'
 
 /** How often the elapsed time is replicated. A restart of all nodes loses at most this much of it. */
@@ -91,6 +92,7 @@ export class WatchRunner {
       ...coded('reason', reason),
     })
     if ('denial' in result) await block(result.denial.forbidden)
+    else if ('hardEffects' in result) return
     else if (!result.ok)
       this.#log('warn', `the rollback of revision ${revision} is still due: ${result.refusal.detail}`)
     else if (result.outcome.code === 'ok') {
@@ -100,9 +102,11 @@ export class WatchRunner {
   }
 
   /** The effects are only logged. The faulty revision may break their assessment, and must be undone even then. */
-  async #plan(request: Omit<ChangeRequest, 'strict'>): Promise<ChangePlan | Refusal> {
+  async #plan(request: ChangeRequest): Promise<ChangePlan | Refusal> {
     try {
-      return await planChange(this.#context, request)
+      const plan = await planChange(this.#context, { ...request, accept: [allEffects], wantsReplay: false })
+      if ('hardEffects' in plan) throw new Error('an accepted effect has refused a change')
+      return plan
     } catch (error) {
       const checked = checkChange(this.#context, request)
       this.#log('warn', `the effects of a rollback are not known: ${String(error)}`)

@@ -89,6 +89,7 @@ export type ProblemCode = keyof typeof problemCodes
 export interface ProblemExtras {
   readonly problems?: readonly Problem[]
   readonly revision?: number
+  readonly effects?: NonNullable<ApiProblem['effects']>
   /** Sent as Retry-After, rounded up to seconds. */
   readonly retryAfterMs?: number
 }

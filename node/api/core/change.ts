@@ -9,6 +9,7 @@ import { apiMessages } from '../../../messages/en/api.ts'
 import { messageAt } from '../../../messages/message.ts'
 import type { Outcome } from '../../state/types.ts'
 import type { NodeContext, Submission } from './context.ts'
+import { acceptOf, refuseEffects } from './hard-effects.ts'
 import { answerAgain, once } from './idempotency.ts'
 import { problem } from '../contract/problems.ts'
 import { refused } from '../contract/refusal.ts'
@@ -114,19 +115,16 @@ export function submit(context: NodeContext, submission: Command, reply: Fastify
 
 /** What a request's user, headers and query contribute to `planChange`. */
 export function callerOf(request: FastifyRequest): Omit<ChangeRequest, 'document' | 'source' | 'revision'> {
-  const { dryRun = false, strict = false, accept, guard } = request.query as Static<typeof ChangeQuery>
+  const { dryRun = false } = request.query as Static<typeof ChangeQuery>
   const { properties = {} } = (request.routeOptions.schema?.body ?? {}) as { readonly properties?: object }
   const hasBypass = 'bypass' in properties
-  const wantsReplay = dryRun || strict || guard !== undefined
   return {
     principal: identityOfRequest(request),
     base: baseOf(request),
     manager: managerOf(request),
     dryRun,
-    strict,
-    accept: accept?.split(','),
+    accept: acceptOf(request),
     bypass: hasBypass ? (request.body as Pick<ChangeRequest, 'bypass'>).bypass : undefined,
-    wantsReplay,
   }
 }
 
@@ -168,6 +166,7 @@ async function outcomeOf(
     return void problem(reply, 'too-many-requests', apiMessages.tooManyAccountChanges(), { retryAfterMs })
   const result = await (commandId === null ? propose() : once(context, commandId, () => propose(commandId)))
   if ('denial' in result) problem(reply, 'forbidden', result.denial.forbidden)
+  else if ('hardEffects' in result) refuseEffects(reply, result.hardEffects)
   else if (!result.ok) refused(reply, result.refusal)
   else if (result.outcome.code === 'duplicate' && commandId !== null)
     answerAgain(commandId, reply.request, reply, context)

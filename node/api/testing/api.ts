@@ -135,7 +135,7 @@ export function problemOf(t: ExecutionContext<World>, answer: Answer, status: nu
   const problem = answer.body as ApiProblem
   t.like(problem, { status, code, type: `urn:haechi:problem:${code}` })
   t.true(problem.title.length > 0 && problem.detail.length > 0)
-  const known = ['type', 'title', 'status', 'detail', 'detailCoded', 'code', 'problems', 'revision']
+  const known = ['type', 'title', 'status', 'detail', 'detailCoded', 'code', 'problems', 'effects', 'revision']
   t.deepEqual(
     Object.keys(problem).filter((key) => !known.includes(key)),
     [],
@@ -147,6 +147,7 @@ export const pool = { name: 'web', members: [{ name: 'a', address: '192.0.2.10',
 export const listener = { name: 'front', address: '127.0.0.1', port: 8080, protocol: 'http', pool: 'web' }
 export const document = { haechi: 1, pools: [pool], listeners: [listener] }
 
+/** Stages a configuration, whatever its effects. */
 export async function putConfig(
   world: World,
   body: unknown,
@@ -154,7 +155,7 @@ export async function putConfig(
   role: UserRole = 'operator',
   headers: Record<string, string> = {},
 ): Promise<Answer> {
-  return call(world.api, 'PUT', '/config', {
+  return call(world.api, 'PUT', '/config?accept=all', {
     body,
     token: await world.token(role),
     headers: { ...(ifMatch === undefined ? {} : { 'if-match': ifMatch }), ...headers },

@@ -2,10 +2,11 @@
 import { hash } from 'node:crypto'
 import { coded } from '../../../messages/message.ts'
 import type { Hazard } from '../review/model/hazard.ts'
+import { allEffects } from './accept-query.ts'
 import type { Effect } from './schemas.ts'
 
 export interface Accepted {
-  /** Ids of effects. */
+  /** Ids of effects, or `all`. */
   readonly accept?: readonly string[] | undefined
   /** The routes that a site command was confirmed to bypass. The command itself refuses to open any other. */
   readonly bypass?: readonly string[] | undefined
@@ -29,5 +30,7 @@ export function withAcceptance(effect: Effect, { accept = [], bypass = [] }: Acc
   const isBypassed = (route: string): boolean =>
     kind === 'guard-removed' ||
     ((kind === 'guard-bypassed' || kind === 'route-shadowed') && object.endsWith(`/${route}`))
-  return accept.includes(id) || bypass.some(isBypassed) ? { ...effect, isAccepted: true } : effect
+  return accept.includes(id) || accept.includes(allEffects) || bypass.some(isBypassed)
+    ? { ...effect, isAccepted: true }
+    : effect
 }

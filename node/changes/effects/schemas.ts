@@ -11,7 +11,7 @@ export const Effect = Type.Object({
   object: Type.String(),
   field: Type.Optional(Type.String({ description: 'The JSON pointer of the setting at fault, if it is known.' })),
   isHard: Type.Boolean({ description: 'Clients are refused or disconnected, or a guard does not protect.' }),
-  isAccepted: Type.Optional(Type.Boolean({ description: 'The request accepts it, so `strict` allows it.' })),
+  isAccepted: Type.Optional(Type.Boolean({ description: 'The request accepts it, so it does not stop the change.' })),
   isMinor: Type.Optional(
     Type.Boolean({
       description: 'With `not-assessed`: a limit of the review that most changes meet. Show it on request.',
@@ -34,7 +34,6 @@ export type Effect = Shape<typeof Effect>
 
 export const HardEffects = Type.Optional(
   Type.Array(Effect, {
-    description:
-      'The hard effects, and the refusals that the request asks for; absent if there are none. Recent requests are replayed only with `dryRun`, `strict` or `guard`.',
+    description: 'The accepted hard effects, and the refusals that the request asks for; absent if there are none.',
   }),
 )

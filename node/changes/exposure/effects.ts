@@ -55,7 +55,7 @@ export function* exposureHazards(
         kind: 'not-assessed',
         object: '',
         field: '',
-        // A strict change must not pass unchecked. It can accept this effect.
+        // A change must not pass unchecked. It can accept this effect.
         isHard: true,
         message: exposureMessages.uncheckedError(),
       }

@@ -1,62 +1,105 @@
-/** What every command does about the hard effects of its change: it warns, asks on a terminal, and fails with --strict. */
+/** What every command does about the hard effects of its change: it fails, unless an option or a person accepts them. */
 import { type Command, Option } from 'commander'
 import type { ApplyResult, Effect } from '../../api/contract/types.ts'
+import { acceptingPath, allEffects, confirmedIds } from '../../changes/effects/accept-query.ts'
 import type { Connection } from './connection.ts'
-import { strictFailure } from './strict-failure.ts'
+import { EffectsRefused } from './strict-failure.ts'
 import { confirm, printable, type Terminal } from './terminal.ts'
 
-export const strictOption = (): Option =>
-  new Option('--strict', 'fail if there is a hard effect, such as a pool without an available member')
+export const strictOption = (): Option => new Option('--strict', 'does nothing; a hard effect always stops the change')
 
 export const acceptOption = (): Option =>
-  new Option('--accept-effect <id>', 'allow the hard effect with this id, and no other; can be repeated')
-    .argParser((ids: string, earlier: readonly string[] = []) => [...earlier, ...ids.split(',')])
-    .implies({ strict: true })
+  new Option('--accept-effect <id>', 'allow the hard effect with this id, or all; can be repeated').argParser(
+    (ids: string, earlier: readonly string[] = []) => [...earlier, ...ids.split(',')],
+  )
 
-export interface StrictOptions {
-  readonly strict?: boolean
+export interface EffectOptions {
   readonly acceptEffect?: readonly string[]
 }
 
-/** The query parameters for `--strict` and `--accept-effect`, after `separator`. Empty without them. */
-export function strictQuery({ strict, acceptEffect: accept }: StrictOptions, separator = '&'): string {
-  if (strict !== true) return ''
-  return `${separator}strict=true${accept === undefined ? '' : `&accept=${encodeURIComponent(accept.join(','))}`}`
-}
-
-/** Adds the options of `checkedChange`. */
+/** Adds the options of `withConsent`. */
 export const withEffectOptions = (command: Command): Command =>
-  command.addOption(strictOption()).addOption(acceptOption()).option('-y, --yes', 'do not ask about hard effects')
+  command
+    .addOption(strictOption())
+    .addOption(acceptOption())
+    .option('-y, --yes', 'do not ask; a hard effect stops the change')
 
-/** For a command that has the effects before it changes anything. */
-export function failIfStrict(
-  command: Command,
-  effects: readonly Pick<Effect, 'id' | 'isHard' | 'isAccepted' | 'text'>[] = [],
-): void {
-  const { strict, acceptEffect: accept = [] } = command.opts<StrictOptions>()
-  const refused = effects.filter(({ id = '', isHard, isAccepted }) => isHard && !isAccepted && !accept.includes(id))
-  if (strict === true && refused.length > 0) throw strictFailure(refused)
+interface Caller {
+  readonly command: Command
+  readonly terminal: Terminal
 }
 
-/** `api.change` for a command that shows no plan. */
-export async function checkedChange(
-  { api, command, terminal }: { readonly api: Connection; readonly command: Command; readonly terminal: Terminal },
+/** Sends a change that may have the effects with these ids. `acceptingPath` puts them into a URL. */
+type Send<Result> = (accept: readonly string[]) => Promise<Result>
+
+const acceptedBy = (command: Command): readonly string[] => command.opts<EffectOptions>().acceptEffect ?? []
+
+export const accepts = (command: Command, id: string): boolean =>
+  acceptedBy(command).some((one) => one === id || one === allEffects)
+
+/** Whether the command has a person to ask. */
+export function canAsk({ command, terminal }: Caller): boolean {
+  const { yes, json, dryRun } = command.optsWithGlobals<{ yes?: true; json?: true; dryRun?: true }>()
+  return terminal.interactive && !yes && !json && !dryRun
+}
+
+const idsOf = (effects: EffectsRefused['effects']): string[] => effects.flatMap(({ id }) => id ?? [])
+
+/**
+ * For a command that prints the effects before it asks. Returns the ids that the person's confirmation will accept.
+ * Throws if there is such an effect and nobody to ask.
+ */
+export function effectsToConfirm(
+  caller: Caller,
+  effects: readonly Pick<Effect, 'id' | 'isHard' | 'isAccepted' | 'text'>[] = [],
+): string[] {
+  const open = effects.filter(
+    ({ id = '', isHard, isAccepted }) => isHard && !isAccepted && !accepts(caller.command, id),
+  )
+  if (open.length > 0 && !canAsk(caller)) throw new EffectsRefused(open)
+  return idsOf(open)
+}
+
+/**
+ * Sends a change. If the node refuses it for hard effects, a person is shown them, and can have it sent again.
+ * @param confirmed the ids that the person has confirmed already
+ */
+export async function withConsent<Result>(
+  caller: Caller,
+  send: Send<Result>,
+  confirmed: readonly string[] = [],
+): Promise<Result> {
+  const accept = confirmedIds([...acceptedBy(caller.command), ...confirmed])
+  try {
+    return await send(accept)
+  } catch (error) {
+    if (!(error instanceof EffectsRefused) || !canAsk(caller)) throw error
+    const ids = idsOf(error.effects)
+    if (ids.every((id) => accept.includes(id))) throw error
+    for (const { text } of error.effects) caller.terminal.err(`warning: ${printable(text)}\n`)
+    await confirm(caller.terminal, 'Apply this anyway?')
+    return withConsent(caller, send, [...confirmed, ...ids])
+  }
+}
+
+/** Sends a dry run, and shows its result. It then fails if hard effects would stop the change. */
+export async function checkedDryRun<Result>(
+  command: Command,
+  send: Send<Result>,
+  show: (result: Result) => void,
+): Promise<void> {
+  try {
+    show(await send(acceptedBy(command)))
+  } catch (error) {
+    if (error instanceof EffectsRefused) show(await send([allEffects]))
+    throw error
+  }
+}
+
+/** `api.change`, by the rules of `withConsent`. */
+export function checkedChange(
+  { api, confirmed, ...caller }: Caller & { readonly api: Connection; readonly confirmed?: readonly string[] },
   ...[method, path, request]: Parameters<Connection['change']>
 ): Promise<ApplyResult> {
-  const { strict, yes, json } = command.optsWithGlobals<{ strict?: true; yes?: true; json?: true }>()
-  const separator = path.includes('?') ? '&' : '?'
-  if (strict) return api.change(method, path + strictQuery(command.opts(), separator), request)
-  const shown = new Set<string>()
-  const keyOf = ({ id, kind, object }: Effect): string => id ?? `${kind} ${object}`
-  const warn = (result: ApplyResult): void => {
-    const effects = (result.effects ?? []).filter(({ isAccepted }) => !isAccepted)
-    for (const { text } of effects.filter((effect) => !shown.has(keyOf(effect))))
-      terminal.err(`warning: ${printable(text)}\n`)
-    for (const effect of effects) shown.add(keyOf(effect))
-  }
-  if (terminal.interactive && !yes && !json) warn(await api.call(method, `${path}${separator}dryRun=true`, request))
-  if (shown.size > 0) await confirm(terminal, 'Apply this anyway?')
-  const result = await api.change<ApplyResult>(method, path, request)
-  warn(result)
-  return result
+  return withConsent(caller, (accept) => api.change(method, acceptingPath(path, accept), request), confirmed)
 }

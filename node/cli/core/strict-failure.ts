@@ -1,4 +1,4 @@
-/** The failure of a command that `--strict` has stopped, whether the command or the node has found the effects. */
+/** The failure of a command that hard effects have stopped, whether the command or the node has found them. */
 import { exit, Failure, printable } from './terminal.ts'
 
 interface Refused {
@@ -6,11 +6,19 @@ interface Refused {
   readonly text: string
 }
 
-export function strictFailure(effects: readonly Refused[], fields: Failure['fields'] = []): Failure {
-  const lines = effects.map(
-    ({ id, text }) =>
-      `\n  ${printable(text)}${id === undefined ? '' : `\n    If this is intended: --accept-effect ${printable(id)}`}`,
-  )
-  const message = `nothing was changed, because --strict allows no hard effect:${lines.join('')}`
-  return new Failure(message, exit.error, '', 'hard-effects', fields)
+export class EffectsRefused extends Failure {
+  readonly effects: readonly Refused[]
+
+  constructor(effects: readonly Refused[], fields: Failure['fields'] = []) {
+    const lines = effects.map(
+      ({ id, text }) =>
+        `\n  ${printable(text)}${id === undefined ? '' : `\n    If this is intended: --accept-effect ${printable(id)}`}`,
+    )
+    const cause = effects.length === 1 ? 'a hard effect' : 'hard effects'
+    super(`nothing was changed, because of ${cause}:${lines.join('')}`, exit.error, '', 'hard-effects', fields)
+    this.effects = effects
+  }
 }
+
+export const strictFailure = (effects: readonly Refused[], fields: Failure['fields'] = []): Failure =>
+  new EffectsRefused(effects, fields)

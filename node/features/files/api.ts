@@ -5,8 +5,7 @@ import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
 import type { Static } from 'typebox'
 import { apiMessages } from '../../../messages/en/api.ts'
 import { filesMessages } from '../../../messages/en/files.ts'
-import { reviewMessages } from '../../../messages/en/review.ts'
-import { causeOf, MessageError, messageAt, type Message } from '../../../messages/message.ts'
+import { causeOf, MessageError, type Message } from '../../../messages/message.ts'
 import { fileReferences, unknownFiles } from '../../services/files/references.ts'
 import { inspect, unpack } from '../../services/files/unpack.ts'
 import { chunksOf } from '../../state/uploads/uploads.ts'
@@ -22,7 +21,7 @@ import { submitAsCaller } from '../../api/core/change.ts'
 import type { NodeContext } from '../../api/core/context.ts'
 import { type RouteOptions, routesOf } from '../../api/core/route-kit.ts'
 import { withUploads } from '../../api/core/uploads.ts'
-import { effectOf, withAcceptance } from '../../changes/effects/acceptance.ts'
+import { acceptedEffects } from '../../api/core/hard-effects.ts'
 import { hasRole } from '../../changes/authorization/principal.ts'
 
 const formats = Object.values(fileKinds).map(({ description }) => description)
@@ -135,14 +134,8 @@ async function put(request: FastifyRequest<Named>, reply: FastifyReply, context:
   if (broken.length > 0)
     return problem(reply, 'in-use', filesMessages.lacksContents({ field: broken[0]!.field }), { problems: broken })
   const hazards = readPrevious ? await lostHomePages(document, name, readPrevious, content.bytes) : []
-  const accept = request.query.accept?.split(',')
-  const effects = hazards.map((hazard) => withAcceptance(effectOf(hazard), { accept }))
-  const refused = effects.filter(({ isAccepted }) => !isAccepted)
-  if (request.query.strict === true && refused.length > 0) {
-    return problem(reply, 'hard-effects', reviewMessages.strict({ ids: refused.map(({ id }) => id).join(',') }), {
-      problems: refused.map((effect) => fieldProblem(effect.field ?? '', messageAt(effect, 'text'))),
-    })
-  }
+  const effects = acceptedEffects(reply, hazards)
+  if (effects === undefined) return reply
   const outcome = await withUploads(reply, context, [file], ([upload]) =>
     submitAsCaller(reply, context, { kind: 'file-put', ...upload! }),
   )

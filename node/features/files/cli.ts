@@ -5,8 +5,9 @@ import * as fileKinds from '../file-kinds.ts'
 import type { FilesView, UploadResult } from './api-schemas.ts'
 import { fileBytes } from '../../cli/core/config-files.ts'
 import type { CommandContext } from '../../cli/core/context.ts'
-import { strictQuery, type StrictOptions, withEffectOptions } from '../../cli/core/hard-effects.ts'
-import { bytes, confirm, Failure, localTime, printable, table } from '../../cli/core/terminal.ts'
+import { acceptingPath } from '../../changes/effects/accept-query.ts'
+import { withConsent, withEffectOptions } from '../../cli/core/hard-effects.ts'
+import { bytes, localTime, printable, table } from '../../cli/core/terminal.ts'
 
 export function addFileCommands(program: Command, context: CommandContext): void {
   const { terminal } = context
@@ -56,35 +57,13 @@ export function addFileCommands(program: Command, context: CommandContext): void
     })
 }
 
-/** Treats hard effects as `checkedChange` does. An upload has no dry run, so a terminal tries it with `strict` first. */
-async function upload(
-  context: CommandContext,
-  command: Command,
-  name: string,
-  data: Uint8Array,
-): Promise<UploadResult> {
-  const { terminal } = context
-  const options = command.optsWithGlobals<StrictOptions & { encoding?: string; yes?: true; json?: true }>()
-  const { encoding, strict, yes, json } = options
-  const send = (strictness: StrictOptions): Promise<UploadResult> => {
-    const query = strictQuery(strictness) + (encoding === undefined ? '' : `&${new URLSearchParams({ encoding })}`)
-    return context.call<UploadResult>(command, 'PUT', `/files/${encodeURIComponent(name)}${query.replace('&', '?')}`, {
+function upload(context: CommandContext, command: Command, name: string, data: Uint8Array): Promise<UploadResult> {
+  const { encoding } = command.opts<{ encoding?: string }>()
+  const path = `/files/${encodeURIComponent(name)}${encoding === undefined ? '' : `?${new URLSearchParams({ encoding })}`}`
+  return withConsent({ command, terminal: context.terminal }, (accept) =>
+    context.call<UploadResult>(command, 'PUT', acceptingPath(path, accept), {
       stream: { from: Readable.from([data]), bytes: data.length },
       timeoutMs: 120_000,
-    })
-  }
-  const warn = (text: string): void => terminal.err(`warning: ${printable(text)}\n`)
-  if (terminal.interactive && !strict && !yes && !json) {
-    try {
-      return await send({ strict: true })
-    } catch (error) {
-      if (!(error instanceof Failure) || error.problem !== 'hard-effects') throw error
-      for (const { message } of error.fields) warn(message)
-      await confirm(terminal, 'Upload this anyway?')
-      return send({})
-    }
-  }
-  const result = await send(options)
-  for (const { text, isAccepted } of result.effects ?? []) if (!isAccepted) warn(text)
-  return result
+    }),
+  )
 }

@@ -5,7 +5,8 @@ import { addWatchOptions, changeQuery, reportChange, type WatchOptions } from '.
 import { basedOn } from '../../cli/core/base-revision.ts'
 import type { Connection } from '../../cli/core/connection.ts'
 import type { CommandContext } from '../../cli/core/context.ts'
-import { checkedChange, failIfStrict, withEffectOptions } from '../../cli/core/hard-effects.ts'
+import { acceptingPath } from '../../changes/effects/accept-query.ts'
+import { checkedChange, checkedDryRun, withEffectOptions } from '../../cli/core/hard-effects.ts'
 import { printable } from '../../cli/core/terminal.ts'
 import type { EditPreview, SiteSettings } from './api-schemas.ts'
 import { readHosts } from './publish/addresses.ts'
@@ -91,10 +92,15 @@ export async function applyChange(
   const url = `${path}${suffix}${suffix.includes('?') ? '&' : '?'}${await changeQuery(api, { comment, ...options })}${accepted}`
   const request = { ...(body && { body }), headers: basedOn(settings.revision) }
   if (options.dryRun === true) {
-    const result = await api.call<ApplyResult>(method, `${url}&dryRun=true`, request)
-    failIfStrict(command, result.effects)
-    const effects = planText({ steps: result.results ?? [], warnings: (result.effects ?? []).map(({ text }) => text) })
-    return context.print(command, { ...preview, ...result }, () => `${plan}${effects}Dry run: nothing was changed.\n`)
+    return checkedDryRun(
+      command,
+      (accept) => api.call<ApplyResult>(method, acceptingPath(`${url}&dryRun=true`, accept), request),
+      (result) => {
+        const warnings = (result.effects ?? []).map(({ text }) => text)
+        const effects = planText({ steps: result.results ?? [], warnings })
+        context.print(command, { ...preview, ...result }, () => `${plan}${effects}Dry run: nothing was changed.\n`)
+      },
+    )
   }
   const result = await checkedChange({ api, command, terminal: context.terminal }, method, url, request)
   const outcome = result.changed ? `Applied as revision ${result.revision}.\n` : 'Nothing to change.\n'

@@ -9,7 +9,8 @@ import type { SitePreview } from './api-schemas.ts'
 import { hasPassed, settledTest, testText } from './cli-trial.ts'
 import { readHosts } from './publish/addresses.ts'
 import { Findings, freeName } from './publish/findings.ts'
-import { checkedChange, failIfStrict, withEffectOptions } from '../../cli/core/hard-effects.ts'
+import { acceptingPath } from '../../changes/effects/accept-query.ts'
+import { accepts, canAsk, checkedChange, type EffectOptions, withEffectOptions } from '../../cli/core/hard-effects.ts'
 import { basedOn } from '../../cli/core/base-revision.ts'
 
 type TextOption =
@@ -38,7 +39,6 @@ interface Options extends Partial<Record<TextOption, string>> {
   readonly agreeToTerms?: true
   readonly monitor?: true
   readonly dryRun?: true
-  readonly strict?: true
   readonly yes?: true
   readonly passphraseStdin?: true
   readonly tls: boolean
@@ -99,11 +99,11 @@ export function addPublishCommand(site: Command, context: CommandContext): void 
       const preview = await api.call<SitePreview>('POST', '/sites/preview', { body: { ...body, certificateHosts } })
       const plan = previewText(terminal, preview, upload)
       if (options.dryRun === true) {
-        if (options.strict) await checkStrictly({ api, command, terminal }, body, preview, upload)
-        return context.print(command, { ...preview, changed: false }, () => `${plan}Dry run: nothing was changed.\n`)
+        context.print(command, { ...preview, changed: false }, () => `${plan}Dry run: nothing was changed.\n`)
+        return checkEffects({ api, command, terminal }, body, preview, upload)
       }
 
-      if (preview.rejectsServers === true) await confirmRejected(terminal, preview, options)
+      if (preview.rejectsServers === true) await confirmRejected({ command, terminal }, preview)
       const result = await apply(
         { api, command, terminal },
         body,
@@ -128,11 +128,16 @@ const serverRemedy =
   'Store the CA with haechi certificate put and add --server-authority NAME. For another name in the certificate, add --server-name HOST. On a trusted network, --no-verify-servers is enough.'
 
 /** Such a site serves nobody, and would fail its test. `--no-test` is for servers that are not ready yet. */
-async function confirmRejected(terminal: Terminal, { warnings }: SitePreview, options: Options): Promise<void> {
-  if (!options.strict && (options.yes || !options.test)) return
+async function confirmRejected(
+  { command, terminal }: Omit<Parameters<typeof checkedChange>[0], 'api'>,
+  { warnings }: SitePreview,
+): Promise<void> {
+  if (!command.opts<Options>().test || accepts(command, 'servers-rejected')) return
   const causes = warnings.map((warning) => printable(warning)).join('\n')
-  if (options.strict || !terminal.interactive)
-    throw new Failure(`${causes}\nNothing was changed.`, exit.error, serverRemedy)
+  if (!canAsk({ command, terminal })) {
+    const hint = `${serverRemedy} If this is intended: --accept-effect servers-rejected`
+    throw new Failure(`${causes}\nNothing was changed.`, exit.error, hint)
+  }
   terminal.err(`${causes}\n${serverRemedy}\n`)
   await confirm(terminal, 'Publish the site anyway?')
 }
@@ -212,26 +217,22 @@ async function checkUpload(
   return withPassphrase(check, input, terminal)
 }
 
-/** Fails a dry run wherever `--strict` would stop the change. */
-async function checkStrictly(
+/** Fails a dry run wherever the change would be refused. */
+async function checkEffects(
   { api, command, terminal }: Parameters<typeof checkedChange>[0],
   body: object,
   preview: SitePreview,
   upload: Upload | undefined,
 ): Promise<void> {
-  if (preview.rejectsServers === true) await confirmRejected(terminal, preview, command.opts())
+  if (preview.rejectsServers === true) await confirmRejected({ command, terminal }, preview)
   // The node plans a change only with certificates that it has.
   if (upload !== undefined)
-    throw new Failure(
-      '--dry-run --strict cannot check a site with --cert-file',
-      exit.usage,
-      'Store the certificate with haechi certificate put, and use --certificate.',
-    )
-  const { effects } = await api.call<ApplyResult>('POST', '/sites?dryRun=true', {
+    return terminal.err('warning: hard effects were not checked, because the certificate is not stored yet\n')
+  const { acceptEffect } = command.opts<EffectOptions>()
+  await api.call('POST', acceptingPath('/sites?dryRun=true', acceptEffect), {
     body,
     headers: basedOn(preview.revision),
   })
-  failIfStrict(command, effects)
 }
 
 async function apply(

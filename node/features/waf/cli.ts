@@ -7,14 +7,14 @@ import type { ConfigView } from '../../api/contract/types.ts'
 import type { CommandContext } from '../../cli/core/context.ts'
 import { confirm, exit, Failure, table, type Terminal } from '../../cli/core/terminal.ts'
 import { basedOn } from '../../cli/core/base-revision.ts'
-import { checkedChange, type StrictOptions, withEffectOptions } from '../../cli/core/hard-effects.ts'
+import { accepts, canAsk, checkedChange, withEffectOptions } from '../../cli/core/hard-effects.ts'
 import { sitesSharingWaf } from './exclusion-reach.ts'
 import type { WafExclusion } from './schema.ts'
 import { wafExclusionKinds } from './values.ts'
 
 type RuleSet = WafStatusView['ruleSets'][number]
 
-interface ExcludeOptions extends WafExclusion, StrictOptions {
+interface ExcludeOptions extends WafExclusion {
   readonly site?: string
   readonly route?: string
 }
@@ -96,7 +96,7 @@ export function addWafCommands(program: Command, context: CommandContext): void 
       const api = await context.connect(command)
       const { revision, document } = await api.call<ConfigView>('GET', '/config')
       if (listener !== undefined && (route ?? host) === undefined)
-        await confirmEverySite(listener, sitesSharingWaf(document, listener), options, terminal)
+        await confirmEverySite(listener, sitesSharingWaf(document, listener), command, terminal)
       const comment = encodeURIComponent(`add a WAF exclusion to ${listener ?? site}${route ? `/${route}` : ''}`)
       const result = await checkedChange({ api, command, terminal }, 'POST', `/waf/exclusions?comment=${comment}`, {
         body: {
@@ -134,12 +134,12 @@ export function addWafCommands(program: Command, context: CommandContext): void 
 async function confirmEverySite(
   listener: string,
   [first, second]: readonly string[],
-  { acceptEffect = [] }: StrictOptions,
+  command: Command,
   terminal: Terminal,
 ): Promise<void> {
-  if (second === undefined || acceptEffect.includes('every-site')) return
+  if (second === undefined || accepts(command, 'every-site')) return
   const effect = `the exclusion would hold for every site that uses the WAF of ${listener}, such as ${first} and ${second}. To limit it to one, add --host or --route.`
-  if (!terminal.interactive)
+  if (!canAsk({ command, terminal }))
     throw new Failure(
       `nothing was changed: ${effect} If this is intended: --accept-effect every-site`,
       exit.error,

@@ -1,5 +1,6 @@
 /** Schemas that several topics use. */
 import { Type } from 'typebox'
+import { Effect } from '../../../changes/effects/schemas.ts'
 import { Name } from '../../../config/schema/document.ts'
 import { ClosedObject, CodedMessage, List, OneOf, type Shape } from '../../../observe/schema-kit.ts'
 
@@ -32,6 +33,8 @@ export const ApiProblem = Type.Object(
     code: Type.String(),
     /** The invalid fields of the input. */
     problems: Type.Optional(List(ProblemSchema)),
+    /** With `hard-effects`: those that the request has not accepted. */
+    effects: Type.Optional(List(Effect)),
     /** Current revision, with `revision-conflict`. */
     revision: Type.Optional(Type.Integer()),
   },

@@ -1,5 +1,6 @@
 /** Schemas for reading, changing, scheduling and importing the configuration. */
 import { Type } from 'typebox'
+import { maxAcceptedIds } from '../../../changes/effects/accept-query.ts'
 import { ConfigurationDocument } from '../../../config/schema/document.ts'
 import {
   ClosedObject,
@@ -52,15 +53,12 @@ const DryRun = Type.Optional(
       'Changes nothing and responds with the plan. If-Match may be left out then: the plan is against the active configuration.',
   }),
 )
-export const Strict = Type.Optional(
-  Type.Boolean({ description: 'Refuses a change that has a hard effect, with `hard-effects`. Also in a dry run.' }),
-)
+export const Strict = Type.Optional(Type.Boolean({ description: 'Ignored: a hard effect always refuses the change.' }))
 export const Accept = Type.Optional(
   Type.String({
-    maxLength: 2048,
-    pattern: '^[a-z0-9-]+(,[a-z0-9-]+){0,49}$',
-    description:
-      'With `strict`: the ids of up to 50 hard effects that are intended, separated by commas. An id that the change does not have is ignored.',
+    maxLength: 4096,
+    pattern: `^[a-z0-9-]+(,[a-z0-9-]+){0,${maxAcceptedIds - 1}}$`,
+    description: `The ids of up to ${maxAcceptedIds} hard effects that are intended, separated by commas, or \`all\`. Any other hard effect refuses the change or its dry run with \`hard-effects\`. An id that the change does not have is ignored.`,
   }),
 )
 const changeFields = {

@@ -12,22 +12,23 @@ const routes = [
 const shadowed = { ...document, listeners: [{ ...listener, routes }] }
 const effects = [{ kind: 'route-shadowed', object: 'front/deny', isHard: true }]
 
-test('a dry run, a change and a rollback report a hard effect, and `strict` refuses them', async (t) => {
+test('a hard effect refuses a dry run, a change and a rollback, unless `accept` has its id or `all`', async (t) => {
   const { api, node } = t.context
   await putConfig(t.context, document, '"1"')
   const token = await t.context.token('operator')
   const send = (method: string, path: string, body: object) =>
     call(api, method, path, { body, token, headers: { 'if-match': `"${node.state().revision}"` } })
   t.like((await send('POST', '/config/validate?replay=false', shadowed)).body, { effects })
-  t.like((await send('PUT', '/config?dryRun=true', shadowed)).body, { effects })
-  t.like(problemOf(t, await send('PUT', '/config?strict=true', shadowed), 409, 'hard-effects').problems, [
-    { field: '/listeners/0/routes/1' },
-  ])
-  problemOf(t, await send('PUT', '/config?acceptRefusals=all', shadowed), 400, 'invalid-request')
-  t.like((await send('PUT', '/config', shadowed)).body, { revision: 3, effects })
-  t.like((await send('PUT', '/config?strict=true', document)).body, { revision: 4, effects: undefined })
-  problemOf(t, await send('POST', '/config/rollback?strict=true', { toRevision: 3 }), 409, 'hard-effects')
-  t.like((await send('POST', '/config/rollback', { toRevision: 3 })).body, { revision: 5, effects })
+  for (const query of ['', '?dryRun=true', '?strict=true', '?strict=false', '?accept=pool-down-0123456789']) {
+    const refusal = problemOf(t, await send('PUT', `/config${query}`, shadowed), 409, 'hard-effects')
+    t.like(refusal, { effects, problems: [{ field: '/listeners/0/routes/1' }] }, query)
+  }
+  const [{ id }] = (await send('PUT', '/config?dryRun=true&accept=all', shadowed)).body.effects
+  problemOf(t, await send('PUT', `/config?accept=${id}&acceptRefusals=all`, shadowed), 400, 'invalid-request')
+  t.like((await send('PUT', `/config?accept=${id}`, shadowed)).body, { revision: 3, effects })
+  t.like((await send('PUT', '/config', document)).body, { revision: 4, effects: undefined })
+  problemOf(t, await send('POST', '/config/rollback', { toRevision: 3 }), 409, 'hard-effects')
+  t.like((await send('POST', '/config/rollback?accept=all', { toRevision: 3 })).body, { revision: 5, effects })
 })
 
 /** @param agrees the reply on a terminal; undefined: there is none @returns the exit code and the output */
@@ -46,22 +47,31 @@ async function haechi({ directory, api, token }: World, line: string, agrees?: b
   return `${await runCli(line.split(' '), terminal as unknown as Terminal)} ${text}`
 }
 
-test('bug: config check and apply name a deny route that never matches, and fail only with --strict', async (t) => {
+test('bug: config check and apply name a deny route that never matches, and fail', async (t) => {
   await putConfig(t.context, document, '"1"')
   writeFileSync(join(t.context.directory, 'c.json'), JSON.stringify(shadowed))
-  for (const line of [
-    'config check c.json',
-    'schedule add -f c.json --at 02:00 --yes',
-    'config apply -f c.json --yes',
-  ]) {
-    t.regex(await haechi(t.context, `${line} --strict`), /^1 .*route deny does not protect shop.test\/admin/s)
+  t.regex(await haechi(t.context, 'config check c.json --strict'), /^1 .*route deny does not protect/s)
+  t.regex(await haechi(t.context, 'config check c.json'), /^0 .*warning: .*route deny .* route site comes first/s)
+  t.regex(await haechi(t.context, 'config apply -f c.json --dry-run', true), /^1 .*Plan: .*--accept-effect route-/s)
+  for (const line of ['schedule add -f c.json --at 02:00 --yes', 'config apply -f c.json --yes']) {
+    t.regex(await haechi(t.context, line, true), /^1 .*route deny does not protect shop.test\/admin/s)
     t.is(t.context.node.state().revision, 2)
-    t.regex(await haechi(t.context, line), /^0 .*warning: .*route deny .* route site comes first/s)
+    t.regex(await haechi(t.context, `${line} --accept-effect all`), /^0 .*warning: .*route deny .* comes first/s)
   }
+})
+
+test('a person who confirms a plan accepts the hard effects in it', async (t) => {
+  await putConfig(t.context, document, '"1"')
+  writeFileSync(join(t.context.directory, 'c.json'), JSON.stringify(shadowed))
+  t.regex(await haechi(t.context, 'config apply -f c.json', false), /^1 /)
+  const text = await haechi(t.context, 'config apply -f c.json', true)
+  t.regex(text, /^0 .*Revision 3 is committed/s)
+  t.is(text.match(/warning: .*does not protect/g)?.length, 1)
 })
 
 test('on a terminal, draining the last member asks first, and warns once', async (t) => {
   await putConfig(t.context, document, '"1"')
+  t.regex(await haechi(t.context, 'member drain web/a'), /^1 .*--accept-effect pool-empty-/s)
   t.regex(await haechi(t.context, 'member drain web/a', false), /^1 warning: Pool web has no available member/)
   t.is(t.context.node.state().revision, 2)
   t.regex(await haechi(t.context, 'member drain web/a', true), /^0 warning: .*\nweb\/a gets no new clients/)

@@ -9,7 +9,7 @@ import { catchUpMs, confirmQuorum } from '../../core/quorum-gate.ts'
 import { apiMessages } from '../../../../messages/en/api.ts'
 import { grantMessages } from '../../../../messages/en/grants.ts'
 import { messageAt } from '../../../../messages/message.ts'
-import { problemText, fieldProblem } from '../../contract/coded.ts'
+import { problemText } from '../../contract/coded.ts'
 import { diffDocuments } from '../../../config/change/diff.ts'
 import { canonicalText } from '../../../config/schema/canonical.ts'
 import { documentLimits, type ConfigurationDocument, type Problem } from '../../../config/schema/document.ts'
@@ -66,7 +66,7 @@ import { hasRole } from '../../../changes/authorization/principal.ts'
 import { managerOf, writerHeaders } from '../../core/writer.ts'
 import { changeRights } from '../../../changes/authorization/grant-scope.ts'
 import { inTurn } from '../../../base/slices/slices.ts'
-import { reviewMessages } from '../../../../messages/en/review.ts'
+import { refuseEffects } from '../../core/hard-effects.ts'
 import { writersMessages } from '../../../../messages/en/writers.ts'
 import { pathList } from '../../../changes/effects/managed-objects.ts'
 import { planChange, type ChangePlan, type ChangeRequest, type Harmful, type Refusal } from '../../../changes/plan.ts'
@@ -368,11 +368,7 @@ export function refuseChange(
 ): FastifyReply {
   if ('denial' in refusal) return problem(reply, 'forbidden', refusal.denial.forbidden)
   if ('problems' in refusal) return invalid(reply, refusal.problems)
-  if ('hardEffects' in refusal) {
-    const problems = refusal.hardEffects.map((effect) => fieldProblem(effect.field ?? '', messageAt(effect, 'text')))
-    const ids = refusal.hardEffects.map(({ id }) => id).join(',')
-    return problem(reply, 'hard-effects', reviewMessages.strict({ ids }), { problems })
-  }
+  if ('hardEffects' in refusal) return refuseEffects(reply, refusal.hardEffects)
   const read = baseOf(reply.request)?.revision ?? expected
   const { revision } = context.state()
   if (refusal.conflicts.length === 0) return conflict(reply, read, revision)

@@ -44,7 +44,7 @@ import {
   type WatchOptions,
 } from './watches.ts'
 import { positiveInteger } from '../../core/arguments.ts'
-import { acceptOption, failIfStrict, strictOption, strictQuery } from '../../core/hard-effects.ts'
+import { acceptOption, checkedChange, effectsToConfirm, strictOption } from '../../core/hard-effects.ts'
 import { addCheckCommand } from './check.ts'
 import { basedOn } from '../../core/base-revision.ts'
 import { addManagerCommands, managerHeader, managerOption, type ManagerOptions } from './managers.ts'
@@ -69,8 +69,6 @@ interface PlanOptions {
   readonly dryRun?: boolean
   readonly exitCode?: boolean
   readonly yes?: boolean
-  readonly strict?: boolean
-  readonly acceptEffect?: readonly string[]
 }
 
 interface ChangeOptions extends PlanOptions, WatchOptions, ManagerOptions {
@@ -246,8 +244,16 @@ function addRevertCommands(config: Command, context: CommandContext): void {
       const current = await latestConfig(api, options)
       const target = await api.call<ConfigView>('GET', `/config/revisions/${revision}`)
       const next = await compare(api, current, withoutManaged(target.document), basedOn(current.revision))
-      if (!(await confirmChange(current, next, `Roll back to revision ${revision}?`, options, command, context))) return
-      const result = await api.change<ApplyResult>('POST', `/config/rollback${strictQuery(options, '?')}`, {
+      const consent = await confirmChange(
+        current,
+        next,
+        `Roll back to revision ${revision}?`,
+        options,
+        command,
+        context,
+      )
+      if (consent === undefined) return
+      const result = await checkedChange({ api, ...consent }, 'POST', '/config/rollback', {
         body: { toRevision: revision, comment: options.comment },
         headers: basedOn(current.revision),
       })
@@ -295,10 +301,14 @@ async function undo(
     )
   const headers = { ...basedOn(preview.revision), ...managerHeader(options) }
   const next = await compare(api, current, preview.document, headers)
-  if (!(await confirmChange(current, next, `Revert revision ${revision}?`, options, command, context))) return
-  const result = await api.change<ApplyResult>('POST', `${path}?${query}${reviewQuery(options, next.replay)}`, {
-    headers,
-  })
+  const consent = await confirmChange(current, next, `Revert revision ${revision}?`, options, command, context)
+  if (consent === undefined) return
+  const result = await checkedChange(
+    { api, ...consent },
+    'POST',
+    `${path}?${query}${reviewQuery(options, next.replay)}`,
+    { headers },
+  )
   await reportChange(api, result, resultText(result), options, command, context)
 }
 
@@ -314,14 +324,20 @@ async function apply(options: ApplyOptions, command: Command, context: CommandCo
       'See what has changed: haechi config history',
     )
   }
-  if (!(await confirmChange(current, next, 'Apply this?', options, command, context))) return
-  const applied = await api.change<ApplyResult>('PUT', `/config?${query}${reviewQuery(options, next.replay)}`, {
-    body: document,
-    headers:
-      options.expectRevision === undefined
-        ? headers
-        : { ...managerHeader(options), 'if-match': `"${current.revision}"` },
-  })
+  const consent = await confirmChange(current, next, 'Apply this?', options, command, context)
+  if (consent === undefined) return
+  const applied = await checkedChange(
+    { api, ...consent },
+    'PUT',
+    `/config?${query}${reviewQuery(options, next.replay)}`,
+    {
+      body: document,
+      headers:
+        options.expectRevision === undefined
+          ? headers
+          : { ...managerHeader(options), 'if-match': `"${current.revision}"` },
+    },
+  )
   await reportChange(api, applied, resultText(applied), options, command, context)
 }
 
@@ -334,11 +350,12 @@ export async function applyDocument(
   command: Command,
   context: CommandContext,
 ): Promise<void> {
-  const query = `comment=${encodeURIComponent(options.comment)}${strictQuery(options)}`
+  const query = `comment=${encodeURIComponent(options.comment)}`
   const headers = basedOn(current.revision)
   const next = await compare(api, current, document, headers)
-  if (!(await confirmChange(current, next, 'Apply this?', options, command, context))) return
-  const applied = await api.change<ApplyResult>('PUT', `/config?${query}`, { body: document, headers })
+  const consent = await confirmChange(current, next, 'Apply this?', options, command, context)
+  if (consent === undefined) return
+  const applied = await checkedChange({ api, ...consent }, 'PUT', `/config?${query}`, { body: document, headers })
   context.print(command, applied, resultText)
 }
 
@@ -410,7 +427,14 @@ function invalid(problems: readonly FileProblem[]): Failure {
   return new Failure(`${problemLines(problems)}\nNothing was changed.`)
 }
 
-/** Shows what would change and asks for confirmation. Returns false for a dry run, or if nothing would change. */
+interface Consent {
+  readonly command: Command
+  readonly terminal: Terminal
+  /** The ids of the hard effects that the person has confirmed. */
+  readonly confirmed: readonly string[]
+}
+
+/** Shows what would change and asks for confirmation. Undefined for a dry run, or if nothing would change. */
 async function confirmChange(
   { revision }: ConfigView,
   { changes, plan, effects, replay, warnings }: Preview,
@@ -418,7 +442,7 @@ async function confirmChange(
   options: PlanOptions,
   command: Command,
   { terminal, print }: CommandContext,
-): Promise<boolean> {
+): Promise<Consent | undefined> {
   const json = command.optsWithGlobals().json === true
   warn(terminal, warnings)
   if (changes.length === 0) {
@@ -427,7 +451,7 @@ async function confirmChange(
       { revision, changed: false, changes: [] },
       () => `Nothing to change: revision ${revision} is the same.\n`,
     )
-    return false
+    return undefined
   }
   if (!json)
     terminal.out(
@@ -435,16 +459,17 @@ async function confirmChange(
         changeText(terminal, changes, plan.unified, plan) +
         effectLines(terminal, effects, replay, options.dryRun),
     )
-  failIfStrict(command, effects)
+  if (json && options.dryRun === true)
+    terminal.out(`${JSON.stringify({ revision, changed: false, changes, plan, effects, replay }, null, 2)}\n`)
+  const consent = { command, terminal, confirmed: effectsToConfirm({ command, terminal }, effects) }
   if (options.dryRun === true) {
-    if (json) terminal.out(`${JSON.stringify({ revision, changed: false, changes, plan, effects, replay }, null, 2)}\n`)
     if (options.exitCode === true) throw new Failure('', exit.different)
-    return false
+    return undefined
   }
-  if (options.yes === true) return true
+  if (options.yes === true) return consent
   if (!terminal.interactive || json)
     throw confirmationRequired('Add --yes to apply without a prompt, or --dry-run to preview.')
-  if (await terminal.askConfirm(question)) return true
+  if (await terminal.askConfirm(question)) return consent
   throw new Failure('nothing was changed')
 }
 

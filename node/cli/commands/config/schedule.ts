@@ -5,7 +5,8 @@ import { problemLines, readFiles } from '../../core/config-files.ts'
 import type { CommandContext } from '../../core/context.ts'
 import { duration, exit, Failure, localTime, paint, printable, table } from '../../core/terminal.ts'
 import { effectLines } from './effects.ts'
-import { acceptOption, failIfStrict, strictOption } from '../../core/hard-effects.ts'
+import { acceptingPath } from '../../../changes/effects/accept-query.ts'
+import { acceptOption, effectsToConfirm, strictOption, withConsent } from '../../core/hard-effects.ts'
 import { basedOn } from '../../core/base-revision.ts'
 
 export function addScheduleCommands(program: Command, context: CommandContext): void {
@@ -81,17 +82,19 @@ export function addScheduleCommands(program: Command, context: CommandContext): 
           terminal.out(changes.map(({ text }) => `  ${printable(text)}\n`).join(''))
           terminal.out(effectLines(terminal, effects, replay))
         }
-        failIfStrict(command, effects)
+        const confirmed = effectsToConfirm({ command, terminal }, effects)
         if (yes !== true) {
           if (!terminal.interactive || isJson)
             throw new Failure('confirmation is required; nothing was scheduled', exit.usage, 'Add --yes.')
           if (!(await terminal.askConfirm(`Apply this at ${localTime(at)} (in ${duration(at - Date.now())})?`)))
             throw new Failure('nothing was scheduled')
         }
-        const made = await api.call<ScheduleView>(
-          'POST',
-          `/config/schedules?dueEpochMs=${at}&comment=${encodeURIComponent(comment)}`,
-          { body: result.document, headers: basedOn(revision, true) },
+        const path = `/config/schedules?dueEpochMs=${at}&comment=${encodeURIComponent(comment)}`
+        const request = { body: result.document, headers: basedOn(revision, true) }
+        const made = await withConsent(
+          { command, terminal },
+          (accept) => api.call<ScheduleView>('POST', acceptingPath(path, accept), request),
+          confirmed,
         )
         context.print(
           command,

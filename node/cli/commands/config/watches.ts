@@ -7,7 +7,6 @@ import { watchLimits } from '../../../state/watches.ts'
 import type { Connection } from '../../core/connection.ts'
 import type { CommandContext } from '../../core/context.ts'
 import { duration, exit, Failure, printable, table } from '../../core/terminal.ts'
-import { strictQuery, type StrictOptions } from '../../core/hard-effects.ts'
 
 export interface WatchOptions {
   readonly guard?: string
@@ -74,15 +73,13 @@ export async function changeQuery(
   return `comment=${encodeURIComponent(comment)}${watch}`
 }
 
-/** The part of the query string that says what the user has agreed to. With --yes, nobody may have read the review. */
+/** The part of the query string that says which refusals a guard expects. With --yes, nobody may have read the review. */
 export function reviewQuery(
-  options: WatchOptions & StrictOptions & { readonly yes?: boolean },
+  { guard, yes, acceptRefusals }: WatchOptions & { readonly yes?: boolean },
   replay: ValidateResult['replay'],
 ): string {
-  const { guard, yes, acceptRefusals } = options
-  // With --strict, the only predicted refusals are those that were accepted.
-  if (guard === undefined || replay?.refusals !== true) return strictQuery(options)
-  return `${strictQuery(options)}&acceptRefusals=${acceptRefusals ?? (yes === true ? 'rules' : 'all')}`
+  if (guard === undefined || replay?.refusals !== true) return ''
+  return `&acceptRefusals=${acceptRefusals ?? (yes === true ? 'rules' : 'all')}`
 }
 
 /** Prints the result of a change, which `committed` describes, and waits for its guard. */

@@ -50,6 +50,7 @@ export async function commit(host: Host, submission: Submission): Promise<Comman
 
 function outcomeOf(result: ChangeResult): CommandOutcome {
   if ('denial' in result) throw new MessageError(kubernetesMessages.notApplied({ cause: result.denial.skipped }))
+  if ('hardEffects' in result) throw new Error('the effects of a controller’s change are not assessed')
   if (result.ok) return result.outcome
   throw new MessageError(kubernetesMessages.notApplied({ cause: messageAt(result.refusal, 'detail') }))
 }
