@@ -138,7 +138,7 @@ test('blocking notes come first in the report, the YAML and JSON, and name the i
     'db.conf': 'real_server 192.0.2.2 80 {\n  MISC_CHECK {\n    misc_path /opt/primary\n  }\n}\n',
   }
   const { code, out, err } = await run(t, ['k.conf'], files)
-  t.is(code, 0, err)
+  t.is(code, 1, err)
   t.regex(err, /^BLOCKED: .*\ndb\.conf:3: refuses traffic: misc_path /)
   t.regex(out, /^# BLOCKED: .*\n# +db\.conf:3: misc_path /)
   t.true(parseYaml(out).ok)
@@ -146,6 +146,17 @@ test('blocking notes come first in the report, the YAML and JSON, and name the i
     blocked: 1,
     notes: [{ blocks: true, file: 'db.conf', line: 3 }],
   })
+})
+
+test('bug: an import that blocks a route exits with 1, and still writes the document', async (t) => {
+  const site = (rule: string) =>
+    `server { location / { proxy_pass http://192.0.2.2; } location /admin { ${rule} proxy_pass http://192.0.2.2; } }`
+  const blocked = await run(t, ['a', '--output', 'a.yaml'], { a: site('some_rule on;') })
+  t.is(blocked.code, 1)
+  t.regex(blocked.err, /BLOCKED: traffic is refused because of 1 .*\n$/)
+  t.true(parseYaml(readFileSync(join(blocked.cwd, 'a.yaml'), 'utf8')).ok)
+  t.is((await run(t, ['a', '--json'], { a: site('some_rule on;') })).code, 1)
+  t.is((await run(t, ['a'], { a: site('deny all;') })).code, 0, 'a translated guard is no blocked route')
 })
 
 test('a result with nothing to serve ends with 1, says why and is not written', async (t) => {
@@ -168,7 +179,7 @@ test('a UCS archive gives a row for each virtual server, --virtual selects, and 
     'a.ucs': await siteUcs('certificate', 'secret-key', shop + virtualServer('/Shop/web', '127.48.0.3:80')),
   }
   const all = await run(t, ['a.ucs'], files)
-  t.is(all.code, 0, all.err)
+  t.is(all.code, 1, all.err)
   t.regex(all.err, /\/Shop\/cart .* locked .*config\/partitions\/Shop\/bigip.conf:\d+/)
   t.regex(all.err, /--upload-certificates adds \/Common\/site.crt/)
   t.notRegex(all.out + all.err + (await run(t, ['a.ucs', '--json'], files)).out, /secret-key/)

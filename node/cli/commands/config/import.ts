@@ -163,6 +163,8 @@ async function run(
   if (options.uploadCertificates === true && archive !== undefined)
     await uploadCertificates(made.certificates, archive.store, await context.connect(command), terminal)
   if (made.unusable !== undefined) throw new Failure(json ? '' : printable(made.unusable))
+  // The report has ended with the reason.
+  if (made.notes.some(({ blocks }) => blocks)) throw new Failure('')
 }
 
 function report(
