@@ -48,7 +48,7 @@ export const CacheView = ClosedObject({
 export type CacheView = Static<typeof CacheView>
 
 export const CachePurgeBody = ClosedObject({
-  urls: Targets('URLs, with all their variants. Scheme and port are ignored.'),
+  urls: Targets('URLs, with all their variants. Scheme and port are ignored. A URL that ends with `*` is a prefix.'),
   prefixes: Targets('Beginnings of URLs, such as `https://shop.example.com/images/`.'),
   tags: Targets('Tags from the `Cache-Tag` or `Surrogate-Key` header of responses.'),
   all: Type.Optional(Type.Boolean({ description: 'true: everything. It excludes the other fields.' })),

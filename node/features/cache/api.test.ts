@@ -26,6 +26,9 @@ test('an invalid purge names its field', async (t) => {
     [{ urls: ['/a'] }, '/urls/0'],
     [{ prefixes: ['http://a/', 'http://user@a/'] }, '/prefixes/1'],
     [{ urls: ['http://a/한'] }, '/urls/0'],
+    [{ urls: ['http://a/*', 'http://a/*.css'] }, '/urls/1'],
+    [{ prefixes: ['http://a/*/images/'] }, '/prefixes/0'],
+    [{ urls: ['http://*.a/*'] }, '/urls/0'],
     [{ tags: ['a b'] }, '/tags/0'],
   ]
   for (const [body, field] of cases) {
@@ -37,4 +40,20 @@ test('an invalid purge names its field', async (t) => {
     )
     t.like(problem, { problems: [{ field }] })
   }
+})
+
+test('bug: a URL or prefix that ends with * purges all URLs that begin with it', async (t) => {
+  const { api, node, token } = t.context
+  const urls = ['https://shop.test/*', 'https://blog.test*', 'https://api.test/a?fields=*&page=1']
+  const body = { urls, prefixes: ['https://cdn.test/images/**'] }
+  t.is((await call(api, 'POST', '/cache/purge', { token: await token('operator'), body })).status, 200)
+  const [record] = node.state().records('cache-purges').entries.values()
+  t.deepEqual(JSON.parse(record!.value), {
+    all: false,
+    urls: ['api.test/a?fields=*&page=1'],
+    prefixes: ['cdn.test/images/', 'shop.test/', 'blog.test/'],
+    tags: [],
+  })
+  const { text } = await call(api, 'GET', '/audit', { token: await token('administrator') })
+  t.regex(text, /images\/\* https:\/\/shop.test\/\* /)
 })

@@ -3,7 +3,7 @@ import { randomUUID } from 'node:crypto'
 import type { FastifyInstance } from 'fastify'
 import { cacheMessages } from './messages/en.ts'
 import { coded, type Message } from '../../../messages/message.ts'
-import { cacheUrlOf } from './service/purge-log.ts'
+import { cacheUrlOf, type Purge } from './service/purge-log.ts'
 import { actorOf, identityOfRequest } from '../../api/auth/guard.ts'
 import { fieldProblem } from '../../api/contract/coded.ts'
 import { problem } from '../../api/contract/problems.ts'
@@ -53,13 +53,14 @@ export function cacheRoutes(app: FastifyInstance, { context }: RouteOptions): vo
     async (request, reply) => {
       const problems = problemsOf(request.body)
       if (problems.length > 0) return problem(reply, 'invalid-request', cacheMessages.invalidPurge(), { problems })
-      const { all = false, urls = [], prefixes = [], tags = [] } = request.body
+      const purge = purgeOf(request.body)
+      const { all, urls, prefixes, tags } = purge
       const hosts =
         all || tags.length > 0 ? 'any' : [...urls, ...prefixes].map((url) => cacheUrlOf(url)!.split('/', 1)[0]!)
       const denial = authorizePurge(identityOfRequest(request), hosts, context.state().document)
       if (denial !== undefined) return problem(reply, 'forbidden', denial)
       const actor = actorOf(request, context)
-      const detail = coded('detail', describe(request.body))
+      const detail = coded('detail', describe(purge))
       // First, so that nothing is purged without an audit entry. It has no idempotency key: a retry must purge again.
       const audited = await context.submit({ kind: 'audit', actor, action: 'cache.purge', ...detail })
       if (!audited.ok) return refused(reply, audited.refusal)
@@ -77,22 +78,36 @@ export function cacheRoutes(app: FastifyInstance, { context }: RouteOptions): vo
   )
 }
 
+const withoutWildcard = (url: string): string => url.replace(/(?<!\*)\*+$/, '')
+
+/** A URL that ends with `*` is a prefix. The URLs still have their schemes. */
+function purgeOf({ all = false, urls = [], prefixes = [], tags = [] }: CachePurgeBody): Purge {
+  const { exact = [], wildcards = [] } = Object.groupBy(urls, (url) => (url.endsWith('*') ? 'wildcards' : 'exact'))
+  return { all, urls: exact, prefixes: [...prefixes, ...wildcards].map(withoutWildcard), tags }
+}
+
 function problemsOf({ all = false, urls = [], prefixes = [], tags = [] }: CachePurgeBody) {
   const hasTargets = urls.length + prefixes.length + tags.length > 0
   if (all === hasTargets) return [fieldProblem('/all', cacheMessages.purgeNeedsTarget())]
-  const check = (name: string, list: readonly string[], isValid: (text: string) => boolean, message: Message) =>
-    list.flatMap((text, i) => (isValid(text) ? [] : [fieldProblem(`/${name}/${i}`, message)]))
-  const isUrl = (text: string): boolean => cacheUrlOf(text) !== undefined
+  const check = (name: string, list: readonly string[], problemOf: (text: string) => Message | undefined) =>
+    list.map(problemOf).flatMap((message, i) => (message === undefined ? [] : fieldProblem(`/${name}/${i}`, message)))
   return [
-    ...check('urls', urls, isUrl, cacheMessages.invalidUrl()),
-    ...check('prefixes', prefixes, isUrl, cacheMessages.invalidUrl()),
-    ...check('tags', tags, (tag) => /^[!-+\--~]+$/.test(tag), cacheMessages.invalidTag()),
+    ...check('urls', urls, urlProblem),
+    ...check('prefixes', prefixes, urlProblem),
+    ...check('tags', tags, (tag) => (/^[!-+\--~]+$/.test(tag) ? undefined : cacheMessages.invalidTag())),
   ]
 }
 
+function urlProblem(text: string): Message | undefined {
+  const url = withoutWildcard(text)
+  // A pattern such as `/*.css` would match nothing. In a query, `*` is an ordinary value.
+  if (/^[^?]*\*/.test(url)) return cacheMessages.innerWildcard()
+  return cacheUrlOf(url) === undefined ? cacheMessages.invalidUrl() : undefined
+}
+
 /** A query may hold a secret, such as the signature of a URL, so it is left out. */
-function describe({ all, urls = [], prefixes = [], tags = [] }: CachePurgeBody): Message {
-  if (all === true) return cacheMessages.purgedAll()
+function describe({ all, urls, prefixes, tags }: Purge): Message {
+  if (all) return cacheMessages.purgedAll()
   const shown = (url: string): string => url.replace(/\?.*/, '?…')
   const targets = [...urls.map(shown), ...prefixes.map((url) => `${shown(url)}*`), ...tags.map((tag) => `#${tag}`)]
   return cacheMessages.purged({ count: targets.length, targets: targets.join(' ').slice(0, maxAuditedCharacters) })

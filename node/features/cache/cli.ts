@@ -62,7 +62,7 @@ export function addCacheCommands(program: Command, context: CommandContext): voi
   cache
     .command('purge')
     .description('remove responses from the cache on all nodes')
-    .argument('[urls...]', 'URLs to remove, with all their variants')
+    .argument('[urls...]', 'URLs to remove, with all their variants; a final * matches any rest')
     .option('--prefix <url>', 'remove all URLs that begin with this one (repeatable)', collect)
     .option('--tag <tag>', 'remove responses with this Cache-Tag or Surrogate-Key (repeatable)', collect)
     .option('--all', 'remove everything')

@@ -165,7 +165,7 @@ function PurgeDialog(props: { readonly close: () => void; readonly done: (result
       ) : (
         <Textarea
           label={t(`targets.${kind}`)}
-          description={hint}
+          description={kind === 'urls' ? `${hint} ${t('wildcardHint')}` : hint}
           error={targets.length > maxTargets && hint}
           placeholder={examples[kind]}
           value={text}

@@ -16,6 +16,7 @@ export const en = {
   by: 'Purge by',
   kind: { urls: 'URL', prefixes: 'Prefix', tags: 'Tag', all: 'Everything' },
   targets: { urls: 'URLs', prefixes: 'URL prefixes', tags: 'Tags' },
+  wildcardHint: 'A final * matches any rest.',
   targetsHint: 'One per line, at most {{limit}}.',
   allWarning: 'Members receive all requests until the cache has filled again.',
   purged: 'Purged on {{nodes}}. Entries removed: {{entries}} ({{size}}).',

@@ -18,6 +18,7 @@ export const ko: typeof en = {
   by: '퍼지 기준',
   kind: { urls: 'URL', prefixes: '접두사', tags: '태그', all: '전체' },
   targets: { urls: 'URL 목록', prefixes: 'URL 접두사 목록', tags: '태그 목록' },
+  wildcardHint: '맨 끝의 *는 나머지 전체와 일치합니다.',
   targetsHint: '한 줄에 하나씩, 최대 {{limit}}개.',
   allWarning: '캐시가 다시 찰 때까지 모든 요청이 멤버로 전달됩니다.',
   purged: '{{nodes}}에서 퍼지했습니다. 제거한 항목: {{entries}}개({{size}}).',

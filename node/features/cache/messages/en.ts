@@ -11,6 +11,7 @@ export const cacheMessages = defineMessages('cache', {
   warmingOff: 'has no effect while cache warming is off; set warmObjects too',
   invalidPurge: 'The purge request is invalid.',
   purgeNeedsTarget: 'give urls, prefixes or tags, or else only all: true',
+  innerWildcard: 'a host or path may have * only at the end, as in https://shop.example.com/images/*',
   invalidUrl: 'must be an http or https URL without a fragment, such as https://shop.example.com/a',
   invalidTag: 'a tag consists of visible ASCII characters other than the comma',
   tooManyPurges: 'Too many purges are pending. Try again in a few seconds.',

@@ -12,6 +12,7 @@ export const cache: Translation<typeof cacheMessages> = {
   warmingOff: '캐시 워밍이 꺼져 있으면 효과가 없습니다. warmObjects도 설정하세요',
   invalidPurge: '캐시 삭제 요청이 올바르지 않습니다.',
   purgeNeedsTarget: 'urls, prefixes, tags 중 하나 이상을 지정하거나 all: true만 지정하세요',
+  innerWildcard: '호스트와 경로에서 *는 https://shop.example.com/images/*처럼 맨 끝에만 쓸 수 있습니다',
   invalidUrl: 'https://shop.example.com/a처럼 프래그먼트가 없는 http 또는 https URL이어야 합니다',
   invalidTag: '태그에는 쉼표와 공백을 제외한 ASCII 문자만 쓸 수 있습니다',
   tooManyPurges: '대기 중인 캐시 삭제가 너무 많습니다. 몇 초 후에 다시 시도하세요.',
