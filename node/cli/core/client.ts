@@ -37,7 +37,14 @@ export interface ApiRequest {
   readonly stream?: { readonly from: Readable; readonly bytes: number }
   /** Receives the response body in chunks, unless the status is an error. */
   readonly receive?: (piece: Buffer) => void
+  readonly signal?: AbortSignal
 }
+
+/** Whether the request changes nothing, so that it can be repeated. */
+export const isRead = ({ method, path }: ApiRequest): boolean =>
+  method === 'GET' ||
+  /[?&]dryRun=true(&|$)/.test(path) ||
+  (method === 'POST' && /\/(validate|preview)(\?|$)/.test(path))
 
 export interface ApiAnswer {
   readonly status: number
@@ -50,8 +57,11 @@ export interface ApiAnswer {
 export class ConnectionFailed extends Error {
   override readonly name = 'ConnectionFailed'
   readonly code: string
-  constructor(message: string, code: string) {
+  /** The connection was open, so the node may have executed the request. */
+  readonly wasSent: boolean
+  constructor(message: string, code: string, wasSent: boolean) {
     super(message)
+    this.wasSent = wasSent
     this.code = code
   }
 }
@@ -61,13 +71,14 @@ const maxResponseBytes = 64 * 1024 * 1024
 /** Makes one request. Throws `ConnectionFailed`. */
 export function request(
   target: Target,
-  { method, path, body, headers, timeoutMs = 30_000, receive, stream }: ApiRequest,
+  { method, path, body, headers, timeoutMs = 30_000, receive, stream, signal }: ApiRequest,
 ): Promise<ApiAnswer> {
   const payload = body === undefined ? undefined : Buffer.from(typeof body === 'string' ? body : JSON.stringify(body))
   const options: RequestOptions = {
     method,
     timeout: timeoutMs,
     agent: false,
+    signal,
     headers: {
       accept: 'application/json',
       'user-agent': 'haechi',
@@ -80,9 +91,12 @@ export function request(
   }
   return new Promise((resolvePromise, reject) => {
     let hasResponse = false
+    let isOpen = false
     // An error response can arrive before the upload ends. Ignore write errors from then on, so that it is read.
-    const fail = (error: NodeJS.ErrnoException) =>
-      hasResponse || reject(new ConnectionFailed(withoutRuntimeAdvice(error.message), error.code ?? ''))
+    const fail = (error: NodeJS.ErrnoException): void => {
+      const { message, code = '' } = error.cause instanceof ConnectionFailed ? error.cause : error
+      if (!hasResponse) reject(new ConnectionFailed(withoutRuntimeAdvice(message), code, isOpen))
+    }
     let outgoing
     if ('socketPath' in target) {
       outgoing = httpRequest({
@@ -108,6 +122,9 @@ export function request(
     }
     outgoing.on('timeout', () =>
       outgoing.destroy(Object.assign(new Error(`no response within ${timeoutMs / 1000} s`), { code: 'ETIMEDOUT' })),
+    )
+    outgoing.on('socket', (socket) =>
+      socket.once('encrypted' in socket ? 'secureConnect' : 'connect', () => (isOpen = !socket.destroyed)),
     )
     outgoing.on('error', fail)
     outgoing.on('response', (incoming) => {

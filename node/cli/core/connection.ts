@@ -1,7 +1,7 @@
 /**
  * Which node a command talks to, and as whom:
  *
- * 1. `--server URL` (or HAECHI_SERVER), with HAECHI_TOKEN or the stored sign-in of that server
+ * 1. `--server URL,…` (or HAECHI_SERVER), with HAECHI_TOKEN or the stored sign-in of one of these nodes
  * 2. `--dir DIR` (or HAECHI_DIR): the unix socket of the node on this machine, as the local administrator
  * 3. the server of the last `haechi login`, until the sign-in ends
  * 4. the first Unix socket that responds: /var/lib/haechi, the appliance's /data/haechi, then those in `.haechi/dev`
@@ -13,9 +13,10 @@ import { fileURLToPath } from 'node:url'
 import { readRepairProgress } from '../../../consensus/recovery/progress-file.ts'
 import { describeRepair } from '../../../consensus/recovery/survey.ts'
 import type { ApiProblem } from '../../api/contract/types.ts'
-import { type ApiAnswer, type ApiRequest, ConnectionFailed, request, type Target } from './client.ts'
-import { readCredentials, serverUrl } from './credentials.ts'
+import { type ApiAnswer, type ApiRequest, ConnectionFailed, isRead, request, type Target } from './client.ts'
+import { isUnencrypted, readCredentials, remoteTargets, serverUrls } from './credentials.ts'
 import { absenceOf, isDenied } from './installed-node.ts'
+import { attempt, isLost, NodeList, type Outcome } from './node-list.ts'
 import { exit, Failure, printable, type Terminal } from './terminal.ts'
 import { strictFailure } from './strict-failure.ts'
 
@@ -31,14 +32,33 @@ export const applianceDirectory = '/data/haechi'
 /** A failure that may end by itself, as while the node starts. */
 export class Unavailable extends Failure {}
 
-/** A node's API, with failures turned into `Failure`. */
+/** These act on the node that receives them, so it must not be chosen by chance. */
+const nodeLocalPaths = /^\/(network|nodes\/address|quorum\/)/
+
+const nameOf = (target: Target): string => ('url' in target ? target.url : dirname(target.socketPath))
+
+/** The API of a node, or of one that responds among several, with failures turned into `Failure`. */
 export class Connection {
-  readonly target: Target
-  /** For messages: a URL or a directory. */
-  readonly name: string
-  constructor(target: Target, name: string) {
-    this.target = target
-    this.name = name
+  readonly #nodes: NodeList
+  readonly #warn: (text: string) => void
+  /** `warn` is told when another node takes the place of one that failed. */
+  constructor(targets: readonly Target[], warn: (text: string) => void = () => undefined) {
+    this.#nodes = new NodeList(targets)
+    this.#warn = warn
+  }
+
+  /** All nodes, with the current one first. */
+  get targets(): readonly Target[] {
+    return this.#nodes.targets
+  }
+
+  get target(): Target {
+    return this.targets[0]!
+  }
+
+  /** For messages: the current node's URL or directory. */
+  get name(): string {
+    return nameOf(this.target)
   }
 
   /** Returns the response body. Throws `Failure` for any error. */
@@ -46,59 +66,76 @@ export class Connection {
     return (await this.answer(method, path, options)).body as T
   }
 
-  /** A configuration change or hand-over. Resent once if the response is lost; its Idempotency-Key makes that safe. */
-  async change<T>(method: string, path: string, options: Omit<ApiRequest, 'method' | 'path'>): Promise<T> {
-    const keyed = { ...options, headers: { ...options.headers, 'idempotency-key': randomUUID() } }
-    const first = await this.#ask(method, path, keyed)
-    const lost =
-      first instanceof ConnectionFailed
-        ? first.code === 'ECONNRESET' || first.code === 'ETIMEDOUT'
-        : first.status === 504
-    return this.#checked(lost ? await this.#ask(method, path, keyed) : first).body as T
+  /** A configuration change or hand-over. Resent if the response is lost; its Idempotency-Key makes that safe. */
+  change<T>(method: string, path: string, options: Omit<ApiRequest, 'method' | 'path'>): Promise<T> {
+    return this.call(method, path, { ...options, headers: { ...options.headers, 'idempotency-key': randomUUID() } })
   }
 
   async answer(method: string, path: string, options: Omit<ApiRequest, 'method' | 'path'> = {}): Promise<ApiAnswer> {
-    return this.#checked(await this.#ask(method, path, options))
-  }
-
-  async #ask(
-    method: string,
-    path: string,
-    options: Omit<ApiRequest, 'method' | 'path'>,
-  ): Promise<ApiAnswer | ConnectionFailed> {
-    try {
-      return await request(this.target, { method, path: `/api/v1${path}`, ...options })
-    } catch (error) {
-      if (error instanceof ConnectionFailed) return error
-      throw error
+    const sent = { method, path: `/api/v1${path}`, ...options }
+    const hasSeveral = this.targets.length > 1
+    if (hasSeveral && nodeLocalPaths.test(path))
+      throw new Failure('this command acts on one node', exit.usage, 'Name only that node with --server.')
+    const outcome = hasSeveral ? await this.#sendToAny(sent) : await this.#sendToOne(sent)
+    if (outcome instanceof ConnectionFailed) {
+      if (outcome.wasSent && !isRead(sent)) throw unknownOutcome(outcome)
+      throw this.#nodes.failures.size > 1 ? noneResponds(this.#nodes.failures) : unreachable(this, outcome)
     }
-  }
-
-  #checked(answer: ApiAnswer | ConnectionFailed): ApiAnswer {
-    if (answer instanceof ConnectionFailed) throw unreachable(this, answer)
-    if (answer.status < 400) return answer
-    const failure = problemFailure(answer, this)
-    if (answer.status < 502) throw failure
+    if (outcome.status < 400) return outcome
+    const failure = problemFailure(outcome, this)
+    if (outcome.status < 502) throw failure
     throw new Unavailable(failure.message, failure.exitCode, failure.hint, failure.problem, failure.fields)
   }
+
+  async #sendToOne(sent: ApiRequest): Promise<Outcome> {
+    const first = await attempt(this.target, sent)
+    if (sent.headers?.['idempotency-key'] === undefined || !isLost(first)) return first
+    const second = await attempt(this.target, sent)
+    return second instanceof ConnectionFailed || second.status === 503 ? first : second
+  }
+
+  async #sendToAny(sent: ApiRequest): Promise<Outcome> {
+    const before = this.target
+    const outcome = await this.#nodes.send(sent)
+    const failure = this.#nodes.failures.get(before)
+    if (failure !== undefined && this.target !== before)
+      this.#warn(`warning: ${causeText(before, failure)}; using ${this.name}\n`)
+    return outcome
+  }
+}
+
+const causeText = (target: Target, outcome: Outcome): string =>
+  `${nameOf(target)}: ${outcome instanceof ConnectionFailed ? printable(outcome.message) : `status ${outcome.status}`}`
+
+const unknownOutcome = ({ message }: ConnectionFailed): Failure =>
+  new Unavailable(
+    `the node stopped responding (${message}), so the command may or may not have taken effect`,
+    exit.error,
+    'See what happened before you repeat it: haechi audit',
+    'unknown-fate',
+  )
+
+function noneResponds(failures: ReadonlyMap<Target, Outcome>): Failure {
+  const causes = [...failures].map(([target, outcome]) => `\n  ${causeText(target, outcome)}`).join('')
+  return failures.values().every((one) => one instanceof ConnectionFailed && isUntrusted(one))
+    ? new Failure(`no node has a trusted certificate${causes}`, exit.error, "Name the cluster's CA: --ca FILE")
+    : new Unavailable(`no node responds${causes}`)
 }
 
 /** Chooses the node. Throws `Failure` when there is none. */
 export async function connection(options: ConnectionOptions, terminal: Terminal): Promise<Connection> {
   const { env } = terminal
   const server = options.server ?? (options.dir === undefined ? env['HAECHI_SERVER'] : undefined)
-  if (server !== undefined && server !== '') return remote(serverUrl(server), options, terminal)
+  if (server !== undefined && server !== '') return remote(serverUrls(server), options, terminal)
   const directory = options.dir ?? env['HAECHI_DIR']
-  if (directory !== undefined && directory !== '') {
-    const path = resolve(terminal.cwd, directory)
-    return new Connection({ socketPath: join(path, 'api.sock') }, path)
-  }
+  if (directory !== undefined && directory !== '')
+    return new Connection([{ socketPath: resolve(terminal.cwd, directory, 'api.sock') }])
   const stored = readCredentials(env)
   const current = stored.servers[stored.current]
-  if (current !== undefined && current.expiresEpochMs > Date.now()) return remote(stored.current, options, terminal)
+  if (current !== undefined && current.expiresEpochMs > Date.now()) return remote([stored.current], options, terminal)
   for (const candidate of localDirectories(terminal.cwd)) {
     const socketPath = join(candidate, 'api.sock')
-    if (existsSync(socketPath) && (await answers(socketPath))) return new Connection({ socketPath }, candidate)
+    if (existsSync(socketPath) && (await answers(socketPath))) return new Connection([{ socketPath }])
   }
   if (current !== undefined)
     throw new Failure(
@@ -161,11 +198,12 @@ function onWitness(): Failure {
   )
 }
 
-function remote(url: string, options: ConnectionOptions, terminal: Terminal): Connection {
-  const credential = readCredentials(terminal.env).servers[url]
-  const token = terminal.env['HAECHI_TOKEN'] || credential?.token
-  const ca = options.ca === undefined ? credential?.ca : readCa(options.ca, terminal)
-  return new Connection({ url, ...(token === undefined ? {} : { token }), ...(ca === undefined ? {} : { ca }) }, url)
+function remote(urls: readonly string[], options: ConnectionOptions, terminal: Terminal): Connection {
+  const unencrypted = urls.find(isUnencrypted)
+  if (urls.length > 1 && unencrypted !== undefined)
+    throw new Failure(`${unencrypted} would get the token unencrypted`, exit.usage, 'Use https.')
+  const ca = options.ca === undefined ? undefined : readCa(options.ca, terminal)
+  return new Connection(remoteTargets(urls, { ca }, terminal.env), (text) => terminal.err(text))
 }
 
 export function readCa(path: string, terminal: Terminal): string {
@@ -233,7 +271,7 @@ function unreachable({ name, target }: Connection, error: ConnectionFailed): Fai
     return new Unavailable(
       `${name} does not respond: ${error.message}`,
       exit.error,
-      'Any node can serve this request: try another one with --server.',
+      'Any node can serve this request. Name several: --server URL,URL',
     )
   }
   if (error.code === 'EACCES') return noPermission(target.socketPath)

@@ -2,6 +2,7 @@
 import { chmodSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { dirname, join } from 'node:path'
+import type { Target } from './client.ts'
 import { Failure } from './terminal.ts'
 
 export interface Credential {
@@ -60,4 +61,27 @@ export function serverUrl(text: string): string {
     throw new Failure(`${text} is not an address of a node`, 2, 'It looks like https://192.0.2.1:8443.')
   }
   return url.origin
+}
+
+/** The nodes of `--server` or HAECHI_SERVER, which commas or spaces separate. Throws `Failure` if one is invalid. */
+export const serverUrls = (text: string): string[] => [...new Set((text.match(/[^,\s]+/g) ?? [text]).map(serverUrl))]
+
+export const isUnencrypted = (url: string): boolean =>
+  !/^(https:|http:\/\/(localhost|127(\.\d+){3}|\[::1\])(:\d+)?$)/.test(url)
+
+/** The nodes of one cluster, with the given token and CA, or else HAECHI_TOKEN and the stored sign-ins. */
+export function remoteTargets(
+  urls: readonly string[],
+  given: { readonly token?: string | undefined; readonly ca?: string | undefined },
+  env: Readonly<Record<string, string | undefined>>,
+): Target[] {
+  const { servers } = readCredentials(env)
+  const login = urls.map((url) => servers[url]).find((stored) => stored !== undefined)
+  const ca = given.ca ?? login?.ca
+  return urls.map((url) => {
+    // A stored sign-in goes to another node only if the CA that it pinned verifies that node.
+    const isSameCluster = ca !== undefined && ca === login?.ca && url.startsWith('https:')
+    const token = given.token ?? (env['HAECHI_TOKEN'] || (isSameCluster ? login : servers[url])?.token)
+    return { url, ...(token !== undefined && { token }), ...(ca !== undefined && { ca }) }
+  })
 }

@@ -61,8 +61,8 @@ export function rootCommand(terminal: Terminal): { readonly program: Command; re
     .addOption(
       new Option(
         '--server <url>',
-        'node to talk to, such as https://192.0.2.1:8443 (HAECHI_SERVER; token: HAECHI_TOKEN)',
-      ),
+        'node to talk to, such as https://192.0.2.1:8443, or several with commas (HAECHI_SERVER; token: HAECHI_TOKEN)',
+      ).argParser((text, earlier?: string) => (earlier === undefined ? text : `${earlier},${text}`)),
     )
     .addOption(new Option('--ca <file>', 'PEM certificate of the CA to trust'))
     .addOption(new Option('--dir <directory>', 'data directory of a node on this machine (HAECHI_DIR)'))

@@ -100,7 +100,7 @@ async function another(
           .filter((node) => !node.self && node.apiAddress !== '')
           .map((node) => async () => {
             const url = `${new URL(target.url).protocol}//${node.apiAddress.replace(/^https?:\/\//, '')}`
-            return new Connection({ ...target, url }, url)
+            return new Connection([{ ...target, url }])
           })
   for (const other of others) {
     try {

@@ -7,7 +7,8 @@ import { authorityPrefix, pinnedFingerprint } from '../../../../consensus/transp
 import type { SessionInfo } from '../../../api/contract/types.ts'
 import { ConnectionFailed, request } from '../../core/client.ts'
 import { Connection, isUntrusted, readCa } from '../../core/connection.ts'
-import { type Credential, readCredentials, serverUrl, writeCredentials } from '../../core/credentials.ts'
+import { attempt } from '../../core/node-list.ts'
+import { type Credential, readCredentials, serverUrls, writeCredentials } from '../../core/credentials.ts'
 import type { CommandContext, GlobalOptions } from '../../core/context.ts'
 import { exit, Failure, localTime, type Terminal } from '../../core/terminal.ts'
 import { signInTimeoutMs } from '../../../api/contract/sign-in.ts'
@@ -34,14 +35,14 @@ export function addLoginCommands(program: Command, context: CommandContext): voi
       const stored = readCredentials(terminal.env)
       const given = globals.server ?? terminal.env['HAECHI_SERVER'] ?? stored.current
       if (given === '') throw new Failure('--server is missing', exit.usage, 'haechi login --server https://HOST:PORT')
-      const url = serverUrl(given)
+      const url = await firstResponding(serverUrls(given))
       const ca = await trustedCa(url, globals, options, stored.servers[url]?.ca, terminal)
       const user =
         options.user ??
         (terminal.interactive ? await terminal.askText('User', stored.servers[url]?.user ?? 'admin') : undefined)
       if (user === undefined || user === '') throw new Failure('--user is missing', exit.usage, 'Add --user NAME.')
       const password = await givenPassword(options, terminal)
-      const anonymous = new Connection({ url, ...(ca === undefined ? {} : { ca }) }, url)
+      const anonymous = new Connection([{ url, ...(ca === undefined ? {} : { ca }) }])
       const session = await signIn(
         anonymous,
         { name: user, password, ...(options.code === undefined ? {} : { code: options.code }) },
@@ -57,7 +58,7 @@ export function addLoginCommands(program: Command, context: CommandContext): voi
           )
         }
         terminal.out('This password is for the first sign-in only. Choose your own.\n')
-        const api = new Connection({ url, token: session.token ?? '', ...(ca === undefined ? {} : { ca }) }, url)
+        const api = new Connection([{ url, token: session.token ?? '', ...(ca === undefined ? {} : { ca }) }])
         await changeOwnPassword(api, password, await askNew(terminal), terminal)
       }
       context.print(
@@ -74,7 +75,8 @@ export function addLoginCommands(program: Command, context: CommandContext): voi
     .action(async (_options: unknown, command: Command) => {
       const { server } = command.optsWithGlobals<GlobalOptions>()
       const stored = readCredentials(terminal.env)
-      const url = server === undefined ? stored.current : serverUrl(server)
+      const urls = server === undefined ? [stored.current] : serverUrls(server)
+      const url = urls.find((one) => one in stored.servers) ?? urls[0]!
       const credential = stored.servers[url]
       if (credential === undefined) {
         context.print(command, { server: url, signedOut: false }, () => 'Not signed in.\n')
@@ -93,6 +95,15 @@ export function addLoginCommands(program: Command, context: CommandContext): voi
       }
       context.print(command, { server: url, signedOut: true }, () => `Signed out of ${url}.\n`)
     })
+}
+
+/** The first node that responds, trusted or not; otherwise the last one, so that its error is reported. */
+async function firstResponding(urls: readonly string[]): Promise<string> {
+  for (const url of urls.slice(0, -1)) {
+    const outcome = await attempt({ url }, { method: 'GET', path: '/api/v1/health', timeoutMs: 3000 })
+    if (!(outcome instanceof ConnectionFailed) || isUntrusted(outcome)) return url
+  }
+  return urls.at(-1)!
 }
 
 /** Changes the password of the session's own user and keeps the new session if the old one was stored. */

@@ -112,10 +112,9 @@ class RegistrationClient {
     if ('socketPath' in target && fallback.length > 0) throw new Failure('--fallback needs --server', exit.usage)
     this.name = `${pool}/${id}`
     this.#path = `${pathOf(pool)}/${encodeURIComponent(id)}`
-    this.#nodes = [
-      first,
-      ...fallback.map((text) => serverUrl(text)).map((url) => new Connection({ ...target, url }, url)),
-    ]
+    this.#nodes = [...first.targets, ...fallback.map((text) => ({ ...target, url: serverUrl(text) }))].map(
+      (one) => new Connection([one]),
+    )
   }
 
   async call<T>(method: 'PUT' | 'DELETE', body?: object): Promise<T> {

@@ -93,7 +93,7 @@ export function addScheduleCommands(program: Command, context: CommandContext): 
         const request = { body: result.document, headers: basedOn(revision, true) }
         const made = await withConsent(
           { command, terminal },
-          (accept) => api.call<ScheduleView>('POST', acceptingPath(path, accept), request),
+          (accept) => api.change<ScheduleView>('POST', acceptingPath(path, accept), request),
           confirmed,
         )
         context.print(

@@ -5,7 +5,7 @@ import type { ManagerView } from '../../../api/contract/schemas/managers.ts'
 import type { ApiProblem } from '../../../api/contract/types.ts'
 import { request, ConnectionFailed, type ApiAnswer, type ApiRequest, type Target } from '../../../cli/core/client.ts'
 import { isUntrusted } from '../../../cli/core/connection.ts'
-import { readCredentials, serverUrl } from '../../../cli/core/credentials.ts'
+import { isUnencrypted, readCredentials, remoteTargets, serverUrl } from '../../../cli/core/credentials.ts'
 import { isFields, type Fields } from '../../../config/values/fields.ts'
 import { hasUnknown, Refused } from './resource.ts'
 import { basedOn } from '../../../cli/core/base-revision.ts'
@@ -34,20 +34,13 @@ function targetsOf(settings: Settings, env: NodeJS.ProcessEnv): Target[] {
   const named = settings.endpoints ?? env['HAECHI_SERVER']?.match(/[^,\s]+/g) ?? undefined
   const directory = settings.directory ?? (named === undefined ? env['HAECHI_DIR'] : undefined)
   if (directory) return [{ socketPath: join(directory, 'api.sock') }]
-  const { current, servers } = readCredentials(env)
+  const { current } = readCredentials(env)
   const urls = (named ?? (current ? [current] : [])).map(serverUrl)
   if (urls.length === 0)
     throw new Refused('No node is configured. Set `endpoints` or HAECHI_SERVER, or run `haechi login`.')
-  const login = urls.map((url) => servers[url]).find((stored) => stored !== undefined)
-  const ca = settings.caCertificate ?? login?.ca
-  return urls.map((url) => {
-    if (!/^(https:|http:\/\/(localhost|127(\.\d+){3}|\[::1\])(:\d+)?$)/.test(url))
-      throw new Refused(`${url} would get the token unencrypted. Use https.`)
-    // A stored sign-in goes to another node only if the CA that it pinned verifies that node.
-    const isSameCluster = ca !== undefined && ca === login?.ca && url.startsWith('https:')
-    const token = settings.token ?? (env['HAECHI_TOKEN'] || (isSameCluster ? login : servers[url])?.token)
-    return { url, ...(token !== undefined && { token }), ...(ca !== undefined && { ca }) }
-  })
+  const unencrypted = urls.find(isUnencrypted)
+  if (unencrypted !== undefined) throw new Refused(`${unencrypted} would get the token unencrypted. Use https.`)
+  return remoteTargets(urls, { token: settings.token, ca: settings.caCertificate }, env)
 }
 
 export const problemOf = ({ body }: ApiAnswer): Partial<ApiProblem> =>
