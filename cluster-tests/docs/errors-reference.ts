@@ -12,7 +12,7 @@ export const errorsReferenceFile = join(import.meta.dirname, '../../docs/referen
 const problemNotes: Readonly<Partial<Record<ProblemCode, string>>> = {
   'invalid-document': '`problems` lists the invalid fields.',
   'revision-conflict': 'Read it again, and repeat your change.',
-  'hand-over-refused': 'With `ifSafe`, a warning also refuses it. Nothing has moved.',
+  'hand-over-refused': 'If the target may serve worse, `effects` has the ids for `accept`. Nothing has moved.',
   'not-supported': '`haechi upgrade status` shows the versions.',
   'no-quorum': '`haechi status` shows which nodes are reachable.',
   'not-ready': 'It may be reading its log or catching up. Try again, or use another node.',

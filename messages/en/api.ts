@@ -148,6 +148,9 @@ export const apiMessages = defineMessages('api', {
   scheduleAlarms: 'the destinations of alarms are for administrators',
   scheduleDiscovery: 'only administrators can change `discovery`',
   scheduleBaseGone: 'revision {{revision}}, on which it is based, is not kept any more',
+  scheduleHarmful: 'it has a hard effect that its author has not accepted: {{effects}}',
+  scheduleCannotAccept:
+    'Nothing was scheduled. A change with an accepted hard effect can be scheduled only after `haechi upgrade finish`.',
   scheduleConflict: 'changed by others, too, since revision {{revision}}: {{paths}}',
 
   // Route tests and trials.

@@ -80,7 +80,7 @@ export const auditMessages = defineMessages('audit', {
   bestNode: 'the best other node',
   handOverTo: 'to {{to}}',
   handOverFromTo: 'from {{from}} to {{to}}',
-  /** Marks a hand-over with `ifSafe`, which is undone if clients suffer. */
+  /** Marks a hand-over that is not forced, which is undone if clients suffer. */
   handOverIfSafe: '{{what}}',
   handOverDone: 'done',
   ofGroup: 'group {{group}} {{what}}',

@@ -1,8 +1,10 @@
 /**
  * Applies scheduled changes on the leader, by its clock; the log ensures that each is applied once. Changes made
- * meanwhile are kept. If both touch the same object, the scheduled change is refused and kept with the reason.
+ * meanwhile are kept. If both touch the same object, or the scheduled change has a hard effect that its author has not
+ * accepted, it is refused and kept with the reason.
  */
 import { apiMessages } from '../../messages/en/api.ts'
+import { clauses } from '../../messages/en/common.ts'
 import { type Message, coded, messageAt, textOf } from '../../messages/message.ts'
 import { loadSteps } from '../config/load.ts'
 import { atOnce } from '../base/slices/steps.ts'
@@ -63,7 +65,6 @@ export class Scheduler {
     if (!result.ok) return this.#log('warn', `${subject} is still due: ${result.refusal.detail}`)
     if (result.outcome.code === 'invalid') return refuse(messageAt(result.outcome, 'detail'))
     if (result.outcome.code !== 'ok') return
-    // Members and certificates may have changed since the author saw the review.
     for (const { text } of plan.effects) this.#log('warn', `${subject}: ${text}`)
     this.#log('info', `${subject} is in revision ${result.outcome.revision}`)
   }
@@ -80,7 +81,7 @@ async function planOf(schedule: Schedule, context: ChangeContext, nowEpochMs: nu
   if (!hasRole(principal, 'operator')) return { reason: apiMessages.scheduleNotAllowed({ name: schedule.actor.name }) }
   const draft = draftOf(schedule, context)
   if ('reason' in draft) return draft
-  const plan = await planChange(context, { ...draft, principal })
+  const plan = await planChange(context, { ...draft, principal, accept: schedule.accept?.split(',') })
   return 'document' in plan ? plan : obstacleOf(schedule, plan)
 }
 
@@ -102,7 +103,12 @@ function draftOf({ text, baseRevision: revision }: Schedule, context: ChangeCont
 }
 
 function obstacleOf({ baseRevision: revision }: Schedule, refusal: Refusal | Harmful): Obstacle {
-  if ('hardEffects' in refusal) return { reason: messageAt(refusal.hardEffects[0]!, 'text') }
+  if ('hardEffects' in refusal)
+    return {
+      reason: apiMessages.scheduleHarmful({
+        effects: clauses(refusal.hardEffects.slice(0, 3).map((effect) => messageAt(effect, 'text'))),
+      }),
+    }
   if ('denial' in refusal) return { reason: refusal.denial.skipped }
   if ('problems' in refusal) return { reason: problemText(refusal.problems[0]!, '') }
   return { reason: apiMessages.scheduleConflict({ revision, paths: refusal.conflicts.slice(0, 10) }) }

@@ -400,7 +400,7 @@ test('status names the transport, and the reason for a fallback', async (t) => {
   t.like(JSON.parse((await haechi('status --json')).out), { nodes: [{ report: { transport: node.transport } }] })
 })
 
-test('vip hand-over warns if the target node would serve worse', async (t) => {
+test('vip hand-over fails if the target node would serve worse, unless that is accepted', async (t) => {
   const { haechi, node, file } = t.context
   const path = file('vip.yaml', '{haechi: 1, vips: [{name: main, address: 192.0.2.100}]}')
   t.is((await haechi(`config apply -f ${path} --yes`)).code, 0)
@@ -412,12 +412,16 @@ test('vip hand-over warns if the target node would serve worse', async (t) => {
     takeovers: [{ holder: 'n1', standbys: [{ id: 'n2', wouldBreak: [{ kind: 'gateway' }] }] }],
   })
   const warning = 'n2 may serve worse than n1: gateway 192.0.2.1 does not respond on eth0'
-  const refused = await haechi('vip hand-over --if-safe')
+  t.is((await haechi('vip hand-over --if-safe')).code, 1)
+  const refused = await haechi('vip hand-over --yes')
   t.true(refused.err.includes(warning), refused.err)
   const declined = await haechi('vip hand-over', { interactive: true, askConfirm: async () => false })
   t.deepEqual([refused.code, declined.code, node.handOvers], [1, 1, []])
-  t.like(await haechi('vip hand-over'), { code: 0, err: `Warning: ${warning}\n` })
-  t.deepEqual(node.handOvers, [''])
+  const [accept] = /--accept-effect serves-worse-\w+/.exec(refused.err)!
+  t.like(await haechi(`vip hand-over ${accept}`), { code: 0 })
+  const confirmed = await haechi('vip hand-over', { interactive: true, askConfirm: async () => true })
+  t.like(confirmed, { code: 0, err: `warning: ${warning}\n` })
+  t.deepEqual(node.handOvers, ['', ''])
 })
 
 test('vip hand-over moves VIPs, node token prints a join token, and node remove removes a node', async (t) => {

@@ -209,6 +209,7 @@ export type Command = Base &
         readonly dueEpochMs: number
         readonly expectRevision: number
         readonly comment: string
+        readonly accept?: string
       })
     /** Applies the document of a schedule that is due, in the name of the user who scheduled it. */
     | (Content & { readonly kind: 'schedule-apply'; readonly scheduleId: string; readonly expectRevision: number })
@@ -427,6 +428,8 @@ export interface Schedule {
   /** Canonical text of the document, and its SHA-256, hex. */
   readonly text: string
   readonly hash: string
+  /** The hard effects that its author has accepted: ids separated by commas, or `all`. From `scheduleAcceptLevel`. */
+  readonly accept?: string
   /** Why it was not applied when it was due; empty while it is pending. */
   readonly refusal: string
   /** `refusal` as a translatable message. Stored from command level 5, and left out of the state hash. */

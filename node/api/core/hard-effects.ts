@@ -12,19 +12,25 @@ import { problem } from '../contract/problems.ts'
 export const acceptOf = (request: FastifyRequest): string[] | undefined =>
   (request.query as { readonly accept?: string }).accept?.split(',')
 
-export function refuseEffects(reply: FastifyReply, effects: readonly Effect[]): FastifyReply {
+type Code = 'hard-effects' | 'hand-over-refused'
+
+export function refuseEffects(
+  reply: FastifyReply,
+  effects: readonly Effect[],
+  code: Code = 'hard-effects',
+): FastifyReply {
   const problems = effects.map((effect) => fieldProblem(effect.field ?? '', messageAt(effect, 'text')))
   const ids = effects.map(({ id }) => id).join(',')
-  return problem(reply, 'hard-effects', reviewMessages.strict({ ids }), { problems, effects })
+  return problem(reply, code, reviewMessages.strict({ ids }), { problems, effects })
 }
 
 /**
  * For a write that does not go through `planChange`: the effects of its hazards, for the response. Undefined if one
  * of them has refused the write, and the error response was sent.
  */
-export function acceptedEffects(reply: FastifyReply, hazards: readonly Hazard[]): Effect[] | undefined {
+export function acceptedEffects(reply: FastifyReply, hazards: readonly Hazard[], code?: Code): Effect[] | undefined {
   const accept = acceptOf(reply.request)
   const effects = hazards.map((hazard) => withAcceptance(effectOf(hazard), { accept }))
   const refused = effects.filter(({ isHard, isAccepted }) => isHard && !isAccepted)
-  return refused.length === 0 ? effects : void refuseEffects(reply, refused)
+  return refused.length === 0 ? effects : void refuseEffects(reply, refused, code)
 }

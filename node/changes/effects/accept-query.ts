@@ -5,6 +5,9 @@ export const allEffects = 'all'
 /** As many as one response lists. More would not fit into a URL. */
 export const maxAcceptedIds = 100
 
+export const isAcceptedIn = (accept: readonly string[], id: string): boolean =>
+  accept.includes(id) || accept.includes(allEffects)
+
 /** The ids that a person has confirmed. Whoever confirms more than a request can name accepts all. */
 export function confirmedIds(ids: Iterable<string>): string[] {
   const distinct = [...new Set(ids)]

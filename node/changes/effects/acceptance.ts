@@ -2,7 +2,7 @@
 import { hash } from 'node:crypto'
 import { coded } from '../../../messages/message.ts'
 import type { Hazard } from '../review/model/hazard.ts'
-import { allEffects } from './accept-query.ts'
+import { isAcceptedIn } from './accept-query.ts'
 import type { Effect } from './schemas.ts'
 
 export interface Accepted {
@@ -30,7 +30,5 @@ export function withAcceptance(effect: Effect, { accept = [], bypass = [] }: Acc
   const isBypassed = (route: string): boolean =>
     kind === 'guard-removed' ||
     ((kind === 'guard-bypassed' || kind === 'route-shadowed') && object.endsWith(`/${route}`))
-  return accept.includes(id) || accept.includes(allEffects) || bypass.some(isBypassed)
-    ? { ...effect, isAccepted: true }
-    : effect
+  return isAcceptedIn(accept, id) || bypass.some(isBypassed) ? { ...effect, isAccepted: true } : effect
 }

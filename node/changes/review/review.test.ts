@@ -209,7 +209,8 @@ test('a node replays the requests of the others, and names those that are silent
   const near: Peers = new Peers({ otherNodes: () => ['far', 'dead'], broadcast: (data) => far.hear('near', data) })
   const far = new Peers({ otherNodes: () => ['near'], broadcast: (data) => near.hear('far', data) })
   new Services([], testOptions({ peers: far })).get(RequestSamples).add(traffic)
-  t.deepEqual(await review(route({ respond }), site(), [], new Services([], testOptions({ peers: near }))), [
+  const services = new Services([], testOptions({ peers: near, reports: () => [{ id: 'far' }] }))
+  t.deepEqual(await review(route({ respond }), site(), [], services), [
     '100 % would get 403 from route r.',
     'Not assessed: the traffic of nodes that did not send their sample (dead).',
   ])

@@ -18,7 +18,7 @@ import { isUnencrypted, readCredentials, remoteTargets, serverUrls } from './cre
 import { absenceOf, isDenied } from './installed-node.ts'
 import { attempt, isLost, NodeList, type Outcome } from './node-list.ts'
 import { exit, Failure, printable, type Terminal } from './terminal.ts'
-import { strictFailure } from './strict-failure.ts'
+import { EffectsRefused } from './effects-refused.ts'
 
 export interface ConnectionOptions {
   readonly server?: string
@@ -294,11 +294,11 @@ function problemFailure(answer: ApiAnswer, { name }: Connection): Failure {
       'Is this the address of a Haechi node?',
     )
   }
-  if (problem.code === 'hard-effects' && problem.problems !== undefined) {
+  if ((problem.code === 'hard-effects' || problem.effects !== undefined) && problem.problems !== undefined) {
     // The node lists the ids in the order of the problems. Its own hint names the API's parameter.
     const ids = problem.detailCoded?.params['ids']
     const idAt = typeof ids === 'string' ? ids.split(',') : []
-    return strictFailure(
+    return new EffectsRefused(
       problem.problems.map(({ message }, at) => ({ id: idAt[at], text: message })),
       problem.problems,
     )

@@ -1,9 +1,9 @@
 /** What every command does about the hard effects of its change: it fails, unless an option or a person accepts them. */
 import { type Command, Option } from 'commander'
 import type { ApplyResult, Effect } from '../../api/contract/types.ts'
-import { acceptingPath, allEffects, confirmedIds } from '../../changes/effects/accept-query.ts'
+import { acceptingPath, allEffects, confirmedIds, isAcceptedIn } from '../../changes/effects/accept-query.ts'
 import type { Connection } from './connection.ts'
-import { EffectsRefused } from './strict-failure.ts'
+import { EffectsRefused } from './effects-refused.ts'
 import { confirm, printable, type Terminal } from './terminal.ts'
 
 export const strictOption = (): Option => new Option('--strict', 'does nothing; a hard effect always stops the change')
@@ -34,8 +34,7 @@ type Send<Result> = (accept: readonly string[]) => Promise<Result>
 
 const acceptedBy = (command: Command): readonly string[] => command.opts<EffectOptions>().acceptEffect ?? []
 
-export const accepts = (command: Command, id: string): boolean =>
-  acceptedBy(command).some((one) => one === id || one === allEffects)
+export const accepts = (command: Command, id: string): boolean => isAcceptedIn(acceptedBy(command), id)
 
 /** Whether the command has a person to ask. */
 export function canAsk({ command, terminal }: Caller): boolean {
@@ -96,10 +95,21 @@ export async function checkedDryRun<Result>(
   }
 }
 
-/** `api.change`, by the rules of `withConsent`. */
-export function checkedChange(
+/**
+ * `api.change`, by the rules of `withConsent`. It prints the warnings of the result.
+ * @param confirmed given by a command that has printed a review, with the warnings
+ */
+export async function checkedChange(
   { api, confirmed, ...caller }: Caller & { readonly api: Connection; readonly confirmed?: readonly string[] },
   ...[method, path, request]: Parameters<Connection['change']>
 ): Promise<ApplyResult> {
-  return withConsent(caller, (accept) => api.change(method, acceptingPath(path, accept), request), confirmed)
+  const send: Send<ApplyResult> = (accept) => api.change(method, acceptingPath(path, accept), request)
+  const result = await withConsent(caller, send, confirmed)
+  const { effects = [], warnings = [] } = result
+  const texts = [
+    ...effects.filter(({ isAccepted }) => !isAccepted).map(({ text }) => text),
+    ...warnings.map(({ field, message }) => `${field}: ${message}`),
+  ]
+  if (confirmed === undefined) for (const text of texts) caller.terminal.err(`warning: ${printable(text)}\n`)
+  return result
 }

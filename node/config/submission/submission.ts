@@ -68,19 +68,11 @@ export function warningsOf(document: ConfigurationDocument): Problem[] {
     return isNew ? { field, ...coded('message', fault) } : []
   })
   const ofFeatures = featureRules.flatMap((rules) => rules.warnings?.(document) ?? [])
-  const ofGuards = [
-    ...reachableGuards(document),
-    ...redirectedGuards(document),
-    ...unenforcedSiteWarnings(document),
-    ...idleSiteSettings(document),
-    ...idleRules(document),
-    ...idleRouteFields(document),
-  ]
   return [
     ...errors,
     ...variables,
     ...ofFeatures,
-    ...ofGuards,
+    ...routeWarnings(document),
     ...olderTlsWarnings(document),
     ...uncheckedPrimaries(document),
     ...unusedBackups(document),
@@ -90,4 +82,16 @@ export function warningsOf(document: ConfigurationDocument): Problem[] {
 function problemsOf(value: unknown): Problem[] {
   const result = checkDocument(value)
   return result.ok ? submissionErrors(result.document) : result.problems
+}
+
+/** The warnings about routes, sites and rules that do not do what they seem to. */
+export function routeWarnings(document: ConfigurationDocument): Problem[] {
+  return [
+    ...reachableGuards(document),
+    ...redirectedGuards(document),
+    ...unenforcedSiteWarnings(document),
+    ...idleSiteSettings(document),
+    ...idleRules(document),
+    ...idleRouteFields(document),
+  ]
 }

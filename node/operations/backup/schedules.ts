@@ -16,7 +16,7 @@ import { stateLimits } from '../../state/bounded.ts'
 import { Fields } from '../../state/codec/fields.ts'
 import { readActor } from '../../state/encoding/command.ts'
 import type { ClusterState } from '../../state/machine/state.ts'
-import { instantText, readDue, readScheduleId, Schedules } from '../../state/revisions/schedules.ts'
+import { instantText, readAccept, readDue, readScheduleId, Schedules } from '../../state/revisions/schedules.ts'
 import type { Schedule } from '../../state/types.ts'
 
 /** Its document has secrets in clear, and is not validated. */
@@ -62,6 +62,7 @@ export function readSavedSchedules(backup: Fields): SavedSchedule[] {
       atEpochMs: fields.number('atEpochMs'),
       dueEpochMs: readDue(fields),
       comment: fields.prose('comment'),
+      ...readAccept(fields),
       ...received('refusal', fields.prose('refusal'), fields.any('refusalCoded')),
       document: fields.any('document'),
     }

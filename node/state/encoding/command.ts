@@ -23,7 +23,7 @@ import { maxDiscoveryUpdates, readDiscoveryUpdate } from '../discovery.ts'
 import { readProposed, readSplice } from '../revisions/proposed.ts'
 import type { Peer } from '../../../consensus/core/types.ts'
 import { stateLimits } from '../bounded.ts'
-import { readDue, readSchedule, readScheduleId } from '../revisions/schedules.ts'
+import { readAccept, readDue, readSchedule, readScheduleId } from '../revisions/schedules.ts'
 import { commandLevel, messageLevel, type Support } from '../level.ts'
 import { readUpdateId, readUpdateStart, readUpdateStep } from '../update-job.ts'
 import { readWatchCommand, readWatchFields } from '../watches.ts'
@@ -423,6 +423,7 @@ function readScheduleCommand(kind: KindsLike<`schedule-${string}`>, fields: Fiel
         kind,
         scheduleId: readScheduleId(fields),
         dueEpochMs: readDue(fields),
+        ...readAccept(fields),
         expectRevision: fields.number('expectRevision'),
         ...readContent(fields),
         comment: fields.prose('comment'),

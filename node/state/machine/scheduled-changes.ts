@@ -18,14 +18,25 @@ export function putSchedule(
   configuration: Configuration,
   command: CommandOf<'schedule-put'>,
 ): Applied {
-  const { scheduleId: id, dueEpochMs, comment, actor, atEpochMs, expectRevision: baseRevision } = command
+  const { scheduleId: id, dueEpochMs, comment, actor, atEpochMs, accept, expectRevision: baseRevision } = command
   const candidate = configuration.candidate(command)
   if (!candidate.ok) return candidate.rejection
   const { text, hash, changes } = candidate
   if (changes.length === 0) return verdict('invalid', clusterMessages.noChange())
   const refusal = schedules.refusal({ id, text })
   if (refusal !== undefined) return verdict('invalid', refusal)
-  schedules.put({ id, actor, atEpochMs, dueEpochMs, comment, baseRevision, text, hash, refusal: '' })
+  schedules.put({
+    id,
+    actor,
+    atEpochMs,
+    dueEpochMs,
+    comment,
+    baseRevision,
+    text,
+    hash,
+    refusal: '',
+    ...(accept && { accept }),
+  })
   configuration.keepActive()
   const detail = [auditMessages.scheduled({ id, time: instantText(dueEpochMs) }), quotedComment(comment), ...changes]
   return done('schedule.put', lines(detail))

@@ -56,6 +56,12 @@ export function readDue(fields: Fields): number {
   return dueEpochMs
 }
 
+/** The command level from which a schedule stores the hard effects that its author has accepted. */
+export const scheduleAcceptLevel = 11
+
+export const readAccept = (fields: Fields): Pick<Schedule, 'accept'> =>
+  fields.any('accept') === undefined ? {} : { accept: fields.text('accept', 4096, 1) }
+
 /** Reads a schedule from a snapshot. Throws `FormatError`. */
 export function readSchedule(fields: Fields, readActor: (fields: Fields) => Actor): Schedule {
   return {
@@ -67,6 +73,7 @@ export function readSchedule(fields: Fields, readActor: (fields: Fields) => Acto
     baseRevision: fields.number('baseRevision'),
     text: fields.text('text', stateLimits.scheduleCharacters, 1),
     hash: fields.text('hash', 64, 64),
+    ...readAccept(fields),
     refusal: fields.prose('refusal'),
     ...fields.message('refusalCoded'),
   }

@@ -1,5 +1,6 @@
 /** One place that talks HTTP to this node: base path, CSRF header, problem documents, time limit. */
-import type { ApiProblem } from '../../../node/api/contract/types.ts'
+import type { ApiProblem, Effect } from '../../../node/api/contract/types.ts'
+import { withConsent } from './consent.ts'
 
 const base = '/api/v1'
 /** Response timeout. It is long because a change may have to wait for an election. */
@@ -37,6 +38,8 @@ export interface CallOptions {
   readonly ifMatch?: number | string
   /** The revision that was read. Later changes to other objects are no conflict. */
   readonly baseRevision?: number | undefined
+  /** The effects that the user sees while confirming this write. Any other hard effect is asked about. */
+  readonly shown?: readonly Effect[] | undefined
   readonly signal?: AbortSignal
   /** Timeout for the whole response. */
   readonly patienceMs?: number
@@ -138,7 +141,10 @@ export async function call<T>(
   path: string,
   options: CallOptions = {},
 ): Promise<T> {
-  const response = await send(method, path, 'application/json', options)
+  const isChange = options.baseRevision !== undefined && !path.startsWith('/config/validate')
+  const response = await withConsent(path, options.shown ?? (isChange ? [] : undefined), (accepting) =>
+    send(method, accepting, 'application/json', options),
+  )
   const text = await response.text()
   return (text === '' ? undefined : JSON.parse(text)) as T
 }

@@ -34,7 +34,7 @@ export function EffectList({
       {effects.length === 0 && (
         <Status kind="ok">{t(replay === undefined ? 'effect.none' : 'effect.noneReplayed')}</Status>
       )}
-      <Rows effects={effects.filter(({ kind }) => opensAccess.has(kind))} shown={Infinity} />
+      <Rows effects={effects.filter(({ kind }) => opensAccess.has(kind))} limit={Infinity} />
       <Rows effects={effects.filter(({ kind }) => kind !== 'not-assessed' && !opensAccess.has(kind))} />
       <Rows effects={effects.filter(({ kind, isMinor }) => kind === 'not-assessed' && !isMinor)} />
       {minor.length > 0 && (
@@ -48,8 +48,10 @@ export function EffectList({
   )
 }
 
-function Rows({ effects, shown = 12 }: { readonly effects: readonly Effect[]; readonly shown?: number }) {
+/** No hard effect is left out, because a confirmation accepts it. They come first in `effects`. */
+function Rows({ effects, limit = 12 }: { readonly effects: readonly Effect[]; readonly limit?: number }) {
   const { t } = useTranslation()
+  const shown = Math.max(limit, effects.findLastIndex(({ isHard }) => isHard) + 1)
   if (effects.length === 0) return null
   return (
     <ul className="h-effects" tabIndex={0}>

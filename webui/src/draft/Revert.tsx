@@ -57,6 +57,7 @@ export function Revert({
   const run = async () => {
     const result = await call<ApplyResult>('POST', `${path}?comment=${encodeURIComponent(comment.trim())}`, {
       baseRevision: data!.revision,
+      shown: data!.checked.effects,
     }).catch((failure: unknown) => {
       void refetch()
       throw failure

@@ -122,14 +122,18 @@ export function ReviewBody({
         const outcome = await call<ScheduleView>(
           'POST',
           `/config/schedules?dueEpochMs=${dueEpochMs}&comment=${encodeURIComponent(comment.trim())}`,
-          { body: draft.document, baseRevision: draft.base.revision },
+          { body: draft.document, baseRevision: draft.base.revision, shown: effects.data?.effects },
         )
         invalidate('schedules', 'audit')
         if (latestDraft()?.document === draft.document) discardDraft()
         return applied(outcome)
       }
       const path = `/config?comment=${encodeURIComponent(comment.trim())}${watchQuery(watch, effects.data?.replay?.refusals === true)}`
-      const result = await call<ApplyResult>('PUT', path, { body: draft.document, baseRevision: draft.base.revision })
+      const result = await call<ApplyResult>('PUT', path, {
+        body: draft.document,
+        baseRevision: draft.base.revision,
+        shown: effects.data?.effects,
+      })
       await finishDraft(draft, result)
       applied(result)
     } catch (error) {

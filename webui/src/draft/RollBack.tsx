@@ -53,6 +53,7 @@ export function RollBack({
     const result = await call<ApplyResult>('POST', '/config/rollback', {
       body: { toRevision: revision, comment: comment.trim() },
       baseRevision: current,
+      shown: checked.data?.effects,
     })
     invalidate('config', 'revisions', 'audit')
     isDone.current = true

@@ -1,5 +1,5 @@
 /** The frame around all pages: header, navigation, banners and draft bar. Pages are loaded when first opened. */
-import { Suspense, lazy, useEffect, useRef, useState, type ComponentType } from 'react'
+import { Suspense, lazy, useEffect, useRef, useState, type ComponentType, useSyncExternalStore } from 'react'
 import { useTranslation } from 'react-i18next'
 import { AppShell } from '@mantine/core'
 import { useHotkeys } from '@mantine/hooks'
@@ -23,6 +23,7 @@ import { Later } from '../display/Later.tsx'
 import { Sidebar } from './Sidebar.tsx'
 import { useAsking } from './sign-out.ts'
 import { lazyPage } from './lazy-page.tsx'
+import { openQuestion, subscribeToQuestions } from '../api/consent.ts'
 import { lazyPart } from '../display/lazy-part.ts'
 
 const PoolPage = lazyPage(
@@ -48,6 +49,7 @@ const DraftBar = lazyPart(async () => (await import('../draft/DraftBar.tsx')).Dr
 const Review = lazyPart(async () => (await import('../draft/Review.tsx')).Review)
 const WatchBanners = lazyPart(async () => (await import('../draft/WatchBanners.tsx')).WatchBanners)
 const PassiveBanner = lazyPart(async () => (await import('./PassiveBanner.tsx')).PassiveBanner)
+const EffectsDialog = lazyPart(async () => (await import('./EffectsDialog.tsx')).EffectsDialog)
 const SignOutDialog = lazyPart(async () => (await import('./SignOutDialog.tsx')).SignOutDialog)
 const CommandPalette = lazy(async () => ({ default: (await import('./CommandPalette.tsx')).CommandPalette }))
 
@@ -213,6 +215,9 @@ function Frame() {
       )}
       <Later wanted={draft !== undefined || review.opened}>
         <Review opened={review.opened} close={review.close} />
+      </Later>
+      <Later wanted={useSyncExternalStore(subscribeToQuestions, openQuestion) !== undefined}>
+        <EffectsDialog />
       </Later>
       <Later wanted={useAsking()}>
         <SignOutDialog />

@@ -310,6 +310,11 @@ export const ApplyResult = Type.Object({
   changed: Type.Boolean({ description: 'A revision was made.' }),
   changes: List(Change),
   effects: HardEffects,
+  warnings: Type.Optional(
+    Type.Array(ProblemSchema, {
+      description: 'The new warnings about routes and sites, at most 100; absent if there are none.',
+    }),
+  ),
   results: Type.Optional(
     List(Type.String({ description: 'For a change of a site: what its clients get afterwards.' })),
   ),

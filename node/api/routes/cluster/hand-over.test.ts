@@ -129,8 +129,8 @@ test('the audit log tells every node which hand-overs were forced, in unchanged 
     handOvers.update(node.state(), nowMs)
     return handOvers.isForced('default', nowMs)
   }
-  t.true(await isForcedAfter({ to: 'n2' }, 1000))
+  t.true(await isForcedAfter({ to: 'n2', ifSafe: false }, 1000))
   t.false(handOvers.isForced('default', 12_000), 'a later move is not attributed to it')
-  t.false(await isForcedAfter({ to: 'n1', ifSafe: true }, 2000, 'key'))
+  t.false(await isForcedAfter({ to: 'n1' }, 2000, 'key'))
   t.deepEqual(await recorded(t.context), ['from n1 to n2', 'from n2 to n1', 'done'])
 })

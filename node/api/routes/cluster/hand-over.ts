@@ -7,23 +7,23 @@ import type { FastifyInstance } from 'fastify'
 import { Type } from 'typebox'
 import { auditMessages } from '../../../../messages/en/audit.ts'
 import { apiMessages } from '../../../../messages/en/api.ts'
-import { clauses } from '../../../../messages/en/common.ts'
 import { CodedMessages } from '../../../observe/schema-kit.ts'
 import { drainWarnings, handOverWarnings } from '../../../observe/takeover/hand-over-warnings.ts'
 import { messageAt, coded, textOf, type Message } from '../../../../messages/message.ts'
 import type { Actor, Outcome } from '../../../state/types.ts'
 import { refused } from '../../contract/refusal.ts'
 import type { SubmitResult } from '../../core/context.ts'
+import { acceptedEffects } from '../../core/hard-effects.ts'
 import { actorOf } from '../../auth/guard.ts'
 import { idempotencyKeyHeader, once } from '../../core/idempotency.ts'
 import { invalidField, problem } from '../../contract/problems.ts'
 import { type RouteOptions, routesOf } from '../../core/route-kit.ts'
-import { HandOverBody } from '../../contract/schemas/cluster.ts'
+import { HandOverBody, HandOverQuery } from '../../contract/schemas/cluster.ts'
 
 /** How long to wait for a hand-over that another node is performing. */
 const underWayMs = 3000
 const pollMs = 50
-/** A pause before a hand-over with `ifSafe`, so that a client that has just finished is not taken for one that it cut off. */
+/** A pause before a hand-over that is not forced, so that a client that has just finished is not taken for one that it cut off. */
 const settleMs = 2000
 
 interface Move {
@@ -31,6 +31,7 @@ interface Move {
   readonly to: string
   /** The VIP group to move; undefined: all VIPs. */
   readonly group: string | undefined
+  /** The move is not forced, so it is undone if clients suffer. */
   readonly ifSafe: boolean
   readonly actor: Actor
 }
@@ -110,8 +111,9 @@ export function handOverRoutes(app: FastifyInstance, { context, log }: RouteOpti
       answerAgain: (_entry, _request, reply) => reply.send({ ok: true }),
       summary: 'Planned switchover: another node takes the VIPs',
       description:
-        'Without `to` a second request moves them on, or back: send an Idempotency-Key if you may have to repeat it. Under traffic, `ifSafe` waits 2 s before the move. If missing clients do not return within 10 s of the next move either, the node is not blamed and the alarm resolves.',
+        'Without `to` a second request moves them on, or back: send an Idempotency-Key if you may have to repeat it. It is refused if the target may serve worse than the holder, and undone if clients then fail; under traffic it waits 2 s before the move. With `accept` it neither waits nor is undone. If missing clients do not return within 10 s of the next move either, the node is not blamed and the alarm resolves.',
       headers: { type: 'object', properties: idempotencyKeyHeader },
+      querystring: HandOverQuery,
       body: HandOverBody,
       response: {
         200: Type.Object({
@@ -127,7 +129,8 @@ export function handOverRoutes(app: FastifyInstance, { context, log }: RouteOpti
       },
     },
     async (request, reply) => {
-      const { to = '', group, ifSafe = false } = request.body ?? {}
+      const { to = '', group, ifSafe: isChecked = true } = request.body ?? {}
+      const ifSafe = isChecked && request.query.accept === undefined
       if (ifSafe && context.overview(false).traffic.some(({ requestsPerSecond }) => requestsPerSecond > 0))
         await new Promise((resolve) => setTimeout(resolve, settleMs))
       const { nodes, takeovers } = context.overview(false)
@@ -145,8 +148,8 @@ export function handOverRoutes(app: FastifyInstance, { context, log }: RouteOpti
       const warnings = handOverWarnings(takeovers, to, group ?? '')
       // A resent request has passed this check, and the nodes may have swapped roles since.
       const isBegun = commandId !== null && context.state().commandResults(`begun.${commandId}`).length > 0
-      if (ifSafe && !isBegun && warnings.length > 0)
-        return problem(reply, 'hand-over-refused', apiMessages.handOverRefused({ cause: clauses(warnings) }))
+      const hazards = warnings.map((message) => ({ kind: 'serves-worse', object: '', isHard: true, message }) as const)
+      if (isChecked && !isBegun && acceptedEffects(reply, hazards, 'hand-over-refused') === undefined) return reply
       warnings.push(...drainWarnings(takeovers, to, group ?? ''))
       const what = { to, group, ifSafe, actor: actorOf(request, context) }
       const result = await (commandId === null

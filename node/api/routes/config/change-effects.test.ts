@@ -56,8 +56,10 @@ test('bug: config check and apply name a deny route that never matches, and fail
   for (const line of ['schedule add -f c.json --at 02:00 --yes', 'config apply -f c.json --yes']) {
     t.regex(await haechi(t.context, line, true), /^1 .*route deny does not protect shop.test\/admin/s)
     t.is(t.context.node.state().revision, 2)
-    t.regex(await haechi(t.context, `${line} --accept-effect all`), /^0 .*warning: .*route deny .* comes first/s)
   }
+  const early = await haechi(t.context, 'schedule add -f c.json --at 02:00 --yes --accept-effect all')
+  t.regex(early, /^1 .*only after `haechi upgrade finish`/s)
+  t.regex(await haechi(t.context, 'config apply -f c.json --yes --accept-effect all'), /^0 .*warning: .* comes first/s)
 })
 
 test('a person who confirms a plan accepts the hard effects in it', async (t) => {
@@ -75,4 +77,13 @@ test('on a terminal, draining the last member asks first, and warns once', async
   t.regex(await haechi(t.context, 'member drain web/a', false), /^1 warning: Pool web has no available member/)
   t.is(t.context.node.state().revision, 2)
   t.regex(await haechi(t.context, 'member drain web/a', true), /^0 warning: .*\nweb\/a gets no new clients/)
+})
+
+test('a direct write returns the warnings about routes that it adds, and no older ones', async (t) => {
+  const idle = { name: 'old', paths: ['/old'], redirect: { location: '/new' }, compression: {} }
+  const withRoutes = (...all: object[]) => ({ ...document, listeners: [{ ...listener, routes: all }] })
+  const { body } = await putConfig(t.context, withRoutes(idle), '"1"')
+  t.like(body, { warnings: [{ field: '/listeners/0/routes/0/compression' }] })
+  const first = { name: 'first', paths: ['/first'], pool: 'web' }
+  t.like((await putConfig(t.context, withRoutes(first, idle), '"2"')).body, { changed: true, warnings: undefined })
 })

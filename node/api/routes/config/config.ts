@@ -14,7 +14,7 @@ import { diffDocuments } from '../../../config/change/diff.ts'
 import { canonicalText } from '../../../config/schema/canonical.ts'
 import { documentLimits, type ConfigurationDocument, type Problem } from '../../../config/schema/document.ts'
 import { watchOfRequest } from './watch-request.ts'
-import { storedWarnings } from './warnings.ts'
+import { addedWarnings, storedWarnings } from './warnings.ts'
 import type { ClusterState } from '../../../state/machine/state.ts'
 import type { Revision } from '../../../state/types.ts'
 import {
@@ -58,7 +58,6 @@ import type {
   Change,
   ConfigView as ConfigViewType,
   DiffView as DiffViewType,
-  Effect,
   RevisionSummary as RevisionSummaryType,
 } from '../../contract/types.ts'
 import { emptyDocument } from '../../../changes/validation.ts'
@@ -263,7 +262,7 @@ function addRevisionRoutes(app: FastifyInstance, options: RouteOptions): void {
       if (request.query.dryRun === true) return planned(reply, plan)
       if (plan.changes.length === 0 && state().loadFailure === undefined) return unchanged(reply, plan.revision)
       const outcome = await commitAsCaller(reply, context, plan, { kind: 'config-rollback', toRevision, comment })
-      return outcome === undefined ? reply : applied(reply, outcome.revision, plan.changes, plan.effects)
+      return outcome === undefined ? reply : applied(reply, outcome.revision, plan.changes, await remarksOn(plan))
     },
   )
 }
@@ -356,7 +355,7 @@ export async function applyPlan(
     ...watched,
     ...(manager !== undefined && { manager }),
   })
-  return outcome === undefined ? reply : applied(reply, outcome.revision, plan.changes, plan.effects)
+  return outcome === undefined ? reply : applied(reply, outcome.revision, plan.changes, await remarksOn(plan))
 }
 
 /** Responds to a change of revision `expected` that `planChange` has refused. */
@@ -376,28 +375,33 @@ export function refuseChange(
   return problem(reply, 'revision-conflict', detail, { revision })
 }
 
+type Remarks = Pick<ApplyResultType, 'effects' | 'warnings'>
+
+async function remarksOn({ effects, ...change }: ChangePlan): Promise<Remarks> {
+  const warnings = await addedWarnings(change)
+  return { ...(effects.length > 0 && { effects }), ...(warnings.length > 0 && { warnings }) }
+}
+
 function applied(
   reply: FastifyReply,
   revision: number,
   changes: readonly Change[],
-  effects: Effect[] = [],
+  remarks: Remarks = {},
 ): FastifyReply {
-  const result: ApplyResultType = { revision, changed: true, changes, ...(effects.length > 0 && { effects }) }
+  const result: ApplyResultType = { revision, changed: true, changes, ...remarks }
   return reply.header('etag', `"${revision}"`).send(result)
 }
 
 /** Responds to a dry run. */
-async function planned(
-  reply: FastifyReply,
-  { revision, active, document, changes, effects }: ChangePlan,
-): Promise<FastifyReply> {
+async function planned(reply: FastifyReply, change: ChangePlan): Promise<FastifyReply> {
+  const { revision, active, document, changes } = change
   const plan = await renderPlan(
     visibleTo(reply.request, active),
     visibleTo(reply.request, document),
     `revision ${revision}`,
     'new',
   )
-  const result: ApplyResultType = { revision, changed: false, changes, plan, ...(effects.length > 0 && { effects }) }
+  const result: ApplyResultType = { revision, changed: false, changes, plan, ...(await remarksOn(change)) }
   return reply.header('etag', `"${revision}"`).send(result)
 }
 

@@ -1,6 +1,7 @@
 import { commandLevel } from '../../../state/level.ts'
+import { ClusterState } from '../../../state/machine/state.ts'
 import { Scheduler } from '../../../changes/scheduler.ts'
-import { call, document, pool, problemOf, putConfig, test, type World } from '../../testing/api.ts'
+import { call, document, listener, pool, problemOf, putConfig, test, type World } from '../../testing/api.ts'
 import type { AuditView, ConfigView, ScheduleDetail, ScheduleView } from '../../contract/types.ts'
 
 const hourMs = 3_600_000
@@ -168,4 +169,34 @@ test('bug: the document of a refused scheduled change can still be read', async 
   t.is(refused.document.pools[0]!.members[0]!.port, 9090)
   t.is((await call(api, 'DELETE', `/config/schedules/${id}`, { token: await t.context.token('operator') })).status, 204)
   problemOf(t, await one(), 404, 'not-found')
+})
+
+test('a scheduled change is applied only with the hard effects that its author has accepted', async (t) => {
+  const { api, node } = t.context
+  const guarded = (name: string, port: number) => ({ ...listener, name, port, rateLimit: { requests: 5 } })
+  const open = { ...document, listeners: [listener] }
+  await putConfig(t.context, { ...document, listeners: [guarded('front', 8080)] }, '"1"')
+  const dueEpochMs = Date.now() + hourMs
+  const [{ id }] = problemOf(t, await schedule(t.context, open, 2, dueEpochMs), 409, 'hard-effects').effects
+  const request = { body: open, token: await t.context.token('operator'), headers: { 'if-match': '"2"' } }
+  t.is((await call(api, 'POST', `/config/schedules?dueEpochMs=${dueEpochMs}&accept=${id}`, request)).status, 201)
+  t.like(ClusterState.restore(node.state().snapshot()).schedules, [{ accept: id }])
+  await tick(t.context, dueEpochMs)
+  t.deepEqual([node.state().revision, await list(t.context)], [3, []])
+})
+
+test('bug: a scheduled change that has gained a hard effect is refused, and stays in the list', async (t) => {
+  const spare = { name: 'spare', members: [{ name: 'a', address: '192.0.2.11', port: 8080 }] }
+  const before = { ...document, pools: [pool, spare] }
+  await putConfig(t.context, before, '"1"')
+  const dueEpochMs = Date.now() + hourMs
+  t.is(
+    (await schedule(t.context, { ...before, listeners: [{ ...listener, pool: 'spare' }] }, 2, dueEpochMs)).status,
+    201,
+  )
+  const disabled = { ...spare, members: [{ ...spare.members[0], state: 'disabled' }] }
+  await putConfig(t.context, { ...before, pools: [pool, disabled] }, '"2"')
+  await tick(t.context, dueEpochMs)
+  t.is(t.context.node.state().revision, 3)
+  t.regex((await list(t.context))[0]!.refusal, /hard effect that its author has not accepted: .*spare/)
 })

@@ -6,6 +6,7 @@ import { apiMessages } from '../../../../messages/en/api.ts'
 import { coded } from '../../../../messages/message.ts'
 import { diffDocuments } from '../../../config/change/diff.ts'
 import type { ConfigurationDocument } from '../../../config/schema/document.ts'
+import { scheduleAcceptLevel } from '../../../state/revisions/schedules.ts'
 import type { Schedule } from '../../../state/types.ts'
 import { precondition, submitAsCaller, baseOf, callerOf, commitAsCaller } from '../../core/change.ts'
 import { changeHeaders, invalid, maxDocumentBytes, refuseChange } from './config.ts'
@@ -101,7 +102,7 @@ export function scheduleRoutes(app: FastifyInstance, options: RouteOptions): voi
       bodyLimit: maxDocumentBytes,
       summary: 'Schedule a replacement of the configuration (JSON or YAML)',
       description:
-        'If-Match with the revision that the document is based on is required. What others change until then is kept. Where they change the same VIP, pool, listener, access list or other part, the change is refused when its time comes, and stays in the list with the reason. It is also refused when the cluster cannot apply it within 15 minutes.',
+        'If-Match with the revision that the document is based on is required. What others change until then is kept. Where they change the same VIP, pool, listener, access list or other part, the change is refused when its time comes, and stays in the list with the reason. It is also refused when it then has a hard effect that is not in `accept`, or when the cluster cannot apply it within 15 minutes.',
       querystring: ScheduleQuery,
       headers: changeHeaders,
       body: documentInput,
@@ -122,8 +123,18 @@ export function scheduleRoutes(app: FastifyInstance, options: RouteOptions): voi
       const draft = { source: 'written', document: written.document, revision } as const
       const plan = await planChange(context, { ...draft, ...callerOf(request), isScheduled: true })
       if (!('document' in plan)) return refuseChange(reply, context, expected, plan)
+      const accept = plan.request.accept?.join(',')
+      const canStore = state().level >= scheduleAcceptLevel
+      if (!canStore && plan.effects.some(({ isHard }) => isHard))
+        return problem(reply, 'not-supported', apiMessages.scheduleCannotAccept())
       const scheduleId = randomBytes(4).toString('hex')
-      const made = await commitAsCaller(reply, context, plan, { kind: 'schedule-put', scheduleId, dueEpochMs, comment })
+      const made = await commitAsCaller(reply, context, plan, {
+        kind: 'schedule-put',
+        scheduleId,
+        dueEpochMs,
+        comment,
+        ...(canStore && accept && { accept }),
+      })
       if (made === undefined) return reply
       const schedule = state().schedule(scheduleId)
       return schedule === undefined

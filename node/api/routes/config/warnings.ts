@@ -2,8 +2,13 @@
 import { withOpenedPasswords } from '../../../traffic/certificates/passwords.ts'
 import { sealerOf } from '../../../traffic/certificates/seal.ts'
 import type { ConfigurationDocument, Problem } from '../../../config/schema/document.ts'
-import { warningsOf } from '../../../config/submission/submission.ts'
+import { ProblemList } from '../../../config/schema/complete.ts'
+import { routeWarnings, warningsOf } from '../../../config/submission/submission.ts'
+import { siteGapsOf } from '../../../config/submission/unenforced-sites.ts'
+import { same } from '../../../config/values/same.ts'
 import type { NodeContext } from '../../core/context.ts'
+import { inSlices, inTurn } from '../../../base/slices/slices.ts'
+import type { CheckedChange } from '../../../changes/plan.ts'
 import { hasRole, type UserPrincipal } from '../../../changes/authorization/principal.ts'
 
 const withSecrets = new WeakMap<ConfigurationDocument, readonly Problem[]>()
@@ -11,6 +16,25 @@ const withoutSecrets = new WeakMap<ConfigurationDocument, readonly Problem[]>()
 
 export function draftWarnings(document: ConfigurationDocument, context: NodeContext): Problem[] {
   return [...warningsOf(document), ...context.memoryWarnings(document)]
+}
+
+/** The warnings about routes that a change adds. Indexes may shift, so warnings are compared without them. */
+export async function addedWarnings({
+  active,
+  document,
+}: Pick<CheckedChange, 'active' | 'document'>): Promise<Problem[]> {
+  if (same(active.listeners, document.listeners) && same(active.sites, document.sites)) return []
+  const after = await routeWarningsInTurn(document)
+  if (after.length === 0) return []
+  const before = Map.groupBy(await routeWarningsInTurn(active), keyOf)
+  return after.filter((warning) => before.get(keyOf(warning))?.pop() === undefined).slice(0, ProblemList.limit)
+}
+
+const keyOf = ({ field, message }: Problem): string => `${field.replaceAll(/\/\d+/g, '')} ${message}`
+
+async function routeWarningsInTurn(document: ConfigurationDocument): Promise<Problem[]> {
+  await inSlices(siteGapsOf(document))
+  return inTurn(() => routeWarnings(document))
 }
 
 /** Only administrators get warnings about secrets: that a password looks like a variable would help to guess it. */

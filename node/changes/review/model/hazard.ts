@@ -25,6 +25,7 @@ export const effectKinds = [
   'address-missing',
   'port-shared',
   'vip-withdrawn',
+  'serves-worse',
   'split-brain',
   'managed-removed',
   'managed-changed',

@@ -42,8 +42,17 @@ export class RequestSamples implements Service {
 
   /** The sample of the whole cluster. */
   async read(): Promise<Sample> {
-    const { atMs, responses } = (this.#query ??= { atMs: now(), responses: this.#context.peers.query(topic, null) })
+    const { atMs, responses } = (this.#query ??= { atMs: now(), responses: this.#ask() })
     return inSlices(this.#merge(await responses, atMs))
+  }
+
+  /** Every write reads the sample, so it does not wait for a node that has stopped reporting. */
+  async #ask(): Promise<Responses> {
+    const { peers } = this.#context
+    const reporting = new Set(this.#context.reports().map(({ id }) => id))
+    const nodes = peers.otherNodes.filter((id) => reporting.has(id))
+    const { byNode } = await peers.query(topic, null, undefined, nodes)
+    return { byNode, missing: peers.otherNodes.filter((id) => !byNode.has(id)) }
   }
 
   *#merge({ byNode, missing }: Responses, askedMs: number): Steps<Sample> {

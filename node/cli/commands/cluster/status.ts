@@ -26,6 +26,8 @@ import {
   urgencyOf,
 } from '../../core/state-text.ts'
 import { findingsText } from '../../core/findings-text.ts'
+import { acceptingPath, allEffects } from '../../../changes/effects/accept-query.ts'
+import { acceptOption, withConsent } from '../../core/hard-effects.ts'
 import { addVipAddCommand } from '../config/vip-add.ts'
 import { disabledListenerLine, listenerTable, selectListeners } from './lists.ts'
 import { confirmWarnings, takeoverLines } from './takeovers.ts'
@@ -60,18 +62,24 @@ export function addStatusCommands(program: Command, context: CommandContext): vo
     .description('planned switchover: move the VIPs to another node')
     .option('--to <node>', 'target node (default: the best other node)', '')
     .option('--group <name>', 'only the VIPs of this group', '')
-    .option('--if-safe', 'fail if the target may serve worse than the holder')
-    .option('-y, --yes', 'do not ask if the target may serve worse')
-    .action(async (options: { to: string; group: string; ifSafe?: true; yes?: true }, command: Command) => {
-      const { to, group, ifSafe, yes = false } = options
+    .option('--if-safe', 'does nothing; a target that may serve worse always stops the hand-over')
+    .addOption(acceptOption())
+    .option('-y, --yes', 'do not ask; a target that may serve worse stops the hand-over')
+    .action(async (options: { to: string; group: string; yes?: true }, command: Command) => {
+      const { to, group, yes = false } = options
       const api = await context.connect(command)
       const before = await api.call<ClusterOverview>('GET', '/status')
       const resets = drainWarnings(before.takeovers, to, group).map(({ text }) => text)
       const warnings = [...handOverWarnings(before.takeovers, to, group).map(({ text }) => text), ...resets]
-      await confirmWarnings(terminal, ifSafe ? resets : warnings, yes)
-      const started = performance.now()
-      await api.change('POST', '/hand-over', {
-        body: { ...(to === '' ? {} : { to }), ...(group === '' ? {} : { group }), ...(ifSafe && { ifSafe }) },
+      await confirmWarnings(terminal, resets, yes)
+      let started = 0
+      await withConsent({ command, terminal }, (accept) => {
+        started = performance.now()
+        // A node of 0.7.0 checks only with `ifSafe`, and knows no ids.
+        const ifSafe = !accept.includes(allEffects)
+        return api.change('POST', acceptingPath('/hand-over', accept), {
+          body: { ...(to === '' ? {} : { to }), ...(group === '' ? {} : { group }), ifSafe },
+        })
       })
       const isDone = before.vips.some((item) => item.group !== undefined)
         ? groupsMoved(before, group)

@@ -23,7 +23,7 @@ export function takeoverLines(terminal: Terminal, { takeovers = [] }: ClusterOve
   )
 }
 
-/** Prints the warnings, and prompts on a terminal. Scripts continue unless they use `--if-safe`. */
+/** Prints the warnings, and prompts on a terminal. Scripts continue. */
 export async function confirmWarnings(terminal: Terminal, warnings: readonly string[], yes: boolean): Promise<void> {
   for (const warning of warnings) terminal.err(`Warning: ${printable(warning)}\n`)
   if (warnings.length === 0 || yes || !terminal.interactive) return

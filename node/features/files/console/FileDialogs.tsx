@@ -3,7 +3,8 @@ import { useState } from 'react'
 import { useTranslation } from 'react-i18next'
 import { Button, FileButton, Group, Progress, Text } from '@mantine/core'
 import type { FilesView } from '../api-schemas.ts'
-import { ApiFailure, call, sendFile } from '../../../../webui/src/api/client.ts'
+import { call, sendFile } from '../../../../webui/src/api/client.ts'
+import { withConsent } from '../../../../webui/src/api/consent.ts'
 import { queries } from '../../../../webui/src/api/queries.ts'
 import { useMay } from '../../../../webui/src/api/session.ts'
 import { Confirm } from '../../../../webui/src/display/Confirm.tsx'
@@ -11,7 +12,6 @@ import { notify } from '../../../../webui/src/display/notify.ts'
 import { Status } from '../../../../webui/src/display/Status.tsx'
 import { LiteralInput } from '../../../../webui/src/display/Form.tsx'
 import { useSize } from '../../../../webui/src/pages/edge/parts.tsx'
-import { localize } from '../../../../webui/src/words/localize.ts'
 import { fileKinds, listOf } from './kinds.ts'
 
 const namePattern = /^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$/
@@ -45,19 +45,11 @@ export function UploadFile(props: {
   const name = typedName ?? (file === null ? '' : suggestedName(file))
   const exists = files.some((one) => one.name === name)
   const isTooLarge = file !== null && file.size > limits.fileBytes
-  const [refused, setRefused] = useState<{ readonly file: File; readonly name: string }>()
-  // The user has seen the hard effects of this very upload.
-  const isWarned = refused !== undefined && refused.file === file && refused.name === name
   const run = async (): Promise<void> => {
     if (file === null) return
-    const query = new URLSearchParams({ strict: String(!isWarned), ...(isArchive && encoding !== '' && { encoding }) })
+    const query = isArchive && encoding !== '' ? `?${new URLSearchParams({ encoding })}` : ''
     try {
-      await sendFile(`/files/${name}?${query}`, file, setPercent)
-    } catch (error) {
-      if (!(error instanceof ApiFailure) || error.code !== 'hard-effects') throw error
-      setRefused({ file, name })
-      const texts = error.problem?.problems?.map(({ message, messageCoded }) => localize(message, messageCoded))
-      throw new Error(texts?.join(' '), { cause: error })
+      await withConsent(`/files/${name}${query}`, [], (path) => sendFile(path, file, setPercent))
     } finally {
       setPercent(undefined)
     }
@@ -68,8 +60,7 @@ export function UploadFile(props: {
     <Confirm
       opened
       title={props.replaces === undefined ? t('files:uploadTitle') : t('files:replaceOf', { name })}
-      action={isWarned ? t('files:replaceAnyway') : exists ? t('files:replace') : t('files:upload')}
-      dangerous={isWarned}
+      action={exists ? t('files:replace') : t('files:upload')}
       disabled={file === null || isTooLarge || !namePattern.test(name)}
       run={run}
       close={props.close}

@@ -24,7 +24,6 @@ export const en = {
   encodingHint: 'Such as cp850 or shift_jis. Empty: UTF-8 or CP949, whichever fits.',
   progress: 'Upload progress',
   replace: 'Replace',
-  replaceAnyway: 'Replace anyway',
   replaceOf: 'Replace {{name}}',
   replaceText: 'All nodes switch to the new file at once. The previous version of {{name}} is not kept.',
   stored: '{{name}} is stored.',

@@ -26,7 +26,6 @@ export const ko: typeof en = {
   encodingHint: '예: cp850, shift_jis. 비워 두면 UTF-8과 CP949 중 맞는 것을 사용합니다.',
   progress: '업로드 진행률',
   replace: '교체',
-  replaceAnyway: '그래도 교체',
   replaceOf: '{{name}} 교체',
   replaceText: '모든 노드가 즉시 새 파일로 전환합니다. {{name}}의 이전 버전은 보관하지 않습니다.',
   stored: '{{name}} 파일을 저장했습니다.',

@@ -30,10 +30,11 @@ export function ServerDialog({ server: { address, members, disableAt }, action, 
   const { t: core } = useTranslation()
   const title = core(`memberStep.${action}Of`, { name: address })
   const deadline = useDeadline(disableAt)
-  const send = (query: string) =>
+  const send = (query: string, shown?: ApplyResult['effects']) =>
     call<ApplyResult>('PUT', `/servers/${encodeURIComponent(address)}?${query}`, {
       body: { state: stateAfter[action], disableAt: action === 'drain' ? deadline.disableAt() : undefined },
       baseRevision: revision,
+      shown,
     })
   const stopsTraffic = action !== 'enable'
   const plan = useQuery({
@@ -46,7 +47,7 @@ export function ServerDialog({ server: { address, members, disableAt }, action, 
   const isUnchecked = stopsTraffic && plan.data === undefined
   const effects = plan.data?.effects ?? []
   const run = async () => {
-    const result = await send(`comment=${encodeURIComponent(title)}`)
+    const result = await send(`comment=${encodeURIComponent(title)}`, effects)
     notify(core('memberStep.done', { name: title, revision: result.revision }))
     await rebaseDraft()
     invalidate('revisions', 'audit')
@@ -69,7 +70,7 @@ export function ServerDialog({ server: { address, members, disableAt }, action, 
       size="lg"
       title={title}
       action={core(`memberStep.${action}`)}
-      dangerous={effects.length > 0}
+      dangerous={effects.some(({ isHard }) => isHard)}
       disabled={isUnchecked}
       run={run}
       close={close}

@@ -16,7 +16,6 @@ interface Settings {
   readonly caCertificate?: string
   readonly directory?: string
   readonly retrySeconds?: number
-  readonly strict?: boolean
   readonly accept?: readonly string[]
 }
 
@@ -51,8 +50,8 @@ export const failureText = (response: ApiAnswer): string =>
 export class Cluster {
   /** False while the provider block depends on resources that do not exist yet. */
   readonly isKnown: boolean
-  /** The ids of the only hard effects that are allowed. Undefined: all are. */
-  readonly accepted: readonly string[] | undefined
+  /** The ids of the only hard effects that are allowed, or `all`. */
+  readonly accepted: readonly string[]
   readonly #targets: readonly Target[]
   readonly #retryMs: number
   readonly #stopped: AbortSignal
@@ -61,7 +60,7 @@ export class Cluster {
 
   constructor(settings: Settings, env: NodeJS.ProcessEnv, stopped: AbortSignal) {
     this.isKnown = !hasUnknown(settings)
-    this.accepted = this.isKnown && settings.strict === true ? (settings.accept ?? []) : undefined
+    this.accepted = this.isKnown ? (settings.accept ?? []) : []
     this.#targets = this.isKnown ? targetsOf(settings, env) : []
     this.#retryMs = this.isKnown ? 1000 * (settings.retrySeconds ?? 60) : 0
     this.#stopped = stopped

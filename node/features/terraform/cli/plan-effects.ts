@@ -4,6 +4,7 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { Effect, ValidateResult } from '../../../api/contract/types.ts'
+import { isAcceptedIn } from '../../../changes/effects/accept-query.ts'
 import { failureText, type Cluster } from './cluster.ts'
 import { Draft } from './draft.ts'
 import { ownField, type Edit } from './edit.ts'
@@ -93,7 +94,7 @@ export class PlanEffects {
 
   #entryOf({ kind, object, id = `${kind} ${object}`, text }: Effect): readonly [string, string, boolean] {
     const isUncertain = kind === 'host-without-certificate' && this.changesCertificates
-    const isRefused = !isUncertain && this.#cluster.accepted?.includes(id) === false
+    const isRefused = !isUncertain && !isAcceptedIn(this.#cluster.accepted, id)
     const message = `Hard effect of this plan${isUncertain ? ', unless one of its certificates covers the host' : ''}: ${text}`
     return [
       id,

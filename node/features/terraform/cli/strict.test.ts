@@ -1,17 +1,17 @@
-/** The provider's `strict` and `accept`, against the API. */
+/** The provider's `accept`, against the API. */
 import { document, listener, putConfig, test } from '../../../api/testing/api.ts'
 import { resourceKinds } from '../mapping.ts'
 import { Cluster } from './cluster.ts'
 import { PlanEffects } from './plan-effects.ts'
 import { Writer } from './writer.ts'
 
-test('a strict provider refuses to plan or apply the removal of a guard, until it accepts the id', async (t) => {
+test('the provider refuses to plan or apply the removal of a guard, until it accepts the id', async (t) => {
   const { api, node, directory } = t.context
   const guarded = { ...listener, rateLimit: { requests: 5 } }
   await putConfig(t.context, { ...document, listeners: [guarded] }, '"1"')
   const kind = resourceKinds.find(({ list }) => list === 'listeners')
   const edit = { kind, prior: { values: guarded, fingerprint: '' }, wanted: listener }
-  const settings = { endpoints: [api.url], token: await t.context.token('operator'), strict: true }
+  const settings = { endpoints: [api.url], token: await t.context.token('operator') }
   const cluster = (...accept: string[]) =>
     new Cluster({ ...settings, accept }, { HOME: directory }, new AbortController().signal)
   const [refusal] = await new PlanEffects(cluster()).add(edit)
@@ -20,6 +20,7 @@ test('a strict provider refuses to plan or apply the removal of a guard, until i
   t.truthy(node.state().document.listeners[0].rateLimit)
   const [id] = /guard-removed-\w+/.exec(refusal.message)
   t.like(await new PlanEffects(cluster(id)).add(edit), [{ isWarning: true }])
+  t.like(await new PlanEffects(cluster('all')).add(edit), [{ isWarning: true }])
   await new Writer(cluster(id)).apply(edit)
   t.falsy(node.state().document.listeners[0].rateLimit)
 })

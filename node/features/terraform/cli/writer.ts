@@ -5,6 +5,7 @@
 import { randomUUID } from 'node:crypto'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { isDeepStrictEqual } from 'node:util'
+import { acceptingPath } from '../../../changes/effects/accept-query.ts'
 import { basedOn } from '../../../cli/core/base-revision.ts'
 import type { Route } from '../../../config/schema/document.ts'
 import { isExtension } from '../../../config/stored-copies/format/extensions.ts'
@@ -104,11 +105,9 @@ export class Writer {
       const edits = inputsOf(jobs)
       const names = edits.map(({ kind, prior, wanted }) => `${kind.type} ${idOf(kind, wanted ?? prior!.values)}`)
       const query = new URLSearchParams({ comment: `Terraform: ${names.join(', ')}`.slice(0, maxCommentLength) })
-      const { accepted } = this.#cluster
-      if (accepted !== undefined) query.set('strict', 'true')
-      if (accepted?.length) query.set('accept', accepted.join(','))
+      const path = acceptingPath(`/config?${query}`, this.#cluster.accepted)
       const headers = { ...basedOn(revision), 'idempotency-key': randomUUID() }
-      const response = await this.#cluster.send('PUT', `/config?${query}`, { body: draft.document, headers })
+      const response = await this.#cluster.send('PUT', path, { body: draft.document, headers })
       if (
         response.status === 200 ||
         (response.wasResent && areApplied((await this.#cluster.latest()).document, base, draft.document, edits))

@@ -174,7 +174,7 @@ function Restore() {
         // The preview holds, even if the original is just restarting now.
         body: { ...body, passive: passive || plan?.mode?.passive === true },
         patienceMs,
-        ...(dryRun || plan === undefined ? {} : { baseRevision: plan.revision }),
+        ...(dryRun || plan === undefined ? {} : { baseRevision: plan.revision, shown: plan.effects }),
       })
     setPlan(await (dryRun ? confirmedPreview(request, changesNothing) : request()))
     if (!dryRun) void queries.invalidateQueries()

@@ -169,7 +169,7 @@ export const en = {
     'invalid-document': 'The configuration is not valid: {{detail}}',
     'invalid-certificate': 'The certificate is not usable: {{detail}}',
     'not-found': 'Not found: {{detail}}',
-    'hard-effects': '{{detail}}',
+    'hard-effects': 'Nothing was changed, because the hard effects were not confirmed.',
     'revert-conflict': '{{detail}}',
     'in-use': 'Still in use, so nothing was changed: {{detail}}',
     'membership-refused': 'Membership change rejected: {{detail}}',

@@ -1482,6 +1482,9 @@ export const pagesEn = {
     limits: 'Limits of this review ({{total}})',
     undo: 'Undo',
     undoTitle: 'Undo revision {{revision}}',
+    askTitle: 'This change has hard effects',
+    askText: 'Nothing has been changed yet. Go ahead only if you intend each of these.',
+    anyway: 'Apply anyway',
   },
   schedule: {
     when: 'When',

@@ -28,6 +28,7 @@ interface ChangeRequest {
   readonly query: Readonly<Record<string, string>>
   readonly body?: object
   readonly baseRevision: number
+  readonly shown?: ApplyResult['effects']
 }
 
 function send({ method, path, query, ...options }: ChangeRequest, more = {}): Promise<ApplyResult> {
@@ -54,7 +55,7 @@ export function useChange(
   const problems = (error instanceof ApiFailure && error.problem?.problems) || []
   const isReady = isComplete && data !== undefined && data.result.changes.length > 0
   const apply = async (): Promise<void> => {
-    await send(request)
+    await send({ ...request, shown: data?.result.effects })
     done(data?.preview)
     invalidate('revisions', 'audit', 'sites')
     await rebaseDraft()

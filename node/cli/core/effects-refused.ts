@@ -19,6 +19,3 @@ export class EffectsRefused extends Failure {
     this.effects = effects
   }
 }
-
-export const strictFailure = (effects: readonly Refused[], fields: Failure['fields'] = []): Failure =>
-  new EffectsRefused(effects, fields)

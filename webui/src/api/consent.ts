@@ -1,0 +1,62 @@
+/** Sends a write again after the user has confirmed the hard effects for which the node refused it. */
+import type { ApiProblem, Effect } from '../../../node/api/contract/types.ts'
+import { acceptingPath, allEffects, confirmedIds } from '../../../node/changes/effects/accept-query.ts'
+import { Subscribers } from './subscribers.ts'
+
+export interface Question {
+  readonly problems: NonNullable<ApiProblem['problems']>
+  readonly answer: (agrees: boolean) => void
+}
+
+const questions: Question[] = []
+const subscribers = new Subscribers()
+
+/** For `useSyncExternalStore`. shell/EffectsDialog.tsx shows the question. */
+export const { subscribe: subscribeToQuestions } = subscribers
+export const openQuestion = (): Question | undefined => questions[0]
+
+function ask(problems: Question['problems']): Promise<boolean> {
+  return new Promise((resolve) => {
+    const question: Question = {
+      problems,
+      answer: (agrees) => {
+        if (questions[0] === question) questions.shift()
+        subscribers.notify()
+        resolve(agrees)
+      },
+    }
+    questions.push(question)
+    subscribers.notify()
+  })
+}
+
+/** The ids in a refusal. A node of 0.7.0 has them only in its message. */
+function refusedIds({ code, effects, detailCoded }: ApiProblem): string[] {
+  if (effects !== undefined) return effects.flatMap(({ id }) => id ?? [])
+  const ids = code === 'hard-effects' ? detailCoded?.params['ids'] : undefined
+  return typeof ids === 'string' ? ids.split(',') : []
+}
+
+/**
+ * A dry run is not refused: its result lists the effects.
+ * @param shown the effects that the user sees on confirming; undefined for a write that may not take `accept`
+ */
+export async function withConsent<Result>(
+  path: string,
+  shown: readonly Pick<Effect, 'id' | 'isHard'>[] | undefined,
+  send: (path: string) => Promise<Result>,
+): Promise<Result> {
+  let accept = shown && confirmedIds(shown.flatMap(({ id, isHard }) => (isHard && id) || []))
+  for (;;) {
+    try {
+      return await send(accept === undefined ? path : acceptingPath(path, accept))
+    } catch (error) {
+      const { problem } = error as { readonly problem?: ApiProblem }
+      const ids = problem === undefined ? [] : refusedIds(problem)
+      if (ids.every((id) => accept?.includes(id))) throw error
+      if (/[?&]dryRun=true/.test(path)) return send(acceptingPath(path, [allEffects]))
+      if (!(await ask(problem?.problems ?? []))) throw error
+      accept = confirmedIds([...(accept ?? []), ...ids])
+    }
+  }
+}
