@@ -37,6 +37,11 @@ export const restoreMessages = defineMessages('restore', {
   formerKeys: 'Keys for the secrets in exported files: {{count}}',
   machines: 'Saved system settings of machines: {{count}}',
   managers: 'Managers of objects: {{count}}',
+  removals: 'Names of removed objects, which no restore brings back: {{count}}',
+  removed: 'Removed earlier: {{names}}. To recover one that was removed by mistake, undelete it (--undelete).',
+  removedAuthority:
+    'The CA {{name}} was removed. The restore admits its clients again, also those whose certificates were revoked after the backup.',
+  notInBackup: 'The backup has no {{name}}. Name an object as the preview does, such as user/kim, or give all.',
   cookieSecrets: 'Secrets of persistence cookies',
   overdue: 'it was overdue when the backup was restored',
   notRebased: 'it could not be combined with the changes that were made before the backup',

@@ -29,6 +29,7 @@ import { managerEffects } from './effects/managed-objects.ts'
 import { withListCopies } from '../state/list-copies.ts'
 import type { ChangeContext } from './context.ts'
 import type { Effect } from './effects/schemas.ts'
+import type { Hazard } from './review/model/hazard.ts'
 import type { Stores } from './validation.ts'
 import { unfitClientCertificates } from './effects/client-certificates.ts'
 
@@ -42,6 +43,10 @@ export interface EffectOptions extends Accepted {
   /** Pools in which a new member has just passed a probe, and which are therefore not left without a checked member. */
   readonly triedPools?: readonly string[]
   readonly requestedRefusals?: RequestedRefusals | undefined
+  /** What the writer has found in the parts of its change that are outside the document. */
+  readonly hazards?: readonly Hazard[]
+  /** A backup fills an empty cluster. The original ran like this, so only harm to another program needs consent. */
+  readonly isRecovery?: boolean
 }
 
 interface Caller extends EffectOptions {
@@ -99,7 +104,7 @@ async function allEffects(
   draft: ConfigurationDocument,
   { hazards: replayed, outlook }: Review,
   context: ChangeContext,
-  { manager, stores, accept, bypass, triedPools = [] }: EffectOptions,
+  { manager, stores, accept, bypass, triedPools = [], hazards: given = [], isRecovery }: EffectOptions,
 ): Promise<Effect[]> {
   const overview = await context.overviewInSlices(false)
   const { discovery } = context.state()
@@ -134,6 +139,7 @@ async function allEffects(
   const foreign = await inTurn(() => managerEffects(active, draft, context.state().managers, manager))
   // Shares and numbers of connections change with the traffic, so they are no part of an id.
   const all = [
+    ...given,
     ...foreign,
     ...replayed
       .map((one) => ({ ...one, identity: JSON.stringify(one.message.params['what'] ?? one.message.text) }))
@@ -151,6 +157,7 @@ async function allEffects(
     .slice(0, maxEffects / 4)
   return all
     .filter((effect) => !isGap(effect))
+    .map((effect) => (isRecovery && effect.kind !== 'port-shared' ? { ...effect, isAccepted: true } : effect))
     .map((effect) => withAcceptance(effect, { accept, bypass }))
     .toSorted((a, b) => Number(b.isHard) - Number(a.isHard) || Number(!b.isAccepted) - Number(!a.isAccepted))
     .slice(0, maxEffects - gaps.length)

@@ -20,6 +20,8 @@ export const fullRestoreLevel = 8
 export const persistenceNamesLevel = 10
 /** The command level of the table `logouts`. */
 export const logoutRecordsLevel = 11
+/** The command level of the table `removals`, which `machine/removals.ts` writes. */
+export const removalsLevel = 11
 
 /** The limits of each key-value table, with sizes in UTF-16 code units. A full table does not affect the others. */
 export const recordLimits = {
@@ -51,6 +53,7 @@ export const recordTables = [
   'lists',
   'persistence-names',
   'logouts',
+  'removals',
 ] as const
 export type RecordTable = (typeof recordTables)[number]
 
@@ -139,6 +142,7 @@ export function emptyRecords(): Readonly<Record<RecordTable, RecordStore>> {
     lists: new RecordStore(),
     'persistence-names': new RecordStore(),
     logouts: new RecordStore(),
+    removals: new RecordStore(),
   }
 }
 

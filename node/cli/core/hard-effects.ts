@@ -81,18 +81,28 @@ export async function withConsent<Result>(
   }
 }
 
+/** Sends a dry run. `refused`: hard effects would stop the change. */
+export async function previewOf<Result>(
+  command: Command,
+  send: Send<Result>,
+): Promise<{ readonly result: Result; readonly refused?: EffectsRefused }> {
+  try {
+    return { result: await send(acceptedBy(command)) }
+  } catch (error) {
+    if (!(error instanceof EffectsRefused)) throw error
+    return { result: await send([allEffects]), refused: error }
+  }
+}
+
 /** Sends a dry run, and shows its result. It then fails if hard effects would stop the change. */
 export async function checkedDryRun<Result>(
   command: Command,
   send: Send<Result>,
   show: (result: Result) => void,
 ): Promise<void> {
-  try {
-    show(await send(acceptedBy(command)))
-  } catch (error) {
-    if (error instanceof EffectsRefused) show(await send([allEffects]))
-    throw error
-  }
+  const { result, refused } = await previewOf(command, send)
+  show(result)
+  if (refused !== undefined) throw refused
 }
 
 /**

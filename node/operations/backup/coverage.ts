@@ -2,7 +2,7 @@
 import { restoreMessages } from '../../../messages/en/restore.ts'
 import type { Message } from '../../../messages/message.ts'
 import { roleKeyOf, serverRolesLevel } from '../../state/active-members.ts'
-import type { RecordTable } from '../../state/records.ts'
+import { removalsLevel, type RecordTable } from '../../state/records.ts'
 import type { Parts } from '../../state/encoding/snapshot.ts'
 import { formerKeyPurpose } from '../../traffic/certificates/former-keys.ts'
 
@@ -77,6 +77,7 @@ export const tableCoverage: Readonly<Record<RecordTable, Coverage | CopiedTable>
   lists: { label: restoreMessages.listCopies },
   machines: { label: restoreMessages.machines },
   monitors: { label: restoreMessages.monitorDays },
+  removals: { label: restoreMessages.removals, level: removalsLevel },
   persistence: 'saved',
   'persistence-names': { label: restoreMessages.persistenceNames },
   'signing-requests': 'saved',

@@ -86,4 +86,6 @@ function keyOfCopy(key: string, saved: string | null, held: string | undefined):
     : `restored/${hash('sha256', origin)}`
 }
 
-const endOf = (value: string): number => (parseJson(value) as { untilEpochMs?: number } | undefined)?.untilEpochMs ?? 0
+/** When a record of a table that `expires` ends. */
+export const endOf = (value: string): number =>
+  (parseJson(value) as { untilEpochMs?: number } | undefined)?.untilEpochMs ?? 0

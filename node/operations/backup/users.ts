@@ -4,6 +4,7 @@ import type { Message } from '../../../messages/message.ts'
 import { firstUser } from '../../state/accounts/first-user.ts'
 import type { ClusterState } from '../../state/machine/state.ts'
 import { isUnusedFirstUser } from '../../state/machine/users.ts'
+import { removalKey } from '../../state/machine/removals.ts'
 import type { StoredSecondFactor } from '../../state/types.ts'
 import type { Sealer } from '../../traffic/certificates/seal.ts'
 import type { BackupContent } from './content.ts'
@@ -40,6 +41,7 @@ export function firstUserFactorOf(
   const isInUse = accounts.every((user) => user?.mustChangePassword === false && user.external === undefined)
   const isNewCluster = clusterId !== state.clusterId && state.users.length === 1
   if (!isInUse || !isNewCluster || state.secondFactor(firstUser) !== undefined) return undefined
+  if (state.records('removals').entries.has(removalKey('second-factor', firstUser))) return undefined
   const factor = secondFactors.find(({ user }) => user === firstUser)
   return factor !== undefined && isReadable(factor, sealer) ? factor : undefined
 }

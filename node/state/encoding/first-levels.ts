@@ -3,7 +3,7 @@
  * lower level than its kind, so a replay must too.
  */
 import type { Fields } from '../codec/fields.ts'
-import { logoutRecordsLevel, recordTables, type RecordTable } from '../records.ts'
+import { logoutRecordsLevel, recordTables, removalsLevel, type RecordTable } from '../records.ts'
 
 /** The first match counts. Other kinds have level 1. */
 const kindLevels: readonly (readonly [RegExp, number])[] = [
@@ -36,6 +36,7 @@ const tableLevels: Readonly<Record<RecordTable, number>> = {
   lists: 9,
   'persistence-names': 10,
   logouts: logoutRecordsLevel,
+  removals: removalsLevel,
 }
 
 export function firstLevelOf(kind: string, command: Fields): number {

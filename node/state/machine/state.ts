@@ -58,6 +58,7 @@ import { deleteUser, putUser } from './users.ts'
 import { putManagers } from '../managers.ts'
 import { deleteGrant, putGrant } from '../accounts/grants.ts'
 import { isPassiveIn } from '../passive.ts'
+import { rememberRemovals } from './removals.ts'
 
 const maxPage = 1000
 const system: Actor = { name: 'system', from: '', node: '' }
@@ -433,6 +434,7 @@ export class ClusterState {
     }
     if (command.atEpochMs > this.#parts.lastEpochMs) this.#parts.lastEpochMs = command.atEpochMs
     const result = this.#audited(command, index, this.#execute(command, index))
+    if (result.code === 'ok') rememberRemovals(this.#parts, command, index)
     ids.add(command.id, { index, code: result.code })
     return { id: command.id, index, ...result, revision: this.revision }
   }

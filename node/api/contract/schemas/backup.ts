@@ -24,6 +24,12 @@ export const RestoreBody = ClosedObject({
     }),
   ),
   users: Type.Optional(Type.Boolean({ description: 'Add the users and grants that do not exist yet. Default: true.' })),
+  undelete: Type.Optional(
+    Type.Array(Type.String({ minLength: 1, maxLength: 512 }), {
+      maxItems: 1000,
+      description: 'Restore these entries of the result’s `removed` too, such as `user/kim`, or `all` of them.',
+    }),
+  ),
   passive: Type.Optional(
     Type.Boolean({
       description:
@@ -86,6 +92,11 @@ export const RestoreView = Type.Object({
     ),
   ),
   additions: Notes('What else is restored, such as scheduled changes and manual bans.'),
+  removed: Type.Optional(
+    Type.Array(Type.String(), {
+      description: 'The objects that are not restored because they were removed. Absent if there are none.',
+    }),
+  ),
   leftOut: Notes('What is not restored, and what to do about it.'),
   revision: Type.Integer({ description: 'The active revision.' }),
   applied: Type.Boolean(),

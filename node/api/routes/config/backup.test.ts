@@ -51,11 +51,11 @@ async function backupOf({ api, token }: World): Promise<{ readonly file: Buffer;
   return { file: Buffer.from(await answer.arrayBuffer()), name: answer.headers.get('content-disposition') ?? '' }
 }
 
-test('a restore brings back a grant, without its tokens and without another user of the same name', async (t) => {
+test('a restore undeletes a grant, without its tokens and without another user of the same name', async (t) => {
   await ready(t.context.node)
   const { admin, grant, state } = await prepareTeam(t.context)
   await grant({ users: ['vera', 'olga'] })
-  const body = { backup: (await backupOf(t.context)).file.toString('base64'), passphrase }
+  const body = { backup: (await backupOf(t.context)).file.toString('base64'), passphrase, undelete: ['all'] }
   for (const path of ['/grants/shop', '/users/vera', '/users/olga', '/pools/jobs']) await admin.send('DELETE', path)
   await admin.send('PUT', '/users/olga', { role: 'viewer', password: passwords.viewer })
   t.like((await admin.send('POST', '/restore', body)).body, { grants: [{ name: 'shop', action: 'added' }] })
@@ -379,7 +379,7 @@ test('a backup with more certificates than one log entry holds is restored in se
   for (const name of names) await node.submit({ ...common, kind: 'certificate-remove', name })
   const { revision } = node.state()
   const done = await call(api, 'POST', '/restore', {
-    body: { backup: file.toString('base64'), passphrase },
+    body: { backup: file.toString('base64'), passphrase, undelete: ['all'] },
     token: await token('administrator'),
     headers: { 'if-match': `"${revision}"` },
   })
@@ -403,7 +403,7 @@ test('a backup that would overfill the certificate store is refused before any c
   for (let at = 1; at * certificates.length <= stateLimits.certificatesBytes; at++) await put(`ca${at}`, certificates)
   for (const path of ['/restore?dryRun=true', '/restore']) {
     const refused = await call(api, 'POST', path, {
-      body: { backup: file.toString('base64'), passphrase },
+      body: { backup: file.toString('base64'), passphrase, undelete: ['all'] },
       token: await token('administrator'),
       headers: { 'if-match': `"${node.state().revision}"` },
     })
@@ -413,8 +413,12 @@ test('a backup that would overfill the certificate store is refused before any c
 })
 
 const local = { name: 'local', from: '', node: 'n1' }
+/** These tests remove objects to imitate a new cluster, so they undelete them. */
 const restore = async ({ api, token, node }: World, file: Buffer, query = ''): Promise<RestoreView> => {
-  const request = { body: { backup: file.toString('base64'), passphrase }, token: await token('administrator') }
+  const request = {
+    body: { backup: file.toString('base64'), passphrase, undelete: ['all'] },
+    token: await token('administrator'),
+  }
   return (
     await call(api, 'POST', `/restore${query}`, { ...request, headers: { 'if-match': `"${node.state().revision}"` } })
   ).body
@@ -542,6 +546,8 @@ test('bug: a first administrator who has chosen a password gets the second facto
   t.deepEqual(node.state().user('admin'), before)
   t.like(node.state().secondFactor('admin'), { usedStep: 7 })
   t.false((await restore(asAdmin, file)).applied)
+  await node.submit({ kind: 'second-factor-remove', actor: local, user: 'admin' })
+  t.like(await restore(asAdmin, file), { applied: false }, 'a factor that was removed here does not return')
 })
 
 test('a restore whose first user, schedule or records are rejected changes nothing', async (t) => {

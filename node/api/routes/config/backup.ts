@@ -3,12 +3,14 @@ import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
 import type { Static } from 'typebox'
 import { auditMessages } from '../../../../messages/en/audit.ts'
 import { apiMessages } from '../../../../messages/en/api.ts'
+import { restoreMessages } from '../../../../messages/en/restore.ts'
 import { causeOf, type Message, messageAt, coded } from '../../../../messages/message.ts'
 import { fieldProblem } from '../../contract/coded.ts'
 import { type BackupContent, readContent } from '../../../operations/backup/content.ts'
 import { type BackupHeader, openBackup } from '../../../operations/backup/envelope.ts'
 import { fileSuffix, makeBackup } from '../../../operations/backup/make.ts'
 import { planRestore, type RestorePlan } from '../../../operations/backup/plan.ts'
+import { withoutRemoved } from './restore-removals.ts'
 import { firstUserOf } from '../../../operations/backup/users.ts'
 import { batchesOf, capacityRefusal } from '../../../operations/backup/batches.ts'
 import { mapSteps } from '../../../base/slices/steps.ts'
@@ -23,7 +25,7 @@ import { withUploads } from '../../core/uploads.ts'
 import { changeHeaders, invalid, refuseChange } from './config.ts'
 import type { Stores } from '../../../changes/validation.ts'
 import { actorOf } from '../../auth/guard.ts'
-import { problem } from '../../contract/problems.ts'
+import { invalidField, problem } from '../../contract/problems.ts'
 import { type RouteOptions, routesOf } from '../../core/route-kit.ts'
 import { BackupBody, RestoreBody, RestoreQuery, RestoreView } from '../../contract/schemas/backup.ts'
 import type { RestoreView as RestoreViewType } from '../../contract/types.ts'
@@ -100,7 +102,7 @@ export function backupRoutes(app: FastifyInstance, options: RouteOptions): void 
       bodyLimit: maxRestoreBytes,
       summary: 'Restore a backup as one change',
       description:
-        '`dryRun` only reports the changes. The configuration becomes a new revision, which a rollback undoes. Existing files and users are kept. So are existing certificates, unless `replaceCertificates` is set. In a new cluster, `admin` gets its second factor back, and its password if it still has the one-time password. The audit log records the user and the backup. If-Match is required, except for a dry run.',
+        '`dryRun` only reports the changes. The configuration becomes a new revision, which a rollback undoes. Removed objects stay removed, unless `undelete` names them or the configuration needs them. Existing files and users are kept. So are existing certificates, unless `replaceCertificates` is set. In a new cluster, `admin` gets its second factor back, and its password if it still has the one-time password. The audit log records the user and the backup. If-Match is required, except for a dry run.',
       querystring: RestoreQuery,
       headers: {
         type: 'object',
@@ -124,7 +126,14 @@ function fileName(clusterId: string, atEpochMs: number): string {
 type RestoreRequest = FastifyRequest<{ Body: Static<typeof RestoreBody>; Querystring: Static<typeof RestoreQuery> }>
 
 async function restore(request: RestoreRequest, reply: FastifyReply, { context }: RouteOptions): Promise<FastifyReply> {
-  const { passphrase, replaceCertificates = false, users = true, passive = false, comment = '' } = request.body
+  const {
+    passphrase,
+    replaceCertificates = false,
+    users = true,
+    undelete = [],
+    passive = false,
+    comment = '',
+  } = request.body
   const { dryRun = false } = request.query
   const state = context.state()
   const expected = dryRun ? state.revision : await precondition(request, reply, context)
@@ -134,9 +143,15 @@ async function restore(request: RestoreRequest, reply: FastifyReply, { context }
   const read = await readBackup(request.body.backup, passphrase, sealer, state.level, reply)
   if (read === undefined) return reply
   const { header } = read
-  const content = users ? read.content : { ...read.content, users: [], grants: [], provider: null }
-  const stored = await inSlices(checkSteps(migrate(content.document), state.document))
+  const saved = users ? read.content : { ...read.content, users: [], grants: [], provider: null }
+  const stored = await inSlices(checkSteps(migrate(saved.document), state.document))
   if (!stored.ok) return invalid(reply, stored.problems)
+  const backup = { header, content: saved, document: stored.document }
+  const { content, removed, hazards, unknownAt } = withoutRemoved(backup, state, undelete)
+  if (unknownAt >= 0) {
+    const cause = restoreMessages.notInBackup({ name: undelete[unknownAt]! })
+    return invalidField(reply, apiMessages.unchanged({ cause }), `/undelete/${unknownAt}`, cause)
+  }
   const firstUser = firstUserOf(content, state, sealer)
   const plan = planRestore(content.certificates, content.users, state, replaceCertificates, firstUser)
   const brought = plan.certificates.filter(({ action }) => action === 'added' || action === 'replaced')
@@ -154,7 +169,16 @@ async function restore(request: RestoreRequest, reply: FastifyReply, { context }
     files: { list: [...state.files.list, ...newFiles] },
   }
   const caller = { ...replacingCallerOf(request), revision: expected }
-  const change = await planChange(context, { ...caller, source: 'backup', document: stored.document, stores })
+  const isEmpty = state.document.listeners.length + state.document.vips.length === 0
+  const isRecovery = isEmpty && header.clusterId !== state.clusterId && hazards.length === 0
+  const change = await planChange(context, {
+    ...caller,
+    source: 'backup',
+    document: stored.document,
+    stores,
+    hazards,
+    isRecovery,
+  })
   if (!('document' in change)) return refuseChange(reply, context, expected, change)
   const { document } = change
   const { refusal, ...planned } = await planMode(
@@ -169,6 +193,7 @@ async function restore(request: RestoreRequest, reply: FastifyReply, { context }
   const additions = await planAdditions({
     header,
     content,
+    removed,
     plan,
     document,
     state,

@@ -25,6 +25,8 @@ import type { RestoreView } from '../../contract/types.ts'
 interface Restoration extends Pick<RestoreView, 'mode'> {
   readonly header: BackupHeader
   readonly content: BackupContent
+  /** The objects that were taken out of `content`. */
+  readonly removed: string[]
   readonly plan: RestorePlan
   /** The document after the restore. */
   readonly document: ConfigurationDocument
@@ -45,7 +47,7 @@ interface Part extends Partial<Additions> {
 }
 
 export async function planAdditions(restoration: Restoration): Promise<Additions> {
-  const parts = [accessPart(restoration), requestsPart(restoration), trafficPart(restoration), modePart(restoration)]
+  const parts = [removedPart, accessPart, requestsPart, trafficPart, modePart].map((part) => part(restoration))
   parts.push(await fullRestorePart(restoration, parts), omittedPart(restoration))
   const notes = (key: 'added' | 'leftOut') =>
     parts.flatMap((part) => part[key] ?? []).map((note) => coded('text', note))
@@ -56,6 +58,10 @@ export async function planAdditions(restoration: Restoration): Promise<Additions
 }
 
 const isAdded = ({ action }: { readonly action: string }): boolean => action === 'added' || action === 'replaced'
+
+function removedPart({ removed }: Restoration): Part {
+  return removed.length === 0 ? {} : { view: { removed }, leftOut: naming(restoreMessages.removed, removed) }
+}
 
 function accessPart({ header, content, plan, state, sealer }: Restoration): Part {
   const firstUserFactor = firstUserFactorOf(content, header.clusterId, state, sealer)

@@ -20,6 +20,8 @@ import {
 } from '../../core/terminal.ts'
 import { positiveInteger } from '../../core/arguments.ts'
 import { basedOn } from '../../core/base-revision.ts'
+import { acceptingPath } from '../../../changes/effects/accept-query.ts'
+import { acceptOption, effectsToConfirm, previewOf, withConsent } from '../../core/hard-effects.ts'
 import { effectLines } from './effects.ts'
 
 interface PassphraseOptions {
@@ -34,6 +36,7 @@ interface RestoreOptions extends PassphraseOptions {
   readonly yes?: boolean
   readonly replaceCertificates?: boolean
   readonly users: boolean
+  readonly undelete?: string[]
   readonly passive?: boolean
   readonly comment: string
 }
@@ -98,9 +101,15 @@ export function addBackupCommands(program: Command, context: CommandContext): vo
     )
     .option('--passive', 'for a test: take no VIPs and send nothing, until "haechi activate"')
     .option('--no-users', 'do not restore users, grants or the identity provider')
+    .option(
+      '--undelete <object>',
+      'also restore this removed object, such as user/kim, or all; can be repeated',
+      (object: string, earlier: string[] = []) => [...earlier, object],
+    )
     .option('-m, --comment <text>', 'comment stored with the revision', '')
     .option('--dry-run', 'show what would change, and change nothing')
-    .option('-y, --yes', 'do not ask for confirmation')
+    .addOption(acceptOption())
+    .option('-y, --yes', 'do not ask; a hard effect stops the restore')
     .action((file: string, options: RestoreOptions, command: Command) => restore(file, options, command, context))
 
   program
@@ -139,12 +148,15 @@ async function restore(
     backup: data.toString('base64'),
     passphrase,
     users: options.users,
+    undelete: options.undelete,
     replaceCertificates: options.replaceCertificates === true,
     comment: options.comment,
     passive: options.passive === true,
   }
   if (options.dryRun !== true) await latestConfig(api)
-  const plan = await api.call<RestoreView>('POST', '/restore?dryRun=true', { body })
+  const { result: plan, refused } = await previewOf(command, (accept) =>
+    api.call<RestoreView>('POST', acceptingPath('/restore?dryRun=true', accept), { body }),
+  )
   const isJson = command.optsWithGlobals<GlobalOptions>().json === true
   const isNothing =
     plan.changes.length === 0 &&
@@ -161,11 +173,14 @@ async function restore(
     ].every(({ action }) => action === 'same' || action === 'kept')
   if (!isJson) terminal.out(planText(terminal, plan) + effectLines(terminal, plan.effects))
   if (!isJson && plan.mode !== undefined) terminal.out(`${printable(plan.mode.text)}\n`)
-  if (options.dryRun === true || isNothing) {
-    if (isJson) print(command, plan, () => '')
-    else if (isNothing) terminal.out(`Nothing to change: revision ${plan.revision} already matches the backup.\n`)
-    return
-  }
+  const isDone = options.dryRun === true || isNothing
+  if (isDone && isJson) print(command, plan, () => '')
+  else if (isNothing) terminal.out(`Nothing to change: revision ${plan.revision} already matches the backup.\n`)
+  const shownIds = effectsToConfirm(
+    { command, terminal },
+    refused?.effects.map((effect) => ({ ...effect, isHard: true })),
+  )
+  if (isDone) return
   if (options.yes !== true) {
     if (!terminal.interactive || isJson)
       throw confirmationRequired('Add --yes to restore without a prompt, or --dry-run to preview.')
@@ -173,7 +188,12 @@ async function restore(
   }
   // The preview holds, even if the original is just restarting now.
   const confirmed = { ...body, ...(plan.mode?.passive === true && { passive: true }) }
-  const done = await api.call<RestoreView>('POST', '/restore', { body: confirmed, headers: basedOn(plan.revision) })
+  const request = { body: confirmed, headers: basedOn(plan.revision) }
+  const done = await withConsent(
+    { command, terminal },
+    (accept) => api.call<RestoreView>('POST', acceptingPath('/restore', accept), request),
+    shownIds,
+  )
   print(command, done, () =>
     done.mode?.passive === true
       ? `Restored as revision ${done.revision}. The cluster is passive. To put it into service: haechi activate\n`

@@ -1,7 +1,7 @@
 /** The Backup page: backup, restore and the support bundle. */
 import { useState, type FormEvent, type ReactNode } from 'react'
 import { useTranslation } from 'react-i18next'
-import { Box, Button, Checkbox, Group, PasswordInput, Stack, Text } from '@mantine/core'
+import { Box, Button, Checkbox, Group, MultiSelect, PasswordInput, Stack, Text } from '@mantine/core'
 import type { RestoreView } from '../../../../node/api/contract/types.ts'
 import { call, send } from '../../api/client.ts'
 import { saveResponse } from '../../api/download.ts'
@@ -11,6 +11,7 @@ import { useMay } from '../../api/session.ts'
 import { RoleButton } from '../../display/Allowed.tsx'
 import { ChangeList } from '../../display/Changes.tsx'
 import { useFormat } from '../../display/format.ts'
+import { useLongChoices } from '../../display/long-choices.ts'
 import { EmptyState, FailureNote, PageHead, Panel } from '../../display/Panel.tsx'
 import { Callout, Status } from '../../display/Status.tsx'
 import { Instant } from '../../display/Values.tsx'
@@ -167,16 +168,18 @@ function Restore() {
   const [users, setUsers] = useState(true)
   const [passive, setPassive] = useState(false)
   const [plan, setPlan] = useState<RestoreView>()
-  const ask = async (dryRun: boolean): Promise<void> => {
+  const [undeleted, setUndeleted] = useState<readonly string[]>([])
+  const ask = async (dryRun: boolean, undelete = undeleted): Promise<void> => {
     const body = { backup: file === undefined ? '' : await base64Of(file), passphrase, replaceCertificates, users }
     const request = () =>
       call<RestoreView>('POST', dryRun ? '/restore?dryRun=true' : '/restore', {
         // The preview holds, even if the original is just restarting now.
-        body: { ...body, passive: passive || plan?.mode?.passive === true },
+        body: { ...body, ...(undelete.length > 0 && { undelete }), passive: passive || plan?.mode?.passive === true },
         patienceMs,
         ...(dryRun || plan === undefined ? {} : { baseRevision: plan.revision, shown: plan.effects }),
       })
     setPlan(await (dryRun ? confirmedPreview(request, changesNothing) : request()))
+    setUndeleted(undelete)
     if (!dryRun) void queries.invalidateQueries()
   }
   if (plan !== undefined) {
@@ -185,6 +188,8 @@ function Restore() {
         plan={plan}
         busy={busy}
         failure={failure}
+        undeleted={undeleted}
+        undelete={(keys) => void run(() => ask(true, keys))}
         back={() => setPlan(undefined)}
         restore={() => void run(() => ask(false))}
       />
@@ -192,7 +197,7 @@ function Restore() {
   }
   const look = (event: FormEvent) => {
     event.preventDefault()
-    void run(() => ask(true))
+    void run(() => ask(true, []))
   }
   return (
     <Panel title={t('backup.restore')} testId="restore">
@@ -259,12 +264,17 @@ function Plan({
   plan,
   busy,
   failure,
+  undeleted,
+  undelete,
   back,
   restore,
 }: {
   readonly plan: RestoreView
   readonly busy: boolean
   readonly failure: unknown
+  /** The removed objects that the plan restores. */
+  readonly undeleted: readonly string[]
+  readonly undelete: (keys: readonly string[]) => void
   readonly back: () => void
   readonly restore: () => void
 }) {
@@ -286,6 +296,8 @@ function Plan({
   const kept = items.filter(({ action }) => action === 'kept')
   const additions = textsOf(plan.additions)
   const nothing = changesNothing(plan)
+  const removed = [...undeleted, ...(plan.removed ?? [])]
+  const longChoices = useLongChoices()
   return (
     <Panel
       title={t(applied ? 'backup.restored' : 'backup.plan')}
@@ -320,6 +332,18 @@ function Plan({
         />
         <Items title={t('backup.stays')} items={kept.map(({ what }) => what)} />
         <Items title={t('backup.leftOut')} items={textsOf(plan.leftOut)} />
+        {!applied && removed.length > 0 && (
+          <MultiSelect
+            label={t('backup.undelete')}
+            description={t('backup.undeleteHint')}
+            data={removed}
+            value={[...undeleted]}
+            onChange={undelete}
+            disabled={busy}
+            data-testid="restore-undelete"
+            {...longChoices(removed.length)}
+          />
+        )}
         {failure !== undefined && <FailureNote error={failure} />}
         <Group justify="space-between">
           {applied ? (

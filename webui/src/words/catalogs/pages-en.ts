@@ -774,6 +774,8 @@ export const pagesEn = {
     nothing: 'No changes: the cluster already matches the backup.',
     comes: 'Beside the configuration',
     leftOut: 'Left out, and what to do',
+    undelete: 'Undelete',
+    undeleteHint: 'Select what was removed by mistake. A user returns with the password and role of the backup.',
     stays: 'Differs from the backup; not changed',
     certificate: 'Certificate {{name}}',
     activeMember: 'Active member {{name}}',

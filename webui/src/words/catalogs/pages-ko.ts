@@ -773,6 +773,8 @@ export const pagesKo: WithoutSingular<typeof pagesEn> = {
     nothing: '변경할 내용이 없습니다. 모두 이미 있습니다.',
     comes: '구성 외 항목',
     leftOut: '제외되는 항목과 필요한 조치',
+    undelete: '삭제 취소',
+    undeleteHint: '실수로 삭제한 항목을 선택하십시오. 사용자는 백업 당시의 비밀번호와 권한으로 복구됩니다.',
     stays: '백업과 다르지만 그대로 유지되는 항목',
     certificate: '인증서 {{name}}',
     activeMember: '활성 멤버 {{name}}',
