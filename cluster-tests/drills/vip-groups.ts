@@ -102,7 +102,7 @@ function figures(trace: ProbeResult, faultMs: number): Figures {
 
 async function handOver(node: LabNode, group: Group): Promise<void> {
   const to = groups.find(({ name }) => name !== group.name)!.node
-  const answer = await node.api('POST', '/hand-over', { group: group.name, to })
+  const answer = await node.api('POST', '/hand-over?accept=all', { group: group.name, to })
   if (answer.status >= 300) throw new Error(`hand-over: ${answer.status} ${describe(answer.body)}`)
 }
 
@@ -139,7 +139,7 @@ async function one(
   } finally {
     for (const prober of probers.values()) prober.abandon()
     if (fault === 'power-off') await faults['power-off'].end?.(node, { lab, system: lab, random })
-    else await lab.cluster.serving()[0]!.api('POST', '/hand-over', { group: moving.name, to: moving.node })
+    else await lab.cluster.serving()[0]!.api('POST', '/hand-over?accept=all', { group: moving.name, to: moving.node })
   }
 }
 

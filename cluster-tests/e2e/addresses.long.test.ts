@@ -51,7 +51,7 @@ test.before(async (t) => {
     { name: 'a', vip: 'a', port: 8080, routes: [{ name: 'a', respond: { status: 200, body: 'hello' } }] },
   ]
   writeFileSync(file, JSON.stringify({ haechi: 1, vips: [{ name: 'a', address: vip }], listeners }))
-  await haechi('node1', 'config', 'apply', '-f', file, '--yes')
+  await haechi('node1', 'config', 'apply', '-f', file, '--yes', '--accept-effect', 'all')
   await settled(1, 1, 1)
 })
 test.after.always(() => cluster.destroy())

@@ -34,7 +34,8 @@ test('a node that was down keeps its disk cache, and serves it only after the pu
   )
   await until(
     'the document is accepted',
-    async () => (await cluster.haechi('node1', 'config', 'apply', '-f', file, '--yes')).code === 0,
+    async () =>
+      (await cluster.haechi('node1', 'config', 'apply', '-f', file, '--yes', '--accept-effect', 'all')).code === 0,
   )
   const disk = async () =>
     ((await cluster.api('node2', 'GET', '/cache')).body as CacheView).nodes.find(({ node }) => node === 'node2')!.disk

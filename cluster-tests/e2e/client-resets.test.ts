@@ -41,7 +41,7 @@ onLab(
     const drained = await Promise.all([waitByCurl(client, `http://${vip}:8080`), waitByQuic(client, vip6)])
     await knows(next, old, 2)
     const move = async () => {
-      const { status, body } = await old.api('POST', '/hand-over', { group: 'all', to: next.name })
+      const { status, body } = await old.api('POST', '/hand-over?accept=all', { group: 'all', to: next.name })
       return status < 300 || describe(body)
     }
     await waitFor('the move', move, { timeoutMs })

@@ -104,7 +104,17 @@ async function serveSite(cluster: LoopbackCluster): Promise<() => Promise<boolea
     { name: 'web', vip: 'main', port: 8080, routes: [{ name: 'all', respond: { status: 200, body: 'hello' } }] },
   ]
   writeFileSync(file, JSON.stringify({ haechi: 1, vips: [{ name: 'main', address: '127.13.60.4' }], listeners }))
-  await haechi(['--dir', join(cluster.directory, 'node1'), 'config', 'apply', '-f', file, '--yes'])
+  await haechi([
+    '--dir',
+    join(cluster.directory, 'node1'),
+    'config',
+    'apply',
+    '-f',
+    file,
+    '--yes',
+    '--accept-effect',
+    'all',
+  ])
   const serves = async (): Promise<boolean> => (await fetchOnce('http://127.13.60.4:8080/')).body === 'hello'
   await until('the site is served', serves)
   return serves

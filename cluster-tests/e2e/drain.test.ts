@@ -51,7 +51,7 @@ onLab('connections outlive the move of a group, and a clean stop waits for them'
     readFileSync(lab.logFile(first.name), 'utf8').match(/group all goes from \w+ to \w+/g) ?? []
   const earlierMoves = moves().length
   const old = await openConnections(lab, 3, 0)
-  const { status, body } = await first.api('POST', '/hand-over', { group: 'all', to: second.name })
+  const { status, body } = await first.api('POST', '/hand-over?accept=all', { group: 'all', to: second.name })
   t.is(status, 200, [describe(body), first.logTail(), second.logTail()].join('\n'))
   await reaches(lab, second.name, first.name)
   t.deepEqual(await old.broken(), [])

@@ -36,7 +36,16 @@ async function started(t: ExecutionContext, more: object, ids?: readonly string[
   await cluster.create()
   const file = join(cluster.directory, 'config.json')
   writeFileSync(file, JSON.stringify({ haechi: 1, vips, listeners, failover: preferNode1, ...more }))
-  const { code, output } = await cluster.haechi('node1', 'config', 'apply', '-f', file, '--yes')
+  const { code, output } = await cluster.haechi(
+    'node1',
+    'config',
+    'apply',
+    '-f',
+    file,
+    '--yes',
+    '--accept-effect',
+    'all',
+  )
   t.is(code, 0, output)
   await until('the VIPs are served', serves)
   return cluster
@@ -64,7 +73,7 @@ test.serial('a hand-over and a clean stop carry the anchor role, and the normal 
   await cluster.kill('witness')
   await anchoredAt(cluster, 'node1')
   await cluster.until('node1', 'it holds the VIPs', holds('node1'))
-  t.like(await cluster.api('node1', 'POST', '/hand-over', { to: 'node2' }), { status: 200 })
+  t.like(await cluster.api('node1', 'POST', '/hand-over?accept=all', { to: 'node2' }), { status: 200 })
   await anchoredAt(cluster, 'node2')
   await cluster.until('node2', 'it holds the VIPs', holds('node2'))
 

@@ -34,7 +34,7 @@ test('an uploaded database reaches every node, and a backup brings it to another
   await succeeds('node1', 'files', 'put', 'second', database)
   const file = join(cluster.directory, 'config.json')
   writeFileSync(file, JSON.stringify({ haechi: 1, geoDatabases: { country: 'second' } }))
-  await succeeds('node1', 'config', 'apply', '-f', file, '--yes')
+  await succeeds('node1', 'config', 'apply', '-f', file, '--yes', '--accept-effect', 'all')
   await cluster.start('node2')
   await findsKorea('node2')
   t.regex((await cluster.haechi('node2', 'geo', 'lookup', '168.126.63.1')).output, /^Country: KR$/m)

@@ -82,7 +82,7 @@ rootTest('with port isolation, a hand-over warns and resets open connections; wi
   await shows(standby, 'drain-unavailable', false)
   const kept = await openConnections(lab, 2, 1)
   t.teardown(() => kept.close())
-  t.is((await standby.api('POST', '/hand-over', { to: holder.name })).status, 200)
+  t.is((await standby.api('POST', '/hand-over?accept=all', { to: holder.name })).status, 200)
   t.is((await lab.waitHealthy(60_000)).holder, holder.name)
   t.deepEqual(await kept.broken(), [])
 })

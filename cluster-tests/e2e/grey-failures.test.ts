@@ -19,11 +19,11 @@ rootTest('a VIP that fits no interface does not block the move after a pulled ca
   site.check(t, 'holder/cable'),
 )
 
-rootTest('a dead port on the standby shows lost redundancy, and hand-over --if-safe fails', (t) =>
+rootTest('a dead port on the standby shows lost redundancy, and a hand-over fails', (t) =>
   site.check(t, 'standby/port', {
     async inspect({ holder }) {
       const { code, stdout, stderr } = await holder.host.exec(
-        holder.command('--dir', holder.directory, 'vip', 'hand-over', '--if-safe'),
+        holder.command('--dir', holder.directory, 'vip', 'hand-over'),
       )
       t.not(code, 0)
       t.regex(stdout + stderr, /gateway/)

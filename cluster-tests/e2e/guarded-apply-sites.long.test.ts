@@ -298,23 +298,37 @@ for (const [title, site, edit, cause] of unforeseen)
     t.deepEqual(rollback.document, document)
   })
 
-test.serial('accepted refusals are kept, and --yes accepts a deny route but not a missing route', async (t) => {
-  t.timeout(120_000)
-  const apply = async (site: string, edit: Edit, guard: string) =>
-    cluster.haechi('node1', 'config', 'apply', '-f', await fileOf(site, edit), '--yes', '--guard', guard)
-  const missing = await apply('s13', removeRoute, '1m')
-  t.is(missing.code, 5, missing.output)
-  const removal = await put('guard=15s&acceptRefusals=all', await draft('s7', removeRoute))
-  const denial = await apply('big', added('unshift', denyAdmin), '15s')
-  t.is(denial.code, 0, denial.output)
-  t.like(await ended(removal.revision), { state: 'passed' })
-})
+test.serial(
+  'accepted refusals are kept, and the guard of a script expects a deny route but not a missing route',
+  async (t) => {
+    t.timeout(120_000)
+    const apply = async (site: string, edit: Edit, guard: string) =>
+      cluster.haechi(
+        'node1',
+        'config',
+        'apply',
+        '-f',
+        await fileOf(site, edit),
+        '--yes',
+        '--guard',
+        guard,
+        '--accept-effect',
+        'all',
+      )
+    const missing = await apply('s13', removeRoute, '1m')
+    t.is(missing.code, 5, missing.output)
+    const removal = await put('guard=15s&acceptRefusals=all', await draft('s7', removeRoute))
+    const denial = await apply('big', added('unshift', denyAdmin), '15s')
+    t.is(denial.code, 0, denial.output)
+    t.like(await ended(removal.revision), { state: 'passed' })
+  },
+)
 
-test.serial('bug: member drain warns about the last healthy member, and fails with --strict', async (t) => {
+test.serial('bug: member drain fails for the last healthy member, unless that is accepted', async (t) => {
   t.timeout(120_000)
-  for (const [expected, ...flags] of [[1, '--strict'], [0]] as const) {
+  for (const [expected, ...flags] of [[1], [0, '--accept-effect', 'all']] as const) {
     const { code, output } = await cluster.haechi('node1', 'member', 'drain', 's18/m0', ...flags)
     t.is(code, expected)
-    t.regex(output, /Pool s18 has no available member left/)
+    t.regex(output, expected === 1 ? /Pool s18 has no available member left/ : /gets no new clients/)
   }
 })

@@ -107,7 +107,18 @@ test.serial('a wrong port is rolled back within 30 s, and the CLI and an alarm s
   wrong.pools[0]!.members[0]!.port = unusedPort
   const file = join(cluster.directory, 'wrong.json')
   writeFileSync(file, JSON.stringify(wrong))
-  const { code, output } = await cluster.haechi('node2', 'config', 'apply', '-f', file, '--guard', '2m', '--yes')
+  const { code, output } = await cluster.haechi(
+    'node2',
+    'config',
+    'apply',
+    '-f',
+    file,
+    '--guard',
+    '2m',
+    '--yes',
+    '--accept-effect',
+    'all',
+  )
   t.is(code, 5, output)
   t.regex(output, /rolled back automatically\. Cause: (route web\/a-site|pool a): /)
   const rollback = await get<ConfigView>('/config?consistency=linearizable')

@@ -131,7 +131,7 @@ async function holderAndOther(lab: Lab): Promise<readonly [LabNode, LabNode]> {
 
 async function handOver(from: LabNode, to: LabNode): Promise<void> {
   const move = async () => {
-    const { status, body } = await from.api('POST', '/hand-over', { to: to.name })
+    const { status, body } = await from.api('POST', '/hand-over?accept=all', { to: to.name })
     return status < 300 || describe(body)
   }
   await waitFor('the hand-over', move, { timeoutMs })

@@ -104,7 +104,7 @@ rootTest('a standby whose interfaces are renamed and bridged is not cut off, and
   // The paths have their new names at once. The VIPs follow within a second, and a report counts after another.
   await sleep(3000)
   await until('the standby has no fault', faults, '[]')
-  t.like(await lab.node(holder).api('POST', '/hand-over', { to: standby }), { status: 200 })
+  t.like(await lab.node(holder).api('POST', '/hand-over?accept=all', { to: standby }), { status: 200 })
   await sleep(5000)
   const logs = [holder, standby].map((node) => readFileSync(lab.logFile(node), 'utf8'))
   t.is(await holders(lab), `${standby} ${standby}`, logs.join('\n'))

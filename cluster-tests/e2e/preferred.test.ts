@@ -41,7 +41,7 @@ test.serial(
       await holds('node1')
 
       // A manual hand-over persists beyond the failback delay and its retry interval.
-      t.is((await cluster.api('node1', 'POST', '/hand-over', { to: 'node2' })).status, 200)
+      t.is((await cluster.api('node1', 'POST', '/hand-over?accept=all', { to: 'node2' })).status, 200)
       await holds('node2')
       await sleep(9000)
       t.is((await status()).vips[0]!.holder, 'node2')

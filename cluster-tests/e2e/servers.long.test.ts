@@ -119,7 +119,7 @@ test.serial('drain --wait returns after the last request, and enable restores th
   t.regex((await haechi(`server drain ${first} --wait`)).output, /no active connections.*Pools: web, api, images/)
   t.regex((await haechi('server list')).output, /165\.11 +drain +0\/3/)
   t.regex((await haechi('member enable web/server-1')).output, /warning: its server has the state drain/)
-  t.is((await haechi(`server drain ${second} --strict`)).code, 1)
+  t.is((await haechi(`server drain ${second}`)).code, 1)
   t.is((await haechi('server disable [0:0::0001]')).code, 0)
   const together = await Promise.all([first, '::1'].map((address) => haechi(`server enable ${address}`)))
   t.like(together, [{ code: 0 }, { code: 0 }])
@@ -136,13 +136,14 @@ test.serial('an unknown address, a port and an SRV name are refused', async (t) 
     t.like(await cluster.api('node1', 'PUT', `/servers/${address}`, { state: 'drain' }, headers), { body: { code } })
 })
 
-test.serial('disabling a guard gets a warning, and a disabled listener closes without a fault', async (t) => {
+test.serial('disabling a guard is a hard effect, and a disabled listener closes without a fault', async (t) => {
   t.timeout(180_000)
   t.is((await fetchOnce(`${url}/admin`)).status, 403)
-  t.regex((await haechi('listener disable web --route admin')).output, /warning: .*route admin is disabled/)
+  t.regex((await haechi('listener disable web --route admin')).output, /nothing was changed.*route admin is disabled/s)
+  await haechi('listener disable web --route admin --accept-effect all')
   await applied()
   t.is((await fetchOnce(`${url}/admin`)).status, 200)
-  await haechi('listener disable web')
+  await haechi('listener disable web --accept-effect all')
   await applied()
   await t.throwsAsync(fetchOnce(url), { code: 'ECONNREFUSED' })
   t.like((await cluster.api('node1', 'GET', '/status')).body, {

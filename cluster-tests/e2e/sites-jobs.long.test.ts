@@ -79,16 +79,16 @@ test('seven jobs are turned on, hold through a failover and a restart, and are t
     await site(`publish ${host} --to ${to} --no-tls --address ${first} --http-port ${http} --no-test`)
 
   await site('rule shop.test /admin --status 403')
-  await site(`https shop.test --certificate shop --https-port ${https} --strict`)
-  await site('sticky shop.test --strict')
+  await site(`https shop.test --certificate shop --https-port ${https}`)
+  await site('sticky shop.test')
   t.regex(await site('health shop.test /typo', 1), /no server passes the check of \/typo.*404/)
-  await site('health shop.test /healthz --strict')
-  await site(`error-page shop.test ${file('sorry.html', 'Sorry')} --strict`)
-  await site('redirect shop.test/old /new --strict')
+  await site('health shop.test /healthz')
+  await site(`error-page shop.test ${file('sorry.html', 'Sorry')}`)
+  await site('redirect shop.test/old /new')
   t.regex(await site('redirect shop.test/new /old', 1), /in a loop/)
   t.regex(await site('redirect old.test shop.test', 1), /add --acme.*--certificate NAME/)
-  await site('redirect old.test shop.test --certificate old --strict')
-  await site(`address shop.test --address ${second} --strict`)
+  await site('redirect old.test shop.test --certificate old')
+  await site(`address shop.test --address ${second}`)
   t.regex(
     await site('show shop.test'),
     /127\.28\.63\.3.*HTTPS: on.*sessions: cookie.*\/healthz.*502 503 504.*old\.test to.*permanent redirect to \/new/s,

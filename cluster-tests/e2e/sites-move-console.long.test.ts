@@ -126,7 +126,7 @@ withBrowser('a sticky site switches to green and back in few clicks, and no requ
 
   // Without a drain, the old servers leave at once, and still finish their requests.
   const running = newVisitor(port)('/slow')
-  const output = await site('edit', 'shop.test', '--to', ...green, '--strict')
+  const output = await site('edit', 'shop.test', '--to', ...green)
   t.true(output.includes(`To go back: haechi site edit shop.test --to ${blue.join(' ')}`), output)
   await arrive('green')
   slow.resolve()

@@ -117,7 +117,7 @@ test.serial(
       await until('its API responds', async () => (await api(follower, 'GET', '/status')).status === 200)
 
       // A retried hand-over, sent to the new leader, does not move the VIP back.
-      const handOver = (id: string) => api(id, 'POST', '/hand-over', {}, { 'idempotency-key': 'hand-over' })
+      const handOver = (id: string) => api(id, 'POST', '/hand-over?accept=all', {}, { 'idempotency-key': 'hand-over' })
       await until('the address is handed over', async () => (await handOver(holder)).status === 200)
       for (const id of [follower, holder, follower]) t.is((await handOver(id)).status, 200)
       t.is((await api<Overview>(follower, 'GET', '/status')).body.leader, follower)

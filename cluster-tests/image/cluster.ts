@@ -94,7 +94,7 @@ export class ImageCluster {
       'configuration applied',
       async () => {
         const { revision } = (await ask(through, '/config', { headers })).body as { revision: number }
-        const answer = await ask(through, '/config', {
+        const answer = await ask(through, '/config?accept=all', {
           method: 'PUT',
           body: document,
           headers: { ...headers, 'If-Match': `"${revision}"` },

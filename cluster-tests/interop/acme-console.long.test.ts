@@ -44,7 +44,7 @@ testWith(
   const file = join(cluster.directory, 'config.json')
   const pools = [{ name: 'shop', members: [{ name: 'a', address: '127.0.0.1', port }] }]
   writeFileSync(file, JSON.stringify({ haechi: 1, pools }))
-  t.like(await cluster.haechi('node1', 'config', 'apply', '-f', file, '--yes'), { code: 0 })
+  t.like(await cluster.haechi('node1', 'config', 'apply', '-f', file, '--yes', '--accept-effect', 'all'), { code: 0 })
 
   const browser = await launchBrowser()
   t.teardown(() => browser.close())

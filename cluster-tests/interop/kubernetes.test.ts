@@ -241,7 +241,7 @@ labTest('a new leader and a file without the managed objects change nothing', as
   const { leader } = await lab.waitHealthy(60_000)
   const other = lab.cluster.serving().find((node) => node.name !== leader)!
   const handOver = async () => {
-    await other.api('POST', '/hand-over', { to: other.name })
+    await other.api('POST', '/hand-over?accept=all', { to: other.name })
     return (await other.get<ClusterOverview>('/status')).leader
   }
   await until('the hand-over', handOver, new RegExp(`^${other.name}$`))

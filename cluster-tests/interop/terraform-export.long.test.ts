@@ -86,7 +86,7 @@ testWith(openTofu)('the export is formatted, and plans as imports without a chan
   await cluster.api('node1', 'PUT', '/certificates/ca', { kind: 'authority', certificates: issuer.pem })
   await cluster.api('node1', 'PUT', '/certificates/www', { certificate: leaf.pem + issuer.pem, key: leaf.keyPem })
   writeFileSync(join(cwd, 'haechi.json'), JSON.stringify(configuration))
-  await haechi('config', 'apply', '--file', 'haechi.json', '--yes')
+  await haechi('config', 'apply', '--file', 'haechi.json', '--yes', '--accept-effect', 'all')
   const before = await current()
 
   const text = await haechi('config', 'get', '--format', 'terraform')

@@ -1,5 +1,6 @@
 /** A client of a node's API over its unix socket: what stands in for the operator in labs and drills. */
 import { request } from 'node:http'
+import { staging } from './staging.ts'
 
 export interface ApiAnswer<T = unknown> {
   readonly status: number
@@ -24,7 +25,7 @@ const maxAnswerBytes = 64 * 1024 * 1024
 
 /**
  * One request over a Unix socket, on a new connection. `path` is below `/api/v1` unless it begins with `/api`. Returns
- * any status.
+ * any status, and accepts hard effects as `staging` does.
  *
  * @throws Error if there is no response (no socket, refused, timed out).
  */
@@ -34,6 +35,16 @@ export function apiRequest<T = unknown>(
   path: string,
   body?: unknown,
   options: ApiRequestOptions = {},
+): Promise<ApiAnswer<T>> {
+  return staging(path, (target) => requestOnce<T>(socketPath, method, target, body, options))
+}
+
+function requestOnce<T>(
+  socketPath: string,
+  method: string,
+  path: string,
+  body: unknown,
+  options: ApiRequestOptions,
 ): Promise<ApiAnswer<T>> {
   const payload = body === undefined ? undefined : Buffer.from(typeof body === 'string' ? body : JSON.stringify(body))
   const timeoutMs = options.timeoutMs ?? 10_000

@@ -354,7 +354,7 @@ try {
   const document = largeDocument({ listeners, members }, vip, '127.0.0.1', memberPorts, firstPort)
   const beganMs = performance.now()
   const { revision: empty } = (await cluster.api<ConfigView>('node1', 'GET', '/config')).body
-  const applied = await ask(cluster, 'PUT', '/config?comment=large', JSON.stringify(document), empty)
+  const applied = await ask(cluster, 'PUT', '/config?comment=large&accept=all', JSON.stringify(document), empty)
   if (applied.status !== 200)
     throw new Error(`the document was not taken: ${applied.status} ${applied.body.slice(0, 500)}`)
   const { revision } = JSON.parse(applied.body) as ApplyResult

@@ -333,7 +333,7 @@ export class DrawRun {
   async #handOver(moving: Leaving): Promise<void> {
     for (const [scope, holder] of moving) {
       const body = { to: otherNode(holder), ...(scope !== 'default' && { group: scope }) }
-      const response = await this.#site.lab.node(holder).api('POST', '/hand-over', body)
+      const response = await this.#site.lab.node(holder).api('POST', '/hand-over?accept=all', body)
       this.#note(`hand-over of ${scope} to ${body.to}: ${JSON.stringify(response.body)}`)
     }
   }

@@ -85,7 +85,7 @@ export class Site {
     const node = lab.node('node1')
     const leads = async (): Promise<true | string> => {
       if ((await node.get<ClusterOverview>('/status')).leader === node.name) return true
-      return JSON.stringify((await node.api('POST', '/hand-over', { to: node.name })).body)
+      return JSON.stringify((await node.api('POST', '/hand-over?accept=all', { to: node.name })).body)
     }
     await waitFor('node1 as the leader', leads, { timeoutMs: 30_000, everyMs: 250 })
   }

@@ -12,6 +12,7 @@ import { timingEnvironment } from '../lab/node-defaults.ts'
 import { waitForStart } from '../lab/wait.ts'
 import type { Checkout } from './checkout.ts'
 import { freePort } from '../../testing/ports.ts'
+import { staging } from '../lab/staging.ts'
 
 const waitLimitMs: number = 120_000
 
@@ -120,14 +121,14 @@ export class Machine {
     const target = { socketPath: join(this.directory, 'api.sock') }
     const what = `${method} ${path} on ${this.id}`
     const response = await until(what, async () => {
-      let outgoing: ApiRequest = { method, path: `/api/v1${path}`, body, headers }
-      if (Buffer.isBuffer(body))
-        outgoing = { ...outgoing, body: undefined, stream: { from: Readable.from(body), bytes: body.length } }
+      let outgoing: ApiRequest = { method, path: `/api/v1${path}`, headers }
       if (isConditional) {
         const { revision } = await this.call<{ revision: number }>('GET', '/config')
         outgoing = { ...outgoing, headers: { ...headers, 'if-match': `"${revision}"` } }
       }
-      const incoming = await request(target, outgoing)
+      const incoming = await staging(outgoing.path, (next) =>
+        request(target, { ...outgoing, path: next, ...contentOf(body) }),
+      )
       if ([412, 429, 503, 504].includes(incoming.status)) throw new Error(JSON.stringify(incoming.body))
       return incoming
     })
@@ -160,3 +161,6 @@ export class Machine {
     }
   }
 }
+
+const contentOf = (body: unknown): Pick<ApiRequest, 'body' | 'stream'> =>
+  Buffer.isBuffer(body) ? { stream: { from: Readable.from(body), bytes: body.length } } : { body }

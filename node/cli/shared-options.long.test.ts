@@ -12,6 +12,8 @@ import { TestNode } from '../api/testing/node.ts'
 import { validateDocument } from '../config/validate.ts'
 import { commandLevel } from '../state/level.ts'
 import { makeCertificate } from '../traffic/certificates/testing/chain.ts'
+import { isAcceptedIn } from '../changes/effects/accept-query.ts'
+import { EffectsRefused } from './core/effects-refused.ts'
 import { Connection } from './core/connection.ts'
 import { exit, type Terminal } from './core/terminal.ts'
 import { makeProgram, runCli } from './program.ts'
@@ -97,9 +99,6 @@ const withoutNode: Readonly<Record<string, string>> = {
   'kubernetes connect': 'prod',
 }
 
-/** The sample effect does not reach these, so they have no reason to ask. */
-const asksAboutRealHarmOnly = new Set(['files put', 'vip hand-over'])
-
 /** Its `--strict` judges a file. */
 const readOnly = new Set(['config check'])
 
@@ -144,17 +143,22 @@ const files = {
   'ca.key': (await makeCertificate('cluster', { ca: true })).keyPem,
 }
 
-/** Stands for whatever harm the node predicts: every list of effects that the CLI gets has this one alone. */
+/** Stands for whatever harm the node predicts: every change of the command under test has this effect alone. */
 const hardEffect = { id: 'sample', kind: 'pool-empty', object: 'web', isHard: true, text: 'A sample effect.' }
 /** The queries of the requests that were no read and no dry run. */
 const writes: URLSearchParams[] = []
+let isPreparing = false
 for (const name of ['call', 'change'] as const) {
   const send = Connection.prototype[name] as (...request: unknown[]) => Promise<unknown>
   Connection.prototype[name] = async function <T>(this: Connection, method: string, path: string, options?: object) {
     const url = new URL(path, 'http://localhost')
     const query = new URLSearchParams(url.search)
     // The node would judge the real effects, which are not those of the test.
-    for (const parameter of ['strict', 'accept']) url.searchParams.delete(parameter)
+    if (query.has('strict') || query.has('accept')) {
+      if (!isPreparing && !isAcceptedIn(query.get('accept')?.split(',') ?? [], hardEffect.id))
+        throw new EffectsRefused([hardEffect])
+      url.searchParams.set('accept', 'all')
+    }
     const body = await send.call(this, method, url.pathname + url.search, options)
     const isPreview = query.has('dryRun') || url.pathname === '/config/validate'
     if (method !== 'GET' && !isPreview) writes.push(query)
@@ -213,10 +217,12 @@ async function run(t: ExecutionContext, name: string, flags: string) {
   const place = { host: '127.0.0.1', port: 0, socketPath: join(directory, 'api.sock'), consoleDirectory: directory }
   const api = await createApi(node, place, () => undefined)
   try {
+    isPreparing = true
     for (const line of preparation) {
       const { code, label } = await haechi(line, false)
       t.is(code, exit.ok, label)
     }
+    isPreparing = false
     const before = node.commands.length
     writes.length = 0
     const result = await haechi(`${name} ${words} ${flags}`, true)
@@ -255,11 +261,11 @@ for (const [name, command] of commands) {
   if (name in samples)
     test.serial(`${name} obeys its shared options`, async (t) => {
       t.timeout(60_000)
-      const confirmed = await run(t, name, flagsOf('--yes', '--comment=why'))
+      const confirmed = await run(t, name, flagsOf('--yes', '--accept-effect=all', '--comment=why'))
       t.like(confirmed, { code: exit.ok, questions: 0 }, confirmed.label)
       if (storesComment(command)) t.regex(JSON.stringify(confirmed.committed), /"comment":"[^"]*why"/, confirmed.label)
 
-      if (has(command, '--yes') && !asksAboutRealHarmOnly.has(name)) {
+      if (has(command, '--yes')) {
         const { code, questions, committed, label } = await run(t, name, '')
         t.deepEqual([code, questions, committed], [exit.error, 1, []], label)
       }
@@ -267,22 +273,19 @@ for (const [name, command] of commands) {
       const scripted = await run(t, name, `${flagsOf('--yes', '--accept-effect=sample')} --json`)
       t.like(scripted, { code: exit.ok, questions: 0 }, scripted.label)
       t.notThrows(() => JSON.parse(scripted.out), scripted.label)
-      // The node judges a schedule's effects when it is due.
-      if (has(command, '--accept-effect') && name !== 'schedule add')
-        t.deepEqual(writes.at(-1)?.getAll('accept'), ['sample'], scripted.label)
+      if (has(command, '--accept-effect')) t.deepEqual(writes.at(-1)?.getAll('accept'), ['sample'], scripted.label)
 
-      if (has(command, '--strict')) {
-        const { err, committed, label } = await run(t, name, '--yes --strict')
-        const isRefused = err.includes('--accept-effect sample') && committed.length === 0
-        t.true(isRefused || (err === '' && writes.at(-1)?.get('strict') === 'true'), label)
+      if (has(command, '--accept-effect')) {
+        const { code, err, committed, label } = await run(t, name, flagsOf('--yes', '--strict'))
+        t.deepEqual([code, err.includes('--accept-effect sample'), committed], [exit.error, true, []], label)
       }
       if (has(command, '--dry-run')) {
         const dry = await run(t, name, `${flagsOf('--yes', '--accept-effect=sample')} --dry-run --json`)
         t.deepEqual([dry.code, dry.committed], [exit.ok, []], dry.label)
         t.notThrows(() => JSON.parse(dry.out), dry.label)
       }
-      if (has(command, '--dry-run') && has(command, '--strict')) {
-        const { code, err, label } = await run(t, name, '--dry-run --strict')
+      if (has(command, '--dry-run') && has(command, '--accept-effect')) {
+        const { code, err, label } = await run(t, name, '--dry-run')
         t.deepEqual([code, err.includes('--accept-effect sample')], [exit.error, true], label)
       }
     })

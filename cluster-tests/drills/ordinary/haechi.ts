@@ -33,7 +33,7 @@ export class Haechi implements System {
     await this.lab.cluster.form(120_000)
     await this.command('certificate', 'put', 'sites', file('sites.pem'))
     await this.command('import', file('haproxy.cfg'), file('node1.conf'), '--output', file('imported.yaml'))
-    await this.command('config', 'apply', '--file', file('imported.yaml'), '--yes')
+    await this.command('config', 'apply', '--file', file('imported.yaml'), '--yes', '--accept-effect', 'all')
     for (const site of sites.filter(({ origin }) => origin === 'published')) {
       const { host, serverPort } = site
       const tls = hasTls(site) ? ['--certificate', 'sites'] : ['--no-tls']

@@ -13,6 +13,7 @@ import { checkOut, currentCheckout, type Checkout } from '../../release/checkout
 import { Machine } from '../../release/machine.ts'
 import type { Port } from './model.ts'
 import { Visitors } from './visitors.ts'
+import { staging } from '../../lab/staging.ts'
 
 const until = untilWith({ timeoutMs: 60_000, everyMs: 10 })
 const hasIpv6 = Object.values(networkInterfaces()).some((all) => all?.some(({ address }) => address === '::1'))
@@ -90,7 +91,7 @@ export class Stage {
     const type = typeof body === 'string' && { 'content-type': 'application/yaml' }
     const headers = { 'if-match': `"${this.revision}"`, 'idempotency-key': crypto.randomUUID(), ...type }
     const response = await until(`${method} ${path}`, async () => {
-      const one = await request(target, { method, path: `/api/v1${path}`, body, headers })
+      const one = await staging(`/api/v1${path}`, (next) => request(target, { method, path: next, body, headers }))
       return ![429, 503, 504].includes(one.status) && one
     })
     if (response.status >= 300) {

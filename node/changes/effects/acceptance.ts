@@ -26,9 +26,9 @@ export function effectOf({
 }
 
 export function withAcceptance(effect: Effect, { accept = [], bypass = [] }: Accepted): Effect {
-  const { id = '', kind, object } = effect
+  const { id = '', kind, object, isHard } = effect
   const isBypassed = (route: string): boolean =>
     kind === 'guard-removed' ||
     ((kind === 'guard-bypassed' || kind === 'route-shadowed') && object.endsWith(`/${route}`))
-  return isAcceptedIn(accept, id) || bypass.some(isBypassed) ? { ...effect, isAccepted: true } : effect
+  return (isHard && isAcceptedIn(accept, id)) || bypass.some(isBypassed) ? { ...effect, isAccepted: true } : effect
 }

@@ -166,7 +166,7 @@ export const ko: Translation = {
     'invalid-document': '올바른 구성이 아닙니다: {{detail}}',
     'invalid-certificate': '사용할 수 없는 인증서입니다: {{detail}}',
     'not-found': '더 이상 존재하지 않습니다: {{detail}}',
-    'hard-effects': '심각한 영향을 확인하지 않아 아무것도 변경하지 않았습니다.',
+    'hard-effects': '중대한 영향을 확인하지 않아 아무것도 변경하지 않았습니다.',
     'revert-conflict': '{{detail}}',
     'in-use': '아직 사용 중이어서 아무것도 변경되지 않았습니다: {{detail}}',
     'membership-refused': '클러스터를 이렇게 변경할 수 없습니다: {{detail}}',

@@ -1471,7 +1471,7 @@ export const pagesKo: WithoutSingular<typeof pagesEn> = {
     limits: '이 검토의 한계 ({{total}})',
     undo: '되돌리기',
     undoTitle: '리비전 {{revision}} 되돌리기',
-    askTitle: '이 변경에는 심각한 영향이 있습니다',
+    askTitle: '이 변경에는 중대한 영향이 있습니다',
     askText: '아직 아무것도 변경하지 않았습니다. 아래 영향을 모두 의도한 경우에만 계속하십시오.',
     anyway: '그래도 적용',
   },

@@ -105,5 +105,5 @@ export const review: Translation<typeof reviewMessages> = {
   vipStillAnnounced:
     'VIP {{name}}이(가) 액티브-패시브로 바뀌지만, 연결할 수 없는 {{nodes}}이(가) 계속 광고할 수 있습니다. 먼저 해당 노드를 다시 연결하거나 전원을 끄십시오.',
   vipWithdrawn: 'VIP {{name}}의 클라이언트가 서비스를 받지 못할 수 있습니다: {{reason}}',
-  strict: '심각한 영향이 있어 아무것도 변경하지 않았습니다. 의도한 영향이면 `accept`에 ID를 지정하십시오: {{ids}}',
+  strict: '중대한 영향이 있어 아무것도 변경하지 않았습니다. 의도한 영향이면 `accept`에 ID를 지정하십시오: {{ids}}',
 }

@@ -1,0 +1,17 @@
+/** Lets tests, drills and benchmarks set up any configuration, also one that harms clients. */
+import { acceptingPath, allEffects } from '../../node/changes/effects/accept-query.ts'
+
+/**
+ * Sends a request, and sends it again with `accept=all` if hard effects refuse it. A test of the refusal itself puts
+ * `strict=true` or `accept` into the path. Hand-overs are never sent again.
+ */
+export async function staging<Response extends { readonly status: number; readonly body: unknown }>(
+  path: string,
+  send: (path: string) => Promise<Response>,
+): Promise<Response> {
+  const response = await send(path)
+  const { status, body } = response
+  const isRefused =
+    status === 409 && (typeof body === 'string' ? body : JSON.stringify(body)).includes('"hard-effects"')
+  return isRefused && !/[?&](strict|accept)=/.test(path) ? send(acceptingPath(path, [allEffects])) : response
+}
