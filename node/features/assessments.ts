@@ -15,6 +15,7 @@ import { spiffeAssessment } from './spiffe/assessment.ts'
 import { wafAssessment } from './waf/assessment.ts'
 
 export { lostUsers } from './directory/lost-users.ts'
+export { regainedRoles } from './directory/regained-roles.ts'
 export { lostHosts } from './kubernetes/lost-hosts.ts'
 export { uncoveredServices } from './kubernetes/uncovered-services.ts'
 export { lostHomePages } from './static/service/home-pages.ts'

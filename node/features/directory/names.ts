@@ -5,7 +5,7 @@ import type { Directory } from './schema.ts'
 
 /** Local names have no @, so a directory user cannot take one. */
 const suffix = '@directory'
-const highestFirst = ['administrator', 'operator', 'viewer'] as const
+export const highestFirst = ['administrator', 'operator', 'viewer'] as const
 
 /** Undefined if the name is unusable. Other characters would allow many spellings of a name, each with its own limit. */
 export function userNameOf(account: string): string | undefined {

@@ -31,6 +31,7 @@ import { BackupBody, RestoreBody, RestoreQuery, RestoreView } from '../../contra
 import type { RestoreView as RestoreViewType } from '../../contract/types.ts'
 import { planAdditions } from './restore-additions.ts'
 import { checkChange, planChange, type ChangePlan } from '../../../changes/plan.ts'
+import { regainedRoles } from '../../../features/assessments.ts'
 import { planMode } from './activation.ts'
 
 /** Room for the largest document, all compressed certificates and all uploaded files, in base64. */
@@ -176,7 +177,7 @@ async function restore(request: RestoreRequest, reply: FastifyReply, { context }
     source: 'backup',
     document: stored.document,
     stores,
-    hazards,
+    hazards: isRecovery ? [] : [...hazards, ...regainedRoles(state.document, stored.document)],
     isRecovery,
   })
   if (!('document' in change)) return refuseChange(reply, context, expected, change)

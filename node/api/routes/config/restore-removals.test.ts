@@ -179,6 +179,24 @@ test('a removed CA that the restored configuration trusts is a hard effect, unle
   t.is(state.certificates.length, 2)
 })
 
+test('a role that a directory group has lost is a hard effect, but one that it has gained is not', async (t) => {
+  const { send, backUp } = await prepare(t.context)
+  const ldap = { servers: ['ldaps://127.0.0.1:1'], baseDn: 'dc=test' }
+  const [staff, contractors] = ['CN=Staff, DC=test', 'cn=contractors,dc=test']
+  const put = async (roles?: object) =>
+    t.is((await send('PUT', '/config?accept=all', { haechi: 1, directory: roles && { ldap, roles } })).status, 200)
+  await put({ administrator: [staff], operator: [contractors] })
+  const restore = await backUp()
+  const regained = async () => (await restore({}, '?dryRun=true')).body.effects?.map(({ field }) => field)
+  await put({ administrator: [staff, contractors] })
+  t.is(await regained(), undefined)
+  await put({ administrator: [staff], viewer: [contractors] })
+  t.deepEqual(await regained(), ['/directory/roles/operator/0'])
+  problemOf(t, await restore(), 409, 'hard-effects')
+  await put()
+  t.is((await regained()).length, 2)
+})
+
 test('a backup fills an empty cluster despite its hard effects, but does not replace a working configuration', async (t) => {
   const { send, backUp } = await prepare(t.context)
   const routes = [
