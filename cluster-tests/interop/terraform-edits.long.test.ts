@@ -98,7 +98,7 @@ async function deploy(t: ExecutionContext, provider = providerMethods) {
   return { tofu, apply, module, port }
 }
 
-test('objects in use are renamed and replaced in place, a count list shifts, and plans show hard effects', async (t) => {
+test('objects in use are renamed and replaced in place, a count list shifts, and hard effects fail a plan', async (t) => {
   const { tofu, apply, module, port } = await deploy(t)
   await tofu.run('taint haechi_route.b-deny')
   await apply(module, '-replace=haechi_route.a-deny -replace=haechi_listener.it')
@@ -142,8 +142,8 @@ test('objects in use are renamed and replaced in place, a count list shifts, and
     resource('vip', 'lost', 'name = "lost"', 'address = "203.0.113.64"', 'prefix_length = 24'),
   ]
   tofu.write('main.tf', harmful.join(''))
-  const warnings = (await tofu.run('plan')).match(/Warning: Hard effect.*/g)?.join('\n') ?? ''
-  for (const object of [/late/, /bare\.test/, /empty/, /partial/, /203\.0\.113\.64/]) t.regex(warnings, object)
+  const errors = (await tofu.run('plan', 1)).match(/Error: Hard effect.*/g)?.join('\n') ?? ''
+  for (const object of [/late/, /bare\.test/, /empty/, /partial/, /203\.0\.113\.64/]) t.regex(errors, object)
 })
 
 const unavailable = unavailableReason('0.3.0')

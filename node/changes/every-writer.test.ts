@@ -79,23 +79,23 @@ async function outputOf(write): Promise<string> {
   return output
 }
 
-test('every writer reports a move to a pool that is down in the same words, and `strict` refuses it', async (t) => {
+test('every writer reports a move to a pool that is down in the same words, and only an automatic one goes ahead', async (t) => {
   const { node } = t.context
   const { routes, others, store } = await writersOf(t.context, { ...safe, listeners: [{ ...listener, pool: 'spare' }] })
   const target = () => node.state().document.listeners[0]!.pool
-  const { effects } = (await routes.dryRun()).body
+  const { effects } = (await routes.dryRun('accept=all')).body
   t.like(effects, [{ kind: 'pool-down' }, undefined])
-  const [{ field, text }] = effects
+  const [{ id, field, text }] = effects
   for (const [name, write] of Object.entries(routes)) {
-    t.like(problemOf(t, await write('strict=true'), 409, 'hard-effects').problems, [{ field, message: text }], name)
+    t.like(problemOf(t, await write(), 409, 'hard-effects').problems, [{ field, message: text }], name)
     t.is(target(), 'web', name)
-    t.deepEqual((await write()).body.effects, effects, name)
+    t.deepEqual((await write(`accept=${id}`)).body.effects, effects, name)
     t.is(target(), name === 'dryRun' || name === 'schedule' ? 'web' : 'spare', name)
     await store(safe)
   }
   for (const [name, write] of Object.entries(others)) {
     t.true((await outputOf(write)).includes(text), name)
-    t.is(target(), 'spare', name)
+    t.is(target(), name === 'automaticRollback' ? 'spare' : 'web', name)
     await store(safe)
   }
   const facts = { pools: node.overview(false).pools, validNames: () => [], placement: node.services.get(VipPlacement) }
@@ -126,7 +126,7 @@ test("bug: every writer refuses a listener on the API's port, but a restore and 
   t.deepEqual((await send('POST', '/config/validate', harmful)).body.problems, problems)
   for (const [name, write] of Object.entries(others))
     t.regex(await outputOf(write), /TCP 192.0.2.1:8443, which n1 uses for the API/, name)
-  t.is((await restore()).status, 200)
+  t.is((await restore('accept=all')).status, 200)
   t.like((await send('PUT', '/config', { ...harmful, pools: [pool] })).body, { changed: true })
 })
 

@@ -94,17 +94,18 @@ test('without a base, an overtaken plan and a draft of a future revision are con
   t.deepEqual((await planMove(t, { base: undefined, revision: 3 })).plan, { conflicts: [] })
 })
 
-test('an overtaken change is rebased, unless it is strict and has a hard effect on the newer revision', async (t) => {
-  for (const strict of [false, true]) {
-    const { node, plan, overtake } = await planMove(t, { strict })
+test('an overtaken change is refused if it has a hard effect on the newer revision, unless that is accepted', async (t) => {
+  for (const isAccepted of [true, false]) {
+    const { node, plan, overtake } = await planMove(t, { accept: isAccepted ? ['all'] : [] })
     await overtake()
-    t.like(await submitChange(node, plan, command), { outcome: { code: strict ? 'revision-conflict' : 'ok' } })
-    t.deepEqual(node.state().document, site(strict ? 'web' : 'spare', 'disabled'))
+    const expected = isAccepted ? { outcome: { code: 'ok' } } : { hardEffects: [{ kind: 'pool-down' }] }
+    t.like(await submitChange(node, plan, command), expected)
+    t.deepEqual(node.state().document, site(isAccepted ? 'spare' : 'web', 'disabled'))
   }
 })
 
-test('an overtaken strict change without a hard effect is rebased', async (t) => {
-  const { node, plan } = await planMove(t, { strict: true })
+test('an overtaken change without a hard effect is rebased', async (t) => {
+  const { node, plan } = await planMove(t)
   const document = { ...site('web'), accessLists: [{ name: 'office', prefixes: ['192.0.2.0/24'] }] }
   await node.submit({ ...command, expectRevision: 1, document })
   t.like(await submitChange(node, plan, command), { outcome: { code: 'ok', revision: 3 } })

@@ -34,3 +34,39 @@ for (const language of ['en', 'ko'] as const) {
     })
   })
 }
+
+withBrowser('Apply accepts the hard effects of the review, and asks about one that arises after it', async (t) => {
+  await opened({}, async ({ page, fixture }) => {
+    const samples = fixture.services.get(RequestSamples)
+    samples.add(recorded(50, 'GET /admin'))
+    const { document, revision } = fixture.current
+    const denials = ['admin', 'shop'].map((name) => ({
+      name: `no-${name}`,
+      paths: [`/${name}`],
+      respond: { status: 403 },
+    }))
+    const listeners = document.listeners.map((listener) =>
+      listener.name === 'web' ? { ...listener, routes: [...denials, ...listener.routes] } : listener,
+    )
+    await page.goto('/configuration')
+    await page.getByTestId('edit-yaml').click()
+    await page.getByTestId('yaml-text').fill(JSON.stringify({ ...document, listeners }))
+    await page.getByTestId('take-over').and(page.locator(':enabled')).click()
+    await page.getByTestId('draft-review').click()
+    await page
+      .getByTestId('effects')
+      .getByText(/403 from route no-admin/)
+      .waitFor()
+    samples.add(recorded(50, 'GET /shop'))
+
+    await page.getByTestId('apply').click()
+    t.regex(await page.getByTestId('hard-effects').innerText(), /^[^\n]*403 from route no-shop\.$/)
+    await screenshot(page, 'hard-effects-en-light')
+    await page.getByRole('dialog', { name: 'This change has hard effects' }).getByText('Cancel').click()
+    await page.getByText('Nothing was changed, because the hard effects were not confirmed.').waitFor()
+    t.is(fixture.current.revision, revision)
+    await page.getByTestId('apply').click()
+    await page.getByTestId('accept-effects').click()
+    await page.getByTestId('applied').waitFor()
+  })
+})

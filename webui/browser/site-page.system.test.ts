@@ -161,7 +161,7 @@ withBrowser('the guard of a shared route is shown, and filters leave all routes 
     ]
     const listeners = [{ name: 'imported', address: '192.0.2.250', port: 8099, pool, routes }, ...document.listeners]
     const headers = { 'if-match': `"${revision}"`, 'x-csrf-token': (await get('/session')).csrfToken }
-    const response = await page.request.put('/api/v1/config', { headers, data: { ...document, listeners } })
+    const response = await page.request.put('/api/v1/config?accept=all', { headers, data: { ...document, listeners } })
     t.is(response.status(), 200, await response.text())
 
     await page.goto('/sites/news.test')

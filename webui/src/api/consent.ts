@@ -46,6 +46,8 @@ export async function withConsent<Result>(
   shown: readonly Pick<Effect, 'id' | 'isHard'>[] | undefined,
   send: (path: string) => Promise<Result>,
 ): Promise<Result> {
+  const isDryRun = /[?&]dryRun=true/.test(path)
+  if (isDryRun && shown !== undefined) return send(acceptingPath(path, [allEffects]))
   let accept = shown && confirmedIds(shown.flatMap(({ id, isHard }) => (isHard && id) || []))
   for (;;) {
     try {
@@ -54,7 +56,7 @@ export async function withConsent<Result>(
       const { problem } = error as { readonly problem?: ApiProblem }
       const ids = problem === undefined ? [] : refusedIds(problem)
       if (ids.every((id) => accept?.includes(id))) throw error
-      if (/[?&]dryRun=true/.test(path)) return send(acceptingPath(path, [allEffects]))
+      if (isDryRun) return send(acceptingPath(path, [allEffects]))
       if (!(await ask(problem?.problems ?? []))) throw error
       accept = confirmedIds([...(accept ?? []), ...ids])
     }
