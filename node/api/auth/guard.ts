@@ -53,6 +53,8 @@ declare module 'fastify' {
     grant?: readonly Right[]
     /** false: no API tokens. `unconfined`: no tokens limited to some topics, because the route leads to all topics. */
     byToken?: false | 'unconfined'
+    /** A token with this topic is admitted too, because that topic's commands need the route. */
+    alsoTopic?: string
     /** false: changes nothing, whatever its method. */
     changes?: false
     /** The route takes large uploads, so the usual body timeout does not apply. */
@@ -316,7 +318,7 @@ function beyondToken({ name, readOnly, topics, pool }: StoredApiToken, request: 
   if (config.byToken === false || (personal.has(topic) && !reads)) return usersMessages.tokenNotAllowed()
   if (config.byToken === 'unconfined' && topics.length > 0) return usersMessages.tokenWouldEscalate({ name, topics })
   if (readOnly && !reads) return usersMessages.tokenReadOnly({ name })
-  if (topics.length > 0 && !topics.includes(topic) && !personal.has(topic))
+  if (topics.length > 0 && !topics.some((one) => one === topic || one === config.alsoTopic) && !personal.has(topic))
     return usersMessages.tokenLacksTopic({ name, topics, topic })
   return undefined
 }

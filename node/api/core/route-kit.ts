@@ -45,6 +45,7 @@ interface Route<Params, Query, Body>
       | 'access'
       | 'grant'
       | 'byToken'
+      | 'alsoTopic'
       | 'changes'
       | 'takesLong'
       | 'routine'
@@ -99,6 +100,7 @@ export function routesOf(app: FastifyInstance, defaultTopic: string): Routes {
       access,
       grant,
       byToken,
+      alsoTopic,
       changes,
       takesLong,
       routine,
@@ -113,6 +115,7 @@ export function routesOf(app: FastifyInstance, defaultTopic: string): Routes {
       access,
       grant,
       byToken,
+      alsoTopic,
       changes,
       takesLong,
       routine,

@@ -285,7 +285,7 @@ function unreachable({ name, target }: Connection, error: ConnectionFailed): Fai
 }
 
 /** Converts an API error into a `Failure` with the invalid fields and a hint. */
-function problemFailure(answer: ApiAnswer, { name }: Connection): Failure {
+function problemFailure(answer: ApiAnswer, { name, target }: Connection): Failure {
   const problem = answer.body as Partial<ApiProblem> | undefined
   if (typeof problem !== 'object' || problem === null || typeof problem.code !== 'string') {
     return new Failure(
@@ -310,7 +310,10 @@ function problemFailure(answer: ApiAnswer, { name }: Connection): Failure {
   const hints: Readonly<Record<string, string>> = {
     'not-signed-in': `Sign in: haechi login --server ${name}`,
     'password-change-required': `Set your own password: haechi user passwd --server ${name}`,
-    forbidden: `Sign in as a user with the required role: haechi login --server ${name}`,
+    forbidden:
+      'token' in target && target.token?.startsWith('haechi_')
+        ? 'Use a token with the required role and topics: haechi token create --help'
+        : `Sign in as a user with the required role: haechi login --server ${name}`,
     'not-supported': 'See which version each node has: haechi upgrade status',
     'not-ready': 'Try again in a moment, or another node with --server.',
     overloaded: 'Try again in a moment, or another node with --server.',

@@ -38,7 +38,12 @@ export function clusterRoutes(app: FastifyInstance, options: RouteOptions): void
 
   routes.get(
     '/status',
-    { access: 'viewer', summary: 'Overview of the cluster', response: { 200: ClusterOverview } },
+    {
+      access: 'viewer',
+      alsoTopic: 'configuration',
+      summary: 'Overview of the cluster',
+      response: { 200: ClusterOverview },
+    },
     async (_request, reply) => {
       const overview = await context.overviewInSlices(true)
       return reply.type(jsonType).send(jsonBody(withoutCounters(overview)))

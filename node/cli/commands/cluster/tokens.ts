@@ -1,6 +1,7 @@
 /** `haechi token …`: API tokens. */
 import { type Command, InvalidArgumentError, Option } from 'commander'
 import type { ApiTokenMade, ApiTokensView, ApiTokenView, UserRole } from '../../../api/contract/types.ts'
+import { tokenTopics } from '../../../api/contract/token-topics.ts'
 import type { CommandContext } from '../../core/context.ts'
 import { duration, exit, Failure, localTime, paint, printable, table, type Terminal } from '../../core/terminal.ts'
 
@@ -44,7 +45,7 @@ export function addTokenCommands(program: Command, context: CommandContext): voi
       ]),
     )
     .option('--read-only', 'allow read access only, regardless of role')
-    .option('--topic <topic...>', 'only for these parts of the API, such as metrics or configuration')
+    .option('--topic <topic...>', `only for these parts of the API: ${tokenTopics.join(', ')}`)
     .addOption(
       new Option('--pool <pool>', 'only for registering members in this pool').conflicts(['role', 'readOnly', 'topic']),
     )

@@ -1,0 +1,21 @@
+/** The topics to which an API token can be limited, for help without a cluster. A test compares them with the routes. */
+export const tokenTopics: readonly string[] = [
+  'alarms',
+  'backup',
+  'bans',
+  'cache',
+  'certificates',
+  'cluster',
+  'configuration',
+  'drills',
+  'files',
+  'logs',
+  'metrics',
+  'network',
+  'registrations',
+  'session-table',
+  'system',
+  'updates',
+  'users',
+  'waf',
+]
