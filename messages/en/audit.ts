@@ -60,6 +60,7 @@ export const auditMessages = defineMessages('audit', {
   sessionsEnded: 'all sessions ended',
   unchanged: 'unchanged',
   unknownUser: 'no such user',
+  otherSecrets: 'sent other values than the stored ones for {{paths}}',
   wrongPassword: 'wrong password',
   signInsOmitted: '{{count}} more sign-ins were not recorded one by one',
   wrongMetricsPassword: 'wrong password, for the metrics',

@@ -117,7 +117,8 @@ export function checkChange(context: ClusterContext, request: ChangeRequest): Ch
 
 /**
  * If the document is not applied now, every clear secret counts as a new one below the administrator role, because
- * “nothing would change” would confirm a guess without leaving a trace.
+ * “nothing would change” would confirm a guess without leaving a trace. The API has already sealed those that it may
+ * recognize, within a limit and with an audit entry (`api/routes/config/secret-comparison.ts`).
  */
 export function sealSecrets(
   document: ConfigurationDocument,

@@ -216,6 +216,10 @@ export const ValidateResult = Type.Object({
         'With Haechi-Base-Revision: up to 100 objects whose later changes conflict with the document. Absent if there are none.',
     }),
   ),
+  forbidden: Type.Optional(
+    Type.String({ description: "Why the caller's role or grants do not allow the change. Absent if they do." }),
+  ),
+  forbiddenCoded: CodedMessage,
   /** Most severe first, at most 100; absent only if every change was assessed and none affects traffic. */
   effects: Type.Optional(List(Effect)),
   replay: Type.Optional(

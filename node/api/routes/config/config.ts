@@ -30,6 +30,7 @@ import type { NodeContext, ReadBarrier } from '../../core/context.ts'
 import { prepareChecks, readDocument, readPart, withLines, YamlText, yamlTypes } from '../../core/document.ts'
 import { renderPlan, renderYaml } from '../../core/rendering.ts'
 import { refuseGuess } from './guesses.ts'
+import { withUnchangedSecrets } from './secret-comparison.ts'
 import { validateDraft } from './validate.ts'
 import { identityOfRequest } from '../../auth/guard.ts'
 import { type AnswerAgain, idempotencyKeyHeader } from '../../core/idempotency.ts'
@@ -327,7 +328,7 @@ export async function applyDocument(
   const revision = isBody ? (baseOf(request)?.revision ?? expected) : expected
   const plan = await planChange(context, {
     source: 'written',
-    document: written,
+    document: withUnchangedSecrets(request, context, written),
     revision,
     ...known,
     ...callerOf(request),

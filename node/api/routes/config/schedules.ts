@@ -10,6 +10,7 @@ import { scheduleAcceptLevel } from '../../../state/revisions/schedules.ts'
 import type { Schedule } from '../../../state/types.ts'
 import { precondition, submitAsCaller, baseOf, callerOf, commitAsCaller } from '../../core/change.ts'
 import { changeHeaders, invalid, maxDocumentBytes, refuseChange } from './config.ts'
+import { withUnchangedSecrets } from './secret-comparison.ts'
 import { readDocument } from '../../core/document.ts'
 import { invalidField, problem } from '../../contract/problems.ts'
 import { type RouteOptions, routesOf } from '../../core/route-kit.ts'
@@ -120,7 +121,8 @@ export function scheduleRoutes(app: FastifyInstance, options: RouteOptions): voi
       const written = await readDocument(request.body, state().document)
       if (!written.ok) return invalid(reply, written.problems)
       const revision = baseOf(request)?.revision ?? expected
-      const draft = { source: 'written', document: written.document, revision } as const
+      const document = withUnchangedSecrets(request, context, written.document)
+      const draft = { source: 'written', document, revision } as const
       const plan = await planChange(context, { ...draft, ...callerOf(request), isScheduled: true })
       if (!('document' in plan)) return refuseChange(reply, context, expected, plan)
       const accept = plan.request.accept?.join(',')

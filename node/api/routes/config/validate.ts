@@ -1,6 +1,10 @@
 /** Validates a draft, and describes its changes and their effects. */
 import type { FastifyRequest } from 'fastify'
 import type { Static } from 'typebox'
+import { grantMessages } from '../../../../messages/en/grants.ts'
+import { coded, type Message } from '../../../../messages/message.ts'
+import { authorize } from '../../../changes/authorization/authorize.ts'
+import { hasRole } from '../../../changes/authorization/principal.ts'
 import { diffDocuments } from '../../../config/change/diff.ts'
 import { keepManaged } from '../../../config/change/managed.ts'
 import type { ConfigurationDocument } from '../../../config/schema/document.ts'
@@ -15,6 +19,7 @@ import { renderPlan } from '../../core/rendering.ts'
 import { managerOf } from '../../core/writer.ts'
 import { reviewOf } from '../../../changes/all-effects.ts'
 import { submissionProblems } from '../../../changes/validation.ts'
+import { withUnchangedSecrets } from './secret-comparison.ts'
 import { draftWarnings } from './warnings.ts'
 import { inTurn } from '../../../base/slices/slices.ts'
 import { rebase } from '../../../changes/rebase.ts'
@@ -38,7 +43,7 @@ export async function validateDraft(
   const before = visibleTo(request, context.state().document)
   const base = stored && { ...stored, document: visibleTo(request, stored.document) }
   const history = { revision, document: before, findRevision: () => undefined }
-  const document = resealed(written.document, context)
+  const document = resealed(withUnchangedSecrets(request, context, written.document), context)
   const draft = { source: 'written', document, revision: base?.revision ?? revision, base } as const
   const { result: read, conflicts = [], locate } = rebase(draft, history)
   const common = { changes: [], ...(conflicts.length > 0 && { conflicts: conflicts.slice(0, maxConflicts) }) }
@@ -52,6 +57,11 @@ export async function validateDraft(
   const after = visibleTo(request, sealed)
   const plan = query.plan === true ? { plan: await renderPlan(before, after, `revision ${revision}`, 'new') } : {}
   const caller = { principal, manager: managerOf(request), wantsReplay: query.replay !== false }
+  const forbidden = denialOf(
+    request,
+    before,
+    visibleTo(request, hasRole(principal, 'administrator') ? sealed : read.document),
+  )
   const review = await reviewOf(before, after, caller, context)
   return inTurn(() => {
     const warnings = withLines(request.body, locate(draftWarnings(read.document, context)))
@@ -60,6 +70,7 @@ export async function validateDraft(
       problems: [],
       ...common,
       changes: diffDocuments(before, after),
+      ...(forbidden && coded('forbidden', forbidden)),
       ...review,
       ...(review.effects && { effects: locate(review.effects) }),
       ...(warnings.length > 0 && { warnings }),
@@ -67,6 +78,17 @@ export async function validateDraft(
       ...(query.document === true && { document: unmerged(request, document) ?? read.document }),
     }
   })
+}
+
+/** Why applying the draft would get 403. */
+function denialOf(
+  request: FastifyRequest,
+  before: ConfigurationDocument,
+  after: ConfigurationDocument,
+): Message | undefined {
+  const principal = identityOfRequest(request)
+  if (managerOf(request) !== undefined && !hasRole(principal, 'operator')) return grantMessages.noManager()
+  return authorize(principal, before, after)?.forbidden
 }
 
 /** The complete document as a successor of the request's base revision, if it has one. */

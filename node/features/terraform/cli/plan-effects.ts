@@ -65,9 +65,10 @@ export class PlanEffects {
       const displaced = applyAll(draft, edits)
       const response = await this.#cluster.send('POST', '/config/validate', { body: draft.document })
       if (response.status !== 200) throw new Refused(failureText(response))
-      const { problems, effects = [] } = response.body as ValidateResult
+      const { problems, effects = [], forbidden } = response.body as ValidateResult
       if (problems.length === 0)
         return [
+          ...(forbidden === undefined ? [] : [['forbidden', forbidden, true] as const]),
           ...displaced.map((path) => [path, displacedText(path)] as const),
           ...lateGuards(edits).map((text) => [text, text] as const),
           ...effects

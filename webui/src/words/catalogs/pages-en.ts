@@ -1579,6 +1579,7 @@ export const pagesEn = {
     node_remove: 'Node removed',
     token_create: 'Join token created',
     token_use: 'Join token used',
+    secret_mismatch: 'Sent a different secret',
     'session_sign-in': 'Signed in',
     'session_sign-in-failed': 'Sign-in failed',
     system_settings: 'Changed system settings',

@@ -1564,6 +1564,7 @@ export const pagesKo: WithoutSingular<typeof pagesEn> = {
     node_remove: '노드 삭제',
     token_create: '참여 토큰 생성',
     token_use: '참여 토큰 사용',
+    secret_mismatch: '다른 비밀 값 전송',
     'session_sign-in': '로그인',
     'session_sign-in-failed': '로그인 실패',
     system_settings: '시스템 설정 변경',

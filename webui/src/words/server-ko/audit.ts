@@ -60,6 +60,7 @@ export const audit: Translation<typeof auditMessages> = {
   sessionsEnded: '모든 세션 종료됨',
   unchanged: '변경 없음',
   unknownUser: '없는 사용자',
+  otherSecrets: '저장된 값과 다른 값을 보냄: {{paths}}',
   wrongPassword: '잘못된 비밀번호',
   signInsOmitted: '그 밖의 로그인 {{count}}건은 하나씩 기록하지 않음',
   wrongMetricsPassword: '메트릭 조회 시 잘못된 비밀번호',
