@@ -17,6 +17,7 @@ export const productPath = 'usr/lib/haechi'
 /** Entry points of a node's processes and threads. */
 export const nodePrograms: readonly string[] = [
   'node/cli/main.ts',
+  'node/cli/run-config-worker.ts',
   'node/heart-process.ts',
   'node/main.ts',
   'node/traffic/proxy/worker/worker.ts',

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import test from 'ava'
 import { parse } from 'yaml'
 import { plansOf } from '../../node/features/acme/service/plan.ts'
-import { readConfiguration } from '../../node/cli/run.ts'
+import { readConfiguration } from '../../node/cli/run-config.ts'
 import { validateDocument } from '../../node/config/validate.ts'
 
 const file = join(import.meta.dirname, '../../docs/examples', 'acme.yaml')
@@ -19,7 +19,7 @@ test('the example uses all three challenges', (t) => {
 })
 
 test('haechi run refuses it, and names the field and the cause', async (t) => {
-  const read = await readConfiguration(file)
+  const read = await readConfiguration([file])
   t.regex('error' in read ? read.error : '', /acme\.yaml:\d+:\d+: \/acme: needs a cluster/)
 })
 

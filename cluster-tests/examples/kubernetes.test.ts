@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import test from 'ava'
 import { parse, parseAllDocuments } from 'yaml'
-import { readConfiguration } from '../../node/cli/run.ts'
+import { readConfiguration } from '../../node/cli/run-config.ts'
 import type { ConfigurationDocument } from '../../node/config/schema/document.ts'
 import { submissionErrors } from '../../node/config/submission/submission.ts'
 import { validateDocument } from '../../node/config/validate.ts'
@@ -46,7 +46,7 @@ test('annotations.yaml is served without warnings', async (t) => {
 })
 
 test('haechi run refuses a controller', async (t) => {
-  const result = await readConfiguration(pathOf('kubernetes.yaml'))
+  const result = await readConfiguration([pathOf('kubernetes.yaml')])
   t.regex('error' in result ? result.error : '', /:\d+:\d+: \/discovery\/kubernetes\/0\/controller: .*needs a cluster/)
 })
 

@@ -30,7 +30,7 @@ export const gateIntegrationFiles: readonly string[] = [
  */
 export const integrationFiles: readonly string[] = [
   ...gateIntegrationFiles,
-  'node/cli/{cli,identity,run}.test.ts',
+  'node/cli/{cli,identity,pipeline,run}.test.ts',
   'node/changes/{every-writer,effects/soft-warnings}.test.ts',
   'node/{child/placement/moves,cluster/control-process/systemd,import/nginx/nginx,operations/updates/rolling}.test.ts',
   'node/config/skipped-parts.test.ts',

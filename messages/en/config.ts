@@ -167,6 +167,7 @@ export const configMessages = defineMessages('config', {
   yamlNeedsQuotes: '{{detail}}',
   yamlBadEscape: '{{detail}}',
   yamlUnknownTag: '{{detail}}',
+  yamlReference: '!env and !file take one name, and work only in files that the haechi command checks or applies',
   yamlSyntax: '{{detail}}',
   yamlUnclosedList: '{{detail}}',
   yamlUnclosedObject: '{{detail}}',

@@ -388,7 +388,8 @@ export const rulesMessages = defineMessages('rules', {
   unreadableSecret:
     'cannot be decrypted: it was sealed by another cluster or for another field, or is damaged; enter the secret itself, or export the configuration of this cluster again',
   maskWithoutValue: 'is the mask that viewers see, and no value is stored in this place; enter the real value',
-  unexpandedVariable: 'has a variable that Haechi does not expand; replace it with its value',
+  unexpandedVariable:
+    'has a variable that Haechi does not expand; replace it with its value, or in a file with !env NAME',
   checkHasNoConnection: 'a check of type {{type}} opens no TCP connection',
   alpnNotOffered:
     'a tcp listener negotiates only the protocols in `tls.alpn`; add them there, or use `protocol: tls-passthrough`',

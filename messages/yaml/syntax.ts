@@ -19,6 +19,7 @@ const messageByCode: Partial<Record<ErrorCode, (params: { readonly detail: strin
 export function syntaxMessage({ code, message, pos }: YAMLError, text: string): Message {
   if (code === 'BAD_ALIAS' && text[pos[0]] === '*') return configMessages.yamlUnquotedStar()
   const detail = (message.split('\n', 1)[0] ?? '').slice(0, 300)
+  if (/^Unresolved tag: !(env|file)$/.test(detail)) return configMessages.yamlReference()
   // The parser has no code of its own for an unclosed bracket.
   if (detail.endsWith('end with a ]')) return configMessages.yamlUnclosedList({ detail })
   if (detail.endsWith('end with a }')) return configMessages.yamlUnclosedObject({ detail })

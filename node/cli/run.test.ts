@@ -14,7 +14,7 @@ import { open, type FileHandle } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import test from 'ava'
-import { readConfiguration } from './run.ts'
+import { readConfiguration } from './run-config.ts'
 import { poolSizeFor } from '../base/disk/queue.ts'
 import { Backend, Client, until } from '../traffic/proxy/testing/proxy.ts'
 import { freePort } from '../../testing/ports.ts'
@@ -380,9 +380,9 @@ test.serial('reloading a long access list does not delay health checks', async (
   writeFileSync(file, `haechi: 1\naccessLists:\n  - name: long\n    prefixes:\n${prefixes}`)
   let turns = 0
   const timer = setInterval(() => turns++, 1)
-  const read = await readConfiguration(file)
+  const read = await readConfiguration([file])
   writeFileSync(file, `haechi: 1\naccessLists:\n  - name: long\n    prefixes:\n${prefixes}      - 10.0.0.0/33\n`)
-  const faulty = await readConfiguration(file)
+  const faulty = await readConfiguration([file])
   clearInterval(timer)
   rmSync(folder, { recursive: true })
   t.is('document' in read && read.document.accessLists?.[0]?.prefixes.length, 3000)

@@ -6,11 +6,10 @@ import { readFileSync } from 'node:fs'
 import { hostname } from 'node:os'
 import { resolve } from 'node:path'
 import type { HostPort } from '../../consensus/transport/address.ts'
-import { readDocument, withLines, YamlText } from '../api/core/document.ts'
 import { createDataPlane, type DataPlane } from '../child/data-plane.ts'
 import { configureHeap } from '../child/heap.ts'
-import { standaloneErrors, warningsOf } from '../config/submission/submission.ts'
-import type { ConfigurationDocument, Problem } from '../config/schema/document.ts'
+import { warningsOf } from '../config/submission/submission.ts'
+import type { ConfigurationDocument } from '../config/schema/document.ts'
 import { poolsToCheck } from '../traffic/health/probe/udp-pools.ts'
 import { StandaloneDiscovery } from '../traffic/discovery/standalone.ts'
 import { FileService } from '../services/file-service.ts'
@@ -18,12 +17,11 @@ import { MemoryService } from '../services/memory/service.ts'
 import { Peers } from '../services/peers.ts'
 import { disabledListenersOf } from '../config/schema/effective.ts'
 import { readFileDirectory } from '../services/files/directory.ts'
-import { unknownFiles } from '../services/files/references.ts'
-import type { FileDescription } from '../state/files.ts'
 import { createLog, type Log } from '../observe/node-log/log.ts'
 import { forProxy } from '../traffic/forward/shared/listeners.ts'
 import { ocspCheckFor, readCertificates, type ParsedPairs } from './commands/config/certificate-directory.ts'
 import { serveCertificates } from './run-certificates.ts'
+import { readConfiguration } from './run-config.ts'
 import type { StandaloneState } from './run-metrics.ts'
 import { deferReloads, onReopenSignals } from './run-signals.ts'
 import { minSecretBytes, RunState } from './run-state.ts'
@@ -32,7 +30,8 @@ import { persistenceSecret } from '../state/sessions/keys.ts'
 import { raiseThisThread } from '../traffic/proxy/worker/thread-priority.ts'
 
 export interface RunOptions {
-  readonly file: string
+  /** Files and directories. The first one identifies the state directory and the disk cache. */
+  readonly paths: readonly string[]
   /** Worker threads; default: one per core, within CPU and memory limits. */
   readonly workers?: number
   /** The access log file, created on the first write. Default: `access.log` in the working directory. */
@@ -63,41 +62,11 @@ const maxLoggedMembers = 1000
 /** How long connections may finish after SIGTERM, milliseconds. */
 const drainMs = 30_000
 
-function describeProblems(file: string, problems: readonly Problem[]): string {
-  return problems
-    .map(({ line, column, field, message }) => {
-      const place = line === undefined ? file : `${file}:${line}${column === undefined ? '' : `:${column}`}`
-      return `${place}: ${field === '' ? '' : `${field}: `}${message}`
-    })
-    .join('\n')
-}
-
-/** Large files are parsed in a thread of their own. The result shares its unchanged parts with `active`. */
-export async function readConfiguration(
-  file: string,
-  files?: readonly FileDescription[],
-  active?: ConfigurationDocument,
-): Promise<{ readonly document: ConfigurationDocument } | { readonly error: string }> {
-  let text: YamlText
-  try {
-    text = new YamlText(readFileSync(file))
-  } catch (error) {
-    return { error: `${file} cannot be read: ${(error as Error).message}` }
-  }
-  const result = await readDocument(text, active)
-  if (!result.ok) return { error: describeProblems(file, result.problems) }
-  const problems = standaloneErrors(result.document)
-  if (files !== undefined) problems.push(...unknownFiles(result.document, files))
-  return problems.length === 0
-    ? { document: result.document }
-    : { error: describeProblems(file, withLines(text, problems)) }
-}
-
 /** The document and the files that it names are loaded together or not at all. */
 async function readWithFiles(options: RunOptions, active?: ConfigurationDocument) {
   const directory = await readFileDirectory(options.files)
   if ('error' in directory) return directory
-  const read = await readConfiguration(options.file, directory.files, active)
+  const read = await readConfiguration(options.paths, directory.files, active)
   return 'error' in read ? read : { ...read, ...directory }
 }
 
@@ -179,11 +148,12 @@ export async function runStandalone(options: RunOptions): Promise<void> {
   raiseThisThread()
   let onLogLine: ((line: string) => void) | undefined = undefined
   const log = options.log ?? createLog('haechi', { also: (line) => onLogLine?.(line) })
+  const source = options.paths.join(', ')
   const first = await readWithFiles(options)
   if ('error' in first) exitWithError(first.error)
   const parsedPairs: ParsedPairs = new Map()
   const certificates = await firstCertificates(options.certificates, parsedPairs)
-  const kept = new RunState(options.file, log)
+  const kept = new RunState(options.paths[0]!, log)
   let names = await kept.names(first.document)
   const secret = options.secretFile === undefined ? await kept.secret() : readSecret(options.secretFile)
   const nodeId = ownName()
@@ -195,7 +165,7 @@ export async function runStandalone(options: RunOptions): Promise<void> {
     secret: persistenceSecret(secret, ''),
     sealer: undefined,
     cluster: undefined,
-    configurationFile: resolve(options.file),
+    configurationFile: resolve(options.paths[0]!),
     kept: await kept.records(),
     peers: new Peers(),
     reports: () => [{ id: nodeId, listeners: plane.listeners(), members: proxy.members() }],
@@ -248,7 +218,7 @@ export async function runStandalone(options: RunOptions): Promise<void> {
   let active = first.document
   const apply = (document: ConfigurationDocument): Promise<Applied> => {
     const warnings = [...warningsOf(document), ...services.get(MemoryService).warningsOf(document)]
-    for (const { field, message } of warnings) log('warn', `${options.file}: ${field}: ${message}`)
+    for (const { field, message } of warnings) log('warn', `${source}: ${field}: ${message}`)
     tls.checkUsage(document)
     names = followRenames(active, document, names)
     kept.keepNames(document, names)
@@ -300,15 +270,15 @@ export async function runStandalone(options: RunOptions): Promise<void> {
       .then(() => readWithFiles(options, active))
       .then(async (reloaded) => {
         if ('error' in reloaded) {
-          const message = `${options.file} was not loaded; the previous configuration stays active`
+          const message = `${source} was not loaded; the previous configuration stays active`
           return log('error', message, { problems: reloaded.error })
         }
         // Files that are gone stay until the previous rules, which may need them, are replaced.
         fileService.use([...reloaded.files, ...files])
         const { failed } = await apply(reloaded.document)
         fileService.use((files = reloaded.files))
-        if (failed === 0) log('info', `configuration reloaded from ${options.file}`, { revision })
-        else log('warn', `configuration partly reloaded from ${options.file}: listeners failed`, { revision, failed })
+        if (failed === 0) log('info', `configuration reloaded from ${source}`, { revision })
+        else log('warn', `configuration partly reloaded from ${source}: listeners failed`, { revision, failed })
       })
   })
 

@@ -6,6 +6,7 @@ import type { HostPort } from '../../consensus/transport/address.ts'
 import { transportNames, type TransportName } from '../traffic/proxy/transport/names.ts'
 import { firstUser } from '../state/accounts/first-user.ts'
 import { checkDirectory, checkIdentity, initNode } from './commands/cluster/init.ts'
+import { filesOption } from './core/config-files.ts'
 import type { CommandContext, GlobalOptions } from './core/context.ts'
 import { exit, Failure, paint } from './core/terminal.ts'
 import { positiveInteger } from './core/arguments.ts'
@@ -84,7 +85,9 @@ export function addRunCommands(program: Command, context: CommandContext): void 
   program
     .command('run')
     .description('run one standalone proxy from a file, without a cluster')
-    .requiredOption('--config <file>', 'YAML or JSON')
+    .addOption(
+      filesOption('YAML or JSON; a directory: all such files in and below it', '--config <file>').makeOptionMandatory(),
+    )
     .option(
       '--workers <count>',
       'proxy worker threads (default: one per core, within CPU and memory limits)',
@@ -106,7 +109,7 @@ export function addRunCommands(program: Command, context: CommandContext): void 
     .option('--metrics <host:port>', 'serve /metrics and /health here, without authentication (default: off)')
     .action(
       async (options: {
-        config: string
+        config: string[]
         metrics?: string
         workers?: number
         transport?: TransportName
@@ -121,7 +124,7 @@ export function addRunCommands(program: Command, context: CommandContext): void 
         await sizeThreadPool(options.workers)
         const { runStandalone } = await import('./run.ts')
         await runStandalone({
-          file: resolve(terminal.cwd, options.config),
+          paths: options.config.map((path) => resolve(terminal.cwd, path)),
           accessLogPath: resolve(terminal.cwd, options.accessLog ?? 'access.log'),
           ...(options.workers === undefined ? {} : { workers: options.workers }),
           ...(options.metrics === undefined ? {} : { metricsAddress: await parseMetricsAddress(options.metrics) }),

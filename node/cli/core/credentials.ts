@@ -47,11 +47,15 @@ export function readCredentials(env: Readonly<Record<string, string | undefined>
 /** Writes a temporary file and renames it, so that an interrupted write loses nothing. */
 export function writeCredentials(env: Readonly<Record<string, string | undefined>>, credentials: Credentials): void {
   const path = credentialsPath(env)
-  mkdirSync(dirname(path), { recursive: true, mode: 0o700 })
   const temporary = `${path}.${process.pid}.new`
-  writeFileSync(temporary, `${JSON.stringify(credentials, null, 2)}\n`, { mode: 0o600 })
-  chmodSync(temporary, 0o600)
-  renameSync(temporary, path)
+  try {
+    mkdirSync(dirname(path), { recursive: true, mode: 0o700 })
+    writeFileSync(temporary, `${JSON.stringify(credentials, null, 2)}\n`, { mode: 0o600 })
+    chmodSync(temporary, 0o600)
+    renameSync(temporary, path)
+  } catch (error) {
+    throw new Failure(`${path} cannot be written: ${(error as Error).message}`)
+  }
 }
 
 /** Normalizes a URL to its origin, the key of stored credentials. Throws `Failure` if it is invalid. */

@@ -4,7 +4,7 @@
  * that other programs read differently is refused or, when writing, quoted.
  */
 import { Composer, isMap, isScalar, isSeq, Lexer, LineCounter, Parser } from 'yaml'
-import type { CST, Document, Node, Pair } from 'yaml'
+import type { CST, Document, Node, Pair, ScalarTag } from 'yaml'
 import { configMessages } from '../../../messages/en/config.ts'
 import { coded, type Message } from '../../../messages/message.ts'
 import { isUnknownField, pointerToken, ProblemList } from '../schema/complete.ts'
@@ -49,26 +49,29 @@ export function parseYaml(text: string, known?: ConfigurationDocument): Validati
 }
 
 /** `readYaml` without the syntax tree, and many times faster for a long text that `simple-yaml.ts` can read. */
-export function readValue(text: string): ValueReading {
-  if (text.length < simpleFromLength) return readYaml(text)
+export function readValue(text: string, tags?: readonly ScalarTag[]): ValueReading {
+  if (text.length < simpleFromLength) return readYaml(text, tags)
   const overLimit = atOnce(limitSteps(text))
   if (overLimit !== undefined) return overLimit
   const value = readSimpleYaml(text)
-  if (value === undefined) return readYaml(text)
+  if (value === undefined) return readYaml(text, tags)
   let offsetOf: ReturnType<typeof simpleLocator> | undefined
   const locateProblem = (problem: Problem): ReturnType<typeof positionIn> =>
     positionIn(text, (offsetOf ??= simpleLocator(text))(problem.field, isUnknownField(problem)))
   return { ok: true, value, spelling: () => undefined, locate: locateProblem }
 }
 
-/** Reads a text that is a document or a part of one. Never throws; every problem has a 1-based line and column. */
-export function readYaml(written: string): YamlReading {
+/**
+ * Reads a text that is a document or a part of one. Never throws; every problem has a 1-based line and column.
+ * @param tags the custom tags that it may have
+ */
+export function readYaml(written: string, tags: readonly ScalarTag[] = []): YamlReading {
   // A lone CR is a line break (YAML 1.2, section 5.4), but the parser would take the next line as part of a comment.
   const text = written.replaceAll(/\r(?!\n)/g, '\n')
   const overLimit = atOnce(limitSteps(text))
   if (overLimit !== undefined) return overLimit
   const lines = new LineCounter()
-  const parsed = parse(text, lines)
+  const parsed = parse(text, lines, tags)
   if (!Array.isArray(parsed)) return refusedAt(text, parsed)
   const [document, second] = parsed
   if (document === undefined) return refused(configMessages.yamlEmpty())
@@ -140,7 +143,7 @@ function position(lines: LineCounter, offset: number): { line: number; column: n
  * Tokens first, without recursion; then their depth; only then the composer, which recurses. At most two documents are
  * composed.
  */
-function parse(text: string, lines: LineCounter): Document.Parsed[] | Excess {
+function parse(text: string, lines: LineCounter, tags: readonly ScalarTag[]): Document.Parsed[] | Excess {
   const tokens: CST.Token[] = []
   const parser = new Parser(lines.addNewLine)
   lines.addNewLine(0)
@@ -163,6 +166,7 @@ function parse(text: string, lines: LineCounter): Document.Parsed[] | Excess {
     schema: 'core',
     strict: true,
     resolveKnownTags: false,
+    customTags: [...tags],
     uniqueKeys: false,
     prettyErrors: false,
   })

@@ -4,6 +4,7 @@ import type { ControllerStatus, KubernetesStatus, ObjectPage, ObjectStatus } fro
 import type { CheckOptions } from './cli/check.ts'
 import type { ConnectOptions } from './cli/connect.ts'
 import type { KubeconfigOptions } from './cli/kubeconfig.ts'
+import { filesOption } from '../../cli/core/config-files.ts'
 import type { CommandContext } from '../../cli/core/context.ts'
 import { exit, paint, printable, table, type Terminal } from '../../cli/core/terminal.ts'
 
@@ -57,9 +58,11 @@ export function addKubernetesCommands(program: Command, context: CommandContext)
     .option('--live', 'read the cluster of the kubeconfig instead; implied by --kubeconfig and --context')
     .option('--class <names>', 'only objects that now have one of these comma-separated classes; none: without a class')
     .option('-n, --namespace <name>', 'namespace of manifests that name none')
-    .option(
-      '--config <path>',
-      'Haechi configuration with the address pools and policy to check against; without it, the ingress-nginx profile is assumed',
+    .addOption(
+      filesOption(
+        'Haechi configuration with the address pools and policy to check against; without it, the ingress-nginx profile is assumed',
+        '--config <path>',
+      ),
     )
     .option('--connection <name>', 'the connection in --config, if several have a controller')
     .action(async (paths: string[], options: CheckOptions, command: Command) => {

@@ -13,7 +13,7 @@ import { runSamples, sampleProblem, syntaxProblems, withDrafts } from './api-tri
 import { mismatches, readSamples, sampleOf, type Samples } from './cli-samples.ts'
 
 export interface TestOptions {
-  readonly config?: string
+  readonly config?: readonly string[]
   readonly verbose?: boolean
 }
 

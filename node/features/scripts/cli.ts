@@ -1,6 +1,7 @@
 /** `haechi script`, and the part of `haechi route-test` that runs scripts. */
 import type { Command } from 'commander'
 import { extendRouteTest } from '../../cli/commands/config/routes.ts'
+import { filesOption } from '../../cli/core/config-files.ts'
 import type { CommandContext } from '../../cli/core/context.ts'
 import type { TestOptions } from './cli-trial.ts'
 import { scriptDeclarations } from './declarations.ts'
@@ -12,7 +13,7 @@ export function addScriptCommands(program: Command, context: CommandContext): vo
     .description('run a script against sample requests; exits with 1 if it fails or an expectation is not met')
     .argument('<file>', 'a TypeScript file')
     .argument('[samples]', 'a YAML or JSON file of requests and expectations (default: one GET request)')
-    .option('-c, --config <file>', 'take pools and maps from this configuration')
+    .addOption(filesOption('take pools and maps from this configuration', '-c, --config <file>'))
     .option('-v, --verbose', 'show the requests and responses of passed tests too')
     .action(async (file: string, samples: string | undefined, options: TestOptions, command: Command) => {
       const { testScript } = await import('./cli-trial.ts')

@@ -2,7 +2,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { readConfiguration } from '../../../cli/run.ts'
+import { readConfiguration } from '../../../cli/run-config.ts'
 import { call, putConfig, test } from '../../testing/api.ts'
 
 const text = 'pools:\r  - {name: web, keepAlive: 1m30s, members: [{name: a, address: "192.0.2.11:8080"}]}\r'
@@ -42,7 +42,7 @@ test('`haechi run` reads its file by the same rules', async (t) => {
   t.teardown(() => rmSync(directory, { recursive: true }))
   const read = (bytes: Buffer): ReturnType<typeof readConfiguration> => {
     writeFileSync(join(directory, 'c.yaml'), bytes)
-    return readConfiguration(join(directory, 'c.yaml'))
+    return readConfiguration([join(directory, 'c.yaml')])
   }
   t.like(await read(utf16(text)), { document: { pools } })
   t.regex(JSON.stringify(await read(latin1)), /c\.yaml:3:6: the text is not UTF-8/)

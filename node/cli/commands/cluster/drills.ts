@@ -1,5 +1,5 @@
 /** `haechi drill …`: injects faults into the live cluster, and prints the reports. */
-import { readFileSync, writeFileSync } from 'node:fs'
+import { readFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { Argument, type Command } from 'commander'
 import { certificateFingerprint } from '../../../../consensus/identity/identity.ts'
@@ -9,6 +9,7 @@ import { drillKinds } from '../../../operations/drills/plan.ts'
 import { verifyReport } from '../../../operations/drills/signature.ts'
 import { readCa, type Connection } from '../../core/connection.ts'
 import { readCredentials } from '../../core/credentials.ts'
+import { writeOutput } from '../../core/output-file.ts'
 import type { CommandContext, GlobalOptions } from '../../core/context.ts'
 import {
   confirm,
@@ -51,8 +52,8 @@ export function addDrillCommands(program: Command, context: CommandContext): voi
       if (yes !== true) await confirm(terminal, `${offered.what} ${offered.traffic} Begin?`, 'nothing was done')
       const { id } = await api.call<DrillStarted>('POST', '/drills', { body: { drill: kind } })
       const report = await reportOf(api, id, terminal)
-      if (html !== undefined) await writePage(api, id, html, terminal)
       context.print(command, report, () => reportText(terminal, report))
+      if (html !== undefined) await writePage(api, id, html, terminal)
       if (report.problem !== '' || (report.dualHolderMs ?? 0) > 0) throw new Failure('', exit.error)
     })
 
@@ -159,7 +160,7 @@ function stageOf(running: DrillsView['running']): string {
 }
 
 async function writePage(api: Connection, id: string, file: string, terminal: Terminal): Promise<void> {
-  writeFileSync(resolve(terminal.cwd, file), await api.call<string>('GET', `/drills/${id}/page`))
+  writeOutput(file, await api.call<string>('GET', `/drills/${id}/page`), terminal)
 }
 
 const milliseconds = (value: number | null): string => (value === null ? '-' : `${value} ms`)

@@ -4,20 +4,21 @@ import { coded } from '../../../../messages/message.ts'
 import { atOnce } from '../../../base/slices/steps.ts'
 import { hazardsOf } from '../../../changes/effects/hazards.ts'
 import { submissionErrors, warningsOf } from '../../../config/submission/submission.ts'
-import { problemLines, readFiles } from '../../core/config-files.ts'
+import { filesHelp, problemLines, readFiles } from '../../core/config-files.ts'
 import type { CommandContext } from '../../core/context.ts'
 import { strictOption } from '../../core/hard-effects.ts'
 import { Failure } from '../../core/terminal.ts'
 
-export function addCheckCommand(config: Command, { terminal, print }: CommandContext, fileHelp: string): void {
+export function addCheckCommand(config: Command, { terminal, print }: CommandContext): void {
   config
     .command('check')
-    .description('validate a file or directory offline; errors give the line and field')
-    .argument('<file>', fileHelp)
+    .description('validate files or directories offline; errors give the line and field')
+    .argument('<file...>', filesHelp)
     .addOption(strictOption())
-    .action(async (file: string, { strict }: { strict?: true }, command: Command) => {
+    .action(async (paths: string[], { strict }: { strict?: true }, command: Command) => {
       const failure = (text: string): Failure => new Failure(command.optsWithGlobals().json === true ? '' : text)
-      const result = await readFiles(file, terminal)
+      const file = paths.join(', ')
+      const result = await readFiles(paths, terminal)
       const problems = result.ok ? result.locate(submissionErrors(result.document)) : result.problems
       if (!result.ok || problems.length > 0) {
         print(command, { valid: false, problems }, () => '')

@@ -1,6 +1,4 @@
 /** `haechi config …`: reads, validates, applies and reverts the configuration. */
-import { existsSync, readFileSync, writeFileSync } from 'node:fs'
-import { resolve } from 'node:path'
 import { type Command, InvalidArgumentError, Option } from 'commander'
 import type {
   ApplyResult,
@@ -16,9 +14,9 @@ import type {
 import { withoutManaged } from '../../../config/change/managed.ts'
 import { planWords } from '../../../config/change/plan.ts'
 import type { ConfigurationDocument, Problem } from '../../../config/schema/document.ts'
-import { updateYaml } from '../../../config/change/yaml-update.ts'
 import { toYaml } from '../../../config/yaml/yaml.ts'
-import { type FileProblem, problemLines, readFiles, textOf } from '../../core/config-files.ts'
+import { filesHelp, filesOption, problemLines, readFiles } from '../../core/config-files.ts'
+import type { FileProblem } from '../../core/config-reading.ts'
 import type { Connection } from '../../core/connection.ts'
 import { latestConfig } from '../../core/latest-config.ts'
 import type { CommandContext, ConfigFormat } from '../../core/context.ts'
@@ -34,6 +32,7 @@ import {
   table,
   type Terminal,
 } from '../../core/terminal.ts'
+import { failIfForbidden } from '../../core/forbidden.ts'
 import { effectLines, removalLines } from './effects.ts'
 import {
   addWatchCommands,
@@ -46,6 +45,7 @@ import {
 import { positiveInteger } from '../../core/arguments.ts'
 import { acceptOption, checkedChange, effectsToConfirm, strictOption } from '../../core/hard-effects.ts'
 import { addCheckCommand } from './check.ts'
+import { addExportCommand } from './export.ts'
 import { basedOn } from '../../core/base-revision.ts'
 import { addManagerCommands, managerHeader, managerOption, type ManagerOptions } from './managers.ts'
 import { revisionToUndo } from './undo-target.ts'
@@ -60,7 +60,7 @@ interface GetOptions {
 
 /** The input files, and whether they are a partial configuration. */
 interface FileOptions extends ManagerOptions {
-  readonly file: string
+  readonly file: readonly string[]
   readonly part?: boolean
   readonly prune?: readonly string[]
 }
@@ -79,12 +79,6 @@ interface ApplyOptions extends FileOptions, ChangeOptions {
   readonly expectRevision?: number
 }
 
-interface ExportOptions {
-  readonly part?: boolean
-  readonly revision?: number
-}
-
-const fileHelp = 'YAML or JSON; a directory: all such files in it; - for standard input'
 const partHelp = 'the file is a partial configuration: everything else is unchanged'
 const pruneHelp =
   'names that the partial configuration manages, such as shop-* or shop-a,shop-b: remove matching objects that it omits'
@@ -96,7 +90,7 @@ export function addConfigCommands(
 ): void {
   const config = program.command('config').description('the configuration document and its revisions')
   addGetCommand(config, context, formats)
-  addCheckCommand(config, context, fileHelp)
+  addCheckCommand(config, context)
   addFileCommands(config, context)
   addHistoryCommands(config, context)
   addRevertCommands(config, context)
@@ -151,7 +145,7 @@ function addFileCommands(config: Command, context: CommandContext): void {
   const applyCommand = config
     .command('apply')
     .description('show the changes, then apply the configuration from files')
-    .requiredOption('-f, --file <file>', fileHelp)
+    .addOption(filesOption().makeOptionMandatory())
     .option('--part', partHelp)
     .option('--prune <names>', pruneHelp, parseNames)
     .option('-m, --comment <text>', 'comment stored with the revision', '')
@@ -163,16 +157,7 @@ function addFileCommands(config: Command, context: CommandContext): void {
     .addOption(acceptOption())
     .action((options: ApplyOptions, command: Command) => apply(options, command, context))
   addWatchOptions(applyCommand.addOption(managerOption()))
-
-  config
-    .command('export')
-    .description('export the configuration for version control; preserves the comments and order of an existing file')
-    .argument('[file]', 'YAML; default: standard output')
-    .option('--part', 'update only the objects that the file already contains')
-    .option('-r, --revision <number>', 'an earlier revision', parseRevision)
-    .action((file: string | undefined, options: ExportOptions, command: Command) =>
-      exportTo(file, options, command, context),
-    )
+  addExportCommand(config, context, parseRevision)
 }
 
 function addHistoryCommands(config: Command, context: CommandContext): void {
@@ -182,7 +167,7 @@ function addHistoryCommands(config: Command, context: CommandContext): void {
     .description('show the changes in a revision, between two revisions, or between the current revision and a file')
     .argument('[from]', 'older revision', parseRevision)
     .argument('[to]', 'newer revision', parseRevision)
-    .option('-f, --file <file>', `compare the current revision with the result of applying this file (${fileHelp})`)
+    .addOption(filesOption(`compare the current revision with the result of applying this file (${filesHelp})`))
     .option('--part', partHelp)
     .option('--prune <names>', pruneHelp, parseNames)
     .option('--exit-code', `exit with ${exit.different} if there is a difference`)
@@ -366,6 +351,8 @@ interface Preview {
   readonly effects: readonly Effect[]
   readonly replay: ValidateResult['replay']
   readonly warnings: readonly FileProblem[]
+  /** Why the caller may not make the change. */
+  readonly forbidden: string | undefined
 }
 
 /** Reads the document from the files, and compares it with the active configuration. */
@@ -414,9 +401,10 @@ async function compare(
     effects = [],
     replay,
     warnings = [],
+    forbidden,
   } = await api.call<ValidateResult>('POST', '/config/validate?plan=true', { body: document, headers })
   if (!valid) throw invalid(locate(problems))
-  return { changes, effects, replay, warnings: locate(warnings), plan: plan! }
+  return { changes, effects, replay, warnings: locate(warnings), plan: plan!, forbidden }
 }
 
 function warn(terminal: Terminal, warnings: readonly FileProblem[] = []): void {
@@ -437,7 +425,7 @@ interface Consent {
 /** Shows what would change and asks for confirmation. Undefined for a dry run, or if nothing would change. */
 async function confirmChange(
   { revision }: ConfigView,
-  { changes, plan, effects, replay, warnings }: Preview,
+  { changes, plan, effects, replay, warnings, forbidden }: Preview,
   question: string,
   options: PlanOptions,
   command: Command,
@@ -453,6 +441,7 @@ async function confirmChange(
     )
     return undefined
   }
+  failIfForbidden(forbidden)
   if (!json)
     terminal.out(
       removalLines(terminal, effects) +
@@ -471,46 +460,6 @@ async function confirmChange(
     throw confirmationRequired('Add --yes to apply without a prompt, or --dry-run to preview.')
   if (await terminal.askConfirm(question)) return consent
   throw new Failure('nothing was changed')
-}
-
-/** `config export`. Applying its output changes nothing. */
-async function exportTo(
-  file: string | undefined,
-  { part, revision }: ExportOptions,
-  command: Command,
-  context: CommandContext,
-): Promise<void> {
-  const { terminal } = context
-  const path = file === undefined ? undefined : resolve(terminal.cwd, file)
-  if (part === true && (path === undefined || !existsSync(path)))
-    throw new Failure('--part updates an existing file: name the file', exit.usage)
-  const view = await context.call<ConfigView>(
-    command,
-    'GET',
-    revision === undefined ? '/config' : `/config/revisions/${revision}`,
-  )
-  const document = withoutManaged(view.document)
-  if (path === undefined) return terminal.out(toYaml(document, { omitDefaults: true }))
-  const before = existsSync(path) ? textOf(file!, readFileSync(path)) : ''
-  const update =
-    before.trim() === ''
-      ? { ok: true as const, text: toYaml(document, { omitDefaults: true }) }
-      : updateYaml(before, document, part === true)
-  if (!update.ok) {
-    const problems = update.problems.map((problem) => ({ ...problem, file: file! }))
-    throw new Failure(
-      `${problemLines(problems)}\nNothing was written.`,
-      exit.error,
-      'Fix the file, or export to a new one.',
-    )
-  }
-  const changed = update.text !== before
-  if (changed) writeFileSync(path, update.text)
-  context.print(
-    command,
-    { file, revision: view.revision, changed },
-    () => `${file} ${changed ? 'now matches' : 'already matches'} revision ${view.revision}.\n`,
-  )
 }
 
 async function revisionDiff(api: Connection, from: number | undefined, to: number | undefined): Promise<DiffView> {

@@ -2,7 +2,7 @@
  * `haechi import FILE`: converts an HAProxy, nginx, keepalived or F5 file, and reports the lines that it cannot
  * convert.
  */
-import { existsSync, writeFileSync } from 'node:fs'
+import { existsSync } from 'node:fs'
 import { basename, resolve } from 'node:path'
 import { type Command, InvalidArgumentError } from 'commander'
 import { cutOverList, putCommand } from '../../../import/cut-over.ts'
@@ -12,6 +12,7 @@ import { cutOverLines, targetCluster } from './import-cut-over.ts'
 import { certificateOffer, uploadCertificates, virtualServerReport } from './import-f5.ts'
 import { inputOf, type Input } from './import-input.ts'
 import { noteLines } from './import-report.ts'
+import { writeOutput } from '../../core/output-file.ts'
 import type { CommandContext } from '../../core/context.ts'
 import { exit, Failure, paint, printable, type Terminal } from '../../core/terminal.ts'
 
@@ -153,13 +154,9 @@ async function run(
   }
   const origin = printable(names.map((one) => basename(one)).join(' and ')).replaceAll(/\s/g, ' ')
   const yaml = `${blockedComment(made.notes, name)}# From ${origin} (${format}). Review the lines that were not imported before you apply it.\n${made.yaml}`
-  if (output !== undefined) {
-    try {
-      writeFileSync(output, yaml, { flag: options.force === true ? 'w' : 'wx' })
-    } catch (error) {
-      throw new Failure(`${options.output} cannot be written: ${(error as Error).message}`)
-    }
-  } else if (!json) terminal.out(yaml)
+  if (options.output !== undefined)
+    writeOutput(options.output, yaml, terminal, { flag: options.force === true ? 'w' : 'wx' })
+  else if (!json) terminal.out(yaml)
   if (options.uploadCertificates === true && archive !== undefined)
     await uploadCertificates(made.certificates, archive.store, await context.connect(command), terminal)
   if (made.unusable !== undefined) throw new Failure(json ? '' : printable(made.unusable))

@@ -2,7 +2,7 @@
 import { Option, type Command } from 'commander'
 import type { MemberSetupView } from '../../../api/contract/types.ts'
 import { memberSetup } from '../../../traffic/forward/setup/member-setup.ts'
-import { readFiles } from '../../core/config-files.ts'
+import { filesHelp, filesOption, problemLines, readFiles } from '../../core/config-files.ts'
 import type { CommandContext } from '../../core/context.ts'
 import { exit, Failure } from '../../core/terminal.ts'
 
@@ -10,7 +10,7 @@ interface Options {
   readonly os: 'linux' | 'windows'
   readonly persistent?: boolean
   readonly gateway?: string
-  readonly file?: string
+  readonly file?: readonly string[]
 }
 
 export function addMemberSetupCommand(member: Command, context: CommandContext): void {
@@ -21,7 +21,7 @@ export function addMemberSetupCommand(member: Command, context: CommandContext):
     .addOption(new Option('--os <system>', 'system of the member').choices(['linux', 'windows']).default('linux'))
     .option('--persistent', 'Linux: install a systemd unit, so that the set-up survives a reboot')
     .option('--gateway <address>', 'transparent: the VIP on the network of the member, if there are several')
-    .option('-f, --file <file>', 'use this YAML or JSON file instead of a cluster; - for standard input')
+    .addOption(filesOption(`use this configuration instead of a cluster (${filesHelp})`))
     .action(async (listener: string, options: Options, command: Command) => {
       const view =
         options.file === undefined
@@ -31,11 +31,11 @@ export function addMemberSetupCommand(member: Command, context: CommandContext):
     })
 }
 
-async function fromFile(file: string, name: string, { terminal }: CommandContext): Promise<MemberSetupView> {
+async function fromFile(file: readonly string[], name: string, { terminal }: CommandContext): Promise<MemberSetupView> {
   const result = await readFiles(file, terminal)
-  if (!result.ok) throw new Failure(`${file} is not valid; \`haechi config check\` says why`)
+  if (!result.ok) throw new Failure(problemLines(result.problems))
   const listener = result.document.listeners.find((one) => one.name === name)
-  if (listener === undefined) throw new Failure(`there is no listener ${name} in ${file}`)
+  if (listener === undefined) throw new Failure(`there is no listener ${name} in ${file.join(', ')}`)
   return memberSetup(result.document, listener)
 }
 

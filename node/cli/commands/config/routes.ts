@@ -5,7 +5,7 @@ import type { ConfigurationDocument, ConfigView, RouteTestView } from '../../../
 import { readAddress } from '../../../config/values/address.ts'
 import { explainRoute } from '../../../traffic/proxy/control/explain.ts'
 import { isDisabled } from '../../../config/schema/effective.ts'
-import { readFiles } from '../../core/config-files.ts'
+import { filesHelp, filesOption, problemLines, readFiles } from '../../core/config-files.ts'
 import type { CommandContext } from '../../core/context.ts'
 import { exit, Failure, printable, table, type Terminal } from '../../core/terminal.ts'
 import { hasRoutes, listenerOfUrl } from './url-listener.ts'
@@ -19,7 +19,7 @@ interface Options {
   readonly method: string
   readonly header: readonly { readonly name: string; readonly value: string }[]
   readonly from: string
-  readonly file?: string
+  readonly file?: readonly string[]
 }
 
 export interface TestedRoute {
@@ -72,7 +72,7 @@ export function addRouteCommands(program: Command, context: CommandContext): voi
       (text: string) => text.split(','),
     )
     .option('--not-tls', 'tcp, tls-passthrough: the client does not begin with TLS')
-    .option('-f, --file <file>', 'use this YAML or JSON file instead of a cluster; - for standard input')
+    .addOption(filesOption(`use this configuration instead of a cluster (${filesHelp})`))
     .action(async (url: string, options: Options, command: Command) => {
       const { host, target } = partsOf(url)
       let { listener } = options
@@ -89,7 +89,7 @@ export function addRouteCommands(program: Command, context: CommandContext): voi
         })
       } else {
         const result = await readFiles(file, terminal)
-        if (!result.ok) throw new Failure(`${file} is not valid; \`haechi config check\` says why`)
+        if (!result.ok) throw new Failure(problemLines(result.problems))
         const { document } = result
         const routed = document.listeners.filter(hasRoutes)
         listener ??= (await listenerOfUrl(document, url, async () => [])).name

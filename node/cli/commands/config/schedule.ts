@@ -1,9 +1,10 @@
 /** `haechi schedule …`: scheduled configuration changes. */
 import { type Command, InvalidArgumentError } from 'commander'
 import type { ConfigView, ScheduleView, ValidateResult } from '../../../api/contract/types.ts'
-import { problemLines, readFiles } from '../../core/config-files.ts'
+import { filesOption, problemLines, readFiles } from '../../core/config-files.ts'
 import type { CommandContext } from '../../core/context.ts'
 import { duration, exit, Failure, localTime, paint, printable, table } from '../../core/terminal.ts'
+import { failIfForbidden } from '../../core/forbidden.ts'
 import { effectLines } from './effects.ts'
 import { acceptingPath } from '../../../changes/effects/accept-query.ts'
 import { acceptOption, effectsToConfirm, strictOption, withConsent } from '../../core/hard-effects.ts'
@@ -48,7 +49,7 @@ export function addScheduleCommands(program: Command, context: CommandContext): 
   schedule
     .command('add')
     .description('schedule a configuration file to be applied; changes made in the meantime are preserved')
-    .requiredOption('-f, --file <file>', 'YAML or JSON, based on the active configuration; - for standard input')
+    .addOption(filesOption().makeOptionMandatory())
     .requiredOption(
       '--at <time>',
       '02:00 (next occurrence), "2026-12-20 02:00" (both local time), or 2026-12-20T02:00:00Z; the leader’s clock decides',
@@ -60,7 +61,7 @@ export function addScheduleCommands(program: Command, context: CommandContext): 
     .addOption(acceptOption())
     .action(
       async (
-        { file, at, comment, yes }: { file: string; at: number; comment: string; yes?: boolean },
+        { file, at, comment, yes }: { file: string[]; at: number; comment: string; yes?: boolean },
         command: Command,
       ) => {
         const isJson = command.optsWithGlobals().json === true
@@ -73,11 +74,14 @@ export function addScheduleCommands(program: Command, context: CommandContext): 
           )
         const api = await context.connect(command)
         const { revision } = await api.call<ConfigView>('GET', '/config')
-        const { changes, effects, replay, problems } = await api.call<ValidateResult>('POST', '/config/validate', {
-          body: result.document,
-        })
+        const { changes, effects, replay, problems, forbidden } = await api.call<ValidateResult>(
+          'POST',
+          '/config/validate',
+          { body: result.document },
+        )
         if (problems.length > 0)
           throw new Failure(problemLines(result.locate(problems)), exit.error, 'Nothing was scheduled.')
+        failIfForbidden(forbidden)
         if (!isJson) {
           terminal.out(changes.map(({ text }) => `  ${printable(text)}\n`).join(''))
           terminal.out(effectLines(terminal, effects, replay))

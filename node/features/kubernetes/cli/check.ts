@@ -16,7 +16,7 @@ export interface CheckOptions extends KubeconfigOptions {
   readonly live?: boolean
   readonly class?: string
   readonly namespace?: string
-  readonly config?: string
+  readonly config?: readonly string[]
   readonly connection?: string
 }
 
@@ -79,7 +79,7 @@ async function targetOf({ config, connection }: CheckOptions, terminal: Terminal
   const settings = document.discovery?.kubernetes.find((one) => one.name === name)?.controller
   if (settings !== undefined) return { document, connection: name, settings }
   throw new Failure(
-    `select a controller of ${config} with --connection; it has ${names.join(', ') || 'none'}`,
+    `select a controller of ${config.join(', ')} with --connection; it has ${names.join(', ') || 'none'}`,
     exit.usage,
   )
 }

@@ -157,6 +157,8 @@ export const config: Translation<typeof configMessages> = {
   yamlMultilineKey: '키는 한 줄이어야 합니다: {{detail}}',
   yamlNeedsQuotes: '따옴표 없이 이 문자로 시작할 수 없습니다: {{detail}}',
   yamlBadEscape: '올바른 이스케이프가 아닙니다: {{detail}}',
+  yamlReference:
+    '!env와 !file에는 이름 하나만 쓸 수 있으며, haechi 명령으로 검사하거나 적용하는 파일에서만 동작합니다.',
   yamlUnknownTag: '알 수 없는 태그입니다: {{detail}}',
   yamlSyntax: 'YAML 문법 오류: {{detail}}',
   yamlUnclosedList: '대괄호가 닫히지 않았거나 들여쓰기가 부족합니다: {{detail}}',

@@ -365,7 +365,7 @@ export const rules: Translation<typeof rulesMessages> = {
   unreadableSecret:
     '복호화할 수 없습니다. 다른 클러스터나 다른 필드에서 암호화했거나 손상된 값입니다. 비밀 값을 직접 입력하거나 이 클러스터의 구성을 다시 내보내십시오.',
   maskWithoutValue: '가려진 값이며, 이 위치에는 저장된 값이 없습니다. 실제 값을 입력하십시오.',
-  unexpandedVariable: 'Haechi는 변수를 치환하지 않습니다. 실제 값을 입력하십시오.',
+  unexpandedVariable: 'Haechi는 변수를 치환하지 않습니다. 실제 값을 입력하거나, 파일에서는 !env NAME을 사용하십시오.',
   checkHasNoConnection: '{{type}} 유형의 검사는 TCP 연결을 열지 않습니다.',
   alpnNotOffered:
     'tcp 리스너는 `tls.alpn`에 있는 프로토콜만 협상합니다. 그곳에 추가하거나 `protocol: tls-passthrough`를 사용하십시오.',
