@@ -233,7 +233,8 @@ test('config apply: the plan counts changes, and --exit-code reports a differenc
   await haechi('config apply -f c.yaml --yes')
   t.is((await haechi('config apply -f c.yaml --dry-run --exit-code')).code, 0)
   t.like(JSON.parse((await haechi('config rollback 1 --dry-run --json')).out), { changed: false, plan: { remove: 3 } })
-  t.is((await haechi('config rollback 1 --dry-run --exit-code')).code, 4)
+  t.is((await haechi('config rollback 1 --dry-run --exit-code')).code, 1, 'it would close connections')
+  t.is((await haechi('config rollback 1 --dry-run --exit-code --accept-effect all')).code, 4)
   // Problems that only the cluster can detect are reported before the prompt, with their line in the file.
   file(
     'tls.yaml',
@@ -558,7 +559,7 @@ test('member add accepts every address form, and remove protects the last enable
   t.regex((await haechi('member remove web/c')).err, /there is no member web\/c/)
   t.is((await haechi('member remove web/b')).code, 0)
   t.regex((await haechi('member remove web/a')).err, /last enabled member/)
-  t.is((await haechi('member remove web/a --force')).code, 0)
+  t.is((await haechi('member remove web/a --force --accept-effect all')).code, 0)
 })
 
 test('member drain --wait: returns when all nodes have applied it and nothing is active', async (t) => {
@@ -1275,7 +1276,7 @@ test('backup encrypts and rotates files, and restore shows a plan before it appl
   t.deepEqual(kept.removed, ['haechi-6f2c1b34-2020-01-01T000000Z.backup', 'haechi-6f2c1b34-2020-01-02T000000Z.backup'])
 
   t.like(await haechi('restore whole.backup --passphrase-file passphrase'), { code: 0 })
-  await haechi('config rollback 1 --yes')
+  await haechi('config rollback 1 --yes --accept-effect all')
   t.regex(
     (await haechi('restore whole.backup --passphrase-stdin', { readInput: async () => 'another passphrase' })).err,
     /not the one that this backup was made with/,

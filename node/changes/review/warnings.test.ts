@@ -1,4 +1,4 @@
-/** Which warnings a command prints, and which refusals stop `--strict`. */
+/** Which warnings a command prints, and which refusals stop it. */
 import { generateKeyPairSync } from 'node:crypto'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -45,13 +45,14 @@ async function setUp(world: World, active = documentOf()) {
     writeFileSync(join(directory, 'c.json'), JSON.stringify(document))
     return cli(`config apply -f c.json ${options}`)
   }
-  const first = await apply(active)
+  const first = await apply(active, '--yes --accept-effect all')
   if (first.code !== 0) throw new Error(first.text)
   return { cli, apply }
 }
 
 const gap = /Not assessed|Not checked/
 const sites = [{ name: 'shop', hosts: ['shop.example'], paths: [{ path: '/.git', deny: true }] }]
+const hosts = ['shop.example', 'www.shop.example']
 const ordinary = {
   'add a member': { pool: { members: [member(1), member(2), member(3)] } },
   'replace a member': { pool: { members: [member(1), member(3)] } },
@@ -61,7 +62,7 @@ const ordinary = {
   'change the balancing': { pool: { balance: 'least-connections' } },
   'change a timeout': { pool: { connectTimeout: '2s' } },
   'add a health check': { pool: { healthCheck: { type: 'http', path: '/up' } } },
-  'add a name': { route: { hosts: ['shop.example', 'www.shop.example'] } },
+  'add a name': { route: { hosts }, sites: [{ ...sites[0], hosts }] },
   'add a site': { routes: [{ name: 'wiki', hosts: ['wiki.example'], pool: 'blog' }] },
   'add a path': { routes: [{ name: 'api', hosts: ['shop.example'], paths: ['/api'], pool: 'shop' }] },
   'add a redirect': {
@@ -89,7 +90,7 @@ test('an ordinary apply prints no "Not assessed", and its dry run lists what was
     t.notRegex(text, gap, name)
     if (hasGaps) t.notRegex(text, /None of them would be affected/, name)
     listed += Number(hasGaps)
-    t.like(await apply(active), { code: 0 })
+    t.like(await apply(active, '--yes --accept-effect all'), { code: 0 })
   }
   t.log(`${listed} of ${Object.keys(ordinary).length} dry runs list what was not assessed`)
   t.true(listed >= 15)
@@ -102,12 +103,12 @@ test('an apply still says that a new guard, or the move of a whole pool, was not
   t.regex((await apply(documentOf({ route: { waf: {} } }))).text, /Not assessed for 75 % .*what the WAF blocks/)
 })
 
-test('bug: --strict starts and ends the maintenance of a site, also of one with a password', async (t) => {
+test('bug: a command starts and ends the maintenance of a site, also of one with a password', async (t) => {
   const { cli } = await setUp(t.context, documentOf({ route: { auth } }))
-  const { effects } = JSON.parse((await cli('site maintenance shop.example on --dry-run --strict --json')).text)
+  const { effects } = JSON.parse((await cli('site maintenance shop.example on --dry-run --json')).text)
   t.like(effects, [{ kind: 'requests-refused', isHard: false, percent: 75 }])
   for (const step of ['on', 'off']) {
-    const { code, text } = await cli(`site maintenance shop.example ${step} --strict`)
+    const { code, text } = await cli(`site maintenance shop.example ${step}`)
     t.is(code, 0, text)
     t.notRegex(text, /warning/)
   }
@@ -119,18 +120,18 @@ const places = {
   pool: (enabled: boolean, route: object) => documentOf({ route, pool: { maintenance: { enabled } } }),
 }
 for (const [place, withMaintenance] of Object.entries(places))
-  test(`a strict apply ends the maintenance of a ${place}, but not together with a new refusal`, async (t) => {
+  test(`an apply ends the maintenance of a ${place}, but not together with a new refusal`, async (t) => {
     const { apply } = await setUp(t.context, withMaintenance(true, {}))
-    t.regex((await apply(withMaintenance(false, { auth }), '--yes --strict')).text, /no hard effect:\n.*would get 401/)
-    await apply(withMaintenance(true, { auth }))
-    const { code, text } = await apply(withMaintenance(false, { auth }), '--yes --strict')
+    t.regex((await apply(withMaintenance(false, { auth }))).text, /because of a hard effect:\n.*would get 401/)
+    await apply(withMaintenance(true, { auth }), '--yes --accept-effect all')
+    const { code, text } = await apply(withMaintenance(false, { auth }))
     t.is(code, 0, text)
   })
 
-test('--strict passes the refusals of `site access` and `site rule --status`', async (t) => {
+test('the refusals of `site access` and `site rule --status` are no hard effect', async (t) => {
   const { cli } = await setUp(t.context)
   for (const line of ['rule shop.example /admin --status 404', 'access shop.example --deny 192.0.2.1']) {
-    const { code, text } = await cli(`site ${line} --strict`)
+    const { code, text } = await cli(`site ${line}`)
     t.is(code, 0, text)
   }
 })
@@ -138,21 +139,21 @@ test('--strict passes the refusals of `site access` and `site rule --status`', a
 test('a refused request that would get another refusal is no hard effect, unless it gets 401 now', async (t) => {
   const refusing = (status: number) => documentOf({ route: { pool: undefined, respond: { status } } })
   const { apply } = await setUp(t.context, refusing(403))
-  const { code, text } = await apply(refusing(401), '--yes --strict')
+  const { code, text } = await apply(refusing(401))
   t.is(code, 0, text)
   t.regex(text, /would get 401 from route shop, instead of being refused by route shop/)
-  t.regex((await apply(refusing(404), '--yes --strict')).text, /no hard effect:\n.*would get 404/)
+  t.regex((await apply(refusing(404))).text, /because of a hard effect:\n.*would get 404/)
 })
 
-test('--strict stops maintenance that comes with a file, and a removal of a site that has visitors', async (t) => {
+test('maintenance that comes with a file is a hard effect, as is the removal of a site that has visitors', async (t) => {
   const { cli, apply } = await setUp(t.context)
-  t.regex((await apply(documentOf({ route: { maintenance } }), '--yes --strict')).text, /no hard effect:\n.* 503/)
-  t.regex((await cli('site remove shop.example --yes --strict')).text, /no hard effect:\n.* 404/)
+  t.regex((await apply(documentOf({ route: { maintenance } }))).text, /because of a hard effect:\n.* 503/)
+  t.regex((await cli('site remove shop.example --yes')).text, /because of a hard effect:\n.* 404/)
 })
 
 test('bug: a change that the node refuses names --accept-effect, and that id is accepted', async (t) => {
   const { cli } = await setUp(t.context)
-  const { code, text } = await cli('site remove shop.example --yes --strict')
+  const { code, text } = await cli('site remove shop.example --yes')
   t.is(code, 1)
   t.notRegex(text, /`accept`|`strict`/)
   const [option] = /--accept-effect \S+/.exec(text)!

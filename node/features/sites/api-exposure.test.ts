@@ -26,12 +26,12 @@ async function setUp(world: World) {
   return { send, cli }
 }
 
-test('a strict apply or rollback that removes two guards passes only if it accepts both', async (t) => {
+test('an apply or rollback that removes two guards passes only if it accepts both', async (t) => {
   const { send, cli } = await setUp(t.context)
   const [first, second] = (await send('PUT', '/config?dryRun=true', withRoutes())).body.effects
   const refusal = problemOf(
     t,
-    await send('POST', `/config/rollback?strict=true&accept=${first.id}`, { toRevision: 2 }),
+    await send('POST', `/config/rollback?accept=${first.id}`, { toRevision: 2 }),
     409,
     'hard-effects',
   )
@@ -39,20 +39,20 @@ test('a strict apply or rollback that removes two guards passes only if it accep
   t.true(refusal.detail.includes(second.id))
   writeFileSync(join(t.context.directory, 'c.json'), JSON.stringify(withRoutes()))
   for (const command of ['config apply -f c.json --yes', 'config rollback 2 --yes']) {
-    const { code, text } = await cli(`${command} --strict --accept-effect ${first.id}`)
+    const { code, text } = await cli(`${command} --accept-effect ${first.id}`)
     t.is(code, 1)
     t.true(text.includes(`--accept-effect ${second.id}`), text)
-    for (const options of [` --strict --accept-effect ${first.id} --accept-effect ${second.id}`, '']) {
+    for (const options of [` --accept-effect ${first.id} --accept-effect ${second.id}`, ' --accept-effect all']) {
       t.like(await cli(command + options), { code: 0 })
       t.true((await send('PUT', '/config', guarded)).body.changed)
     }
   }
 })
 
-test('a strict site command accepts the removal that it confirms with --bypass', async (t) => {
+test('a site command accepts the removal that it confirms with --bypass', async (t) => {
   const { cli } = await setUp(t.context)
   for (const options of [' --dry-run', '']) {
-    const { code, text } = await cli(`site rule shop.test /admin --remove --bypass admin --strict${options}`)
+    const { code, text } = await cli(`site rule shop.test /admin --remove --bypass admin${options}`)
     t.is(code, 0, text)
   }
 })
@@ -80,7 +80,7 @@ test('bug: one rule for many names is one finding, which is accepted as a whole 
   const { node } = t.context
   const { send } = await setUp(t.context)
   const sites = [...'abcdefg'].map((name) => ({ ...shop, name, hosts: [`${name}.test`] }))
-  await send('PUT', '/config', withRoutes({ ...deny('metrics'), hosts: [] }, ...sites))
+  await send('PUT', '/config?accept=all', withRoutes({ ...deny('metrics'), hosts: [] }, ...sites))
   const findings = async (query = '') => (await send('GET', `/exposure${query}`)).body.findings
   const [first, ...others] = await findings()
   t.deepEqual([first.ways.length, others], [8, []])
