@@ -240,7 +240,6 @@ const announced: [title: string, edit: Edit, kind: string][] = [
   ['a deny route behind the site', added('push', denyAdmin), 'route-shadowed'],
   ['a route that takes over the site', added('unshift', { pool: 'placeholder' }), 'route-shadowed'],
   ['a removed certificate', ({ listener }) => listener.tls!.certificates.splice(18, 1), 'host-without-certificate'],
-  ['a new host without a certificate', ({ route }) => route.hosts.push('other.test'), 'host-without-certificate'],
   ['a move to a pool that is down', set({ pool: 'down' }), 'pool-down'],
   ['a canary that is down', canary('down'), 'pool-down'],
   ['draining the last healthy member', ({ pool }) => (pool.members[0]!.state = 'drain'), 'pool-empty'],
@@ -256,7 +255,7 @@ const announced: [title: string, edit: Edit, kind: string][] = [
       document.vips.push({ ...document.vips[0]!, name: 'new', address: '2001:db8:64::1' })
       document.listeners.push({ ...listener, name: 'new', vip: 'new', routes: removeRoute(site) as Route[] })
     },
-    'vip-without-interface',
+    'requests-refused',
   ],
 ]
 for (const [title, edit, kind] of announced)
@@ -267,6 +266,11 @@ for (const [title, edit, kind] of announced)
       JSON.stringify(effects),
     )
   })
+
+test.serial('a new host without a certificate is a warning', async (t) => {
+  const { effects } = await put('dryRun=true', await draft('s18', ({ route }) => route.hosts.push('other.test')))
+  t.like(effects, [{ kind: 'host-without-certificate', isHard: false }])
+})
 
 // Each has a site of its own, whose baseline has no failures of an earlier one.
 const unforeseen: [title: string, site: string, edit: Edit, cause: RegExp][] = [

@@ -35,6 +35,7 @@ export const reviewMessages = defineMessages('review', {
   noRoute: 'the listener (no route matches)',
   maintenance: 'the maintenance mode of pool {{name}}',
   emptyPool: 'pool {{name}} (no enabled member)',
+  downPool: 'pool {{name}} (no available member)',
   closedPort: 'the closed port {{port}}',
 
   // What was not assessed.
@@ -116,6 +117,10 @@ export const reviewMessages = defineMessages('review', {
       '{{count}} certificates in use, such as {{name}}, will be replaced by test certificates from {{directory}}, which browsers reject. Test with a separate account and certificate.',
   },
   vipReplaced: 'VIP {{name}} gets another interface or mode: {{impact}}.',
+  policyUnused:
+    'Site {{site}} guards nothing for {{host}}, because no listener serves that host. Correct the name, or add its route in the same change.',
+  portLeft: 'Listener {{name}} closes port {{port}}, to which clients are connecting now.',
+  listenerReplaced: 'Listener {{successor}} replaces listener {{name}}: {{impact}}.',
   natCloses: {
     one: 'Listener {{name}} changes to `forward: nat`, which can reset its {{count}} connection.',
     other: 'Listener {{name}} changes to `forward: nat`, which can reset its {{count}} connections.',

@@ -9,6 +9,11 @@ export const writersMessages = defineMessages('writers', {
     'Since revision {{revision}}, somebody else has made a conflicting change to {{paths}}. Nothing was changed. Read the configuration again, and retry.',
   removed: 'Removes objects that {{manager}} manages ({{total}}): {{paths}}.',
   changed: 'Changes objects that {{manager}} manages ({{total}}): {{paths}}. Its next run may overwrite the change.',
+  partInvalid: 'Haechi-Part must be `replace` or `add`.',
+  taken:
+    'The part replaces {{path}} with another object of the same name, and so takes it from the site that uses it now. Rename it in the part.',
+  sitesRemoved:
+    'The file replaces the whole configuration, and removes {{removed}} of {{total}} sites: {{names}}. If it is only a part, apply it with --part.',
   controllerRemoved:
     'Removes the Kubernetes controller of connection {{name}}, and all objects that it manages ({{total}}).',
   controllerRevision: 'A Kubernetes controller made revision {{revision}}. Revert the change in Kubernetes.',

@@ -13,7 +13,12 @@ import { inSlices, inTurn } from '../base/slices/slices.ts'
 import { effectOf, withAcceptance, type Accepted } from './effects/acceptance.ts'
 import { exposureHazards } from './exposure/effects.ts'
 import { riskyFilters } from './effects/risky-filters.ts'
-import { hazardsOf } from './effects/hazards.ts'
+import { hazardsOf, unreadyKinds } from './effects/hazards.ts'
+import { outagesIn } from './effects/pool-availability.ts'
+import { removedSites } from './effects/served-sites.ts'
+import { takenObjects } from './effects/taken-objects.ts'
+import { unusedPolicies } from './effects/unused-policies.ts'
+import type { ClusterOverview } from '../observe/schemas.ts'
 import { enabledServers } from './effects/enabled-servers.ts'
 import { meshSwitches } from './effects/mesh-switch.ts'
 import { lostHosts, lostUsers, uncoveredServices } from '../features/assessments.ts'
@@ -38,6 +43,8 @@ export interface EffectOptions extends Accepted {
   readonly wantsReplay?: boolean
   /** The tool that makes the change. */
   readonly manager?: string | undefined
+  /** What the writer's file is: the whole document, a part, or a part that only adds. Undefined: there is no file. */
+  readonly form?: 'whole' | 'part' | 'addition' | undefined
   /** The stores of a change that brings its own certificates or files. Default: the cluster's. */
   readonly stores?: Stores
   /** Pools in which a new member has just passed a probe, and which are therefore not left without a checked member. */
@@ -58,6 +65,8 @@ interface DraftReview {
   readonly replay?: NonNullable<Review['replay']> & { readonly refusals?: boolean; readonly text: string }
 }
 
+const warningKinds = unreadyKinds.union(new Set(['pool-empty', 'managed-removed'] as const))
+
 /** Each review has a compiled copy of the routes. */
 const maxConcurrentReviews = 4
 const running = new Set<Promise<Review>>()
@@ -70,8 +79,9 @@ export async function reviewOf(
   context: ChangeContext,
 ): Promise<DraftReview> {
   if (same(active, draft)) return {}
-  const review = await assess(active, draft, caller, context)
-  const effects = await allEffects(active, draft, review, context, caller)
+  const overview = await context.overviewInSlices(false)
+  const review = await assess(active, draft, caller, context, overview)
+  const effects = await allEffects(active, draft, review, context, overview, caller)
   const { replay } = review
   if (replay === undefined) return effects.length === 0 ? {} : { effects }
   const text = reviewMessages.replayed({ samples: replay.samples, requests: replay.requests, count: replay.minutes })
@@ -82,20 +92,24 @@ export async function reviewOf(
   }
 }
 
-/** The hard effects of a change, and the refusals that it requests. Its replay waits for its turn, and is never skipped. */
+/**
+ * The hard effects of a change, the refusals that it requests, and the warnings that a writer without a review must not
+ * miss. Its replay waits for its turn, and is never skipped.
+ */
 export async function hardEffectsOf(
   active: ConfigurationDocument,
   draft: ConfigurationDocument,
   options: EffectOptions,
   context: ChangeContext,
 ): Promise<{ readonly effects: Effect[]; readonly outlook: Review['outlook'] }> {
+  const overview = await context.overviewInSlices(false)
   const review: Review =
     options.wantsReplay === false
       ? { hazards: [] }
-      : await replayInTurn(active, draft, context, options.requestedRefusals)
-  const effects = await allEffects(active, draft, review, context, options)
+      : await replayInTurn(active, draft, context, overview, options.requestedRefusals)
+  const effects = await allEffects(active, draft, review, context, overview, options)
   const isReported = ({ kind, isHard, isAccepted }: Effect): boolean =>
-    isHard || (kind === 'requests-refused' && isAccepted === true)
+    isHard || warningKinds.has(kind) || (kind === 'requests-refused' && isAccepted === true)
   return { effects: effects.filter(isReported), outlook: review.outlook }
 }
 
@@ -104,9 +118,9 @@ async function allEffects(
   draft: ConfigurationDocument,
   { hazards: replayed, outlook }: Review,
   context: ChangeContext,
-  { manager, stores, accept, bypass, triedPools = [], hazards: given = [], isRecovery }: EffectOptions,
+  overview: ClusterOverview,
+  { manager, stores, accept, bypass, triedPools = [], hazards: given = [], isRecovery, form }: EffectOptions,
 ): Promise<Effect[]> {
-  const overview = await context.overviewInSlices(false)
   const { discovery } = context.state()
   const [was, now] = [withListCopies(active, context.state()), withListCopies(draft, context.state())]
   const before = await inTurn(() => withServerOverrides(was, discovery, overview.pools))
@@ -134,16 +148,22 @@ async function allEffects(
     ...(await inSlices(exposureHazards(was, now, known, (text) => context.log?.('warn', text)))),
     ...(await inSlices(unfitClientCertificates(active, draft, stores ?? context.state()))),
     ...(await inSlices(riskySettings(active, draft))),
+    ...(await inSlices(unusedPolicies(active, draft))),
   ]
   const live = await inTurn(() => effectsOf(effectiveDocument(before), effectiveDocument(after), overview))
-  const foreign = await inTurn(() => managerEffects(active, draft, context.state().managers, manager))
-  // Shares and numbers of connections change with the traffic, so they are no part of an id.
+  const { managers } = context.state()
+  const part = { isAddition: form === 'addition', writer: manager, managers, isDown: outagesIn(before, overview.pools) }
+  const foreign = [
+    ...(await inTurn(() => managerEffects(active, draft, managers, manager, form === 'whole'))),
+    ...(form === undefined
+      ? []
+      : await inSlices(form === 'whole' ? removedSites(active, draft) : takenObjects(active, draft, part))),
+  ]
+  // Numbers of connections change with the traffic, so they are no part of an id.
   const all = [
     ...given,
     ...foreign,
-    ...replayed
-      .map((one) => ({ ...one, identity: JSON.stringify(one.message.params['what'] ?? one.message.text) }))
-      .toSorted((a, b) => (b.requests ?? Number.MAX_VALUE) - (a.requests ?? Number.MAX_VALUE)),
+    ...replayed.toSorted((a, b) => (b.requests ?? Number.MAX_VALUE) - (a.requests ?? Number.MAX_VALUE)),
     ...hazards,
     ...live
       .filter(({ kind, object }) => kind !== 'pool-empty' || !triedPools.includes(object))
@@ -169,24 +189,28 @@ async function assess(
   draft: ConfigurationDocument,
   { principal, wantsReplay = true }: Caller,
   context: ChangeContext,
+  overview: ClusterOverview,
 ): Promise<Review> {
   if (!wantsReplay) return { hazards: [gap(reviewMessages.notRequested())] }
   // Viewers may not see requests, and even a share would tell them whether a path or a client is in the sample.
   if (!hasRole(principal, 'operator')) return { hazards: [gap(reviewMessages.needsOperator())] }
   if (running.size >= maxConcurrentReviews) return { hazards: [gap(reviewMessages.busy(), false)] }
-  return replayInTurn(active, draft, context)
+  return replayInTurn(active, draft, context, overview)
 }
 
 async function replayInTurn(
   active: ConfigurationDocument,
   draft: ConfigurationDocument,
   context: ChangeContext,
+  { pools }: ClusterOverview,
   requested?: RequestedRefusals,
 ): Promise<Review> {
   while (running.size >= maxConcurrentReviews) await Promise.race(running).catch(() => undefined)
   const enforced = (document: ConfigurationDocument) => effectiveDocument(withListCopies(document, context.state()))
-  const review: Promise<Review> = reviewDraft(enforced(active), enforced(draft), context.services, requested).finally(
-    () => running.delete(review),
+  const before = enforced(active)
+  const circumstances = { requested, isDown: outagesIn(before, pools) }
+  const review: Promise<Review> = reviewDraft(before, enforced(draft), context.services, circumstances).finally(() =>
+    running.delete(review),
   )
   running.add(review)
   return review

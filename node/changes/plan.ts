@@ -45,7 +45,7 @@ export interface CheckedChange {
 }
 
 export interface ChangePlan extends CheckedChange {
-  /** The hard effects, all of which are accepted. */
+  /** The hard effects, all of which are accepted, and some warnings. */
   readonly effects: Effect[]
   readonly outlook: Outlook | undefined
   readonly intendedRefusals?: readonly IntendedRefusals[]
@@ -73,7 +73,7 @@ export async function planChange(
   const shown = isUserWithRole(principal, 'operator')
     ? effects
     : effects.map(({ examples: _examples, ...effect }) => effect)
-  const hardEffects = shown.filter(({ isAccepted }) => !isAccepted)
+  const hardEffects = shown.filter(({ isHard, isAccepted }) => isHard && !isAccepted)
   if (hardEffects.length > 0) return { hardEffects }
   return {
     ...checked,

@@ -16,7 +16,7 @@ import { refused } from '../contract/refusal.ts'
 import { actorOf, identityOfRequest } from '../auth/guard.ts'
 import { submitChange, type ChangeResult, type ChangeCommand } from '../../changes/submit.ts'
 import { baseAt, type Base } from '../../changes/rebase.ts'
-import { readWriter, managerOf } from './writer.ts'
+import { formOf, managerOf, readWriter } from './writer.ts'
 import { inTurn } from '../../base/slices/slices.ts'
 import type { ChangeRequest, CheckedChange } from '../../changes/plan.ts'
 import type { ChangeQuery } from '../contract/schemas/config.ts'
@@ -122,6 +122,7 @@ export function callerOf(request: FastifyRequest): Omit<ChangeRequest, 'document
     principal: identityOfRequest(request),
     base: baseOf(request),
     manager: managerOf(request),
+    form: formOf(request, baseOf(request)),
     dryRun,
     accept: acceptOf(request),
     bypass: hasBypass ? (request.body as Pick<ChangeRequest, 'bypass'>).bypass : undefined,

@@ -1,4 +1,4 @@
-/** Reports the pools that a change gives a client certificate which their members will reject. */
+/** Reports the pools that a change gives a client certificate which their members will reject. For a new pool, it is a warning. */
 import { tlsMessages } from '../../../messages/en/tls.ts'
 import type { Steps } from '../../base/slices/steps.ts'
 import type { ConfigurationDocument } from '../../config/schema/document.ts'
@@ -20,7 +20,8 @@ export function* unfitClientCertificates(
     const stored = store.certificate(name)
     if (stored?.kind !== 'key-pair' || !lacksClientAuth(stored.chain)) continue
     const message = tlsMessages.noClientAuth({ name, pool })
-    hazards.push({ kind: 'pool-down', object: pool, field: `/pools/${at}/tls/certificate`, isHard: true, message })
+    const field = `/pools/${at}/tls/certificate`
+    hazards.push({ kind: 'pool-down', object: pool, field, isHard: presented.has(pool), message })
     if (hazards.length === maxHazards) break
   }
   return hazards

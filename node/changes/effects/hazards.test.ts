@@ -100,6 +100,28 @@ const edits: [title: string, before: object[], after: object[], expected: string
   ['a move to a pool that is down', [shop], [{ ...shop, pool: 'down' }], 'hard down'],
   ['a move to a pool without members', [shop], [{ ...shop, pool: 'empty' }], 'hard empty'],
   ['a move to a pool that was not probed', [shop], [{ ...shop, pool: 'other' }], ''],
+  ['a new site whose pool is down', [shop], [shop, { ...blog, pool: 'down' }], 'soft down'],
+  [
+    'a new path whose pool is down',
+    [shop],
+    [{ ...shop, name: 'api', paths: ['/api'], pool: 'down' }, shop],
+    'soft down',
+  ],
+  [
+    'a replaced route whose pool is down',
+    [shop],
+    [{ name: 'both', hosts: ['blog.test', 'shop.test'], pool: 'down' }],
+    'hard down',
+  ],
+  [
+    'a working route in front of one whose pool is down',
+    [{ ...shop, pool: 'down' }],
+    [
+      { name: 'all', pool: 'up' },
+      { ...shop, pool: 'down' },
+    ],
+    'soft web/shop',
+  ],
   ['a canary that is down', [split(0)], [split(1)], 'hard down'],
   ['less weight for a canary that is down', [split(2)], [split(1)], ''],
   [
@@ -161,16 +183,26 @@ function secure(names: string, ...routes: object[]): ConfigurationDocument {
   return documentOf({}, { acme, listeners: [web, { name: 'plain', address: '192.0.2.9', port: 80, pool: 'up' }] })
 }
 
-test('a host that loses its certificate or is added without one is a hard effect', (t) => {
+test('a host that loses its certificate is a hard effect, and a new one without a certificate is a warning', (t) => {
   for (const names of ['shop', 'shop expired', 'shop ordered'])
     t.is(found(secure('shop blog', shop, blog), secure(names, shop, blog)), 'hard web/blog.test', names)
-  t.is(found(secure('shop', shop), secure('shop', shop, blog)), 'hard web/blog.test')
+  t.is(found(secure('shop', shop), secure('shop', shop, blog)), 'soft web/blog.test')
   const all = { name: 'all', pool: 'up' }
   t.is(found(secure('shop blog', all), secure('shop', all)), 'hard web/blog.test')
   t.is(
     found(secure('wild', all), secure('wild', { ...shop, hosts: ['a.shop.test', 'a.b.shop.test'] })),
-    'hard web/a.b.shop.test',
+    'soft web/a.b.shop.test',
   )
+})
+
+test('a host without a certificate is a hard effect if its clients are now redirected, or were passed through', (t) => {
+  const next = secure('shop', shop, blog)
+  const [web, plain] = next.listeners
+  t.is(
+    found(secure('shop', shop), { ...next, listeners: [web!, { ...plain!, redirectToHttps: 443 }] }),
+    'hard web/blog.test',
+  )
+  t.is(found(secure('shop', shop, { ...blog, passthrough: true }), next), 'hard web/blog.test')
 })
 
 test('a removed site, a new one with an ACME order, and one that had no certificate before are no effect', (t) => {

@@ -2,7 +2,7 @@
 import type { Steps } from '../../base/slices/steps.ts'
 import type { ConfigurationDocument } from '../../config/schema/document.ts'
 import type { Hazard } from '../review/model/hazard.ts'
-import { downPools, type LivePool } from './pool-availability.ts'
+import { downPools, outagesIn, type LivePool } from './pool-availability.ts'
 import { listenerChanges } from './predecessors.ts'
 import { pointerIn } from '../../config/change/objects.ts'
 import { disabledGuards } from './disabled-guards.ts'
@@ -18,6 +18,13 @@ interface ClusterFacts {
   readonly shifts: readonly Shift[]
 }
 
+/** These harm nobody while their site is new, and are warnings then. */
+export const unreadyKinds: ReadonlySet<Hazard['kind']> = new Set([
+  'pool-down',
+  'host-without-certificate',
+  'vip-without-interface',
+])
+
 /** Without `facts`, it finds only what the documents show. */
 export function* hazardsOf(
   active: ConfigurationDocument,
@@ -28,7 +35,7 @@ export function* hazardsOf(
   const changes = yield* listenerChanges(before, after)
   const shifts = [...(yield* trafficShifts(before, after, changes)), ...facts.shifts]
   const hazards = [
-    ...(yield* shadowedRoutes(changes)),
+    ...(yield* shadowedRoutes(changes, outagesIn(before, facts.pools))),
     ...(yield* uncoveredHosts(before, after, changes, facts.validNames)),
     ...(yield* downPools(before, after, shifts, facts.pools)),
   ]

@@ -11,21 +11,28 @@ const maxPaths = 8
 export const pathList = (paths: readonly string[]): string =>
   paths.slice(0, maxPaths).join(', ') + (paths.length > maxPaths ? ', …' : '')
 
-/** Returns at most two effects for each manager, removals first. `writer` is the manager that makes the change. */
+/**
+ * Returns at most two effects for each manager, removals first.
+ * @param writer the manager that makes the change
+ * @param isWhole the change is a complete file, whose author may not know the objects that it omits
+ */
 export function managerEffects(
   old: ConfigurationDocument,
   next: ConfigurationDocument,
   managers: ReadonlyMap<string, string>,
   writer: string | undefined,
+  isWhole: boolean,
 ): Hazard[] {
   const kept = controllersOf(next)
   const effects = controllersOf(old)
     .filter((name) => !kept.includes(name))
     .map((name) => {
       const total = Object.values(managedObjects(old, (owner) => connectionOfOwner(owner) === name)).flat().length
-      return hazardOf('removed', `kubernetes/${name}`, writersMessages.controllerRemoved({ name, total }))
+      return hazardOf('removed', `kubernetes/${name}`, writersMessages.controllerRemoved({ name, total }), total > 0)
     })
-  const foreign = (managers.size === 0 ? [] : userChanges(old, next)).filter(
+  const changed = managers.size === 0 ? [] : userChanges(old, next)
+  const added = new Set(changed.flatMap(({ before, after }) => (before === undefined ? contentOf(after) : [])))
+  const foreign = changed.filter(
     ({ path, before }) => before !== undefined && managers.has(path) && managers.get(path) !== writer,
   )
   for (const action of ['removed', 'changed'] as const) {
@@ -35,12 +42,16 @@ export function managerEffects(
       // A pool or listener stands for its members or routes.
       const paths = [...all].filter((path) => !all.has(path.split('/').slice(0, -2).join('/')))
       const message = action === 'removed' ? writersMessages.removed : writersMessages.changed
-      effects.push(hazardOf(action, manager, message({ manager, total: paths.length, paths: pathList(paths) })))
+      const isHard = isWhole && action === 'removed' && own.some(({ before }) => !added.has(contentOf(before)))
+      effects.push(hazardOf(action, manager, message({ manager, total: paths.length, paths: pathList(paths) }), isHard))
     }
   }
   return effects
 }
 
-function hazardOf(action: 'removed' | 'changed', object: string, message: Message): Hazard {
-  return { kind: `managed-${action}`, object, isHard: action === 'removed', message }
+/** Equal for an object before and after a rename. */
+const contentOf = (object: unknown): string => JSON.stringify({ ...(object as object), name: undefined })
+
+function hazardOf(action: 'removed' | 'changed', object: string, message: Message, isHard: boolean): Hazard {
+  return { kind: `managed-${action}`, object, isHard, message }
 }

@@ -54,7 +54,17 @@ export function canServe(
   })
 }
 
-/** The pools without an available member that gain traffic which did not fail before. */
+/** Tests whether a pool of the active document serves nobody, because all its members are down. */
+export function outagesIn({ pools }: ConfigurationDocument, live: readonly LivePool[]): (pool: string) => boolean {
+  const verdicts = new Map<string, boolean>()
+  return (name) =>
+    verdicts.getOrInsertComputed(name, () => {
+      const [pool, view] = [pools.find((one) => one.name === name), live.find((one) => one.name === name)]
+      return pool !== undefined && view !== undefined && view.members.length > 0 && !canServe(pool, pool, view)
+    })
+}
+
+/** The pools without an available member that gain traffic which did not fail before. For a new site, it is a warning. */
 export function* downPools(
   before: ConfigurationDocument,
   after: ConfigurationDocument,
@@ -74,7 +84,7 @@ export function* downPools(
   const wasDown = (name: string): boolean => fails(active.get(name))
   const isDown = (name: string): boolean => fails(after.pools[positions.get(name) ?? -1])
   const hazards = new Map<string, Hazard>()
-  for (const shift of shifts) {
+  for (const shift of shifts.toSorted((a, b) => Number(a.isNew === true) - Number(b.isNew === true))) {
     yield
     if (shareOf(shift.after, isDown) <= shareOf(shift.before, wasDown)) continue
     for (const [pool] of gainsOf(shift)) {
@@ -88,7 +98,9 @@ export function* downPools(
         kind: 'pool-down',
         object: pool,
         field: `/pools/${positions.get(pool)}`,
-        isHard: true,
+        isHard: shift.isNew !== true,
+        // The route in the message can depend on the sample.
+        identity: '',
         message,
       })
     }

@@ -24,7 +24,11 @@ interface Shadow {
 /** The most combinations of a route's hosts and paths that are tested. */
 const maxCombinations = 1024
 
-export function* shadowedRoutes(changes: readonly ListenerChange[]): Steps<Hazard[]> {
+/** @param isDown whether a pool serves nobody now */
+export function* shadowedRoutes(
+  changes: readonly ListenerChange[],
+  isDown: (pool: string) => boolean,
+): Steps<Hazard[]> {
   const [hard, soft]: [Hazard[], Hazard[]] = [[], []]
   for (const change of changes) {
     const { listener, former, field } = change
@@ -40,7 +44,8 @@ export function* shadowedRoutes(changes: readonly ListenerChange[]): Steps<Hazar
       const shadow = own.find((one) => !oldKeys.has(keyOf(one)))
       if (shadow === undefined || (!shadow.isBypass && oldKeys.size > 0)) continue
       const { scope, winner, host, path, isBypass } = shadow
-      const isHard = isBypass || (old !== undefined && !actsAlike(route, winner))
+      const hasClients = old !== undefined && (old.pool === undefined || !isDown(old.pool))
+      const isHard = isBypass || (hasClients && !actsAlike(route, winner))
       const list = isHard ? hard : soft
       if (list.length === maxHazards) continue
       const names = { listener: listener.name, route: route.name, winner: winner.name }

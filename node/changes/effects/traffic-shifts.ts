@@ -1,7 +1,10 @@
 /** Finds where a change sends traffic to other pools: in routes, default pools and pool maps. Pure. */
 import { mapSteps, type Steps } from '../../base/slices/steps.ts'
 import { mappedPools } from '../../config/rules/pool-maps.ts'
-import type { ConfigurationDocument, Route } from '../../config/schema/document.ts'
+import type { ConfigurationDocument, Listener, Route } from '../../config/schema/document.ts'
+import { isServing } from '../../config/schema/maintenance.ts'
+import { reachedRoutes } from '../../config/sites/reach.ts'
+import { isUnconditional, namesOf } from '../../config/sites/route-hosts.ts'
 import { formerRoutes, type ListenerChange } from './predecessors.ts'
 
 /** Each pool's share of some traffic, above 0 and up to 1. */
@@ -15,6 +18,8 @@ export interface Shift {
   readonly after: Shares
   /** It concerns only some entries of the route's pool map. */
   readonly isMapped?: boolean
+  /** The listener served none of this traffic before, as with a new site. */
+  readonly isNew?: boolean
 }
 
 export const wholly = (pool = ''): Shares => new Map(pool === '' ? [] : [[pool, 1]])
@@ -29,6 +34,17 @@ export function sharesOf({ pool, pools = [] }: Pick<Route, 'pool' | 'pools'> = {
 export const gainsOf = ({ before, after }: Shift): (readonly [pool: string, gain: number])[] =>
   [...after].map(([pool, share]) => [pool, share - (before.get(pool) ?? 0)] as const).filter(([, gain]) => gain > 0)
 
+/**
+ * Whether a route that is not paired with an earlier one to a pool takes a whole host from a working route. The
+ * replay finds the clients of other new routes.
+ */
+function wasServed(route: Route | undefined, former: Listener | undefined): boolean {
+  if (route === undefined || former === undefined || !isUnconditional(route)) return false
+  return namesOf(route).some((host) =>
+    reachedRoutes(former, host).some((old) => old.hosts.length > 0 && isServing(old)),
+  )
+}
+
 export function* trafficShifts(
   before: ConfigurationDocument,
   after: ConfigurationDocument,
@@ -39,20 +55,21 @@ export function* trafficShifts(
   for (const change of changes) {
     const { listener, former } = change
     if (former === listener && before.maps === after.maps) continue
-    const add = (route: string | undefined, from: Shares, to: Shares, isMapped = false): void => {
-      const shift = { listener: listener.name, route, before: from, after: to, isMapped }
-      if (gainsOf(shift).length > 0) shifts.push(shift)
+    const add = (route: Route | undefined, from: Shares, to: Shares, isMapped = false): void => {
+      const shift = { listener: listener.name, route: route?.name, before: from, after: to, isMapped }
+      if (gainsOf(shift).length === 0) return
+      shifts.push({ ...shift, isNew: from.size === 0 && (isMapped || !wasServed(route, former)) })
     }
     add(undefined, wholly(former?.pool), wholly(listener.pool))
     const formerOf = yield* formerRoutes(change)
     for (const route of listener.routes) {
       yield
       const old = formerOf(route)
-      if (old !== route) add(route.name, sharesOf(old), sharesOf(route))
+      if (old !== route) add(route, sharesOf(old), sharesOf(route))
       if (route.poolMap === undefined || comparedMaps.has(`${old?.poolMap} ${route.poolMap}`)) continue
       comparedMaps.add(`${old?.poolMap} ${route.poolMap}`)
       const moves = yield* movesInMap(mapOf(before, old), mapOf(after, route), old?.pool)
-      for (const [from, to] of moves) yield add(route.name, wholly(from), wholly(to), true)
+      for (const [from, to] of moves) yield add(route, wholly(from), wholly(to), true)
     }
   }
   return shifts

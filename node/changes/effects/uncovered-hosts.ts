@@ -1,10 +1,12 @@
-/** Reports the hosts that a change leaves without a valid certificate, or adds without one. */
+/** Reports the hosts that a change leaves without a valid certificate, or adds without one, which is a warning. */
 import { X509Certificate } from 'node:crypto'
 import { isIP } from 'node:net'
 import { reviewMessages } from '../../../messages/en/review.ts'
 import type { Steps } from '../../base/slices/steps.ts'
 import { summariesOf, type CertificateSummary } from '../../base/x509/summary.ts'
 import type { ConfigurationDocument, Listener, Route } from '../../config/schema/document.ts'
+import { isServing } from '../../config/schema/maintenance.ts'
+import { reachedRoutes } from '../../config/sites/reach.ts'
 import { isDenyRoute } from '../../config/values/guards.ts'
 import { certificateCovers, routeHostsCovering } from '../../config/values/host-patterns.ts'
 import { same } from '../../config/values/same.ts'
@@ -49,7 +51,7 @@ export function* uncoveredHosts(
   changes: readonly ListenerChange[],
   validNames: ValidNames,
 ): Steps<Hazard[]> {
-  const hazards: Hazard[] = []
+  const [hard, soft]: [Hazard[], Hazard[]] = [[], []]
   const hasSameOrders = same(before.acme, after.acme)
   const [oldOrders, orders] = [ordersOf(before), ordersOf(after)]
   for (const { listener, former, field } of changes) {
@@ -67,17 +69,35 @@ export function* uncoveredHosts(
       if (route === undefined && (old!.hosts.has(host) || !isServed(host))) continue
       const describe = faultOf(host, old, now)
       if (describe === undefined) continue
-      hazards.push({
+      const isHard = describe !== reviewMessages.noCertificate || losesClients(host, changes)
+      const list = isHard ? hard : soft
+      if (list.length === maxHazards) continue
+      list.push({
         kind: 'host-without-certificate',
         object: `${listener.name}/${host}`,
         field: route === undefined ? `${field}/tls/certificates` : `${field}/routes/${route}/hosts`,
-        isHard: true,
+        isHard,
         message: describe({ listener: listener.name, host }),
       })
-      if (hazards.length === maxHazards) return hazards
+      if (hard.length === maxHazards) return hard
     }
   }
-  return hazards
+  return [...hard, ...soft]
+}
+
+/** Whether the clients of a host that gains TLS cannot stay as they are: they are redirected, or were passed through. */
+function losesClients(host: string, changes: readonly ListenerChange[]): boolean {
+  const servesWithoutCertificate = (listener: Listener): boolean =>
+    reachedRoutes(listener, host).some(
+      (route) => isServing(route) && (listener.tls === undefined || route.passthrough === true),
+    )
+  return changes.some(
+    ({ former, listener }) =>
+      former !== undefined &&
+      former !== listener &&
+      servesWithoutCertificate(former) &&
+      !servesWithoutCertificate(listener),
+  )
 }
 
 /** The routes, as `listener/route`, that have one of the `uncoveredHosts`. */

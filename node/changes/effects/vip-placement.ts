@@ -80,7 +80,9 @@ export class VipPlacement implements Service {
           kind: 'vip-without-interface',
           object: name,
           field: `/vips/${after.indexOf(vip)}`,
-          isHard: true,
+          // A new VIP has no clients yet.
+          isHard: before.some((old) => old.name === name || old.address === address),
+          identity: keyOf(vip),
           message,
         }
       })

@@ -45,7 +45,7 @@ export function withdrawnVips(
         const [reason] = stopping.flatMap(({ id }) => withdrawalWarning(vip, id, (node) => staying.has(node)) ?? [])
         if (reason === undefined) return []
         const message = reviewMessages.vipWithdrawn({ name, reason })
-        return [{ kind: 'vip-withdrawn', object: name, field: '/bgp', isHard: true, message }]
+        return [{ kind: 'vip-withdrawn', object: name, field: '/bgp', isHard: true, identity: '', message }]
       })
     })
     .slice(0, maxHazards)

@@ -143,3 +143,53 @@ test('draining a pool that gets no traffic is no hard effect', (t) => {
     ['member-drains', 'member-drains'],
   )
 })
+
+const hardKinds = (change: (raw: Raw) => void, before = document(), now = live) =>
+  effectsOf(before, document(change), now).flatMap(({ kind, isHard }) => (isHard ? kind : []))
+
+test('a listener with connections may be renamed or move to the wildcard address, but not to another one', (t) => {
+  const onAddress = (address: string) => (raw: Raw) => {
+    delete raw['listeners'][0].vip
+    raw['listeners'][0].address = address
+  }
+  t.deepEqual(
+    hardKinds((raw) => raw['listeners'].forEach((one: Raw) => (one['name'] += '-new'))),
+    [],
+  )
+  t.deepEqual(hardKinds(onAddress('0.0.0.0')), [])
+  t.deepEqual(hardKinds(onAddress('192.0.2.7')), ['listener-moved'])
+})
+
+test('bug: a full listener stops only the change that lowers its limit', (t) => {
+  const limited = (limit: number) => (raw: Raw) => void (raw['listeners'][0].maxConnections = limit)
+  t.deepEqual(
+    [9, 10, 11].map((limit) => hardKinds(limited(limit), document(limited(10)))),
+    [['listener-full'], [], []],
+  )
+})
+
+test('draining all members is no hard effect during maintenance, or after the site has left the pool', (t) => {
+  const drain = (raw: Raw) => raw['pools'][0].members.forEach((one: Raw) => (one['state'] = 'drain'))
+  const inMaintenance = { ...live, pools: [{ ...live.pools[0]!, maintenance: 'routes' as const }] }
+  t.deepEqual(hardKinds(drain), ['pool-empty'])
+  t.deepEqual(hardKinds(drain, document(), inMaintenance), [])
+  const moved = (raw: Raw) => {
+    raw['pools'].push({ ...structuredClone(raw['pools'][0]), name: 'green' })
+    for (const listener of raw['listeners']) listener.pool = 'green'
+    raw['sites'] = [{ name: 'web', hosts: ['shop.example'], formerPools: ['web'] }]
+    drain(raw)
+  }
+  t.deepEqual(hardKinds(moved), [])
+})
+
+test('a TCP listener may leave a port that gets no new clients, but not one that does', (t) => {
+  const kindsAt = (requestsPerSecond: number, connections: number, change: (raw: Raw) => void) =>
+    hardKinds(change, document(), { ...live, listeners: [{ ...live.listeners[1]!, requestsPerSecond, connections }] })
+  const move = (raw: Raw) => void (raw['listeners'][1].port = 5433)
+  t.deepEqual(kindsAt(0, 1, move), [])
+  t.deepEqual(kindsAt(2, 0, move), ['listener-moved'])
+  t.deepEqual(
+    kindsAt(2, 0, (raw) => raw['listeners'].pop()),
+    ['listener-closed'],
+  )
+})

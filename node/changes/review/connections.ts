@@ -9,7 +9,7 @@ import { durationMs } from '../../config/values/duration.ts'
 import { sourceTitle } from '../../config/rules/discovery.ts'
 import { configuredNameOf } from '../../config/values/host-name.ts'
 import { defaultListenerDrain } from '../../config/schema/layer4.ts'
-import type { ConfigurationDocument, Pool } from '../../config/schema/document.ts'
+import type { ConfigurationDocument, Listener, Pool } from '../../config/schema/document.ts'
 import { addressOf, byName } from './coverage.ts'
 import { atOnce } from '../../base/slices/steps.ts'
 import { canServe } from '../effects/pool-availability.ts'
@@ -71,8 +71,16 @@ function vipEffects(before: ConfigurationDocument, after: ConfigurationDocument,
   })
 }
 
+const portKeyOf = ({ protocol, port, portEnd }: Listener): string => `${protocol} ${port} ${portEnd ?? port}`
+
+/** Whether a listener on `address` accepts the clients of one on `former`. */
+const takesClients = (address: string, former: string): boolean =>
+  address === former || address === '::' || (address === '0.0.0.0' && !former.includes(':'))
+
+/** Open connections drain. That harms nobody if their clients can connect again, as after a rename. */
 function listenerEffects(before: ConfigurationDocument, after: ConfigurationDocument, live: Live): Hazard[] {
   const kept = byName(after.listeners)
+  let byPort: Map<string, Listener[]> | undefined
   const counters = byName(live.listeners)
   return before.listeners.flatMap((listener): Hazard[] => {
     const { name, protocol, drainTimeout = defaultListenerDrain } = listener
@@ -80,22 +88,39 @@ function listenerEffects(before: ConfigurationDocument, after: ConfigurationDocu
     const connections = counters.get(name)?.connections ?? 0
     const isOther =
       next === undefined || next.protocol !== protocol || addressOf(next, after) !== addressOf(listener, before)
+    const successorOf = (): Listener | undefined =>
+      (byPort ??= Map.groupBy(after.listeners, portKeyOf))
+        .get(portKeyOf(listener))
+        ?.find((other) => takesClients(addressOf(other, after), addressOf(listener, before)))
+    const isHttp = protocol === 'http' || protocol === 'https'
+    // The replay finds the new clients of an HTTP listener.
+    const hasNewClients = !isHttp && (counters.get(name)?.requestsPerSecond ?? 0) > 0
     if (isOther) {
-      const draining =
-        protocol === 'http' || protocol === 'https'
-          ? apiMessages.connectionsFinish({ count: connections })
-          : apiMessages.connectionsDrain({ count: connections, limit: atMost(drainTimeout) })
+      const draining = isHttp
+        ? apiMessages.connectionsFinish({ count: connections })
+        : apiMessages.connectionsDrain({ count: connections, limit: atMost(drainTimeout) })
       const impact = connections === 0 ? apiMessages.noConnections() : draining
+      const successor = successorOf()
       const message =
-        next === undefined ? apiMessages.listenerCloses({ name, impact }) : apiMessages.listenerMoves({ name, impact })
+        next !== undefined
+          ? apiMessages.listenerMoves({ name, impact })
+          : successor === undefined
+            ? apiMessages.listenerCloses({ name, impact })
+            : reviewMessages.listenerReplaced({ name, successor: successor.name, impact })
       const kind = next === undefined ? 'listener-closed' : 'listener-moved'
-      return [{ kind, object: name, isHard: connections > 0, connections, withinMs: limitMs(drainTimeout), message }]
+      const isHard = (connections > 0 || hasNewClients) && successor === undefined
+      return [{ kind, object: name, isHard, connections, withinMs: limitMs(drainTimeout), message }]
+    }
+    const keepsPort = next.port <= (listener.portEnd ?? listener.port) && listener.port <= (next.portEnd ?? next.port)
+    if (hasNewClients && !keepsPort && successorOf() === undefined) {
+      const message = reviewMessages.portLeft({ name, port: String(listener.port) })
+      return [{ kind: 'listener-moved', object: name, isHard: true, message }]
     }
     if (next.forward === 'nat' && (listener.forward ?? 'proxy') === 'proxy' && connections > 0) {
       const message = reviewMessages.natCloses({ name, count: connections })
       return [{ kind: 'listener-moved', object: name, isHard: true, connections, withinMs: 0, message }]
     }
-    if (next.maxConnections >= connections) return []
+    if (next.maxConnections >= Math.min(connections, listener.maxConnections)) return []
     const message = apiMessages.listenerFull({ name, count: connections, limit: next.maxConnections })
     return [{ kind: 'listener-full', object: name, isHard: true, connections, message }]
   })
@@ -171,7 +196,9 @@ function poolEffects(before: ConfigurationDocument, after: ConfigurationDocument
         ? apiMessages.poolEmpty({ name: pool.name })
         : apiMessages.busyPoolEmpty({ name: pool.name, count: rate })
     const message = canServe(next, pool, view) ? apiMessages.poolUnchecked({ name: pool.name }) : empty
-    return [...drained, { kind: 'pool-empty', object: pool.name, isHard: true, message }]
+    // Clients get the maintenance page anyway.
+    const isHard = view?.maintenance === undefined && next.maintenance?.enabled !== true
+    return [...drained, { kind: 'pool-empty', object: pool.name, isHard, message }]
   })
 }
 
@@ -184,6 +211,10 @@ function usedPools(document: ConfigurationDocument): (pool: string) => boolean {
     maps: _maps,
     accessLists: _lists,
     servers: _servers,
+    // These use no pool, but their entries are often named like one.
+    sites: _sites,
+    acme: _acme,
+    monitors: _monitors,
     ...sections
   } = document
   const users = atOnce(poolUsers(document))

@@ -5,7 +5,7 @@ const requested = { hosts: ['shop.example', '*.shop.example'], statuses: [503] }
 
 function harmless(host: string, hosts: string[], reply: object = {}) {
   const difference = { kind: 'requests-refused', from: { pool: 'a' }, to: { status: 503, ...reply } }
-  return markHarmless(difference, { request: { host }, route: { hosts } }, requested).harmless
+  return markHarmless(difference, { request: { host }, route: { hosts } }, { requested }).harmless
 }
 
 test('a command requests refusals for its own site and for unknown hosts', (t) => {
@@ -19,4 +19,20 @@ test('a command requests no refusal for another site, with another status, or fo
   t.is(harmless('api.shop.example', ['api.shop.example']), undefined)
   t.is(harmless('shop.example', ['shop.example'], { status: 403 }), undefined)
   t.is(harmless('shop.example', ['shop.example'], { isOutage: true }), undefined)
+})
+
+test('a refusal of requests that fail now, because their pool is down or empty, is not new', (t) => {
+  const after = (from: object) =>
+    markHarmless(
+      { kind: 'requests-refused', what: '', from, to: { status: 404 } },
+      {},
+      { isDown: (pool) => pool === 'down' },
+    ).harmless
+  const outcomes = [
+    { pool: 'down' },
+    { status: 503, isOutage: true, cause: '' },
+    { pool: 'up' },
+    { status: 503, isMaintenance: true },
+  ]
+  t.deepEqual(outcomes.map(after), ['existing', 'existing', undefined, undefined])
 })

@@ -12,18 +12,31 @@ export interface RequestedRefusals {
   readonly statuses: readonly number[]
 }
 
+/** What a replay knows besides the two documents. */
+export interface Circumstances {
+  readonly requested?: RequestedRefusals | undefined
+  /** Whether a pool serves nobody now. */
+  readonly isDown?: (pool: string) => boolean
+}
+
 /** @param before the prediction for the request with the active document */
-export function markHarmless(difference: Difference, before: Prediction, requested?: RequestedRefusals): Difference {
+export function markHarmless(
+  difference: Difference,
+  before: Prediction,
+  { requested, isDown }: Circumstances,
+): Difference {
   const { kind, from, to } = difference
   if (kind !== 'requests-refused' || from === undefined || to === undefined || 'pool' in to) return difference
   if (requested?.statuses.includes(to.status) === true && to.isOutage !== true && isForSite(before, requested.hosts))
     return { ...difference, harmless: 'requested' }
-  if ('pool' in from || !(isFinal(from) || wasBehindMaintenance(from, to, before))) return difference
-  const what = reviewMessages.refusedInstead({ what: difference.what, cause: from.cause })
-  return { ...difference, what, harmless: 'existing' }
+  const isUnserved =
+    'pool' in from ? isDown?.(from.pool) : isFinal(from) || from.isOutage || wasBehindMaintenance(from, to, before)
+  if (isUnserved !== true) return difference
+  const cause = 'pool' in from ? reviewMessages.downPool({ name: from.pool }) : from.cause
+  return { ...difference, what: reviewMessages.refusedInstead({ what: difference.what, cause }), harmless: 'existing' }
 }
 
-/** After 401, 429 or a server error, the same client is served later. Another refusal in their place is new. */
+/** After 401, 429 or a maintenance page, the same client is served later. Another refusal in their place is new. */
 const isFinal = ({ status }: Reply): boolean =>
   status === 0 || (status >= 400 && status < 500 && status !== 401 && status !== 429)
 

@@ -12,7 +12,7 @@ import { Assumptions } from './assumptions.ts'
 import { disabledListenersOf, isDisabled } from '../../config/schema/effective.ts'
 import { differencesOf, notAssessed, type Difference } from './comparison.ts'
 import { addressOf, byName } from './coverage.ts'
-import { markHarmless, type RequestedRefusals } from './harmless-refusals.ts'
+import { markHarmless, type Circumstances } from './harmless-refusals.ts'
 import type { AssessmentContext } from './model/assessment.ts'
 import type { Prediction } from './model/prediction.ts'
 import type { SampledRequest } from './model/request.ts'
@@ -43,15 +43,15 @@ export class Replay {
   readonly #head = new Head()
   readonly #active: Context
   readonly #draft: Context
-  readonly #requested: RequestedRefusals | undefined
+  readonly #circumstances: Circumstances
 
   constructor(
     active: ConfigurationDocument,
     draft: ConfigurationDocument,
     services: AssessmentContext['services'],
-    requested?: RequestedRefusals,
+    circumstances: Circumstances,
   ) {
-    this.#requested = requested
+    this.#circumstances = circumstances
     const plans = new RoutePlans(new RuleCache((valueRules) => this.#assumptions.matcherOf(valueRules)))
     const contextOf = (document: ConfigurationDocument): Context => {
       const canLocate = same(document.geoDatabases, active.geoDatabases)
@@ -74,7 +74,7 @@ export class Replay {
     for (const { listener, pairs, differences } of results) {
       const next = this.#successorOf(listener)
       for (const pair of pairs) {
-        const found = differencesOf(...pair).map((one) => markHarmless(one, pair[0], this.#requested))
+        const found = differencesOf(...pair).map((one) => markHarmless(one, pair[0], this.#circumstances))
         differences.set(pair[0].request, found)
         this.outlook.add(next ?? listener, ...pair, found)
         yield

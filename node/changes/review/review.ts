@@ -5,7 +5,7 @@ import type { ConfigurationDocument, Listener } from '../../config/schema/docume
 import { inSlices } from '../../base/slices/slices.ts'
 import type { Steps } from '../../base/slices/steps.ts'
 import { coverageOf } from './coverage.ts'
-import type { RequestedRefusals } from './harmless-refusals.ts'
+import type { Circumstances } from './harmless-refusals.ts'
 import type { AssessmentContext } from './model/assessment.ts'
 import type { Hazard } from './model/hazard.ts'
 import type { Sample, SampledRequest } from './model/request.ts'
@@ -48,7 +48,7 @@ export async function reviewDraft(
   active: ConfigurationDocument,
   draft: ConfigurationDocument,
   services: AssessmentContext['services'],
-  requested?: RequestedRefusals,
+  circumstances: Circumstances = {},
 ): Promise<Review> {
   const coverage = await inSlices(coverageOf(active, draft))
   const { replayed, sites, settings, members, newListeners, restricted } = coverage
@@ -60,7 +60,7 @@ export async function reviewDraft(
   ]
   if (replayed.length + sites.listeners.length === 0) return { hazards: gaps }
   const sample = await services.get(RequestSamples).read()
-  const review = await inSlices(replayAll(new Replay(active, draft, services, requested), replayed, sites, sample))
+  const review = await inSlices(replayAll(new Replay(active, draft, services, circumstances), replayed, sites, sample))
   return { ...review, hazards: [...review.hazards, ...proxiedClients(active, draft, sample), ...gaps] }
 }
 

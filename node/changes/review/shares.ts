@@ -11,6 +11,7 @@ interface Total extends Omit<Difference, 'share'> {
   readonly weight: number
   readonly sampled: readonly SampledRequest[]
   readonly isMinor: boolean
+  readonly isAbridged?: boolean
 }
 
 const maxExamples = 3
@@ -46,7 +47,7 @@ export function* sharesOf(listener: string, differences: Replayed['differences']
   const all = weightOf([...differences.keys()])
   return yield* mapSteps(
     [...byKind.values()].flatMap(abridge),
-    ({ kind, what, weight, sampled, harmless, isMinor }) => {
+    ({ kind, what, weight, sampled, harmless, isMinor, isAbridged }) => {
       const percent = Number(((100 * weight) / all).toPrecision(3))
       const params = { listener, what, percent: percentText(percent) }
       const message =
@@ -57,6 +58,8 @@ export function* sharesOf(listener: string, differences: Replayed['differences']
         kind,
         object: listener,
         message,
+        // Shares change with the traffic, and so do the causes that an abridged list names.
+        identity: isAbridged ? (harmless ?? '') : what.text,
         percent,
         requests: Math.round(weight),
         examples: examplesOf(sampled),
@@ -81,7 +84,7 @@ function abridge(totals: readonly Total[]): readonly Total[] {
   return [
     ...totals.slice(0, maxPerKind),
     { ...first, weight, sampled, what: others[first.kind]({ count: rest.length }) },
-  ]
+  ].map((total) => ({ ...total, isAbridged: true }))
 }
 
 const others = {

@@ -17,6 +17,8 @@ export interface FileProblem extends Problem {
 export type FileReading =
   | {
       readonly ok: true
+      /** Every file has `x-haechi-part: add`. */
+      readonly isAddition: boolean
       readonly document: ConfigurationDocument
       /** Adds the file and line to problems that the cluster reported. */
       locate(problems: readonly Problem[]): readonly FileProblem[]
@@ -87,7 +89,9 @@ export function readSources(sources: readonly Source[], surroundings: Surroundin
     // A monitor's header has no `secret`: it names one of the monitor's `secrets`.
     return isReferenced && name !== undefined && !field.startsWith('/monitors/') ? { field, message } : []
   })
-  return exposed.length > 0 ? { ok: false, problems: locate(exposed) } : { ok: true, document: result.document, locate }
+  return exposed.length > 0
+    ? { ok: false, problems: locate(exposed) }
+    : { ok: true, isAddition: merged.isAddition, document: result.document, locate }
 }
 
 /** Names the reference that gave a field its value, instead of quoting the value: it may be a misplaced secret. */

@@ -105,15 +105,29 @@ export async function checkedDryRun<Result>(
   if (refused !== undefined) throw refused
 }
 
-/**
- * `api.change`, by the rules of `withConsent`. It prints the warnings of the result.
- * @param confirmed given by a command that has printed a review, with the warnings
- */
+interface Writer extends Caller {
+  readonly api: Connection
+  /** Given by a command that has printed the effects: the ids that the person has confirmed. */
+  readonly confirmed?: readonly string[]
+  /** The kinds of effects that are the purpose of the command. */
+  readonly requested?: readonly Effect['kind'][]
+}
+
+/** `api.change`, by the rules of `withConsent`. It prints the warnings of the response. */
 export async function checkedChange(
-  { api, confirmed, ...caller }: Caller & { readonly api: Connection; readonly confirmed?: readonly string[] },
+  { api, confirmed, requested = [], ...caller }: Writer,
   ...[method, path, request]: Parameters<Connection['change']>
 ): Promise<ApplyResult> {
-  const send: Send<ApplyResult> = (accept) => api.change(method, acceptingPath(path, accept), request)
+  const send: Send<ApplyResult> = async (accept) => {
+    try {
+      return await api.change(method, acceptingPath(path, accept), request)
+    } catch (error) {
+      const effects = error instanceof EffectsRefused ? error.effects : []
+      const ids = idsOf(effects.filter(({ id = '' }) => requested.some((kind) => id.startsWith(`${kind}-`))))
+      if (ids.every((id) => accept.includes(id))) throw error
+      return send([...accept, ...ids])
+    }
+  }
   const result = await withConsent(caller, send, confirmed)
   const { effects = [], warnings = [] } = result
   const texts = [

@@ -13,6 +13,7 @@ import { objectLists } from './plan.ts'
 import type { ConfigurationDocument, Problem } from '../schema/document.ts'
 import { inputSteps, isExtensionKey, type InputOptions } from '../typed.ts'
 import type { ValidationResult } from '../validate.ts'
+import { isFields } from '../values/fields.ts'
 import { readValue } from '../yaml/yaml.ts'
 
 /** A field of a part. */
@@ -26,6 +27,8 @@ export interface Place {
 export interface Merged {
   /** Not validated. */
   readonly value: Record<string, unknown>
+  /** Every part adds. */
+  readonly isAddition: boolean
   /** Conflicts between the parts. */
   readonly problems: readonly (Place & {
     readonly message: string
@@ -89,6 +92,7 @@ export function mergeParts(base: object, parts: readonly unknown[], prune: reado
       ...[...lists].map(([key, { items }]) => [key, items.map(({ value }) => value)]),
       ...[...sections].map(([key, { value }]) => [key, value]),
     ]),
+    isAddition: parts.every((part) => isFields(part) && additionKey in part),
     problems,
     origin(field) {
       const [, key = '', index = '', ...rest] = field.split('/')

@@ -23,6 +23,12 @@ interface Gap {
   readonly errorKey?: string
 }
 
+interface UnservedHost {
+  readonly site: string
+  readonly host: string
+  readonly field: string
+}
+
 /** A route, or a default pool, whose requests Haechi does not read. */
 interface OpaqueRoute {
   readonly listener: Listener
@@ -59,7 +65,10 @@ export function* siteGapsOf(document: ConfigurationDocument): Steps<readonly Gap
     results.set(document, [
       ...ambiguous,
       ...(yield* opaqueGaps(document, unlisted)),
-      ...(yield* unservedHosts(document)),
+      ...(yield* unservedHosts(document)).map(({ field, host }) => ({
+        field,
+        message: siteRuleMessages.unserved({ host }),
+      })),
     ])
   }
   return results.get(document)!
@@ -75,8 +84,11 @@ function* ambiguousSites(document: ConfigurationDocument): Steps<Gap[]> {
 }
 
 /** A typing error in a host guards nothing. A disabled route or listener counts, because it may be enabled again. */
-function* unservedHosts(document: ConfigurationDocument): Steps<Gap[]> {
-  const gaps: Gap[] = []
+export function* unservedHosts(
+  document: ConfigurationDocument,
+  counts: (site: SitePolicy, host: string) => boolean = () => true,
+): Steps<UnservedHost[]> {
+  const gaps: UnservedHost[] = []
   // A name that is passed through has a warning of its own.
   const passed = document.listeners.filter((one) => !isHttp(one)).flatMap(({ routes }) => routes.flatMap(namesOf))
   const names = [...siteNames(document), ...passed]
@@ -90,7 +102,7 @@ function* unservedHosts(document: ConfigurationDocument): Steps<Gap[]> {
   let open: Listener[] | undefined
   for (const [i, site] of document.sites!.entries())
     for (const [j, host] of namesOf(site).entries()) {
-      if (site.listeners === undefined && listed.has(host)) continue
+      if ((site.listeners === undefined && listed.has(host)) || !counts(site, host)) continue
       yield
       const below = host.startsWith('*.') ? names.filter((name) => routeHostCovers(host, name)) : []
       if (site.listeners === undefined && (below.length > 0 || routeHostsCovering(host).some((one) => listed.has(one))))
@@ -102,7 +114,7 @@ function* unservedHosts(document: ConfigurationDocument): Steps<Gap[]> {
       const isServed = candidates.some(
         (one) => changesHosts(one) || [host, ...below].some((name) => coveringRoutes(one, name).some(serves)),
       )
-      if (!isServed) gaps.push({ field: `/sites/${i}/hosts/${j}`, message: siteRuleMessages.unserved({ host }) })
+      if (!isServed) gaps.push({ field: `/sites/${i}/hosts/${j}`, site: site.name, host })
       if (gaps.length === ProblemList.limit) return gaps
     }
   return gaps

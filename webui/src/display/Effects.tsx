@@ -11,6 +11,11 @@ import { Hint } from './Text.tsx'
 const opensAccess = new Set<Effect['kind']>(['guard-removed', 'guard-bypassed'])
 const notable = new Set<Effect['kind']>([
   'not-assessed',
+  'pool-down',
+  'pool-empty',
+  'host-without-certificate',
+  'vip-without-interface',
+  'managed-removed',
   'server-enabled',
   'requests-admitted',
   'route-shadowed',

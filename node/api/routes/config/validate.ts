@@ -16,7 +16,7 @@ import { baseOf } from '../../core/change.ts'
 import type { NodeContext } from '../../core/context.ts'
 import { prepareChecks, readDocument, withLines } from '../../core/document.ts'
 import { renderPlan } from '../../core/rendering.ts'
-import { managerOf } from '../../core/writer.ts'
+import { formOf, managerOf } from '../../core/writer.ts'
 import { reviewOf } from '../../../changes/all-effects.ts'
 import { submissionProblems } from '../../../changes/validation.ts'
 import { withUnchangedSecrets } from './secret-comparison.ts'
@@ -56,7 +56,12 @@ export async function validateDraft(
   const sealed = sealSecrets(read.document, { ...draft, principal, dryRun: true }, context)
   const after = visibleTo(request, sealed)
   const plan = query.plan === true ? { plan: await renderPlan(before, after, `revision ${revision}`, 'new') } : {}
-  const caller = { principal, manager: managerOf(request), wantsReplay: query.replay !== false }
+  const caller = {
+    principal,
+    manager: managerOf(request),
+    form: formOf(request, stored),
+    wantsReplay: query.replay !== false,
+  }
   const forbidden = denialOf(
     request,
     before,

@@ -175,8 +175,9 @@ test("bug: a complete file's removal of other writers' objects comes first, as a
   const [first, second] = (await haechi('config apply -f c.json --strict', { pools: [pool] })).split('\n')
   t.regex(first!, /^1 warning: Removes the Kubernetes controller of connection prod, .*\(1\)/)
   t.is(second, 'warning: Removes objects that terraform manages (2): pools/web/members/b, pools/tf.')
-  problemOf(t, await send('DELETE', '/pools/tf?strict=true'), 409, 'hard-effects')
-  t.is((await terraform('DELETE', '/pools/tf?strict=true')).status, 200)
+  const { status, body } = await send('DELETE', '/pools/tf?strict=true')
+  t.is(status, 200, 'a request that names the object asks for its removal')
+  t.like(body.effects, [{ kind: 'managed-removed', isHard: false }])
 })
 
 test('a manager survives an edit, an undone removal and a snapshot, and can be assigned and released', async (t) => {

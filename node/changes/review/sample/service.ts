@@ -1,4 +1,5 @@
 /** Keeps this node's sample of requests, and collects those of the other nodes when a change is reviewed. */
+import type { ConfigurationDocument } from '../../../config/schema/document.ts'
 import { sharedClockMs } from '../../../traffic/proxy/shared/clock.ts'
 import type { RecordedRequest, ReplayChannel } from '../../../traffic/proxy/telemetry/replay-tap.ts'
 import type { Service, ServiceContext } from '../../../services/context.ts'
@@ -6,6 +7,7 @@ import type { Responses } from '../../../services/peers.ts'
 import { inSlices } from '../../../base/slices/slices.ts'
 import type { Steps } from '../../../base/slices/steps.ts'
 import type { Sample, SampledRequest } from '../model/request.ts'
+import { byCurrentListeners } from './current-listeners.ts'
 import { Reservoir, sampleSize, thin } from './reservoir.ts'
 import { fromRows, toRows } from './wire.ts'
 
@@ -18,17 +20,24 @@ const now = (): number => sharedClockMs(performance.now())
 export class RequestSamples implements Service {
   readonly #context: ServiceContext
   readonly #reservoir = new Reservoir()
+  #document: ConfigurationDocument | undefined
   #query: { readonly atMs: number; readonly responses: Promise<Responses> } | undefined
 
   constructor(context: ServiceContext) {
     this.#context = context
-    context.peers.listen(topic, () => toRows(this.#reservoir.read(), now()))
+    context.peers.listen(topic, () => toRows(this.#ownRequests(), now()))
   }
 
   start(): void {
     const channel = this.#context.channels.get<ReplayChannel>('replay')
     channel.onMessage = (_worker, requests) => this.add(requests)
     channel.publish(true)
+  }
+
+  configure(document: ConfigurationDocument): void {
+    this.#document = document
+    // The other nodes' responses name the listeners of the previous revision.
+    this.#query = undefined
   }
 
   add(requests: readonly RecordedRequest[]): void {
@@ -55,9 +64,14 @@ export class RequestSamples implements Service {
     return { byNode, missing: peers.otherNodes.filter((id) => !byNode.has(id)) }
   }
 
+  #ownRequests(): readonly RecordedRequest[] {
+    const requests = this.#reservoir.read()
+    return this.#document === undefined ? requests : byCurrentListeners(requests, this.#document)
+  }
+
   *#merge({ byNode, missing }: Responses, askedMs: number): Steps<Sample> {
     const missingNodes = [...missing]
-    let requests = servedBy(this.#context.nodeId, this.#reservoir.read())
+    let requests = servedBy(this.#context.nodeId, this.#ownRequests())
     for (const [node, rows] of byNode) {
       yield
       const received = fromRows(rows, askedMs)

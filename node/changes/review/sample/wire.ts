@@ -17,7 +17,7 @@ const columns = Object.entries({
   names: 'object',
   bodyBytes: 'number',
   isTruncated: 'boolean',
-} satisfies Record<keyof RecordedRequest, string>) as [keyof RecordedRequest, string][]
+} satisfies Record<Exclude<keyof RecordedRequest, 'endpoint'>, string>) as [keyof RecordedRequest, string][]
 
 /** An upper bound for a row in MessagePack. */
 const bytesOf = ({ listener, client, method, host, path, names }: RecordedRequest): number =>

@@ -16,8 +16,11 @@ export function recorded(count: number, line: string, options: Options = {}): Re
   if (head.parseRequest(buffer, 0, buffer.length, 200) !== 0) throw new Error(`not a request: ${line}`)
   const posted: RecordedRequest[] = []
   const tap = new ReplayTap({ state: true, post: (requests) => posted.push(...requests) })
-  tap.add('web', head, head.chunked || head.contentLength > 0, Buffer.from('192.0.2.1'), 1)
+  const client = { address: Buffer.from('192.0.2.1'), port: 80 }
+  tap.add({ name: 'web', address: '127.0.0.1' }, head, head.chunked || head.contentLength > 0, client, 1)
   tap.sweep(Infinity)
-  const request = { ...posted[0]!, ...more }
+  // Without an endpoint, a request stays with its listener wherever that moves.
+  const { endpoint: _endpoint, ...fields } = posted[0]!
+  const request = { ...fields, ...more }
   return Array.from({ length: count }, (_, at) => ({ ...request, atMs: request.atMs - (count - 1 - at) * gapMs }))
 }

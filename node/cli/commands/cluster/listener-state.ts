@@ -28,8 +28,9 @@ export function addListenerStateCommands(parent: Command, context: CommandContex
         if (listener === undefined || (route !== undefined && !listener.routes.some((one) => one.name === route)))
           throw new Failure(`there is no ${which}`, exit.error, 'See haechi config get.', 'not-found')
         const routes = listener.routes.map((one) => (one.name === route ? switched(one) : one))
+        const requested = verb === 'disable' ? (['requests-refused', 'listener-closed'] as const) : []
         const result = await checkedChange(
-          { api, command, terminal: context.terminal },
+          { api, command, terminal: context.terminal, requested },
           'PUT',
           `/listeners/${name}?comment=${encodeURIComponent(comment ?? `${verb} ${which}`)}`,
           { body: route === undefined ? switched(listener) : { ...listener, routes }, headers: basedOn(revision) },

@@ -104,7 +104,8 @@ export function addAccessListCommands(program: Command, context: CommandContext)
         )
       const api = await context.connect(command)
       const { revision, document } = await api.call<ConfigView>('GET', '/config')
-      const usedTo = action && actionOfList(document, name)
+      const use = actionOfList(document, name)
+      const usedTo = action && use
       // Only now is the list's use known. The second reading refuses the rules, with their line.
       if (usedTo !== undefined && usedTo !== action) read(usedTo)
       const hint =
@@ -112,7 +113,7 @@ export function addAccessListCommands(program: Command, context: CommandContext)
           ? ''
           : `The file has ${action} rules. To apply them: haechi site access SITE --${action} ${name}\n`
       const result = await checkedChange(
-        { api, command, terminal },
+        { api, command, terminal, requested: use === 'deny' ? ['requests-refused'] : [] },
         'PUT',
         `/access-lists/${encodeURIComponent(name)}?comment=${encodeURIComponent(comment)}`,
         { body: { prefixes }, headers: basedOn(revision) },

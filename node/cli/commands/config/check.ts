@@ -2,7 +2,7 @@
 import type { Command } from 'commander'
 import { coded } from '../../../../messages/message.ts'
 import { atOnce } from '../../../base/slices/steps.ts'
-import { hazardsOf } from '../../../changes/effects/hazards.ts'
+import { hazardsOf, unreadyKinds } from '../../../changes/effects/hazards.ts'
 import { submissionErrors, warningsOf } from '../../../config/submission/submission.ts'
 import { filesHelp, problemLines, readFiles } from '../../core/config-files.ts'
 import type { CommandContext } from '../../core/context.ts'
@@ -25,7 +25,12 @@ export function addCheckCommand(config: Command, { terminal, print }: CommandCon
         throw failure(problemLines(problems))
       }
       const hazards = atOnce(hazardsOf({ haechi: 1, vips: [], pools: [], listeners: [] }, result.document))
-      const effects = hazards.map(({ message, ...hazard }) => ({ ...hazard, text: message.text }))
+      // Offline, any site may have clients.
+      const effects = hazards.map(({ message, ...hazard }) => ({
+        ...hazard,
+        isHard: hazard.isHard || unreadyKinds.has(hazard.kind),
+        text: message.text,
+      }))
       const warnings = result.locate([
         ...hazards.map(({ field = '', message }) => ({ field, ...coded('message', message) })),
         ...warningsOf(result.document),

@@ -311,16 +311,14 @@ async function apply(options: ApplyOptions, command: Command, context: CommandCo
   }
   const consent = await confirmChange(current, next, 'Apply this?', options, command, context)
   if (consent === undefined) return
+  const { 'haechi-base-revision': _base, ...unbased } = headers
   const applied = await checkedChange(
     { api, ...consent },
     'PUT',
     `/config?${query}${reviewQuery(options, next.replay)}`,
     {
       body: document,
-      headers:
-        options.expectRevision === undefined
-          ? headers
-          : { ...managerHeader(options), 'if-match': `"${current.revision}"` },
+      headers: options.expectRevision === undefined ? headers : { ...unbased, 'if-match': `"${current.revision}"` },
     },
   )
   await reportChange(api, applied, resultText(applied), options, command, context)
@@ -376,7 +374,11 @@ async function previewFiles(
     part === true ? { document: current.document, prune: prune ?? [] } : undefined,
   )
   if (!read.ok) throw invalid(read.problems)
-  const headers = { ...basedOn(current.revision, part !== true), ...managerHeader(options) }
+  const headers = {
+    ...basedOn(current.revision, part !== true),
+    ...managerHeader(options),
+    ...(part === true && { 'haechi-part': read.isAddition ? 'add' : 'replace' }),
+  }
   return {
     current,
     document: read.document,

@@ -4,6 +4,11 @@ import { paint, printable, type Terminal } from '../../core/terminal.ts'
 
 const notable: ReadonlySet<Effect['kind']> = new Set([
   'not-assessed',
+  'pool-down',
+  'pool-empty',
+  'host-without-certificate',
+  'vip-without-interface',
+  'managed-removed',
   'server-enabled',
   'route-shadowed',
   'risky-setting',

@@ -77,7 +77,7 @@ export function addScheduleCommands(program: Command, context: CommandContext): 
         const { changes, effects, replay, problems, forbidden } = await api.call<ValidateResult>(
           'POST',
           '/config/validate',
-          { body: result.document },
+          { body: result.document, headers: basedOn(revision, true) },
         )
         if (problems.length > 0)
           throw new Failure(problemLines(result.locate(problems)), exit.error, 'Nothing was scheduled.')

@@ -95,6 +95,7 @@ export class Writer {
   /** Jobs that it does not settle wait. */
   async #commit(all: readonly WriteJob[], isLastTry: boolean): Promise<void> {
     const managed = isLastTry ? await this.#cluster.managedPaths() : undefined
+    const accepted = [...this.#cluster.accepted]
     for (let conflicts = 0; conflicts < maxConflicts; conflicts++) {
       const { revision, document } = await this.#cluster.latest()
       const base = new Draft(document, this.#committed)
@@ -105,7 +106,7 @@ export class Writer {
       const edits = inputsOf(jobs)
       const names = edits.map(({ kind, prior, wanted }) => `${kind.type} ${idOf(kind, wanted ?? prior!.values)}`)
       const query = new URLSearchParams({ comment: `Terraform: ${names.join(', ')}`.slice(0, maxCommentLength) })
-      const path = acceptingPath(`/config?${query}`, this.#cluster.accepted)
+      const path = acceptingPath(`/config?${query}`, accepted)
       const headers = { ...basedOn(revision), 'idempotency-key': randomUUID() }
       const response = await this.#cluster.send('PUT', path, { body: draft.document, headers })
       if (
@@ -116,7 +117,13 @@ export class Writer {
         this.#postponed = postponed
         return this.#finish(jobs)
       }
-      const { code, problems = [] } = problemOf(response)
+      const { code, problems = [], effects = [] } = problemOf(response)
+      // A site's policy may come before its routes, which is the safe order. The plan has checked that they follow.
+      const early = effects.flatMap(({ kind, id }) => (kind === 'policy-unused' ? (id ?? []) : []))
+      if (early.some((id) => !accepted.includes(id))) {
+        accepted.push(...early)
+        continue
+      }
       if (code === 'revision-conflict') {
         await sleep(Math.random() * 50 * conflicts)
         continue

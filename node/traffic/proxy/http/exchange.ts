@@ -263,7 +263,7 @@ export class Exchange implements FilterExchange, UpstreamOwner, QueueOwner, Fini
 
   #sample(head: Head): void {
     if (this.sampleWeight > 0)
-      this.#runtime.replay.add(this.#listener.plan.name, head, this.hasBody, this.client.address, this.sampleWeight)
+      this.#runtime.replay.add(this.#listener.plan, head, this.hasBody, this.client, this.sampleWeight)
   }
 
   #awaitWorker(head: Head): void {

@@ -7,12 +7,19 @@ import { pathEndOf } from '../route/path.ts'
 import { decode } from '../route/rules.ts'
 import { sharedClockMs } from '../shared/clock.ts'
 
+export interface Endpoint {
+  readonly address: string
+  readonly port: number
+}
+
 export interface RecordedRequest {
   /** How many requests it stands for. */
   readonly weight: number
   /** On the clock that all threads share. */
   readonly atMs: number
   readonly listener: string
+  /** Where that listener accepted it. Only the node that served it knows this. */
+  readonly endpoint?: Endpoint
   readonly client: string
   readonly method: string
   readonly host: string
@@ -64,7 +71,13 @@ export class ReplayTap {
   }
 
   /** Call it before any filter has changed the head. */
-  add(listener: string, head: Head, hasBody: boolean, client: Uint8Array, weight: number): void {
+  add(
+    listener: { readonly name: string; readonly address: string },
+    head: Head,
+    hasBody: boolean,
+    client: { readonly address: Uint8Array; readonly port: number },
+    weight: number,
+  ): void {
     if (this.#channel.state === undefined) return
     const { buffer, targetStart, hostStart, hostEnd, start, methodEnd } = head
     const text = (from: number, to: number): string =>
@@ -74,8 +87,9 @@ export class ReplayTap {
     this.#requests.push({
       weight,
       atMs: sharedClockMs(performance.now()),
-      listener,
-      client: Buffer.from(client).toString('latin1'),
+      listener: listener.name,
+      endpoint: { address: listener.address, port: client.port },
+      client: Buffer.from(client.address).toString('latin1'),
       method: text(start, methodEnd),
       host: text(hostStart, hostEnd),
       path: text(targetStart, pathEnd).replaceAll(/;[^/]*/g, ';') || '/',

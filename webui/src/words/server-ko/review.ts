@@ -27,6 +27,7 @@ export const review: Translation<typeof reviewMessages> = {
   noRoute: '라우트 불일치',
   maintenance: '풀 {{name}}의 점검 모드',
   emptyPool: '활성 멤버가 없는 풀 {{name}}',
+  downPool: '풀 {{name}}(사용 가능한 멤버 없음)',
   closedPort: '닫힌 포트 {{port}}',
   notAssessed: '평가하지 않음: {{what}}.',
   bansProxy:
@@ -99,6 +100,10 @@ export const review: Translation<typeof reviewMessages> = {
   stagingAuthority:
     '사용 중인 인증서 {{count}}개({{name}} 포함)가 브라우저가 거부하는 {{directory}}의 테스트 인증서로 교체됩니다. 별도 계정과 인증서로 테스트하십시오.',
   vipReplaced: 'VIP {{name}}의 인터페이스나 모드가 바뀝니다. {{impact}}.',
+  policyUnused:
+    '{{host}}을(를) 처리하는 리스너가 없어 사이트 {{site}}의 정책이 아무것도 보호하지 않습니다. 이름을 수정하거나 같은 변경에서 라우트를 추가하십시오.',
+  portLeft: '리스너 {{name}}이(가) 현재 클라이언트가 접속하고 있는 포트 {{port}}을(를) 닫습니다.',
+  listenerReplaced: '리스너 {{successor}}이(가) 리스너 {{name}}을(를) 대체합니다. {{impact}}.',
   natCloses: '리스너 {{name}}이(가) `forward: nat`으로 바뀌어 연결 {{count}}개가 재설정될 수 있습니다.',
   pairSplitBrain:
     '두 노드가 서로 통신하지 못하는데 클라이언트는 양쪽에 연결할 수 있으면 두 노드가 모두 VIP를 서비스합니다. 위트니스를 추가하면 이 위험 없이 페일오버할 수 있습니다.',

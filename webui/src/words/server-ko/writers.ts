@@ -11,6 +11,11 @@ export const writers: Translation<typeof writersMessages> = {
   removed: '{{manager}}에서 관리하는 객체({{total}}개)를 삭제합니다: {{paths}}.',
   changed:
     '{{manager}}에서 관리하는 객체({{total}}개)를 변경합니다: {{paths}}. 다음 실행에서 이 변경을 덮어쓸 수 있습니다.',
+  partInvalid: 'Haechi-Part에는 `replace` 또는 `add`를 지정해야 합니다.',
+  taken:
+    '부분 구성이 {{path}}을(를) 이름이 같은 다른 객체로 대체하므로, 지금 이 객체를 쓰는 사이트가 영향을 받습니다. 부분 구성에서 이름을 바꾸십시오.',
+  sitesRemoved:
+    '이 파일은 전체 구성을 대체하며 사이트 {{total}}개 중 {{removed}}개를 삭제합니다: {{names}}. 부분 구성이라면 --part로 적용하십시오.',
   controllerRemoved:
     '연결 {{name}}의 Kubernetes 컨트롤러와 이 컨트롤러가 관리하는 모든 객체({{total}}개)를 삭제합니다.',
   controllerRevision:

@@ -1,0 +1,129 @@
+/**
+ * Finds the objects that a part would take from another site, because it uses the same name for something else.
+ * A part may also edit its own objects freely, and nothing records which file an object came from. So an object is
+ * taken only if it keeps nothing of what it stood for, and something else shows that the part is not its author. Pure.
+ */
+import { writersMessages } from '../../../messages/en/writers.ts'
+import { mapSteps, type Steps } from '../../base/slices/steps.ts'
+import { nameOf } from '../../config/change/addition.ts'
+import type { ConfigurationDocument, Listener } from '../../config/schema/document.ts'
+import { routesWithDefault, siteNames } from '../../config/sites/reach.ts'
+import { namesOf, poolsOf } from '../../config/sites/route-hosts.ts'
+import { isFields } from '../../config/values/fields.ts'
+import { same } from '../../config/values/same.ts'
+import { maxHazards, type Hazard } from '../review/model/hazard.ts'
+import { endpointsIn, serversIn } from './served-sites.ts'
+
+export interface PartFacts {
+  /** The part says that it only adds, as an import does. */
+  readonly isAddition: boolean
+  /** The manager that applies the part, and those of the objects. */
+  readonly writer: string | undefined
+  readonly managers: ReadonlyMap<string, string>
+  /** Whether a pool serves nobody now, so that new servers are a repair. */
+  readonly isDown: (pool: string) => boolean
+}
+
+interface Replaced<Item> {
+  readonly path: string
+  readonly field: string
+  readonly old: Item
+  readonly next: Item
+  /** The part only adds, or another tool manages the object. */
+  readonly isForeign: boolean
+}
+
+/** The list whose objects a field refers to. */
+const references: ReadonlyMap<string, string> = new Map([
+  ['vip', 'vips'],
+  ['pool', 'pools'],
+  ['poolMap', 'maps'],
+  ['provider', 'authProviders'],
+  ...['allow', 'deny', 'allowLists', 'denyLists', 'trustedLists'].map((key) => [key, 'accessLists'] as const),
+])
+
+/** Adds the paths of the objects that a value refers to, such as `pools/web`. */
+function addReferences(value: unknown, paths: Set<string>, key = ''): void {
+  if (Array.isArray(value)) for (const item of value) addReferences(item, paths, key)
+  else if (isFields(value)) for (const [name, inner] of Object.entries(value)) addReferences(inner, paths, name)
+  else if (typeof value === 'string' && references.has(key)) paths.add(`${references.get(key)}/${value}`)
+}
+
+/** The objects that a new listener or site uses, as well as one that the change leaves alone. */
+function* sharedObjects(before: ConfigurationDocument, after: ConfigurationDocument): Steps<Set<string>> {
+  const [ofNew, ofKept] = [new Set<string>(), new Set<string>()]
+  for (const list of ['listeners', 'sites'] as const) {
+    const known = new Map((before[list] ?? []).map((one) => [one.name, one]))
+    for (const user of after[list] ?? []) {
+      const old = known.get(user.name)
+      if (old !== undefined && !same(old, user)) continue
+      const { routes = [], ...settings } = user as Partial<Listener>
+      yield* mapSteps([settings, ...routes], (part) => addReferences(part, old === undefined ? ofNew : ofKept))
+    }
+  }
+  return ofNew.intersection(ofKept)
+}
+
+function keepsNothing<Item>({ old, next }: Replaced<Item>, partsOf: (item: Item) => readonly string[]): boolean {
+  const parts = partsOf(old)
+  return parts.length > 0 && new Set(parts).isDisjointFrom(new Set(partsOf(next)))
+}
+
+const providersOf = ({ authProviders = {} }: ConfigurationDocument): object[] =>
+  Object.values(authProviders).flat().filter(isFields)
+
+export function* takenObjects(
+  before: ConfigurationDocument,
+  after: ConfigurationDocument,
+  { isAddition, writer, managers, isDown }: PartFacts,
+): Steps<Hazard[]> {
+  function* replaced<Item>(list: string, itemsOf: (document: ConfigurationDocument) => readonly Item[] | undefined) {
+    const known = new Map(itemsOf(before)?.map((item) => [nameOf(item), item]))
+    const found = yield* mapSteps((itemsOf(after) ?? []).entries(), ([at, next]): Replaced<Item>[] => {
+      const [old, path] = [known.get(nameOf(next)), `${list}/${nameOf(next)}`]
+      const manager = writer && managers.get(path)
+      if (old === undefined || same(old, next) || (writer !== undefined && manager === writer)) return []
+      const field = list === 'authProviders' ? `/${list}` : `/${list}/${at}/name`
+      return [{ path, field, old, next, isForeign: isAddition || manager !== undefined }]
+    })
+    return found.flat()
+  }
+  const shared = yield* sharedObjects(before, after)
+  const vips = (yield* replaced('vips', (one) => one.vips)).filter(
+    (one) => one.old.address !== one.next.address && (one.isForeign || shared.has(one.path)),
+  )
+  const pools = (yield* replaced('pools', (one) => one.pools)).filter((one) =>
+    shared.has(one.path)
+      ? keepsNothing(one, ({ members }) => members.map(({ address, port }) => `${address} ${port}`))
+      : one.isForeign &&
+        keepsNothing(one, ({ members }) => members.map(({ address }) => address)) &&
+        !isDown(one.old.name),
+  )
+  const lists = (yield* replaced('accessLists', (one) => one.accessLists)).filter(
+    (one) => shared.has(one.path) && (one.isForeign || keepsNothing(one, ({ prefixes = [] }) => prefixes)),
+  )
+  const others = [...(yield* replaced('maps', (one) => one.maps)), ...(yield* replaced('authProviders', providersOf))]
+  const sites = (yield* replaced('sites', (one) => one.sites)).filter(
+    (one) => keepsNothing(one, namesOf) && namesOf(one.old).some((host) => siteNames(after).includes(host)),
+  )
+  const listeners = (yield* replaced('listeners', (one) => one.listeners)).filter(listenerCheck(before, after))
+  return [...vips, ...pools, ...listeners, ...lists, ...sites]
+    .map(hazardOf)
+    .concat(others.filter(({ path, isForeign }) => isForeign && shared.has(path)).map(hazardOf))
+    .slice(0, maxHazards)
+}
+
+/** New servers alone are a deployment. A listener is taken if its port or all its hosts change with them. */
+function listenerCheck(before: ConfigurationDocument, after: ConfigurationDocument) {
+  const [oldServersOf, serversOf] = [serversIn(before), serversIn(after)]
+  const [oldEndpointOf, endpointOf] = [endpointsIn(before), endpointsIn(after)]
+  return (one: Replaced<Listener>): boolean =>
+    keepsNothing(one, (it) => routesWithDefault(it).flatMap(it === one.old ? oldServersOf : serversOf)) &&
+    (oldEndpointOf(one.old) !== endpointOf(one.next) ||
+      keepsNothing(one, ({ routes }) => routes.flatMap(namesOf)) ||
+      (one.isForeign && keepsNothing(one, (it) => routesWithDefault(it).flatMap(poolsOf))))
+}
+
+function hazardOf({ path, field }: Pick<Replaced<unknown>, 'path' | 'field'>): Hazard {
+  return { kind: 'object-taken', object: path, field, isHard: true, message: writersMessages.taken({ path }) }
+}

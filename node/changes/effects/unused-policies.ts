@@ -1,0 +1,22 @@
+/** Reports the hosts that a change gives a guard although nothing serves them, as after a typing error. Pure. */
+import { reviewMessages } from '../../../messages/en/review.ts'
+import type { Steps } from '../../base/slices/steps.ts'
+import type { ConfigurationDocument } from '../../config/schema/document.ts'
+import { restricts } from '../../config/sites/derived-guards.ts'
+import { namesOf } from '../../config/sites/route-hosts.ts'
+import { unservedHosts } from '../../config/submission/unenforced-sites.ts'
+import type { Hazard } from '../review/model/hazard.ts'
+
+/** A policy that stays when its routes are removed opens nothing, so only hosts that had no guard count. */
+export function* unusedPolicies(before: ConfigurationDocument, after: ConfigurationDocument): Steps<Hazard[]> {
+  if (after.sites === undefined || after.sites === before.sites) return []
+  const guarded = new Set(before.sites?.filter(restricts).flatMap(namesOf))
+  const unserved = yield* unservedHosts(after, (site, host) => !guarded.has(host) && restricts(site))
+  return unserved.map(({ site, host, field }) => ({
+    kind: 'policy-unused',
+    object: `${site}/${host}`,
+    field,
+    isHard: true,
+    message: reviewMessages.policyUnused({ site, host }),
+  }))
+}

@@ -1,0 +1,182 @@
+/** Changes that harm no client and open no guard pass, although they look like ones that do. */
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { test, type World } from '../api/testing/api.ts'
+import { RequestSamples } from './review/sample/service.ts'
+import { recorded } from './review/testing/requests.ts'
+import { commandsOn } from './testing/commands.ts'
+
+const members = (host: number, more = {}) => [{ name: `m${host}`, address: `192.0.2.${host}`, port: 80, ...more }]
+const web = {
+  name: 'front',
+  address: '127.0.0.1',
+  port: 80,
+  deny: ['abusers'],
+  pool: 'shop-pool',
+  routes: [
+    { name: 'hidden', hosts: ['blog.example'], paths: ['/.git'], respond: { status: 403 } },
+    {
+      name: 'stats',
+      hosts: ['blog.example'],
+      paths: ['/stats'],
+      pool: 'blog-pool',
+      access: { allowLists: ['office'] },
+    },
+    { name: 'shop-route', hosts: ['shop.example'], pool: 'shop-pool' },
+    { name: 'blog-route', hosts: ['blog.example'], pool: 'blog-pool', rateLimit: { requests: 1000 } },
+  ],
+}
+const policy = {
+  name: 'shop-site',
+  hosts: ['shop.example'],
+  paths: [{ path: '/admin', access: { allowLists: ['office'] } }],
+}
+const active = {
+  accessLists: [
+    { name: 'office', prefixes: ['198.51.100.0/24'] },
+    { name: 'abusers', prefixes: ['203.0.113.9/32'] },
+  ],
+  pools: [
+    { name: 'shop-pool', members: members(1) },
+    { name: 'blog-pool', members: members(2) },
+  ],
+  listeners: [web],
+  sites: [policy],
+}
+
+async function setUp(world: World) {
+  const commands = await commandsOn(world, active)
+  const samples = world.node.services.get(RequestSamples)
+  const endpoint = { address: web.address, port: web.port }
+  samples.add(
+    ['shop.example', 'blog.example'].flatMap((host) => recorded(20, 'GET /', { host, listener: 'front', endpoint })),
+  )
+  return { ...commands, samples }
+}
+
+const renamed = (...names: string[]): object =>
+  JSON.parse(JSON.stringify(active).replaceAll(new RegExp(`"(${names.join('|')})"`, 'g'), '"new-$1"'))
+
+test('no rename is a hard effect, also of objects that another tool manages', async (t) => {
+  const { apply, cli, reset } = await setUp(t.context)
+  const names = 'shop-pool blog-pool m1 front hidden stats shop-route blog-route shop-site office abusers'.split(' ')
+  for (const some of [...names.map((name) => [name]), names]) {
+    const { code, text } = await apply(renamed(...some))
+    t.is(code, 0, `${some.join()}: ${text}`)
+    await reset()
+  }
+  for (const name of names) {
+    await cli('config managers assign git pools/* listeners/* sites/* accessLists/*')
+    const { code, text } = await apply(renamed(name), '--dry-run')
+    t.is(code, 0, `${name}: ${text}`)
+  }
+})
+
+test('bug: the change that corrects a wrong port predicts no refusal, and the one that sets it does', async (t) => {
+  const { apply, cli, reset } = await setUp(t.context)
+  const wrong = { ...active, listeners: [{ ...web, port: 81 }] }
+  const { revision } = t.context.node.state()
+  t.deepEqual((await apply(wrong)).kinds, ['requests-refused'])
+  await reset(wrong)
+  const { code, text } = await cli(`config rollback ${revision} --yes`)
+  t.is(code, 0, text)
+  t.notRegex(text, /unable to connect/)
+  t.deepEqual((await apply(wrong)).kinds, ['requests-refused'])
+})
+
+test('bug: a renamed listener keeps its sampled requests', async (t) => {
+  const { apply, reset } = await setUp(t.context)
+  await reset(renamed('front'))
+  t.deepEqual((await apply({ ...active, listeners: [{ ...web, name: 'new-front', port: 81 }] })).kinds, [
+    'requests-refused',
+  ])
+})
+
+test('a new site without an available server gets a warning, but a served one may not move there', async (t) => {
+  const { apply } = await setUp(t.context)
+  const withRoute = (host: string) => ({
+    ...active,
+    sites: [{ ...policy, hosts: [...new Set(['shop.example', host])] }],
+    pools: [...active.pools, { name: 'next', members: members(3, { state: 'disabled' }) }],
+    listeners: [{ ...web, routes: [{ name: 'next', hosts: [host], pool: 'next' }, ...web.routes] }],
+  })
+  t.true((await apply(withRoute('shop.example'))).kinds.includes('pool-down'))
+  const { code, text } = await apply(withRoute('new.example'))
+  t.is(code, 0, text)
+  t.regex(text, /pool next, which has no available member/)
+})
+
+test('a new VIP that fits no interface gets a warning, but an existing one may not move there', async (t) => {
+  const { cli, apply } = await setUp(t.context)
+  const { code, text } = await cli('vip add 2001:db8:64::1 --name spare')
+  t.is(code, 0, text)
+  t.regex(text, /warning: VIP spare cannot be served/)
+  t.deepEqual((await apply({ vips: [{ name: 'spare', address: '2001:db8:65::1' }] }, '--part')).kinds, [
+    'vip-without-interface',
+  ])
+})
+
+test('`listener disable` and a new deny list refuse the clients that they are meant to', async (t) => {
+  const { cli, reset, samples } = await setUp(t.context)
+  samples.add(recorded(5, 'GET /admin', { listener: 'front', client: '198.51.100.7' }))
+  writeFileSync(join(t.context.directory, 'list'), '192.0.2.1\n203.0.113.9\n')
+  t.deepEqual((await cli('access-list put office list')).kinds, ['requests-refused'])
+  t.deepEqual((await cli('listener disable front --route hidden')).kinds, ['guard-disabled'])
+  for (const line of ['access-list put abusers list', 'listener disable front']) {
+    const { code, text } = await cli(line)
+    t.is(code, 0, text)
+    await reset()
+  }
+})
+
+test('bug: the ids of refusals stay the same when the shares of many causes change', async (t) => {
+  const { apply, samples } = await setUp(t.context)
+  const paths = Array.from({ length: 9 }, (_, at) => `/p${at}`)
+  const routes = paths.map((path) => ({ name: path.slice(1), paths: [path], respond: { status: 410 } }))
+  const draft = { ...active, listeners: [{ ...web, routes: [...routes, ...web.routes] }] }
+  for (const path of paths.slice(0, 8)) samples.add(recorded(3, `GET ${path}`, { listener: 'front' }))
+  const { ids } = await apply(draft)
+  t.true(ids.length > 0)
+  samples.add(recorded(50, 'GET /p8', { listener: 'front' }))
+  const { code, text } = await apply(draft, `--accept-effect ${ids.join()}`)
+  t.is(code, 0, text)
+})
+
+test('a guard for a host that nothing serves is refused, unless a default pool serves it', async (t) => {
+  const { apply, reset } = await setUp(t.context)
+  const mistyped = { name: 'blog', hosts: ['blgo.example'], paths: [{ path: '/admin', deny: true }] }
+  t.like(await apply({ sites: [mistyped] }, '--part --dry-run'), { code: 0 })
+  const routed = { ...active, listeners: [{ ...web, pool: undefined }] }
+  await reset(routed)
+  t.deepEqual((await apply({ sites: [mistyped] }, '--part')).kinds, ['policy-unused'])
+  t.like(await apply({ sites: [{ ...mistyped, paths: [], compression: {} }] }, '--part --dry-run'), { code: 0 })
+  await reset({ ...routed, sites: [policy, mistyped] })
+  t.like(await apply({ sites: [{ ...mistyped, name: 'typo' }] }, '--part --prune blog'), { code: 0 })
+})
+
+test('a route that gets another host while its policy keeps the old one is refused', async (t) => {
+  const { apply } = await commandsOn(t.context, { ...active, listeners: [{ ...web, pool: undefined }] })
+  const routes = web.routes.map((one) => (one.name === 'shop-route' ? { ...one, hosts: ['store.example'] } : one))
+  const { code, text } = await apply({ listeners: [{ ...web, pool: undefined, routes }] }, '--part')
+  t.is(code, 1, text)
+  const others = routes.filter(({ name }) => name !== 'shop-route')
+  t.like(await apply({ listeners: [{ ...web, pool: undefined, routes: others }] }, '--part'), { code: 0 })
+})
+
+test("a file that guards a site, but not another site's mount of its servers, is refused", async (t) => {
+  const mount = {
+    name: 'mount',
+    hosts: ['shop.example'],
+    paths: ['/blog'],
+    pool: 'blog-pool',
+    rewrite: { prefix: '/' },
+  }
+  const routes = [mount, ...web.routes.slice(2, 3), { name: 'blog', hosts: ['blog.example'], pool: 'blog-pool' }]
+  const { apply } = await commandsOn(t.context, { ...active, listeners: [{ ...web, routes }] })
+  const blog = { name: 'blog', hosts: ['blog.example'], paths: [{ path: '/wp-admin', deny: true }] }
+  const { kinds, text } = await apply({ sites: [blog] }, '--part')
+  t.deepEqual(kinds, ['guard-bypassed'])
+  t.regex(text, /shop\.example\/blog\/wp-admin/)
+  const shop = { ...policy, paths: [...policy.paths, { path: '/blog/wp-admin', deny: true }] }
+  t.like(await apply({ sites: [blog, shop] }, '--part'), { code: 0 })
+})
