@@ -41,6 +41,8 @@ test('every field of the document is in an example', (t) => {
   const names = new Set<string>()
   const collect = (node: SchemaNode): void => {
     for (const [name, field] of Object.entries(node.properties ?? {})) {
+      // Only the cluster writes it.
+      if (name === 'operationalState') continue
       names.add(name)
       collect(field)
     }

@@ -144,5 +144,5 @@ function validate(
 
 /** The request that makes the checked change on a later revision. */
 function repeated({ request, revision, active, document }: Omit<CheckedChange, 'recheck'>): ChangeRequest {
-  return { ...request, document, ...madeFrom({ revision, document: active }, request.base?.isWhole) }
+  return { ...request, document, intent: undefined, ...madeFrom({ revision, document: active }, request.base?.isWhole) }
 }

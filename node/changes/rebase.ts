@@ -1,7 +1,14 @@
 /** The first step of a change: finds the objects that it changes, and lays them over the active document. */
 import { keepManaged, managedProblems, protectManaged } from '../config/change/managed.ts'
 import { pointerIn } from '../config/change/objects.ts'
-import { conflictsOf, hasSameUserObjects, mergeDocuments, userChanges } from '../config/change/rebase.ts'
+import { withIntent, type Intent } from '../config/operational/intents.ts'
+import {
+  conflictsOf,
+  declaredChanges,
+  hasSameUserObjects,
+  mergeDocuments,
+  userChanges,
+} from '../config/change/rebase.ts'
 import type { ConfigurationDocument } from '../config/schema/document.ts'
 import { withRefreshedCopies } from '../config/stored-copies/refresh.ts'
 import { checkDocument, type ValidationResult } from '../config/validate.ts'
@@ -28,6 +35,8 @@ export interface Draft {
   readonly revision: number
   /** With a base, later revisions conflict only if they touch the same objects. Otherwise each one does. */
   readonly base?: Base | undefined
+  /** Decides about operational states. Without it, the marks in `document` count, so a client's document needs one. */
+  readonly intent?: Intent | undefined
 }
 
 type History = Pick<ClusterState, 'document' | 'revision' | 'findRevision'>
@@ -71,11 +80,15 @@ export function rebase(draft: Draft, state: History): Rebased {
   const unmasked =
     source === 'written' ? withoutMasks(draft.document, () => [active, originOf(draft, state)]) : undefined
   if (unmasked?.ok === false) return { result: unmasked, locate: (items) => items }
-  let merged = mergeUserObjects({ ...draft, document: (unmasked ?? draft).document }, state)
+  const stated = withOperationalStates({ ...draft, document: (unmasked ?? draft).document }, state)
+  if (!stated.ok) return { result: stated, locate: (items) => items }
+  let merged = mergeUserObjects({ ...draft, document: stated.document }, state)
+  if (stated.document !== (unmasked ?? draft).document && merged.result.ok)
+    merged = { ...merged, locate: locator(draft.document, merged.result.document) }
   // A repeated rollback or restore overwrites nothing.
-  const isRepeated = (): boolean => source !== 'written' && hasSameUserObjects(draft.document, active)
-  if (base?.isWhole === true && !hasSameUserObjects(base.document, active) && !isRepeated())
-    merged = { ...merged, conflicts: userChanges(base.document, active).map(({ path }) => path) }
+  const isRepeated = (): boolean => source !== 'written' && declaredChanges(draft.document, active).length === 0
+  const overtaking = base?.isWhole === true ? declaredChanges(base.document, active) : []
+  if (overtaking.length > 0 && !isRepeated()) merged = { ...merged, conflicts: overtaking.map(({ path }) => path) }
   if (!merged.result.ok || source === 'controller') return merged
   const { document } = merged.result
   const result =
@@ -90,6 +103,20 @@ function originOf({ revision, base }: Pick<Draft, 'revision' | 'base'>, state: H
   return (revision === base.revision ? undefined : documentAt(state, revision)) ?? base.document
 }
 
+/** The draft with the operational states that its writer keeps, sets or ends. */
+function withOperationalStates(draft: Draft, state: History): ValidationResult {
+  const intent = draft.source === 'backup' ? ({ kind: 'rollback' } as const) : draft.intent
+  const document = intent === undefined ? draft.document : withIntent(draft.document, originOf(draft, state), intent)
+  if (document === draft.document) return { ok: true, document }
+  const result = checkDocument(document, state.document)
+  return result.ok ? result : { ok: false, problems: [...locator(draft.document, document)(result.problems)] }
+}
+
+const locator =
+  (draft: ConfigurationDocument, next: ConfigurationDocument): Rebased['locate'] =>
+  (items) =>
+    items.map((item) => (item.field === undefined ? item : { ...item, field: pointerIn(draft, next, item.field) }))
+
 function mergeUserObjects({ document: draft, source, revision, base }: Draft, state: History): Rebased {
   const unmerged: Rebased = { result: { ok: true, document: draft }, locate: (items) => items }
   if (base === undefined || revision === state.revision) return unmerged
@@ -103,19 +130,18 @@ function mergeUserObjects({ document: draft, source, revision, base }: Draft, st
   return {
     result: checkDocument(document, state.document),
     ...(conflicts.length > 0 && { conflicts }),
-    locate: (items) =>
-      items.map((item) =>
-        item.field === undefined ? item : { ...item, field: pointerIn(draft, document, item.field) },
-      ),
+    locate: locator(draft, document),
   }
 }
 
 /** The objects that have changed since the writer read them, and that `next` would change again. */
 export function overwrittenObjects(
-  { base }: Draft,
+  { base, revision }: Draft,
   active: ConfigurationDocument,
   next: ConfigurationDocument,
 ): string[] {
-  const theirs = base === undefined ? [] : userChanges(base.document, active)
-  return theirs.length === 0 ? [] : conflictsOf(userChanges(active, next), theirs)
+  // A draft that is newer than its base has not been merged, so it may hold outdated states.
+  const changesOf = revision === base?.revision ? declaredChanges : userChanges
+  const theirs = base === undefined ? [] : changesOf(base.document, active)
+  return theirs.length === 0 ? [] : conflictsOf(changesOf(active, next), theirs)
 }

@@ -3153,4 +3153,11 @@ export const fieldMetadata: Readonly<Record<string, FieldMetadata>> = {
   '/secretDates/[]': {"type":"object"},
   '/secretDates/[]/path': {"type":"text"},
   '/secretDates/[]/expires': {"type":"text"},
+  '/operationalState': {"type":"list","optional":true},
+  '/operationalState/[]': {"type":"object"},
+  '/operationalState/[]/name': {"type":"text"},
+  '/operationalState/[]/state': {"type":"choice","optional":true,"choices":["drain","disabled","maintenance","bans"]},
+  '/operationalState/[]/author': {"type":"text"},
+  '/operationalState/[]/sinceEpochMs': {"type":"integer","min":0,"max":9007199254740991},
+  '/operationalState/[]/declared': {"type":"text","optional":true},
 }

@@ -33,6 +33,7 @@ import { isFields } from './values/fields.ts'
 import { encodeNonAscii, encodeNonAsciiInPattern } from './values/path.ts'
 import { bufferBytes } from './values/request-buffering.ts'
 import { siteRuleMessages } from '../../messages/en/site-rules.ts'
+import { explicitDefaults } from './operational/slots.ts'
 
 export interface InputOptions {
   /** How the number or boolean at a JSON pointer was written: `1.10` in a text field is not `1.1`. */
@@ -53,12 +54,14 @@ export function* inputSteps(value: unknown, { spelling, known }: InputOptions = 
     ? migrate(Object.fromEntries(Object.entries(value).filter(([key]) => !isExtensionKey(key))))
     : value
   const withParts = yield* mapParts(document, known, (part, place) => normalizer.part(part, place))
-  const result = yield* checkSteps(
-    normalizer.value(withParts, ConfigurationDocument as unknown as SchemaNode, '', ''),
-    known,
-  )
+  const normalized = normalizer.value(withParts, ConfigurationDocument as unknown as SchemaNode, '', '')
+  const result = yield* checkSteps(normalized, known)
   const refused = normalizer.refused.problems
-  if (result.ok && refused.length === 0) return { ok: true, document: result.document }
+  if (result.ok && refused.length === 0) {
+    const hasNoStates = known !== undefined && known.operationalState === undefined
+    const explicit = hasNoStates ? [] : explicitDefaults(normalized as object)
+    return { ok: true, document: result.document, ...(explicit.length > 0 && { explicit }) }
+  }
   const explained = new Set(refused.map(({ field }) => field))
   const others = (result.ok ? [] : result.problems)
     .map((problem): Problem => ({ ...problem, field: normalizer.typedField(problem.field) }))

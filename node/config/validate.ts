@@ -21,7 +21,12 @@ const validated = new WeakSet<ConfigurationDocument>()
 
 export type ValidationResult =
   /** Complete (every default filled in), keys in the schema's order, addresses and host names in their one spelling. */
-  | { readonly ok: true; readonly document: ConfigurationDocument }
+  | {
+      readonly ok: true
+      readonly document: ConfigurationDocument
+      /** Only for user input: the operational switches that it writes with their defaults (`explicitDefaults`). */
+      readonly explicit?: readonly string[]
+    }
   /** 1 to 100 problems. `field` is a JSON pointer (RFC 6901); the empty one means the whole document. */
   | { readonly ok: false; readonly problems: Problem[] }
 

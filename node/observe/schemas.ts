@@ -1,5 +1,6 @@
 /** Schemas of the cluster overview, the history and log lines. */
 import { Type } from 'typebox'
+import { operationalKinds } from '../config/schema/base/parts.ts'
 import { AnnouncerProblem, FaultView, NotChecked, Takeover } from './comparison-schemas.ts'
 import { circuitStates, concurrencyFields, MemberHealth } from './counters.ts'
 import { FindingsView, RowSeverity } from './finding-schemas.ts'
@@ -503,6 +504,17 @@ export const ClusterOverview = Type.Object({
   pools: List(PoolView),
   /** Host names; at most 50. Absent: none. */
   sitesInMaintenance: Type.Optional(List(Type.String())),
+  operationalState: Type.Optional(
+    Type.Array(
+      Type.Object({
+        object: Type.String({ description: 'Such as `pools/shop/members/web1` or `servers/10.0.0.21`.' }),
+        state: OneOf(operationalKinds),
+        author: Type.String(),
+        sinceEpochMs: EpochMs,
+      }),
+      { description: 'The states that commands or the console have set, newest first; at most 100. Absent: none.' },
+    ),
+  ),
   /** Certificates that expire soon or have expired, the most urgent first; at most 50. Absent: none. */
   expiring: Type.Optional(
     List(

@@ -11,7 +11,7 @@ import type { DocumentReading, DocumentWork } from './document.ts'
 
 const documentOf = (text: string): ConfigurationDocument => JSON.parse(text) as ConfigurationDocument
 const readingOf = (result: ValidationResult): DocumentReading =>
-  result.ok ? { ok: true, text: JSON.stringify(result.document) } : result
+  result.ok ? { ok: true, text: JSON.stringify(result.document), explicit: result.explicit ?? [] } : result
 
 function perform(work: DocumentWork): DocumentReading | Plan | string {
   switch (work.type) {

@@ -52,7 +52,9 @@ export type DocumentWork =
       readonly toName: string
     }
 
-export type DocumentReading = { readonly ok: true; readonly text: string } | Extract<ValidationResult, { ok: false }>
+export type DocumentReading =
+  | { readonly ok: true; readonly text: string; readonly explicit: readonly string[] }
+  | Extract<ValidationResult, { ok: false }>
 
 let reading = 0
 let last: Promise<unknown> = Promise.resolve()
@@ -119,7 +121,11 @@ async function readText(
   const read = (await inTurns(limitSteps(text))) ?? (await readApart(documentWorker, work, unread))
   if (!read.ok) return read
   const document: unknown = known === undefined ? JSON.parse(read.text) : await inTurns(parseSharing(read.text, known))
-  return { ok: true, document: await inTurn(() => frozen(document as ConfigurationDocument)) }
+  return {
+    ok: true,
+    document: await inTurn(() => frozen(document as ConfigurationDocument)),
+    ...(read.explicit.length > 0 && { explicit: read.explicit }),
+  }
 }
 
 /**

@@ -26,6 +26,11 @@ export const writerHeaders = {
     description:
       'The document is the active one with a part merged in: `replace`, or `add` for a part with `x-haechi-part: add`. Taking over an object of the same name is then a hard effect.',
   },
+  'haechi-intent': {
+    type: 'string',
+    description:
+      '`edit`: the body is what you have read, with your edits, and a drain or other state that you set is operational. Without it, the body is a file: it keeps the operational states about which it is silent. `rollback` makes `POST /config/validate` preview a rollback to the body.',
+  },
 } as const
 
 export const isManagerName = (name: string): boolean => /^[a-z0-9-]{1,63}$/.test(name) && name !== 'kubernetes'
@@ -54,6 +59,8 @@ export function readWriter(reply: FastifyReply): Partial<Pick<Base, 'revision' |
     return refuse('haechi-manager', writersMessages.managerInvalid())
   if (!/^(replace|add)$/.test(String(reply.request.headers['haechi-part'] ?? 'replace')))
     return refuse('haechi-part', writersMessages.partInvalid())
+  if (!['edit', 'rollback', undefined].includes(reply.request.headers['haechi-intent']?.toString()))
+    return refuse('haechi-intent', writersMessages.intentInvalid())
   const { 'haechi-base-revision': base, 'if-match': ifMatch } = reply.request.headers
   if (base === undefined) return {}
   const match = /^("?)(\d{1,15})\1(\s*;\s*whole)?$/.exec(String(base))

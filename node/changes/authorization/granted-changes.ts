@@ -18,6 +18,7 @@ import { namesOf } from '../../config/sites/route-hosts.ts'
 import { siteIndexOf } from '../../config/sites/site-index.ts'
 import { isEnabled } from '../../config/values/guards.ts'
 import { coversUnknownHosts, guardedEntrances } from './unknown-hosts.ts'
+import { withoutMarks } from '../../config/operational/states.ts'
 
 /** What one difference needs: a right on a pool or on all hosts of a route. Without `right`, no grant allows it. */
 type Need = { readonly path: string } & (
@@ -31,6 +32,9 @@ const maxSplitHosts = 256
 
 const memberFields: ReadonlySet<string> = new Set(['state', 'disableAt', 'weight', 'overrides'])
 
+/** The cluster makes the marks itself. */
+const usersPart = (document: ConfigurationDocument): ConfigurationDocument => withoutManaged(withoutMarks(document))
+
 /** The first difference that `grants` do not allow; undefined if there is none. */
 export function ungrantedChange(
   grants: readonly GrantContent[],
@@ -39,7 +43,7 @@ export function ungrantedChange(
 ): Message | undefined {
   const scopes: Partial<Record<Right, Scope>> = {}
   // A user's document may omit the managed objects. Validation keeps them unchanged.
-  for (const need of documentNeeds(...withoutDerived(grants, withoutManaged(before), withoutManaged(after)))) {
+  for (const need of documentNeeds(...withoutDerived(grants, usersPart(before), usersPart(after)))) {
     if (need.right === undefined) return grantMessages.notGrantable({ path: need.path })
     const { right, path } = need
     const { sites, pools } = (scopes[right] ??= scopeOf(grants, right, before))

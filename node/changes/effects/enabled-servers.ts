@@ -1,4 +1,4 @@
-/** Reports the drained and disabled servers that a change puts back into service, often because a file omits them. Pure. */
+/** Reports the drained and disabled servers that a change puts back into service, as a file does with `state: enabled`. Pure. */
 import { reviewMessages } from '../../../messages/en/review.ts'
 import type { Message } from '../../../messages/message.ts'
 import type { Steps } from '../../base/slices/steps.ts'

@@ -47,6 +47,7 @@ const narrowSections = new Set([
   'directory',
   'failedRequests',
   'monitors',
+  'operationalState',
   'secretDates',
   'snmp',
   'syslog',

@@ -76,6 +76,7 @@ export function* coverageOf(active: ConfigurationDocument, draft: ConfigurationD
     'alarms',
     'failedRequests',
     'monitors',
+    'operationalState',
     'secretDates',
     'servers',
     'sites',

@@ -1,5 +1,6 @@
 /** Turns configuration files into one valid document, or into problems with file and line. */
 import { mergeParts, type Place } from '../../config/change/merge.ts'
+import { withoutFilledSwitches } from '../../config/operational/slots.ts'
 import { describeValue, ProblemList } from '../../config/schema/complete.ts'
 import { clearCredentials } from '../../config/schema/credentials.ts'
 import type { ConfigurationDocument, Problem } from '../../config/schema/document.ts'
@@ -20,6 +21,8 @@ export type FileReading =
       /** Every file has `x-haechi-part: add`. */
       readonly isAddition: boolean
       readonly document: ConfigurationDocument
+      /** The document for a request. It is silent about the operational states of `active` wherever the files are. */
+      bodyFor(active: ConfigurationDocument): object
       /** Adds the file and line to problems that the cluster reported. */
       locate(problems: readonly Problem[]): readonly FileProblem[]
     }
@@ -89,9 +92,11 @@ export function readSources(sources: readonly Source[], surroundings: Surroundin
     // A monitor's header has no `secret`: it names one of the monitor's `secrets`.
     return isReferenced && name !== undefined && !field.startsWith('/monitors/') ? { field, message } : []
   })
-  return exposed.length > 0
-    ? { ok: false, problems: locate(exposed) }
-    : { ok: true, isAddition: merged.isAddition, document: result.document, locate }
+  if (exposed.length > 0) return { ok: false, problems: locate(exposed) }
+  const { document, explicit } = result
+  const bodyFor = (active: ConfigurationDocument): object =>
+    active.operationalState === undefined ? document : withoutFilledSwitches(document, explicit)
+  return { ok: true, isAddition: merged.isAddition, document, bodyFor, locate }
 }
 
 /** Names the reference that gave a field its value, instead of quoting the value: it may be a misplaced secret. */

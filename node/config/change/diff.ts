@@ -19,6 +19,7 @@ import { entriesWhere } from '../values/per-part.ts'
 import { commonEnds } from '../values/list-edit.ts'
 import { maskedValue } from '../schema/credentials.ts'
 import { siteRuleMessages } from '../../../messages/en/site-rules.ts'
+import { withoutMarks } from '../operational/states.ts'
 
 export type ChangeKind = 'added' | 'removed' | 'changed'
 
@@ -81,7 +82,7 @@ const label: Readonly<Record<string, Part>> = {
 }
 
 /**
- * Changes from `before` to `after`, in the order of the document; empty exactly when their canonical texts are equal.
+ * Changes from `before` to `after`, in the order of the document; empty exactly when only `operationalState` differs.
  * Both are complete documents. More than `limit` changes are cut and counted in a last entry with an empty path.
  */
 export function diffDocuments(before: ConfigurationDocument, after: ConfigurationDocument, limit = 1000): Change[] {
@@ -94,7 +95,7 @@ export function auditedChanges(before: ConfigurationDocument, after: Configurati
 }
 
 function compare(before: ConfigurationDocument, after: ConfigurationDocument, found: Changes): Change[] {
-  compareFields(before as unknown as Fields, after as unknown as Fields, [], [], found)
+  compareFields(withoutMarks(before), withoutMarks(after), [], [], found)
   return found.list()
 }
 
@@ -105,7 +106,8 @@ export function unifiedDiff(
   fromName = 'before',
   toName = 'after',
 ): string {
-  return unifiedText(toYaml(before, { omitDefaults: true }), toYaml(after, { omitDefaults: true }), fromName, toName)
+  const textOf = (document: ConfigurationDocument): string => toYaml(withoutMarks(document), { omitDefaults: true })
+  return unifiedText(textOf(before), textOf(after), fromName, toName)
 }
 
 class Changes {

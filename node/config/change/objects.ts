@@ -21,6 +21,7 @@ export interface ObjectChange {
 export function changedObjects(before: object, after: object): ObjectChange[] {
   const changes: ObjectChange[] = []
   for (const [key, old, next] of differingFields(before, after)) {
+    if (key === 'operationalState') continue
     if (isList(old) && isList(next)) visitList(key, old, next, changes)
     else visit({ path: key, before: old, after: next }, () => true, changes)
   }

@@ -4,6 +4,7 @@ import { unifiedDiff } from './diff.ts'
 import type { ConfigurationDocument } from '../schema/document.ts'
 import { withoutDefaults } from '../validate.ts'
 import { isFields } from '../values/fields.ts'
+import { withoutMarks } from '../operational/states.ts'
 
 export interface Plan {
   /**
@@ -21,12 +22,8 @@ export interface Plan {
 export const objectLists = ['vips', 'pools', 'listeners', 'accessLists', 'maps', 'sites'] as const
 
 /** Both are complete documents. */
-export function planOf(
-  before: ConfigurationDocument,
-  after: ConfigurationDocument,
-  fromName: string,
-  toName: string,
-): Plan {
+export function planOf(from: ConfigurationDocument, to: ConfigurationDocument, fromName: string, toName: string): Plan {
+  const [before, after] = [withoutMarks(from), withoutMarks(to)]
   const [old, now] = [objectsOf(before), objectsOf(after)]
   let [add, change, remove] = [0, 0, 0]
   for (const [key, text] of now) {

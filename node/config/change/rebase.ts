@@ -4,6 +4,8 @@ import { sameValue } from '../values/compare.ts'
 import { withoutManaged } from './managed.ts'
 import { changedObjects, type ObjectChange } from './objects.ts'
 import { rebase } from './three-way.ts'
+import { mergedStates, slotIn, withStates } from '../operational/carry.ts'
+import { declaredDocument } from '../operational/states.ts'
 
 export type Carried =
   | { readonly ok: true; readonly document: ConfigurationDocument }
@@ -20,12 +22,32 @@ export function carriedOver(
   return conflicts.length > 0 ? { ok: false, touched: conflicts } : { ok: true, document }
 }
 
-/** As `carriedOver`, but there is always a document: a value that both sides changed is that of `changed`. */
+interface Merged {
+  readonly document: ConfigurationDocument
+  readonly conflicts: readonly string[]
+}
+
+/**
+ * As `carriedOver`, but there is always a document: a value that both sides changed is that of `changed`.
+ * An operational state conflicts only with the removal of its object, and only if it is set afterwards.
+ */
 export function mergeDocuments(
   base: ConfigurationDocument,
   changed: ConfigurationDocument,
   current: ConfigurationDocument,
-): { readonly document: ConfigurationDocument; readonly conflicts: readonly string[] } {
+): Merged {
+  const declared = mergeObjects(declaredDocument(base), declaredDocument(changed), declaredDocument(current))
+  const { states, added } = mergedStates(base, changed, current)
+  const document = withStates(declared.document, states)
+  const lost = added.filter((state) => slotIn(document, state) === undefined).map(({ mark }) => mark.name)
+  return { document, conflicts: [...declared.conflicts, ...lost] }
+}
+
+function mergeObjects(
+  base: ConfigurationDocument,
+  changed: ConfigurationDocument,
+  current: ConfigurationDocument,
+): Merged {
   const [was, mine, theirs] = [withoutManaged(base), withoutManaged(changed), withoutManaged(current)]
   if (sameValue(was, theirs)) return { document: mine, conflicts: [] }
   // An omitted list counts as empty, so that removing its last entry keeps the other side's entries.
@@ -52,14 +74,18 @@ export function mergeDocuments(
 export const userChanges = (before: ConfigurationDocument, after: ConfigurationDocument): ObjectChange[] =>
   before === after ? [] : changedObjects(withoutManaged(before), withoutManaged(after))
 
+/** As `userChanges`, without what operational states account for. */
+export const declaredChanges = (before: ConfigurationDocument, after: ConfigurationDocument): ObjectChange[] =>
+  userChanges(declaredDocument(before), declaredDocument(after))
+
 /** Whether two documents differ in a controller's objects at most. */
 export const hasSameUserObjects = (a: ConfigurationDocument, b: ConfigurationDocument): boolean =>
   a === b || sameValue(withoutManaged(a), withoutManaged(b))
 
-/** Members count as their pool, because two changes that each drain one could leave none. */
+/** For a member, its pool. */
 const unitOf = (path: string): string => /^pools\/[^/]+/.exec(path)?.[0] ?? path
 
-/** The objects that both sides changed differently, and routes that could take each other's requests. */
+/** The objects that both sides changed differently, members with the settings of their pool, and routes that could take each other's requests. */
 export function conflictsOf(mine: readonly ObjectChange[], theirs: readonly ObjectChange[]): string[] {
   const results = new Map(theirs.map(({ path, after }) => [path, after]))
   const units = new Set(theirs.map(({ path }) => unitOf(path)))
@@ -71,8 +97,9 @@ export function conflictsOf(mine: readonly ObjectChange[], theirs: readonly Obje
     }),
   )
   const conflicting = mine.filter((change) => {
-    if (results.has(change.path) && sameValue(results.get(change.path), change.after)) return false
-    if (units.has(unitOf(change.path))) return true
+    if (results.has(change.path)) return !sameValue(results.get(change.path), change.after)
+    // Different members do not conflict. If two changes together leave a pool none, that is a hard effect of the second.
+    if (units.has(change.path) || results.has(unitOf(change.path))) return true
     const route = routeOf(change)
     const other = route && hostsByListener.get(route.listener)
     if (route === undefined || other === undefined) return false

@@ -55,6 +55,7 @@ const chapters: readonly { readonly title: string; readonly path: readonly strin
   { title: 'List sources', path: ['listSources'], where: '`listSources`, at the top level.' },
   { title: 'Outbound proxy', path: ['outboundProxy'], where: '`outboundProxy`, at the top level.' },
   { title: 'Alarms', path: ['alarms'], where: '`alarms`, at the top level.' },
+  { title: 'Operational state', path: ['operationalState'], where: 'Entries of `operationalState`.' },
   { title: 'Dates of secrets', path: ['secretDates'], where: 'Entries of `secretDates`.' },
   { title: 'Failed requests', path: ['failedRequests'], where: '`failedRequests`, at the top level.' },
   { title: 'SNMP', path: ['snmp'], where: '`snmp`, at the top level.' },

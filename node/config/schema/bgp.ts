@@ -5,7 +5,7 @@
 import Type, { type Static } from 'typebox'
 import { configMessages } from '../../../messages/en/config.ts'
 import type { Message } from '../../../messages/message.ts'
-import { closed, Duration, Name, namePattern } from './base/parts.ts'
+import { closed, Duration, Name, namePattern, OptionalField } from './base/parts.ts'
 import { CustomSecret } from './base/secret.ts'
 
 /** Stricter than the kernel: BIRD takes `*` and `?` for wildcards and `"` for the end of the name. */
@@ -59,11 +59,12 @@ export type BgpNeighbor = Static<typeof BgpNeighbor>
 export const BgpNode = Type.Object(
   {
     name: Name,
-    drain: Type.Optional(
+    drain: OptionalField(
       Type.Boolean({
         description:
           'true: the node withdraws its routes (after advertising them for a second with the GRACEFUL_SHUTDOWN community 65535:0, RFC 8326) and lets existing connections finish. Left out: false.',
       }),
+      { operational: (drain) => (drain ? 'drain' : undefined) },
     ),
     med: Type.Optional(
       Type.Integer({

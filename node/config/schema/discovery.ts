@@ -4,7 +4,17 @@ import { apiMessages } from '../../../messages/en/api.ts'
 import { memberBalanceFields } from './balance.ts'
 import { Override } from './dns.ts'
 import { drainDeadlineFields } from './drain-deadline.ts'
-import { closed, Duration, durationPattern, Name, NonEmptyText, OneOf, OptionalField, Weight } from './base/parts.ts'
+import {
+  AdminState,
+  closed,
+  Duration,
+  durationPattern,
+  Name,
+  NonEmptyText,
+  OneOf,
+  OptionalField,
+  Weight,
+} from './base/parts.ts'
 import { StoreName, Text } from './base/connection.ts'
 import { ofFeatures } from './feature-fields.ts'
 
@@ -80,7 +90,7 @@ export const DiscoverySource = Type.Object(
     weight: Weight(
       'Weight of each member, multiplied by the weight that the source reports; 0: no traffic. The results are scaled down to at most 256.',
     ),
-    state: OneOf(['enabled', 'drain', 'disabled'], {
+    state: AdminState(['enabled', 'drain', 'disabled'], {
       default: 'enabled',
       description: 'Administrative state of all members of this source.',
     }),

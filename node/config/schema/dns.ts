@@ -2,7 +2,7 @@
 import Type, { type Static } from 'typebox'
 import { configMessages } from '../../../messages/en/config.ts'
 import type { Message } from '../../../messages/message.ts'
-import { closed, Duration, durationPattern, OneOf } from './base/parts.ts'
+import { AdminState, closed, Duration, durationPattern, OneOf } from './base/parts.ts'
 import { drainDeadlineFields } from './drain-deadline.ts'
 
 const domainPattern = '^[A-Za-z0-9_]([A-Za-z0-9._-]{0,251}[A-Za-z0-9])?$'
@@ -100,7 +100,7 @@ export const Override = Type.Object(
       description:
         'Name of the discovered member, as `haechi status` shows it. A hash replaces the address in a name that would exceed 63 characters.',
     }),
-    state: OneOf(['drain', 'disabled'], { description: 'Administrative state of the discovered member.' }),
+    state: AdminState(['drain', 'disabled'], { description: 'Administrative state of the discovered member.' }),
     ...drainDeadlineFields,
   },
   { ...closed, description: 'The state of one discovered member.' },

@@ -43,7 +43,9 @@ import { rulePatternText } from './rule.ts'
 import { listenerTlsFields, poolTlsFields, tlsDurationLimits, tlsPatternText } from './base/tls.ts'
 import {
   Address,
+  AdminState,
   annotated,
+  disabling,
   optionalDuration,
   closed,
   Description,
@@ -73,6 +75,7 @@ import { documentSecretDateFields, secretDatePatternText } from './secret-dates.
 import { documentSiteFields } from './site.ts'
 import { filterFields, ofFeatures } from './feature-fields.ts'
 import { clientAddressFields } from './base/client-address.ts'
+import { documentOperationalFields } from './operational-state.ts'
 
 export { durationPattern, Name, namePattern, Route }
 export type { CircuitBreaker, HealthCheck, Maintenance, PassiveHealth } from './base/health.ts'
@@ -200,7 +203,7 @@ export const Member = Type.Object(
         'Port of the server. 0: the port that the client connected to; the health check then needs a port of its own. With `forward: nat`, 0 also needs `memberPort: same` on the listener.',
     }),
     weight: Weight('Relative share of the traffic; 0: none.'),
-    state: OneOf(['enabled', 'drain', 'disabled'], {
+    state: AdminState(['enabled', 'drain', 'disabled'], {
       default: 'enabled',
       description:
         'drain: existing connections finish, and only sticky clients send more. disabled: no traffic and no health checks.',
@@ -243,7 +246,7 @@ const Server = Type.Object(
       description:
         'IP address of the server, or the DNS name or Unix socket of a member. A DNS name covers all its addresses, also in pools that list them directly. SRV names are refused. All spellings of an IPv6 address are one server.',
     }),
-    state: OneOf(['drain', 'disabled'], {
+    state: AdminState(['drain', 'disabled'], {
       description:
         'State of all members with this address, including discovered ones, unless their own is stricter. It also applies to members that appear later, and to pools that a controller manages.',
     }),
@@ -310,6 +313,7 @@ export const Listener = Type.Object(
     enabled: Switch(
       true,
       'false: the port is closed, and no other listener can use it. The listener is still validated and keeps its certificates and pools, which are still checked. If an administrator-only setting depends on it, only an administrator can switch it.',
+      disabling,
     ),
     vip: Type.Optional(
       Type.String({ maxLength: 63, description: 'Name of the VIP to listen on. Either this or `address`.' }),
@@ -487,6 +491,7 @@ export const ConfigurationDocument = Type.Object(
     ),
     ...documentSiteFields,
     ...documentSecretDateFields,
+    ...documentOperationalFields,
   },
   { ...closed, $id: 'ConfigurationDocument', title: 'Haechi configuration document' },
 )

@@ -25,6 +25,7 @@ import {
   Port,
   routeHostPattern,
   Switch,
+  disabling,
 } from './base/parts.ts'
 import { cidrPattern, cleanPathPattern, Match, Regex } from './route-match.ts'
 import { CleanPath, locationPattern, oneHostPattern, Redirect, Respond } from './route-replies.ts'
@@ -199,6 +200,7 @@ export const Route = Type.Object(
     enabled: Switch(
       true,
       'false: the route matches nothing, so later routes get its requests. It is still validated. If an administrator-only setting depends on it, only an administrator can switch it.',
+      disabling,
     ),
     hosts: Type.Array(Type.String({ pattern: routeHostPattern, maxLength: 253 }), {
       maxItems: 256,

@@ -1,7 +1,7 @@
 /** `haechi bans add`. It must work in an emergency, so it turns manual bans on if they are off. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { ApplyResult, ConfigView, Listener } from '../../api/contract/types.ts'
-import { basedOn } from '../../cli/core/base-revision.ts'
+import { editOf } from '../../cli/core/base-revision.ts'
 import type { Connection } from '../../cli/core/connection.ts'
 import { checkedChange } from '../../cli/core/hard-effects.ts'
 import { Failure, printable } from '../../cli/core/terminal.ts'
@@ -57,7 +57,7 @@ function turnOn(caller: Caller, { document, revision }: ConfigView, off: Readonl
   )
   return checkedChange(caller, 'PUT', `/config?comment=${encodeURIComponent('turn on manual bans')}`, {
     body: { ...document, listeners },
-    headers: basedOn(revision),
+    headers: editOf(revision),
   })
 }
 

@@ -19,6 +19,7 @@ import { refuseChange } from '../../api/routes/config/config.ts'
 import { identityOfRequest } from '../../api/auth/guard.ts'
 import { madeFrom } from '../../changes/rebase.ts'
 import { planChange } from '../../changes/plan.ts'
+import { editBy } from '../../api/core/intent.ts'
 
 export function gslbRoutes(app: FastifyInstance, { context }: RouteOptions): void {
   const routes = routesOf(app, 'configuration')
@@ -104,6 +105,7 @@ async function changeSite(
   const plan = await planChange(context, {
     principal: identityOfRequest(reply.request),
     source: 'stored',
+    intent: editBy(reply.request, context),
     document: { ...document, gslb: { ...gslb, sites } },
     ...madeFrom({ document, revision }),
   })

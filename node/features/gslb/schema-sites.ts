@@ -1,6 +1,6 @@
 /** The sites of global load balancing, and how they exchange reports. */
 import Type, { type Static } from 'typebox'
-import { Address, annotated, closed, Name, NameOf, OneOf, OptionalField } from '../../config/schema/base/parts.ts'
+import { AdminState, Address, annotated, closed, Name, NameOf, OptionalField } from '../../config/schema/base/parts.ts'
 import { Secret } from '../../config/schema/base/secret.ts'
 import { gslbMessages } from './messages/en.ts'
 
@@ -14,7 +14,7 @@ export const GslbSite = Type.Object(
         'Addresses at which the other sites reach this site for reports. A node listens on those that are VIPs or its own, or on all addresses if there is none, as behind NAT. Required with several sites.',
     }),
     port: Type.Integer({ minimum: 1, maximum: 65535, default: 7953, description: 'Port for reports.' }),
-    state: OneOf(['enabled', 'drain'], {
+    state: AdminState(['enabled', 'drain'], {
       default: 'enabled',
       description:
         'drain: the site gets no clients while another target is up. The other sites learn of it through reports. A drain that is set on another site holds only while they reach that site, and must be ended there.',

@@ -3,6 +3,7 @@ import Type, { type Static, type TProperties } from 'typebox'
 import type { FeatureSchema } from '../../config/schema/base/feature.ts'
 import {
   annotated,
+  disabling,
   closed,
   Duration,
   HeaderName,
@@ -90,7 +91,10 @@ export type Step = Static<typeof Step>
 const Monitor = Type.Object(
   {
     name: Name,
-    enabled: Type.Boolean({ default: true, description: 'false: pauses the monitor and keeps its results.' }),
+    enabled: annotated(
+      Type.Boolean({ default: true, description: 'false: pauses the monitor and keeps its results.' }),
+      disabling,
+    ),
     url: annotated(Text('The http or https URL that clients use.', 2000), { hidden: true }),
     listener: Reference(
       'Connects to the VIP or address of this listener. A wildcard listener is tested on the holder of the VIP in the URL, or else of its first VIP that is no source address, and fails while that VIP has no holder. Left out: the host is resolved by DNS.',

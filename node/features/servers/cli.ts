@@ -4,7 +4,7 @@ import type { Command } from 'commander'
 import type { ApplyResult, ClusterOverview } from '../../api/contract/types.ts'
 import { ownFindingsText } from '../../cli/core/findings-text.ts'
 import { deadlineLine, deadlineOf, withDeadlineOption } from '../../cli/commands/config/drain-deadline.ts'
-import { waitUntilDrained, withWaitOptions } from '../../cli/commands/config/member-wait.ts'
+import { waitedText, waitForState, withWaitOptions } from '../../cli/commands/config/member-wait.ts'
 import { basedOn } from '../../cli/core/base-revision.ts'
 import type { CommandContext } from '../../cli/core/context.ts'
 import { checkedChange, withEffectOptions } from '../../cli/core/hard-effects.ts'
@@ -74,7 +74,7 @@ function addChange(
     .description(description)
     .argument('<address>', addressHelp)
     .option('-m, --comment <text>', 'comment stored with the revision')
-  if (state !== 'enabled') withWaitOptions(added, 'server')
+  withWaitOptions(added, 'server', state)
   if (state === 'drain') withDeadlineOption(added)
   added.action(
     async (
@@ -103,14 +103,15 @@ function addChange(
       const result = await submit(1)
       if (options.wait === true) {
         const addresses = new Set([address, ...view.members.map((member) => member.address)])
-        await waitUntilDrained(
+        await waitForState(
           { api, label: address, includes: (member) => addresses.has(member.address) },
+          state,
           result.revision,
           terminal,
           options.timeout,
         )
       }
-      const idle = options.wait === true ? ', and has no active connections' : ''
+      const idle = options.wait === true ? waitedText(state) : ''
       context.print(
         command,
         result,

@@ -26,6 +26,7 @@ import { Rates } from '../rates/rates.ts'
 import { PoolViews } from './pool-views.ts'
 import { listenerAddresses } from '../../config/values/listener-address.ts'
 import { maintenanceIn } from '../usage/maintenance.ts'
+import { stateViews } from './state-views.ts'
 
 export { Rates }
 
@@ -89,6 +90,7 @@ export function buildOverview(
   const disabledListeners = disabledListenersOf(document).map(({ name }) => name)
   const dynamicQuorum = heart?.consensus.quorum
   const { sites } = maintenanceIn(document)
+  const operationalState = document.operationalState === undefined ? [] : stateViews(document.operationalState)
   return {
     clusterId: input.clusterId,
     self: input.self,
@@ -112,6 +114,7 @@ export function buildOverview(
     ...(disabledListeners.length > 0 && { disabledListeners }),
     pools: views.all(),
     ...(sites.size === 0 ? {} : { sitesInMaintenance: [...sites].slice(0, maxSitesInMaintenance) }),
+    ...(operationalState.length > 0 && { operationalState }),
     ...(expiring.length === 0 ? {} : { expiring: expiring.slice(0, maxExpiring).map(expiringView) }),
     traffic: rates.traffic(input.history),
   }

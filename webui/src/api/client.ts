@@ -38,6 +38,8 @@ export interface CallOptions {
   readonly ifMatch?: number | string
   /** The revision that was read. Later changes to other objects are no conflict. */
   readonly baseRevision?: number | undefined
+  /** Sent as `Haechi-Intent`. Without it, a document in the body counts as an edit of the one that was read. */
+  readonly intent?: 'rollback'
   /** The effects that the user sees while confirming this write. Any other hard effect is asked about. */
   readonly shown?: readonly Effect[] | undefined
   readonly signal?: AbortSignal
@@ -64,6 +66,7 @@ export async function send(method: string, path: string, accept: string, options
   if (method !== 'GET' && csrfToken !== '') headers['x-csrf-token'] = csrfToken
   if (options.ifMatch !== undefined) headers['if-match'] = `"${options.ifMatch}"`
   if (options.baseRevision !== undefined) headers['haechi-base-revision'] = String(options.baseRevision)
+  if (method !== 'GET') headers['haechi-intent'] = options.intent ?? 'edit'
   if (options.body !== undefined) headers['content-type'] = 'application/json'
   if (options.yaml !== undefined) headers['content-type'] = 'application/yaml'
   if (options.file !== undefined) headers['content-type'] = 'application/octet-stream'

@@ -46,7 +46,11 @@ export function RollBack({
   const checked = useQuery({
     queryKey: ['validate', current, 'revision', revision],
     queryFn: ({ signal }) =>
-      call<ValidateResult>('POST', '/config/validate', { body: withoutManaged(target.data!.document), signal }),
+      call<ValidateResult>('POST', '/config/validate', {
+        body: withoutManaged(target.data!.document),
+        intent: 'rollback',
+        signal,
+      }),
     enabled: opened && target.data !== undefined,
   })
   const run = async () => {

@@ -71,6 +71,7 @@ import { writersMessages } from '../../../../messages/en/writers.ts'
 import { pathList } from '../../../changes/effects/managed-objects.ts'
 import { planChange, type ChangePlan, type ChangeRequest, type Harmful, type Refusal } from '../../../changes/plan.ts'
 import { hashesFor, isViewer, visibleTo } from '../../core/masking.ts'
+import { editBy, intentOf } from '../../core/intent.ts'
 
 /** The size limit of a document in a request. */
 export const maxDocumentBytes = documentLimits.bytes
@@ -132,7 +133,9 @@ function addDocumentRoutes(app: FastifyInstance, options: RouteOptions): void {
       if (!read.ok) return invalid(reply, read.problems)
       return (
         refuseGuess(reply, options.context, read.document) ??
-        applyDocument(request, reply, options, expected, read.document, true)
+        applyDocument(request, reply, options, expected, read.document, true, {
+          intent: intentOf(request, context, read),
+        })
       )
     },
   )
@@ -155,7 +158,9 @@ function addDocumentRoutes(app: FastifyInstance, options: RouteOptions): void {
       if (!read.ok) return invalid(reply, read.problems)
       return (
         refuseGuess(reply, options.context, read.document) ??
-        applyDocument(request, reply, options, expected, read.document)
+        applyDocument(request, reply, options, expected, read.document, false, {
+          intent: intentOf(request, context, read),
+        })
       )
     },
   )
@@ -257,7 +262,12 @@ function addRevisionRoutes(app: FastifyInstance, options: RouteOptions): void {
       const { toRevision, comment = '' } = request.body
       const target = state().findRevision(toRevision)
       if (target === undefined) return noRevision(reply, toRevision)
-      const draft = { source: 'stored', document: target.document, revision: expected } as const
+      const draft = {
+        source: 'stored',
+        document: target.document,
+        revision: expected,
+        intent: { kind: 'rollback' },
+      } as const
       const plan = await planChange(context, { ...draft, ...replacingCallerOf(request) })
       if (!('document' in plan)) return refuseChange(reply, context, expected, plan)
       if (request.query.dryRun === true) return planned(reply, plan)
@@ -321,7 +331,7 @@ export async function applyDocument(
   expected: number,
   written: ConfigurationDocument,
   isBody: boolean = false,
-  known: Pick<ChangeRequest, 'triedPools' | 'requestedRefusals'> = {},
+  known: Pick<ChangeRequest, 'intent' | 'triedPools' | 'requestedRefusals'> = {},
 ): Promise<FastifyReply> {
   const { context } = options
   const { comment = '' } = request.query as Static<typeof ChangeQuery>
@@ -330,6 +340,7 @@ export async function applyDocument(
     source: 'written',
     document: withUnchangedSecrets(request, context, written),
     revision,
+    intent: editBy(request, context),
     ...known,
     ...callerOf(request),
   })

@@ -19,6 +19,10 @@ import { changesMessages } from '../../../../messages/en/changes.ts'
 import { poolRights } from '../../../changes/authorization/grant-scope.ts'
 import { copyOf } from '../../../state/list-copies.ts'
 import type { Right } from '../../../state/types.ts'
+import type { Base } from '../../../changes/rebase.ts'
+import type { ConfigurationDocument } from '../../../config/schema/document.ts'
+import { baseOf } from '../../core/change.ts'
+import { intentOf } from '../../core/intent.ts'
 
 /** A list of the document. */
 interface Kind {
@@ -68,6 +72,24 @@ export function partRoutes(app: FastifyInstance, options: RouteOptions): void {
       )
     },
   )
+}
+
+/**
+ * The revision that the client has read, with its edit of one object. So members and routes that others have
+ * changed since keep those changes. Undefined if the object can simply replace the active one.
+ */
+function laidOverBase(
+  base: Base | undefined,
+  revision: number,
+  changed: ConfigurationDocument,
+  kind: Kind['kind'],
+  index: number,
+): ConfigurationDocument | undefined {
+  if (base === undefined || base.revision === revision || !base.isExact) return undefined
+  const part = changed[kind]![index]!
+  const parts: readonly { readonly name: string }[] = base.document[kind] ?? []
+  const at = parts.findIndex(({ name }) => name === part.name)
+  return at < 0 ? undefined : { ...base.document, [kind]: parts.with(at, part) }
 }
 
 function addPart(app: FastifyInstance, options: RouteOptions, { kind, path, noun, several, grant }: Kind): void {
@@ -123,9 +145,12 @@ function addPart(app: FastifyInstance, options: RouteOptions, { kind, path, noun
       const typed = { ...visible, [kind]: parts.toSpliced(index, 1, { ...value, name }) }
       const changed = await readDocument(typed, state().document)
       if (!changed.ok) return invalid(reply, changed.problems)
+      const known = { intent: intentOf(request, context, changed) }
+      const base = request.headers['haechi-intent'] === 'edit' ? baseOf(request) : undefined
+      const onBase = laidOverBase(base, expected, changed.document, kind, index)
       return (
         refuseGuess(reply, options.context, changed.document) ??
-        applyDocument(request, reply, options, expected, changed.document)
+        applyDocument(request, reply, options, expected, onBase ?? changed.document, onBase !== undefined, known)
       )
     },
   )

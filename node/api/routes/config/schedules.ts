@@ -25,6 +25,7 @@ import {
 import type { ScheduleDetail as Detail, ScheduleView as View } from '../../contract/types.ts'
 import { inTurn } from '../../../base/slices/slices.ts'
 import { planChange } from '../../../changes/plan.ts'
+import { intentOf } from '../../core/intent.ts'
 
 const longestMs = 366 * 24 * 3600_000
 const maxChanges = 200
@@ -122,7 +123,7 @@ export function scheduleRoutes(app: FastifyInstance, options: RouteOptions): voi
       if (!written.ok) return invalid(reply, written.problems)
       const revision = baseOf(request)?.revision ?? expected
       const document = withUnchangedSecrets(request, context, written.document)
-      const draft = { source: 'written', document, revision } as const
+      const draft = { source: 'written', document, revision, intent: intentOf(request, context, written) } as const
       const plan = await planChange(context, { ...draft, ...callerOf(request), isScheduled: true })
       if (!('document' in plan)) return refuseChange(reply, context, expected, plan)
       const accept = plan.request.accept?.join(',')

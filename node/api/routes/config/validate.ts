@@ -26,6 +26,7 @@ import { rebase } from '../../../changes/rebase.ts'
 import { sealSecrets } from '../../../changes/plan.ts'
 import { newUnreadableSecrets, resealed } from '../../../changes/sealed-values.ts'
 import { visibleTo } from '../../core/masking.ts'
+import { intentOf } from '../../core/intent.ts'
 
 const maxConflicts = 100
 
@@ -44,7 +45,9 @@ export async function validateDraft(
   const base = stored && { ...stored, document: visibleTo(request, stored.document) }
   const history = { revision, document: before, findRevision: () => undefined }
   const document = resealed(withUnchangedSecrets(request, context, written.document), context)
-  const draft = { source: 'written', document, revision: base?.revision ?? revision, base } as const
+  const isRollback = request.headers['haechi-intent'] === 'rollback'
+  const intent = isRollback ? ({ kind: 'rollback' } as const) : intentOf(request, context, written)
+  const draft = { source: 'written', document, revision: base?.revision ?? revision, base, intent } as const
   const { result: read, conflicts = [], locate } = rebase(draft, history)
   const common = { changes: [], ...(conflicts.length > 0 && { conflicts: conflicts.slice(0, maxConflicts) }) }
   if (!read.ok) return { valid: false, problems: locate(read.problems), ...common }

@@ -1,7 +1,7 @@
 /** `haechi listener disable` and `enable`, for a listener or one of its routes. */
 import type { Command } from 'commander'
 import { latestConfig } from '../../core/latest-config.ts'
-import { basedOn } from '../../core/base-revision.ts'
+import { editOf } from '../../core/base-revision.ts'
 import type { CommandContext } from '../../core/context.ts'
 import { checkedChange, withEffectOptions } from '../../core/hard-effects.ts'
 import { exit, Failure } from '../../core/terminal.ts'
@@ -33,7 +33,7 @@ export function addListenerStateCommands(parent: Command, context: CommandContex
           { api, command, terminal: context.terminal, requested },
           'PUT',
           `/listeners/${name}?comment=${encodeURIComponent(comment ?? `${verb} ${which}`)}`,
-          { body: route === undefined ? switched(listener) : { ...listener, routes }, headers: basedOn(revision) },
+          { body: route === undefined ? switched(listener) : { ...listener, routes }, headers: editOf(revision) },
         )
         context.print(command, result, () =>
           result.changed

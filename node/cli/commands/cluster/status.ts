@@ -34,7 +34,7 @@ import { confirmWarnings, takeoverLines } from './takeovers.ts'
 import { type WaitOptions, waitUntilRedundant, withRedundancyWait } from './status-wait.ts'
 import { findingsMessages } from '../../../../messages/en/findings.ts'
 import { quorumLines } from './quorum.ts'
-import { bytes, duration, paint, printable, rate, table, type Terminal } from '../../core/terminal.ts'
+import { bytes, duration, localTime, paint, printable, rate, table, type Terminal } from '../../core/terminal.ts'
 import { Pager, withPagingOptions } from '../../core/paging.ts'
 
 export function addStatusCommands(program: Command, context: CommandContext): void {
@@ -198,6 +198,7 @@ function statusText(terminal: Terminal, overview: ClusterOverview, pager: Pager)
     ...lostLines(terminal, overview),
     ...stateLines(terminal, overview),
     ...maintenanceLines(terminal, overview),
+    ...operationalLines(terminal, overview),
     ...takeoverLines(terminal, overview),
     `${paint(terminal, 'bold', 'Cluster')} ${overview.clusterId.slice(0, 8)}  revision ${overview.revision}  leader ${overview.leader || 'none'}  term ${overview.term}  ${quorum}`,
   ]
@@ -307,6 +308,26 @@ function maintenanceLines(terminal: Terminal, { sitesInMaintenance = [], pools }
   const names = [...sitesInMaintenance, ...pools.filter((pool) => pool.maintenance).map(({ name }) => `pool ${name}`)]
   const shown = names.slice(0, maxNamedInMaintenance).join(', ') + (names.length > maxNamedInMaintenance ? ', …' : '')
   return names.length === 0 ? [] : [`${paint(terminal, 'bold', 'Maintenance')} ${paint(terminal, 'yellow', shown)}`]
+}
+
+const maxOperationalLines = 20
+const operationalWords = {
+  drain: 'drained',
+  disabled: 'disabled',
+  maintenance: 'in maintenance',
+  bans: 'manual bans on',
+}
+
+function operationalLines(terminal: Terminal, { operationalState = [] }: ClusterOverview): string[] {
+  if (operationalState.length === 0) return []
+  const lines = operationalState
+    .slice(0, maxOperationalLines)
+    .map(
+      ({ object, state, author, sinceEpochMs }) =>
+        `  ${printable(object)}: ${paint(terminal, 'yellow', operationalWords[state])}, by ${printable(author)} at ${localTime(sinceEpochMs)}`,
+    )
+  const more = operationalState.length > lines.length ? ['  … haechi config get lists all under operationalState'] : []
+  return [paint(terminal, 'bold', 'Operational state'), ...lines, ...more]
 }
 
 /** Forwarded and dropped packets of the listeners with `forward: direct`. */

@@ -46,7 +46,7 @@ import { positiveInteger } from '../../core/arguments.ts'
 import { acceptOption, checkedChange, effectsToConfirm, strictOption } from '../../core/hard-effects.ts'
 import { addCheckCommand } from './check.ts'
 import { addExportCommand } from './export.ts'
-import { basedOn } from '../../core/base-revision.ts'
+import { basedOn, editOf } from '../../core/base-revision.ts'
 import { addManagerCommands, managerHeader, managerOption, type ManagerOptions } from './managers.ts'
 import { revisionToUndo } from './undo-target.ts'
 
@@ -228,7 +228,10 @@ function addRevertCommands(config: Command, context: CommandContext): void {
       const api = await context.connect(command)
       const current = await latestConfig(api, options)
       const target = await api.call<ConfigView>('GET', `/config/revisions/${revision}`)
-      const next = await compare(api, current, withoutManaged(target.document), basedOn(current.revision))
+      const next = await compare(api, current, withoutManaged(target.document), {
+        ...basedOn(current.revision),
+        'haechi-intent': 'rollback',
+      })
       const consent = await confirmChange(
         current,
         next,
@@ -284,7 +287,7 @@ async function undo(
       exit.error,
       'Name a revision from: haechi config history',
     )
-  const headers = { ...basedOn(preview.revision), ...managerHeader(options) }
+  const headers = { ...editOf(preview.revision), ...managerHeader(options) }
   const next = await compare(api, current, preview.document, headers)
   const consent = await confirmChange(current, next, `Revert revision ${revision}?`, options, command, context)
   if (consent === undefined) return
@@ -360,7 +363,7 @@ async function previewFiles(
   terminal: Terminal,
 ): Promise<{
   readonly current: ConfigView
-  readonly document: ConfigurationDocument
+  readonly document: object
   readonly headers: Record<string, string>
   readonly next: Preview
 }> {
@@ -379,11 +382,12 @@ async function previewFiles(
     ...managerHeader(options),
     ...(part === true && { 'haechi-part': read.isAddition ? 'add' : 'replace' }),
   }
+  const document = read.bodyFor(current.document)
   return {
     current,
-    document: read.document,
+    document,
     headers,
-    next: await compare(api, current, read.document, headers, (problems) => read.locate(problems)),
+    next: await compare(api, current, document, headers, (problems) => read.locate(problems)),
   }
 }
 
@@ -391,7 +395,7 @@ async function previewFiles(
 async function compare(
   api: Connection,
   current: ConfigView,
-  document: ConfigurationDocument,
+  document: object,
   headers: Record<string, string>,
   locate: (problems: readonly Problem[]) => readonly FileProblem[] = (problems) => problems,
 ): Promise<Preview> {

@@ -5,7 +5,7 @@ import type { BgpNode } from '../../../config/schema/bgp.ts'
 import type { CommandContext } from '../../core/context.ts'
 import { exit, Failure } from '../../core/terminal.ts'
 import { checkedChange, withEffectOptions } from '../../core/hard-effects.ts'
-import { basedOn } from '../../core/base-revision.ts'
+import { editOf } from '../../core/base-revision.ts'
 
 const commands = [
   {
@@ -49,7 +49,7 @@ export function addDrainCommands(node: Command, context: CommandContext): void {
           { api, command: self, terminal: context.terminal },
           'PUT',
           `/config?comment=${comment}`,
-          { body, headers: basedOn(revision) },
+          { body, headers: editOf(revision) },
         )
         context.print(self, result, () =>
           result.changed

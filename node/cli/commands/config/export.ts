@@ -5,6 +5,7 @@ import type { Command } from 'commander'
 import type { ConfigView } from '../../../api/contract/types.ts'
 import { withoutManaged } from '../../../config/change/managed.ts'
 import { updateYaml } from '../../../config/change/yaml-update.ts'
+import { declaredDocument } from '../../../config/operational/states.ts'
 import { toYaml } from '../../../config/yaml/yaml.ts'
 import { fileBytes, problemLines, textOf } from '../../core/config-files.ts'
 import type { CommandContext } from '../../core/context.ts'
@@ -52,7 +53,7 @@ async function exportTo(
     'GET',
     revision === undefined ? '/config' : `/config/revisions/${revision}`,
   )
-  const document = withoutManaged(view.document)
+  const document = withoutManaged(declaredDocument(view.document))
   if (file === undefined) return terminal.out(toYaml(document, { omitDefaults: true }))
   const before = exists ? textOf(file, await fileBytes(file, terminal)) : ''
   const update =

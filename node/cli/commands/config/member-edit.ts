@@ -9,7 +9,7 @@ import type { CommandContext } from '../../core/context.ts'
 import { exit, Failure } from '../../core/terminal.ts'
 import { parseWholeNumber } from './registration.ts'
 import { checkedChange, withEffectOptions } from '../../core/hard-effects.ts'
-import { basedOn } from '../../core/base-revision.ts'
+import { editOf } from '../../core/base-revision.ts'
 
 /** The member that a command names, which need not exist, and its pool. */
 export interface NamedMember {
@@ -37,7 +37,7 @@ export async function readMember(which: string, command: Command, context: Comma
       { api, command, terminal: context.terminal },
       'PUT',
       `/pools/${encodeURIComponent(poolName)}?comment=${comment}`,
-      { body: { ...pool, ...fields }, headers: basedOn(revision) },
+      { body: { ...pool, ...fields }, headers: editOf(revision) },
     )
   return { api, pool, name, servers: document.servers ?? [], save }
 }

@@ -1,25 +1,34 @@
-/** `--wait` of `drain` and `disable`, for a member or a server. */
+/** `--wait` of `drain`, `disable` and `enable`, for a member or a server. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { type Command, InvalidArgumentError, Option } from 'commander'
 import type { ClusterOverview, MemberView } from '../../../api/contract/types.ts'
 import { formatDuration, parseDuration } from '../../../config/values/duration.ts'
 import type { Connection } from '../../core/connection.ts'
 import { remainingText } from '../../core/state-text.ts'
-import { exit, Failure, progress, type Terminal } from '../../core/terminal.ts'
+import { exit, Failure, printable, progress, type Terminal } from '../../core/terminal.ts'
+import type { ConfigurationDocument, Member } from '../../../config/schema/document.ts'
+import { serverKey } from '../../../config/schema/effective.ts'
+import { configuredNameOf } from '../../../config/values/host-name.ts'
+import { latestConfig } from '../../core/latest-config.ts'
 
 /** The members to wait for. */
-interface Draining {
+interface Waited {
   readonly api: Connection
   readonly label: string
   readonly includes: (member: MemberView, pool: string) => boolean
 }
 
+type PoolMember = MemberView & { readonly pool: string }
+
 /** Nodes report their counters once a second. */
 const pollMs = 1000
 
-export const withWaitOptions = (command: Command, noun: string): Command =>
+export const withWaitOptions = (command: Command, noun: string, state: Member['state']): Command =>
   command
-    .option('--wait', `return only when the ${noun} has no connections left and gets no more requests`)
+    .option(
+      '--wait',
+      `return only when the ${noun} ${state === 'enabled' ? 'passes its health check and is in service' : 'has no connections left and gets no more requests'}`,
+    )
     .addOption(
       new Option('--timeout <duration>', 'wait at most this long, then exit with 1')
         .argParser(parseTimeout)
@@ -32,24 +41,34 @@ export function parseTimeout(text: string): number {
   return ms
 }
 
-/** Resolves when every reachable node has applied `revision`, and the members are drained. */
-export async function waitUntilDrained(
-  { api, label, includes }: Draining,
+/** Resolves when every reachable node has applied `revision`, and the members are drained, or else in service. */
+export async function waitForState(
+  { api, label, includes }: Waited,
+  state: Member['state'],
   revision: number,
   terminal: Terminal,
   timeoutMs = Infinity,
 ): Promise<void> {
   const deadlineMs = performance.now() + timeoutMs
+  const document = state === 'enabled' ? (await latestConfig(api)).document : undefined
   try {
     for (;;) {
-      const pending = pendingOf(await api.call<ClusterOverview>('GET', '/status'), includes, revision)
+      const overview = await api.call<ClusterOverview>('GET', '/status')
+      const members = overview.pools.flatMap(({ name: pool, members: all }) =>
+        all.filter((member) => includes(member, pool)).map((member) => ({ ...member, pool })),
+      )
+      const pending =
+        outdatedText(overview, revision) ??
+        (document === undefined ? drainingText(members) : startingText(label, members, document))
       if (pending === undefined) return
       const leftMs = deadlineMs - performance.now()
       if (leftMs <= 0)
         throw new Failure(
-          `${label} is not drained after ${formatDuration(timeoutMs)}: ${pending}`,
+          `${label} is not ${state === 'enabled' ? 'in service' : 'drained'} after ${formatDuration(timeoutMs)}: ${pending}`,
           exit.error,
-          'It continues to drain. To move sticky clients, drain it with --deadline.',
+          state === 'enabled'
+            ? 'It stays enabled, and gets traffic once it passes its health check.'
+            : 'It continues to drain. To move sticky clients, drain it with --deadline.',
           'timeout',
         )
       progress(terminal, `${label}: ${pending}`)
@@ -60,19 +79,47 @@ export async function waitUntilDrained(
   }
 }
 
-/** Why the member is not drained yet; undefined once it is. */
-function pendingOf(
-  { quorum, nodes, pools }: ClusterOverview,
-  includes: Draining['includes'],
-  revision: number,
-): string | undefined {
+/** How a successful wait continues the command's message. */
+export const waitedText = (state: Member['state']): string =>
+  state === 'enabled' ? ', and is in service' : ', and has no active connections'
+
+/** Why the figures do not show the change yet; undefined once they do. */
+function outdatedText({ quorum, nodes }: ClusterOverview, revision: number): string | undefined {
   if (!quorum) return 'this node has no quorum, so its figures may be old'
   const late = nodes.find(
     ({ role, reachable, self, report }) =>
       role === 'node' && (reachable || self) && (report?.revisionInForce ?? 0) < revision,
   )
-  if (late !== undefined) return `node ${late.id} has not applied revision ${revision}`
-  const members = pools.flatMap((pool) => pool.members.filter((member) => includes(member, pool.name)))
-  if (members.some(({ health }) => health === 'up')) return 'it is in service'
-  return remainingText(members)
+  return late && `node ${late.id} has not applied revision ${revision}`
+}
+
+const drainingText = (members: readonly MemberView[]): string | undefined =>
+  members.some(({ health }) => health === 'up') ? 'it is in service' : remainingText(members)
+
+/** Members that another state keeps out of service are not waited for. Throws if that leaves none. */
+function startingText(
+  label: string,
+  members: readonly PoolMember[],
+  document: ConfigurationDocument,
+): string | undefined {
+  const enabled = members.filter((member) => isEnabledIn(document, member))
+  if (enabled.length === 0)
+    throw new Failure(
+      `${label} cannot enter service: ${members.length === 0 ? 'it has no members' : 'another drain or disable still applies'}`,
+      exit.error,
+      'See haechi server list.',
+    )
+  const late = enabled.find(({ health, standby }) => health !== 'up' && standby !== true)
+  return late && printable(`${late.pool}/${late.name} is ${late.health}${late.lastProbe && ` (${late.lastProbe})`}`)
+}
+
+function isEnabledIn({ pools, servers = [] }: ConfigurationDocument, { pool, name, address }: PoolMember): boolean {
+  const { members = [], discover = [] } = pools.find((one) => one.name === pool) ?? {}
+  const entry = [...members, ...discover].find((one) => one.name === configuredNameOf(name))
+  const addresses = [address, ...(entry !== undefined && 'address' in entry ? [entry.address] : [])].map(serverKey)
+  return (
+    entry?.state === 'enabled' &&
+    entry.overrides?.some((one) => one.name === name) !== true &&
+    !servers.some((one) => addresses.includes(serverKey(one.address)))
+  )
 }

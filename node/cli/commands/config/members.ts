@@ -7,7 +7,7 @@ import type { CommandContext } from '../../core/context.ts'
 import { exit, Failure } from '../../core/terminal.ts'
 import { addMemberEditCommands, readMember, unknownMember, type NamedMember } from './member-edit.ts'
 import { deadlineLine, deadlineOf, withDeadlineOption } from './drain-deadline.ts'
-import { waitUntilDrained, withWaitOptions } from './member-wait.ts'
+import { waitedText, waitForState, withWaitOptions } from './member-wait.ts'
 import { addMemberSetupCommand } from './member-setup.ts'
 import { addRegistrationCommands } from './registration.ts'
 import { withEffectOptions } from '../../core/hard-effects.ts'
@@ -79,7 +79,7 @@ export function addMemberCommands(program: Command, context: CommandContext): vo
       .description(description)
       .argument('<pool/member>', 'such as web/web1, or web/app@192.0.2.7 for one discovered member')
       .option('-m, --comment <text>', 'comment stored with the revision')
-    if (state !== 'enabled') withWaitOptions(added, 'member')
+    withWaitOptions(added, 'member', state)
     if (state === 'drain') withDeadlineOption(added)
     added.action(
       async (which: string, options: { wait?: true; timeout?: number; deadline?: number }, self: Command) => {
@@ -114,11 +114,11 @@ export function addMemberCommands(program: Command, context: CommandContext): vo
         if (options.wait === true) {
           const includes = ({ name }: MemberView, owner: string): boolean =>
             owner === pool.name && (name === memberName || configuredNameOf(name) === memberName)
-          await waitUntilDrained({ api, label: which, includes }, result.revision, context.terminal, options.timeout)
+          await waitForState({ api, label: which, includes }, state, result.revision, context.terminal, options.timeout)
           return context.print(
             self,
             result,
-            () => `${which} ${done}, and has no active connections (revision ${result.revision}).\n`,
+            () => `${which} ${done}${waitedText(state)} (revision ${result.revision}).\n`,
           )
         }
         context.print(

@@ -73,11 +73,12 @@ export function addScheduleCommands(program: Command, context: CommandContext): 
             'Nothing was scheduled. See haechi config check.',
           )
         const api = await context.connect(command)
-        const { revision } = await api.call<ConfigView>('GET', '/config')
+        const { revision, document: active } = await api.call<ConfigView>('GET', '/config')
+        const body = result.bodyFor(active)
         const { changes, effects, replay, problems, forbidden } = await api.call<ValidateResult>(
           'POST',
           '/config/validate',
-          { body: result.document, headers: basedOn(revision, true) },
+          { body, headers: basedOn(revision, true) },
         )
         if (problems.length > 0)
           throw new Failure(problemLines(result.locate(problems)), exit.error, 'Nothing was scheduled.')
@@ -94,7 +95,7 @@ export function addScheduleCommands(program: Command, context: CommandContext): 
             throw new Failure('nothing was scheduled')
         }
         const path = `/config/schedules?dueEpochMs=${at}&comment=${encodeURIComponent(comment)}`
-        const request = { body: result.document, headers: basedOn(revision, true) }
+        const request = { body, headers: basedOn(revision, true) }
         const made = await withConsent(
           { command, terminal },
           (accept) => api.change<ScheduleView>('POST', acceptingPath(path, accept), request),

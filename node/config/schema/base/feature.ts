@@ -2,6 +2,7 @@
 import Type, { type TProperties } from 'typebox'
 import type { Message } from '../../../../messages/message.ts'
 import { annotated, closed, type Annotations } from './parts.ts'
+import type { Fields } from '../../values/fields.ts'
 
 /** Bounds of a duration field, both inclusive. */
 export interface DurationLimits {
@@ -43,9 +44,10 @@ const enabled = annotated(
 export const FilterField = <Properties extends TProperties>(
   properties: Properties,
   description: string,
-  annotations: Required<Pick<Annotations, 'appliesToRoutes'>> & Pick<Annotations, 'level' | 'guard' | 'notApplicable'>,
+  annotations: Required<Pick<Annotations, 'appliesToRoutes'>> &
+    Pick<Annotations<Fields>, 'level' | 'guard' | 'notApplicable' | 'operational'>,
 ) =>
   annotated(Type.Optional(Type.Object({ enabled, ...properties }, { ...closed, description })), {
     guard: 'request',
-    ...annotations,
+    ...(annotations as Annotations),
   })

@@ -425,7 +425,7 @@ export const poolHealthFields = {
     'Whether the open connections of a member are closed when its health check marks it down. Unless it is set to false, those of a demoted or replaced database primary are closed anyway. Ejected and draining members keep theirs. Its UDP sessions always end. Cannot be combined with `panicThreshold` or `forward: nat`.',
   ),
   circuitBreaker: Type.Optional(CircuitBreaker),
-  maintenance: Type.Optional(Maintenance),
+  maintenance: OptionalField(Maintenance, { operational: ({ enabled }) => (enabled ? 'maintenance' : undefined) }),
   unavailableOnConnectFailure: Switch(
     false,
     'http: true sends 503 or the `maintenance` page, instead of 502 or 504, when connecting to the members fails. A failed TLS handshake counts too.',

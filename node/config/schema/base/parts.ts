@@ -82,6 +82,10 @@ export interface AdministratorOnly<Value = unknown> {
   readonly grantsAccess?: true
 }
 
+/** What an operator can switch on for a while. `bans`: manual bans are possible. */
+export const operationalKinds = ['drain', 'disabled', 'maintenance', 'bans'] as const
+export type OperationalKind = (typeof operationalKinds)[number]
+
 /** What JSON Schema has no keyword for. CONTRIBUTING.md describes what follows from each annotation. */
 export interface Annotations<Value = unknown> {
   /** Unit of a number. */
@@ -119,6 +123,11 @@ export interface Annotations<Value = unknown> {
    * `pool`: only outside listeners, whose pools the core knows.
    */
   readonly refersTo?: 'key-pair' | 'authority' | 'issued-key-pair' | 'pool'
+  /**
+   * The field can hold operational state, which outlasts files that omit it if a command has set it (`../../operational/`).
+   * Returns the state that a value stands for, if any.
+   */
+  operational?(value: Value): OperationalKind | undefined
   /** For a list of named objects: diffs match its entries by name, and describe an entry with this message. */
   readonly describeEntry?: (params: { readonly name: string }) => Message
 }
@@ -147,6 +156,18 @@ export const OptionalField = <Schema extends TSchema>(
 /** An optional boolean. Its description ends with the `implied` value. */
 export const Switch = (implied: boolean, description: string, annotations?: Annotations<boolean>) =>
   OptionalField(Type.Boolean({ description: `${description} Left out: ${implied}.` }), { ...annotations, implied })
+
+/** The `state` of a server, member or site. */
+export const AdminState = <const State extends 'enabled' | 'drain' | 'disabled'>(
+  values: readonly State[],
+  options: TSchemaOptions,
+): Type.TUnsafe<State> =>
+  annotated<Type.TUnsafe<string>>(OneOf(values, options), {
+    operational: (state) => operationalKinds.find((kind) => kind === state),
+  }) as Type.TUnsafe<State>
+
+/** For a field `enabled` with which an operator turns an object off for a while. */
+export const disabling: Annotations<boolean> = { operational: (enabled) => (enabled ? undefined : 'disabled') }
 
 export const Percent = (options: { minimum: 0 | 1; default: number }, description: string) =>
   annotated(Type.Integer({ ...options, maximum: 100, description }), { unit: 'percent' })

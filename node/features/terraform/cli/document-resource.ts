@@ -2,7 +2,7 @@
 import type { Fields } from '../../../config/values/fields.ts'
 import { readerOf, type ResourceKind } from '../mapping.ts'
 import type { Cluster } from './cluster.ts'
-import { fingerprintOf, refreshed } from './drift.ts'
+import { declared, fingerprintOf, refreshed } from './drift.ts'
 import { listOf, locate, type Edit, type Named } from './edit.ts'
 import type { Planner } from './planner.ts'
 import { Refused, type Diagnostic, type Resource } from './resource.ts'
@@ -57,7 +57,7 @@ export function documentResource(kind: ResourceKind, { cluster, planner, writer,
           `The import id of a ${kind.type} is ${owner === undefined ? '' : `${owner.toUpperCase()}/`}NAME.`,
         )
       const key = { name: parts.at(-1), ...(owner !== undefined && { [owner]: parts[0] }) }
-      const { object, parent } = locate(await cluster.snapshot(), kind, key)
+      const { object, parent } = locate(declared(await cluster.snapshot()), kind, key)
       if (object === undefined) return undefined
       const controller = (parent ?? object)['managedBy']
       if (typeof controller === 'string') throw new Refused(`"${id}" is managed by ${controller}.`)

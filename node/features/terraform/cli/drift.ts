@@ -1,4 +1,4 @@
-/** Compares Terraform's state with the cluster. Defaults, other spellings and sealed secrets are not drift. Pure. */
+/** Compares Terraform's state with the cluster. Defaults, spellings, sealed secrets and operational states are not drift. Pure. */
 import { createHash } from 'node:crypto'
 import { isDeepStrictEqual } from 'node:util'
 import { annotationsOf } from '../../../config/schema/base/parts.ts'
@@ -8,6 +8,8 @@ import { attributesOf, readerOf, type ResourceKind } from '../mapping.ts'
 import { completed, locate, type Named } from './edit.ts'
 import type { State } from './resource.ts'
 import { actualOrder } from './route-order.ts'
+import { declaredDocument } from '../../../config/operational/states.ts'
+import type { ConfigurationDocument } from '../../../config/schema/document.ts'
 
 /** One value as the user wrote it, as the cluster would store that, as it is stored, and stored without defaults. */
 type Versions = readonly [written: unknown, expected: unknown, stored: unknown, minimal: unknown]
@@ -38,10 +40,13 @@ export function fingerprintOf(kind: ResourceKind, object: Fields | undefined): s
   return secrets.length === 0 ? '' : createHash('sha256').update(JSON.stringify(secrets)).digest('hex')
 }
 
+/** The document without operational states, such as a drain by command. */
+export const declared = (document: Fields): Fields => declaredDocument(document as ConfigurationDocument)
+
 /** The state with what has changed in the cluster. Without a fingerprint, secrets count as unchanged. */
 export function refreshed(document: Fields, kind: ResourceKind, prior: State): State | undefined {
   const { values } = prior
-  const { object, siblings } = locate(document, kind, values)
+  const { object, siblings } = locate(declared(document), kind, values)
   if (object === undefined) return undefined
   const stored =
     kind.children !== undefined && values[kind.children] === undefined ? { ...object, [kind.children]: [] } : object

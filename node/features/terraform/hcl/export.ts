@@ -8,6 +8,7 @@ import { withoutDefaults } from '../../../config/validate.ts'
 import { isFields, type Fields } from '../../../config/values/fields.ts'
 import { attributesOf, providerSource, resourceKinds, type ResourceKind } from '../mapping.ts'
 import { block, Expression, quote, uniqueIdentifiers, type HclObject, type HclValue } from './syntax.ts'
+import { declaredDocument } from '../../../config/operational/states.ts'
 
 /** The attributes of an imported `haechi_certificate`. */
 export type CertificateAttributes = HclObject & { readonly name: string }
@@ -45,7 +46,7 @@ provider "haechi" {}
 
 /** A complete Terraform module. Its first comment names what it leaves out. */
 export function toHcl(stored: ConfigurationDocument, store: readonly CertificateAttributes[]): string {
-  const document = withoutManaged(stored)
+  const document = withoutManaged(declaredDocument(stored))
   const sections = withoutDefaults(document)
   const issued = new Set(issuedKeyPairsOf(document).map(({ text }) => text))
   const certificates = store.filter(({ name }) => !issued.has(name))

@@ -21,6 +21,7 @@ import { Summary } from '../../overview/Summary.tsx'
 import { Traffic } from '../../overview/Traffic.tsx'
 import { lazyPart } from '../../display/lazy-part.ts'
 import { MaintenanceNote } from '../../overview/MaintenanceNote.tsx'
+import { OperationalState } from '../../overview/OperationalState.tsx'
 
 const HandOver = lazyPart(async () => (await import('../../overview/HandOver.tsx')).HandOver)
 
@@ -90,6 +91,7 @@ function Loaded({ overview }: { readonly overview: ClusterOverview }) {
       )}
       <AttentionList overview={overview} />
       <MaintenanceNote overview={overview} />
+      <OperationalState overview={overview} />
       <Later wanted={!isEmpty}>
         <FeaturePanels />
       </Later>

@@ -624,6 +624,14 @@ export const en = {
     traceSample: 'Trace sample rate',
     traceSampleHint: 'For traces started here.',
   },
+  operational: {
+    title: 'Operational state',
+    drain: 'Drained',
+    disabled: 'Disabled',
+    maintenance: 'In maintenance',
+    bans: 'Manual bans on',
+    setBy: 'by {{author}} at {{time}}',
+  },
   memberStep: {
     immediate: 'Applied immediately',
     drain: 'Drain',

@@ -613,6 +613,14 @@ export const ko: Translation = {
     traceSample: '표본 비율',
     traceSampleHint: '여기서 시작한 추적 중.',
   },
+  operational: {
+    title: '운영 상태',
+    drain: '드레인',
+    disabled: '사용 중지',
+    maintenance: '점검 중',
+    bans: '수동 차단 켜짐',
+    setBy: '{{time}}, {{author}} 설정',
+  },
   memberStep: {
     immediate: '즉시 적용',
     drain: '드레인',

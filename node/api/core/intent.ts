@@ -1,0 +1,21 @@
+/** What a request means for operational states (`../../config/operational/`). */
+import type { FastifyRequest } from 'fastify'
+import type { Intent } from '../../config/operational/intents.ts'
+import { operationalStateLevel } from '../../config/schema/operational-state.ts'
+import { actorOf } from '../auth/guard.ts'
+import type { NodeContext } from './context.ts'
+
+/** For a document that a route has made from the active one. Until an upgrade is finished, its states get no marks. */
+export function editBy(request: FastifyRequest, context: NodeContext): Intent {
+  if (context.state().level < operationalStateLevel) return { kind: 'file' }
+  return { kind: 'edit', author: actorOf(request, context).name, sinceEpochMs: Date.now() }
+}
+
+/** For a document, or a part of one, in the body of a request. */
+export function intentOf(
+  request: FastifyRequest,
+  context: NodeContext,
+  { explicit }: { readonly explicit?: readonly string[] },
+): Intent {
+  return request.headers['haechi-intent'] === 'edit' ? editBy(request, context) : { kind: 'file', explicit }
+}

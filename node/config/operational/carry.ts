@@ -1,0 +1,98 @@
+/** Lays operational states over another version of the document. Pure. */
+import type { ConfigurationDocument } from '../schema/document.ts'
+import type { StateMark } from '../schema/operational-state.ts'
+import { sameValue } from '../values/compare.ts'
+import { isFields, type Fields } from '../values/fields.ts'
+import { isCarrier, withCarrier } from './carriers.ts'
+import { follow } from './follow.ts'
+import { nameAt } from './paths.ts'
+import { byPosition, settingsAt, statesOf, withMarks, withSettings, type Slot, type State } from './states.ts'
+
+export const slotName = (document: ConfigurationDocument, { owner, field }: Slot): string =>
+  `${nameAt(document, owner)}/${field}`
+
+/** The slot of a state in another document; undefined if that lacks its owner. */
+export function slotIn(
+  target: ConfigurationDocument,
+  { document, owner, field }: Slot & Pick<State, 'document'>,
+): Slot | undefined {
+  const path = follow(document, owner, target)
+  return path.length === owner.length ? { owner: path, field } : undefined
+}
+
+/** @param declared undefined: the owner was added for the state */
+export function markAt(
+  document: ConfigurationDocument,
+  slot: Slot,
+  { state, author, sinceEpochMs }: Omit<StateMark, 'name'>,
+  declared: Fields | undefined,
+): StateMark {
+  const text = declared === undefined && isCarrier(document, slot) ? undefined : JSON.stringify(declared ?? {})
+  return {
+    name: slotName(document, slot),
+    ...(state && { state }),
+    author,
+    sinceEpochMs,
+    ...(text && { declared: text }),
+  }
+}
+
+/** `target` with these states and their marks, and no other marks. A state whose object is gone ends. Not validated. */
+export function withStates(target: ConfigurationDocument, states: readonly State[]): ConfigurationDocument {
+  let document = target
+  const marks = new Map<string, StateMark>()
+  for (const state of states.toSorted(byPosition)) {
+    const path = follow(state.document, state.owner, document)
+    const isFound = path.length === state.owner.length
+    const placed = isFound ? { document, owner: path } : withCarrier(document, path, state)
+    if (placed === undefined) continue
+    const slot = { owner: placed.owner, field: state.field }
+    const own = isFound ? settingsAt(document, slot) : undefined
+    // A client that has read the active document sends the state back with it.
+    const isEchoed = sameValue(own, state.settings)
+    const declared = isEchoed ? state.declared : own
+    if (state.mark.state === undefined && !isEchoed && !sameValue(declared ?? {}, state.declared ?? {})) continue
+    if (!isEchoed) document = withSettings(placed.document, slot, updatedSettings(state, declared))
+    const mark = markAt(document, slot, state.mark, declared)
+    marks.set(mark.name, mark)
+  }
+  return withMarks(document, [...marks.values()])
+}
+
+/** The state with what has changed beside its switch, such as the text of a maintenance page. */
+function updatedSettings({ field, settings, declared }: State, next: Fields | undefined): Fields {
+  const [value, was = {}, now] = [settings[field], declared?.[field], next?.[field]]
+  if (!isFields(value) || !isFields(was) || !isFields(now)) return settings
+  const isEmpty = (one: unknown): boolean => !one || sameValue(one, [])
+  const changed = Object.entries(now).filter(
+    ([key, one]) => key !== 'enabled' && !sameValue(one, was[key]) && (key in was || !isEmpty(one)),
+  )
+  return { [field]: { ...value, ...Object.fromEntries(changed) } }
+}
+
+/**
+ * A three-way merge of states: those of `current`, with what `changed` has set or ended since `base`.
+ * `added` are the ones that it has set.
+ */
+export function mergedStates(
+  base: ConfigurationDocument,
+  changed: ConfigurationDocument,
+  current: ConfigurationDocument,
+): { readonly states: readonly State[]; readonly added: readonly State[] } {
+  const nameIn = (target: ConfigurationDocument, state: State): string => {
+    const slot = slotIn(target, state)
+    return slot === undefined ? state.mark.name : slotName(target, slot)
+  }
+  const mine = new Map(statesOf(changed).map((state) => [state.mark.name, state]))
+  const isSameAct = (a: State, b: State | undefined): boolean =>
+    a.mark.sinceEpochMs === b?.mark.sinceEpochMs && a.mark.state === b.mark.state
+  const replaced = new Set<string>()
+  for (const state of statesOf(base)) {
+    const name = nameIn(changed, state)
+    if (isSameAct(state, mine.get(name))) mine.delete(name)
+    else replaced.add(nameIn(current, state))
+  }
+  const added = [...mine.values()]
+  for (const state of added) replaced.add(nameIn(current, state))
+  return { states: [...statesOf(current).filter(({ mark }) => !replaced.has(mark.name)), ...added], added }
+}

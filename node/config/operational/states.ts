@@ -1,0 +1,99 @@
+/** The operational states of a document, and the document without them. It needs no schema. Pure. */
+import { parseJson } from '../../base/json/parse.ts'
+import type { ConfigurationDocument, Route } from '../schema/document.ts'
+import type { StateMark } from '../schema/operational-state.ts'
+import { isFields, without, type Fields } from '../values/fields.ts'
+import { routeHostCovers } from '../values/host-patterns.ts'
+import { listAt, pathOf, valueAt, withValue, type Path } from './paths.ts'
+
+/** A field that can hold a state. */
+export interface Slot {
+  readonly owner: Path
+  readonly field: string
+}
+
+export interface State extends Slot {
+  readonly mark: StateMark
+  /** The document in which `owner` is valid. */
+  readonly document: ConfigurationDocument
+  /** As `settingsAt` gives them. */
+  readonly settings: Fields
+  /** The same without the state. Undefined: the owner exists only for the state. */
+  readonly declared: Fields | undefined
+}
+
+/** A drain's deadline is a part of its state. */
+const fieldsOf = (field: string): string[] => (field === 'state' ? [field, 'disableAt'] : [field])
+
+/** Those fields of the owner that belong to the slot. */
+export function settingsAt(document: object, { owner, field }: Slot): Fields {
+  const entries = Object.entries(valueAt(document, owner) as Fields)
+  return Object.fromEntries(entries.filter(([key, value]) => value !== undefined && fieldsOf(field).includes(key)))
+}
+
+export const withSettings = <Document>(document: Document, { owner, field }: Slot, settings: Fields): Document =>
+  withValue(document, owner, { ...without(valueAt(document, owner) as Fields, ...fieldsOf(field)), ...settings })
+
+/** Marks without an object are skipped, because a client may have edited the document. */
+export function statesOf(document: ConfigurationDocument): State[] {
+  return (document.operationalState ?? []).flatMap((mark) => {
+    const cut = mark.name.lastIndexOf('/')
+    const owner = pathOf(document, mark.name.slice(0, cut))
+    const declared = mark.declared === undefined ? undefined : parseJson(mark.declared)
+    if (typeof owner?.at(-1) !== 'number' || !isFields(valueAt(document, owner))) return []
+    const slot = { owner, field: mark.name.slice(cut + 1) }
+    return {
+      ...slot,
+      mark,
+      document,
+      settings: settingsAt(document, slot),
+      declared: isFields(declared) ? declared : undefined,
+    }
+  })
+}
+
+/** In the order of the document's lists. */
+export function byPosition({ owner: a }: Slot, { owner: b }: Slot): number {
+  const at = a.findIndex((step, depth) => step !== b[depth])
+  return at < 0 ? a.length - b.length : at >= b.length || a[at]! > b[at]! ? 1 : -1
+}
+
+export const withoutMarks = (document: ConfigurationDocument): ConfigurationDocument =>
+  document.operationalState === undefined ? document : without(document, 'operationalState')
+
+export function withMarks(document: ConfigurationDocument, marks: readonly StateMark[]): ConfigurationDocument {
+  if (marks.length === 0) return withoutMarks(document)
+  return { ...document, operationalState: marks.toSorted((a, b) => (a.name < b.name ? -1 : 1)) }
+}
+
+const declaredDocuments = new WeakMap<ConfigurationDocument, ConfigurationDocument>()
+
+/** The document as it is without the states of operators: what an export writes, and what a file is compared with. */
+export function declaredDocument(document: ConfigurationDocument): ConfigurationDocument {
+  if (document.operationalState === undefined) return document
+  return declaredDocuments.getOrInsertComputed(document, () =>
+    // From the end, so that a removal moves no entry that is still to come.
+    statesOf(document)
+      .sort(byPosition)
+      .reduceRight(
+        (result, state) =>
+          state.declared === undefined
+            ? withoutOwner(result, state.owner)
+            : withSettings(result, state, state.declared),
+        withoutMarks(document),
+      ),
+  )
+}
+
+function withoutOwner(document: ConfigurationDocument, owner: Path): ConfigurationDocument {
+  const [path, at] = [owner.slice(0, -1), owner.at(-1) as number]
+  const list = listAt(document, path).toSpliced(at, 1)
+  if (path.at(-1) !== 'routes') return withValue(document, path, list.length === 0 ? undefined : list)
+  // The route was split off the next one, which gets its hosts back.
+  const [{ hosts }, original] = [valueAt(document, owner) as Route, list[at] as Route | undefined]
+  if (original !== undefined && original.hosts.length > 0) {
+    const covers = (host: string): boolean => original.hosts.some((one) => routeHostCovers(one.toLowerCase(), host))
+    list[at] = { ...original, hosts: [...hosts.filter((host) => !covers(host)), ...original.hosts] }
+  }
+  return withValue(document, path, list)
+}
