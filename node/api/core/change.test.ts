@@ -19,16 +19,16 @@ test('dryRun: every route that changes the configuration returns its plan and ch
   await putConfig(world, document, '"1"')
   const same = { changed: false, changes: [], plan: { add: 0, change: 0, remove: 0, unified: '' } }
   t.like((await send(world, 'PUT', '/config?dryRun=true', document)).body, same)
-  t.like((await send(world, 'PUT', '/pools/web?dryRun=true', { members: [] })).body, {
+  t.like((await send(world, 'PUT', '/pools/web?dryRun=true&accept=all', { members: [] })).body, {
     plan: { add: 0, change: 1, remove: 0 },
   })
-  t.like((await send(world, 'DELETE', '/listeners/front?dryRun=true', undefined)).body, {
+  t.like((await send(world, 'DELETE', '/listeners/front?dryRun=true&accept=all', undefined)).body, {
     plan: { add: 0, change: 0, remove: 1 },
   })
   t.like((await send(world, 'PATCH', '/config?dryRun=true', { pools: [{ name: 'new' }] })).body, {
     plan: { add: 1, change: 0, remove: 0 },
   })
-  t.like((await send(world, 'POST', '/config/rollback?dryRun=true', { toRevision: 1 })).body, {
+  t.like((await send(world, 'POST', '/config/rollback?dryRun=true&accept=all', { toRevision: 1 })).body, {
     plan: { add: 0, change: 0, remove: 2 },
   })
   t.like((await send(world, 'POST', '/config/rollback?dryRun=true', { toRevision: 2 })).body, same)
@@ -58,7 +58,7 @@ test('PATCH /config replaces the named objects, keeps the others, and removes th
   const added = await send(
     world,
     'PATCH',
-    '/config?comment=shop',
+    '/config?comment=shop&accept=all',
     { pools: [{ name: 'web', retries: 5 }, { name: 'shop-c' }] },
     { 'if-match': '"2"' },
   )
@@ -95,7 +95,7 @@ test('Idempotency-Key: a repeated change is applied once and gets the same respo
   const headers = { 'if-match': '"1"', 'idempotency-key': '"8e03978e-40d5-43e8-bc93-6894a57f9324"' }
   const first = await send(world, 'PUT', '/config', document, headers)
   t.like(first.body, { revision: 2, changed: true }, first.text)
-  await send(world, 'DELETE', '/listeners/front', undefined, { 'if-match': '"2"' })
+  await send(world, 'DELETE', '/listeners/front?accept=all', undefined, { 'if-match': '"2"' })
   const commands = world.node.commands.length
   const again = await send(world, 'PUT', '/config', document, {
     ...headers,

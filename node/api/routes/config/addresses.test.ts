@@ -53,7 +53,7 @@ test('an operator cannot route to a Unix socket by a change, schedule, rollback 
   const routed = { ...unused, listeners: [{ name: 'web', address: '127.0.0.1', port: 8080, pool: 'app' }] }
   t.like(await send(world, 'administrator', 'PUT', '/config', routed), { status: 200 })
   const { revision } = world.node.state()
-  t.like(await send(world, 'operator', 'PUT', '/config', unused), { status: 200 })
+  t.like(await send(world, 'operator', 'PUT', '/config?accept=all', unused), { status: 200 })
   for (const [method, path, body] of [
     ['PUT', '/config', routed],
     ['PUT', '/listeners/web', routed.listeners[0]!],

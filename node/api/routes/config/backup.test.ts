@@ -282,7 +282,7 @@ test('a restore gives another cluster the configuration, passwords, keys and use
     t.like(again.body as RestoreView, { applied: false, changes: [], revision: revisions + 1 })
     t.is(
       (
-        await call(api, 'POST', '/config/rollback', {
+        await call(api, 'POST', '/config/rollback?accept=all', {
           body: { toRevision: revisions },
           token,
           headers: { 'if-match': `"${revisions + 1}"` },

@@ -122,7 +122,7 @@ test('revisions can be listed, read, compared and rolled back to', async (t) => 
   t.regex(diff.unified, /^\+.*web/m)
   t.like((await call(api, 'GET', '/config/revisions/1/diff?against=2', { token })).body, { from: 2, to: 1 })
   const rollback = (toRevision: number, match: string) =>
-    call(api, 'POST', '/config/rollback', { token, body: { toRevision }, headers: { 'if-match': match } })
+    call(api, 'POST', '/config/rollback?accept=all', { token, body: { toRevision }, headers: { 'if-match': match } })
   problemOf(t, await rollback(9, '"2"'), 404, 'not-found')
   problemOf(t, await rollback(1, '"1"'), 412, 'revision-conflict')
   t.like((await rollback(1, '"2"')).body, { revision: 3, changed: true })
@@ -167,7 +167,7 @@ test('single objects can be listed, read, replaced and deleted', async (t) => {
     { field: '/listeners/0/pool' },
   ])
   problemOf(t, await write('DELETE', '/pools/web', '"2"'), 412, 'revision-conflict')
-  t.like((await write('DELETE', '/listeners/front', '"3"')).body, { revision: 4 })
+  t.like((await write('DELETE', '/listeners/front?accept=all', '"3"')).body, { revision: 4 })
   t.like((await write('DELETE', '/pools/web', '"4"')).body, { revision: 5 })
   problemOf(t, await write('DELETE', '/pools/web', '"5"'), 404, 'not-found')
   t.deepEqual(t.context.node.state().document, emptyDocument)

@@ -103,7 +103,7 @@ test('removing the controller removes its objects, and a rollback does not bring
   const world = t.context
   const toRevision = (await prepare(world)) + 1
   t.like((await send(world, 'GET', '/kubernetes')).body, { controllers: [{ connection: 'prod' }] })
-  t.is((await send(world, 'PATCH', '/config', { discovery: { kubernetes: [connection] } })).status, 200)
+  t.is((await send(world, 'PATCH', '/config?accept=all', { discovery: { kubernetes: [connection] } })).status, 200)
   t.deepEqual(managedNames(world), [])
   t.deepEqual((await send(world, 'GET', '/kubernetes')).body, { controllers: [] })
   t.like((await send(world, 'POST', '/config/rollback', { toRevision })).body, { changed: true })

@@ -41,6 +41,6 @@ test('a site policy is added, read without its credentials, reordered and remove
   t.deepEqual(node.state().document.sites![0]!.paths, stored.toReversed())
 
   t.is((await change('DELETE', '/access-lists/office')).status, 409)
-  t.is((await change('DELETE', '/site-policies/shop')).status, 200)
+  t.is((await change('DELETE', '/site-policies/shop?accept=all')).status, 200)
   t.is((await call(api, 'GET', '/site-policies/shop', { token })).status, 404)
 })
