@@ -213,7 +213,7 @@ withBrowser('the newest revision is shown side by side and undone in one step', 
     await page.getByTestId('draft-review').click()
     await page.getByTestId('apply').click()
     await page.getByTestId('undo').click()
-    await page.getByRole('heading', { name: `Undo revision ${revision + 1}` }).waitFor()
+    await page.getByRole('heading', { name: `Revert revision ${revision + 1}` }).waitFor()
     await page.getByTestId('effects').waitFor()
     await screenshot(page, 'undo-en-light')
     await page.getByTestId('confirm').click()

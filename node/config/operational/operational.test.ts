@@ -1,6 +1,8 @@
 /** Operational states through edits, files, rollbacks and merges. */
 import test from 'ava'
+import { atOnce } from '../../base/slices/steps.ts'
 import { mergeDocuments } from '../change/rebase.ts'
+import { revertSteps } from '../change/revert.ts'
 import type { ConfigurationDocument } from '../schema/document.ts'
 import { validateInput } from '../typed.ts'
 import { withIntent } from './intents.ts'
@@ -212,4 +214,11 @@ test('concurrent commands for different members are merged, and one for a remove
 test('a complete document for a request has only the switches that its file writes', (t) => {
   const { document, explicit } = read(members({ ...a, state: 'enabled' }, b))
   t.deepEqual(explicitDefaults(withoutFilledSwitches(document, explicit)), ['pools/0/members/0/state'])
+})
+
+test('the revert of a rename keeps a later drain, and that of a drain conflicts with a later disable', (t) => {
+  const renamed = valid(members({ ...a, name: 'one' }, b, named))
+  const reverted = atOnce(revertSteps(start, renamed, edit(renamed, drainPath, 'drain')))
+  t.deepEqual(reverted.ok && marks(reverted.document), ['pools/shop/members/web1/state drain'])
+  t.false(atOnce(revertSteps(start, drained, edit(drained, drainPath, 'disabled'))).ok)
 })

@@ -2,6 +2,7 @@
 import { parseJson } from '../../base/json/parse.ts'
 import type { ConfigurationDocument, Route } from '../schema/document.ts'
 import type { StateMark } from '../schema/operational-state.ts'
+import { sameValue } from '../values/compare.ts'
 import { isFields, without, type Fields } from '../values/fields.ts'
 import { routeHostCovers } from '../values/host-patterns.ts'
 import { listAt, pathOf, valueAt, withValue, type Path } from './paths.ts'
@@ -63,7 +64,8 @@ export const withoutMarks = (document: ConfigurationDocument): ConfigurationDocu
 
 export function withMarks(document: ConfigurationDocument, marks: readonly StateMark[]): ConfigurationDocument {
   if (marks.length === 0) return withoutMarks(document)
-  return { ...document, operationalState: marks.toSorted((a, b) => (a.name < b.name ? -1 : 1)) }
+  const operationalState = marks.toSorted((a, b) => (a.name < b.name ? -1 : 1))
+  return sameValue(operationalState, document.operationalState) ? document : { ...document, operationalState }
 }
 
 const declaredDocuments = new WeakMap<ConfigurationDocument, ConfigurationDocument>()

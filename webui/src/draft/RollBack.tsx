@@ -21,18 +21,16 @@ const withoutManaged = (document: object): unknown =>
     Array.isArray(value) ? value.filter((one: { managedBy?: string } | null) => one?.managedBy === undefined) : value,
   )
 
-/** `revision`: the rollback target. `undone`: the newest revision, if the rollback undoes just that one. */
+/** `revision`: the rollback target. */
 export function RollBack({
   opened,
   revision,
   current,
-  undone,
   close,
 }: {
   readonly opened: boolean
   readonly revision: number
   readonly current: number
-  readonly undone: boolean
   readonly close: () => void
 }) {
   const { t } = useTranslation()
@@ -40,7 +38,7 @@ export function RollBack({
   const [comment, setComment] = useState('')
   /** Closing must not undo the navigation that follows a rollback. */
   const isDone = useRef(false)
-  // Undoing: from the current revision to this one, so the sides are the other way round than in history.
+  // From the current revision to this one, so the sides are the other way round than in history.
   const diff = useDiff(opened ? revision : 0, opened ? current : -1)
   const target = useRevision(revision, opened)
   const checked = useQuery({
@@ -66,7 +64,7 @@ export function RollBack({
   return (
     <Confirm
       opened={opened}
-      title={undone ? t('effect.undoTitle', { revision: current }) : t('revision.rollBackTitle', { revision })}
+      title={t('revision.rollBackTitle', { revision })}
       action={t('revision.rollBackAction', { revision })}
       run={run}
       close={() => isDone.current || close()}
@@ -76,7 +74,8 @@ export function RollBack({
         {diff.error !== null || diff.data === undefined ? (
           <QueryFallback query={diff} lines={3} />
         ) : (
-          <ChangeList changes={diff.data.changes} />
+          // Only the validation knows which operational states stay.
+          <ChangeList changes={(checked.data?.valid === true ? checked.data : diff.data).changes} />
         )}
       </div>
       {checked.data?.valid === true && <EffectList effects={checked.data.effects ?? []} replay={checked.data.replay} />}

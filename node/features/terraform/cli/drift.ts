@@ -45,8 +45,14 @@ export const declared = (document: Fields): Fields => declaredDocument(document 
 
 /** The state with what has changed in the cluster. Without a fingerprint, secrets count as unchanged. */
 export function refreshed(document: Fields, kind: ResourceKind, prior: State): State | undefined {
+  const active = comparedWith(document, kind, prior)
+  // A resource may declare the state that an operator has set already.
+  return isDeepStrictEqual(active?.values, prior.values) ? active : comparedWith(declared(document), kind, prior)
+}
+
+function comparedWith(document: Fields, kind: ResourceKind, prior: State): State | undefined {
   const { values } = prior
-  const { object, siblings } = locate(declared(document), kind, values)
+  const { object, siblings } = locate(document, kind, values)
   if (object === undefined) return undefined
   const stored =
     kind.children !== undefined && values[kind.children] === undefined ? { ...object, [kind.children]: [] } : object

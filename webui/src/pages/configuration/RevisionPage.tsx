@@ -39,16 +39,8 @@ export function RevisionPage({ revision }: { readonly revision: number }) {
   const diff = useDiff(newer, older)
   const [view, setView] = useState('unified')
   /** Fixed when the dialog opens, so that a newer revision cannot change what the user confirms. */
-  const [pendingRollback, setPendingRollback] = useState<{
-    readonly revision: number
-    readonly current: number
-    readonly undone: boolean
-  }>()
-  const [mayRollBack, isOwn] = [useMay('operator'), useIsGrantedAuthor(shown.data?.author)]
-  // The link after an apply opens the undo dialog here. After a newer revision, it reverts only this one.
-  const isUndoing = search.has('undo') && isCurrent && mayRollBack
-  // For the active revision, roll back to the previous one.
-  const target = isCurrent ? previous : revision
+  const [rollsBackFrom, setRollsBackFrom] = useState<number>()
+  const [mayUndo, isOwn] = [useMay('operator'), useIsGrantedAuthor(shown.data?.author)]
   const name = (n: number) => (n === 0 ? t('diff.empty') : t('diff.name', { revision: n }))
   return (
     <>
@@ -57,27 +49,26 @@ export function RevisionPage({ revision }: { readonly revision: number }) {
         crumbs={[{ label: t('nav.revisions'), href: '/revisions' }]}
         aside={isCurrent && <span className="h-tag h-tag-current">{t('revision.current')}</span>}
       >
-        {(revision < current || isOwn) && (
+        {revision <= current && (
           <RoleButton
             role={isOwn ? 'viewer' : 'operator'}
             variant="default"
             onClick={() => setSearch({ undo: '' }, { replace: true })}
             testId="revert"
           >
-            {tWatch('revert.button')}
+            {isCurrent ? t('effect.undo') : tWatch('revert.button')}
           </RoleButton>
         )}
-        <RoleButton
-          variant="default"
-          leftSection={<IconRestore size={15} aria-hidden />}
-          blocked={
-            target === 0 ? t('revision.alreadyCurrent') : config.data === undefined ? t('state.loading') : undefined
-          }
-          onClick={() => setPendingRollback({ revision: target, current, undone: isCurrent })}
-          testId="roll-back"
-        >
-          {isCurrent ? t('effect.undo') : t('revision.rollBack')}
-        </RoleButton>
+        {revision < current && (
+          <RoleButton
+            variant="default"
+            leftSection={<IconRestore size={15} aria-hidden />}
+            onClick={() => setRollsBackFrom(current)}
+            testId="roll-back"
+          >
+            {t('revision.rollBack')}
+          </RoleButton>
+        )}
       </PageHead>
       <Warnings warnings={shown.data?.warnings} />
       <Panel>
@@ -139,20 +130,16 @@ export function RevisionPage({ revision }: { readonly revision: number }) {
         )}
       </Panel>
       <Revert
-        opened={search.has('undo') && (revision < current || isOwn)}
+        opened={search.has('undo') && (mayUndo || isOwn)}
         revision={revision}
         close={() => setSearch({}, { replace: true })}
       />
-      {current > 0 && target > 0 && (
-        <RollBack
-          opened={pendingRollback !== undefined || isUndoing}
-          {...(pendingRollback ?? { revision: target, current, undone: isCurrent })}
-          close={() => {
-            setPendingRollback(undefined)
-            if (isUndoing) setSearch({}, { replace: true })
-          }}
-        />
-      )}
+      <RollBack
+        opened={rollsBackFrom !== undefined}
+        revision={revision}
+        current={rollsBackFrom ?? current}
+        close={() => setRollsBackFrom(undefined)}
+      />
     </>
   )
 }
