@@ -89,7 +89,12 @@ export class Stage {
   async change(method: string, path: string, body?: unknown): Promise<void> {
     const target = { socketPath: join(this.#node.directory, 'api.sock') }
     const type = typeof body === 'string' && { 'content-type': 'application/yaml' }
-    const headers = { 'if-match': `"${this.revision}"`, 'idempotency-key': crypto.randomUUID(), ...type }
+    const headers = {
+      'if-match': `"${this.revision}"`,
+      'idempotency-key': crypto.randomUUID(),
+      'haechi-intent': 'edit',
+      ...type,
+    }
     const response = await until(`${method} ${path}`, async () => {
       const one = await staging(`/api/v1${path}`, (next) => request(target, { method, path: next, body, headers }))
       return ![429, 503, 504].includes(one.status) && one
@@ -108,7 +113,10 @@ export class Stage {
     })
   }
 
-  rollBack(toRevision: number): Promise<void> {
-    return this.change('POST', '/config/rollback', { toRevision })
+  /** Also goes back to that revision's maintenance, which a rollback leaves as it is. */
+  async rollBack(toRevision: number): Promise<void> {
+    const { document } = await this.get<ConfigView>(`/config/revisions/${toRevision}`)
+    const hasStates = (document.operationalState ?? (await this.document()).operationalState) !== undefined
+    return hasStates ? this.change('PUT', '/config', document) : this.change('POST', '/config/rollback', { toRevision })
   }
 }

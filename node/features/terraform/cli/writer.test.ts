@@ -16,6 +16,7 @@ async function remainingPools(change: object): Promise<string[]> {
   }
   const writer = new Writer({
     latest: async () => ({ revision: 1, document }),
+    accepted: [],
     managedPaths: async () => new Set(['listeners/front']),
     async send(_method, _path, { body }) {
       if (body.pools.every(({ name }) => name !== body.listeners[0].pool))
