@@ -49,5 +49,5 @@ export const FilterField = <Properties extends TProperties>(
 ) =>
   annotated(Type.Optional(Type.Object({ enabled, ...properties }, { ...closed, description })), {
     guard: 'request',
-    ...(annotations as Annotations),
+    ...(annotations as Pick<Annotations, 'operational'>),
   })
