@@ -54,7 +54,7 @@ function shown(): Promise<string> {
 
 skipIf(test.serial, whyNoPrograms('openssl'))('signing-request.sh: a request is signed and completed', async (t) => {
   t.timeout(120_000)
-  t.regex(await example('signing-request.sh'), /intranet is in place: O=Example, CN=intranet.example.com/)
+  t.regex(await example('signing-request.sh'), /intranet is stored: O=Example, CN=intranet.example.com/)
   t.is((await cluster.api<unknown>('node1', 'DELETE', '/certificates/intranet')).status, 204)
 })
 

@@ -73,6 +73,24 @@ export const certificatesMessages = defineMessages('certificates', {
     'Certificates issued by {{subject}} are refused until its revocation list becomes valid at {{from}}.',
   listExpired:
     'The revocation list of {{subject}} expired on {{day}}: client certificates from this CA are refused until the list is replaced.',
+  intermediateKept: 'The upload has no intermediate certificate, so the stored one was kept: {{subject}}.',
+
+  // Hard effects of a replacement.
+  hostUntrusted: 'Listener {{listener}}: clients would reject the new certificate for {{host}}, because {{flaw}}.',
+  flawNoNames: 'it has no subjectAltName',
+  flawSelfSigned: 'it is self-signed',
+  flawPrivateCa: 'it is not from a public CA',
+  flawNoChain: 'it lacks its intermediate certificate',
+  replacementInvalid: 'Certificate {{name}} is in use, and its replacement has expired or is not valid yet.',
+  otherIdentity: 'Certificate {{name}} is in use for {{before}}, but its replacement is for {{after}}.',
+  caDropped:
+    'Authority {{name}} loses the CA {{subject}}, so the certificates that it has issued are refused. To add a CA, upload it together with the stored ones.',
+  caUnusable: 'Authority {{name}} would no longer accept the certificates of {{subject}}. {{cause}}',
+  listsRemoved: 'Authority {{name}} loses its revocation lists, so revoked certificates are accepted again.',
+  listOlder:
+    'Authority {{name}}: the revocation list of {{subject}} is not newer than the stored one, so revoked certificates are accepted again ({{total}} in all, such as serial number {{serial}}).',
+  revocationsDropped:
+    'Authority {{name}}: the new revocation list of {{subject}} omits revoked certificates ({{total}} in all, such as serial number {{serial}}). Unless they have expired, they are accepted again.',
 
   // These complete “the OCSP response …”.
   ocspNoIssuer: "cannot be checked: the chain lacks the issuer's certificate",

@@ -33,6 +33,9 @@ export const filesMessages = defineMessages('files', {
   expectedBody: 'Send the file as the request body, with the content type application/octet-stream.',
   added: 'file {{name}} added: {{bytes}} bytes, SHA-256 {{sha256}}',
   replaced: 'file {{name}} replaced: {{bytes}} bytes, SHA-256 {{sha256}}',
+  noEarlierVersion: 'The file "{{name}}" has no previous version.',
+  versionGone: 'The file "{{name}}" has changed since you read it. Nothing was changed.',
+  rolledBack: 'file {{name}} rolled back to SHA-256 {{sha256}}',
   removed: 'file {{name}} removed',
   restored: 'files: {{names}}',
 })

@@ -44,6 +44,7 @@ export const findingsMessages = defineMessages('findings', {
   http3Failing: 'Listener {{object}} does not serve HTTP/3',
   certificateExpired: 'Certificate {{object}} has expired',
   crlMissing: 'Listener {{object}} refuses clients that no revocation list covers',
+  certificateMissing: 'Listener {{object}} has no valid certificate for some of its hosts',
   chainIncomplete: 'Certificate {{object}} is served without the certificate of its issuer',
   certificateExpiring: 'Certificate {{object}} expires soon',
   dependencyFailing: 'Outside service {{object}} is failing',

@@ -61,6 +61,8 @@ export const remediesMessages = defineMessages('remedies', {
   certificateExpired: 'Connections that need it fail. Replace the certificate or revocation list.',
   crlMissing:
     'Add the CRL that covers these certificates, and any intermediate CA, to the authority. If the CRL has an issuing distribution point, the certificates must name it. The finding ends 15 minutes after the last refusal.',
+  certificateMissing:
+    'Their clients get a TLS error. Upload or order a certificate for these hosts, and add it to the listener. After a wrong upload, run `haechi certificate rollback`.',
   chainIncomplete:
     'Clients that lack it refuse the connection. Upload the certificate again with its intermediate. If the issuer is your own root CA, add that to the certificate store.',
   certificateExpiring: 'Replace the certificate or revocation list; no connection is interrupted.',

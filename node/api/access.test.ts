@@ -375,6 +375,7 @@ test('the routes and their required roles match the expected list', async (t) =>
     'POST /api/v1/config/watches/:revision/dismiss operator',
     'POST /api/v1/directory/test administrator',
     'POST /api/v1/drills administrator',
+    'POST /api/v1/files/:name/rollback operator',
     'POST /api/v1/fork/keep administrator',
     'POST /api/v1/gslb/sites/:site/drain operator',
     'POST /api/v1/gslb/sites/:site/resume operator',

@@ -36,6 +36,7 @@ import type { ChangeContext } from './context.ts'
 import type { Effect } from './effects/schemas.ts'
 import type { Hazard } from './review/model/hazard.ts'
 import type { Stores } from './validation.ts'
+import { storeHazards } from './uploads/hazards.ts'
 import { unfitClientCertificates } from './effects/client-certificates.ts'
 
 export interface EffectOptions extends Accepted {
@@ -147,6 +148,7 @@ async function allEffects(
     ...lostUsers(active, draft, context.state().users),
     ...(await inSlices(exposureHazards(was, now, known, (text) => context.log?.('warn', text)))),
     ...(await inSlices(unfitClientCertificates(active, draft, stores ?? context.state()))),
+    ...(stores === undefined ? [] : await storeHazards(draft, (name) => stores.certificate(name), context)),
     ...(await inSlices(riskySettings(active, draft))),
     ...(await inSlices(unusedPolicies(active, draft))),
   ]

@@ -150,6 +150,7 @@ export class Monitoring {
       refused: below(oldestPeer.commandLevel),
       clocks: this.#clocks,
       certificates: plane.certificates.served,
+      uncoveredHosts: plane.certificates.uncovered.byListener,
       dependencies: plane.services.get(ExpiryService).entries(),
       exceeded: this.#thresholds.exceeded,
       advisories: plane.services.call('advisories').flat(),

@@ -984,7 +984,7 @@ test('certificate: put, list, show and remove; the passphrase is asked for when 
   t.is(asked.code, 0, asked.err)
   t.regex(
     asked.out,
-    /^web is in place: CN=web, until \d{4}-\d\d-\d\d \(version \d+\)\.\nnote: The chain lacks the issuer's certificate/,
+    /^web is stored: CN=web, until \d{4}-\d\d-\d\d \(version \d+\)\.\nnote: The chain lacks the issuer's certificate/,
   )
   const piped = await haechi('certificate put web web.pem --key web.key --passphrase-stdin', {
     readInput: async () => 'geheim\n',
@@ -1041,9 +1041,9 @@ test('certificate: a replacement can be previewed with its effects, and rolled b
   file('other.pem', other.pem + root.pem + other.keyPem)
   t.regex(
     (await haechi('certificate put web web.pem --dry-run')).out,
-    /^web would be CN=web, until \d{4}-\d\d-\d\d\. Nothing was changed\.\n$/,
+    /^web would be CN=web, until \d{4}-\d\d-\d\d\. Nothing was changed\.\nNothing uses web yet\. .*\n$/,
   )
-  t.is((await haechi('certificate put web web.pem')).code, 0)
+  t.regex((await haechi('certificate put web web.pem')).out, /^web is stored: .*\nNothing uses web yet\. /)
   t.regex((await haechi('certificate rollback web --yes')).err, /No earlier version of the certificate web is kept/)
   file(
     'tls.yaml',
@@ -1053,14 +1053,19 @@ test('certificate: a replacement can be previewed with its effects, and rolled b
   const dry = await haechi('certificate put web other.pem --dry-run')
   t.regex(
     dry.out,
-    /^web would be CN=other, until .*, replacing version \d+\. Nothing was changed\.\nnote: There would be no certificate for www\.example\.org any more, which \/listeners\/1 serves\.\nnote: It expires earlier than the certificate that it replaces\.\n$/,
+    /^web would be CN=other, until .*, replacing version \d+\. Nothing was changed\.\nnote: Listener secure: www\.example\.org is left without a valid certificate.*\nnote: It expires earlier than the certificate that it replaces\.\n$/,
   )
+  t.is(dry.code, 1)
+  const refused = await haechi('certificate put web other.pem --yes')
+  t.is(refused.code, 1)
+  const [accept] = /--accept-effect \S+/.exec(refused.err)!
+  t.is((await haechi('certificate put web other.pem', { interactive: true, askConfirm: async () => false })).code, 1)
   t.like(JSON.parse((await haechi('certificate show web --json')).out), {
     certificates: [{ subject: 'CN=web' }],
     replaced: null,
   })
   t.regex(
-    (await haechi('certificate put web other.pem')).out,
+    (await haechi(`certificate put web other.pem ${accept}`)).out,
     /\nTo restore the previous version: haechi certificate rollback web\n$/,
   )
   t.regex(

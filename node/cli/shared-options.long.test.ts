@@ -54,6 +54,7 @@ const samples: Readonly<Record<string, readonly string[]>> = {
   'map load': ['names map.txt --default 0 --ignore-case'],
   'map delete': ['names', 'map load names map.txt'],
   'files put': ['rules rules.conf'],
+  'files rollback': ['rules', 'files put rules rules.conf', 'files put rules next.conf'],
   'config apply': ['-f next.json'],
   'config rollback': ['1', 'member weight web/a 5'],
   'config undo': ['2', 'member weight web/a 5'],
@@ -82,6 +83,7 @@ const samples: Readonly<Record<string, readonly string[]>> = {
  * as JSON that there is no node.
  */
 const withoutNode: Readonly<Record<string, string>> = {
+  'certificate sync': 'missing',
   'certificate request complete': 'shop shop.pem',
   'bans add': '192.0.2.7',
   'drill run': 'hand-over',
@@ -136,6 +138,7 @@ const files = {
   'map.txt': 'a 1\nc 3\n',
   'list.txt': '192.0.2.0/24\n',
   'rules.conf': 'SecRule ARGS "@contains x" "id:1,phase:2,deny"\n',
+  'next.conf': 'SecRule ARGS "@contains y" "id:1,phase:2,deny"\n',
   'next.json': JSON.stringify({ ...input, pools: [...input.pools, { name: 'new', members: [member('a', 31)] }] }),
   'shop.pem': await pem(),
   'renewed.pem': await pem(),
@@ -154,7 +157,8 @@ for (const name of ['call', 'change'] as const) {
     const url = new URL(path, 'http://localhost')
     const query = new URLSearchParams(url.search)
     // The node would judge the real effects, which are not those of the test.
-    if (query.has('strict') || query.has('accept')) {
+    const isUpload = /^(PUT|POST) \/certificates\//.test(`${method} ${path}`)
+    if (query.has('strict') || query.has('accept') || isUpload) {
       if (!isPreparing && !isAcceptedIn(query.get('accept')?.split(',') ?? [], hardEffect.id))
         throw new EffectsRefused([hardEffect])
       url.searchParams.set('accept', 'all')

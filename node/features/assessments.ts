@@ -10,15 +10,17 @@ import { cleartextPasswords } from './auth/risks.ts'
 import { sharedPages } from './cache/risks.ts'
 import { corsAssessment } from './cors/assessment.ts'
 import { geoAssessment } from './geo/assessment.ts'
+import { lostNetworks } from './geo/lost-networks.ts'
 import { maintenanceAssessment } from './sites/assessment.ts'
 import { spiffeAssessment } from './spiffe/assessment.ts'
+import { lostHomePages } from './static/service/home-pages.ts'
+import { lostBlocking } from './waf/lost-blocking.ts'
 import { wafAssessment } from './waf/assessment.ts'
 
 export { lostUsers } from './directory/lost-users.ts'
 export { regainedRoles } from './directory/regained-roles.ts'
 export { lostHosts } from './kubernetes/lost-hosts.ts'
 export { uncoveredServices } from './kubernetes/uncovered-services.ts'
-export { lostHomePages } from './static/service/home-pages.ts'
 export { endsInspection, inspectedPart, weakenedSettings } from './waf/inspection.ts'
 
 export const beforeRateLimits: readonly AnyAssessment[] = [geoAssessment, accessAssessment, spiffeAssessment]
@@ -32,3 +34,6 @@ export const afterRedirects: readonly AnyAssessment[] = [
 
 /** For `../changes/effects/risky-filters.ts`. An `identity` has no names of objects, so a rename is no new hazard. */
 export const riskFinders = [cleartextPasswords, sharedPages]
+
+/** For `../changes/uploads/hazards.ts`: the harm if a file of this kind is replaced. */
+export const fileAssessments = { mmdb: lostNetworks, 'waf-rules': lostBlocking, 'static-site': lostHomePages }

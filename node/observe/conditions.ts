@@ -109,6 +109,7 @@ const coreFindings = {
   'http3-failing': alarm('listener', 30, 30),
   // Certificates.
   'certificate-expired': alarm('certificate', 0, 0),
+  'certificate-missing': alarm('listener', 10, 0, 11),
   'crl-missing': alarm('listener', 0, 0),
   'chain-incomplete': alarm('certificate', 0, 0),
   'certificate-expiring': alarm('certificate', 0, 0),

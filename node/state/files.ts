@@ -11,13 +11,15 @@ import { FormatError } from './codec/msgpack.ts'
 import type { Applied, Verdict } from './types.ts'
 
 export const filesLevel = 5
+/** The command level from which a file's previous version is kept. */
+export const replacedFilesLevel = 11
 
 const mebibyte = 1024 * 1024
 export const fileLimits = {
   files: 32,
   /** The size of one file, uncompressed. */
   fileBytes: 32 * mebibyte,
-  /** The total size of all files, compressed. Unfinished uploads may take as much again. */
+  /** The total size of all files, compressed. Unfinished uploads and previous versions may each take as much again. */
   storedBytes: 24 * mebibyte,
   /** The size of one uploaded chunk: half the limit for a bulk entry in the Raft log. */
   chunkBytes: 128 * 1024,
@@ -61,6 +63,8 @@ export type FileCommand =
   | { readonly kind: 'file-abort'; readonly upload: string }
   | ({ readonly kind: 'file-put' } & FinishedUpload)
   | { readonly kind: 'file-remove'; readonly name: string }
+  /** `sha256`: of the previous version, so that a repeated command does not undo the first. */
+  | { readonly kind: 'file-rollback'; readonly name: string; readonly sha256: string }
 
 export const sizeOf = (chunks: readonly Uint8Array[]): number => chunks.reduce((sum, { length }) => sum + length, 0)
 
@@ -71,12 +75,19 @@ export class FileStore {
   /** All stored files, sorted by name. */
   list: readonly StoredFile[] = []
   readonly uploads = new Map<string, readonly Uint8Array[]>()
+  /** The previous version of each file, by name, in the order of replacement. */
+  readonly #replaced = new Map<string, StoredFile>()
+
+  replaced(name: string): StoredFile | undefined {
+    return this.#replaced.get(name)
+  }
 
   get(name: string): StoredFile | undefined {
     return this.list.find((file) => file.name === name)
   }
 
-  apply(command: FileCommand, atEpochMs: number): Applied {
+  /** @param level the cluster's command level */
+  apply(command: FileCommand, atEpochMs: number, level: number): Applied {
     if (command.kind === 'file-chunk') return this.#addChunk(command)
     if (command.kind === 'file-abort') {
       this.uploads.delete(command.upload)
@@ -86,13 +97,23 @@ export class FileStore {
       const { name } = command
       if (this.get(name) === undefined) return verdict('not-found', filesMessages.noFile({ name }))
       this.list = this.list.filter((file) => file.name !== name)
+      this.#replaced.delete(name)
       return done('file.remove', filesMessages.removed({ name }))
+    }
+    if (command.kind === 'file-rollback') {
+      const { name, sha256 } = command
+      const previous = this.#replaced.get(name)
+      if (previous?.sha256 !== sha256) return verdict('not-found', filesMessages.versionGone({ name }))
+      const refusal = this.refusal([previous])
+      if (refusal !== undefined) return verdict('invalid', refusal)
+      this.#put({ ...previous, atEpochMs }, level)
+      return done('file.rollback', filesMessages.rolledBack({ name, sha256 }))
     }
     const refusal = this.refusalOfUploads([command])
     if (refusal !== undefined) return verdict('invalid', refusal)
     const { name, bytes, sha256 } = command.file
     const describe = this.get(name) === undefined ? filesMessages.added : filesMessages.replaced
-    this.finish(command, atEpochMs)
+    this.finish(command, atEpochMs, level)
     return done('file.put', describe({ name, bytes, sha256 }))
   }
 
@@ -115,12 +136,23 @@ export class FileStore {
   }
 
   /** Turns an upload into a file. Call it only after `refusalOfUploads` has accepted the upload. */
-  finish({ upload, file }: FinishedUpload, atEpochMs: number): void {
-    this.#put({ ...file, chunks: this.uploads.get(upload)!, atEpochMs })
+  finish({ upload, file }: FinishedUpload, atEpochMs: number, level: number): void {
+    this.#put({ ...file, chunks: this.uploads.get(upload)!, atEpochMs }, level)
     this.uploads.delete(upload)
   }
 
-  #put(file: StoredFile): void {
+  /** The oldest previous versions are dropped above their limit, so that they never block an upload. */
+  #keep(file: StoredFile): void {
+    this.#replaced.delete(file.name)
+    this.#replaced.set(file.name, file)
+    for (const name of this.#replaced.keys())
+      if (sizeOf([...this.#replaced.values()].flatMap(({ chunks }) => chunks)) > fileLimits.storedBytes)
+        this.#replaced.delete(name)
+  }
+
+  #put(file: StoredFile, level: number): void {
+    const known = this.get(file.name)
+    if (level >= replacedFilesLevel && known !== undefined && known.sha256 !== file.sha256) this.#keep(known)
     this.list = [...this.list.filter(({ name }) => name !== file.name), file].sort((a, b) => (a.name < b.name ? -1 : 1))
   }
 
@@ -140,19 +172,28 @@ export class FileStore {
   records(): unknown[][] {
     const chunkRecords = (upload: string, chunks: readonly Uint8Array[]): unknown[][] =>
       chunks.map((data, position) => ['file-chunk', { upload, position, data }])
+    const fileRecords = (tag: string, { chunks, atEpochMs, ...file }: StoredFile): unknown[][] => [
+      ...chunkRecords(file.name, chunks),
+      [tag, { upload: file.name, chunkCount: chunks.length, file, atEpochMs }],
+    ]
     return [
-      ...this.list.flatMap(({ chunks, atEpochMs, ...file }) => [
-        ...chunkRecords(file.name, chunks),
-        ['file', { upload: file.name, chunkCount: chunks.length, file, atEpochMs }],
-      ]),
+      ...this.list.flatMap((file) => fileRecords('file', file)),
+      ...[...this.#replaced.values()].flatMap((file) => fileRecords('replaced-file', file)),
       ...[...this.uploads].flatMap(([upload, chunks]) => chunkRecords(upload, chunks)),
     ]
   }
 
   /** Restores one snapshot record that `records` produced. Throws `FormatError`. */
-  restore(tag: 'file' | 'file-chunk', fields: Fields): void {
+  restore(tag: 'file' | 'replaced-file' | 'file-chunk', fields: Fields): void {
+    if (tag === 'replaced-file') {
+      const { upload, chunkCount, file } = readFinishedUpload(fields)
+      const chunks = this.uploads.get(upload)
+      if (chunks?.length !== chunkCount) throw new FormatError(`the previous version of ${file.name} is incomplete`)
+      this.uploads.delete(upload)
+      return this.#keep({ ...file, chunks, atEpochMs: fields.number('atEpochMs') })
+    }
     const command = readFileCommand(tag === 'file' ? 'file-put' : tag, fields)
-    const { code, detail } = this.apply(command, tag === 'file' ? fields.number('atEpochMs') : 0)
+    const { code, detail } = this.apply(command, tag === 'file' ? fields.number('atEpochMs') : 0, filesLevel)
     if (code !== 'ok') throw new FormatError(`a file of the snapshot: ${detail}`)
   }
 }
@@ -160,6 +201,7 @@ export class FileStore {
 /** Reads and validates the fields of a file command. Throws `FormatError`. */
 export function readFileCommand(kind: FileCommand['kind'], fields: Fields): FileCommand {
   if (kind === 'file-remove') return { kind, name: fields.text('name', 63, 1) }
+  if (kind === 'file-rollback') return { kind, name: fields.text('name', 63, 1), sha256: fields.text('sha256', 64, 64) }
   if (kind === 'file-put') return { kind, ...readFinishedUpload(fields) }
   const upload = fields.text('upload', 64, 1)
   if (kind === 'file-abort') return { kind, upload }

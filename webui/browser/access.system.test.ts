@@ -269,9 +269,7 @@ withBrowser('bug: a replacement certificate is previewed before use, and can be 
     await paste()
     const change = page.getByTestId('certificate-change')
     await change
-      .getByText(
-        'No certificate will cover www.example.org, so its clients will reject the connection (listeners/web).',
-      )
+      .getByText('Listener web: www.example.org is left without a valid certificate, so its clients get a TLS error.')
       .waitFor()
     await change.getByText('It expires before the current certificate.').waitFor()
     t.deepEqual(await change.locator('[data-row="Issued to"] td').allInnerTexts(), [

@@ -186,7 +186,7 @@ function rejected(reply: FastifyReply, submission: Proposed, outcome: Outcome): 
     case 'last-administrator':
       return problem(reply, outcome.code, cause)
     case 'invalid':
-      if (submission.kind === 'file-put') return problem(reply, 'invalid-file', cause)
+      if (submission.kind.startsWith('file-')) return problem(reply, 'invalid-file', cause)
       return problem(
         reply,
         submission.kind.startsWith('certificate-') ? 'invalid-certificate' : 'invalid-document',

@@ -11,13 +11,7 @@ const minEntryBytes = 20
 
 /** @param entries the content of `revokedCertificates`. Undefined: it is malformed. */
 export function indexEntries(entries: Uint8Array): ((serial: Uint8Array) => EntryStatus) | undefined {
-  const contentAt = (at: number): number => at + 2 + (entries[at + 1]! > 0x80 ? entries[at + 1]! & 0x7f : 0)
-  const endOf = (at: number): number => {
-    const start = contentAt(at)
-    let length = start === at + 2 ? entries[at + 1]! : 0
-    for (let octet = at + 2; octet < start; octet++) length = length * 256 + entries[octet]!
-    return start + length
-  }
+  const { contentAt, endOf } = offsetsIn(entries)
   // Open addressing, at most two thirds full. A slot holds an entry's offset plus one.
   const slots = new Uint32Array(Math.ceil((1.5 * entries.length) / minEntryBytes) + 1)
   const next = (slot: number): number => (slot + 1) % slots.length
@@ -40,6 +34,25 @@ export function indexEntries(entries: Uint8Array): ((serial: Uint8Array) => Entr
     }
     return undefined
   }
+}
+
+/** The serial numbers of entries that `indexEntries` has accepted. */
+export function* serialsOf(entries: Uint8Array): Generator<Uint8Array> {
+  const { contentAt, endOf } = offsetsIn(entries)
+  for (let at = 0; at < entries.length; at = endOf(at))
+    yield entries.subarray(contentAt(contentAt(at)), endOf(contentAt(at)))
+}
+
+/** Where the content of the DER value at an offset starts and ends. */
+function offsetsIn(entries: Uint8Array): Record<'contentAt' | 'endOf', (at: number) => number> {
+  const contentAt = (at: number): number => at + 2 + (entries[at + 1]! > 0x80 ? entries[at + 1]! & 0x7f : 0)
+  const endOf = (at: number): number => {
+    const start = contentAt(at)
+    let length = start === at + 2 ? entries[at + 1]! : 0
+    for (let octet = at + 2; octet < start; octet++) length = length * 256 + entries[octet]!
+    return start + length
+  }
+  return { contentAt, endOf }
 }
 
 /** FNV-1a, cut to a small integer. */

@@ -23,3 +23,7 @@ export function acceptQuery(ids: readonly string[] = []): string {
 /** `path` with `acceptQuery` added to its query. */
 export const acceptingPath = (path: string, ids?: readonly string[]): string =>
   `${path}${path.includes('?') ? '&' : '?'}${acceptQuery(ids)}`
+
+/** As `acceptingPath`, for the certificate store, where a node of 0.7.0 rejects both parameters. */
+export const acceptingOnly = (path: string, ids: readonly string[]): string =>
+  ids.length === 0 ? path : acceptingPath(path, ids)

@@ -15,6 +15,12 @@ export const FileView = Type.Object({
   databaseType: Type.String({ description: 'Such as GeoLite2-Country; empty for other files.' }),
   builtEpochMs: Nullable(EpochMs),
   updatedEpochMs: EpochMs,
+  replaced: Type.Optional(
+    Type.Object(
+      { sha256: Type.String(), updatedEpochMs: EpochMs },
+      { description: 'The previous version, which a rollback restores; absent if none is kept.' },
+    ),
+  ),
   usedBy: Type.Array(Type.String(), { description: 'The fields of the configuration that name it.' }),
 })
 export type FileView = Shape<typeof FileView>
@@ -41,4 +47,12 @@ export const UploadQuery = ClosedObject({
   ),
   strict: Strict,
   accept: Accept,
+})
+
+export const RollbackQuery = ClosedObject({ strict: Strict, accept: Accept })
+export const RollbackBody = ClosedObject({
+  sha256: Type.String({
+    pattern: '^[0-9a-f]{64}$',
+    description: 'That of `replaced`, so that a repeated request does not undo the first.',
+  }),
 })

@@ -6,7 +6,7 @@ import { join } from 'node:path'
 import { gzipSync } from 'node:zlib'
 import { abandonedAfterSeconds, FileService } from '../../services/file-service.ts'
 import { asnDatabase, builtEpochMs, countryDatabase, makeDatabase } from '../../traffic/proxy/testing/mmdb.ts'
-import { fileLimits } from '../../state/files.ts'
+import { fileLimits, FileStore, replacedFilesLevel, type StoredFile } from '../../state/files.ts'
 import { ClusterState } from '../../state/machine/state.ts'
 import type { UserRole } from '../../state/types.ts'
 import { call, document, listener, problemOf, putConfig, test, type World } from '../../api/testing/api.ts'
@@ -140,5 +140,50 @@ test('files survive snapshots and backups, and unfinished uploads stay invisible
   t.regex(
     node.state().files.refusal([{ ...restored.files.list[0]!, name: 'more', chunks }])?.text ?? '',
     /exceed 24 MiB/,
+  )
+})
+
+test('bug: a replaced file can be rolled back, also after a snapshot, and a repeated request changes nothing', async (t) => {
+  const world = t.context
+  const { api, node } = world
+  const support = ['n1', 'n2', 'w'].map((id) => ({ id, commandLevel: replacedFilesLevel, version: '' }))
+  await node.submit({ kind: 'raise-level', actor, to: replacedFilesLevel, support })
+  const token = await world.token('operator')
+  const rollBack = (sha256: string, query = '') =>
+    call(api, 'POST', `/files/countries/rollback${query}`, { token, body: { sha256 } })
+  const stored = () => node.state().files.get('countries')!.sha256
+  await upload(world, 'countries', makeDatabase({ '192.0.2.0/24': { country_code: 'SE' } }))
+  const first = stored()
+  problemOf(t, await rollBack('0'.repeat(64)), 404, 'not-found')
+  t.like((await upload(world, 'countries', countryDatabase())).body, { replaced: { sha256: first } })
+  const second = stored()
+  const restored = ClusterState.restore(node.state().snapshot())
+  t.deepEqual([restored.files.replaced('countries')?.sha256, restored.files.uploads.size], [first, 0])
+  t.true(Buffer.concat([...restored.snapshot()]).equals(Buffer.concat([...node.state().snapshot()])))
+
+  const listeners = [{ ...listener, geo: { denyCountries: ['KR'] } }]
+  await putConfig(world, { ...document, geoDatabases: { country: 'countries' }, listeners }, '"1"')
+  problemOf(t, await rollBack(first), 409, 'hard-effects')
+  for (const query of ['?accept=all', ''])
+    t.like((await rollBack(first, query)).body, { sha256: first, replaced: { sha256: second } })
+  await putConfig(world, document, '"2"')
+  await call(api, 'DELETE', '/files/countries', { token })
+  t.is(node.state().files.replaced('countries'), undefined)
+})
+
+test('previous versions are kept only from their command level on, and the oldest are dropped above the limit', (t) => {
+  const store = new FileStore()
+  const data = new Uint8Array(0.4 * fileLimits.storedBytes)
+  const put = (name: string, sha256: string, chunk: Uint8Array, level = replacedFilesLevel): void => {
+    store.uploads.set('upload', [chunk])
+    store.finish({ upload: 'upload', chunkCount: 1, file: { name, sha256 } as StoredFile }, 0, level)
+  }
+  for (const sha256 of ['1', '2']) put('old', sha256, Uint8Array.of(1), replacedFilesLevel - 1)
+  t.is(store.replaced('old'), undefined)
+  for (const name of ['a', 'b', 'c'])
+    for (const chunk of [data, Uint8Array.of(1)]) put(name, String(chunk.length), chunk)
+  t.deepEqual(
+    ['a', 'b', 'c'].filter((name) => store.replaced(name)),
+    ['b', 'c'],
   )
 })

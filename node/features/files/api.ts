@@ -8,15 +8,16 @@ import { filesMessages } from '../../../messages/en/files.ts'
 import { causeOf, MessageError, type Message } from '../../../messages/message.ts'
 import { fileReferences, unknownFiles } from '../../services/files/references.ts'
 import { inspect, unpack } from '../../services/files/unpack.ts'
-import { chunksOf } from '../../state/uploads/uploads.ts'
+import type { Outcome } from '../../state/types.ts'
+import { chunksOf, type PackedFile } from '../../state/uploads/uploads.ts'
 import { fileLimits, sizeOf, type StoredFile } from '../../state/files.ts'
 import { identityOfRequest } from '../../api/auth/guard.ts'
 import { fieldProblem } from '../../api/contract/coded.ts'
 import { invalidField, problem } from '../../api/contract/problems.ts'
 import { NameParameter } from '../../api/contract/schemas/common.ts'
-import { lostHomePages } from '../assessments.ts'
+import { fileHazards } from '../../changes/uploads/hazards.ts'
 import * as fileKinds from '../file-kinds.ts'
-import { FilesView, type FileView, UploadQuery, UploadResult } from './api-schemas.ts'
+import { FilesView, type FileView, RollbackBody, RollbackQuery, UploadQuery, UploadResult } from './api-schemas.ts'
 import { submitAsCaller } from '../../api/core/change.ts'
 import type { NodeContext } from '../../api/core/context.ts'
 import { type RouteOptions, routesOf } from '../../api/core/route-kit.ts'
@@ -61,7 +62,7 @@ export function fileRoutes(app: FastifyInstance, { context }: RouteOptions): voi
       takesLong: true,
       bodyLimit: fileLimits.fileBytes,
       summary: 'Add or replace a database, a rule set or a static site',
-      description: `The body is the file, as application/octet-stream: ${formats.join(', or ')}. A database is checked by its metadata and a sample of its records. A replacement must have the data that the configuration needs. An interrupted upload is removed after about a minute. Witnesses store the files too.`,
+      description: `The body is the file, as application/octet-stream: ${formats.join(', or ')}. A database is checked by its metadata and a sample of its records. A replacement must have the data that the configuration needs, and is refused if it harms clients or opens a guard. One previous version is kept. An interrupted upload is removed after about a minute. Witnesses store the files too.`,
       params: NameParameter,
       querystring: UploadQuery,
       response: { 200: UploadResult, 201: UploadResult },
@@ -77,6 +78,36 @@ export function fileRoutes(app: FastifyInstance, { context }: RouteOptions): voi
       } finally {
         busy = false
       }
+    },
+  )
+
+  routes.post(
+    '/files/:name/rollback',
+    {
+      access: 'operator',
+      needsQuorum: true,
+      takesLong: true,
+      summary: 'Roll a file back to its previous version',
+      description: 'Swaps the two versions on every node, with the checks of an upload.',
+      params: NameParameter,
+      querystring: RollbackQuery,
+      body: RollbackBody,
+      response: { 200: UploadResult },
+    },
+    async (request, reply) => {
+      const { name } = request.params
+      const { files } = context.state()
+      const [known, previous] = [files.get(name), files.replaced(name)]
+      if (known === undefined) return problem(reply, 'not-found', filesMessages.noFile({ name }))
+      const forbidden = refusalOf(request, known.kind)
+      if (forbidden !== undefined) return problem(reply, 'forbidden', forbidden)
+      const { sha256 } = request.body
+      if (known.sha256 === sha256) return viewOf(known, context)
+      if (previous === undefined) return problem(reply, 'not-found', filesMessages.noEarlierVersion({ name }))
+      if (previous.sha256 !== sha256) return problem(reply, 'not-found', filesMessages.versionGone({ name }))
+      return store(reply, previous, context, () =>
+        submitAsCaller(reply, context, { kind: 'file-rollback', name, sha256 }),
+      )
     },
   )
 
@@ -123,23 +154,33 @@ async function put(request: FastifyRequest<Named>, reply: FastifyReply, context:
   const description = await inspect(name, content)
   const file = { ...description, chunks: chunksOf(await promisify(gzip)(content.bytes)) }
   await context.readBarrier()
-  const { files, document } = context.state()
-  const known = files.get(name)
+  const known = context.state().files.get(name)
   // A scheduled download often brings the same file again.
   if (known?.sha256 === file.sha256) return reply.send(viewOf(known, context))
+  return store(reply, file, context, () =>
+    withUploads(reply, context, [file], ([upload]) => submitAsCaller(reply, context, { kind: 'file-put', ...upload! })),
+  )
+}
+
+/** Checks a file against the store and the configuration, and commits it unless a hard effect refuses it. */
+async function store(
+  reply: FastifyReply,
+  file: PackedFile,
+  context: NodeContext,
+  commit: () => Promise<Outcome | undefined>,
+): Promise<FastifyReply> {
+  const { name } = file
+  const { files, document } = context.state()
+  const known = files.get(name)
   const refusal = files.refusal([file])
   if (refusal !== undefined) return invalidFile(reply, refusal)
   const users = fileReferences(document).filter((reference) => reference.name === name)
   const broken = unknownFiles(document, [file]).filter(({ field }) => users.some((user) => user.field === field))
   if (broken.length > 0)
     return problem(reply, 'in-use', filesMessages.lacksContents({ field: broken[0]!.field }), { problems: broken })
-  const hazards = readPrevious ? await lostHomePages(document, name, readPrevious, content.bytes) : []
-  const effects = acceptedEffects(reply, hazards)
+  const effects = acceptedEffects(reply, await fileHazards(document, known, file))
   if (effects === undefined) return reply
-  const outcome = await withUploads(reply, context, [file], ([upload]) =>
-    submitAsCaller(reply, context, { kind: 'file-put', ...upload! }),
-  )
-  if (outcome === undefined) return reply
+  if ((await commit()) === undefined) return reply
   const stored = context.state().files.get(name) ?? { ...file, atEpochMs: Date.now() }
   return reply
     .code(known === undefined ? 201 : 200)
@@ -160,8 +201,10 @@ function refusalOf(request: FastifyRequest, kind: StoredFile['kind']): Message |
 
 function viewOf({ chunks, atEpochMs, builtEpochMs, ...file }: StoredFile, context: NodeContext): FileView {
   const references = fileReferences(context.state().document).filter(({ name }) => name === file.name)
+  const replaced = context.state().files.replaced(file.name)
   return {
     ...file,
+    ...(replaced && { replaced: { sha256: replaced.sha256, updatedEpochMs: replaced.atEpochMs } }),
     storedBytes: sizeOf(chunks),
     builtEpochMs: builtEpochMs || null,
     updatedEpochMs: atEpochMs,

@@ -7,7 +7,7 @@ import { fileBytes } from '../../cli/core/config-files.ts'
 import type { CommandContext } from '../../cli/core/context.ts'
 import { acceptingPath } from '../../changes/effects/accept-query.ts'
 import { withConsent, withEffectOptions } from '../../cli/core/hard-effects.ts'
-import { bytes, localTime, printable, table } from '../../cli/core/terminal.ts'
+import { bytes, Failure, localTime, printable, table } from '../../cli/core/terminal.ts'
 
 export function addFileCommands(program: Command, context: CommandContext): void {
   const { terminal } = context
@@ -47,9 +47,27 @@ export function addFileCommands(program: Command, context: CommandContext): void
       context.print(command, view, () => `${name} is stored: ${view.contents.join(', ')}; ${bytes(view.bytes)}.\n`)
     })
 
+  withEffectOptions(files.command('rollback'))
+    .description('restore the previous version of a file; run again to undo')
+    .argument('<name>')
+    .action(async (name: string, _options: unknown, command: Command) => {
+      const api = await context.connect(command)
+      const known = (await api.call<FilesView>('GET', '/files')).files.find((file) => file.name === name)
+      if (known === undefined) throw new Failure(`there is no file named ${printable(name)}`)
+      if (known.replaced === undefined) throw new Failure(`${name} has no previous version`)
+      const { sha256, updatedEpochMs } = known.replaced
+      const view = await withConsent({ command, terminal }, (accept) =>
+        api.call<UploadResult>('POST', acceptingPath(`/files/${name}/rollback`, accept), {
+          body: { sha256 },
+          timeoutMs: 120_000,
+        }),
+      )
+      context.print(command, view, () => `${name} is back at its version of ${localTime(updatedEpochMs)}.\n`)
+    })
+
   files
     .command('remove')
-    .description('remove a file; refused while the configuration names it')
+    .description('remove a file and its previous version; refused while the configuration names it')
     .argument('<name>')
     .action(async (name: string, _options: unknown, command: Command) => {
       await context.call(command, 'DELETE', `/files/${encodeURIComponent(name)}`)

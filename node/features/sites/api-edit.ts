@@ -41,7 +41,7 @@ import { previousOf } from './edit/previous.ts'
 import { removeSite } from './edit/removal.ts'
 import { settingsOf } from './edit/settings.ts'
 import { siteMessages } from './messages/en.ts'
-import { storeOf } from './served-certificate.ts'
+import { storeOf } from '../../traffic/certificates/selection.ts'
 
 type Change<Result> = (draft: SiteDraft) => Result | Promise<Result>
 

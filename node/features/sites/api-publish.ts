@@ -9,7 +9,8 @@ import { problem } from '../../api/contract/problems.ts'
 import type { NodeContext } from '../../api/core/context.ts'
 import { readDocument } from '../../api/core/document.ts'
 import { type RouteOptions, routesOf } from '../../api/core/route-kit.ts'
-import { hostsOf } from '../../api/routes/config/certificates.ts'
+import { describe } from '../../traffic/certificates/describe.ts'
+import { hostsOf } from '../../traffic/certificates/selection.ts'
 import { applyDocument, invalid, changeRoutesOf } from '../../api/routes/config/config.ts'
 import { submissionProblems } from '../../changes/validation.ts'
 import type { ConfigurationDocument, Problem } from '../../config/schema/document.ts'
@@ -84,7 +85,8 @@ async function prepare({ certificateHosts, ...body }: PreviewBody, context: Node
     certificates,
     hostsOf(name) {
       const stored = context.state().certificate(name)
-      if (stored !== undefined) return hostsOf(stored)
+      // Clients ignore the common name, which the selection falls back to.
+      if (stored !== undefined) return describe(stored).certificates[0]?.names.length ? hostsOf(stored) : new Set()
       return certificateHosts && new Set(certificateHosts.map((host) => host.toLowerCase()))
     },
   }

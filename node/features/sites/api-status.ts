@@ -12,7 +12,7 @@ import { siteIndexOf } from '../../config/sites/site-index.ts'
 import { HostParameter } from './api-schemas.ts'
 import { SiteCertificate, SiteStatus, SiteTraffic, TrafficRange } from './api-status-schemas.ts'
 import { siteMessages } from './messages/en.ts'
-import { type Selection, selectionOf, storeOf } from './served-certificate.ts'
+import { type Selection, selectionOf, storeOf } from '../../traffic/certificates/selection.ts'
 import { SiteTrafficService } from './service/traffic.ts'
 import { siteOf } from './site.ts'
 

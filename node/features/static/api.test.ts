@@ -53,14 +53,13 @@ test('bug: an upload that loses the home page is a hard effect', async (t) => {
   t.regex(await upload(world, ...good), /^201/)
   const route = { name: 'site', static: { archive: 'site', fallback: '/404.html', status: 404 } }
   t.is(await putRoutes(world, 'operator', route), 200)
-  t.regex(await uploadWith(world, '?strict=true', { name: 'README.md' }, ...good), /^200(?!.*effects)/)
-  t.regex(await uploadWith(world, '?strict=true', good[0]!), /^409.*has no \/404\.html/)
-  const refusal = await uploadWith(world, '?strict=true', ...bad)
+  t.regex(await upload(world, { name: 'README.md' }, ...good), /^200(?!.*effects)/)
+  t.regex(await upload(world, good[0]!), /^409.*has no \/404\.html/)
+  const refusal = await upload(world, ...bad)
   t.regex(refusal, /^409.*hard-effects.*has no \/index\.html, so route site /)
   const [id] = /requests-refused-\w+/.exec(refusal)!
-  t.regex(await uploadWith(world, `?strict=true&accept=${id}`, ...bad), /^200.*"isAccepted":true/)
+  t.regex(await uploadWith(world, `?accept=${id}`, ...bad), /^200.*"isAccepted":true/)
   t.regex(await upload(world, ...good), /^200(?!.*effects)/)
-  t.regex(await upload(world, ...bad), /^200.*"isHard":true.*has no \/index\.html/)
 })
 
 test('only administrators decide which directories are served', async (t) => {

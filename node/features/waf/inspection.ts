@@ -6,10 +6,10 @@ import { pathMatcher } from './patterns.ts'
 import type { Waf, WafExclusion } from './schema.ts'
 
 /** The rule of the Core Rule Set that blocks. The others only add to the score. */
-const blockingRule = 949_110
+export const blockingRule = 949_110
 
 /** The tags of that rule in version 3 or 4, and those of nearly all rules. */
-const generalTags: ReadonlySet<string | undefined> = new Set([
+export const generalTags: ReadonlySet<string | undefined> = new Set([
   'OWASP_CRS',
   'anomaly-evaluation',
   'application-multi',

@@ -1,7 +1,17 @@
-/** Checks the chains of certificates. Pure. */
+/** Checks that hosts have certificates, and that their chains are complete. Pure. */
 import { type Evidence, type Finding, finding } from './finding.ts'
 
-export function* checkCertificates({ certificates }: Evidence): Generator<Finding> {
+const maxNamed = 5
+
+export function* checkCertificates({ certificates, uncoveredHosts }: Evidence): Generator<Finding> {
+  for (const [listener, hosts] of uncoveredHosts ?? []) {
+    const sites = hosts.map(({ host }) => host)
+    const detail = sites.slice(0, maxNamed).join(', ') + (sites.length > maxNamed ? `, … (${sites.length})` : '')
+    const dueTo = hosts.every(({ order }) => order !== undefined)
+      ? hosts.map(({ order }) => `acme-failing/${order}`)
+      : []
+    yield finding('critical', 'certificate-missing', listener, { detail, sites, dueTo })
+  }
   for (const [name, issuer] of certificates?.missingIssuers ?? []) {
     const topic = [`issuer/${issuer}`]
     const sites = certificates?.hosts.get(name)

@@ -35,6 +35,12 @@ export interface Incident {
   readonly consequences: readonly Finding[]
 }
 
+export interface UncoveredHost {
+  readonly host: string
+  /** The ACME certificate for which it has waited too long. */
+  readonly order?: string | undefined
+}
+
 export interface Evidence {
   readonly overview: ClusterOverview
   /** The configuration without disabled objects, and with discovered members. */
@@ -62,6 +68,8 @@ export interface Evidence {
     /** The issuers that are known not to be root CAs. */
     readonly intermediates?: ReadonlySet<string>
   }
+  /** By listener: the hosts without a valid certificate. */
+  readonly uncoveredHosts?: ReadonlyMap<string, readonly UncoveredHost[]>
   /** The register of deadlines and outside services. */
   readonly dependencies?: readonly Entry[] | undefined
   /** The paths of the stored secrets that cannot be decrypted. */

@@ -226,6 +226,7 @@ function readCommand(fields: Fields, level: number): ReadCommand {
     case 'file-abort':
     case 'file-put':
     case 'file-remove':
+    case 'file-rollback':
       return { ...base, ...readFileCommand(kind, fields) }
     default:
       throw new FormatError(`there is no command ${JSON.stringify(kind satisfies never)}`)

@@ -7,6 +7,7 @@ import { logoutRecordsLevel, recordTables, removalsLevel, type RecordTable } fro
 
 /** The first match counts. Other kinds have level 1. */
 const kindLevels: readonly (readonly [RegExp, number])[] = [
+  [/^file-rollback$/, 11],
   [/^(activate|revocations-put)$/, 9],
   [/^(managers|grant)-/, 7],
   [/^watch-/, 6],

@@ -394,6 +394,7 @@ class Restorer {
         )
         break
       case 'file':
+      case 'replaced-file':
       case 'file-chunk':
         parts.files.restore(tag, fields())
         break

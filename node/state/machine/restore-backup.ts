@@ -101,7 +101,7 @@ export function restoreBackup(
   if (written.code !== 'ok') return written
   // All checks have passed. Nothing below may reject the command.
   parts.certificates = certificates
-  for (const upload of files) parts.files.finish(upload, command.atEpochMs)
+  for (const upload of files) parts.files.finish(upload, command.atEpochMs, parts.level)
   for (const user of users) {
     // A higher generation ends the sessions that were opened with the one-time password.
     const lowest = Math.max(lowestGenerationOfNewUser(parts), (parts.users.get(user.name)?.generation ?? -1) + 1)

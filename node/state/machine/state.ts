@@ -356,7 +356,7 @@ export class ClusterState {
     return this.#parts.update
   }
 
-  get files(): Readonly<Pick<FileStore, 'list' | 'get' | 'uploads' | 'refusal'>> {
+  get files(): Readonly<Pick<FileStore, 'list' | 'get' | 'replaced' | 'uploads' | 'refusal'>> {
     return this.#parts.files
   }
 
@@ -490,7 +490,8 @@ export class ClusterState {
       case 'file-abort':
       case 'file-put':
       case 'file-remove':
-        return parts.files.apply(command, command.atEpochMs)
+      case 'file-rollback':
+        return parts.files.apply(command, command.atEpochMs, parts.level)
       case 'schedule-put':
         return putSchedule(parts, configuration, command)
       case 'schedule-apply':

@@ -3,7 +3,7 @@
  * self-signed root and, once there is any revocation list, a current list from each CA in that chain.
  * Only names and key identifiers are compared, no signatures, so this is cheap enough for the main thread.
  */
-import type { X509Certificate } from 'node:crypto'
+import { hash, type X509Certificate } from 'node:crypto'
 import { certificatesMessages } from '../../../messages/en/certificates.ts'
 import type { Message } from '../../../messages/message.ts'
 import { graceMsOf, identityOf, isDelta, isFull, isListOf, listsOf, type RevocationList } from '../../base/x509/crl.ts'
@@ -19,6 +19,8 @@ type Period = Pick<RevocationList, 'thisUpdateEpochMs' | 'nextUpdateEpochMs'>
 
 /** The time-independent findings about one CA certificate. */
 interface Analysis extends CertificateFacts {
+  /** Equal for a CA and its renewed certificate. */
+  readonly id: string
   readonly hasIssuer: boolean
   /** What its lists leave out. */
   readonly gaps: readonly Message[]
@@ -34,20 +36,32 @@ const analysed = new WeakMap<Authority, readonly Analysis[]>()
  * @param isRefreshed a list source supplies its lists, so they have a grace period
  */
 export function authorityWarnings(authority: Authority, nowEpochMs: number, isRefreshed = false): Message[] {
-  const analysis = analysed.get(authority) ?? analyse(authority)
-  analysed.set(authority, analysis)
-  const warnings: Message[] = []
-  for (const { subject, issuer, notBeforeEpochMs, notAfterEpochMs, hasIssuer, lists, gaps } of analysis) {
-    if (notAfterEpochMs < nowEpochMs)
-      warnings.push(certificatesMessages.expired({ subject, day: day(notAfterEpochMs) }))
-    if (notBeforeEpochMs > nowEpochMs)
-      warnings.push(certificatesMessages.notYetValid({ subject, day: day(notBeforeEpochMs) }))
-    if (!hasIssuer) {
-      warnings.push(certificatesMessages.rootMissing({ subject, issuer }))
-    }
-    if (lists !== undefined) warnings.push(...listWarnings(subject, lists, nowEpochMs, isRefreshed), ...gaps)
-  }
+  const warnings = analysed
+    .getOrInsertComputed(authority, analyse)
+    .flatMap((ca) => [...faultsOf(ca, nowEpochMs, isRefreshed), ...ca.gaps])
   return [...new Map(warnings.map((warning) => [warning.text, warning])).values()]
+}
+
+/** A CA of an authority. With a `fault`, handshakes refuse the certificates that it has issued. */
+export interface CaState extends Pick<Analysis, 'id' | 'subject'> {
+  readonly fault: Message | undefined
+}
+
+export function caStatesOf(authority: Authority, nowEpochMs: number, isRefreshed: boolean): CaState[] {
+  return analysed
+    .getOrInsertComputed(authority, analyse)
+    .map((ca) => ({ id: ca.id, subject: ca.subject, fault: faultsOf(ca, nowEpochMs, isRefreshed)[0] }))
+}
+
+function faultsOf(ca: Analysis, nowEpochMs: number, isRefreshed: boolean): Message[] {
+  const { subject, issuer, notBeforeEpochMs, notAfterEpochMs, hasIssuer, lists } = ca
+  const faults: Message[] = []
+  if (notAfterEpochMs < nowEpochMs) faults.push(certificatesMessages.expired({ subject, day: day(notAfterEpochMs) }))
+  if (notBeforeEpochMs > nowEpochMs)
+    faults.push(certificatesMessages.notYetValid({ subject, day: day(notBeforeEpochMs) }))
+  if (!hasIssuer) faults.push(certificatesMessages.rootMissing({ subject, issuer }))
+  if (lists !== undefined) faults.push(...listWarnings(subject, lists, nowEpochMs, isRefreshed))
+  return faults
 }
 
 function analyse(authority: Authority): Analysis[] {
@@ -65,7 +79,14 @@ function analyse(authority: Authority): Analysis[] {
       (other) => other.subject === certificate.subject && other.publicKey.equals(certificate.publicKey),
     )
     const facts = factsOf(certificate)
-    return { ...facts, hasIssuer, gaps: gapsOf(facts.subject, own), lists: lists.length === 0 ? undefined : periods }
+    const id = hash('sha256', identity.name + String(certificate.publicKey.export({ type: 'spki', format: 'pem' })))
+    return {
+      ...facts,
+      id,
+      hasIssuer,
+      gaps: gapsOf(facts.subject, own),
+      lists: lists.length === 0 ? undefined : periods,
+    }
   })
 }
 

@@ -20,6 +20,7 @@ import { ocspFactsOf } from './ocsp.ts'
 import { describeSome, expiring, expiringText, isExpiryKnown, type Expiring } from './describe.ts'
 import { OcspAsker } from './ocsp-fetch.ts'
 import type { Sealer } from './seal.ts'
+import { UncoveredHosts } from './uncovered.ts'
 import { type ServedCertificates, servedCertificates } from './served.ts'
 import { ticketKeyBytes, ticketKeysDue } from './ticket-keys.ts'
 
@@ -68,6 +69,9 @@ interface OpenedPair {
 export class CertificateFeed {
   /** As of the last time that all certificates were parsed. */
   served: ServedCertificates = { hosts: new Map(), missingIssuers: new Map() }
+  readonly uncovered: UncoveredHosts = new UncoveredHosts()
+  /** What `uncovered` was last updated for. `atMs` is Infinity during an update. */
+  #uncoveredOf: (Pick<CertificateState, 'certificates' | 'document'> & { atMs: number }) | undefined
   #servedOf: Pick<CertificateState, 'certificates' | 'document'> | undefined
   readonly #options: FeedOptions
   readonly #nowEpochMs: () => number
@@ -151,6 +155,7 @@ export class CertificateFeed {
     if (this.#described !== state.certificates && describeSome(state.certificates, describedPerTick))
       this.#described = state.certificates
     if (this.#described === state.certificates) this.#updateServed(state)
+    this.#updateUncovered(state)
     this.#isLeader = leader
     if (!leader || this.#fed === undefined) return
     void this.#rotate(state)
@@ -168,6 +173,19 @@ export class CertificateFeed {
       return
     this.#servedOf = { certificates, document }
     this.served = servedCertificates(certificates, document, (name) => state.replacedCertificate?.(name))
+  }
+
+  /** After a change, and otherwise once a minute, because certificates become valid and expire. */
+  #updateUncovered({ certificates, document }: CertificateState): void {
+    const last = this.#uncoveredOf
+    const isSame = last?.certificates === certificates && last.document.listeners === document.listeners
+    if (last !== undefined && (last.atMs === Infinity || (isSame && this.#nowMs() - last.atMs < expiryEveryMs))) return
+    const next = (this.#uncoveredOf = { certificates, document, atMs: Infinity })
+    void inSlices(this.uncovered.update(document, certificates, this.#nowMs()))
+      .catch((error: Error) =>
+        this.#options.log('error', 'hosts were not checked for certificates', { error: error.message }),
+      )
+      .finally(() => (next.atMs = this.#nowMs()))
   }
 
   // — TLS material for the proxy —

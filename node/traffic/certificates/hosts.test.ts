@@ -4,7 +4,8 @@ import test from 'ava'
 import { certificateCovers } from '../../config/values/host-patterns.ts'
 import { validateDocument } from '../../config/validate.ts'
 import { hostNamesOf } from './facts.ts'
-import { lostHosts } from './hosts.ts'
+import { atOnce } from '../../base/slices/steps.ts'
+import { servedHosts, validSelectionOf } from './hosts.ts'
 import { makeCertificate } from './testing/chain.ts'
 
 test('a wildcard is one whole label, and the first one', async (t) => {
@@ -143,9 +144,18 @@ for (const [what, { routes = [], pool = false, certificates = ['www'], before, a
       ],
     })
     if (!result.ok) return t.fail(JSON.stringify(result.problems))
-    const found = lostHosts(result.document, 'www', new Set(before), new Set(after), () => new Set(['*.other.example']))
+    const listener = result.document.listeners[1]!
+    const selectionWith = (names: readonly string[]) =>
+      atOnce(
+        validSelectionOf(listener.tls!, {
+          hostsOf: (name) => new Set(name === 'www' ? names : ['*.other.example']),
+          validityOf: () => ({ notBeforeEpochMs: 0, notAfterEpochMs: Infinity }),
+        }),
+      )
+    const [old, next] = [selectionWith(before), selectionWith(after)]
+    const found = [...atOnce(servedHosts(listener, before))].filter(([host]) => old(host) && !next(host))
     t.deepEqual(
-      found.map(({ host, field }) => `${host} ${field.replace('/listeners/1', '')}`),
+      found.map(([host, field]) => `${host} ${field}`),
       [...lost],
     )
   })

@@ -1,61 +1,51 @@
-/** The hosts that listeners lose when a certificate is replaced. Pure. */
-import { certificateCovers, routeHostsCovering } from '../../config/values/host-patterns.ts'
-import type { ConfigurationDocument, Listener } from '../../config/schema/document.ts'
-
-/** A host or wildcard, with its JSON pointer in the configuration. */
-export interface LostHost {
-  readonly host: string
-  readonly field: string
-}
-
-/** The most lost hosts that are reported. */
-const maxLost = 100
+/** The hosts that a listener serves over TLS, and the valid certificate that each of them gets. */
+import { isIP } from 'node:net'
+import type { Steps } from '../../base/slices/steps.ts'
+import type { Listener, Route } from '../../config/schema/document.ts'
+import { isDenyRoute } from '../../config/values/guards.ts'
+import { routeHostsCovering } from '../../config/values/host-patterns.ts'
+import { isValidAt } from '../proxy/tls/certificate-choice.ts'
+import { selectionOf, type KeyPairs, type Selection } from './selection.ts'
 
 /**
- * Hosts of listeners that certificate `name` covered `before` but not `after`, and no other of theirs covers.
- * @param namesOf the names of another certificate
+ * The hosts of a listener's routes, and those of `names` that a wildcard or a catch-all takes. Each has the JSON pointer,
+ * relative to the listener, of what serves it.
  */
-export function lostHosts(
-  { listeners }: Pick<ConfigurationDocument, 'listeners'>,
-  name: string,
-  before: ReadonlySet<string>,
-  after: ReadonlySet<string>,
-  namesOf: (certificate: string) => ReadonlySet<string>,
-): LostHost[] {
-  const lost = [...before].filter((host) => !certificateCovers(after, host))
-  if (lost.length === 0) return []
-  return listeners
-    .flatMap((listener, at): LostHost[] => {
-      const { certificates = [] } = listener.tls ?? {}
-      if (!certificates.includes(name)) return []
-      const others = new Set(certificates.flatMap((other) => (other === name ? [] : [...namesOf(other)])))
-      const { named, placeOf } = served(listener, `/listeners/${at}`)
-      const found = new Map<string, string>()
-      for (const host of lost) {
-        const field = placeOf(host)
-        if (field !== undefined) found.set(host, field)
-      }
-      for (const [host, field] of named)
-        if (certificateCovers(before, host) && !certificateCovers(after, host)) found.set(host, field)
-      return [...found].filter(([host]) => !certificateCovers(others, host)).map(([host, field]) => ({ host, field }))
-    })
-    .slice(0, maxLost)
+export function* servedHosts(
+  { routes, pool }: Pick<Listener, 'pool'> & { readonly routes: readonly Route[] },
+  names: Iterable<string>,
+): Steps<Map<string, string>> {
+  const named = new Map<string, string>()
+  const unserved = new Set<string>()
+  let takesAll = pool !== undefined
+  for (const [at, route] of routes.entries()) {
+    const hosts = route.hosts.map((host) => host.toLowerCase())
+    if (route.passthrough === true) for (const host of hosts) unserved.add(host)
+    else if (!isDenyRoute(route)) {
+      takesAll ||= hosts.length === 0
+      for (const [index, host] of hosts.entries()) named.getOrInsert(host, `/routes/${at}/hosts/${index}`)
+    }
+    yield
+  }
+  const served = new Map(named)
+  for (const name of names) {
+    const pattern = routeHostsCovering(name).find((one) => named.has(one) || unserved.has(one))
+    if (pattern === undefined ? takesAll : named.has(pattern)) served.set(name, named.get(pattern ?? '') ?? '')
+  }
+  return served
 }
 
-/** The hosts in a listener's routes, and a lookup of the field that serves a certificate's name. */
-function served(
-  { routes, pool }: Listener,
-  field: string,
-): { readonly named: ReadonlyMap<string, string>; readonly placeOf: (host: string) => string | undefined } {
-  const named = new Map<string, string>()
-  for (const [at, { hosts }] of routes.entries()) {
-    for (const [index, host] of hosts.entries())
-      if (!named.has(host)) named.set(host, `${field}/routes/${at}/hosts/${index}`)
+/** As `selectionOf`, but a host whose certificate is not valid now has none. */
+export function* validSelectionOf(tls: NonNullable<Listener['tls']>, store: Required<KeyPairs>): Steps<Selection> {
+  const select = yield* selectionOf(tls, store)
+  const isValid = (name: string | undefined): name is string =>
+    name !== undefined && store.hostsOf(name) !== undefined && isValidAt(store.validityOf(name), Date.now())
+  const [first] = tls.certificates
+  return (host) => {
+    // The client of an IP address sends no server name, and gets the first certificate.
+    if (isIP(host) !== 0 && tls.strictSni) return undefined
+    if (isIP(host) !== 0 && isValid(first)) return store.hostsOf(first)!.has(host) ? first : undefined
+    const name = select(host)
+    return isValid(name) ? name : undefined
   }
-  const isOpen = pool !== undefined || routes.some(({ hosts }) => hosts.length === 0)
-  const placeOf = (host: string): string | undefined => {
-    for (const pattern of routeHostsCovering(host)) if (named.has(pattern)) return named.get(pattern)
-    return isOpen ? field : undefined
-  }
-  return { named, placeOf }
 }

@@ -8,7 +8,7 @@ import { certificatesMessages } from '../../../messages/en/certificates.ts'
 import { coded, textOf, type Message } from '../../../messages/message.ts'
 import { readSvid } from '../../base/x509/svid.ts'
 import { authorityWarnings } from './authority-warnings.ts'
-import { day, factsOf, keyTypeOf } from './facts.ts'
+import { certificatesOf, day, factsOf, keyTypeOf } from './facts.ts'
 import { blocksOf } from './forms.ts'
 import { fromPem, isIssuer, leafOf, orderChain, pemOf, reasonOf, Refused, x509Of, type Parts } from './parts.ts'
 import { readPkcs12 } from './pkcs12.ts'
@@ -30,6 +30,8 @@ export interface KeyPairInput {
   readonly passphrase?: string
   /** Base64 of a PKCS#12 file (RFC 7292) with certificate and key. */
   readonly pkcs12?: string
+  /** PEM of the chain that it replaces. A certificate without intermediates keeps those that fit. */
+  readonly storedChain?: string
 }
 
 export interface AuthorityInput {
@@ -80,7 +82,7 @@ function readKeyPair(input: KeyPairInput & { readonly nowEpochMs: number }): Rea
   checkKey(key, keyField)
   const leaf = leafOf(certificates, key, keyField)
   const warnings: Message[] = []
-  const chain = chainFrom(leaf, certificates, warnings)
+  const chain = chainFrom(leaf, certificates, storedIntermediates(input), warnings)
   checkTimes(chain, input.nowEpochMs, field, warnings)
   if (leaf.ca) warnings.push(certificatesMessages.leafIsCa())
   if (factsOf(leaf).names.length === 0 && readSvid(leaf.raw).id === undefined)
@@ -143,8 +145,26 @@ function checkKey(key: KeyObject, field: string): void {
   }
 }
 
-function chainFrom(leaf: X509Certificate, given: readonly X509Certificate[], warnings: Message[]): X509Certificate[] {
+function storedIntermediates({
+  storedChain = '',
+  nowEpochMs,
+}: KeyPairInput & { nowEpochMs: number }): X509Certificate[] {
+  return certificatesOf(storedChain)
+    .slice(1)
+    .filter((one) => !isIssuer(one, one) && one.validToDate.getTime() > nowEpochMs)
+}
+
+function chainFrom(
+  leaf: X509Certificate,
+  given: readonly X509Certificate[],
+  stored: readonly X509Certificate[],
+  warnings: Message[],
+): X509Certificate[] {
   const { chain, rest, inOrder } = orderChain(leaf, given)
+  if (chain.length === 1) {
+    chain.push(...orderChain(leaf, stored).chain.slice(1))
+    if (chain.length > 1) warnings.push(certificatesMessages.intermediateKept({ subject: factsOf(chain[1]!).subject }))
+  }
   if (!inOrder) warnings.push(certificatesMessages.reordered())
   for (const certificate of rest)
     warnings.push(certificatesMessages.notInChain({ subject: factsOf(certificate).subject }))

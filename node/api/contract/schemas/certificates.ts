@@ -3,9 +3,11 @@ import { Type } from 'typebox'
 import { keyTypes } from '../../../base/x509/keys.ts'
 import { CertificateView } from '../../../traffic/certificates/schemas.ts'
 import { ClosedObject, CodedMessage, List, OneOf, type Shape } from '../../../observe/schema-kit.ts'
+import { stateLimits } from '../../../state/bounded.ts'
+import { HardEffects } from '../../../changes/effects/schemas.ts'
+import { Accept, Strict } from './config.ts'
 
-/** Largest text of PEM in a request, characters. */ import { stateLimits } from '../../../state/bounded.ts'
-
+/** Largest text of PEM in a request, characters. */
 const maxPem = 262_144
 const Pem = (description: string) => Type.String({ maxLength: maxPem, description })
 export const CertificateBody = ClosedObject({
@@ -17,7 +19,7 @@ export const CertificateBody = ClosedObject({
   ),
   certificate: Type.Optional(
     Pem(
-      'key-pair: PEM (or base64 of DER or P7B) of the certificate and its intermediates, in any order. Left out: those that are stored already.',
+      'key-pair: PEM (or base64 of DER or P7B) of the certificate and its intermediates, in any order. Left out: those that are stored already. Without intermediates, the stored ones are kept if they fit.',
     ),
   ),
   key: Type.Optional(
@@ -47,7 +49,7 @@ export const CertificateBody = ClosedObject({
     Type.String({
       maxLength: stateLimits.revocationsBytes,
       description:
-        'authority: PEM of full and delta revocation lists. Left out: none, or those that `listSources` refreshes.',
+        'authority: PEM of full and delta revocation lists. Stored lists of these CAs are kept, unless one of these replaces them. An empty text removes all, except those that `listSources` refreshes.',
     }),
   ),
 })
@@ -56,6 +58,7 @@ export const CertificateResult = Type.Object({
   certificate: CertificateView,
   warnings: List(Type.String({ description: 'Warnings that do not prevent the change.' })),
   warningsCoded: Type.Optional(List(CodedMessage)),
+  effects: HardEffects,
   lostHosts: Type.Array(
     Type.Object({
       host: Type.String(),
@@ -78,6 +81,8 @@ export const CertificateQuery = ClosedObject({
         'Changes nothing and says what would change. The ETag is that of the certificate in place: send it as If-Match with the change.',
     }),
   ),
+  strict: Strict,
+  accept: Accept,
 })
 
 const Attribute = (maxLength: number, description: string, pattern = '^[^\\x00-\\x1f\\x7f]*$') =>

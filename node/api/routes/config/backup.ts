@@ -17,6 +17,7 @@ import { mapSteps } from '../../../base/slices/steps.ts'
 import { validityOf } from '../../../traffic/certificates/describe.ts'
 import { type Sealer, sealerOf } from '../../../traffic/certificates/seal.ts'
 import { inSlices } from '../../../base/slices/slices.ts'
+import { withKeptLists } from '../../../traffic/certificates/kept-lists.ts'
 import { migrate } from '../../../config/format/migrate.ts'
 import { checkSteps } from '../../../config/validate.ts'
 import { FormatError } from '../../../state/codec/msgpack.ts'
@@ -154,7 +155,10 @@ async function restore(request: RestoreRequest, reply: FastifyReply, { context }
     return invalidField(reply, apiMessages.unchanged({ cause }), `/undelete/${unknownAt}`, cause)
   }
   const firstUser = firstUserOf(content, state, sealer)
-  const plan = planRestore(content.certificates, content.users, state, replaceCertificates, firstUser)
+  const savedCertificates = await inSlices(
+    mapSteps(content.certificates, (one) => withKeptLists(one, state.certificate(one.name), { keepsNewer: true })),
+  )
+  const plan = planRestore(savedCertificates, content.users, state, replaceCertificates, firstUser)
   const brought = plan.certificates.filter(({ action }) => action === 'added' || action === 'replaced')
   const newFiles = content.files.filter(({ name }) => state.files.get(name) === undefined)
   const noRoom = state.files.refusal(newFiles)

@@ -38,6 +38,8 @@ function directoryWarnings({ directory }: World, pem: string): string[] {
 /** Stores the authority. PUT, GET and the directory must report the same warnings, which are returned. */
 async function warningsOf(t: ExecutionContext<World>, certificates: string, lists = ''): Promise<readonly string[]> {
   const world = t.context
+  // Otherwise the stored lists would be kept.
+  if (lists !== '') await putAuthority(world, certificates, '')
   const response = await putAuthority(world, certificates, lists)
   t.true(response.status === 200 || response.status === 201, response.text)
   const { warnings } = response.body as CertificateResult

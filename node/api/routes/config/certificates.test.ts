@@ -141,7 +141,8 @@ test('a dry run says what a replacement would do, and changes nothing', async (t
   t.is((await putConfig(world, { ...document, listeners: [listener] }, '"1"')).status, 200)
   const before = world.node.state().hash()
   const wrong = await makeCertificate('wrong', { names: ['www.example.com'], days: 30 })
-  const dry = await put(world, 'web?dryRun=true', pairOf(wrong))
+  problemOf(t, await put(world, 'web?dryRun=true', pairOf(wrong)), 409, 'hard-effects')
+  const dry = await put(world, 'web?dryRun=true&accept=all', pairOf(wrong))
   const current = world.node.state().certificate('web')!
   t.like(dry.body as CertificateResult, {
     certificate: {
@@ -217,7 +218,7 @@ test('a CA is stored with its revocation lists', async (t) => {
   t.like(detail, { pem: root.pem, revocations })
 })
 
-test('an upload without revocation lists keeps those that a URL refreshes, and only those', async (t) => {
+test('an upload without revocation lists keeps those that its CAs have signed', async (t) => {
   const world = t.context
   await ready(world)
   const revocations = await makeRevocations(root, [web])
@@ -231,7 +232,7 @@ test('an upload without revocation lists keeps those that a URL refreshes, and o
   const listSources = [{ authority: 'refreshed', urls: ['http://pki.test/root.crl'] }]
   const applied = await putConfig(world, { haechi: 1, listSources }, '"1"', 'administrator')
   t.is(applied.status, 200, applied.text)
-  t.is((await upload('manual', root.pem)).certificate.revocationLists, 0)
+  t.is((await upload('manual', root.pem)).certificate.revocationLists, 1)
   t.is((await upload('refreshed', root.pem)).certificate.revocationLists, 1)
   const extended = await upload('refreshed', root.pem + other.pem)
   t.is(extended.certificate.revocationLists, 1)
@@ -265,7 +266,7 @@ test('a pool’s certificate cannot be replaced by one without clientAuth, and a
   t.is((await putConfig(world, { haechi: 1, pools }, '"1"')).status, 200)
   for (const target of ['lb?dryRun=true', 'lb']) {
     const response = await put(world, target, await withUsage(x509.ExtendedKeyUsage.serverAuth))
-    t.is(response.status, 422)
+    problemOf(t, response, 409, 'hard-effects')
     t.regex(response.text, /lacks the clientAuth usage.*app/)
   }
 })
@@ -547,8 +548,8 @@ test('bug: an operator cannot replace the identity provider’s CA, which would 
         { field },
       ])
     }
-    t.is((await call(api, 'POST', `/certificates/${name}/rollback`, { token, headers })).status, 200)
-    t.is((await call(api, 'PUT', `/certificates/${name}`, { token, body: authority('') })).status, 200)
+    t.is((await call(api, 'POST', `/certificates/${name}/rollback?accept=all`, { token, headers })).status, 200)
+    t.is((await call(api, 'PUT', `/certificates/${name}?accept=all`, { token, body: authority('') })).status, 200)
   }
 })
 

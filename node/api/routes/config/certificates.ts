@@ -2,7 +2,6 @@
  * The certificate store, which listeners and pools refer to by name. Private keys are write-only: the receiving node
  * encrypts them before they are proposed (`../../../traffic/certificates/seal.ts`).
  */
-import { X509Certificate } from 'node:crypto'
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
 import { type Static, Type } from 'typebox'
 import { auditMessages, lines } from '../../../../messages/en/audit.ts'
@@ -12,8 +11,8 @@ import { codedList, fieldProblem, messagesAt, problemText } from '../../contract
 import { authorityWarnings } from '../../../traffic/certificates/authority-warnings.ts'
 import { describe } from '../../../traffic/certificates/describe.ts'
 import { expiryOf } from '../../../traffic/certificates/expiry.ts'
-import { certificatesOf, day, hostNamesOf } from '../../../traffic/certificates/facts.ts'
-import { lostHosts } from '../../../traffic/certificates/hosts.ts'
+import { certificatesOf, day } from '../../../traffic/certificates/facts.ts'
+import { withKeptLists } from '../../../traffic/certificates/kept-lists.ts'
 import { importCertificate } from '../../../traffic/certificates/import.ts'
 import { disk } from '../../../base/disk/disk.ts'
 import type { Fault, ReadInput, ReadResult } from '../../../traffic/certificates/read.ts'
@@ -50,8 +49,9 @@ import type {
 } from '../../contract/types.ts'
 import { changesMessages } from '../../../../messages/en/changes.ts'
 import { hasRole } from '../../../changes/authorization/principal.ts'
-import { withRefreshedLists } from './refreshed-lists.ts'
-import { clientUsageFault, lacksClientAuth } from '../../../traffic/certificates/client-usage.ts'
+import { certificateHazards } from '../../../changes/uploads/hazards.ts'
+import { acceptedEffects } from '../../core/hard-effects.ts'
+import { clientUsageFault } from '../../../traffic/certificates/client-usage.ts'
 
 const importOcspMessages = disk.lazy(() => import('../../../traffic/certificates/ocsp-messages.ts'))
 
@@ -115,7 +115,7 @@ export function certificateRoutes(app: FastifyInstance, options: RouteOptions): 
       bodyLimit: maxBodyBytes + Math.ceil(1.04 * stateLimits.revocationsBytes),
       summary: 'Add or replace a certificate',
       description:
-        'The key must match the certificate, and nothing may have expired; the chain is sorted. New handshakes on every node use it at once, and no connection is closed. One previous version is kept for rollback. If-Match replaces only that version, and If-None-Match: * only adds. A CA that verifies the identity provider or an alarm destination can be replaced only by an administrator, and not with an API token.',
+        'The key must match the certificate, and nothing may have expired; the chain is sorted. A replacement that harms clients or lifts a revocation is refused with `hard-effects`. New handshakes on every node use it at once, and no connection is closed. One previous version is kept for rollback. If-Match replaces only that version, and If-None-Match: * only adds. A CA that verifies the identity provider or an alarm destination can be replaced only by an administrator, and not with an API token.',
       params: NameParameter,
       querystring: CertificateQuery,
       headers: versionHeaders,
@@ -201,32 +201,36 @@ export async function putCertificate(
   const signed = match instanceof Refused ? undefined : match
   const read = await contentOf(name, { ...body, ...signed?.pair }, known, sealer)
   if (!read.ok) return faulty(reply, read.faults)
-  const content = withRefreshedLists(read.content, context.state())
+  const keepsNewer = isRefreshed(name, context.state())
+  // Only an empty text removes the lists, and not those of a list source.
+  const removesLists = body.revocations?.trim() === '' && !keepsNewer
+  const previous = context.state().replacedCertificate(name)
+  const content = removesLists ? read.content : withKeptLists(read.content, known, { keepsNewer, previous })
   const found =
-    content.kind === 'key-pair' && content === read.content
+    content.kind === 'key-pair'
       ? read.warnings
       : currentWarnings({ ...content, index: 0, atEpochMs: 0 }, context.state())
   const warnings = [...found, ...(signed?.warnings ?? [])]
-  const unfit =
-    content.kind === 'key-pair' ? clientUsageFault(context.state().document, name, content.chain) : undefined
-  if (unfit !== undefined && known?.kind === 'key-pair' && !lacksClientAuth(known.chain))
-    return faulty(reply, [fieldProblem(body.pkcs12 === undefined ? '/certificate' : '/pkcs12', unfit)])
-  if (unfit !== undefined) warnings.push(unfit)
   const misfit = sizeProblem(content, context.state().level)
   if (misfit !== undefined) return faulty(reply, [fieldProblem('', apiMessages.cannotStore({ cause: misfit }))])
-  const said = { ...codedList('warnings', warnings), ...(await effectsOf(known, content, context.state())) }
+  const said = await assess(reply, known, content, warnings, context)
+  if (said === undefined) return reply
   if (request.query.dryRun === true) return planned(reply, known, content, said, context)
   const outcome = await submitAsCaller(reply, context, {
     kind: 'certificate-put',
     certificate: content,
     ...coded('summary', summaryOf(content)),
     // If stored parts were reused, the stored version must not have changed meanwhile.
-    ...(read.ofStored && known !== undefined ? { expect: known.index } : expected.expect),
+    ...((read.ofStored || content !== read.content) && known !== undefined ? { expect: known.index } : expected.expect),
   })
   if (outcome === undefined) return reply
   if (pending !== undefined && signed !== undefined) {
     const { ok } = await writeSigningRequest(request, context, requestRemoval(pending))
-    if (!ok) Object.assign(said, codedList('warnings', [...warnings, certificatesMessages.requestRemains({ name })]))
+    if (!ok)
+      Object.assign(
+        said,
+        codedList('warnings', [...messagesAt(said, 'warnings'), certificatesMessages.requestRemains({ name })]),
+      )
   }
   return answer(
     reply.code(known === undefined ? 201 : 200),
@@ -257,15 +261,14 @@ async function rollBack(
   if (known === undefined) return missing(reply, name)
   const before = state.replacedCertificate(name)
   if (before === undefined) return problem(reply, 'not-found', apiMessages.noEarlierVersion({ name }))
-  const unfit = before.kind === 'key-pair' ? clientUsageFault(state.document, name, before.chain) : undefined
-  const warnings = [...currentWarnings(before, state), ...(unfit === undefined ? [] : [unfit])]
-  const said = { ...codedList('warnings', warnings), ...(await effectsOf(known, before, state)) }
-  if (isDry) return planned(reply, known, before, said, context)
-  const content = withRefreshedLists(before, state)
+  const content = isRefreshed(name, state) ? withKeptLists(before, known, { keepsNewer: true }) : before
+  const said = await assess(reply, known, content, currentWarnings(content, state), context)
+  if (said === undefined) return reply
+  if (isDry) return planned(reply, known, content, said, context)
   const outcome = await submitAsCaller(reply, context, {
     ...(content === before
       ? { kind: 'certificate-rollback', name }
-      : { kind: 'certificate-put', certificate: content }),
+      : { kind: 'certificate-put', certificate: withoutVersion(content) }),
     expect: known.index,
     ...coded('summary', summaryOf(before)),
   })
@@ -296,40 +299,48 @@ function planned(
   return answer(reply, { ...content, index: known?.index ?? 0, atEpochMs: Date.now() }, said, context)
 }
 
-/** The effects on the certificate's users if `next` replaces `known`. */
-async function effectsOf(
+/** What a response says about `content` replacing `known`. Undefined: a hard effect has refused it. */
+async function assess(
+  reply: FastifyReply,
   known: StoredCertificate | undefined,
-  next: CertificateContent,
-  state: ClusterState,
-): Promise<Pick<Said, 'lostHosts' | 'endsEarlier' | 'isFinal'>> {
-  if (known === undefined) return { lostHosts: [], endsEarlier: false, isFinal: false }
-  const endsEarlier = describe({ ...next, index: 0, atEpochMs: 0 }).notAfterEpochMs < describe(known).notAfterEpochMs
-  // If a host is dropped, the hosts of the other certificates are needed.
-  if (!hostsOf(known).isSubsetOf(hostsOf(next))) await inSlices(mapSteps(state.certificates, hostsOf))
-  const namesOf = (name: string): ReadonlySet<string> => hostsOf(state.certificate(name))
+  content: CertificateContent,
+  warnings: readonly (Message | string)[],
+  context: NodeContext,
+): Promise<Said | undefined> {
+  const { document, provider } = context.state()
+  const next = { ...content, index: 0, atEpochMs: 0 }
+  const { hazards, hosts } = await certificateHazards(
+    document,
+    (name) => (name === next.name ? next : undefined),
+    context,
+    providerUses(provider),
+  )
+  const effects = acceptedEffects(reply, hazards)
+  if (effects === undefined) return undefined
+  const unfit =
+    next.kind === 'key-pair' && effects.length === 0 ? clientUsageFault(document, next.name, next.chain) : undefined
   return {
-    lostHosts: lostHosts(state.document, known.name, hostsOf(known), hostsOf(next), namesOf),
-    endsEarlier,
+    ...codedList('warnings', unfit === undefined ? warnings : [...warnings, unfit]),
+    ...(effects.length > 0 && { effects }),
+    lostHosts: hosts.filter(({ flaw }) => flaw === undefined).map(({ host, field }) => ({ host, field })),
+    endsEarlier: known !== undefined && describe(next).notAfterEpochMs < describe(known).notAfterEpochMs,
     isFinal: false,
   }
 }
 
-const knownHosts = new WeakMap<CertificateContent, ReadonlySet<string>>()
+const withoutVersion = ({ index: _index, atEpochMs: _at, ...content }: StoredCertificate): CertificateContent => content
 
-/** The names in a key pair's certificate, in lower case. */
-export function hostsOf(content: CertificateContent | undefined): ReadonlySet<string> {
-  if (content?.kind !== 'key-pair') return new Set()
-  return knownHosts.getOrInsertComputed(content, () => hostNamesOf(new X509Certificate(content.chain)))
-}
+/** Whether a list source supplies the authority's revocation lists. */
+const isRefreshed = (name: string, { document }: Pick<ClusterState, 'document'>): boolean =>
+  document.listSources?.some(({ authority }) => authority === name) === true
 
 /** The warnings for a stored certificate as of now; they may differ from those at its upload. */
 function currentWarnings(
   stored: StoredCertificate,
-  { document }: Pick<ClusterState, 'document'>,
+  state: Pick<ClusterState, 'document'>,
 ): readonly (Message | string)[] {
   const nowEpochMs = Date.now()
-  const isRefreshed = document.listSources?.some(({ authority }) => authority === stored.name)
-  if (stored.kind === 'authority') return authorityWarnings(stored, nowEpochMs, isRefreshed)
+  if (stored.kind === 'authority') return authorityWarnings(stored, nowEpochMs, isRefreshed(stored.name, state))
   const { certificates, notBeforeEpochMs, notAfterEpochMs } = describe(stored)
   const subject = certificates[0]?.subject ?? stored.name
   return [
@@ -429,6 +440,7 @@ async function readPair(
     kind: 'key-pair',
     ...stored,
     ...given,
+    ...(before && { storedChain: before.chain }),
     ...(passphrase === undefined ? {} : { passphrase }),
     nowEpochMs: Date.now(),
   }
@@ -536,13 +548,14 @@ function usersOf({
   provider,
 }: Pick<ClusterState, 'document' | 'provider'>): ReadonlyMap<string, readonly string[]> {
   const users = new Map<string, string[]>()
-  const add = (name: string, field: string): void => {
+  for (const { field, name } of [...certificateNamesOf(document), ...providerUses(provider)])
     users.getOrInsert(name, []).push(field)
-  }
-  for (const { field, name } of certificateNamesOf(document)) add(name, field)
-  const authority = settingsOf(provider)?.authority ?? ''
-  if (authority !== '') add(authority, '/provider/authority')
   return users
+}
+
+function providerUses(provider: ClusterState['provider']): { name: string; field: string }[] {
+  const name = settingsOf(provider)?.authority ?? ''
+  return name === '' ? [] : [{ name, field: '/provider/authority' }]
 }
 
 /**

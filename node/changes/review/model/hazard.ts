@@ -21,6 +21,7 @@ export const effectKinds = [
   'access-widened',
   'unknown-hosts-guarded',
   'host-without-certificate',
+  'certificate-refused',
   'vip-without-interface',
   'address-missing',
   'port-shared',

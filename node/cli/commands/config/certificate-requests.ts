@@ -1,6 +1,6 @@
 /** `haechi certificate request …`: signing requests for a CA without ACME. */
 import { Option, type Command } from 'commander'
-import type { CertificateResult, SigningRequest } from '../../../api/contract/types.ts'
+import type { SigningRequest } from '../../../api/contract/types.ts'
 import { keyTypes } from '../../../base/x509/keys.ts'
 import type { Subject } from '../../../base/x509/subject.ts'
 import { textOfFile } from '../../../traffic/certificates/file-text.ts'
@@ -8,7 +8,8 @@ import { blocksOf } from '../../../traffic/certificates/forms.ts'
 import { fileBytes } from '../../core/config-files.ts'
 import type { CommandContext } from '../../core/context.ts'
 import { confirm, Failure, localTime, printable, table, type Terminal } from '../../core/terminal.ts'
-import { resultText } from './certificate-result.ts'
+import { withEffectOptions } from '../../core/hard-effects.ts'
+import { changeCertificate } from './certificate-result.ts'
 
 const pathOf = (name: string): string => `/certificate-requests/${encodeURIComponent(name)}`
 
@@ -76,8 +77,7 @@ export function addSigningRequestCommands(certificate: Command, context: Command
       context.print(command, pending, () => pending.pem)
     })
 
-  request
-    .command('complete')
+  withEffectOptions(request.command('complete'))
     .description('store the certificate that the CA has issued; new handshakes use it at once')
     .argument('<name>')
     .argument(
@@ -85,15 +85,11 @@ export function addSigningRequestCommands(certificate: Command, context: Command
       'PEM, DER or PKCS#7: the certificate and its intermediates, in any order; - for standard input',
     )
     .option('--dry-run', 'show what would change, and change nothing')
-    .action(async (name: string, files: string[], { dryRun = false }: { dryRun?: boolean }, command: Command) => {
+    .action(async (name: string, files: string[], _options: unknown, command: Command) => {
       const texts = await Promise.all(files.map((file) => certificatesIn(file, terminal)))
-      const result = await context.call<CertificateResult>(
-        command,
-        'POST',
-        `${pathOf(name)}/complete?dryRun=${dryRun}`,
-        { body: { certificate: texts.join('') } },
+      await changeCertificate(context, command, `${pathOf(name)}/complete`, (path) =>
+        context.call(command, 'POST', path, { body: { certificate: texts.join('') } }),
       )
-      context.print(command, result, () => resultText(terminal, result, dryRun))
     })
 
   request

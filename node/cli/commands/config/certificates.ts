@@ -17,10 +17,12 @@ import {
   table,
   type Terminal,
 } from '../../core/terminal.ts'
+import { acceptOption, effectsToConfirm, withEffectOptions } from '../../core/hard-effects.ts'
+import { acceptingOnly, allEffects } from '../../../changes/effects/accept-query.ts'
 import { Pager, withPagingOptions } from '../../core/paging.ts'
 import { ownFindingsText } from '../../core/findings-text.ts'
 import { addSigningRequestCommands } from './certificate-requests.ts'
-import { resultText } from './certificate-result.ts'
+import { changeCertificate, resultText } from './certificate-result.ts'
 import { addSyncCommand } from './certificate-sync.ts'
 import { fileBytes } from '../../core/config-files.ts'
 
@@ -69,8 +71,7 @@ export function addCertificateCommands(program: Command, context: CommandContext
       )
     })
 
-  certificate
-    .command('put')
+  withEffectOptions(certificate.command('put'))
     .description('add or replace a certificate; new handshakes use it at once, on every node')
     .argument('<name>')
     .argument(
@@ -84,7 +85,10 @@ export function addCertificateCommands(program: Command, context: CommandContext
     .option('--pkcs12 <file>', 'a PKCS#12 file with certificate and key instead')
     .option('--passphrase-stdin', 'read the passphrase of the key or PKCS#12 file from standard input')
     .option('--authority', 'store CA certificates instead of a certificate with its key')
-    .option('--revocations <file>', 'with --authority: PEM of revocation lists')
+    .option(
+      '--revocations <file>',
+      'with --authority: PEM or DER of revocation lists (default: the stored ones); /dev/null removes them',
+    )
     .option('--ocsp <file>', 'an OCSP response (DER) to staple')
     .option('--ocsp-fetch', "fetch OCSP responses from the certificate's responder (default for a new certificate)")
     .option('--no-ocsp-fetch', 'staple only the response given with --ocsp')
@@ -94,11 +98,13 @@ export function addCertificateCommands(program: Command, context: CommandContext
       const body = await bodyOf(file, options, terminal)
       const api = await context.connect(command)
       const headers = options.new === true ? { 'if-none-match': '*' } : {}
-      const path = `/certificates/${encodeURIComponent(name)}${options.dryRun === true ? '?dryRun=true' : ''}`
-      const send = (more: object): Promise<CertificateResult> =>
-        api.call<CertificateResult>('PUT', path, { body: { ...body, ...more }, headers })
-      const result = await withPassphrase(send, options, terminal)
-      context.print(command, result, () => resultText(terminal, result, options.dryRun))
+      // The passphrase is read once, also if the upload is sent again.
+      let secret: object | undefined
+      await changeCertificate(context, command, `/certificates/${encodeURIComponent(name)}`, (path) => {
+        const send = (more: object): Promise<CertificateResult> =>
+          api.call<CertificateResult>('PUT', path, { body: { ...body, ...(secret = more) }, headers })
+        return secret === undefined ? withPassphrase(send, options, terminal) : send(secret)
+      })
     })
 
   certificate
@@ -106,22 +112,28 @@ export function addCertificateCommands(program: Command, context: CommandContext
     .description('restore the previous version of a certificate and its key; run again to undo')
     .argument('<name>')
     .option('--dry-run', 'show what would change, and change nothing')
+    .addOption(acceptOption())
     .option('-y, --yes', 'do not ask for confirmation')
     .action(async (name: string, { dryRun, yes }: { dryRun?: boolean; yes?: boolean }, command: Command) => {
       const api = await context.connect(command)
       const path = `/certificates/${encodeURIComponent(name)}/rollback`
-      const plan = await api.call<CertificateResult>('POST', `${path}?dryRun=true`)
-      if (dryRun === true) return context.print(command, plan, () => resultText(terminal, plan, true))
+      if (dryRun === true) return changeCertificate(context, command, path, (url) => api.call('POST', url))
+      const preview = (accept: readonly string[]): Promise<CertificateResult> =>
+        api.call('POST', acceptingOnly(`${path}?dryRun=true`, accept))
+      const plan = await preview([]).catch((error: unknown) => {
+        if (error instanceof Failure && error.problem === 'hard-effects') return preview([allEffects])
+        throw error
+      })
+      const effects = plan.effects?.map((effect) => ({ ...effect, isAccepted: false }))
+      const confirmed = effectsToConfirm({ command, terminal }, effects)
       if (yes !== true) {
         if (!terminal.interactive) throw confirmationRequired('Add --yes.')
         terminal.out(resultText(terminal, plan, true))
         if (!(await terminal.askConfirm(`Restore this version of ${name}?`))) throw new Failure('nothing was changed')
       }
       // If-Match ensures that the previewed version is the one restored.
-      const result = await api.call<CertificateResult>('POST', path, {
-        headers: { 'if-match': `"${plan.certificate.version}"` },
-      })
-      context.print(command, result, () => resultText(terminal, result))
+      const headers = { 'if-match': `"${plan.certificate.version}"` }
+      await changeCertificate(context, command, path, (url) => api.call('POST', url, { headers }), confirmed)
     })
 
   certificate

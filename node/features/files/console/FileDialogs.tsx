@@ -1,13 +1,14 @@
-/** The dialogs that upload, replace and delete a file. */
+/** The dialogs that upload, replace, roll back and delete a file. */
 import { useState } from 'react'
 import { useTranslation } from 'react-i18next'
 import { Button, FileButton, Group, Progress, Text } from '@mantine/core'
-import type { FilesView } from '../api-schemas.ts'
+import type { FilesView, FileView } from '../api-schemas.ts'
 import { call, sendFile } from '../../../../webui/src/api/client.ts'
 import { withConsent } from '../../../../webui/src/api/consent.ts'
 import { queries } from '../../../../webui/src/api/queries.ts'
 import { useMay } from '../../../../webui/src/api/session.ts'
 import { Confirm } from '../../../../webui/src/display/Confirm.tsx'
+import { useFormat } from '../../../../webui/src/display/format.ts'
 import { notify } from '../../../../webui/src/display/notify.ts'
 import { Status } from '../../../../webui/src/display/Status.tsx'
 import { LiteralInput } from '../../../../webui/src/display/Form.tsx'
@@ -99,6 +100,26 @@ export function UploadFile(props: {
       )}
       {exists && <Status kind="warn">{t('files:replaceText', { name })}</Status>}
       {percent !== undefined && <Progress value={percent} aria-label={t('files:progress')} />}
+    </Confirm>
+  )
+}
+
+export function RollBackFile(props: {
+  readonly name: string
+  readonly previous: NonNullable<FileView['replaced']>
+  readonly close: () => void
+}) {
+  const { name, previous, close } = props
+  const { t } = useTranslation('files')
+  const time = useFormat().instant(previous.updatedEpochMs)
+  const run = async (): Promise<void> => {
+    await call('POST', `/files/${name}/rollback`, { body: { sha256: previous.sha256 }, patienceMs: 120_000 })
+    notify(t('stored', { name }))
+    await reloadFiles()
+  }
+  return (
+    <Confirm opened title={t('rollBackOf', { name })} action={t('rollBack')} run={run} close={close}>
+      <Text>{t('rollBackText', { time })}</Text>
     </Confirm>
   )
 }

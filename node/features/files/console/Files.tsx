@@ -12,7 +12,7 @@ import { EmptyState, Panel } from '../../../../webui/src/display/Panel.tsx'
 import { Instant } from '../../../../webui/src/display/Values.tsx'
 import { PageLink } from '../../../../webui/src/display/Text.tsx'
 import { useFeatureText } from '../../../../webui/src/features/installed.ts'
-import { RemoveFile, UploadFile } from './FileDialogs.tsx'
+import { RemoveFile, RollBackFile, UploadFile } from './FileDialogs.tsx'
 import { fileKinds, listOf } from './kinds.ts'
 import { Loaded, placeOf, usePolled, useSize } from '../../../../webui/src/pages/edge/parts.tsx'
 import { policyHref } from '../../../../webui/src/draft/model/sites.ts'
@@ -26,6 +26,7 @@ export function Files() {
   /** `name`: of the file that is replaced. */
   const [upload, setUpload] = useState<{ readonly name?: string }>()
   const [removing, setRemoving] = useState<string>()
+  const [rollingBack, setRollingBack] = useState<Pick<FileView, 'name' | 'replaced'>>()
   const columns: Column<FileView>[] = [
     { title: t('column.name'), cell: (row) => row.name },
     {
@@ -47,12 +48,17 @@ export function Files() {
   ]
   const actions: Column<FileView> = actionsColumn(
     'auto',
-    ({ name, kind, usedBy }) =>
+    ({ name, kind, usedBy, ...file }) =>
       (isAdministrator || kinds.get(kind)?.administratorOnly === false) && (
         <Group gap={6} wrap="nowrap" justify="flex-end">
           <RowButton aria-label={t('files:replaceOf', { name })} onClick={() => setUpload({ name })}>
             {t('files:replace')}
           </RowButton>
+          {file.replaced !== undefined && (
+            <RowButton aria-label={t('files:rollBackOf', { name })} onClick={() => setRollingBack({ name, ...file })}>
+              {t('files:rollBack')}
+            </RowButton>
+          )}
           <RowAction
             label={t('files:removeOf', { name })}
             blocked={usedBy.length > 0 ? t('files:inUse') : undefined}
@@ -97,6 +103,9 @@ export function Files() {
       </Panel>
       {upload !== undefined && query.data !== undefined && (
         <UploadFile stored={query.data} replaces={upload.name} close={() => setUpload(undefined)} />
+      )}
+      {rollingBack?.replaced !== undefined && (
+        <RollBackFile name={rollingBack.name} previous={rollingBack.replaced} close={() => setRollingBack(undefined)} />
       )}
       {removing !== undefined && <RemoveFile name={removing} close={() => setRemoving(undefined)} />}
     </>

@@ -11,7 +11,7 @@ import type { EditBody } from '../api-schemas.ts'
 import { siteMessages } from '../messages/en.ts'
 import { checkCertificate, withOrder } from '../publish/certificate.ts'
 import { mayMatch } from '../publish/placement.ts'
-import { selectionOf } from '../served-certificate.ts'
+import { selectionOf } from '../../../traffic/certificates/selection.ts'
 import type { SiteDraft } from './draft.ts'
 
 type Tls = NonNullable<Listener['tls']>

@@ -20,7 +20,7 @@ import {
   modelsOf,
   withListenerGuards,
 } from '../publish/second-address.ts'
-import { selectionOf } from '../served-certificate.ts'
+import { selectionOf } from '../../../traffic/certificates/selection.ts'
 import { addressOf, defaultPorts } from '../site.ts'
 import { certificatesFor, servesOthers, tlsListenersOf } from './certificates.ts'
 import { domainRedirectsOf } from './domain-redirects.ts'

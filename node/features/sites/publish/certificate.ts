@@ -6,17 +6,14 @@ import { challengeOf, letsEncryptDirectory } from '../../acme/exports.ts'
 import type { PublishBody } from '../api-schemas.ts'
 import { siteMessages } from '../messages/en.ts'
 import { type Findings, freeName } from './findings.ts'
+import type { KeyPairs } from '../../../traffic/certificates/selection.ts'
 
 type Acme = NonNullable<ConfigurationDocument['acme']>
 type Order = NonNullable<PublishBody['acme']>
 type Endpoint = Pick<Listener, 'protocol' | 'port'>
 
-export interface CertificateStore {
+export interface CertificateStore extends KeyPairs {
   readonly certificates: readonly { readonly name: string }[]
-  /** The names in a certificate; undefined if the store does not have it. */
-  hostsOf(name: string): ReadonlySet<string> | undefined
-  /** The validity period of a stored certificate. Left out: all are valid. */
-  validityOf?(name: string): { readonly notBeforeEpochMs: number; readonly notAfterEpochMs: number }
 }
 
 /** Refuses a stored or managed certificate that is not valid for all hosts. */

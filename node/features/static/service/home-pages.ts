@@ -14,7 +14,7 @@ const maxPages = 20
 export async function lostHomePages(
   document: ConfigurationDocument,
   name: string,
-  before: () => Promise<Buffer>,
+  before: Buffer,
   after: Buffer,
 ): Promise<Hazard[]> {
   const uses = staticUses(document).filter(
@@ -22,7 +22,7 @@ export async function lostHomePages(
       settings.archive === name && listener.enabled !== false && route.enabled !== false,
   )
   if (uses.length === 0) return []
-  const [old, next] = [await readArchive(await before()), await readArchive(after)]
+  const [old, next] = [await readArchive(before), await readArchive(after)]
   const hazards = new Map<string, Hazard>()
   await inSlices(
     mapSteps(uses, ({ settings, listener, route, field }) => {

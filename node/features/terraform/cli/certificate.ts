@@ -1,7 +1,8 @@
 /** `haechi_certificate`: an entry of the certificate store. Keys cannot be read back, so drift is found by the chain. */
 import { createHash } from 'node:crypto'
 import { isDeepStrictEqual } from 'node:util'
-import type { CertificateDetail } from '../../../api/contract/types.ts'
+import type { CertificateDetail, Effect } from '../../../api/contract/types.ts'
+import { acceptingOnly } from '../../../changes/effects/accept-query.ts'
 import type { ApiAnswer } from '../../../cli/core/client.ts'
 import type { Fields } from '../../../config/values/fields.ts'
 import { failureText, problemOf, type Cluster } from './cluster.ts'
@@ -11,7 +12,7 @@ import { alreadyExists, changedSincePlan, hasUnknown, Refused, type Resource } f
 interface PutResult {
   readonly certificate: Pick<CertificateDetail, 'certificates'>
   readonly warnings: readonly string[]
-  readonly lostHosts: readonly { readonly host: string }[]
+  readonly effects?: readonly Effect[]
 }
 
 const pathOf = (name: unknown): string => `/certificates/${encodeURIComponent(String(name))}`
@@ -30,9 +31,20 @@ function authorityValues({ name, kind, pem, revocations }: CertificateDetail): F
   return { name, kind, certificates: pem, ...(revocations !== '' && { revocations }) }
 }
 
+/** Revocation lists that the resource has had and no longer names are removed. Those of other writers stay. */
+const withRemovals = (prior: Fields | undefined, wanted: Fields): Fields =>
+  prior?.['revocations'] !== undefined && wanted['revocations'] === undefined ? { ...wanted, revocations: '' } : wanted
+
+const isSamePem = (one: unknown, other: string): boolean =>
+  String(one).replaceAll(/\s/g, '') === other.replaceAll(/\s/g, '')
+
+const refusalText = ({ id, text }: Effect): string =>
+  `Hard effect of this plan: ${text} If this is intended, add "${id}" to the provider's \`accept\`.`
+
 function bodyOf<Body>(response: ApiAnswer): Body {
   if (response.status < 300) return response.body as Body
-  const { problems = [], code } = problemOf(response)
+  const { problems = [], code, effects } = problemOf(response)
+  if (effects !== undefined) throw new Refused(effects.map(refusalText).join('\n'))
   throw new Refused(problems.length === 0 || code === 'in-use' ? failureText(response) : problems)
 }
 
@@ -44,13 +56,16 @@ export function certificateResource(cluster: Cluster, planner: Planner): Resourc
     return problemOf(response).code === 'not-found' ? undefined : bodyOf<CertificateDetail>(response)
   }
   const dryRun = async ({ name, ...body }: Fields): Promise<PutResult> =>
-    bodyOf<PutResult>(await cluster.send('PUT', `${pathOf(name)}?dryRun=true`, { body }))
+    bodyOf<PutResult>(
+      await cluster.send('PUT', acceptingOnly(`${pathOf(name)}?dryRun=true`, cluster.accepted), { body }),
+    )
   const precondition = (stored: CertificateDetail | undefined): Record<string, string> =>
     stored === undefined ? { 'if-none-match': '*' } : { 'if-match': `"${stored.version}"` }
 
   const put = async (wanted: Fields, stored: CertificateDetail | undefined): Promise<string> => {
     const { name, ...body } = wanted
-    const response = await cluster.send('PUT', pathOf(name), { body, headers: precondition(stored) })
+    const path = acceptingOnly(pathOf(name), cluster.accepted)
+    const response = await cluster.send('PUT', path, { body, headers: precondition(stored) })
     // The conflict may be with this change itself, if its first response was lost.
     const isUncertain = response.wasResent && problemOf(response).code === 'certificate-changed'
     const { certificate } = isUncertain ? await dryRun(wanted) : bodyOf<PutResult>(response)
@@ -83,6 +98,10 @@ export function certificateResource(cluster: Cluster, planner: Planner): Resourc
       const values = { ...prior.values, ...('ocspFetch' in prior.values && { ocspFetch: stored.ocspFetch }) }
       const ownsChain = ['certificate', 'pkcs12', 'certificates'].some((field) => field in values)
       if (fingerprint === prior.fingerprint || !ownsChain) return { values, fingerprint }
+      if (stored.kind === 'authority' && !('revocations' in values)) {
+        const isSame = isSamePem(prior.values['certificates'], stored.pem)
+        return { values: isSame ? values : { ...values, certificates: stored.pem }, fingerprint }
+      }
       return {
         values: stored.kind === 'authority' ? authorityValues(stored) : { name: stored.name, certificate: stored.pem },
         fingerprint,
@@ -95,9 +114,9 @@ export function certificateResource(cluster: Cluster, planner: Planner): Resourc
       if (hasUnknown(wanted) || (prior !== undefined && !hasContent(wanted))) return []
       // A replacement of another kind can be checked only after the deletion.
       if (((await find(wanted['name']))?.kind ?? kindOf(wanted)) !== kindOf(wanted)) return []
-      const { warnings, lostHosts } = await dryRun(wanted)
-      const lost = lostHosts.map(({ host }) => `The new certificate does not cover ${host}.`)
-      return [...warnings, ...lost].map((message) => ({ message, isWarning: true }))
+      const { warnings, effects = [] } = await dryRun(withRemovals(prior?.values, wanted))
+      const accepted = effects.map(({ text }) => `Hard effect of this plan: ${text}`)
+      return [...warnings, ...accepted].map((message) => ({ message, isWarning: true }))
     },
     async apply(prior, wanted) {
       const name = String((prior?.values ?? wanted!)['name'])
@@ -108,7 +127,9 @@ export function certificateResource(cluster: Cluster, planner: Planner): Resourc
       if (prior !== undefined && prior.fingerprint !== '' && prior.fingerprint !== (stored && fingerprintOf(stored)))
         throw changedSincePlan(name)
       if (wanted !== undefined)
-        return prior === undefined || hasContent(wanted) ? put(wanted, stored) : prior.fingerprint
+        return prior === undefined || hasContent(wanted)
+          ? put(withRemovals(prior?.values, wanted), stored)
+          : prior.fingerprint
       const response = await cluster.send('DELETE', pathOf(name), { headers: precondition(stored) })
       if (response.status >= 300 && (await find(name)) !== undefined) throw new Refused(failureText(response))
       return ''

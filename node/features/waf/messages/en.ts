@@ -33,6 +33,9 @@ export const wafMessages = defineMessages('waf', {
   rulesMissing:
     'the Core Rule Set is not installed; install the package modsecurity-crs, or upload a rule set ({{cause}})',
   ruleSet: 'a WAF rule set',
+  scoringLost:
+    'The new rule set {{name}} lacks or removes rule {{id}}, so the Core Rule Set no longer blocks any request.',
+  ownRulesLost: 'The new rule set {{name}} has no blocking rule of your own, so what yours block now is let through.',
   noRuleSet: 'the file "{{name}}" is not a WAF rule set',
   ruleSetForbidden: 'The file is not an MMDB database, and only administrators may change WAF rule sets.',
   uploadMissing: 'there is no uploaded rule set named "{{name}}"',

@@ -34,6 +34,9 @@ export const waf: Translation<typeof wafMessages> = {
   rulesMissing:
     'Core Rule Set이 설치되어 있지 않습니다. modsecurity-crs 패키지를 설치하거나 규칙 세트를 업로드하세요({{cause}})',
   ruleSet: 'WAF 규칙 세트',
+  scoringLost:
+    '새 규칙 세트 {{name}}에 규칙 {{id}}이(가) 없거나 제거되어 Core Rule Set이 더 이상 요청을 차단하지 않습니다.',
+  ownRulesLost: '새 규칙 세트 {{name}}에 사용자 차단 규칙이 없어 현재 사용자 규칙이 차단하는 요청이 통과됩니다.',
   noRuleSet: '"{{name}}" 파일은 WAF 규칙 세트가 아닙니다.',
   ruleSetForbidden: 'MMDB 데이터베이스가 아닙니다. WAF 규칙 세트는 관리자만 변경할 수 있습니다.',
   uploadMissing: '업로드된 "{{name}}" 규칙 세트가 없습니다',

@@ -89,10 +89,11 @@ export async function makeRevocations(
   issuer: MadeCertificate,
   revoked: readonly MadeCertificate[],
   days = 7,
+  fromDays = -10,
 ): Promise<string> {
   const list = await x509.X509CrlGenerator.create({
     issuer: issuer.certificate.subjectName.toJSON(),
-    thisUpdate: new Date(Date.now() - 10 * dayMs),
+    thisUpdate: new Date(Date.now() + fromDays * dayMs),
     nextUpdate: new Date(Date.now() + days * dayMs),
     signingAlgorithm: algorithms[issuer.type],
     signingKey: issuer.keys.privateKey,

@@ -138,6 +138,30 @@ export class GeoDatabase {
     }
   }
 
+  /** The first address of each network that has a record. `words` is reused. */
+  *networks(): Generator<{ readonly family: 4 | 6; readonly words: AddressWords }> {
+    // A damaged tree can have cycles.
+    let left = 4 * this.#nodes
+    for (const family of this.#hasIpv6 ? ([4, 6] as const) : ([4] as const)) {
+      const words = new Uint32Array(4)
+      const network = { family, words }
+      const stack = [{ node: family === 4 ? this.#ipv4Root : 0, depth: 0, bit: 0 }]
+      for (let top; left-- > 0 && (top = stack.pop()) !== undefined;) {
+        const { node, depth, bit } = top
+        if (depth > 0) {
+          const [word, shift] = [(depth - 1) >> 5, 31 - ((depth - 1) & 31)]
+          words[word] = (((words[word]! >>> shift) & ~1) | bit) << shift
+          words.fill(0, word + 1)
+        }
+        // The IPv6 tree has the IPv4 networks again, under several prefixes.
+        if (family === 6 && node === this.#ipv4Root) continue
+        if (node > this.#nodes) yield network
+        else if (node < this.#nodes && depth < (family === 4 ? 32 : 128))
+          for (const next of [1, 0]) stack.push({ node: this.#child(node, next), depth: depth + 1, bit: next })
+      }
+    }
+  }
+
   #child(node: number, bit: number): number {
     return bit === 0 ? this.#walker.left(node * this.#nodeBytes) : this.#walker.right(node * this.#nodeBytes)
   }

@@ -29,10 +29,13 @@ type Fault = 'CERT_REVOKED' | 'CRL_HAS_EXPIRED' | 'CRL_NOT_YET_VALID' | 'UNABLE_
 /** Undefined: the certificate is accepted. */
 export type RevocationCheck = (certificate: X509Certificate, nowEpochMs?: number) => Fault | undefined
 
-interface IndexedList {
+export interface ListIndex {
   readonly list: RevocationList
-  readonly endEpochMs: number
   readonly statusOf: (serial: Uint8Array) => EntryStatus
+}
+
+interface IndexedList extends ListIndex {
+  readonly endEpochMs: number
 }
 
 interface Ca {
@@ -120,17 +123,22 @@ function listFault(subject: Subject, lists: readonly IndexedList[], nowEpochMs: 
   if (full.length === 0) return 'UNABLE_TO_GET_CRL'
   if (current.length === 0) return begun.length === 0 ? 'CRL_NOT_YET_VALID' : 'CRL_HAS_EXPIRED'
   const deltas = lists.filter(({ list }) => isDelta(list) && covers(list, subject))
+  return isRevoked(subject.serial, current, deltas) ? 'CERT_REVOKED' : undefined
+}
+
+/** Both are lists of one CA, the newest first. */
+export function isRevoked(serial: Uint8Array, full: readonly ListIndex[], deltas: readonly ListIndex[]): boolean {
   const scopes = new Set<string>()
-  for (const { list: base, statusOf } of current) {
+  for (const { list: base, statusOf } of full) {
     if (scopes.has(base.scope.key)) continue
     scopes.add(base.scope.key)
     // An expired delta list still revokes, until a newer full list includes it.
     // Only one that extends the full list can lift a hold.
     const delta = deltas.find((one) => {
-      const status = isOlder(one.list, base) ? undefined : one.statusOf(subject.serial)
+      const status = isOlder(one.list, base) ? undefined : one.statusOf(serial)
       return status === 'revoked' || (status !== undefined && extendsList(one.list, base))
     })
-    if ((delta?.statusOf ?? statusOf)(subject.serial) === 'revoked') return 'CERT_REVOKED'
+    if ((delta?.statusOf ?? statusOf)(serial) === 'revoked') return true
   }
-  return undefined
+  return false
 }

@@ -9,8 +9,7 @@ import { useFormat } from '../../display/format.ts'
 import { notify } from '../../display/notify.ts'
 import { FailureNote, Waiting } from '../../display/Panel.tsx'
 import { Status } from '../../display/Status.tsx'
-import { useEditing } from '../../draft/document.tsx'
-import { placeOf } from '../../draft/model/places.ts'
+import { localizeEffect } from '../../words/field-names.ts'
 import { localizeAll } from '../../words/localize.ts'
 
 const shown = 12
@@ -18,14 +17,13 @@ const shown = 12
 /** `plan`: the result of a dry run. */
 export function CertificateChange({
   known,
-  plan: { certificate, lostHosts, endsEarlier, warnings, warningsCoded },
+  plan: { certificate, effects = [], endsEarlier, warnings, warningsCoded },
 }: {
   readonly known: CertificateView | undefined
   readonly plan: CertificateResult
 }) {
   const { t } = useTranslation()
   const format = useFormat()
-  const { current } = useEditing()
   const lines = (texts: readonly string[]) => (
     <>
       {texts.slice(0, shown).map((text) => (
@@ -71,19 +69,11 @@ export function CertificateChange({
     <div data-testid="certificate-change">
       <DataTable caption={t('certificate.compared')} columns={columns} rows={rows} rowKey={({ what }) => what} top />
       <ul className="h-effects" aria-label={t('certificate.notes')}>
-        {lostHosts.slice(0, shown).map(({ host, field }) => (
-          <li key={`${host} ${field}`}>
-            <Status kind="bad">
-              {t('certificate.lostHost', {
-                host,
-                place: placeOf(field, current?.document).label.replace(/\/hosts\/\d+$/, ''),
-              })}
-            </Status>
+        {effects.map(({ id, text, textCoded }) => (
+          <li key={id}>
+            <Status kind="bad">{localizeEffect(text, textCoded)}</Status>
           </li>
         ))}
-        {lostHosts.length > shown && (
-          <li className="h-dim">{t('certificate.more', { count: lostHosts.length - shown })}</li>
-        )}
         {endsEarlier && (
           <li>
             <Status kind="warn">{t('certificate.endsEarlier')}</Status>
@@ -133,7 +123,7 @@ export function CertificateRollBack({
       disabled={plan.data === undefined}
       close={close}
       run={async () => {
-        await call<CertificateResult>('POST', path, { ifMatch: version })
+        await call<CertificateResult>('POST', path, { ifMatch: version, shown: plan.data?.effects })
         done()
         notify(t('certificate.stored', { name }))
       }}

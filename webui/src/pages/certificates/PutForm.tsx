@@ -55,6 +55,7 @@ export function PutForm({
   const [passphrase, setPassphrase] = useState('')
   const [file, setFile] = useState<File>()
   const [ocspFetch, setOcspFetch] = useState(known?.ocspFetch ?? true)
+  const [keepsLists, setKeepsLists] = useState(true)
   /** An OCSP response to staple, base64. */
   const [response, setResponse] = useState<string>()
   const { busy, failure, run: attempt } = useAction()
@@ -83,7 +84,11 @@ export function PutForm({
     attempt(async () => {
       const body =
         format === 'authority'
-          ? { kind: 'authority', ...filledFields(texts, 'certificates', 'revocations') }
+          ? {
+              kind: 'authority',
+              ...(!keepsLists && { revocations: '' }),
+              ...filledFields(texts, 'certificates', 'revocations'),
+            }
           : {
               kind: 'key-pair',
               ...(passphrase === '' ? {} : { passphrase }),
@@ -95,7 +100,7 @@ export function PutForm({
         // The change takes effect at once, so only a new certificate without findings skips the preview.
         if (known !== undefined || next.warnings.length > 0) return setPlan(next)
       }
-      await putCertificate(name, body, false, known?.version ?? 0)
+      await putCertificate(name, body, false, known?.version ?? 0, plan?.effects)
       refresh()
       notify(t('certificate.stored', { name }))
       onStored?.(name)
@@ -159,6 +164,9 @@ export function PutForm({
       {format === 'authority' && (
         <PemField {...pemProps('revocations', 'revocations')} testId="certificate-revocations" />
       )}
+      {Boolean(known?.revocationLists) && text('revocations').trim() === '' && (
+        <KeepLists checked={keepsLists} onChange={setKeepsLists} />
+      )}
       {format !== 'authority' && <Hint>{t('certificate.keyNote')}</Hint>}
       <DialogActions close={close} failure={failure}>
         <Button
@@ -190,9 +198,11 @@ function putCertificate(
   body: object,
   dryRun: boolean,
   ifMatch: number | undefined,
+  shown?: CertificateResult['effects'],
 ): Promise<CertificateResult> {
   return call<CertificateResult>('PUT', `/certificates/${encodeURIComponent(name)}${dryRun ? '?dryRun=true' : ''}`, {
     body,
+    shown,
     ...(ifMatch === undefined ? {} : { ifMatch }),
   })
 }
@@ -254,6 +264,17 @@ function FormatChoice({
         { value: 'pkcs12', label: t('certificate.pkcs12') },
         ...(offersAuthority ? [{ value: 'authority', label: t('certificate.authority') }] : []),
       ]}
+    />
+  )
+}
+
+function KeepLists({ checked, onChange }: { readonly checked: boolean; readonly onChange: (isOn: boolean) => void }) {
+  const { t } = useTranslation()
+  return (
+    <Switch
+      label={t('certificate.keepLists')}
+      checked={checked}
+      onChange={(event) => onChange(event.currentTarget.checked)}
     />
   )
 }

@@ -35,7 +35,7 @@ export function SigningReplyForm({
     const path = `/certificate-requests/${name}/complete`
     const body = { certificate: [issued, chain].map(asPem).join('\n') }
     if (plan === undefined) return setPlan(await call<CertificateResult>('POST', `${path}?dryRun=true`, { body }))
-    await call('POST', path, { body, ifMatch: plan.certificate.version })
+    await call('POST', path, { body, ifMatch: plan.certificate.version, shown: plan.effects })
     refresh()
     notify(t('certificate.stored', { name }))
     close()

@@ -698,7 +698,7 @@ export const pagesEn = {
     back: 'Back',
     replaceNow: 'Replace now',
     look: 'Compare first',
-    lostHost: 'No certificate will cover {{host}}, so its clients will reject the connection ({{place}}).',
+    keepLists: 'Keep the stored revocation lists',
     endsEarlier: 'It expires before the current certificate.',
     atOnce: 'New connections use it immediately on all nodes.',
     kept: 'The current certificate is kept for rollback until the next replacement.',

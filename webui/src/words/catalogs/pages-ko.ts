@@ -696,7 +696,7 @@ export const pagesKo: WithoutSingular<typeof pagesEn> = {
     back: '뒤로',
     replaceNow: '지금 교체',
     look: '비교하기',
-    lostHost: '{{host}}에 맞는 인증서가 없어져 클라이언트가 연결을 거부합니다({{place}}).',
+    keepLists: '저장된 폐기 목록 유지',
     endsEarlier: '현재 인증서보다 먼저 만료됩니다.',
     atOnce: '모든 노드의 새 연결에 즉시 사용됩니다.',
     kept: '현재 인증서는 다음 교체 때까지 보관되며 롤백할 수 있습니다.',

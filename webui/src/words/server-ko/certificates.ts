@@ -70,6 +70,22 @@ export const certificates: Translation<typeof certificatesMessages> = {
   listExpired:
     '{{subject}}의 폐기 목록은 {{day}}까지 갱신해야 했습니다. 갱신할 때까지 이 기관의 클라이언트 인증서를 거부합니다.',
 
+  intermediateKept: '업로드에 중간 인증서가 없어 저장된 인증서를 유지했습니다: {{subject}}.',
+  hostUntrusted: '리스너 {{listener}}: 클라이언트가 {{host}}의 새 인증서를 거부하게 됩니다. 원인: {{flaw}}.',
+  flawNoNames: 'subjectAltName이 없습니다',
+  flawSelfSigned: '자체 서명 인증서입니다',
+  flawPrivateCa: '공인 CA가 발급한 인증서가 아닙니다',
+  flawNoChain: '중간 인증서가 없습니다',
+  replacementInvalid: '인증서 {{name}}은(는) 사용 중이며, 교체할 인증서는 만료되었거나 아직 유효하지 않습니다.',
+  otherIdentity: '인증서 {{name}}은(는) {{before}}용으로 사용 중이지만, 교체할 인증서는 {{after}}용입니다.',
+  caDropped:
+    '인증 기관 {{name}}에서 CA {{subject}}이(가) 빠지므로 이 CA가 발급한 인증서가 거부됩니다. CA를 추가하려면 저장된 CA와 함께 업로드하십시오.',
+  caUnusable: '인증 기관 {{name}}이(가) {{subject}}의 인증서를 더 이상 허용하지 않게 됩니다. {{cause}}',
+  listsRemoved: '인증 기관 {{name}}의 폐기 목록이 제거되어 폐기된 인증서가 다시 허용됩니다.',
+  listOlder:
+    '인증 기관 {{name}}: {{subject}}의 폐기 목록이 저장된 목록보다 최신이 아니어서 폐기된 인증서가 다시 허용됩니다(총 {{total}}개, 예: 일련번호 {{serial}}).',
+  revocationsDropped:
+    '인증 기관 {{name}}: {{subject}}의 새 폐기 목록에서 폐기된 인증서가 빠졌습니다(총 {{total}}개, 예: 일련번호 {{serial}}). 만료되지 않았다면 다시 허용됩니다.',
   ocspNoIssuer: '체인에 발급자의 인증서가 없어 확인할 수 없습니다.',
   notOcsp: 'OCSP 응답이 아닙니다.',
   ocspError: '응답 서버가 거부했습니다(상태 {{status}}).',

@@ -33,6 +33,9 @@ export const files: Translation<typeof filesMessages> = {
   expectedBody: '파일을 application/octet-stream 형식의 요청 본문으로 보내세요.',
   added: '파일 {{name}} 추가: {{bytes}}바이트, SHA-256 {{sha256}}',
   replaced: '파일 {{name}} 교체: {{bytes}}바이트, SHA-256 {{sha256}}',
+  noEarlierVersion: '"{{name}}" 파일에는 이전 버전이 없습니다.',
+  versionGone: '"{{name}}" 파일이 조회한 뒤에 변경되었습니다. 아무것도 변경하지 않았습니다.',
+  rolledBack: '파일 {{name}}을(를) SHA-256 {{sha256}}(으)로 롤백함',
   removed: '파일 {{name}} 삭제',
   restored: '파일: {{names}}',
 }

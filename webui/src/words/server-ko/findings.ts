@@ -47,6 +47,7 @@ export const findings = {
   http3Failing: '리스너 {{object}}이(가) HTTP/3을 제공하지 못합니다.',
   certificateExpired: '인증서 {{object}}이(가) 만료되었습니다.',
   crlMissing: '리스너 {{object}}이(가) 적용되는 폐기 목록이 없는 클라이언트를 거부합니다.',
+  certificateMissing: '리스너 {{object}}의 일부 호스트에 유효한 인증서가 없습니다.',
   chainIncomplete: '인증서 {{object}}의 체인에 발급자 인증서가 없습니다.',
   certificateExpiring: '인증서 {{object}}이(가) 곧 만료됩니다.',
   dependencyFailing: '외부 서비스 {{object}}에 장애가 있습니다.',

@@ -57,6 +57,8 @@ export const remedies = {
   certificateExpired: '이를 사용하는 연결이 실패합니다. 인증서 또는 폐기 목록을 교체하십시오.',
   crlMissing:
     '이 인증서에 적용되는 CRL과 중간 CA를 인증 기관에 추가하십시오. CRL에 발급 배포 지점이 있으면 인증서에도 그 지점이 있어야 합니다. 마지막 거부 후 15분이 지나면 해제됩니다.',
+  certificateMissing:
+    '해당 클라이언트에 TLS 오류가 발생합니다. 이 호스트의 인증서를 업로드하거나 발급받아 리스너에 추가하십시오. 잘못 업로드했다면 `haechi certificate rollback`을 실행하십시오.',
   chainIncomplete:
     '중간 인증서를 포함하여 다시 업로드하십시오. 발급자가 자체 루트 CA라면 인증서 저장소에 추가하십시오.',
   certificateExpiring: '인증서 또는 폐기 목록을 교체하십시오. 연결은 끊기지 않습니다.',

@@ -3,10 +3,17 @@ import { X509Certificate } from 'node:crypto'
 import type { Steps } from '../../base/slices/steps.ts'
 import type { Listener } from '../../config/schema/document.ts'
 import type { StoredCertificate } from '../../state/types.ts'
-import { validityOf } from '../../traffic/certificates/describe.ts'
-import { hostNamesOf } from '../../traffic/certificates/facts.ts'
-import { CertificatesByName, namesOf } from '../../traffic/proxy/tls/certificate-choice.ts'
-import type { CertificateStore } from './publish/certificate.ts'
+import { validityOf } from './describe.ts'
+import { hostNamesOf } from './facts.ts'
+import { CertificatesByName, namesOf } from '../proxy/tls/certificate-choice.ts'
+import type { Validity } from './expiry.ts'
+
+export interface KeyPairs {
+  /** The names in a certificate; undefined if the store does not have it. */
+  hostsOf(name: string): ReadonlySet<string> | undefined
+  /** The validity period of a stored certificate. Left out: all are valid. */
+  validityOf?(name: string): Validity
+}
 
 type Listed = Pick<NonNullable<Listener['tls']>, 'certificates' | 'certificateByHost'>
 
@@ -17,7 +24,8 @@ const alwaysValid = { notBeforeEpochMs: 0, notAfterEpochMs: Infinity }
 
 const knownHosts = new WeakMap<StoredCertificate, ReadonlySet<string>>()
 
-function hostsOf(stored: StoredCertificate | undefined): ReadonlySet<string> | undefined {
+/** In lower case, with its IP addresses. */
+export function hostsOf(stored: StoredCertificate | undefined): ReadonlySet<string> | undefined {
   if (stored?.kind !== 'key-pair') return stored && new Set()
   if (!knownHosts.has(stored)) {
     const certificate = new X509Certificate(stored.chain)
@@ -26,16 +34,19 @@ function hostsOf(stored: StoredCertificate | undefined): ReadonlySet<string> | u
   return knownHosts.get(stored)
 }
 
-export function storeOf(certificates: readonly StoredCertificate[]): CertificateStore {
+export const keyPairsOf = (find: (name: string) => StoredCertificate | undefined): Required<KeyPairs> => ({
+  hostsOf: (name) => hostsOf(find(name)),
+  validityOf: (name) => validityOf(find(name)!),
+})
+
+export function storeOf(
+  certificates: readonly StoredCertificate[],
+): Required<KeyPairs> & { certificates: typeof certificates } {
   const byName = new Map(certificates.map((one) => [one.name, one]))
-  return {
-    certificates,
-    hostsOf: (name) => hostsOf(byName.get(name)),
-    validityOf: (name) => validityOf(byName.get(name)!),
-  }
+  return { certificates, ...keyPairsOf((name) => byName.get(name)) }
 }
 
-export function* selectionOf({ certificates, certificateByHost }: Listed, store: CertificateStore): Steps<Selection> {
+export function* selectionOf({ certificates, certificateByHost }: Listed, store: KeyPairs): Steps<Selection> {
   const byName = new CertificatesByName<string>(certificateByHost)
   for (const name of certificates) {
     const hosts = store.hostsOf(name)

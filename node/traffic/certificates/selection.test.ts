@@ -1,8 +1,8 @@
 import test from 'ava'
-import { makeCertificate } from '../../traffic/certificates/testing/chain.ts'
+import { makeCertificate } from './testing/chain.ts'
 import { atOnce } from '../../base/slices/steps.ts'
 import type { StoredCertificate } from '../../state/types.ts'
-import { selectionOf, storeOf } from './served-certificate.ts'
+import { selectionOf, storeOf } from './selection.ts'
 
 test('an exact name wins over an earlier wildcard, which covers one label only', async (t) => {
   const stored: StoredCertificate[] = []
