@@ -117,7 +117,7 @@ interface Writer extends Caller {
 export async function checkedChange(
   { api, confirmed, requested = [], ...caller }: Writer,
   ...[method, path, request]: Parameters<Connection['change']>
-): Promise<ApplyResult> {
+): Promise<Omit<ApplyResult, 'warnings'>> {
   const send: Send<ApplyResult> = async (accept) => {
     try {
       return await api.change(method, acceptingPath(path, accept), request)
@@ -128,8 +128,8 @@ export async function checkedChange(
       return send([...accept, ...ids])
     }
   }
-  const result = await withConsent(caller, send, confirmed)
-  const { effects = [], warnings = [] } = result
+  const { warnings = [], ...result } = await withConsent(caller, send, confirmed)
+  const { effects = [] } = result
   const texts = [
     ...effects.filter(({ isAccepted }) => !isAccepted).map(({ text }) => text),
     ...warnings.map(({ field, message }) => `${field}: ${message}`),

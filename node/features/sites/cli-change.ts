@@ -95,8 +95,8 @@ export async function applyChange(
     return checkedDryRun(
       command,
       (accept) => api.call<ApplyResult>(method, acceptingPath(`${url}&dryRun=true`, accept), request),
-      (result) => {
-        const warnings = (result.effects ?? []).map(({ text }) => text)
+      ({ warnings: problems = [], ...result }) => {
+        const warnings = [...(result.effects ?? []).map(({ text }) => text), ...problems.map(({ message }) => message)]
         const effects = planText({ steps: result.results ?? [], warnings })
         context.print(command, { ...preview, ...result }, () => `${plan}${effects}Dry run: nothing was changed.\n`)
       },

@@ -241,7 +241,7 @@ async function apply(
   { revision }: SitePreview,
   comment: string,
   upload: Upload | undefined,
-): Promise<ApplyResult> {
+): ReturnType<typeof checkedChange> {
   const { api } = caller
   if (upload !== undefined)
     await api.call('PUT', `/certificates/${upload.name}`, { body: upload.body, headers: { 'if-none-match': '*' } })

@@ -85,7 +85,7 @@ export function reviewQuery(
 /** Prints the result of a change, which `committed` describes, and waits for its guard. */
 export async function reportChange(
   api: Connection,
-  result: ApplyResult,
+  result: Omit<ApplyResult, 'warnings'>,
   committed: string,
   { guard, confirmWithin, wait }: WatchOptions,
   command: Command,
