@@ -61,7 +61,7 @@ function usedClasses(): ReadonlySet<string> {
     if (seen.has(file)) continue
     seen.add(file)
     const text = readFileSync(file, 'utf8')
-    if (file.endsWith('.module.mjs')) for (const name of classesOf(text)) classes.add(name)
+    if (file.endsWith('.module.css.mjs')) for (const name of classesOf(text)) classes.add(name)
     for (const { from } of importsOf(text)) if (from.startsWith('.')) open.push(join(dirname(file), from))
   }
   return classes
