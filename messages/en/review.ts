@@ -87,6 +87,8 @@ export const reviewMessages = defineMessages('review', {
   certificatePending:
     'Listener {{listener}}: {{host}} loses its certificate before ACME has issued the new one. Keep both until then.',
   noCertificate: 'Listener {{listener}} has no valid certificate for {{host}}, so its clients get a TLS error.',
+  membersClosed:
+    'No member of pool {{pool}} accepts connections, so its clients would be refused. {{server}}: {{cause}}',
   poolDown: 'Listener {{listener}}: route {{route}} sends traffic to pool {{pool}}, which has no available member.',
   serverEnabled:
     'Server {{address}} is drained or disabled, and this change enables it. If work on it is not finished, keep its entry in `servers`.',

@@ -12,6 +12,7 @@ import { hasRole, type UserPrincipal } from './authorization/principal.ts'
 import { inSlices, inTurn } from '../base/slices/slices.ts'
 import { effectOf, withAcceptance, type Accepted } from './effects/acceptance.ts'
 import { exposureHazards } from './exposure/effects.ts'
+import { closedMembers } from './effects/closed-members.ts'
 import { riskyFilters } from './effects/risky-filters.ts'
 import { hazardsOf, unreadyKinds } from './effects/hazards.ts'
 import { outagesIn } from './effects/pool-availability.ts'
@@ -82,7 +83,8 @@ export async function reviewOf(
   if (same(active, draft)) return {}
   const overview = await context.overviewInSlices(false)
   const review = await assess(active, draft, caller, context, overview)
-  const effects = await allEffects(active, draft, review, context, overview, caller)
+  const mayProbe = caller.wantsReplay !== false && hasRole(caller.principal, 'operator')
+  const effects = await allEffects(active, draft, review, context, overview, caller, mayProbe)
   const { replay } = review
   if (replay === undefined) return effects.length === 0 ? {} : { effects }
   const text = reviewMessages.replayed({ samples: replay.samples, requests: replay.requests, count: replay.minutes })
@@ -108,7 +110,7 @@ export async function hardEffectsOf(
     options.wantsReplay === false
       ? { hazards: [] }
       : await replayInTurn(active, draft, context, overview, options.requestedRefusals)
-  const effects = await allEffects(active, draft, review, context, overview, options)
+  const effects = await allEffects(active, draft, review, context, overview, options, options.wantsReplay !== false)
   const isReported = ({ kind, isHard, isAccepted }: Effect): boolean =>
     isHard || warningKinds.has(kind) || (kind === 'requests-refused' && isAccepted === true)
   return { effects: effects.filter(isReported), outlook: review.outlook }
@@ -121,6 +123,7 @@ async function allEffects(
   context: ChangeContext,
   overview: ClusterOverview,
   { manager, stores, accept, bypass, triedPools = [], hazards: given = [], isRecovery, form }: EffectOptions,
+  mayProbe: boolean,
 ): Promise<Effect[]> {
   const { discovery } = context.state()
   const [was, now] = [withListCopies(active, context.state()), withListCopies(draft, context.state())]
@@ -140,6 +143,9 @@ async function allEffects(
     ...splitBrainRisks(active, draft, overview),
     ...withdrawnVips(active, effectiveDocument(after), overview),
     ...known,
+    ...(mayProbe ? await closedMembers(before, after, facts.shifts, overview.pools, context) : []).filter(
+      ({ object }) => !known.some((one) => one.kind === 'pool-down' && one.object === object),
+    ),
     ...(await inSlices(riskyFilters(active, draft))),
     ...(await inSlices(enabledServers(active, draft, overview.pools))),
     ...meshSwitches(active, draft, overview.pools),

@@ -1,9 +1,11 @@
 /** What the path of a change needs from the node. */
 import type { HeartStatus } from '../base/ipc/link.ts'
+import type { Member, Pool } from '../config/schema/document.ts'
 import type { ClusterOverview } from '../observe/schemas.ts'
 import type { Services } from '../services/services.ts'
 import type { ClusterState } from '../state/machine/state.ts'
 import type { Submission, SubmitResult } from '../state/types.ts'
+import type { ProbeResult } from '../traffic/health/probes.ts'
 
 /** What is needed to check and commit a change. */
 export interface ClusterContext {
@@ -21,4 +23,5 @@ export interface ChangeContext extends ClusterContext {
   heart(): HeartStatus | undefined
   log?(level: 'warn', message: string): void
   overviewInSlices(history: boolean): Promise<ClusterOverview>
+  tryMember(pool: Pool, member: Member, limitMs: number): Promise<ProbeResult>
 }
