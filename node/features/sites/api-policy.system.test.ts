@@ -61,7 +61,7 @@ test('requests set guards, and end them without a trace', async (t) => {
   await send('PUT', `${site}/maintenance`, { enabled: true, allow: [] })
   await send('PUT', `${site}/maintenance`, { enabled: false })
   await t.throwsAsync(send('PATCH', site, { removeRules: ['/admin'] }), { message: /bypass route shop-test-admin/ })
-  await send('PATCH', `${site}?strict=true`, { removeRules: ['/admin'], bypass: ['shop-test-admin'] })
+  await send('PATCH', site, { removeRules: ['/admin'], bypass: ['shop-test-admin'] })
   t.deepEqual(await stored(), before)
 })
 
@@ -78,7 +78,7 @@ test('a path is refused and opened beside the stored copies of a release', async
       closed.some(({ url }) => url.startsWith(`http://${host}:8080/extra`)),
       host,
     )
-  await send('PATCH', `${site}?strict=true`, { removeRules: ['/extra'], bypass: ['shop-test-extra'] })
+  await send('PATCH', site, { removeRules: ['/extra'], bypass: ['shop-test-extra'] })
   t.deepEqual(await stored(), before)
 })
 
@@ -89,7 +89,7 @@ const withRefusals = {
 
 test('bug: after new servers, the old ones behind the default pool keep the refused paths, but get no maintenance', async (t) => {
   const { send, stored, before } = await start(t, withRefusals)
-  const moveTo = (server: string) => send('PATCH', `${site}?strict=true`, { servers: [server] })
+  const moveTo = (server: string) => send('PATCH', site, { servers: [server] })
   t.regex((await moveTo('192.0.2.7:80')).results.join(), /old servers in pool shop/)
   await moveTo('192.0.2.8:80')
   t.notRegex((await send('PUT', `${site}/maintenance`, { enabled: true })).results.join(), /IP address/)
@@ -97,7 +97,7 @@ test('bug: after new servers, the old ones behind the default pool keep the refu
   t.deepEqual([opened, closed.map(({ host }) => host)], [[], hosts])
   await send('PUT', `${site}/maintenance`, { enabled: false })
   t.regex((await send('PATCH', site, { rules: [{ path: '/x', status: 403 }] })).results.join(), /IP address/)
-  await send('PATCH', `${site}?strict=true`, { removeRules: ['/x'], bypass: ['shop-test-x'] })
+  await send('PATCH', site, { removeRules: ['/x'], bypass: ['shop-test-x'] })
   await moveTo('192.0.2.1:80')
   t.deepEqual((await stored()).sites, before.sites)
 })
@@ -105,7 +105,7 @@ test('bug: after new servers, the old ones behind the default pool keep the refu
 test('bug: a file is a hard effect if the old servers would serve a refused path by IP address', async (t) => {
   const { send, stored } = await start(t, withRefusals)
   const move = (fields: object) =>
-    send('PUT', '/config?strict=true', {
+    send('PUT', '/config', {
       pools,
       sites: [{ ...withRefusals.sites[0], ...fields }],
       listeners: [web([{ ...main, pool: 'blog' }], { pool: 'shop' })],
@@ -120,7 +120,7 @@ test('bug: a file is a hard effect if the old servers would serve a refused path
 
 test('bug: removing a site is a hard effect if its servers would serve a refused path by IP address', async (t) => {
   const { send } = await start(t, withRefusals)
-  await t.throwsAsync(send('DELETE', `${site}?strict=true`), { message: /hard-effects.*127\.0\.0\.1:8080\/admin/ })
+  await t.throwsAsync(send('DELETE', site), { message: /hard-effects.*127\.0\.0\.1:8080\/admin/ })
 })
 
 test('a rule below a refused path needs a confirmation, and its exception goes with it', async (t) => {
@@ -146,7 +146,7 @@ test('access to a path and to the site are separate lists, and the last allowed 
   ])
   await t.throwsAsync(put({ path: '/admin', removeAllow: ['office'] }), { message: /lastAllowed/ })
   await t.throwsAsync(put({ allow: ['ofice'], deny: ['10.0.0/8'] }), { message: /allow\/0.*deny\/0/ })
-  for (const path of ['/', '/admin']) await put({ path, clear: true })
+  for (const path of ['/', '/admin']) await send('PUT', `${site}/access?accept=all`, { path, clear: true })
   t.deepEqual(await stored(), before)
 })
 
@@ -160,7 +160,7 @@ test('the hosts of an entry are one site, and a name that leaves it does not fal
     sites: [{ hosts: [...hosts, 'new.test'] }],
     listeners: [{ routes: [{ hosts: ['www.test'], respond: { status: 404 } }] }],
   })
-  await send('DELETE', site)
+  await send('DELETE', `${site}?accept=all`)
   t.is((await stored()).sites, undefined)
 })
 
@@ -174,7 +174,7 @@ test('bug: a second address keeps the guards of routes and listener, and gets th
   const rateLimit = { requests: 5 }
   const listeners = [web([deny, { ...main, rateLimit }], { access, deny: ['office'] })]
   const { send, stored } = await start(t, { listeners })
-  await send('POST', '/sites?strict=true', { ...secondAddress, healthPath: '/up' })
+  await send('POST', '/sites', { ...secondAddress, healthPath: '/up' })
   t.like((await stored()).listeners[1], { deny: ['office'], routes: [deny, { access, rateLimit, pool: 'shop-test' }] })
   await send('PATCH', site, { servers: ['192.0.2.7'] })
   t.deepEqual(
@@ -186,7 +186,7 @@ test('bug: a second address keeps the guards of routes and listener, and gets th
 test('a guard that would replace that of the second listener moves into the policy', async (t) => {
   const listeners = [web([{ ...main, access }]), web([], { name: 'second', port: 8081, access: stricter })]
   const { send, stored } = await start(t, { listeners })
-  await send('POST', '/sites?strict=true', { ...secondAddress, hosts: [...hosts, 'www.test'] })
+  await send('POST', '/sites', { ...secondAddress, hosts: [...hosts, 'www.test'] })
   t.like(await stored(), { sites: [{ hosts: [...hosts, 'www.test'], access }] })
   t.like((await stored()).listeners[1]!.routes, [{ pool: 'shop', access: undefined }])
 })
@@ -198,7 +198,7 @@ test('bug: stored copies follow every writer, and outlast a site that is renamed
   const copies = async () => (await stored()).listeners[0]!.routes.filter(isExtension)
   const [copy] = await copies()
   const put = (route: object) =>
-    send('PUT', '/config', { ...before, listeners: [web([route, copy!], { pool: 'shop' })] })
+    send('PUT', '/config?accept=all', { ...before, listeners: [web([route, copy!], { pool: 'shop' })] })
   await put({ ...main, access: stricter })
   t.like(await copies(), [{ access: stricter }, undefined])
   t.like(await put({ ...main, access: stricter }), { changed: false })
@@ -214,7 +214,7 @@ test('bug: stored copies follow every writer, and outlast a site that is renamed
   t.deepEqual(await copies(), [])
 })
 
-test('adoption moves guards and copies in one strict revision, and lists what stays', async (t) => {
+test('adoption moves guards and copies in one revision, and lists what stays', async (t) => {
   const routes = [
     deny,
     { ...deny, name: 'no-trace', paths: [], match: { methods: ['TRACE'] } },
@@ -229,7 +229,7 @@ test('adoption moves guards and copies in one strict revision, and lists what st
   t.deepEqual(preview.warnings, [
     'Route no-trace of listener web keeps deny: path prefixes cannot express the conditions of the routes.',
   ])
-  t.like(await send('POST', `${site}/adopt?strict=true`), { revision: preview.revision + 1 })
+  t.like(await send('POST', `${site}/adopt`), { revision: preview.revision + 1 })
   const { sites, listeners } = await stored()
   t.like(sites, [
     {
@@ -262,7 +262,7 @@ test('adoption keeps an open path open, and leaves a guard that replaces that of
       'Route blog of listener b keeps access: it replaces a setting of the listener, which a site policy cannot do.',
     ],
   })
-  await send('POST', '/site-adoption?strict=true')
+  await send('POST', '/site-adoption')
   t.like((await stored()).sites, [{ access, paths: [{ path: '/hooks', except: ['access'] }] }, undefined])
   t.deepEqual((await stored()).listeners[1], before.listeners[1])
 })

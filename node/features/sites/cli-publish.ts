@@ -1,6 +1,6 @@
 /** `haechi site publish`: previews a site, uploads its certificate if there is one, applies it and tests it. */
 import type { Command } from 'commander'
-import type { ApplyResult, CertificateResult, CertificateView } from '../../api/contract/types.ts'
+import type { CertificateResult, CertificateView } from '../../api/contract/types.ts'
 import { bodyOf as certificateBodyOf, withPassphrase } from '../../cli/commands/config/certificates.ts'
 import type { Connection } from '../../cli/core/connection.ts'
 import type { CommandContext } from '../../cli/core/context.ts'

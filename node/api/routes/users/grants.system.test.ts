@@ -32,7 +32,11 @@ test('each right allows only its own fields', async (t) => {
   for (const held of ['members', 'maintenance', 'canary', 'purge']) {
     t.is((await grant({ rights: [held], pools: held === 'members' ? ['jobs'] : [] })).status, 200)
     for (const [needed, edit] of edits)
-      t.is((await team.change(edit, 'dryRun=true')).status, held === needed ? 200 : 403, `${held} for ${needed}`)
+      t.is(
+        (await team.change(edit, 'dryRun=true&accept=all')).status,
+        held === needed ? 200 : 403,
+        `${held} for ${needed}`,
+      )
     t.is(
       (await team.send('POST', '/cache/purge', { urls: ['http://shop.test/'] })).status,
       held === 'purge' ? 200 : 403,
@@ -83,9 +87,9 @@ test('a pool or route that also serves others is covered only when all of it is 
     setRoute('shop', { hosts: [] }),
   ]
   for (const edit of sharings) {
-    t.is((await admin.change(edit)).status, 200)
+    t.is((await admin.change(edit, 'accept=all')).status, 200)
     t.is(await team.weigh('shop'), 403)
-    await admin.send('POST', '/config/rollback', { toRevision: 2 })
+    await admin.send('POST', '/config/rollback?accept=all', { toRevision: 2 })
   }
   await admin.change(setRoute('shop', { hosts: ['shop.test', 'www.shop.test'] }))
   t.regex((await grant()).text, /shares a route with other hosts \(www.shop.test\)/)
