@@ -73,9 +73,9 @@ export async function certificateHazards(
   const harm = await harmOf(changes, document, context)
   const isUndo = ({ known, next }: Replacement): boolean =>
     Date.now() - known.atEpochMs < undoWithinMs && pemOf(state.replacedCertificate(known.name)) === pemOf(next)
-  if (harm.hazards.length === 0 || !changes.values().every(isUndo)) return harm
+  if (harm.hazards.length === 0 || ![...changes.values()].every(isUndo)) return harm
   // The undo of a replacement that refused clients is a repair. The names and CAs of the mistake have no known clients.
-  const reversed = changes.entries().map(([name, one]) => [name, { ...one, known: one.next, next: one.known }] as const)
+  const reversed = [...changes].map(([name, one]) => [name, { ...one, known: one.next, next: one.known }] as const)
   if ((await harmOf(new Map(reversed), document, context)).hazards.every(isGuard)) return harm
   const hosts = harm.hosts.filter(({ field }) => field.includes('/routes/'))
   return { hazards: [...hosts.map(hostHazard), ...harm.hazards.filter(isGuard)], hosts }

@@ -42,7 +42,7 @@ const authority: StoredCertificate = {
 }
 const tls = {
   vips: [],
-  listeners: [{ name: 'front', tls: { certificates: ['web'], clientAuth: { mode: 'none' } } }],
+  listeners: [{ name: 'front', routes: [], tls: { certificates: ['web'], clientAuth: { mode: 'none' } } }],
   pools: [],
 } as never
 
@@ -317,4 +317,21 @@ test('an issuer is known as an intermediate if it is a public CA, or if the stor
   t.deepEqual([...renewed.intermediates], ['CN=ca'])
   t.deepEqual(await known([new Extension('1.3.6.1.4.1.11129.2.4.2', false, Uint8Array.of(4, 2, 0, 0))]), ['CN=ca'])
   t.deepEqual(await known([], { ...authority, certificates: issuer.pem }), ['CN=ca'])
+})
+
+test('a host without a certificate is found after a tick, but not while the cluster is passive', async (t) => {
+  const { feed } = new World()
+  const routes = [{ name: 'blog', hosts: ['blog.test'], pool: 'web' }]
+  const document = {
+    vips: [],
+    pools: [],
+    listeners: [{ name: 'front', protocol: 'https', routes, tls: { certificates: [] } }],
+  }
+  const state = { certificates: [], ticketKeys: undefined, document } as unknown as Parameters<typeof feed.tick>[0]
+  for (const isPassive of [false, true])
+    await until('the hosts are checked', () => {
+      feed.tick({ ...state, isPassive }, false)
+      return feed.uncovered.byListener.has('front') !== isPassive
+    })
+  t.is(feed.uncovered.byListener.size, 0)
 })

@@ -20,6 +20,7 @@ import { ocspFactsOf } from './ocsp.ts'
 import { describeSome, expiring, expiringText, isExpiryKnown, type Expiring } from './describe.ts'
 import { OcspAsker } from './ocsp-fetch.ts'
 import type { Sealer } from './seal.ts'
+import { runningDocument } from '../../state/passive.ts'
 import { UncoveredHosts } from './uncovered.ts'
 import { type ServedCertificates, servedCertificates } from './served.ts'
 import { ticketKeyBytes, ticketKeysDue } from './ticket-keys.ts'
@@ -176,7 +177,10 @@ export class CertificateFeed {
   }
 
   /** After a change, and otherwise once a minute, because certificates become valid and expire. */
-  #updateUncovered({ certificates, document }: CertificateState): void {
+  #updateUncovered(state: CertificateState): void {
+    const { certificates } = state
+    // A passive cluster serves no host, and orders no certificate.
+    const document = state.isPassive === true ? runningDocument(state) : state.document
     const last = this.#uncoveredOf
     const isSame = last?.certificates === certificates && last.document.listeners === document.listeners
     if (last !== undefined && (last.atMs === Infinity || (isSame && this.#nowMs() - last.atMs < expiryEveryMs))) return
