@@ -1,12 +1,11 @@
 /** Entries that exist only to hold a state, such as one of `servers`. A file does not have them. Pure. */
-import type { ConfigurationDocument, Listener, Route } from '../schema/document.ts'
+import type { ConfigurationDocument, Listener } from '../schema/document.ts'
 import type { SitePolicy } from '../schema/site.ts'
-import { coveringRoutes, routesWithDefault } from '../sites/reach.ts'
-import { contentOf, isNamedAfter, listsAny, namesOf, withoutNames } from '../sites/route-hosts.ts'
-import { sameValue } from '../values/compare.ts'
+import { listsAny } from '../sites/route-hosts.ts'
 import { without, type Fields } from '../values/fields.ts'
 import { isHostName } from '../values/host-name.ts'
 import { keyOf, listAt, valueAt, withValue, type Path } from './paths.ts'
+import { originalOf, splitRoutes } from './route-copies.ts'
 import { settingsAt, type Slot, type State } from './states.ts'
 
 /** By list: the fields that say what an entry is about. */
@@ -20,15 +19,13 @@ const subjectFields: Readonly<Record<string, readonly string[]>> = {
 const subjectOf = (owner: Path): readonly string[] | undefined =>
   subjectFields[owner.slice(0, -1).join('/')] ?? (owner.at(-2) === 'overrides' ? subjectFields['overrides'] : undefined)
 
-/** Whether the owner has nothing but the state, or is a copy of the next route with the state. */
+/** Whether the owner has nothing but the state, or is a copy of a route. */
 export function isCarrier(document: ConfigurationDocument, slot: Slot): boolean {
   const rest = without(valueAt(document, slot.owner) as Fields, ...Object.keys(settingsAt(document, slot)))
   const [list, listener, , at] = slot.owner
   if (list !== 'listeners') return Object.keys(rest).every((key) => subjectOf(slot.owner)?.includes(key))
   if (at === undefined || slot.field !== 'maintenance') return false
-  const next = routesWithDefault(document.listeners[listener as number]!)[(at as number) + 1]
-  const copy = rest as Route
-  return next !== undefined && isNamedAfter(copy, next) && contentOf(copy) === contentOf(without(next, slot.field))
+  return originalOf(document.listeners[listener as number]!, at as number) !== undefined
 }
 
 /**
@@ -43,7 +40,7 @@ export function withCarrier(
   if (list.length !== state.owner.length - 1 || valueAt(target, list.slice(0, -1)) === undefined) return undefined
   const entries = listAt(target, list)
   const old = valueAt(state.document, state.owner) as Fields
-  if (list.at(-1) === 'routes') return state.declared === undefined ? withSplitRoute(target, list, state) : undefined
+  if (list.at(-1) === 'routes') return state.declared === undefined ? withRouteCopy(target, list, state) : undefined
   const fields = subjectOf(state.owner)
   const subject = fields && Object.fromEntries(Object.entries(old).filter(([key]) => fields.includes(key)))
   let entry: Fields | undefined = subject
@@ -76,17 +73,12 @@ function servedPart(site: SitePolicy, before: ConfigurationDocument, after: Conf
   }
 }
 
-/** Copies the route again, so that the copy has what the change does to its original. */
-function withSplitRoute(target: ConfigurationDocument, list: Path, state: State): ReturnType<typeof withCarrier> {
-  const old = valueAt(state.document, state.owner) as Route
-  const { name, hosts } = old
-  const listener = valueAt(target, list.slice(0, -1)) as Listener
-  const covering = coveringRoutes(listener, hosts[0]!.toLowerCase())
-  const original =
-    covering.find((one) => isNamedAfter(old, one)) ?? covering.find((one) => sameValue(one.paths, old.paths))
-  if (original === undefined || listener.routes.some((one) => one.name === name)) return undefined
-  const at = routesWithDefault(listener).indexOf(original)
-  const copy = { ...original, name, hosts, ...(original.match && { match: without(original.match, 'hostRegex') }) }
-  const rest = at < listener.routes.length ? withoutNames(original, namesOf(copy)) : []
-  return { document: withValue(target, list, listener.routes.toSpliced(at, 1, copy, ...rest)), owner: [...list, at] }
+function withRouteCopy(
+  target: ConfigurationDocument,
+  list: Path,
+  { document, owner }: State,
+): ReturnType<typeof withCarrier> {
+  const listenerIn = (root: object, path: Path): Listener => valueAt(root, path.slice(0, 2)) as Listener
+  const split = splitRoutes(listenerIn(document, owner), owner.at(-1) as number, listenerIn(target, list))
+  return split && { document: withValue(target, list, split.routes), owner: [...list, split.at] }
 }

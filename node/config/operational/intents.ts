@@ -2,7 +2,7 @@
 import type { ConfigurationDocument } from '../schema/document.ts'
 import type { StateMark } from '../schema/operational-state.ts'
 import { sameValue } from '../values/compare.ts'
-import { isFields, type Fields } from '../values/fields.ts'
+import { isFields, without, type Fields } from '../values/fields.ts'
 import { isCarrier } from './carriers.ts'
 import { markAt, slotIn, withStates } from './carry.ts'
 import { follow } from './follow.ts'
@@ -25,7 +25,10 @@ export function withIntent(
   origin: ConfigurationDocument,
   intent: Intent,
 ): ConfigurationDocument {
-  if (intent.kind === 'edit') return withMarks(draft, marksAfterEdit(draft, origin, intent))
+  if (intent.kind === 'edit') {
+    const marks = marksAfterEdit(draft, origin, intent)
+    return withMarks(draft, [...marks, ...sideCopies(draft, origin, marks)])
+  }
   if (intent.kind === 'file') return withStates(draft, unopposedStates(draft, origin, new Set(intent.explicit)))
   // A new cluster takes over the states of a backup, and an object that returns brings its own.
   const isEmpty = origin.pools.length + origin.listeners.length === 0
@@ -103,4 +106,28 @@ function firstMark(
   if (isCarrier(draft, slot)) return mark(undefined)
   // Other new objects, such as imported ones, declare their states. A member that joins a pool waits for a command.
   return former.length === owner.length - 1 && former.at(-1) === 'members' ? mark({ [field]: schema.default }) : []
+}
+
+/** Marks the copies without a maintenance that keep other sites open beside a route that has one. */
+function sideCopies(
+  draft: ConfigurationDocument,
+  origin: ConfigurationDocument,
+  marks: readonly StateMark[],
+): StateMark[] {
+  const closed = marks.filter(({ name, state }) => state === 'maintenance' && name.includes('/routes/'))
+  if (closed.length === 0) return []
+  const known = new Map(origin.operationalState?.map((mark) => [mark.name, mark]))
+  return draft.listeners.flatMap(({ name: listener, routes }, index) => {
+    const own = closed.filter(({ name }) => name.startsWith(`listeners/${listener}/`))
+    if (own.length === 0) return []
+    const started = own.find((mark) => known.get(mark.name)?.sinceEpochMs !== mark.sinceEpochMs)
+    const former = new Set(origin.listeners.find(({ name }) => name === listener)?.routes.map(({ name }) => name))
+    return routes.flatMap(({ name, maintenance }, at) => {
+      const old = known.get(`listeners/${listener}/routes/${name}/maintenance`)
+      const stamp = former.has(name) ? old?.declared === undefined && old : started
+      const slot = { owner: ['listeners', index, 'routes', at], field: 'maintenance' }
+      if (!stamp || maintenance !== undefined || !isCarrier(draft, slot)) return []
+      return markAt(draft, slot, without(stamp, 'state'), undefined)
+    })
+  })
 }

@@ -1,11 +1,11 @@
-/** The operational states of a document, and the document without them. It needs no schema. Pure. */
+/** The operational states of a document, and the document without them. Pure. */
 import { parseJson } from '../../base/json/parse.ts'
-import type { ConfigurationDocument, Route } from '../schema/document.ts'
+import type { ConfigurationDocument, Listener } from '../schema/document.ts'
 import type { StateMark } from '../schema/operational-state.ts'
 import { sameValue } from '../values/compare.ts'
 import { isFields, without, type Fields } from '../values/fields.ts'
-import { routeHostCovers } from '../values/host-patterns.ts'
 import { listAt, pathOf, valueAt, withValue, type Path } from './paths.ts'
+import { joinedRoutes } from './route-copies.ts'
 
 /** A field that can hold a state. */
 export interface Slot {
@@ -89,13 +89,8 @@ export function declaredDocument(document: ConfigurationDocument): Configuration
 
 function withoutOwner(document: ConfigurationDocument, owner: Path): ConfigurationDocument {
   const [path, at] = [owner.slice(0, -1), owner.at(-1) as number]
+  if (path.at(-1) === 'routes')
+    return withValue(document, path, joinedRoutes(valueAt(document, path.slice(0, -1)) as Listener, at))
   const list = listAt(document, path).toSpliced(at, 1)
-  if (path.at(-1) !== 'routes') return withValue(document, path, list.length === 0 ? undefined : list)
-  // The route was split off the next one, which gets its hosts back.
-  const [{ hosts }, original] = [valueAt(document, owner) as Route, list[at] as Route | undefined]
-  if (original !== undefined && original.hosts.length > 0) {
-    const covers = (host: string): boolean => original.hosts.some((one) => routeHostCovers(one.toLowerCase(), host))
-    list[at] = { ...original, hosts: [...hosts.filter((host) => !covers(host)), ...original.hosts] }
-  }
-  return withValue(document, path, list)
+  return withValue(document, path, list.length === 0 ? undefined : list)
 }
