@@ -129,6 +129,14 @@ test('`listener disable` and a new deny list refuse the clients that they are me
   }
 })
 
+test('`site access` admits the denied clients that it names, but does not drop a whole restriction', async (t) => {
+  const access = { denySources: ['203.0.113.1/32', '203.0.113.2/32'] }
+  const { cli } = await commandsOn(t.context, { ...active, sites: [{ ...policy, access }] })
+  for (const options of ['--dry-run', '--yes'])
+    t.like(await cli(`site access shop.example --remove-deny 203.0.113.1 ${options}`), { code: 0 })
+  t.true((await cli('site access shop.example --clear')).kinds.includes('guard-removed'))
+})
+
 test('bug: the ids of refusals stay the same when the shares of many causes change', async (t) => {
   const { apply, samples } = await setUp(t.context)
   const paths = Array.from({ length: 9 }, (_, at) => `/p${at}`)

@@ -105,11 +105,25 @@ export async function checkedDryRun<Result>(
   if (refused !== undefined) throw refused
 }
 
+/** Accepts the effects of these kinds, because they are the purpose of the command. */
+export function requesting<Result>(kinds: readonly Effect['kind'][], send: Send<Result>): Send<Result> {
+  return async (accept) => {
+    try {
+      return await send(accept)
+    } catch (error) {
+      const ids = idsOf(error instanceof EffectsRefused ? error.effects : [])
+      const requested = ids.filter((id) => kinds.some((kind) => id.startsWith(`${kind}-`)))
+      if (requested.length === 0) throw error
+      return send([...accept, ...requested])
+    }
+  }
+}
+
 interface Writer extends Caller {
   readonly api: Connection
   /** Given by a command that has printed the effects: the ids that the person has confirmed. */
   readonly confirmed?: readonly string[]
-  /** The kinds of effects that are the purpose of the command. */
+  /** See `requesting`. */
   readonly requested?: readonly Effect['kind'][]
 }
 
@@ -118,16 +132,7 @@ export async function checkedChange(
   { api, confirmed, requested = [], ...caller }: Writer,
   ...[method, path, request]: Parameters<Connection['change']>
 ): Promise<Omit<ApplyResult, 'warnings'>> {
-  const send: Send<ApplyResult> = async (accept) => {
-    try {
-      return await api.change(method, acceptingPath(path, accept), request)
-    } catch (error) {
-      const effects = error instanceof EffectsRefused ? error.effects : []
-      const ids = idsOf(effects.filter(({ id = '' }) => requested.some((kind) => id.startsWith(`${kind}-`))))
-      if (ids.every((id) => accept.includes(id))) throw error
-      return send([...accept, ...ids])
-    }
-  }
+  const send = requesting<ApplyResult>(requested, (accept) => api.change(method, acceptingPath(path, accept), request))
   const { warnings = [], ...result } = await withConsent(caller, send, confirmed)
   const { effects = [] } = result
   const texts = [

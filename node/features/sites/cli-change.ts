@@ -1,12 +1,12 @@
 /** What the commands that change a site share: their options, the site's settings, and the apply. */
 import type { Command } from 'commander'
-import type { ApplyResult } from '../../api/contract/types.ts'
+import type { ApplyResult, Effect } from '../../api/contract/types.ts'
 import { addWatchOptions, changeQuery, reportChange, type WatchOptions } from '../../cli/commands/config/watches.ts'
 import { basedOn } from '../../cli/core/base-revision.ts'
 import type { Connection } from '../../cli/core/connection.ts'
 import type { CommandContext } from '../../cli/core/context.ts'
 import { acceptingPath } from '../../changes/effects/accept-query.ts'
-import { checkedChange, checkedDryRun, withEffectOptions } from '../../cli/core/hard-effects.ts'
+import { checkedChange, checkedDryRun, requesting, withEffectOptions } from '../../cli/core/hard-effects.ts'
 import { printable } from '../../cli/core/terminal.ts'
 import type { EditPreview, SiteSettings } from './api-schemas.ts'
 import { readHosts } from './publish/addresses.ts'
@@ -28,6 +28,8 @@ export interface OpenSite {
 }
 
 interface SiteChange {
+  /** The kinds of effects that are the purpose of the command. */
+  readonly requested?: readonly Effect['kind'][]
   readonly method: 'POST' | 'PUT' | 'PATCH' | 'DELETE'
   /** What follows the site's path. */
   readonly suffix?: string
@@ -86,7 +88,7 @@ export async function applyChange(
     settings,
   }: Omit<OpenSite, 'host' | 'settings'> & { readonly settings: { readonly revision: number } },
   options: ChangeOptions,
-  { method, suffix = '', body, comment, plan, preview }: SiteChange,
+  { method, suffix = '', body, comment, plan, preview, requested = [] }: SiteChange,
 ): Promise<void> {
   const accepted = options.guard === undefined ? '' : `&acceptRefusals=${options.acceptRefusals ?? 'rules'}`
   const url = `${path}${suffix}${suffix.includes('?') ? '&' : '?'}${await changeQuery(api, { comment, ...options })}${accepted}`
@@ -94,7 +96,9 @@ export async function applyChange(
   if (options.dryRun === true) {
     return checkedDryRun(
       command,
-      (accept) => api.call<ApplyResult>(method, acceptingPath(`${url}&dryRun=true`, accept), request),
+      requesting(requested, (accept) =>
+        api.call<ApplyResult>(method, acceptingPath(`${url}&dryRun=true`, accept), request),
+      ),
       ({ warnings: problems = [], ...result }) => {
         const warnings = [...(result.effects ?? []).map(({ text }) => text), ...problems.map(({ message }) => message)]
         const effects = planText({ steps: result.results ?? [], warnings })
@@ -102,7 +106,7 @@ export async function applyChange(
       },
     )
   }
-  const result = await checkedChange({ api, command, terminal: context.terminal }, method, url, request)
+  const result = await checkedChange({ api, command, terminal: context.terminal, requested }, method, url, request)
   const outcome = result.changed ? `Applied as revision ${result.revision}.\n` : 'Nothing to change.\n'
   await reportChange(
     api,

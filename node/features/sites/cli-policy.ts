@@ -27,6 +27,8 @@ export function addPolicyCommands(parent: Command, context: CommandContext): voi
       await applyChange(site, options, {
         method: 'PUT',
         suffix: '/access',
+        // The other options can open the site to more clients than they name.
+        requested: (options.clear ?? options.removeAllow) === undefined && options.removeDeny ? ['guard-removed'] : [],
         body: { path, clear: options.clear, ...clients },
         comment: `access to ${site.host}`,
         plan: '',
