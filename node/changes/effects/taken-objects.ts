@@ -69,8 +69,8 @@ function keepsNothing<Item>({ old, next }: Replaced<Item>, partsOf: (item: Item)
   return parts.length > 0 && new Set(parts).isDisjointFrom(new Set(partsOf(next)))
 }
 
-const providersOf = ({ authProviders = {} }: ConfigurationDocument): object[] =>
-  Object.values(authProviders).flat().filter(isFields)
+const providersOf = ({ authProviders }: ConfigurationDocument): object[] =>
+  Object.values(authProviders ?? {}).flat().filter(isFields)
 
 export function* takenObjects(
   before: ConfigurationDocument,
