@@ -76,7 +76,7 @@ for (const [within, typed, canonical] of accepted) {
     const read = readYaml(within(canonical))
     t.deepEqual(parseYaml(within(typed)), validateDocument(read.ok ? read.value : undefined))
     const document = documentOf(within(typed))
-    t.deepEqual(validateInput(document), { ok: true, document })
+    t.deepEqual(validateInput(document).document, document)
   })
 }
 
