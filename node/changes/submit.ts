@@ -14,7 +14,7 @@ export type ChangeCommand = WithoutPlan<DocumentChange>
 
 export type ChangeResult = SubmitResult | { readonly denial: Denial } | Harmful
 
-/** A change that other writers keep overtaking is reported as a conflict after this time. */
+/** A change that other writers keep overtaking is reported as a conflict this long after its turn has come. */
 const maxRebaseMs = 10_000
 /** The last rebased change of each node. They take turns, because only one of them can get the next revision. */
 const lastRebased = new WeakMap<ClusterContext, Promise<unknown>>()
@@ -30,10 +30,10 @@ export async function submitChange(
   id?: string,
 ): Promise<ChangeResult> {
   if (plan.request.base === undefined) return propose(context, plan, command, id)
-  const deadlineMs = performance.now() + maxRebaseMs
   const attempt = (next: CheckedChange): Promise<ChangeResult> =>
     propose(context, next, command, id && attemptId(context, id, next.revision))
   const retry = async (): Promise<ChangeResult> => {
+    const deadlineMs = performance.now() + maxRebaseMs
     while (performance.now() < deadlineMs) {
       const next = await plan.recheck()
       if ('denial' in next) return next
