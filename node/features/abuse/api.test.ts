@@ -46,6 +46,22 @@ test('operators add and lift bans, with an audit entry; viewers list them in pag
   ])
 })
 
+test('bug: a ban follows its renamed listener, and one that was lifted does not return with the old name', async (t) => {
+  const { api, node, token } = t.context
+  await configure(t.context)
+  const operator = { token: await token('operator') }
+  const rename = async (name: string) => {
+    const renamed = listeners.with(0, { ...listeners[0]!, name })
+    await putConfig(t.context, { ...document, listeners: renamed }, `"${node.state().revision}"`)
+    return ((await call(api, 'GET', `/bans?listener=${name}`, operator)).body as BansView).bans.map((one) => one.client)
+  }
+  for (const client of ['192.0.2.7', '192.0.2.8'])
+    await call(api, 'POST', '/bans', { ...operator, body: { client, duration: '1h' } })
+  t.deepEqual(await rename('renamed'), ['192.0.2.7', '192.0.2.8'])
+  await call(api, 'DELETE', '/bans?client=192.0.2.7', operator)
+  t.deepEqual(await rename('front'), ['192.0.2.8'])
+})
+
 test('a ban that cannot work is refused with its field', async (t) => {
   const { api, token } = t.context
   await configure(t.context)

@@ -1,4 +1,5 @@
 /** The listeners that have bans, and whether the kernel can enforce them. Pure. */
+import { follow } from '../../../../config/operational/follow.ts'
 import { parseHostPort } from '../../../../../consensus/transport/address.ts'
 import { abuseMessages } from '../../messages/en.ts'
 import type { Message } from '../../../../../messages/message.ts'
@@ -45,5 +46,18 @@ export function banListenersOf(document: ConfigurationDocument, cluster: Cluster
     else if (cluster.ports.some((used) => used >= port && used <= portEnd)) proxyOnly = abuseMessages.managementPort()
     const neverBanned = [...neverBannedOf(listener), ...cluster.addresses]
     return { name, address, port, portEnd, ...(hasHttp3(listener) ? { http3: true } : {}), neverBanned, proxyOnly }
+  })
+}
+
+/** The old and the new name of each of the listeners `names` that `after` has under another name. */
+export function renamedListeners(
+  before: ConfigurationDocument,
+  after: ConfigurationDocument,
+  names: readonly string[],
+): [from: string, to: string][] {
+  const gone = new Set(names).difference(new Set(after.listeners.map(({ name }) => name)))
+  return before.listeners.flatMap(({ name }, at): [string, string][] => {
+    const index = gone.has(name) ? follow(before, ['listeners', at], after)[1] : undefined
+    return typeof index === 'number' ? [[name, after.listeners[index]!.name]] : []
   })
 }

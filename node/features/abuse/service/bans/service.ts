@@ -13,7 +13,7 @@ import type { ServiceContext, Service } from '../../../../services/context.ts'
 import type { TableWrites } from '../../../../state/records.ts'
 import type { SubmitResult } from '../../../../state/types.ts'
 import { KernelBans } from './kernel.ts'
-import { banListenersOf, clusterEndpointsOf, type BanListener } from './listeners.ts'
+import { banListenersOf, clusterEndpointsOf, renamedListeners, type BanListener } from './listeners.ts'
 import { BanReplication } from './replication.ts'
 import { banRecord, StoredBans } from './stored.ts'
 import { banLimits, BanTable, type BanEntry, type BanReason } from './table.ts'
@@ -70,6 +70,7 @@ export class BanService implements Service {
 
   configure(document: ConfigurationDocument): void {
     if (this.#isStopped) return
+    const [before, former] = [this.#document, this.listeners]
     this.#document = document
     const endpoints = this.#memberEndpoints()
     const cluster = clusterEndpointsOf(endpoints)
@@ -81,7 +82,25 @@ export class BanService implements Service {
     )
     this.#kernel?.configure(this.#listeners.filter(({ proxyOnly }) => proxyOnly === undefined))
     this.#loadStored()
+    if (before !== undefined)
+      for (const [from, to] of renamedListeners(before, document, former)) this.#follow(from, to)
     void this.#kernel?.sync()
+  }
+
+  /** Gives a renamed listener exactly the bans of its former name. That keeps its own, for workers that still use it. */
+  #follow(from: string, to: string): void {
+    const nowMs = performance.now()
+    const bans = Map.groupBy(this.#table.active(nowMs), ({ listener }) => listener)
+    const stale = (bans.get(to) ?? []).filter(({ client }) => !this.#table.isBanned({ listener: from, client }, nowMs))
+    const entries = [
+      ...stale.map((ban) => this.#table.write(ban, 0, nowMs)),
+      ...(bans.get(from) ?? []).map((ban) => this.#table.write({ ...ban, listener: to }, ban.untilMs - nowMs, nowMs)),
+    ].filter((entry) => entry !== undefined)
+    for (const entry of entries) this.#enforce(entry)
+    if (this.#context.cluster?.isLeader() !== true) return
+    const manual = entries.filter(({ reason }) => reason === 'manual')
+    const records = manual.map((entry) => banRecord(entry, Math.ceil(entry.untilMs - nowMs)))
+    this.#stored?.write(records).catch(() => undefined)
   }
 
   everySecond(): void {
