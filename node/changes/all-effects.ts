@@ -156,7 +156,7 @@ async function allEffects(
     ...(await inSlices(unfitClientCertificates(active, draft, stores ?? context.state()))),
     ...(stores === undefined ? [] : await storeHazards(draft, (name) => stores.certificate(name), context)),
     ...(await inSlices(riskySettings(active, draft))),
-    ...(await inSlices(unusedPolicies(active, draft))),
+    ...(await inSlices(unusedPolicies(active, draft, facts.validNames))),
   ]
   const live = await inTurn(() => effectsOf(effectiveDocument(before), effectiveDocument(after), overview))
   const { managers } = context.state()

@@ -2,6 +2,7 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { test, type World } from '../api/testing/api.ts'
+import { makeCertificate } from '../traffic/certificates/testing/chain.ts'
 import { RequestSamples } from './review/sample/service.ts'
 import { recorded } from './review/testing/requests.ts'
 import { commandsOn } from './testing/commands.ts'
@@ -160,6 +161,20 @@ test('a guard for a host that nothing serves is refused, unless a default pool s
   t.like(await apply({ sites: [{ ...mistyped, paths: [], compression: {} }] }, '--part --dry-run'), { code: 0 })
   await reset({ ...routed, sites: [policy, mistyped] })
   t.like(await apply({ sites: [{ ...mistyped, name: 'typo' }] }, '--part --prune blog'), { code: 0 })
+})
+
+test('bug: the default pool of an HTTPS listener hides no mistyped host that its certificate lacks', async (t) => {
+  const { apply, cli, reset } = await setUp(t.context)
+  const { pem, keyPem } = await makeCertificate('pay', { names: ['*.pay.example'] })
+  writeFileSync(join(t.context.directory, 'pay.pem'), pem + keyPem)
+  await cli('certificate put pay pay.pem')
+  const tls = { certificates: ['pay'] }
+  const pay = { name: 'pay', address: '127.0.0.1', port: 443, protocol: 'https', tls, pool: 'blog-pool' }
+  await reset({ ...active, listeners: [{ ...web, pool: undefined }, pay] })
+  const guard = (host: string) =>
+    apply({ sites: [{ name: 'new', hosts: [host], paths: [{ path: '/admin', deny: true }] }] }, '--part --dry-run')
+  t.deepEqual((await guard('blgo.example')).kinds, ['policy-unused'])
+  t.like(await guard('www.pay.example'), { code: 0 })
 })
 
 test('a route that gets another host while its policy keeps the old one is refused', async (t) => {

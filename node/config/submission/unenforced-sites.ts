@@ -87,6 +87,7 @@ function* ambiguousSites(document: ConfigurationDocument): Steps<Gap[]> {
 export function* unservedHosts(
   document: ConfigurationDocument,
   counts: (site: SitePolicy, host: string) => boolean = () => true,
+  admits: (listener: Listener, host: string) => boolean = () => true,
 ): Steps<UnservedHost[]> {
   const gaps: UnservedHost[] = []
   // A name that is passed through has a warning of its own.
@@ -112,7 +113,9 @@ export function* unservedHosts(
           ? (open ??= listeners.filter(takesOtherNames))
           : listeners.filter(({ name }) => holdsOn(site, name))
       const isServed = candidates.some(
-        (one) => changesHosts(one) || [host, ...below].some((name) => coveringRoutes(one, name).some(serves)),
+        (one) =>
+          changesHosts(one) ||
+          (admits(one, host) && [host, ...below].some((name) => coveringRoutes(one, name).some(serves))),
       )
       if (!isServed) gaps.push({ field: `/sites/${i}/hosts/${j}`, site: site.name, host })
       if (gaps.length === ProblemList.limit) return gaps
