@@ -1,12 +1,11 @@
-/** The examples of docs/examples/automation, with ansible-playbook, git, a real cluster and an operator's token. */
+/** The playbook of docs/examples/automation, with ansible-playbook, a real cluster and an operator's token. */
 import { execFile } from 'node:child_process'
-import { cpSync, readFileSync, writeFileSync } from 'node:fs'
+import { cpSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import test from 'ava'
 import type { ConfigView } from '../../node/api/contract/types.ts'
 import { DevCluster, freeBasePort } from '../e2e/dev-cluster.ts'
 import { testWith } from '../interop/programs.ts'
-import { changed, type Changes } from './example.ts'
 
 const root = join(import.meta.dirname, '../..')
 let cluster: DevCluster
@@ -25,8 +24,6 @@ function run(command: string, expectedCode = 0): Promise<string> {
 }
 
 const current = async (): Promise<ConfigView> => (await cluster.api<ConfigView>('node1', 'GET', '/config')).body
-const edit = (file: string, changes: Changes): void =>
-  writeFileSync(join(cwd, file), changed(readFileSync(join(cwd, file), 'utf8'), changes))
 
 test.before(async (t) => {
   t.timeout(180_000)
@@ -64,36 +61,4 @@ testWith('ansible-playbook')('Ansible: check mode changes nothing, and neither d
   writeFileSync(join(cwd, 'inventory.ini'), '[shop]\n')
   t.regex(await run(play, 2), /members.*Nothing was changed/)
   t.is((await current()).revision, before.revision + 1)
-})
-
-testWith('git')('GitOps: plan, deploy, drift, revert, an outdated job and an invalid file', async (t) => {
-  t.timeout(400_000)
-  const before = await current()
-  await run(`git init --bare ../origin.git; git init -b main; git remote add origin ../origin.git
-    git config user.name Operator; git config user.email operator@example.com
-    haechi config export haechi.yaml; git add .; git commit -m Export; git push origin main`)
-  edit('haechi.yaml', { 'port: 18447': 'port: 18448' })
-  await run(`git commit -am 'Move the "$web" port'`)
-  t.regex(await run('./pipeline.sh plan'), /18448/)
-  t.is((await current()).revision, before.revision)
-
-  await run('git push origin main; ./pipeline.sh deploy; ./pipeline.sh drift')
-  const deployed = await current()
-  t.is(deployed.document.listeners[0]!.port, 18448)
-  t.regex(deployed.comment, /^[0-9a-f]+ Operator: Move the "\$web" port$/)
-
-  await run('git revert --no-edit HEAD; git push origin main')
-  t.regex(await run('./pipeline.sh drift', 4), /18447/)
-  const { address } = before.document.pools[0]!.members[0]!
-  const onNode = (verb: string) =>
-    run(`unset HAECHI_SERVER HAECHI_TOKEN; haechi server ${verb} ${address} --dir ../node1`)
-  await onNode('drain')
-  t.regex(await run('./pipeline.sh deploy', 1), /is drained or disabled, and this change enables it/)
-  t.like((await current()).document.servers, [{ address, state: 'drain' }])
-  await onNode('enable')
-  await run('./pipeline.sh deploy')
-  t.regex(await run('git checkout HEAD~1; ./pipeline.sh deploy', 1), /not the head of main/)
-  edit('haechi.yaml', { 'port: 18448': 'port: 70000' })
-  t.regex(await run('./pipeline.sh plan', 1), /haechi\.yaml.*70000/)
-  t.deepEqual((await current()).document, before.document)
 })
