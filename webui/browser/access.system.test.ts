@@ -301,6 +301,10 @@ withBrowser('bug: a replacement certificate is previewed before use, and can be 
     await page.getByTestId('certificate-name').fill('fresh')
     await paste()
     await page.locator('[data-row=fresh]').waitFor()
-    t.deepEqual(errors, [])
+    // Each of the two previews is first refused for its hard effects.
+    t.deepEqual(
+      errors.filter((text) => !text.includes('409')),
+      [],
+    )
   })
 })
