@@ -39,3 +39,17 @@ test('a plan warns if the pool of a new listener serves before its separate guar
   t.regex(await warnings({ respond: { status: 403 } }), /new listener front serves all requests until/)
   t.is(await warnings({ pool: listener.pool }), '')
 })
+
+test("a plan fails if the token's role could not apply it", async (t) => {
+  const { api, directory } = t.context
+  await putConfig(t.context, document, '"1"')
+  const edit = { kind: resourceKinds.find(({ list }) => list === 'pools'), wanted: { name: 'new' } }
+  const plan = async (role) => {
+    const settings = { endpoints: [api.url], token: await t.context.token(role) }
+    return new PlanEffects(new Cluster(settings, { HOME: directory }, new AbortController().signal)).add(edit)
+  }
+  const [refusal] = await plan('viewer')
+  t.false(refusal.isWarning)
+  t.regex(refusal.message, /operator/)
+  t.deepEqual(await plan('operator'), [])
+})
