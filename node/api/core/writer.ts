@@ -39,10 +39,10 @@ export const managerOf = ({ headers }: FastifyRequest): string | undefined => he
 /** What the file of a writer is, as far as its request shows that. */
 export function formOf(request: FastifyRequest, base: Base | undefined): EffectOptions['form'] {
   const { method, routeOptions, headers, body } = request
-  const isDocument = routeOptions.url?.endsWith('/v1/config') === true
+  const isDocument = /\/v1\/config(\/validate|\/schedules)?$/.test(routeOptions.url ?? '')
   if (isDocument && method === 'PATCH') return isAddition(body) ? 'addition' : 'part'
   if (headers['haechi-part'] !== undefined) return headers['haechi-part'] === 'add' ? 'addition' : 'part'
-  return (base?.isWhole ?? isDocument) ? 'whole' : undefined
+  return (base?.isWhole ?? (isDocument && headers['haechi-intent'] !== 'rollback')) ? 'whole' : undefined
 }
 
 function isAddition(body: unknown): boolean {

@@ -12,7 +12,7 @@ import { effectiveDocument } from '../../config/schema/effective.ts'
 import { joinHostPort } from '../../config/values/address.ts'
 import { isUnixAddress } from '../../config/values/unix-address.ts'
 import type { ClusterOverview } from '../../observe/schemas.ts'
-import type { ChangeContext } from '../context.ts'
+import type { ProbeResult } from '../../traffic/health/probes.ts'
 import type { Hazard } from '../review/model/hazard.ts'
 import { listenerChanges } from './predecessors.ts'
 import { gainsOf, poolUsers, type Shift, trafficShifts } from './traffic-shifts.ts'
@@ -33,7 +33,7 @@ export async function closedMembers(
   after: ConfigurationDocument,
   replayed: readonly Shift[],
   live: ClusterOverview['pools'],
-  prober: Pick<ChangeContext, 'tryMember'>,
+  prober: { tryMember(pool: Pool, member: Member, limitMs: number): Promise<ProbeResult> },
 ): Promise<Hazard[]> {
   const active = new Map(before.pools.map((pool) => [pool.name, pool]))
   const views = new Map(live.map((view) => [view.name, view]))

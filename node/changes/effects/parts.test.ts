@@ -78,6 +78,8 @@ test('the API refuses a takeover by a part, and the removal of most sites by a c
   const refusal = async (method: string, body: object) => problemOf(t, await send(method, body), 409, 'hard-effects')
   const body = imported(partOf('shop', 81, 'web', '3'))
   t.like(await refusal('PUT', partOf('payroll', 82, 'web', '3')), { effects: [{ kind: 'sites-removed' }] })
+  for (const path of ['/validate', `/schedules?dueEpochMs=${Date.now() + 3_600_000}`])
+    t.like((await send('POST', partOf('payroll', 82, 'web', '3'), path)).body, { effects: [{ kind: 'sites-removed' }] })
   const { effects } = await refusal('PATCH', body)
   t.like(effects, [{ kind: 'object-taken', object: 'pools/web' }])
   t.is((await send('PATCH', body, `?accept=${effects[0].id}`)).status, 200)
