@@ -41,7 +41,7 @@ export const restoreMessages = defineMessages('restore', {
   removed: 'Removed earlier: {{names}}. To recover one that was removed by mistake, undelete it (--undelete).',
   removedAuthority:
     'The CA {{name}} was removed. The restore admits its clients again, also those whose certificates were revoked after the backup.',
-  notInBackup: 'The backup has no {{name}}. Name an object as the preview does, such as user/kim, or give all.',
+  notInBackup: 'the backup has no {{name}}; give a name from the preview, such as user/kim, or all',
   cookieSecrets: 'Secrets of persistence cookies',
   overdue: 'it was overdue when the backup was restored',
   notRebased: 'it could not be combined with the changes that were made before the backup',

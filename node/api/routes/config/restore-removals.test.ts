@@ -135,6 +135,7 @@ test('the command names what it leaves out, and --undelete recovers it', async (
     return text
   }
   t.regex(await run(), /Left out:\n.*user\/leaver, .*--undelete/)
+  t.regex(await run(), /Nothing to change: .* except for what is left out/)
   t.regex(await run('--undelete', 'user/leaver', '--undelete', 'grant/shop'), /user leaver added/)
   t.deepEqual(present(), [1, 1, 0, 0, 0, 0])
 })
@@ -177,6 +178,38 @@ test('a removed CA that the restored configuration trusts is a hard effect, unle
   t.is((await restore({ undelete: ['certificate/partner'] }, '?dryRun=true')).status, 200)
   t.like((await restore({}, `?accept=${effects[0].id}`)).body, { applied: true, removed: undefined })
   t.is(state.certificates.length, 2)
+})
+
+test('a renewed certificate is not replaced by the expired one of a backup, even on request', async (t) => {
+  const { sealer, state, submit, send, backUp } = await prepare(t.context)
+  const store = async (days: number): Promise<string> => {
+    const { pem: chain, keyPem } = await makeCertificate('site', { names: ['a.test'], fromDays: -90, days })
+    const sealedKey = sealer.seal({ keyPair: 'site' }, Buffer.from(keyPem))
+    const certificate = {
+      kind: 'key-pair',
+      name: 'site',
+      chain,
+      sealedKey,
+      ocspResponse: new Uint8Array(),
+      ocspFetch: false,
+    }
+    await submit({ kind: 'certificate-put', certificate, summary: '' })
+    return chain
+  }
+  const valid = await store(1)
+  const routes = [{ name: 'a', hosts: ['a.test'], pool: 'web' }]
+  const listeners = [{ ...listener, protocol: 'https', tls: { certificates: ['site'] }, routes }]
+  t.is((await send('PUT', '/config?accept=all', { haechi: 1, pools: [pool], listeners })).status, 200)
+  const restoreValid = await backUp()
+  await store(-1)
+  const restoreExpired = await backUp()
+  const renewed = await store(90)
+  t.like((await restoreExpired()).body, { certificates: [{ action: 'kept' }] })
+  const refused = problemOf(t, await restoreExpired({ replaceCertificates: true }), 409, 'hard-effects')
+  t.like(refused.effects, [{ kind: 'host-without-certificate' }])
+  t.like(state.certificate('site'), { chain: renewed })
+  await restoreValid({ replaceCertificates: true })
+  t.like(state.certificate('site'), { chain: valid })
 })
 
 test('a role that a directory group has lost is a hard effect, but one that it has gained is not', async (t) => {

@@ -175,11 +175,12 @@ async function restore(
   if (!isJson && plan.mode !== undefined) terminal.out(`${printable(plan.mode.text)}\n`)
   const isDone = options.dryRun === true || isNothing
   if (isDone && isJson) print(command, plan, () => '')
-  else if (isNothing) terminal.out(`Nothing to change: revision ${plan.revision} already matches the backup.\n`)
-  const shownIds = effectsToConfirm(
-    { command, terminal },
-    refused?.effects.map((effect) => ({ ...effect, isHard: true })),
-  )
+  else if (isNothing)
+    terminal.out(
+      `Nothing to change: revision ${plan.revision} already matches the backup${plan.removed === undefined ? '' : ', except for what is left out'}.\n`,
+    )
+  const open = refused?.effects.map(({ id = '', text }) => ({ id, text, isHard: true }))
+  const shownIds = effectsToConfirm({ command, terminal }, open)
   if (isDone) return
   if (options.yes !== true) {
     if (!terminal.interactive || isJson)

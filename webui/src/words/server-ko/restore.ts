@@ -42,7 +42,7 @@ export const restore: Translation<typeof restoreMessages> = {
   removed: '이전에 삭제한 항목: {{names}}. 실수로 삭제한 항목은 삭제 취소(--undelete)로 복구하십시오.',
   removedAuthority:
     'CA {{name}}은(는) 삭제되었습니다. 복원하면 백업 이후에 인증서가 폐기된 클라이언트를 포함해 이 CA의 클라이언트를 다시 허용합니다.',
-  notInBackup: '백업에 {{name}}이(가) 없습니다. user/kim처럼 미리 보기에 표시된 이름이나 all을 지정하십시오.',
+  notInBackup: '백업에 {{name}}이(가) 없습니다. user/kim처럼 미리 보기에 표시된 이름이나 all을 지정하십시오',
   cookieSecrets: '세션 유지 쿠키의 비밀 값',
   overdue: '백업을 복원할 때 예정 시각이 이미 지났습니다',
   notRebased: '백업 전에 이루어진 다른 변경과 합칠 수 없습니다',
