@@ -6,7 +6,7 @@ import { featureTests } from './feature-tests.ts'
 import { root } from './paths.ts'
 import { schedule, scheduleNamed } from './schedule.ts'
 import { filesByShard, gate, shards, stepOfShard } from './shards.ts'
-import { demandsOf, filesOfTier, sourceOf } from './test-files.ts'
+import { demandsOf, filesOfTier, sourceOf, tierOf } from './test-files.ts'
 import { stepOfTier } from './tiers.ts'
 
 const assigned = filesByShard()
@@ -22,8 +22,10 @@ test('every test file is run by the gate or by exactly one shard', (t) => {
     cwd: root,
     exclude: (path) => /(^|\/)(node_modules|dist)$/.test(path),
   })
-  // The shard `randomized` only repeats files of the fast tier, with more inputs.
-  const run = [...gate, ...shards].filter((shard) => shard.name !== 'randomized').flatMap(filesRunBy)
+  // The shard `randomized` also repeats files of other tiers, with more inputs.
+  const run = [...gate, ...shards].flatMap((shard) =>
+    filesRunBy(shard).filter((file) => shard.name !== 'randomized' || tierOf(file) === 'long'),
+  )
   t.deepEqual(run.sort(), onDisk.sort())
 })
 
