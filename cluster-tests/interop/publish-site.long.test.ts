@@ -285,9 +285,12 @@ testWith(
   const step = await cluster.haechi('node1', 'site', 'canary', shop, 'next', '50').finally(() => clearInterval(load))
   t.is(step.code, 5, step.output)
   await haechi('site', 'canary', shop, 'next', '0')
-  await haechi('site', 'edit', shop, '--remove-host', www)
+  await haechi('site', 'edit', shop, '--remove-host', www, '--accept-effect', 'all')
   t.regex(await haechi('site', 'show', shop), /next +0%.*\/admin +status 403/s)
-  t.regex(await haechi('site', 'remove', shop, '--dry-run'), /\[x\] Remove monitor.*\[ \] Remove VIP main/s)
+  t.regex(
+    await haechi('site', 'remove', shop, '--dry-run', '--accept-effect', 'all'),
+    /\[x\] Remove monitor.*\[ \] Remove VIP main/s,
+  )
 
   await task('site-remove', 5)
   t.deepEqual((await config()).document, before.document)

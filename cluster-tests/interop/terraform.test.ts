@@ -80,6 +80,9 @@ testWith(tofuProgram)('create, empty plan, change, drift, import and destroy', a
     document.maps = [{ name: 'zones', key: '$host', entries: [{ exact: 'a.test', value: 'a' }] }]
   })
   tofu.write('main.tf', example.replace('status = 403', 'status = 404').replace('0/8', '0/9') + more + imported)
+  // The routes that were reversed by hand serve /admin, and the plan refuses it again.
+  const [id] = /requests-refused-\w+/.exec(await tofu.run('plan', 1))!
+  tofu.write('accept.tf', `provider "haechi" { accept = ["${id}"] }`)
   const planned = await tofu.run('plan -out=saved')
   t.regex(planned, /retries += 5 -> null/)
   t.regex(planned, /1 to import, 0 to add, 4 to change, 0 to destroy/)
@@ -96,6 +99,8 @@ testWith(tofuProgram)('create, empty plan, change, drift, import and destroy', a
   t.regex(await tofu.run('plan', 1), /Error: pool: there is no pool named "shoop"/)
   tofu.write('bad.tf', '')
 
+  t.regex(await tofu.run('destroy -auto-approve', 1), /Hard effect/)
+  tofu.write('accept.tf', 'provider "haechi" { accept = ["all"] }')
   t.regex(await tofu.run('destroy -auto-approve'), /13 destroyed/)
   t.deepEqual((await config()).document, { accessLists: [], maps: [], ...original })
   t.is((await cluster.api('node1', 'GET', '/certificates/shop')).status, 404)
