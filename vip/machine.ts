@@ -31,7 +31,7 @@ export type VipEvent =
   | { readonly type: 'guarded'; readonly name: string }
   /** The VIP cannot be held, even with a lease (no permission, no interface). A later `guarded` clears this. */
   | { readonly type: 'refused'; readonly name: string; readonly error: Reason }
-  /** The result of address conflict detection. It never releases a held VIP. Initially there is no conflict. */
+  /** The result of address conflict detection. It never releases a held VIP; `refused` does. Initially there is no conflict. */
   | { readonly type: 'conflict'; readonly name: string; readonly mayClaim: boolean; readonly error: Reason }
   /** The fence is open and the address is added. In bind mode: the lock is taken and the listeners run. */
   | { readonly type: 'acquired'; readonly name: string }

@@ -3,6 +3,7 @@ import test, { type ExecutionContext } from 'ava'
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
+import { parse } from 'yaml'
 import type { ClusterOverview, ConfigView } from '../../node/api/contract/types.ts'
 import { demand } from '../../testing/demands.ts'
 import { whyNoHosts } from '../../vip/testing/hosts.ts'
@@ -78,7 +79,8 @@ function prepare(lab: Lab, { hosts, hasExclusivePorts }: Layout): (script: strin
   }
 }
 
-async function cutOver(t: ExecutionContext, layout: Layout): Promise<void> {
+/** Starts an empty cluster and the old pair, and imports the pair's files. */
+async function setUp(t: ExecutionContext, layout: Layout) {
   t.timeout(300_000)
   const lab = await createLab({ name: `cut-over-${process.pid}` })
   let run: ReturnType<typeof prepare> | undefined
@@ -89,9 +91,7 @@ async function cutOver(t: ExecutionContext, layout: Layout): Promise<void> {
   await lab.startBackends()
   await lab.cluster.form()
   run = prepare(lab, layout)
-  const isSame = layout.hosts[0] === 'node1'
   const master = lab.host(layout.hosts[0])
-  const status = (): Promise<ClusterOverview> => lab.node('node2').get<ClusterOverview>('/status')
   const masterHolds = (): Promise<unknown> =>
     waitFor(
       'keepalived on lb1 holds the address',
@@ -101,6 +101,17 @@ async function cutOver(t: ExecutionContext, layout: Layout): Promise<void> {
   await run('for lb in lb1 lb2; do ssh $lb systemctl start haproxy keepalived; done')
   await run('haechi import lb1/haproxy.cfg lb1/keepalived.conf --output haechi.yaml')
   await masterHolds()
+  const status = (): Promise<ClusterOverview> => lab.node('node2').get<ClusterOverview>('/status')
+  const hasHeld = (): boolean =>
+    lab.cluster
+      .serving()
+      .some(({ name }) => readFileSync(lab.logFile(name), 'utf8').includes(`(${lab.plan.vip}): held`))
+  return { lab, run, master, masterHolds, status, hasHeld }
+}
+
+async function cutOver(t: ExecutionContext, layout: Layout): Promise<void> {
+  const { lab, run, master, masterHolds, status, hasHeld } = await setUp(t, layout)
+  const isSame = layout.hosts[0] === 'node1'
   const { revision } = await lab.node('node2').get<ConfigView>('/config')
   const prober = new Prober(lab)
   t.teardown(() => prober.abandon())
@@ -120,10 +131,6 @@ async function cutOver(t: ExecutionContext, layout: Layout): Promise<void> {
   }
   const follow = (heading: string): Promise<void> =>
     run(commandsOf(heading).replace('rollback 7', `rollback ${revision}`))
-  const hasHeld = (): boolean =>
-    lab.cluster
-      .serving()
-      .some(({ name }) => readFileSync(lab.logFile(name), 'utf8').includes(`(${lab.plan.vip}): held`))
 
   await measure('apply', 1000, () => follow('Apply first').then(() => delay(3000)))
   await measure("keepalived's master stops", 1500, () => run('ssh lb1 systemctl stop keepalived'))
@@ -152,7 +159,7 @@ async function cutOver(t: ExecutionContext, layout: Layout): Promise<void> {
   t.true(hasHeld())
   t.like((await status()).vips[0], { error: '' })
   t.not((await status()).vips[0]!.holder, '')
-  t.is((await lab.node('node2').get<ConfigView>('/config')).document.failover?.conflictTimeout, undefined)
+  t.is((await lab.node('node2').get<ConfigView>('/config')).document.failover?.conflictTimeout, '5s')
 
   await measure('way back', 1000, async () => {
     await follow('The way back')
@@ -173,3 +180,31 @@ inLab('the same holds on the same machines, where HAProxy shares its port', (t) 
 inLab('the same holds on the same machines, where HAProxy keeps its port to itself', (t) =>
   cutOver(t, { hosts: ['node1', 'node2'], hasExclusivePorts: true }),
 )
+
+/** Applies the imported file just after keepalived's master has died. Returns whether Haechi ever held the address. */
+async function applyInGap(t: ExecutionContext, layout: Layout, hasTimeout: boolean): Promise<boolean> {
+  const { lab, run, master, status, hasHeld } = await setUp(t, layout)
+  const { document, revision } = await lab.node('node2').get<ConfigView>('/config')
+  const { vips, failover } = parse(readFileSync(join(lab.directory, 'pair/haechi.yaml'), 'utf8'))
+  // Unlike a stop, this sends no last advertisement, so the backup waits for more than 2.6 s.
+  await run('kill -STOP $(cat lb1/{keepalived,vrrp}.pid)')
+  await master.exec(['ip', 'address', 'del', `${lab.plan.vip}/24`, 'dev', 'eth0'])
+  const body = { ...document, vips, ...(hasTimeout && { failover }) }
+  const headers = { 'if-match': `"${revision}"` }
+  t.like(await lab.node('node2').api('PUT', '/config', body, { headers }), { status: 200 })
+  await delay(10_000)
+  const holders: string[] = []
+  for (const name of new Set(['node1', 'node2', ...layout.hosts]))
+    if ((await lab.host(name).exec(['ip', 'address'])).stdout.includes(` ${lab.plan.vip}/`)) holders.push(name)
+  t.deepEqual(holders, [layout.hosts[1]])
+  t.like((await status()).vips, [{ holder: '', hasConflict: true }])
+  await run(`ip netns exec ${lab.host('client').namespace} curl -sfm 5 http://${lab.plan.vip}:${ports.listener}/`)
+  return hasHeld()
+}
+
+inLab("bug: an import that is applied during keepalived's failover never claims the address", async (t) => {
+  t.false(await applyInGap(t, { hosts: ['node1', 'node2'] }, true))
+})
+inLab('bug: without a conflict timeout, an address that was claimed in that gap is given back', async (t) => {
+  t.log(`held in the gap: ${await applyInGap(t, { hosts: ['backend2', 'backend3'] }, false)}`)
+})

@@ -88,7 +88,7 @@ test('a reply from a node whose MAC address is not known yet is not a conflict',
 
 test('a held address is defended against a new conflict by an announcement, at most every 10 s', (t) => {
   const wire = new Wire()
-  wire.pass(2000, held)
+  wire.pass(5000, held)
   for (let i = 0; i < 300; i++) {
     wire.detector.heard({ address, mac: stranger }, wire.nowMs)
     wire.pass(100, held)
@@ -202,4 +202,53 @@ test('a local address of another program continues a conflict, but never takes a
   t.false(free.detector.heardLocally(claim, true, free.nowMs))
   t.true(taken.detector.heardLocally(claim, true, taken.nowMs))
   t.deepEqual([free.may, taken.may], [true, false])
+})
+
+test("bug: a new VIP that was claimed in the gap of keepalived's failover is given back by every node", (t) => {
+  for (const holding of [held, none]) {
+    for (let gapMs = 1000; gapMs <= 4000; gapMs += 500) {
+      const wire = new Wire().pass(800)
+      wire.detector.knowsHolders = true
+      wire.detector.heldInCluster([address], wire.nowMs)
+      wire.pass(gapMs - 800, holding).answers = [stranger]
+      wire.detector.heard({ address, mac: stranger }, wire.nowMs)
+      t.regex(wire.error, /another machine/)
+      t.false(wire.pass(1000, holding).may, "the holder's report is late")
+      wire.detector.heldInCluster([], wire.nowMs)
+      t.false(wire.pass(20_000).may)
+      t.deepEqual(wire.defended, [])
+      wire.answers = []
+      t.true(wire.pass(7000).may)
+    }
+  }
+})
+
+test('with a timeout, a new VIP is not claimed in the gap of a failover, also if keepalived runs on a node', (t) => {
+  const waiting = (): Wire => {
+    const wire = new Wire()
+    Object.assign(wire.detector, { knowsHolders: true, timeoutMs: 5000 })
+    return wire
+  }
+  for (const mac of [stranger, member, virtual]) {
+    const wire = waiting()
+    for (let ms = 0; ms < 20_000; ms += 100) {
+      if (ms === 3700) wire.answers = [mac]
+      if (wire.pass(100).may) t.fail(`${mac} after ${ms} ms`)
+    }
+  }
+  const local = waiting().pass(3700)
+  t.true(local.detector.heardLocally({ address, mac: member }, true, local.nowMs))
+  const unused = waiting()
+  t.deepEqual([unused.pass(4900).may, unused.pass(300).may], [false, true])
+  const restarted = waiting()
+  restarted.detector.heldInCluster([address], restarted.nowMs)
+  t.true(restarted.may, "the cluster's own address needs no wait")
+})
+
+test('a local address that was behind the fence before a start stays there', (t) => {
+  const wire = new Wire()
+  for (let i = 0; i < 10; i++) {
+    t.false(wire.detector.heardLocally({ address, mac: member }, true, wire.nowMs))
+    wire.pass(100)
+  }
 })

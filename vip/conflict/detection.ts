@@ -4,8 +4,11 @@
  * the address, a move between nodes waits for no probe. A conflicting claim is then reported, and answered with a new
  * announcement (RFC 5227 §2.4). A virtual MAC address may be a VRRP router's, and keepalived may run on a node, so
  * claims from either make an address the cluster's only if a node is known to hold it. An address that another machine
- * had is free after a silence that outlasts a failover of that machine's own cluster. The caller passes in the current
- * time, in milliseconds.
+ * had is free after a silence that outlasts a failover of that machine's own cluster.
+ *
+ * The first probes can fall into such a failover. With a configured timeout, they therefore last that long. Without
+ * one, a new VIP is claimed after one round, and is given back if another machine claims it within the default timeout.
+ * The caller passes in the current time, in milliseconds.
  */
 import { nodeMessages } from '../../messages/en/node.ts'
 import type { Reason } from '../../messages/reason.ts'
@@ -47,6 +50,10 @@ interface Claimant {
 }
 
 interface Watched {
+  /** When this node began to watch the address. */
+  readonly sinceMs: number
+  /** Until then, the address is being given back, and the nodes' reports that they hold it are outdated. */
+  yieldsUntilMs: number
   /** When the current or last probe round began. */
   beganMs: number
   probesSent: number
@@ -61,6 +68,8 @@ interface Watched {
   claimedMs: number
   unanswered: number
   probedMs: number
+  /** Another program had the address on this host before the first probe. */
+  wasLocal: boolean
 }
 
 export interface Verdict {
@@ -77,7 +86,7 @@ export class ConflictDetector {
   #heldInCluster: readonly string[] = []
   /** Whether `heldInCluster` gets all VIPs of the other nodes. Otherwise a node's MAC address is the only evidence. */
   knowsHolders = false
-  /** How long an address that another machine had must be silent. Undefined: the default. */
+  /** How long an address must be silent before it is claimed. Undefined: the default, and only if it was taken. */
   timeoutMs: number | undefined
   /** When `step` must next be called if there is no other input. */
   dueMs = -Infinity
@@ -89,6 +98,8 @@ export class ConflictDetector {
     for (const address of addresses) {
       if (this.#watched.has(address)) continue
       this.#watched.set(address, {
+        sinceMs: nowMs,
+        yieldsUntilMs: -Infinity,
         beganMs: nowMs,
         probesSent: 0,
         known: false,
@@ -98,6 +109,7 @@ export class ConflictDetector {
         claimedMs: -Infinity,
         unanswered: 0,
         probedMs: -Infinity,
+        wasLocal: false,
       })
     }
   }
@@ -120,7 +132,7 @@ export class ConflictDetector {
     this.#heldInCluster = addresses
     for (const address of addresses) {
       const one = this.#watched.get(address)
-      if (one === undefined) continue
+      if (one === undefined || nowMs < one.yieldsUntilMs) continue
       if (this.#isContested(one, nowMs)) {
         // The holder found the address free. A new round shows whether a claimant is still there.
         one.claimants.clear()
@@ -138,17 +150,31 @@ export class ConflictDetector {
     if (this.#virtual.has(mac) && this.#isOurs(one, nowMs)) return false
     const isNode = this.#isNode(mac, one, nowMs)
     if (isNode) one.oursMs = nowMs
-    else this.#addClaim(one, mac, nowMs, nowMs)
+    else if (this.#endsFailover(one, mac, nowMs)) {
+      one.oursMs = -Infinity
+      one.yieldsUntilMs = nowMs + reportMs
+      this.#addClaim(one, mac, nowMs - reportMs, nowMs)
+    } else this.#addClaim(one, mac, nowMs, nowMs)
     return !isNode
+  }
+
+  /** Whether a machine outside the cluster claims an address that only seemed free to the first probes. */
+  #endsFailover(one: Watched, mac: string, nowMs: number): boolean {
+    const seemedFree = one.known || this.#isOurs(one, nowMs)
+    return seemedFree && nowMs - one.sinceMs < defaultTimeoutMs && !this.#members.has(mac)
   }
 
   /**
    * Records that another program has the address on this host, where no probe finds it. Behind the fence it counts only
-   * as the successor of a claimant, as when keepalived fails over to this host. Returns whether it counts.
+   * as the successor of a claimant, or during the first probes, as when keepalived fails over to this host. Returns
+   * whether it counts.
    */
   heardLocally({ address, mac }: Claim, isGuarded: boolean, nowMs: number): boolean {
     const one = this.#watched.get(address)
-    if (one === undefined || this.#isOurs(one, nowMs) || (isGuarded && one.claimants.size === 0)) return false
+    if (one === undefined || this.#isOurs(one, nowMs)) return false
+    // An address that an earlier process has kept behind the fence stays there.
+    one.wasLocal ||= one.probedMs === -Infinity
+    if (isGuarded && one.claimants.size === 0 && (one.known || one.wasLocal)) return false
     this.#addClaim(one, mac, nowMs - reportMs, nowMs)
     return true
   }
@@ -173,7 +199,7 @@ export class ConflictDetector {
     this.dueMs = nowMs + idleStepMs
     this.heldInCluster(this.#heldInCluster, nowMs)
     for (const [address, one] of this.#watched) {
-      if (held.has(address)) {
+      if (held.has(address) && nowMs >= one.yieldsUntilMs) {
         one.oursMs = nowMs
         const isClaimed =
           one.claimants.size > 0 && [...one.claimants.values()].some(({ lastMs }) => lastMs > one.defendedMs)
@@ -187,7 +213,13 @@ export class ConflictDetector {
         this.dueMs = nowMs
         continue
       }
-      if (nowMs - one.beganMs >= roundMs && one.probesSent === probeAtMs.length) {
+      const isRoundOver = nowMs - one.beganMs >= roundMs && one.probesSent === probeAtMs.length
+      const firstSilenceEndMs = one.sinceMs + (this.timeoutMs ?? 0)
+      if (isRoundOver && !one.known && nowMs < firstSilenceEndMs) {
+        // A machine that takes the address announces it, so one more round at the end is enough.
+        one.beganMs = Math.max(nowMs, firstSilenceEndMs - roundMs)
+        one.probesSent = 0
+      } else if (isRoundOver) {
         one.known = true
         for (const [mac, { lastMs }] of one.claimants) if (lastMs < one.beganMs) one.claimants.delete(mac)
         if (nowMs - one.beganMs >= this.#roundEveryMs(one)) {
@@ -200,6 +232,7 @@ export class ConflictDetector {
       const dueMs = probeAtMs[one.probesSent]
       if (dueMs === undefined || nowMs < one.beganMs + dueMs) continue
       one.probesSent += 1
+      one.probedMs = nowMs
       probe.push(address)
     }
     return { probe, defend }
@@ -210,7 +243,8 @@ export class ConflictDetector {
     const isUnreported = [...one.claimants].every(
       ([mac, { firstMs, lastMs }]) => this.#members.has(mac) && lastMs - firstMs < reportMs,
     )
-    const timeoutMs = Math.min(this.timeoutMs ?? defaultTimeoutMs, isUnreported ? unreportedTimeoutMs : Infinity)
+    // With a configured timeout, keepalived may run on the nodes.
+    const timeoutMs = this.timeoutMs ?? (isUnreported ? unreportedTimeoutMs : defaultTimeoutMs)
     const everyMs = Math.max(minTakenProbeMs, timeoutMs / probesPerTimeout, this.#watched.size)
     // The silence ends at the last probe, not now: this process may have been paused since.
     if (one.unanswered >= minUnanswered && one.probedMs - one.claimedMs >= timeoutMs) {

@@ -39,7 +39,7 @@ export const failoverFields = {
     Type.String({
       pattern: durationPattern,
       description:
-        'How long the address of a VIP must be silent before Haechi takes it from a machine outside the cluster. It must outlast a failover among those machines: for keepalived, five times `advert_int`. Shorten it only for a cut-over, when no other machine is left to take the address. It does not delay a failover between nodes. Left out: 5s.',
+        'How long the address of a VIP must be silent before Haechi takes it from a machine outside the cluster. It must outlast a failover among those machines: for keepalived, five times `advert_int`. Shorten it only for a cut-over, when no other machine is left to take the address. If it is set, a new VIP and a start of the whole cluster wait that long too; a failover between running nodes does not. Left out: 5s.',
     }),
     { implied: '5s' },
   ),

@@ -12,7 +12,7 @@ type Reviewed = readonly [keywords: string, kind: NoteKind, why: Message]
 /** Keywords that are never translated, as regular expressions. keepalived gives each one meaning in every block. */
 const reviewed: readonly Reviewed[] = [
   [
-    'advert_int|authentication|version|vrrp_version|native_ipv6|(mcast|unicast)_(src|dst)_ip' +
+    'authentication|version|vrrp_version|native_ipv6|(mcast|unicast)_(src|dst)_ip' +
       '|unicast_(peer|ttl|fault_no_peer)' +
       '|track_src_ip|(vrrp_)?(check_unicast_src|skip_check_adv_addr|lower_prio_no_advert|higher_prio_send_advert)' +
       '|(vrrp_)?down_timer_adverts|old_unicast_checksum|vrrp_mcast_group[46]|vrrp_startup_delay|log_unknown_vrids' +

@@ -107,7 +107,17 @@ test('preemption is translated for the preferred node, and reported for another'
   const backup = imported(t, instance('a', 1, '192.0.2.10', 'state BACKUP', 'priority 90', 'preempt_delay 5'), {
     node: 'n1',
   })
-  t.deepEqual([backup.document.failover, backup.skipped], [undefined, ['priority 90', 'preempt_delay 5']])
+  t.deepEqual(
+    [backup.document.failover?.preferredNode, backup.skipped],
+    [undefined, ['priority 90', 'preempt_delay 5']],
+  )
+})
+
+test('the conflict timeout outlasts a failover of the slowest instance', (t) => {
+  const timeoutOf = (...intervals: number[]) =>
+    imported(t, intervals.map((s, at) => instance(`i${at}`, at + 1, `192.0.2.${at + 1}`, `advert_int ${s}`)).join('\n'))
+      .document.failover?.conflictTimeout
+  t.deepEqual([timeoutOf(0.1), timeoutOf(1), timeoutOf(1, 3)], ['5s', '5s', '15s'])
 })
 
 test('instances move alone unless they are in a sync group', (t) => {
@@ -122,7 +132,7 @@ test('instances move alone unless they are in a sync group', (t) => {
 test('conditions, parameters and sequences are expanded', (t) => {
   const { vips, failover } = imported(t, samples.conditional).document
   t.deepEqual([vips.map(({ address }) => address), failover?.preferredNode], [['192.0.2.5', '192.0.2.6'], 'a'])
-  t.is(imported(t, samples.conditional, { node: 'b' }).document.failover, undefined)
+  t.is(imported(t, samples.conditional, { node: 'b' }).document.failover?.preferredNode, undefined)
   const macro =
     '$VI= \\\nvrrp_instance v${N} { \\\nvirtual_ipaddress { \\\n192.0.2.${N} \\\n} \\\n}\n$N=1\n$VI\n$N=2\n$VI\n'
   t.deepEqual(

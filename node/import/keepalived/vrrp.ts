@@ -15,6 +15,8 @@ export interface Machine {
 interface Instance {
   readonly name: string
   readonly vips: readonly Part[]
+  /** Between two VRRP advertisements. */
+  readonly intervalMs: number
   /** The fields of `failover` when this machine is the preferred one. */
   readonly preference: Part | undefined
 }
@@ -51,6 +53,10 @@ export function readVrrp(draft: Draft, top: Block, machine: Machine): void {
     if (preference !== undefined) preferences.push({ name, ...preference })
   }
   if (preferences.length > 0) draft.failover = { groups: preferences }
+  if (groups.size === 0) return
+  // A backup takes over within four intervals. The addresses are keepalived's until the cut-over, even while silent.
+  const intervalMs = [...groups.values()].flat().reduce((longest, one) => Math.max(longest, one.intervalMs), 1000)
+  draft.failover = { ...draft.failover, conflictTimeout: `${Math.min(Math.ceil((5 * intervalMs) / 1000), 600)}s` }
 }
 
 /** The name of the sync group of each instance that is in one. */
@@ -87,8 +93,9 @@ function readInstance(draft: Draft, statement: Statement, machine: Machine): Ins
   const vmac = block.last(['use_vmac'])
   if (vmac !== undefined) setVirtualMac(draft, vmac, vips, block.number(['virtual_router_id'], 1, 255))
   const preference = readPreference(draft, block, machine.name)
+  const intervalMs = block.milliseconds(['advert_int'], 0, 255) ?? 1000
   block.finish()
-  return { name, vips, preference }
+  return { name, vips, preference, intervalMs }
 }
 
 function readAddress(draft: Draft, entry: Statement, instance: string, device: string | undefined): Part | undefined {

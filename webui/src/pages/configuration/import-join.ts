@@ -12,13 +12,13 @@ export function joined(document: ConfigurationDocument, yaml: string): string {
   const added = Object.entries({ ...made, ...moved }).filter(([key]) => !key.startsWith('x-'))
   const result = withMissing(document, Object.fromEntries(added)) as ConfigurationDocument
   // The preference is one choice: a cluster that has made it keeps all of it.
-  const { groups } = result.failover ?? {}
+  const { groups, conflictTimeout } = result.failover ?? {}
   const isChosen = document.failover?.preferredNode !== undefined
   const failover = isChosen ? document.failover : result.failover && { ...document.failover, ...made.failover }
   return (
     /^(?:#.*\n)*/.exec(yaml)![0] +
     reused.map((name) => `# The existing VIP ${name} has an imported address, and keeps its settings.\n`).join('') +
-    stringify({ ...result, failover: failover && { ...failover, groups } })
+    stringify({ ...result, failover: failover && { ...failover, groups, conflictTimeout } })
   )
 }
 
