@@ -132,7 +132,13 @@ async function cutOver(t: ExecutionContext, layout: Layout): Promise<void> {
   const follow = (heading: string): Promise<void> =>
     run(commandsOf(heading).replace('rollback 7', `rollback ${revision}`))
 
-  await measure('apply', 1000, () => follow('Apply first').then(() => delay(3000)))
+  await measure('apply', 1000, async () => {
+    if (isSame && layout.hasExclusivePorts !== true) {
+      const { message } = await t.throwsAsync(follow('Apply first'))
+      await run(`${commandsOf('Apply first')} ${/--accept-effect port-shared-\w+/.exec(message)![0]}`)
+    } else await follow('Apply first')
+    await delay(3000)
+  })
   await measure("keepalived's master stops", 1500, () => run('ssh lb1 systemctl stop keepalived'))
   await run('ssh lb1 systemctl start keepalived')
   await masterHolds()
