@@ -12,7 +12,7 @@ import {
   type MakeOptions,
 } from '../../traffic/certificates/testing/chain.ts'
 import type { StoredCertificate } from '../../state/types.ts'
-import { storeHazards } from './hazards.ts'
+import { certificateHazards, storeHazards } from './hazards.ts'
 
 let root: MadeCertificate
 let other: MadeCertificate
@@ -162,7 +162,7 @@ test('bug: uploading a CA again keeps its revocation list, and only an accepted 
   t.is((await detailOf(world, 'clients')).revocations, '')
 })
 
-test('a CA that was replaced by mistake can be uploaded again, and gets its revocation list back', async (t) => {
+test('a CA that was replaced by mistake can be rolled back, and the mistake cannot be uploaded again', async (t) => {
   const world = t.context
   const revocations = await makeRevocations(root, [leaver])
   await withClients(world, revocations)
@@ -171,18 +171,30 @@ test('a CA that was replaced by mistake can be uploaded again, and gets its revo
   const aged = { ...state.certificate('clients')!, atEpochMs: Date.now() - 2 * 3_600_000 }
   const replacedCertificate = (name: string) => state.replacedCertificate(name)
   const later = {
-    state: () => ({
-      document: state.document,
-      certificate: (name: string) => (name === 'clients' ? aged : undefined),
-      replacedCertificate,
-    }),
+    state: () => ({ document: state.document, certificate: (name: string) => (name === 'clients' ? aged : undefined) }),
     overviewInSlices: async () => ({ pools: [] }),
   }
-  t.like(await storeHazards(state.document, replacedCertificate, later), [{ kind: 'certificate-refused' }])
-  t.is(await put(world, 'clients', authority([root])), 'ok')
+  const { hazards } = await certificateHazards(state.document, replacedCertificate, later, [], true)
+  t.like(hazards, [{ kind: 'certificate-refused' }])
+  const rollBack = async () =>
+    call(world.api, 'POST', '/certificates/clients/rollback', {
+      token: await world.token('operator'),
+      headers: { 'if-match': `"${world.node.state().certificate('clients').index}"` },
+    })
+  t.is((await rollBack()).status, 200)
   t.like(await detailOf(world, 'clients'), { revocations })
+  t.regex(await put(world, 'clients', authority([other])), /loses the CA CN=Root/)
   t.is(await put(world, 'clients', authority([root, other], await makeRevocations(other, []))), 'ok')
-  t.regex(await put(world, 'clients', authority([root])), /loses the CA CN=Other/, 'adding a CA was no mistake')
+  t.regex((await rollBack()).text, /loses the CA CN=Other/, 'adding a CA was no mistake')
+})
+
+test('a CA that is uploaded again after a mistake gets its revocation list back', async (t) => {
+  const world = t.context
+  const revocations = await makeRevocations(root, [leaver])
+  await withClients(world, revocations)
+  t.is(await put(world, 'clients?accept=all', authority([other])), 'ok')
+  t.is(await put(world, 'clients?accept=all', authority([root])), 'ok')
+  t.like(await detailOf(world, 'clients'), { revocations })
 })
 
 test('a list that accepts a revoked certificate again is refused, in an upload, a rollback and a restore', async (t) => {

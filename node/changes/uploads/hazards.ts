@@ -36,13 +36,13 @@ interface Harm {
   readonly hosts: readonly HarmedHost[]
 }
 
-/** Later, the former version may come from an outdated script, and the clients have moved on. */
+/** Later, the clients have moved on to the new version. */
 const undoWithinMs = 3_600_000
 
 type Find = ClusterState['certificate']
 
 interface Context {
-  state(): Pick<ClusterState, 'document' | 'certificate' | 'replacedCertificate'>
+  state(): Pick<ClusterState, 'document' | 'certificate'>
   overviewInSlices(history: boolean): Promise<{ readonly pools: readonly LivePool[] }>
 }
 
@@ -55,12 +55,14 @@ export async function storeHazards(draft: ConfigurationDocument, restored: Find,
 /**
  * @param replacementOf undefined: the entry stays
  * @param otherUses outside the document
+ * @param isRollback somebody asks for the previous version. An upload of it may come from the job that made the mistake.
  */
 export async function certificateHazards(
   document: ConfigurationDocument,
   replacementOf: Find,
   context: Context,
   otherUses: readonly Use[] = [],
+  isRollback = false,
 ): Promise<Harm> {
   const state = context.state()
   const allUses: Use[] = [...certificateNamesOf(effectiveDocument(document)), ...otherUses]
@@ -71,9 +73,8 @@ export async function certificateHazards(
     }),
   )
   const harm = await harmOf(changes, document, context)
-  const isUndo = ({ known, next }: Replacement): boolean =>
-    Date.now() - known.atEpochMs < undoWithinMs && pemOf(state.replacedCertificate(known.name)) === pemOf(next)
-  if (harm.hazards.length === 0 || ![...changes.values()].every(isUndo)) return harm
+  const isUndo = isRollback && [...changes.values()].every(({ known }) => Date.now() - known.atEpochMs < undoWithinMs)
+  if (harm.hazards.length === 0 || !isUndo) return harm
   // The undo of a replacement that refused clients is a repair. The names and CAs of the mistake have no known clients.
   const reversed = [...changes].map(([name, one]) => [name, { ...one, known: one.next, next: one.known }] as const)
   if ((await harmOf(new Map(reversed), document, context)).hazards.every(isGuard)) return harm
@@ -82,8 +83,6 @@ export async function certificateHazards(
 }
 
 const isGuard = ({ kind }: Hazard): boolean => kind === 'guard-removed'
-const pemOf = (stored: StoredCertificate | undefined): string | undefined =>
-  stored?.kind === 'key-pair' ? stored.chain : stored?.certificates
 
 async function harmOf(
   changes: ReadonlyMap<string, Replacement>,

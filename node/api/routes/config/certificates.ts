@@ -262,7 +262,7 @@ async function rollBack(
   const before = state.replacedCertificate(name)
   if (before === undefined) return problem(reply, 'not-found', apiMessages.noEarlierVersion({ name }))
   const content = isRefreshed(name, state) ? withKeptLists(before, known, { keepsNewer: true }) : before
-  const said = await assess(reply, known, content, currentWarnings(content, state), context)
+  const said = await assess(reply, known, content, currentWarnings(content, state), context, true)
   if (said === undefined) return reply
   if (isDry) return planned(reply, known, content, said, context)
   const outcome = await submitAsCaller(reply, context, {
@@ -306,6 +306,7 @@ async function assess(
   content: CertificateContent,
   warnings: readonly (Message | string)[],
   context: NodeContext,
+  isRollback = false,
 ): Promise<Said | undefined> {
   const { document, provider } = context.state()
   const next = { ...content, index: 0, atEpochMs: 0 }
@@ -314,6 +315,7 @@ async function assess(
     (name) => (name === next.name ? next : undefined),
     context,
     providerUses(provider),
+    isRollback,
   )
   const effects = acceptedEffects(reply, hazards)
   if (effects === undefined) return undefined
