@@ -80,7 +80,7 @@ export function remoteTargets(
   env: Readonly<Record<string, string | undefined>>,
 ): Target[] {
   const { servers } = readCredentials(env)
-  const login = urls.map((url) => servers[url]).find((stored) => stored !== undefined)
+  const [login] = urls.flatMap((url) => servers[url] ?? []).toSorted((a, b) => b.expiresEpochMs - a.expiresEpochMs)
   const ca = given.ca ?? login?.ca
   return urls.map((url) => {
     // A stored sign-in goes to another node only if the CA that it pinned verifies that node.

@@ -123,6 +123,11 @@ test('a sign-in at one node is used for the others', async (t) => {
   t.regex(await haechi(`login --user ${userNames.viewer}`, [dead, first, second], password), /^0 Signed in/)
   first.stop()
   t.regex(await haechi('pool list', [first, second], {}), /^0 [^]*web/)
+
+  await haechi(`login --user ${userNames.operator}`, [first, second], { HAECHI_PASSWORD: passwords.operator })
+  t.regex(await haechi('member weight web/a 7', [first, second], {}), /^0 /, 'the newest sign-in counts')
+  t.regex(await haechi(`logout --server ${first.url},${second.url}`, [], {}), /Signed out of .* and /)
+  t.regex(await haechi('pool list', [first, second], {}), /^1 /)
 })
 
 test('several nodes are refused without TLS, and for a command that acts on one node', async (t) => {

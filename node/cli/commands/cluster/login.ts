@@ -76,25 +76,25 @@ export function addLoginCommands(program: Command, context: CommandContext): voi
       const { server } = command.optsWithGlobals<GlobalOptions>()
       const stored = readCredentials(terminal.env)
       const urls = server === undefined ? [stored.current] : serverUrls(server)
-      const url = urls.find((one) => one in stored.servers) ?? urls[0]!
-      const credential = stored.servers[url]
-      if (credential === undefined) {
-        context.print(command, { server: url, signedOut: false }, () => 'Not signed in.\n')
-        return
-      }
-      const { [url]: _forgotten, ...servers } = stored.servers
-      writeCredentials(terminal.env, { current: stored.current === url ? '' : stored.current, servers })
-      try {
-        await request(
-          { url, token: credential.token, ...(credential.ca === undefined ? {} : { ca: credential.ca }) },
-          { method: 'DELETE', path: '/api/v1/session', timeoutMs: 5000 },
-        )
-      } catch (error) {
-        if (!(error instanceof ConnectionFailed)) throw error
-        terminal.err(`${url} does not respond. The session was removed locally and will expire on the server.\n`)
-      }
-      context.print(command, { server: url, signedOut: true }, () => `Signed out of ${url}.\n`)
+      const signedIn = urls.filter((url) => url in stored.servers)
+      for (const url of signedIn) await signOut(url, terminal)
+      context.print(command, { server: signedIn[0] ?? urls[0], signedOut: signedIn.length > 0 }, () =>
+        signedIn.length === 0 ? 'Not signed in.\n' : `Signed out of ${signedIn.join(' and ')}.\n`,
+      )
     })
+}
+
+async function signOut(url: string, terminal: Terminal): Promise<void> {
+  const stored = readCredentials(terminal.env)
+  const { [url]: credential, ...servers } = stored.servers
+  writeCredentials(terminal.env, { current: stored.current === url ? '' : stored.current, servers })
+  const { token, ca } = credential!
+  const outcome = await attempt(
+    { url, token, ...(ca === undefined ? {} : { ca }) },
+    { method: 'DELETE', path: '/api/v1/session', timeoutMs: 5000 },
+  )
+  if (outcome instanceof ConnectionFailed)
+    terminal.err(`${url} does not respond. The session was removed locally and will expire on the server.\n`)
 }
 
 /** The first node that responds, trusted or not; otherwise the last one, so that its error is reported. */
