@@ -41,6 +41,8 @@ import { storeHazards } from './uploads/hazards.ts'
 import { unfitClientCertificates } from './effects/client-certificates.ts'
 
 export interface EffectOptions extends Accepted {
+  /** The plan is only shown. */
+  readonly dryRun?: boolean
   /** Whether recent requests are replayed. Default: true. */
   readonly wantsReplay?: boolean
   /** The tool that makes the change. */
@@ -60,6 +62,8 @@ export interface EffectOptions extends Accepted {
 
 interface Caller extends EffectOptions {
   readonly principal: UserPrincipal
+  /** The principal may not make this change. */
+  readonly isForbidden?: boolean
 }
 
 interface DraftReview {
@@ -83,8 +87,8 @@ export async function reviewOf(
   if (same(active, draft)) return {}
   const overview = await context.overviewInSlices(false)
   const review = await assess(active, draft, caller, context, overview)
-  const mayProbe = caller.wantsReplay !== false && hasRole(caller.principal, 'operator')
-  const effects = await allEffects(active, draft, review, context, overview, caller, mayProbe)
+  const mayProbe = caller.wantsReplay !== false && hasRole(caller.principal, 'operator') && caller.isForbidden !== true
+  const effects = await allEffects(active, draft, review, context, overview, { ...caller, dryRun: true }, mayProbe)
   const { replay } = review
   if (replay === undefined) return effects.length === 0 ? {} : { effects }
   const text = reviewMessages.replayed({ samples: replay.samples, requests: replay.requests, count: replay.minutes })
@@ -122,7 +126,17 @@ async function allEffects(
   { hazards: replayed, outlook }: Review,
   context: ChangeContext,
   overview: ClusterOverview,
-  { manager, stores, accept, bypass, triedPools = [], hazards: given = [], isRecovery, form }: EffectOptions,
+  {
+    manager,
+    stores,
+    accept,
+    bypass,
+    triedPools = [],
+    hazards: given = [],
+    isRecovery,
+    form,
+    dryRun = false,
+  }: EffectOptions,
   mayProbe: boolean,
 ): Promise<Effect[]> {
   const { discovery } = context.state()
@@ -143,7 +157,7 @@ async function allEffects(
     ...splitBrainRisks(active, draft, overview),
     ...withdrawnVips(active, effectiveDocument(after), overview),
     ...known,
-    ...(mayProbe ? await closedMembers(before, after, facts.shifts, overview.pools, context) : []).filter(
+    ...(mayProbe ? await closedMembers(before, after, facts.shifts, overview.pools, context, dryRun) : []).filter(
       ({ object }) => !known.some((one) => one.kind === 'pool-down' && one.object === object),
     ),
     ...(await inSlices(riskyFilters(active, draft))),

@@ -21,7 +21,7 @@ export interface ClusterContext {
 export interface ChangeContext extends ClusterContext {
   readonly services: Pick<Services, 'get' | 'call'>
   heart(): HeartStatus | undefined
-  log?(level: 'warn', message: string): void
+  log?(level: 'info' | 'warn', message: string): void
   overviewInSlices(history: boolean): Promise<ClusterOverview>
   tryMember(pool: Pool, member: Member, limitMs: number): Promise<ProbeResult>
 }

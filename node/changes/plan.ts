@@ -18,8 +18,6 @@ import { newUnreadableSecrets, resealed } from './sealed-values.ts'
 
 export interface ChangeRequest extends Draft, EffectOptions {
   readonly principal: Principal
-  /** The plan is only shown. */
-  readonly dryRun?: boolean
   /** The document is stored to be applied later. */
   readonly isScheduled?: boolean
 }

@@ -36,7 +36,7 @@ export interface NodeContext extends Pick<AuthContext, 'accessState' | 'confirmA
   readonly selfId: NodeId
   readonly version: string
   readonly directory: string
-  log?(level: 'warn', message: string): void
+  log?(level: 'info' | 'warn', message: string): void
   /** The replicated state as applied on this node. Read only. */
   state(): ClusterState
   /** Proposes, and resolves once this node has applied it, so that the caller reads its own write. `id`: at most 64

@@ -44,3 +44,11 @@ test("a viewer's plan opens no connection", async (t) => {
   t.is((await call(t.context.api, 'POST', '/config/validate', request)).status, 200)
   t.deepEqual(probes, [])
 })
+
+test('plans open at most 128 connections a minute, and the change is still refused', async (t) => {
+  const { apply, probes } = await setUp(t.context)
+  const closed = siteWith(Array.from({ length: 60 }, (_, at) => 100 + at))
+  for (let count = 0; count < 3; count++) await apply(closed, '--dry-run')
+  t.is(probes.length, 122)
+  t.deepEqual((await apply(closed)).kinds, ['pool-down'])
+})

@@ -19,21 +19,30 @@ import { gainsOf, poolUsers, type Shift, trafficShifts } from './traffic-shifts.
 
 type Endpoint = Pick<Member, 'address' | 'port'>
 
+interface Prober {
+  tryMember(pool: Pool, member: Member, limitMs: number): Promise<ProbeResult>
+  log?(level: 'info', message: string): void
+}
+
 /** Larger changes are not probed. All probes run at once, so a change waits for one timeout at most. */
 const maxProbes = 64
 const timeoutMs = 2000
+/** A read-only token can ask for plans, and must not scan a network with them. The change itself is always probed. */
+const maxPlanProbesPerMinute = 128
+const planProbeTimes = new WeakMap<Prober, number[]>()
 
 const textOf = ({ address, port }: Endpoint): string => joinHostPort(address, port)
 /** Port 0 stands for the client's port. Only administrators may connect to a Unix socket. */
 const canProbe = ({ address, port }: Endpoint): boolean => port !== 0 && !isUnixAddress(address)
 
-/** `replayed`: the moves of traffic that a replay has found. */
+/** `replayed`: the moves of traffic that a replay has found. `isPlan`: the change is only shown. */
 export async function closedMembers(
   before: ConfigurationDocument,
   after: ConfigurationDocument,
   replayed: readonly Shift[],
   live: ClusterOverview['pools'],
-  prober: { tryMember(pool: Pool, member: Member, limitMs: number): Promise<ProbeResult> },
+  prober: Prober,
+  isPlan: boolean,
 ): Promise<Hazard[]> {
   const active = new Map(before.pools.map((pool) => [pool.name, pool]))
   const views = new Map(live.map((view) => [view.name, view]))
@@ -64,7 +73,8 @@ export async function closedMembers(
     if (former === undefined || targets.some((one) => healthy.has(textOf(one)))) return []
     return [{ name: pool.name, field: `/pools/${at}`, former, targets }]
   })
-  if (moves.length === 0 || moves.reduce((sum, { targets }) => sum + targets.length + 1, 0) > maxProbes) return []
+  const probes = moves.reduce((sum, { targets }) => sum + targets.length + 1, 0)
+  if (probes === 0 || probes > maxProbes || (isPlan && !takePlanProbes(prober, probes))) return []
 
   const users = await inSlices(poolUsers(after))
   const connect = ({ address, port }: Endpoint) => {
@@ -74,6 +84,7 @@ export async function closedMembers(
   const hazards = moves
     .filter(({ name }) => users.has(name))
     .map(async ({ name, field, former, targets }): Promise<Hazard[]> => {
+      prober.log?.('info', `a review tries the members of pool ${name}: ${targets.map(textOf).join(', ')}`)
       const [control, ...results] = await Promise.all([former, ...targets].map(async (one) => connect(one)))
       if (control?.success !== true || results.some((one) => one?.success !== false)) return []
       const cause = messageAt(results[0]!, 'detail')
@@ -81,6 +92,14 @@ export async function closedMembers(
       return [{ kind: 'pool-down', object: name, field, isHard: true, identity: '', message }]
     })
   return (await Promise.all(hazards)).flat()
+}
+
+function takePlanProbes(prober: Prober, count: number): boolean {
+  const nowMs = performance.now()
+  const recent = (planProbeTimes.get(prober) ?? []).filter((atMs) => nowMs - atMs < 60_000)
+  if (recent.length + count > maxPlanProbesPerMinute) return false
+  planProbeTimes.set(prober, [...recent, ...Array.from({ length: count }, () => nowMs)])
+  return true
 }
 
 /** A pool with the default health check, which opens a TCP connection. */

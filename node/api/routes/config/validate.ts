@@ -70,7 +70,7 @@ export async function validateDraft(
     before,
     visibleTo(request, hasRole(principal, 'administrator') ? sealed : read.document),
   )
-  const review = await reviewOf(before, after, caller, context)
+  const review = await reviewOf(before, after, { ...caller, isForbidden: forbidden !== undefined }, context)
   return inTurn(() => {
     const warnings = withLines(request.body, locate(draftWarnings(read.document, context)))
     return {
