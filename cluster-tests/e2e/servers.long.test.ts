@@ -150,6 +150,8 @@ test.serial('disabling a guard is a hard effect, and a disabled listener closes 
     disabledListeners: ['web'],
     state: { traffic: { state: 'idle' } },
   })
-  await haechi('listener enable web')
+  t.regex((await haechi('listener enable web')).output, /nothing was changed.*route admin/s)
+  await haechi('listener enable web --accept-effect all')
+  await applied()
   t.deepEqual(await respondingMachines(), [first, second])
 })
