@@ -8,7 +8,7 @@ import { follow } from './follow.ts'
 import { nameAt } from './paths.ts'
 import { byPosition, settingsAt, statesOf, withMarks, withSettings, type Slot, type State } from './states.ts'
 
-export const slotName = (document: ConfigurationDocument, { owner, field }: Slot): string =>
+const slotName = (document: ConfigurationDocument, { owner, field }: Slot): string =>
   `${nameAt(document, owner)}/${field}`
 
 /** The slot of a state in another document; undefined if that lacks its owner. */
