@@ -133,7 +133,8 @@ async function cutOver(t: ExecutionContext, layout: Layout): Promise<void> {
     run(commandsOf(heading).replace('rollback 7', `rollback ${revision}`))
 
   await measure('apply', 1000, async () => {
-    if (isSame && layout.hasExclusivePorts !== true) {
+    // In the lab both programs run as one user, and a node cannot see that HAProxy refuses to share.
+    if (isSame) {
       const { message } = await t.throwsAsync(follow('Apply first'))
       await run(`${commandsOf('Apply first')} ${/--accept-effect port-shared-\w+/.exec(message)![0]}`)
     } else await follow('Apply first')
