@@ -195,6 +195,9 @@ test.serial(
   },
 )
 
+/** These examples replace listeners that have clients, which their reader confirms on a terminal. */
+const confirmed = ['--yes', '--accept-effect', 'all']
+
 test.serial('cluster.yaml: the preferred node takes the VIP', async (t) => {
   t.timeout(120_000)
   const { directory, basePort } = cluster
@@ -212,7 +215,7 @@ test.serial('cluster.yaml: the preferred node takes the VIP', async (t) => {
   }
   const file = join(directory, 'cluster.yaml')
   writeFileSync(file, changed(readFileSync(join(root, 'docs/examples/cluster.yaml'), 'utf8'), own))
-  await run(process.execPath, [join(root, 'node/cli/main.ts'), 'config', 'apply', '-f', file, '--yes'])
+  await run(process.execPath, [join(root, 'node/cli/main.ts'), 'config', 'apply', '-f', file, ...confirmed])
   await until('the preferred one holds it', async () => (await holder()) === other, 30_000)
   const answer = await until('it serves', () => fetchOnce(cluster.vipUrl))
   t.is(answer.status, 200)
@@ -236,7 +239,7 @@ test.serial('vip-groups.yaml: each node has its group, takes the other one over,
   writeFileSync(file, changed(readFileSync(join(root, 'docs/examples/vip-groups.yaml'), 'utf8'), own))
   const haechi = (...args: string[]): Promise<string> =>
     run(process.execPath, [join(root, 'node/cli/main.ts'), ...args])
-  await haechi('config', 'apply', '-f', file, '--yes')
+  await haechi('config', 'apply', '-f', file, ...confirmed)
   const home = 'shop: node1, office: node2'
   await until('each node has its group', async () => (await holders('node1')) === home, 30_000)
   for (const address of ['127.13.9.2', '127.13.9.3'])
