@@ -4,8 +4,16 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { World } from '../../api/testing/api.ts'
 import { runCli } from '../../cli/program.ts'
-import type { Terminal } from '../../cli/core/terminal.ts'
 import { commandLevel } from '../../state/level.ts'
+
+const unattended = {
+  interactive: false,
+  colour: false,
+  readInput: async () => '',
+  askPassword: async () => undefined,
+  askText: async () => undefined,
+  askConfirm: async () => false,
+}
 
 /** Applies `active`, whatever its effects are. */
 export async function commandsOn({ api, node, directory, token }: World, active: object) {
@@ -17,7 +25,7 @@ export async function commandsOn({ api, node, directory, token }: World, active:
   const cli = async (line: string) => {
     let text = ''
     const out = (more: string) => void (text += more)
-    const code = await runCli(line.split(' '), { out, err: out, env, cwd: directory } as Terminal)
+    const code = await runCli(line.split(' '), { ...unattended, out, err: out, env, cwd: directory })
     const ids = Array.from(text.matchAll(/--accept-effect (\S+)/g), ([, id]) => id!)
     return { code, text, ids, kinds: ids.map((id) => id.replace(/-\w+$/, '')) }
   }
