@@ -95,7 +95,11 @@ export class PlanEffects {
 
   #entryOf({ kind, object, id = `${kind} ${object}`, text }: Effect): readonly [string, string, boolean] {
     const isUncertain = kind === 'host-without-certificate' && this.changesCertificates
-    const isRefused = !isUncertain && !isAcceptedIn(this.#cluster.accepted, id)
+    // The route for a policy's host is left out of the draft while one of its values is unknown.
+    const mayBeServed =
+      kind === 'policy-unused' &&
+      this.#edits.some((edit) => ['listeners', 'routes'].includes(edit.kind.list) && hasUnknown(edit.wanted))
+    const isRefused = !isUncertain && !mayBeServed && !isAcceptedIn(this.#cluster.accepted, id)
     const message = `Hard effect of this plan${isUncertain ? ', unless one of its certificates covers the host' : ''}: ${text}`
     return [
       id,

@@ -118,7 +118,7 @@ export class Writer {
         return this.#finish(jobs)
       }
       const { code, problems = [], effects = [] } = problemOf(response)
-      // A site's policy may come before its routes, which is the safe order. The plan has checked that they follow.
+      // A site's policy may come before its routes, which is the safe order. Only the plan can check it.
       const early = effects.flatMap(({ kind, id }) => (kind === 'policy-unused' ? (id ?? []) : []))
       if (early.some((id) => !accepted.includes(id))) {
         accepted.push(...early)
