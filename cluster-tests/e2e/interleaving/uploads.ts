@@ -59,7 +59,7 @@ export class Uploads {
     return ['anonymous', 'stranger', ...this.#revoked]
   }
 
-  /** A random upload, and the right one that repairs it. */
+  /** A random upload, and its repair: a rollback for the CA, and otherwise the right upload. */
   async next(random: Random): Promise<{ step: Step; repair(): Promise<Step> }> {
     const { partners, foreign } = this.#authorities
     const newest = () => this.#lists.at(-1)
@@ -87,14 +87,17 @@ export class Uploads {
     }
     const subject = random.pick(['certificate', 'certificate', 'CA', 'CA', 'archive'])
     const stepOf = async (variant: string): Promise<Step> => {
-      const line = await subjects[subject]![variant]!()
+      const line = variant === 'rollback' ? 'certificate rollback partners --yes' : await subjects[subject]![variant]!()
       return {
         title: `upload: ${subject}, ${variant}`,
         run: (accepts) => this.#stage.haechi(accepts ? line + acceptAll : line),
         mayBeInvalid: /expired|not valid|old list/.test(variant),
       }
     }
-    return { step: await stepOf(random.pick(Object.keys(subjects[subject]!))), repair: () => stepOf('right') }
+    return {
+      step: await stepOf(random.pick(Object.keys(subjects[subject]!))),
+      repair: () => stepOf(subject === 'CA' ? 'rollback' : 'right'),
+    }
   }
 
   async #issueList(revoked?: string): Promise<string> {
