@@ -1,5 +1,6 @@
 import { commandLevel } from '../../state/level.ts'
 import type { BansView, BanStatusView } from './api-schemas.ts'
+import { BanService } from './service/bans/service.ts'
 import { call, document, listener, problemOf, putConfig, test, type World } from '../../api/testing/api.ts'
 
 const listeners = [
@@ -59,6 +60,7 @@ test('bug: a ban follows its renamed listener, and one that was lifted does not 
     await call(api, 'POST', '/bans', { ...operator, body: { client, duration: '1h' } })
   t.deepEqual(await rename('renamed'), ['192.0.2.7', '192.0.2.8'])
   await call(api, 'DELETE', '/bans?client=192.0.2.7', operator)
+  t.deepEqual(node.services.get(BanService).listenersBanning('192.0.2.7'), [])
   t.deepEqual(await rename('front'), ['192.0.2.8'])
 })
 

@@ -42,11 +42,17 @@ export function banRoutes(app: FastifyInstance, { context }: RouteOptions): void
   }
 
   /** A duration of 0 lifts the ban. */
-  const set = async (reply: FastifyReply, listeners: string[], client: string, durationMs: number) => {
+  const set = async (
+    reply: FastifyReply,
+    listeners: string[],
+    client: string,
+    durationMs: number,
+    keys = listeners,
+  ) => {
     const bans = context.services.get(BanService)
-    const failure = await bans.store(listeners, client, durationMs)
+    const failure = await bans.store(keys, client, durationMs)
     if (failure?.ok === false) return refused(reply, failure.refusal)
-    bans.set(listeners, client, durationMs)
+    bans.set(keys, client, durationMs)
     return { client, listeners }
   }
 
@@ -133,7 +139,14 @@ export function banRoutes(app: FastifyInstance, { context }: RouteOptions): void
       if (listeners.length === 0) return problem(reply, 'not-found', abuseMessages.notBanned({ client }))
       const detail = abuseMessages.lifted({ client, listeners: summaryOf(listeners) })
       if (!(await audit(request, reply, 'bans.lift', detail))) return reply
-      return set(reply, listeners, client, 0)
+      const isEverywhere = request.query.listener === undefined
+      return set(
+        reply,
+        listeners,
+        client,
+        0,
+        isEverywhere ? context.services.get(BanService).listenersBanning(client) : listeners,
+      )
     },
   )
 }

@@ -129,6 +129,11 @@ export class BanService implements Service {
     return bans.map((entry) => ({ ...entry, remainingMs: Math.ceil(entry.untilMs - nowMs) }))
   }
 
+  /** Also the former names of renamed listeners, which a node that is behind still uses. */
+  listenersBanning(client: string): string[] {
+    return this.#table.active(performance.now()).flatMap((ban) => (ban.client === client ? [ban.listener] : []))
+  }
+
   /** Whether a ban would have no effect: the whole client is exempt, a trusted proxy or a node. */
   isExempt(listener: string, client: string): boolean {
     const bytes = addressBytes(client.replace('/64', ''))!
