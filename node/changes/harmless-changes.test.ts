@@ -73,6 +73,15 @@ test('no rename is a hard effect, also of objects that another tool manages', as
   }
 })
 
+test("bug: a complete file may omit another tool's member while its pool keeps a healthy one", async (t) => {
+  const { apply, reset } = await setUp(t.context)
+  const pools = active.pools.with(0, { name: 'shop-pool', members: [...members(1), ...members(3)] })
+  await reset({ ...active, pools }, '--manager git')
+  const { code, text } = await apply(active)
+  t.is(code, 0, text)
+  t.regex(text, /git manages/)
+})
+
 test('bug: the change that corrects a wrong port predicts no refusal, and the one that sets it does', async (t) => {
   const { apply, cli, reset } = await setUp(t.context)
   const wrong = { ...active, listeners: [{ ...web, port: 81 }] }

@@ -42,7 +42,10 @@ export function managerEffects(
       // A pool or listener stands for its members or routes.
       const paths = [...all].filter((path) => !all.has(path.split('/').slice(0, -2).join('/')))
       const message = action === 'removed' ? writersMessages.removed : writersMessages.changed
-      const isHard = isWhole && action === 'removed' && own.some(({ before }) => !added.has(contentOf(before)))
+      // Whether a pool can do without a member is for `pool-empty` to say.
+      const isLost = ({ path, before }: (typeof own)[number]): boolean =>
+        !/^pools\/[^/]+\/members\//.test(path) && !added.has(contentOf(before))
+      const isHard = isWhole && action === 'removed' && own.some(isLost)
       effects.push(hazardOf(action, manager, message({ manager, total: paths.length, paths: pathList(paths) }), isHard))
     }
   }
