@@ -84,6 +84,7 @@ class Sequence {
     }
     for (const address of Object.values(applications).flat()) await stage.startServer(address)
     await reset()
+    if (this.#cleanUp.has(ban.end)) await stage.settle()
     for (const line of this.#cleanUp) await stage.force(line).catch(() => undefined)
   }
 
