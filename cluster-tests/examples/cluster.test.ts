@@ -125,7 +125,8 @@ skipIf(test.serial, whyNoPrograms('curl'))(
   async (t) => {
     t.timeout(120_000)
     const output = await example('sessions.sh')
-    t.regex(output, /^samples +source +127\.0\.0\.1 +sample-[ab] +3[56]\d\d s$[^]*1 entries removed/m)
+    // The ttl is an hour, and an entry lasts up to a quarter longer.
+    t.regex(output, /^samples +source +127\.0\.0\.1 +sample-[ab] +4[45]\d\d s$[^]*1 entries removed/m)
     t.regex(output, /\n0 shown; 0 entries in the table\.\n$/)
   },
 )
