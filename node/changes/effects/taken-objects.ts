@@ -70,7 +70,9 @@ function keepsNothing<Item>({ old, next }: Replaced<Item>, partsOf: (item: Item)
 }
 
 const providersOf = ({ authProviders }: ConfigurationDocument): object[] =>
-  Object.values(authProviders ?? {}).flat().filter(isFields)
+  Object.values(authProviders ?? {})
+    .flat()
+    .filter(isFields)
 
 export function* takenObjects(
   before: ConfigurationDocument,

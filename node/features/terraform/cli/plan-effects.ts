@@ -70,6 +70,7 @@ export class PlanEffects {
         return [
           ...(forbidden === undefined ? [] : [['forbidden', forbidden, true] as const]),
           ...displaced.map((path) => [path, displacedText(path)] as const),
+          ...(this.#edits.some(isUncheckedSite) ? [[uncheckedSiteText, uncheckedSiteText] as const] : []),
           ...lateGuards(edits).map((text) => [text, text] as const),
           ...effects
             .filter((effect) => effect.isHard && !this.#awaitsMembers(effect))
@@ -108,6 +109,12 @@ export class PlanEffects {
     ]
   }
 }
+
+/** The apply lets a policy come before its routes, so only the plan can find a mistyped host. */
+const isUncheckedSite = ({ kind, wanted }: Edit): boolean => kind.list === 'sites' && hasUnknown(wanted)
+
+const uncheckedSiteText =
+  'A haechi_site has values that are known only after the apply, so this plan cannot check that routes serve its hosts.'
 
 const displacedText = (path: string): string =>
   `This plan gives the name or the server of ${path} to another member. If Terraform manages it, the apply removes it; otherwise the apply fails.`

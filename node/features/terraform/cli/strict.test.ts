@@ -3,6 +3,7 @@ import { document, listener, putConfig, test } from '../../../api/testing/api.ts
 import { resourceKinds } from '../mapping.ts'
 import { Cluster } from './cluster.ts'
 import { PlanEffects } from './plan-effects.ts'
+import { unknownValue } from './resource.ts'
 import { Writer } from './writer.ts'
 
 test('the provider refuses to plan or apply the removal of a guard, until it accepts the id', async (t) => {
@@ -52,4 +53,21 @@ test("a plan fails if the token's role could not apply it", async (t) => {
   t.false(refusal.isWarning)
   t.regex(refusal.message, /operator/)
   t.deepEqual(await plan('operator'), [])
+})
+
+test('a plan refuses a guard for a host that nothing serves, and says so if it cannot check that', async (t) => {
+  const { api, directory } = t.context
+  await putConfig(t.context, { ...document, listeners: [] }, '"1"')
+  const settings = { endpoints: [api.url], token: await t.context.token('operator') }
+  const plan = (source) =>
+    new PlanEffects(new Cluster(settings, { HOME: directory }, new AbortController().signal)).add({
+      kind: resourceKinds.find(({ list }) => list === 'sites'),
+      wanted: { name: 'shop', hosts: ['shpo.test'], access: { allowSources: [source] } },
+    })
+  const [refusal] = await plan('10.0.0.0/8')
+  t.false(refusal.isWarning)
+  t.regex(refusal.message, /policy-unused/)
+  const [warning] = await plan(unknownValue)
+  t.true(warning.isWarning)
+  t.regex(warning.message, /cannot check that routes serve its hosts/)
 })
