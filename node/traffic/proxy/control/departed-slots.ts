@@ -11,12 +11,21 @@ export function entryLifetimeMs(pool: PoolPlan | undefined): number {
   return persistence.ttlMs + keptMs
 }
 
-export function* releaseDeparted(slots: NamedSlots, before: RouteTable, after: RouteTable): Steps {
+/** Adds the slots of the members that have left to `departed`. */
+export function* releaseDeparted(
+  slots: NamedSlots,
+  before: RouteTable,
+  after: RouteTable,
+  departed: Set<number>,
+): Steps {
   for (const [old, pool] of changedPlans(before.pools, after.pools)) {
     if (old === undefined) continue
     if (pool === undefined) slots.releasePool(old.name, old.slot)
-    for (const [member, next] of changedPlans(old.members, pool?.members))
-      if (next === undefined) slots.releaseMember(old.name, member!.name, entryLifetimeMs(pool), member!.slot)
+    for (const [member, next] of changedPlans(old.members, pool?.members)) {
+      if (next !== undefined) continue
+      slots.releaseMember(old.name, member!.name, entryLifetimeMs(pool), member!.slot)
+      departed.add(member!.slot)
+    }
     yield
   }
   for (const [old, listener] of changedPlans(before.listeners, after.listeners)) {

@@ -122,6 +122,8 @@ class Manager implements Proxy {
   readonly #buffers: SharedBuffers
   readonly #shared: Shared
   readonly #slots: NamedSlots
+  /** The slots of removed members, which still hold their last health. */
+  readonly #departedMembers = new Set<number>()
   readonly #compiler: TableCompiler
   readonly #renames: Renames
   readonly #dynamicWeights: DynamicWeights
@@ -468,7 +470,7 @@ class Manager implements Proxy {
     )
     const hasNew = enabled.some(({ isNew }) => isNew)
     yield* this.#setStates([...enabled, ...withdrawn.filter(({ isNew }) => isNew || !hasNew)])
-    yield* releaseDeparted(this.#slots, this.#table, table)
+    yield* releaseDeparted(this.#slots, this.#table, table, this.#departedMembers)
     this.#table = table
     this.#document = document
     if (!isEdit) this.#options.onDocument?.(document)
@@ -491,11 +493,12 @@ class Manager implements Proxy {
     const set = (health: MemberHealth): void => this.#memberWatch.setHealth(slot, health, performance.now())
     if (state !== 'enabled') return set(state === 'drain' ? 'draining' : 'disabled')
     const before = this.#shared.health(slot)
-    // A discovered member that returns must not start with the health it had when it left.
+    // A member that returns must not start with the health it had when it left.
+    const wasDown = isNew && this.#departedMembers.delete(slot) && before !== 'up'
     if (
       before === 'draining' ||
       before === 'disabled' ||
-      (isNew && isDiscoveredName(name) && !this.#renames.hasHealth(slot))
+      (isNew && (wasDown || isDiscoveredName(name)) && !this.#renames.hasHealth(slot))
     )
       set('checking')
   }

@@ -18,3 +18,13 @@ test('bug: a member drains only once the workers know the new member that replac
   note()
   t.deepEqual(seen, ['up', 'draining'])
 })
+
+test('bug: a member that was down when it was removed is not down when its name returns', async (t) => {
+  const proxy = await TestProxy.start(1)
+  t.teardown(() => proxy.stop())
+  const both = await proxy.apply(proxy.document([9001, 9002]))
+  proxy.proxy.setMemberHealth('web', 'm2', 'down')
+  await proxy.apply(proxy.document([9001]))
+  await proxy.proxy.apply(100, both)
+  t.is(proxy.proxy.members()[1]!.health, 'checking')
+})

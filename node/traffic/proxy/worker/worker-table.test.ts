@@ -49,7 +49,7 @@ class Pipeline {
   apply(document: ConfigurationDocument): TableEdit[][] {
     const { table } = atOnce(this.#compiler.compile(1, document))
     const batches = [...editBatches(this.table, table)]
-    atOnce(releaseDeparted(this.slots, this.table, table))
+    atOnce(releaseDeparted(this.slots, this.table, table, new Set()))
     this.table = table
     for (const batch of batches) this.worker.stage(structuredClone(batch))
     atOnce(this.worker.commit())
