@@ -1,4 +1,4 @@
-import { existsSync, mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs'
+import { mkdtempSync, rmSync, statSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import test from 'ava'
@@ -26,7 +26,7 @@ test('lines are in memory and in files of bounded size, and still there after a 
     t.is(log.lines.length, 2000)
     t.is(log.lines.at(-1), '{"at":9000}')
     // The file is missing for a moment at each rotation; `tailOf` then returns no text.
-    await until(() => existsSync(path) && readFileSync(path, 'utf8').endsWith('{"at":9000}\n'))
+    await until(async () => (await tailOf(path, 100)).endsWith('{"at":9000}\n'))
     t.true(statSync(path).size + statSync(`${path}.1`).size < 200_000)
 
     const next = new RecentLog(path, 20_000)
