@@ -15,6 +15,8 @@ export interface Visit {
   readonly port: number
   readonly path: string
   readonly secureContext?: SecureContext
+  /** Default: the application's host, which is also the TLS server name. */
+  readonly hostField?: string
 }
 
 /** `APPLICATION SERVER` if it was served; otherwise a status, or `untrusted`, `no-listener` or `closed`. */
@@ -47,8 +49,14 @@ export function visitsOf(ca: string, partners: Readonly<Record<string, { cert?: 
     visitOf('suspect', 'shop', ports.http),
     visitOf('suspect', 'docs', ports.https, '/', browser),
     visitOf('visitor', 'docs', ports.http),
+    visitOf('visitor', 'docs', ports.https, '/', browser),
     visitOf('visitor', 'payroll', ports.payroll),
-    visitOf('partner3', 'pay', ports.partners, '/admin', createSecureContext({ ca, ...partners['partner3'] })),
+    // A site's policy also holds at the default pool of another listener.
+    ...['pay', 'shop', 'blog'].map((site) => ({
+      ...visitOf('partner3', 'pay', ports.partners, '/admin', createSecureContext({ ca, ...partners['partner3'] })),
+      name: `partner3 at ${hostOf(site)}:${ports.partners}/admin`,
+      hostField: hostOf(site),
+    })),
     ...Object.entries(partners).map(([name, pair]) =>
       visitOf(name, 'pay', ports.partners, '/', createSecureContext({ ca, ...pair })),
     ),
@@ -56,10 +64,19 @@ export function visitsOf(ca: string, partners: Readonly<Record<string, { cert?: 
 }
 
 /** One request on a new connection, which any worker of either node may accept. */
-export function visit({ client, application, port, path, secureContext }: Visit): Promise<Outcome> {
+export function visit({ client, application, port, path, secureContext, hostField }: Visit): Promise<Outcome> {
   const host = hostOf(application)
   const localAddress = (addresses as Record<string, string>)[client] ?? addresses.visitor
-  const options = { host: front, port, path, localAddress, headers: { host }, agent: false, secureContext }
+  const options = {
+    host: front,
+    port,
+    path,
+    localAddress,
+    headers: { host: hostField ?? host },
+    servername: host,
+    agent: false,
+    secureContext,
+  }
   return new Promise((resolve) => {
     const fail = ({ code = '' }: NodeJS.ErrnoException): void => {
       if (code === 'ECONNREFUSED') resolve('no-listener')

@@ -64,7 +64,7 @@ class Sequence {
     this.#noteOutsiders()
     const first = [...(await this.#judge.begin())]
     const served = first.filter(([visit, outcome]) => isServedRight(visit, outcome))
-    if (served.length !== 18)
+    if (served.length !== 20)
       throw new Error(`the start is wrong: ${first.map(([one, got]) => `\n${one.name}: ${got}`)}`)
     const actors = [
       ...Array.from({ length: 6 }, () => () => this.#pipeline()),
