@@ -245,8 +245,22 @@ test('with a timeout, a new VIP is not claimed in the gap of a failover, also if
   t.true(restarted.may, "the cluster's own address needs no wait")
 })
 
+test('without a timeout, an address that is added behind the fence during the first probes stays there', (t) => {
+  const wire = new Wire().pass(300)
+  t.false(wire.detector.heardLocally({ address, mac: member }, true, wire.nowMs))
+})
+
+test('at a start, the claim of a node that has not introduced itself yet takes nothing from the cluster', (t) => {
+  const wire = new Wire().pass(800)
+  wire.detector.heard({ address, mac: stranger }, wire.nowMs)
+  t.is(wire.error, '')
+  wire.detector.members(new Set([member, stranger]))
+  t.true(wire.may)
+})
+
 test('a local address that was behind the fence before a start stays there', (t) => {
   const wire = new Wire()
+  wire.detector.timeoutMs = 5000
   for (let i = 0; i < 10; i++) {
     t.false(wire.detector.heardLocally({ address, mac: member }, true, wire.nowMs))
     wire.pass(100)

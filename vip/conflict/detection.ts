@@ -161,20 +161,23 @@ export class ConflictDetector {
   /** Whether a machine outside the cluster claims an address that only seemed free to the first probes. */
   #endsFailover(one: Watched, mac: string, nowMs: number): boolean {
     const seemedFree = one.known || this.#isOurs(one, nowMs)
-    return seemedFree && nowMs - one.sinceMs < defaultTimeoutMs && !this.#members.has(mac)
+    // Until the other nodes have reported, an unknown MAC address may be theirs.
+    const isOutsider = this.knowsHolders && !this.#members.has(mac)
+    return seemedFree && isOutsider && nowMs - one.sinceMs < defaultTimeoutMs
   }
 
   /**
    * Records that another program has the address on this host, where no probe finds it. Behind the fence it counts only
-   * as the successor of a claimant, or during the first probes, as when keepalived fails over to this host. Returns
-   * whether it counts.
+   * as the successor of a claimant, or during the first probes of a configured timeout, as when keepalived fails over to
+   * this host. Returns whether it counts.
    */
   heardLocally({ address, mac }: Claim, isGuarded: boolean, nowMs: number): boolean {
     const one = this.#watched.get(address)
     if (one === undefined || this.#isOurs(one, nowMs)) return false
     // An address that an earlier process has kept behind the fence stays there.
     one.wasLocal ||= one.probedMs === -Infinity
-    if (isGuarded && one.claimants.size === 0 && (one.known || one.wasLocal)) return false
+    const isCutOver = this.timeoutMs !== undefined && !one.known && !one.wasLocal
+    if (isGuarded && one.claimants.size === 0 && !isCutOver) return false
     this.#addClaim(one, mac, nowMs - reportMs, nowMs)
     return true
   }
