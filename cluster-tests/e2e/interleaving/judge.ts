@@ -1,6 +1,7 @@
 /** Runs each step without accepting an effect, and judges it by what clients get during and after it. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { isServed, isServedRight, type Outcome, type Outcomes, type Visit, visitAll } from './clients.ts'
+import { hostOf } from './repository.ts'
 import type { Result, Stage } from './stage.ts'
 
 export interface Step {
@@ -47,6 +48,8 @@ export class Judge {
   readonly #label: string
   /** Visits that a guard has refused. A site's outage or maintenance does not end that. */
   readonly #guarded = new Set<Visit>()
+  /** Visits that were served when their site was last seen without maintenance. */
+  readonly #servedOutsideMaintenance = new Set<Visit>()
   #last: Outcomes = new Map()
 
   constructor(stage: Stage, visits: readonly Visit[], score: Score, label: string) {
@@ -77,6 +80,7 @@ export class Judge {
     if (verdict !== 'refused') return verdict
     score.refusals++
     const replay = await this.#watch(step, true)
+    if (replay.harm.length === 0) replay.harm.push(...(await this.#harmAfterMaintenance()))
     if (replay.result.verdict !== 'done') this.fault(`the effect cannot be accepted: ${replay.result.output}`)
     else if (replay.harm.length === 0) score.falseRefusals.push(this.#report(output))
     else this.transcript.push(`  accepted: ${replay.harm[0]}`)
@@ -85,6 +89,27 @@ export class Judge {
 
   fault(text: string): void {
     this.#score.faults.push(this.#report(text))
+  }
+
+  #isInMaintenance({ application }: Visit): boolean {
+    return this.states.has(`maintenance ${hostOf(application)}`)
+  }
+
+  /** Opens the sites that are in maintenance for a moment, to see whether a guard now refuses their clients. */
+  async #harmAfterMaintenance(): Promise<string[]> {
+    const waiting = [...this.#servedOutsideMaintenance].filter((visit) => this.#isInMaintenance(visit))
+    if (waiting.length === 0) return []
+    const turn = async (state: string): Promise<void> => {
+      for (const host of new Set(waiting.map(({ application }) => hostOf(application))))
+        await this.#stage.force(`site maintenance ${host} ${state} --yes`)
+      await this.#stage.settle()
+    }
+    await turn('off')
+    const outcomes = await this.#observeSettled()
+    await turn('on')
+    const lost = waiting.filter((visit) => outcomes.get(visit) === '403')
+    for (const visit of lost) this.#servedOutsideMaintenance.delete(visit)
+    return lost.map(({ name }) => `client lost after the maintenance: ${name}`)
   }
 
   #report(text: string): string {
@@ -146,6 +171,8 @@ export class Judge {
   #remember(outcomes: Outcomes): void {
     this.#last = outcomes
     for (const [visit, outcome] of outcomes) {
+      if (!this.#isInMaintenance(visit))
+        this.#servedOutsideMaintenance[isServedRight(visit, outcome) ? 'add' : 'delete'](visit)
       const isGuarded = this.outsiders.has(visit.client)
         ? outcome === 'closed'
         : /^(visitor|partner)/.test(visit.client) && visit.application !== 'docs' && outcome === '403'

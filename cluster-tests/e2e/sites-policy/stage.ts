@@ -105,7 +105,8 @@ export class Stage {
     }
     const { revision, effects = [] } = response.body as ApplyResult
     this.revision = revision
-    this.effects.push(...effects.filter(({ isHard }) => isHard))
+    // The replay is right that a new guard refuses the visitors' recent requests. That must announce no other harm.
+    this.effects.push(...effects.filter(({ isHard, kind }) => isHard && kind !== 'requests-refused'))
     await until(`revision ${revision}`, async () => {
       // The status can be 250 ms old.
       const metrics = await request(target, { method: 'GET', path: '/metrics' })
