@@ -23,6 +23,8 @@ export interface Visit {
 export type Outcome = string
 export type Outcomes = ReadonlyMap<Visit, Outcome>
 
+export const hostFieldOf = ({ application, hostField }: Visit): string => hostField ?? hostOf(application)
+
 export const isServed = (outcome: Outcome): boolean => outcome.includes(' ')
 export const isServedRight = ({ application }: Visit, outcome: Outcome): boolean =>
   outcome.startsWith(`${application} `)

@@ -1,7 +1,6 @@
 /** Runs each step without accepting an effect, and judges it by what clients get during and after it. */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { isServed, isServedRight, type Outcome, type Outcomes, type Visit, visitAll } from './clients.ts'
-import { hostOf } from './repository.ts'
+import { hostFieldOf, isServed, isServedRight, type Outcome, type Outcomes, type Visit, visitAll } from './clients.ts'
 import type { Result, Stage } from './stage.ts'
 
 export interface Step {
@@ -91,8 +90,8 @@ export class Judge {
     this.#score.faults.push(this.#report(text))
   }
 
-  #isInMaintenance({ application }: Visit): boolean {
-    return this.states.has(`maintenance ${hostOf(application)}`)
+  #isInMaintenance(visit: Visit): boolean {
+    return this.states.has(`maintenance ${hostFieldOf(visit)}`)
   }
 
   /** Opens the sites that are in maintenance for a moment, to see whether a guard now refuses their clients. */
@@ -100,7 +99,7 @@ export class Judge {
     const waiting = [...this.#servedOutsideMaintenance].filter((visit) => this.#isInMaintenance(visit))
     if (waiting.length === 0) return []
     const turn = async (state: string): Promise<void> => {
-      for (const host of new Set(waiting.map(({ application }) => hostOf(application))))
+      for (const host of new Set(waiting.map(hostFieldOf)))
         await this.#stage.force(`site maintenance ${host} ${state} --yes`)
       await this.#stage.settle()
     }

@@ -6,7 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import type { ScheduleView } from '../../../node/api/contract/types.ts'
 import { until } from '../../../testing/until.ts'
 import { seededRandom } from '../../drills/measure/random.ts'
-import { addresses, isServed, isServedRight } from './clients.ts'
+import { addresses, hostFieldOf, isServed, isServedRight } from './clients.ts'
 import { Judge, type Score, type Step } from './judge.ts'
 import { applications, documentOf, edited, firstCommit, front, hostOf, partOf, poolOf, ports } from './repository.ts'
 import type { Random, Repository } from './repository.ts'
@@ -307,8 +307,8 @@ const maintenanceOf = (application: string): State => ({
   name: `maintenance ${hostOf(application)}`,
   set: `site maintenance ${hostOf(application)} on --yes`,
   end: `site maintenance ${hostOf(application)} off --yes`,
-  asksToLose: (visit) => visit.application === application,
-  isUndone: (visit, outcome) => visit.application === application && isServed(outcome),
+  asksToLose: (visit) => hostFieldOf(visit) === hostOf(application),
+  isUndone: (visit, outcome) => hostFieldOf(visit) === hostOf(application) && isServed(outcome),
 })
 
 const ban: State = {
