@@ -113,7 +113,7 @@ export function figuresOf(judge: Judged): Measured | undefined {
   const { trace, holder, others, faultMs, injectMs, healthyMs, before, after, dualAnswers } = judge
   const away = blackout(trace, faultMs, httpPeriodMs)
   if (away === undefined) return undefined
-  const [four, six] = [trace.arp, trace.neighbour].map(judge.dualHolder) as [Dual, Dual]
+  const [four, six] = [trace.arp, trace.neighbour].map((claims) => judge.dualHolder(claims)) as [Dual, Dual]
   const claims = others.map((node) => firstClaim(trace.arp, node.host.mac, faultMs)).filter((at) => at !== undefined)
   const newMac = others.find((node) => firstClaim(trace.arp, node.host.mac, faultMs) === Math.min(...claims))?.host.mac
   const silent = newMac === undefined ? undefined : lastClaimBefore(trace.arp, holder.host.mac, newMac, faultMs)

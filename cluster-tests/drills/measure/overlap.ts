@@ -47,7 +47,7 @@ export function overlapOfClaims(arp: readonly ClaimSample[]): Pick<DualHolder, '
     arp,
     (sample) => sample.atMs,
     (sample) => sample.mac,
-  ).map(dualHolder)
+  ).map((piece) => dualHolder(piece))
   return {
     dualMs: Math.max(0, ...found.map(({ dualMs }) => dualMs)),
     replies: found.reduce((sum, { replies }) => sum + replies, 0),
