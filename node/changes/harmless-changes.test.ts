@@ -147,6 +147,12 @@ test('`site access` admits the denied clients that it names, but does not drop a
   t.true((await cli('site access shop.example --clear')).kinds.includes('guard-removed'))
 })
 
+test('site redirect hides the routes of the site that it redirects', async (t) => {
+  const { cli } = await setUp(t.context)
+  for (const to of ['blog.example', 'off'])
+    t.like(await cli(`site redirect shop.example ${to} --yes`), { code: 0, kinds: [] })
+})
+
 test('bug: the ids of refusals stay the same when the shares of many causes change', async (t) => {
   const { apply, samples } = await setUp(t.context)
   const paths = Array.from({ length: 9 }, (_, at) => `/p${at}`)

@@ -118,7 +118,12 @@ export async function applyChange(
   )
 }
 
-export async function applyEdit(site: OpenSite, options: ChangeOptions, body: object): Promise<void> {
+export async function applyEdit(
+  site: OpenSite,
+  options: ChangeOptions,
+  body: object,
+  requested: readonly Effect['kind'][] = [],
+): Promise<void> {
   const preview = await site.api.call<EditPreview>('POST', `${site.path}/preview`, { body })
   await applyChange(site, options, {
     method: 'PATCH',
@@ -126,5 +131,6 @@ export async function applyEdit(site: OpenSite, options: ChangeOptions, body: ob
     comment: `edit ${site.host}`,
     plan: planText(preview),
     preview,
+    requested,
   })
 }

@@ -153,7 +153,8 @@ function addRedirectCommand(parent: Command, context: CommandContext): void {
       }
       if (certificate !== undefined)
         throw new Failure(`${printable(name)} is a site; change its certificate with haechi site edit`, exit.usage)
-      if (isDomain) return applyEdit(old!, options, { redirectTo: to === 'off' ? '' : to })
+      // The redirect is meant to hide the site's routes.
+      if (isDomain) return applyEdit(old!, options, { redirectTo: to === 'off' ? '' : to }, ['route-shadowed'])
       if (to !== 'off')
         return applyEdit(old!, options, { rules: [{ path, redirect: to, permanent: true, keepPath: true }] })
       if (old!.settings.rules.some((rule) => rule.path === path.replace(/\/\*?$/, '') && rule.redirect === undefined))
