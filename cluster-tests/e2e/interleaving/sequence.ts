@@ -250,6 +250,8 @@ class Sequence {
       )
     }
     const first = await add()
+    // An earlier step has made the same edit.
+    if (first.verdict === 'failed' && first.output.includes('it would change nothing')) return
     if (first.verdict !== 'done')
       return void (await judge.run({
         title: `schedule: ${title}`,
