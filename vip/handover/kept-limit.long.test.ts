@@ -8,7 +8,7 @@ import { maxDrainedConnections } from './messages.ts'
 
 demand('whole-core')
 
-const onHosts = skipIf(test, await whyNoHosts('nft', 'bridge', 'sysctl'))
+const onHosts = skipIf(test, await whyNoHosts('nft', 'bridge'))
 const longMs = 600_000
 const addresses = ['10.77.0.101', '10.77.0.102']
 /** Below the server's backlog. */
@@ -20,7 +20,6 @@ onHosts('50,000 connections on each of two VIPs outlive a pause', async (t) => {
   t.timeout(longMs)
   const { hosts, a, b, client, failOver } = await setUp(t, undefined, false, longMs)
   await client({ type: 'reset', set: 'old' })
-  await hosts.in('client', 'sysctl', 'net.ipv4.ip_local_port_range=1024 65535')
   for (const node of [a, b]) await node.configure(addresses.map((address) => vip(address)))
   await hold(a, 1)
   const start = (host) => Promise.all(Array.from({ length: processes }, () => startPeer(hosts, host)))
@@ -29,11 +28,13 @@ onHosts('50,000 connections on each of two VIPs outlive a pause', async (t) => {
     Array.from({ length: maxDrainedConnections / perSet }, (_, index) => ({
       address,
       set: `${address} ${index}`,
+      // The kernel's search for a free port takes milliseconds once half of them are in use.
+      localPort: 10_000 + index * perSet,
       peer: clients[index % processes],
     })),
   )
-  for (const { address, set, peer } of sets) {
-    const replies = await peer({ type: 'open', set, addresses: Array(perSet).fill(address) })
+  for (const { address, set, localPort, peer } of sets) {
+    const replies = await peer({ type: 'open', set, localPort, addresses: Array(perSet).fill(address) })
     t.deepEqual(new Set(replies), new Set(['a']))
   }
 
