@@ -33,7 +33,6 @@ const withoutNode: Readonly<Record<string, string>> = {
   restore: 'missing.backup',
   activate: '',
   recover: '--i-understand-what-may-be-lost',
-  'kubernetes connect': 'prod',
 }
 
 /** Its `--strict` judges a file. */

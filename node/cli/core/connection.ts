@@ -71,6 +71,16 @@ export class Connection {
     return this.call(method, path, { ...options, headers: { ...options.headers, 'idempotency-key': randomUUID() } })
   }
 
+  /**
+   * Throws if the caller's role or topics do not allow this write, which is sent as a dry run. A command calls it before
+   * its first change, for each later write that may need other rights. Other failures are left to the write itself.
+   */
+  async checkRights(method: string, path: string, options: Omit<ApiRequest, 'method' | 'path'> = {}): Promise<void> {
+    await this.answer(method, `${path}?dryRun=true`, options).catch((error: unknown) => {
+      if (!(error instanceof Failure) || error.problem === 'forbidden') throw error
+    })
+  }
+
   async answer(method: string, path: string, options: Omit<ApiRequest, 'method' | 'path'> = {}): Promise<ApiAnswer> {
     const sent = { method, path: `/api/v1${path}`, ...options }
     const hasSeveral = this.targets.length > 1

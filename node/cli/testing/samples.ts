@@ -67,6 +67,7 @@ export const samples: Readonly<Record<string, readonly string[]>> = {
   'sessions purge': ['--all'],
   'node remove': ['w'],
   'vip hand-over': [''],
+  'kubernetes connect': ['prod --kubeconfig kubeconfig'],
 }
 
 const member = (name: string, host: number): object => ({ name, address: `127.0.0.${host}`, port: 8080 })
@@ -98,6 +99,8 @@ async function pem(): Promise<string> {
   const { pem: certificate, keyPem } = await makeCertificate('shop.test', { names: ['shop.test'] })
   return certificate + keyPem
 }
+const server = 'https://127.0.0.1:1'
+const ca = await makeCertificate('cluster', { ca: true })
 const files = {
   'page.html': '<p>Sorry</p>',
   'map.txt': 'a 1\nc 3\n',
@@ -105,10 +108,19 @@ const files = {
   'rules.conf': 'SecRule ARGS "@contains x" "id:1,phase:2,deny"\n',
   'next.conf': 'SecRule ARGS "@contains y" "id:1,phase:2,deny"\n',
   'next.json': JSON.stringify({ ...input, pools: [...input.pools, { name: 'new', members: [member('a', 31)] }] }),
+  kubeconfig: JSON.stringify({
+    'current-context': 'prod',
+    contexts: ['prod', 'with-ca'].map((name) => ({ name, context: { cluster: name, user: 'haechi' } })),
+    clusters: [
+      { name: 'prod', cluster: { server } },
+      { name: 'with-ca', cluster: { server, 'certificate-authority-data': btoa(ca.pem) } },
+    ],
+    users: [{ name: 'haechi', user: { token: 'abc' } }],
+  }),
   'shop.pem': await pem(),
   'renewed.pem': await pem(),
   // The node derives the key for secrets from it.
-  'ca.key': (await makeCertificate('cluster', { ca: true })).keyPem,
+  'ca.key': ca.keyPem,
 }
 
 function* commandsOf(parent: Command, path: readonly string[] = []): Generator<[name: string, command: Command]> {

@@ -32,3 +32,14 @@ test('bug: bans add neither waits for a disabled listener nor warns about it', a
   })
   t.deepEqual(lines, ['Turned on manual bans for web (revision 2).\n'])
 })
+
+test('bug: bans add names the topic that its token needs to turn manual bans on', async (t) => {
+  const api = {
+    async call(_method: string, path: string) {
+      if (path === '/config') throw new Failure('This request needs the topic configuration.', 1, '', 'forbidden')
+      throw Object.assign(new Failure('no listener has ban'), { fields: [{ field: '/body/listener' }] })
+    },
+  }
+  const ban = { client: '192.0.2.7', duration: '1h', listener: undefined }
+  await t.throwsAsync(addBan({ api } as never, ban), { message: /no listener has ban.*needs the topic configuration/s })
+})

@@ -22,23 +22,24 @@ type Caller = Parameters<typeof checkedChange>[0]
 export async function addBan(caller: Caller, body: Ban): Promise<BanChangeView> {
   const { api, terminal } = caller
   const post = (): Promise<BanChangeView> => api.call('POST', '/bans', { body })
-  // A token that is limited to bans cannot read the configuration.
-  const readConfig = () => api.call<ConfigView>('GET', '/config').catch(() => undefined)
+  const readConfig = (): Promise<ConfigView> => api.call('GET', '/config')
   const added = await post().catch(async (error: unknown) => {
     // The node checks the client and the duration first, so a typing error changes nothing.
     if (!(error instanceof Failure && error.fields.some(({ field }) => field === '/body/listener'))) throw error
-    const config = await readConfig()
-    const off = config?.document.listeners.filter((one) => canTurnOn(one) && (body.listener ?? one.name) === one.name)
-    if (config === undefined || !off?.length) throw error
+    const config = await readConfig().catch(({ message, exitCode, hint, problem }: Failure) => {
+      throw new Failure(`${error.message}\nManual bans cannot be turned on: ${message}`, exitCode, hint, problem)
+    })
+    const off = config.document.listeners.filter((one) => canTurnOn(one) && (body.listener ?? one.name) === one.name)
+    if (off.length === 0) throw error
     const { revision } = await turnOn(caller, config, new Set(off))
     terminal.err(`Turned on manual bans for ${namesOf(off)} (revision ${revision}).\n`)
     await untilActive(api, off[0]!.name)
     return post()
   })
   if (body.listener !== undefined) return added
-  const open =
-    (await readConfig())?.document.listeners.filter((one) => isEnabled(one) && !added.listeners.includes(one.name)) ??
-    []
+  // A token that is limited to bans cannot read the configuration.
+  const config = await readConfig().catch(() => undefined)
+  const open = config?.document.listeners.filter((one) => isEnabled(one) && !added.listeners.includes(one.name)) ?? []
   if (open.length > 0)
     terminal.err(`warning: the ban does not cover ${namesOf(open)}. Use --listener (HTTP only) or an access list.\n`)
   return added

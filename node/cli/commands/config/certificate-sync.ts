@@ -31,6 +31,7 @@ export function addSyncCommand(certificate: Command, context: CommandContext): v
           { kind: 'authority', certificates: bundle },
           { certificate: chain, key },
         ]
+        await api.checkRights('PUT', `/certificates/${encodeURIComponent(name)}`, { body: pair })
         const stored = [
           ...(await store(api, `${name}-bundle`, bundle, authority, accept, (known) =>
             isRotation(known, bundle, chain),

@@ -99,6 +99,8 @@ async function run(
   if (options.virtual !== undefined && format !== 'f5') throw new Failure('--virtual needs an F5 file', exit.usage)
   if (options.uploadCertificates === true && archive === undefined)
     throw new Failure('--upload-certificates needs a UCS archive', exit.usage)
+  if (options.uploadCertificates === true)
+    await (await context.connect(command)).checkRights('PUT', '/certificates/any')
   const output = options.output === undefined ? undefined : resolve(terminal.cwd, options.output)
   if (output !== undefined && options.force !== true && existsSync(output))
     throw new Failure(

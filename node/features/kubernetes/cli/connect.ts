@@ -42,7 +42,8 @@ export async function saveConnection(
     ...(token === undefined ? {} : { token }),
     ...Object.fromEntries(uploads.map((one) => [one.field, one.name])),
   }
-  const { profile } = await changeOf(api, fields, options)
+  const { profile, request } = await changeOf(api, fields, options)
+  await api.checkRights('PUT', '/config', request)
   const result = {
     connection: name,
     url,
