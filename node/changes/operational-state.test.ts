@@ -111,6 +111,22 @@ test('a file ends a drain by `state: enabled`, and its own drain by omitting it'
   t.deepEqual(states(), ['enabled', 'drain', 'enabled'])
 })
 
+test('bug: a file saved with all defaults, as JSON or from the console ends no later drain', async (t) => {
+  const { haechi, send, states } = await prepare(t.context)
+  const saved = {
+    'full.yaml': await haechi('config get --full'),
+    'saved.json': await haechi('config get -o json'),
+    'console.yaml': (await send('GET', '/config', undefined, { accept: 'application/yaml' })).text,
+  }
+  await haechi('member drain web/a')
+  for (const [name, text] of Object.entries(saved)) {
+    t.regex(text, /weight"?: 1/, name)
+    writeFileSync(join(t.context.directory, name), text)
+    t.regex(await haechi(`config apply -f ${name} --yes`), /Nothing to change/, name)
+    t.deepEqual(states(), ['drain', 'enabled', 'enabled'], name)
+  }
+})
+
 test('an undo ends the drain of its revision, and brings back the one that it had ended', async (t) => {
   const { haechi, apply, states, marks } = await prepare(t.context)
   await haechi('member drain web/a')

@@ -277,6 +277,19 @@ withBrowser('YAML is edited as text and becomes the draft', async (t) => {
   })
 })
 
+withBrowser('bug: the YAML of a draft has no `state: enabled`, which would end a later drain', async (t) => {
+  await opened({}, async ({ page }) => {
+    await page.goto('/listeners/orders-db')
+    await page.getByTestId('listener-port').fill('5433')
+    await page.getByRole('link', { name: 'Configuration', exact: true }).click()
+    await page.getByTestId('edit-yaml').click()
+    const text = await page.getByTestId('yaml-text').inputValue()
+    t.regex(text, /port: 5433/)
+    t.regex(text, /weight: 1/)
+    t.notRegex(text, /state: enabled/)
+  })
+})
+
 withBrowser(
   'bug: edited YAML survives navigation, and does not revert a revision applied in the meantime',
   async (t) => {

@@ -4,7 +4,7 @@ import { parsePart } from '../../config/change/merge.ts'
 import { planOf, type Plan } from '../../config/change/plan.ts'
 import type { ConfigurationDocument } from '../../config/schema/document.ts'
 import type { ValidationResult } from '../../config/validate.ts'
-import { parseYaml, toYaml } from '../../config/yaml/yaml.ts'
+import { parseYaml, toFullYaml } from '../../config/yaml/yaml.ts'
 import { lowerThisThread } from '../../traffic/proxy/worker/thread-priority.ts'
 import { atOnce } from '../../base/slices/steps.ts'
 import type { DocumentReading, DocumentWork } from './document.ts'
@@ -20,7 +20,7 @@ function perform(work: DocumentWork): DocumentReading | Plan | string {
     case 'merge':
       return readingOf(atOnce(parsePart(work.text, documentOf(work.base), work.prune)))
     case 'yaml':
-      return toYaml(documentOf(work.text))
+      return toFullYaml(documentOf(work.text))
     case 'plan':
       return planOf(documentOf(work.base), documentOf(work.text), work.fromName, work.toName)
   }

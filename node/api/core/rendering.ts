@@ -3,17 +3,17 @@ import { MessageError } from '../../../messages/message.ts'
 import { planOf, type Plan } from '../../config/change/plan.ts'
 import { canonicalText } from '../../config/schema/canonical.ts'
 import type { ConfigurationDocument } from '../../config/schema/document.ts'
-import { toYaml } from '../../config/yaml/yaml.ts'
+import { toFullYaml } from '../../config/yaml/yaml.ts'
 import { documentWorker, readApart, type DocumentWork } from './document.ts'
 import { inTurn } from '../../base/slices/slices.ts'
 
 /** Characters of canonical text up to which the main thread does the work. */
 const inlineLength = 256 * 1024
 
-/** `toYaml`. Rejects (429) when too many large documents are waiting. */
+/** `toFullYaml`. Rejects (429) when too many large documents are waiting. */
 export async function renderYaml(document: ConfigurationDocument): Promise<string> {
   const text = canonicalText(document)
-  return text.length <= inlineLength ? toYaml(document) : inThread({ type: 'yaml', text })
+  return text.length <= inlineLength ? toFullYaml(document) : inThread({ type: 'yaml', text })
 }
 
 /** `planOf`. Rejects as `renderYaml` does. */

@@ -20,11 +20,12 @@ export interface FieldMetadata {
   readonly choices?: readonly (string | number)[]
   /** Filled in when a document omits the field. */
   readonly default?: unknown
-  /** These four are annotations: see schema/base/parts.ts. A route's \`appliesTo\` has kinds of route. */
+  /** These five are annotations: see schema/base/parts.ts. A route's \`appliesTo\` has kinds of route. */
   readonly implied?: unknown
   readonly unit?: 'percent' | 'bytes' | 'seconds'
   readonly appliesTo?: readonly string[]
   readonly secret?: true
+  readonly operational?: true
 }
 `
 
@@ -37,7 +38,7 @@ function typeOf({ anyOf, const: constant, type, format, pattern }: SchemaNode): 
 }
 
 function metadataOf({ path, name, schema, optional }: SchemaField): object {
-  const { implied, unit, appliesTo, appliesToRoutes, secret, secretPart } = annotationsOf(schema)
+  const { implied, unit, appliesTo, appliesToRoutes, secret, secretPart, operational } = annotationsOf(schema)
   const limits = schema.pattern === durationPattern ? durationLimits[name] : undefined
   return {
     type: typeOf(schema),
@@ -50,6 +51,7 @@ function metadataOf({ path, name, schema, optional }: SchemaField): object {
     unit,
     appliesTo: path === `/listeners/[]/routes/[]/${name}` ? appliesToRoutes : appliesTo,
     secret: (secret !== undefined && secretPart === undefined) || undefined,
+    operational: operational && true,
   }
 }
 

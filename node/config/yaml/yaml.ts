@@ -9,6 +9,7 @@ import { configMessages } from '../../../messages/en/config.ts'
 import { coded, type Message } from '../../../messages/message.ts'
 import { isUnknownField, pointerToken, ProblemList } from '../schema/complete.ts'
 import { documentLimits, type ConfigurationDocument, type Problem } from '../schema/document.ts'
+import { withoutFilledSwitches } from '../operational/slots.ts'
 import { validateInput } from '../typed.ts'
 import { withoutDefaults, type ValidationResult } from '../validate.ts'
 import { atOnce, type Steps } from '../../base/slices/steps.ts'
@@ -273,8 +274,15 @@ export interface YamlOptions {
  * The document as YAML: block style, one value a line, the schema's order; `parseYaml` of it gives the same document.
  */
 export function toYaml(document: ConfigurationDocument, options: YamlOptions = {}): string {
+  return textOf(options.omitDefaults === true ? withoutDefaults(document) : document)
+}
+
+/** The YAML that users get and may save. It has all defaults but those such as `state: enabled`, which end a drain. */
+export const toFullYaml = (document: ConfigurationDocument): string => textOf(withoutFilledSwitches(document))
+
+function textOf(fields: object): string {
   const out: string[] = []
-  writeMap(options.omitDefaults === true ? withoutDefaults(document) : document, '', '', out)
+  writeMap(fields, '', '', out)
   return `${out.join('\n')}\n`
 }
 

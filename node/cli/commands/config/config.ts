@@ -14,7 +14,8 @@ import type {
 import { withoutManaged } from '../../../config/change/managed.ts'
 import { planWords } from '../../../config/change/plan.ts'
 import type { ConfigurationDocument, Problem } from '../../../config/schema/document.ts'
-import { toYaml } from '../../../config/yaml/yaml.ts'
+import { withoutFilledSwitches } from '../../../config/operational/slots.ts'
+import { toFullYaml, toYaml } from '../../../config/yaml/yaml.ts'
 import { filesHelp, filesOption, problemLines, readFiles } from '../../core/config-files.ts'
 import type { FileProblem } from '../../core/config-reading.ts'
 import type { Connection } from '../../core/connection.ts'
@@ -115,7 +116,7 @@ function addGetCommand(
     .option('-r, --revision <number>', 'an earlier revision', parseRevision)
     .option('-o, --output <format>', `one of ${formatNames.join(', ')}`, parseFormat, 'yaml')
     .addOption(new Option('--format <format>', 'the same as --output').argParser(parseFormat).conflicts('output'))
-    .option('--full', 'include all default values')
+    .option('--full', 'include default values, except those that would end a drain or maintenance')
     .option('--linearizable', 'read the latest revision in the cluster; fail if there is no quorum')
     .action(async (options: GetOptions, command: Command) => {
       const format = options.format ?? options.output
@@ -135,8 +136,8 @@ function addGetCommand(
       if (write !== undefined) return terminal.out(`# revision ${view.revision}\n${await write(view.document, api)}`)
       context.print(command, view, () =>
         format === 'json'
-          ? `${JSON.stringify(view.document, null, 2)}\n`
-          : `# revision ${view.revision}\n${toYaml(view.document, { omitDefaults: options.full !== true })}`,
+          ? `${JSON.stringify(withoutFilledSwitches(view.document), null, 2)}\n`
+          : `# revision ${view.revision}\n${options.full === true ? toFullYaml(view.document) : toYaml(view.document, { omitDefaults: true })}`,
       )
     })
 }

@@ -64,6 +64,18 @@ export function withDefaults<Path extends string>(
   return complete(path, given) as ValueAt<Path>
 }
 
+/** Omits the operational switches that have their default, as the node's YAML does: in a file, they would end a drain. */
+export function withoutFilledSwitches(value: unknown, path = ''): unknown {
+  if (Array.isArray(value)) return value.map((item) => withoutFilledSwitches(item, `${path}/[]`))
+  if (typeof value !== 'object' || value === null) return value
+  const entries = Object.entries(value).flatMap(([name, own]) => {
+    const field = fieldMetadata[`${path}/${name}`]
+    const isSwitch = field?.operational ?? (name === 'enabled' && fieldMetadata[path]?.operational)
+    return isSwitch && own === field?.default ? [] : [[name, withoutFilledSwitches(own, `${path}/${name}`)]]
+  })
+  return Object.fromEntries(entries)
+}
+
 /** Whether a listener of this protocol, a route of this kind, or a health check of this type uses the field. */
 export const appliesTo = (field: FieldMetadata | undefined, kind: string): boolean =>
   field?.appliesTo?.includes(kind) ?? true

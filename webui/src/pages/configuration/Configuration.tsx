@@ -17,6 +17,7 @@ import { Status } from '../../display/Status.tsx'
 import { Copy } from '../../display/Values.tsx'
 import { useEditing } from '../../draft/document.tsx'
 import { ReadOnlyNote, WithDocument } from '../../draft/ObjectPage.tsx'
+import { withoutFilledSwitches } from '../../draft/model/metadata.ts'
 import { completed } from '../../draft/model/operations.ts'
 import { Overlaps } from '../../draft/Overlaps.tsx'
 import type { Overlap, Side } from '../../../../node/config/change/three-way.ts'
@@ -53,7 +54,10 @@ function View({ document }: { readonly document: ConfigurationDocument }) {
     queryFn: ({ signal }) => configurationAsYaml(signal),
     enabled: !drafted,
   })
-  const text = useMemo(() => (drafted ? stringify(document) : (node.data ?? '')), [drafted, document, node.data])
+  const text = useMemo(
+    () => (drafted ? stringify(withoutFilledSwitches(document)) : (node.data ?? '')),
+    [drafted, document, node.data],
+  )
   const begin = (from: string) => {
     if (drafted) keepText({ base: draft.base, begun: draft.document, text: from })
     else if (current !== undefined) keepText({ base: current, text: from })

@@ -2,6 +2,7 @@
 import { parse, stringify } from 'yaml'
 import type { ConfigurationDocument } from '../../../../node/api/contract/types.ts'
 import { sameValue } from '../../draft/model/difference.ts'
+import { withoutFilledSwitches } from '../../draft/model/metadata.ts'
 import { reuseVips } from './import-vips.ts'
 
 /** Keeps every existing object and the leading comment. Duplicate names appear later as validation errors. */
@@ -18,7 +19,7 @@ export function joined(document: ConfigurationDocument, yaml: string): string {
   return (
     /^(?:#.*\n)*/.exec(yaml)![0] +
     reused.map((name) => `# The existing VIP ${name} has an imported address, and keeps its settings.\n`).join('') +
-    stringify({ ...result, failover: failover && { ...failover, groups, conflictTimeout } })
+    stringify(withoutFilledSwitches({ ...result, failover: failover && { ...failover, groups, conflictTimeout } }))
   )
 }
 
