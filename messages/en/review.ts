@@ -121,6 +121,8 @@ export const reviewMessages = defineMessages('review', {
   vipReplaced: 'VIP {{name}} gets another interface or mode: {{impact}}.',
   policyUnused:
     'Site {{site}} guards nothing for {{host}}, because no listener serves that host. Correct the name, or add its route in the same change.',
+  policyMistyped:
+    'Site {{site}} guards {{host}}, which no route lists and no recent request uses, while {{meant}} is served without a guard. Correct the name if it is mistyped.',
   portLeft: 'Listener {{name}} closes port {{port}}, to which clients are connecting now.',
   listenerReplaced: 'Listener {{successor}} replaces listener {{name}}: {{impact}}.',
   natCloses: {

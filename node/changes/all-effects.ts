@@ -5,6 +5,7 @@ import type { ConfigurationDocument } from '../config/schema/document.ts'
 import { same } from '../config/values/same.ts'
 import type { RequestedRefusals } from './review/harmless-refusals.ts'
 import { gap, reviewDraft, type Review } from './review/review.ts'
+import { RequestSamples } from './review/sample/service.ts'
 import { withServerOverrides } from './effects/server-overrides.ts'
 import { effectiveDocument } from '../config/schema/effective.ts'
 import { effectsOf, maxEffects } from './review/connections.ts'
@@ -148,6 +149,7 @@ async function allEffects(
     validNames: validNamesIn(stores ?? context.state(), Date.now()),
     shifts: outlook?.shifts ?? [],
   }
+  const readSample = () => context.services.get(RequestSamples).read()
   const known = await inSlices(hazardsOf(before, after, facts))
   const hazards = [
     ...(await context.services.get(VipPlacement).hazards(active.vips, draft.vips)),
@@ -170,7 +172,7 @@ async function allEffects(
     ...(await inSlices(unfitClientCertificates(active, draft, stores ?? context.state()))),
     ...(stores === undefined ? [] : await storeHazards(draft, (name) => stores.certificate(name), context)),
     ...(await inSlices(riskySettings(active, draft))),
-    ...(await inSlices(unusedPolicies(active, draft, facts.validNames))),
+    ...(await unusedPolicies(active, draft, facts.validNames, mayProbe ? readSample : undefined)),
   ]
   const live = await inTurn(() => effectsOf(effectiveDocument(before), effectiveDocument(after), overview))
   const { managers } = context.state()

@@ -169,13 +169,60 @@ test('bug: the ids of refusals stay the same when the shares of many causes chan
 test('a guard for a host that nothing serves is refused, unless a default pool serves it', async (t) => {
   const { apply, reset } = await setUp(t.context)
   const mistyped = { name: 'blog', hosts: ['blgo.example'], paths: [{ path: '/admin', deny: true }] }
-  t.like(await apply({ sites: [mistyped] }, '--part --dry-run'), { code: 0 })
+  t.like(await apply({ sites: [{ ...mistyped, hosts: ['wiki.example'] }] }, '--part --dry-run'), { code: 0 })
   const routed = { ...active, listeners: [{ ...web, pool: undefined }] }
   await reset(routed)
   t.deepEqual((await apply({ sites: [mistyped] }, '--part')).kinds, ['policy-unused'])
   t.like(await apply({ sites: [{ ...mistyped, paths: [], compression: {} }] }, '--part --dry-run'), { code: 0 })
   await reset({ ...routed, sites: [policy, mistyped] })
   t.like(await apply({ sites: [{ ...mistyped, name: 'typo' }] }, '--part --prune blog'), { code: 0 })
+})
+
+/** The default pool has served these hosts. Returns a plan that guards some hosts. */
+async function guardBeside(world: World, used: readonly string[]) {
+  const { apply, samples, ...commands } = await setUp(world)
+  samples.add(used.flatMap((host) => recorded(5, 'GET /', { host, listener: 'front' })))
+  const guard = (...hosts: string[]) =>
+    apply({ sites: [{ name: 'new', hosts, paths: [{ path: '/admin', deny: true }] }] }, '--part --dry-run')
+  return { ...commands, guard }
+}
+
+test('bug: a default pool hides no guard for a mistyped host', async (t) => {
+  const { guard } = await guardBeside(t.context, ['Wiki.example:80', 'a.tenants.example'])
+  for (const [typed, meant] of [
+    ['blgo.example', 'blog.example'],
+    ['bl0g.example', 'blog.example'],
+    ['blog.exmple', 'blog.example'],
+    ['wikki.example', 'wiki.example'],
+    ['*.tenats.example', '*.tenants.example'],
+  ] as const) {
+    const { kinds, text } = await guard(typed)
+    t.deepEqual(kinds, ['policy-unused'], typed)
+    t.true(text.includes(`${meant} is served without a guard`), text)
+  }
+})
+
+test('a guard for a real host passes, although another host has a similar name', async (t) => {
+  const used = ['shop1.example', 'store.example', 'de.example', 'api.example', 'web-a.example', 'blogs.example']
+  const { guard, cli, reset } = await guardBeside(t.context, used)
+  const passes = async (...hosts: string[]): Promise<void> => {
+    const { code, text } = await guard(...hosts)
+    t.is(code, 0, text)
+  }
+  for (const host of ['shop2.example', 'store2.example', 'dk.example', 'app.example', 'web-b.example'])
+    await passes(host)
+  // It has clients; the similar host is guarded already; the similar host is guarded with it.
+  await passes('blogs.example')
+  await passes('shpo.example')
+  await passes('stores.example', 'store.example')
+
+  const { pem, keyPem } = await makeCertificate('stores', { names: ['stores.example'] })
+  writeFileSync(join(t.context.directory, 'stores.pem'), pem + keyPem)
+  await cli('certificate put stores stores.pem')
+  const tls = { certificates: ['stores'] }
+  const secure = { name: 'secure', address: '127.0.0.1', port: 443, protocol: 'https', tls, pool: 'shop-pool' }
+  await reset({ ...active, listeners: [web, secure] })
+  await passes('stores.example')
 })
 
 test('bug: the default pool of an HTTPS listener hides no mistyped host that its certificate lacks', async (t) => {
