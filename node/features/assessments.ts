@@ -17,6 +17,7 @@ import { lostHomePages } from './static/service/home-pages.ts'
 import { lostBlocking } from './waf/lost-blocking.ts'
 import { wafAssessment } from './waf/assessment.ts'
 
+export { regainedUsers } from './auth/regained-users.ts'
 export { lostUsers } from './directory/lost-users.ts'
 export { regainedRoles } from './directory/regained-roles.ts'
 export { lostHosts } from './kubernetes/lost-hosts.ts'

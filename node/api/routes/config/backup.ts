@@ -17,6 +17,7 @@ import { mapSteps } from '../../../base/slices/steps.ts'
 import { validityOf } from '../../../traffic/certificates/describe.ts'
 import { type Sealer, sealerOf } from '../../../traffic/certificates/seal.ts'
 import { inSlices } from '../../../base/slices/slices.ts'
+import { openPassword } from '../../../traffic/certificates/passwords.ts'
 import { withKeptLists } from '../../../traffic/certificates/kept-lists.ts'
 import { migrate } from '../../../config/format/migrate.ts'
 import { checkSteps } from '../../../config/validate.ts'
@@ -32,7 +33,7 @@ import { BackupBody, RestoreBody, RestoreQuery, RestoreView } from '../../contra
 import type { RestoreView as RestoreViewType } from '../../contract/types.ts'
 import { planAdditions } from './restore-additions.ts'
 import { checkChange, planChange, type ChangePlan } from '../../../changes/plan.ts'
-import { regainedRoles } from '../../../features/assessments.ts'
+import { regainedRoles, regainedUsers } from '../../../features/assessments.ts'
 import { planMode } from './activation.ts'
 
 /** Room for the largest document, all compressed certificates and all uploaded files, in base64. */
@@ -176,12 +177,17 @@ async function restore(request: RestoreRequest, reply: FastifyReply, { context }
   const caller = { ...replacingCallerOf(request), revision: expected }
   const isEmpty = state.document.listeners.length + state.document.vips.length === 0
   const isRecovery = isEmpty && header.clusterId !== state.clusterId && hazards.length === 0
+  const open = (secret: string): string => openPassword(secret, sealer, 'auth-secret') ?? secret
+  const regained = [
+    ...regainedRoles(state.document, stored.document),
+    ...regainedUsers(state.document, stored.document, open),
+  ]
   const change = await planChange(context, {
     ...caller,
     source: 'backup',
     document: stored.document,
     stores,
-    hazards: isRecovery ? [] : [...hazards, ...regainedRoles(state.document, stored.document)],
+    hazards: isRecovery ? [] : [...hazards, ...regained],
     isRecovery,
   })
   if (!('document' in change)) return refuseChange(reply, context, expected, change)

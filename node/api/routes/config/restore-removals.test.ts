@@ -255,3 +255,42 @@ test('many lifted bans do not displace a removed user, and a snapshot has the re
   const keys = [...ClusterState.restore(state.snapshot()).records('removals').entries.keys()]
   t.deepEqual([keys.length, ...keys.slice(0, 2)], [maxRemovalsOfKind + 1, 'user/olga', 'ban/front/10.0.1.0'])
 })
+
+test('bug: a removed Basic user, a former password and a lost group are hard effects, except in a recovery', async (t) => {
+  const { send, backUp } = await prepare(t.context)
+  const [kim, lee] = [
+    { name: 'kim', password: 'first password', groups: ['staff'] },
+    { name: 'lee', passwordHash: '{SHA}W6ph5Mm5Pz8GgiULbPgzG37mj9g=' },
+  ]
+  const put = async (users?: object[], name = 'staff') => {
+    const guarded = {
+      authProviders: { basic: [{ name, users }] },
+      listeners: [{ ...listener, auth: { provider: name } }],
+    }
+    const { status, text } = await send('PUT', '/config?accept=all', {
+      haechi: 1,
+      pools: [pool],
+      ...(users && guarded),
+    })
+    t.is(status, 200, text)
+  }
+  await put([kim, lee])
+  const [restore, recover] = [await backUp(), await backUp('another-cluster')]
+  const regained = async () =>
+    ((await restore({}, '?dryRun=true&accept=all')).body.effects ?? [])
+      .filter(({ kind, isHard }) => kind === 'access-widened' && isHard)
+      .map(({ object }) => object)
+  await put([{ name: 'new', password: 'another password' }, lee, { ...kim, groups: ['staff', 'admin'] }])
+  t.deepEqual(await regained(), [])
+  await put([kim, lee], 'renamed')
+  t.deepEqual(await regained(), [])
+  await put([{ ...kim, groups: [] }, lee])
+  t.deepEqual(await regained(), ['staff/kim'])
+  await put([{ ...kim, password: 'second password' }])
+  t.deepEqual(await regained(), ['staff/kim', 'staff/lee'])
+  const refused = await restore()
+  problemOf(t, refused, 409, 'hard-effects')
+  t.notRegex(refused.text, /(first|second) password|W6ph/)
+  await put()
+  t.like((await recover()).body, { applied: true })
+})
