@@ -118,6 +118,8 @@ for (const [name, command] of commands) {
       t.timeout(60_000)
       const confirmed = await run(t, name, flagsOf('--yes', '--accept-effect=all', '--comment=why'))
       t.like(confirmed, { code: exit.ok, questions: 0 }, confirmed.label)
+      if (confirmed.committed.some(({ kind }) => kind === 'config-apply'))
+        t.true(has(command, '--accept-effect'), 'it changes the configuration, so a hard effect can refuse it')
       if (storesComment(command)) t.regex(JSON.stringify(confirmed.committed), /"comment":"[^"]*why"/, confirmed.label)
 
       if (has(command, '--yes')) {

@@ -6,6 +6,7 @@ import type { ConnectOptions } from './cli/connect.ts'
 import type { KubeconfigOptions } from './cli/kubeconfig.ts'
 import { filesOption } from '../../cli/core/config-files.ts'
 import type { CommandContext } from '../../cli/core/context.ts'
+import { withEffectOptions } from '../../cli/core/hard-effects.ts'
 import { exit, paint, printable, table, type Terminal } from '../../cli/core/terminal.ts'
 
 export function addKubernetesCommands(program: Command, context: CommandContext): void {
@@ -69,7 +70,7 @@ export function addKubernetesCommands(program: Command, context: CommandContext)
       await (await import('./cli/check.ts')).runCheck(paths, options, command, context)
     })
 
-  withKubeconfig(kubernetes.command('connect'))
+  withKubeconfig(withEffectOptions(kubernetes.command('connect')))
     .description('add a connection from a kubeconfig, or renew its credentials')
     .argument('<name>', 'name of the connection')
     .option(
@@ -88,7 +89,8 @@ export function addKubernetesCommands(program: Command, context: CommandContext)
     .action(async (name: string, options: ConnectOptions & KubeconfigOptions, command: Command) => {
       const access = await (await import('./cli/kubeconfig.ts')).readKubeconfig(options, context.terminal)
       const { saveConnection } = await import('./cli/connect.ts')
-      const result = await saveConnection(await context.connect(command), name, access, options)
+      const caller = { api: await context.connect(command), command, terminal: context.terminal }
+      const result = await saveConnection(caller, name, access, options)
       if (/^(localhost$|127\.|\[::1\])/.test(new URL(access.url).hostname))
         context.terminal.err('Warning: the server is a loopback address, so each node connects to its own machine.\n')
       const outcome = result.revision === undefined ? 'would be saved' : `is saved (revision ${result.revision})`

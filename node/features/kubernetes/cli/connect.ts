@@ -1,6 +1,8 @@
 /** `haechi kubernetes connect`: stores a kubeconfig's context as a connection. */
-import type { ApplyResult, ConfigView } from '../../../api/contract/types.ts'
+import type { ConfigView, ValidateResult } from '../../../api/contract/types.ts'
 import type { Connection } from '../../../cli/core/connection.ts'
+import { failIfForbidden } from '../../../cli/core/forbidden.ts'
+import { checkedChange, effectsToConfirm } from '../../../cli/core/hard-effects.ts'
 import { exit, Failure } from '../../../cli/core/terminal.ts'
 import { validateDocument } from '../../../config/validate.ts'
 import type { KubernetesAccess } from '../service/client/types.ts'
@@ -29,21 +31,17 @@ interface ConnectResult {
 
 /** An existing connection keeps its controller. After a failure, the uploaded certificates are removed again. */
 export async function saveConnection(
-  api: Connection,
+  caller: Parameters<typeof checkedChange>[0],
   name: string,
   access: KubernetesAccess,
   options: ConnectOptions,
 ): Promise<ConnectResult> {
+  const { api } = caller
   const { url, token } = access
   const uploads = uploadsOf(name, access)
-  const fields = {
-    name,
-    url,
-    ...(token === undefined ? {} : { token }),
-    ...Object.fromEntries(uploads.map((one) => [one.field, one.name])),
-  }
+  const withoutUploads = { name, url, ...(token === undefined ? {} : { token }) }
+  const fields = { ...withoutUploads, ...Object.fromEntries(uploads.map((one) => [one.field, one.name])) }
   const { profile, request } = await changeOf(api, fields, options)
-  await api.checkRights('PUT', '/config', request)
   const result = {
     connection: name,
     url,
@@ -51,7 +49,15 @@ export async function saveConnection(
     hasToken: token !== undefined,
     certificates: uploads.map((one) => one.name),
   }
-  if (options.dryRun === true) return result
+  if (options.dryRun === true) {
+    // The node plans a change only with certificates that it has.
+    const planned = (await changeOf(api, withoutUploads, options)).request
+    const { forbidden, effects } = await api.call<ValidateResult>('POST', '/config/validate', planned)
+    failIfForbidden(forbidden)
+    effectsToConfirm(caller, effects)
+    return result
+  }
+  await api.checkRights('PUT', '/config', request)
   const stored = await api.call<readonly { readonly name: string }[]>('GET', '/certificates')
   const created: string[] = []
   try {
@@ -61,7 +67,7 @@ export async function saveConnection(
     }
     // A controller may have made a revision during the uploads, so the document is read again.
     const path = `/config?comment=${encodeURIComponent(`Kubernetes connection ${name} from a kubeconfig`)}`
-    const { revision } = await api.change<ApplyResult>('PUT', path, (await changeOf(api, fields, options)).request)
+    const { revision } = await checkedChange(caller, 'PUT', path, (await changeOf(api, fields, options)).request)
     return { ...result, revision }
   } catch (error) {
     await Promise.allSettled(created.map((one) => api.call('DELETE', `/certificates/${one}`)))
