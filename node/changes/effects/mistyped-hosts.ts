@@ -49,11 +49,12 @@ export function* mistypedHosts(
   const requested = new Set(requests.map(({ host }) => host.toLowerCase().replace(/\.?(:\d+)?$/, '')))
   const names = [...siteNames(document), ...requested]
   const used = new Set(names.flatMap(routeHostsCovering))
+  const candidates = [...used]
   const isOpen = (name: string): boolean => !siteIndexOf(document.sites).covering(name).some(restricts)
   const found = []
   for (const one of hosts.filter(({ host }) => !used.has(host))) {
     yield
-    const meant = used.values().find((name) => isTypingError(one.host, name) && isOpen(name))
+    const meant = candidates.find((name) => isTypingError(one.host, name) && isOpen(name))
     if (meant !== undefined) found.push({ ...one, meant })
   }
   return found
