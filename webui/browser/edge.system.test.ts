@@ -1,8 +1,9 @@
 /** The console in a browser: the WAF, cache, bans and files views of the Edge filters page. */
 import type { Page } from 'playwright-core'
-import { asnDatabase, countryDatabase } from '../../node/traffic/proxy/testing/mmdb.ts'
+import { asnDatabase, countryDatabase, makeDatabase } from '../../node/traffic/proxy/testing/mmdb.ts'
 import { opened, overflow, screenshot, seriousFaults, settled, wholePage, withBrowser } from '../fixture/browser.ts'
 import { markupPath } from '../fixture/edge.ts'
+import { withDefaults } from '../src/draft/model/metadata.ts'
 import { BanService, WafService } from '../../node/features/services.ts'
 import { demand } from '../../testing/demands.ts'
 
@@ -189,3 +190,44 @@ withBrowser('a viewer sees no actions, and looks up an address', async (t) => {
     t.deepEqual(errors, [])
   })
 })
+
+for (const [language, width, words] of [
+  [
+    'en',
+    1280,
+    { replace: 'Replace countries', rollBack: 'Roll back countries', cancel: 'Cancel', done: /rolled back/ },
+  ],
+  ['ko', 360, { replace: 'countries 교체', rollBack: 'countries 롤백', cancel: '취소', done: /롤백했습니다/ }],
+] as const)
+  withBrowser(`a file is rolled back, once its hard effect is accepted: ${language}`, async (t) => {
+    await opened({ scene: 'edge', language, width, user: 'kim' }, async ({ page, fixture }) => {
+      const geo = withDefaults('/listeners/[]/geo', { denyCountries: ['SE'] })
+      fixture.otherApplies((one) => ({ ...one, listeners: one.listeners.with(0, { ...one.listeners[0]!, geo }) }), '')
+      const stored = (): string => fixture.state().files.get('countries')!.sha256
+      const first = stored()
+      await page.goto('/edge')
+      await show(page, 'files')
+      const rollBack = page.getByRole('button', { name: words.rollBack })
+      t.is(await rollBack.count(), 0)
+      await page.getByRole('button', { name: words.replace }).click()
+      const buffer = makeDatabase({ '192.0.2.0/24': { country: { iso_code: 'SE' } } }, 'Test-Country')
+      await page.locator('input[type=file]').setInputFiles({ name: 'new.mmdb', mimeType: '', buffer })
+      await page.getByTestId('confirm').click()
+
+      await rollBack.click()
+      await page.getByTestId('confirm').click()
+      const effects = page.getByRole('dialog').filter({ has: page.getByTestId('hard-effects') })
+      t.regex(await effects.innerText(), /SE/)
+      await effects.getByRole('button', { name: words.cancel }).click()
+      await page.getByRole('dialog').getByRole('alert').waitFor()
+      t.not(stored(), first)
+      t.is(await overflow(page), 0)
+      t.deepEqual(await seriousFaults(page), [])
+
+      await page.getByTestId('confirm').click()
+      await page.getByTestId('accept-effects').click()
+      await page.getByTestId('confirm').waitFor({ state: 'detached' })
+      t.is(stored(), first)
+      await page.getByText(words.done).waitFor()
+    })
+  })

@@ -114,7 +114,7 @@ export function RollBackFile(props: {
   const time = useFormat().instant(previous.updatedEpochMs)
   const run = async (): Promise<void> => {
     await call('POST', `/files/${name}/rollback`, { body: { sha256: previous.sha256 }, patienceMs: 120_000 })
-    notify(t('stored', { name }))
+    notify(t('rolledBack', { name }))
     await reloadFiles()
   }
   return (

@@ -29,6 +29,7 @@ export const en = {
   rollBack: 'Roll back',
   rollBackOf: 'Roll back {{name}}',
   rollBackText: 'All nodes switch to the version of {{time}}. You can roll forward again.',
+  rolledBack: '{{name}} is rolled back.',
   stored: '{{name}} is stored.',
   remove: 'Delete',
   removeOf: 'Delete {{name}}',

@@ -31,6 +31,7 @@ export const ko: typeof en = {
   rollBack: '롤백',
   rollBackOf: '{{name}} 롤백',
   rollBackText: '모든 노드가 {{time}} 버전으로 전환합니다. 다시 되돌릴 수 있습니다.',
+  rolledBack: '{{name}} 파일을 롤백했습니다.',
   stored: '{{name}} 파일을 저장했습니다.',
   remove: '삭제',
   removeOf: '{{name}} 삭제',
