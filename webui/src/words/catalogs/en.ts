@@ -631,6 +631,7 @@ export const en = {
     maintenance: 'In maintenance',
     bans: 'Manual bans on',
     setBy: 'by {{author}} at {{time}}',
+    newest: 'the newest {{max}}',
   },
   memberStep: {
     immediate: 'Applied immediately',

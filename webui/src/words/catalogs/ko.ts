@@ -620,6 +620,7 @@ export const ko: Translation = {
     maintenance: '점검 중',
     bans: '수동 차단 켜짐',
     setBy: '{{time}}, {{author}} 설정',
+    newest: '최근 {{max}}건',
   },
   memberStep: {
     immediate: '즉시 적용',
