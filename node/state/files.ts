@@ -2,6 +2,7 @@
  * Uploaded files, stored as gzip streams in chunks. Each chunk is one Raft command, and belongs to an upload that is
  * not yet visible. `file-put` or `restore` then makes it a file atomically. The proposing node checks the content.
  */
+import { nameTaken, type CreateOnly } from './create-only.ts'
 import { filesMessages } from '../../messages/en/files.ts'
 import type { Message } from '../../messages/message.ts'
 import { namePattern } from '../config/schema/base/parts.ts'
@@ -61,7 +62,7 @@ export interface FinishedUpload {
 export type FileCommand =
   | { readonly kind: 'file-chunk'; readonly upload: string; readonly position: number; readonly data: Uint8Array }
   | { readonly kind: 'file-abort'; readonly upload: string }
-  | ({ readonly kind: 'file-put' } & FinishedUpload)
+  | ({ readonly kind: 'file-put' } & FinishedUpload & CreateOnly)
   | { readonly kind: 'file-remove'; readonly name: string }
   /** `sha256`: of the previous version, so that a repeated command does not undo the first. */
   | { readonly kind: 'file-rollback'; readonly name: string; readonly sha256: string }
@@ -112,6 +113,7 @@ export class FileStore {
     const refusal = this.refusalOfUploads([command])
     if (refusal !== undefined) return verdict('invalid', refusal)
     const { name, bytes, sha256 } = command.file
+    if (command.expectNone && this.get(name) !== undefined) return nameTaken(name)
     const describe = this.get(name) === undefined ? filesMessages.added : filesMessages.replaced
     this.finish(command, atEpochMs, level)
     return done('file.put', describe({ name, bytes, sha256 }))

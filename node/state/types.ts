@@ -3,6 +3,7 @@
  * `kind`. Applying them is deterministic: the same log gives the same state on every node. A rejected command gets an
  * outcome code, and changes nothing except the record of command ids.
  */
+import type { CreateOnly } from './create-only.ts'
 import type { Coded, Message } from '../../messages/message.ts'
 import type { ProposeResult } from '../../consensus/contract/consensus.ts'
 import type { ConfigurationDocument } from '../config/schema/document.ts'
@@ -108,7 +109,7 @@ export type Command = Base &
         readonly proposed?: Proposed
       }
     | ManagersCommand
-    | { readonly kind: 'grant-put'; readonly grant: GrantContent }
+    | ({ readonly kind: 'grant-put'; readonly grant: GrantContent } & CreateOnly)
     | { readonly kind: 'grant-delete'; readonly name: string }
     | {
         readonly kind: 'user-put'
@@ -465,6 +466,8 @@ export type OutcomeCode =
   | 'provider-changed'
   /** A user with this name already exists. */
   | 'user-exists'
+  /** A grant or file with this name already exists. */
+  | 'name-taken'
   /** The second-factor code has already been used. */
   | 'code-used'
 

@@ -184,6 +184,7 @@ function rejected(reply: FastifyReply, submission: Proposed, outcome: Outcome): 
       return conflict(reply, baseOf(reply.request)?.revision ?? submission.expectRevision ?? 0, outcome.revision)
     case 'not-found':
     case 'last-administrator':
+    case 'name-taken':
       return problem(reply, outcome.code, cause)
     case 'invalid':
       if (submission.kind.startsWith('file-')) return problem(reply, 'invalid-file', cause)

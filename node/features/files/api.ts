@@ -24,7 +24,7 @@ import { type RouteOptions, routesOf } from '../../api/core/route-kit.ts'
 import { withUploads } from '../../api/core/uploads.ts'
 import { acceptedEffects } from '../../api/core/hard-effects.ts'
 import { hasRole } from '../../changes/authorization/principal.ts'
-import { createOnlyHeaders, refusesExisting } from '../../api/core/create-only.ts'
+import { createOnlyHeaders, createOnlyOf, refusesExisting } from '../../api/core/create-only.ts'
 
 const formats = Object.values(fileKinds).map(({ description }) => description)
 
@@ -161,7 +161,9 @@ async function put(request: FastifyRequest<Named>, reply: FastifyReply, context:
   // A scheduled download often brings the same file again.
   if (known?.sha256 === file.sha256) return reply.send(viewOf(known, context))
   return store(reply, file, context, () =>
-    withUploads(reply, context, [file], ([upload]) => submitAsCaller(reply, context, { kind: 'file-put', ...upload! })),
+    withUploads(reply, context, [file], ([upload]) =>
+      submitAsCaller(reply, context, { kind: 'file-put', ...upload!, ...createOnlyOf(reply) }),
+    ),
   )
 }
 

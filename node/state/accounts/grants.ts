@@ -2,6 +2,7 @@
  * Grants: rights of viewers on named sites and pools. They are outside the document, so that neither a file nor a
  * rollback can restore a revoked right. A removed user, token or pool leaves its grants, because its name may be reused.
  */
+import { nameTaken, type CreateOnly } from '../create-only.ts'
 import { grantMessages } from '../../../messages/en/grants.ts'
 import type { Message } from '../../../messages/message.ts'
 import type { ConfigurationDocument } from '../../config/schema/document.ts'
@@ -62,7 +63,12 @@ export function withGrants(grants: readonly Grant[], added: readonly GrantConten
 }
 
 /** Adds or replaces a grant. Holders and pools that were removed since it was proposed are left out. */
-export function putGrant(parts: GrantParts & Holders, document: ConfigurationDocument, grant: GrantContent): Applied {
+export function putGrant(
+  parts: GrantParts & Holders,
+  document: ConfigurationDocument,
+  { grant, expectNone }: { readonly grant: GrantContent } & CreateOnly,
+): Applied {
+  if (expectNone && parts.grants.some(({ name }) => name === grant.name)) return nameTaken(grant.name)
   const grants = withGrants(parts.grants, [grant])
   const overflow = grantsOverflow(grants)
   if (overflow !== undefined) return verdict('invalid', overflow)

@@ -1,4 +1,5 @@
 /** Encodes commands for the log, and decodes them with full validation. */
+import { readCreateOnly } from '../create-only.ts'
 import { Packr } from 'msgpackr'
 import { readApiToken } from '../accounts/api-tokens.ts'
 import { certificateLimitsAt, readCertificate, readExpectation, readRevocations, readSealed } from '../certificates.ts'
@@ -224,10 +225,11 @@ function readCommand(fields: Fields, level: number): ReadCommand {
       return { ...base, kind, updates: fields.list('updates', maxDiscoveryUpdates).map(readDiscoveryUpdate) }
     case 'file-chunk':
     case 'file-abort':
-    case 'file-put':
     case 'file-remove':
     case 'file-rollback':
       return { ...base, ...readFileCommand(kind, fields) }
+    case 'file-put':
+      return { ...base, ...readFileCommand(kind, fields), ...readCreateOnly(fields, level) }
     default:
       throw new FormatError(`there is no command ${JSON.stringify(kind satisfies never)}`)
   }
@@ -294,7 +296,7 @@ function readAccountCommand(
     case 'user-delete':
       return { ...base, kind, name: fields.text('name', commandLimits.name, 1) }
     case 'grant-put':
-      return { ...base, kind, grant: readGrant(fields.fields('grant')) }
+      return { ...base, kind, grant: readGrant(fields.fields('grant')), ...readCreateOnly(fields, level) }
     case 'grant-delete':
       return { ...base, kind, name: fields.text('name', commandLimits.name, 1) }
     case 'api-token-create':

@@ -460,7 +460,7 @@ export class ClusterState {
       case 'config-rollback':
         return configuration.apply(command)
       case 'grant-put':
-        return putGrant(parts, configuration.document, command.grant)
+        return putGrant(parts, configuration.document, command)
       case 'grant-delete':
         return deleteGrant(parts, command.name)
       case 'user-put':

@@ -14,7 +14,7 @@ import { GrantBody, GrantParameter, GrantView, RightView } from '../../contract/
 import { submitAsCaller } from '../../core/change.ts'
 import { type RouteOptions, routesOf } from '../../core/route-kit.ts'
 import { grantProblems, grantWarnings } from './grant-checks.ts'
-import { createOnlyHeaders, refusesExisting } from '../../core/create-only.ts'
+import { createOnlyHeaders, createOnlyOf, refusesExisting } from '../../core/create-only.ts'
 
 /** Only the names of groups can have uppercase letters. */
 const normalized = (names: readonly string[] = []): string[] => [
@@ -68,14 +68,8 @@ export function grantRoutes(app: FastifyInstance, { context }: RouteOptions): vo
     },
     async ({ params: { name }, body }, reply) => {
       await context.readBarrier()
-      if (
-        refusesExisting(
-          reply,
-          name,
-          context.state().grants.some((one) => one.name === name),
-        )
-      )
-        return reply
+      const exists = context.state().grants.some((one) => one.name === name)
+      if (refusesExisting(reply, name, exists)) return reply
       const grant: GrantContent = {
         name,
         rights: [...new Set(body.rights)],
@@ -88,7 +82,7 @@ export function grantRoutes(app: FastifyInstance, { context }: RouteOptions): vo
       const problems = grantProblems(grant, context.state()).slice(0, 100)
       if (problems[0] !== undefined)
         return problem(reply, 'invalid-request', verbatim(messageAt(problems[0], 'message')), { problems })
-      const outcome = await submitAsCaller(reply, context, { kind: 'grant-put', grant })
+      const outcome = await submitAsCaller(reply, context, { kind: 'grant-put', grant, ...createOnlyOf(reply) })
       return outcome === undefined ? reply : viewOf({ ...grant, removedPools: [] })
     },
   )
