@@ -75,3 +75,19 @@ test('the file is read by the same cluster only, and replaced when it is damaged
   t.is(await start('c1', [alarmOf({ object: 'other' })]), 2)
   t.deepEqual([await start('c1'), await start('c2')], [2, 0])
 })
+
+test('bug: a fault that ended before all nodes restarted keeps its end, unless it had returned', (t) => {
+  const endAfterRestart = (...ends: (number | undefined)[]) => {
+    const [leader, follower, restarted] = [new AlarmHistory(), new AlarmHistory(), new AlarmHistory()]
+    const pages = [undefined, ...ends].map((endedEpochMs) => {
+      leader.record({ present: [alarmOf({ sinceEpochMs: 10, endedEpochMs })], recent: [], mine }, 0)
+      return leader.page(0).entries
+    })
+    for (const page of pages.toReversed()) follower.merge(page)
+    t.is(follower.digest, leader.digest)
+    restarted.merge(JSON.parse(JSON.stringify(follower.entries)))
+    restarted.record({ present: [], recent: [], mine }, 900)
+    return restarted.entries[0].clearedEpochMs
+  }
+  t.deepEqual([endAfterRestart(26), endAfterRestart(26, undefined), endAfterRestart(26, undefined, 40)], [26, 900, 40])
+})

@@ -17,24 +17,41 @@ export const maxHistory = 1000
 const pageSize = 25
 const maxText = 300
 
+/** An open entry keeps the end of its fault, so that a restart of all nodes in the clearing delay does not lose it. */
+interface StoredEntry extends AlarmHistoryEntry {
+  readonly endedEpochMs?: number | undefined
+  /** How often the fault has ended or returned. It orders the versions of the entry. */
+  readonly transitions?: number
+}
+
 const idOf = (entry: AlarmHistoryEntry): string => `${keyOf(entry)}@${entry.sinceEpochMs}`
 
 /** Positive if `a` is the later version of the same entry. */
-const compareVersions = (a: AlarmHistoryEntry, b: AlarmHistoryEntry): number =>
+const compareVersions = (a: StoredEntry, b: StoredEntry): number =>
   (a.clearedEpochMs ?? 0) - (b.clearedEpochMs ?? 0) ||
   severities.indexOf(a.severity) - severities.indexOf(b.severity) ||
+  (a.transitions ?? 0) - (b.transitions ?? 0) ||
   Number(a.detail > b.detail) - Number(a.detail < b.detail)
 
 /** Validates a history entry, which may come from disk or from a node that runs another release. */
-function isEntry(value: unknown): value is AlarmHistoryEntry {
-  const { condition, object, severity, detail, sinceEpochMs, clearedEpochMs } = (value ?? {}) as AlarmHistoryEntry
+function isEntry(value: unknown): value is StoredEntry {
+  const {
+    condition,
+    object,
+    severity,
+    detail,
+    sinceEpochMs,
+    clearedEpochMs,
+    endedEpochMs = 0,
+    transitions = 0,
+  } = (value ?? {}) as StoredEntry
   return (
     isCondition(condition) &&
     severities.includes(severity) &&
     typeof object === 'string' &&
     object.length <= maxText &&
     typeof detail === 'string' &&
-    Number.isSafeInteger(sinceEpochMs) &&
+    [sinceEpochMs, endedEpochMs, transitions].every(Number.isSafeInteger) &&
     (clearedEpochMs === null || Number.isSafeInteger(clearedEpochMs))
   )
 }
@@ -45,7 +62,7 @@ function entryOf(alarm: Alarm): AlarmHistoryEntry {
 }
 
 export class AlarmHistory {
-  #entries: readonly AlarmHistoryEntry[] = []
+  #entries: readonly StoredEntry[] = []
   #digest = ''
 
   /** All alarm history entries, newest first. */
@@ -66,7 +83,7 @@ export class AlarmHistory {
     const active = new Map(present.map((alarm) => [keyOf(alarm), alarm]))
     const open = this.#entries.filter(({ clearedEpochMs }) => clearedEpochMs === null)
     const recorded = new Set(open.map(keyOf))
-    const changes: AlarmHistoryEntry[] = present
+    const changes: StoredEntry[] = present
       .filter((alarm) => !recorded.has(keyOf(alarm)) && mine(keyOf(alarm), false))
       .map(entryOf)
     for (const entry of open) {
@@ -76,9 +93,14 @@ export class AlarmHistory {
       const seenEpochMs = seenEndOf(entry, recent)
       // The alarm may have ended and returned while no node was sending.
       if (alarm === undefined || alarm.sinceEpochMs > (seenEpochMs ?? Infinity))
-        changes.push({ ...entry, clearedEpochMs: seenEpochMs ?? Math.max(entry.sinceEpochMs, unseenEndEpochMs) })
+        changes.push({
+          ...entry,
+          clearedEpochMs: seenEpochMs ?? entry.endedEpochMs ?? Math.max(entry.sinceEpochMs, unseenEndEpochMs),
+        })
       else if (severities.indexOf(alarm.severity) > severities.indexOf(entry.severity))
         changes.push({ ...entryOf(alarm), sinceEpochMs: entry.sinceEpochMs })
+      else if (alarm.endedEpochMs !== entry.endedEpochMs)
+        changes.push({ ...entry, endedEpochMs: alarm.endedEpochMs, transitions: (entry.transitions ?? 0) + 1 })
     }
     this.merge(changes)
   }
@@ -97,11 +119,14 @@ export class AlarmHistory {
       detailCoded,
       sinceEpochMs,
       clearedEpochMs,
+      endedEpochMs,
+      transitions = 0,
     } of entries.filter(isEntry)) {
       const text = detail.slice(0, maxText).toWellFormed()
       // Keep the translatable form of the detail only if truncation has not changed its text.
       const message = isMessage(detailCoded) && detailCoded.text === text ? detailCoded : text
-      const entry = { condition, object, severity, ...coded('detail', message), sinceEpochMs, clearedEpochMs }
+      const end = clearedEpochMs === null && transitions > 0 && { endedEpochMs, transitions }
+      const entry = { condition, object, severity, ...coded('detail', message), sinceEpochMs, clearedEpochMs, ...end }
       const known = all.get(idOf(entry))
       if (known !== undefined && compareVersions(entry, known) <= 0) continue
       const address = typeof server === 'string' && server.length <= maxText ? server : known?.server
