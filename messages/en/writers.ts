@@ -4,7 +4,7 @@ import { defineMessages } from '../message.ts'
 export const writersMessages = defineMessages('writers', {
   baseInvalid:
     'Haechi-Base-Revision must be a revision number, such as 12 or 12;whole, and cannot be combined with If-Match.',
-  intentInvalid: 'Haechi-Intent must be edit or rollback.',
+  intentInvalid: 'Haechi-Intent must be edit, rollback or revert.',
   managerInvalid: 'The name of a manager has 1 to 63 lowercase letters, digits and hyphens, and is not "kubernetes".',
   conflict:
     'Since revision {{revision}}, somebody else has made a conflicting change to {{paths}}. Nothing was changed. Read the configuration again, and retry.',

@@ -23,7 +23,7 @@ import { unusedPolicies } from './effects/unused-policies.ts'
 import type { ClusterOverview } from '../observe/schemas.ts'
 import { enabledServers } from './effects/enabled-servers.ts'
 import { meshSwitches } from './effects/mesh-switch.ts'
-import { lostHosts, lostUsers, uncoveredServices } from '../features/assessments.ts'
+import { lostHosts, lostUsers, regainedRoles, regainedUsers, uncoveredServices } from '../features/assessments.ts'
 import { validNamesIn } from './effects/uncovered-hosts.ts'
 import { riskySettings } from './effects/risky-settings.ts'
 import { replacedVips } from './effects/replaced-vips.ts'
@@ -34,6 +34,7 @@ import { splitBrainRisks } from './effects/split-brain.ts'
 import { withdrawnVips } from './effects/withdrawn-vips.ts'
 import { managerEffects } from './effects/managed-objects.ts'
 import { withListCopies } from '../state/list-copies.ts'
+import { documentAt } from './rebase.ts'
 import type { ChangeContext } from './context.ts'
 import type { Effect } from './effects/schemas.ts'
 import type { Hazard } from './review/model/hazard.ts'
@@ -60,6 +61,8 @@ export interface EffectOptions extends Accepted {
   readonly requestedRefusals?: RequestedRefusals | undefined
   /** What the writer has found in the parts of its change that are outside the document. */
   readonly hazards?: readonly Hazard[]
+  /** A restore, a rollback or a revert: its writer has not typed the users and roles that it brings back. */
+  readonly returnsEarlier?: boolean
   /** A backup fills an empty cluster. The original ran like this, so only harm to another program needs consent. */
   readonly isRecovery?: boolean
 }
@@ -137,6 +140,7 @@ async function allEffects(
     bypass,
     triedPools = [],
     hazards: given = [],
+    returnsEarlier,
     isRecovery,
     form,
     dryRun = false,
@@ -187,9 +191,14 @@ async function allEffects(
       ? []
       : await inSlices(form === 'whole' ? removedSites(active, draft) : takenObjects(storedActive, storedDraft, part))),
   ]
+  const previous = () => documentAt(context.state(), context.state().revision - 1)
+  const regained = returnsEarlier
+    ? [...regainedRoles(storedActive, storedDraft), ...regainedUsers(storedActive, storedDraft, previous)]
+    : []
   // Numbers of connections change with the traffic, so they are no part of an id.
   const all = [
     ...given,
+    ...regained,
     ...foreign,
     ...movedSites(storedActive, storedDraft),
     ...inStored(storedDraft, [

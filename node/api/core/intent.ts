@@ -17,7 +17,7 @@ export function intentOf(
   context: NodeContext,
   { explicit }: { readonly explicit?: readonly string[] },
 ): Intent {
-  return request.headers['haechi-intent'] === 'edit'
+  return ['edit', 'revert'].includes(String(request.headers['haechi-intent']))
     ? editBy(request, context)
     : { kind: 'file', explicit, nowEpochMs: Date.now() }
 }

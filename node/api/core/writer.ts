@@ -29,7 +29,7 @@ export const writerHeaders = {
   'haechi-intent': {
     type: 'string',
     description:
-      '`edit`: the body is what you have read, with your edits, and a drain or other state that you set is operational. Without it, the body is a file: it keeps the operational states about which it is silent. `rollback` makes `POST /config/validate` preview a rollback to the body.',
+      '`edit`: the body is what you have read, with your edits, and a drain or other state that you set is operational. Without it, the body is a file: it keeps the operational states about which it is silent. `rollback` makes `POST /config/validate` preview a rollback to the body, and `revert` the undoing of one revision.',
   },
 } as const
 
@@ -59,7 +59,7 @@ export function readWriter(reply: FastifyReply): Partial<Pick<Base, 'revision' |
     return refuse('haechi-manager', writersMessages.managerInvalid())
   if (!/^(replace|add)$/.test(String(reply.request.headers['haechi-part'] ?? 'replace')))
     return refuse('haechi-part', writersMessages.partInvalid())
-  if (!['edit', 'rollback', undefined].includes(reply.request.headers['haechi-intent']?.toString()))
+  if (!['edit', 'rollback', 'revert', undefined].includes(reply.request.headers['haechi-intent']?.toString()))
     return refuse('haechi-intent', writersMessages.intentInvalid())
   const { 'haechi-base-revision': base, 'if-match': ifMatch } = reply.request.headers
   if (base === undefined) return {}

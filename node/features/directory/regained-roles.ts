@@ -1,4 +1,4 @@
-/** Reports the directory groups to which a restore would return a role that they no longer have. Pure. */
+/** Reports the directory groups to which an earlier document would return a role that they no longer have. Pure. */
 import type { Hazard } from '../../changes/review/model/hazard.ts'
 import type { ConfigurationDocument } from '../../config/schema/document.ts'
 import { normalizeDn } from './dn.ts'

@@ -41,7 +41,7 @@ export interface CallOptions {
   /** The revision that was read. Later changes to other objects are no conflict. */
   readonly baseRevision?: number | undefined
   /** Sent as `Haechi-Intent`. Without it, a document in the body counts as an edit of the one that was read. */
-  readonly intent?: 'rollback'
+  readonly intent?: 'rollback' | 'revert'
   /** The effects that the user sees while confirming this write. Any other hard effect is asked about. */
   readonly shown?: readonly Effect[] | undefined
   readonly signal?: AbortSignal

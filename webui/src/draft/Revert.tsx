@@ -46,6 +46,7 @@ export function Revert({
         checked: await call<ValidateResult>('POST', '/config/validate', {
           body: document,
           baseRevision: preview.revision,
+          intent: 'revert',
           signal,
         }),
       }

@@ -17,7 +17,6 @@ import { mapSteps } from '../../../base/slices/steps.ts'
 import { validityOf } from '../../../traffic/certificates/describe.ts'
 import { type Sealer, sealerOf } from '../../../traffic/certificates/seal.ts'
 import { inSlices } from '../../../base/slices/slices.ts'
-import { openPassword } from '../../../traffic/certificates/passwords.ts'
 import { withKeptLists } from '../../../traffic/certificates/kept-lists.ts'
 import { migrate } from '../../../config/format/migrate.ts'
 import { checkSteps } from '../../../config/validate.ts'
@@ -33,7 +32,6 @@ import { BackupBody, RestoreBody, RestoreQuery, RestoreView } from '../../contra
 import type { RestoreView as RestoreViewType } from '../../contract/types.ts'
 import { planAdditions } from './restore-additions.ts'
 import { checkChange, planChange, type ChangePlan } from '../../../changes/plan.ts'
-import { regainedRoles, regainedUsers } from '../../../features/assessments.ts'
 import { planMode } from './activation.ts'
 import { expandSites } from '../../../config/expansion/expand.ts'
 
@@ -178,17 +176,13 @@ async function restore(request: RestoreRequest, reply: FastifyReply, { context }
   const caller = { ...replacingCallerOf(request), revision: expected }
   const isEmpty = expandSites(state.document).listeners.length + state.document.vips.length === 0
   const isRecovery = isEmpty && header.clusterId !== state.clusterId && hazards.length === 0
-  const open = (secret: string): string => openPassword(secret, sealer, 'auth-secret') ?? secret
-  const regained = [
-    ...regainedRoles(state.document, stored.document),
-    ...regainedUsers(state.document, stored.document, open),
-  ]
   const change = await planChange(context, {
     ...caller,
     source: 'backup',
     document: stored.document,
     stores,
-    hazards: isRecovery ? [] : [...hazards, ...regained],
+    hazards,
+    returnsEarlier: !isRecovery,
     isRecovery,
   })
   if (!('document' in change)) return refuseChange(reply, context, expected, change)

@@ -263,6 +263,7 @@ function addRevisionRoutes(app: FastifyInstance, options: RouteOptions): void {
         document: target.document,
         revision: expected,
         intent: { kind: 'rollback' },
+        returnsEarlier: true,
       } as const
       const plan = await planChange(context, { ...draft, ...replacingCallerOf(request) })
       if (!('document' in plan)) return refuseChange(reply, context, expected, plan)

@@ -294,3 +294,47 @@ test('bug: a removed Basic user, a former password and a lost group are hard eff
   await put()
   t.like((await recover()).body, { applied: true })
 })
+
+test('bug: a rollback or a revert that returns a removed Basic user or a former password is a hard effect', async (t) => {
+  const { state, bearer, send } = await prepare(t.context)
+  const kim = { name: 'kim', password: 'first password' }
+  const put = async (users?: object[]): Promise<number> => {
+    const guarded = {
+      authProviders: { basic: [{ name: 'staff', users }] },
+      listeners: [{ ...listener, auth: { provider: 'staff' } }],
+    }
+    const document = { haechi: 1, pools: [pool], ...(users && guarded) }
+    t.is((await send('PUT', '/config?accept=all', document)).status, 200)
+    return state.revision
+  }
+  const rollBack = (toRevision: number, query = '') => send('POST', `/config/rollback${query}`, { toRevision })
+  const revert = (revision: number) => send('POST', `/config/revisions/${revision}/revert`)
+  const refusedFor = (response) => problemOf(t, response, 409, 'hard-effects').effects.map(({ object }) => object)
+
+  const withLee = await put([kim, { name: 'lee', password: 'password of lee' }])
+  const withoutLee = await put([kim])
+  t.deepEqual(refusedFor(await rollBack(withLee)), ['staff/lee'])
+  t.deepEqual(refusedFor(await revert(withoutLee)), ['staff/lee'])
+  const previewed = async (intent: string) => {
+    const { document: body } = state.findRevision(withLee)
+    const headers = { 'haechi-intent': intent }
+    const { effects = [] } = (await call(t.context.api, 'POST', '/config/validate', { body, headers, token: bearer }))
+      .body
+    return effects.filter(({ isHard }) => isHard).map(({ id }) => id)
+  }
+  const ids = (await rollBack(withLee)).body.effects.map(({ id }) => id)
+  t.deepEqual([await previewed('rollback'), await previewed('revert'), await previewed('edit')], [ids, ids, []])
+
+  await put([{ ...kim, password: 'second password' }])
+  t.deepEqual(refusedFor(await rollBack(withoutLee)), ['staff/kim'])
+
+  // Undoing the removal of a whole provider returns its last users, who had not lost their access.
+  const last = state.revision
+  await put()
+  t.deepEqual(refusedFor(await rollBack(withLee)), ['staff/kim', 'staff/lee'])
+  t.is((await rollBack(last)).status, 200)
+  t.is((await revert(await put())).status, 200)
+
+  const { effects } = problemOf(t, await rollBack(withLee), 409, 'hard-effects')
+  t.is((await rollBack(withLee, `?accept=${effects.map(({ id }) => id).join()}`)).status, 200)
+})

@@ -87,7 +87,7 @@ export function revertRoutes(app: FastifyInstance, { context }: RouteOptions): v
       const current = context.state().revision
       if (baseOf(request) === undefined && expected !== current) return conflict(reply, expected, current)
       if (!('document' in draft)) return refuse(reply, revision, draft)
-      const plan = await planChange(context, { ...draft, ...callerOf(request) })
+      const plan = await planChange(context, { ...draft, ...callerOf(request), returnsEarlier: true })
       if ('problems' in plan) return refuse(reply, revision, plan)
       if (!('document' in plan)) return refuseChange(reply, context, expected, plan)
       const comment = sentences([watchMessages.reverts({ revision }), request.query.comment ?? '']).text

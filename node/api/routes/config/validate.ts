@@ -63,6 +63,7 @@ export async function validateDraft(
     principal,
     manager: managerOf(request),
     form: formOf(request, stored),
+    returnsEarlier: isRollback || request.headers['haechi-intent'] === 'revert',
     wantsReplay: query.replay !== false,
   }
   const forbidden = denialOf(

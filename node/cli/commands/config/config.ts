@@ -289,7 +289,7 @@ async function undo(
       'Name a revision from: haechi config history',
     )
   const headers = { ...editOf(preview.revision), ...managerHeader(options) }
-  const next = await compare(api, current, preview.document, headers)
+  const next = await compare(api, current, preview.document, { ...headers, 'haechi-intent': 'revert' })
   const consent = await confirmChange(current, next, `Revert revision ${revision}?`, options, command, context)
   if (consent === undefined) return
   const result = await checkedChange(

@@ -3,9 +3,9 @@ import { defineMessages } from '../../../../messages/message.ts'
 
 export const authMessages = defineMessages('auth', {
   regainsUser:
-    'The restore puts the user {{user}} back into authentication provider {{provider}}, so that user can sign in again.',
+    'This change puts the user {{user}} back into authentication provider {{provider}}, so that user can sign in again.',
   regainsPassword:
-    'The restore gives the user {{user}} of authentication provider {{provider}} a former password or group back.',
+    'This change gives the user {{user}} of authentication provider {{provider}} a former password or group back.',
   reviewCause: 'authentication provider {{name}}',
   reviewDoubt: 'whether authentication provider {{name}} accepts them, because credentials are not recorded',
   // These complete “expected …”.

@@ -3,8 +3,9 @@ import type { authMessages } from './en.ts'
 import type { Translation } from '../../../../messages/message.ts'
 
 export const auth: Translation<typeof authMessages> = {
-  regainsUser: '복원하면 {{user}} 사용자가 인증 공급자 {{provider}}에 다시 들어가므로 다시 로그인할 수 있습니다.',
-  regainsPassword: '복원하면 인증 공급자 {{provider}}의 {{user}} 사용자가 이전 비밀번호나 그룹을 되찾습니다.',
+  regainsUser:
+    '이 변경을 적용하면 {{user}} 사용자가 인증 공급자 {{provider}}에 다시 들어가므로 다시 로그인할 수 있습니다.',
+  regainsPassword: '이 변경을 적용하면 인증 공급자 {{provider}}의 {{user}} 사용자가 이전 비밀번호나 그룹을 되찾습니다.',
   reviewCause: '인증 공급자 {{name}}',
   reviewDoubt: '인증 공급자 {{name}}의 허용 여부(자격 증명은 기록하지 않음)',
   urlText: '자격 증명과 프래그먼트가 없는 URL(예: "https://login.example.com/keys")',

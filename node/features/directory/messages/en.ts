@@ -9,7 +9,7 @@ export const directoryMessages = defineMessages('directory', {
     'Only administrators can change `directory`, and not with a token that is limited to topics. Send it as GET /api/v1/config returns it, with its secrets still encrypted.',
   scheduleForbidden: 'only administrators with full access can change `directory`',
   regainsRole:
-    'The restore puts the group {{group}} back into `{{field}}`, so its members can sign in with that role again.',
+    'This change puts the group {{group}} back into `{{field}}`, so its members can sign in with that role again.',
   maySuspend:
     'Directory users who do not match the new `{{field}}` are suspended, and their API tokens stop working. Test the new settings with one of them first.',
   oneProtocol: 'set exactly one of `ldap` and `radius`',

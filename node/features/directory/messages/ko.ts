@@ -10,7 +10,7 @@ export const directory: Translation<typeof directoryMessages> = {
     '`directory`는 관리자만 변경할 수 있으며 주제가 제한된 토큰으로는 변경할 수 없습니다. GET /api/v1/config가 반환한 그대로(비밀 값은 암호화된 상태로) 보내십시오.',
   scheduleForbidden: '`directory`는 모든 권한을 가진 관리자만 변경할 수 있습니다.',
   regainsRole:
-    '복원하면 {{group}} 그룹이 `{{field}}`에 다시 들어가므로 그룹 구성원이 해당 권한으로 다시 로그인할 수 있습니다.',
+    '이 변경을 적용하면 {{group}} 그룹이 `{{field}}`에 다시 들어가므로 그룹 구성원이 해당 권한으로 다시 로그인할 수 있습니다.',
   maySuspend:
     '새 `{{field}}` 설정에 맞지 않는 디렉터리 사용자는 정지되고 API 토큰도 거부됩니다. 먼저 사용자 한 명으로 새 설정을 테스트하십시오.',
   oneProtocol: '`ldap`과 `radius` 중 하나만 설정하십시오.',

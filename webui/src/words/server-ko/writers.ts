@@ -5,7 +5,7 @@ import type { Translation } from '../../../../messages/message.ts'
 export const writers: Translation<typeof writersMessages> = {
   baseInvalid:
     'Haechi-Base-Revision에는 12 또는 12;whole과 같은 리비전 번호를 지정해야 하며 If-Match와 함께 쓸 수 없습니다.',
-  intentInvalid: 'Haechi-Intent는 edit 또는 rollback이어야 합니다.',
+  intentInvalid: 'Haechi-Intent는 edit, rollback, revert 중 하나여야 합니다.',
   managerInvalid: '관리 도구 이름은 영문 소문자, 숫자, 하이픈 1~63자여야 하며 "kubernetes"는 쓸 수 없습니다.',
   conflict:
     '리비전 {{revision}} 이후 다른 사용자가 {{paths}}에 충돌하는 변경을 적용했습니다. 변경된 내용은 없습니다. 구성을 다시 읽은 후 재시도하십시오.',
