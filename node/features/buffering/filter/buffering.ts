@@ -32,6 +32,8 @@ interface BufferingRoute extends SettingsOf<'requestBuffering'> {
 }
 
 const pieceBytes = 64 * 1024
+/** A body up to this size fits into the worker's scratch buffer with its head, and so takes one send. */
+const onePieceBytes = 128 * 1024
 const requests = new ExchangeSlot<BufferedRequest>()
 
 export const requestBuffering: FilterFactory = (context) => {
@@ -173,10 +175,11 @@ class BufferedRequest implements BodyHolder, SpoolOwner {
     const writesWhole = (): boolean => (isWhole ??= signsIn && this.#route.buffers.mayWriteWhole(this.client))
     const memory = this.#memory
     this.#memory = undefined
+    const limit = (this.#body?.length ?? Infinity) <= onePieceBytes ? onePieceBytes : pieceBytes
     return new PacedBody(
       next,
       memory,
-      () => (writesWhole() ? Infinity : pieceBytes),
+      () => (writesWhole() ? Infinity : limit),
       () => this.#onSent(writesWhole()),
     )
   }
