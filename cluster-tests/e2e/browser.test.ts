@@ -110,7 +110,7 @@ run('an operator signs in, adds a service, watches it, loses a member, rolls bac
     await settled(page)
     await page.goto(`${cluster.consoleUrl(2)}/revisions/2`)
     await page.getByTestId('roll-back').click()
-    await page.getByRole('dialog').getByTestId('changes').waitFor()
+    await page.getByRole('dialog').getByTestId('effects').waitFor()
     await page.getByTestId('comment').fill('the shop closes')
     await page.getByTestId('confirm').click()
     await page.waitForURL('**/revisions/4')
