@@ -18,6 +18,8 @@ import { skipIf, whyNoPrograms } from '../../../vip/testing/prerequisites.ts'
 
 /** Tests that need the responder. */
 const withOpenssl = skipIf(test, whyNoPrograms('openssl'))
+/** Other tests block this thread while they run openssl, which must not make a request time out. */
+const noTimeoutMs = 300_000
 
 async function chainOf(type: 'ec' | 'rsa' = 'ec', ocsp?: string) {
   const issuer = await makeCertificate('Issuer', { ca: true, type })
@@ -210,6 +212,7 @@ withOpenssl('bug: "revoked" removes the stored good response, and an older one d
     // More than half of the response's two days has passed.
     nowEpochMs: () => Date.now() + 1.5 * dayMs,
     rule: anywhere,
+    timeoutMs: noTimeoutMs,
   })
   /** Requests do not overlap: one may be under way, the next gets `answer`, and the third follows its handling. */
   const askAgain = (): Promise<void> => {
@@ -262,6 +265,7 @@ test('a responder that fails is asked again after a while, longer each time, and
     },
     nowEpochMs: () => Date.now(),
     rule: anywhere,
+    timeoutMs: noTimeoutMs,
   })
   const pair = stored(made)
   asker.look([pair])

@@ -1062,7 +1062,7 @@ here('bug: data after an urgent byte is delivered when the FIN arrives with it',
       await until('much came', () => bytes > 1_000_000)
       sendUrgent(client)
       client.end('tail')
-      await until('the end', () => isOver, 10_000)
+      await until('the end', () => isOver)
       t.is(bytes, 2_000_005)
     })
   }
