@@ -4,7 +4,7 @@ import { wafTest } from '../../../../node/features/waf/service/testing.ts'
 import { everydayTexts } from '../everyday-texts.ts'
 import { compare } from './differential.ts'
 import { form, json, percentEncoded, requestOf, utf8 } from './inputs.ts'
-import { coreRuleSet, loadPair, type Pair } from './pair.ts'
+import { coreRuleSet, loadPair, ownRules, type Pair } from './pair.ts'
 
 const requests = 1500
 const exclusion = exclusionActions({ tag: 'attack-xss', target: 'arg:html' })
@@ -48,4 +48,12 @@ wafTest('an exclusion lets the screen pass its target, but no other argument or 
     for (const other of [request('HTML', keys), request('text', keys), request('html', [])])
       t.truthy(pair.screen.check(other))
   }
+})
+
+wafTest('bug: the library decodes Base64 with its own decoder, not with the one that Node.js exports', (t) => {
+  const { screen, matchedRules } = loadPair(ownRules('SecRule ARGS "@streq ABC" "id:1,phase:1,deny,t:base64Decode"'))
+  // Whether the incomplete last group is an error depends on the library's build. The screen calls the same decoder.
+  const unpadded = requestOf({ target: '/?text=QUJDf' })
+  t.deepEqual(matchedRules(unpadded), screen.check(unpadded) === undefined ? [] : [1])
+  t.deepEqual(matchedRules(requestOf({ target: '/?text=QUJD' })), [1])
 })

@@ -52,7 +52,8 @@ const cString = (text: string): Buffer => Buffer.from(`${text}\0`, 'latin1')
 
 function open(): ReturnType<typeof koffi.load> {
   try {
-    return koffi.load('libmodsecurity.so.3')
+    // Node.js exports an Mbed TLS of its own, whose Base64 decoder would replace the library's and drop unpadded input.
+    return koffi.load('libmodsecurity.so.3', { deep: true })
   } catch (error) {
     throw new MessageError(wafMessages.libraryMissing({ cause: (error as Error).message }))
   }
