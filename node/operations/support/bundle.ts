@@ -12,7 +12,7 @@ import { describe } from '../../traffic/certificates/describe.ts'
 import { readableJson } from '../../base/slices/json.ts'
 import { yamlSteps } from '../../config/yaml/yaml.ts'
 import { inSlices } from '../../base/slices/slices.ts'
-import { mapSteps } from '../../base/slices/steps.ts'
+import { mapSteps, type Steps } from '../../base/slices/steps.ts'
 import { withOpenedPasswords } from '../../traffic/certificates/passwords.ts'
 import { sealerOf } from '../../traffic/certificates/seal.ts'
 import { diffDocuments } from '../../config/change/diff.ts'
@@ -52,6 +52,7 @@ const revisionsSearched = 20
 const auditEntries = 1000
 const dayMs = 86_400_000
 
+type Documents = ReadonlyMap<number, ConfigurationDocument>
 type Part = readonly [name: string, make: () => string | Promise<string>]
 
 /** @param failed called with the reason when a part is missing or the bundle is aborted */
@@ -73,15 +74,22 @@ export function supportBundle(context: BundleSources, failed: (reason: string) =
 async function fill(tar: Pack, context: BundleSources, failed: (reason: string) => void): Promise<void> {
   const secrets = new Set<string>()
   const known = new Map<unknown, unknown>()
-  const cleanDocument = async (document: ConfigurationDocument): Promise<object> =>
-    inSlices(redactionSteps(await turn(opened(context, await turn(document))), (secret) => secrets.add(secret), known))
-  const configuration = await cleanDocument(context.state().document)
-  for (const revision of context.state().revisions(undefined, revisionsSearched)) await cleanDocument(revision.document)
+  const cleanDocument = (document: ConfigurationDocument): Promise<object> =>
+    inSlices(redactionSteps(opened(context, document), (secret) => secrets.add(secret), known))
+  const configuration = await cleanDocument(await turn(context.state().document))
+  // Reading a revision is slow, and leaves megabytes of garbage. These share their unchanged parts.
+  const documents = new Map<number, ConfigurationDocument>()
+  for (const { revision } of context.state().revisions(undefined, revisionsSearched)) {
+    const document = await inSlices(context.state().documentSteps(revision, documents.get(revision + 1)))
+    if (document === undefined) continue
+    documents.set(revision, document)
+    await cleanDocument(await turn(document))
+  }
   const { sessionKey } = context.state().secrets ?? {}
   if (sessionKey !== undefined) secrets.add(sessionKey)
   const clean = cleaner(secrets)
   const root = `haechi-support-${context.selfId}-${new Date().toISOString().slice(0, 16).replace(':', '')}`
-  for (const [name, make] of partsOf(context, configuration)) {
+  for (const [name, make] of partsOf(context, configuration, documents)) {
     if (tar.destroyed) return
     let text: string
     try {
@@ -111,7 +119,7 @@ function add(tar: Pack, name: string, data: Buffer): Promise<void> {
   })
 }
 
-function partsOf(context: BundleSources, configuration: object): readonly Part[] {
+function partsOf(context: BundleSources, configuration: object, documents: Documents): readonly Part[] {
   const state = context.state()
   const json = (value: object): Promise<string> => inSlices(readableJson(value))
   const history = async (series: string): Promise<string> =>
@@ -137,7 +145,7 @@ function partsOf(context: BundleSources, configuration: object): readonly Part[]
     ],
     ['cluster/alarms.json', () => json(context.alarms())],
     ['cluster/configuration.yaml', () => inSlices(yamlSteps(configuration))],
-    ['cluster/revisions.json', async () => json(await revisionsOf(context))],
+    ['cluster/revisions.json', async () => json(await inSlices(revisionSteps(state, documents)))],
     [
       'cluster/certificates.json',
       async () =>
@@ -205,22 +213,18 @@ function certificateOf(stored: StoredCertificate, replaced: StoredCertificate | 
   return replaced === undefined ? facts : { ...facts, replaced: describe(replaced) }
 }
 
-/** The changed fields of each revision, without their values. */
-async function revisionsOf(context: BundleSources): Promise<object[]> {
-  const revisions = context.state().revisions(undefined, revisionsShown + 1)
+/** The changed fields of each revision, without their values. @param known the documents that have been read */
+function* revisionSteps(state: ClusterState, known: Documents): Steps<object[]> {
   const shown: object[] = []
-  // Read each document once, oldest first, and yield after each: it can have megabytes.
   let before: ConfigurationDocument | undefined
-  for (const { revision, author, atEpochMs, comment, rolledBackTo, document } of revisions.toReversed()) {
-    if (context.state().findRevision(revision - 1) === undefined) before = undefined
-    await turn()
-    const changes =
-      before === undefined ? [] : diffDocuments(before, document, 200).map(({ kind, path }) => `${kind} ${path}`)
-    shown.unshift({ revision, author, at: new Date(atEpochMs).toISOString(), comment, rolledBackTo, changes })
-    before = document
-    await turn()
+  for (const { revision, author, atEpochMs, comment, rolledBackTo } of state.revisions(undefined, revisionsShown)) {
+    const after = before ?? known.get(revision) ?? (yield* state.documentSteps(revision))
+    before = known.get(revision - 1) ?? (yield* state.documentSteps(revision - 1, after))
+    const changes = before && after ? diffDocuments(before, after, 200).map(({ kind, path }) => `${kind} ${path}`) : []
+    shown.push({ revision, author, at: new Date(atEpochMs).toISOString(), comment, rolledBackTo, changes })
+    yield
   }
-  return shown.slice(0, revisionsShown)
+  return shown
 }
 
 /** Decrypts the secrets, so that they are also found in comments and logs. */

@@ -10,6 +10,8 @@ const minCompressedLength = 512
 
 export class StoredText {
   #content: PackedText
+  /** Successive revisions have the same base, which is so inflated only once between two full garbage collections. */
+  #inflated: WeakRef<{ readonly text: string }> | undefined
 
   constructor(content: PackedText) {
     this.#content = content
@@ -35,7 +37,10 @@ export class StoredText {
   }
 
   read(): string {
-    return typeof this.#content === 'string' ? this.#content : inflateRawSync(this.#content[1]).toString()
+    if (typeof this.#content === 'string') return this.#content
+    const inflated = this.#inflated?.deref() ?? { text: inflateRawSync(this.#content[1]).toString() }
+    this.#inflated = new WeakRef(inflated)
+    return inflated.text
   }
 
   /** Frees the text. @param deflated the same text, compressed as in `PackedText` */

@@ -120,13 +120,20 @@ export class Configuration {
       .map((meta) => this.#stored(meta))
   }
 
-  /** A revision that cannot be loaded is given as it is stored, so that an operator can still compare it. */
   #stored(meta: RevisionMeta): Revision {
-    return new StoredRevision(meta, () => {
-      const text = this.#parts.history.text(meta.revision)!
-      const result = atOnce(readStored(text, this.document))
-      return result.ok ? result.document : { ...emptyDocument(), ...(parseJson(text) as object) }
-    })
+    return new StoredRevision(meta, () => atOnce(this.documentSteps(meta.revision))!)
+  }
+
+  /**
+   * The document of a revision; undefined if it is no longer kept. One that cannot be loaded is given as it is stored,
+   * so that an operator can still compare it.
+   * @param known a similar document, with which the result shares its parts; default: the active one
+   */
+  *documentSteps(revision: number, known?: ConfigurationDocument): Steps<ConfigurationDocument | undefined> {
+    const text = this.#parts.history.text(revision)
+    if (text === undefined) return undefined
+    const result = yield* readStored(text, known !== undefined && Object.isFrozen(known) ? known : this.document)
+    return result.ok ? result.document : { ...emptyDocument(), ...(parseJson(text) as object) }
   }
 
   /** The cached summary of a revision. A revision is cached when this node applies it, or when `summary` is called. */

@@ -236,6 +236,11 @@ export class ClusterState {
     return this.#configuration.findRevision(revision)
   }
 
+  /** The document of a revision, read in steps. It shares its parts with `known`. Undefined: it is no longer kept. */
+  documentSteps(revision: number, known?: ConfigurationDocument): Steps<ConfigurationDocument | undefined> {
+    return this.#configuration.documentSteps(revision, known)
+  }
+
   /** At most `limit` revisions below `before` (default: all), newest first. Documents are read on demand. */
   revisions(before: number | undefined, limit: number): Revision[] {
     return this.#configuration.revisions(before, Math.min(limit, maxPage))
