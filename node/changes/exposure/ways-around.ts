@@ -18,6 +18,7 @@ import { unnamed } from './probes.ts'
 import { namesOfSite, samplesFor } from './samples.ts'
 import { viewKey, type Trace, type View } from './view.ts'
 import type { Route } from '../../config/schema/document.ts'
+import { mayReroute } from '../../config/schema/rule-parts.ts'
 import { isGuard } from '../../config/values/guards.ts'
 import { setsPath } from '../../config/sites/rule-effects.ts'
 
@@ -221,6 +222,7 @@ export class WaysAround {
   *#toRestrictedServers(view: View, former: View | undefined, neighbors: readonly View[]): Steps<GuardLoss[]> {
     const others = neighbors.filter(({ host }) => view.model !== this.#model || host !== view.host)
     if (!others.some(({ hasGuards }) => hasGuards)) return []
+    if (!(yield* this.#mayReachRestricted(view, others))) return []
     const isOpen = (trace: Trace): boolean => reachesServers(trace) && !trace.guards.some(restricts)
     const known = former === undefined ? [] : yield* this.#publicTracesOf(former)
     const seen = new Set(
@@ -239,6 +241,14 @@ export class WaysAround {
       }
     }
     return losses
+  }
+
+  /** Most shared servers are open under their first name, so that the many other names need no trace. */
+  *#mayReachRestricted(view: View, others: readonly View[]): Steps<boolean> {
+    // A request that is routed again can reach servers that the view does not list.
+    if (view.rules.length > 0 || view.routes.some(mayReroute)) return true
+    for (const server of view.servers) if ((yield* this.#restrictionOf(server, others)) !== undefined) return true
+    return false
   }
 
   /** The shortest request that leads to a server. Undefined: it is open to the public under some name. */
