@@ -1,6 +1,6 @@
 /** Compresses large JSON and YAML responses. Small ones, which include all that carry a token, are sent as they are. */
 import { pipeline, Readable } from 'node:stream'
-import { constants, createGzip } from 'node:zlib'
+import { createGzip } from 'node:zlib'
 import type { FastifyInstance } from 'fastify'
 
 export const leastCompressedBytes: number = 32 * 1024
@@ -16,7 +16,7 @@ export function addCompression(app: FastifyInstance): void {
     void reply.header('vary', [reply.getHeader('vary') ?? [], 'accept-encoding'].flat().join(', '))
     if (request.method === 'HEAD' || !acceptsGzip.test(request.headers['accept-encoding'] ?? '')) return payload
     void reply.header('content-encoding', 'gzip').removeHeader('content-length')
-    const gzip = createGzip({ level: constants.Z_BEST_SPEED, chunkSize: 256 * 1024 })
+    const gzip = createGzip({ chunkSize: 256 * 1024 })
     return payload instanceof Readable ? pipeline(payload, gzip, () => undefined) : gzip.end(payload)
   })
 }
