@@ -22,6 +22,11 @@ const reader = compile(ConfigurationDocument as unknown as SchemaNode)
 const partReaders = new Map<SchemaNode, Reader>()
 /** Frozen results of `checkSteps`. */
 const validated = new WeakSet<ConfigurationDocument>()
+/**
+ * The last of these. A change is checked for its preview, and again when it is made. It gets the same object each time,
+ * so that the expansion and the indexes of that document are built only once too.
+ */
+let latest: { readonly known: WeakRef<ConfigurationDocument>; readonly result: CheckResult & { ok: true } } | undefined
 
 export type ValidationResult =
   /** Complete (every default filled in), keys in the schema's order, addresses and host names in their one spelling. */
@@ -64,14 +69,18 @@ export function* checkSteps(value: unknown, known?: ConfigurationDocument): Step
   yield
   if (known !== undefined) for (const map of document.maps ?? []) yield* cacheMapText(map)
   const text = canonicalText(document)
+  if (known !== undefined && latest?.known.deref() === known && latest.result.text === text) return latest.result
   const before = known && (yield* expansionSteps(known))
   const expansion = yield* expansionSteps(document, known)
   checkSiteRouting(expansion, out)
   if (out.problems.length > 0) return { ok: false, problems: out.problems }
   yield* checkExpanded(expansion, before?.document, text, out)
   if (out.problems.length > 0) return { ok: false, problems: distinctProblems(inStored(document, out.problems)) }
-  if (known !== undefined) validated.add(document)
-  return { ok: true, document, text }
+  const result = { ok: true, document, text } as const
+  if (known === undefined) return result
+  validated.add(document)
+  latest = { known: new WeakRef(known), result }
+  return result
 }
 
 /** The rules know only listeners, routes and pools, so the fields of their problems are those of the expanded document. */

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { Option } from 'commander'
 import { decodeText } from '../../config/values/text.ts'
-import type { FileProblem, FileReading, PartBase } from './config-reading.ts'
+import type { FileProblem, FileReading, ReadOptions } from './config-reading.ts'
 import { sourcesOf } from './config-sources.ts'
 import { Failure, printable, type Terminal } from './terminal.ts'
 
@@ -16,15 +16,19 @@ export const filesOption = (description: string = filesHelp, flags = '-f, --file
     path,
   ])
 
-/** Reads and checks. `base`: the files are a part of the document. Throws `Failure` when there is nothing to read. */
-export async function readFiles(paths: readonly string[], terminal: Terminal, base?: PartBase): Promise<FileReading> {
+/** Reads and checks. Throws `Failure` when there is nothing to read. */
+export async function readFiles(
+  paths: readonly string[],
+  terminal: Terminal,
+  options?: ReadOptions,
+): Promise<FileReading> {
   const sources = sourcesOf(
     paths.filter((path) => path !== '-'),
     terminal.cwd,
   )
   if (paths.includes('-')) sources.push({ file: '-', bytes: await inputBytes(terminal) })
   // Building the schema takes longer than all else in most commands that import this file.
-  return (await import('./config-reading.ts')).readSources(sources, terminal, base)
+  return (await import('./config-reading.ts')).readSources(sources, terminal, options)
 }
 
 /** One line each: `FILE:LINE:COLUMN: FIELD: MESSAGE`. */

@@ -23,6 +23,8 @@ export type FileReading =
       readonly document: ConfigurationDocument
       /** The document for a request. It is silent about the operational states of `active` wherever the files are. */
       bodyFor(active: ConfigurationDocument): object
+      /** The problems of the checks that `isSchemaOnly` has left out. */
+      checkRules(): readonly FileProblem[]
       /** Adds the file and line to problems that the cluster reported. */
       locate(problems: readonly Problem[]): readonly FileProblem[]
     }
@@ -39,8 +41,18 @@ type Reading = ValueReading & Partial<Pick<Resolved, 'texts'>>
 /** Longer JSON comes from programs, which repeat no key, and the YAML parser would take seconds for it. */
 const maxCheckedJsonLength = 128 * 1024
 
-/** `base`: the files are a part of the document. */
-export function readSources(sources: readonly Source[], surroundings: Surroundings, base?: PartBase): FileReading {
+export interface ReadOptions {
+  /** The files are a part of this document. */
+  readonly base?: PartBase | undefined
+  /** Leaves out the rules across fields, which take most of the time, because a node will check them. */
+  readonly isSchemaOnly?: boolean
+}
+
+export function readSources(
+  sources: readonly Source[],
+  surroundings: Surroundings,
+  { base, isSchemaOnly = false }: ReadOptions = {},
+): FileReading {
   const readerFor = referenceReaders(surroundings)
   const all = sources.map((source) => readBytes(source.bytes, readerFor(source)))
   const unread = all.flatMap((reading, index) =>
@@ -80,8 +92,12 @@ export function readSources(sources: readonly Source[], surroundings: Surroundin
     const place = merged.origin(field)
     return place && readings[place.part]!.spelling(place.field)
   }
-  const result = validateInput(merged.value, { spelling })
-  if (!result.ok) return { ok: false, problems: locate(result.problems) }
+  const checkRules = (): readonly FileProblem[] => {
+    const checked = validateInput(merged.value, { spelling })
+    return checked.ok ? [] : locate(checked.problems)
+  }
+  const result = validateInput(merged.value, { spelling, isFragment: isSchemaOnly })
+  if (!result.ok) return { ok: false, problems: isSchemaOnly ? checkRules() : locate(result.problems) }
   const exposed = clearCredentials(result.document).flatMap(({ field }) => {
     const place = merged.origin(field)
     const isReferenced = place !== undefined && readings[place.part]!.texts?.has(place.field) === true
@@ -96,7 +112,7 @@ export function readSources(sources: readonly Source[], surroundings: Surroundin
   const { document, explicit } = result
   const bodyFor = (active: ConfigurationDocument): object =>
     active.operationalState === undefined ? document : withoutFilledSwitches(document, explicit)
-  return { ok: true, isAddition: merged.isAddition, document, bodyFor, locate }
+  return { ok: true, isAddition: merged.isAddition, document, bodyFor, checkRules, locate }
 }
 
 /** Names the reference that gave a field its value, instead of quoting the value: it may be a misplaced secret. */

@@ -4,6 +4,7 @@ import { unifiedDiff } from './diff.ts'
 import type { ConfigurationDocument } from '../schema/document.ts'
 import { withoutDefaults } from '../validate.ts'
 import { isFields } from '../values/fields.ts'
+import { canonicalText } from '../schema/canonical.ts'
 import { withoutMarks } from '../operational/states.ts'
 
 export interface Plan {
@@ -24,7 +25,7 @@ export const objectLists = ['vips', 'pools', 'listeners', 'accessLists', 'maps',
 /** Both are complete documents. */
 export function planOf(from: ConfigurationDocument, to: ConfigurationDocument, fromName: string, toName: string): Plan {
   const [before, after] = [withoutMarks(from), withoutMarks(to)]
-  const [old, now] = [objectsOf(before), objectsOf(after)]
+  const [old, now] = [objectsOf(withoutShared(before, after)), objectsOf(withoutShared(after, before))]
   let [add, change, remove] = [0, 0, 0]
   for (const [key, text] of now) {
     const was = old.get(key)
@@ -43,8 +44,14 @@ export function planOf(from: ConfigurationDocument, to: ConfigurationDocument, f
     remove += lost || Number(!sections.has(key) && !hasEntries(old, key))
   }
   // The order of objects is a part of the document, too.
-  if (add + change + remove === 0 && JSON.stringify(before) !== JSON.stringify(after)) change++
+  if (add + change + remove === 0 && canonicalText(before) !== canonicalText(after)) change++
   return { add, change, remove, unified: unifiedDiff(before, after, fromName, toName) }
+}
+
+/** The document without the very objects that `other` has too. */
+export function withoutShared(document: ConfigurationDocument, other: ConfigurationDocument): ConfigurationDocument {
+  const lists = objectLists.map((list) => [list, [...new Set<object>(document[list]).difference(new Set(other[list]))]])
+  return { ...document, ...(Object.fromEntries(lists) as object) }
 }
 
 /** `2 to add, 1 to change, 0 to remove` */

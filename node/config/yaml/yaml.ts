@@ -13,6 +13,9 @@ import { withoutFilledSwitches } from '../operational/slots.ts'
 import { validateInput } from '../typed.ts'
 import { asTyped, type ValidationResult } from '../validate.ts'
 import { atOnce, type Steps } from '../../base/slices/steps.ts'
+import { partLists } from '../schema/canonical.ts'
+import type { Fields } from '../values/fields.ts'
+import { perPart } from '../values/per-part.ts'
 import { readSimpleYaml, simpleLocator } from './simple-yaml.ts'
 import { followAlias, pairsOf, plainValue, resolveAliases, type AliasTargets } from './yaml-aliases.ts'
 import { syntaxCause } from '../yaml-causes.ts'
@@ -275,7 +278,31 @@ export interface YamlOptions {
  * document.
  */
 export function toYaml(document: ConfigurationDocument, options: YamlOptions = {}): string {
-  return textOf(options.omitDefaults === true ? asTyped(document) : document)
+  return options.omitDefaults === true ? atOnce(typedYamlSteps(document)) : textOf(document)
+}
+
+/** For each list of the document, the lines of one of its parts. */
+const typedPartTexts = new Map(
+  partLists.map((list) => [
+    list,
+    perPart((part: object): string => {
+      const typed = asTyped({ [list]: [part] } as unknown as ConfigurationDocument)
+      return textOf({ [list]: typed[list] }).slice(`${list}:\n`.length)
+    }),
+  ]),
+)
+
+/** The YAML without defaults. Each part takes a step, and is written only once for all revisions that share it. */
+export function* typedYamlSteps(document: ConfigurationDocument): Steps<string> {
+  const partsIn = (list: string): readonly object[] =>
+    typedPartTexts.has(list) ? (((document as Fields)[list] ?? []) as readonly object[]) : []
+  const firstParts = partLists.flatMap((list) => (partsIn(list).length > 0 ? [[list, partsIn(list).slice(0, 1)]] : []))
+  const pieces: string[] = []
+  for (const [key, value] of Object.entries(asTyped({ ...document, ...(Object.fromEntries(firstParts) as object) }))) {
+    pieces.push(partsIn(key).length > 0 ? `${key}:\n` : textOf({ [key]: value }))
+    for (const part of partsIn(key)) yield void pieces.push(typedPartTexts.get(key)!(part))
+  }
+  return pieces.join('')
 }
 
 /** The YAML that users get and may save. It has all defaults but those such as `state: enabled`, which end a drain. */

@@ -238,7 +238,8 @@ async function prepare<Result>(
   const { out } = draft
   if (out.problems.length > 0) return void invalid(reply, out.problems)
   const complete = await readDocument(draft.stored, document)
-  const read = complete.ok ? await readDocument(storableAt(level, complete.document), document) : complete
+  const storable = complete.ok ? storableAt(level, complete.document) : undefined
+  const read = complete.ok && storable !== complete.document ? await readDocument(storable, document) : complete
   if (!read.ok)
     return void invalid(
       reply,

@@ -372,11 +372,8 @@ async function previewFiles(
   if (prune !== undefined && part !== true)
     throw new Failure('--prune requires --part; a complete file already removes everything that it omits', exit.usage)
   const current = await latestConfig(api, options)
-  const read = await readFiles(
-    file,
-    terminal,
-    part === true ? { document: current.document, prune: prune ?? [] } : undefined,
-  )
+  const base = part === true ? { document: current.document, prune: prune ?? [] } : undefined
+  const read = await readFiles(file, terminal, { base, isSchemaOnly: true })
   if (!read.ok) throw invalid(read.problems)
   const headers = {
     ...basedOn(current.revision, part !== true),
@@ -384,11 +381,13 @@ async function previewFiles(
     ...(part === true && { 'haechi-part': read.isAddition ? 'add' : 'replace' }),
   }
   const document = read.bodyFor(current.document)
-  return {
-    current,
-    document,
-    headers,
-    next: await compare(api, current, document, headers, (problems) => read.locate(problems)),
+  try {
+    const next = await compare(api, current, document, headers, (problems) => read.locate(problems))
+    return { current, document, headers, next }
+  } catch (error) {
+    // The node knows the fields only in their complete form, and not as the files spell them.
+    const problems = read.checkRules()
+    throw problems.length > 0 ? invalid(problems) : error
   }
 }
 

@@ -13,7 +13,7 @@ import { poolsOf } from '../../../config/sites/route-hosts.ts'
 import { sameValue } from '../../../config/values/compare.ts'
 import { without } from '../../../config/values/fields.ts'
 import { certificateCovers, routeHostCovers } from '../../../config/values/host-patterns.ts'
-import { placesOf } from '../../../config/values/listener-address.ts'
+import { placesOf, vipNamesOf } from '../../../config/values/listener-address.ts'
 import { copiedSite } from './stored-copies.ts'
 import type { RemovalPart, RemovalQuery } from '../api-schemas.ts'
 import { siteMessages } from '../messages/en.ts'
@@ -238,7 +238,6 @@ class Removal {
     const { stored, document } = draft
     const declared = stored.listeners.find(named(name))
     const now = document.listeners.find((one) => one.port === port && sameValue(placesOf(one), placesOf(old)))
-    const isNamed = referencesIn(stored, 'listener').has(name)
     // A listener on all addresses would get its connections.
     const hasFallback =
       declared !== undefined &&
@@ -251,6 +250,7 @@ class Removal {
     if (now !== undefined && (routesWithDefault(now).length > 0 || now.redirectToHttps !== undefined || hasFallback))
       return
     const byDefault = declared === undefined || this.#cameWithSite((one) => one.listeners.some(named(name)))
+    const isNamed = referencesIn(stored, 'listener').has(name)
     const isRemoved = !isNamed && this.#offer(`listener/${name}`, siteMessages.removesListener({ name }), byDefault)
     if (isRemoved) draft.set({ listeners: stored.listeners.filter((one) => one !== declared) })
     else if (declared === undefined)
@@ -350,8 +350,11 @@ class Removal {
 
   #removeVips(): void {
     const draft = this.#draft
+    const vipsOf = (listeners: readonly Listener[]): Set<string> => new Set(listeners.flatMap(vipNamesOf))
+    const unused = vipsOf(this.#listeners).difference(vipsOf(draft.document.listeners))
+    if (unused.size === 0) return
     const used = referencesIn(draft.document, 'vip')
-    for (const name of new Set(this.#listeners.flatMap(placesOf).flatMap(({ vip }) => vip ?? [])))
+    for (const name of unused)
       if (
         !used.has(name) &&
         this.#offer(
