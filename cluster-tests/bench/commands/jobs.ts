@@ -165,6 +165,7 @@ const parameters: Readonly<Record<string, string>> = {
   '/listeners/{name}': 'plain',
   '/vips/{name}': 'main',
   '/access-lists/{name}': 'office',
+  '/access-lists/{name}/use': 'office',
   '/certificates/{name}': 'certificate-1',
   '{pool}': 'site-2',
   '{host}': shop,

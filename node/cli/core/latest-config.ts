@@ -1,5 +1,5 @@
 /** A command that decides by itself that there is nothing to change must know the cluster's latest state. */
-import type { ConfigView } from '../../api/contract/types.ts'
+import type { ConfigView, ListenerSummaries } from '../../api/contract/types.ts'
 import type { ApiAnswer } from './client.ts'
 import type { Connection } from './connection.ts'
 import { Failure } from './terminal.ts'
@@ -21,6 +21,10 @@ export async function latestConfig(
 ): Promise<ConfigView> {
   return dryRun ? api.call('GET', '/config') : ((await latest(api, '/config')).body as ConfigView)
 }
+
+/** The same for the summaries of its listeners. */
+export const latestListeners = async (api: Connection): Promise<ListenerSummaries> =>
+  (await latest(api, '/listener-summaries')).body as ListenerSummaries
 
 /** The same for one object. Throws `missing` if there is none of that name. */
 export async function latestPart<Part>(

@@ -52,6 +52,10 @@ export const BansView = Type.Object({
 })
 export type BansView = Shape<typeof BansView>
 
+export const EnableBansBody = ClosedObject({
+  listener: Type.Optional(Type.String({ description: 'Left out: all HTTP listeners.' })),
+})
+
 export const BanChangeView = Type.Object({ client: Type.String(), listeners: List(Type.String()) })
 export type BanChangeView = Shape<typeof BanChangeView>
 

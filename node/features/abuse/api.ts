@@ -10,10 +10,25 @@ import { actorOf } from '../../api/auth/guard.ts'
 import { fieldProblem } from '../../api/contract/coded.ts'
 import { problem } from '../../api/contract/problems.ts'
 import { refused } from '../../api/contract/refusal.ts'
-import { BanChangeView, BanLiftQuery, BanQuery, BanRequest, BanStatusView, BansView } from './api-schemas.ts'
+import {
+  BanChangeView,
+  BanLiftQuery,
+  BanQuery,
+  BanRequest,
+  BanStatusView,
+  BansView,
+  EnableBansBody,
+} from './api-schemas.ts'
 import { submit } from '../../api/core/change.ts'
 import { linkNext } from '../../api/core/paging.ts'
 import { type RouteOptions, routesOf } from '../../api/core/route-kit.ts'
+import { readDocument } from '../../api/core/document.ts'
+import { applyDocument, changeRoutesOf, invalid as invalidDocument } from '../../api/routes/config/config.ts'
+import { expandSites } from '../../config/expansion/expand.ts'
+import { withExpandedEdits } from '../../config/expansion/write-back.ts'
+import type { Listener } from '../../config/schema/document.ts'
+import { isHttp } from '../../config/sites/reach.ts'
+import { isEnabled } from '../../config/values/guards.ts'
 import { BanService } from './service/bans/service.ts'
 
 function invalid(reply: FastifyReply, part: 'body' | 'querystring', field: string, message: Message): FastifyReply {
@@ -22,7 +37,40 @@ function invalid(reply: FastifyReply, part: 'body' | 'querystring', field: strin
   return reply
 }
 
-export function banRoutes(app: FastifyInstance, { context }: RouteOptions): void {
+const canTurnOn = (listener: Listener): boolean =>
+  isHttp(listener) &&
+  isEnabled(listener) &&
+  listener.managedBy === undefined &&
+  (listener.ban === undefined || listener.ban.enabled === false)
+
+function addEnableRoute(app: FastifyInstance, options: RouteOptions): void {
+  changeRoutesOf(app, options.context).post(
+    '/bans/enable',
+    {
+      summary: 'Turn on manual bans',
+      description: 'On one HTTP listener, or on all that have no bans. Their disabled thresholds are removed.',
+      body: EnableBansBody,
+    },
+    async (request, reply, expected) => {
+      const { document } = options.context.state()
+      const expanded = expandSites(document)
+      // Thresholds that were turned off must not start to ban other clients.
+      const listeners = expanded.listeners.map((one) =>
+        canTurnOn(one) && (request.body.listener ?? one.name) === one.name
+          ? ({ ...one, ban: { exempt: one.ban?.exempt ?? [] } } as Listener)
+          : one,
+      )
+      const edited = withExpandedEdits(document, { ...expanded, listeners })
+      const read = edited.ok ? await readDocument(edited.document, document) : edited
+      if (!read.ok) return invalidDocument(reply, read.problems)
+      return applyDocument(request, reply, options, expected, read.document)
+    },
+  )
+}
+
+export function banRoutes(app: FastifyInstance, options: RouteOptions): void {
+  const { context } = options
+  addEnableRoute(app, options)
   const routes = routesOf(app, 'bans')
   const find = (listener: string | undefined, client: string | undefined) =>
     context.services

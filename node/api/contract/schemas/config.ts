@@ -337,3 +337,35 @@ export const DownloadedList = Type.Object({
   ),
 })
 export type DownloadedList = Shape<typeof DownloadedList>
+
+export const AccessListUse = Type.Object({
+  revision: Type.Integer(),
+  usedTo: Type.Optional(OneOf(['allow', 'deny'], { description: 'Left out: it is used for both, or not at all.' })),
+})
+export type AccessListUse = Shape<typeof AccessListUse>
+
+export const SummariesQuery = ClosedObject({
+  ...ConsistencyQuery.properties,
+  host: Type.Optional(Type.String({ description: 'A host name in lower case, for `hosts`.' })),
+})
+export const ListenerSummaries = Type.Object({
+  revision: Type.Integer(),
+  listeners: Type.Array(
+    Type.Object({
+      name: Type.String(),
+      protocol: Type.String(),
+      port: Type.Integer(),
+      portEnd: Type.Integer(),
+      isEnabled: Type.Boolean(),
+      vips: Type.Array(Type.String()),
+      addresses: Type.Array(Type.String(), { description: 'Those of its VIPs, then its own.' }),
+      hosts: Type.Array(Type.String(), { description: 'The names and wildcards of its routes that cover `host`.' }),
+    }),
+  ),
+})
+export type ListenerSummaries = Shape<typeof ListenerSummaries>
+
+export const NewVipBody = ClosedObject({
+  name: Type.String({ maxLength: 255 }),
+  address: Type.String({ maxLength: 255 }),
+})

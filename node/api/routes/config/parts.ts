@@ -13,7 +13,16 @@ import { refuseGuess } from './guesses.ts'
 import { visibleTo } from '../../core/masking.ts'
 import { problem } from '../../contract/problems.ts'
 import { type RouteOptions, routesOf } from '../../core/route-kit.ts'
-import { ConsistencyQuery, DownloadedList, partInput, partReference } from '../../contract/schemas/config.ts'
+import {
+  AccessListUse,
+  ConsistencyQuery,
+  DownloadedList,
+  ListenerSummaries,
+  NewVipBody,
+  SummariesQuery,
+  partInput,
+  partReference,
+} from '../../contract/schemas/config.ts'
 import { NameParameter } from '../../contract/schemas/common.ts'
 import { changesMessages } from '../../../../messages/en/changes.ts'
 import { changeRights, poolRights } from '../../../changes/authorization/grant-scope.ts'
@@ -26,6 +35,9 @@ import { catchUp } from '../../core/quorum-gate.ts'
 import { intentOf } from '../../core/intent.ts'
 import { expandSites } from '../../../config/expansion/expand.ts'
 import { storedPointer } from '../../../config/expansion/origins.ts'
+import { actionOfList } from '../../../config/access-list-file.ts'
+import { withVip } from '../../../config/change/add-vip.ts'
+import { listenerSummaries } from '../../../config/values/listener-summaries.ts'
 import { isExpandedPart, readExpandedPart } from './site-parts.ts'
 
 /** A list of the document. */
@@ -60,6 +72,7 @@ const kinds: readonly Kind[] = [
 
 export function partRoutes(app: FastifyInstance, options: RouteOptions): void {
   for (const kind of kinds) addPart(app, options, kind)
+  addShortcuts(app, options)
   routesOf(app, 'configuration').get(
     '/downloaded-lists',
     {
@@ -74,6 +87,51 @@ export function partRoutes(app: FastifyInstance, options: RouteOptions): void {
           ? []
           : [{ name: source.accessList, downloaded: copyOf(source, state)?.items.length ?? null }],
       )
+    },
+  )
+}
+
+/** Routes that spare a command the download of the whole document. */
+function addShortcuts(app: FastifyInstance, options: RouteOptions): void {
+  const { context } = options
+  const routes = routesOf(app, 'configuration')
+  routes.get(
+    '/access-lists/:name/use',
+    {
+      access: 'viewer',
+      summary: 'Whether the clients of an access list are allowed or denied',
+      params: NameParameter,
+      response: { 200: AccessListUse },
+    },
+    ({ params: { name } }): AccessListUse => {
+      const { revision, document } = context.state()
+      const usedTo = actionOfList(expandSites(document), name)
+      return { revision, ...(usedTo && { usedTo }) }
+    },
+  )
+
+  routes.get(
+    '/listener-summaries',
+    {
+      access: 'viewer',
+      summary: 'The protocols, addresses and ports of all listeners',
+      querystring: SummariesQuery,
+      response: { 200: ListenerSummaries },
+    },
+    async ({ query }, reply): Promise<ListenerSummaries | FastifyReply> => {
+      if (!(await catchUp(reply, context, query))) return reply
+      const { revision, document } = context.state()
+      return { revision, listeners: listenerSummaries(expandSites(document), query.host) }
+    },
+  )
+
+  changeRoutesOf(app, context).post(
+    '/vips',
+    { summary: 'Make an address a VIP, and move the listeners on that address to it', body: NewVipBody },
+    async (request, reply, expected) => {
+      const { document } = context.state()
+      const read = await readDocument({ ...document, ...withVip(document, request.body) }, document)
+      return read.ok ? applyDocument(request, reply, options, expected, read.document) : invalid(reply, read.problems)
     },
   )
 }

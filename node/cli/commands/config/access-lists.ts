@@ -1,7 +1,7 @@
 /** `haechi access-list …`: manages lists of client addresses, and loads them from block list files. */
 import type { Command } from 'commander'
-import type { ConfigView, DownloadedList } from '../../../api/contract/types.ts'
-import { actionOfList, readAccessList, type Action } from '../../../config/access-list-file.ts'
+import type { AccessListUse, ConfigView, DownloadedList } from '../../../api/contract/types.ts'
+import { readAccessList, type Action } from '../../../config/access-list-file.ts'
 import { limitsOfLimits } from '../../../config/schema/base/limits.ts'
 import { fileBytes, problemLines, textOf } from '../../core/config-files.ts'
 import { revisionOf } from '../../core/latest-config.ts'
@@ -106,8 +106,8 @@ export function addAccessListCommands(program: Command, context: CommandContext)
           'An empty list in `allow` would block all clients. To delete a list: haechi access-list remove.',
         )
       const api = await context.connect(command)
-      const { revision, document } = await api.call<ConfigView>('GET', '/config')
-      const use = actionOfList(expandSites(document), name)
+      const path = `/access-lists/${encodeURIComponent(name)}`
+      const { revision, usedTo: use } = await api.call<AccessListUse>('GET', `${path}/use`)
       const usedTo = action && use
       // Only now is the list's use known. The second reading refuses the rules, with their line.
       if (usedTo !== undefined && usedTo !== action) read(usedTo)
@@ -118,7 +118,7 @@ export function addAccessListCommands(program: Command, context: CommandContext)
       const result = await checkedChange(
         { api, command, terminal, requested: use === 'deny' ? ['requests-refused'] : [] },
         'PUT',
-        `/access-lists/${encodeURIComponent(name)}?comment=${encodeURIComponent(comment)}`,
+        `${path}?comment=${encodeURIComponent(comment)}`,
         { body: { prefixes }, headers: basedOn(revision) },
       )
       context.print(command, result, () =>

@@ -1,8 +1,9 @@
 /** `haechi route-test`: the route of a request or TLS passthrough connection, in the cluster or in a local file. */
 import { lookup } from 'node:dns/promises'
 import { type Command, InvalidArgumentError } from 'commander'
-import type { ConfigurationDocument, ConfigView, RouteTestView } from '../../../api/contract/types.ts'
+import type { ConfigurationDocument, ListenerSummaries, RouteTestView } from '../../../api/contract/types.ts'
 import { readAddress } from '../../../config/values/address.ts'
+import { listenerSummaries, type ListenerSummary } from '../../../config/values/listener-summaries.ts'
 import { explainRoute } from '../../../traffic/proxy/control/explain.ts'
 import { isDisabled } from '../../../config/schema/effective.ts'
 import { filesHelp, filesOption, problemLines, readFiles } from '../../core/config-files.ts'
@@ -82,8 +83,11 @@ export function addRouteCommands(program: Command, context: CommandContext): voi
       let local: ConfigurationDocument | undefined
       if (file === undefined) {
         if (listener === undefined) {
-          const { document } = await context.call<ConfigView>(command, 'GET', '/config')
-          listener = (await listenerOfUrl(expandSites(document), url, addressesOf)).name
+          const listenersFor = async (name: string): Promise<ListenerSummaries['listeners']> => {
+            const path = `/listener-summaries?host=${encodeURIComponent(name)}`
+            return (await context.call<ListenerSummaries>(command, 'GET', path)).listeners
+          }
+          listener = (await listenerOfUrl(listenersFor, url, addressesOf)).name
         }
         view = await context.call<RouteTestView>(command, 'POST', '/route-test', {
           body: { listener, method, target, host, headers, source, country, asn, alpn, notTls },
@@ -93,7 +97,8 @@ export function addRouteCommands(program: Command, context: CommandContext): voi
         if (!result.ok) throw new Failure(problemLines(result.problems))
         const document = expandSites(result.document)
         const routed = document.listeners.filter(hasRoutes)
-        listener ??= (await listenerOfUrl(document, url, async () => [])).name
+        const listenersFor = async (name: string): Promise<ListenerSummary[]> => listenerSummaries(document, name)
+        listener ??= (await listenerOfUrl(listenersFor, url, async () => [])).name
         const found = routed.find(({ name }) => name === listener)
         if (found === undefined) {
           throw new Failure(

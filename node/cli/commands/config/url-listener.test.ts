@@ -1,5 +1,6 @@
 import test from 'ava'
 import type { ConfigurationDocument } from '../../../api/contract/types.ts'
+import { listenerSummaries } from '../../../config/values/listener-summaries.ts'
 import type { Failure } from '../../core/terminal.ts'
 import { listenerOfUrl } from './url-listener.ts'
 
@@ -15,7 +16,13 @@ const document = {
 } as unknown as ConfigurationDocument
 
 const nameOf = async (url: string, ...addresses: string[]): Promise<string> =>
-  (await listenerOfUrl(document, url, async () => addresses)).name
+  (
+    await listenerOfUrl(
+      async (host) => listenerSummaries(document, host),
+      url,
+      async () => addresses,
+    )
+  ).name
 
 test('a URL selects its listener by scheme, port, address and host', async (t) => {
   for (const [url, name] of Object.entries({

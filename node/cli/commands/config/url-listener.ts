@@ -1,32 +1,33 @@
 /** Finds the listener that a URL reaches, for `haechi route-test` without `--listener`. */
-import type { ConfigurationDocument, Listener } from '../../../api/contract/types.ts'
 import { joinHostPort, readAddress } from '../../../config/values/address.ts'
 import { exit, Failure } from '../../core/terminal.ts'
-import { addressesOf, wildcardOf } from '../../../config/values/listener-address.ts'
+import { wildcardOf } from '../../../config/values/listener-address.ts'
+import type { ListenerSummary } from '../../../config/values/listener-summaries.ts'
 
 const listenersShown = 20
 
-export const hasRoutes = ({ protocol }: Listener): boolean => !['tcp', 'udp', 'dns'].includes(protocol)
+export const hasRoutes = ({ protocol }: { readonly protocol: string }): boolean =>
+  !['tcp', 'udp', 'dns'].includes(protocol)
 
 /**
  * Selects by scheme and port, then by address, then by the hosts of the routes. Throws unless one listener remains.
  * @param resolve the addresses of a host name; called only if several listeners have the port
  */
 export async function listenerOfUrl(
-  { listeners, vips }: ConfigurationDocument,
+  listenersFor: (host: string) => Promise<readonly ListenerSummary[]>,
   url: string,
   resolve: (host: string) => Promise<readonly string[]>,
-): Promise<Listener> {
-  const routed = listeners.filter(hasRoutes)
-  if (routed.length === 0) throw new Failure('there is no HTTP, HTTPS or TLS passthrough listener', exit.usage)
-  if (routed.length === 1) return routed[0]!
+): Promise<ListenerSummary> {
   const [, scheme, name = '', digits] = /^(?:(https?):\/\/)?(\[[^\]]*\]|[^:/?]*)(?::(\d+))?/.exec(url.toLowerCase())!
   const host = name.replaceAll(/^\[|[\].]$/g, '')
+  const routed = (await listenersFor(host)).filter(hasRoutes)
+  if (routed.length === 0) throw new Failure('there is no HTTP, HTTPS or TLS passthrough listener', exit.usage)
+  if (routed.length === 1) return routed[0]!
   const wanted = Number(digits ?? (scheme === 'https' ? 443 : 80))
-  const hasPort = ({ port, portEnd = port }: Listener): boolean => wanted >= port && wanted <= portEnd
+  const hasPort = ({ port, portEnd }: ListenerSummary): boolean => wanted >= port && wanted <= portEnd
 
   let found = routed.filter(({ protocol }) => scheme === undefined || (protocol === 'http') === (scheme === 'http'))
-  const prefer = (isBetter: (listener: Listener) => boolean): void => {
+  const prefer = (isBetter: (listener: ListenerSummary) => boolean): void => {
     if (found.some(isBetter)) found = found.filter(isBetter)
   }
   // A firewall may forward the default port to another one.
@@ -35,17 +36,16 @@ export async function listenerOfUrl(
   if (found.length > 1) {
     const literal = readAddress(host)
     const addresses = literal.ok ? [literal.address] : await resolve(host)
-    prefer((listener) => addressesOf(listener, { vips }).some((one) => addresses.includes(one)))
+    prefer((listener) => listener.addresses.some((one) => addresses.includes(one)))
     if (literal.ok) prefer((listener) => wildcardOf(listener) !== undefined)
-    const coversHost = (pattern: string): boolean => pattern.startsWith('*.') && host.endsWith(pattern.slice(1))
-    prefer(({ routes }) => routes.some(({ hosts }) => hosts.includes(host)))
-    prefer(({ routes }) => routes.some(({ hosts }) => hosts.includes(host) || hosts.some(coversHost)))
+    prefer(({ hosts }) => hosts.includes(host))
+    prefer(({ hosts }) => hosts.length > 0)
   }
   if (found.length === 1) return found[0]!
 
   const choices = found.length === 0 ? routed : found
-  const endpointsOf = (one: Listener): string[] =>
-    addressesOf(one, { vips }).map((address) => joinHostPort(address, one.port))
+  const endpointsOf = (one: ListenerSummary): string[] =>
+    one.addresses.map((address) => joinHostPort(address, one.port))
   const lines = choices
     .slice(0, listenersShown)
     .map((one) => `\n  ${one.name} (${one.protocol}, ${endpointsOf(one).join(', ')})`)

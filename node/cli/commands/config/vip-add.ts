@@ -1,15 +1,13 @@
 /** `haechi vip add`: makes an address a VIP, together with the listeners that are on it. */
 import type { Command } from 'commander'
-import { vipNameOf, withVip } from '../../../config/change/add-vip.ts'
-import { expandSites } from '../../../config/expansion/expand.ts'
-import type { ConfigurationDocument } from '../../../config/schema/document.ts'
+import type { ListenerSummaries } from '../../../api/contract/types.ts'
+import { vipNameOf } from '../../../config/change/add-vip.ts'
 import { canonicalHost } from '../../../config/values/port-use.ts'
 import { basedOn } from '../../core/base-revision.ts'
 import type { CommandContext } from '../../core/context.ts'
 import { checkedChange, withEffectOptions } from '../../core/hard-effects.ts'
-import { latestConfig } from '../../core/latest-config.ts'
+import { latestListeners } from '../../core/latest-config.ts'
 import { printable } from '../../core/terminal.ts'
-import { vipNamesOf } from '../../../config/values/listener-address.ts'
 
 export function addVipAddCommand(parent: Command, context: CommandContext): void {
   withEffectOptions(parent.command('add'))
@@ -18,18 +16,18 @@ export function addVipAddCommand(parent: Command, context: CommandContext): void
     .option('--name <name>', 'name of the VIP (default: derived from the address)')
     .action(async (typed: string, options: { readonly name?: string }, command: Command) => {
       const api = await context.connect(command)
-      const { document, revision } = await latestConfig(api)
+      const { revision } = await latestListeners(api)
       const address = canonicalHost(typed)
       const name = options.name ?? vipNameOf(address)
-      const body = withVip(document, { name, address })
+      const body = { name, address }
       const result = await checkedChange(
         { api, command, terminal: context.terminal },
-        'PATCH',
-        `/config?comment=${encodeURIComponent(`add VIP ${name}`)}`,
+        'POST',
+        `/vips?comment=${encodeURIComponent(`add VIP ${name}`)}`,
         { body, headers: basedOn(revision) },
       )
-      const { listeners } = expandSites({ ...document, ...body } as ConfigurationDocument)
-      const moved = listeners.flatMap((listener) => (vipNamesOf(listener).includes(name) ? listener.name : []))
+      const { listeners } = await api.call<ListenerSummaries>('GET', '/listener-summaries')
+      const moved = listeners.flatMap((listener) => (listener.vips.includes(name) ? listener.name : []))
       const users = moved.length === 0 ? 'No listener names it yet.' : `Listeners: ${moved.join(', ')}.`
       context.print(
         command,
