@@ -50,7 +50,10 @@ export function planOf(from: ConfigurationDocument, to: ConfigurationDocument, f
 
 /** The document without the very objects that `other` has too. */
 export function withoutShared(document: ConfigurationDocument, other: ConfigurationDocument): ConfigurationDocument {
-  const lists = objectLists.map((list) => [list, [...new Set<object>(document[list]).difference(new Set(other[list]))]])
+  const lists = objectLists.map((list) => {
+    const shared = new Set<object>(other[list])
+    return [list, (document[list] ?? []).filter((part) => !shared.has(part))]
+  })
   return { ...document, ...(Object.fromEntries(lists) as object) }
 }
 
