@@ -9,6 +9,7 @@ import { frozen } from './values/frozen.ts'
 import { compile, ProblemList, type Reader, type SchemaNode } from './schema/complete.ts'
 import { ConfigurationDocument, type Problem } from './schema/document.ts'
 import { cacheMapText, canonicalText, partText } from './schema/canonical.ts'
+import { incremental } from './values/per-part.ts'
 import { same } from './values/same.ts'
 import { checkSemantics } from './rules/semantics.ts'
 import { featureRules } from './feature-rules.ts'
@@ -22,11 +23,19 @@ const reader = compile(ConfigurationDocument as unknown as SchemaNode)
 const partReaders = new Map<SchemaNode, Reader>()
 /** Frozen results of `checkSteps`. */
 const validated = new WeakSet<ConfigurationDocument>()
+
+interface Draft {
+  readonly known: WeakRef<ConfigurationDocument>
+  readonly text: string
+}
+
 /**
- * The last of these. A change is checked for its preview, and again when it is made. It gets the same object each time,
- * so that the expansion and the indexes of that document are built only once too.
+ * Where the result for the latest draft is kept. A change is checked for its preview, and again when it is made. It
+ * gets the same object each time, so that the expansion and the indexes of that document are built only once too.
  */
-let latest: { readonly known: WeakRef<ConfigurationDocument>; readonly result: CheckResult & { ok: true } } | undefined
+const slotOf = incremental<Draft, { result?: CheckResult }>(({ known, text }, previous) =>
+  previous?.input.text === text && previous.input.known.deref() === known.deref() ? previous.result : {},
+)
 
 export type ValidationResult =
   /** Complete (every default filled in), keys in the schema's order, addresses and host names in their one spelling. */
@@ -69,18 +78,16 @@ export function* checkSteps(value: unknown, known?: ConfigurationDocument): Step
   yield
   if (known !== undefined) for (const map of document.maps ?? []) yield* cacheMapText(map)
   const text = canonicalText(document)
-  if (known !== undefined && latest?.known.deref() === known && latest.result.text === text) return latest.result
+  const slot = known === undefined ? {} : slotOf({ known: new WeakRef(known), text })
+  if (slot.result !== undefined) return slot.result
   const before = known && (yield* expansionSteps(known))
   const expansion = yield* expansionSteps(document, known)
   checkSiteRouting(expansion, out)
   if (out.problems.length > 0) return { ok: false, problems: out.problems }
   yield* checkExpanded(expansion, before?.document, text, out)
   if (out.problems.length > 0) return { ok: false, problems: distinctProblems(inStored(document, out.problems)) }
-  const result = { ok: true, document, text } as const
-  if (known === undefined) return result
-  validated.add(document)
-  latest = { known: new WeakRef(known), result }
-  return result
+  if (known !== undefined) validated.add(document)
+  return (slot.result = { ok: true, document, text })
 }
 
 /** The rules know only listeners, routes and pools, so the fields of their problems are those of the expanded document. */

@@ -37,7 +37,7 @@ import { expandSites } from '../../../config/expansion/expand.ts'
 import { storedPointer } from '../../../config/expansion/origins.ts'
 import { actionOfList } from '../../../config/access-list-file.ts'
 import { withVip } from '../../../config/change/add-vip.ts'
-import { listenerSummaries } from '../../../config/values/listener-summaries.ts'
+import { listenerSummaries } from '../../../config/listener-summaries.ts'
 import { isExpandedPart, readExpandedPart } from './site-parts.ts'
 
 /** A list of the document. */

@@ -1,6 +1,6 @@
 import test from 'ava'
 import type { ConfigurationDocument } from '../../../api/contract/types.ts'
-import { listenerSummaries } from '../../../config/values/listener-summaries.ts'
+import { listenerSummaries } from '../../../config/listener-summaries.ts'
 import type { Failure } from '../../core/terminal.ts'
 import { listenerOfUrl } from './url-listener.ts'
 

@@ -2,7 +2,7 @@
 import { joinHostPort, readAddress } from '../../../config/values/address.ts'
 import { exit, Failure } from '../../core/terminal.ts'
 import { wildcardOf } from '../../../config/values/listener-address.ts'
-import type { ListenerSummary } from '../../../config/values/listener-summaries.ts'
+import type { ListenerSummary } from '../../../config/listener-summaries.ts'
 
 const listenersShown = 20
 

@@ -1,7 +1,7 @@
 /** What a command needs to choose among listeners, whose routes and certificates can have megabytes. Pure. */
-import type { ConfigurationDocument, Listener } from '../schema/document.ts'
-import { isEnabled } from './guards.ts'
-import { addressesOf, vipNamesOf } from './listener-address.ts'
+import type { ConfigurationDocument, Listener } from './schema/document.ts'
+import { isEnabled } from './values/guards.ts'
+import { addressesOf, vipNamesOf } from './values/listener-address.ts'
 
 export interface ListenerSummary extends Pick<Listener, 'name' | 'port'> {
   readonly protocol: string
