@@ -9,6 +9,7 @@ import { frozen } from './values/frozen.ts'
 import { compile, ProblemList, type Reader, type SchemaNode } from './schema/complete.ts'
 import { ConfigurationDocument, type Problem } from './schema/document.ts'
 import { cacheMapText, canonicalText, partText } from './schema/canonical.ts'
+import { incremental } from './values/per-part.ts'
 import { same } from './values/same.ts'
 import { checkSemantics } from './rules/semantics.ts'
 import { featureRules } from './feature-rules.ts'
@@ -22,6 +23,19 @@ const reader = compile(ConfigurationDocument as unknown as SchemaNode)
 const partReaders = new Map<SchemaNode, Reader>()
 /** Frozen results of `checkSteps`. */
 const validated = new WeakSet<ConfigurationDocument>()
+
+interface Draft {
+  readonly known: WeakRef<ConfigurationDocument>
+  readonly text: string
+}
+
+/**
+ * Where the result for the latest draft is kept. A change is checked for its preview, and again when it is made. It
+ * gets the same object each time, so that the expansion and the indexes of that document are built only once too.
+ */
+const slotOf = incremental<Draft, { result?: CheckResult }>(({ known, text }, previous) =>
+  previous?.input.text === text && previous.input.known.deref() === known.deref() ? previous.result : {},
+)
 
 export type ValidationResult =
   /** Complete (every default filled in), keys in the schema's order, addresses and host names in their one spelling. */
@@ -64,6 +78,8 @@ export function* checkSteps(value: unknown, known?: ConfigurationDocument): Step
   yield
   if (known !== undefined) for (const map of document.maps ?? []) yield* cacheMapText(map)
   const text = canonicalText(document)
+  const slot = known === undefined ? {} : slotOf({ known: new WeakRef(known), text })
+  if (slot.result !== undefined) return slot.result
   const before = known && (yield* expansionSteps(known))
   const expansion = yield* expansionSteps(document, known)
   checkSiteRouting(expansion, out)
@@ -71,7 +87,7 @@ export function* checkSteps(value: unknown, known?: ConfigurationDocument): Step
   yield* checkExpanded(expansion, before?.document, text, out)
   if (out.problems.length > 0) return { ok: false, problems: distinctProblems(inStored(document, out.problems)) }
   if (known !== undefined) validated.add(document)
-  return { ok: true, document, text }
+  return (slot.result = { ok: true, document, text })
 }
 
 /** The rules know only listeners, routes and pools, so the fields of their problems are those of the expanded document. */
