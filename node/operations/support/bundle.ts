@@ -44,7 +44,7 @@ export interface BundleSources {
   readonly scrapes: Scrapes
 }
 
-/** The most characters per part. A longer part loses its beginning. */
+/** The most characters of a log or other list of lines. A longer one loses its beginning. */
 const maxPartLength = 6 * 1024 * 1024
 const revisionsShown = 50
 /** How many revisions are searched for secrets, because old secrets may be in the logs. */
@@ -99,7 +99,8 @@ async function fill(tar: Pack, context: BundleSources, failed: (reason: string) 
       failed(`${name}: ${(error as Error).message}`)
     }
     const pieces: Buffer[] = []
-    for (const piece of piecesOf(text.slice(-maxPartLength))) {
+    // A document cannot be read without its beginning, and the configuration's limits bound its size.
+    for (const piece of piecesOf(/\.(json|yaml)$/.test(name) ? text : text.slice(-maxPartLength))) {
       pieces.push(Buffer.from(clean(piece)))
       await turn()
     }

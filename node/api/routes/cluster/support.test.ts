@@ -231,3 +231,16 @@ test('on a stalled disk, the request for a support bundle gets 503', async (t) =
   const { detail } = problemOf(t, await call(world.api, 'GET', '/support-bundle', { token }), 503, 'not-ready')
   t.regex(detail, /storage of this node is stalled/)
 })
+
+test('bug: a large status stays valid JSON, while a long log loses its beginning', async (t) => {
+  const { api, node } = t.context
+  const lines = Array.from({ length: 100_000 }, (_, at) => `${at} ${'word '.repeat(14)}`)
+  const overviewInSlices = node.overviewInSlices.bind(node)
+  node.overviewInSlices = async (history) => ({ ...(await overviewInSlices(history)), lines })
+  node.logLines = lines
+  const headers = { authorization: `Bearer ${await t.context.token('administrator')}` }
+  const response = await fetch(`${api.url}/api/v1/support-bundle`, { headers })
+  const files = await filesOf(Buffer.from(await response.arrayBuffer()))
+  t.is(JSON.parse(files.get('cluster/status.json')).lines.length, lines.length)
+  t.is(files.get('node/node.log').length, 6 * 1024 * 1024)
+})
