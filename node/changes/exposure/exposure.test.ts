@@ -621,3 +621,20 @@ test('a stored copy for unknown hosts that lacks the stricter guard of its sourc
   t.notRegex(effects(guarded(wider, wider), policy(wider, withDefault)), /!/, 'a policy replaces the copy')
   t.regex(effects(guarded(wider, wider), web([{ ...shop, ...wider }], { pool: 'shop' })), /^guard-removed!/)
 })
+
+test('bug: a path that a site excepts from its login is no way around it under a new name', (t) => {
+  const open = { path: '/public', except: ['auth'] }
+  const named = (name: string, paths: object[]) => {
+    const own = { name, hosts: [`${name}.test`] }
+    return { ...web([{ ...own, pool: 'shop' }]), sites: [{ ...own, ...auth, paths }] }
+  }
+  t.is(effects(named('shop', [open]), named('store', [open])), '')
+  t.is(
+    effects(named('shop', [open]), named('store', [open, { ...open, path: '/secret' }])),
+    'guard-bypassed! http://store.test/secret',
+  )
+  t.is(
+    effects(named('shop', [open, { path: '/public/admin', ...office }]), named('store', [open])),
+    'guard-bypassed! http://store.test/public/admin',
+  )
+})

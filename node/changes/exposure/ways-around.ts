@@ -227,17 +227,25 @@ export class WaysAround {
       known.filter((one) => former!.isListed === view.isListed || isOpen(one)).flatMap(({ servers }) => [...servers]),
     )
     const losses: GuardLoss[] = []
+    // A restricted name may except a path, as a site does before it is renamed. Its other guards below that path count.
+    const excepting = new Set<View>()
     for (const open of (yield* this.#publicTracesOf(view)).filter(isOpen)) {
       const old = former && former.trace(open.probe, open.client)
       for (const server of open.servers) {
         const isNewPath =
           old !== undefined && !old.servers.has(server) && !known.some((one) => isOpen(one) && one.servers.has(server))
         if (seen.has(server) && !isNewPath) continue
-        seen.add(server)
         const guarded = yield* this.#restrictionOf(server, others)
-        if (guarded !== undefined) losses.push({ guard: guarded.guards.find(restricts)!, guarded, open })
+        const isAlike = (one: Trace): boolean => isOpen(one) && one.target === open.target && one.servers.has(server)
+        const twin = guarded && others.find((one) => one.isListed && isAlike(one.trace(open.probe, open.client)))
+        if (twin !== undefined) excepting.add(twin)
+        else seen.add(server)
+        if (guarded && !twin) losses.push({ guard: guarded.guards.find(restricts)!, guarded, open })
       }
     }
+    for (const twin of excepting)
+      for (const loss of yield* this.#around(twin, view, former))
+        if (keepsClientsOut(loss) && sharesServers(loss.guarded, loss.open)) losses.push(loss)
     return losses
   }
 
