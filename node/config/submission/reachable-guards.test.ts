@@ -6,6 +6,7 @@ import { warningsOf } from './submission.ts'
 const deny = { paths: ['/admin'], respond: { status: 403 } }
 const limited = { paths: ['/admin'], pool: 'a', rateLimit: { requests: 2, per: '1h' } }
 const rewriting = (rewrite: object, more: object = {}): object => ({ paths: ['/v1'], pool: 'a', rewrite, ...more })
+const everyHost = { hosts: ['main'], match: { hostRegex: '.*' } }
 const serving = (files: object): object => ({ static: { directory: '/srv/www', ...files } })
 
 for (const [title, guard, route, field] of [
@@ -26,6 +27,7 @@ for (const [title, guard, route, field] of [
   ['another pool', limited, rewriting({ prefix: '/' }, { pool: 'b' })],
   ['another host', { ...deny, hosts: ['b'] }, rewriting({ prefix: '/' }, { hosts: ['a'] })],
   ['the same guard', limited, rewriting({ prefix: '/' }, { rateLimit: limited.rateLimit })],
+  ['a default server in front', { ...deny, ...everyHost }, rewriting({ prefix: '/' }, { hosts: ['a'] }), 'rewrite'],
   ['last', deny, { paths: ['/v1'], rewrite: { prefix: '/', last: true } }],
 ] as [string, object, object, string?][])
   test(`${title} gives ${field === undefined ? 'no' : 'a'} warning`, (t) => {
@@ -49,3 +51,26 @@ for (const [title, guard, route, field] of [
       field === undefined ? [] : [`/listeners/0/routes/1/${field}`],
     )
   })
+
+test('bug: the rewrite of one server gives no warning about a guard of another, if one is the default server', (t) => {
+  const warningsWith = (own: object, ofDefault: object, hosts: object = everyHost) => {
+    const routes = [
+      { ...own, hosts: ['a'] },
+      { pool: 'a', hosts: ['a'] },
+      { ...ofDefault, ...hosts },
+      { pool: 'a', ...hosts },
+    ]
+    const result = validateDocument({
+      pools: [{ name: 'a', members: [{ name: 'a', address: '192.0.2.1', port: 80 }] }],
+      listeners: [
+        { name: 'web', address: '127.0.0.1', port: 80, routes: routes.map((one, at) => ({ name: `r${at}`, ...one })) },
+      ],
+    })
+    return result.ok ? warningsOf(result.document).map(({ field }) => field) : result.problems
+  }
+  const stripping = rewriting({ prefix: '/' })
+  for (const guard of [deny, limited])
+    t.deepEqual([warningsWith(stripping, guard), warningsWith(guard, stripping)], [[], []])
+  t.deepEqual(warningsWith(deny, stripping, {}), [])
+  t.deepEqual(warningsWith(limited, stripping, {}), ['/listeners/0/routes/2/rewrite'])
+})

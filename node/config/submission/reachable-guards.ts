@@ -3,6 +3,7 @@ import { rulesMessages } from '../../../messages/en/rules.ts'
 import { coded } from '../../../messages/message.ts'
 import { ProblemList } from '../schema/complete.ts'
 import type { ConfigurationDocument, Listener, Problem, Route } from '../schema/document.ts'
+import { reachedRoutes } from '../sites/reach.ts'
 import { guardNames, isDenyRoute, isEnabled, isGuard } from '../values/guards.ts'
 import { isDisabled } from '../schema/effective.ts'
 import { canonicalPath } from '../values/path.ts'
@@ -29,7 +30,7 @@ export function reachableGuards({ listeners }: ConfigurationDocument): Problem[]
         for (const other of guardsNear(route, (guards ??= guardsByHost(listener)))) {
           if (++comparisons > maxComparisons || problems.length === ProblemList.limit) return problems
           const guard = other === route ? undefined : missingGuard(route, other, listener)
-          if (guard === undefined || !reaches(route, path, other)) continue
+          if (guard === undefined || !reaches(route, path, other) || areApart(route, other, listener)) continue
           const message = field.startsWith('static')
             ? rulesMessages.fileReachesGuard
             : rulesMessages.rewriteReachesGuard
@@ -96,6 +97,17 @@ function* guardsNear(route: Route, byHost: ReadonlyMap<string, readonly Route[]>
         ...hosts.flatMap((host) => [host, ...Array.from(host.matchAll(/\./g), ({ index }) => `*${host.slice(index)}`)]),
       ]
   for (const key of keys) yield* byHost.get(key) ?? []
+}
+
+/** Whether the routes are of two sites. A default server matches every host, but stands behind the other sites. */
+function areApart(route: Route, other: Route, listener: Listener): boolean {
+  const hides = (named: Route, broad: Route): boolean =>
+    hostsOf(broad).includes('*') &&
+    listener.routes.includes(broad) &&
+    hostsOf(named).every((host) => host !== '*' && !reachedRoutes(listener, host).includes(broad))
+  // A route without hosts takes unknown hosts to the backend that the other site guards.
+  const isEntrance = route.hosts.length === 0 && !isDenyRoute(other)
+  return route.rewrite?.host === undefined && (hides(route, other) || (!isEntrance && hides(other, route)))
 }
 
 const backendsOf = ({ pool, pools = [], poolMap, static: files }: Route): (string | undefined)[] => [
