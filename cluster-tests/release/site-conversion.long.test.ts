@@ -6,8 +6,9 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { atOnce } from '../../node/base/slices/steps.ts'
 import { convertSites } from '../../node/config/adoption/convert.ts'
+import type { Route } from '../../node/config/schema/document.ts'
 import { hasRouting } from '../../node/config/expansion/site-routes.ts'
-import { siteNames } from '../../node/config/sites/reach.ts'
+import { reachedRoutes, siteNames } from '../../node/config/sites/reach.ts'
 import { certificateFinder } from '../../node/features/sites/edit/certificate-choice.ts'
 import { valid } from '../../node/features/sites/testing/drafts.ts'
 import { startServer, visit } from '../../node/features/sites/testing/visits.ts'
@@ -47,6 +48,11 @@ async function commandsIn(directory: string) {
   const publish = (document, body: object) =>
     code.validateInput(atOnce(code.publish(document, store, body, new code.Findings())).input).document
   return { edit, publish, empty: code.validateInput({}).document }
+}
+
+function turnsOf({ pools = [] }: Route): number {
+  const weights = pools.map(({ weight }) => weight).filter((weight) => weight > 0)
+  return weights.length > 1 ? weights.reduce((sum, weight) => sum + weight) : 1
 }
 
 function drawCommand(hosts: string[], servers: string[], ports: number[]): [string, object] {
@@ -128,10 +134,16 @@ function drawCommand(hosts: string[], servers: string[], ports: number[]): [stri
       const responsesWith = async (document: object) => {
         await proxy.apply(document)
         const hosts = [...names.map((name) => name.replace('*', 'any')), 'unknown.test']
-        const visits = before.listeners.flatMap(({ port, protocol }) =>
-          hosts.map((host) => visit(port, protocol === 'https', host, paths)),
-        )
-        return (await Promise.all(visits)).flat().map((one) => JSON.stringify(one))
+        const responses: string[] = []
+        for (const listener of before.listeners)
+          for (const host of hosts) {
+            // A split starts at a random turn. One full round, with no other request in between, gives each pool its share.
+            const turns = Math.max(1, ...reachedRoutes(listener, host).map(turnsOf))
+            const repeated = paths.flatMap((path) => Array<string>(turns).fill(path))
+            const visits = await visit(listener.port, listener.protocol === 'https', host, repeated)
+            responses.push(...visits.map((one) => JSON.stringify(one)).sort())
+          }
+        return responses
       }
       const [was, now] = [await responsesWith(before), await responsesWith(after)]
       const at = was.findIndex((response, index) => response !== now[index])

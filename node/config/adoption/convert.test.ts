@@ -99,3 +99,41 @@ test('a guarded default site converts although its entry gets a path', (t) => {
   const { converted } = convert(withRoutes(routes, { sites, pools: [{ name: 'a', members: ['192.0.2.1:80'] }] }))
   t.like(converted, [{ paths: [{ path: '/api' }] }])
 })
+
+const aliased = { name: 'x', hosts: ['x.w.test', 'x.test'], pool: 'a' }
+const refusal = (path: string, host = '*.w.test') => ({
+  name: `${host.length}-${path}`,
+  hosts: [host],
+  paths: [`/${path}`],
+  respond: { status: 451 },
+})
+const [inWildcard, inAlias] = [refusal('api'), refusal('api', 'x.test')]
+const resultsOf = (document) =>
+  ['x.w.test', 'x.test', 'y.w.test'].map((host) =>
+    [
+      ...new Set(reachedRoutes(expandSites(document).listeners[0]!, host).map(({ paths, pool }) => pool ?? paths[0])),
+    ].sort(),
+  )
+
+for (const [title, front, left] of [
+  ['a copy for its other name', [inWildcard, inAlias], []],
+  ['no copy for its other name', [inWildcard], [inWildcard]],
+  ['a copy of only one for its other name', [inWildcard, inAlias, refusal('docs')], [inWildcard, refusal('docs')]],
+] as const)
+  test(`bug: a site converts behind the refusals of a wildcard, with ${title}`, (t) => {
+    const document = withRoutes([...front, aliased, nested[3]!])
+    const { document: next, converted } = convert(document)
+    t.is(converted.length, 2)
+    t.deepEqual(resultsOf(next), resultsOf(document))
+    t.deepEqual(
+      next.listeners.flatMap(({ routes }) => routes.map(({ name }) => name)),
+      left.map(({ name }) => name),
+    )
+  })
+
+test('bug: a wildcard converts after a site that stands behind its refusal', (t) => {
+  const document = withRoutes([inWildcard, nested[0]!, nested[3]!])
+  const { document: next, converted } = convert(convert(document, ['x.w.test']).document)
+  t.is(converted.length, 1)
+  t.deepEqual(resultsOf(next), resultsOf(document))
+})

@@ -197,10 +197,11 @@ function* withEntries(
   const entries = new Map(plans.map(({ entry }) => [entry.name, entry]))
   const hosts = new Set(plans.flatMap(({ entry }) => [...entry.hosts, ...(entry.redirectFrom ?? [])]))
   const touched = new Set(plans.flatMap(({ tables }) => tables.map(({ listener }) => listener.name)))
+  const left = new Set(plans.flatMap(({ tables }) => tables.flatMap((table) => table.left)))
   const withoutRoutes = (listener: Listener): Listener => ({
     ...listener,
     routes: listener.routes.flatMap((route) => {
-      const others = route.hosts.filter((host) => !hosts.has(host))
+      const others = route.hosts.filter((host) => left.has(route) || !hosts.has(host))
       return others.length === route.hosts.length ? route : others.length === 0 ? [] : { ...route, hosts: others }
     }),
   })

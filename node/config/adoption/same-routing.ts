@@ -17,6 +17,8 @@ export function withoutHosts(route: Route): Omit<Route, 'name' | 'hosts'> {
 
 const effectOf = (route: Route): object => without(withoutHosts(route), 'description')
 
+export const haveSameEffect = (a: Route, b: Route): boolean => a === b || sameValue(effectOf(a), effectOf(b))
+
 /** Whether no request matches both, in any letter case. */
 function areDisjoint(a: Route, b: Route): boolean {
   const starts = (route: Route): string[] =>

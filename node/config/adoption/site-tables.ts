@@ -3,18 +3,22 @@ import { siteRuleMessages } from '../../../messages/en/site-rules.ts'
 import type { Message } from '../../../messages/message.ts'
 import type { Route } from '../schema/document.ts'
 import { isServing } from '../schema/maintenance.ts'
-import { coveringRoutes, listenersOf, reachedRoutes, type HttpListener } from '../sites/reach.ts'
+import { aliasesOf, coveringRoutes, listenersOf, namesOn, reachedRoutes, type HttpListener } from '../sites/reach.ts'
 import { isCatchAll, isUpgrade, listsAny, namesOf } from '../sites/route-hosts.ts'
 import { isEnabled } from '../values/guards.ts'
+import { routeHostCovers } from '../values/host-patterns.ts'
 import type { Expansion } from '../expansion/expand.ts'
 import { originOf } from '../expansion/origins.ts'
 import { yieldsToSites } from '../expansion/route-positions.ts'
+import { haveSameEffect } from './same-routing.ts'
 
 /** The routes of a site on one listener. */
 export interface Table {
   readonly listener: HttpListener
   /** In order, with copies of the routes for other hosts, and of the default pool, that serve the site behind its own. */
   readonly routes: readonly Route[]
+  /** Routes of the site that remain the listener's, because another site depends on them. */
+  readonly left: readonly Route[]
   /** The route for other hosts that they must stay in front of, although a site usually goes behind it. */
   readonly before: string | undefined
   /** The site's routes also match all other names. */
@@ -45,27 +49,22 @@ export function tablesOf(
       siteRuleMessages.routeStays({ route: route.name, listener: listener.name, cause })
     if (listener.managedBy !== undefined)
       return siteRuleMessages.listenerStays({ listener: listener.name, owner: listener.managedBy })
-    const own = coveringRoutes(listener, hosts[0]!).filter((route) => listsAny(route, hosts))
+    const listing = coveringRoutes(listener, hosts[0]!).filter((route) => listsAny(route, hosts))
+    const own = listing.slice(listing.findLastIndex((route) => isNeededBelow(expansion, listener, route, hosts)) + 1)
     const isDefault = own.some(({ match }) => match?.hostRegex !== undefined)
     for (const route of new Set(hosts.flatMap((host) => coveringRoutes(listener, host)))) {
       if (!listsAny(route, hosts)) continue
       const names = namesOf(route)
       const isShared = names.some((name) => !hosts.includes(name))
       if (route.passthrough === true) return refuse(route, siteRuleMessages.causePassthrough())
-      if (!hosts.every((host) => names.includes(host))) return refuse(route, siteRuleMessages.causeSomeHosts())
+      if (!appliesToAll(listener, route, hosts)) return refuse(route, siteRuleMessages.causeSomeHosts())
       if (route.match?.hostRegex !== (isDefault ? '.*' : undefined) || (isShared && isDefault))
         return refuse(route, siteRuleMessages.causeHostPattern())
       if (isShared && hasBudget(route)) return refuse(route, siteRuleMessages.causeSharedLimit())
     }
     const end = own.findIndex(isCatchAll)
     const isUpgraded = listener.protocol === 'http' && end >= 0 && isUpgrade(own[end]!)
-    const { routes, before } = ownRun(
-      listener,
-      hosts[0]!,
-      own,
-      (route) => originOf(expansion, route) !== undefined,
-      copiesFront,
-    )
+    const { routes, before } = ownRun(expansion, listener, hosts, own, copiesFront)
     const last = routes.at(-1)
     const keepsMain =
       last === undefined || own.includes(last) || (copiesMain && !isDefault && isCatchAll(last) && isServing(last))
@@ -75,6 +74,7 @@ export function tablesOf(
     tables.push({
       listener,
       routes: live.filter((route) => own.includes(route) || !hasBudget(route)),
+      left: listing.filter((route) => !own.includes(route)),
       before,
       isDefault,
       isUpgraded,
@@ -87,24 +87,52 @@ export function tablesOf(
 export const marksEnd = (route: Route, host: string): boolean =>
   yieldsToSites(route, host) && (route.hosts.length === 0 || route.match?.hostRegex === '.*')
 
+/** Whether each name has the route or an equal one. Up to 0.7.0, a new name got copies of a wildcard's routes. */
+const appliesToAll = (listener: HttpListener, route: Route, hosts: readonly string[]): boolean =>
+  hosts.every((host) => coveringRoutes(listener, host).some((one) => haveSameEffect(one, route)))
+
+/**
+ * Whether a wildcard's route stands in front of a site below it that cannot get a copy: one that is an entry already,
+ * or has further names to which the route does not apply. No entry of a wildcard goes before such a site.
+ */
+function isNeededBelow(expansion: Expansion, listener: HttpListener, route: Route, hosts: readonly string[]): boolean {
+  const wildcards = hosts.filter((host) => host.startsWith('*.'))
+  if (wildcards.length === 0 || isCatchAll(route)) return false
+  return namesOn(listener).some((name) => {
+    if (hosts.includes(name) || !wildcards.some((one) => routeHostCovers(one, name))) return false
+    const reached = reachedRoutes(listener, name)
+    const behind = reached.slice(reached.indexOf(route) + 1 || reached.length).filter((one) => listsAny(one, [name]))
+    if (behind.length === 0 || behind.some((one) => haveSameEffect(one, route))) return false
+    return (
+      originOf(expansion, behind[0]) !== undefined ||
+      !appliesToAll(listener, route, aliasesOf(expansion.document, name))
+    )
+  })
+}
+
 /** The site's own routes, and those of others that its requests reach between and behind them. */
 function ownRun(
+  expansion: Expansion,
   listener: HttpListener,
-  host: string,
+  hosts: readonly string[],
   own: readonly Route[],
-  isDerived: (route: Route) => boolean,
   copiesFront: boolean,
 ): Pick<Table, 'routes' | 'before'> {
+  const host = hosts[0]!
+  const isDerived = (route: Route): boolean => originOf(expansion, route) !== undefined
   const covering = coveringRoutes(listener, host)
   const reached = new Set(reachedRoutes(listener, host))
-  const yields = (route: Route): boolean => !own.includes(route) && (yieldsToSites(route, host) || isDerived(route))
-  const start = covering.findIndex(
-    (route) => own.includes(route) || yields(route) || (copiesFront && route.hosts.length > 0),
-  )
-  const run = start < 0 ? [] : covering.slice(start)
+  const start = covering.findIndex((route) => own.includes(route) || yieldsToSites(route, host) || isDerived(route))
+  const front = copiesFront ? covering.slice(0, Math.max(start, 0)).filter((route) => route.hosts.length > 0) : []
+  const copied = front.filter((route) => appliesToAll(listener, route, hosts))
+  // The site stays behind a route that only some of its names have.
+  const first = copied.length > 0 && copied.length === front.length ? covering.indexOf(copied[0]!) : start
+  const run = first < 0 ? [] : covering.slice(first)
   const other = run.find((route) => !own.includes(route) && !isDerived(route) && isEnabled(route))
   return {
-    routes: run.filter((route) => own.includes(route) || reached.has(route)),
+    routes: [...copied.filter((route) => !run.includes(route)), ...run].filter(
+      (route) => own.includes(route) || reached.has(route),
+    ),
     before: other === undefined || marksEnd(other, host) ? undefined : other.name,
   }
 }
