@@ -25,6 +25,8 @@ import { startServer, visit, type Visit } from './testing/visits.ts'
 
 const seed = process.env['HAECHI_SEED'] ?? '1'
 const [sequenceCount, stepsPerSequence] = [Number(process.env['HAECHI_SEQUENCES'] ?? 60), 10]
+/** Plays only these sequences of single edits. A failure prints the value. */
+const replays = process.env['HAECHI_REPLAY']?.split(',').map((one) => one.split(':').map(Number))
 const editCount = sequenceCount * stepsPerSequence
 const paths = '/ /api /api/x /apix /api/v2/x /blog/x /docs/x /docs/x.php /admin/x /new/x'.split(' ')
 const wildcards = ['*.corp.test', '*.apps.test']
@@ -88,7 +90,8 @@ interface Edit {
 const patch = (body: EditBody) => ({ title: JSON.stringify(body), change: (draft) => editSite(draft, body) })
 
 /** The site's guards after one is set, or without `reply` removed. A path's server that other sites use may stay open. */
-function guardsWith({ site, sites, unknown, before, root, rules }: Situation, path: string, reply?: string) {
+function guardsWith(situation: Situation, path: string, reply?: string) {
+  const { site, sites, defaultServer, unknown, before, root, rules } = situation
   const isOwn = (one: Visit): boolean => site.servers.has(serverOf(one)!)
   const mayClose = unknown.filter((one) =>
     path === '' ? isOwn(one) : `${one.path}/`.startsWith(`${path}/`) && unknown.some(isOwn),
@@ -96,6 +99,8 @@ function guardsWith({ site, sites, unknown, before, root, rules }: Situation, pa
   const mustClose = mayClose.filter((one) => {
     const server = serverOf(one)
     if (server === undefined || server !== serverOf(find(before, { ...root, path: one.path }))) return false
+    // A wildcard refuses by a route for its own names. Unknown names stay with the default server, which is open.
+    if (path !== '' && defaultServer !== undefined && site.hosts.some((host) => host.startsWith('*.'))) return false
     if (path !== '' && rules.some((rule) => rule.path.length > path.length && one.path.startsWith(rule.path)))
       return false
     return server === serverOf(root) || sites.every((other) => other === site || !other.servers.has(server))
@@ -110,7 +115,7 @@ function isRightForUnknown({ next, isHalf }: Edit, situation: Situation, now: Vi
   const guards = sites.flatMap((one) => Object.values((one === site && next?.guards) || one.guards))
   const [host] = ((defaultServer === site && next?.hosts) || defaultServer?.hosts) ?? []
   if (now.reply === first.reply) return !guards.some((guard) => guard?.mustClose.includes(first))
-  if (isHalf && defaultServer === site) return serverOf(now) !== undefined
+  if (isHalf && defaultServer === site && serverOf(now) !== undefined) return true
   if (defaultServer !== undefined)
     return (
       now.reply === (host === undefined ? '404' : find(after, { ...now, host }).reply) ||
@@ -290,6 +295,12 @@ async function faultOf(edit: Edit, situation: Situation, after: Visit[], named: 
   const { site, before, root } = situation
   const isRightForOther = (old: Visit, now: Visit): boolean => {
     if (unknownHosts.includes(now.host)) return isRightForUnknown(edit, situation, now, after)
+    // A site that mounts these servers at a path gets the refusal for the same content.
+    const isRefusedMount =
+      now.reply === '451' &&
+      serverOf(old) !== serverOf(find(before, { ...old, path: '/' })) &&
+      before.some((one) => one.host === root.host && one.reply === old.reply && find(after, one).reply === '451')
+    if (isRefusedMount && serverOf(old) !== undefined) return true
     if (named.map(concrete).includes(now.host) || old.reply === '404') return now.reply === old.reply
     return now.reply === find(after, { ...now, host: unknownHosts[0]! }).reply
   }
@@ -320,7 +331,7 @@ test.after.always(() => Promise.all([canary!, ...servers].map((server) => server
 
 test.serial(`${editCount} random edits have their effect and change no other site; at most 5% are refused`, judgeEdits)
 
-test.serial(
+;(replays === undefined ? test.serial : test.serial.skip)(
   `in ${sequenceCount} sequences of moves, canaries, renames and mounts, visitors keep their servers and guards hold`,
   async (t) => {
     draws = 0
@@ -350,6 +361,10 @@ async function judgeEdits(t: ExecutionContext): Promise<void> {
   await proxy.proxy.setTlsMaterial(await materialOf({ keyPairs: await Promise.all(keyPairs) }))
   const [wrong, refused]: string[][] = [[], []]
   for (let round = 0; round < sequenceCount; round++) {
+    const replay = replays?.find(([one]) => one === round)
+    if (replay !== undefined) [draws, usedServers] = [replay[1]!, replay[2]!]
+    else if (replays !== undefined) continue
+    const start = `HAECHI_REPLAY=${round}:${draws}:${usedServers}`
     const source = sources[round % sources.length]!
     const listed = pick([['old'], ['old', 'pair']])
     let document = completed(source({ httpPort, httpsPort, store, pick, newServer }), listed, canary!.port)
@@ -386,7 +401,7 @@ async function judgeEdits(t: ExecutionContext): Promise<void> {
       const after = await visitAll([...named, ...(edit.next?.hosts ?? [])])
       const left = edit.title === 'remove' ? leftovers(document, next, site.hosts) : []
       const fault = left.length > 0 ? `it leaves ${left.join()}` : await faultOf(edit, situation, after, named)
-      if (fault !== undefined) wrong.push(`${title}: ${fault}`)
+      if (fault !== undefined) wrong.push(`${title}: ${fault} (${start})`)
       if (fault !== undefined || edit.isHalf) continue
       ;[document, before] = [next, after]
       Object.assign(site, edit.next)

@@ -8,6 +8,7 @@ import { isServing } from '../../../config/schema/maintenance.ts'
 import { namesOn, reachedRoutes, siteNames } from '../../../config/sites/reach.ts'
 import { freeName } from '../../../config/sites/route-hosts.ts'
 import { without } from '../../../config/values/fields.ts'
+import { isDenyRoute } from '../../../config/values/guards.ts'
 import { certificateCovers } from '../../../config/values/host-patterns.ts'
 import type { EditBody } from '../api-schemas.ts'
 import { siteMessages } from '../messages/en.ts'
@@ -169,12 +170,20 @@ export function updateOrder(draft: SiteDraft, added: readonly string[], removed:
 /** A certificate that a site has brought to a listener stays there for the other names that it serves. */
 export function keepSharedCertificates(draft: SiteDraft): void {
   const { original, store } = draft
-  const find = certificateFinder(original.document, store)
+  const [find, findNow] = [certificateFinder(original.document, store), certificateFinder(draft.document, store)]
+  const withOwn = draft.stored.sites?.filter(({ certificate }) => certificate !== undefined) ?? []
+  const supplied = new Set(withOwn.flatMap(({ hosts, redirectFrom = [] }) => [...hosts, ...redirectFrom]))
   for (const old of original.document.listeners.filter(({ tls }) => tls !== undefined)) {
     const listener = draft.document.listeners.find(({ name }) => name === old.name)
     const lost = new Set(old.tls!.certificates).difference(new Set(listener?.tls?.certificates))
     if (listener?.tls === undefined || lost.size === 0) continue
-    const others = namesOn(listener).filter((host) => !original.hosts.includes(host))
+    // An entry brings its own certificates, and a name that is only refused needs none.
+    const others = namesOn(listener).filter(
+      (host) =>
+        !original.hosts.includes(host) &&
+        !(supplied.has(host) && findNow(listener, host) !== undefined) &&
+        !reachedRoutes(listener, host).every(isDenyRoute),
+    )
     const needed = [...lost.intersection(new Set(others.map((host) => find(old, host))))]
     if (needed.length === 0) continue
     for (const order of needed.flatMap((name) => orderOf(original.document, name) ?? [])) putOrder(draft, order)

@@ -4,6 +4,7 @@ import type { ConfigurationDocument } from '../../../config/schema/document.ts'
 import { authorize } from '../../../changes/authorization/authorize.ts'
 import { listenerChanges } from '../../../changes/effects/predecessors.ts'
 import { shadowedRoutes } from '../../../changes/effects/shadowed-routes.ts'
+import { exposureHazards } from '../../../changes/exposure/effects.ts'
 import { expandSites } from '../../../config/expansion/expand.ts'
 import { reachedRoutes } from '../../../config/sites/reach.ts'
 import { validateInput } from '../../../config/typed.ts'
@@ -496,4 +497,99 @@ test('a site on a further port keeps the refusing rules of its listener and rout
 test('bug: a removed name that skips the rules of the default server does not fall through to it', (t) => {
   const after = removed(withRoutes([main], { pool: 'old', rules: [{ hosts: [shop], stop: true }, refusingRule] }))
   t.like(routesIn(after)[0], { hosts: [shop], respond: { status: 404 } })
+})
+
+const entry = { name: 'shop', hosts: [shop], certificate: 'wild', pool: 'shop', access }
+const withSites = (fields: object, ...sites: object[]) => valid({ listeners: [{ ...https, ...fields }], sites })
+const hardEffects = (before: ConfigurationDocument, after: ConfigurationDocument) =>
+  atOnce(exposureHazards(before, after, [])).filter(({ isHard }) => isHard)
+
+test('bug: a name that a guarded site gives up is closed on the listener only if it would open its servers', (t) => {
+  const wildcard = { name: 'all', hosts: ['*.a.test'], pool: 'shop' }
+  const renamed = (document: ConfigurationDocument) => edited(document, { hosts: [www] })
+  for (const [before, change, isClosed] of [
+    [withSites({ pool: 'old' }, entry), removed, false],
+    [withSites({ pool: 'old' }, entry), renamed, false],
+    [withSites({}, entry, { ...wildcard, certificate: 'wild', access }), removed, false],
+    [withSites({ pool: 'shop' }, entry), renamed, false],
+    [withSites({ pool: 'shop' }, entry), removed, true],
+    [withSites({ pool: 'old' }, { ...entry, formerPools: ['old'] }), removed, true],
+    [withSites({ pool: 'shop' }, { ...entry, redirect: { host: www } }), removed, true],
+    [withSites({ pool: 'shop', routes: [wildcard] }, entry), renamed, true],
+  ] as const) {
+    const after = change(before)
+    if (isClosed) t.like(reachedRoutes(listenerIn(after), shop), [{ respond: { status: 404 } }])
+    else t.deepEqual([after.listeners, hardEffects(before, after)], [before.listeners, []])
+  }
+})
+
+test('bug: a certificate that a site leaves goes onto the listener only for a name that has no other', (t) => {
+  const tls = { certificates: ['other'] }
+  const closed = { name: 'closed', hosts: ['old.a.test'], respond: { status: 404 } }
+  const before = withSites({ tls, routes: [closed] }, { ...entry, redirectFrom: ['former.a.test'] })
+  for (const after of [removed(before), edited(before, { hosts: [www], certificate: 'next' })])
+    t.deepEqual(after.listeners, before.listeners)
+  const shared = removed(withSites({ tls, routes: [neighbor] }, entry))
+  t.deepEqual(shared.listeners[0]!.tls!.certificates, ['other', 'wild'])
+})
+
+test('bug: a removal leaves a listener its own certificate, unless that has only the names of the site', (t) => {
+  const blogOn = { name: 'blog', hosts: [www], pool: 'old', listen: [{ listener: 'secure' }] }
+  for (const before of [withSites({}, entry), withSites({}, entry, blogOn)]) {
+    t.deepEqual(removed(before).listeners, before.listeners)
+  }
+  const after = withSites({}, entry, blogOn)
+  t.deepEqual(removed(after, {}, { before: valid({}), after }).listeners, after.listeners)
+  const own = withSites({ tls: { certificates: ['other', 'own'] } }, { ...entry, certificate: 'own' })
+  t.deepEqual(removed(own).listeners[0]!.tls!.certificates, ['other'])
+})
+
+test('bug: the check of a canary that has ended follows a rename, and loses the name with the site', (t) => {
+  const pools = [{ name: 'shop', healthCheck: { type: 'http', host: shop } }, { name: 'old' }]
+  const ended = [{ percent: 10 }, { percent: 0, finish: true }].reduce(
+    (document, body) => changed(document, (draft) => setCanary(draft, { pool: 'old', ...body })),
+    valid({ pools, sites: [entry] }),
+  )
+  const checkIn = (document: ConfigurationDocument) => document.pools.find(({ name }) => name === 'old')!.healthCheck
+  t.deepEqual(
+    [ended, edited(ended, { hosts: [www] }), removed(ended)].map((document) => checkIn(document).host),
+    [shop, www, ''],
+  )
+})
+
+test('bug: a new name of a site with only some paths gets the routes that take the other requests', (t) => {
+  const partial = { name: 'shop', hosts: [shop], certificate: 'wild', paths: [{ path: '/docs', pool: 'shop' }] }
+  const wildcard = { name: 'all', hosts: ['*.a.test'], pool: 'old' }
+  for (const before of [
+    withSites({ pool: 'shop', routes: [wildcard] }, partial),
+    withSites({ pool: 'shop' }, partial, { ...wildcard, certificate: 'wild' }),
+    withSites({ pool: 'old', routes: [{ ...wildcard, hosts: ['*.b.test'], pool: 'shop' }] }, partial),
+  ])
+    for (const host of [shop, www])
+      t.like(reachedRoutes(listenerIn(edited(before, { hosts: [shop, www] })), host), [
+        { paths: ['/docs'], pool: 'shop' },
+        { paths: [], pool: 'old' },
+      ])
+  t.is(edited(withSites({ pool: 'old' }, partial), { hosts: [shop, www] }).sites![0]!.routes, undefined)
+})
+
+const stripping = { ...api, rewrite: { regex: '^/api/', replacement: '/' } }
+const apiRewriteAfter = (before: ConfigurationDocument, ...rules: object[]) =>
+  reachedRoutes(
+    listenerIn(
+      rules.reduce<ConfigurationDocument>((one, rule) => edited(one, { rules: [{ path: '/api', ...rule }] }), before),
+    ),
+    shop,
+  )[0]!.rewrite
+
+test('bug: a rule from a route for all hosts keeps its rewrite when it gets other servers', (t) => {
+  const before = withRoutes([stripping, main])
+  t.like(apiRewriteAfter(before, { pool: 'shop' }), stripping.rewrite)
+  t.deepEqual(apiRewriteAfter(before, { pool: 'shop', replacePrefix: '/v2' }), { prefix: '/v2' })
+  t.is(apiRewriteAfter(before, { pool: 'shop', replacePrefix: '/api' }), undefined)
+})
+
+test('bug: servers that replace a redirect do not get the rewrite of the route that it hid', (t) => {
+  const before = withRoutes([{ ...stripping, hosts: [shop] }, main])
+  t.deepEqual(apiRewriteAfter(before, { redirect: '/sorry' }, { pool: 'shop' }), { prefix: '/api' })
 })

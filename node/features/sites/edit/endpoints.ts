@@ -1,11 +1,13 @@
 /** Changes the addresses, ports and protocols on which a site is served. Pure. */
 import { hasOnlyDefaults } from '../../../config/adoption/front.ts'
+import { hasBudget } from '../../../config/adoption/site-tables.ts'
 import { expansionOf } from '../../../config/expansion/expand.ts'
 import { Homes } from '../../../config/expansion/homes.ts'
 import { originOf } from '../../../config/expansion/origins.ts'
+import { routeNameIn } from '../../../config/expansion/site-routes.ts'
 import type { Listener } from '../../../config/schema/document.ts'
 import { isServing } from '../../../config/schema/maintenance.ts'
-import type { Listen } from '../../../config/schema/site-routing.ts'
+import type { EntryRoute, Listen } from '../../../config/schema/site-routing.ts'
 import type { SiteEntry } from '../../../config/schema/site.ts'
 import { isHttp, reachedRoutes, routesWithDefault } from '../../../config/sites/reach.ts'
 import { referencesIn } from '../../../config/sites/references.ts'
@@ -169,8 +171,7 @@ function addEndpoint(
     return undefined
   }
   // Two listeners would each count a limit, and a route for all hosts would serve more names than the site's.
-  const hasLimit =
-    (model.rateLimit ?? model.connectionRateLimit ?? model.ban ?? model.access?.maxRequestsPerSource) !== undefined
+  const hasLimit = hasBudget(model) || (model.connectionRateLimit ?? model.maxConnectionsPerSource) !== undefined
   if (declared?.protocol === protocol && (hasLimit || front.some(isServing)))
     return out.refuse(field, siteMessages.listenerShared({ name: model.name }))
   const name = freeName(protocol, new Set(draft.document.listeners.map((one) => one.name)))
@@ -247,7 +248,7 @@ function shareRoutes(draft: SiteDraft, model: Listener, before: readonly Listene
   const gained = draft.listeners
     .filter((one) => one.protocol === protocol && !before.some(({ name }) => name === one.name))
     .map(({ name }) => name)
-  const shared = (route: NonNullable<SiteEntry['routes']>[number]) =>
+  const shared = (route: EntryRoute) =>
     route.listeners?.includes(model.name) ? { ...route, listeners: [...route.listeners, ...gained] } : route
   draft.edit((entry) => (entry.routes === undefined ? entry : { ...entry, routes: entry.routes.map(shared) }))
 }
@@ -281,6 +282,16 @@ export function addAddress(draft: SiteDraft, wanted: NonNullable<EditBody['addAd
   if (out.problems.length > 0) return
   setItems(draft, items, field)
   for (const [protocol, model] of models) if (model !== undefined) shareRoutes(draft, model, before, protocol)
+  if (draft.listeners.length > before.length) draft.edit(withLimitGroups)
+}
+
+/** Without a group, a route counts its limits on each listener. */
+function withLimitGroups(entry: SiteEntry): SiteEntry {
+  const grouped = (route: EntryRoute): EntryRoute => {
+    const access = { limitGroup: routeNameIn(entry.name, route.name), ...route.access }
+    return hasBudget(without(route, 'ban')) ? ({ ...route, access } as EntryRoute) : route
+  }
+  return { ...entry, ...(entry.routes && { routes: entry.routes.map(grouped) }) }
 }
 
 export function removeAddress(draft: SiteDraft, text: string): void {
@@ -415,7 +426,7 @@ export function setHttps(draft: SiteDraft, wanted: NonNullable<EditBody['https']
   if (redirects && wasRedirected && bare.length === 0) return
   const secure = draft.listeners.filter(({ protocol }) => protocol === 'https').map(({ name }) => name)
   // HTTP gets the routes of HTTPS, or none.
-  const onBoth = (route: NonNullable<SiteEntry['routes']>[number]) =>
+  const onBoth = (route: EntryRoute) =>
     route.listeners === undefined
       ? route
       : route.listeners.some((name) => secure.includes(name))

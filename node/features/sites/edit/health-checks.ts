@@ -18,7 +18,7 @@ function withCheckHost({ out }: SiteDraft, pool: Pool, stale: readonly string[],
   const { name, healthCheck, additionalChecks } = pool
   const moved = <Check extends { readonly host: string }>(check: Check): Check =>
     stale.includes(nameIn(check.host)) ? { ...check, host } : check
-  out.steps.push(siteMessages.movesCheck({ name, host }))
+  out.steps.push(host === '' ? siteMessages.clearsCheck({ name }) : siteMessages.movesCheck({ name, host }))
   return {
     ...pool,
     ...(healthCheck && { healthCheck: moved(healthCheck) }),
@@ -71,6 +71,8 @@ export function updateChecks(draft: SiteDraft, kept: readonly string[]): void {
     if (host !== undefined) return withCheckHost(draft, pool, stale, host)
     if (referencesIn(document, 'pool').has(name))
       out.warnings.push(siteMessages.checkKeepsHost({ name, host: stale[0]! }))
+    // A pool that the site has left earlier, such as a canary's, has its name from that time.
+    else if (!former.has(name)) return withCheckHost(draft, pool, stale, kept.find(isExact) ?? '')
     return pool
   })
   if (pools.some((pool, at) => pool !== document.pools[at])) draft.setExpanded({ pools })

@@ -136,6 +136,28 @@ test('a second address gets the guards, certificate and redirect, and is removed
   })
 })
 
+test('a second address joins a declared listener that serves only the site, and exposes no other site', (t) => {
+  const body = { addAddress: { address: '192.0.2.2' } }
+  const logged = { accessLog: { format: 'json' } }
+  for (const limit of [{ rateLimit: { requests: 5 } }, { maxConnectionsPerSource: 5 }]) {
+    const alone = edited(on(http([main], { ...logged, ...limit })), body)
+    t.like(expandSites(alone).listeners, [{ vips: ['main'], addresses: ['192.0.2.2'], ...logged, ...limit }, undefined])
+    t.throws(() => edited(on(http([main, other], limit)), body), refusal('listenerShared'))
+  }
+  const shared = edited(on(http([main, other], logged)), body)
+  t.like(listenerAt(shared, 80, '192.0.2.2'), { ...logged, routes: [{ hosts: [shop] }, undefined] })
+})
+
+test('bug: the rate limit of a route stays one budget on a second address', (t) => {
+  const before = on(http([{ ...admin, rateLimit: { requests: 5 } }, main, other]))
+  const added = edited(before, { addAddress: { address: '192.0.2.2' } })
+  for (const place of ['main', '192.0.2.2'])
+    t.like(reachedRoutes(listenerAt(added, 80, place), shop), [
+      { access: { ...access, limitGroup: 'shop-a-test-admin' } },
+      { access: undefined },
+    ])
+})
+
 test('bug: leaving an address removes the VIP that nothing else uses', (t) => {
   const added = edited(published, { addAddress: { newVip: '192.0.2.3' } })
   t.deepEqual(edited(added, { removeAddress: '192.0.2.3' }), published)

@@ -1,16 +1,24 @@
 /** Deals with what depends on the names that a site gives up. Pure. */
+import { atOnce } from '../../../base/slices/steps.ts'
+import { effectiveDocument } from '../../../config/expansion/effective.ts'
+import { expansionOf } from '../../../config/expansion/expand.ts'
 import { firstExactHost } from '../../../config/expansion/own-pools.ts'
 import type { Listener, Route } from '../../../config/schema/document.ts'
 import { isServing } from '../../../config/schema/maintenance.ts'
+import { mayReroute } from '../../../config/schema/rule-parts.ts'
 import type { SiteEntry } from '../../../config/schema/site.ts'
-import { restricts, unknownHost } from '../../../config/sites/derived-guards.ts'
-import { reachedRoutes } from '../../../config/sites/reach.ts'
+import { derivedGuardsOf, guardsText, restricts, unknownHost } from '../../../config/sites/derived-guards.ts'
+import { listenersOf, reachedRoutes } from '../../../config/sites/reach.ts'
+import { referencesIn } from '../../../config/sites/references.ts'
+import { RouteServers } from '../../../config/sites/route-servers.ts'
+import { siteIndexOf } from '../../../config/sites/site-index.ts'
 import { siteGuardsOf } from '../../../config/sites/policy.ts'
 import { sameValue } from '../../../config/values/compare.ts'
 import { without } from '../../../config/values/fields.ts'
 import { freeName, listsAny } from '../../../config/sites/route-hosts.ts'
-import { keepsRefusals, rulesFor } from '../../../config/sites/rule-effects.ts'
+import { changesHosts, keepsRefusals, rulesFor } from '../../../config/sites/rule-effects.ts'
 import { isDenyRoute, isGuard } from '../../../config/values/guards.ts'
+import { routeHostsCovering } from '../../../config/values/host-patterns.ts'
 import { siteMessages } from '../messages/en.ts'
 import type { SiteDraft } from './draft.ts'
 import { namesBelow } from './entries.ts'
@@ -36,9 +44,46 @@ export function retarget(draft: SiteDraft, removed: readonly string[]): void {
   }
 }
 
+/** The servers that a site's guards have protected, also while it is redirected. */
+function guardedServers({ original: { stored, document, hosts } }: SiteDraft, entry: SiteEntry): Set<string> {
+  const servers = new RouteServers(document)
+  const own =
+    expansionOf(stored)
+      .sites.get(entry.name)
+      ?.site.pools.map(({ name }) => name) ?? []
+  const pools = [...own, ...referencesIn(entry, 'pool'), ...(entry.formerPools ?? [])]
+  const reached = hosts.flatMap((host) =>
+    listenersOf(document, host).flatMap((one) => reachedRoutes(one, host).flatMap((route) => servers.of(route, host))),
+  )
+  return new Set([...reached, ...pools.flatMap((name) => servers.ofPool(name))])
+}
+
+/** Whether a name that a site has given up would now reach the site's servers without its guards. */
+function opensServers(draft: SiteDraft, entry: SiteEntry, listener: Listener, host: string): boolean {
+  const { document } = draft
+  const [servers, sites, own] = [new RouteServers(document), siteIndexOf(document.sites), guardedServers(draft, entry)]
+  return reachedRoutes(listener, host).some((route) => {
+    const mayLeadThere =
+      mayReroute(route) || changesHosts(listener) || !own.isDisjointFrom(new Set(servers.of(route, host)))
+    if (!isServing(route) || !mayLeadThere) return false
+    if (entry.routes?.some(isGuard)) return true
+    const kept = Object.entries(siteGuardsOf(entry)).flatMap(([field, value]) =>
+      sameValue(value, route[field as keyof Route]) ? field : [],
+    )
+    if (!restricts(without(entry, ...kept))) return false
+    // The name may be below a wildcard with the same guards, or be an unknown host that must pass them.
+    const { byListener } = atOnce(derivedGuardsOf(effectiveDocument(document)))
+    const derived = byListener.get(listener.name)?.get(listener.routes.includes(route) ? route.name : '')
+    const names = routeHostsCovering(host).some((one) => derived?.owners.has(one)) ? [] : (derived?.sites ?? [])
+    return [...sites.covering(host, listener.name), ...names.map((name) => sites.byName.get(name)!)].every(
+      (site) => guardsText(site) !== guardsText(entry),
+    )
+  })
+}
+
 /**
- * Call after a site has left some names or listeners. Where another route would serve these names without the site's
- * guards, the listener gets a route that responds with 404.
+ * Call after a site has left some names or listeners. Where another route would take these names to the site's servers
+ * without its guards, the listener gets a route that responds with 404.
  * @param entry before the change; undefined: it gets one wherever they are still served
  * @param mayFallThrough asked for each such listener
  */
@@ -54,11 +99,7 @@ export function closeNames(
     const { name, routes, rules } = listener
     const served = hosts.filter((host) => reachedRoutes(listener, host).some(isServing))
     if (served.length === 0) continue
-    const successors = served.flatMap((host) => reachedRoutes(listener, host).filter(isServing))
-    const kept = Object.entries(siteGuardsOf(entry ?? {})).flatMap(([field, value]) =>
-      successors.every((route) => sameValue(value, route[field as keyof Route])) ? field : [],
-    )
-    const isGuarded = entry === undefined || restricts(without(entry, ...kept)) || entry.routes?.some(isGuard) === true
+    const isGuarded = entry === undefined || served.some((host) => opensServers(draft, entry, listener, host))
     // The listener's rules may exempt a name from refusals that protect the routes for unknown hosts.
     const skipsRefusals = served.some(
       (host) => !keepsRefusals({ rules: rulesFor(rules, unknownHost) }, { rules: rulesFor(rules, host) }),

@@ -1,6 +1,6 @@
 /** Changes the host names of a site, and what outside its entry depends on them. Pure. */
 import type { Steps } from '../../../base/slices/steps.ts'
-import type { Listener } from '../../../config/schema/document.ts'
+import type { Listener, Route } from '../../../config/schema/document.ts'
 import { restricts } from '../../../config/sites/derived-guards.ts'
 import { reachedRoutes } from '../../../config/sites/reach.ts'
 import { without } from '../../../config/values/fields.ts'
@@ -8,7 +8,7 @@ import { expansionOf } from '../../../config/expansion/expand.ts'
 import { originOf } from '../../../config/expansion/origins.ts'
 import type { EntryRoute } from '../../../config/schema/site-routing.ts'
 import { updateExclusions } from './exclusion-hosts.ts'
-import { coveredHosts, freeName, isCatchAll } from '../../../config/sites/route-hosts.ts'
+import { coveredHosts, freeName } from '../../../config/sites/route-hosts.ts'
 import { rulesFor } from '../../../config/sites/rule-effects.ts'
 import { siteMessages } from '../messages/en.ts'
 import { readHosts } from './addresses.ts'
@@ -40,7 +40,7 @@ export function* setNames(draft: SiteDraft, texts: readonly string[]): Steps {
   if (out.problems.length > 0) return
 
   keepPosition(draft, model, fresh)
-  const routes = [...routesOnlyFor(draft, model, fresh), ...(entry.routes ?? [])].map(withRules)
+  const routes = routesWithCopies(draft, model, fresh).map(withRules)
   const redirectFrom = entry.redirectFrom?.filter((host) => !hosts.includes(host))
   draft.edit(
     ({ redirectFrom: _names, ...rest }) => ({
@@ -65,21 +65,31 @@ export function* setNames(draft: SiteDraft, texts: readonly string[]): Steps {
   draft.results.push(siteMessages.resultNames({ hosts }))
 }
 
-/** Copies of the listeners' routes that apply to `model` by a wildcard or a pattern, but not to the new names. */
-function routesOnlyFor({ stored, listeners, entry }: SiteDraft, model: string, added: readonly string[]): EntryRoute[] {
-  const names = new Set(entry!.routes?.map(({ name }) => name))
-  return listeners.flatMap((listener) =>
-    reachedRoutes(listener, model)
-      .filter(
-        (route) =>
-          originOf(expansionOf(stored), route) === undefined &&
-          !isCatchAll(route) &&
-          coveredHosts(route, added).length < added.length,
-      )
-      .map(({ hosts: _hosts, match, ...route }) => {
-        const name = freeName(route.name, names)
-        names.add(name)
-        return { ...route, name, ...(match && { match: without(match, 'hostRegex') }), listeners: [listener.name] }
-      }),
-  )
+/**
+ * The entry's routes, with copies of those that apply to `model` by a wildcard or a pattern, but not to the new names.
+ * A site that has only some paths gets all the routes that take its other requests.
+ */
+function routesWithCopies(
+  { stored, listeners, entry }: SiteDraft,
+  model: string,
+  added: readonly string[],
+): EntryRoute[] {
+  const { name: site, routes: own = [] } = entry!
+  const names = new Set(own.map(({ name }) => name))
+  const siteOf = (route: Route): string | undefined => originOf(expansionOf(stored), route)?.site
+  const [front, behind]: [EntryRoute[], EntryRoute[]] = [[], []]
+  for (const listener of listeners) {
+    const copy = ({ hosts: _hosts, match, ...route }: Route): EntryRoute => {
+      const name = freeName(route.name, names)
+      names.add(name)
+      return { ...route, name, ...(match && { match: without(match, 'hostRegex') }), listeners: [listener.name] }
+    }
+    const reached = reachedRoutes(listener, model)
+    const rest = reached.splice(reached.findLastIndex((route) => siteOf(route) === site) + 1)
+    const isLacking = (route: Route): boolean => !siteOf(route) && coveredHosts(route, added).length < added.length
+    front.push(...reached.filter(isLacking).map(copy))
+    if (added.some((host) => rest.some((route) => !reachedRoutes(listener, host).includes(route))))
+      behind.push(...rest.map(copy))
+  }
+  return [...front, ...own, ...behind]
 }

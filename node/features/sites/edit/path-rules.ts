@@ -16,7 +16,7 @@ import { pathIn, withPath } from './entries.ts'
 import { carryGuards } from './mounts.ts'
 import { openPath, putRefusal, removeRefusal } from './refusals.ts'
 import { membersFor, serversAt } from './servers.ts'
-import { addsSlash, checkReached, confirmLostGuards, overtake, prefixOfRule } from './rule-routes.ts'
+import { addsSlash, checkReached, confirmLostGuards, overtake, prefixOfRule, sharedRewrite } from './rule-routes.ts'
 
 /** Accepts `/api`, `/api/` and `/api/*`. */
 export function readPath({ out }: SiteDraft, text: string, field: string): string | undefined {
@@ -45,13 +45,16 @@ export function* putRule(draft: SiteDraft, rule: PathRule, field: string): Steps
   const old = pathIn(draft.entry, path) ?? { path }
   const target = redirect === undefined ? forwarding(draft, old, rule, field) : redirection(draft, path, rule, field)
   if (target === undefined) return
-  // A route that was behind a refusal does not pass its rewrite on.
-  const prefix = openPath(draft, path, field, redirect === undefined) ? (replacePrefix ?? path) : replacePrefix
+  // A route that was behind a refusal or a redirect does not pass its rewrite on.
+  const wasHidden = openPath(draft, path, field, redirect === undefined) || old.redirect !== undefined
+  const prefix = replacePrefix ?? (wasHidden ? path : undefined)
   if (redirect === undefined) dropRefusingRoutes(draft, path)
+  const rewrite = redirect === undefined && sharedRewrite(draft, path)
   draft.edit((entry) =>
     withPath(entry, path, (present) => {
       const rest = redirect === undefined ? without(present, 'redirect') : without(present, 'rewrite', 'timeouts')
       return {
+        ...(rewrite && { rewrite }),
         ...(servers !== undefined && present.servers !== undefined ? without(rest, 'serverTls') : withoutTarget(rest)),
         ...target,
       }

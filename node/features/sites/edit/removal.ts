@@ -210,14 +210,14 @@ class Removal {
     const names = namesInCertificate({ ...draft, document: this.#before }, name) ?? new Set<string>()
     for (const listener of draft.stored.listeners.filter((one) => this.#listeners.some(named(one.name)))) {
       const { tls } = listener
-      if (!tls?.certificates.includes(name) || namesOn(listener).some((host) => certificateCovers(names, host)))
+      const expanded = draft.document.listeners.find(named(listener.name))!
+      if (!tls?.certificates.includes(name) || namesOn(expanded).some((host) => certificateCovers(names, host)))
         continue
-      const servesAnyName = routesWithDefault(listener).some((route) => route.hosts.length === 0 && isServing(route))
+      const servesAnyName = routesWithDefault(expanded).some((route) => route.hosts.length === 0 && isServing(route))
       if (tls.certificates.length === 1 && routesWithDefault(listener).length > 0) continue
-      const isOlder = this.#isOlder(
-        (old) => old.listeners.find(named(listener.name))?.tls?.certificates.includes(name) === true,
-      )
-      const byDefault = !isOlder && (!servesAnyName || [...names].every((host) => hosts.includes(host)))
+      const has: Has = (old) => old.listeners.find(named(listener.name))?.tls?.certificates.includes(name) === true
+      const isOnlyForSite = [...names].every((host) => hosts.includes(host))
+      const byDefault = isOnlyForSite ? !this.#isOlder(has) : !servesAnyName && this.#cameWithSite(has)
       if (
         !this.#offer(
           `certificate/${listener.name}/${name}`,

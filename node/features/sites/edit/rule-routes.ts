@@ -44,6 +44,13 @@ export function ruleOf(route: Route): Omit<PathRule, 'servers'> | undefined {
 export const addsSlash = ({ match, redirect }: Route | EntryRoute, path: string): boolean =>
   redirect?.path === `${path}/` && match?.pathsExact?.join() === path
 
+/** The rewrite of the rule that a site has from a route for other hosts too. It stays when the path gets other servers. */
+export function sharedRewrite({ stored, main, host, entry }: SiteDraft, path: string): Route['rewrite'] {
+  const taker = main && reachedRoutes(main.listener, host).find((route) => takesAll(route, path))
+  const isShared = taker && prefixOfRule(taker) === path && originOf(expansionOf(stored), taker)?.site !== entry!.name
+  return isShared ? taker.rewrite : undefined
+}
+
 /** Puts the target of a path before the routes of its listeners that would take all its requests. */
 export function overtake(draft: SiteDraft, path: string): void {
   // The path of a wildcard would also take the requests of the sites below it.

@@ -65,6 +65,7 @@ export const siteMessages = defineMessages('site', {
   dropsGuard: 'Let listener {{listener}} serve these names without the restrictions of the site.',
   movesMonitor: 'Point monitor {{name}} at {{host}}.',
   movesCheck: 'Use the host {{host}} in the health check of pool {{name}}.',
+  clearsCheck: 'Remove the host from the health check of pool {{name}}, which no site uses.',
   addsServers: 'Add {{servers}} to pool {{name}}.',
   removesServers: 'Remove {{servers}} from pool {{name}}.',
   enablesServers: 'Put {{servers}} back into service in pool {{name}}.',

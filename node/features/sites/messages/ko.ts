@@ -68,6 +68,7 @@ export const site: Translation<typeof siteMessages> = {
   dropsGuard: '리스너 {{listener}}이(가) 사이트의 제한 없이 이 이름들을 처리하도록 합니다.',
   movesMonitor: '모니터 {{name}}의 대상을 {{host}}(으)로 바꿉니다.',
   movesCheck: '풀 {{name}}의 헬스 체크에 호스트 {{host}}을(를) 사용합니다.',
+  clearsCheck: '어떤 사이트도 사용하지 않는 풀 {{name}}의 헬스 체크에서 호스트를 제거합니다.',
   addsServers: '풀 {{name}}에 {{servers}}을(를) 추가합니다.',
   removesServers: '풀 {{name}}에서 {{servers}}을(를) 제거합니다.',
   enablesServers: '풀 {{name}}에서 {{servers}} 서버를 다시 사용합니다.',
