@@ -227,7 +227,8 @@ const differOnlyInServers = (a: SiteEntry, b: SiteEntry): boolean =>
 const modelOf = (site: SiteEntry, declared: (name: string) => Pool | undefined): Pool | undefined =>
   site.canary?.servers === undefined || site.servers !== undefined ? undefined : declared(modelPoolOf(site) ?? '')
 
-const poolsIn = (site: SiteEntry): string[] =>
+/** The pools of a site's target and of its paths. */
+export const poolsIn = (site: SiteEntry): string[] =>
   [site, ...(site.paths ?? [])].flatMap(
     (owner) => poolNameOf(site, owner) ?? owner.pools?.map(({ pool }) => pool) ?? [],
   )

@@ -163,9 +163,9 @@ class Derivation {
     for (const route of routesForUnknownHosts(listener)) {
       if (this.#servers.hidesHosts(route)) continue
       const entrance = { listener, route, owners: new Set<string>(), users: new Set<string>(), formerSites: [] }
-      append(this.#entrances, listener, entrance)
-      for (const server of this.#servers.of(route, unknownHost)) append(this.#byServer, server, entrance)
-      for (const host of this.#servers.mappedHosts(route)) append(this.#mapped, host, listener)
+      this.#entrances.getOrInsert(listener, []).push(entrance)
+      for (const server of this.#servers.of(route, unknownHost)) this.#byServer.getOrInsert(server, []).push(entrance)
+      for (const host of this.#servers.mappedHosts(route)) this.#mapped.getOrInsert(host, []).push(listener)
     }
   }
 
@@ -276,8 +276,3 @@ class Derivation {
 /** Whether a `hostRegex` selects the name, as opposed to every host. */
 const hasPatternFor = (listener: Listener, name: string): boolean =>
   reachedRoutes(listener, name).some((route) => coveredHosts(route, [unknownHost]).length === 0)
-
-function append<Key, Item>(lists: Map<Key, Item[]>, key: Key, item: Item): void {
-  if (lists.has(key)) lists.get(key)!.push(item)
-  else lists.set(key, [item])
-}

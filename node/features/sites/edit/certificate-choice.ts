@@ -59,6 +59,9 @@ export function checkCertificate(draft: SiteDraft, name: string, hosts: readonly
   out.steps.push(siteMessages.usesCertificate({ name }))
 }
 
+export const freeCertificateName = ({ store, document }: SiteDraft, text: string): string =>
+  freeName(text, new Set([...store.certificates, ...(document.acme?.certificates ?? [])].map(({ name }) => name)))
+
 /** An entry with its first certificate. @param field of the request, which has `acme` */
 export function withChosenCertificate(
   draft: SiteDraft,
@@ -68,8 +71,7 @@ export function withChosenCertificate(
 ): SiteEntry {
   if (certificate !== undefined) checkCertificate(draft, certificate, entry.hosts)
   if (acme === undefined) return certificate === undefined ? entry : { ...entry, certificate }
-  const taken = [...draft.store.certificates, ...(draft.document.acme?.certificates ?? [])]
-  const name = freeName(entry.name, new Set(taken.map((one) => one.name)))
+  const name = freeCertificateName(draft, entry.name)
   const settings = { ...(name !== entry.name && { name }), ...orderFor(draft, acme, `${field}/acme`) }
   draft.out.steps.push(siteMessages.ordersAndRenews({ name }))
   return {

@@ -6,13 +6,18 @@ import type { ConfigurationDocument } from '../../../config/schema/document.ts'
 import type { SiteEntry } from '../../../config/schema/site.ts'
 import { isServing } from '../../../config/schema/maintenance.ts'
 import { namesOn, reachedRoutes, siteNames } from '../../../config/sites/reach.ts'
-import { freeName } from '../../../config/sites/route-hosts.ts'
 import { without } from '../../../config/values/fields.ts'
 import { isDenyRoute } from '../../../config/values/guards.ts'
 import { certificateCovers } from '../../../config/values/host-patterns.ts'
 import type { EditBody } from '../api-schemas.ts'
 import { siteMessages } from '../messages/en.ts'
-import { certificateFinder, checkCertificate, namesInCertificate, orderFor } from './certificate-choice.ts'
+import {
+  certificateFinder,
+  checkCertificate,
+  freeCertificateName,
+  namesInCertificate,
+  orderFor,
+} from './certificate-choice.ts'
 import type { SiteDraft } from './draft.ts'
 
 type Order = NonNullable<ConfigurationDocument['acme']>['certificates'][number]
@@ -50,10 +55,7 @@ export function setCertificate(draft: SiteDraft, { certificate, acme }: EditBody
     return out.refuse('/certificate', siteMessages.noTlsListener())
   const old = certificatesOf(stored, entry)
   if (acme !== undefined) {
-    const name = freeName(
-      entry.name,
-      new Set([...store.certificates, ...(draft.document.acme?.certificates ?? [])].map((one) => one.name)),
-    )
+    const name = freeCertificateName(draft, entry.name)
     const settings = orderFor(draft, acme, '/acme')
     const { site, homes } = expansionOf(draft.stored).sites.get(entry.name)!
     if (out.problems.length > 0) return
@@ -136,11 +138,7 @@ function retire(draft: SiteDraft, name: string, successor: string): void {
       continue
     }
     const certificates = [...new Set(declared.tls.certificates.map((one) => (one === name ? successor : one)))]
-    draft.set({
-      listeners: draft.stored.listeners.map((one) =>
-        one === declared ? { ...one, tls: { ...one.tls!, certificates } } : one,
-      ),
-    })
+    draft.editListeners([declared], (one) => ({ ...one, tls: { ...one.tls!, certificates } }))
     out.steps.push(siteMessages.detachesCertificate({ name, listener: listener.name }))
   }
   const order = orderOf(draft.original.document, name)

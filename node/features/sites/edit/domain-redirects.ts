@@ -5,13 +5,19 @@ import type { Steps } from '../../../base/slices/steps.ts'
 import { hasRouting } from '../../../config/expansion/site-routes.ts'
 import type { SiteEntry } from '../../../config/schema/site.ts'
 import { listenersOf } from '../../../config/sites/reach.ts'
-import { freeName, isDomainRedirect, namesOf } from '../../../config/sites/route-hosts.ts'
+import { isDomainRedirect, namesOf } from '../../../config/sites/route-hosts.ts'
 import { without } from '../../../config/values/fields.ts'
 import { certificateCovers } from '../../../config/values/host-patterns.ts'
 import type { EditBody, SiteSettings } from '../api-schemas.ts'
 import { siteMessages } from '../messages/en.ts'
 import { readHosts } from './addresses.ts'
-import { certificateFinder, checkCertificate, namesInCertificate, orderFor } from './certificate-choice.ts'
+import {
+  certificateFinder,
+  checkCertificate,
+  freeCertificateName,
+  namesInCertificate,
+  orderFor,
+} from './certificate-choice.ts'
 import { siteOf, urlOf } from '../site.ts'
 import { hasHttps, orderOf, putOrder } from './certificates.ts'
 import type { SiteDraft } from './draft.ts'
@@ -127,10 +133,7 @@ function certificatesFor(
       ? { ...(model!.account && { account: model!.account }) }
       : orderFor(draft, acme, '/redirectFrom/acme')
   if (out.problems.length > 0) return {}
-  const name = freeName(
-    missing[0]!,
-    new Set([...draft.store.certificates, ...(draft.document.acme?.certificates ?? [])].map((one) => one.name)),
-  )
+  const name = freeCertificateName(draft, missing[0]!)
   putOrder(draft, { name, hosts: missing, keyType: 'ec-p256', ...settings })
   out.steps.push(siteMessages.ordersAndRenews({ name }))
   return adding(name)

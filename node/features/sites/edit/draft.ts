@@ -5,7 +5,7 @@ import { convertSites } from '../../../config/adoption/convert.ts'
 import { expandSites, expansionOf } from '../../../config/expansion/expand.ts'
 import { hasRouting, routeNameIn } from '../../../config/expansion/site-routes.ts'
 import { withExpandedEdits } from '../../../config/expansion/write-back.ts'
-import type { ConfigurationDocument, Pool, Route } from '../../../config/schema/document.ts'
+import type { ConfigurationDocument, Listener, Pool, Route } from '../../../config/schema/document.ts'
 import { isServing } from '../../../config/schema/maintenance.ts'
 import type { SiteEntry } from '../../../config/schema/site.ts'
 import { aliasesOf, type HttpListener, listenersOf, reachedRoutes } from '../../../config/sites/reach.ts'
@@ -127,6 +127,12 @@ export class SiteDraft {
   /** Replaces sections of the stored document. */
   set(sections: Partial<ConfigurationDocument>): void {
     this.stored = { ...this.stored, ...sections }
+  }
+
+  /** Changes those of these listeners that the document declares. */
+  editListeners(chosen: readonly Listener[], change: (listener: Listener) => Listener): void {
+    const names = new Set(chosen.map(({ name }) => name))
+    this.set({ listeners: this.stored.listeners.map((one) => (names.has(one.name) ? change(one) : one)) })
   }
 
   /** Replaces sections of the expanded document, and stores the result. */

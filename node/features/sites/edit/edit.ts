@@ -57,7 +57,7 @@ export function* editSite(draft: SiteDraft, body: EditBody): Steps {
 
   if (body.https !== undefined) setHttps(draft, body.https)
   if (body.addAddress !== undefined) addAddress(draft, body.addAddress)
-  if (body.removeAddress !== undefined) removeAddress(draft, body.removeAddress)
+  if (body.removeAddress !== undefined) yield* removeAddress(draft, body.removeAddress)
   if (body.redirectTo !== undefined) yield* redirectTo(draft, body.redirectTo)
   if (body.redirectFrom !== undefined) redirectFrom(draft, body.redirectFrom)
   if (routing === 'hosts') yield* setNames(draft, body.hosts!)

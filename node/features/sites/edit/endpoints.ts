@@ -1,4 +1,5 @@
 /** Changes the addresses, ports and protocols on which a site is served. Pure. */
+import type { Steps } from '../../../base/slices/steps.ts'
 import { hasOnlyDefaults } from '../../../config/adoption/front.ts'
 import { hasBudget } from '../../../config/adoption/site-tables.ts'
 import { expansionOf } from '../../../config/expansion/expand.ts'
@@ -165,8 +166,7 @@ function addEndpoint(
   if (item !== undefined && front.length === 0 && (declared === undefined || hasOnlyDefaults(declared))) return item
   const isAlone = others.every((route) => !isServing(route) && route.hosts.length === 0)
   if (declared !== undefined && isAlone && declared.protocol === protocol && declared.port === port) {
-    const places = [...placesOf(declared), place]
-    draft.set({ listeners: stored.listeners.with(stored.listeners.indexOf(declared), withPlaces(declared, places)) })
+    draft.editListeners([declared], (one) => withPlaces(one, [...placesOf(one), place]))
     out.steps.push(siteMessages.extendsListener({ name: declared.name, address }))
     return undefined
   }
@@ -294,7 +294,7 @@ function withLimitGroups(entry: SiteEntry): SiteEntry {
   return { ...entry, ...(entry.routes && { routes: entry.routes.map(grouped) }) }
 }
 
-export function removeAddress(draft: SiteDraft, text: string): void {
+export function* removeAddress(draft: SiteDraft, text: string): Steps {
   const { document, host, hosts, out } = draft
   const field = '/removeAddress'
   const homes = new Homes(document)
@@ -322,14 +322,11 @@ export function removeAddress(draft: SiteDraft, text: string): void {
   if (shared !== undefined) return out.refuse(field, siteMessages.listenerShared({ name: shared.name }))
   warnOfMonitors(draft, gone)
   const spare = gone.filter((listener) => !servesOthers(listener)).map(({ name }) => name)
-  const narrowed = (listener: Listener): Listener =>
-    touched.some(({ name }) => name === listener.name) && placesOf(listener).length > 1
-      ? withPlaces(
-          listener,
-          placesOf(listener).filter((place) => !isNamed(place, listener)),
-        )
-      : listener
-  draft.set({ listeners: draft.stored.listeners.map(narrowed) })
+  const narrowed = (listener: Listener): Listener => {
+    const places = placesOf(listener).filter((place) => !isNamed(place, listener))
+    return places.length === 0 ? listener : withPlaces(listener, places)
+  }
+  draft.editListeners(touched, narrowed)
   const remaining = (listener: Listener): Listen =>
     items.get(listener)!.listener === undefined
       ? itemAt(placesOf(narrowed(listener))[0]!, listener.protocol as Scheme, listener.port)
@@ -340,7 +337,7 @@ export function removeAddress(draft: SiteDraft, text: string): void {
     draft.set({ listeners: draft.stored.listeners.filter((one) => one !== listener) })
     out.steps.push(siteMessages.removesListener({ name: listener.name }))
   }
-  closeNames(draft, undefined, hosts, gone)
+  yield* closeNames(draft, undefined, hosts, gone)
   for (const name of new Set(
     touched.flatMap((listener) =>
       placesOf(listener)
@@ -440,13 +437,11 @@ export function setHttps(draft: SiteDraft, wanted: NonNullable<EditBody['https']
       routes!.filter((route) => [onBoth(route)].flat().length === 0),
       '',
     )
-  draft.edit(({ routes: _routes, redirectToHttps: _was, ...entry }) => {
-    return {
-      ...entry,
-      ...(kept?.length && { routes: kept }),
-      ...(!redirects && hasHttps(draft) && { redirectToHttps: false }),
-    }
-  }, field)
+  const changed = {
+    ...(kept?.length && { routes: kept }),
+    ...(!redirects && hasHttps(draft) && { redirectToHttps: false }),
+  }
+  draft.edit((entry) => ({ ...without(entry, 'routes', 'redirectToHttps'), ...changed }), field)
   if (redirects) {
     warnOfMonitors(
       draft,

@@ -28,9 +28,5 @@ export function updateExclusions(
     return same(next, part) ? part : next
   }
   if (draft.entry !== undefined) draft.edit(updated)
-  draft.set({
-    listeners: draft.stored.listeners.map((one) =>
-      listeners.some(({ name }) => name === one.name) ? updated(one) : one,
-    ),
-  })
+  draft.editListeners(listeners, updated)
 }

@@ -1,4 +1,5 @@
 /** Records the pools that a site leaves. Their servers may still run its application, and its removal takes them along. Pure. */
+import type { Route } from '../../../config/schema/document.ts'
 import { isServing } from '../../../config/schema/maintenance.ts'
 import { isCommonService, restricts, unknownHost } from '../../../config/sites/derived-guards.ts'
 import { isHttp, listenersOf, reachedRoutes } from '../../../config/sites/reach.ts'
@@ -10,13 +11,18 @@ import { siteMessages } from '../messages/en.ts'
 import type { SiteDraft } from './draft.ts'
 import { changeEntries, coveringEntries } from './entries.ts'
 
-function ownServers({ document, hosts }: Pick<SiteDraft, 'document' | 'hosts'>): Set<string> {
+const isOwn = (route: Route): boolean => isServing(route) && !isCommonService(route)
+
+export function ownServers(
+  { document, hosts }: Pick<SiteDraft, 'document' | 'hosts'>,
+  counts: (route: Route) => boolean = isOwn,
+): Set<string> {
   const servers = new RouteServers(document)
   return new Set(
     hosts.flatMap((host) =>
       listenersOf(document, host)
         .flatMap((listener) => reachedRoutes(listener, host))
-        .filter((route) => isServing(route) && !isCommonService(route))
+        .filter(counts)
         .flatMap((route) => servers.of(route, host)),
     ),
   )

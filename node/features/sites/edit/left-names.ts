@@ -1,14 +1,14 @@
 /** Deals with what depends on the names that a site gives up. Pure. */
-import { atOnce } from '../../../base/slices/steps.ts'
+import type { Steps } from '../../../base/slices/steps.ts'
 import { effectiveDocument } from '../../../config/expansion/effective.ts'
-import { expansionOf } from '../../../config/expansion/expand.ts'
+import { poolsIn } from '../../../config/expansion/expanded-site.ts'
 import { firstExactHost } from '../../../config/expansion/own-pools.ts'
 import type { Listener, Route } from '../../../config/schema/document.ts'
 import { isServing } from '../../../config/schema/maintenance.ts'
 import { mayReroute } from '../../../config/schema/rule-parts.ts'
 import type { SiteEntry } from '../../../config/schema/site.ts'
 import { derivedGuardsOf, guardsText, restricts, unknownHost } from '../../../config/sites/derived-guards.ts'
-import { listenersOf, reachedRoutes } from '../../../config/sites/reach.ts'
+import { reachedRoutes } from '../../../config/sites/reach.ts'
 import { referencesIn } from '../../../config/sites/references.ts'
 import { RouteServers } from '../../../config/sites/route-servers.ts'
 import { siteIndexOf } from '../../../config/sites/site-index.ts'
@@ -22,6 +22,7 @@ import { routeHostsCovering } from '../../../config/values/host-patterns.ts'
 import { siteMessages } from '../messages/en.ts'
 import type { SiteDraft } from './draft.ts'
 import { namesBelow } from './entries.ts'
+import { ownServers } from './former-pools.ts'
 
 /** Points the monitors and the redirects of other sites that use a removed name at one that remains. */
 export function retarget(draft: SiteDraft, removed: readonly string[]): void {
@@ -44,41 +45,35 @@ export function retarget(draft: SiteDraft, removed: readonly string[]): void {
   }
 }
 
-/** The servers that a site's guards have protected, also while it is redirected. */
-function guardedServers({ original: { stored, document, hosts } }: SiteDraft, entry: SiteEntry): Set<string> {
-  const servers = new RouteServers(document)
-  const own =
-    expansionOf(stored)
-      .sites.get(entry.name)
-      ?.site.pools.map(({ name }) => name) ?? []
-  const pools = [...own, ...referencesIn(entry, 'pool'), ...(entry.formerPools ?? [])]
-  const reached = hosts.flatMap((host) =>
-    listenersOf(document, host).flatMap((one) => reachedRoutes(one, host).flatMap((route) => servers.of(route, host))),
-  )
-  return new Set([...reached, ...pools.flatMap((name) => servers.ofPool(name))])
-}
-
 /** Whether a name that a site has given up would now reach the site's servers without its guards. */
-function opensServers(draft: SiteDraft, entry: SiteEntry, listener: Listener, host: string): boolean {
-  const { document } = draft
-  const [servers, sites, own] = [new RouteServers(document), siteIndexOf(document.sites), guardedServers(draft, entry)]
-  return reachedRoutes(listener, host).some((route) => {
-    const mayLeadThere =
-      mayReroute(route) || changesHosts(listener) || !own.isDisjointFrom(new Set(servers.of(route, host)))
-    if (!isServing(route) || !mayLeadThere) return false
-    if (entry.routes?.some(isGuard)) return true
-    const kept = Object.entries(siteGuardsOf(entry)).flatMap(([field, value]) =>
-      sameValue(value, route[field as keyof Route]) ? field : [],
-    )
-    if (!restricts(without(entry, ...kept))) return false
-    // The name may be below a wildcard with the same guards, or be an unknown host that must pass them.
-    const { byListener } = atOnce(derivedGuardsOf(effectiveDocument(document)))
-    const derived = byListener.get(listener.name)?.get(listener.routes.includes(route) ? route.name : '')
-    const names = routeHostsCovering(host).some((one) => derived?.owners.has(one)) ? [] : (derived?.sites ?? [])
-    return [...sites.covering(host, listener.name), ...names.map((name) => sites.byName.get(name)!)].every(
-      (site) => guardsText(site) !== guardsText(entry),
-    )
-  })
+function* opensServers(
+  draft: SiteDraft,
+  entry: SiteEntry,
+  listener: Listener,
+  hosts: readonly string[],
+): Steps<boolean> {
+  const { document, original } = draft
+  const [was, now] = [new RouteServers(original.document), new RouteServers(document)]
+  // No route leads to the servers of a redirected site.
+  const named = [...referencesIn(entry, 'pool'), ...poolsIn(entry), ...(entry.formerPools ?? [])]
+  const own = ownServers(original, isServing).union(new Set(named.flatMap((name) => was.ofPool(name))))
+  for (const host of hosts)
+    for (const route of reachedRoutes(listener, host).filter(isServing)) {
+      if (!mayReroute(route) && !changesHosts(listener) && !now.of(route, host).some((one) => own.has(one))) continue
+      if (entry.routes?.some(isGuard)) return true
+      const kept = Object.entries(siteGuardsOf(entry)).flatMap(([field, value]) =>
+        sameValue(value, route[field as keyof Route]) ? field : [],
+      )
+      if (!restricts(without(entry, ...kept))) continue
+      // The name may be below a wildcard with the same guards, or be an unknown host that must pass them.
+      const { byListener } = yield* derivedGuardsOf(effectiveDocument(document))
+      const derived = byListener.get(listener.name)?.get(listener.routes.includes(route) ? route.name : '')
+      const names = routeHostsCovering(host).some((one) => derived?.owners.has(one)) ? [] : (derived?.sites ?? [])
+      const sites = siteIndexOf(document.sites)
+      const guarding = [...sites.covering(host, listener.name), ...names.map((name) => sites.byName.get(name)!)]
+      if (guarding.every((site) => guardsText(site) !== guardsText(entry))) return true
+    }
+  return false
 }
 
 /**
@@ -87,19 +82,19 @@ function opensServers(draft: SiteDraft, entry: SiteEntry, listener: Listener, ho
  * @param entry before the change; undefined: it gets one wherever they are still served
  * @param mayFallThrough asked for each such listener
  */
-export function closeNames(
+export function* closeNames(
   draft: SiteDraft,
   entry: SiteEntry | undefined,
   hosts: readonly string[],
   left: readonly Listener[],
   mayFallThrough: (listener: string) => boolean = () => false,
-): void {
+): Steps {
   const { out } = draft
   for (const listener of draft.document.listeners.filter(({ name }) => left.some((one) => one.name === name))) {
     const { name, routes, rules } = listener
     const served = hosts.filter((host) => reachedRoutes(listener, host).some(isServing))
     if (served.length === 0) continue
-    const isGuarded = entry === undefined || served.some((host) => opensServers(draft, entry, listener, host))
+    const isGuarded = entry === undefined || (yield* opensServers(draft, entry, listener, served))
     // The listener's rules may exempt a name from refusals that protect the routes for unknown hosts.
     const skipsRefusals = served.some(
       (host) => !keepsRefusals({ rules: rulesFor(rules, unknownHost) }, { rules: rulesFor(rules, host) }),

@@ -51,17 +51,13 @@ export function* setNames(draft: SiteDraft, texts: readonly string[]): Steps {
     }),
     '/hosts',
   )
-  draft.set({
-    listeners: draft.stored.listeners.map((one) =>
-      listeners.some(({ name }) => name === one.name) ? withRules(one) : one,
-    ),
-  })
+  draft.editListeners(listeners, withRules)
   draft.hosts = hosts
   draft.host = hosts.includes(model) ? model : hosts[0]!
   retarget(draft, removed)
   updateExclusions(draft, listeners, model, added, removed)
   updateOrder(draft, added, removed)
-  closeNames(draft, entry, removed, listeners)
+  yield* closeNames(draft, entry, removed, listeners)
   draft.results.push(siteMessages.resultNames({ hosts }))
 }
 

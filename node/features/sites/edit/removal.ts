@@ -96,7 +96,7 @@ class Removal {
     }
     yield
     updateExclusions(draft, this.#listeners, '', [], hosts)
-    closeNames(draft, entry, hosts, this.#listeners, (listener) =>
+    yield* closeNames(draft, entry, hosts, this.#listeners, (listener) =>
       this.#offer(`guard/${listener}`, siteMessages.dropsGuard({ listener }), false),
     )
     if (kept.length === 0) {
@@ -218,16 +218,10 @@ class Removal {
       const has: Has = (old) => old.listeners.find(named(listener.name))?.tls?.certificates.includes(name) === true
       const isOnlyForSite = [...names].every((host) => hosts.includes(host))
       const byDefault = isOnlyForSite ? !this.#isOlder(has) : !servesAnyName && this.#cameWithSite(has)
-      if (
-        !this.#offer(
-          `certificate/${listener.name}/${name}`,
-          siteMessages.detachesCertificate({ name, listener: listener.name }),
-          byDefault,
-        )
-      )
-        continue
-      const next = { ...listener, tls: { ...tls, certificates: tls.certificates.filter((one) => one !== name) } }
-      draft.set({ listeners: draft.stored.listeners.map((one) => (one === listener ? next : one)) })
+      const text = siteMessages.detachesCertificate({ name, listener: listener.name })
+      const certificates = tls.certificates.filter((one) => one !== name)
+      if (this.#offer(`certificate/${listener.name}/${name}`, text, byDefault))
+        draft.editListeners([listener], (one) => ({ ...one, tls: { ...tls, certificates } }))
     }
   }
 
