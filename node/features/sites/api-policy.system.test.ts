@@ -151,7 +151,7 @@ test('access to a path and to the site are separate lists, and the last allowed 
   t.deepEqual(await stored(), before)
 })
 
-test('the hosts of an entry are one site, and a name that leaves it does not fall through', async (t) => {
+test('the hosts of an entry are one site, and a name that leaves it for other servers gets no route', async (t) => {
   const sites = [{ name: 'shop', hosts: [...hosts, 'www.test'], access, maintenance: {} }]
   const { send, stored, before } = await start(t, {
     sites,
@@ -162,7 +162,7 @@ test('the hosts of an entry are one site, and a name that leaves it does not fal
   await send('PATCH', site, { hosts: [...hosts, 'new.test'] })
   t.like(await stored(), {
     sites: [{ hosts: [...hosts, 'new.test'] }],
-    listeners: [{ routes: [{ hosts: ['www.test'], respond: { status: 404 } }] }],
+    listeners: [{ pool: 'blog', routes: [undefined] }],
   })
   await send('DELETE', `${site}?accept=all`)
   t.is((await stored()).sites, undefined)
