@@ -6,12 +6,18 @@ import type { ConfigurationDocument } from '../../../config/schema/document.ts'
 import type { SiteEntry } from '../../../config/schema/site.ts'
 import { isServing } from '../../../config/schema/maintenance.ts'
 import { namesOn, reachedRoutes, siteNames } from '../../../config/sites/reach.ts'
-import { freeName } from '../../../config/sites/route-hosts.ts'
 import { without } from '../../../config/values/fields.ts'
+import { isDenyRoute } from '../../../config/values/guards.ts'
 import { certificateCovers } from '../../../config/values/host-patterns.ts'
 import type { EditBody } from '../api-schemas.ts'
 import { siteMessages } from '../messages/en.ts'
-import { certificateFinder, checkCertificate, namesInCertificate, orderFor } from './certificate-choice.ts'
+import {
+  certificateFinder,
+  checkCertificate,
+  freeCertificateName,
+  namesInCertificate,
+  orderFor,
+} from './certificate-choice.ts'
 import type { SiteDraft } from './draft.ts'
 
 type Order = NonNullable<ConfigurationDocument['acme']>['certificates'][number]
@@ -49,10 +55,7 @@ export function setCertificate(draft: SiteDraft, { certificate, acme }: EditBody
     return out.refuse('/certificate', siteMessages.noTlsListener())
   const old = certificatesOf(stored, entry)
   if (acme !== undefined) {
-    const name = freeName(
-      entry.name,
-      new Set([...store.certificates, ...(draft.document.acme?.certificates ?? [])].map((one) => one.name)),
-    )
+    const name = freeCertificateName(draft, entry.name)
     const settings = orderFor(draft, acme, '/acme')
     const { site, homes } = expansionOf(draft.stored).sites.get(entry.name)!
     if (out.problems.length > 0) return
@@ -135,11 +138,7 @@ function retire(draft: SiteDraft, name: string, successor: string): void {
       continue
     }
     const certificates = [...new Set(declared.tls.certificates.map((one) => (one === name ? successor : one)))]
-    draft.set({
-      listeners: draft.stored.listeners.map((one) =>
-        one === declared ? { ...one, tls: { ...one.tls!, certificates } } : one,
-      ),
-    })
+    draft.editListeners([declared], (one) => ({ ...one, tls: { ...one.tls!, certificates } }))
     out.steps.push(siteMessages.detachesCertificate({ name, listener: listener.name }))
   }
   const order = orderOf(draft.original.document, name)
@@ -169,12 +168,20 @@ export function updateOrder(draft: SiteDraft, added: readonly string[], removed:
 /** A certificate that a site has brought to a listener stays there for the other names that it serves. */
 export function keepSharedCertificates(draft: SiteDraft): void {
   const { original, store } = draft
-  const find = certificateFinder(original.document, store)
+  const [find, findNow] = [certificateFinder(original.document, store), certificateFinder(draft.document, store)]
+  const withOwn = draft.stored.sites?.filter(({ certificate }) => certificate !== undefined) ?? []
+  const supplied = new Set(withOwn.flatMap(({ hosts, redirectFrom = [] }) => [...hosts, ...redirectFrom]))
   for (const old of original.document.listeners.filter(({ tls }) => tls !== undefined)) {
     const listener = draft.document.listeners.find(({ name }) => name === old.name)
     const lost = new Set(old.tls!.certificates).difference(new Set(listener?.tls?.certificates))
     if (listener?.tls === undefined || lost.size === 0) continue
-    const others = namesOn(listener).filter((host) => !original.hosts.includes(host))
+    // An entry brings its own certificates, and a name that is only refused needs none.
+    const others = namesOn(listener).filter(
+      (host) =>
+        !original.hosts.includes(host) &&
+        !(supplied.has(host) && findNow(listener, host) !== undefined) &&
+        !reachedRoutes(listener, host).every(isDenyRoute),
+    )
     const needed = [...lost.intersection(new Set(others.map((host) => find(old, host))))]
     if (needed.length === 0) continue
     for (const order of needed.flatMap((name) => orderOf(original.document, name) ?? [])) putOrder(draft, order)

@@ -1,11 +1,14 @@
 /** Changes the addresses, ports and protocols on which a site is served. Pure. */
+import type { Steps } from '../../../base/slices/steps.ts'
 import { hasOnlyDefaults } from '../../../config/adoption/front.ts'
+import { hasBudget } from '../../../config/adoption/site-tables.ts'
 import { expansionOf } from '../../../config/expansion/expand.ts'
 import { Homes } from '../../../config/expansion/homes.ts'
 import { originOf } from '../../../config/expansion/origins.ts'
+import { routeNameIn } from '../../../config/expansion/site-routes.ts'
 import type { Listener } from '../../../config/schema/document.ts'
 import { isServing } from '../../../config/schema/maintenance.ts'
-import type { Listen } from '../../../config/schema/site-routing.ts'
+import type { EntryRoute, Listen } from '../../../config/schema/site-routing.ts'
 import type { SiteEntry } from '../../../config/schema/site.ts'
 import { isHttp, reachedRoutes, routesWithDefault } from '../../../config/sites/reach.ts'
 import { referencesIn } from '../../../config/sites/references.ts'
@@ -163,14 +166,12 @@ function addEndpoint(
   if (item !== undefined && front.length === 0 && (declared === undefined || hasOnlyDefaults(declared))) return item
   const isAlone = others.every((route) => !isServing(route) && route.hosts.length === 0)
   if (declared !== undefined && isAlone && declared.protocol === protocol && declared.port === port) {
-    const places = [...placesOf(declared), place]
-    draft.set({ listeners: stored.listeners.with(stored.listeners.indexOf(declared), withPlaces(declared, places)) })
+    draft.editListeners([declared], (one) => withPlaces(one, [...placesOf(one), place]))
     out.steps.push(siteMessages.extendsListener({ name: declared.name, address }))
     return undefined
   }
   // Two listeners would each count a limit, and a route for all hosts would serve more names than the site's.
-  const hasLimit =
-    (model.rateLimit ?? model.connectionRateLimit ?? model.ban ?? model.access?.maxRequestsPerSource) !== undefined
+  const hasLimit = hasBudget(model) || (model.connectionRateLimit ?? model.maxConnectionsPerSource) !== undefined
   if (declared?.protocol === protocol && (hasLimit || front.some(isServing)))
     return out.refuse(field, siteMessages.listenerShared({ name: model.name }))
   const name = freeName(protocol, new Set(draft.document.listeners.map((one) => one.name)))
@@ -247,7 +248,7 @@ function shareRoutes(draft: SiteDraft, model: Listener, before: readonly Listene
   const gained = draft.listeners
     .filter((one) => one.protocol === protocol && !before.some(({ name }) => name === one.name))
     .map(({ name }) => name)
-  const shared = (route: NonNullable<SiteEntry['routes']>[number]) =>
+  const shared = (route: EntryRoute) =>
     route.listeners?.includes(model.name) ? { ...route, listeners: [...route.listeners, ...gained] } : route
   draft.edit((entry) => (entry.routes === undefined ? entry : { ...entry, routes: entry.routes.map(shared) }))
 }
@@ -281,9 +282,19 @@ export function addAddress(draft: SiteDraft, wanted: NonNullable<EditBody['addAd
   if (out.problems.length > 0) return
   setItems(draft, items, field)
   for (const [protocol, model] of models) if (model !== undefined) shareRoutes(draft, model, before, protocol)
+  if (draft.listeners.length > before.length) draft.edit(withLimitGroups)
 }
 
-export function removeAddress(draft: SiteDraft, text: string): void {
+/** Without a group, a route counts its limits on each listener. */
+function withLimitGroups(entry: SiteEntry): SiteEntry {
+  const grouped = (route: EntryRoute): EntryRoute => {
+    const access = { limitGroup: routeNameIn(entry.name, route.name), ...route.access }
+    return hasBudget(without(route, 'ban')) ? ({ ...route, access } as EntryRoute) : route
+  }
+  return { ...entry, ...(entry.routes && { routes: entry.routes.map(grouped) }) }
+}
+
+export function* removeAddress(draft: SiteDraft, text: string): Steps {
   const { document, host, hosts, out } = draft
   const field = '/removeAddress'
   const homes = new Homes(document)
@@ -311,14 +322,11 @@ export function removeAddress(draft: SiteDraft, text: string): void {
   if (shared !== undefined) return out.refuse(field, siteMessages.listenerShared({ name: shared.name }))
   warnOfMonitors(draft, gone)
   const spare = gone.filter((listener) => !servesOthers(listener)).map(({ name }) => name)
-  const narrowed = (listener: Listener): Listener =>
-    touched.some(({ name }) => name === listener.name) && placesOf(listener).length > 1
-      ? withPlaces(
-          listener,
-          placesOf(listener).filter((place) => !isNamed(place, listener)),
-        )
-      : listener
-  draft.set({ listeners: draft.stored.listeners.map(narrowed) })
+  const narrowed = (listener: Listener): Listener => {
+    const places = placesOf(listener).filter((place) => !isNamed(place, listener))
+    return places.length === 0 ? listener : withPlaces(listener, places)
+  }
+  draft.editListeners(touched, narrowed)
   const remaining = (listener: Listener): Listen =>
     items.get(listener)!.listener === undefined
       ? itemAt(placesOf(narrowed(listener))[0]!, listener.protocol as Scheme, listener.port)
@@ -329,7 +337,7 @@ export function removeAddress(draft: SiteDraft, text: string): void {
     draft.set({ listeners: draft.stored.listeners.filter((one) => one !== listener) })
     out.steps.push(siteMessages.removesListener({ name: listener.name }))
   }
-  closeNames(draft, undefined, hosts, gone)
+  yield* closeNames(draft, undefined, hosts, gone)
   for (const name of new Set(
     touched.flatMap((listener) =>
       placesOf(listener)
@@ -415,7 +423,7 @@ export function setHttps(draft: SiteDraft, wanted: NonNullable<EditBody['https']
   if (redirects && wasRedirected && bare.length === 0) return
   const secure = draft.listeners.filter(({ protocol }) => protocol === 'https').map(({ name }) => name)
   // HTTP gets the routes of HTTPS, or none.
-  const onBoth = (route: NonNullable<SiteEntry['routes']>[number]) =>
+  const onBoth = (route: EntryRoute) =>
     route.listeners === undefined
       ? route
       : route.listeners.some((name) => secure.includes(name))
@@ -429,13 +437,11 @@ export function setHttps(draft: SiteDraft, wanted: NonNullable<EditBody['https']
       routes!.filter((route) => [onBoth(route)].flat().length === 0),
       '',
     )
-  draft.edit(({ routes: _routes, redirectToHttps: _was, ...entry }) => {
-    return {
-      ...entry,
-      ...(kept?.length && { routes: kept }),
-      ...(!redirects && hasHttps(draft) && { redirectToHttps: false }),
-    }
-  }, field)
+  const changed = {
+    ...(kept?.length && { routes: kept }),
+    ...(!redirects && hasHttps(draft) && { redirectToHttps: false }),
+  }
+  draft.edit((entry) => ({ ...without(entry, 'routes', 'redirectToHttps'), ...changed }), field)
   if (redirects) {
     warnOfMonitors(
       draft,

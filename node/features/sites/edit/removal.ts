@@ -96,7 +96,7 @@ class Removal {
     }
     yield
     updateExclusions(draft, this.#listeners, '', [], hosts)
-    closeNames(draft, entry, hosts, this.#listeners, (listener) =>
+    yield* closeNames(draft, entry, hosts, this.#listeners, (listener) =>
       this.#offer(`guard/${listener}`, siteMessages.dropsGuard({ listener }), false),
     )
     if (kept.length === 0) {
@@ -210,24 +210,18 @@ class Removal {
     const names = namesInCertificate({ ...draft, document: this.#before }, name) ?? new Set<string>()
     for (const listener of draft.stored.listeners.filter((one) => this.#listeners.some(named(one.name)))) {
       const { tls } = listener
-      if (!tls?.certificates.includes(name) || namesOn(listener).some((host) => certificateCovers(names, host)))
+      const expanded = draft.document.listeners.find(named(listener.name))!
+      if (!tls?.certificates.includes(name) || namesOn(expanded).some((host) => certificateCovers(names, host)))
         continue
-      const servesAnyName = routesWithDefault(listener).some((route) => route.hosts.length === 0 && isServing(route))
+      const servesAnyName = routesWithDefault(expanded).some((route) => route.hosts.length === 0 && isServing(route))
       if (tls.certificates.length === 1 && routesWithDefault(listener).length > 0) continue
-      const isOlder = this.#isOlder(
-        (old) => old.listeners.find(named(listener.name))?.tls?.certificates.includes(name) === true,
-      )
-      const byDefault = !isOlder && (!servesAnyName || [...names].every((host) => hosts.includes(host)))
-      if (
-        !this.#offer(
-          `certificate/${listener.name}/${name}`,
-          siteMessages.detachesCertificate({ name, listener: listener.name }),
-          byDefault,
-        )
-      )
-        continue
-      const next = { ...listener, tls: { ...tls, certificates: tls.certificates.filter((one) => one !== name) } }
-      draft.set({ listeners: draft.stored.listeners.map((one) => (one === listener ? next : one)) })
+      const has: Has = (old) => old.listeners.find(named(listener.name))?.tls?.certificates.includes(name) === true
+      const isOnlyForSite = [...names].every((host) => hosts.includes(host))
+      const byDefault = isOnlyForSite ? !this.#isOlder(has) : !servesAnyName && this.#cameWithSite(has)
+      const text = siteMessages.detachesCertificate({ name, listener: listener.name })
+      const certificates = tls.certificates.filter((one) => one !== name)
+      if (this.#offer(`certificate/${listener.name}/${name}`, text, byDefault))
+        draft.editListeners([listener], (one) => ({ ...one, tls: { ...tls, certificates } }))
     }
   }
 
