@@ -100,7 +100,10 @@ function hasLockedVersions(source: string, runtime: Runtime): boolean {
 
 function install(source: string, directory: string): void {
   for (const file of ['package.json', 'package-lock.json', '.npmrc']) cpSync(join(source, file), join(directory, file))
-  execFileSync('npm', ['ci', '--omit=dev', '--ignore-scripts', '--loglevel=error', '--prefix', directory], {
+  // A test's own network namespace does not reach the package registry.
+  const network = process.env['HAECHI_RUNNER_NETWORK']
+  const [command = '', ...args] = [...(network === undefined ? [] : ['nsenter', `--net=${network}`]), 'npm', 'ci']
+  execFileSync(command, [...args, '--omit=dev', '--ignore-scripts', '--loglevel=error', '--prefix', directory], {
     cwd: directory,
   })
 }

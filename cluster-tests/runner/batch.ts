@@ -27,7 +27,9 @@ const silenceLimitMs: number = 300_000
 const timeoutGraceMs: number = 30_000
 const maxOutputCharacters: number = 20_000
 
-const inNamespace: readonly string[] = ['unshare', '--net', 'sh', '-c', 'ip link set lo up && exec "$@"', 'sh']
+/** The variable lets `release/checkout.ts` install a release's dependencies from the runner's network. */
+const enterNamespace: string = `ip link set lo up && HAECHI_RUNNER_NETWORK=/proc/${process.pid}/ns/net exec "$@"`
+const inNamespace: readonly string[] = ['unshare', '--net', 'sh', '-c', enterNamespace, 'sh']
 let canIsolate: boolean | undefined
 
 /** Whether batches get the network namespace that they ask for. */
