@@ -1,7 +1,7 @@
 /** Finds the requests that reach guarded content without its guards. Pure. */
 import type { Steps } from '../../base/slices/steps.ts'
 import { unknownHost } from '../../config/sites/derived-guards.ts'
-import { isUnconditional } from '../../config/sites/route-hosts.ts'
+import { coveredHosts, isUnconditional, listsAny } from '../../config/sites/route-hosts.ts'
 import { isOfRule, restricts } from './guards.ts'
 import {
   isRelevant,
@@ -32,6 +32,10 @@ function refusesOtherPaths({ view, probe, client, guards }: Trace): boolean {
   const other = view.trace({ ...probe, path: `/${unnamed}` }, client).guards.find(isOfRule)
   return other?.setting === guard.setting && other.key === guard.key
 }
+
+/** The sample name for the pattern `.*` of a default server belongs to no site. */
+const standsForAnyHost = ({ routes, host }: View): boolean =>
+  routes.every((route) => !listsAny(route, [host]) && coveredHosts(route, [unknownHost]).length > 0)
 
 export class WaysAround {
   /** The views for which a limit was reached. */
@@ -149,7 +153,7 @@ export class WaysAround {
       const reaching = neighbors.filter(({ host, servers }) => host !== unknownHost && servers.has(pool))
       if (reaching.length >= maxNeighbors || reaching.some(({ host }) => host === view.host)) continue
       // Other sites of the same servers may reach the pool as a listener's default. It is not theirs.
-      const listed = reaching.filter(({ isListed }) => isListed)
+      const listed = reaching.filter((one) => one.isListed && !standsForAnyHost(one))
       const users = listed.length > 0 ? listed : reaching
       const isNewWay = (loss: GuardLoss): boolean =>
         keepsClientsOut(loss) && loss.open.servers.has(pool) && loss.guarded.servers.has(pool) && !wasOpen(loss)
