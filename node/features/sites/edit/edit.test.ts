@@ -593,3 +593,25 @@ test('bug: servers that replace a redirect do not get the rewrite of the route t
   const before = withRoutes([{ ...stripping, hosts: [shop] }, main])
   t.deepEqual(apiRewriteAfter(before, { redirect: '/sorry' }, { pool: 'shop' }), { prefix: '/api' })
 })
+
+test('bug: a new name is refused while a hand-written route serves the site on another listener without it', (t) => {
+  const entry = converted(withRoutes([main]))
+  const withCopy = (hosts: string[]) =>
+    valid({ ...entry, listeners: [...entry.listeners, { name: 'inner', vip: 'main', port: 8080, routes: [{ ...main, hosts }] }] })
+  const body = { hosts: [shop, 'store.a.test'] }
+  t.throws(() => edited(withCopy([shop]), body), { message: '/hosts site.routeLacksNames' })
+  t.deepEqual(edited(withCopy(body.hosts), body).sites[0].hosts, body.hosts)
+})
+
+test('bug: a new route to the pool of a guarded default server is a hard effect, also on shared servers', (t) => {
+  const pools = ['shop', 'www'].map((name) => ({ name, members: ['192.0.2.21:80'] }))
+  const defaultServer = { name: 'www', hosts: [www], match: { hostRegex: '.*' }, pool: 'www' }
+  const sites = [{ name: 'www', hosts: [www], access: { denySources: ['192.0.2.99'] } }]
+  const withFront = (...front: object[]) =>
+    expandSites(valid({ pools, sites, listeners: [{ ...https, routes: [...front, main, defaultServer] }] }))
+  const hardKinds = (pool: string) =>
+    atOnce(exposureHazards(withFront(), withFront({ name: 'new', hosts: ['new.a.test'], pool }), [], t.fail))
+      .filter(({ isHard }) => isHard)
+      .map(({ kind }) => kind)
+  t.deepEqual([hardKinds('www'), hardKinds('shop')], [['guard-bypassed'], []])
+})

@@ -8,7 +8,7 @@ import { expansionOf } from '../../../config/expansion/expand.ts'
 import { originOf } from '../../../config/expansion/origins.ts'
 import type { EntryRoute } from '../../../config/schema/site-routing.ts'
 import { updateExclusions } from './exclusion-hosts.ts'
-import { coveredHosts, freeName } from '../../../config/sites/route-hosts.ts'
+import { coveredHosts, freeName, listsAny } from '../../../config/sites/route-hosts.ts'
 import { rulesFor } from '../../../config/sites/rule-effects.ts'
 import { siteMessages } from '../messages/en.ts'
 import { readHosts } from './addresses.ts'
@@ -37,6 +37,7 @@ export function* setNames(draft: SiteDraft, texts: readonly string[]): Steps {
     out.refuse('/hosts', siteMessages.wildcardCoversSites({ hosts: below.slice(0, 10) }))
   const fresh = added.filter((host) => !entry.redirectFrom?.includes(host))
   for (const listener of fresh.length === 0 ? [] : listeners) yield* checkPlacement(draft, listener, fresh, model)
+  refuseRoutesElsewhere(draft, added)
   if (out.problems.length > 0) return
 
   keepPosition(draft, model, fresh)
@@ -59,6 +60,16 @@ export function* setNames(draft: SiteDraft, texts: readonly string[]): Steps {
   updateOrder(draft, added, removed)
   yield* closeNames(draft, entry, removed, listeners)
   draft.results.push(siteMessages.resultNames({ hosts }))
+}
+
+/** Hand-written routes can serve the site on further listeners. A command leaves them alone, so they need new names first. */
+function refuseRoutesElsewhere({ stored, listeners, host, out }: SiteDraft, added: readonly string[]): void {
+  const homes = new Set(listeners.map(({ name }) => name))
+  for (const { name: listener, routes } of stored.listeners.filter(({ name }) => !homes.has(name))) {
+    const route = routes.find((one) => listsAny(one, [host]) && coveredHosts(one, added).length < added.length)
+    if (route !== undefined)
+      out.refuse('/hosts', siteMessages.routeLacksNames({ route: route.name, listener, hosts: added }))
+  }
 }
 
 /**

@@ -138,6 +138,7 @@ export const siteMessages = defineMessages('site', {
   resultRewritten: 'Requests for {{path}} go to pool {{name}}, which gets {{path}}/page as {{target}}.',
   resultNoRule: 'Requests for {{path}} are handled like the paths around it.',
   otherPolicy: 'policy {{name}} sets this for other sites too; edit that policy',
+  routeLacksNames: 'route {{route}} of listener {{listener}} also serves this site; add {{hosts}} to that route first',
   wildcardCoversSites: 'the guards of the site would also apply to {{hosts}}; add exact names, or edit its policy',
   putsRefusal: 'Refuse {{path}} in site policy {{name}}.',
   removesRefusal: 'Stop refusing {{path}} in site policy {{name}}.',
