@@ -129,11 +129,14 @@ withBrowser(
     await screenshot(page, 'real-path-table', { fullPage: true })
 
     await row.getByRole('button', { name: 'Remove path' }).click()
-    // The route has a body limit, and every guard of a removed route needs a confirmation.
-    await dialog.getByTestId('site-bypass').click()
     await apply('real-path-removal')
     await judge(t, port, plain)
-    t.deepEqual((await config()).document, before.document)
+    // The path's own servers made the site an entry. Nothing else remains of the path.
+    t.deepEqual((await config()).document, {
+      ...before.document,
+      listeners: [{ ...before.document.listeners[0], routes: [] }],
+      sites: [{ ...before.document.sites[0], listen: [{ listener: 'web' }], pool: 'shop', rewriteRedirects: false }],
+    })
     t.deepEqual(errors, [])
   },
 )
