@@ -20,7 +20,7 @@ const ringFiles = ['node/traffic/proxy/*.test.ts', 'node/traffic/proxy/{http,tcp
 const quicFiles = [
   'node/{services/quic-steering,traffic/proxy/transport/quic}/*.test.ts',
   'node/traffic/proxy/listener/http3*.test.ts',
-  'cluster-tests/interop/http3/{damaged-packets,endpoint,gtlsclient,handshake-queue,steering,tls}.test.ts',
+  'cluster-tests/interop/http3/{damaged-packets,endpoint,gtlsclient,handshake-queue,steering,tls}.system.test.ts',
 ]
 const quic = createRequire(import.meta.url)('../node/traffic/proxy/transport/quic/build.cjs') as {
   missingHeaders(): string

@@ -1,4 +1,4 @@
-/** The main pages of a real cluster, in the languages and colour schemes that `browser.test.ts` leaves out. */
+/** The main pages of a real cluster, in the languages and colour schemes that `browser.system.test.ts` leaves out. */
 import test from 'ava'
 import type { ConfigView } from '../../node/api/contract/types.ts'
 import { skipIf } from '../../vip/testing/prerequisites.ts'

@@ -1,5 +1,5 @@
 /**
- * Cases of `kubernetes.test.ts` for the backends of an Ingress. They share its lab, its API server and its controller.
+ * Cases of `kubernetes.system.test.ts` for the backends of an Ingress. They share its lab, its API server and its controller.
  */
 import { once } from 'node:events'
 import type { ExecutionContext } from 'ava'

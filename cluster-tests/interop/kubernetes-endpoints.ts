@@ -1,4 +1,4 @@
-/** Cases of `kubernetes.test.ts` for list-and-watch and EndpointSlice discovery. They share its lab and API server. */
+/** Cases of `kubernetes.system.test.ts` for list-and-watch and EndpointSlice discovery. They share its lab and API server. */
 import { once } from 'node:events'
 import { createInterface } from 'node:readline'
 import { setTimeout as delay } from 'node:timers/promises'

@@ -1,5 +1,5 @@
 /**
- * The program of `tcp-keepalive.test.ts`. It needs a network namespace of its own, in which it lets one client address
+ * The program of `tcp-keepalive.system.test.ts`. It needs a network namespace of its own, in which it lets one client address
  * and one member address vanish. It ends with an error if a connection outlives its peer, or does not outlive the
  * probes.
  */

@@ -10,7 +10,7 @@ import { filesOfTier, isBatched, isIsolated, sourceOf, testFiles } from './test-
  * share a process, because they load the same modules. Each batch always has the same files in the same order.
  */
 const fastBatches: readonly string[] = [
-  'node/{api/routes/config/**,features/*/api.test.ts}',
+  'node/{api/routes/config/**,features/*/api{,.integration}.test.ts}',
   'node/api/**',
   'node/features/!(auth|abuse|cache|compression|cors|geo|login|waf)/**',
   'node/{cli,cluster/control-process}/**',

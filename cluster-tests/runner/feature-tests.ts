@@ -1,7 +1,8 @@
 /** For each folder of `node/features`, a test that uses the feature with real processes. The gate runs all of them. */
 
-const example = (name: string): string => `cluster-tests/examples/${name}.test.ts`
-const interop = (name: string): string => `cluster-tests/interop/${name}.test.ts`
+const fileOf = (name: string): string => (name.endsWith('.long') ? `${name}.test.ts` : `${name}.system.test.ts`)
+const example = (name: string): string => `cluster-tests/examples/${fileOf(name)}`
+const interop = (name: string): string => `cluster-tests/interop/${fileOf(name)}`
 
 export const featureTests: Readonly<Record<string, string>> = {
   abuse: example('abuse'),

@@ -6,7 +6,7 @@ import { featureTests } from './feature-tests.ts'
 import { root } from './paths.ts'
 import { schedule, scheduleNamed } from './schedule.ts'
 import { filesByShard, gate, shards, stepOfShard } from './shards.ts'
-import { demandsOf, filesOfTier, sourceOf, tierOf } from './test-files.ts'
+import { demandsOf, filesOfTier, isBatched, sourceOf, testFiles, tierOf } from './test-files.ts'
 import { stepOfTier } from './tiers.ts'
 
 const assigned = filesByShard()
@@ -55,9 +55,9 @@ test('the gate runs a test of every feature', (t) => {
 test('files with different demands never run at the same time', (t) => {
   const files = [
     'cluster-tests/load/large-site/run.system.test.ts',
-    'vip/kernel.test.ts',
+    'vip/kernel.system.test.ts',
     'webui/browser/pages.system.test.ts',
-    'cluster-tests/examples/basic.test.ts',
+    'cluster-tests/examples/basic.system.test.ts',
   ]
   const { steps, concurrency } = schedule(files.toReversed(), {})
   t.is(concurrency, 1)
@@ -92,6 +92,13 @@ test('a system test that starts a browser demands CPU time for it', (t) => {
   t.deepEqual(
     browsing.filter((file) => demandsOf(file).every((one) => one === 'host-network')),
     [],
+  )
+})
+
+test('of the files that share a process, only the fast tier’s cluster start has a demand', (t) => {
+  t.deepEqual(
+    testFiles().filter((file) => isBatched(file) && demandsOf(file).length > 0),
+    ['cluster-tests/e2e/start.test.ts'],
   )
 })
 

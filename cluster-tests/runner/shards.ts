@@ -7,7 +7,7 @@ import { fastTier, randomizedTests } from './fast-tier.ts'
 import { featureTests } from './feature-tests.ts'
 import { schedule } from './schedule.ts'
 import { inOrder, inParallel, type CommandStep, type Group, type Step } from './steps.ts'
-import { gateIntegrationFiles, integrationFiles, matchesAny, testFiles, tierOf } from './test-files.ts'
+import { matchesAny, testFiles, tierOf } from './test-files.ts'
 
 export interface Shard {
   readonly name: string
@@ -27,20 +27,23 @@ export const gate: readonly Shard[] = [
   {
     name: 'gate-core',
     files: [
-      'node/api/{access,core/document,routes/config/config,routes/users/session}.test.ts',
-      'node/traffic/proxy/{http/{exchange,strictness},pool/persistence,transport/net}.test.ts',
-      'consensus/driver/driver.test.ts',
-      ...gateIntegrationFiles,
+      'node/api/{access,core/document,routes/config/config,routes/users/session}.integration.test.ts',
+      'node/traffic/proxy/{http/{exchange,strictness},pool/persistence,transport/net}.integration.test.ts',
+      'consensus/driver/driver.integration.test.ts',
+      'node/{child/history-compressor,cli/commands/cluster/recover,config/parts}.integration.test.ts',
+      'node/features/{acme/service/manager,backups/service/transfer}.integration.test.ts',
+      'node/api/{auth/current-state,core/masking,routes/config/activation}.integration.test.ts',
+      'cluster-tests/docs/manual.integration.test.ts',
     ],
   },
   { name: 'gate-sanitizers', steps: () => [commands.transportSanitizers()] },
   {
     name: 'gate-failover',
     files: [
-      'cluster-tests/e2e/{drain,grey-failures,pair,persistence,stalled-storage}.test.ts',
-      'cluster-tests/examples/{active-active,dynamic-quorum}.test.ts',
-      'cluster-tests/lab/lab.test.ts',
-      'vip/{kernel,fence/*.system,handover/pause.system}.test.ts',
+      'cluster-tests/e2e/{drain,grey-failures,pair,persistence,stalled-storage}.system.test.ts',
+      'cluster-tests/examples/{active-active,dynamic-quorum}.system.test.ts',
+      'cluster-tests/lab/lab.system.test.ts',
+      'vip/{kernel,fence/*,handover/pause}.system.test.ts',
     ],
   },
   {
@@ -48,18 +51,18 @@ export const gate: readonly Shard[] = [
     background: commands.slowChecks,
     files: [
       ...Object.values(featureTests),
-      'cluster-tests/examples/!(*.long|alarm-services|cluster|health-passive|pair).test.ts',
-      'cluster-tests/interop/{nginx,haproxy-import,waf/verdicts}.test.ts',
-      'cluster-tests/interop/harmless/{complete,protections.system}.test.ts',
-      'cluster-tests/interop/waf/screen/{core-rules,history}.test.ts',
-      'cluster-tests/interop/http3/gtlsclient.test.ts',
+      'cluster-tests/examples/!(alarm-services|cluster|health-passive|pair).system.test.ts',
+      'cluster-tests/interop/{nginx,haproxy-import,waf/verdicts}.system.test.ts',
+      'cluster-tests/interop/harmless/{complete,protections}.system.test.ts',
+      'cluster-tests/interop/waf/screen/{core-rules,history}.system.test.ts',
+      'cluster-tests/interop/http3/gtlsclient.system.test.ts',
       'node/features/cache/service/workers.system.test.ts',
       'node/traffic/proxy/pool/new-clients.system.test.ts',
       'cluster-tests/pairs/pairs.system.test.ts',
-      'cluster-tests/e2e/sites-policy/sequences.test.ts',
+      'cluster-tests/e2e/sites-policy/sequences.system.test.ts',
     ],
   },
-  { name: 'gate-console', files: ['webui/browser/pages.system.test.ts', 'cluster-tests/e2e/setup.test.ts'] },
+  { name: 'gate-console', files: ['webui/browser/pages.system.test.ts', 'cluster-tests/e2e/setup.system.test.ts'] },
   { name: 'gate-release', files: ['cluster-tests/{package/install,release/0.7.0}.system.test.ts'] },
 ]
 
@@ -69,7 +72,7 @@ const named = (prefixes: string): string[] => [
 ]
 
 export const shards: readonly Shard[] = [
-  { name: 'integration', files: integrationFiles },
+  { name: 'integration', files: ['**/*.integration.test.ts'] },
   { name: 'console', files: ['webui/**/*.system.test.ts'] },
   { name: 'other-browsers', files: ['webui/browser/other-browsers.long.test.ts'] },
   { name: 'console-features', files: ['webui/**', ...named('browser,overview,pages,together')] },
@@ -80,7 +83,7 @@ export const shards: readonly Shard[] = [
     name: 'failover',
     files: [
       '{consensus,vip,node/cluster/{control-process,probes},cluster-tests/{drills,lab,placement}}/**',
-      'node/node.test.ts',
+      'node/node.system.test.ts',
       ...named(
         'client-resets,designs,drills,dual-stack,dynamic-quorum,giving-up,grey-failures,live-drill,pair,pauses,preferred,resumption,single-writer,sticky-return',
       ),

@@ -722,12 +722,12 @@
   file: node/features/backups/service/transfer.ts
   find: "if (made.unreadable.length > 0)\n"
   replace: "if (made.unreadable.length > 1)\n"
-  tests: [node/features/backups/service/transfer.test.ts]
+  tests: [node/features/backups/service/transfer.integration.test.ts]
 - name: an incomplete backup counts as one of those to keep
   file: node/operations/backup/retention.ts
   find: "name.endsWith('Z.backup')"
   replace: "name.endsWith('.backup')"
-  tests: [node/features/backups/service/transfer.test.ts]
+  tests: [node/features/backups/service/transfer.integration.test.ts]
 - name: an incomplete backup by the command line deletes complete ones
   file: node/cli/commands/config/backup.ts
   find: " || leftOut !== '' ? []"
@@ -748,61 +748,61 @@
   file: node/traffic/proxy/transport/uring/ring.c
   find: "id >= 0 && passed < most;"
   replace: "id >= 0 && passed <= most;"
-  tests: [node/traffic/proxy/transport/ring-safety.test.ts]
+  tests: [node/traffic/proxy/transport/ring-safety.integration.test.ts]
   match: "more blocks*"
 - name: a batch leaves no room for the events of its last completion
   file: node/traffic/proxy/transport/uring/ring.c
   find: "ring->events + 2 * ring->relayed_count <= MAX_EVENTS - EVENTS_OF_ONE"
   replace: "ring->events < MAX_EVENTS"
-  tests: [node/traffic/proxy/transport/ring-safety.test.ts]
+  tests: [node/traffic/proxy/transport/ring-safety.integration.test.ts]
   match: "*full batch*"
 - name: a direct read or write may pass the end of its buffer
   file: node/traffic/proxy/transport/uring/ring.c
   find: " || end < start || (size_t)end > length"
   replace: " || end < start"
-  tests: [node/traffic/proxy/transport/ring-safety.test.ts]
+  tests: [node/traffic/proxy/transport/ring-safety.integration.test.ts]
   match: "a direct read*"
 - name: a closed slot keeps its descriptor
   file: node/traffic/proxy/transport/uring/ring.c
   find: "ring->tables->descriptors[slot] = 0;"
   replace: ""
-  tests: [node/traffic/proxy/transport/ring-safety.test.ts]
+  tests: [node/traffic/proxy/transport/ring-safety.integration.test.ts]
   match: "*full batch*"
 - name: a receive buffer returns to the kernel before its batch is handled
   file: node/traffic/proxy/transport/uring/buffers.c
   find: "group->batch_reads++;"
   replace: "group->batch_reads++; refill(ring, group);"
-  tests: [node/traffic/proxy/transport/ring-safety.test.ts]
+  tests: [node/traffic/proxy/transport/ring-safety.integration.test.ts]
   match: "bulk tunnels*"
 - name: bulk connections share the buffer for their unsent bytes
   file: node/traffic/proxy/transport/uring/bulk.c
   find: "ring->plain_used += (size_t)left;"
   replace: ""
-  tests: [node/traffic/proxy/transport/ring-safety.test.ts]
+  tests: [node/traffic/proxy/transport/ring-safety.integration.test.ts]
   match: "bulk tunnels*"
 - name: a slot's next connection counts as watched for room
   file: node/traffic/proxy/transport/uring/room.c
   find: "ring->room->watched[slot] = 0;"
   replace: ""
-  tests: [node/traffic/proxy/transport/ring-safety.test.ts]
+  tests: [node/traffic/proxy/transport/ring-safety.integration.test.ts]
   match: "a send waits*"
 - name: TLS state is freed while its send is pending
   file: node/traffic/proxy/transport/uring/tls.c
   find: "if (tls->pending > 0 || is_owed(tls)) {"
   replace: "if (is_owed(tls)) {"
-  tests: [node/traffic/proxy/transport/ring-safety.test.ts]
+  tests: [node/traffic/proxy/transport/ring-safety.integration.test.ts]
   match: "a TLS operation*"
 - name: ciphertext is sent to a closed descriptor
   file: node/traffic/proxy/transport/uring/tls.c
   find: "tls->out.length == 0 || !is_open(tls)) return;"
   replace: "tls->out.length == 0) return;"
-  tests: [node/traffic/proxy/transport/ring-safety.test.ts]
+  tests: [node/traffic/proxy/transport/ring-safety.integration.test.ts]
   match: "a TLS operation*"
 - name: a member's certificate may name another IP address
   file: node/traffic/proxy/transport/uring/tls.c
   find: "int is_named = X509_check_ip_asc(peer, wanted, 0);"
   replace: "int is_named = X509_check_ip_asc(peer, wanted, 0) == -2 ? -2 : 1;"
-  tests: [node/traffic/proxy/tls/members.test.ts]
+  tests: [node/traffic/proxy/tls/members.integration.test.ts]
   match: "*unverifiable*"
 
 # Reverted disks (safety rule 12).

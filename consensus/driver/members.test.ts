@@ -1,4 +1,4 @@
-/** How a node reacts to its own record in the log. replaced.test.ts covers real certificates and connections. */
+/** How a node reacts to its own record in the log. replaced.integration.test.ts covers real certificates and connections. */
 import test from 'ava'
 import type { Raft } from '../core/raft.ts'
 import type { Membership, Peer } from '../core/types.ts'

@@ -1,4 +1,4 @@
-/** SIGUSR1 must not open Node's debugger port. `run.test.ts` and `../node.test.ts` send it to running processes. */
+/** SIGUSR1 must not open Node's debugger port. `run.integration.test.ts` and `../node.system.test.ts` send it to running processes. */
 import { execFile } from 'node:child_process'
 import { globSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'

@@ -1,4 +1,4 @@
-/** HAProxy's captures and nginx's `log_format` as further fields. `interop/log-fields.test.ts` compares the lines. */
+/** HAProxy's captures and nginx's `log_format` as further fields. `interop/log-fields.system.test.ts` compares the lines. */
 import test from 'ava'
 import type { ConfigurationDocument } from '../config/schema/document.ts'
 import { convert } from './import.ts'

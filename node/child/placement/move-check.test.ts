@@ -1,4 +1,4 @@
-/** Each rule of the check of a move, in one situation that needs it. `moves.test.ts` has the tests over many seeds. */
+/** Each rule of the check of a move, in one situation that needs it. `moves.integration.test.ts` has the tests over many seeds. */
 import test from 'ava'
 import { seededRandom } from '../../../cluster-tests/drills/measure/random.ts'
 import { serviceSetOf } from '../../base/ipc/services.ts'

@@ -133,7 +133,7 @@ test('a filter that is turned off gets no warning', (t) => {
   t.is(verdictOf({ ...redirect, compression: { enabled: false }, waf: { enabled: false }, scripts: [] }), '')
 })
 
-// `tcp/passthrough.test.ts` shows that the priority orders the queue.
+// `tcp/passthrough.integration.test.ts` shows that the priority orders the queue.
 test('priority applies on a tls-passthrough listener, and is refused on a passthrough route of an https listener', (t) => {
   const route = { pool: 'web', priority: 'high' }
   t.is(verdictOf(route, { protocol: 'tls-passthrough' }), '')

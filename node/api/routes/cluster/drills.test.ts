@@ -1,4 +1,4 @@
-/** Tests the drill routes: refusals and signed reports. cluster-tests/e2e/live-drill.test.ts runs complete drills. */
+/** Tests the drill routes: refusals and signed reports. cluster-tests/e2e/live-drill.system.test.ts runs complete drills. */
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { createAuthority } from '../../../../consensus/identity/certificates.ts'

@@ -1,4 +1,4 @@
-/** What a real agent does not do on request. `cluster-tests/interop/consul.test.ts` has the rest. */
+/** What a real agent does not do on request. `cluster-tests/interop/consul.system.test.ts` has the rest. */
 import { once } from 'node:events'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'

@@ -1,4 +1,4 @@
-/** Forward auth, on fake connections. The interop test with oauth2-proxy is `cluster-tests/examples/login.test.ts`. */
+/** Forward auth, on fake connections. The interop test with oauth2-proxy is `cluster-tests/examples/login.system.test.ts`. */
 import { mock } from 'node:test'
 import test from 'ava'
 import { protectManaged } from '../../../config/change/managed.ts'

@@ -597,7 +597,10 @@ test('bug: servers that replace a redirect do not get the rewrite of the route t
 test('bug: a new name is refused while a hand-written route serves the site on another listener without it', (t) => {
   const entry = converted(withRoutes([main]))
   const withCopy = (hosts: string[]) =>
-    valid({ ...entry, listeners: [...entry.listeners, { name: 'inner', vip: 'main', port: 8080, routes: [{ ...main, hosts }] }] })
+    valid({
+      ...entry,
+      listeners: [...entry.listeners, { name: 'inner', vip: 'main', port: 8080, routes: [{ ...main, hosts }] }],
+    })
   const body = { hosts: [shop, 'store.a.test'] }
   t.throws(() => edited(withCopy([shop]), body), { message: '/hosts site.routeLacksNames' })
   t.deepEqual(edited(withCopy(body.hosts), body).sites[0].hosts, body.hosts)

@@ -142,7 +142,8 @@ export const site: Translation<typeof siteMessages> = {
   resultRewritten: '{{path}} 요청은 풀 {{name}}(으)로 전달되며, {{path}}/page는 {{target}}(으)로 바뀝니다.',
   resultNoRule: '{{path}} 요청은 상위 경로와 같이 처리됩니다.',
   otherPolicy: '정책 {{name}}에서 다른 사이트에도 적용하는 설정입니다. 해당 정책을 수정하세요',
-  routeLacksNames: '리스너 {{listener}}의 라우트 {{route}}도 이 사이트를 처리합니다. 먼저 그 라우트에 {{hosts}}을(를) 추가하세요',
+  routeLacksNames:
+    '리스너 {{listener}}의 라우트 {{route}}도 이 사이트를 처리합니다. 먼저 그 라우트에 {{hosts}}을(를) 추가하세요',
   wildcardCoversSites: '사이트의 보호 설정이 {{hosts}}에도 적용됩니다. 정확한 이름을 추가하거나 정책을 수정하세요',
   putsRefusal: '사이트 정책 {{name}}에서 {{path}} 경로를 거부합니다.',
   removesRefusal: '사이트 정책 {{name}}에서 {{path}} 경로의 거부를 해제합니다.',

@@ -1,4 +1,4 @@
-/** Wildcard sockets on loopback. cluster-tests/interop/udp-wildcard.test.ts has IPv6, VIPs and broadcasts. */
+/** Wildcard sockets on loopback. cluster-tests/interop/udp-wildcard.system.test.ts has IPv6, VIPs and broadcasts. */
 import { createSocket } from 'node:dgram'
 import { once } from 'node:events'
 import { Worker } from 'node:worker_threads'

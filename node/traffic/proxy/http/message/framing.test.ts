@@ -1,4 +1,4 @@
-/** The fault of each ambiguous head, at its boundary. `../strictness.test.ts` sends such heads through a real proxy. */
+/** The fault of each ambiguous head, at its boundary. `../strictness.integration.test.ts` sends such heads through a real proxy. */
 import test from 'ava'
 import { ResponseReader } from '../../http1/response-reader.ts'
 import { ascii } from './bytes.ts'

@@ -3,7 +3,7 @@
  * by byte, always with the same outcome. Every invalid message is followed by a second one that must never get through.
  * Similar but valid messages must pass.
  *
- * Replay a failure: SEED=n ava node/traffic/proxy/http/strictness.test.ts
+ * Replay a failure: SEED=n ava node/traffic/proxy/http/strictness.integration.test.ts
  */
 import type { Socket } from 'node:net'
 import test, { type ExecutionContext } from 'ava'
@@ -560,7 +560,7 @@ async function runRequest(
   how: string,
   pieces: readonly string[],
 ): Promise<void> {
-  const where = `${name}, ${how}; replay: SEED=${seed} ava node/traffic/proxy/http/strictness.test.ts`
+  const where = `${name}, ${how}; replay: SEED=${seed} ava node/traffic/proxy/http/strictness.integration.test.ts`
   recorder.mark()
   const client = requestProxy.client()
   try {
@@ -908,7 +908,7 @@ async function runResponse(
   how: string,
   pieces: readonly string[],
 ): Promise<void> {
-  const where = `${one.name}, ${how}; replay: SEED=${seed} ava node/traffic/proxy/http/strictness.test.ts`
+  const where = `${one.name}, ${how}; replay: SEED=${seed} ava node/traffic/proxy/http/strictness.integration.test.ts`
   let used: Socket | undefined
   let asked = 0
   let fences = ''

@@ -1,4 +1,4 @@
-/** docs/examples/combined-checks.yaml. `../interop/radius-check.test.ts` tests its RADIUS check. */
+/** docs/examples/combined-checks.yaml. `../interop/radius-check.system.test.ts` tests its RADIUS check. */
 import { once } from 'node:events'
 import { createServer } from 'node:net'
 import test from 'ava'

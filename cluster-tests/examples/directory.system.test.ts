@@ -1,4 +1,4 @@
-/** The example's role mapping. ../interop/ldap.test.ts runs the example against a real server. */
+/** The example's role mapping. ../interop/ldap.system.test.ts runs the example against a real server. */
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import test from 'ava'

@@ -4,7 +4,7 @@
  * has a body or is not idempotent reaches members twice, nothing is written after a close, and every counter returns to
  * zero.
  *
- * Replay a failure: SEED=n ava node/traffic/proxy/http/exchange.test.ts
+ * Replay a failure: SEED=n ava node/traffic/proxy/http/exchange.integration.test.ts
  */
 import test from 'ava'
 import { FakeProxy, type FakeConnection } from '../testing/fake-transport.ts'
@@ -350,7 +350,7 @@ for (const [faults, routed] of [
         wrong = (error as Error).stack ?? String(error)
       }
       if (wrong !== '') {
-        t.fail(`${wrong}\nreplay: SEED=${runSeed} ava node/traffic/proxy/http/exchange.test.ts`)
+        t.fail(`${wrong}\nreplay: SEED=${runSeed} ava node/traffic/proxy/http/exchange.integration.test.ts`)
         return
       }
     }

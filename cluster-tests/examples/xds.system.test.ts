@@ -1,4 +1,4 @@
-/** `../interop/xds.test.ts` runs this example on a cluster. */
+/** `../interop/xds.system.test.ts` runs this example on a cluster. */
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import test from 'ava'

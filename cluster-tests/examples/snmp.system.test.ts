@@ -1,4 +1,4 @@
-/** The example, and mistakes in it. `../interop/snmp.test.ts` runs its settings on a cluster. */
+/** The example, and mistakes in it. `../interop/snmp.system.test.ts` runs its settings on a cluster. */
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import test from 'ava'

@@ -1,5 +1,5 @@
 /**
- * The nginx importer fails closed, follows includes, and keeps values. `interop/import-nginx.test.ts` compares it with
+ * The nginx importer fails closed, follows includes, and keeps values. `interop/import-nginx.system.test.ts` compares it with
  * nginx.
  */
 import test from 'ava'

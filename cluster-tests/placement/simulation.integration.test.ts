@@ -50,7 +50,7 @@ test('in thousands of draws, the decision code serves clients best and says what
     const { violations } = verdictOf(draw, observation)
     return violations.map(({ rule, text }) => `draw ${draw.number} (${describeDraw(draw)}): ${rule}: ${text}`)
   })
-  const replay = `HAECHI_SEED=${seed} npm test -- cluster-tests/placement/simulation.test.ts`
+  const replay = `HAECHI_SEED=${seed} npm test -- cluster-tests/placement/simulation.integration.test.ts`
   t.deepEqual(failures.slice(0, 10), [], `${failures.length} violations; replay: ${replay}`)
   t.true(moves > draws.length / 10)
 })

@@ -1,4 +1,4 @@
-/** TLS passthrough: logs, counters and route settings. `../tls/members.test.ts` covers the choice of member. */
+/** TLS passthrough: logs, counters and route settings. `../tls/members.integration.test.ts` covers the choice of member. */
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { connect } from 'node:net'
 import { tmpdir } from 'node:os'

@@ -1,4 +1,4 @@
-/** The ACME example without a CA. `../interop/acme.test.ts` runs it in a cluster, against Pebble and Knot. */
+/** The ACME example without a CA. `../interop/acme.system.test.ts` runs it in a cluster, against Pebble and Knot. */
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import test from 'ava'

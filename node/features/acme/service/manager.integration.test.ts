@@ -1,4 +1,4 @@
-/** The leader's decisions, with a CA in memory. `cluster-tests/interop/acme.test.ts` uses a real one. */
+/** The leader's decisions, with a CA in memory. `cluster-tests/interop/acme.system.test.ts` uses a real one. */
 import test from 'ava'
 import { dayMs } from '../../../traffic/certificates/testing/chain.ts'
 import { maxJobs } from './manager.ts'

@@ -282,7 +282,9 @@ for (const [client, member] of [
   ['http1', 'http2'],
 ] as const) {
   test.serial(`${client} client, ${member} member: every message arrives intact, or visibly broken`, async (t) => {
-    t.log(`replay: HAECHI_SEED=${seed} HAECHI_ROUNDS=${rounds} npm test -- node/traffic/proxy/http2/node-http2.test.ts`)
+    t.log(
+      `replay: HAECHI_SEED=${seed} HAECHI_ROUNDS=${rounds} npm test -- node/traffic/proxy/http2/node-http2.integration.test.ts`,
+    )
     for (let round = 0; round < rounds; round++) await runRound(t, client, member, round)
   })
 }

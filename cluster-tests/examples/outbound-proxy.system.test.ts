@@ -1,4 +1,4 @@
-/** The example, and mistakes in it. `../interop/outbound-proxy.test.ts` runs its settings with a real proxy. */
+/** The example, and mistakes in it. `../interop/outbound-proxy.system.test.ts` runs its settings with a real proxy. */
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import test from 'ava'

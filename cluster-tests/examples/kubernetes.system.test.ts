@@ -1,4 +1,4 @@
-/** kubernetes.yaml without a cluster. `../interop/kubernetes.test.ts` runs it against a real API server. */
+/** kubernetes.yaml without a cluster. `../interop/kubernetes.system.test.ts` runs it against a real API server. */
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import test from 'ava'
