@@ -38,7 +38,8 @@ export const heartFlags = {
 export const childFlags: readonly string[] = [
   '--disable-sigusr1',
   '--disable-warning=ExperimentalWarning',
-  '--max-semi-space-size=4',
+  // With less, the garbage of a change to a large site gets old, and full collections stall the thread. It shrinks when idle.
+  '--max-semi-space-size=16',
   '--min-semi-space-size=4',
   // On a busy machine, a thread would wait for helper threads that get no core.
   '--no-parallel-scavenge',
