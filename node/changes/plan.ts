@@ -11,7 +11,7 @@ import { takenFromCluster } from './cluster-endpoints.ts'
 import type { ChangeContext, ClusterContext } from './context.ts'
 import { allEffects } from './effects/accept-query.ts'
 import type { Effect } from './effects/schemas.ts'
-import { madeFrom, overwrittenObjects, rebase, type Draft } from './rebase.ts'
+import { madeFrom, operationalStateSteps, overwrittenObjects, rebase, type Draft } from './rebase.ts'
 import type { IntendedRefusals, Outlook } from './review/outlook.ts'
 import { emptyDocument, submissionProblems, unfitHere } from './validation.ts'
 import { newUnreadableSecrets, resealed } from './sealed-values.ts'
@@ -63,6 +63,7 @@ export async function planChange(
   // This is slow and precedes authorization, so only administrators can cause it.
   if (source === 'written' && isUserWithRole(principal, 'administrator'))
     await inSlices(submissionSteps(request.document))
+  await inSlices(operationalStateSteps(request, context.state()))
   const checked = checkChange(context, request)
   if (!('document' in checked)) return checked
 

@@ -1,4 +1,5 @@
 /** The first step of a change: finds the objects that it changes, and lays them over the active document. */
+import { atOnce, type Steps } from '../base/slices/steps.ts'
 import { keepManaged, managedProblems, protectManaged } from '../config/change/managed.ts'
 import { pointerIn } from '../config/change/objects.ts'
 import { withIntent, type Intent } from '../config/operational/intents.ts'
@@ -10,7 +11,7 @@ import {
   userChanges,
 } from '../config/change/rebase.ts'
 import type { ConfigurationDocument } from '../config/schema/document.ts'
-import { checkDocument, isValidated, type ValidationResult } from '../config/validate.ts'
+import { checkDocument, checkSteps, isValidated, type ValidationResult } from '../config/validate.ts'
 import { controllerActorName } from '../state/revisions/controller-changes.ts'
 import type { ClusterState } from '../state/machine/state.ts'
 import { withoutMasks } from './masks.ts'
@@ -79,7 +80,7 @@ export function rebase(draft: Draft, state: History): Rebased {
   const unmasked =
     source === 'written' ? withoutMasks(draft.document, () => [active, originOf(draft, state)]) : undefined
   if (unmasked?.ok === false) return { result: unmasked, locate: (items) => items }
-  const stated = withOperationalStates({ ...draft, document: (unmasked ?? draft).document }, state)
+  const stated = atOnce(operationalStateSteps({ ...draft, document: (unmasked ?? draft).document }, state))
   if (!stated.ok) return { result: stated, locate: (items) => items }
   let merged = mergeUserObjects({ ...draft, document: stated.document }, state)
   if (stated.document !== (unmasked ?? draft).document && merged.result.ok)
@@ -101,12 +102,12 @@ function originOf({ revision, base }: Pick<Draft, 'revision' | 'base'>, state: H
   return (revision === base.revision ? undefined : documentAt(state, revision)) ?? base.document
 }
 
-/** The draft with the operational states that its writer keeps, sets or ends. */
-function withOperationalStates(draft: Draft, state: History): ValidationResult {
+/** The draft with the operational states that its writer keeps, sets or ends. `rebase` reuses the validation of a call in slices. */
+export function* operationalStateSteps(draft: Draft, state: History): Steps<ValidationResult> {
   const intent = draft.source === 'backup' ? ({ kind: 'rollback' } as const) : draft.intent
   const document = intent === undefined ? draft.document : withIntent(draft.document, originOf(draft, state), intent)
   if (document === draft.document) return { ok: true, document }
-  const result = checkDocument(document, isValidated(draft.document) ? draft.document : state.document)
+  const result = yield* checkSteps(document, isValidated(draft.document) ? draft.document : state.document)
   return result.ok ? result : { ok: false, problems: [...locator(draft.document, document)(result.problems)] }
 }
 

@@ -12,7 +12,7 @@ import { maintenanceScopeOf } from '../../../config/sites/maintenance-scope.ts'
 import type { EditBody, RemovalQuery, PublishBody } from '../api-schemas.ts'
 import { publish } from '../publish/publish.ts'
 import { setCanary } from './canary.ts'
-import { outcomeOf, removal, type Change } from '../testing/drafts.ts'
+import { historyOf, outcomeOf, removal, type Change } from '../testing/drafts.ts'
 import { SiteDraft } from './draft.ts'
 import { editSite } from './edit.ts'
 import { setMaintenance } from './maintenance.ts'
@@ -85,11 +85,8 @@ for (const [title, [input, body]] of Object.entries(roundTrips)) {
 test('the revision that added a site is found at any distance', (t) => {
   const [absent, present] = [valid({}), withRoutes([main])]
   for (let first = 2; first <= 40; first++) {
-    const documents = Array.from({ length: 41 }, (_, at) => ({ document: { ...(at < first ? absent : present) } }))
-    t.is(
-      atOnce(originOf({ revision: 40, findRevision: (at) => documents[at] }, [shop]))?.after,
-      documents[first]!.document,
-    )
+    const documents = Array.from({ length: 40 }, (_, at) => ({ ...(at + 1 < first ? absent : present) }))
+    t.is(atOnce(originOf(historyOf(documents), [shop]))?.after, documents[first - 1])
   }
 })
 

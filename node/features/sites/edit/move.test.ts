@@ -9,7 +9,7 @@ import { without } from '../../../config/values/fields.ts'
 import { tryNewServers } from '../api-new-servers.ts'
 import type { CanaryBody, EditBody } from '../api-schemas.ts'
 import { setCanary } from './canary.ts'
-import { outcomeOf, valid } from '../testing/drafts.ts'
+import { historyOf, outcomeOf, valid } from '../testing/drafts.ts'
 import { SiteDraft } from './draft.ts'
 import { editSite } from './edit.ts'
 import { previousOf } from './previous.ts'
@@ -200,7 +200,7 @@ test('the way back is the pool or the servers before the last move, also after a
   const previousAfter = (...bodies: (EditBody | CanaryBody)[]): unknown => {
     const documents = [siteOf([blue, green])]
     for (const body of bodies) documents.push(changed(documents.at(-1)!, body).document)
-    const history = { revision: documents.length, findRevision: (at: number) => ({ document: documents[at - 1]! }) }
+    const history = historyOf(documents)
     return atOnce(previousOf(history, draftOf(documents.at(-1)!)))
   }
   const servers = [1, 2].map(server)

@@ -13,7 +13,7 @@ export interface Origin {
 
 export interface History {
   readonly revision: number
-  findRevision(revision: number): { readonly document: ConfigurationDocument } | undefined
+  documentSteps(revision: number): Steps<ConfigurationDocument | undefined>
 }
 
 /** Reads few revisions: it goes back in doubling steps, and then bisects. Undefined: the revision is no longer kept. */
@@ -21,15 +21,15 @@ export function* originOf(history: History, hosts: readonly string[]): Steps<Ori
   let [absent, present] = [0, history.revision]
   for (let step = 1; present - absent > 1; step *= 2) {
     const revision = Math.max(present - step, Math.floor((absent + present) / 2))
-    const document = history.findRevision(revision)?.document
+    const document = yield* history.documentSteps(revision)
     yield
     if (document !== undefined && (yield* hasSite(document, hosts))) present = revision
     else absent = revision
     yield
   }
-  const before = history.findRevision(absent)?.document
+  const before = yield* history.documentSteps(absent)
   yield
-  const after = history.findRevision(present)?.document
+  const after = yield* history.documentSteps(present)
   return before && after && { before: yield* expanded(before), after: yield* expanded(after) }
 }
 

@@ -17,7 +17,7 @@ export function* previousOf(history: History, draft: SiteDraft): Steps<SiteSetti
   const present = serversOf(draft, pool).toSorted()
   for (let revision = history.revision - 1; revision >= Math.max(1, history.revision - maxRevisions); revision--) {
     yield
-    const document = history.findRevision(revision)?.document
+    const document = yield* history.documentSteps(revision)
     yield
     if (document !== undefined) yield* expansionSteps(document)
     const earlier = document && SiteDraft.of(document, draft.host, draft.store)

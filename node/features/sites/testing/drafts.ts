@@ -7,7 +7,7 @@ import { validateInput } from '../../../config/typed.ts'
 import type { RemovalQuery } from '../api-schemas.ts'
 import { SiteDraft } from '../edit/draft.ts'
 import { followMounts } from '../edit/follow-mounts.ts'
-import type { Origin } from '../edit/origin.ts'
+import type { History, Origin } from '../edit/origin.ts'
 import { removeSite } from '../edit/removal.ts'
 import { resultsOf } from '../edit/results.ts'
 import type { CertificateStore } from '../edit/certificate-choice.ts'
@@ -51,3 +51,12 @@ export const removal =
   (query: RemovalQuery = {}, origin?: Origin): Change =>
   (draft) =>
     removeSite(draft, { ...query, origin, isAdministrator: true })
+
+/** @param documents the revisions from 1 on */
+export const historyOf = (documents: readonly ConfigurationDocument[]): History => ({
+  revision: documents.length,
+  *documentSteps(revision) {
+    yield
+    return documents[revision - 1]
+  },
+})

@@ -13,7 +13,7 @@ import type { TestProxy } from '../../../traffic/proxy/testing/proxy.ts'
 import type { CanaryBody, EditBody } from '../api-schemas.ts'
 import { setAccess } from '../edit/access.ts'
 import { setCanary } from '../edit/canary.ts'
-import { outcomeOf, valid, type Change } from './drafts.ts'
+import { historyOf, outcomeOf, valid, type Change } from './drafts.ts'
 import { SiteDraft } from '../edit/draft.ts'
 import { editSite } from '../edit/edit.ts'
 import { previousOf } from '../edit/previous.ts'
@@ -211,7 +211,7 @@ export class MoveSequence {
 
   #goBack(site: Site, former: readonly number[]): Promise<unknown> {
     const documents = this.#documents
-    const history = { revision: documents.length, findRevision: (at: number) => ({ document: documents[at - 1]! }) }
+    const history = historyOf(documents)
     const pool = atOnce(previousOf(history, SiteDraft.of(this.#document, site.host, store)!))?.pool
     if (pool === undefined) return this.#moveToServers(site, former)
     return this.#edit(site, { pool }, { stable: former, draining: [], former: site.service.stable })
