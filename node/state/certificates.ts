@@ -26,6 +26,9 @@ export function certificateLimitsAt(level: number): { readonly count: number; re
   return { count: stateLimits.certificates, bytes: stateLimits.certificatesBytes }
 }
 
+/** The cluster command level from which an entry records that it has brought back its previous version. */
+const returnsLevel = 11
+
 /** The size limit of an encrypted private key or TLS ticket key. Real keys are far smaller. */
 const maxSealedBytes = 32 * 1024
 /** Certificate names follow the same rule as names in the configuration document. */
@@ -103,7 +106,8 @@ export class CertificateStore {
   /** Stores a certificate and keeps its previous version. `level` is the cluster's command level. */
   replace(stored: StoredCertificate, level: number): void {
     const known = this.#entries.get(stored.name)
-    this.put(stored)
+    const isReturn = hasSamePem(stored, known) ? known?.isReturn : hasSamePem(stored, this.#replaced.get(stored.name))
+    this.put(level >= returnsLevel && isReturn ? { ...stored, isReturn } : stored)
     // Uploading the same certificate again, even with other OCSP settings, must not overwrite the previous version.
     if (level >= replacedLevel && known !== undefined && !isSameCertificate(known, stored)) this.keep(known)
   }
@@ -237,6 +241,12 @@ function bytesOfAny(content: CertificateContent | undefined): number {
   return content === undefined ? 0 : bytesOf(content)
 }
 
+const pemOf = (content: CertificateContent): string =>
+  content.kind === 'key-pair' ? content.chain : content.certificates
+
+const hasSamePem = (one: CertificateContent, other: CertificateContent | undefined): boolean =>
+  other !== undefined && pemOf(one) === pemOf(other)
+
 /** Compares two certificates, ignoring OCSP data and the encrypted private key, whose ciphertext differs each time. */
 export function isSameCertificate(one: CertificateContent, other: CertificateContent): boolean {
   if (one.kind === 'key-pair') return other.kind === 'key-pair' && one.chain === other.chain
@@ -294,7 +304,12 @@ export function readCertificate(fields: Fields, level: number = largeListsLevel)
 
 /** Reads a certificate from a snapshot. Throws `FormatError`. */
 export function readStoredCertificate(fields: Fields): StoredCertificate {
-  return { ...readCertificate(fields), index: fields.number('index'), atEpochMs: fields.number('atEpochMs') }
+  return {
+    ...readCertificate(fields),
+    index: fields.number('index'),
+    atEpochMs: fields.number('atEpochMs'),
+    ...(fields.any('isReturn') === true && { isReturn: true }),
+  }
 }
 
 /** Reads an encrypted TLS session ticket key. Throws `FormatError`. */

@@ -388,6 +388,8 @@ export type StoredCertificate = CertificateContent & {
   /** The Raft index of the command that stored it, which serves as its version. */
   readonly index: number
   readonly atEpochMs: number
+  /** It has brought back the certificate that its predecessor had replaced. */
+  readonly isReturn?: true
 }
 
 /** The key of TLS session tickets that all nodes share. */

@@ -1,4 +1,6 @@
 /** Replacements of certificates and CAs through the API: each refusal, and the harmless event that looks like it. */
+import { commandLevel } from '../../state/level.ts'
+import { ClusterState } from '../../state/machine/state.ts'
 import 'reflect-metadata'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -65,6 +67,13 @@ async function serve(world: World, tls: object, more: object = {}, pools: object
 }
 
 async function withClients(world: World, revocations?: string): Promise<void> {
+  const support = ['n1', 'n2', 'w'].map((id) => ({ id, commandLevel, version: '' }))
+  await world.node.submit({
+    kind: 'raise-level',
+    actor: { name: 'system', from: '', node: 'n1' },
+    to: commandLevel,
+    support,
+  })
   await put(world, 'shop', await pairFor(['shop.test', 'blog.test']))
   await put(world, 'clients', authority([root], revocations))
   await serve(world, { certificates: ['shop'], clientAuth: { mode: 'required', authority: 'clients' } })
@@ -183,9 +192,23 @@ test('a CA that was replaced by mistake can be rolled back, and the mistake cann
     })
   t.is((await rollBack()).status, 200)
   t.like(await detailOf(world, 'clients'), { revocations })
+  t.regex((await rollBack()).text, /loses the CA CN=Root/, 'a second rollback would repeat the mistake')
   t.regex(await put(world, 'clients', authority([other])), /loses the CA CN=Root/)
   t.is(await put(world, 'clients', authority([root, other], await makeRevocations(other, []))), 'ok')
   t.regex((await rollBack()).text, /loses the CA CN=Other/, 'adding a CA was no mistake')
+})
+
+test('bug: a rollback of the upload that has repaired a CA is refused, also after a snapshot', async (t) => {
+  const world = t.context
+  await withClients(world, await makeRevocations(root, [leaver]))
+  t.is(await put(world, 'clients?accept=all', authority([other])), 'ok')
+  t.is(await put(world, 'clients?accept=all', authority([root])), 'ok')
+  const token = await world.token('operator')
+  const { text } = await call(world.api, 'POST', '/certificates/clients/rollback?dryRun=true', { token })
+  t.regex(text, /loses the CA CN=Root/)
+  const state = world.node.state()
+  const restored = ClusterState.restore(state.snapshot())
+  t.deepEqual([restored.certificate('clients').isReturn, restored.hash()], [true, state.hash()])
 })
 
 test('a CA that is uploaded again after a mistake gets its revocation list back', async (t) => {

@@ -86,7 +86,10 @@ async function newHarm(
     }),
   )
   const harm = await harmOf(changes, document, context)
-  const isUndo = isRollback && [...changes.values()].every(({ known }) => Date.now() - known.atEpochMs < undoWithinMs)
+  // A version that has brought back its predecessor was the repair, so its rollback would repeat the mistake.
+  const mayBeMistake = ({ known }: Replacement): boolean =>
+    !known.isReturn && Date.now() - known.atEpochMs < undoWithinMs
+  const isUndo = isRollback && [...changes.values()].every(mayBeMistake)
   if (harm.hazards.length === 0 || !isUndo) return harm
   // The undo of a replacement that refused clients is a repair. The names and CAs of the mistake have no known clients.
   const reversed = [...changes].map(([name, one]) => [name, { ...one, known: one.next, next: one.known }] as const)
