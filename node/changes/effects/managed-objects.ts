@@ -3,7 +3,8 @@ import { writersMessages } from '../../../messages/en/writers.ts'
 import type { Message } from '../../../messages/message.ts'
 import { connectionOfOwner, controllersOf, managedObjects } from '../../config/change/managed.ts'
 import { userChanges } from '../../config/change/rebase.ts'
-import type { ConfigurationDocument } from '../../config/schema/document.ts'
+import type { ConfigurationDocument, Listener } from '../../config/schema/document.ts'
+import { placesOf } from '../../config/values/listener-address.ts'
 import type { Hazard } from '../review/model/hazard.ts'
 
 const maxPaths = 8
@@ -31,7 +32,9 @@ export function managerEffects(
       return hazardOf('removed', `kubernetes/${name}`, writersMessages.controllerRemoved({ name, total }), total > 0)
     })
   const changed = managers.size === 0 ? [] : userChanges(old, next)
-  const added = new Set(changed.flatMap(({ before, after }) => (before === undefined ? contentOf(after) : [])))
+  const added = new Set(
+    changed.flatMap(({ path, before, after }) => (before === undefined ? identityOf(path, after) : [])),
+  )
   const foreign = changed.filter(
     ({ path, before }) => before !== undefined && managers.has(path) && managers.get(path) !== writer,
   )
@@ -44,7 +47,7 @@ export function managerEffects(
       const message = action === 'removed' ? writersMessages.removed : writersMessages.changed
       // Whether a pool can do without a member is for `pool-empty` to say.
       const isLost = ({ path, before }: (typeof own)[number]): boolean =>
-        !/^pools\/[^/]+\/members\//.test(path) && !added.has(contentOf(before))
+        !/^pools\/[^/]+\/members\//.test(path) && !added.has(identityOf(path, before))
       const isHard = isWhole && action === 'removed' && own.some(isLost)
       effects.push(hazardOf(action, manager, message({ manager, total: paths.length, paths: pathList(paths) }), isHard))
     }
@@ -52,8 +55,12 @@ export function managerEffects(
   return effects
 }
 
-/** Equal for an object before and after a rename. */
-const contentOf = (object: unknown): string => JSON.stringify({ ...(object as object), name: undefined })
+/** Equal for an object before and after a rename. A listener may change at the same time, because its routes count separately. */
+function identityOf(path: string, object: unknown): string {
+  if (!/^listeners\/[^/]+$/.test(path)) return JSON.stringify({ ...(object as object), name: undefined })
+  const listener = object as Listener
+  return JSON.stringify([placesOf(listener), listener.port, listener.protocol])
+}
 
 function hazardOf(action: 'removed' | 'changed', object: string, message: Message, isHard: boolean): Hazard {
   return { kind: `managed-${action}`, object, isHard, message }
