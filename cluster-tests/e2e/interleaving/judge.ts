@@ -78,7 +78,10 @@ export class Judge {
     else if (verdict === 'failed') this.fault(output)
     if (verdict !== 'refused') return verdict
     score.refusals++
+    const waiting = this.#waitingForMaintenance()
     const replay = await this.#watch(step, true)
+    for (const visit of waiting)
+      if (this.#last.get(visit) === '404') replay.harm.push(`site removed during its maintenance: ${visit.name}`)
     if (replay.harm.length === 0) replay.harm.push(...(await this.#harmAfterMaintenance()))
     if (replay.result.verdict !== 'done') this.fault(`the effect cannot be accepted: ${replay.result.output}`)
     else if (replay.harm.length === 0) score.falseRefusals.push(this.#report(output))
@@ -94,9 +97,14 @@ export class Judge {
     return this.states.has(`maintenance ${hostFieldOf(visit)}`)
   }
 
-  /** Opens the sites that are in maintenance for a moment, to see whether a guard now refuses their clients. */
+  /** The clients that were served before their site's maintenance, and expect to be served after it. */
+  #waitingForMaintenance(): Visit[] {
+    return [...this.#servedOutsideMaintenance].filter((visit) => this.#isInMaintenance(visit))
+  }
+
+  /** Opens the sites that are in maintenance for a moment, to see whether a guard or another application gets their clients. */
   async #harmAfterMaintenance(): Promise<string[]> {
-    const waiting = [...this.#servedOutsideMaintenance].filter((visit) => this.#isInMaintenance(visit))
+    const waiting = this.#waitingForMaintenance()
     if (waiting.length === 0) return []
     const turn = async (state: string): Promise<void> => {
       for (const host of new Set(waiting.map(hostFieldOf)))
@@ -106,7 +114,10 @@ export class Judge {
     await turn('off')
     const outcomes = await this.#observeSettled()
     await turn('on')
-    const lost = waiting.filter((visit) => outcomes.get(visit) === '403')
+    const lost = waiting.filter((visit) => {
+      const outcome = outcomes.get(visit)!
+      return outcome === '403' || (isServed(outcome) && !isServedRight(visit, outcome))
+    })
     for (const visit of lost) this.#servedOutsideMaintenance.delete(visit)
     return lost.map(({ name }) => `client lost after the maintenance: ${name}`)
   }
