@@ -63,13 +63,14 @@ const faults: string[] = []
 let smaller: { readonly sites: number; readonly costs: ReadonlyMap<string, Cost> } | undefined
 for (const sites of values.sites.split(',').map(Number)) {
   const costs = await costsAt(sites)
-  for (const [job, { outcome, cpuMs, stallMs }] of costs) {
+  for (const [job, { outcome, cpuMs, helperMs, stallMs }] of costs) {
     const fault = (text: string): number => faults.push(`${job}, at ${sites} sites: ${text}`)
     if (outcome < 0) fault('it did not end')
     if (stallMs > maxStallMs) fault(`the main thread stalled for ${stallMs} ms`)
     if (smaller === undefined) continue
     const before = smaller.costs.get(job)!
-    const growth = cpuMs / Math.max(before.cpuMs, leastComparedMs)
+    // A short job often meets no full collection, and the same job on the larger site several.
+    const growth = (cpuMs - helperMs) / Math.max(before.cpuMs - before.helperMs, leastComparedMs)
     if (growth > (sites / smaller.sites) * growthMargin) fault(`its CPU time grew ${growth.toFixed(0)} times`)
     if (outcome !== before.outcome) fault(`its outcome is ${outcome} instead of ${before.outcome}`)
   }

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict'
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { connect, createServer, type Server } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -21,6 +21,8 @@ export interface Cost {
   readonly ms: number
   /** Of the CLI, and of the node until it is quiet again. */
   readonly cpuMs: number
+  /** The part of `cpuMs` in which the node's helper threads of V8 collected garbage or compiled. */
+  readonly helperMs: number
   /** The CPU time of the longest turn of the node's main thread. */
   readonly stallMs: number
   /** What the node has sent. */
@@ -39,6 +41,13 @@ function childrenCpuMs(): number {
   return (Number(fields[13]) + Number(fields[14])) * 10
 }
 
+/** The `/proc` directories of V8's helper threads, which last as long as their process. */
+const helpersOf = (pid: number): string[] =>
+  globSync(`/proc/${pid}/task/*`).filter((task) => readFileSync(`${task}/comm`, 'utf8').includes('V8Worker'))
+
+const cpuMsOf = (tasks: readonly string[]): number =>
+  tasks.reduce((sum, task) => sum + Number.parseInt(readFileSync(`${task}/schedstat`, 'utf8')) / 1e6, 0)
+
 export class Stage {
   /** The CLI's files, and a socket that counts bytes on their way from the node. */
   readonly directory: string = mkdtempSync(join(tmpdir(), 'haechi-commands-'))
@@ -47,6 +56,7 @@ export class Stage {
   readonly #relay: Server
   #bytes = 0
   #pid = 0
+  #helpers: readonly string[] = []
 
   /** @param profileDirectory gets a CPU profile of the node's main thread for each job */
   constructor(program: string, profileDirectory: string = '') {
@@ -70,6 +80,7 @@ export class Stage {
     const size = sizeOf(sites)
     await this.cluster.create()
     this.#pid = this.cluster.childPid(node)
+    this.#helpers = helpersOf(this.#pid)
     await once(this.#relay.listen(join(this.directory, 'api.sock')), 'listening')
     for (const { name, ...body } of (await siteCertificates(size)).certificates)
       await this.#put(`/certificates/${name}`, body, {})
@@ -131,14 +142,15 @@ export class Stage {
 
   async #measure(job: () => Promise<Result>): Promise<Cost> {
     const cpuMs = (): number => cpuSeconds(this.#pid) * 1000 + childrenCpuMs()
-    const before = { epochMs: Date.now(), cpuMs: cpuMs(), bytes: this.#bytes }
+    const before = { epochMs: Date.now(), cpuMs: cpuMs(), helperMs: cpuMsOf(this.#helpers), bytes: this.#bytes }
     const result = await job()
     const ms = Date.now() - before.epochMs
     const bytes = this.#bytes - before.bytes
     await this.#untilQuiet()
     const stalls = stallsOf(this.directory, this.#pid).filter(({ endEpochMs }) => endEpochMs >= before.epochMs)
     const stallMs = Math.max(0, ...stalls.map((stall) => stall.cpuMs))
-    return { ...result, ms, cpuMs: cpuMs() - before.cpuMs, stallMs, bytes }
+    const helperMs = cpuMsOf(this.#helpers) - before.helperMs
+    return { ...result, ms, cpuMs: cpuMs() - before.cpuMs, helperMs, stallMs, bytes }
   }
 
   /** A change leaves work behind. The exposure of a name is returned once the search for ways around guards has ended. */
