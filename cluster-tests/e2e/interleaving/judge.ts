@@ -35,6 +35,9 @@ const pauseMs = 200
 /** How long harm that was predicted may take to show, as for a certificate to reach every worker. */
 const lateHarmMs = 1500
 
+/** A policy with a mistyped host is invalid beside two default pools, because it is unclear which of them it guards. */
+const ambiguousPolicy = 'the listeners send its hosts to different servers'
+
 export class Judge {
   /** What operators have set, and for each how to see that it was undone. */
   readonly states: Map<string, (visit: Visit, outcome: Outcome) => boolean> = new Map()
@@ -74,7 +77,7 @@ export class Judge {
     score.kinds.getOrInsert(kind, { done: 0, refused: 0, failed: 0 })[verdict]++
     this.transcript.push(`${step.title}: ${verdict}`)
     if (harm.length > 0) this.fault(`${harm.slice(0, 3).join('; ')}\n${output}`)
-    if (verdict === 'failed' && step.mayBeInvalid) score.invalid++
+    if (verdict === 'failed' && (step.mayBeInvalid || output.includes(ambiguousPolicy))) score.invalid++
     else if (verdict === 'failed') this.fault(output)
     if (verdict !== 'refused') return verdict
     score.refusals++

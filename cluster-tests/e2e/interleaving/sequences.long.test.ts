@@ -19,7 +19,7 @@ test('writers that accept no effect lose no client, open no guard and undo no st
     t.log(`${kind}: ${done} done, ${refused} refused, ${failed} invalid`)
   t.log(`${numbers.length} sequences, ${steps} steps, ${requests} requests, ${faults.length} faults`)
   t.log(`${refusals} refusals, of which ${falseRefusals.length} did no harm`)
-  t.log(`${invalid} invalid uploads, ${overtaken} overtaken schedules`)
+  t.log(`${invalid} invalid inputs, ${overtaken} overtaken schedules`)
   for (const text of falseRefusals.slice(0, 10)) t.log(`refused without harm: ${text}`)
   t.is(faults.length, 0, faults.slice(0, 10).join('\n\n'))
   t.true(falseRefusals.length <= 0.02 * refusals)
