@@ -38,8 +38,9 @@ export const heartFlags = {
 export const childFlags: readonly string[] = [
   '--disable-sigusr1',
   '--disable-warning=ExperimentalWarning',
-  // With less, the garbage of a change to a large site gets old, and full collections stall the thread. It shrinks when idle.
-  '--max-semi-space-size=16',
+  // With less, the garbage of a change to a large site gets old, and full collections are frequent. With more, each of
+  // them pauses the thread for longer, because it copies the young generation. The space shrinks when the node is idle.
+  '--max-semi-space-size=8',
   '--min-semi-space-size=4',
   // On a busy machine, a thread would wait for helper threads that get no core.
   '--no-parallel-scavenge',
