@@ -113,23 +113,17 @@ async function ban({ t, guides }: Scene): Promise<void> {
 async function changeAndRevert({ t, cluster, guides }: Scene): Promise<void> {
   const config = async (): Promise<ConfigView> => (await cluster.api<ConfigView>('node1', 'GET', '/config')).body
   const { revision, document } = await config()
-  await guides.run('config get')
+  await guides.haechi('config export haechi.yaml')
   t.regex(readFileSync(join(cluster.directory, 'haechi.yaml'), 'utf8'), /shop-2/)
   const values = { 40: String(revision), 41: String(revision + 1), FILE: 'haechi.yaml', '2m': '10s' }
-  for (const revert of [
-    'config undo 41',
-    'config rollback',
-    'member enable',
-    'config apply -f haechi.yaml',
-    'config apply -f FILE',
-  ]) {
-    await guides.run('member drain')
+  for (const revert of ['config undo 41', 'config rollback', 'config apply -f FILE']) {
+    await guides.haechi('member weight shop/shop-1 5')
     t.notDeepEqual((await config()).document, document)
     await guides.run(revert, values)
     t.deepEqual((await config()).document, document, revert)
   }
   t.regex(await guides.run('server drain', { '10.0.0.22': '127.0.0.1' }), /shop/)
-  await guides.haechi('server enable 127.0.0.1')
+  await guides.run('server enable', { '10.0.0.22': '127.0.0.1' })
   await guides.run('vip hand-over')
   await cluster.until('node1', 'node2 holds the VIP', ({ vips }) => vips[0]?.holder === 'node2')
   await guides.haechi('vip hand-over --to node1')
