@@ -9,6 +9,7 @@ import { startKnot } from './knot.ts'
 import { testWith } from './programs.ts'
 
 const { server, settings } = await startTestServer('127.53.2.1')
+const haechi = { address: settings.addresses[0], port: settings.port }
 test.after.always(() => server.stop())
 
 interface Place {
@@ -60,28 +61,28 @@ testWith('dig', 'knotd')('dig gets the same responses as from Knot', async (t) =
     `large.${zone} TXT +bufsize=4096`,
   ]
   for (const query of queries) {
-    const [ours, theirs] = await Promise.all([run('dig', settings, query), run('dig', knot, query)])
+    const [ours, theirs] = await Promise.all([run('dig', haechi, query), run('dig', knot, query)])
     t.regex(ours, /status: /, query)
     t.deepEqual(summary(ours), summary(theirs), query)
   }
 })
 
 testWith('dig')('dig is refused other zones, classes and transfers', async (t) => {
-  t.regex(await run('dig', settings, 'example.org A'), /status: REFUSED.*\n;; flags: qr rd;/)
-  t.regex(await run('dig', settings, 'version.bind CH TXT'), /status: REFUSED/)
-  t.regex(await run('dig', settings, `${zone} AXFR +comments`), /status: REFUSED[^]*Transfer failed/)
-  t.regex(await run('dig', settings, `${zone} SOA +opcode=notify`), /opcode: NOTIFY, status: NOTIMP/)
-  t.regex(await run('dig', settings, '+header-only'), /status: FORMERR/)
+  t.regex(await run('dig', haechi, 'example.org A'), /status: REFUSED.*\n;; flags: qr rd;/)
+  t.regex(await run('dig', haechi, 'version.bind CH TXT'), /status: REFUSED/)
+  t.regex(await run('dig', haechi, `${zone} AXFR +comments`), /status: REFUSED[^]*Transfer failed/)
+  t.regex(await run('dig', haechi, `${zone} SOA +opcode=notify`), /opcode: NOTIFY, status: NOTIMP/)
+  t.regex(await run('dig', haechi, '+header-only'), /status: FORMERR/)
 })
 
 testWith('kdig')('kdig gets the scope of its client subnet, and several responses on one connection', async (t) => {
-  const near = (subnet: string): Promise<string> => run('kdig', settings, `near.${zone} TXT +subnet=${subnet}`)
+  const near = (subnet: string): Promise<string> => run('kdig', haechi, `near.${zone} TXT +subnet=${subnet}`)
   t.regex(await near('203.0.113.128/25'), /CLIENT-SUBNET: 203\.0\.113\.128\/25\/24[^]*"203 0 113"/)
   t.regex(await near('2001:db8:5::/56'), /CLIENT-SUBNET: 2001:db8:5::\/56\/48[^]*"2001 db8 5"/)
-  t.regex(await run('kdig', settings, `www.${zone} +subnet=10.0.0.0/8`), /CLIENT-SUBNET: 10\.0\.0\.0\/8\/0/)
+  t.regex(await run('kdig', haechi, `www.${zone} +subnet=10.0.0.0/8`), /CLIENT-SUBNET: 10\.0\.0\.0\/8\/0/)
   const before = server.status()[0]!.counters.connections
   t.is(
-    await run('kdig', settings, `+tcp +keepopen +short www.${zone} A www.${zone} AAAA`).then((text) =>
+    await run('kdig', haechi, `+tcp +keepopen +short www.${zone} A www.${zone} AAAA`).then((text) =>
       text.replace(/\s+/g, ' '),
     ),
     '192.0.2.1 2001:db8::1 ',
