@@ -100,7 +100,7 @@ test.serial('report.sh: this month is printed, and last month is saved as time w
   t.timeout(120_000)
   const file = join(cluster.directory, 'last month.csv')
   t.regex(await run('sh', [join(root, 'docs/examples', 'report.sh'), file]), /^Total .*Saved last month/ms)
-  t.regex(readFileSync(file, 'utf8'), /^total,,.*,\d+,,,,,,,,\r$/m)
+  t.regex(readFileSync(file, 'utf8'), /^total,,.*,\d+,{11}\r$/m)
 })
 
 test.serial('team-grant.sh: a token drains its pool through either node, until its grant is removed', async (t) => {
