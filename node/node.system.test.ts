@@ -317,7 +317,7 @@ test.serial('a listener whose port was taken is not reported any more once it li
     pools: [{ name: 'p', members: [{ name: 'a', address: '127.0.0.1', port: 9 }] }],
     listeners: [{ name: 'web', address: '127.0.0.1', port, protocol: 'tcp', pool: 'p' }],
   }
-  const applied = await node.call('PUT', '/config', document, { 'if-match': '"1"' })
+  const applied = await node.call('PUT', '/config?accept=all', document, { 'if-match': '"1"' })
   t.is(applied.status, 200, JSON.stringify(applied.body))
   await until('it is degraded', async () => (/listener web/.test(await node.degraded()) ? true : undefined))
   await new Promise((resolve) => taken.close(resolve))
