@@ -51,12 +51,13 @@ export class LockWatch {
 
 /** The other thread uses the buffers, so an instance must never be released. */
 class LinkRequest implements LockRequest {
-  /** RTM_GETLINK for an index that no interface has. The response is a short error. */
-  readonly #message = Buffer.from(Int32Array.of(32, RTM.GETLINK | (1 << 16), 0, 0, 0, 0x7fff_ffff, 0, 0).buffer)
+  /** RTM_GETLINK for the loopback interface. Linux 7.3 refuses an unknown index without taking the lock. */
+  readonly #message = Buffer.from(Int32Array.of(32, RTM.GETLINK | (1 << 16), 0, 0, 0, 1, 0, 0).buffer)
   /** struct aiocb, as glibc defines it on 64-bit machines. */
   readonly #control = Buffer.alloc(168)
   readonly #controls = Buffer.from(BigUint64Array.of(addressOf(this.#control)).buffer)
   readonly #timeout = Buffer.from(BigInt64Array.of(0n, BigInt(waitMs * 1e6)).buffer)
+  /** A response is discarded, and the kernel drops the part that does not fit. */
   readonly #response = Buffer.alloc(64)
   #fd = -1
 
