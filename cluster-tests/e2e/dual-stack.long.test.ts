@@ -209,6 +209,9 @@ test('a port that is taken on one VIP moves that VIP, and the node stays a stand
   const isWarning = async (): Promise<boolean> =>
     (await status()).findings!.some(({ code, severity }) => code === 'listener-down' && severity === 'warning')
   await waitFor('the warning', isWarning, { timeoutMs })
+  // The nodes are compared four times a second, so the takeovers can still name the former holder.
+  const isCompared = async (): Promise<boolean> => (await status()).takeovers!.every(({ holder }) => holder === 'node2')
+  await waitFor('the comparison', isCompared, { timeoutMs })
   const { listeners, takeovers } = await status()
   t.like(listeners[2], { problemNodes: ['node1'], problemAddresses: [[four]] })
   const breakages = takeovers!.map(({ group, standbys }) => [group, standbys[0]!.wouldBreak.map(({ kind }) => kind)])
