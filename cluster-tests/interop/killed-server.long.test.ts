@@ -80,6 +80,8 @@ for (const version of ['HTTP/1.1', 'HTTP/2', 'HTTP/3'])
       const [script, ledger] = [join(directory, 'server.py'), join(directory, 'ledger')]
       writeFileSync(script, server)
       const member = startProgram(t, 'python3', [script, String(memberPort), ledger], { detached: true })
+      // The worker would outlive its parent, and keep the pipes open.
+      t.teardown(() => process.kill(-member.process.pid, 'SIGKILL'))
       await member.until('the server listens', () => accepts(memberPort))
       const members = [{ name: 'a', address: '127.0.0.1', port: memberPort }]
       const listeners = [
