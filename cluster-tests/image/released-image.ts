@@ -10,7 +10,7 @@ import { checkOut, commitOf, previousRelease } from '../release/checkout.ts'
 export function buildReleasedImage(file: string): void {
   const folder = mkdtempSync(join(tmpdir(), 'haechi-released-'))
   try {
-    const { directory, node } = checkOut(previousRelease, join(folder, 'source'))
+    const { directory, node } = checkOut(previousRelease, join(folder, 'source'), 'build')
     const output = join(folder, 'output')
     const env = {
       ...process.env,

@@ -31,7 +31,7 @@ export interface Checkout {
   readonly node: string
 }
 
-type Runtime = 'any' | 'released'
+type Runtime = 'any' | 'released' | 'build'
 
 interface Lockfile {
   readonly packages: Readonly<Record<string, { version?: string; dev?: boolean; optional?: boolean }>>
@@ -51,7 +51,8 @@ export function unavailableReason(name: string): string | undefined {
 /**
  * Puts the source of a release or commit into `directory`, which the caller removes. The cached copy cannot be run in place,
  * because Node.js does not strip types from files under node_modules.
- * @param runtime `released`: the commit runs on the Node.js that it pins, which needs access to the package registry
+ * @param runtime `released`: the commit runs on the Node.js that it pins, which needs access to the package registry.
+ * `build`: it also gets its development dependencies, to build its package or image.
  */
 export function checkOut(name: string, directory: string, runtime: Runtime = 'any'): Checkout {
   const hash = execFileSync('git', ['rev-parse', `${commitOf(name)}^{commit}`], { cwd: root, encoding: 'utf8' }).trim()
@@ -61,7 +62,7 @@ export function checkOut(name: string, directory: string, runtime: Runtime = 'an
   })
   const installation = hasLockedVersions(source, runtime)
     ? root
-    : cached(`${hash}-modules`, (draft) => install(source, draft))
+    : cached(`${hash}-${runtime === 'build' ? 'build' : 'modules'}`, (draft) => install(source, draft, runtime))
   cpSync(source, directory, { recursive: true, verbatimSymlinks: true })
   symlinkSync(join(installation, 'node_modules'), join(directory, 'node_modules'))
   const pinnedNode = join(installation, `node_modules/node-${process.platform}-${process.arch}/bin/node`)
@@ -90,7 +91,7 @@ function cached(name: string, fill: (draft: string) => void): string {
 function hasLockedVersions(source: string, runtime: Runtime): boolean {
   const { packages } = JSON.parse(readFileSync(join(source, 'package-lock.json'), 'utf8')) as Lockfile
   return Object.entries(packages).every(([path, { version, dev, optional }]) => {
-    if (path === '' || dev === true) return true
+    if (path === '' || (dev === true && runtime !== 'build')) return true
     if (runtime === 'any' && path.startsWith('node_modules/node-linux-')) return true
     const manifest = join(root, path, 'package.json')
     if (!existsSync(manifest)) return optional === true
@@ -98,12 +99,13 @@ function hasLockedVersions(source: string, runtime: Runtime): boolean {
   })
 }
 
-function install(source: string, directory: string): void {
+function install(source: string, directory: string, runtime: Runtime): void {
   for (const file of ['package.json', 'package-lock.json', '.npmrc']) cpSync(join(source, file), join(directory, file))
   // A test's own network namespace does not reach the package registry.
   const network = process.env['HAECHI_RUNNER_NETWORK']
   const [command = '', ...args] = [...(network === undefined ? [] : ['nsenter', `--net=${network}`]), 'npm', 'ci']
-  execFileSync(command, [...args, '--omit=dev', '--ignore-scripts', '--loglevel=error', '--prefix', directory], {
+  const dev = runtime === 'build' ? '--include=dev' : '--omit=dev'
+  execFileSync(command, [...args, dev, '--ignore-scripts', '--loglevel=error', '--prefix', directory], {
     cwd: directory,
   })
 }

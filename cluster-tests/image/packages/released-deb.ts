@@ -20,7 +20,7 @@ export async function releasedDeb(release: string): Promise<string> {
 
 async function build(commit: string, cwd: string, output: string): Promise<void> {
   await run('git', ['clone', '--quiet', '--shared', '--no-checkout', repository, cwd])
-  const { node } = checkOut(commit, cwd)
+  const { node } = checkOut(commit, cwd, 'build')
   await run('git', ['reset', '--quiet', commit], { cwd })
   await mkdir(join(cwd, 'webui/dist'))
   await writeFile(join(cwd, 'webui/dist/index.html'), '')
