@@ -6,6 +6,7 @@ export const domain = 'soak.test'
 export const jwtSecret = 'only-for-the-soak-and-long-enough-for-hs256'
 export const appCookie = 'SESSION'
 export const userHeader = 'x-user'
+export const sharedListener = 'front-sites'
 
 const persistenceTypes = ['cookie', 'app-cookie', 'header', 'source'] as const
 
@@ -55,21 +56,22 @@ export const sites: readonly Site[] = Array.from({ length: 100 }, (_, index) => 
   }
 })
 
-function poolOf({ name, members, persistence: type }: Site): object {
-  // Short lifetimes let the session table reach its final size early in the run.
-  const settings = {
-    cookie: {},
-    'app-cookie': { cookieName: appCookie, ttl: '2m' },
-    header: { header: userHeader, ttl: '2m' },
-    source: { ttl: '2m' },
-  }
-  return { name, members, persistence: { type, ...settings[type] }, healthCheck: { type: 'http', path: '/health' } }
+// Short lifetimes let the session table reach its final size early in the run.
+const persistenceSettings = {
+  cookie: {},
+  'app-cookie': { cookieName: appCookie, ttl: '2m' },
+  header: { header: userHeader, ttl: '2m' },
+  source: { ttl: '2m' },
 }
 
-const routeOf = (site: Site): object => ({
+const entryOf = (site: Site): object => ({
   name: site.name,
   hosts: [site.host],
-  pool: site.name,
+  certificate: site.certificate,
+  listen: [site.vip],
+  servers: site.members,
+  persistence: { type: site.persistence, ...persistenceSettings[site.persistence] },
+  healthCheck: { path: '/health' },
   rateLimit: { requests: 1000, per: '1s' },
   headers: { setRequest: [{ name: 'X-Site', value: site.name }] },
   ...(site.hasCache && { cache: {} }),
@@ -86,14 +88,8 @@ const script = `export function onResponse(response: ProxyResponse, request: Pro
 /** `acmeDirectory` and the Kubernetes cluster must be signed by the stored authorities `acme` and `kubernetes`. */
 export function soakDocument(acmeDirectory: string, kubernetes: { url: string; token: string }): object {
   const byCertificate = Map.groupBy(sites, ({ certificate }) => certificate)
-  const listeners = [...Map.groupBy(sites, ({ vip }) => vip)].map(([vip, served]) => ({
-    name: `${vip}-sites`,
-    vip,
-    port: 443,
-    protocol: 'https',
-    tls: { certificates: [...new Set(served.map(({ certificate }) => certificate))] },
-    routes: served.map(routeOf),
-  }))
+  // The writers keep routes of their own on this listener. The other VIPs get theirs from the sites.
+  const shared = { name: sharedListener, vip: 'front', port: 443, protocol: 'https', tls: {} }
   const controller = { addressPool: ['10.77.1.10-10.77.1.19'] }
   return {
     ...base,
@@ -108,7 +104,7 @@ export function soakDocument(acmeDirectory: string, kubernetes: { url: string; t
     authProviders: { jwt: [{ name: 'users', secret: jwtSecret }] },
     scripts: [{ name: 'echo-user', source: script }],
     discovery: { kubernetes: [{ name: 'prod', ...kubernetes, authority: 'kubernetes', controller }] },
-    pools: [...base.pools, ...sites.map(poolOf)],
-    listeners: [...base.listeners, ...listeners],
+    listeners: [...base.listeners, shared],
+    sites: sites.map(entryOf),
   }
 }

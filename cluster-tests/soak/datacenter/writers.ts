@@ -15,7 +15,7 @@ import { describe, type LabNode } from '../../lab/cluster.ts'
 import type { Lab } from '../../lab/lab.ts'
 import type { Owner } from '../../lab/program.ts'
 import { waitFor } from '../../lab/wait.ts'
-import { domain, sites } from './sites.ts'
+import { domain, sharedListener, sites } from './sites.ts'
 
 const pausesMs = { person: 7000, git: 13_000, terraform: 29_000, schedule: 31_000, kubernetes: 3000 }
 type Writer = keyof typeof pausesMs
@@ -27,7 +27,6 @@ export interface WriteFailure {
   readonly detail: string
 }
 
-const sharedListener = 'front-sites'
 const terraformModule = `
 terraform {
   required_providers {
@@ -61,14 +60,14 @@ async function send(node: LabNode, ...request: Parameters<LabNode['api']>): Prom
   if (status >= 300) throw new Error(`${status} ${describe(body)}`)
 }
 
-/** The console's requests: it renames a route beside the sites, and changes a weight in a pool with visitors. */
+/** The console's requests: it renames a route beside the sites, and changes the weight of a site's server. */
 async function editAsPerson(name: string, node: LabNode): Promise<void> {
   const { document, revision } = await readConfig(node)
   const listener = document.listeners.find((one) => one.name === sharedListener)!
   const others = listener.routes.filter((route) => !route.name.startsWith('by-person'))
   Object.assign(listener, { routes: [...others, { name, hosts: [`${name}.${domain}`], pool: 'web' }] })
-  const pool = document.pools.find((one) => one.name === sites[revision % sites.length]!.name)!
-  pool.members[0]!.weight = 1 + (revision % 7)
+  const site = document.sites!.find((one) => one.name === sites[revision % sites.length]!.name)!
+  Object.assign(site.servers![0]!, { weight: 1 + (revision % 7) })
   await sleep(2000)
   await send(node, 'PUT', '/config', document, { headers: { 'haechi-base-revision': String(revision) } })
 }
