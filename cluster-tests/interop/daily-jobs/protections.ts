@@ -7,12 +7,12 @@ import type { WafScreenStatus } from '../../../node/features/waf/service/views.t
 import { untilWith } from '../../../testing/until.ts'
 import { scratchDirectory, type Owner } from '../programs.ts'
 import { chosenRuleSet } from '../waf/rule-set.ts'
-import { hostOf, type Front } from './front.ts'
+import { hostOf, siteAddress, type Front } from './front.ts'
 
 /** Engines report their counts once a second. */
 const until = untilWith({ everyMs: 1500, timeoutMs: 120_000 })
 
-/** The listener that publishing creates. */
+/** The listener of all sites. */
 const listener: string = 'https'
 /** A site on the same listener that is never tuned. */
 export const neighbour: string = hostOf('neighbour')
@@ -36,11 +36,12 @@ async function uploadRuleSet(owner: Owner, front: Front): Promise<string | undef
   return 'crs'
 }
 
-/** Turns every protection on for the listener. Its WAF detects, until a review switches a site to blocking. */
+/** Declares the listener with every protection on. Its WAF detects, until a review switches a site to blocking. */
 export async function protect(owner: Owner, front: Front): Promise<void> {
   const waf = { mode: 'detect', ruleSet: await uploadRuleSet(owner, front) }
   const { document } = await front.api<ConfigView>('GET', '/config')
-  const listeners = document.listeners.map((one) => (one.name === listener ? { ...one, ...protections, waf } : one))
+  const port = { name: listener, address: siteAddress, port: 443, protocol: 'https', tls: {} }
+  const listeners = [...document.listeners, { ...port, ...protections, waf }]
   await front.change('PUT', '/config', { ...document, listeners })
   await screenCounts(front)
 }
