@@ -3,8 +3,8 @@
 # Consensus and the lease. The simulator catches these.
 - name: a voter votes twice in a term
   file: consensus/core/raft.ts
-  find: "      (this.#mayVoteFor(message) &&\n        this.#vote === '' &&\n        this.#leader === '' &&\n"
-  replace: "      (this.#leader === '' &&\n"
+  find: "        this.#vote === '' &&\n        this.#leader === '' &&\n        this.#leading === undefined &&\n        (message.transfer || !this.#isSticky()) &&\n        this.#isUpToDate(message.lastIndex, message.lastTerm))\n    if (!granted)\n      return this.#outbox.send({ type: 'vote-reply', from: this.id, to: message.from, term: this.#term, granted })\n    // A repeated request moves no timer, or a candidate with a stalled disk would keep the others from campaigning.\n    if (this.#vote === '') {"
+  replace: "        this.#leader === '' &&\n        this.#leading === undefined &&\n        (message.transfer || !this.#isSticky()) &&\n        this.#isUpToDate(message.lastIndex, message.lastTerm))\n    if (!granted)\n      return this.#outbox.send({ type: 'vote-reply', from: this.id, to: message.from, term: this.#term, granted })\n    // A repeated request moves no timer, or a candidate with a stalled disk would keep the others from campaigning.\n    if (this.#vote !== message.from) {"
 - name: a vote goes to a candidate with an older log
   file: consensus/core/raft.ts
   find: "    return lastTerm > this.#log.lastTerm || (lastTerm === this.#log.lastTerm && lastIndex >= this.#log.lastIndex)"
