@@ -29,7 +29,7 @@ const server = `
   for (const port of [8053, 9053]) {
     const socket = createSocket('udp4', (data, { address, port }) => socket.send(data, port, address))
     await new Promise((done) => socket.bind(port, done))
-    if (port === 8053) mark(socket._handle)
+    if (port === 8053) mark(Object.getOwnPropertySymbols(socket).map((key) => socket[key]?.handle).find(Boolean))
   }
   console.log('ready')
   process.stdin.on('end', () => process.exit()).resume()
