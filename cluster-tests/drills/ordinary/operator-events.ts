@@ -5,33 +5,15 @@ import type { Haechi } from './haechi.ts'
 import { newServers } from './sites.ts'
 
 export async function playOperatorEvent(haechi: Haechi, { name, sites }: DrawnEvent): Promise<void> {
-  const site = sites[0]!
-  const { address, ports } = newServers
-  if (name === 'switch-servers')
-    return await haechi.command(
-      'site',
-      'edit',
-      site.host,
-      '--to',
-      ...ports.map((port) => `${address}:${port}`),
-      '--yes',
-    )
+  const { host } = sites[0]!
+  const servers = newServers.ports.map((port) => `${newServers.address}:${port}`)
+  if (name === 'switch-servers') return await haechi.command('site', 'edit', host, '--to', ...servers, '--yes')
+  if (name === 'canary')
+    return await haechi.command('site', 'canary', host, servers.join(), '20', '--no-guard', '--yes')
 
   const { document } = await haechi.lab.node('node1').get<ConfigView>('/config')
-  const pool = document.pools.find((one) => one.name.startsWith(site.name))
-  if (pool === undefined) throw new Error(`${site.host} has no pool`)
-  const nextName = `${site.name}-next`
-  if (name === 'rename-pool') {
-    const renamed = {
-      ...document,
-      pools: document.pools.map((one) => (one === pool ? { ...one, name: nextName } : one)),
-    }
-    const text = JSON.stringify(renamed, (key, value: unknown) =>
-      key === 'pool' && value === pool.name ? nextName : value,
-    )
-    return await haechi.apply(JSON.parse(text))
-  }
-  const members = ports.map((port) => ({ name: `new${port}`, address, port }))
-  await haechi.apply({ ...document, pools: [...document.pools, { ...pool, name: nextName, members }] })
-  await haechi.command('site', 'canary', site.host, nextName, '20', '--no-guard', '--yes')
+  const entry = document.sites?.find(({ hosts }) => hosts.includes(host))
+  if (entry?.servers === undefined) throw new Error(`${host} has no entry with servers`)
+  const renamed = { ...entry, poolName: `${entry.name}-renamed` }
+  await haechi.apply({ ...document, sites: document.sites!.map((one) => (one === entry ? renamed : one)) })
 }
