@@ -3,6 +3,7 @@ import test from 'ava'
 import { isDeepStrictEqual } from 'node:util'
 import { inputCount } from '../../testing/input-count.ts'
 import { atOnce } from '../base/slices/steps.ts'
+import { effectiveDocument } from '../config/expansion/effective.ts'
 import type { ConfigurationDocument } from '../config/schema/document.ts'
 import { explainRoute, headOf } from '../traffic/proxy/control/explain.ts'
 import { Walker, withoutQuery } from '../traffic/proxy/control/walk.ts'
@@ -100,7 +101,7 @@ const predictors: Record<string, (document: ConfigurationDocument) => Comparison
       ...one,
       node: 'a',
     }))
-    const replay = new Replay(document, document, undefined as never)
+    const replay = new Replay(effectiveDocument(document), effectiveDocument(document), undefined as never)
     const { outcome } = atOnce(replay.run(new Map([[document.listeners[0]!, sample]])))[0]!.pairs[0]![0].chances[0]!
     // It leaves out the final rewrite, whose variables a sample may lack.
     if ('pool' in outcome && real.status === 400) return undefined
@@ -196,6 +197,19 @@ for (const [title, name, listener, site, request, expected] of [
     { maintenance },
     { target: '/x/../b' },
     { target: '/b' },
+  ],
+  [
+    "leaves a site below a wildcard open during the wildcard's maintenance",
+    'exposure',
+    {
+      routes: [
+        { name: 'below', hosts: ['a.test'], pool: 'p' },
+        { name: 'wildcard', hosts: ['*.test'], pool: 'q' },
+      ],
+    },
+    { hosts: ['*.test'], maintenance },
+    { source: outsider },
+    { status: 0, pool: 'p' },
   ],
 ] as [string, string, object, object, Partial<DrawnRequest>, Partial<Result>][])
   test(`bug: ${name} ${title}`, (t) => {

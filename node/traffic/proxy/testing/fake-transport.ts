@@ -2,6 +2,7 @@
  * For tests: connections without a kernel. The test controls when a peer connects, sends and closes, and how much
  * output is accepted. That lets it reach states that real sockets reach only by chance.
  */
+import { effectiveDocument } from '../../../config/expansion/effective.ts'
 import { validateDocument } from '../../../config/validate.ts'
 import { filters } from '../../../features/filters.ts'
 import type { FilterFactory } from '../http/filter.ts'
@@ -131,16 +132,17 @@ export class FakeProxy {
   constructor(input: unknown, extraFilters: readonly FilterFactory[] = [], descriptorLimits?: DescriptorLimits) {
     const checked = validateDocument(input)
     if (!checked.ok) throw new Error(JSON.stringify(checked.problems))
+    const document = checked.document.sites === undefined ? checked.document : effectiveDocument(checked.document)
     let next = 0
     let pools = 0
     const compiled = compileTable(
       1,
-      checked.document,
+      document,
       { listener: () => 0, route: () => 0, pool: () => pools++, member: () => next++ },
       new KeptFilterMemory(),
     )
     const limits = new ConcurrencyLimits(1)
-    const table = limits.configure(checked.document, compiled)
+    const table = limits.configure(document, compiled)
     // Tests set the limit themselves.
     limits.stop()
     this.table = table
