@@ -112,9 +112,10 @@ const predictors: Record<string, (document: ConfigurationDocument) => Comparison
     return ({ method, host, target, source: address }, real) => {
       // A view has only the routes of its host, so it may accept a path that another host's routes make ambiguous.
       if (real.passes.length === 0 && target.includes('..')) return undefined
-      const trace = model
-        .view(document.listeners[0]!, host)
-        .trace({ method, path: target }, { address, isPublic: true })
+      const view = model.view(document.listeners[0]!, host)
+      const lacksRoutes = view.routes.length < view.listener.routes.length
+      if (lacksRoutes && real.status === 400 && target.includes(';')) return undefined
+      const trace = view.trace({ method, path: target }, { address, isPublic: true })
       const isClosed = trace.guards.some(({ kind, verdict }) => kind === 'maintenance' && verdict !== 'admits')
       const isForwarded = isServed(trace) && !isClosed && trace.pools.length > 0
       return [
