@@ -1,6 +1,7 @@
 /** Runs each step without accepting an effect, and judges it by what clients get during and after it. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { hostFieldOf, isServed, isServedRight, type Outcome, type Outcomes, type Visit, visitAll } from './clients.ts'
+import { hostOf } from './repository.ts'
 import type { Result, Stage } from './stage.ts'
 
 export interface Step {
@@ -170,15 +171,25 @@ export class Judge {
       const before = this.#last.get(visit)!
       const mayBeLost = this.outsiders.has(visit.client) || intent.asksToLose?.(visit) === true
       const mustBeRefused = earlierStates === undefined && intent.asksToRefuse?.(visit) === true
+      const isGuarded = mustBeRefused || (this.#guarded.has(visit) && !this.#wasServedUnderOwnName(visit))
       const undone = [...this.states].filter(
         ([name, isUndone]) => earlierStates?.has(name) !== false && isUndone(visit, outcome),
       )
       return [
         ...(isServedRight(visit, before) && !isServedRight(visit, outcome) && !mayBeLost ? ['client lost'] : []),
-        ...((this.#guarded.has(visit) || mustBeRefused) && passesGuards(outcome) ? ['guard open'] : []),
+        ...(isGuarded && passesGuards(outcome) ? ['guard open'] : []),
         ...undone.map(([name]) => `${name} undone`),
       ].map((kind) => `${kind}: ${visit.name} got ${before}, then ${outcome}`)
     })
+  }
+
+  /** A client gains nothing by another site's Host if the application's own name gets it the same page. */
+  #wasServedUnderOwnName(visit: Visit): boolean {
+    const { client, application, port, path } = visit
+    const own = this.#visits.find(
+      (one) => one.client === client && one.port === port && one.path === path && one.hostField === hostOf(application),
+    )
+    return own !== undefined && own !== visit && isServedRight(own, this.#last.get(own)!)
   }
 
   #remember(outcomes: Outcomes): void {
