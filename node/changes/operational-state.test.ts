@@ -99,6 +99,25 @@ test('drains and a maintenance outlast files, parts, a schedule, a rollback and 
   t.deepEqual(node.state().document, node.state().findRevision(first)!.document)
 })
 
+test("bug: a part can add a policy for a site in an operator's maintenance, which continues", async (t) => {
+  const { node } = t.context
+  const { haechi, apply, send, marks } = await prepare(t.context)
+  const policy = { name: 'shop', hosts: ['shop.test'], maxRequestBodyBytes: 1000 }
+  const writers = {
+    command: () => apply({ sites: [policy] }, ' --part'),
+    patch: () => send('PATCH', '/config', { sites: [policy] }),
+  }
+  for (const [name, write] of Object.entries(writers)) {
+    await haechi('site maintenance shop.test on --yes --accept-effect all')
+    await write()
+    t.deepEqual(node.state().document.sites, [{ ...policy, maintenance: { allow: [] } }], name)
+    t.deepEqual(marks(), ['sites/shop/maintenance'], name)
+    await haechi('site maintenance shop.test off --yes')
+    t.deepEqual(node.state().document.sites, [policy], name)
+    await apply(fileWith(), ' --accept-effect all')
+  }
+})
+
 test('a file ends a drain by `state: enabled`, and its own drain by omitting it', async (t) => {
   const { haechi, apply, states, marks } = await prepare(t.context)
   await haechi('member drain web/a')

@@ -9,6 +9,7 @@ import { withPoolsDeclared } from './declared-pools.ts'
 import { changesMessages } from '../../../messages/en/changes.ts'
 import { coded, messageAt } from '../../../messages/message.ts'
 import type { Steps } from '../../base/slices/steps.ts'
+import { withoutReplacedCarriers } from '../operational/replaced-carriers.ts'
 import { pointerToken, ProblemList } from '../schema/complete.ts'
 import { additionKey, nameOf, pathInAdded, withAdded } from './addition.ts'
 import { objectLists } from './plan.ts'
@@ -61,7 +62,7 @@ export function mergeParts(base: object, parts: readonly unknown[], prune: reado
   const problems: (Place & { message: string; other?: number })[] = []
   const sections = new Map<string, Section>()
   const lists = new Map<string, ObjectList>()
-  for (const [key, value] of Object.entries(withPoolsDeclared(base, parts))) {
+  for (const [key, value] of Object.entries(withPoolsDeclared(withoutReplacedCarriers(base, parts), parts))) {
     if (isObjectList(key, value)) lists.set(key, new ObjectList(value))
     else sections.set(key, { value, given: [] })
   }
