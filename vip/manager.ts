@@ -208,12 +208,13 @@ class Manager implements VipManager {
     const drains = this.#kernel?.drains?.status()
     return this.#desired.states.map(({ spec }) => {
       const { name, address } = spec
-      const { state, error, obstructed, sinceEpochMs, announcements } = this.#reported.of(name)
+      const { state, error, obstructed, sinceEpochMs, wasHeld, announcements } = this.#reported.of(name)
       return {
         name,
         address,
         state,
         sinceEpochMs,
+        ...(wasHeld && { wasHeld }),
         fenceRemainingMs: open.has(spec) ? fenceRemainingMs : 0,
         announcements,
         obstructed,

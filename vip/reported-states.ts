@@ -11,6 +11,7 @@ interface ReportedState {
   error: Reason
   obstructed: boolean
   sinceEpochMs: number
+  wasHeld?: boolean
   announcements: number
 }
 
@@ -54,7 +55,10 @@ export class ReportedStates {
       byName.set(spec.name, shown)
       shown.obstructed = obstructed
       if (shown.state === state && textOf(shown.error) === textOf(error)) return false
-      if (shown.state !== state) shown.sinceEpochMs = Date.now()
+      if (shown.state !== state) {
+        shown.sinceEpochMs = Date.now()
+        shown.wasHeld = shown.state === 'held'
+      }
       shown.state = state
       shown.error = error
       return true

@@ -8,6 +8,7 @@ import { assessed } from '../operations/alarms/testing/overview.ts'
 import { ReportReader, ReportWriter } from '../observe/gossip/gossip.ts'
 import { buildOverview, Rates } from '../observe/overview/overview.ts'
 import { ClusterState } from '../state/machine/state.ts'
+import { ReportedStates } from '../../vip/reported-states.ts'
 import { buildReport } from './own-report.ts'
 import { maxCodedProbes, ProbeResults } from './probe-results.ts'
 
@@ -75,6 +76,23 @@ test("a VIP's error keeps its code in the report, the overview and the alarm", (
       detailCoded: { params: { subject: 'n1', message: { code: 'node.addressTaken', params: error.params } } },
     },
   )
+})
+
+test('bug: the report marks a VIP that was just held, because its drain is listed later', (t) => {
+  const states = new ReportedStates(() => undefined)
+  const marked = (state, agoMs = 0, connections = 1) => {
+    states.update([{ spec: { name: 'front' }, state, error: '', obstructed: false }])
+    const vip = states.of('front')
+    const vips = [{ ...vip, name: 'front', sinceEpochMs: vip.sinceEpochMs - agoMs }]
+    return received({ vips, listeners: [{ name: 'web', error: '', connections }] }).vips[0].wasJustHeld
+  }
+  t.falsy(marked('released'), 'a new VIP on a standby')
+  t.falsy(marked('acquiring'))
+  t.falsy(marked('held'))
+  t.true(marked('released'))
+  t.falsy(marked('released', 0, 0), 'no client can notice a fault')
+  t.falsy(marked('released', 5000))
+  t.falsy(marked('released', -5000), 'the clock was set back')
 })
 
 test('a WAF that cannot run is in the status and raises an alarm that names the package', (t) => {

@@ -1,4 +1,5 @@
 /** Builds this node's status report from the current state of its parts. */
+import type { VipStatus } from '../../vip/kernel/types.ts'
 import { residentBytes } from '../../libc/last-known.ts'
 import { about, anyOf, clauses } from '../../messages/en/common.ts'
 import { faultsMessages } from '../../messages/en/faults.ts'
@@ -24,6 +25,9 @@ import { withHealthFlags } from './probe-results.ts'
 import { sha256 } from './proposals.ts'
 import type { Readiness } from './readiness.ts'
 import type { Reconciler } from './reconciler.ts'
+
+/** A node that has lost a VIP without a drain has listed the connections that it keeps after this time. */
+const listDrainMs: number = 1000
 
 export interface ReportSources extends Pick<Parts, 'identity' | 'replica'> {
   readonly startedEpochMs: number
@@ -139,6 +143,9 @@ export function buildSummary(sources: ReportSources): ReportSummary {
   const failedPools = services.call('failedPools').flatMap((failed) => failed.map(({ reason }) => reason))
   const secondary = new Set<Reason>([...vipProblems, ...listenerProblems, ...unreachable, ...failedPools])
   const shared = monitoring.alarms.shared
+  const hasClients = listeners.some(({ connections }) => connections > 0)
+  const wasJustHeld = ({ wasHeld, sinceEpochMs }: VipStatus): boolean =>
+    wasHeld === true && hasClients && Math.abs(Date.now() - sinceEpochMs) < listDrainMs
   return {
     id: identity.id,
     atEpochMs: Date.now(),
@@ -160,6 +167,7 @@ export function buildSummary(sources: ReportSources): ReportSummary {
         state: vip.state,
         sinceEpochMs: vip.sinceEpochMs,
         leaseRemainingMs: vip.fenceRemainingMs,
+        ...(wasJustHeld(vip) && { wasJustHeld: true }),
         ...(vip.drain === undefined ? {} : { drain: vip.drain }),
         ...coded('error', messageAt(vip, 'error')),
       }))

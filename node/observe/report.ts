@@ -207,6 +207,11 @@ export const NodeReport = Type.Object({
       state: Type.String(),
       sinceEpochMs: EpochMs,
       leaseRemainingMs: Type.Number(),
+      wasJustHeld: Type.Optional(
+        Type.Boolean({
+          description: 'The node held it within the last second and has clients, so `drain` may be yet to come.',
+        }),
+      ),
       drain: Type.Optional(
         Type.Object({ connections: Type.Integer(), remainingMs: Type.Number(), unlimited: UnlimitedDrain }),
       ),

@@ -69,6 +69,8 @@ export interface VipStatus {
   readonly state: VipState
   /** When the VIP entered this state, in wall-clock time. For display only. */
   readonly sinceEpochMs: number
+  /** The state before this one was `held`. */
+  readonly wasHeld?: true
   /** Milliseconds of kernel-enforced lease left at the time of the call; 0 when none. */
   readonly fenceRemainingMs: number
   readonly announcements: number

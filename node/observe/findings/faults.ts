@@ -59,9 +59,9 @@ function linksOf(id: string, faults: ComparedFault[], isNoticed: boolean, eviden
 
 function noticedFaults(id: string, faults: readonly Fault[], evidence: Evidence): Set<Fault> {
   const { overview, document } = evidence
-  // A former holder's report of its drain arrives up to a second after the hand-over.
+  // A former holder's report of its release arrives up to a second after the hand-over, and that of its drain later.
   const reported = overview.nodes.find((node) => node.id === id)?.report?.vips ?? []
-  const active = reported.filter(({ state, drain }) => state === 'held' || (drain?.connections ?? 0) > 0)
+  const active = reported.filter((vip) => vip.state === 'held' || vip.wasJustHeld || (vip.drain?.connections ?? 0) > 0)
   const names = new Set([...vipsHeldBy(id, overview.vips), ...active].map(({ name }) => name))
   const vips = overview.vips.filter(({ name }) => names.has(name) && vipListeners(document).of(name).length > 0)
   const failed = new Set(reported.filter(({ error }) => error !== '').map(({ name }) => name))

@@ -253,6 +253,9 @@ test('a fault of the former holder impairs traffic until its connections have dr
   const draining = { ...released, drain: { connections: 3, remainingMs: 29_000 } }
   t.is(stateWith(draining), 'impaired holder-fault:n2; lost node-fault:n2')
   t.is(stateWith({ ...released, state: 'held' }), 'impaired holder-fault:n2; lost node-fault:n2', 'an earlier report')
+  const unlisted = { ...released, wasJustHeld: true }
+  t.is(stateWith(unlisted), 'impaired holder-fault:n2; lost node-fault:n2', 'its connections are not listed yet')
+  t.is(stateWith(unlisted, []), 'served; redundant')
   t.is(stateWith(released), 'served; lost node-fault:n2')
   t.is(stateWith(draining, []), 'served; redundant')
 })
