@@ -8,6 +8,8 @@ export const siteRuleMessages = defineMessages('siteRule', {
   noListeners: 'expected at least one listener; leave `listeners` out for all http and https listeners',
   notHttp: '{{name}} is a {{protocol}} listener; only http and https listeners can enforce a policy',
   listedTwice: '{{name}} is listed twice',
+  hostInMaintenance:
+    '{{host}} is in maintenance, so its site cannot be split or joined with another until `haechi site maintenance {{host}} off`',
   hostTaken: 'site {{site}} already has the host {{host}}; merge the two sites, or give them different `listeners`',
   pathTwice: 'matches the same requests as {{path}}; merge the two entries',
   pathWildcard: 'paths are prefixes and "*" is not a wildcard: "/admin" also matches "/admin/users"',

@@ -21,6 +21,7 @@ import { removedSites } from './effects/served-sites.ts'
 import { takenObjects } from './effects/taken-objects.ts'
 import { unusedPolicies } from './effects/unused-policies.ts'
 import type { ClusterOverview } from '../observe/schemas.ts'
+import { narrowedMaintenance } from './effects/narrowed-maintenance.ts'
 import { enabledServers } from './effects/enabled-servers.ts'
 import { meshSwitches } from './effects/mesh-switch.ts'
 import { lostHosts, lostUsers, regainedRoles, regainedUsers, uncoveredServices } from '../features/assessments.ts'
@@ -172,6 +173,7 @@ async function allEffects(
     ),
     ...(await inSlices(riskyFilters(active, draft))),
     ...(await inSlices(enabledServers(active, draft, overview.pools))),
+    ...narrowedMaintenance(active, draft),
     ...meshSwitches(active, draft, overview.pools),
     ...(await inSlices(lostHosts(active, draft))),
     ...uncoveredServices(active, draft),

@@ -4,6 +4,7 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { call, problemOf, test, type World } from '../api/testing/api.ts'
 import { runCli } from '../cli/program.ts'
+import { maintenanceScopeOf } from '../config/sites/maintenance-scope.ts'
 import { commandLevel } from '../state/level.ts'
 import { Scheduler } from './scheduler.ts'
 
@@ -116,6 +117,66 @@ test("bug: a part can add a policy for a site in an operator's maintenance, whic
     t.deepEqual(node.state().document.sites, [policy], name)
     await apply(fileWith(), ' --accept-effect all')
   }
+})
+
+const names = ['shop.test', 'www.shop.test']
+const withListeners = (sites?: object[], listeners = ['front', 'back'], hosts = names) => ({
+  ...fileWith(),
+  listeners: listeners.map((name, at) => ({
+    name,
+    address: '127.0.0.1',
+    port: 8080 + at,
+    routes: [{ name: 'shop', hosts, pool: 'web' }],
+  })),
+  sites,
+})
+const policy = (fields: object = {}) => ({ name: 'shop', hosts: names, description: 'The shop', ...fields })
+const opensHost = /^1 .*Visitors would reach www.shop.test during an operator's maintenance.*--accept-effect/s
+
+async function closedSite(world: World, sites?: object[]) {
+  const tools = await prepare(world)
+  await tools.apply(withListeners(sites), ' --accept-effect all')
+  await tools.haechi('site maintenance shop.test on --yes --accept-effect all')
+  const writers = (next: object[]) => [
+    () => tools.run('config apply -f c.json --yes', withListeners(next)),
+    () => tools.run('config apply -f c.json --yes --part', { sites: next }),
+  ]
+  const closed = () => [...maintenanceScopeOf(world.node.state().document).sites]
+  return { ...tools, writers, closed }
+}
+
+for (const [title, before, after, refusal] of [
+  ['a new entry for one listener', undefined, [policy({ listeners: ['front'] })], opensHost],
+  ['an entry that loses a listener', [policy()], [policy({ listeners: ['front'] })], opensHost],
+  ['an entry that loses a host', [policy()], [policy({ hosts: [names[0]] })], opensHost],
+  [
+    'a new entry for one host',
+    undefined,
+    [policy({ hosts: [names[0]] })],
+    /^1 .*`haechi site maintenance shop.test off`/s,
+  ],
+] as const) {
+  test(`bug: ${title} does not end a part of an operator's maintenance unnoticed`, async (t) => {
+    const { haechi, writers, closed } = await closedSite(t.context, before)
+    for (const write of writers(after)) t.regex(await write(), refusal)
+    t.deepEqual(closed(), names)
+    await haechi('site maintenance shop.test off --yes')
+    for (const write of writers(after)) t.regex(await write(), /^0 /)
+  })
+}
+
+test('an entry may name all listeners of a site in maintenance, and lose a host with its routes', async (t) => {
+  const { apply, closed } = await closedSite(t.context)
+  await apply({ sites: [policy({ listeners: ['front', 'back'] })] }, ' --part')
+  t.deepEqual(closed(), names)
+  await apply(withListeners([policy({ hosts: [names[0]] })], undefined, [names[0]]))
+  t.deepEqual(closed(), [names[0]])
+})
+
+test("bug: an operator's maintenance follows the renamed listeners of an entry that a file drops", async (t) => {
+  const { apply, closed } = await closedSite(t.context, [policy({ listeners: ['front', 'back'] })])
+  await apply(withListeners(undefined, ['public', 'private']), ' --accept-effect all')
+  t.deepEqual(closed(), names)
 })
 
 test('a file ends a drain by `state: enabled`, and its own drain by omitting it', async (t) => {

@@ -1,6 +1,6 @@
 /** Entries that exist only to hold a state, such as one of `servers`. A file does not have them. Pure. */
 import { expandSites, implicitListeners } from '../expansion/expand.ts'
-import type { ConfigurationDocument } from '../schema/document.ts'
+import type { ConfigurationDocument, Listener } from '../schema/document.ts'
 import type { SitePolicy } from '../schema/site.ts'
 import { freeName, listsAny } from '../sites/route-hosts.ts'
 import { sameValue } from '../values/compare.ts'
@@ -66,18 +66,20 @@ function overrideIn({ name: source, address }: Fields, name: string): Fields | u
   return renamed.length <= 63 && (typeof address !== 'string' || isHostName(address)) ? { name: renamed } : undefined
 }
 
-/** The site without the hosts and listeners that the change removes. */
+/** The site without the hosts and listeners that the change removes. It follows renamed listeners. */
 function servedPart(site: SitePolicy, before: ConfigurationDocument, after: ConfigurationDocument): Fields | undefined {
   const isListed = ({ listeners }: ConfigurationDocument, host: string): boolean =>
     listeners.some(({ routes }) => routes.some((route) => listsAny(route, [host.toLowerCase()])))
   const hosts = site.hosts.filter((host) => isListed(after, host) || !isListed(before, host))
+  const former = before.listeners.filter(({ name }) => site.listeners?.includes(name))
+  const names = new Set(before.listeners.map(({ name }) => name))
+  const isCovered = (listener: Listener): boolean =>
+    site.listeners === undefined ||
+    former.some((one) => (names.has(listener.name) ? one.name === listener.name : isSameListener(one, listener)))
   const listeners = after.listeners
-    .filter(({ name, protocol }) => protocol.startsWith('http') && (site.listeners?.includes(name) ?? true))
+    .filter((listener) => listener.protocol.startsWith('http') && isCovered(listener))
     .map(({ name }) => name)
   if (hosts.length === 0 || listeners.length === 0) return undefined
-  return {
-    ...site,
-    hosts,
-    ...(site.listeners && { listeners: site.listeners.filter((one) => listeners.includes(one)) }),
-  }
+  const kept = new Set([...(site.listeners ?? []).filter((name) => listeners.includes(name)), ...listeners])
+  return { ...site, hosts, ...(site.listeners && { listeners: [...kept] }) }
 }

@@ -1,7 +1,7 @@
 /** Makes room for a part's site whose hosts are in an entry that exists only for an operator's maintenance. Pure. */
 import type { ConfigurationDocument } from '../schema/document.ts'
 import { isFields } from '../values/fields.ts'
-import { statesOf, withoutOwner } from './states.ts'
+import { isOfSite, statesOf, withoutOwner } from './states.ts'
 
 const listOf = (owner: unknown, field: string): unknown[] =>
   isFields(owner) && Array.isArray(owner[field]) ? owner[field] : []
@@ -15,11 +15,9 @@ export function withoutReplacedCarriers(base: object, parts: readonly unknown[])
   if (document.operationalState === undefined) return base
   const given = parts
     .flatMap((part) => listOf(part, 'sites'))
-    // A site for some listeners would end the maintenance on the others.
-    .filter((site) => listOf(site, 'listeners').length === 0)
     .map((site) => new Set(listOf(site, 'hosts').map((host) => String(host).toLowerCase())))
   return statesOf(document)
-    .filter(({ owner, declared }) => owner.length === 2 && owner[0] === 'sites' && declared === undefined)
+    .filter((state) => isOfSite(state) && state.declared === undefined)
     .map(({ owner }) => owner[1] as number)
     .filter((at) => given.some((hosts) => hosts.isSupersetOf(new Set(document.sites![at]!.hosts))))
     .toSorted((a, b) => b - a)

@@ -31,6 +31,9 @@ export const settingOf = (field: string): string => (field === 'poolMaintenance'
 
 export const isOfMember = ({ owner }: Slot): boolean => isMemberList(owner.slice(0, -1))
 
+export const isOfSite = ({ owner, field }: Slot): boolean =>
+  owner.length === 2 && owner[0] === 'sites' && field === 'maintenance'
+
 /** Whether a state is that of a server which is no longer declared, and stays only to drain. */
 export const isLeaving = (state: State): boolean => state.declared === undefined && isOfMember(state)
 

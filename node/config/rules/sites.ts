@@ -4,6 +4,7 @@ import { siteRuleMessages } from '../../../messages/en/site-rules.ts'
 import type { Steps } from '../../base/slices/steps.ts'
 import type { ProblemList } from '../schema/complete.ts'
 import type { ConfigurationDocument, Listener } from '../schema/document.ts'
+import type { StateMark } from '../schema/operational-state.ts'
 import { partsOfSite, type SitePart } from '../schema/site-parts.ts'
 import type { SitePolicy } from '../schema/site.ts'
 import { entriesWith } from '../values/per-part.ts'
@@ -16,9 +17,9 @@ import { unknownName } from './wording.ts'
 
 const sitesPerStep = 256
 
-export function* checkSites({ sites, listeners }: ConfigurationDocument, out: ProblemList): Steps {
+export function* checkSites({ sites, listeners, operationalState }: ConfigurationDocument, out: ProblemList): Steps {
   if (sites === undefined) return
-  if (!out.hasSameSiteHosts) yield* checkHosts(sites, out)
+  if (!out.hasSameSiteHosts) yield* checkHosts(sites, operationalState ?? [], out)
   const byName = new Map(listeners.map((listener) => [listener.name, listener]))
   for (const [index, site] of entriesWith(sites, 'listeners'))
     checkListenerNames(site.listeners!, byName, `/sites/${index}/listeners`, out)
@@ -37,7 +38,10 @@ export function* checkSites({ sites, listeners }: ConfigurationDocument, out: Pr
 }
 
 /** A host has at most one site on each listener. */
-function* checkHosts(sites: readonly SitePolicy[], out: ProblemList): Steps {
+function* checkHosts(sites: readonly SitePolicy[], marks: readonly StateMark[], out: ProblemList): Steps {
+  // Such an entry is in no file, so its name would not help.
+  const isOnlyMaintenance = (site: SitePolicy): boolean =>
+    marks.some(({ name, state, declared }) => state && !declared && name === `sites/${site.name}/maintenance`)
   const byHost = new Map<string, SitePolicy[]>()
   for (const [index, site] of sites.entries()) {
     if (index % sitesPerStep === 0 || site.listeners !== undefined) yield
@@ -49,6 +53,8 @@ function* checkHosts(sites: readonly SitePolicy[], out: ProblemList): Steps {
       const field = `/sites/${index}/hosts/${at}`
       if (other === undefined) byHost.set(host, [...earlier, site])
       else if (other === site) out.add(field, siteRuleMessages.listedTwice({ name: host }))
+      else if (isOnlyMaintenance(other) || isOnlyMaintenance(site))
+        out.add(field, siteRuleMessages.hostInMaintenance({ host }))
       else out.add(field, siteRuleMessages.hostTaken({ host, site: other.name }))
     }
   }

@@ -9,6 +9,8 @@ export const siteRule: Translation<typeof siteRuleMessages> = {
   noListeners: '리스너가 하나 이상 필요합니다. 모든 http 및 https 리스너에 적용하려면 `listeners`를 생략하세요',
   notHttp: '{{name}} 리스너의 프로토콜은 {{protocol}}입니다. http 및 https 리스너만 정책을 적용할 수 있습니다',
   listedTwice: '{{name}} 항목이 두 번 있습니다',
+  hostInMaintenance:
+    '{{host}}은(는) 점검 중이므로 `haechi site maintenance {{host}} off`를 실행하기 전에는 사이트를 나누거나 합칠 수 없습니다',
   hostTaken:
     '{{host}} 호스트는 이미 {{site}} 사이트에 있습니다. 두 사이트를 합치거나 `listeners`를 서로 다르게 지정하세요',
   pathTwice: '{{path}} 경로와 같은 요청에 일치합니다. 두 항목을 합치세요',
