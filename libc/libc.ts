@@ -5,6 +5,7 @@
  */
 import { createRequire } from 'node:module'
 import type Koffi from 'koffi'
+import { insideGate } from './binding-gate.ts'
 
 /** koffi has no ssize_t; intptr_t has the same size and sign. A uintptr_t is an address passed as a number. */
 const prototypes = {
@@ -70,25 +71,31 @@ interface CFunction {
 }
 
 let loaded: typeof Koffi | undefined
-const koffi = (): typeof Koffi => (loaded ??= createRequire(import.meta.url)('koffi') as typeof Koffi)
+const koffi = (): typeof Koffi => (loaded ??= insideGate(() => createRequire(import.meta.url)('koffi') as typeof Koffi))
 let library: ReturnType<typeof Koffi.load> | undefined
 
-function bindFunction(prototype: string): unknown {
+/** Code that a worker thread may run opens libraries and declares functions only in `bind`: see `binding-gate.ts`. */
+export function withKoffi<T>(bind: (module: typeof Koffi) => T): T {
+  const module = koffi()
+  return insideGate(() => bind(module))
+}
+
+function bindFunction(prototype: string, { load }: typeof Koffi): unknown {
   // `null` selects the symbols of the process itself, so any C library works.
-  library ??= koffi().load(null)
+  library ??= load(null)
   try {
     return library.func(prototype)
   } catch (error) {
     if (!prototype.includes(' aio_')) throw error
     // Before 2.34, glibc has these functions in a library of their own.
-    return koffi().load('librt.so.1').func(prototype)
+    return load('librt.so.1').func(prototype)
   }
 }
 
 export const libc = {} as Readonly<Record<keyof typeof prototypes, CFunction>>
 for (const [name, prototype] of Object.entries(prototypes)) {
   let bound: unknown
-  Object.defineProperty(libc, name, { get: () => (bound ??= bindFunction(prototype)) })
+  Object.defineProperty(libc, name, { get: () => (bound ??= withKoffi((module) => bindFunction(prototype, module))) })
 }
 
 /** The error number of this thread's last call through koffi. */

@@ -130,7 +130,7 @@ listeners: [{ name: front, address: 127.0.0.1, port: ${port}, pool: web }]
     'the pinned Node is the process that was started',
   )
   await standalone.stop()
-  t.is(standalone.process.exitCode, 0)
+  t.is(standalone.process.signalCode ?? standalone.process.exitCode, 0, standalone.output())
 
   const [peerPort, apiPort, port] = [await freePort(), await freePort(), await freePort()]
   await execute(

@@ -30,7 +30,7 @@ export const gate: readonly Shard[] = [
       'node/api/{access,core/document,routes/config/config,routes/users/session}.integration.test.ts',
       'node/traffic/proxy/{http/{exchange,strictness},pool/persistence,transport/net}.integration.test.ts',
       'consensus/driver/driver.integration.test.ts',
-      'node/{child/history-compressor,cli/commands/cluster/recover,config/parts}.integration.test.ts',
+      'node/{base/threads/binding,child/history-compressor,cli/commands/cluster/recover,config/parts}.integration.test.ts',
       'node/features/{acme/service/manager,backups/service/transfer}.integration.test.ts',
       'node/api/{auth/current-state,core/masking,routes/config/activation}.integration.test.ts',
       'cluster-tests/docs/manual.integration.test.ts',

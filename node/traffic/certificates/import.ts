@@ -34,7 +34,8 @@ function apart(input: ReadInput, limit: number): Promise<ReadResult> {
     const fail = (message: Message): void => {
       clearTimeout(timer)
       resolve(refused(message))
-      void worker.off('message', onResult).terminate()
+      worker.off('message', onResult)
+      void thread.terminate()
     }
     const onError = (error: unknown): void => fail(certificatesMessages.readFailed({ reason: reasonOf(error) }))
     const onExit = (): void => {

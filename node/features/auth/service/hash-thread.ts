@@ -1,7 +1,8 @@
 /** The thread that computes password hashes, one after the other. `hasher.ts` starts it. */
 import { setPriority } from 'node:os'
 import { parentPort } from 'node:worker_threads'
-import koffi from 'koffi'
+import type Koffi from 'koffi'
+import { withKoffi } from '../../../../libc/libc.ts'
 import { apr1 } from './apr1.ts'
 
 export interface HashJob {
@@ -15,7 +16,7 @@ export interface HashJob {
 const maxPasswordBytes = 512
 /** Larger than `struct crypt_data` of both libxcrypt and glibc. */
 const workspace = Buffer.alloc(256 * 1024)
-const crypt = loadLibcrypt().func('crypt_r', 'str', ['void *', 'str', 'void *'])
+const crypt = withKoffi((koffi) => loadLibcrypt(koffi).func('crypt_r', 'str', ['void *', 'str', 'void *']))
 
 // On Linux this applies to the calling thread only: proxy threads go first.
 try {
@@ -25,7 +26,7 @@ try {
 }
 
 /** Built without its obsolete functions, as on RHEL 9, libxcrypt has another name. */
-function loadLibcrypt(): ReturnType<typeof koffi.load> {
+function loadLibcrypt(koffi: typeof Koffi): ReturnType<typeof Koffi.load> {
   try {
     return koffi.load('libcrypt.so.2')
   } catch {

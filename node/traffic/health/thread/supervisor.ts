@@ -86,7 +86,7 @@ class Supervisor implements Scheduler {
       if (clock.add(watchdog.intervalMs) < watchdog.limitMs) return
       clearInterval(this.#timer)
       this.#log?.('error', 'the health-check thread does not respond')
-      void thread.worker.terminate()
+      void thread.terminate()
     }, watchdog.intervalMs)
   }
 

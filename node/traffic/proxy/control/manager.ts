@@ -250,7 +250,7 @@ class Manager implements Proxy {
         this.#options.log('error', `proxy worker ${thread.index} hangs: ending it`)
         this.#absent.hangs(thread.index)
         this.#options.workersChanged?.()
-        void thread.handle.worker.terminate()
+        void thread.handle.terminate()
       } else if (finding === 'stuck') {
         // An ordinary exit waits for every thread.
         process.once('exit', () => process.kill(process.pid, 'SIGKILL'))
