@@ -386,23 +386,19 @@ for (const asOnOldKernels of [false, true]) {
   onHosts(`renewing drops nothing, ${asOnOldKernels ? 'emptying and filling' : 'in place'}`, async (t) => {
     const { hosts } = t.context
     const holder = await hosts.holder('a', { vips: [vip(v4), vip(v6)], asOnOldKernels })
-    // Long leases: this is about the instants of renewal, not about a slow test.
-    const timer = setInterval(() => holder.lease(1, 10_000), 2)
+    // Each lease outlasts the test, so only a renewal can drop a packet, however long the test's process is paused.
+    const timer = setInterval(() => holder.lease(1, 3_600_000), 2)
     t.teardown(() => clearInterval(timer))
     const before = await holder.reaches('held')
     const dropped = await hosts.dropped('a')
     t.not(dropped.length, 0)
     const watch = hosts.watch(v4)
-    await until(
-      'five hundred renewals, with pings among them',
-      async () => {
-        await delay(50)
-        return watch.answers.length > 20 && (await holder.report()).renewals >= before.renewals + 500
-      },
-      30_000,
-    )
+    await until('five hundred renewals, with pings among them', async () => {
+      await delay(50)
+      return watch.answers.length > 20 && (await holder.report()).renewals >= before.renewals + 500
+    })
     t.true((await watch.stop()).length > 20)
-    t.deepEqual(await hosts.dropped('a'), dropped)
+    t.is((await hosts.dropped('a')).join(), dropped.join(), (await holder.report()).log.join('\n'))
   })
 }
 

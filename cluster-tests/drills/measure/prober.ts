@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url'
 import type { Lab } from '../../lab/lab.ts'
 import { tap } from '../../lab/links.ts'
 import { ports } from '../../lab/plan.ts'
-import { Hopeless, waitFor } from '../../lab/wait.ts'
+import { Hopeless, waitFor, waitForStart } from '../../lab/wait.ts'
 import type { ProbeMessage, ProbeOptions } from './probe.ts'
 
 export const httpPeriodMs = 10
@@ -74,14 +74,19 @@ export class Prober {
 
   /**
    * Waits until every request of the last `forMs` was answered.
-   * @throws Error when that does not come about in 20 s.
+   * @throws Error when that does not come about within 20 s of the probe's start.
    */
   async steady(forMs = 1000): Promise<void> {
+    // Until it has started, the probe has a lower priority than the nodes of any lab.
+    await waitForStart(
+      'the probe',
+      { hasEnded: () => this.#failure !== '', log: () => this.#failure },
+      () => this.#ready,
+    )
     await waitFor(
       'steady answers',
       () => {
         this.#check()
-        if (!this.#ready) return 'the probe is starting'
         const last = this.#ticks.at(-1)
         const before = this.#ticks.findLast((tick) => last !== undefined && last.atMs - tick.atMs >= forMs)
         if (last === undefined || before === undefined) return 'the probe has just started'
