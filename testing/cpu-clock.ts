@@ -1,6 +1,6 @@
 /**
  * A clock for waits on other processes. It skips the time in which this process or one of its descendants was ready to
- * run but got no CPU. `steady-clock.ts` does the same for peers within one process.
+ * run but got no CPU, from the kernel or from a hypervisor. `steady-clock.ts` does the same for peers within one process.
  */
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { processTree } from './process-tree.ts'
@@ -9,9 +9,16 @@ const sampleEveryMs: number = 2000
 /** The clock advances by at least this share of the real time, so that every wait ends. */
 const minRate: number = 0.25
 
+/** How long a hypervisor has withheld the average core since the boot: the steal time of proc_stat(5). */
+export function stolenMs(stat: string = existsSync('/proc/stat') ? readFileSync('/proc/stat', 'latin1') : ''): number {
+  const hundredths = [...stat.matchAll(/^cpu\d+ (?:\d+ ){7}(\d+)/gm)].map((found) => Number(found[1]))
+  return (10 * hundredths.reduce((sum, one) => sum + one, 0)) / Math.max(1, hundredths.length)
+}
+
 /** How long each thread has waited on a run queue: field 2 of /proc/PID/task/TID/schedstat. */
 function queuedMsByThread(): Map<string, number> {
-  const queued = new Map<string, number>()
+  // A thread whose core the hypervisor withholds is on no run queue.
+  const queued = new Map<string, number>([['hypervisor', stolenMs()]])
   for (const pid of existsSync('/proc') ? processTree(process.pid) : []) {
     try {
       for (const thread of readdirSync(`/proc/${pid}/task`))

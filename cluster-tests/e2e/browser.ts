@@ -74,13 +74,28 @@ export async function signIn(page: Page, url: string, name: string): Promise<voi
   await live(page)
 }
 
-/** Starts a browser for the length of a test, and signs in as `admin`. `errors` collects the page's exceptions. */
+/**
+ * Starts a browser for the length of a test, and signs in as `admin`. `errors` collects the page's exceptions. A test
+ * that fails logs those, the failed requests and the page's text.
+ */
 export async function openConsole(t: ExecutionContext, url: string): Promise<{ page: Page; errors: Error[] }> {
   const browser = await launchBrowser()
   t.teardown(() => browser.close())
   const page = await newPage(browser)
   const errors: Error[] = []
   page.on('pageerror', (error) => errors.push(error)).setDefaultTimeout(60_000)
+  const failures: string[] = []
+  page.on('requestfailed', (request) => failures.push(`${request.url()}: ${request.failure()?.errorText}`))
+  page.on(
+    'response',
+    (response) => response.status() >= 400 && failures.push(`${response.url()}: ${response.status()}`),
+  )
+  t.teardown(async () => {
+    if (t.passed) return
+    const text = await page.locator('body').innerText({ timeout: 5000 }).catch(String)
+    t.log([...errors, ...failures].slice(-10).join('\n'))
+    t.log(`${page.url()} shows: ${text.replaceAll(/\s+/g, ' ').slice(-2000)}`)
+  })
   await signIn(page, url, 'admin')
   return { page, errors }
 }

@@ -8,7 +8,7 @@ import type { MonitorView } from '../../node/features/monitors/api-schemas.ts'
 import { createShop } from '../../node/features/monitors/testing/shop.ts'
 import { freePort } from '../../testing/ports.ts'
 import { skipIf } from '../../vip/testing/prerequisites.ts'
-import { launchBrowser, newPage, password, screenshot, signIn, whyNoBrowser } from '../e2e/browser.ts'
+import { newPage, openConsole, password, screenshot, signIn, whyNoBrowser } from '../e2e/browser.ts'
 import { LoopbackCluster } from '../e2e/loopback-cluster.ts'
 import { waitFor } from '../lab/wait.ts'
 
@@ -54,12 +54,8 @@ test.serial('the CLI names the step that fails', async (t) => {
 skipIf(test.serial, whyNoBrowser())('the page of a site shows, runs and adds monitors', async (t) => {
   t.timeout(300_000)
   await cluster.api('node1', 'PUT', '/users/admin', { password, mustChangePassword: false })
-  const browser = await launchBrowser()
-  t.teardown(() => browser.close())
   const url = `http://${cluster.apiAddress('node1')}`
-  const page = await newPage(browser)
-  page.setDefaultTimeout(60_000)
-  await signIn(page, `${url}/sites/shop.test`, 'admin')
+  const { page, errors } = await openConsole(t, `${url}/sites/shop.test`)
   await page.getByTestId('run-login').click()
   await page.getByText('below the target of 99.9%').waitFor()
   await screenshot(page, 'monitors-site-en')
@@ -70,9 +66,10 @@ skipIf(test.serial, whyNoBrowser())('the page of a site shows, runs and adds mon
   await page.getByTestId('apply').and(page.locator(':enabled')).click()
   await page.getByTestId('applied').waitFor()
   t.like((await cluster.api('node1', 'POST', '/monitors/monitor/run')).body, { state: 'passed' })
+  t.deepEqual(errors, [])
   await page.close()
 
-  const korean = await newPage(browser, { language: 'ko', scheme: 'dark' })
+  const korean = await newPage(page.context().browser()!, { language: 'ko', scheme: 'dark' })
   await signIn(korean, `${url}/monitors?name=login`, 'admin')
   await korean.getByText('2단계: 응답에').waitFor()
   await korean.getByLabel('가용성 목표').waitFor()

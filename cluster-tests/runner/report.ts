@@ -1,4 +1,5 @@
 /** Counts results and prints progress and failures, ending with the line `N passed, N failed`. */
+import { MachineLoad } from './machine-load.ts'
 
 /** Lines of each failure that the summary repeats, because a log of a long run often keeps only its end. */
 const linesOfFailure: number = 30
@@ -19,6 +20,7 @@ export class Report {
   #progressMs: number = performance.now()
   readonly #failures: { readonly name: string; readonly lines: readonly string[] }[] = []
   readonly #times: { readonly text: string; readonly ms: number }[] = []
+  readonly #load: MachineLoad = new MachineLoad()
   readonly #options: ReportOptions
 
   constructor(options: ReportOptions) {
@@ -43,6 +45,8 @@ export class Report {
 
   /** Announces more files and commands, each of which will call `finished`. */
   expect(count: number): void {
+    // The builds before the first test block the runner, which is no pause of the machine.
+    if (this.#expectedCount === 0) this.#load.restart()
     this.#expectedCount += count
   }
 
@@ -63,8 +67,9 @@ export class Report {
     const lines = output.split('\n').filter((line) => line.trim() !== '')
     const half = linesOfFailure / 2
     const shortened = lines.length > linesOfFailure ? [...lines.slice(0, half), '…', ...lines.slice(-half)] : lines
-    this.#failures.push({ name, lines: shortened })
-    console.log([`not ok   ${name}`, ...lines.map((line) => `           ${line}`)].join('\n'))
+    const load = `machine, in the last minute: ${this.#load.inLastMinute()}`
+    this.#failures.push({ name, lines: [...shortened, load] })
+    console.log([`not ok   ${name}`, ...[...lines, load].map((line) => `           ${line}`)].join('\n'))
   }
 
   /** What a test writes to its standard output or standard error. */
@@ -91,6 +96,7 @@ export class Report {
     if (this.failures > 0) console.log('\nFailed:')
     for (const { name, lines } of this.#failures)
       console.log([`  ${name}`, ...lines.map((line) => `    | ${line.trimEnd().slice(0, 300)}`)].join('\n'))
+    if (this.failures > 0) console.log(`\nmachine, in the whole run: ${this.#load.sinceStart()}`)
     console.log(`\n${this.#totals()}`)
   }
 
