@@ -1,10 +1,11 @@
 /** Writes the files that are derived from the schema: `node node/config/reference/generate.ts`. */
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
-import { guardFieldsSource, metadataSource, shapesSource } from './metadata.ts'
+import { guardFieldsSource, inheritedFieldsSource, metadataSource, shapesSource } from './metadata.ts'
 
 // The reference validates its examples, which needs the new shapes.
 writeFileSync(new URL('../expansion/shapes.ts', import.meta.url), shapesSource())
+writeFileSync(new URL('../inheritance/fields.ts', import.meta.url), inheritedFieldsSource())
 const { referenceMarkdown } = await import('./reference.ts')
 
 const directory = fileURLToPath(new URL('../../../docs/reference/', import.meta.url))

@@ -8,7 +8,7 @@ import { schemaFields } from '../schema/fields.ts'
 import { compile, ProblemList } from '../schema/complete.ts'
 import { ConfigurationDocument } from '../schema/document.ts'
 import { annotationsOf } from '../schema/base/parts.ts'
-import { guardFieldsSource, metadataSource } from './metadata.ts'
+import { guardFieldsSource, inheritedFieldsSource, metadataSource } from './metadata.ts'
 
 const fields = schemaFields()
 
@@ -18,6 +18,10 @@ test('node/config/field-metadata.ts is up to date (node node/config/reference/ge
 
 test('node/config/values/guard-fields.ts is up to date (node node/config/reference/generate.ts)', (t) => {
   t.is(readFileSync(new URL('../values/guard-fields.ts', import.meta.url), 'utf8'), guardFieldsSource())
+})
+
+test('node/config/inheritance/fields.ts is up to date (node node/config/reference/generate.ts)', (t) => {
+  t.is(readFileSync(new URL('../inheritance/fields.ts', import.meta.url), 'utf8'), inheritedFieldsSource())
 })
 
 test('every filter states whether it is a guard', (t) => {

@@ -1,10 +1,11 @@
 /** Builds the source text of `../field-metadata.ts`, the part of the schema that the console needs. Pure. */
 import { schemaFields, type SchemaField } from '../schema/fields.ts'
 import { compile, ProblemList, type SchemaNode } from '../schema/complete.ts'
-import { durationLimits } from '../schema/document.ts'
+import { durationLimits, Listener } from '../schema/document.ts'
 import { annotationsOf, durationPattern, namePattern, pathPattern, statusPattern } from '../schema/base/parts.ts'
 import { formatDuration } from '../values/duration.ts'
-import { poolSettingNames } from '../schema/site-routing.ts'
+import { Route } from '../schema/route.ts'
+import { inheritedTargetFields, poolSettingNames } from '../schema/site-routing.ts'
 import { routingFieldNames } from '../schema/site.ts'
 
 /** The patterns that the console has a message for. The node checks the others. */
@@ -121,5 +122,65 @@ export const poolSettingNames: readonly string[] = ${JSON.stringify(poolSettingN
 
 /** The fields of a site or path that its expansion turns into listeners, routes and pools. */
 export const routingFieldNames: readonly string[] = ${JSON.stringify(routingFieldNames)}
+`
+}
+
+/** What inheritance needs to know of a field. */
+function ruleOf(schema: SchemaNode, name: string): object {
+  const { inherited, overrides, addsUp, refuses } = annotationsOf(schema)
+  const { properties, items } = schema
+  return {
+    default:
+      schema.default === undefined ? undefined : compile(schema, name).read(schema.default, '', new ProblemList()),
+    inherited,
+    overrides,
+    addsUp,
+    refuses,
+    fields: properties && Object.fromEntries(Object.entries(properties).map(([key, one]) => [key, ruleOf(one, key)])),
+    entries: items?.properties?.['name'] && ruleOf(items, name),
+  }
+}
+
+/** The source text of `../inheritance/fields.ts`, for workers and the console, which do not load the schema. */
+export function inheritedFieldsSource(): string {
+  const linesOf = (fields: readonly (readonly [string, SchemaNode, object?])[]): string =>
+    fields
+      .map(([name, schema, more]) => `  ${name}: ${JSON.stringify({ ...more, ...ruleOf(schema, name) })},\n`)
+      .join('')
+  const ofListener = Listener.properties as unknown as Readonly<Record<string, SchemaNode>>
+  const filters = Object.entries(Route.properties).flatMap(([name, schema]) => {
+    const { inheritedBy: by } = annotationsOf(schema)
+    return by === undefined ? [] : [[name, ofListener[name]!, { by }] as const]
+  })
+  const targets = Object.entries(inheritedTargetFields).map(
+    ([name, schema]) => [name, schema as unknown as SchemaNode, { by: 'paths' }] as const,
+  )
+  const guards = Object.entries(ofListener).filter(([, { properties = {} }]) =>
+    Object.values(properties).some((field) => annotationsOf(field).refuses),
+  )
+  return `/** Generated from the schema by \`node node/config/reference/generate.ts\`. Do not edit. */
+
+export interface FieldRule {
+  /** For a direct field of a level: \`inheritedBy\` of a filter, or \`paths\` for a field of a path's target. */
+  readonly by?: 'all' | 'routes' | 'paths'
+  readonly default?: unknown
+  /** These four are annotations: see schema/base/parts.ts. */
+  readonly inherited?: false
+  readonly overrides?: readonly string[]
+  readonly addsUp?: true
+  readonly refuses?: true
+  /** For a group of fields. */
+  readonly fields?: Readonly<Record<string, FieldRule>>
+  /** For a list of named entries. */
+  readonly entries?: FieldRule
+}
+
+/** The settings that are inherited field by field. */
+export const inheritedFields: Readonly<Record<string, FieldRule>> = {
+${linesOf([...filters, ...targets])}}
+
+/** The guards that consist of several checks. */
+export const guardChecks: Readonly<Record<string, FieldRule>> = {
+${linesOf(guards)}}
 `
 }

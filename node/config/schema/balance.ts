@@ -34,11 +34,14 @@ export const Balance = OneOf(
 
 const Hash = Type.Object(
   {
-    on: OneOf(['source', 'uri', 'path', 'header', 'cookie', 'value'], {
-      default: 'source',
-      description:
-        'Hash key: the client address, the request target with (uri) or without (path) the query string, a header, a cookie, or the variables in `value`. A request without that header or cookie goes to any member. Listeners without HTTP can hash only the client address.',
-    }),
+    on: annotated(
+      OneOf(['source', 'uri', 'path', 'header', 'cookie', 'value'], {
+        default: 'source',
+        description:
+          'Hash key: the client address, the request target with (uri) or without (path) the query string, a header, a cookie, or the variables in `value`. A request without that header or cookie goes to any member. Listeners without HTTP can hash only the client address.',
+      }),
+      { overrides: ['name', 'value'] },
+    ),
     name: Type.Optional(
       Type.String({
         pattern: fieldOrCookiePattern,

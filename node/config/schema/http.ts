@@ -78,11 +78,7 @@ const RewriteResponse = Type.Object(
       }),
     ),
   },
-  {
-    ...closed,
-    description:
-      'Rewrites redirects and cookies in the responses of members. On a route it replaces that of the listener.',
-  },
+  { ...closed, description: 'Rewrites redirects and cookies in the responses of members.' },
 )
 export type RewriteResponse = Static<typeof RewriteResponse>
 
@@ -149,7 +145,7 @@ export const routeHttpFields = {
     guard: 'request',
     appliesToRoutes: ['pool'],
   }),
-  rewriteResponse: OptionalField(RewriteResponse, { appliesToRoutes: ['pool'] }),
+  rewriteResponse: OptionalField(RewriteResponse, { appliesToRoutes: ['pool'], inheritedBy: 'all' }),
   rewriteRedirects: OptionalField(
     Type.Boolean({
       description:

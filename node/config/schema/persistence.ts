@@ -5,7 +5,7 @@
 import Type, { type Static } from 'typebox'
 import { configMessages } from '../../../messages/en/config.ts'
 import type { Message } from '../../../messages/message.ts'
-import { closed, Duration, Name, OneOf, Switch } from './base/parts.ts'
+import { annotated, closed, Duration, Name, OneOf, Switch } from './base/parts.ts'
 
 /** RFC 6265 §4.1.1 (token of RFC 9110 §5.6.2). */
 const cookieNamePattern = "^[!#$%&'*+.^_`|~A-Za-z0-9-]+$"
@@ -66,11 +66,14 @@ export const InsertedCookie = Type.Object(
 
 export const Persistence = Type.Object(
   {
-    type: OneOf(['none', 'cookie', 'app-cookie', 'source', 'header', 'rdp-cookie', 'prefix-cookie'], {
-      default: 'none',
-      description:
-        'How a client is recognized: by a cookie that Haechi inserts (cookie), the application’s cookie (app-cookie), an unauthenticated prefix on that cookie (prefix-cookie), its address (source), a header, or its RDP user name (rdp-cookie). The types are compared in docs/pools/persistence.md.',
-    }),
+    type: annotated(
+      OneOf(['none', 'cookie', 'app-cookie', 'source', 'header', 'rdp-cookie', 'prefix-cookie'], {
+        default: 'none',
+        description:
+          'How a client is recognized: by a cookie that Haechi inserts (cookie), the application’s cookie (app-cookie), an unauthenticated prefix on that cookie (prefix-cookie), its address (source), a header, or its RDP user name (rdp-cookie). The types are compared in docs/pools/persistence.md.',
+      }),
+      { overrides: ['cookieName', 'header', 'ttl', 'maxEntries', 'ipv6PrefixLength', 'group', 'cookie'] },
+    ),
     cookieName: Type.Optional(
       Type.String({
         pattern: cookieNamePattern,

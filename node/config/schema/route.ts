@@ -14,6 +14,7 @@ import {
   annotated,
   closed,
   Description,
+  disabling,
   httpProtocols,
   Name,
   NameOf,
@@ -25,7 +26,6 @@ import {
   Port,
   routeHostPattern,
   Switch,
-  disabling,
 } from './base/parts.ts'
 import { cidrPattern, cleanPathPattern, Match, Regex } from './route-match.ts'
 import { CleanPath, locationPattern, oneHostPattern, Redirect, Respond } from './route-replies.ts'
@@ -95,27 +95,33 @@ const Mirror = Type.Object(
 
 const Rewrite = Type.Object(
   {
-    prefix: Type.Optional(
+    prefix: OptionalField(
       CleanPath(
         'Replaces the matched prefix from `paths`. On a route that admits all clients, the new path is refused if another route restricts it on the same pool or static root. A guard on the whole new prefix is not enforced.',
       ),
+      { overrides: ['regex', 'replacement', 'target'] },
     ),
-    regex: Type.Optional(Regex('The first match in the path (without the query string) is replaced by `replacement`.')),
-    replacement: Type.Optional(
+    regex: OptionalField(
+      Regex('The first match in the path (without the query string) is replaced by `replacement`.'),
+      { overrides: ['prefix', 'replacement', 'target'] },
+    ),
+    replacement: OptionalField(
       Type.String({
         pattern: replacementPattern,
         maxLength: 1024,
         description:
           'Replacement for the match: `$1` to `$9` are capture groups, `$0` is the whole match, and `$$` is a dollar sign. Other variables work too.',
       }),
+      { overrides: ['prefix', 'target'] },
     ),
-    target: Type.Optional(
+    target: OptionalField(
       Type.String({
         pattern: targetPattern,
         maxLength: 2048,
         description:
           'The whole new path, with variables, such as `/user?id=$1`. With a `?`, it also replaces the query. With `regex`, it applies only to paths that match.',
       }),
+      { overrides: ['prefix', 'regex', 'replacement'] },
     ),
     host: Type.Optional(
       Type.String({

@@ -41,9 +41,11 @@ const {
   ...otherPoolFields
 } = Pool.properties
 
+const balance = annotated(Pool.properties.balance, { overrides: ['hash'] })
+
 /** Two names differ from those of a pool, because a site has `maintenance`, and `tls` would suggest that of its clients. */
 const poolSettings = {
-  ...inheritable(otherPoolFields),
+  ...inheritable({ ...otherPoolFields, balance }),
   healthCheck: partial(
     healthCheck,
     'As in a pool, with other defaults: every 5 s, and every second while a server is down, a request for `/` with the site’s first host must get a status below 500 within 5 s. With a `path`, the status must be 200 to 399.',
@@ -57,6 +59,20 @@ const poolSettings = {
 }
 
 export const poolSettingNames: readonly string[] = Object.keys(poolSettings)
+
+/** They describe the program on a port, so a path with other servers does not inherit them. */
+const {
+  healthCheck: _healthCheck,
+  additionalChecks: _additionalChecks,
+  minimumChecks: _minimumChecks,
+  trackPool: _trackPool,
+  agentCheck: _agentCheck,
+  serverTls: _serverTls,
+  protocol: _protocol,
+  sendProxyProtocol: _sendProxyProtocol,
+  poolMaintenance: _poolMaintenance,
+  ...inheritedPoolSettings
+} = poolSettings
 
 const serverFields = {
   servers: Type.Optional(
@@ -77,6 +93,9 @@ const serverFields = {
 const { pools, split, redirect, rewrite, timeouts } = Route.properties
 
 const targetFields = { ...serverFields, pools, split, redirect, rewrite, timeouts, ...poolSettings }
+
+/** The fields of a path's target that it inherits from the shorter paths and the site. */
+export const inheritedTargetFields = { rewrite, timeouts, ...inheritedPoolSettings }
 
 export const pathRoutingFields = {
   ...targetFields,

@@ -1,7 +1,7 @@
 /** Settings of temporary bans and of the proof-of-work challenge. */
 import Type from 'typebox'
 import { FilterField, type FeatureSchema } from '../../config/schema/base/feature.ts'
-import { Duration, PositiveCount, prefixPattern } from '../../config/schema/base/parts.ts'
+import { annotated, Duration, PositiveCount, prefixPattern } from '../../config/schema/base/parts.ts'
 import { httpRoutes, nonRedirectRoutes } from '../../config/values/route-kinds.ts'
 
 /** `ban` and `challenge` settings of all listeners and routes together. */
@@ -16,9 +16,14 @@ const Networks = (description: string) =>
 
 const ban = FilterField(
   {
-    requests: Count('A client that sends more requests than this per `per` is banned. Left out: no limit.'),
-    errors: Count(
-      'A client that gets more responses with `errorStatuses` than this per `per` is banned. Left out: no limit.',
+    requests: annotated(Count('A client that sends more requests than this per `per` is banned. Left out: no limit.'), {
+      refuses: true,
+    }),
+    errors: annotated(
+      Count(
+        'A client that gets more responses with `errorStatuses` than this per `per` is banned. Left out: no limit.',
+      ),
+      { refuses: true },
     ),
     errorStatuses: Type.Array(Type.Integer({ minimum: 400, maximum: 599 }), {
       maxItems: 200,
@@ -31,8 +36,11 @@ const ban = FilterField(
       'Period to which `requests` and `errors` apply. Both are token buckets that refill over it, so a client may use the whole number in one burst.',
     ),
     banTime: Duration('10m', 'Duration of a ban.'),
-    exempt: Networks(
-      'Addresses and prefixes whose requests are not counted. Those of a listener are also never refused on it.',
+    exempt: annotated(
+      Networks(
+        'Addresses and prefixes whose requests are not counted. Those of a listener are also never refused on it.',
+      ),
+      { addsUp: true },
     ),
   },
   'Temporarily bans client addresses (IPv6: the /64) from the listener, on all nodes. Without `requests` and `errors`, only manual bans apply. A route that sets one of them, or `exempt`, keeps the listener’s other thresholds. Each node counts separately. The listener’s `trustedSources`, the trusted proxies of `clientAddress`, proxies that send PROXY headers, nodes and witnesses are never banned. Automatic bans need no quorum, and reach the other nodes in about a second. With `haechi run`, only the proxy enforces bans, and they end with the process.',
@@ -64,7 +72,7 @@ const challenge = FilterField(
     exempt: Networks('Addresses and prefixes that are never challenged.'),
   },
   'Makes browsers solve a proof-of-work puzzle before their requests are forwarded. Only GET navigations get the page, which is in English or Korean and has its own Content-Security-Policy. It gives up after three rejected solutions. Other clients get 403.',
-  { appliesToRoutes: nonRedirectRoutes },
+  { inheritedBy: 'routes', appliesToRoutes: nonRedirectRoutes },
 )
 
 export const abuseSchema = {

@@ -2,6 +2,7 @@
 import Type from 'typebox'
 import { FilterField, type FeatureSchema } from '../../config/schema/base/feature.ts'
 import {
+  annotated,
   NameOf,
   namePattern,
   OptionalField,
@@ -19,22 +20,41 @@ const Lists = (description: string) =>
 
 const access = FilterField(
   {
-    allowSources: Networks(
-      'Client addresses or networks (CIDR). Other clients get 403. Empty, and without `allowLists`: every client, or for a route those that the listener allows.',
+    allowSources: annotated(
+      Networks(
+        'Client addresses or networks (CIDR). Other clients get 403. Empty, and without `allowLists`: every client, or for a route those that the listener allows.',
+      ),
+      { refuses: true, overrides: ['allowLists'] },
     ),
-    denySources: Networks('Clients that get 403, even if `allowSources` has them.'),
-    allowLists: Lists(
-      'Access lists whose clients are allowed, in addition to `allowSources`. An empty access list allows nobody.',
+    denySources: annotated(Networks('Clients that get 403, even if `allowSources` has them.'), {
+      refuses: true,
+      addsUp: true,
+    }),
+    allowLists: annotated(
+      Lists(
+        'Access lists whose clients are allowed, in addition to `allowSources`. An empty access list allows nobody.',
+      ),
+      { refuses: true, overrides: ['allowSources'] },
     ),
-    denyLists: Lists('Access lists whose clients get 403, in addition to `denySources`.'),
-    authExempt: Networks('Clients that skip `auth`. A site’s or path’s `auth` is skipped only by the list beside it.'),
-    limitExempt: Networks(
-      'Clients that skip `maxRequestsPerSource` and the `rateLimit` of the same route, site or path, but not the listener’s.',
+    denyLists: annotated(Lists('Access lists whose clients get 403, in addition to `denySources`.'), {
+      refuses: true,
+      addsUp: true,
+    }),
+    authExempt: annotated(
+      Networks('Clients that skip `auth`. A site’s or path’s `auth` is skipped only by the list beside it.'),
+      { inherited: false },
     ),
-    maxRequestsPerSource: Type.Optional(
+    limitExempt: annotated(
+      Networks(
+        'Clients that skip `maxRequestsPerSource` and the `rateLimit` of the same route, site or path, but not the listener’s.',
+      ),
+      { addsUp: true },
+    ),
+    maxRequestsPerSource: OptionalField(
       PositiveCount(
         'Maximum concurrent requests per client address (IPv6: per /64) and node, with those that stay on another node after a pause or a hand-over; further requests get 429. Left out: no limit, or for a route that of the listener.',
       ),
+      { refuses: true },
     ),
     limitGroup: Type.Optional(
       Type.String({

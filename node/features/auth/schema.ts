@@ -204,11 +204,14 @@ const AuthProviders = <Others extends TProperties>(others: Others) =>
 
 const auth = FilterField(
   {
-    provider: Type.Optional({ ...Name, description: 'Name of the provider in `authProviders`. Required if enabled.' }),
+    provider: OptionalField(
+      { ...Name, description: 'Name of the provider in `authProviders`. Required if enabled.' },
+      { overrides: ['claims'] },
+    ),
     claims: ClaimRules('Claims that the user must have. A user without them gets 403.'),
   },
   'Requires authentication. Left out: none, or for a route that of the listener.',
-  { appliesToRoutes: nonRedirectRoutes },
+  { inheritedBy: 'routes', appliesToRoutes: nonRedirectRoutes },
 )
 
 /** A document may omit managed providers, and nobody can change them. */

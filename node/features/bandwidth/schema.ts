@@ -28,7 +28,7 @@ const responseRate = FilterField(
     ),
   },
   'Limits the bandwidth of each response from a member, the cache or a static file, as nginx’s `limit_rate` does. Two downloads get twice the rate. The member is read at the same rate, and `timeouts.request` includes the delay. WebSockets and local replies are not limited.',
-  { guard: false, appliesToRoutes: contentRoutes },
+  { guard: false, inheritedBy: 'all', appliesToRoutes: contentRoutes },
 )
 
 export const bandwidthSchema = { filters: { responseRate } } satisfies FeatureSchema

@@ -30,7 +30,7 @@ const requestBuffering = FilterField(
     }),
   },
   'Reads a request body into memory or onto disk before a member is chosen, and sends it with Content-Length. Left out: a body without a length is read whole, unless the pool has `protocol: http2`. gRPC calls and upgrades such as WebSockets are never buffered. Turn it off for other two-way streams. Haechi itself responds to `Expect: 100-continue`, and drops request trailers. `clientIdleTimeout` and `timeouts.request` apply while the body is read. A failed connection is retried with the whole body; once it is sent, `retries.maxBodyBytes` applies.',
-  { guard: false, appliesToRoutes: ['pool'], notApplicable: bufferingMessages.noMembers() },
+  { guard: false, inheritedBy: 'all', appliesToRoutes: ['pool'], notApplicable: bufferingMessages.noMembers() },
 )
 
 const RequestBuffers = Type.Object(

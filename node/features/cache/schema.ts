@@ -95,7 +95,7 @@ const cache = FilterField(
     }),
   },
   'Caches responses in memory (RFC 9111). `{}` follows the Cache-Control of the members. A valid CDN-Cache-Control (RFC 9213) replaces Cache-Control and Expires. Compressed forms are stored too, unless the route edits a response header that compression depends on. Setting the clock back keeps no entry fresh, and a forward step of a second or more ages all entries.',
-  { guard: false, appliesToRoutes: ['pool'], notApplicable: cacheMessages.nothingToCache() },
+  { guard: false, inheritedBy: 'all', appliesToRoutes: ['pool'], notApplicable: cacheMessages.nothingToCache() },
 )
 
 const CacheStore = Type.Object(

@@ -59,7 +59,7 @@ export const compressionSchema = {
         }),
       },
       'Compresses responses with zstd, brotli or gzip. It adds `Vary: Accept-Encoding`, and removes Content-Length and Accept-Ranges. The ETag of a compressed response never matches in If-Range, so the client gets the whole body. A tag that the member made weak never satisfies If-Match. A worker compresses 128 responses at once, of which 64 may be event streams. A route’s value replaces the listener’s. Left out: off.',
-      { guard: false, appliesToRoutes: contentRoutes },
+      { guard: false, inheritedBy: 'all', appliesToRoutes: contentRoutes },
     ),
   },
   patternText: { [mediaTypePattern]: compressionMessages.mediaType() },

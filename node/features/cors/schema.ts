@@ -45,7 +45,7 @@ const cors = FilterField(
     preflightMaxAge: Duration('10m', 'How long a browser may cache the result of a preflight.'),
   },
   'Cross-origin resource sharing. Its headers replace all `Access-Control-*` headers of the member, and are also added to local replies such as 401, 403 and 429. Left out: preflights and CORS headers pass unchanged, or for a route the setting of the listener.',
-  { guard: false, appliesToRoutes: httpRoutes },
+  { guard: false, inheritedBy: 'all', appliesToRoutes: httpRoutes },
 )
 
 export const corsSchema = {

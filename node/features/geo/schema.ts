@@ -2,7 +2,7 @@
 import Type from 'typebox'
 import { geoMessages } from './messages/en.ts'
 import { FilterField, type FeatureSchema } from '../../config/schema/base/feature.ts'
-import { closed, NameOf } from '../../config/schema/base/parts.ts'
+import { annotated, closed, NameOf } from '../../config/schema/base/parts.ts'
 import { httpRoutes } from '../../config/values/route-kinds.ts'
 
 const countryPattern = '^[A-Za-z]{2}$'
@@ -18,17 +18,32 @@ const Database = (description: string) => Type.Optional(NameOf(description))
 
 const geo = FilterField(
   {
-    allowCountries: Countries(
-      'ISO 3166-1 codes such as `KR`. With an allow list, a client must be in this one or in `allowAsns`. Either letter case and `XK` for Kosovo are accepted; `UK` and `EU` are not.',
+    allowCountries: annotated(
+      Countries(
+        'ISO 3166-1 codes such as `KR`. With an allow list, a client must be in this one or in `allowAsns`. Either letter case and `XK` for Kosovo are accepted; `UK` and `EU` are not.',
+      ),
+      { refuses: true, overrides: ['allowAsns'] },
     ),
-    denyCountries: Countries('Countries that are denied, even if an allow list has the client.'),
-    allowAsns: Asns('Autonomous system numbers, without `AS`.'),
-    denyAsns: Asns('Autonomous systems that are denied, even if an allow list has the client.'),
-    allowPrivate: Type.Boolean({
-      default: false,
-      description:
-        'true: admits private, loopback and link-local addresses, which have no country or ASN. Private means 10.0.0.0/8, 172.16.0.0/12, 192.168.0.0/16, 100.64.0.0/10 and fc00::/7.',
+    denyCountries: annotated(Countries('Countries that are denied, even if an allow list has the client.'), {
+      refuses: true,
+      addsUp: true,
     }),
+    allowAsns: annotated(Asns('Autonomous system numbers, without `AS`.'), {
+      refuses: true,
+      overrides: ['allowCountries'],
+    }),
+    denyAsns: annotated(Asns('Autonomous systems that are denied, even if an allow list has the client.'), {
+      refuses: true,
+      addsUp: true,
+    }),
+    allowPrivate: annotated(
+      Type.Boolean({
+        default: false,
+        description:
+          'true: admits private, loopback and link-local addresses, which have no country or ASN. Private means 10.0.0.0/8, 172.16.0.0/12, 192.168.0.0/16, 100.64.0.0/10 and fc00::/7.',
+      }),
+      { addsUp: true },
+    ),
   },
   'Allows and denies clients by country and autonomous system. Needs `geoDatabases`. A route’s allow lists replace the listener’s, and deny lists add up. On a layer 4 listener, it applies to connections and sessions. The route tester does not apply it.',
   { appliesToRoutes: httpRoutes },

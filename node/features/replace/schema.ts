@@ -38,7 +38,7 @@ export const replaceSchema = {
         ignoreCase: Type.Boolean({ default: false, description: 'Whether ASCII letters match in either case.' }),
       },
       'Replaces text in response bodies. Members are asked for uncompressed responses. A searched response loses Content-Length, ETag, Last-Modified, Accept-Ranges and digests. The cache stores the original, and each hit is edited. Fixed responses, error pages and gRPC are not edited.',
-      { guard: false, appliesToRoutes: contentRoutes, notApplicable: replaceMessages.noBodies() },
+      { guard: false, inheritedBy: 'all', appliesToRoutes: contentRoutes, notApplicable: replaceMessages.noBodies() },
     ),
   },
   patternText: { [mediaRangePattern]: replaceMessages.mediaRange() },

@@ -25,6 +25,7 @@ const maintenance = FilterField(
   'Responds with 503 and a maintenance page, without errors or alarms. The page has `Cache-Control: no-store` and the pool’s Retry-After. Redirects, ACME challenges and TLS passthrough still work. A route’s maintenance does not roll back a guarded change. It is refused on a route that xDS clients follow; use the pool’s maintenance there. Left out: off, or for a route the setting of the listener.',
   {
     guard: false,
+    inheritedBy: 'routes',
     appliesToRoutes: nonRedirectRoutes,
     notApplicable: siteMessages.maintenanceOnRedirect(),
     operational: ({ enabled }) => (enabled === false ? undefined : 'maintenance'),

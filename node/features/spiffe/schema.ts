@@ -19,7 +19,7 @@ const spiffe = FilterField(
     ),
   },
   'Admits clients by the SPIFFE id of their certificate. It needs `tls.clientAuth`, or a route’s `access.clientAuthority`. A client without a certificate is always refused. On one listener, each authority serves one trust domain: its roots for other domains are not trusted, even on routes without `spiffe`. Left out: all, or for a route the setting of the listener.',
-  { appliesToRoutes: httpRoutes },
+  { inheritedBy: 'routes', appliesToRoutes: httpRoutes },
 )
 
 export const spiffeSchema = {

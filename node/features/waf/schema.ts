@@ -130,13 +130,14 @@ export const Waf = FilterField(
       description:
         '`block`: an attack gets 403, and request trailers are removed, because the rules do not see them. So are other spellings of Content-Type and Content-Encoding. `detect`: it is recorded, and no request is refused. The console starts a new WAF in `detect`.',
     }),
-    ruleSet: Type.Optional(
+    ruleSet: OptionalField(
       Type.String({
         pattern: namePattern,
         maxLength: 63,
         description:
           'Name of an uploaded Core Rule Set archive, or of a rule file that adds to the installed rule set. At most four can be in use. From an archive, `crs-setup.conf` or `crs-setup.conf.example`, `rules/*.conf`, and the files in `plugins` that end in `-config.conf`, `-before.conf` or `-after.conf` are loaded; it may have 64 MiB unpacked, 8 MiB of rules and 2 MiB of data files. The installed set is `/etc/modsecurity/crs/crs-setup.conf` with `/usr/share/modsecurity-crs/rules`. Left out: the rule set installed on the node.',
       }),
+      { overrides: ['exclusions'] },
     ),
     paranoiaLevel: Type.Integer({
       minimum: 1,
@@ -150,11 +151,15 @@ export const Waf = FilterField(
       default: 5,
       description: 'The anomaly score from which a request is an attack. A critical rule adds 5.',
     }),
-    exclusions: Type.Array(WafExclusion, {
-      maxItems: 256,
-      default: [],
-      description: 'Exceptions for false positives. Those of a listener hold for all routes without their own `waf`.',
-    }),
+    exclusions: annotated(
+      Type.Array(WafExclusion, {
+        maxItems: 256,
+        default: [],
+        description:
+          'Exceptions for false positives. They add to the inherited ones, unless `ruleSet` names another rule set.',
+      }),
+      { addsUp: true },
+    ),
     maxInspectedBytes: annotated(
       Type.Integer({
         ...inspectedBytesRange,
@@ -186,7 +191,7 @@ export const Waf = FilterField(
     }),
   },
   'Web application firewall: inspects requests with ModSecurity and the OWASP Core Rule Set.',
-  { appliesToRoutes: nonRedirectRoutes },
+  { inheritedBy: 'all', appliesToRoutes: nonRedirectRoutes },
 )
 
 const WafEngine = Type.Object(

@@ -36,20 +36,27 @@ const enabled = annotated(
   Type.Optional(
     Type.Boolean({ description: 'false: turns the filter off, such as for one route of a listener. Left out: true.' }),
   ),
-  { implied: true },
+  { implied: true, inherited: false },
 )
 
 /**
- * An optional field of listeners and routes. A route's value replaces the listener's, but see `inherited-guards.ts`.
+ * An optional field of listeners, routes, sites and paths. `inheritedBy` says how their values combine.
  * It is a guard unless it says otherwise, so that a new filter cannot be bypassed by omission.
  */
-export const FilterField = <Properties extends TProperties>(
+export const FilterField = <Properties extends TProperties, By extends Annotations['inheritedBy'] = undefined>(
   properties: Properties,
   description: string,
   annotations: Required<Pick<Annotations, 'appliesToRoutes'>> &
-    Pick<Annotations<Fields>, 'level' | 'guard' | 'notApplicable' | 'operational'>,
-) =>
-  annotated(Type.Optional(Type.Object({ enabled, ...properties }, { ...closed, description })), {
+    Pick<Annotations<Fields>, 'level' | 'guard' | 'notApplicable' | 'operational'> & { readonly inheritedBy?: By },
+) => {
+  const field = annotated(Type.Optional(Type.Object({ enabled, ...properties }, { ...closed, description })), {
     guard: 'request',
     ...(annotations as Pick<Annotations, 'operational'>),
   })
+  return field as typeof field & InheritedBy<By>
+}
+
+/** Gives the type of a filter its `inheritedBy`, so that the types of the lower levels can follow. */
+export interface InheritedBy<By> {
+  readonly '~inheritedBy': By
+}

@@ -112,6 +112,19 @@ export interface Annotations<Value = unknown> {
    * `connection`: it also applies to connections that are not decrypted. Read it through `values/guards.ts`.
    */
   readonly guard?: 'request' | 'connection' | false
+  /**
+   * For a filter: the levels that store only the fields that were written, and inherit the others (`../../inheritance/`).
+   * `routes`: on a site or path it is a guard of its own, which adds to the others.
+   */
+  readonly inheritedBy?: 'all' | 'routes'
+  /** false: a level that has the group around this field does not inherit the field. */
+  readonly inherited?: false
+  /** The fields beside it that a level does not inherit if it gives this field another value. */
+  readonly overrides?: readonly string[]
+  /** The entries of all levels hold together. For a switch: it is on if any level turns it on. */
+  readonly addsUp?: true
+  /** In a guard that consists of several checks: the field is one of them, and a route replaces only those that it sets. */
+  readonly refuses?: true
   /** A value in a list of headers or the like. Viewers get a mask if the entry is named like a credential. */
   readonly credential?: true
   /** Error messages do not quote the value, although it is not sealed. */
