@@ -1,7 +1,4 @@
-/**
- * How the review of a change predicts each filter, in the order of `filters.ts`. A change to a filter that is not listed
- * is reported as not assessed.
- */
+/** How the review of a change predicts each filter. A change to a filter that is not listed is reported as not assessed. */
 import type { AnyAssessment } from '../changes/review/model/assessment.ts'
 import { challengeAssessment } from './abuse/assessment.ts'
 import { accessAssessment } from './access/assessment.ts'
@@ -23,14 +20,16 @@ export { lostUsers } from './directory/lost-users.ts'
 export { regainedRoles } from './directory/regained-roles.ts'
 export { lostHosts } from './kubernetes/lost-hosts.ts'
 export { restrictedServices } from './kubernetes/restricted-services.ts'
-export { endsInspection, inspectedPart, weakenedSettings } from './waf/inspection.ts'
+export { endsInspection, inspectedPart } from './waf/inspection.ts'
 
-export const beforeRateLimits: readonly AnyAssessment[] = [geoAssessment, accessAssessment, spiffeAssessment]
-export const afterRedirects: readonly AnyAssessment[] = [
-  corsAssessment,
-  maintenanceAssessment,
-  challengeAssessment,
+export const assessments: readonly AnyAssessment[] = [
+  accessAssessment,
   authAssessment,
+  challengeAssessment,
+  corsAssessment,
+  geoAssessment,
+  maintenanceAssessment,
+  spiffeAssessment,
   wafAssessment,
 ]
 

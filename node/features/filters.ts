@@ -1,4 +1,4 @@
-/** The filters, in the order in which a request passes them. A response passes them in reverse. */
+/** The code of all filters. `filter-order.ts` has their order. */
 import type { ChainEntry } from '../traffic/proxy/http/filter.ts'
 import type { ConnectionFilter } from '../traffic/proxy/runtime/connection-filter.ts'
 import type { Preload } from '../traffic/proxy/runtime/preload.ts'
@@ -49,84 +49,65 @@ import { spiffe, spiffeHeaders, spiffeSessions } from './spiffe/filter/spiffe.ts
 import { staticFiles } from './static/filter/static.ts'
 import { stickyCookie } from '../traffic/proxy/filters/sticky-cookie.ts'
 import { deny } from '../traffic/proxy/filters/deny.ts'
-import { perLayer } from '../traffic/proxy/filters/core/layers.ts'
-import { siteGuardNames } from '../config/values/guards.ts'
+import { perOwner } from '../traffic/proxy/filters/core/layers.ts'
+import { filterOrder, type ChainPosition } from './filter-order.ts'
 
 export const connectionFilters: readonly ConnectionFilter[] = [bannedClients, spiffeSessions]
 
 export const preloads: readonly Preload[] = [preloadScriptEngine]
 
-/** A filter with settings has the name of its field, by which the route tester finds them. */
+/** `perOwner` makes a guard once for each of its settings. The other guards combine their settings themselves. */
 export const filtersByName = {
-  // Last for a response, so that it logs what the client gets.
-  logResponseFields,
-  // After header edits for a response, so that it sees what they have set.
+  access: perOwner('access', access),
   altSvc,
-  requestId,
-  logRequestFields,
-  ban,
-  geo,
-  access,
-  spiffe,
-  spiffeHeaders,
-  checkedHeaders,
-  ruleHeaders,
-  rateLimit,
-  responseHeaderValues,
-  loginEndpoints,
-  // After the login's callback, which a site needs even if it refuses all but a few paths.
-  deny,
-  redirect,
-  listenerRuleRedirect,
-  cors,
-  // Before authentication, whose service may be down too.
-  maintenance,
-  challenge,
-  identityHeaders,
   auth: auth(loginGuards),
-  waf,
-  // Before scripts, which could select another route for a request that a rule has refused.
-  listenerRuleResponse,
-  scripts,
-  routeRules,
-  redirectAfterRules,
-  respond,
-  rewriteLast,
-  poolMap,
-  // Before every filter that changes a response body, so that it counts the bytes that the client gets.
-  responseRate,
-  compression,
-  scriptResponses,
-  stickyCookie,
-  // After header edits for a response, and before the cookies and cache directives that other filters depend on.
-  responseRules,
-  setHeaders,
-  rewrite,
-  rewriteResponse,
-  // First for a response, so that `rewriteResponse` does not bring a removed field back.
-  removeHeaders,
-  // These two follow the header edits, which can pass on what a client has sent.
-  directoryPassword,
-  forgedHeaders,
-  // These two rewrite fields, and must not bring a removed one back.
-  restoreEntityTags,
-  webdav,
-  // Before the cache, which so stores the original text.
-  replace,
-  static: staticFiles,
+  ban,
   cache,
   cacheWarming,
-  // After every filter that may reply, so that only bodies for members take memory.
-  requestBuffering,
+  challenge: perOwner('challenge', challenge),
+  checkedHeaders,
+  compression,
+  cors,
+  deny: perOwner('deny', deny),
+  directoryPassword,
+  forgedHeaders,
+  geo: perOwner('geo', geo),
+  identityHeaders,
+  listenerRuleRedirect,
+  listenerRuleResponse,
+  loginEndpoints,
+  logRequestFields,
+  logResponseFields,
+  maintenance: perOwner('maintenance', maintenance),
   mirror,
-  // Last, so that it sees the path that the member gets.
+  poolMap,
+  rateLimit,
+  redirect,
+  redirectAfterRules,
+  removeHeaders,
+  replace,
+  requestBuffering,
+  requestId,
+  respond,
+  responseHeaderValues,
+  responseRate,
+  responseRules,
+  restoreEntityTags,
+  rewrite,
+  rewriteLast,
+  rewriteResponse,
+  routeRules,
+  ruleHeaders,
+  scriptResponses,
+  scripts,
+  setHeaders,
   spans,
-} satisfies Record<string, ChainEntry>
+  spiffe: perOwner('spiffe', spiffe),
+  spiffeHeaders,
+  static: staticFiles,
+  stickyCookie,
+  waf,
+  webdav,
+} satisfies Record<ChainPosition, ChainEntry>
 
-/** These guards combine the layers of a site policy themselves. Every other guard is made once more for each layer. */
-const combining: ReadonlySet<string> = new Set(['rateLimit', 'auth', 'waf', 'scripts'])
-
-export const filters: readonly ChainEntry[] = Object.entries(filtersByName).map(([name, entry]) => {
-  const guard = siteGuardNames.find((one) => one === name)
-  return guard === undefined || combining.has(guard) ? entry : perLayer(guard, entry)
-})
+export const filters: readonly ChainEntry[] = filterOrder.map((name) => filtersByName[name])

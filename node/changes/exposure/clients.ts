@@ -2,7 +2,7 @@
 import type { Steps } from '../../base/slices/steps.ts'
 import { maskAt, readNetwork } from '../../config/values/cidr.ts'
 import { commonEnds } from '../../config/values/list-edit.ts'
-import { isListed, setsOf } from '../../traffic/proxy/control/address-lists.ts'
+import { isListed, setsOf } from '../../traffic/proxy/guards/address-lists.ts'
 
 export type Prefixes = readonly string[]
 

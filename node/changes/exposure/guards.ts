@@ -1,17 +1,22 @@
-/** The guards of listeners, routes and sites in one form, so that they can be compared wherever they are set. Pure. */
+/** The guards of a request in one form, so that they can be shown and compared wherever they are set. Pure. */
+import type { AppliedFilter, Owner } from '../../config/filters/resolve.ts'
 import type { Listener, Route } from '../../config/schema/document.ts'
-import { wafOf, type Layer, type PolicySettings } from '../../config/sites/policy.ts'
-import { durationMs } from '../../config/values/duration.ts'
-import { isEnabled, type siteGuardNames } from '../../config/values/guards.ts'
+import type { PolicySettings } from '../../config/sites/policy.ts'
 import { inspectedPart } from '../../features/assessments.ts'
-import type { FilterName } from '../../config/schema/filter-settings.ts'
-import { inheritedGuard } from '../../config/sites/inherited-guards.ts'
-import { isListed } from '../../traffic/proxy/control/address-lists.ts'
+import {
+  certificateGuard,
+  concurrencyGuard,
+  decisionOf,
+  isGuardFilter,
+  weakenedFields,
+  type GuardName,
+} from '../../features/guards.ts'
+import { addressRulesOf, refusingList, type AddressSettings } from '../../traffic/proxy/guards/address-rules.ts'
+import type { Decision, GuardClient, GuardContext } from '../../traffic/proxy/guards/guard.ts'
 import type { Prefixes } from './clients.ts'
 
-type Field = (typeof siteGuardNames)[number]
 type GuardKind =
-  | Field
+  | GuardName
   | 'blocked'
   | 'blockedGeo'
   | 'certificate'
@@ -28,12 +33,12 @@ interface Rule {
   readonly key?: string
   /** What it allows, or for the `blocked` kinds what it refuses. */
   readonly values?: readonly string[]
-  /** Lower is stricter. */
-  readonly limit?: number
+  /** The setting that it is a part of, for comparisons. */
+  readonly filter?: AppliedFilter<GuardName>
   /** A WAF that does not inspect the body. */
   readonly skipsBody?: boolean
-  /** The settings with which a WAF runs, wherever they are set. */
-  readonly waf?: NonNullable<PolicySettings['waf']>
+  /** It needs a certificate, and the client has no TLS. */
+  readonly lacksTls?: boolean
   /** Set where the client's address decides: it is refused, or the guard lets it through unchecked. */
   readonly verdict?: 'refuses' | 'admits' | undefined
 }
@@ -47,11 +52,13 @@ interface Origin {
 
 export type Guard = Rule & Origin
 
-export interface GuardContext {
-  readonly address: string
+/** One sample request on one route. */
+export interface SampleContext extends GuardContext {
+  readonly listener: Listener
+  readonly route: Route | undefined
+  readonly client: GuardClient
   readonly host: string
   readonly path: string
-  readonly lists: ReadonlyMap<string, Prefixes>
 }
 
 const restricting: ReadonlySet<GuardKind> = new Set(['deny', 'access', 'auth', 'certificate', 'spiffe', 'condition'])
@@ -62,76 +69,103 @@ export const restricts = ({ kind, verdict }: Guard): boolean => restricting.has(
 /** The key of such a guard is the rule's number. */
 export const isOfRule = ({ kind, key }: Guard): boolean => kind === 'deny' && key !== undefined
 
-function addressRules(
-  access: Partial<Record<'allowSources' | 'denySources' | 'allowLists' | 'denyLists', Prefixes | undefined>>,
-  { address, lists }: GuardContext,
-): Rule[] {
-  const { allowSources = [], denySources = [], allowLists = [], denyLists = [] } = access
-  const has = (prefixes: Prefixes | undefined): boolean => isListed(prefixes, address)
+/** Whether a guard limits an amount. */
+export const isLimit = ({ kind }: Guard): boolean =>
+  kind === 'rateLimit' || kind === 'concurrency' || kind === 'maxRequestBodyBytes'
+
+/** Each list is judged by itself, so that the loss of one shows although another one refuses the client too. */
+function addressRules(settings: AddressSettings, { client, accessList }: SampleContext): Rule[] {
+  const { allowSources = [], denySources = [], allowLists = [], denyLists = [] } = settings
   const rules: Rule[] = []
-  const add = (rule: Rule, refuses: boolean): void => {
-    if (rule.values!.length > 0) rules.push({ ...rule, verdict: refuses ? 'refuses' : 'admits' })
+  const add = (rule: Rule, part: AddressSettings): void => {
+    if (rule.values!.length === 0) return
+    const isAdmitted = refusingList(addressRulesOf(part, accessList), client.addressText) === ''
+    rules.push({ ...rule, verdict: isAdmitted ? 'admits' : 'refuses' })
   }
-  const isAllowed = has(allowSources) || allowLists.some((name) => has(lists.get(name)))
-  add({ kind: 'access', values: [...allowLists, ...allowSources] }, !isAllowed)
-  add({ kind: 'blocked', values: denySources }, has(denySources))
-  for (const key of denyLists) add({ kind: 'blocked', key, values: [key] }, has(lists.get(key)))
+  add({ kind: 'access', values: [...allowLists, ...allowSources] }, { allowSources, allowLists })
+  add({ kind: 'blocked', values: denySources }, { denySources })
+  for (const key of denyLists) add({ kind: 'blocked', key, values: [key] }, { denyLists: [key] })
   return rules
 }
 
-const exemption = (prefixes: Prefixes | undefined, { address }: GuardContext): Rule['verdict'] =>
-  isListed(prefixes, address) ? 'admits' : undefined
+const exemption = (decision: Decision): Rule['verdict'] => (decision === 'admit' ? 'admits' : undefined)
 
-type Reader<Name extends Field> = (
-  value: NonNullable<PolicySettings[Name]>,
-  context: GuardContext,
-  access: PolicySettings['access'],
-) => Rule[]
+/** A certificate guard admits only a request that gets a redirect, which needs none. */
+const withCertificate = (rules: readonly Rule[], decision: Decision): Rule[] =>
+  decision === 'admit' ? [] : rules.map((rule) => ({ ...rule, lacksTls: decision === 'refuse' }))
 
-/** The type makes a new guard field fail to compile until it is listed here. */
-const readers: { readonly [Name in Field]: Reader<Name> } = {
+const decide = (filter: AppliedFilter<GuardName>, context: SampleContext): Decision =>
+  decisionOf(filter, context)(context.client)
+
+type Reader<Name extends GuardName> = (filter: AppliedFilter<Name>, context: SampleContext) => Rule[]
+
+/** The parts of each setting that are shown. The type makes a new guard field fail to compile until it is listed here. */
+const readers: { readonly [Name in GuardName]: Reader<Name> } = {
   deny: () => [{ kind: 'deny', verdict: 'refuses' }],
-  access(access, context) {
-    const { clientAuthority, certificateOptional, subjectRegex, maxRequestsPerSource: limit } = access
-    const rules = addressRules(access, context)
+  access(filter, context) {
+    const { clientAuthority, certificateOptional, subjectRegex, maxRequestsPerSource } = filter.settings
+    const ofCertificate: Rule[] = []
     if (clientAuthority !== undefined && !certificateOptional)
-      rules.push({ kind: 'certificate', values: [clientAuthority] })
-    if (subjectRegex !== undefined) rules.push({ kind: 'subject', values: [subjectRegex] })
-    if (limit !== undefined) rules.push({ kind: 'concurrency', limit, verdict: exemption(access.limitExempt, context) })
-    return rules
+      ofCertificate.push({ kind: 'certificate', values: [clientAuthority] })
+    if (subjectRegex !== undefined) ofCertificate.push({ kind: 'subject', values: [subjectRegex] })
+    const rules = [
+      ...addressRules(filter.settings, context),
+      ...withCertificate(ofCertificate, certificateGuard.prepare(filter, context)(context.client)),
+    ]
+    if (maxRequestsPerSource === undefined) return rules
+    const verdict = exemption(concurrencyGuard.prepare(filter, context)(context.client))
+    return [...rules, { kind: 'concurrency', verdict }]
   },
-  auth({ provider = '', claims }, context, access) {
-    const verdict = exemption(access?.authExempt, context)
-    const required = claims.map(({ name, values }): Rule => ({ kind: 'claim', key: name, values, verdict }))
-    return [{ kind: 'auth', key: provider, verdict }, ...required]
+  auth(filter, context) {
+    const { settings } = filter
+    const verdict = exemption(decide(filter, context))
+    const required = settings.claims.map((claim): Rule => {
+      const alone: AppliedFilter<'auth'> = { ...filter, settings: { ...settings, claims: [claim] } }
+      return { kind: 'claim', key: claim.name, values: claim.values, filter: alone, verdict }
+    })
+    return [{ kind: 'auth', key: settings.provider ?? '', verdict }, ...required]
   },
-  spiffe: ({ allow = [] }) => [{ kind: 'spiffe', values: allow }],
-  geo({ allowCountries, allowAsns, denyCountries, denyAsns }) {
+  spiffe: (filter, context) =>
+    withCertificate([{ kind: 'spiffe', values: filter.settings.allow ?? [] }], decide(filter, context)),
+  geo({ settings: { allowCountries, allowAsns, denyCountries, denyAsns } }) {
     const rules: Rule[] = [
       { kind: 'geo', values: [...allowCountries, ...allowAsns.map((asn) => `AS${asn}`)] },
       { kind: 'blockedGeo', values: [...denyCountries, ...denyAsns.map((asn) => `AS${asn}`)] },
     ]
     return rules.filter(({ values }) => values!.length > 0)
   },
-  maintenance: ({ allow }, context) => [{ kind: 'maintenance', verdict: exemption(allow, context) }],
-  ban: ({ exempt }, context) => [{ kind: 'ban', verdict: exemption(exempt, context) }],
-  challenge: ({ exempt }, context) => [{ kind: 'challenge', verdict: exemption(exempt, context) }],
-  rateLimit: ({ requests, per }, context, access) => [
-    { kind: 'rateLimit', limit: requests / durationMs(per), verdict: exemption(access?.limitExempt, context) },
-  ],
-  maxRequestBodyBytes: (limit) => [{ kind: 'maxRequestBodyBytes', limit }],
-  scripts: (names) => names.map((key) => ({ kind: 'scripts', key })),
-  waf: ({ mode }) => (mode === 'block' ? [{ kind: 'waf' }] : []),
+  // Maintenance ends, so the content behind it counts as served.
+  maintenance: (filter, context) => [{ kind: 'maintenance', verdict: exemption(decide(filter, context)) }],
+  ban: (filter, context) => [{ kind: 'ban', verdict: exemption(decide(filter, context)) }],
+  challenge: (filter, context) => [{ kind: 'challenge', verdict: exemption(decide(filter, context)) }],
+  rateLimit: (filter, context) => [{ kind: 'rateLimit', verdict: exemption(decide(filter, context)) }],
+  maxRequestBodyBytes: () => [{ kind: 'maxRequestBodyBytes' }],
+  scripts: ({ settings: names }) => names.map((key) => ({ kind: 'scripts', key })),
+  waf(filter, context) {
+    if (decide(filter, context) === 'admit') return []
+    const { listener, route, host, path } = context
+    const own = (route === undefined ? listener.defaultPoolWafExclusions : route.wafExclusions) ?? []
+    const inspected = inspectedPart([...filter.settings.exclusions, ...own], host, path)
+    return inspected === 'nothing' ? [] : [{ kind: 'waf', skipsBody: inspected === 'head' }]
+  },
 }
-const fields = Object.keys(readers) as Field[]
+
+const rulesOf = <Name extends GuardName>(filter: AppliedFilter<Name>, context: SampleContext): Rule[] =>
+  readers[filter.name](filter, context)
 
 export const originOf = (listener: Listener, route?: Route): Origin => ({
   setting: `listeners/${listener.name}${route === undefined ? '' : `/routes/${route.name}`}`,
   isDerived: false,
 })
 
+function originOfOwner(owner: Owner, { listener, route }: SampleContext): Origin {
+  if (typeof owner === 'object') return { setting: owner.id, isDerived: owner.isDerived }
+  return originOf(listener, owner === 'route' ? route : undefined)
+}
+
 /** The guards that act before a request is read. */
-export function connectionGuards(listener: Listener, isPassthrough: boolean, context: GuardContext): Guard[] {
+export function connectionGuards(isPassthrough: boolean, context: SampleContext): Guard[] {
+  const { listener } = context
   const { allow: allowLists, deny: denyLists, tls } = listener
   const rules = addressRules({ allowLists, denyLists }, context).map((rule): Rule => ({ key: 'connections', ...rule }))
   if (!isPassthrough && tls?.clientAuth?.mode === 'required')
@@ -139,42 +173,19 @@ export function connectionGuards(listener: Listener, isPassthrough: boolean, con
   return rules.map((rule) => ({ ...rule, ...originOf(listener) }))
 }
 
-export function requestGuards(
-  listener: Listener,
-  route: Route | undefined,
-  layers: readonly Layer[],
-  context: GuardContext,
-): Guard[] {
-  const guards: Guard[] = []
-  const add = (field: Field, value: unknown, access: PolicySettings['access'], origin: Origin): void => {
-    if (!isEnabled(value)) return
-    for (const rule of readers[field](value as never, context, isEnabled(access) ? access : undefined))
-      guards.push({ ...rule, ...origin })
-  }
-  const [ofListener, ofRoute] = [originOf(listener), originOf(listener, route)]
-  const access = route?.access ?? listener.access
-  for (const field of fields) {
-    for (const { id, isDerived, settings } of layers)
-      add(field, settings[field], settings.access, { setting: id, isDerived })
-    if (field === 'deny') continue
-    add(field, route?.[field], access, ofRoute)
-    // Only these two add to the route's. No client is exempt from them.
-    if (field === 'rateLimit' || field === 'scripts') add(field, listener[field], undefined, ofListener)
-    else if (route?.[field] === undefined) add(field, listener[field], access, ofListener)
-    else add(field, inheritedGuard(field as FilterName, listener, route), undefined, ofListener)
-  }
-  if (!guards.some(({ kind }) => kind === 'waf')) return guards
-  const own = (route === undefined ? listener.defaultPoolWafExclusions : route.wafExclusions) ?? []
-  const waf = wafOf(listener, route, layers)!.settings
-  const inspected = inspectedPart([...waf.exclusions, ...own], context.host, context.path)
-  if (inspected === 'nothing') return guards.filter(({ kind }) => kind !== 'waf')
-  return guards.map((one) => (one.kind === 'waf' ? { ...one, waf, skipsBody: inspected === 'head' } : one))
+export function requestGuards(filters: readonly AppliedFilter[], context: SampleContext): Guard[] {
+  return filters.filter(isGuardFilter).flatMap((filter) => {
+    const rules = rulesOf(filter, context)
+    return (filter.requiredBy ?? [filter.owner]).flatMap((owner) =>
+      rules.map((rule) => ({ filter, ...rule, ...originOfOwner(owner, context) })),
+    )
+  })
 }
 
 /** The address lists that the guards of a listener, route, site or path read. */
 export function prefixesOf(
   { access, ban, challenge, maintenance }: Pick<PolicySettings, 'access' | 'maintenance' | 'ban' | 'challenge'>,
-  lists: GuardContext['lists'],
+  lists: ReadonlyMap<string, Prefixes>,
 ): Prefixes[] {
   const { allowSources, denySources, authExempt, limitExempt, allowLists = [], denyLists = [] } = access ?? {}
   const named = [...allowLists, ...denyLists].map((name) => lists.get(name))
@@ -190,11 +201,30 @@ export function prefixesOf(
   ].filter((list): list is Prefixes => list !== undefined && list.length > 0)
 }
 
+/** The fields whose weakening is the loss of a guard. Other fields only tune it, or the samples show their effect. */
+const comparedFields: Partial<Record<GuardKind, readonly string[]>> = {
+  subject: ['subjectRegex'],
+  concurrency: ['maxRequestsPerSource'],
+  claim: ['claims'],
+  spiffe: ['allow'],
+  geo: ['allowCountries', 'allowAsns'],
+  blockedGeo: ['denyCountries', 'denyAsns'],
+  rateLimit: ['requests'],
+  maxRequestBodyBytes: ['maxRequestBodyBytes'],
+  wafSetting: ['anomalyThreshold', 'paranoiaLevel', 'failurePolicy', 'oversizedBody', 'maxInspectedBytes'],
+}
+
+/** The compared fields in which `other` is weaker than `guard`. */
+export function lostFields(guard: Guard, other: Guard): string[] {
+  const compared = comparedFields[guard.kind]
+  if (compared === undefined) return []
+  return weakenedFields(guard.filter!, other.filter!).filter((field) => compared.includes(field))
+}
+
 /** Whether `other` refuses all that `guard` does, apart from their keys. */
 export function isAsStrict(other: Guard, guard: Guard): boolean {
   if (other.kind !== guard.kind || other.verdict === 'admits') return false
-  if (guard.limit !== undefined) return other.limit! <= guard.limit
-  const [own, others] = [guard.values ?? [], other.values ?? []]
-  if (guard.kind === 'blockedGeo') return own.every((value) => others.includes(value))
-  return own.length === 0 || (others.length > 0 && others.every((value) => own.includes(value)))
+  // The handshake of a listener can require a certificate too, and is no filter.
+  if (guard.kind === 'certificate') return other.values![0] === guard.values![0]
+  return lostFields(guard, other).length === 0
 }

@@ -1,8 +1,7 @@
 /** Compares the guards of two requests of one client. Pure. */
-import { weakenedSettings } from '../../features/assessments.ts'
 import { setsPath } from '../../config/sites/rule-effects.ts'
 import { stranger } from './clients.ts'
-import { isAsStrict, isOfRule, restricts, type Guard } from './guards.ts'
+import { isAsStrict, isLimit, isOfRule, lostFields, restricts, type Guard } from './guards.ts'
 import { clientConditionsOf, isServed, type Trace } from './view.ts'
 
 /** A guard that `guarded` must pass, and `open` need not. */
@@ -19,7 +18,9 @@ const inspectsBody = ({ kind, skipsBody }: Guard): boolean => kind === 'waf' && 
 function lostWafSettings(guarded: Trace, open: Trace): Guard[] {
   const [old, next] = [guarded, open].map(({ guards }) => guards.find(({ kind }) => kind === 'waf'))
   if (old === undefined || next === undefined) return []
-  return weakenedSettings(old.waf!, next.waf!).map((key) => ({ ...old, kind: 'wafSetting', key, skipsBody: false }))
+  const lost: Guard = { ...old, kind: 'wafSetting', skipsBody: false }
+  const settings = old.filter!.settings as Readonly<Record<string, unknown>>
+  return lostFields(lost, next).map((field) => ({ ...lost, key: `${field}: ${String(settings[field])}` }))
 }
 
 export function lossesOf(guarded: Trace, open: Trace): GuardLoss[] {
@@ -47,7 +48,7 @@ export function lossesBySpelling(guarded: Trace, open: Trace): GuardLoss[] {
 
 /** Whether a limit has only another value, such as on a route for uploads. */
 export const isOtherLimit = ({ guard, guarded, open }: GuardLoss): boolean =>
-  guard.limit !== undefined &&
+  isLimit(guard) &&
   open.guards.some(
     ({ kind, setting, verdict }) =>
       kind === guard.kind &&

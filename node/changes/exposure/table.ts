@@ -34,36 +34,19 @@ interface Table {
 
 const maxRows = 50_000
 
-/** The guards that the proxy runs only if it does not redirect. */
-const afterRedirects: ReadonlySet<Guard['kind']> = new Set([
-  'maintenance',
-  'challenge',
-  'auth',
-  'claim',
-  'waf',
-  'scripts',
-  'maxRequestBodyBytes',
-])
-const needingTls: ReadonlySet<Guard['kind']> = new Set(['certificate', 'subject', 'spiffe'])
-
 const isExemptByAddress = ({ view, probe, client }: Trace): boolean =>
   !client.isPublic && view.rules.length > 0 && view.trace(probe, stranger).guards.some(isOfRule)
 
 function rowOf(trace: Trace): Row {
   const { view, probe, route, action, pools } = trace
-  const lacksTls = ({ kind }: Guard): boolean => needingTls.has(kind) && view.listener.tls === undefined
-  const passed = trace.guards.filter(
-    (guard) =>
-      action !== 'redirect' ||
-      (route?.rules !== undefined && view.listener.redirectToHttps === undefined) ||
-      !(afterRedirects.has(guard.kind) || lacksTls(guard)),
-  )
-  const guards = [...new Map(passed.map((guard) => [`${guard.setting} ${guard.kind} ${guard.key}`, guard])).values()]
+  const guards = [
+    ...new Map(trace.guards.map((guard) => [`${guard.setting} ${guard.kind} ${guard.key}`, guard])).values(),
+  ]
   const isRefused =
     action === 'none' ||
     action === 'refuse' ||
     guards.some(
-      (guard) => guard.kind === 'deny' || (guard.kind === 'certificate' && (lacksTls(guard) || guard.isDerived)),
+      (guard) => guard.kind === 'deny' || guard.lacksTls === true || (guard.kind === 'certificate' && guard.isDerived),
     )
   const isRestricted =
     (route !== undefined && selectsClients(route) && conditionsOf(trace) !== '') ||

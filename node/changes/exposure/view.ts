@@ -18,7 +18,7 @@ import { isDenyRoute, isEnabled, isGuard } from '../../config/values/guards.ts'
 import { routeHostsCovering } from '../../config/values/host-patterns.ts'
 import { entriesWhere, perPart } from '../../config/values/per-part.ts'
 import { endsInspection } from '../../features/assessments.ts'
-import { targetIn, Walker, withoutQuery } from '../../traffic/proxy/control/walk.ts'
+import { reachedFilters, targetIn, Walker, withoutQuery } from '../../traffic/proxy/control/walk.ts'
 import { Head } from '../../traffic/proxy/http/message/head.ts'
 import { assumedClient } from '../../traffic/proxy/route/assumed-client.ts'
 import { hostNameIn } from '../../traffic/proxy/route/matcher.ts'
@@ -27,6 +27,7 @@ import type { ScopeClient } from '../../traffic/proxy/route/request-scope.ts'
 import type { Client, Prefixes } from './clients.ts'
 import { connectionGuards, originOf, prefixesOf, requestGuards, type Guard } from './guards.ts'
 import { requestText, unnamed, type Probe } from './probes.ts'
+import { compiledSets } from '../../traffic/proxy/guards/address-lists.ts'
 
 interface Indexes {
   readonly document: ConfigurationDocument
@@ -96,6 +97,9 @@ export const hasGuards = ({ sites = [], listeners }: ConfigurationDocument): boo
 
 export const viewKey = ({ listener, host }: Pick<View, 'listener' | 'host'>): string => `${listener.name} ${host}`
 
+/** A trusted proxy can state that its client used HTTPS. */
+const withoutHttpsRedirect = ({ redirectToHttps: _port, ...listener }: Listener): Listener => listener
+
 const noServers: ReadonlySet<string> = new Set()
 const head = new Head()
 
@@ -128,6 +132,8 @@ export class View {
   appliedRules: Set<Rule> = new Set()
   /** By host. Undefined: no rule of the listener computes one. */
   #computed: Map<string, View> | undefined
+  /** The listener as it serves the samples. */
+  readonly #served: Listener
   readonly #keepsHost: boolean
   readonly #reached: readonly Route[]
   #mainServers: ReadonlySet<string> | undefined
@@ -137,6 +143,7 @@ export class View {
   constructor(model: Indexes, listener: Listener, host: string, routes: readonly Route[], isListed: boolean) {
     this.model = model
     this.listener = listener
+    this.#served = listener.clientAddress === undefined ? listener : withoutHttpsRedirect(listener)
     this.host = host
     this.isListed = isListed
     const all = [...routes, ...defaultRouteOf(listener)]
@@ -242,9 +249,11 @@ export class View {
     const { listener, model } = this
     model.traces++
     const host = this.host.replace('*', unnamed)
-    const context = { address: client.address, host, path: probe.path, lists: model.lists }
+    const peer = assumedClient(listener, client.address, `${host}:${probe.match?.ports?.[0] ?? listener.port}`)
+    const accessList = (name: string) => compiledSets(model.lists.get(name))
+    const context = { listener: this.#served, route: undefined, accessList, client: peer, host, path: probe.path }
     const passthrough = this.routes[0]?.passthrough === true ? this.routes[0] : undefined
-    const guards = connectionGuards(listener, passthrough !== undefined, context)
+    const guards = connectionGuards(passthrough !== undefined, context)
     const passed: Route[] = []
     const base = { view: this, probe, client, passed, guards, pools: [], servers: noServers, target: probe.path }
     const nothing: Trace = { ...base, action: 'none', route: undefined }
@@ -256,11 +265,12 @@ export class View {
     }
     this.#match = probe.match
     const walker = (this.#walker ??= this.#compile())
-    const peer = assumedClient(listener, client.address, `${host}:${probe.match?.ports?.[0] ?? listener.port}`)
     const other = this.#viewByRules(walker, peer)
     if (other !== undefined) return { ...other.trace(probe, client), view: this }
-    const { passes, end, head: last } = walker.walk(head, peer)
-    for (const { route, layers } of passes) guards.push(...requestGuards(listener, route, layers, context))
+    const walk = walker.walk(head, peer)
+    const { passes, end, head: last } = walk
+    for (const pass of passes)
+      guards.push(...requestGuards(reachedFilters(walk, pass), { ...context, route: pass.route }))
     for (const [at, { route, head: routed }] of passes.entries())
       if (route !== undefined && routed !== passes[at - 1]?.head) passed.push(route)
     const route = passes.at(-1)?.route
@@ -329,11 +339,8 @@ export class View {
   }
 
   #compile(): Walker {
-    const { redirectToHttps: _port, ...unredirected } = this.listener
-    // A trusted proxy can state that its client used HTTPS.
-    const listener = this.listener.clientAddress === undefined ? this.listener : unredirected
     return atOnce(
-      Walker.of(effectiveDocument(this.model.document), listener, {
+      Walker.of(effectiveDocument(this.model.document), this.#served, {
         routes: this.routes,
         rules: this.listenerRules,
         passesDeny: true,

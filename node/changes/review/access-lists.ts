@@ -2,10 +2,11 @@
 import { reviewMessages } from '../../../messages/en/review.ts'
 import type { ConfigurationDocument, Listener } from '../../config/schema/document.ts'
 import { usesOf } from '../../config/schema/filter-settings.ts'
-import type { AddressSetData } from '../../traffic/proxy/shared/address-set.ts'
 import type { Steps } from '../../base/slices/steps.ts'
-import { isListed, setsOf } from '../../traffic/proxy/control/address-lists.ts'
+import { compiledSets, isListed, setsOf } from '../../traffic/proxy/guards/address-lists.ts'
 import type { Reply } from './model/assessment.ts'
+import { addressRulesOf, refusingList } from '../../traffic/proxy/guards/address-rules.ts'
+import { prefixesOfList } from '../../config/rules/access-lists.ts'
 
 /** The names of the lists in an `access` setting. */
 export const listsOf = (access: Listener['access']): string[] => [
@@ -13,25 +14,26 @@ export const listsOf = (access: Listener['access']): string[] => [
   ...(access?.denyLists ?? []),
 ]
 
-/** The lists that any `access` setting names. */
-export function* compiledListsOf(document: ConfigurationDocument): Steps<Map<string, readonly AddressSetData[]>> {
+/** Compiles the lists that any `access` setting names, so that no decision has to. */
+export function* compileLists(document: ConfigurationDocument): Steps {
   const used = new Set(usesOf(document, 'access').flatMap(({ settings }) => listsOf(settings)))
-  const sets = new Map<string, readonly AddressSetData[]>()
-  for (const { name, prefixes } of document.accessLists ?? [])
-    if (used.has(name)) sets.set(name, yield* setsOf(prefixes))
-  return sets
+  for (const name of used) yield* setsOf(prefixesOfList(document, name))
 }
 
 /** @returns a function that gives the refusal of a client's connections, if they are refused */
 export function* accessOf(
   { allow = [], deny = [] }: Listener,
-  { accessLists = [] }: ConfigurationDocument,
+  document: ConfigurationDocument,
 ): Steps<(client: string) => Reply | undefined> {
-  const lists = new Map(accessLists.map(({ name, prefixes }) => [name, prefixes]))
-  for (const name of [...allow, ...deny]) yield* setsOf(lists.get(name)!)
+  for (const name of [...allow, ...deny]) yield* setsOf(prefixesOfList(document, name))
+  const rules = addressRulesOf({ allowLists: allow, denyLists: deny }, (name) =>
+    compiledSets(prefixesOfList(document, name)),
+  )
   return (client) => {
-    const contains = (name: string): boolean => isListed(lists.get(name), client.replace(/%.*/, ''))
-    const name = deny.find(contains) ?? (allow.length === 0 || allow.some(contains) ? undefined : allow)
-    return name === undefined ? undefined : { status: 0, cause: reviewMessages.accessList({ name }) }
+    const list = refusingList(rules, client)
+    if (list === '') return undefined
+    const name =
+      list === 'allow' ? allow : (deny.find((one) => isListed(prefixesOfList(document, one), client)) ?? deny)
+    return { status: 0, cause: reviewMessages.accessList({ name }) }
   }
 }

@@ -7,7 +7,7 @@ import type { ConfigurationDocument, Listener, Pool, Route } from '../../config/
 import type { Fields } from '../../config/values/fields.ts'
 import { addressesOf } from '../../config/values/listener-address.ts'
 import { same } from '../../config/values/same.ts'
-import { afterRedirects, beforeRateLimits } from '../../features/assessments.ts'
+import { assessments } from '../../features/assessments.ts'
 import type { Steps } from '../../base/slices/steps.ts'
 import { listsOf } from './access-lists.ts'
 import { poolRefusal } from './predictor.ts'
@@ -15,7 +15,6 @@ import { siteChangesOf, type SiteChanges } from './site-changes.ts'
 import { replayedFields } from './site-layers.ts'
 import { renamedObjects } from '../../config/change/renamed-objects.ts'
 
-const assessments = [...beforeRateLimits, ...afterRedirects]
 const routeFields = [
   ...replayedFields,
   'name',

@@ -7,9 +7,8 @@ import type { Listener, Pool, Route } from '../../config/schema/document.ts'
 import type { FilterName } from '../../config/schema/filter-settings.ts'
 import type { Rule } from '../../config/schema/rule.ts'
 import { stickyPoolsOf } from '../../config/schema/sticky.ts'
-import type { Layer } from '../../config/sites/policy.ts'
-import { afterRedirects, beforeRateLimits } from '../../features/assessments.ts'
-import { Walker, type End, type Pass, type RoutePlans } from '../../traffic/proxy/control/walk.ts'
+import { assessments } from '../../features/assessments.ts'
+import { reachedFilters, Walker, type End, type Pass, type RoutePlans } from '../../traffic/proxy/control/walk.ts'
 import { ascii } from '../../traffic/proxy/http/message/bytes.ts'
 import type { Head } from '../../traffic/proxy/http/message/head.ts'
 import { schedule } from '../../traffic/proxy/pool/balance/schedule.ts'
@@ -17,12 +16,22 @@ import { assumedClient } from '../../traffic/proxy/route/assumed-client.ts'
 import type { ClientLocator } from '../../traffic/proxy/route/matcher.ts'
 import { assumeHealthy } from '../../traffic/proxy/route/pool-health.ts'
 import { sourceHash } from '../../traffic/proxy/runtime/split.ts'
-import { isListed } from '../../traffic/proxy/control/address-lists.ts'
 import { accessOf } from './access-lists.ts'
-import type { AnyAssessment, Assessment, AssessmentContext, Doubt, Reply, Verdict } from './model/assessment.ts'
-import { limitStages, type Chance, type Limit, type Outcome, type Prediction } from './model/prediction.ts'
-import type { SampledRequest } from './model/request.ts'
-import { doubtsOfLayer, limitOfLayer, ownerOfLayer, settingsAt } from './site-layers.ts'
+import type { Assessment, AssessmentContext, Doubt, Judge, Reply } from './model/assessment.ts'
+import type { Chance, Limit, Outcome, Prediction } from './model/prediction.ts'
+import { hasName, type SampledRequest } from './model/request.ts'
+import { doubtsOfLayer, ownerOfLayer } from './site-layers.ts'
+import {
+  bodyLimitOf,
+  isCountedByGroup,
+  layerOf,
+  positionOf,
+  specificityOf,
+  type AppliedFilter,
+} from '../../config/filters/resolve.ts'
+import { bodyLimitGuard, rateLimitGuard } from '../../traffic/proxy/guards/core-guards.ts'
+import type { GuardClient, RequestFacts } from '../../traffic/proxy/guards/guard.ts'
+import { groupBucketsOf } from '../../traffic/proxy/route/filter-plan.ts'
 
 export interface PredictorContext extends AssessmentContext {
   readonly pools: ReadonlyMap<string, Pool>
@@ -30,6 +39,12 @@ export interface PredictorContext extends AssessmentContext {
   readonly plans: RoutePlans
   /** Gets the ordered rules that apply during a prediction. */
   readonly applied: Rule[]
+}
+
+/** A sampled request, as guards see it. */
+interface Facts {
+  readonly client: GuardClient
+  readonly request: SampledRequest & RequestFacts
 }
 
 /** The variables whose values a sampled request has. */
@@ -76,8 +91,7 @@ export class Predictor {
   readonly #context: PredictorContext
   readonly #refusalOf: (client: string) => Reply | undefined
   #walker!: Walker
-  /** By the settings of a filter. */
-  readonly #judges = new WeakMap<object, (request: SampledRequest) => Verdict>()
+  readonly #judges = new WeakMap<AppliedFilter, Judge>()
   readonly #schedules = new Map<Route, Uint32Array>()
   #skipsMaintenance = false
   #pathRoutes: string | undefined
@@ -127,24 +141,26 @@ export class Predictor {
     this.#doubts = []
     this.#stickyPools = undefined
     this.#context.applied.length = 0
-    const { passes, end } = this.#walker.walk(head, assumedClient(this.#listener, request.client, ''))
+    const client = assumedClient(this.#listener, request.client, '')
+    const facts: Facts = { client, request: { ...request, has: (kind, name) => hasName(request, kind, name) } }
+    const walk = this.#walker.walk(head, client)
+    const { passes, end } = walk
+    const limits: Limit[] = []
     for (const [at, pass] of passes.entries()) {
       const next = passes[at + 1]
       this.#doubts.push(...pass.layers.flatMap(doubtsOfLayer))
-      const early = this.#judge(beforeRateLimits, pass, request)
-      const endsEarly = next === undefined && (end.kind === 'deny' || (end.kind === 'redirect' && end.isEarly))
-      const reply = early ?? (endsEarly ? undefined : this.#judge(afterRedirects, pass, request))
+      const reply = this.#judge(reachedFilters(walk, pass), pass, facts, limits)
       if (reply === undefined && next !== undefined) {
         if (next.head !== pass.head) this.#doubts.push({ reason: reviewMessages.rerouted(), settings: this.#listener })
         continue
       }
-      const ending = reply ?? this.#endOf(end, pass, request)
+      const ending = reply ?? this.#endOf(end, pass, facts)
       return {
         request,
         route: pass.route,
         layers: pass.layers,
         chances: Array.isArray(ending) ? ending : [{ outcome: ending, share: 1 }],
-        limits: early === undefined ? this.#limitsOf(pass, request) : [],
+        limits,
         limited: [],
         doubts: this.#doubts,
         stickyPools: this.#stickyPools,
@@ -154,7 +170,7 @@ export class Predictor {
   }
 
   /** It leaves out the final rewrite, which may read values that the sample lacks. */
-  #endOf(end: End, pass: Pass, request: SampledRequest): Reply | Chance[] {
+  #endOf(end: End, pass: Pass, facts: Facts): Reply | Chance[] {
     const { route } = pass
     const { status, rule } = end
     if (end.kind === 'deny') return { status, cause: ownerOfLayer(end.layer) }
@@ -171,7 +187,7 @@ export class Predictor {
       return { status, cause, content: `${end.location} ${redirect!.keepQuery}` }
     }
     if (end.kind !== 'forward' || status === 400) return this.#errorOf(end, route)
-    return this.#serveFiles(route) ?? this.#limitBody(pass, request) ?? this.#forward(end.pools, route, request)
+    return this.#serveFiles(route) ?? this.#limitBody(pass, facts) ?? this.#forward(end.pools, route, facts.request)
   }
 
   #errorOf({ kind, status }: End, route: Route | undefined): Reply {
@@ -184,32 +200,33 @@ export class Predictor {
     return services.call('locate', String.fromCharCode(...address))[0] ?? { country: '', asn: 0 }
   }
 
-  /** The first reply. Later filters still add their doubts, because a refused client may return with credentials. */
-  #judge(assessments: readonly AnyAssessment[], { route, layers }: Pass, request: SampledRequest): Reply | undefined {
+  /**
+   * The first reply. Later filters still add their doubts, because a refused client may return with credentials.
+   * @param limits gets the rate limits that the request reaches
+   */
+  #judge(filters: readonly AppliedFilter[], pass: Pass, facts: Facts, limits: Limit[]): Reply | undefined {
     let first: Reply | undefined
-    for (const assessment of assessments as readonly Assessment<FilterName>[]) {
-      for (const { settings, owner } of settingsAt(assessment.filter, this.#listener, route, layers)) {
-        if (assessment.filter === 'maintenance' && this.#skipsMaintenance) continue
-        if (assessment.filter === 'auth' && this.#isExempt('authExempt', owner, route, request)) continue
-        if (!this.#judges.has(settings)) this.#judges.set(settings, assessment.prepare(settings, this.#context))
-        const { reply, doubt } = this.#judges.get(settings)!(request)
-        if (doubt !== undefined) this.#doubts.push(doubt)
-        if (reply === undefined || typeof owner === 'string') first ??= reply
-        else first ??= { ...reply, cause: reviewMessages.siteCause({ cause: reply.cause, owner: ownerOfLayer(owner) }) }
-      }
+    for (const filter of filters) {
+      const { name, owner } = filter
+      if (name === 'rateLimit') this.#addLimit(filter as AppliedFilter<'rateLimit'>, pass, facts, limits)
+      if (name === 'maintenance' && this.#skipsMaintenance) continue
+      const { reply, doubt } = this.#judgeOf(filter, pass)(facts.client, facts.request)
+      if (doubt !== undefined) this.#doubts.push(doubt)
+      if (reply === undefined) continue
+      if (typeof owner === 'string') first ??= reply
+      else first ??= { ...reply, cause: reviewMessages.siteCause({ cause: reply.cause, owner: ownerOfLayer(owner) }) }
+      // Such a client is refused for its address or certificate, and uses up no rate limit.
+      if (positionOf(name) < positionOf('rateLimit')) break
     }
     return first
   }
 
-  /** An `access` setting exempts clients only from the guards beside it. */
-  #isExempt(
-    field: 'authExempt' | 'limitExempt',
-    owner: Layer | string,
-    route: Route | undefined,
-    { client }: SampledRequest,
-  ): boolean {
-    const access = typeof owner === 'string' ? (route?.access ?? this.#listener.access) : owner.settings.access
-    return access !== undefined && access.enabled !== false && isListed(access[field], client)
+  #judgeOf(filter: AppliedFilter, pass: Pass): Judge {
+    return this.#judges.getOrInsertComputed(filter, () => {
+      const assessment = assessments.find((one) => one.filter === filter.name) as Assessment<FilterName> | undefined
+      const context = { ...this.#context, ...this.#walker.guardContextOf(pass) }
+      return assessment?.prepare(filter as AppliedFilter<FilterName>, context) ?? (() => ({}))
+    })
   }
 
   #ownerOf(route: Route | undefined): Message {
@@ -217,25 +234,19 @@ export class Predictor {
     return route === undefined ? changesMessages.listener({ name }) : changesMessages.route({ name })
   }
 
-  #limitsOf({ route, layers }: Pass, request: SampledRequest): Limit[] {
-    const isCounted = (owner: Layer | 'route'): boolean => !this.#isExempt('limitExempt', owner, route, request)
-    return [
-      ...layers.filter(isCounted).map(limitOfLayer),
-      route && isCounted('route') ? this.#limitOf(route) : undefined,
-      this.#limitOf(undefined),
-    ].filter((limit) => limit !== undefined)
-  }
-
-  #limitOf(route: Route | undefined): Limit | undefined {
-    const settings = (route ?? this.#listener).rateLimit
-    return (
-      settings && {
-        settings,
-        cause: reviewMessages.rateLimit({ owner: this.#ownerOf(route) }),
-        stage: limitStages[route ? 'route' : 'listener'],
-        isShared: false,
-      }
-    )
+  /** A request that is routed again counts once against each limit. */
+  #addLimit(filter: AppliedFilter<'rateLimit'>, pass: Pass, { client }: Facts, limits: Limit[]): void {
+    const decide = rateLimitGuard.prepare(filter, this.#walker.guardContextOf(pass))
+    if (decide(client) === 'admit' || isCountedByGroup(filter, pass.filters, pass.layers)) return
+    const { settings, access, owner } = filter
+    const layer = layerOf(filter)
+    const cause = reviewMessages.rateLimit({
+      owner: layer === undefined ? this.#ownerOf(owner === 'route' ? pass.route : undefined) : ownerOfLayer(layer),
+    })
+    if (limits.some((earlier) => earlier.cause.text === cause.text)) return
+    const group = groupBucketsOf(access, settings)
+    const stage = -(specificityOf(owner) + (layer?.path?.path.length ?? 0))
+    limits.push({ settings, cause, buckets: group ?? cause.text, stage, isShared: (layer ?? group) !== undefined })
   }
 
   /** The files are unknown here, and any route with a path condition may protect an index file. */
@@ -249,14 +260,12 @@ export class Predictor {
     return hasPool ? undefined : { status: 200, cause: this.#ownerOf(route) }
   }
 
-  #limitBody({ route, layers }: Pass, { bodyBytes }: SampledRequest): Reply | undefined {
-    const limit = Math.min(
-      (route?.maxRequestBodyBytes ?? this.#listener.maxRequestBodyBytes) || Infinity,
-      ...layers.map(({ settings }) => settings.maxRequestBodyBytes ?? Infinity),
-    )
-    if (limit === Infinity) return undefined
-    if (bodyBytes < 0) this.#doubts.push({ reason: reviewMessages.unknownLength(), settings: limit })
-    return bodyBytes > limit ? { status: 413, cause: reviewMessages.bodyLimit() } : undefined
+  #limitBody(pass: Pass, { client, request }: Facts): Reply | undefined {
+    const limit = bodyLimitOf(pass.filters)
+    if (limit === undefined) return undefined
+    const decision = bodyLimitGuard.prepare(limit, this.#walker.guardContextOf(pass))(client, request)
+    if (decision === 'unknown') this.#doubts.push({ reason: reviewMessages.unknownLength(), settings: limit.settings })
+    return decision === 'refuse' ? { status: 413, cause: reviewMessages.bodyLimit() } : undefined
   }
 
   #forward(pools: NonNullable<Route['pools']>, route: Route | undefined, { client }: SampledRequest): Chance[] {

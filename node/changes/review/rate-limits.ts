@@ -42,10 +42,10 @@ const usesHeader = ({ settings: { key, header = '' } }: Limit, request: SampledR
 
 /** As in the proxy, an IPv6 client is its /64. */
 function keyOf(limit: Limit, request: SampledRequest): string {
-  if (usesHeader(limit, request)) return limit.cause.text
+  if (usesHeader(limit, request)) return limit.buckets
   const words = new Uint32Array(4)
   const source = parseAddress(request.client, words) === 6 ? `${words[0]}:${words[1]}` : request.client
-  return `${limit.cause.text} ${limit.settings.scope === 'cluster' ? '' : request.node} ${source}`
+  return `${limit.buckets} ${limit.settings.scope === 'cluster' ? '' : request.node} ${source}`
 }
 
 function applyLimit(limit: Limit, bucket: readonly Prediction[], isComplete: boolean): void {

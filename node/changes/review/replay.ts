@@ -7,7 +7,7 @@ import { Head } from '../../traffic/proxy/http/message/head.ts'
 import { RuleCache } from '../../traffic/proxy/route/matcher.ts'
 import { RoutePlans } from '../../traffic/proxy/control/walk.ts'
 import type { Steps } from '../../base/slices/steps.ts'
-import { compiledListsOf } from './access-lists.ts'
+import { compileLists } from './access-lists.ts'
 import { Assumptions } from './assumptions.ts'
 import { disabledListenersOf, isDisabled } from '../../config/schema/effective.ts'
 import { differencesOf, notAssessed, type Difference } from './comparison.ts'
@@ -35,14 +35,12 @@ export interface Replayed {
   readonly pairs: readonly Pair[]
 }
 
-type Context = Omit<PredictorContext, 'lists'>
-
 export class Replay {
   readonly outlook = new Outlook()
   readonly #assumptions = new Assumptions()
   readonly #head = new Head()
-  readonly #active: Context
-  readonly #draft: Context
+  readonly #active: PredictorContext
+  readonly #draft: PredictorContext
   readonly #circumstances: Circumstances
   readonly #renamedPools: ReadonlyMap<string, string>
 
@@ -55,7 +53,7 @@ export class Replay {
     this.#circumstances = circumstances
     this.#renamedPools = renamedObjects(active.pools, draft.pools)
     const plans = new RoutePlans(new RuleCache((valueRules) => this.#assumptions.matcherOf(valueRules)))
-    const contextOf = (document: ConfigurationDocument): Context => {
+    const contextOf = (document: ConfigurationDocument): PredictorContext => {
       const canLocate = same(document.geoDatabases, active.geoDatabases)
       return { document, services, plans, applied: this.#assumptions.applied, canLocate, pools: byName(document.pools) }
     }
@@ -65,10 +63,9 @@ export class Replay {
 
   /** @param samples by the listeners of the active document */
   *run(samples: ReadonlyMap<Listener, readonly SampledRequest[]>): Steps<Replayed[]> {
-    const active = { ...this.#active, lists: yield* compiledListsOf(this.#active.document) }
-    const draft = { ...this.#draft, lists: yield* compiledListsOf(this.#draft.document) }
+    for (const { document } of [this.#active, this.#draft]) yield* compileLists(document)
     const results: Replayed[] = []
-    for (const [listener, requests] of samples) results.push(yield* this.#predict(listener, requests, active, draft))
+    for (const [listener, requests] of samples) results.push(yield* this.#predict(listener, requests))
     // A site's rate limit is one budget for all listeners.
     const all = results.flatMap(({ pairs }) => pairs).sort((a, b) => a[0].request.atMs - b[0].request.atMs)
     yield* applyRateLimits(all.map((pair) => pair[0]))
@@ -85,12 +82,7 @@ export class Replay {
     return results
   }
 
-  *#predict(
-    listener: Listener,
-    requests: readonly SampledRequest[],
-    active: PredictorContext,
-    draft: PredictorContext,
-  ): Steps<Replayed> {
+  *#predict(listener: Listener, requests: readonly SampledRequest[]): Steps<Replayed> {
     const layers = new Set<string>()
     const next = this.#successorOf(listener)
     if (next !== undefined && next.protocol !== listener.protocol) {
@@ -103,8 +95,8 @@ export class Replay {
         pairs: [],
       }
     }
-    const before = yield* Predictor.of(listener, active)
-    const after = next && (yield* Predictor.of(next, draft))
+    const before = yield* Predictor.of(listener, this.#active)
+    const after = next && (yield* Predictor.of(next, this.#draft))
     const closed = { status: 0, cause: reviewMessages.closedPort({ port: listener.port }), isOutage: true }
     const differences = new Map<SampledRequest, readonly Difference[]>()
     const taken = new Set<string | undefined>()

@@ -1,6 +1,6 @@
 /**
- * The policy of one request as a list of layers: each matching site, and after it each of its matching paths. The
- * proxy, the route tester and the exposure table all combine layers with these functions. Pure; workers load it.
+ * The policy of one request as a list of layers: each matching site, and after it each of its matching paths.
+ * `../filters/resolve.ts` combines them with the listener and the route. Pure; workers load it.
  */
 import type { SitePath, SitePolicy } from '../schema/site.ts'
 import { isEnabled, siteGuardNames } from '../values/guards.ts'
@@ -101,73 +101,4 @@ export function layersAfterRewrite(before: readonly Layer[], after: readonly Lay
         : layer,
     )
   return [...kept, ...added]
-}
-
-type Owner<Name extends keyof PolicySettings> = { readonly [Key in Name]?: PolicySettings[Key] | undefined }
-
-export interface Chosen<Name extends keyof PolicySettings> {
-  readonly settings: NonNullable<PolicySettings[Name]>
-  readonly owner: Layer | 'route' | 'listener'
-}
-
-/** From the least specific to the most: the listener, sites, the route, paths. */
-function candidatesOf<Name extends keyof PolicySettings>(
-  name: Name,
-  listener: Owner<Name>,
-  route: Owner<Name> | undefined,
-  layers: readonly Layer[],
-): Chosen<Name>[] {
-  const ofLayers = (isPath: boolean) =>
-    layers
-      .filter(({ path }) => (path !== undefined) === isPath)
-      .map((layer) => ({ settings: layer.settings[name], owner: layer }))
-  return [
-    { settings: listener[name], owner: 'listener' },
-    ...ofLayers(false),
-    { settings: route?.[name], owner: 'route' },
-    ...ofLayers(true),
-  ].filter(({ settings }) => settings !== undefined) as Chosen<Name>[]
-}
-
-/**
- * The most specific setting of a filter that runs only once and is no guard. A route that turns it off always wins.
- * @returns undefined: the filter is off
- */
-export function mostSpecific<Name extends keyof PolicySettings>(
-  name: Name,
-  listener: Owner<Name>,
-  route: Owner<Name> | undefined,
-  layers: readonly Layer[],
-): Chosen<Name> | undefined {
-  if (route?.[name] !== undefined && !isEnabled(route[name])) return undefined
-  const chosen = candidatesOf(name, listener, route, layers).at(-1)
-  return isEnabled(chosen?.settings) ? chosen : undefined
-}
-
-/**
- * The WAF of a request: the most specific setting, with the exclusions of the site and its paths. It blocks if the
- * route (or else the listener) or any layer blocks. Another spelling of a path can only make it stricter.
- */
-export function wafOf(
-  listener: Owner<'waf'>,
-  route: Owner<'waf'> | undefined,
-  layers: readonly Layer[],
-): Chosen<'waf'> | undefined {
-  const all = candidatesOf('waf', route?.waf === undefined ? listener : {}, route, layers).filter(({ settings }) =>
-    isEnabled(settings),
-  )
-  const isExact = ({ owner }: Chosen<'waf'>): boolean => typeof owner === 'string' || owner.isExact
-  if (all.length === 0 || (all.length === 1 && isExact(all[0]!))) return all[0]
-  const mode = all.some(({ settings }) => settings.mode === 'block') ? 'block' : 'detect'
-  // Settings that only detect have not been tuned for blocking. A route's have no other place, so they stay.
-  const eligible = all.filter(({ settings, owner }) => settings.mode === mode || owner === 'route')
-  const chosen = eligible.findLast(isExact) ?? eligible.at(-1)!
-  const bounds = [chosen, ...eligible.filter((one) => !isExact(one))].map(({ settings }) => settings)
-  const exclusions = all
-    .filter((one) => (one === chosen ? true : typeof one.owner !== 'string' && isExact(one)))
-    .filter(({ settings }) => settings.ruleSet === chosen.settings.ruleSet)
-    .flatMap(({ settings }) => settings.exclusions)
-  const paranoiaLevel = Math.max(...bounds.map((one) => one.paranoiaLevel))
-  const anomalyThreshold = Math.min(...bounds.map((one) => one.anomalyThreshold))
-  return { ...chosen, settings: { ...chosen.settings, mode, exclusions, paranoiaLevel, anomalyThreshold } }
 }

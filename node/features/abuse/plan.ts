@@ -1,11 +1,11 @@
 /** The bans and challenges of a listener, as the workers need them. Pure. */
 import type { Listener } from '../../config/schema/document.ts'
-import type { FilterSettings } from '../../config/schema/filter-settings.ts'
 import { durationMs } from '../../config/values/duration.ts'
 import type { AddressSetData } from '../../traffic/proxy/shared/address-set.ts'
 import type { RateMemory } from '../../traffic/proxy/shared/pooled-rate-table.ts'
 import { rateOf, type Rate } from '../../traffic/proxy/shared/token-bucket.ts'
 import type { SiteNeeds } from '../../config/sites/site-needs.ts'
+import { resolveFilter, type Settings } from '../../config/filters/resolve.ts'
 
 /** A token bucket per client. */
 export interface Threshold {
@@ -20,7 +20,6 @@ export interface BanRule {
   readonly authFlags: RateMemory | undefined
   readonly errorStatuses: readonly number[]
   readonly banMs: number
-  readonly exempt: AddressSetData
 }
 
 export interface ChallengeRule {
@@ -28,7 +27,6 @@ export interface ChallengeRule {
   readonly requests: Threshold | undefined
   readonly difficulty: number
   readonly clearanceS: number
-  readonly exempt: AddressSetData
 }
 
 /** Rules are by the name of the route that has them; '' is the listener. */
@@ -39,6 +37,8 @@ export interface AbusePlan {
   readonly challenges: ReadonlyMap<string, ChallengeRule>
   readonly neverBanned: AddressSetData
 }
+
+type AbuseSettings = { readonly [Name in 'ban' | 'challenge']?: Settings<Name> | undefined }
 
 interface Memory {
   rateTable(name: string): RateMemory
@@ -52,14 +52,11 @@ export function neverBannedOf({ ban, trustedSources = [], clientAddress }: Liste
 
 /** The rules of one listener, route, site or path. @param owner names its counters */
 export function abuseRulesOf(
-  { ban, challenge }: FilterSettings,
+  { ban, challenge }: AbuseSettings,
   owner: string,
   memory: Memory,
 ): { readonly ban: BanRule | undefined; readonly challenge: ChallengeRule | undefined } | undefined {
   if (ban === undefined && challenge === undefined) return undefined
-  // Named by its contents, because thousands of routes may have the same one.
-  const exemptSet = (networks: readonly string[]): AddressSetData =>
-    memory.addressSet(`exempt ${networks.join()}`, networks)
   // Names in the document have no spaces, so these collide with no rate limit and no access list.
   const tableOf = (purpose: string): RateMemory => memory.rateTable(`${owner} ${purpose}`)
   const threshold = (purpose: string, count: number | undefined, per: string): Threshold | undefined =>
@@ -74,7 +71,6 @@ export function abuseRulesOf(
             authFlags: ban.errors === undefined ? undefined : tableOf('ban authentication'),
             errorStatuses: ban.errorStatuses,
             banMs: durationMs(ban.banTime),
-            exempt: exemptSet(ban.exempt),
           },
     challenge:
       challenge === undefined || challenge.enabled === false
@@ -83,7 +79,6 @@ export function abuseRulesOf(
             requests: threshold('challenge', challenge.requests, challenge.per),
             difficulty: challenge.difficulty,
             clearanceS: Math.floor(durationMs(challenge.clearanceTime) / 1000),
-            exempt: exemptSet(challenge.exempt),
           },
   }
 }
@@ -97,13 +92,16 @@ export function abusePlanOf(
 ): AbusePlan | undefined {
   const bans = new Map<string, BanRule>()
   const challenges = new Map<string, ChallengeRule>()
-  const add = (route: string, settings: FilterSettings): void => {
+  const add = (route: string, settings: AbuseSettings): void => {
     const rules = abuseRulesOf(settings, `${listener.name}/${route}`, memory)
     if (rules?.ban !== undefined) bans.set(route, rules.ban)
     if (rules?.challenge !== undefined) challenges.set(route, rules.challenge)
   }
   add('', listener)
-  for (const route of listener.routes) add(route.name, route)
+  for (const route of listener.routes) {
+    const challenge = resolveFilter('challenge', listener, route, []).find(({ owner }) => owner === 'route')?.settings
+    add(route.name, { ban: route.ban, challenge })
+  }
   const hasBans = bans.size > 0 || sites?.filters.includes('ban') === true
   if (!hasBans && challenges.size === 0) return undefined
   return {

@@ -5,10 +5,10 @@ import { corsMessages } from './messages/en.ts'
 
 export const corsAssessment: Assessment<'cors'> = {
   filter: 'cors',
-  prepare(settings) {
+  prepare({ settings }) {
     const doubt = { reason: corsMessages.reviewDoubt(), settings }
     const reply = { status: 204, cause: corsMessages.reviewCause() }
-    return (request) => {
+    return (_client, request) => {
       if (!hasName(request, 'headers', 'origin')) return {}
       const isPreflight = request.method === 'OPTIONS' && hasName(request, 'headers', 'access-control-request-method')
       return isPreflight ? { reply, doubt } : { doubt }

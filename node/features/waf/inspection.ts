@@ -1,9 +1,8 @@
-/** Which exclusions and settings weaken inspection as a whole, as opposed to tuning some rules. Pure. */
-import type { Static } from 'typebox'
+/** Which exclusions weaken inspection as a whole, as opposed to tuning some rules. Pure. */
 import { isForm } from './body-exclusion.ts'
 import { isForHost } from './exclusion-host.ts'
 import { pathMatcher } from './patterns.ts'
-import type { Waf, WafExclusion } from './schema.ts'
+import type { WafExclusion } from './schema.ts'
 
 /** The rule of the Core Rule Set that blocks. The others only add to the score. */
 export const blockingRule = 949_110
@@ -37,19 +36,4 @@ export function inspectedPart(
   )
   if (applied.length === 0) return 'all'
   return applied.every(({ files }) => files) ? 'head' : 'nothing'
-}
-
-type Settings = Static<typeof Waf>
-
-/** The settings of `before`, as `field: value`, that refuse requests which `after` lets pass. */
-export function weakenedSettings(before: Settings, after: Settings): string[] {
-  const isWeaker: Partial<Record<keyof Settings, boolean>> = {
-    anomalyThreshold: after.anomalyThreshold > before.anomalyThreshold,
-    paranoiaLevel: after.paranoiaLevel < before.paranoiaLevel,
-    failurePolicy: after.failurePolicy === 'open' && before.failurePolicy === 'closed',
-    oversizedBody: after.oversizedBody === 'partial' && before.oversizedBody === 'reject',
-    maxInspectedBytes: after.oversizedBody === 'partial' && after.maxInspectedBytes < before.maxInspectedBytes,
-  }
-  const fields = Object.keys(isWeaker) as (keyof Settings)[]
-  return fields.filter((field) => isWeaker[field]).map((field) => `${field}: ${before[field] as string | number}`)
 }

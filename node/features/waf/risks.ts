@@ -3,12 +3,13 @@ import type { Steps } from '../../base/slices/steps.ts'
 import type { Hazard } from '../../changes/review/model/hazard.ts'
 import type { ConfigurationDocument } from '../../config/schema/document.ts'
 import type { SitePath, SitePolicy } from '../../config/schema/site.ts'
-import { layersOf, wafOf } from '../../config/sites/policy.ts'
+import { layersOf } from '../../config/sites/policy.ts'
 import { listenersOf, reachedRoutes } from '../../config/sites/reach.ts'
 import { poolsOf } from '../../config/sites/route-hosts.ts'
 import { isBelow, prefixOf, takesAll } from '../../config/sites/route-paths.ts'
 import { siteIndexOf } from '../../config/sites/site-index.ts'
 import { wafMessages } from './messages/en.ts'
+import { resolveFilter } from '../../config/filters/resolve.ts'
 
 /** The largest form or JSON body that passes the WAF at a path of a host. Infinity: it refuses none for its size. */
 function inspectedBytesAt(document: ConfigurationDocument, host: string, path: string): number {
@@ -23,7 +24,7 @@ function inspectedBytesAt(document: ConfigurationDocument, host: string, path: s
         const matches = paths.map((one) => ({ path: one, isExact: true }))
         return layersOf(site, matches, false)
       })
-    const waf = wafOf(listener, route, layers)?.settings
+    const waf = resolveFilter('waf', listener, route, layers)[0]?.settings
     if (waf?.mode !== 'block' || waf.oversizedBody !== 'reject') return []
     const raised = [...waf.exclusions, ...(route.wafExclusions ?? [])]
       .filter((one) => (one.host ?? host) === host && covers(one.path ?? one.pathPattern ?? '/'))

@@ -5,7 +5,6 @@ import { apiMessages } from '../../../../messages/en/api.ts'
 import { messageAt } from '../../../../messages/message.ts'
 import { readAddress } from '../../../config/values/address.ts'
 import { stickyPoolsOf } from '../../../config/schema/sticky.ts'
-import { explainRouteInSlices } from '../../../traffic/proxy/control/explain.ts'
 import { maxDocumentBytes } from './config.ts'
 import { readDocument } from '../../core/document.ts'
 import { isDisabled } from '../../../config/schema/effective.ts'
@@ -83,8 +82,8 @@ export function routeTestRoutes(app: FastifyInstance, { context }: RouteOptions)
       const poolHealth: PoolHealthTest = (rules) => testPoolHealth(rules, membersOf) ?? false
       const { alpn, notTls } = request.body
       const question = { ...sent, source: client, secure, country, asn, alpn, notTls, poolHealth }
-      const routing = await explainRouteInSlices(document, listener, question)
-      const { explainFilters } = await importExplainFilters()
+      const { explainRequest } = await importExplainFilters()
+      const routing = await explainRequest(document, listener, question, isRefused)
       const hasMaskedRule = hasMaskedCondition(listener)
       const maskedRoutes = listener.routes
         .filter((one) => !isDisabled(one) && (hasMaskedRule || hasMaskedCondition(one)))
@@ -95,7 +94,6 @@ export function routeTestRoutes(app: FastifyInstance, { context }: RouteOptions)
         ...routing,
         ...(stickyPools.length > 0 && { stickyPools }),
         ...(maskedRoutes.length > 0 && { maskedRoutes }),
-        filters: await explainFilters(document, listener, client, routing, isRefused),
         ...(client !== sent.source && { client }),
       }
     },

@@ -1,10 +1,11 @@
 /** What a feature implements so that a review can predict its filter. Without it, a change is "not assessed". */
 import type { Message } from '../../../../messages/message.ts'
 import type { ConfigurationDocument } from '../../../config/schema/document.ts'
-import type { FilterName, SettingsOf } from '../../../config/schema/filter-settings.ts'
+import type { FilterName } from '../../../config/schema/filter-settings.ts'
 import type { Services } from '../../../services/services.ts'
-import type { AddressSetData } from '../../../traffic/proxy/shared/address-set.ts'
 import type { SampledRequest } from './request.ts'
+import type { AppliedFilter } from '../../../config/filters/resolve.ts'
+import type { GuardClient, GuardContext, RequestFacts } from '../../../traffic/proxy/guards/guard.ts'
 
 /** A response of Haechi's own. `status` 0: the connection is refused. */
 export interface Reply {
@@ -37,15 +38,18 @@ export interface AssessmentContext {
   readonly document: ConfigurationDocument
   /** The geo databases that it names are the ones that this node has loaded. */
   readonly canLocate: boolean
-  /** The access lists that its filters name, each in parts. */
-  readonly lists: ReadonlyMap<string, readonly AddressSetData[]>
   readonly services: Pick<Services, 'get' | 'call'>
 }
 
+export type Judge = (client: GuardClient, request: SampledRequest & RequestFacts) => Verdict
+
 export interface Assessment<Name extends FilterName> {
   readonly filter: Name
-  /** Called once for each enabled setting that a sampled request meets. It must not send anything. */
-  prepare(settings: SettingsOf<Name>, context: AssessmentContext): (request: SampledRequest) => Verdict
+  /**
+   * Called once for each setting that a sampled request meets. It must not send anything. A guard's assessment
+   * only describes the decision of that guard.
+   */
+  prepare(filter: AppliedFilter<Name>, context: AssessmentContext & GuardContext): Judge
   /** The sections of the document whose change has no effect beyond the verdicts. */
   coveredSections?(active: ConfigurationDocument, draft: ConfigurationDocument): (keyof ConfigurationDocument)[]
 }

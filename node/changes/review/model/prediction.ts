@@ -14,13 +14,12 @@ export interface Chance {
   readonly share: number
 }
 
-/** The narrowest limit comes first. The stage of a site's path is its negated length. */
-export const limitStages = { route: 0, site: 1, listener: 2 } as const
-
 export interface Limit {
   readonly settings: RateLimit
-  /** Names the owner of the buckets. */
+  /** Names its owner. */
   readonly cause: Message
+  /** Limits with the same name have the same buckets. */
+  readonly buckets: string
   /** A request passes its limits in ascending order. */
   readonly stage: number
   /** All listeners use the same buckets. */

@@ -4,7 +4,6 @@ import { type Command, InvalidArgumentError } from 'commander'
 import type { ConfigurationDocument, ListenerSummaries, RouteTestView } from '../../../api/contract/types.ts'
 import { readAddress } from '../../../config/values/address.ts'
 import { listenerSummaries, type ListenerSummary } from '../../../config/listener-summaries.ts'
-import { explainRoute } from '../../../traffic/proxy/control/explain.ts'
 import { isDisabled } from '../../../config/schema/effective.ts'
 import { filesHelp, filesOption, problemLines, readFiles } from '../../core/config-files.ts'
 import type { CommandContext } from '../../core/context.ts'
@@ -117,24 +116,9 @@ export function addRouteCommands(program: Command, context: CommandContext): voi
           headers,
           source,
         })
-        const routing = explainRoute(document, found, {
-          method,
-          target,
-          host,
-          headers,
-          source: client,
-          secure,
-          country,
-          asn,
-          alpn,
-          notTls,
-        })
-        const { explainFilters } = await import('../../../traffic/proxy/control/explain-filters.ts')
-        view = {
-          ...routing,
-          filters: await explainFilters(document, found, client, routing, isRefused),
-          ...(client !== source && { client }),
-        }
+        const question = { method, target, host, headers, source: client, secure, country, asn, alpn, notTls }
+        const { explainRequest } = await import('../../../traffic/proxy/control/explain-filters.ts')
+        view = { ...(await explainRequest(document, found, question, isRefused)), ...(client !== source && { client }) }
       }
       const request = { listener, method, target, host, headers, source }
       const more = await extensions.get(program)?.({ request, view, document: local }, command)

@@ -63,8 +63,8 @@ test('bug: a route’s own `requests` or `exempt` keeps the listener’s `errors
     banning({ ban: { errors: 2, per: '24h' }, routes: [{ ...denied, ban }] })
       .get('192.0.2.7', '/denied', 4)
       .at(-1)
-  for (const ban of [{ requests: 100 }, { exempt: ['192.0.2.8'] }]) t.is(last(ban), 'client-banned')
-  for (const ban of [{ errors: 100 }, { exempt: ['192.0.2.7'] }, { enabled: false }, {}]) t.is(last(ban), '401')
+  for (const ban of [{ requests: 100 }, { exempt: ['192.0.2.8'] }, {}]) t.is(last(ban), 'client-banned')
+  for (const ban of [{ errors: 100 }, { exempt: ['192.0.2.7'] }, { enabled: false }]) t.is(last(ban), '401')
 })
 
 test('the requests of a drill count towards no ban', (t) => {

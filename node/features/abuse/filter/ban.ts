@@ -1,13 +1,13 @@
 /** Counts requests and errors towards a ban, and refuses banned clients' requests on open connections. */
 import {
   Verdict,
+  type ChainEntry,
+  type Filter,
+  type FilterContext,
   type FilterExchange,
-  type FilterFactory,
   type ObservedExchange,
 } from '../../../traffic/proxy/http/filter.ts'
 import { isNodeTest } from '../../../traffic/proxy/http/member-question.ts'
-import { inheritedGuard } from '../../../config/sites/inherited-guards.ts'
-import { buildAddressSet } from '../../../traffic/proxy/shared/address-set.ts'
 import { AuthAllowance } from './auth-allowance.ts'
 import { banListOf, hasBans } from './ban-list.ts'
 import type { Offense } from './channels.ts'
@@ -18,27 +18,35 @@ import { abuseMessages } from '../messages/en.ts'
 import { hasPassed } from '../../../traffic/proxy/filters/core/layers.ts'
 import { layerPlanOf } from '../../../traffic/proxy/route/site-table.ts'
 import { originalStatusOf } from '../../../traffic/proxy/filters/response-rules.ts'
+import { filtersNamed, layerOf, resolveFilter, type AppliedFilter } from '../../../config/filters/resolve.ts'
+import { guardContextOf } from '../../../traffic/proxy/filters/core/settings.ts'
+import type { GuardClient } from '../../../traffic/proxy/guards/guard.ts'
+import { banGuard } from '../guard.ts'
 
-export const ban: FilterFactory = (context) => {
-  const { runtime, route, layer } = context
-  const { plan } = context.listener
-  if (!hasBans(plan)) return undefined
-  const list = banListOf(runtime)
-  const owner = layer !== undefined || route?.settings.ban === undefined ? '' : route.name
+export const ban: ChainEntry = (context) => {
+  if (!hasBans(context.listener.plan)) return undefined
+  const guards = filtersNamed(context.applied, 'ban')
   // A ban holds for the whole listener, so a route without a rule refuses too.
-  const rule = layer === undefined ? plan.abuse!.bans.get(owner) : layerPlanOf(layer).abuse!.ban
-  if (rule === undefined && context.policy?.layers.some(({ settings }) => settings.ban !== undefined)) return undefined
+  return guards.length === 0 ? banFilter(context) : guards.map((guard) => banFilter({ ...context, guard }, guard))
+}
+
+function banFilter(context: FilterContext, guard?: AppliedFilter<'ban'>): Filter {
+  const { runtime, route } = context
+  const { plan } = context.listener
+  const list = banListOf(runtime)
+  const layer = guard && layerOf(guard)
+  const owner = guard?.owner === 'route' ? route!.name : ''
+  const rule = guard && (layer === undefined ? plan.abuse!.bans.get(owner) : layerPlanOf(layer).abuse!.ban)
   // Beside a route's own rule, the listener's counts only what that one leaves out.
-  const kept = context.inherited?.ban
   const counterOf = (field: 'requests' | 'errors'): ClientCounter | undefined =>
-    rule?.[field] && (kept === undefined || kept[field] !== undefined) ? new ClientCounter(rule[field]) : undefined
+    rule?.[field] && guard?.settings[field] !== undefined ? new ClientCounter(rule[field]) : undefined
   const [requests, errors] = [counterOf('requests'), counterOf('errors')]
   const allowance = rule?.errors && new AuthAllowance(rule.errors, rule.authFlags!)
-  const exempt = kept === undefined ? rule?.exempt : buildAddressSet(kept.exempt)
+  const decide = guard && banGuard.prepare(guard, guardContextOf(context, guard))
 
-  const count = (counter: ClientCounter, reason: Offense['reason'], address: string, nowMs: number): void => {
-    const client = list.clients.of(address)
-    if (client.isIn(exempt!) || !list.counts(plan, address) || !counter.exceeds(client, nowMs)) return
+  const count = (counter: ClientCounter, reason: Offense['reason'], peer: GuardClient, nowMs: number): void => {
+    const client = list.clients.of(peer.addressText)
+    if (decide!(peer) === 'admit' || !list.counts(plan, peer.addressText) || !counter.exceeds(client, nowMs)) return
     if (!list.report({ listener: plan.name, client: client.name, remainingMs: rule!.banMs, reason, route: owner }))
       return
     // The client starts from zero when its ban ends or is lifted.
@@ -47,8 +55,11 @@ export const ban: FilterFactory = (context) => {
   }
 
   const hasSameRule = (earlier: typeof context.route): boolean =>
-    earlier?.settings.ban === route?.settings.ban ||
-    (owner === '' && inheritedGuard('ban', plan.settings, earlier?.settings)?.requests !== undefined)
+    owner === ''
+      ? resolveFilter('ban', plan.settings, earlier?.settings, []).some(
+          (one) => one.owner === 'listener' && one.settings.requests !== undefined,
+        )
+      : earlier?.settings.ban === route!.settings.ban
   const wasCounted = (exchange: FilterExchange): boolean =>
     layer === undefined ? exchange.earlierRoutes.some(hasSameRule) : hasPassed(exchange, layer, 'ban')
   const described = ruleOf(context, 'ban', ['requests', 'errors', 'per', 'banTime'])
@@ -58,7 +69,7 @@ export const ban: FilterFactory = (context) => {
       const address = exchange.client.addressText
       if (errors !== undefined) noteCredentials(exchange, head, runtime.shared.keyHash)
       if (requests !== undefined && !isNodeTest(head, runtime) && (exchange.reroutes === 0 || !wasCounted(exchange)))
-        count(requests, 'requests', address, exchange.chosenMs)
+        count(requests, 'requests', exchange.client, exchange.chosenMs)
       if (!list.refuses(plan, address)) return Verdict.continue
       // A proxy's connection carries other clients too.
       if (exchange.client.forwarded === undefined) exchange.client.lastExchange = true
@@ -75,7 +86,7 @@ export const ban: FilterFactory = (context) => {
           confirmChallenge(exchange, list.clients.of(client.addressText), allowance!)
         if (status < 400 || exchange.isProbe === true || !rule!.errorStatuses.includes(status)) return
         if (!isForgiven(exchange, list.clients.of(client.addressText), allowance!))
-          count(errors, 'errors', client.addressText, performance.now())
+          count(errors, 'errors', client, performance.now())
       },
     }),
   }

@@ -1,5 +1,5 @@
 /** Replies with a proof-of-work page to clients that have no clearance cookie. */
-import { Verdict, type FilterExchange, type FilterFactory } from '../../../traffic/proxy/http/filter.ts'
+import { Verdict, type FilterExchange } from '../../../traffic/proxy/http/filter.ts'
 import { ascii } from '../../../traffic/proxy/http/message/bytes.ts'
 import { Method, type Head } from '../../../traffic/proxy/http/message/head.ts'
 import type { ChallengeRule } from '../plan.ts'
@@ -11,8 +11,11 @@ import { puzzleFor, type Clearance } from './clearance.ts'
 import { ClientCounter, Clients } from './clients.ts'
 import { ruleOf } from '../../../traffic/proxy/filters/core/rule.ts'
 import { abuseMessages } from '../messages/en.ts'
-import { hasPassed } from '../../../traffic/proxy/filters/core/layers.ts'
+import { hasPassed, type GuardFilterFactory } from '../../../traffic/proxy/filters/core/layers.ts'
 import { layerPlanOf } from '../../../traffic/proxy/route/site-table.ts'
+import { guardContextOf } from '../../../traffic/proxy/filters/core/settings.ts'
+import { layerOf } from '../../../config/filters/resolve.ts'
+import { challengeGuard } from '../guard.ts'
 
 /** How far the clock of the node that issued a puzzle may be ahead, seconds. */
 const maxSkewS = 300
@@ -27,14 +30,15 @@ const fetchMode = ascii('sec-fetch-mode')
 
 const caches = new WeakMap<Runtime, { readonly clients: Clients; readonly cookies: ClearanceCookies }>()
 
-export const challenge: FilterFactory = (context) => {
-  const { runtime, route, layer } = context
+export const challenge: GuardFilterFactory<'challenge'> = (context, guard) => {
+  const { runtime, route } = context
   const { plan } = context.listener
+  const layer = layerOf(guard)
   const rule =
     layer !== undefined
-      ? layerPlanOf(layer).abuse!.challenge
-      : plan.abuse?.challenges.get(route?.settings.challenge === undefined ? '' : route.name)
-  if (rule === undefined) return undefined
+      ? layerPlanOf(layer).abuse!.challenge!
+      : plan.abuse!.challenges.get(guard.owner === 'route' ? route!.name : '')!
+  const decide = challengeGuard.prepare(guard, guardContextOf(context, guard))
   const cache = caches.get(runtime) ?? { clients: new Clients(runtime.shared.keyHash), cookies: new ClearanceCookies() }
   caches.set(runtime, cache)
   const channel = runtime.channels.get<ChallengeChannel>('challenge')
@@ -49,8 +53,8 @@ export const challenge: FilterFactory = (context) => {
     onRequestHead(exchange, head) {
       // The request has passed this rule before its route was selected again, and counts once.
       if (exchange.reroutes > 0 && wasCounted(exchange)) return Verdict.continue
+      if (decide(exchange.client) === 'admit') return Verdict.continue
       const client = cache.clients.of(exchange.client.addressText)
-      if (client.isIn(rule.exempt)) return Verdict.continue
       const { state } = channel
       if (state !== undefined && satisfies(cache.cookies.read(state.key, client.name, head), rule)) {
         Atomics.add(state.counts, clearedCount, 1)

@@ -1,30 +1,26 @@
 /** Refuses requests by client address, client certificate, and the number of the client's concurrent requests. */
-import { clientMatcher } from '../../../traffic/proxy/filters/core/client-networks.ts'
 import { ruleOf } from '../../../traffic/proxy/filters/core/rule.ts'
-import { settingsOf } from '../../../traffic/proxy/filters/core/settings.ts'
+import { guardContextOf } from '../../../traffic/proxy/filters/core/settings.ts'
 import { ExchangeSlot } from '../../../traffic/proxy/http/exchange-slot.ts'
-import { Verdict, type FilterExchange, type FilterFactory } from '../../../traffic/proxy/http/filter.ts'
+import { Verdict, type FilterExchange } from '../../../traffic/proxy/http/filter.ts'
 import type { ErrorCode } from '../../../traffic/proxy/shared/error-codes.ts'
 import { recheckAfterMs } from '../../../traffic/proxy/shared/other-nodes.ts'
 import { certificateCheck } from './certificate.ts'
-import { hasPassed, isCountedByGroup } from '../../../traffic/proxy/filters/core/layers.ts'
-import { layerPlanOf } from '../../../traffic/proxy/route/site-table.ts'
-import type { AddressSetData } from '../../../traffic/proxy/shared/address-set.ts'
+import { hasPassed, type GuardFilterFactory } from '../../../traffic/proxy/filters/core/layers.ts'
+import { isCountedByGroup, layerOf } from '../../../config/filters/resolve.ts'
+import { addressGuard, concurrencyGuard } from '../guard.ts'
 
 /** Where a request is counted in the table of connections per client. */
 const slots = new ExchangeSlot<number>()
 /** The same for the layers of a site policy, which keep counting a request that is routed again. */
 const layerSlots = new ExchangeSlot<number[]>()
 
-export const access: FilterFactory = (context) => {
-  const settings = settingsOf(context, 'access')
-  if (settings === undefined) return undefined
-  const { layer } = context
-  const { admission, plan } = context.listener
-  const isCounted = isCountedByGroup(context, (owner) => settingsOf(owner, 'access')?.maxRequestsPerSource)
+export const access: GuardFilterFactory<'access'> = (context, guard) => {
+  const { settings } = guard
+  const layer = layerOf(guard)
+  const { admission } = context.listener
+  const isCounted = isCountedByGroup(guard, context.applied, context.policy?.layers ?? [])
   const max = isCounted ? undefined : settings.maxRequestsPerSource
-  const { accessLists } = layer === undefined ? plan.filters : layerPlanOf(layer)
-  const listsOf = (names: readonly string[] = []): AddressSetData[] => names.map((name) => accessLists!.get(name)!)
   const rule = ruleOf(context, 'access', [
     'allowSources',
     'denySources',
@@ -34,12 +30,12 @@ export const access: FilterFactory = (context) => {
     'clientAuthority',
   ])
   const scope = Buffer.from(settings.limitGroup ?? rule.setting)
-  const isAllowed = clientMatcher(settings.allowSources, false, listsOf(settings.allowLists))
-  const isDenied = clientMatcher(settings.denySources, true, listsOf(settings.denyLists))
-  const isExempt = clientMatcher(settings.limitExempt)
-  const checkCertificate = certificateCheck(settings, context)
+  const guardContext = guardContextOf(context, guard)
+  const decideByAddress = addressGuard.prepare(guard, guardContext)
+  const decideByCount = concurrencyGuard.prepare(guard, guardContext)
+  const checkCertificate = certificateCheck(guard, guardContext)
   const checkClient = (exchange: FilterExchange): ErrorCode | '' => {
-    if (isDenied?.(exchange) === true || isAllowed?.(exchange) === false) return 'address-denied'
+    if (decideByAddress(exchange.client) === 'refuse') return 'address-denied'
     return checkCertificate?.(exchange) ?? ''
   }
   const refuse = (exchange: FilterExchange, code: ErrorCode): number => {
@@ -67,7 +63,7 @@ export const access: FilterFactory = (context) => {
     onRequestHead(exchange) {
       const refusal = checkClient(exchange)
       if (refusal !== '') return refuse(exchange, refusal)
-      if (max === undefined || isExempt?.(exchange) === true) return Verdict.continue
+      if (max === undefined || decideByCount(exchange.client) === 'admit') return Verdict.continue
       if (layer !== undefined && hasPassed(exchange, layer, 'access')) return Verdict.continue
       const slot = admission.openRequest(scope, exchange.client.addressText, max)
       if (slot === -1) return refuse(exchange, 'source-connection-limit')
@@ -83,7 +79,7 @@ export const access: FilterFactory = (context) => {
         onReroute(exchange) {
           const slot = slots.get(exchange)
           slots.set(exchange, undefined)
-          if (context.route?.settings.access !== undefined) return { onFinish: () => admission.closeRequest(slot) }
+          if (guard.owner === 'route') return { onFinish: () => admission.closeRequest(slot) }
           // The next route counts the request against the listener's limit again.
           admission.closeRequest(slot)
           return undefined

@@ -25,17 +25,13 @@ export function auth(otherGuards: Guards): ChainEntry {
       const gate = new Gate(context, name, requirements, position)
       const provider = context.listener.plan.auth?.providers.find((one) => one.name === name)
       const { reconfirm, ...guard } = (provider && guards[provider.type]?.(context, gate)) ?? unavailableGuard(gate)
-      const filter: Filter = {
-        ...guard,
-        rules: requirements.map(({ rule }) => rule),
-        checkClient: (exchange) => gate.checkTunnel(exchange, reconfirm),
-      }
-      if (position === 0 && requirements.some(({ isExempt }) => isExempt === undefined)) return filter
       // Where two providers set the same header, members get only the later one's.
       const replaced = position === 0 ? [] : (provider?.headers.map(ascii) ?? [])
       const authenticate = guard.onRequestHead!
       return {
-        ...filter,
+        ...guard,
+        rules: requirements.map(({ rule }) => rule),
+        checkClient: (exchange) => gate.checkTunnel(exchange, reconfirm),
         onRequestHead(exchange, head) {
           if (firstApplying(requirements, exchange) === undefined) return Verdict.continue
           for (const header of replaced) head.removeAdded(header)

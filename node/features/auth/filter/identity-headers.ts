@@ -5,10 +5,10 @@
 import { Verdict, type FilterFactory } from '../../../traffic/proxy/http/filter.ts'
 import { ascii, headerNameMatches } from '../../../traffic/proxy/http/message/bytes.ts'
 import { fieldStride } from '../../../traffic/proxy/http/message/head.ts'
-import { settingsOf } from '../../../traffic/proxy/filters/core/settings.ts'
 import { removeTrailers } from '../../../traffic/proxy/filters/core/trailers.ts'
 import { needsOf } from '../../../config/sites/site-needs.ts'
 import { requirementsOf } from './core/requirements.ts'
+import { filtersNamed, layerOf } from '../../../config/filters/resolve.ts'
 
 export const identityHeaders: FilterFactory = (context) => {
   const { auth } = context.listener.plan
@@ -18,7 +18,8 @@ export const identityHeaders: FilterFactory = (context) => {
   const named = context.policy?.layers.flatMap(({ site }) => needsOf(site).providers) ?? []
   const ofSites = auth.providers.flatMap(({ name, headers }) => (named.includes(name) ? headers : []))
   const names = [...new Set([...auth.identityHeaders, ...own, ...ofSites])].map(ascii)
-  const restated = settingsOf(context, 'auth') === undefined ? own.map(ascii) : names
+  const isOfRoute = filtersNamed(context.applied, 'auth').some((guard) => layerOf(guard) === undefined)
+  const restated = isOfRoute ? names : own.map(ascii)
   if (names.length === 0) return undefined
   const isIdentity = (bytes: Buffer, start: number, end: number): boolean => {
     for (let i = 0; i < names.length; i++) if (headerNameMatches(bytes, start, end, names[i]!)) return true

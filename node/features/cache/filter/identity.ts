@@ -3,7 +3,7 @@
  * and then only a public response is stored.
  */
 import { hasRequestVariables, variablesIn } from '../../../config/values/variables.ts'
-import { nestedHeaderEdits, settingsOf } from '../../../traffic/proxy/filters/core/settings.ts'
+import { nestedHeaderEdits } from '../../../traffic/proxy/filters/core/settings.ts'
 import type { FilterContext, FilterExchange } from '../../../traffic/proxy/http/filter.ts'
 import type { RoutePlan } from '../../../traffic/proxy/route/plan.ts'
 import { rewritesWithVariables } from '../../../traffic/proxy/route/rewriting.ts'
@@ -11,13 +11,11 @@ import type { ListenerPlan } from '../../../traffic/proxy/route/table.ts'
 import { scriptUse } from '../../scripts/filter/exports.ts'
 import type { Additions } from './policy/key.ts'
 import { queryStart, ruleEffectsOf, type RuleEffects } from './rule-effects.ts'
+import { filtersNamed } from '../../../config/filters/resolve.ts'
 
-export const identifiesClients = (context: FilterContext): boolean =>
-  context.policy?.layers.some((layer) => hasIdentityGuard({ ...context, layer })) === true || hasIdentityGuard(context)
-
-const hasIdentityGuard = (context: FilterContext): boolean =>
-  (settingsOf(context, 'auth') ?? settingsOf(context, 'spiffe') ?? settingsOf(context, 'access')?.clientAuthority) !==
-  undefined
+export const identifiesClients = ({ applied }: FilterContext): boolean =>
+  applied.some(({ name }) => name === 'auth' || name === 'spiffe') ||
+  filtersNamed(applied, 'access').some(({ settings }) => settings.clientAuthority !== undefined)
 
 /** The request headers that rules set from the request. A member cannot know that they belong in Vary. */
 export function derivedHeaders(context: FilterContext): string[] {

@@ -1,19 +1,14 @@
 /** Replies 403 to clients whose country or ASN is denied. Listeners without HTTP check at accept (`Admission`). */
-import { GeoAccess } from '../../../traffic/proxy/geo/access.ts'
-import { Verdict, type FilterFactory } from '../../../traffic/proxy/http/filter.ts'
-import { settingsOf } from '../../../traffic/proxy/filters/core/settings.ts'
+import { Verdict } from '../../../traffic/proxy/http/filter.ts'
+import { guardContextOf } from '../../../traffic/proxy/filters/core/settings.ts'
 import { ruleOf } from '../../../traffic/proxy/filters/core/rule.ts'
 import { geoMessages } from '../messages/en.ts'
 import type { Message } from '../../../../messages/message.ts'
+import type { GuardFilterFactory } from '../../../traffic/proxy/filters/core/layers.ts'
+import { geoGuard } from '../guard.ts'
 
-/** By settings, so that the routes of a listener share its lists. */
-const prepared = new WeakMap<object, GeoAccess>()
-
-export const geo: FilterFactory = (context) => {
-  const settings = settingsOf(context, 'geo')
-  if (settings === undefined) return undefined
-  const access = prepared.get(settings) ?? new GeoAccess(settings, context.runtime.locator)
-  prepared.set(settings, access)
+export const geo: GuardFilterFactory<'geo'> = (context, guard) => {
+  const decide = geoGuard.prepare(guard, guardContextOf(context, guard))
   const rule = ruleOf(context, 'geo', ['allowCountries', 'denyCountries', 'allowAsns', 'denyAsns'])
   const detailOf = (address: Uint8Array) => (): Message => {
     const { country, asn } = context.runtime.locator.ofClient(address)
@@ -21,9 +16,9 @@ export const geo: FilterFactory = (context) => {
   }
   return {
     rules: [rule],
-    checkClient: ({ client }) => (access.admitsClient(client.address) ? '' : 'geo-denied'),
+    checkClient: ({ client }) => (decide(client) === 'admit' ? '' : 'geo-denied'),
     onRequestHead(exchange) {
-      if (access.admitsClient(exchange.client.address)) return Verdict.continue
+      if (decide(exchange.client) === 'admit') return Verdict.continue
       exchange.trail.explain(rule, detailOf(exchange.client.address))
       exchange.fail('geo-denied')
       return Verdict.replied

@@ -23,6 +23,7 @@ import { originalRequest, removeLoginCookies } from './cookies.ts'
 import { Providers } from './providers.ts'
 import { deleteSessionCookies } from './session-cookies.ts'
 import { partsOf } from '../../../config/sites/policy.ts'
+import { filtersNamed } from '../../../config/filters/resolve.ts'
 
 const releasing = {
   onFinish(exchange: FilterExchange): void {
@@ -41,8 +42,8 @@ export const loginEndpoints: FilterFactory = (context) => {
   // The guard still needs the cookies, and removes them itself.
   const guards = [...requirementsOf(context).keys()].filter((name) => names.includes(name)).length
   const isGuarded = guards > 0
-  const { route, policy } = context
-  const hasScripts = [plan, route, ...(policy?.layers ?? [])].some((owner) => owner?.settings.scripts !== undefined)
+  const { route, applied } = context
+  const hasScripts = filtersNamed(applied, 'scripts').length > 0
   // A second guard, or that of the next route, comes after the cookies were removed.
   const keepsOriginal = guards > 1 || route?.rewrite?.last === true || route?.rules !== undefined || hasScripts
   return {
@@ -97,8 +98,8 @@ function serve(
   const candidates = names.flatMap((name) => {
     const provider = Providers.of(context.runtime).get(name)
     if (provider === undefined || !guardsHost(context, name, hostNameIn(head))) return []
-    const layer = context.policy?.layers.find(({ settings }) => settings.auth?.provider === name)
-    return [{ provider, gate: new Gate({ ...context, layer }, name, []) }]
+    const guard = filtersNamed(context.applied, 'auth').find(({ settings }) => settings.provider === name)
+    return [{ provider, gate: new Gate({ ...context, guard }, name, []) }]
   })
   const callbacks = candidates.filter(({ provider }) => provider.plan.callbackPath === path)
   if (callbacks.length > 0) return serveCallback(context, exchange, head, callbacks)

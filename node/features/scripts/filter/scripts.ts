@@ -2,34 +2,26 @@
 import { fieldRule } from '../../../traffic/proxy/filters/core/rule.ts'
 import { ExchangeSlot } from '../../../traffic/proxy/http/exchange-slot.ts'
 import type { Filter, FilterContext, FilterFactory } from '../../../traffic/proxy/http/filter.ts'
-import { isDenyRoute } from '../../../config/values/guards.ts'
 import type { ListenerPlan } from '../../../traffic/proxy/route/table.ts'
 import type { Preload } from '../../../traffic/proxy/runtime/preload.ts'
 import { isEngineLoaded } from '../engine/sandbox.ts'
 import { Script } from '../engine/script.ts'
 import { ScriptedExchange, type RouteScripts } from './scripted-exchange.ts'
 import { workerScriptsOf } from './worker-scripts.ts'
-import type { Layer } from '../../../config/sites/policy.ts'
+import { filtersNamed, type Owner } from '../../../config/filters/resolve.ts'
 
 const slot = new ExchangeSlot<ScriptedExchange>()
 
-/** A script cannot let a request past a route that denies it. */
-function namesOf({ listener, route, policy }: FilterContext): string[] {
-  if (isDenyRoute(route)) return []
-  return [
-    ...new Set([listener.plan, ...(policy?.layers ?? []), route].flatMap((owner) => owner?.settings.scripts ?? [])),
-  ]
+function namesOf({ applied }: FilterContext): string[] {
+  return [...new Set(filtersNamed(applied, 'scripts').flatMap(({ settings }) => settings))]
 }
 
 export const scripts: FilterFactory = (context) => {
   const names = namesOf(context)
   if (names.length === 0) return undefined
-  const ofListener = context.listener.plan.settings.scripts ?? []
-  const layerWith = (name: string): Layer | undefined =>
-    context.policy?.layers.find(({ settings }) => settings.scripts?.includes(name))
-  const rules = names.map((name) =>
-    fieldRule(context, ofListener.includes(name) ? 'listener' : (layerWith(name) ?? 'route'), 'scripts', name),
-  )
+  const ownerOf = (name: string): Owner =>
+    filtersNamed(context.applied, 'scripts').find(({ settings }) => settings.includes(name))!.owner
+  const rules = names.map((name) => fieldRule(context, ownerOf(name), 'scripts', name))
   const route: RouteScripts = { context, worker: workerScriptsOf(context.runtime), names, rules }
   return {
     rules,

@@ -23,6 +23,7 @@ import { workerScriptsOf } from '../filter/worker-scripts.ts'
 import { scriptTrialMessages } from '../messages/trial-en.ts'
 import { sendSample, serveMember, type Sample } from './peers.ts'
 import { simulatedTable, type SimulatedMember } from './table.ts'
+import { filterOrder } from '../../filter-order.ts'
 
 export interface TrialWork {
   readonly documentText: string
@@ -105,7 +106,7 @@ export class Trial {
       if (channel === 'scripts') this.#reports.push(...(reports as ScriptReport[]))
     }
     const listener = new ListenerRuntime(table.listeners[0]!, poolsOf(table.pools, shared), runtime)
-    const filters = Object.entries(filtersByName).flatMap(([key, filter]) => (simulatedFilters.has(key) ? filter : []))
+    const filters = filterOrder.filter((name) => simulatedFilters.has(name)).map((name) => filtersByName[name])
     this.#router = new Router(runtime, listener, new MemberPool(runtime), [...filters, markForwarded])
   }
 

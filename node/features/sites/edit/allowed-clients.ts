@@ -1,6 +1,6 @@
 /** Checks that the clients which an edit allows get in. Guards add up, so another one may still refuse them. Pure. */
 import type { Steps } from '../../../base/slices/steps.ts'
-import { isListed } from '../../../traffic/proxy/control/address-lists.ts'
+import { isListed } from '../../../traffic/proxy/guards/address-lists.ts'
 import { clientsFor } from '../../../changes/exposure/clients.ts'
 import { Model } from '../../../changes/exposure/model.ts'
 import { type Probe, probesFor, unnamed } from '../../../changes/exposure/probes.ts'

@@ -1,7 +1,7 @@
 /** Admits clients by the SPIFFE id of their certificate, and passes the id to members. */
 import type { Message } from '../../../../messages/message.ts'
 import { ruleOf } from '../../../traffic/proxy/filters/core/rule.ts'
-import { settingsOf } from '../../../traffic/proxy/filters/core/settings.ts'
+import { guardContextOf } from '../../../traffic/proxy/filters/core/settings.ts'
 import { removeTrailers } from '../../../traffic/proxy/filters/core/trailers.ts'
 import { Verdict, type FilterFactory } from '../../../traffic/proxy/http/filter.ts'
 import { ascii, headerNameMatches } from '../../../traffic/proxy/http/message/bytes.ts'
@@ -11,20 +11,21 @@ import { clientSvidOf, type ClientSvid } from '../../../traffic/proxy/transport/
 import { matchesSpiffeId, trustDomainOf } from '../../../base/x509/spiffe-id.ts'
 import { normalName } from '../plan.ts'
 import { spiffeMessages } from '../messages/en.ts'
-import { redirectTest } from '../../../traffic/proxy/filters/core/layers.ts'
+import type { GuardFilterFactory } from '../../../traffic/proxy/filters/core/layers.ts'
 import { authoritiesOf, needsOf } from '../../../config/sites/site-needs.ts'
 import { hostAuthorities } from '../../../traffic/proxy/tls/client-certificate.ts'
 import type { TlsFacts } from '../../../traffic/proxy/transport/transport.ts'
+import { layerOf } from '../../../config/filters/resolve.ts'
+import { spiffeGuard } from '../guard.ts'
 
 /** It must follow `access`, which refuses a connection that the CA of another host has verified. */
-export const spiffe: FilterFactory = (context) => {
-  const settings = settingsOf(context, 'spiffe')
-  if (settings === undefined) return undefined
-  const { allow = [], header } = settings
+export const spiffe: GuardFilterFactory<'spiffe'> = (context, guard) => {
+  const { allow = [], header } = guard.settings
   const rule = ruleOf(context, 'spiffe', ['allow'])
   const name = header === undefined ? undefined : { written: ascii(header), lower: ascii(header.toLowerCase()) }
-  const { layer, policy } = context
-  const isRedirect = layer && redirectTest(context)
+  const { policy } = context
+  const layer = layerOf(guard)
+  const decide = spiffeGuard.prepare(guard, guardContextOf(context, guard))
   // An exception can lift a site's `access` and keep its `spiffe`. Undefined stands for the listener's CA.
   const authority = layer && authoritiesOf(layer.site)[0]
   // An unrelated listener also trusts the roots of other trust domains, which must not vouch for the site's ids.
@@ -42,9 +43,8 @@ export const spiffe: FilterFactory = (context) => {
       return id !== undefined && matchesSpiffeId(allow, id) ? '' : 'spiffe-denied'
     },
     onRequestHead(exchange, head) {
-      const { tls } = exchange.client.connection
-      if (tls === undefined && isRedirect?.(exchange) === true) return Verdict.continue
-      const svid = svidOf(tls)
+      if (decide(exchange.client) === 'admit') return Verdict.continue
+      const svid = svidOf(exchange.client.connection.tls)
       if (svid?.id === undefined || !matchesSpiffeId(allow, svid.id)) {
         exchange.trail.explain(rule, () => refusalOf(svid))
         exchange.fail('spiffe-denied')

@@ -4,10 +4,11 @@ import { settingsOf } from '../../../traffic/proxy/filters/core/settings.ts'
 import { blockFilter } from './block.ts'
 import { detectFilter } from './detect.ts'
 import { Guard } from './guard.ts'
+import { blocks } from '../guard.ts'
 
 export const waf: FilterFactory = (context) => {
   const settings = settingsOf(context, 'waf')
   if (settings === undefined) return undefined
   const guard = new Guard(context, settings)
-  return { ...(settings.mode === 'block' ? blockFilter(guard) : detectFilter(guard)), rules: [guard.rule] }
+  return { ...(blocks(settings) ? blockFilter(guard) : detectFilter(guard)), rules: [guard.rule] }
 }

@@ -3,7 +3,7 @@ import { coded, type Message } from '../../../../messages/message.ts'
 import type { ConfigurationDocument, Listener, Problem, Route } from '../../../config/schema/document.ts'
 import { isServing } from '../../../config/schema/maintenance.ts'
 import type { SitePolicy } from '../../../config/schema/site.ts'
-import { layersOf, wafOf } from '../../../config/sites/policy.ts'
+import { layersOf } from '../../../config/sites/policy.ts'
 import {
   aliasesOf,
   coveringRoutes,
@@ -23,6 +23,7 @@ import type { WafExclusion } from '../schema.ts'
 import { hasWafException, type WafSettings } from '../site-settings.ts'
 import { routeKey } from './evidence.ts'
 import { covers } from './merge.ts'
+import { resolveFilter } from '../../../config/filters/resolve.ts'
 
 export interface Part {
   readonly listener: Listener
@@ -79,7 +80,7 @@ function siteOfListener({ listeners }: ConfigurationDocument, name: string): Sit
   const listener = listeners.find((one) => one.name === name)
   if (listener === undefined) return problemAt('/listener', wafMessages.noListener({ name }))
   const parts = [...listener.routes, undefined].flatMap((route): Part[] => {
-    const waf = wafOf(listener, route, [])?.settings
+    const waf = resolveFilter('waf', listener, route, [])[0]?.settings
     const belongs = waf !== undefined && hostsOf(route).length === 0 && route?.redirect === undefined
     return belongs ? [{ listener, route, waf, all: [waf], hasException: false }] : []
   })
@@ -124,10 +125,12 @@ function partsOn({ sites }: ConfigurationDocument, listener: Listener, host: str
   const reached = new Set(reachedRoutes(listener, host).filter(isServing))
   return coveringRoutes(listener, host).flatMap((one): Part[] => {
     const route = listener.routes.includes(one) ? one : undefined
-    const waf = wafOf(listener, route, layers)?.settings
+    const waf = resolveFilter('waf', listener, route, layers)[0]?.settings
     const belongs = reached.has(one) || (waf !== undefined && one.redirect === undefined && hostsOf(one).includes(host))
     if (!belongs || one.passthrough === true) return []
-    const all = [{ layers }, ...atPaths].flatMap((policy) => wafOf(listener, route, policy.layers)?.settings ?? [])
+    const all = [{ layers }, ...atPaths].flatMap(
+      (policy) => resolveFilter('waf', listener, route, policy.layers)[0]?.settings ?? [],
+    )
     return [{ listener, route, waf, all, hasException: policies.some(hasWafException) }]
   })
 }

@@ -1,8 +1,7 @@
 /** Where a review stores its result, checked with the route tester. */
 import test from 'ava'
 import { validateDocument } from '../../../config/validate.ts'
-import { explainFilters } from '../../../traffic/proxy/control/explain-filters.ts'
-import { explainRoute } from '../../../traffic/proxy/control/explain.ts'
+import { explainRequest } from '../../../traffic/proxy/control/explain-filters.ts'
 import { withSite } from '../event-site.ts'
 import { findSite } from './site.ts'
 import { tuned } from './tuning.ts'
@@ -30,14 +29,14 @@ function modes(input: object, ...urls: string[]): Promise<string[]> {
   return Promise.all(
     urls.map(async (url) => {
       const { host, pathname: target } = new URL(`http://${url}`)
-      const routing = explainRoute(document, listener, {
+      const { filters } = await explainRequest(document, listener, {
         method: 'GET',
         target,
         host,
         headers: [],
         source: '192.0.2.1',
       })
-      const [filter] = await explainFilters(document, listener, '192.0.2.1', routing)
+      const [filter] = filters
       return filter?.settings.map(({ value }) => value).join(' ') ?? 'off'
     }),
   )

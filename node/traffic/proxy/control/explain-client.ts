@@ -3,7 +3,7 @@ import { inSlices } from '../../../base/slices/slices.ts'
 import type { ConfigurationDocument, Listener } from '../../../config/schema/document.ts'
 import { TrustedProxies } from '../runtime/trusted-proxies.ts'
 import { buildAddressSet } from '../shared/address-set.ts'
-import { setsOf } from './address-lists.ts'
+import { setsOf } from '../guards/address-lists.ts'
 import { headOf } from './explain.ts'
 import type { RouteQuestion } from './explanation.ts'
 

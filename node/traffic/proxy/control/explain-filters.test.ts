@@ -3,11 +3,10 @@ import test from 'ava'
 import { filterNames } from '../../../config/schema/filter-settings.ts'
 import { validateDocument } from '../../../config/validate.ts'
 import { filtersByName } from '../../../features/filters.ts'
-import { explainFilters } from './explain-filters.ts'
-import { explainRoute } from './explain.ts'
+import { explainRequest } from './explain-filters.ts'
 import { keySettings } from './key-settings.ts'
 
-function filtersOf(listener: object, target = '/', source = '10.0.0.1') {
+async function filtersOf(listener: object, target = '/', source = '10.0.0.1') {
   const checked = validateDocument({
     accessLists: [
       { name: 'office', prefixes: ['10.0.0.0/8'] },
@@ -18,14 +17,8 @@ function filtersOf(listener: object, target = '/', source = '10.0.0.1') {
   })
   if (!checked.ok) throw new Error(JSON.stringify(checked.problems))
   const { document } = checked
-  const routing = explainRoute(document, document.listeners[0]!, {
-    method: 'GET',
-    target,
-    host: 'a',
-    headers: [],
-    source,
-  })
-  return explainFilters(document, document.listeners[0]!, source, routing)
+  const question = { method: 'GET', target, host: 'a', headers: [], source }
+  return (await explainRequest(document, document.listeners[0]!, question)).filters
 }
 const names = async (listener: object, target?: string): Promise<string> =>
   (await filtersOf(listener, target)).map(({ name, owner }) => `${owner}.${name}`).join(' ')

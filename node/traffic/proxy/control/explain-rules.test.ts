@@ -1,7 +1,7 @@
 import test from 'ava'
 import { validateDocument } from '../../../config/validate.ts'
 import { FakeProxy } from '../testing/fake-transport.ts'
-import { explainFilters } from './explain-filters.ts'
+import { explainRequest } from './explain-filters.ts'
 import { explainRoute } from './explain.ts'
 
 const checked = validateDocument({
@@ -67,7 +67,8 @@ test('the tester lists the rules that apply in order, without header values', (t
 })
 
 test('a rule that refuses another reading is listed, and ends the filters', async (t) => {
-  const filters = await explainFilters(document, listener, source, explain('/admin;x'))
+  const question = { method: 'GET', target: '/admin;x', host: 'a.test', headers: [], source }
+  const { filters } = await explainRequest(document, listener, question)
   t.deepEqual(
     filters.map(({ field }) => field),
     ['/listeners/0/rules/1/respond'],

@@ -1,7 +1,7 @@
 /** Sites in the route tester. */
 import test from 'ava'
 import { validateDocument } from '../../../config/validate.ts'
-import { explainFilters } from './explain-filters.ts'
+import { explainRequest } from './explain-filters.ts'
 import { explainRoute } from './explain.ts'
 
 const headers = { setRequest: [{ name: 'X-Tag', value: 'private' }] }
@@ -34,9 +34,8 @@ const { document } = validateDocument({
   sites: [{ name: 'shop', hosts: ['shop.test'], waf: {}, headers, rateLimit, paths }],
 })
 
-async function ask(target: string, source = '10.0.0.1', host = 'shop.test') {
-  const routing = explainRoute(document, document.listeners[0], { method: 'GET', target, host, headers: [], source })
-  return { ...routing, filters: await explainFilters(document, document.listeners[0], source, routing) }
+function ask(target: string, source = '10.0.0.1', host = 'shop.test') {
+  return explainRequest(document, document.listeners[0], { method: 'GET', target, host, headers: [], source })
 }
 
 test("a path's access lists give their verdict in every spelling, and for the IP address", async (t) => {

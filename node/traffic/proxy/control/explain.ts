@@ -1,5 +1,4 @@
 /** Explains which route a request would take, and why not the others. It interprets the walk, and sends nothing. */
-import { inSlices } from '../../../base/slices/slices.ts'
 import { atOnce, mapSteps, type Steps } from '../../../base/slices/steps.ts'
 import type { ConfigurationDocument, Listener } from '../../../config/schema/document.ts'
 import { effectiveListener } from '../../../config/schema/effective.ts'
@@ -35,30 +34,34 @@ export function explainRoute(
   listener: Listener,
   question: RouteQuestion,
 ): RouteExplanation {
-  return atOnce(explainSteps(document, listener, question))
+  return atOnce(explainSteps(document, listener, question)).routing
 }
 
-/** The same for a node's main thread, which must stay responsive with thousands of routes. */
-export function explainRouteInSlices(...input: Parameters<typeof explainRoute>): Promise<RouteExplanation> {
-  return inSlices(explainSteps(...input))
+/** Only `routing` may be shown: the walk has the values of settings. */
+export interface ExplainedRoute {
+  readonly routing: RouteExplanation
+  /** Left out: the request is malformed, or the listener reads none. */
+  readonly walked?: { readonly walker: Walker; readonly walk: Walk }
 }
 
 const requestRuleKinds = routeRuleKinds.filter((kind) => kind !== 'alpn' && kind !== 'notTls')
 
-function* explainSteps(
+/** In steps, because a node's main thread must stay responsive with thousands of routes. */
+export function* explainSteps(
   document: ConfigurationDocument,
   configured: Listener,
   question: RouteQuestion,
-): Steps<RouteExplanation> {
+): Steps<ExplainedRoute> {
   const listener = effectiveListener(configured)
   if (listener.protocol === 'tls-passthrough' || listener.protocol === 'tcp')
-    return explainConnection(listener, question)
+    return { routing: explainConnection(listener, question) }
   if (listener.routes.some((route) => route.passthrough)) {
     const byName = explainConnection(listener, question)
-    if (listener.routes.find(({ name }) => name === byName.route)?.passthrough === true) return byName
+    if (listener.routes.find(({ name }) => name === byName.route)?.passthrough === true) return { routing: byName }
   }
   const head = headOf(question)
-  if (head === undefined || (listener.clientAddress !== undefined && question.source === '')) return nothing
+  if (head === undefined || (listener.clientAddress !== undefined && question.source === ''))
+    return { routing: nothing }
   const { secure = listener.protocol !== 'http', poolHealth, country = '', asn = 0 } = question
   const client = { ...assumedClient(listener, question.source, question.host), secure }
   const trace = new RuleTrace(listener)
@@ -96,7 +99,7 @@ function* explainSteps(
   const { action, status, location } = trace.addResponse(walker.matcher, walk.head, client, plan, routing)
   const unsent = status > 0 && { pools: [], target: '', memberHost: '' }
   const rules = trace.applied.length > 0 && { rules: trace.applied }
-  return { ...routing, ...unsent, action, status, location, ...rules }
+  return { routing: { ...routing, ...unsent, action, status, location, ...rules }, walked: { walker, walk } }
 }
 
 function actionOf({ end, passes }: Walk): Partial<RouteExplanation> {

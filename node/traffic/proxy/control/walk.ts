@@ -3,21 +3,20 @@
  * exposure and the check of a site edit interpret its result, and order nothing themselves.
  *
  * The proxy's own matchers make every decision. This file repeats only their order, which `../http/exchange.ts` and
- * `features/filters.ts` define. `changes/walk.test.ts` compares the two on drawn configurations.
+ * `features/filter-order.ts` define. `changes/walk.test.ts` compares the two on drawn configurations.
  *
  *     the listener's rules
  *     one pass for each route that the request enters:
  *       the route, and the layers of its sites
- *       (guards before redirects: geo, access, rate limits)
  *       a site's `deny`; `redirectToHttps`; the redirect of a route without rules, or of a listener's rule
- *       (guards after redirects: maintenance, authentication, the WAF)
  *       the response of a listener's rule
  *       the route's rules                  -> a further pass, if they reroute or lead to a stricter path of a site
  *       the route's redirect or response
  *       a rewrite with `last`              -> a further pass
  *     the pools, and the rewritten target and host
  *
- * The walk does not judge the guards in parentheses, and continues as if they admitted the request. It runs no scripts.
+ * The walk continues as if all other guards admitted the request, and runs no scripts. `reachedFilters` lists the guards,
+ * so that a caller can ask for their decisions.
  */
 import { mapSteps, type Steps } from '../../../base/slices/steps.ts'
 import type { ConfigurationDocument, Listener, Route } from '../../../config/schema/document.ts'
@@ -54,6 +53,16 @@ import { errorKinds } from '../shared/error-codes.ts'
 import type { MapSource } from '../variables/scope.ts'
 import { TextTemplate } from '../variables/template.ts'
 import { hostOf } from '../variables/url.ts'
+import {
+  filtersNamed,
+  layerOf,
+  positionOf,
+  resolveFilters,
+  type AppliedFilter,
+} from '../../../config/filters/resolve.ts'
+import { prefixesOfList } from '../../../config/rules/access-lists.ts'
+import { compiledSets } from '../guards/address-lists.ts'
+import type { GuardContext } from '../guards/guard.ts'
 
 export interface Walk {
   /** Empty: the request was refused before it had a route. */
@@ -71,6 +80,8 @@ export interface Pass {
   /** Undefined: the listener's default. */
   readonly route: Route | undefined
   readonly layers: readonly Layer[]
+  /** Equal passes of one walker have the same array. */
+  readonly filters: readonly AppliedFilter[]
   /** The request for which the route was selected. A pass that repeats its route has the head of the pass before it. */
   readonly head: Head
 }
@@ -79,7 +90,7 @@ export interface Pass {
 export type End = { readonly status: number; readonly rule?: number } & (
   | { readonly kind: 'ambiguous-path' | 'error' }
   | { readonly kind: 'deny'; readonly layer: Layer }
-  /** `isEarly`: the request does not reach the guards after redirects. An empty `location` is invalid, and gives 400. */
+  /** `isEarly`: the request does not reach the filters after `redirect`. An empty `location` is invalid, and gives 400. */
   | { readonly kind: 'redirect'; readonly location: string; readonly isEarly: boolean }
   | { readonly kind: 'respond'; readonly response: RespondPlan }
   /** Also for static files. Call `rewrite` before the next walk. */
@@ -144,6 +155,15 @@ export const targetIn = ({ buffer, targetStart, targetEnd, targetEmpty }: Head):
 
 export const withoutQuery = (target: string): string => target.split('?', 1)[0]!
 
+/** The filters of a pass, without those that follow a site's `deny` or an early redirect. */
+export function reachedFilters({ passes, end }: Pick<Walk, 'passes' | 'end'>, pass: Pass): readonly AppliedFilter[] {
+  const endsEarly = end.kind === 'deny' || (end.kind === 'redirect' && end.isEarly)
+  if (pass !== passes.at(-1) || !endsEarly) return pass.filters
+  return pass.filters.filter(({ name }) => positionOf(name) < positionOf('redirect'))
+}
+
+const noLayers: readonly Layer[] = []
+
 function afterRule(outcome: RuleOutcome, isEarly: boolean): Next {
   const { kind, rule } = outcome
   if (kind === 'reroute') return kind
@@ -162,6 +182,7 @@ export class Walker {
   readonly #options: WalkOptions
   readonly #routePlans: readonly RoutePlan[]
   readonly #sites: SiteMatcher | undefined
+  readonly #filters = new WeakMap<readonly Layer[], Map<Route | undefined, readonly AppliedFilter[]>>()
   readonly #maps: MapSource;
 
   /** Compiles in steps, because a listener can have thousands of routes. */
@@ -219,6 +240,13 @@ export class Walker {
     return matcher
   }
 
+  /** What the decisions of a pass need. A long access list must have gone through `setsOf`. */
+  guardContextOf({ route }: Pass): GuardContext {
+    const { authProviders } = this.#document
+    const accessList: GuardContext['accessList'] = (name) => compiledSets(prefixesOfList(this.#document, name))
+    return { listener: this.#listener, route, accessList, authProviders }
+  }
+
   /** @param arrived it stays unchanged */
   walk(arrived: Head, client: ScopeClient): Walk {
     const head = (this.#options.rules ?? this.#listener.rules)?.length ? arrived.retain() : arrived
@@ -244,9 +272,13 @@ export class Walker {
     state.policy = policy
     const plan = this.#routePlans[index]
     const layers = this.#layersOf(state)
-    passes.push({ route: plan && this.routes.get(plan), layers, head: repeated?.head ?? head })
+    const route = plan && this.routes.get(plan)
+    const filters = this.#filters
+      .getOrInsertComputed(layers, () => new Map())
+      .getOrInsertComputed(route, () => resolveFilters(this.#listener, route, layers))
+    passes.push({ route, layers, filters, head: repeated?.head ?? head })
 
-    const layer = this.#options.passesDeny ? undefined : layers.find(({ settings }) => settings.deny)
+    const layer = this.#options.passesDeny ? undefined : filtersNamed(filters, 'deny').map(layerOf)[0]
     if (layer !== undefined) return { kind: 'deny', layer, status: layer.settings.status ?? 403 }
     const redirect = this.#redirect(state, plan?.rules === undefined ? plan : undefined, true)
     if (redirect !== undefined) return redirect
@@ -265,7 +297,7 @@ export class Walker {
   /** The callback and logout paths of an OIDC login come before `deny` and `maintenance`. */
   #layersOf({ policy, head, client }: State): readonly Layer[] {
     const listener = this.#listener
-    const layers = policy?.layers ?? []
+    const layers = policy?.layers ?? noLayers
     if (layers.length === 0 || this.#options.passesDeny || this.#isUpgraded(client)) return layers
     const guardsHost = (provider: string): boolean =>
       [listener, ...coveringRoutes(listener, hostNameIn(head)), ...layers.flatMap(({ site }) => partsOf(site))].some(

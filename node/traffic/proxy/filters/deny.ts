@@ -1,12 +1,13 @@
 /** Refuses every request for a path of a site that has `deny`. */
 import { errorPagesOf } from '../http/error-pages.ts'
-import { Verdict, type FilterFactory } from '../http/filter.ts'
+import { Verdict } from '../http/filter.ts'
 import { localReply, pageReply } from '../http/message/errors.ts'
 import { fieldRule } from './core/rule.ts'
+import type { GuardFilterFactory } from './core/layers.ts'
+import { layerOf } from '../../../config/filters/resolve.ts'
 
-export const deny: FilterFactory = (context) => {
-  const { layer } = context
-  if (layer === undefined) return undefined
+export const deny: GuardFilterFactory<'deny'> = (context, guard) => {
+  const layer = layerOf(guard)!
   const { status = 403 } = layer.settings
   const page = errorPagesOf(context).customPage(status)
   const fields = 'Cache-Control: no-store\r\n'

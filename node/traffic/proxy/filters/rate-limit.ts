@@ -5,42 +5,40 @@ import type { Message } from '../../../../messages/message.ts'
 import { Verdict, type FilterContext, type FilterExchange, type FilterFactory } from '../http/filter.ts'
 import { FieldKind, type Head } from '../http/message/head.ts'
 import { isNodeTest } from '../http/member-question.ts'
-import { clientMatcher } from './core/client-networks.ts'
-import { settingsOf } from './core/settings.ts'
+import { guardContextOf } from './core/settings.ts'
 import { fieldRule } from './core/rule.ts'
 import { scopeOf } from '../http/variables.ts'
 import { alternativeReadings } from '../route/request-values.ts'
 import { TextTemplate } from '../variables/template.ts'
-import { hasPassed, isCountedByGroup } from './core/layers.ts'
+import { hasPassed } from './core/layers.ts'
 import { layerPlanOf } from '../route/site-table.ts'
 import { errorPagesOf } from '../http/error-pages.ts'
-import type { Layer } from '../../../config/sites/policy.ts'
 import { limitOf, type Limit } from '../runtime/admission.ts'
 import { cancelDelay, delayRequest } from './rate-delay.ts'
+import { filtersNamed, isCountedByGroup, type Owner } from '../../../config/filters/resolve.ts'
+import { rateLimitGuard } from '../guards/core-guards.ts'
+import type { Decide } from '../guards/guard.ts'
 
 interface OwnedLimit {
   readonly limit: Limit
-  readonly owner: Layer | 'route' | 'listener'
+  readonly owner: Owner
+  readonly decide: Decide
 }
 
-/** The narrowest comes first, so that the requests which it refuses do not use up a wider one. */
 function limitsOf(context: FilterContext): OwnedLimit[] {
-  const { listener, route, policy } = context
+  const { listener, route, policy, applied } = context
   const { admission, plan } = listener
-  const own = admission
-    .requestLimits(route === undefined ? -1 : plan.routes.indexOf(route))
-    .map((limit): OwnedLimit => ({ limit, owner: limit.plan === plan.filters.rate ? 'listener' : 'route' }))
-  const ofLayers = (policy?.layers ?? [])
-    .filter(({ settings }) => settings.rateLimit !== undefined)
-    .filter((layer) => !isCountedByGroup({ ...context, layer }, (one) => (one.layer?.settings ?? route)?.rateLimit))
-    .map((layer) => ({ limit: limitOf(layerPlanOf(layer).rate)!, owner: layer }))
-    .reverse()
-  return [
-    ...ofLayers.filter(({ owner }) => owner.path !== undefined),
-    ...own.filter(({ owner }) => owner === 'route'),
-    ...ofLayers.filter(({ owner }) => owner.path === undefined),
-    ...own.filter(({ owner }) => owner === 'listener'),
-  ]
+  const limitFor = (owner: Owner): Limit | undefined => {
+    if (typeof owner === 'object') return limitOf(layerPlanOf(owner).rate)
+    return admission.requestLimit(owner === 'route' ? plan.routes.indexOf(route!) : -1)
+  }
+  return filtersNamed(applied, 'rateLimit')
+    .filter((filter) => !isCountedByGroup(filter, applied, policy?.layers ?? []))
+    .map((filter) => ({
+      limit: limitFor(filter.owner)!,
+      owner: filter.owner,
+      decide: rateLimitGuard.prepare(filter, guardContextOf(context, filter)),
+    }))
 }
 
 export const rateLimit: FilterFactory = (context) => {
@@ -58,12 +56,6 @@ export const rateLimit: FilterFactory = (context) => {
       limits.some(({ plan }) => plan.value?.includes(`{cookie.${persistence.cookieName}}`)),
   )
   const cookie = prefixed && new PrefixCookie(prefixed.plan)
-  const exemptions = owned.map(({ owner }) =>
-    owner === 'listener'
-      ? undefined
-      : clientMatcher((owner === 'route' ? settingsOf(context, 'access') : owner.settings.access)?.limitExempt),
-  )
-  const hasExemptions = exemptions.some((one) => one !== undefined)
   const wasCounted = (exchange: FilterExchange, { owner }: OwnedLimit): boolean =>
     owner === 'listener' ||
     (owner === 'route' ? exchange.earlierRoutes.includes(context.route) : hasPassed(exchange, owner, 'rateLimit'))
@@ -86,7 +78,7 @@ export const rateLimit: FilterFactory = (context) => {
       let slowest = 0
       for (let i = 0; i < limits.length; i++) {
         if (exchange.reroutes > 0 && wasCounted(exchange, owned[i]!)) continue
-        if (hasExemptions && exemptions[i]?.(exchange) === true) continue
+        if (owned[i]!.decide(exchange.client) === 'admit') continue
         if (limits[i]!.header.length > 0) removeRepeats(head, limits[i]!.header)
         const template = templates[i]
         let waitMs = 0

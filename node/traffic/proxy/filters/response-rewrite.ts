@@ -11,7 +11,7 @@ import type { PoolRuntime } from '../pool/pool.ts'
 import { withoutPort } from '../route/request-scope.ts'
 import { memberOriginOf, rewrittenHosts } from './member-url.ts'
 import { noteTarget, repeatsTarget } from './redirect-loop.ts'
-import { mostSpecific } from '../../../config/sites/policy.ts'
+import { settingsOf } from './core/settings.ts'
 
 const SEMICOLON = 0x3b
 const EQUALS = 0x3d
@@ -78,8 +78,9 @@ function add(bytes: Buffer): void {
   addRange(bytes, 0, bytes.length)
 }
 
-export const rewriteResponse: FilterFactory = ({ listener, route, pools, policy }) => {
-  const settings = mostSpecific('rewriteResponse', listener.plan, route, policy?.layers ?? [])?.settings
+export const rewriteResponse: FilterFactory = (context) => {
+  const { route, pools } = context
+  const settings = settingsOf(context, 'rewriteResponse')
   const redirectPools = route?.rewritesRedirects === true ? pools : undefined
   if (settings === undefined && redirectPools === undefined) return undefined
   const rewriting = new ResponseRewriting(settings ?? noRules, redirectPools, route?.rewrite?.prefix !== undefined)

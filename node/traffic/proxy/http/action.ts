@@ -13,6 +13,8 @@ import type { Policy } from '../route/policy.ts'
 import { errorPagesOf } from './error-pages.ts'
 import type { ErrorPages } from './message/errors.ts'
 import type { Head } from './message/head.ts'
+import { bodyLimitOf, type AppliedFilter } from '../../../config/filters/resolve.ts'
+import { appliedFiltersOf } from '../route/applied-filters.ts'
 
 /** Statuses from here to 599 can be retried. */
 const firstStatus = 500
@@ -36,6 +38,8 @@ export class Action implements RetryPolicy {
   readonly listenerSlot: number
   /** The priority of the route's requests in a pool's queue. */
   readonly priority: number | undefined
+  /** The setting that gives `maxRequestBodyBytes`. */
+  readonly bodyLimit: AppliedFilter | undefined
   /** 0: no limit. */
   readonly maxRequestBodyBytes: number
   readonly retries: RetriesPlan | undefined
@@ -56,7 +60,11 @@ export class Action implements RetryPolicy {
   readonly #shadow: PoolRuntime | undefined
 
   /** @param budget the retry budget that the route had in an earlier table */
-  constructor(context: Omit<FilterContext, 'pools'>, filters: readonly ChainEntry[], budget: RetryBudget | undefined) {
+  constructor(
+    context: Omit<FilterContext, 'pools' | 'applied'>,
+    filters: readonly ChainEntry[],
+    budget: RetryBudget | undefined,
+  ) {
     const { route, runtime, policy } = context
     const { plan: listener, pools, matcher } = context.listener
     this.name = route?.name ?? ''
@@ -66,10 +74,9 @@ export class Action implements RetryPolicy {
     this.matcher = matcher
     this.listenerSlot = listener.slot
     this.priority = route?.priority
-    this.maxRequestBodyBytes = route?.maxRequestBodyBytes ?? listener.maxRequestBodyBytes
-    for (const { settings } of policy?.layers ?? [])
-      if (settings.maxRequestBodyBytes !== undefined)
-        this.maxRequestBodyBytes = Math.min(this.maxRequestBodyBytes || Infinity, settings.maxRequestBodyBytes)
+    const applied = appliedFiltersOf(listener, route, policy)
+    const bodyLimit = (this.bodyLimit = bodyLimitOf(applied))
+    this.maxRequestBodyBytes = bodyLimit?.settings ?? 0
     this.retries = route?.retries
     if (this.retries !== undefined) {
       this.budget = budget ?? new RetryBudget(this.retries.budgetPercent)
@@ -89,7 +96,7 @@ export class Action implements RetryPolicy {
     this.#pool = pools.get(route === undefined ? listener.pool : route.pool)
     this.split = route === undefined || route.pools.length === 0 ? undefined : new Split(route, pools, runtime)
     const targets = [this.#pool, ...(this.split?.pools ?? [])].filter((pool) => pool !== undefined)
-    this.filters = compileFilters(filters, { ...context, pools: targets })
+    this.filters = compileFilters(filters, { ...context, pools: targets, applied })
   }
 
   /** Whether all pools that it sends requests to are unchanged in `pools`. */

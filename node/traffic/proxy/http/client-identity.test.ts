@@ -2,8 +2,7 @@
 import test from 'ava'
 import { validateDocument } from '../../../config/validate.ts'
 import { explainClient } from '../control/explain-client.ts'
-import { explainFilters } from '../control/explain-filters.ts'
-import { explainRoute } from '../control/explain.ts'
+import { explainRequest } from '../control/explain-filters.ts'
 import { WorkerPersistence } from '../pool/persistence.ts'
 import { FakeConnection, FakeProxy } from '../testing/fake-transport.ts'
 import * as h2 from '../testing/http2-peer.ts'
@@ -101,9 +100,8 @@ test('the route tester takes the scheme from a trusted proxy only', async (t) =>
       headers: [{ name: 'X-Forwarded-Proto', value: 'https' }],
     }
     const { secure } = await explainClient(document, listener, sent)
-    const routing = explainRoute(document, listener, { ...sent, secure })
-    t.is(routing.action, source === peer ? 'pools' : 'redirect')
-    const filters = await explainFilters(document, listener, source, routing)
+    const { action, filters } = await explainRequest(document, listener, { ...sent, secure })
+    t.is(action, source === peer ? 'pools' : 'redirect')
     t.is(
       filters.some(({ name }) => name === 'redirectToHttps'),
       source !== peer,

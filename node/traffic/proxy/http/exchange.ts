@@ -59,6 +59,7 @@ import { ClientIdentity } from './client-identity.ts'
 import { hashValueOf, RequestVariables } from './variables.ts'
 import { liftMs } from '../transport/unsent-limit.ts'
 import type { Policy } from '../route/policy.ts'
+import { exceedsBodyLimit } from '../guards/core-guards.ts'
 
 /**
  * `none`: between exchanges. `paused`: by a request filter, or in the worker's queue. `connecting`: includes the pool's
@@ -442,7 +443,7 @@ export class Exchange implements FilterExchange, UpstreamOwner, QueueOwner, Fini
   #collect(): void {
     const head = this.#retained!
     const limit = this.action.maxRequestBodyBytes
-    if (limit > 0 && head.contentLength > limit) return this.fail('body-too-large')
+    if (exceedsBodyLimit(limit, head.contentLength)) return this.fail('body-too-large')
     if (this.#collected!.check()) return
     sendContinue(this.client, head)
     this.phase = Phase.collecting
@@ -453,7 +454,7 @@ export class Exchange implements FilterExchange, UpstreamOwner, QueueOwner, Fini
   #forward(head: Head): void {
     const { action, attempts, client } = this
     const limit = action.maxRequestBodyBytes
-    if (limit > 0 && head.contentLength > limit) return this.fail('body-too-large')
+    if (exceedsBodyLimit(limit, head.contentLength)) return this.fail('body-too-large')
     const pool = this.choosePool(head)?.current
     if (pool === undefined) return this.fail('no-route')
     const upstream = (this.#upstream = this.#upstreams.select(pool, head))

@@ -20,8 +20,7 @@ import type { BodyStream, Peer, Upstream, Upstreams } from './stream.ts'
 import type { Trail } from './trail.ts'
 import type { RequestVariables } from './variables.ts'
 import type { Policy } from '../route/policy.ts'
-import type { FilterSettings } from '../../../config/schema/filter-settings.ts'
-import type { Layer } from '../../../config/sites/policy.ts'
+import type { AppliedFilter } from '../../../config/filters/resolve.ts'
 
 /** `pause`: the filter calls `FilterExchange.resume` later. `replied`: it has called `reply`, `serve` or `fail`. */
 export const Verdict = { continue: 0, pause: 1, replied: 2 } as const
@@ -228,10 +227,10 @@ export interface FilterContext {
   readonly route: RoutePlan | undefined
   /** The sites and paths that apply. A route has its own filters for each policy. */
   readonly policy?: Policy | undefined
-  /** Set while a guard is made for one layer of `policy`, instead of the route or listener. */
-  readonly layer?: Layer | undefined
-  /** Set while a guard is made for the part of the listener's setting that the route's own does not replace. */
-  readonly inherited?: FilterSettings | undefined
+  /** The settings that apply to the route with this policy, in the order of the chain. */
+  readonly applied: readonly AppliedFilter[]
+  /** Set while a guard is made for one entry of `applied`. */
+  readonly guard?: AppliedFilter | undefined
   /** The pools that the route sends requests to. */
   readonly pools: readonly PoolRuntime[]
   /** An earlier filter may choose any other pool. */
@@ -241,5 +240,5 @@ export interface FilterContext {
 /** Makes the filter for a route. @returns undefined: the route does not use it, and it costs nothing */
 export type FilterFactory = (context: FilterContext) => Filter | undefined
 
-/** One position in the chain. A guard has a filter there for each layer that sets it. */
+/** One position in the chain. A guard has a filter there for each owner that sets it. */
 export type ChainEntry = (context: FilterContext) => Filter | Filter[] | undefined

@@ -45,11 +45,9 @@ export function causeOf(exchange: Exchange, code: ErrorCode | '', plan: Listener
   if (code === 'bad-request' && trail.head !== undefined && trail.nextFilter === 0)
     return { ...field(listener, 'normalizePath', plan.normalizePath), detail: refusalMessages.ambiguousPath() }
   if (code === 'body-too-large') {
-    const isOwn = plan.routes.find(({ name }) => name === action.name)?.maxRequestBodyBytes !== undefined
-    const layer = action.policy?.layers.find(
-      ({ settings }) => settings.maxRequestBodyBytes === action.maxRequestBodyBytes,
-    )
-    return field(layer?.id ?? (isOwn ? route : listener), 'maxRequestBodyBytes', action.maxRequestBodyBytes)
+    const { owner = 'listener' } = action.bodyLimit ?? {}
+    const place = typeof owner === 'object' ? owner.id : { route, listener }[owner]
+    return field(place, 'maxRequestBodyBytes', action.maxRequestBodyBytes)
   }
   if (code === 'route-timeout' && action.requestMs > 0 && (pool !== undefined || action.requestMs <= plan.clientIdleMs))
     return timeout(`${route}/timeouts`, 'request', action.requestMs)

@@ -3,9 +3,10 @@ import { lastPortOf } from '../../../config/rules/layer4.ts'
 import type { Listener } from '../../../config/schema/document.ts'
 import { ascii } from '../http/message/bytes.ts'
 import { anyLocalAddress, type ScopeClient } from './request-scope.ts'
+import type { GuardClient } from '../guards/guard.ts'
 
 /** It has no certificate, and connects to the port in `host` if the listener has that port, else to the first one. */
-export function assumedClient(listener: Listener, source: string, host: string): ScopeClient {
+export function assumedClient(listener: Listener, source: string, host: string): ScopeClient & GuardClient {
   const secure = listener.protocol === 'https'
   const named = Number(/:(\d+)$/.exec(host)?.[1])
   const isOwn =
@@ -19,5 +20,10 @@ export function assumedClient(listener: Listener, source: string, host: string):
   }
   const serverName = host.replace(/:\d*$/, '')
   const tls = { serverName, alpn: 'http/1.1', version: 'TLSv1.3', resumed: false, clientCertificate: undefined }
-  return { address: ascii(source), secure, connection: { endpoints, tls: secure ? tls : undefined } }
+  return {
+    address: ascii(source),
+    addressText: source,
+    secure,
+    connection: { endpoints, tls: secure ? tls : undefined },
+  }
 }

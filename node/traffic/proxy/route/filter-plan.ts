@@ -10,6 +10,7 @@ import type { RateMemory } from '../shared/pooled-rate-table.ts'
 import { limitIdOf } from '../shared/rate-usage.ts'
 import { rateOf, withDebt, type Rate } from '../shared/token-bucket.ts'
 import { entriesWith, perPart } from '../../../config/values/per-part.ts'
+import { resolveFilter } from '../../../config/filters/resolve.ts'
 
 export interface RateLimitPlan {
   readonly rate: Rate
@@ -137,8 +138,9 @@ export function accessListsOf(
   return new Map([...names].map((name) => [name, memory.addressSet(name, prefixesOfList(document, name))]))
 }
 
-function bucketsNameOf(listener: Listener, { name, access = listener.access, rateLimit }: Route): string {
-  return groupBucketsOf(access, rateLimit) ?? `${listener.name}/${name}`
+function bucketsNameOf(listener: Listener, route: Route): string {
+  const own = route.rateLimit && resolveFilter('rateLimit', listener, route, []).find(({ owner }) => owner === 'route')
+  return groupBucketsOf(own?.access, route.rateLimit) ?? `${listener.name}/${route.name}`
 }
 
 /** The name of the buckets of a `limitGroup`. Only limits with the same rate and key can share them. */

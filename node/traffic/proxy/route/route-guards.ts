@@ -1,8 +1,9 @@
 /** Compares the guards of routes, for a path whose different readings match different routes. Pure. */
-import { durationMs } from '../../../config/values/duration.ts'
+import { resolveFilter, type AppliedFilter, type FilterOwner } from '../../../config/filters/resolve.ts'
 import { guardNames, isDenyRoute, isEnabled } from '../../../config/values/guards.ts'
 import { same } from '../../../config/values/same.ts'
 import type { ListenerDefaults, RoutePlan } from './plan.ts'
+import { weakenedFields, type GuardName } from '../../../features/guards.ts'
 
 /** Whether one of the rules responds with an error. */
 export function hasRefusingRule(rules: RoutePlan['rules']): boolean {
@@ -42,27 +43,23 @@ export function skipsGuard(
   if (hasRefusingRule(other?.rules) && !same(other?.rules, chosen?.rules)) return true
   if (hasRefusingRule(other?.responseRules) && !same(other?.responseRules, chosen?.responseRules)) return true
   return guardNames.some((name) => {
-    // `clientAddress` is the same for all routes. The limit depends on the request: see `skipsLimit`.
+    // `clientAddress` is the same for all routes. The body limit depends on the request: see `skipsLimit`.
     if (name === 'clientAddress' || name === 'maxRequestBodyBytes') return false
-    if (name === 'rateLimit') return isLooser(chosen?.rateLimit, other?.rateLimit)
-    // A route's scripts add to those of its listener.
-    if (name === 'scripts')
-      return other?.settings.scripts?.some(
-        (one) => ![listener, chosen?.settings].some((has) => has?.scripts?.includes(one)),
-      )
-    const guard = other?.settings[name] ?? listener?.[name]
-    return isEnabled(guard) && !same(guard, chosen?.settings[name] ?? listener?.[name])
+    const required = guardsOf(name, other, listener)
+    if (required.length === 0) return false
+    const passed = guardsOf(name, chosen, listener)
+    return required.some((guard) => !passed.some((one) => weakenedFields(guard, one).length === 0))
   })
 }
 
-function isLooser(own: RoutePlan['rateLimit'], other: RoutePlan['rateLimit']): boolean {
-  if (own === undefined || other === undefined) return other !== undefined
-  return (
-    (['key', 'header', 'value', 'scope'] as const).some((field) => own[field] !== other[field]) ||
-    own.requests * durationMs(other.per) > other.requests * durationMs(own.per) ||
-    (own.burst ?? own.requests) > (other.burst ?? other.requests) ||
-    (own.delayAfter ?? own.burst ?? own.requests) > (other.delayAfter ?? Infinity)
-  )
+/** Without those of sites and paths, which hold for every reading of a path, and without the listener's rate limit. */
+function guardsOf<Name extends GuardName>(
+  name: Name,
+  route: RoutePlan | undefined,
+  listener: FilterOwner = {},
+): AppliedFilter<Name>[] {
+  const own = route?.rateLimit === undefined ? route?.settings : { ...route.settings, rateLimit: route.rateLimit }
+  return resolveFilter(name, listener, own, [])
 }
 
 /**
@@ -77,12 +74,15 @@ export function skipsLimit(
   bodyBytes: number,
 ): boolean {
   if (alwaysReplies(chosen)) return false
+  const ofListener = { maxRequestBodyBytes: listener.maxRequestBodyBytes }
   const bodyLimitOf = (route?: RoutePlan): number =>
-    (route?.maxRequestBodyBytes ?? listener.maxRequestBodyBytes) || Infinity
+    resolveFilter('maxRequestBodyBytes', ofListener, route, [])[0]?.settings ?? Infinity
   if (Math.min(bodyBytes, bodyLimitOf(chosen)) > bodyLimitOf(other)) return true
   if (other?.rateLimit === undefined) return false
-  const bucketsOf = ({ settings: { access = listener.settings?.access }, name, rateLimit }: RoutePlan): unknown =>
-    isEnabled(access) && access?.limitGroup !== undefined ? [access.limitGroup, rateLimit] : name
+  const bucketsOf = (route: RoutePlan): unknown => {
+    const group = guardsOf('rateLimit', route, listener.settings)[0]?.access?.limitGroup
+    return group === undefined ? route.name : [group, route.rateLimit]
+  }
   return !same(bucketsOf(chosen), bucketsOf(other))
 }
 
@@ -90,7 +90,7 @@ export function skipsLimit(
 export function gainsExclusions(chosen: RoutePlan, other: RoutePlan | undefined, listener: ListenerDefaults): boolean {
   const { wafExclusions } = chosen
   if (wafExclusions === undefined) return false
-  if (!isEnabled(other?.settings.waf ?? listener.settings?.waf) && !listener.siteNeeds?.filters.includes('waf'))
+  if (guardsOf('waf', other, listener.settings).length === 0 && !listener.siteNeeds?.filters.includes('waf'))
     return false
   return !same(wafExclusions, other?.wafExclusions) && sharesBackend(chosen, other, listener)
 }

@@ -90,6 +90,7 @@ export interface ListenerPlan extends FeaturePlans {
   /** 0: no limit. */
   readonly maxRequestBodyBytes: number
   readonly rewriteResponse: RewriteResponse | undefined
+  readonly rateLimit: Listener['rateLimit']
   readonly errorPages: readonly ErrorPage[]
   readonly http2: { readonly cleartext: boolean; readonly maxStreams: number }
   /** HTTP/3 is to be served on the UDP port `port`. */
@@ -305,6 +306,7 @@ export function listenerPlanOf(
     keepDestinationScheme: listener.keepDestinationScheme ?? false,
     maxRequestBodyBytes: listener.maxRequestBodyBytes ?? 0,
     rewriteResponse: listener.rewriteResponse,
+    rateLimit: listener.rateLimit,
     errorPages: listener.errorPages ?? [],
     http2: {
       cleartext: listener.protocol === 'http' && listener.http2?.cleartext === true,

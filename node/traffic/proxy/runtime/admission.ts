@@ -2,8 +2,8 @@
  * The early checks of a listener's connections and requests: access lists, connection limits per client
  * address, rate limits. One object for each listener and table; where nothing is configured, one flag says so.
  */
-import { inAddressSet, type AddressSetData } from '../shared/address-set.ts'
-import { parseAddress } from '../shared/address.ts'
+import { readClientAddress } from '../guards/address-lists.ts'
+import { refusingList, type AddressRules } from '../guards/address-rules.ts'
 import type { GeoAccess } from '../geo/access.ts'
 import type { Head } from '../http/message/head.ts'
 import type { ErrorCode } from '../shared/error-codes.ts'
@@ -48,6 +48,7 @@ export class Admission {
   /** Set on a listener with `clientAddress`. */
   readonly proxies: TrustedProxies | undefined
   readonly #plan: FiltersPlan
+  readonly #lists: AddressRules
   readonly #connectionRate: Limit | undefined
   readonly #slot: number
   /** The listener's name. Unlike its slot, it gives the same keys on all nodes. */
@@ -73,6 +74,10 @@ export class Admission {
   ) {
     this.#geo = geo
     this.#plan = plan
+    this.#lists = {
+      allow: plan.allow.length > 0 ? plan.allow : undefined,
+      deny: plan.deny.length > 0 ? plan.deny : undefined,
+    }
     this.#slot = listener.slot
     this.#name = Buffer.from(listener.name)
     this.#around = around
@@ -102,7 +107,7 @@ export class Admission {
     if (this.proxies?.has(address) === true) return ''
     const { hash } = this.#around
     const family = this.#read(address)
-    const refusal = this.#guardAgainst(address, family)
+    const refusal = this.#guardAgainst(address)
     if (refusal !== '') return refusal
     if (this.#rateAtAccept) {
       this.#hashSource(family)
@@ -117,11 +122,11 @@ export class Admission {
 
   /** As `enter`, without the limits: for a connection that is already open. */
   refusalOf(address: string): ErrorCode | '' {
-    return this.proxies?.has(address) === true ? '' : this.#guardAgainst(address, this.#read(address))
+    return this.proxies?.has(address) === true ? '' : this.#guardAgainst(address)
   }
 
-  #guardAgainst(address: string, family: 4 | 6 | 0): ErrorCode | '' {
-    if (this.proxies?.plan.trustedOnly === true || this.#listAgainst(family) !== '') return 'address-denied'
+  #guardAgainst(address: string): ErrorCode | '' {
+    if (this.proxies?.plan.trustedOnly === true || this.refusingList(address) !== '') return 'address-denied'
     return this.#geo?.admitsAddress(address) === false ? 'geo-denied' : ''
   }
 
@@ -131,7 +136,7 @@ export class Admission {
     if (!this.atAccept) return ''
     if (!isForwarded && this.proxies?.plan.trustedOnly === true && !this.proxies.has(address)) return 'address-denied'
     const family = this.#read(address)
-    if (this.#listAgainst(family) !== '') return 'address-denied'
+    if (this.refusingList(address) !== '') return 'address-denied'
     if (!isForwarded) return ''
     const refusal = this.#count(family)
     if (!this.isOverLimit(this.place)) return refusal
@@ -149,13 +154,7 @@ export class Admission {
 
   /** The setting whose access lists refuse the address; empty: none. */
   refusingList(address: string): 'allow' | 'deny' | '' {
-    return this.#listAgainst(this.#read(address))
-  }
-
-  #listAgainst(family: 4 | 6 | 0): 'allow' | 'deny' | '' {
-    const { allow, deny } = this.#plan
-    if (deny.length > 0 && (family === 0 || this.#inAny(deny, family))) return 'deny'
-    return allow.length > 0 && (family === 0 || !this.#inAny(allow, family)) ? 'allow' : ''
+    return refusingList(this.#lists, address)
   }
 
   #count(family: number): ErrorCode | '' {
@@ -195,11 +194,6 @@ export class Admission {
     return this.#take(limit, this.#around.hash, performance.now()) > 0
   }
 
-  #inAny(sets: readonly AddressSetData[], family: 4 | 6): boolean {
-    for (let i = 0; i < sets.length; i++) if (inAddressSet(sets[i]!, family, this.#words)) return true
-    return false
-  }
-
   /** An IPv4 address, or the /64 of an IPv6 address: a client usually controls its whole /64. */
   #source(family: number): void {
     this.#around.hash.word(this.#words[0]!)
@@ -208,12 +202,9 @@ export class Admission {
 
   /** Parses into `#words`, ignoring a zone (`%eth0`). An invalid address (disconnected client) becomes all zeros. */
   #read(address: string): 4 | 6 | 0 {
-    const family = parseAddress(address, this.#words)
-    if (family !== 0) return family
-    const zone = address.indexOf('%')
-    const plain = zone < 0 ? 0 : parseAddress(address.slice(0, zone), this.#words)
-    if (plain === 0) this.#words.fill(0)
-    return plain
+    const family = readClientAddress(address, this.#words)
+    if (family === 0) this.#words.fill(0)
+    return family
   }
 
   /** The client's key for `take`. */
@@ -231,9 +222,9 @@ export class Admission {
     hash.end()
   }
 
-  /** The limits that a request counts against: that of its route (-1: none) first, then that of the listener. */
-  requestLimits(route: number): Limit[] {
-    return [this.#routeRates[route], this.#rate].filter((limit) => limit !== undefined)
+  /** The rate limit of a route, or with -1 that of the listener. */
+  requestLimit(route: number): Limit | undefined {
+    return route < 0 ? this.#rate : this.#routeRates[route]
   }
 
   /**

@@ -46,9 +46,9 @@ export class Draws {
   document(): ConfigurationDocument {
     for (;;) {
       const listener = {
-        ...this.#maybe(70, { pool: this.#pick(poolNames) }),
+        ...this.#maybe(70, { pool: this.pick(poolNames) }),
         ...this.#maybe(4, { redirectToHttps: 443 }),
-        ...this.#maybe(30, { normalizePath: this.#pick(['forward', 'off']) }),
+        ...this.#maybe(30, { normalizePath: this.pick(['forward', 'off']) }),
         ...this.#maybe(10, this.#guard()),
         rules: this.#list(1, 3, () => this.#rule(false)),
         routes: this.#list(1, 6, (at) => this.#route(at)),
@@ -60,19 +60,19 @@ export class Draws {
   }
 
   request(): DrawnRequest {
-    const path = this.#list(0, 3, () => this.#pick(['/a', '/a', '/b', '/b', '/c', '/x'])).join('') || '/'
+    const path = this.#list(0, 3, () => this.pick(['/a', '/a', '/b', '/b', '/c', '/x'])).join('') || '/'
     const spellings = [path.toUpperCase(), `/${path}`, `${path};x`, `/x/..${path}`, path.replace('a', '%61'), '/../a']
     return {
-      method: this.#pick(['GET', 'GET', 'GET', 'POST']),
-      host: this.#pick([...hosts, ...hosts, 'other.example']),
-      target: (this.#chance(15) ? this.#pick(spellings) : path) + (this.#chance(15) ? '?q=1' : ''),
-      source: this.#pick([insider, insider, outsider]),
+      method: this.pick(['GET', 'GET', 'GET', 'POST']),
+      host: this.pick([...hosts, ...hosts, 'other.example']),
+      target: (this.chance(15) ? this.pick(spellings) : path) + (this.chance(15) ? '?q=1' : ''),
+      source: this.pick([insider, insider, outsider]),
     }
   }
 
   #route(at: number): object {
-    const pool = this.#pick(poolNames)
-    const action = this.#pick([
+    const pool = this.pick(poolNames)
+    const action = this.pick([
       { pool },
       { pool },
       { pool, rewrite: this.#rewrite() },
@@ -81,7 +81,7 @@ export class Draws {
       { rewrite: { ...this.#rewrite(), last: true } },
       { poolMap: 'pools', ...this.#maybe(70, { pool }) },
       { redirect: this.#redirect() },
-      { respond: { status: this.#pick([200, 403, 404]) } },
+      { respond: { status: this.pick([200, 403, 404]) } },
     ])
     return {
       name: `r${at}`,
@@ -93,33 +93,33 @@ export class Draws {
   }
 
   #rewrite(): object {
-    const [from, to] = [this.#pick(prefixes), this.#pick(prefixes)]
-    return this.#pick([
+    const [from, to] = [this.pick(prefixes), this.pick(prefixes)]
+    return this.pick([
       { prefix: '/' },
       { prefix: to },
       { regex: `^${from}(/.*)`, replacement: '$1' },
       { target: to },
       { target: '/${var.v}/x' },
-      { host: this.#pick(hosts) },
-      { host: this.#pick(hosts), prefix: to },
+      { host: this.pick(hosts) },
+      { host: this.pick(hosts), prefix: to },
     ])
   }
 
   #redirect(): object {
-    return this.#pick([{ prefix: '/new' }, { host: 'new.test', status: 301 }, { location: 'https://$host/new$path' }])
+    return this.pick([{ prefix: '/new' }, { host: 'new.test', status: 301 }, { location: 'https://$host/new$path' }])
   }
 
   #rule(isOfRoute: boolean): object {
-    const [from, to] = [this.#pick(prefixes), this.#pick(prefixes)]
-    const next = this.#maybe(40, { next: this.#pick(isOfRoute ? ['reroute', 'reroute', 'stop'] : ['stop']) })
-    const action = this.#pick([
+    const [from, to] = [this.pick(prefixes), this.pick(prefixes)]
+    const next = this.#maybe(40, { next: this.pick(isOfRoute ? ['reroute', 'reroute', 'stop'] : ['stop']) })
+    const action = this.pick([
       { setPath: { regex: `^${from}(/.*)`, value: '$1' }, ...next },
       { setPath: { value: `${to}$path` }, ...next },
       { setPath: { value: to }, ...next },
-      { setHeader: { name: 'Host', value: this.#pick(hosts) }, ...next },
+      { setHeader: { name: 'Host', value: this.pick(hosts) }, ...next },
       { setQuery: { value: 'r=2' } },
-      { setVariable: { name: 'v', value: this.#pick(['a', 'b']) } },
-      { paths: [from], respond: { status: this.#pick([200, 403, 451]) } },
+      { setVariable: { name: 'v', value: this.pick(['a', 'b']) } },
+      { paths: [from], respond: { status: this.pick([200, 403, 451]) } },
       { paths: [from], redirect: this.#redirect() },
     ])
     return { ...this.#conditions(), ...action }
@@ -128,15 +128,15 @@ export class Draws {
   #conditions(): object {
     const matches = [{ methods: ['POST'] }, { sources: office }, { pathRegex: '/c$' }, { ignoreCase: true }]
     return {
-      ...this.#maybe(40, { hosts: [this.#pick([...hosts, '*.test'])] }),
-      ...this.#maybe(65, { paths: [this.#pick(prefixes)] }),
-      ...this.#maybe(15, { match: this.#pick(matches) }),
+      ...this.#maybe(40, { hosts: [this.pick([...hosts, '*.test'])] }),
+      ...this.#maybe(65, { paths: [this.pick(prefixes)] }),
+      ...this.#maybe(15, { match: this.pick(matches) }),
     }
   }
 
   #site(at: number): object {
     const settings = () =>
-      this.#pick([
+      this.pick([
         { deny: true },
         { deny: true, status: 410 },
         this.#guard(),
@@ -146,15 +146,15 @@ export class Draws {
       ])
     return {
       name: `s${at}`,
-      hosts: [at === 0 ? 'a.test' : this.#pick(['b.test', '*.test'])],
+      hosts: [at === 0 ? 'a.test' : this.pick(['b.test', '*.test'])],
       ...this.#maybe(30, this.#guard()),
-      paths: [...new Set(this.#list(1, 2, () => this.#pick(prefixes)))].map((path) => ({ path, ...settings() })),
+      paths: [...new Set(this.#list(1, 2, () => this.pick(prefixes)))].map((path) => ({ path, ...settings() })),
     }
   }
 
   /** One acts before redirects, and the other after them. */
   #guard(): object {
-    return this.#pick([{ access: { allowSources: office } }, { maintenance: { allow: office } }])
+    return this.pick([{ access: { allowSources: office } }, { maintenance: { allow: office } }])
   }
 
   #below(limit: number): number {
@@ -166,16 +166,16 @@ export class Draws {
     )
   }
 
-  #pick<Item>(items: readonly Item[]): Item {
+  pick<Item>(items: readonly Item[]): Item {
     return items[this.#below(items.length)]!
   }
 
-  #chance(percent: number): boolean {
+  chance(percent: number): boolean {
     return this.#below(100) < percent
   }
 
   #maybe(percent: number, fields: object): object {
-    return this.#chance(percent) ? fields : {}
+    return this.chance(percent) ? fields : {}
   }
 
   #list<Item>(min: number, max: number, draw: (at: number) => Item): Item[] {

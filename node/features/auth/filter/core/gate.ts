@@ -128,7 +128,7 @@ export class Gate {
 
   /** As `Filter.checkClient`. The expiry of a credential ends no tunnel. */
   checkTunnel(exchange: FilterExchange, reconfirm: Reconfirm = ({ claims }) => claims): ErrorCode | '' {
-    const required = this.#requirements.filter(({ isExempt }) => isExempt?.(exchange) !== true)
+    const required = this.#requirements.filter(({ decide }) => decide(exchange.client) !== 'admit')
     if (required.length === 0) return ''
     const identities = admissionsOf(exchange)
       .filter(({ type }) => type === this.#type)

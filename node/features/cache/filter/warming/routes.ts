@@ -10,6 +10,7 @@ import { scopeOf, type PublicObject } from './public-object.ts'
 import { Head, maxFields } from '../../../../traffic/proxy/http/message/head.ts'
 import { hostNameIn } from '../../../../traffic/proxy/route/matcher.ts'
 import type { PolicyResult, SiteMatcher } from '../../../../traffic/proxy/route/site-matcher.ts'
+import { appliedFiltersOf } from '../../../../traffic/proxy/route/applied-filters.ts'
 
 export class CachedRoutes {
   readonly #worker: Pick<FilterContext, 'runtime' | 'upstreams'>
@@ -42,7 +43,14 @@ export class CachedRoutes {
     const pools = [slot, ...split.map(({ pool }) => pool)].flatMap((one) => listener.pools.get(one) ?? [])
     const policy = listener.sites && this.#policyOf(object, listener.sites, route)
     if (policy === 'bad-request') return undefined
-    const context = { ...this.#worker, listener, route, pools, policy }
+    const context = {
+      ...this.#worker,
+      listener,
+      route,
+      pools,
+      policy,
+      applied: appliedFiltersOf(listener.plan, route, policy),
+    }
     const settings = settingsOf(context, 'cache')
     if (settings === undefined) return undefined
     const rules = rulesOf(context, settings)

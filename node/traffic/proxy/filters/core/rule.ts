@@ -2,18 +2,13 @@
 import type { FilterName, SettingsOf } from '../../../../config/schema/filter-settings.ts'
 import type { FilterContext } from '../../http/filter.ts'
 import type { FilterRule } from '../../telemetry/refusal-record.ts'
-import { ownerOf, settingsOf } from './settings.ts'
-import type { Layer } from '../../../../config/sites/policy.ts'
+import { filterOf } from './settings.ts'
+import type { Owner } from '../../../../config/filters/resolve.ts'
 
 const maxListItems = 10
 
 /** The rule for any field of the route, the listener or a layer. */
-export function fieldRule(
-  { listener, route }: FilterContext,
-  owner: 'listener' | 'route' | Layer,
-  filter: string,
-  values = '',
-): FilterRule {
+export function fieldRule({ listener, route }: FilterContext, owner: Owner, filter: string, values = ''): FilterRule {
   if (typeof owner === 'object') return { filter, setting: `${owner.id}/${filter}`, values }
   const routePart = owner === 'route' ? `/routes/${route!.name}` : ''
   return { filter, setting: `listeners/${listener.plan.name}${routePart}/${filter}`, values }
@@ -25,12 +20,13 @@ export function ruleOf<Name extends FilterName>(
   name: Name,
   shown: readonly (keyof SettingsOf<Name> & string)[] = [],
 ): FilterRule {
-  const settings = settingsOf(context, name) as Readonly<Record<string, unknown>> | undefined
+  const filter = filterOf(context, name)
+  const settings = filter?.settings as Readonly<Record<string, unknown>> | undefined
   const values = shown.flatMap((field) => {
     const value: unknown = settings?.[field] ?? []
     const items: readonly unknown[] = Array.isArray(value) ? value : [value]
     const more = items.length > maxListItems ? ' …' : ''
     return items.length === 0 ? [] : `${field}: ${items.slice(0, maxListItems).join(' ')}${more}`
   })
-  return fieldRule(context, ownerOf(context, name), name, values.join(', '))
+  return fieldRule(context, filter?.owner ?? 'listener', name, values.join(', '))
 }

@@ -1,53 +1,43 @@
-/** Which settings of an edge filter apply to a route. */
-import type { FilterName, SettingsOf } from '../../../../config/schema/filter-settings.ts'
+/** Reads a filter's settings from those that apply to its route. */
+import { filtersNamed, layerOf, type AppliedFilter } from '../../../../config/filters/resolve.ts'
+import type { SettingName, Settings } from '../../../../config/filters/resolve.ts'
+import type { FilterName } from '../../../../config/schema/filter-settings.ts'
+import type { GuardContext } from '../../guards/guard.ts'
 import type { FilterContext } from '../../http/filter.ts'
-import { mostSpecific, wafOf, type Chosen } from '../../../../config/sites/policy.ts'
-import { siteGuardNames } from '../../../../config/values/guards.ts'
 import { headerEditsOf } from '../../route/header-plan.ts'
 import type { HeaderEditsPlan } from '../../route/plan.ts'
+import { layerPlanOf } from '../../route/site-table.ts'
 
-const guards: ReadonlySet<string> = new Set(siteGuardNames)
-
-/**
- * For a guard: those of `context.layer` or `context.inherited`, else the route's, else the listener's. For the WAF and other filters: the most
- * specific ones. Undefined: there are none, or the filter is turned off.
- */
-export function settingsOf<Name extends FilterName>(context: FilterContext, name: Name): SettingsOf<Name> | undefined {
-  const settings = choiceOf(context, name)?.settings as SettingsOf<Name> | undefined
-  return settings?.enabled === false ? undefined : settings
+/** The entry for which a guard is being made, or else the last one of that name. Undefined: the filter is off. */
+export function filterOf<Name extends SettingName>(
+  { guard, applied }: FilterContext,
+  name: Name,
+): AppliedFilter<Name> | undefined {
+  return filtersNamed(guard?.name === name ? [guard] : applied, name).at(-1)
 }
 
-/** Whether the settings that apply say `enabled: false`. */
+export function settingsOf<Name extends SettingName>(context: FilterContext, name: Name): Settings<Name> | undefined {
+  return filterOf(context, name)?.settings
+}
+
+/** Whether the filter is off although some owner sets it, so that `enabled: false` applies. */
 export function isTurnedOff(context: FilterContext, name: FilterName): boolean {
-  return choiceOf(context, name)?.settings !== undefined && settingsOf(context, name) === undefined
+  const { listener, route, policy } = context
+  const owners = [listener.plan, route, ...(policy?.layers ?? [])]
+  return filterOf(context, name) === undefined && owners.some((owner) => owner?.settings[name] !== undefined)
 }
 
-/** Where the result of `settingsOf` is written. */
-export function ownerOf(context: FilterContext, name: FilterName): Chosen<FilterName>['owner'] {
-  return choiceOf(context, name)?.owner ?? 'listener'
+/** What the decision of a guard needs in a worker. */
+export function guardContextOf(
+  { listener: { plan }, route, runtime }: FilterContext,
+  filter: AppliedFilter,
+): GuardContext {
+  const layer = layerOf(filter)
+  const { accessLists } = layer === undefined ? plan.filters : layerPlanOf(layer)
+  return { listener: plan, route, locator: runtime.locator, accessList: (name) => [accessLists!.get(name)!] }
 }
 
-function choiceOf(
-  { listener: { plan }, route, policy, layer, inherited }: FilterContext,
-  name: FilterName,
-): { readonly settings: unknown; readonly owner: Chosen<FilterName>['owner'] } | undefined {
-  if (inherited !== undefined) return { settings: inherited[name], owner: 'listener' }
-  if (layer !== undefined) return { settings: layer.settings[name], owner: layer }
-  if (policy?.layers.some(({ settings }) => settings[name] !== undefined) === true) {
-    if (name === 'waf') return wafOf(plan.settings, route?.settings, policy.layers)
-    if (!guards.has(name)) return mostSpecific(name, plan.settings, route?.settings, policy.layers)
-  }
-  const own = route?.settings[name]
-  return own === undefined ? { settings: plan.settings[name], owner: 'listener' } : { settings: own, owner: 'route' }
-}
-
-/** The header edits from the outermost to the innermost: the listener, sites, the route, paths. */
-export function nestedHeaderEdits({ listener, route, policy }: FilterContext): HeaderEditsPlan[] {
-  const ofLayers = (isPath: boolean): (HeaderEditsPlan | undefined)[] =>
-    (policy?.layers ?? [])
-      .filter(({ path }) => (path !== undefined) === isPath)
-      .map(({ settings }) => headerEditsOf(settings.headers))
-  return [listener.plan.headerEdits, ...ofLayers(false), route?.headerEdits, ...ofLayers(true)].filter(
-    (edits) => edits !== undefined,
-  )
+/** The header edits from the outermost to the innermost. */
+export function nestedHeaderEdits({ applied }: FilterContext): HeaderEditsPlan[] {
+  return filtersNamed(applied, 'headers').flatMap(({ settings }) => headerEditsOf(settings) ?? [])
 }
