@@ -1,4 +1,5 @@
 /** What a command needs to choose among listeners, whose routes and certificates can have megabytes. Pure. */
+import { routeHostCovers } from './values/host-patterns.ts'
 import type { ConfigurationDocument, Listener } from './schema/document.ts'
 import { isEnabled } from './values/guards.ts'
 import { addressesOf, vipNamesOf } from './values/listener-address.ts'
@@ -16,8 +17,6 @@ export interface ListenerSummary extends Pick<Listener, 'name' | 'port'> {
 
 /** @param document an expanded document */
 export function listenerSummaries(document: ConfigurationDocument, host: string = ''): ListenerSummary[] {
-  const covers = (pattern: string): boolean =>
-    pattern === host || (pattern.startsWith('*.') && host.endsWith(pattern.slice(1)))
   return document.listeners.map((listener) => ({
     name: listener.name,
     protocol: listener.protocol,
@@ -26,6 +25,6 @@ export function listenerSummaries(document: ConfigurationDocument, host: string 
     isEnabled: isEnabled(listener),
     vips: vipNamesOf(listener),
     addresses: addressesOf(listener, document),
-    hosts: [...new Set(listener.routes.flatMap(({ hosts }) => hosts.filter(covers)))],
+    hosts: [...new Set(listener.routes.flatMap(({ hosts }) => hosts.filter((name) => routeHostCovers(name, host))))],
   }))
 }

@@ -4,7 +4,15 @@ import { poolsOfRoute } from '../../config/rules/route.ts'
 import type { ConfigurationDocument } from '../../config/schema/document.ts'
 import { same } from '../../config/values/same.ts'
 import { isUnixAddress } from '../../config/values/unix-address.ts'
-import { mapsReadBy, mayOverlap, type Reference, type Route, rulesBeforeRouting, selectionOf } from './route-scope.ts'
+import {
+  mapsReadBy,
+  mayIntercept,
+  mayRefuse,
+  type Reference,
+  type Route,
+  rulesBeforeRouting,
+  selectionOf,
+} from './route-scope.ts'
 import { siteDenials } from './administrator-sites.ts'
 import { isDenyRoute } from '../../config/values/guards.ts'
 import { addressesOf } from '../../config/values/listener-address.ts'
@@ -35,7 +43,7 @@ export function bypassedScript(before: ConfigurationDocument, after: Configurati
       if (!readsAlike) return { name, field }
       if (oldPosition === Infinity) return { name: `${name}/${route.name}`, field }
       for (let at = 0; at < position; at++)
-        if (oldPositions[at]! > oldPosition && mayOverlap(routes[at]!, route))
+        if (oldPositions[at]! > oldPosition && mayIntercept(routes[at]!, route))
           return { name: `${name}/${routes[at]!.name}`, field }
     }
   }
@@ -73,7 +81,7 @@ function socketUses(document: ConfigurationDocument, sockets: ReadonlyMap<string
         pool,
         settings: [addresses, port, portEnd, protocol, normalizePath, rules, selection, map],
         denials: denying
-          .filter((one) => route === undefined || mayOverlap(one, route))
+          .filter((one) => route === undefined || mayRefuse(one, route))
           .map((one) => selectionOf(one, document)),
         ofSites: new Set(siteDenials(document, name, route)),
       })

@@ -1,11 +1,12 @@
 /** Finds changes that take requests away from a site's scripts, and lists what sites refuse. Pure. */
+import { hostsMayOverlap } from '../../config/overlap/overlap.ts'
 import type { ConfigurationDocument, Listener } from '../../config/schema/document.ts'
 import { sitePartsWith } from '../../config/schema/site-parts.ts'
 import type { SitePolicy } from '../../config/schema/site.ts'
 import { holdsOn, siteIndexOf } from '../../config/sites/site-index.ts'
 import { entriesWith } from '../../config/values/per-part.ts'
 import { same } from '../../config/values/same.ts'
-import { mapsReadBy, mayMatchHosts, type Reference, type Route, selectionOf } from './route-scope.ts'
+import { mapsReadBy, type Reference, type Route, selectionOf } from './route-scope.ts'
 import { retargets } from '../../config/schema/rule-parts.ts'
 
 const exceptedPaths = ({ paths = [] }: SitePolicy, guard: 'scripts' | 'deny'): string[] =>
@@ -26,7 +27,7 @@ function detoursOf({ routes, rules = [] }: Listener, site: SitePolicy, document:
       ]
     : []
   const detours = [...entriesWith(routes, 'passthrough'), ...rewriting]
-    .filter(([, route]) => mayMatchHosts(route, site.hosts))
+    .filter(([, route]) => hostsMayOverlap(route, { hosts: site.hosts }))
     .map(([, route]) => selectionOf(route, document))
   return hasExceptions && rules.some(retargets) ? [...detours, rules, mapsReadBy(rules, document)] : detours
 }
@@ -59,7 +60,7 @@ export function siteDenials(
   route: Route | undefined,
 ): string[] {
   return entriesWith(sites, 'paths').flatMap(([, site]) => {
-    const hosts = site.hosts.filter((host) => route === undefined || mayMatchHosts(route, [host]))
+    const hosts = site.hosts.filter((host) => route === undefined || hostsMayOverlap(route, { hosts: [host] }))
     if (hosts.length === 0 || !holdsOn(site, listener)) return []
     const exceptions = exceptedPaths(site, 'deny')
     return site.paths!.flatMap(({ path, deny }) =>

@@ -5,7 +5,7 @@ import { administratorCertificates } from './administrator-references.ts'
 import { administratorSections, changedSection } from './administrator-sections.ts'
 import { authorize } from './authorize.ts'
 import { hasRole, principalOfAuthor } from './principal.ts'
-import { mapsReadBy, mayOverlap } from './route-scope.ts'
+import { mapsReadBy, mayIntercept, mayRefuse } from './route-scope.ts'
 
 const roles = ['viewer', 'operator', 'administrator'] as const
 const operator = { role: 'operator' } as const
@@ -200,7 +200,8 @@ for (const [title, earlier, expected] of [
   ['another host', { hosts: ['blog.test'] }, false],
   ['another spelling of the host', { hosts: ['SHOP.test.'] }, true],
   ['a wildcard', { hosts: ['*.test'] }, true],
-  ['a host pattern', { hosts: ['blog.test'], match: { hostRegex: 'x' } }, true],
+  ['a host pattern', { hosts: ['blog.test'], match: { hostRegex: '^SHOP' } }, true],
+  ['a pattern for other hosts', { hosts: ['blog.test'], match: { hostRegex: '^www' } }, false],
   ['another path', { paths: ['/administration'] }, false],
   ['a shorter path', { paths: ['/'] }, true],
   ['a longer path', { paths: ['/Admin/users'] }, true],
@@ -212,8 +213,14 @@ for (const [title, earlier, expected] of [
       { hosts: [], paths: [], ...earlier },
       { hosts: ['shop.test'], paths: ['/admin'] },
     ]
-    t.deepEqual([mayOverlap(a, b), mayOverlap(b, a)], [expected, expected])
+    t.deepEqual([mayIntercept(a, b), mayIntercept(b, a)], [expected, expected])
   })
+
+test('bug: a deny route may refuse the requests that a route rewrites to its path', (t) => {
+  const denying = { hosts: [], paths: ['/admin'] }
+  t.false(mayRefuse(denying, { hosts: [], paths: ['/v1'] }))
+  t.true(mayRefuse(denying, { hosts: [], paths: ['/v1'], rewrite: { prefix: '/' } }))
+})
 
 test('a map counts as read if a variable, the key of a read map or one of its values names it', (t) => {
   const maps = [

@@ -1,10 +1,12 @@
 /** The objects that a monitor's secrets pass through. Whoever changes one of them could log or divert the secrets. */
+import { covers, hostsMayOverlap } from '../../config/overlap/overlap.ts'
+import { isEnabled } from '../../config/values/guards.ts'
 import { poolsOfRoutes } from '../../config/rules/pool-maps.ts'
 import type { ConfigurationDocument, Listener } from '../../config/schema/document.ts'
 import { isHostName } from '../../config/values/host-name.ts'
 import { same } from '../../config/values/same.ts'
 import { isWildcard } from '../../config/values/address.ts'
-import { mapsReadBy, mayMatchHosts, type Reference, type Route } from './route-scope.ts'
+import { mapsReadBy, type Reference, type Route } from './route-scope.ts'
 import { partsOf } from '../../config/sites/policy.ts'
 import { holdsOn, siteIndexOf } from '../../config/sites/site-index.ts'
 import type { SitePolicy } from '../../config/schema/site.ts'
@@ -41,11 +43,10 @@ function routingFor(
 ): { routes: Route[]; pool: string | undefined } {
   const routes: Route[] = []
   for (const route of all) {
-    if (!mayMatchHosts(route, hosts)) continue
+    if (!hostsMayOverlap(route, { hosts })) continue
     if (mayReroute(route)) return { routes: all, pool }
     routes.push(route)
-    const takesAll = route.match === undefined && (route.paths.length === 0 || route.paths.includes('/'))
-    if (hosts.length > 0 && takesAll) return { routes, pool: undefined }
+    if (hosts.length > 0 && isEnabled(route) && covers(route, { hosts })) return { routes, pool: undefined }
   }
   return { routes, pool }
 }

@@ -1,5 +1,5 @@
-/** What decides which requests reach a route. In doubt, two routes overlap. Pure. */
-import { routeHostCovers } from '../../config/values/host-patterns.ts'
+/** What decides which requests reach a route. Pure. */
+import { hostsMayOverlap, mayOverlap } from '../../config/overlap/overlap.ts'
 import type { ConfigurationDocument, Listener } from '../../config/schema/document.ts'
 import { mayReroute, retargets } from '../../config/schema/rule-parts.ts'
 
@@ -12,36 +12,15 @@ export interface Reference {
   readonly field: string
 }
 
-const canonicalHost = (host: string): string => (host.endsWith('.') ? host.slice(0, -1) : host).toLowerCase()
+const changesPath = ({ rewrite, rules }: Route): boolean => rewrite !== undefined || rules?.some(retargets) === true
 
-/** Empty: any host. A `hostRegex` adds to `hosts`. */
-const hostsOf = ({ hosts, match }: Route): readonly string[] => (match?.hostRegex === undefined ? hosts : [])
+/** Whether `earlier` can bring members a request for the hosts and paths of `route`. A rewrite can lead to any path. */
+export const mayIntercept = (earlier: Route, route: Route): boolean =>
+  changesPath(earlier) ? hostsMayOverlap(earlier, route) : mayOverlap(earlier, route)
 
-/** @param hosts names or wildcards; empty: any host */
-export function mayMatchHosts(route: Route, hosts: readonly string[]): boolean {
-  if (hostsOf(route).length === 0 || hosts.length === 0) return true
-  return route.hosts.some((own) =>
-    hosts.some((other) => {
-      const [a, b] = [canonicalHost(own), canonicalHost(other)]
-      return routeHostCovers(a, b) || routeHostCovers(b, a)
-    }),
-  )
-}
-
-/** Prefixes of all paths that members can get. A path with several spellings, or a rewritten one, can be any. */
-function prefixesOf({ paths, match, rewrite, rules }: Route): string[] {
-  const all = [...paths, ...(match?.pathsExact ?? [])]
-  const isPlain = all.length > 0 && all.every((path) => /^(\/\.?[\w-][\w.-]*)*\/?$/.test(path))
-  if (!isPlain || rewrite !== undefined || rules?.some(retargets) || match?.pathRegex !== undefined) return ['/']
-  return all.map((path) => path.toLowerCase().replace(/\/?$/, '/'))
-}
-
-/** Whether `earlier` can take requests for the hosts and paths of `route`. */
-export function mayOverlap(earlier: Route, { rewrite: _rewrite, rules: _rules, ...route }: Route): boolean {
-  if (!mayMatchHosts(earlier, hostsOf(route))) return false
-  const prefixes = prefixesOf(route)
-  return prefixesOf(earlier).some((a) => prefixes.some((b) => a.startsWith(b) || b.startsWith(a)))
-}
+/** Whether `denying` can refuse a request of `route`, by the path that the client sends or by the rewritten one. */
+export const mayRefuse = (denying: Route, route: Route): boolean =>
+  mayIntercept(denying, route) || mayIntercept(route, denying)
 
 /** The maps with these `names` and those that variables in `settings` read, also through other maps. */
 export function mapsReadBy(

@@ -1,12 +1,12 @@
 /** Reports the guards that lose their effect by `enabled: false`, on their route or on their own filter. Pure. */
 import { reviewMessages } from '../../../messages/en/review.ts'
 import { mapSteps, type Steps } from '../../base/slices/steps.ts'
+import { partsOfRoute, RouteSequence } from '../../config/overlap/route-sequence.ts'
 import { isDisabled } from '../../config/schema/effective.ts'
 import type { ConfigurationDocument, Listener, Route } from '../../config/schema/document.ts'
 import { guardNames, isDenyRoute, isEnabled, isGuard } from '../../config/values/guards.ts'
 import { maxHazards, type Hazard } from '../review/model/hazard.ts'
 import { formerRoutes, type ListenerChange, listenerChanges } from './predecessors.ts'
-import { EarlierRoutes, scopeOf } from './route-overlap.ts'
 
 type Guards = Partial<Record<(typeof guardNames)[number], unknown>>
 type FormerOf = (route: Route) => Route | undefined
@@ -69,12 +69,11 @@ function* disabledRoutes({ listener, former, field }: ListenerChange, formerOf: 
 /** Tests whether the requests of a disabled route go to a route that turns a guard of the listener off. */
 function* inheritedGuardCheck(listener: Listener): Steps<(route: Route) => boolean> {
   if (!isGuard(listener)) return () => false
-  const enabled = new EarlierRoutes()
-  yield* mapSteps(listener.routes.filter(isEnabled).entries(), ([at, route]) => enabled.add(scopeOf(route, at)))
-  return (route) => {
-    const { hosts, paths, conditions } = scopeOf(route, 0)
-    return hosts
-      .flatMap((host) => paths.flatMap((path) => enabled.taking(host, path, conditions, false) ?? []))
-      .some((successor) => !isDenyRoute(successor) && turnedOff(successor, route, listener).length > 0)
-  }
+  const enabled = new RouteSequence<Route>(listener.normalizePath)
+  yield* mapSteps(listener.routes.filter(isEnabled), (route) => enabled.add(route))
+  return (route) =>
+    partsOfRoute(route).some((part) => {
+      const successor = enabled.firstCoveringAsWritten(part)
+      return successor !== undefined && !isDenyRoute(successor) && turnedOff(successor, route, listener).length > 0
+    })
 }

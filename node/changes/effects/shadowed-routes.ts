@@ -1,6 +1,8 @@
 /** Reports the routes whose requests an earlier route takes. Pure. */
 import { reviewMessages } from '../../../messages/en/review.ts'
 import type { Steps } from '../../base/slices/steps.ts'
+import { matchesAllPaths } from '../../config/overlap/overlap.ts'
+import { partsOfRoute, RouteSequence } from '../../config/overlap/route-sequence.ts'
 import type { Listener, Route } from '../../config/schema/document.ts'
 import { isServing } from '../../config/schema/maintenance.ts'
 import { mayReroute } from '../../config/schema/rule-parts.ts'
@@ -9,10 +11,9 @@ import { guardsOf, isDenyRoute, isGuard } from '../../config/values/guards.ts'
 import { same } from '../../config/values/same.ts'
 import { maxHazards, type Hazard } from '../review/model/hazard.ts'
 import { formerRoutes, type ListenerChange } from './predecessors.ts'
-import { EarlierRoutes, scopeOf, type RouteScope } from './route-overlap.ts'
 
 interface Shadow {
-  readonly scope: RouteScope
+  readonly route: Route
   readonly winner: Route
   readonly host: string
   readonly path: string
@@ -42,7 +43,7 @@ export function* shadowedRoutes(
       const oldKeys = new Set(old && known?.get(old)?.map(keyOf))
       const shadow = own.find((one) => !oldKeys.has(keyOf(one)))
       if (shadow === undefined || (!shadow.isBypass && oldKeys.size > 0)) continue
-      const { scope, winner, host, path, isBypass } = shadow
+      const { winner, host, path, isBypass } = shadow
       const hasClients = old !== undefined && (old.pool === undefined || !isDown(old.pool))
       const isHard = isBypass || (hasClients && !actsAlike(route, winner))
       const list = isHard ? hard : soft
@@ -52,51 +53,55 @@ export function* shadowedRoutes(
         ? reviewMessages.guardShadowed({ ...names, target: `${host}${path.replace(/^=/, '') || '/'}` })
         : reviewMessages.routeShadowed(names)
       const object = `${listener.name}/${route.name}`
-      list.push({ kind: 'route-shadowed', object, field: `${field}/routes/${scope.position}`, isHard, message })
+      const position = listener.routes.indexOf(route)
+      list.push({ kind: 'route-shadowed', object, field: `${field}/routes/${position}`, isHard, message })
     }
   }
   return [...hard, ...soft]
 }
 
-/** A route for all hosts is reported once, not again for every new site in front of it. */
-const keyOf = ({ scope, host, path, isBypass }: Shadow): string => `${scope.hosts[0] && host} ${path} ${isBypass}`
+const isForAllHosts = ({ hosts, match }: Route): boolean => hosts.length === 0 && match?.hostRegex === undefined
 
-function* shadowsIn({ routes, pool, protocol }: Listener): Steps<Map<Route, Shadow[]>> {
+/** A route for all hosts is reported once, not again for every new site in front of it. */
+const keyOf = ({ route, host, path, isBypass }: Shadow): string =>
+  `${isForAllHosts(route) ? '' : host} ${path} ${isBypass}`
+
+function* shadowsIn({ routes, pool, protocol, normalizePath }: Listener): Steps<Map<Route, Shadow[]>> {
   const shadows = new Map<Route, Shadow[]>()
-  const earlier = new EarlierRoutes()
+  const earlier = new RouteSequence<Route>(normalizePath)
   const lastServing = pool === undefined ? routes.findLastIndex((route) => !isDenyRoute(route)) : Infinity
   const site = routes.find((route) => route.paths.length === 0 && route.match === undefined && !isDenyRoute(route))
   for (const [position, route] of routes.entries()) {
     // These are chosen before the handshake, and see no requests.
     if (protocol === 'https' && route.passthrough === true) continue
-    const scope = scopeOf(route, position)
     // A route for all hosts after the last serving route never gets a site's requests, so compare it under a site's names.
-    const isIdle = position > lastServing && scope.hosts[0] === '' && !scope.paths.includes('')
-    const hosts = isIdle && site !== undefined ? scopeOf(site, 0).hosts : scope.hosts
-    const own = yield* shadowsOf(scope, hosts, earlier)
+    const isIdle = position > lastServing && isForAllHosts(route) && !matchesAllPaths(route)
+    const own = yield* shadowsOf(route, isIdle ? site?.hosts : undefined, earlier)
     if (own.length > 0) shadows.set(route, own)
     // A request that is routed again can still reach a later route.
-    if (!mayReroute(route)) earlier.add(scope)
+    if (!mayReroute(route)) earlier.add(route)
   }
   return shadows
 }
 
-/** Each host and path for which a guard is bypassed; or else one entry if the route gets no request at all. */
-function* shadowsOf(scope: RouteScope, hosts: readonly string[], earlier: EarlierRoutes): Steps<Shadow[]> {
-  const { route, paths, conditions } = scope
+/**
+ * Each host and path for which a guard is bypassed; or else one entry if the route gets no request at all.
+ * @param hosts the names to test instead of the route's own
+ */
+function* shadowsOf(route: Route, hosts: string[] | undefined, earlier: RouteSequence<Route>): Steps<Shadow[]> {
   const guards = isGuard(route)
-  const inAnyCase = !guards && route.match?.ignoreCase === true
   const found: Shadow[] = []
-  for (const host of hosts.slice(0, maxCombinations / paths.length)) {
-    for (const path of paths) {
-      yield
-      const winner = earlier.taking(host, path, conditions, inAnyCase)
-      if (winner !== undefined) found.push({ scope, winner, host, path, isBypass: bypasses(winner, route) })
-      else if (!guards) return []
-    }
+  let count = 0
+  for (const part of partsOfRoute(hosts === undefined ? route : { ...route, hosts })) {
+    if (++count > maxCombinations) break
+    yield
+    const winner = guards ? earlier.firstCoveringAsWritten(part) : earlier.firstCovering(part)
+    const { host, path } = part
+    if (winner !== undefined) found.push({ route, winner, host, path, isBypass: bypasses(winner, route) })
+    else if (!guards) return []
   }
   const bypassed = found.filter(({ isBypass }) => isBypass)
-  const isWhole = hosts === scope.hosts && found.length === hosts.length * paths.length
+  const isWhole = hosts === undefined && found.length === count
   return bypassed.length === 0 && isWhole ? found.slice(0, 1) : bypassed
 }
 

@@ -1,9 +1,8 @@
 /** Whether two lists of routes treat every request for a host alike. Pure. */
 import { completed } from '../expansion/complete.ts'
 import { shapes } from '../expansion/shapes.ts'
+import { pathsMayOverlap } from '../overlap/overlap.ts'
 import type { Route } from '../schema/document.ts'
-import { matchesAllPaths } from '../sites/route-hosts.ts'
-import { hasPattern, startsOf } from '../sites/route-paths.ts'
 import { sameValue } from '../values/compare.ts'
 import { without } from '../values/fields.ts'
 
@@ -19,16 +18,6 @@ const effectOf = (route: Route): object => without(withoutHosts(route), 'descrip
 
 export const haveSameEffect = (a: Route, b: Route): boolean => a === b || sameValue(effectOf(a), effectOf(b))
 
-/** Whether no request matches both, in any letter case. */
-function areDisjoint(a: Route, b: Route): boolean {
-  const starts = (route: Route): string[] =>
-    [...startsOf(route), ...(route.match?.pathsExact ?? [])].map((start) => start.toLowerCase())
-  if ([a, b].some((route) => matchesAllPaths(route) || hasPattern(route))) return false
-  return starts(a).every((one) =>
-    starts(b).every((other) => !`${one}/`.startsWith(other) && !`${other}/`.startsWith(one)),
-  )
-}
-
 /** The first route of either list that the other lacks, or has in an order that matters. Undefined: there is none. */
 export function differingRoute(before: readonly Route[], after: readonly Route[]): Route | undefined {
   const remaining = after.map((route) => ({ route, effect: effectOf(route) }))
@@ -40,7 +29,9 @@ export function differingRoute(before: readonly Route[], after: readonly Route[]
     const at = remaining.findIndex((one) => sameValue(one.effect, effect))
     if (at < 0 && isRepeated(effect)) continue
     if (at < 0) return route
-    const overtaking = remaining.slice(0, at).find((one) => !areDisjoint(one.route, route) && !isRepeated(one.effect))
+    const overtaking = remaining
+      .slice(0, at)
+      .find((one) => pathsMayOverlap(one.route, route) && !isRepeated(one.effect))
     if (overtaking !== undefined) return overtaking.route
     remaining.splice(at, 1)
     passed.push(effect)

@@ -1,11 +1,11 @@
 /** Validates the routes of an https listener that pass TLS through. */
 import { rulesMessages } from '../../../messages/en/rules.ts'
+import { hostsMayOverlap } from '../overlap/overlap.ts'
 import type { ProblemList } from '../schema/complete.ts'
 import type { Listener, Pool } from '../schema/document.ts'
 import { guardFields } from '../values/guard-fields.ts'
 import { guardNames, isDenyRoute, isEnabled } from '../values/guards.ts'
 import { entriesWith } from '../values/per-part.ts'
-import { routeHostCovers } from '../values/host-patterns.ts'
 import { rulesOf } from '../schema/rule-parts.ts'
 
 const requestGuards = guardNames.filter((name) => guardFields[name] === 'request')
@@ -16,13 +16,8 @@ export function requestGuardOf(settings: Readonly<Record<string, unknown>>): str
 }
 
 /** The first of a listener's rules that may refuse requests for one of these hosts, such as `rules/0`. */
-function refusingRuleOf(listener: Listener, names: readonly string[]): string | undefined {
-  const overlaps = (host: string): boolean =>
-    names.some((name) => routeHostCovers(host, name) || routeHostCovers(name, host))
-  const found = rulesOf(listener).find(
-    ({ rule }) =>
-      isDenyRoute(rule) && (!rule.hosts?.length || rule.match?.hostRegex !== undefined || rule.hosts.some(overlaps)),
-  )
+function refusingRuleOf(listener: Listener, hosts: readonly string[]): string | undefined {
+  const found = rulesOf(listener).find(({ rule }) => isDenyRoute(rule) && hostsMayOverlap(rule, { hosts }))
   return found?.field.slice(1)
 }
 

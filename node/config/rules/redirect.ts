@@ -3,6 +3,7 @@
  * point, or what is in front of a listener.
  */
 import { rulesMessages } from '../../../messages/en/rules.ts'
+import { covers, mayOverlap } from '../overlap/overlap.ts'
 import type { ProblemList } from '../schema/complete.ts'
 import { lastPortOf } from './layer4.ts'
 import type { Redirect, Route } from '../schema/route.ts'
@@ -111,42 +112,29 @@ export function withoutSlash(path: string): string {
   return path.replace(/\/+$/, '')
 }
 
-/** Whether `path` is `prefix` or below it. */
-function isWithin(path: string, prefix: string): boolean {
-  const base = withoutSlash(prefix)
-  return path === base || path.startsWith(`${base}/`) || base === ''
-}
-
-/** Whether a route certainly matches this path, given that its other conditions match. */
+/** Whether a route certainly matches this path by a prefix or an exact path, given that its other conditions match. */
 function matchesPath({ paths, match }: Route, path: string): boolean {
-  if (paths.length === 0 && (match?.pathsExact.length ?? 0) === 0 && match?.pathRegex === undefined) return true
-  return paths.some((prefix) => isWithin(path, prefix)) || (match?.pathsExact.includes(path) ?? false)
+  const { pathsExact = [], pathRegex } = match ?? {}
+  if (paths.length + pathsExact.length === 0) return pathRegex === undefined
+  return covers({ paths, match: { pathsExact } }, { match: { pathsExact: [path] } }, 'off')
 }
 
 /**
- * Whether an earlier route may match some of the redirected requests.
+ * Whether an earlier route may match some of the redirected requests. Its patterns count as matching everything, and so
+ * do wildcards, because stored documents were accepted on that assumption.
  * @param path undefined: any path. @param whole true: exactly this path; false: also the paths below it
  */
 function mayMatch(
   { hosts, paths, match }: Route,
-  ofHosts: readonly string[],
+  ofHosts: string[],
   path: string | undefined,
   whole: boolean,
 ): boolean {
-  const exact = [...hosts, ...ofHosts].every((host) => !host.startsWith('*.'))
-  if (
-    hosts.length > 0 &&
-    ofHosts.length > 0 &&
-    exact &&
-    match?.hostRegex === undefined &&
-    !hosts.some((host) => ofHosts.includes(host))
-  )
-    return false
-  const exactPaths = match?.pathsExact ?? []
-  if (path === undefined || match?.pathRegex !== undefined || (paths.length === 0 && exactPaths.length === 0))
-    return true
-  return (
-    paths.some((prefix) => isWithin(path, prefix) || (!whole && isWithin(withoutSlash(prefix), path))) ||
-    exactPaths.some((one) => one === path || (!whole && isWithin(one, path)))
-  )
+  const isAnyHost = match?.hostRegex !== undefined || [...hosts, ...ofHosts].some((host) => host.startsWith('*.'))
+  const earlier = {
+    ...(!isAnyHost && { hosts }),
+    ...(match?.pathRegex === undefined && { paths, match: { pathsExact: match?.pathsExact ?? [] } }),
+  }
+  const target = path === undefined ? {} : whole ? { match: { pathsExact: [path] } } : { paths: [path] }
+  return mayOverlap(earlier, { hosts: ofHosts, ...target })
 }

@@ -1,11 +1,12 @@
 /** The routes that the requests for a host can reach, including wildcard and hostless ones and the default pool. Pure. */
+import { matchesHost } from '../overlap/overlap.ts'
 import type { ConfigurationDocument, Listener, Route } from '../schema/document.ts'
 import { isServing } from '../schema/maintenance.ts'
 import type { SitePolicy } from '../schema/site.ts'
 import { isWildcard } from '../values/address.ts'
 import { isEnabled } from '../values/guards.ts'
 import { routeHostsCovering } from '../values/host-patterns.ts'
-import { contentOf, coveredHosts, isCatchAll, isUnconditional, nameLike, namesOf, poolsOf } from './route-hosts.ts'
+import { contentOf, isCatchAll, isUnconditional, nameLike, namesOf, poolsOf } from './route-hosts.ts'
 import { holdsOn, siteIndexOf } from './site-index.ts'
 import { placeNamesOf } from '../values/listener-address.ts'
 import { regexOf } from '../values/regex.ts'
@@ -60,7 +61,7 @@ export function coveringRoutes(listener: Listener, host: string): Route[] {
   const { routes, byName, unnamed } = routeIndexOf(listener)
   const positions = new Set([
     ...routeHostsCovering(host).flatMap((name) => byName.get(name) ?? []),
-    ...unnamed.filter((at) => coveredHosts(routes[at]!, [host]).length > 0 && !excludesHost(routes[at]!, host)),
+    ...unnamed.filter((at) => matchesHost(routes[at]!, host) && !excludesHost(routes[at]!, host)),
   ])
   return [...positions].sort((a, b) => a - b).map((position) => routes[position]!)
 }

@@ -1,8 +1,9 @@
 /** Which hosts a route matches, and its parts apart from them. Host arguments are in lower case. Pure. */
+import { hasConditions, matchesAllPaths, matchingHosts } from '../overlap/overlap.ts'
 import type { Route } from '../schema/document.ts'
 import { isEnabled } from '../values/guards.ts'
-import { routeHostCovers } from '../values/host-patterns.ts'
-import { regexOf } from '../values/regex.ts'
+
+export { hasConditions, matchesAllPaths, matchingHosts as coveredHosts }
 
 export const namesOf = ({ hosts }: Pick<Route, 'hosts'>): string[] => hosts.map((host) => host.toLowerCase())
 
@@ -14,22 +15,6 @@ export const listsOnly = (route: Route, hosts: readonly string[]): boolean =>
 
 export const poolsOf = (route: Route): string[] =>
   route.pool === undefined ? (route.pools ?? []).map(({ pool }) => pool) : [route.pool]
-
-export function matchesAllPaths({ paths, match }: Route): boolean {
-  const { pathsExact = [], pathRegex } = match ?? {}
-  return (
-    paths.includes('/') ||
-    (pathRegex === undefined ? paths.length + pathsExact.length === 0 : /^\^?\/?(\(?\.\*\)?\$?)?$/.test(pathRegex))
-  )
-}
-
-/** Whether a route has a condition besides host and path. */
-export function hasConditions({ match }: Route): boolean {
-  const { hostRegex: _host, ignoreCase: _case, pathsExact: _exact, pathRegex: _regex, ...others } = match ?? {}
-  return !Object.values<unknown>(others).every(
-    (value) => value === false || (Array.isArray(value) && value.length === 0),
-  )
-}
 
 /** Whether a route matches every request for its hosts. */
 export const isUnconditional = (route: Route): boolean => matchesAllPaths(route) && !hasConditions(route)
@@ -49,18 +34,6 @@ export function isUpgrade(route: Route): boolean {
 export function isDomainRedirect(route: Route): boolean {
   const { host, path, prefix } = route.redirect ?? {}
   return host !== undefined && (path ?? prefix) === undefined && route.hosts.length > 0 && isCatchAll(route)
-}
-
-/** A regular expression covers a wildcard host if it accepts even the `*`. */
-export function coveredHosts(route: Route, hosts: readonly string[]): readonly string[] {
-  const pattern = route.match?.hostRegex
-  if (route.hosts.length === 0 && pattern === undefined) return hosts
-  const regex = pattern === undefined ? undefined : regexOf(pattern, true)
-  return hosts.filter(
-    (host) =>
-      route.hosts.some((name) => routeHostCovers(name.toLowerCase(), host)) ||
-      regex?.test(new TextEncoder().encode(host), 0, host.length) === true,
-  )
 }
 
 /** A text that is equal for a route and its copies for other hosts. */

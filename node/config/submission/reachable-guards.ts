@@ -1,13 +1,13 @@
 /** Warns of a rewrite without `last`, or a static file's path, that leads to what another route guards. Pure. */
 import { rulesMessages } from '../../../messages/en/rules.ts'
 import { coded } from '../../../messages/message.ts'
+import { matchesAllPaths, matchesPath, namesPathStartingWith } from '../overlap/overlap.ts'
 import { ProblemList } from '../schema/complete.ts'
 import type { ConfigurationDocument, Listener, Problem, Route } from '../schema/document.ts'
 import { reachedRoutes } from '../sites/reach.ts'
 import { guardNames, isDenyRoute, isEnabled, isGuard } from '../values/guards.ts'
 import { isDisabled } from '../schema/effective.ts'
-import { canonicalPath } from '../values/path.ts'
-import { regexOf } from '../values/regex.ts'
+import { routeHostsCovering } from '../values/host-patterns.ts'
 import { same } from '../values/same.ts'
 
 /** Where a field of a route leads. In `path`, a `$` stands for text from the request. */
@@ -90,12 +90,7 @@ const hostsOf = ({ hosts, match }: Route): string[] =>
 function* guardsNear(route: Route, byHost: ReadonlyMap<string, readonly Route[]>): Generator<Route> {
   const rewritten = route.rewrite?.host?.toLowerCase().replace(/:\d+$/, '')
   const hosts = [...hostsOf(route), ...(rewritten === undefined ? [] : [rewritten])]
-  const keys = hosts.some((host) => /[*$]/.test(host))
-    ? byHost.keys()
-    : [
-        '*',
-        ...hosts.flatMap((host) => [host, ...Array.from(host.matchAll(/\./g), ({ index }) => `*${host.slice(index)}`)]),
-      ]
+  const keys = hosts.some((host) => /[*$]/.test(host)) ? byHost.keys() : ['*', ...hosts.flatMap(routeHostsCovering)]
   for (const key of keys) yield* byHost.get(key) ?? []
 }
 
@@ -134,28 +129,17 @@ function missingGuard(route: Route, other: Route, listener: Listener): string | 
   })
 }
 
-const isBelow = (path: string, prefix: string): boolean => `${path}/`.startsWith(prefix.replace(/\/?$/, '/'))
-
 /** Whether the path conditions of `other` can match a destination of `route`. */
 function reaches(route: Route, destination: string, other: Route): boolean {
-  const { pathsExact = [], pathRegex, ignoreCase = false } = other.match ?? {}
-  const canonical = (text: string): string => canonicalPath(ignoreCase ? text.toLowerCase() : text)
-  const path = canonical(destination)
-  const start = path.split('$', 1)[0]!
-  if (other.paths.includes('/') || (other.paths.length + pathsExact.length === 0 && pathRegex === undefined)) {
+  const start = destination.split('$', 1)[0]!
+  if (matchesAllPaths(other)) {
     if (other.hosts.includes(route.rewrite?.host ?? '')) return true
     // A catch-all that denies is no statement about the backend's paths, and a route's own paths are an exception to it.
     const takesAll = route.paths.length === 0 && route.match === undefined
-    return !isDenyRoute(other) && !takesAll && !route.paths.some((own) => isBelow(start, canonical(own)))
+    const isOwnPath = route.paths.length > 0 && matchesPath({ paths: route.paths }, start)
+    return !isDenyRoute(other) && !takesAll && !isOwnPath
   }
-  const canBe = (guarded: string): boolean => (start === path ? guarded === path : guarded.startsWith(start))
-  if (other.paths.map(canonical).some((prefix) => isBelow(path, prefix) || canBe(prefix))) return true
-  if (pathsExact.map(canonical).some(canBe)) return true
-  if (pathRegex === undefined) return false
-  const sample = new TextEncoder().encode(path.replaceAll('$', 'x'))
-  const literal = /^(?:\(\?i\))?\^([\w/-]*)/.exec(pathRegex)?.[1]
-  return (
-    regexOf(pathRegex, ignoreCase).test(sample, 0, sample.length) ||
-    (literal !== undefined && start !== path && canBe(canonical(literal || '/')))
-  )
+  // A pattern such as `\.php$` could match nearly every destination with a variable, so it is only tried on an example.
+  const example = destination.replaceAll('$', 'x')
+  return matchesPath(other, example) || (start !== destination && namesPathStartingWith(other, start))
 }

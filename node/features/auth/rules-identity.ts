@@ -2,17 +2,11 @@
 import type { ProblemList } from '../../config/schema/complete.ts'
 import type { ConfigurationDocument, Route } from '../../config/schema/document.ts'
 import { sitePartsWith } from '../../config/schema/site-parts.ts'
-import type { SitePolicy } from '../../config/schema/site.ts'
 import { holdsOn } from '../../config/sites/site-index.ts'
-import { routeHostCovers } from '../../config/values/host-patterns.ts'
+import { hostsMayOverlap } from '../../config/overlap/overlap.ts'
 import { entriesWith } from '../../config/values/per-part.ts'
 import { authMessages } from './messages/en.ts'
 import { identityHeadersOf, normalHeaderName, providersOf } from './schema-providers.ts'
-
-const mayServe = ({ hosts, match }: Route, site: SitePolicy): boolean =>
-  hosts.length === 0 ||
-  match?.hostRegex !== undefined ||
-  hosts.some((host) => site.hosts.some((name) => routeHostCovers(host, name) || routeHostCovers(name, host)))
 
 export function checkIdentityEdits(document: ConfigurationDocument, out: ProblemList): void {
   const writers = Map.groupBy(
@@ -26,7 +20,9 @@ export function checkIdentityEdits(document: ConfigurationDocument, out: Problem
   for (const [i, listener] of document.listeners.entries()) {
     const guards = (provider: string, route: Route): boolean =>
       [route, listener].some(({ auth }) => auth?.provider === provider) ||
-      ofSites.get(provider)?.some(({ site }) => holdsOn(site, listener.name) && mayServe(route, site)) === true
+      ofSites
+        .get(provider)
+        ?.some(({ site }) => holdsOn(site, listener.name) && hostsMayOverlap(route, { hosts: site.hosts })) === true
     // Authentication would remove such a header again.
     const isUsed = ({ provider }: { readonly provider: string }): boolean =>
       [listener, ...listener.routes].some(({ auth }) => auth?.provider === provider) ||

@@ -9,7 +9,7 @@ import { freeName, hasConditions, matchesAllPaths } from '../../../config/sites/
 import {
   hasPattern,
   ignoresCase,
-  literalStarts,
+  patternStartsOf,
   prefixOf,
   startsOf,
   takesAll,
@@ -81,7 +81,7 @@ export class Folds {
     const parent = behind.find((route) => paths.every((path) => takesAll(route, path)))
     const read = readRun(run, parent && this.#folds.has(parent) ? parent.access : undefined)
     if (read === undefined) return undefined
-    const isPartial = literalStarts(first.match?.pathRegex).some((start) => !start.endsWith('/'))
+    const isPartial = patternStartsOf(first).some((start) => !start.endsWith('/'))
     if (read.access === undefined && !(isPartial && isEnabled(read.auth))) return undefined
     const route = isPartial ? asPrefixRoute(read, paths, listener) : read
     this.#folded.set(run[0]!, route)

@@ -6,7 +6,7 @@ import type { SitePath } from '../../../config/schema/site.ts'
 import { partsOf } from '../../../config/sites/policy.ts'
 import { listenersOf, reachedRoutes } from '../../../config/sites/reach.ts'
 import { hasConditions, isUnconditional, matchesAllPaths, namesOf } from '../../../config/sites/route-hosts.ts'
-import { isBelow, literalStarts, overlaps, prefixOf, startsOf, takesAll } from '../../../config/sites/route-paths.ts'
+import { isBelow, overlaps, patternStartsOf, prefixOf, startsOf, takesAll } from '../../../config/sites/route-paths.ts'
 import { isDenyRoute, isEnabled, refusesByRule, siteGuardNames } from '../../../config/values/guards.ts'
 import { same } from '../../../config/values/same.ts'
 import { namesBelow, ownEntries, pathIn, pathKey } from './entries.ts'
@@ -56,7 +56,7 @@ const hasAny = (owner: Pick<Route, Field>, group: readonly Field[]): boolean =>
 function prefixesOf(route: Route): string[] | undefined {
   if (isUnconditional(route)) return ['']
   const { pathRegex, pathsExact = [] } = route.match ?? {}
-  const starts = literalStarts(pathRegex)
+  const starts = patternStartsOf(route)
   const isPrefix = pathRegex === undefined || (starts.length > 0 && starts.every((start) => start.endsWith('/')))
   return hasConditions(route) || !isPrefix || pathsExact.length > 0
     ? undefined

@@ -2,47 +2,14 @@
  * Places a route in its listener. Terraform creates resources in no fixed order, so routes that can match the same
  * request must declare theirs. Pure.
  */
-import { isDeepStrictEqual } from 'node:util'
-import { routeHostCovers } from '../../../config/values/host-patterns.ts'
+import { mayOverlap } from '../../../config/overlap/overlap.ts'
+import type { RouteConditions } from '../../../config/overlap/route-conditions.ts'
 import { Refused } from './resource.ts'
 
-export interface OrderedRoute {
+export interface OrderedRoute extends RouteConditions {
   readonly name: string
-  readonly hosts?: readonly string[]
-  readonly paths?: readonly string[]
-  readonly match?: { readonly hostRegex?: string; readonly pathRegex?: string; readonly pathsExact?: readonly string[] }
   readonly after?: readonly string[]
   readonly before?: readonly string[]
-}
-
-/** For both, an empty list stands for any value. */
-const hostsOf = ({ hosts = [], match }: OrderedRoute): readonly string[] =>
-  match?.hostRegex === undefined ? hosts : []
-function pathsOf({ paths = [], match }: OrderedRoute): readonly string[] {
-  if (match?.pathRegex !== undefined) return []
-  // The proxy reads escapes and parameters in several ways, so only the text before them tells paths apart.
-  return [...paths, ...(match?.pathsExact ?? [])].map((path) =>
-    `${path}/`
-      .replace(/\/+/g, '/')
-      .replace(/[%;\\].*/, '')
-      .toLowerCase(),
-  )
-}
-
-function intersect(
-  a: readonly string[],
-  b: readonly string[],
-  covers: (wide: string, narrow: string) => boolean,
-): boolean {
-  return a.length === 0 || b.length === 0 || a.some((x) => b.some((y) => covers(x, y) || covers(y, x)))
-}
-
-/** False only if hosts or paths rule out a common request. */
-function mayOverlap(a: OrderedRoute, b: OrderedRoute): boolean {
-  return (
-    intersect(hostsOf(a), hostsOf(b), routeHostCovers) &&
-    intersect(pathsOf(a), pathsOf(b), (prefix, path) => path.startsWith(prefix))
-  )
 }
 
 /** The index of `route` among the other routes. `current` is its stored version in `routes`, which moves only if it must. */
@@ -82,7 +49,6 @@ const undeclaredOrder = (route: OrderedRoute, other: OrderedRoute): Refused =>
 
 /** Throws `Refused` if the change from `current` to `route` adds an overlap without a declared order. */
 export function checkNewOverlaps(route: OrderedRoute, routes: readonly OrderedRoute[], current: OrderedRoute): void {
-  if (isDeepStrictEqual([hostsOf(route), pathsOf(route)], [hostsOf(current), pathsOf(current)])) return
   const declared = new Set([current.name, ...(route.after ?? []), ...(route.before ?? [])])
   const other = routes.find((one) => !declared.has(one.name) && mayOverlap(route, one) && !mayOverlap(current, one))
   if (other !== undefined) throw undeclaredOrder(route, other)

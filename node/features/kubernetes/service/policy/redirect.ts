@@ -1,4 +1,5 @@
 /** `policy.redirectToHttps`, with an exception for ACME HTTP-01 solvers: HTTPS may have no certificate yet. Pure. */
+import { matchesHost } from '../../../../config/overlap/overlap.ts'
 import type { Listener, Route } from '../../../../config/schema/document.ts'
 import { isChallengePath, overHttp } from '../model/challenges.ts'
 import { fallbackName } from '../model/names.ts'
@@ -9,9 +10,6 @@ const exactPathOf = ({ paths = [], match }: Partial<Route>): string | undefined 
     ? match.pathsExact[0]
     : undefined
 
-const covers = ({ hosts = [] }: Partial<Route>, host: string): boolean =>
-  hosts.length === 0 || hosts.some((one) => one === host || (one.startsWith('*') && host.endsWith(one.slice(1))))
-
 /** Whether a route leads to a solver, and can move to the front without taking requests from another route. */
 function isSolver(route: Route, at: number, routes: readonly Route[]): boolean {
   const path = exactPathOf(route)
@@ -19,7 +17,7 @@ function isSolver(route: Route, at: number, routes: readonly Route[]): boolean {
   const rivals = routes.slice(0, at).filter((earlier) => (exactPathOf(earlier) ?? path) === path)
   return (
     route.hosts.length > 0 &&
-    route.hosts.every((host) => !host.startsWith('*') && !rivals.some((one) => covers(one, host)))
+    route.hosts.every((host) => !host.startsWith('*') && !rivals.some((one) => matchesHost(one, host)))
   )
 }
 
