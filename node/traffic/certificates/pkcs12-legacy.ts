@@ -1,6 +1,6 @@
 /**
- * Decrypts a PKCS#12 file with node-forge, for the ciphers that Node lacks: RC2 and DES. Forge's own reader is not used,
- * because one file may need its passphrase in two encodings.
+ * Decrypts a PKCS#12 file with node-forge, if it has a cipher that Node lacks (RC2, DES), or needs its passphrase in two
+ * encodings, as some files of OpenSSL 1.0 do. Forge's own reader cannot do the latter.
  */
 import { createPrivateKey, X509Certificate, type KeyObject } from 'node:crypto'
 import forge from 'node-forge'

@@ -1,5 +1,6 @@
 /** PKCS#12 files from openssl under each encryption scheme, with passphrases outside ASCII. */
 import test from 'ava'
+import { createHmac } from 'node:crypto'
 import forge from 'node-forge'
 import { skipIf, whyNoPrograms } from '../../../vip/testing/prerequisites.ts'
 import { readCertificate } from './read.ts'
@@ -59,6 +60,29 @@ function edited(file: string, edit): string {
   edit(root)
   return btoa(forge.asn1.toDer(root).getBytes())
 }
+
+for (const [scheme, options] of Object.entries({ AES: [], 'RC2 and AES': ['-legacy', '-keypbe', 'AES-256-CBC'] }))
+  withOpenssl(`bug: a PKCS#12 file of OpenSSL 1.0 with a non-ASCII passphrase opens: ${scheme}`, async (t) => {
+    const openssl = new Openssl(t)
+    const web = openssl.leaf('web.test')
+    // That version gives the UTF-8 bytes to AES, and makes a character of each byte for the MAC and the older ciphers.
+    const widened = Buffer.from('비밀번호').toString('latin1')
+    const safesOf = (root) => forge.asn1.fromDer(root.value[1].value[1].value[0].value)
+    const aesFile = openssl.pkcs12(web, '비밀번호', ['-nomac'])
+    const file = edited(openssl.pkcs12(web, widened, [...options, '-macalg', 'sha1']), (root) => {
+      const [safes, aesSafes] = [safesOf(root), safesOf(forge.asn1.fromDer(atob(aesFile), { decodeBitStrings: false }))]
+      safes.value = [(scheme === 'AES' ? aesSafes : safes).value[0], aesSafes.value[1]]
+      const content = (root.value[1].value[1].value[0].value = forge.asn1.toDer(safes).getBytes())
+      const [digest, salt, rounds] = root.value[2].value
+      const count = forge.asn1.derToInteger(rounds.value)
+      const key = forge.pkcs12.generateKey(widened, forge.util.createBuffer(salt.value), 3, count, 20)
+      digest.value[1].value = createHmac('sha1', Buffer.from(key.getBytes(), 'binary'))
+        .update(content, 'binary')
+        .digest('binary')
+    })
+    t.like(await read(file, '비밀번호'), { ok: true, value: { chain: web.pem, key: web.key } })
+    t.like(await read(file, '비밀번호é'), { ok: false, faults: [{ field: '/passphrase' }] })
+  })
 
 withOpenssl('a PKCS#12 file with two billion rounds is refused before any key is derived', async (t) => {
   const openssl = new Openssl(t)

@@ -17,7 +17,12 @@ const { parsePKCS12 } = crypto as unknown as {
 const field = '/pkcs12'
 
 /** Without a MAC, a wrong passphrase shows as bad padding, or by chance as contents that are not ASN.1. */
-const wrongPassphraseCodes = /^ERR_OSSL_(PKCS12_MAC_VERIFY_FAILURE$|BAD_DECRYPT$|ASN1_)/
+const decryptionFailures = /^ERR_OSSL_(BAD_DECRYPT$|ASN1_)/
+
+interface Encoding extends Passphrase {
+  /** Node takes one value for the MAC and all ciphers. If it is not `bytes`, Node cannot decrypt PBES2. */
+  readonly forNode: Buffer
+}
 
 /** @throws Refused */
 export function readPkcs12(file: Buffer, passphrase: string): Parts {
@@ -58,31 +63,35 @@ function open(file: Buffer, structure: Pkcs12Structure, text: string): Pkcs12Con
 }
 
 /** The standard encoding, then that of OpenSSL before 1.1.0, then Latin-1 as forge writes it. */
-function encodingsOf(text: string): Passphrase[] {
+function encodingsOf(text: string): Encoding[] {
   // No passphrase has a NUL, and Node's error for one would quote it.
   if (text.includes('\0')) return []
   const bytes = Buffer.from(text)
   const widened = bytes.toString('latin1')
-  if (widened === text) return [{ text, bytes }]
+  if (widened === text) return [{ text, bytes, forNode: bytes }]
   const latin1 = Buffer.from(text, 'latin1')
   return [
-    { text, bytes },
-    { text: widened, bytes: Buffer.from(widened) },
-    ...(latin1.toString('latin1') === text ? [{ text, bytes: latin1 }] : []),
+    { text, bytes, forNode: bytes },
+    { text: widened, bytes, forNode: Buffer.from(widened) },
+    ...(latin1.toString('latin1') === text ? [{ text, bytes: latin1, forNode: latin1 }] : []),
   ]
 }
 
-function decrypt(file: Buffer, structure: Pkcs12Structure, passphrase: Passphrase): Pkcs12Contents {
+function decrypt(file: Buffer, structure: Pkcs12Structure, passphrase: Encoding): Pkcs12Contents {
   try {
-    const { privateKey, certificate, additionalCertificates } = parsePKCS12(file, { passphrase: passphrase.bytes })
+    const { privateKey, certificate, additionalCertificates } = parsePKCS12(file, { passphrase: passphrase.forNode })
     return {
       certificates: certificate === null ? additionalCertificates : [certificate, ...additionalCertificates],
       keys: privateKey === null ? [] : [privateKey],
     }
   } catch (error) {
-    const { code } = error as NodeJS.ErrnoException
+    const { code = '' } = error as NodeJS.ErrnoException
     if (code === 'ERR_CRYPTO_UNSUPPORTED_OPERATION') return decryptLegacy(structure, passphrase)
-    if (wrongPassphraseCodes.test(code ?? '')) throw new WrongPassphrase()
-    throw error
+    if (code === 'ERR_OSSL_PKCS12_MAC_VERIFY_FAILURE') throw new WrongPassphrase()
+    if (!decryptionFailures.test(code)) throw error
+    // The MAC has matched, so the passphrase is right, and only its encoding for PBES2 is not.
+    if (structure.mac !== undefined && passphrase.forNode !== passphrase.bytes)
+      return decryptLegacy(structure, passphrase)
+    throw new WrongPassphrase()
   }
 }
