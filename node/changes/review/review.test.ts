@@ -372,3 +372,19 @@ test('bug: a renamed pool is described as renamed, and no request moves unless i
   const moved = await review(renamed({ members: [{ ...member, port: 81 }] }))
   t.is(moved[0], '100 % would move from pool a to pool c.')
 })
+
+test('bug: the routes of a limit group share one budget in the replay', async (t) => {
+  const requests = [...recorded(10, 'GET /a'), ...recorded(10, 'GET /b')]
+  const limited = (access: object) =>
+    site({
+      routes: ['a', 'b'].map((name) => ({
+        name,
+        paths: [`/${name}`],
+        pool: 'a',
+        rateLimit: { requests: 10, per: '1h' },
+        access,
+      })),
+    })
+  t.notRegex((await review(limited({}), site(), requests)).join(), /429/)
+  t.regex((await review(limited({ limitGroup: 'shared' }), site(), requests)).join(), /50 % would get 429/)
+})

@@ -88,3 +88,14 @@ test('settings that cannot be enforced are refused', (t) => {
     '2/access/clientAuthority',
   ])
 })
+
+test('bug: the lists match a link-local client, whose address has a zone', (t) => {
+  const statusWith = (access: object): string => {
+    const client = proxyWith(access).client(80, 'fe80::1%eth0')
+    client.receives('GET / HTTP/1.1\r\nHost: a.test\r\n\r\n')
+    return client.sent.slice(9, 12)
+  }
+  t.is(statusWith({ allowSources: ['fe80::/10'] }), '')
+  t.is(statusWith({ denySources: nobody }), '')
+  t.is(statusWith({ denySources: ['fe80::/10'] }), '403')
+})

@@ -219,3 +219,18 @@ test('after an early response, a connection with an unfinished buffered body is 
   t.regex(await forwarded(proxy), /^GET \/next/)
   t.is(proxy.connections.length, 2)
 })
+
+test('bug: a site can turn off the buffering of bodies without a length', async (t) => {
+  const isStreamed = async (site: object): Promise<boolean> => {
+    const proxy = new FakeProxy({
+      pools: [{ name: 'web', members: [{ name: 'a', address: '192.0.2.10', port: 80 }] }],
+      listeners: [{ name: 'web', address: '127.0.0.1', port: 80, pool: 'web' }],
+      sites: [{ name: 'shop', hosts: ['a'], maxRequestBodyBytes: 1000, ...site }],
+    })
+    proxy.runtime.channels.setState('buffering', bufferDefaults)
+    await post(proxy, chunk('abc'))
+    return proxy.connections.length > 0
+  }
+  t.false(await isStreamed({}))
+  t.true(await isStreamed({ requestBuffering: { enabled: false } }))
+})

@@ -9,7 +9,7 @@ import { validateDocument } from '../../../config/validate.ts'
 import { cache as cacheFilter } from '../filter/cache.ts'
 import type { CacheChannel } from '../filter/channel.ts'
 import { Blocks } from '../filter/store/blocks.ts'
-import { Verdict, type FilterFactory } from '../../../traffic/proxy/http/filter.ts'
+import { Verdict, type FilterContext, type FilterFactory } from '../../../traffic/proxy/http/filter.ts'
 import { FakeProxy, type FakeConnection } from '../../../traffic/proxy/testing/fake-transport.ts'
 import { until } from '../../../traffic/proxy/testing/proxy.ts'
 import { RecordStore } from '../../../state/records.ts'
@@ -27,7 +27,7 @@ import {
   statusOf,
   video,
 } from '../testing/site.ts'
-import { resolveFilters, type FilterOwner } from '../../../config/filters/resolve.ts'
+import { resolveFilters } from '../../../config/filters/resolve.ts'
 
 test('a hit has the stored fields and body, with Age and Cache-Status', (t) => {
   const site = new Site()
@@ -133,7 +133,8 @@ test('a route with auth, spiffe or a client CA stores nothing, although there is
     const site = new Site({}, (context) => {
       const { plan } = context.listener
       const settings = { ...guard, cache: { ...plan.settings.cache, enabled: true } }
-      return cacheFilter({ ...context, applied: resolveFilters(settings as FilterOwner, undefined, []) })
+      const applied = resolveFilters(settings, undefined, [])
+      return cacheFilter({ ...context, applied, listener: { plan: { ...plan, settings } } } as unknown as FilterContext)
     })
     site.fill('/a', ['Cache-Control: public, max-age=600'], 'body', 'Cookie: session=1')
     t.is(site.hits('/a', 'Cookie: session=2'), guard === undefined)

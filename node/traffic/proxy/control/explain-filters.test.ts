@@ -83,3 +83,14 @@ test('the lists of `access` give a verdict and exemptions, and a passthrough rou
   const passed = [{ name: 'r', hosts: ['a'], pool: 'web', passthrough: true }]
   t.is(await names({ protocol: 'https', tls: { certificates: ['a'] }, cache: {}, routes: passed }), '')
 })
+
+test('bug: the guards of a route that sends the request on are listed with their verdict', async (t) => {
+  const routes = [
+    { name: 'old', paths: ['/old'], access: { allowLists: ['office'] }, rewrite: { prefix: '/new', last: true } },
+    { name: 'new', paths: ['/new'], pool: 'web', cache: {} },
+  ]
+  t.like(await filtersOf({ routes }, '/old', '192.0.2.1'), [
+    { owner: 'old', name: 'access', refuses: true },
+    { owner: 'new', name: 'cache' },
+  ])
+})

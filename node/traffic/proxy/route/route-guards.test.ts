@@ -103,3 +103,31 @@ test('a rewrite still reaches another pool, an internal prefix, and paths that o
   t.is(send(proxyWith([admin, { ...strip, rewrite: { prefix: '/admin' } }]), '/v1/x'), '/admin/x')
   t.is(send(proxyWith([admin, strip, deny]), '/v1/x'), '/x')
 })
+
+test('bug: no spelling of a path takes a client through the `authExempt` of another route', (t) => {
+  const routes = [
+    { name: 'items', ...items, access: { authExempt: ['192.0.2.0/24'] } },
+    { name: 'admin', paths: ['/api/admin'], pool: 'web' },
+  ]
+  const proxy = new FakeProxy({
+    authProviders: { basic: [{ name: 'staff', users: [{ name: 'kim', password: 'correct horse' }] }] },
+    pools: [{ name: 'web', members: [{ name: 'a', address: '192.0.2.1', port: 80 }] }],
+    listeners: [{ name: 'web', address: '127.0.0.1', port: 80, auth: { provider: 'staff' }, routes }],
+  })
+  t.is(send(proxy, '/api/item'), '/api/item')
+  t.is(send(proxy, '/api/admin%2Fusers'), '400')
+})
+
+test('a spelling may lead to a route whose address list is stricter, but not to one whose list is wider', (t) => {
+  const through = (own: string[], other: string[]): string =>
+    send(
+      proxyWith([
+        { ...items, access: { allowSources: own } },
+        { paths: ['/api/admin'], pool: 'web', access: { allowSources: other } },
+      ]),
+      '/api/admin%2Fusers',
+    )
+  const [office, both] = [['192.0.2.0/24'], ['192.0.2.0/24', '10.0.0.0/8']]
+  t.is(through(office, both), '/api/admin%2Fusers')
+  t.is(through(both, office), '400')
+})
