@@ -4,7 +4,9 @@ import { buildAddressSet, inAddressSet, type AddressSetData } from '../shared/ad
 import { parseAddress } from '../shared/address.ts'
 
 const prefixesPerStep = 4000
-const words = new Uint32Array(4)
+
+/** The address that was read last. All guards of a request test the same one, so it is parsed only once. */
+const last = { address: '', family: 0 as 4 | 6 | 0, words: new Uint32Array(4) }
 
 /** A draft shares its unchanged lists with the active document, so each is compiled once. */
 const compiled = new WeakMap<readonly string[], readonly AddressSetData[]>()
@@ -34,7 +36,11 @@ export function readClientAddress(address: string, into: Uint32Array): 4 | 6 | 0
 
 /** @param ifUnreadable the result for a client without a valid address, such as one that has disconnected */
 export function isInSets(sets: readonly AddressSetData[], address: string, ifUnreadable: boolean = false): boolean {
-  const family = readClientAddress(address, words)
+  if (address !== last.address) {
+    last.address = address
+    last.family = readClientAddress(address, last.words)
+  }
+  const { family, words } = last
   if (family === 0) return ifUnreadable
   for (let i = 0; i < sets.length; i++) if (inAddressSet(sets[i]!, family, words)) return true
   return false
