@@ -6,6 +6,7 @@ import { FakeProxy } from '../../traffic/proxy/testing/fake-transport.ts'
 import { withExclusion } from './add-exclusion.ts'
 import { exclusionLists } from './exclusion-lists.ts'
 import { wafRules } from './rules.ts'
+import { appliedFiltersOf } from '../../traffic/proxy/route/applied-filters.ts'
 
 const routes = [
   { name: 'db-admin', hosts: ['db.test'], paths: ['/admin'], waf: {} },
@@ -78,9 +79,10 @@ test("the engine gets the listener's settings with the exclusions of the request
       routes: [{ ...routes[1], wafExclusions: [{ rule: 3 }] }, routes[2]],
     }),
   )
-  const policies = [undefined, ...listener.plan.routes].map((route) =>
-    JSON.parse(new Guard({ runtime, listener, route, pools: [] }, listener.plan.settings.waf).policy),
-  )
+  const policies = [undefined, ...listener.plan.routes].map((route) => {
+    const applied = appliedFiltersOf(listener.plan, route, undefined)
+    return JSON.parse(new Guard({ runtime, listener, route, applied, pools: [] }, listener.plan.settings.waf).policy)
+  })
   t.deepEqual(
     policies.map(({ paranoiaLevel, exclusions }) => [paranoiaLevel, exclusions.map(({ rule }) => rule)]),
     [

@@ -4,6 +4,7 @@ import { FakeProxy } from '../../../traffic/proxy/testing/fake-transport.ts'
 import { derivedHeaders, identifiesClients } from '../filter/identity.ts'
 import { rulesOf } from '../filter/rules.ts'
 import { bodyOf, expired, fieldOf, fresh, Site, statusOf } from '../testing/site.ts'
+import { appliedFiltersOf } from '../../../traffic/proxy/route/applied-filters.ts'
 
 const shared = 'Cache-Control: public, max-age=600'
 
@@ -166,10 +167,13 @@ test('each unsafe method invalidates its URL, unless the member refuses it', (t)
 
 const { listener, runtime } = FakeProxy.with(1)
 function contextWith({ plan, route, pool = 'web' } = {}) {
+  const listenerPlan = { ...listener.plan, ...plan }
+  const routePlan = { name: 'r', settings: {}, pools: [{ weight: 1 }], ...route }
   return {
     runtime,
-    listener: { plan: { ...listener.plan, ...plan } },
-    route: { name: 'r', settings: {}, pools: [{ weight: 1 }], ...route },
+    listener: { plan: listenerPlan },
+    route: routePlan,
+    applied: appliedFiltersOf(listenerPlan, routePlan, undefined),
     pools: [{ plan: { name: pool } }],
   }
 }

@@ -63,5 +63,5 @@ export function withMode(
   return kept === undefined && listener === undefined ? undefined : { ...(kept ?? unset), enabled: false }
 }
 
-/** Whether a route with its own settings keeps the listener's other guards (node/config/sites/inherited-guards.ts). */
+/** Whether a route with its own settings keeps the listener's other guards (node/config/filters/resolve.ts). */
 export const isInheritedInPart = (name: string): boolean => ['access', 'ban', 'geo'].includes(name)
