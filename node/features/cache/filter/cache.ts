@@ -15,7 +15,7 @@ import { DiskResponse } from './disk-response.ts'
 import { Fill, type Origin } from './fill.ts'
 import { Follower, mayFollow } from './follower.ts'
 import { Miss, type Participation } from './forwarded.ts'
-import { additionsOf, identifiesClients } from './identity.ts'
+import { additionsOf, identifiedClients } from './identity.ts'
 import { Invalidation, isUnsafe, urlFormsOf } from './invalidation.ts'
 import { parseCacheControl } from './policy/directives.ts'
 import { refresh } from './refresh.ts'
@@ -91,7 +91,7 @@ export const cache: FilterFactory = (context) => {
 }
 
 function isAuthenticated({ client, earlierRoutes }: FilterExchange, head: Head, rules: CacheRules): boolean {
-  for (const route of earlierRoutes) if (identifiesClients({ ...rules.context, route })) return true
+  for (const route of earlierRoutes) if (identifiedClients(rules.context.listener.plan, route)) return true
   if (client.certificateFields !== undefined || client.connection.tls?.clientCertificate !== undefined) return true
   return rules.authenticates || head.find(authorization) >= 0
 }

@@ -11,11 +11,19 @@ import type { ListenerPlan } from '../../../traffic/proxy/route/table.ts'
 import { scriptUse } from '../../scripts/filter/exports.ts'
 import type { Additions } from './policy/key.ts'
 import { queryStart, ruleEffectsOf, type RuleEffects } from './rule-effects.ts'
-import { filtersNamed } from '../../../config/filters/resolve.ts'
+import { filtersNamed, resolveFilter, type AppliedFilter } from '../../../config/filters/resolve.ts'
 
-export const identifiesClients = ({ applied }: FilterContext): boolean =>
-  applied.some(({ name }) => name === 'auth' || name === 'spiffe') ||
-  filtersNamed(applied, 'access').some(({ settings }) => settings.clientAuthority !== undefined)
+const hasIdentityGuard = (filters: readonly AppliedFilter[]): boolean =>
+  filters.some(({ name }) => name === 'auth' || name === 'spiffe') ||
+  filtersNamed(filters, 'access').some(({ settings }) => settings.clientAuthority !== undefined)
+
+export const identifiesClients = ({ applied }: FilterContext): boolean => hasIdentityGuard(applied)
+
+const identityGuards = ['auth', 'spiffe', 'access'] as const
+
+/** The same for a route that the request has left. Its sites and paths still apply, so they are in `applied`. */
+export const identifiedClients = ({ settings }: ListenerPlan, earlier: RoutePlan | undefined): boolean =>
+  identityGuards.some((name) => hasIdentityGuard(resolveFilter(name, settings, earlier?.settings, [])))
 
 /** The request headers that rules set from the request. A member cannot know that they belong in Vary. */
 export function derivedHeaders(context: FilterContext): string[] {
