@@ -544,8 +544,8 @@
   tests: [node/features/cache/filter/policy/storing.test.ts]
 - name: authentication on an earlier route does not count
   file: node/features/cache/filter/cache.ts
-  find: "if (identifiesClients({ ...rules.context, route })) return true"
-  replace: "if (identifiesClients(rules.context)) return true"
+  find: "if (identifiedClients(rules.context.listener.plan, route)) return true"
+  replace: "if (identifiedClients(rules.context.listener.plan, rules.context.route)) return true"
   tests: [node/features/cache/service/sharing.test.ts]
 - name: the cache key lacks the scheme
   file: node/features/cache/filter/policy/key.ts
