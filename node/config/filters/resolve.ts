@@ -127,8 +127,14 @@ function combine(name: SettingName, levels: readonly OwnedLevel[], scope: Scope)
 function accessBeside(name: SettingName, { owner, settings }: Found, scope: Scope): AppliedFilter['access'] {
   if (name === 'access') return settings as Settings<'access'>
   if (name === 'rateLimit' && owner === 'listener') return undefined
-  const access = typeof owner === 'string' ? (scope.route?.access ?? scope.listener.access) : owner.settings.access
+  const access = typeof owner === 'string' ? (scope.route?.access ?? scope.listener.access) : accessOfLayer(owner)
   return isEnabled(access) ? (access as Settings<'access'>) : undefined
+}
+
+/** `except` lifts the exemptions of `access` too. But a rate limit has its buckets for all paths, so its group stays. */
+function accessOfLayer({ settings, site, path }: Layer): Settings<'access'> | undefined {
+  const written = (path ?? site).access
+  return settings.access ?? (written && { ...written, authExempt: [], limitExempt: [] })
 }
 
 /**

@@ -99,3 +99,13 @@ test('bug: the lists match a link-local client, whose address has a zone', (t) =
   t.is(statusWith({ denySources: nobody }), '')
   t.is(statusWith({ denySources: ['fe80::/10'] }), '403')
 })
+
+test('bug: a path that lifts `access` counts once against the rate limit that its site and route share', (t) => {
+  const shared = { rateLimit: { requests: 1, per: '1h' }, access: { limitGroup: 'one' } }
+  const proxy = new FakeProxy({
+    pools: [{ name: 'web', members: [{ name: 'a', address: '192.0.2.10', port: 80 }] }],
+    listeners: [{ name: 'web', address: '127.0.0.1', port: 80, routes: [{ name: 'all', pool: 'web', ...shared }] }],
+    sites: [{ name: 'shop', hosts: ['a.test'], ...shared, paths: [{ path: '/', except: ['access'] }] }],
+  })
+  t.deepEqual([statusOf(proxy), statusOf(proxy)], ['', '429'])
+})
